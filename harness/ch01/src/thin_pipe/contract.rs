@@ -20,8 +20,8 @@
 //! [`Policy::frame_bytes`] long, and no body is longer than its content. A deflated body is one raw DEFLATE stream (RFC
 //! 1951, no zlib or gzip header) that begins anew in every frame.
 //!
-//! The last frame is of the kind `end`, is numbered like the others and has no body. A stream without it has been cut. None has
-//! more than 65,536 frames.
+//! The last frame is of the kind `end`, is numbered like the others and has no body. A stream without it has been cut. Nothing
+//! behind it counts. Nobody sends enough for more than 65,536 frames.
 // ANCHOR_END: format
 
 use std::sync::Arc;
@@ -67,7 +67,7 @@ pub enum FrameKind {
 ///   a record that fits into one frame together with all that is held has to be taken at once, whatever the link does.
 /// - A caller may give up a `send` that waits (its future is dropped). It has taken the record then, or leaves nothing
 ///   behind.
-/// - Once the link is broken, nobody waits for it any more.
+/// - Once a write has met the broken link, no call waits any more.
 #[async_trait]
 pub trait TelemetrySender: Send + Sync + 'static {
     /// A sender on this link. Called inside a tokio runtime, so it may spawn tasks.
@@ -106,7 +106,8 @@ pub trait TelemetrySender: Send + Sync + 'static {
 ///   `frame_bytes`, or a frame is there whose kind does not exist, or whose content is longer than `frame_bytes` or not
 ///   made of whole records. (Other frames that no sender writes are up to you.)
 /// - Whatever comes, a receiver holds at most `8 * frame_bytes` plus 256 KiB, of which flate2's inflater needs 80, and
-///   takes at most four full frames off the link beyond the one whose records it is returning. The rest waits there.
+///   takes at most `4 * (13 + frame_bytes)` bytes off the link beyond the frame whose records it is returning. The rest
+///   waits there.
 #[async_trait]
 pub trait TelemetryReceiver: Send + 'static {
     /// A receiver on this link; no frame has more than `frame_bytes` bytes of content. Called inside a tokio runtime.

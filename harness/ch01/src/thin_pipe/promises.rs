@@ -6,12 +6,16 @@
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Judge, Promise};
 
+use super::contract::LENGTH_BYTES;
 use super::plan::{Under, evidence};
 use super::receiving::{ends_in_an_error, no_memory, reads_no_further};
-use super::schedules;
-use super::seen::{Got, Seen, WriteSeen, nth_of, outcome, received, taken, told};
+use super::schedules::{self, own_then_others};
+use super::seen::{Got, Seen, Sent, WriteSeen, nth_of, outcome, received, taken, told};
 use super::sending::*;
 use super::world::Pipe;
+
+/// So many schedules of other promises are put to one that holds whatever happens: one of each kind.
+const OTHERS: u64 = 8;
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Pipe>> {
@@ -19,18 +23,48 @@ pub fn all() -> Vec<Promise<Pipe>> {
     vec![
         promise(
             "records_arrive_in_order_exactly_as_sent",
-            30,
-            schedules::mixed,
+            30 + OTHERS,
+            |draw| own_then_others(draw, 30, schedules::mixed),
             exact,
             &[evidence::RECEIVED, ALL_SENT],
         ),
         promise("compressible_data_arrives_near_the_ideal_time", 5, schedules::bulk, near_ideal, &[ALL_SENT]),
         promise("incompressible_data_costs_little_more_than_itself", 3, schedules::noise, costs_little, &[ALL_SENT]),
-        promise("small_records_travel_together", 8, schedules::trickle, together, &[SHARED]),
-        promise("a_lone_record_is_not_held_back", 16, schedules::lone, not_held_back, &[ALONE]),
-        promise("the_sender_holds_no_more_than_its_window", 12, schedules::jams, within_window, &[WINDOW_FULL]),
-        promise("a_record_is_taken_at_once_while_there_is_room", 12, schedules::room, taken_at_once, &[ROOM_LEFT]),
-        promise("finish_waits_until_everything_is_on_the_wire", 20, schedules::short, finish_waits, &[LEFT_TO_WRITE]),
+        promise(
+            "small_records_travel_together",
+            8 + OTHERS,
+            |draw| own_then_others(draw, 8, schedules::trickle),
+            together,
+            &[SHARED],
+        ),
+        promise(
+            "a_lone_record_is_not_held_back",
+            16 + OTHERS,
+            |draw| own_then_others(draw, 16, schedules::lone),
+            not_held_back,
+            &[ALONE],
+        ),
+        promise(
+            "the_sender_holds_no_more_than_its_window",
+            12 + OTHERS,
+            |draw| own_then_others(draw, 12, schedules::jams),
+            within_window,
+            &[WINDOW_FULL],
+        ),
+        promise(
+            "a_record_is_taken_at_once_while_there_is_room",
+            12 + OTHERS,
+            |draw| own_then_others(draw, 12, schedules::room),
+            taken_at_once,
+            &[ROOM_LEFT],
+        ),
+        promise(
+            "finish_waits_until_everything_is_on_the_wire",
+            20 + OTHERS,
+            |draw| own_then_others(draw, 20, schedules::short),
+            finish_waits,
+            &[LEFT_TO_WRITE],
+        ),
         promise("a_broken_link_is_reported", 20, schedules::broken, reported, &[evidence::BROKEN]),
         promise("a_record_too_large_is_refused", 10, schedules::oversize, refused, &[REFUSED, GOOD_RECORD]),
         promise(
@@ -73,7 +107,8 @@ fn torn_write(seen: &Seen) -> String {
 fn exact(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let sent: Vec<Vec<u8>> = taken(seen).map(|(_, sent)| sent.record.clone()).collect();
     if seen.setup.under != Under::Receiver {
-        if let Some(stuck) = seen.sent.iter().find(|sent| !sent.given_up && sent.outcome != Some(Ok(()))) {
+        let fits = |sent: &&Sent| LENGTH_BYTES + sent.record.len() <= seen.setup.policy.frame_bytes;
+        if let Some(stuck) = seen.sent.iter().filter(fits).find(|sent| !sent.given_up && sent.outcome != Some(Ok(()))) {
             return Err(Breach::new(
                 "a record that fits into a frame was not taken",
                 "Ok(()), as soon as there is room",

@@ -1,0 +1,238 @@
+//! Schedules for the receiver alone: streams that are long, damaged or hostile.
+
+use explore::Plan;
+use harness::exercise::Draw;
+use rand::RngExt;
+
+use super::super::contract::{FrameKind, HEADER_BYTES, LENGTH_BYTES, Policy};
+use super::super::plan::{Entry, Forgery, Make, Setup, Under};
+use super::{POLICY, SETUP, Schedule, frame_bytes, records, some_make};
+
+fn receiver(frame_bytes: usize, most_records: usize) -> Setup {
+    Setup { under: Under::Receiver, policy: Policy { frame_bytes, ..POLICY }, most_records, ..SETUP }
+}
+
+/// Frames so large that what is reserved for their contents shows. They hardly shrink, so a multiple of a body is much.
+fn large_frames(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.random_range(160..=200) << 10;
+    let setup = Setup { bytes_per_ms: 1 << 12, buffer_bytes: 1 << 14, ..receiver(frame_bytes, usize::MAX) };
+    Plan { setup, entries: vec![records(2, frame_bytes - LENGTH_BYTES, Make::Grains)] }
+}
+
+/// A long stream, of which nothing needs to be kept. There is always more of it in the link, so what is read ends anywhere in a frame.
+fn long_stream(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.random_range(1..=4) * 1_024;
+    let bytes = draw.random.random_range(frame_bytes / 2..=frame_bytes - LENGTH_BYTES);
+    let setup = Setup { bytes_per_ms: 1 << 12, buffer_bytes: 1 << 20, ..receiver(frame_bytes, usize::MAX) };
+    let entries = vec![records((640 << 10) / bytes, bytes, Make::Noise), Entry::SlowReader { every_ms: 5 }];
+    Plan { setup, entries }
+}
+
+/// All of it fits into the link, and a little of it into memory: its frames are a thousandth of their contents. Somebody takes a few
+/// records and then his time.
+fn dense_stream(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.random_range(48..=64) << 10;
+    let entries = vec![
+        records(24, frame_bytes - LENGTH_BYTES, Make::Letters),
+        Entry::SlowReader { every_ms: 100 },
+        Entry::Leaves { after: 3 },
+    ];
+    Plan { setup: receiver(frame_bytes, usize::MAX), entries }
+}
+
+/// So many frames that whoever keeps a few bytes of each has too many in the end.
+fn countless_frames() -> Schedule {
+    // Whoever takes them byte by byte has enough to do with two thousand in a millisecond.
+    let setup = Setup { bytes_per_ms: 1 << 11, ..receiver(64, 1) };
+    Plan { setup, entries: vec![records(8_400, 0, Make::Noise)] }
+}
+
+/// Somebody asks for a record only now and then, while little of the stream fits into the link, or all of it.
+pub fn slow_reader(draw: &mut Draw) -> Schedule {
+    match draw.index % 8 {
+        6 => return countless_frames(),
+        7 => return dense_stream(draw),
+        3 => return large_frames(draw),
+        5 => return long_stream(draw),
+        _ => {}
+    }
+    let frame_bytes = frame_bytes(draw);
+    // Frames are full to the last byte, so whoever counts them and forgets their headers has taken too much.
+    let bytes = frame_bytes / draw.random.random_range(2..=8) - LENGTH_BYTES;
+    let every_ms = draw.random.random_range(100..=400);
+    let entries = vec![records(12 * frame_bytes / bytes, bytes, Make::Noise), Entry::SlowReader { every_ms }];
+    let mut setup = receiver(frame_bytes, usize::MAX);
+    if draw.index % 2 == 1 {
+        (setup.bytes_per_ms, setup.buffer_bytes) = (1 << 10, 1 << 16);
+    }
+    Plan { setup, entries }
+}
+
+/// Some records in small frames, for a stream that will be damaged. It may come in crumbs, or be read when all of it is there.
+fn small_stream(draw: &mut Draw) -> Schedule {
+    let (count, bytes) = (draw.random.random_range(6..=12), draw.random.random_range(20..=60));
+    let mut entries = vec![records(count, bytes, some_make(draw))];
+    match draw.random.random_range(0..4) {
+        0 => entries.push(Entry::ShortReads { bytes: draw.random.random_range(1..=HEADER_BYTES + 1) }),
+        1 => entries.push(Entry::SlowReader { every_ms: 100 }),
+        _ => {}
+    }
+    Plan { setup: receiver(255, 3), entries }
+}
+
+/// A byte changes; each of the first frame's header in turn, and then any before the end frame.
+///
+/// Lengths stay away from where another promise would break as well: one that grows by a little makes the checksum
+/// wrong, one that grows by more is over the limit, and none makes the receiver wait for the end of the link.
+pub fn flips(draw: &mut Draw) -> Schedule {
+    if draw.index % 4 == 3 {
+        return flips_of_known_frames(draw);
+    }
+    let mut plan = small_stream(draw);
+    let place = draw.index as usize;
+    let offset = if place < HEADER_BYTES { place } else { draw.random.random_range(0..=95) };
+    plan.entries.push(Entry::Flip { offset, mask: 1 << draw.random.random_range(0..4) });
+    plan
+}
+
+/// Records that are not worth deflating, each in a frame of [`KNOWN_BYTES`].
+fn known_frames(count: usize) -> Schedule {
+    Plan { setup: receiver(255, 1), entries: vec![records(count, 3, Make::Noise)] }
+}
+
+const KNOWN_BYTES: usize = HEADER_BYTES + LENGTH_BYTES + 3;
+
+/// A byte changes in the header of any frame, also of the end frame, but not in its length. Half of the time it is the
+/// kind, and makes an end of a frame or a frame of the end.
+fn flips_of_known_frames(draw: &mut Draw) -> Schedule {
+    let count = 4;
+    let mut plan = known_frames(count);
+    if draw.index % 16 == 3 {
+        // No checksum is not the same as one of zero.
+        let frame = draw.random.random_range(0..=count) * KNOWN_BYTES;
+        plan.entries.push(Entry::Zeros { offset: frame + HEADER_BYTES - 4, bytes: 4 });
+        return plan;
+    }
+    let (byte, mask) = if draw.random.random_bool(0.5) {
+        (0, FrameKind::End as u8)
+    } else {
+        ([1, 2, 3, 4, 9, 10, 11, 12][draw.random.random_range(0..8usize)], 1 << draw.random.random_range(0..8))
+    };
+    let offset = draw.random.random_range(0..=count) * KNOWN_BYTES + byte;
+    plan.entries.push(Entry::Flip { offset, mask });
+    plan
+}
+
+/// The link ends too early: at once, after the first header, or anywhere.
+pub fn cuts(draw: &mut Draw) -> Schedule {
+    let mut plan = small_stream(draw);
+    let offset = match draw.index {
+        0 => 0,
+        1 => HEADER_BYTES,
+        2 => {
+            // Between two frames: one record that is not worth deflating, and its header.
+            plan = known_frames(4);
+            2 * KNOWN_BYTES
+        }
+        3 => {
+            // In the end frame.
+            plan = known_frames(4);
+            4 * KNOWN_BYTES + draw.random.random_range(1..HEADER_BYTES)
+        }
+        _ => draw.random.random_range(0..=100),
+    };
+    plan.entries.push(Entry::Cut { offset });
+    plan
+}
+
+/// Frames that are whole, and in the wrong place or of no kind at all.
+pub fn misplaced(draw: &mut Draw) -> Schedule {
+    if draw.index % 4 == 3 {
+        // One bit more than a known kind has, and the body of that one: who looks at a part of the kind takes it for this.
+        let kind = match draw.index % 8 {
+            3 => FrameKind::Deflated as u8 | 1 << draw.random.random_range(1..=7),
+            _ => FrameKind::Stored as u8 | 1 << draw.random.random_range(2..=7),
+        };
+        return forged_in(255, draw, Forgery::Kind { kind });
+    }
+    let frames = draw.random.random_range(3..=6);
+    let mut plan = known_frames(frames);
+    // The last one before the end is missed by the number of the end frame alone.
+    let number = if draw.random.random_bool(0.5) { frames - 1 } else { draw.random.random_range(0..frames) };
+    plan.entries.push(match draw.index % 4 {
+        // As many as a part of the number can count, so that this part alone misses none.
+        0 if draw.random.random_bool(0.5) => {
+            Entry::ManyLost { number, lost: 1 << (8 * draw.random.random_range(1..=3)) }
+        }
+        0 => Entry::FrameLost { number },
+        1 => Entry::FrameTwice { number },
+        _ => Entry::FramesSwapped { number },
+    });
+    plan
+}
+
+fn forged(draw: &mut Draw, forgery: Forgery) -> Schedule {
+    let frame_bytes = draw.random.random_range(1..=4) * 4_096;
+    forged_in(frame_bytes, draw, forgery)
+}
+
+fn forged_in(frame_bytes: usize, draw: &mut Draw, forgery: Forgery) -> Schedule {
+    let count = draw.random.random_range(0..=3);
+    let mut plan = Plan { setup: receiver(frame_bytes, 1), entries: Vec::new() };
+    if count > 0 {
+        plan.entries.push(records(count, 60, Make::Telemetry));
+    }
+    plan.entries.push(Entry::Forged { number: draw.random.random_range(0..=count), forgery });
+    plan
+}
+
+/// Lengths that no frame and no record may have: much too large ones, some at the end of their type, and those that are
+/// hardly too large; also of a record that is cut off in the middle, perhaps of its length.
+pub fn hostile_lengths(draw: &mut Draw) -> Schedule {
+    // Every third one that is larger than a frame is the end frame.
+    let kind = match draw.index % 12 {
+        4 => FrameKind::End,
+        _ if draw.random.random_bool(0.5) => FrameKind::Deflated,
+        _ => FrameKind::Stored,
+    };
+    if draw.index % 4 == 2 {
+        let frame_bytes = draw.random.random_range(1..=4) * 4_096;
+        let length = frame_bytes as u32 + draw.random.random_range(1..=4);
+        let kind = if draw.index > 2 { FrameKind::Deflated } else { FrameKind::Stored };
+        return forged_in(frame_bytes, draw, Forgery::Frame { length, kind });
+    }
+    if draw.index % 8 == 3 {
+        let bytes = if draw.index == 3 { 1..=LENGTH_BYTES - 1 } else { LENGTH_BYTES..=15 };
+        let bytes = draw.random.random_range(bytes);
+        return forged(draw, Forgery::Torn { bytes });
+    }
+    // Large enough to be seen, small enough that a course that gives way can tell of it; who reserves them is told before
+    // those come that no machine can give.
+    let length = match draw.index {
+        0..8 => draw.random.random_range(16 << 20..=128 << 20),
+        _ => u32::MAX - draw.random.random_range(0..LENGTH_BYTES as u32),
+    };
+    let frame = draw.index.is_multiple_of(2);
+    forged(draw, if frame { Forgery::Frame { length, kind } } else { Forgery::Record { length } })
+}
+
+/// Little on the wire, much in memory.
+pub fn bombs(draw: &mut Draw) -> Schedule {
+    if draw.index % 8 == 7 {
+        // The same, but all is as it should be. The first records are enough.
+        let frame_bytes = draw.random.random_range(135..=145) << 10;
+        let entries = vec![records(frame_bytes / LENGTH_BYTES, 0, Make::Telemetry), Entry::Leaves { after: 10 }];
+        return Plan { setup: receiver(frame_bytes, usize::MAX), entries };
+    }
+    if draw.index % 4 == 3 {
+        // So large that what every receiver may hold besides its frames does not hide what each record costs.
+        return forged_in(draw.random.random_range(270..=300) << 10, draw, Forgery::Crumbs);
+    }
+    let by = match draw.index % 12 {
+        1 => 1,
+        5 => LENGTH_BYTES,
+        _ => draw.random.random_range(1..=4_096),
+    };
+    let forgery = if draw.index.is_multiple_of(2) { Forgery::Bomb } else { Forgery::Overlong { by } };
+    forged(draw, forgery)
+}

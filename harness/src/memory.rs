@@ -6,27 +6,22 @@
 use std::sync::Once;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use cap::Cap;
-use peak_alloc::PeakAlloc;
-
-#[global_allocator]
-static ALLOCATOR: Cap<PeakAlloc> = Cap::new(PEAK, usize::MAX);
-static PEAK: PeakAlloc = PeakAlloc;
+use allocator::{LIMITED, PEAK};
 
 /// Ends the process with an allocation error once it holds more than this. The first limit is for good: the code that it is for
 /// could call this as well.
 pub fn limit_mib(mib: u64) {
-    static LIMITED: Once = Once::new();
+    static FIRST: Once = Once::new();
     let bytes = usize::try_from(mib.saturating_mul(1024 * 1024)).unwrap_or(usize::MAX);
     // It fails only where more than that is in use already; the next allocation then finds out.
-    LIMITED.call_once(|| {
-        let _ = ALLOCATOR.set_limit(bytes);
+    FIRST.call_once(|| {
+        let _ = LIMITED.set_limit(bytes);
     });
 }
 
 /// Bytes allocated now.
 pub fn in_use_bytes() -> usize {
-    ALLOCATOR.allocated()
+    LIMITED.allocated()
 }
 
 /// Looks for the largest number of bytes that are held at any moment, beyond what is held when it begins.

@@ -1,6 +1,6 @@
 //! Puts one promise to the test.
 //!
-//! A verdict is only as good as its weakest run, so three things come before it: the first schedules and every failing
+//! A verdict is only as good as its weakest run, so three things come before it: some schedules and every failing
 //! one are run twice and must go the same way; a failing one is shrunk before it is told; and a promise that nothing
 //! put to the test is undecided, not kept.
 
@@ -134,6 +134,12 @@ pub fn replay<X: Experiment>(experiment: &X, token: &Token, mut at: impl FnMut(S
     Ok(told(experiment, nth, &plan, kept, trial, &mut at))
 }
 
+/// Whether a run that has kept its promise is made again, to see that it goes the same way: the first, the 9th, the 65th, and so on. Code that
+/// depends on real time or on the order of a `HashMap` does so in most runs, and each promise of an exercise has a first one.
+pub(crate) fn is_repeated(index: u64) -> bool {
+    index == 0 || index > 1 && 8u64.pow(index.ilog(8)) == index
+}
+
 /// Nothing while the promise is kept; otherwise the finding, confirmed and shrunk.
 fn judge<X: Experiment>(
     experiment: &X,
@@ -146,8 +152,7 @@ fn judge<X: Experiment>(
         return Some(Finding::NotImplemented(message.clone()));
     }
     let failed = trial.outcome != Outcome::Kept;
-    let twice = failed || nth.index == 0 || nth.index.is_power_of_two();
-    if !twice {
+    if !failed && !is_repeated(nth.index) {
         return None;
     }
     let all: Vec<usize> = (0..plan.entries.len()).collect();
@@ -333,6 +338,11 @@ mod tests {
         let (finding, schedules) = examine(&Forgetful(Toy::new([999, 999])), "check", Options::default(), |_| {});
         assert!(matches!(finding, Finding::NotDeterministic(_)), "{finding:?}");
         assert_eq!(schedules, 1);
+    }
+
+    #[test]
+    fn ever_fewer_runs_are_repeated() {
+        assert_eq!((0..1_000).filter(|index| is_repeated(*index)).collect::<Vec<_>>(), [0, 8, 64, 512]);
     }
 
     #[test]

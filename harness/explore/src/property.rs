@@ -9,7 +9,7 @@ use proptest::strategy::{BoxedStrategy, Just, Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use sim::{Choice, Trace};
 
-use crate::examine::{Failure, Finding, Nth, Options};
+use crate::examine::{Failure, Finding, Nth, Options, is_repeated};
 use crate::token::{Schedule, Token, TokenError, digest};
 use crate::trial::{Evidence, Outcome, Plan, Step, Trial, Verdict};
 
@@ -66,7 +66,7 @@ impl<P: Property> PropertyRun<'_, P> {
             return Some(Finding::NotImplemented(message));
         }
         let failed = trial.outcome != Outcome::Kept;
-        if (failed || index.is_power_of_two()) && self.trial(&first).outcome != trial.outcome {
+        if (failed || is_repeated(index)) && self.trial(&first).outcome != trial.outcome {
             let drawn = Simplified { value: value(&strategy, choice), kept: Vec::new() };
             return Some(Finding::NotDeterministic(self.failure(nth, &first, &drawn)));
         }

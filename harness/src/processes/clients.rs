@@ -1,5 +1,7 @@
 //! The world of most exercises with nodes: clients ask at given times, things go wrong, and everything is recorded.
 
+use std::cell::RefCell;
+
 use rand::{RngExt, SeedableRng};
 use sim::host::Host;
 use sim::{Choice, EventId, NodeId, Protocol, Random, Span, What, World};
@@ -71,6 +73,7 @@ impl<X: Workload> Cluster for Clients<X> {
             sends: Vec::new(),
             lies: Vec::new(),
             is_told: !world.is_quiet(),
+            tally: RefCell::default(),
             run,
         };
         let shown = vec![None; schedule.setup.nodes];
@@ -224,6 +227,7 @@ impl<X: Workload> Recorder<X> {
         let is_it = |noted: &Noted<X>| noted.node == node && matches!(noted.fact, Fact::Asked(_));
         let place = self.history.facts.iter().rposition(is_it).expect("what was refused was asked for");
         self.history.facts.remove(place);
+        self.history.tally.take();
         self.shown.iter_mut().flatten().filter(|shown| **shown > place).for_each(|shown| *shown -= 1);
     }
 
@@ -234,9 +238,11 @@ impl<X: Workload> Recorder<X> {
         if size_of::<X::View>() == 0 || self.shown[node.index()].is_some_and(is_shown) {
             return;
         }
-        let before = self.history.view(node, self.history.facts.len());
-        for (tone, words) in X::news(before, &view) {
-            event = world.note(node, tone, words);
+        if self.history.is_told {
+            let before = self.history.view(node, self.history.facts.len());
+            for (tone, words) in X::news(before, &view) {
+                event = world.note(node, tone, words);
+            }
         }
         self.shown[node.index()] = Some(self.history.facts.len());
         self.note(node, event, Fact::Shows(view), world);

@@ -3,7 +3,9 @@
 //! An exercise says in a [`Workload`] what there is to ask for. [`Clients`](super::Clients) play a [`Schedule`] of it, and its promises judge
 //! the [`History`].
 
+use std::any::Any;
 use std::borrow::Cow;
+use std::cell::RefCell;
 use std::fmt;
 
 use explore::{Breach, Plan, Verdict};
@@ -225,6 +227,12 @@ pub struct Sends {
     pub count: u64,
 }
 
+/// What clients remember of a run while it lasts. They ask at each step, and to read all facts each time would take as long as the rest of the run.
+pub trait Tally<X: Protocol>: Default + 'static {
+    /// Takes note of the next fact.
+    fn see(&mut self, noted: &Noted<X>);
+}
+
 /// A recorded run.
 pub struct History<X: Workload> {
     /// What was fixed for it. Its end is the time at which it really ended.
@@ -251,9 +259,21 @@ pub struct History<X: Workload> {
     pub lies: Vec<(NodeId, NodeId, X::Wire)>,
     /// Whether somebody will read what became of it. Else it is not worth the time to find out what a breach contradicts.
     pub is_told: bool,
+    /// The last tally that was asked for, and how many facts it has seen.
+    pub(super) tally: RefCell<Option<(Box<dyn Any>, usize)>>,
 }
 
 impl<X: Workload> History<X> {
+    /// Reads a tally of all facts. As long as it is of the same type each time, it sees each fact once.
+    pub fn tally<T: Tally<X>, R>(&self, read: impl FnOnce(&T) -> R) -> R {
+        let known = self.tally.take().and_then(|(tally, seen)| Some((tally.downcast::<T>().ok()?, seen)));
+        let (mut tally, seen) = known.unwrap_or_default();
+        self.facts[seen..].iter().for_each(|noted| tally.see(noted));
+        let found = read(&tally);
+        self.tally.replace(Some((tally, self.facts.len())));
+        found
+    }
+
     /// All nodes.
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> + use<X> {
         (0..self.run.nodes).map(NodeId::new)

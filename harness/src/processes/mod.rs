@@ -22,4 +22,4 @@ pub use aimed::{Act, Aimed, Loss, Who};
 pub use clients::Clients;
 pub use cluster::{Cluster, Nodes, remote, serve};
 pub use fact::{Fact, Rule, Seen};
-pub use history::{Entry, History, Noted, Run, Schedule, Sends, Step, Workload};
+pub use history::{Entry, History, Noted, Run, Schedule, Sends, Step, Tally, Workload};

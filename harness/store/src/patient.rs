@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, History, Noted, Rule, Step, Workload};
+use harness::processes::{Fact, History, Noted, Rule, Step, Tally, Workload};
 use render::explain::thousands;
 
 use crate::RequestId;
@@ -45,54 +45,87 @@ pub trait Patient: Workload + Sized {
     fn servers(input: &Self::Input, first: NodeId, history: &History<Self>) -> Range<usize>;
 }
 
-/// The last request of a client that was answered.
-pub fn answered<W: Patient>(client: u16, history: &History<W>) -> Option<RequestId> {
-    let answers = history.answers().map(|(_, output)| W::reply(output));
-    answers.filter(|(id, reply)| id.client == client && *reply == Reply::Answer).map(|(id, _)| id).max()
+/// What all clients remember.
+#[derive(Default)]
+struct Memories {
+    clients: BTreeMap<u16, Memory>,
+    /// When each request was last made of each node, in milliseconds.
+    asked_ms: BTreeMap<(RequestId, NodeId), u64>,
+    answered: BTreeSet<RequestId>,
+    /// What was asked for and is not answered.
+    waiting: BTreeSet<RequestId>,
 }
 
-/// Whether nobody waits for an answer. Asked after each answer, and looks again only if that was not in vain.
+/// What a client remembers.
+#[derive(Clone, Default)]
+struct Memory {
+    /// The last request that is answered.
+    answered: Option<RequestId>,
+    /// What it has no answer to, and when and of whom it has last asked for that.
+    open: Option<(RequestId, u64, NodeId)>,
+    /// When it can turn to somebody who was named instead, and who that is.
+    turn: Option<(u64, NodeId)>,
+    /// Whom it has asked for it; first whom it has not asked for longest.
+    tried: Vec<NodeId>,
+}
+
+impl<W: Patient> Tally<W> for Memories {
+    fn see(&mut self, noted: &Noted<W>) {
+        match &noted.fact {
+            Fact::Asked(input) => {
+                let Some(id) = W::id(input) else { return };
+                self.asked_ms.insert((id, noted.node), noted.at_ms());
+                if !self.answered.contains(&id) {
+                    self.waiting.insert(id);
+                }
+                let client = self.clients.entry(id.client).or_default();
+                if client.answered < Some(id) {
+                    let is_again = client.open.is_some_and(|(open, ..)| open == id);
+                    client.tried.retain(|tried| is_again && *tried != noted.node);
+                    client.tried.push(noted.node);
+                    (client.open, client.turn) = (Some((id, noted.at_ms(), noted.node)), None);
+                }
+            }
+            Fact::Told(output) => {
+                let (id, reply) = W::reply(output);
+                let client = self.clients.entry(id.client).or_default();
+                if let Reply::Elsewhere(other) = reply {
+                    client.turn = other.map(|other| (noted.at_ms() + TURN_MS, other));
+                    return;
+                }
+                client.answered = client.answered.max(Some(id));
+                client.open = client.open.filter(|(open, ..)| client.answered < Some(*open));
+                self.answered.insert(id);
+                self.waiting.remove(&id);
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The last request of a client that was answered.
+pub fn answered<W: Patient>(client: u16, history: &History<W>) -> Option<RequestId> {
+    history.tally(|all: &Memories| all.clients.get(&client)?.answered)
+}
+
+/// When this request was last made of that node, in milliseconds.
+pub fn asked_ms<W: Patient>(id: RequestId, node: NodeId, history: &History<W>) -> Option<u64> {
+    history.tally(|all: &Memories| all.asked_ms.get(&(id, node)).copied())
+}
+
+/// Whether nobody waits for an answer since the last fact, which is one.
 pub fn is_everybody_answered<W: Patient>(history: &History<W>) -> bool {
     let is_reply = |fact: &Fact<W>| matches!(fact, Fact::Told(output) if W::reply(output).1 == Reply::Answer);
-    if !history.facts.last().is_some_and(|noted| is_reply(&noted.fact)) {
-        return false;
-    }
-    let asked: BTreeSet<RequestId> = history.requests().filter_map(|(_, _, input)| W::id(input)).collect();
-    let answers = history.answers().map(|(_, output)| W::reply(output));
-    let answered: BTreeSet<RequestId> =
-        answers.filter(|(_, reply)| *reply == Reply::Answer).map(|(id, _)| id).collect();
-    asked.is_subset(&answered)
+    history.facts.last().is_some_and(|noted| is_reply(&noted.fact))
+        && history.tally(|all: &Memories| all.waiting.is_empty())
 }
 
 /// A client asks, first of all this node, until it is answered, and does not ask for anything else before that. What it had no time for before
 /// a later request, it never asks for.
 pub fn ask<W: Patient>(request: W::Input, first: NodeId, history: &History<W>) -> Step<W> {
     let id = W::id(&request).expect("a client asks");
-    // The last request that is answered, what the client has no answer to, when and of whom it has last asked for it, and who was named
-    // instead; and all whom it has asked for it.
-    let (mut answered, mut open, mut turn, mut tried) = (None, None, None, Vec::new());
-    for noted in &history.facts {
-        match &noted.fact {
-            Fact::Asked(input) => {
-                if let Some(asked) = W::id(input).filter(|asked| asked.client == id.client && answered < Some(*asked)) {
-                    if open.is_none_or(|(open, _)| open != asked) {
-                        tried.clear();
-                    }
-                    tried.push(noted.node);
-                    (open, turn) = (Some((asked, noted)), None);
-                }
-            }
-            Fact::Told(output) => match W::reply(output) {
-                (told, _) if told.client != id.client => {}
-                (_, Reply::Elsewhere(other)) => turn = other.map(|other| (noted.at_ms() + TURN_MS, other)),
-                (told, Reply::Answer) => {
-                    answered = answered.max(Some(told));
-                    open = open.filter(|(open, _)| answered < Some(*open));
-                }
-            },
-            _ => {}
-        }
-    }
+    let memory = history.tally(|all: &Memories| all.clients.get(&id.client).cloned());
+    let Memory { answered, open, turn, tried } = memory.unwrap_or_default();
     let servers = W::servers(&request, first, history);
     let from = |first: NodeId| {
         servers.clone().cycle().skip(first.index() - servers.start).take(servers.len()).map(NodeId::new)
@@ -100,17 +133,16 @@ pub fn ask<W: Patient>(request: W::Input, first: NodeId, history: &History<W>) -
     let is_up = |node: &NodeId| history.view(*node, history.facts.len()).is_some();
     let next = match open {
         _ if answered >= Some(id) => return Step::Skip,
-        Some((open, _)) if open.number + PATIENCE < id.number => return Step::Skip,
-        Some((open, _)) if open < id => {
+        Some((open, ..)) if open.number + PATIENCE < id.number => return Step::Skip,
+        Some((open, ..)) if open < id => {
             return Step::Repeat { at_ms: history.now_ms + 2 * TURN_MS, node: first, request };
         }
-        Some((open, _)) if open > id => return Step::Skip,
-        Some((_, asked)) => {
-            let asked: &Noted<W> = asked;
+        Some((open, ..)) if open > id => return Step::Skip,
+        Some((_, asked_ms, asked)) => {
             // Whom it has not asked for longest: others may send it to and fro, or to somebody who is down.
-            let last = |node: &NodeId| tried.iter().rposition(|tried| tried == node).map_or(0, |place| place + 1);
-            let next = || from(asked.node).skip(1).chain([asked.node]).filter(is_up).min_by_key(last);
-            let later = || Some((asked.at_ms() + RETRY_MS, next()?));
+            let last = |node: &NodeId| tried.iter().position(|tried| tried == node);
+            let next = || from(asked).skip(1).chain([asked]).filter(is_up).min_by_key(last);
+            let later = || Some((asked_ms + RETRY_MS, next()?));
             // Who is named may be anybody, also somebody who is not to be asked for this.
             turn.filter(|(_, other)| is_up(other) && servers.contains(&other.index())).or_else(later)
         }
@@ -121,9 +153,7 @@ pub fn ask<W: Patient>(request: W::Input, first: NodeId, history: &History<W>) -
 
 /// A copy of a request comes when that was answered long ago: it was on its way all the time.
 pub fn late<W: Patient>(request: &W::Input, history: &History<W>) -> Step<W> {
-    let id = W::id(request);
-    let is_answer = |output| W::reply(output).1 == Reply::Answer && Some(W::reply(output).0) == id;
-    let is_answered = history.answers().any(|(_, output)| is_answer(output));
+    let is_answered = W::id(request).is_some_and(|id| history.tally(|all: &Memories| all.answered.contains(&id)));
     if is_answered { Step::Ask(request.clone()) } else { Step::Skip }
 }
 

@@ -5,7 +5,7 @@ use std::fmt;
 use std::ops::Range;
 
 use harness::NodeId;
-use harness::processes::{Act, Aimed, Entry, Fact, History, Loss, Noted, Schedule, Step, Who, Workload};
+use harness::processes::{Act, Aimed, Entry, Fact, History, Loss, Schedule, Step, Who, Workload};
 use render::explain::{list_in_words, thousands};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
@@ -196,11 +196,8 @@ impl Workload for Moving {
             Wish::Ask(request) => match patient::ask(Input::Request(request.clone()), first, history) {
                 Step::Repeat { at_ms, node, request } => {
                     // Two groups may name each other for a while. Nobody runs to and fro between them.
-                    let is_it = |noted: &&Noted<Moving>| {
-                        noted.node == node && matches!(&noted.fact, Fact::Asked(asked) if *asked == request)
-                    };
-                    let before = history.facts.iter().rev().find(is_it);
-                    let at_ms = before.map_or(at_ms, |before| at_ms.max(before.at_ms() + RETRY_MS / 2));
+                    let before_ms = Self::id(&request).and_then(|id| patient::asked_ms(id, node, history));
+                    let at_ms = before_ms.map_or(at_ms, |before_ms| at_ms.max(before_ms + RETRY_MS / 2));
                     // While everybody stands still, there is nobody to ask.
                     let still = history.run.extra.map(|from_ms| from_ms..history.run.heal_ms);
                     let at_ms = still.filter(|still| still.contains(&at_ms)).map_or(at_ms, |still| still.end);

@@ -136,9 +136,9 @@ fn tests(context: &Context) -> Result<Option<u64>, Failure> {
     let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
     // What a learner has not solved yet fails by design.
     let stubs: String = written.map(|chapter| format!(" --exclude {}-exercises", chapter.id)).collect();
-    // The chapters that are optimised for everybody are then compiled once, here and for all that is judged later.
-    let foundation = compile::optimise(compile::FOUNDATION);
-    let test = |words: &str| [step(&format!("test --workspace{stubs} {words}")).1, foundation.clone()].concat();
+    // The chapters are then compiled once, here and for all that is judged later.
+    let optimised = compile::optimised(context);
+    let test = |words: &str| [step(&format!("test --workspace{stubs} {words}")).1, optimised.clone()].concat();
     let built = compile::cargo(context, &Meter::new(), "", &test("--no-run"), &[])?;
     if !built.success {
         built.diagnostics.iter().for_each(|diagnostic| check::print(diagnostic.rendered()));

@@ -104,28 +104,19 @@ const PROFILE: [&str; 9] = [
     "dev.overflow-checks=true",
     "dev.debug-assertions=true",
     "dev.opt-level=0",
-    "dev.lto=false",
+    "dev.lto='off'",
     "dev.panic='unwind'",
     "test.overflow-checks=true",
     "test.debug-assertions=true",
     "test.opt-level=0",
-    "test.lto=false",
+    "test.lto='off'",
 ];
 
-/// What all chapters are built on.
-pub const FOUNDATION: [&str; 3] = ["sim", "check", "harness"];
-
-/// Arguments of cargo that have it optimise what judges, for whoever judges much. The code that is judged stays as it is for a learner, and
+/// Arguments of cargo that have it optimise all chapters, for whoever judges much. The code that is judged stays as it is for a learner, and
 /// so do all verdicts.
 pub fn optimised(context: &Context) -> Vec<String> {
-    let chapters = context.course.chapters.iter().map(|chapter| chapter.id.as_str());
-    optimise(FOUNDATION.into_iter().chain(chapters))
-}
-
-/// Arguments of cargo that have it optimise these packages.
-pub fn optimise<'a>(packages: impl IntoIterator<Item = &'a str>) -> Vec<String> {
-    let setting = |package| ["--config".to_owned(), format!("profile.dev.package.{package}.opt-level=1")];
-    packages.into_iter().flat_map(setting).collect()
+    let setting = |id: &str| ["--config".to_owned(), format!("profile.dev.package.{id}.opt-level=1")];
+    context.course.chapters.iter().flat_map(|chapter| setting(&chapter.id)).collect()
 }
 
 /// Runs cargo with `args` and reads its messages; `target` is the name of the program that is wanted.

@@ -107,7 +107,7 @@ pub const ALL: &[Kind] = &[
 impl Isolated {
     /// Of these kinds.
     pub fn from(kinds: &'static [Kind], odd: &'static [Odd]) -> Self {
-        debug_assert!(kinds.iter().all(|kind| Isolation::Snapshot.forbids(*kind)));
+        assert!(kinds.iter().all(|kind| Isolation::Snapshot.forbids(*kind)));
         Isolated { kinds, odd, log: Log::default() }
     }
 }

@@ -1,0 +1,159 @@
+//! Schedules in which somebody wants votes while a lease lasts.
+
+use harness::exercise::Draw;
+use harness::processes::{Loss, Who};
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, NodeId, Span, When};
+
+use super::{Entry, Habits, SMALL, Schedule, jumps, narrow, often, with};
+use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, lose, n, three_or_five};
+
+/// Again and again somebody comes back who has stood for election in vain, while the others have just heard from their leader. In each run they are put to
+/// another test then.
+pub fn short_leases(draw: &mut Draw) -> Schedule {
+    let nodes = three_or_five(draw);
+    let test = draw.index / 2 % 10;
+    match test {
+        1 => return cut_links(draw),
+        2 => return short_absences(draw, nodes),
+        3 => return second_lives(draw, nodes),
+        4 => return late_answers(draw, nodes),
+        5 => return close_elections(draw, nodes),
+        6 => return few_voters(draw),
+        8 => return last_words(draw),
+        9 => return late_promises(draw),
+        _ => {}
+    }
+    let mut entries = vec![asks(500, 3, 10)];
+    for from_ms in (700..3_500).step_by(700) {
+        let who = NodeId::new(draw.random.random_range(0..nodes));
+        let (at_ms, back_ms) = (about(draw, from_ms, from_ms + 100), about(draw, from_ms + 350, from_ms + 500));
+        entries.push(lose(at_ms, Who::Node(who), Loss::CutOff(0), back_ms - at_ms));
+        for node in (0..nodes).map(NodeId::new).filter(|node| *node != who) {
+            let then_ms = about(draw, back_ms, back_ms + 60);
+            if test == 0 {
+                // They forget whom they have heard, or when that was.
+                entries.push(crash(then_ms, Who::Node(node), 2));
+            }
+        }
+        if test == 7 {
+            // The leader has a single follower left.
+            entries.push(lose(back_ms, Who::Leader, Loss::CutOff(1), 500));
+        }
+    }
+    with(often(draw), raft::schedule(nodes, 4_000, entries))
+}
+
+/// One link after another is cut. Who can't hear its leader stands for election again and again, and the third hears both; and their wall clocks jump.
+fn cut_links(draw: &mut Draw) -> Schedule {
+    let mut entries = jumps(draw, 3, 15, Span::new(700, 4_300));
+    for (from_ms, link) in (700..4_300).step_by(600).zip([(1, 2), (2, 3), (3, 1)].into_iter().cycle()) {
+        let (a, b, period_ms) = (n(link.0), n(link.1), 600);
+        entries.push(Fault::Flapping { a, b, period_ms, span: Span::new(from_ms, from_ms + period_ms) }.into());
+    }
+    with(often(draw), raft::schedule(3, 4_300, entries))
+}
+
+/// A leader is back when others are about to elect another. Messages take long, so there is time for a heartbeat between whatever they ask each other first
+/// and their votes.
+fn short_absences(draw: &mut Draw, nodes: usize) -> Schedule {
+    let mut entries = vec![Fault::Jittery { up_to_ms: 70, span: Span::new(600, FOR_GOOD_MS) }.into()];
+    entries.extend(
+        (700..5_000).step_by(400).map(|at_ms| lose(at_ms, Who::Leader, Loss::CutOff(0), about(draw, 160, 260))),
+    );
+    with(often(draw), raft::schedule(nodes, 5_200, entries))
+}
+
+/// Somebody misses its leader for a moment, and asks the only one that would vote for it. That one's answers take long, so it may have heard its leader again by
+/// then.
+fn late_promises(draw: &mut Draw) -> Schedule {
+    let cut = |from, to, span| Fault::OneWay { from: vec![n(from)], to: vec![n(to)], span }.into();
+    let later = Span::new(800, FOR_GOOD_MS);
+    let mut entries = vec![
+        // The first node leads, for the second one lacks this command, and then the last one lacks what those two have.
+        asks(600, 1, 0),
+        crash(0, Who::Node(n(2)), 850),
+        crash(800, Who::Node(n(3)), 700),
+        cut(1, 3, later),
+        cut(3, 1, later),
+        Fault::SlowLink { from: n(3), to: n(2), by_ms: 60, span: later }.into(),
+    ];
+    // Whoever is impatient is elected in the longer ones.
+    for (from_ms, least_ms) in (1_700..4_900).step_by(400).zip((210..).step_by(10)) {
+        entries.push(cut(1, 2, Span::new(from_ms, from_ms + about(draw, least_ms, least_ms + 30))));
+    }
+    with(often(draw), raft::schedule(3, 5_100, entries))
+}
+
+/// What a leader is answered comes late: it has asked again since, in vain, and another may have been elected.
+fn late_answers(draw: &mut Draw, nodes: usize) -> Schedule {
+    let mut entries = Vec::new();
+    for from_ms in (700..3_500).step_by(700) {
+        entries.push(lose(from_ms, Who::Leader, Loss::Behind(about(draw, 250, 450)), 50));
+        entries.push(lose(from_ms + 50, Who::Leader, Loss::CutOff(0), 500));
+    }
+    with(often(draw), raft::schedule(nodes, 4_000, entries))
+}
+
+/// Somebody has a command that the others lack, and refuses them its vote. So it may stand for election when one of them has just been elected, and those who
+/// voted for that one have heard of no leader yet.
+fn close_elections(draw: &mut Draw, nodes: usize) -> Schedule {
+    let mut entries = vec![Fault::Jittery { up_to_ms: 40, span: Span::new(600, FOR_GOOD_MS) }.into()];
+    for from_ms in (700..3_500).step_by(550) {
+        entries.push(lose(from_ms, Who::Leader, Loss::CutOff(nodes / 4), 20));
+        entries.push(asks(from_ms + 1, 1, 0));
+        entries.push(crash(from_ms + 10, Who::Leader, 5));
+    }
+    with(often(draw), raft::schedule(nodes, 4_000, entries))
+}
+
+/// Leaders crash, and some lead again soon, when others still hear what they said before.
+fn second_lives(draw: &mut Draw, nodes: usize) -> Schedule {
+    let mut entries: Vec<_> = (800..3_500).step_by(600).map(|at_ms| crash(at_ms, Who::Leader, 2)).collect();
+    for link in 0..nodes * nodes {
+        let (from, to) = (NodeId::new(link % nodes), NodeId::new(link / nodes));
+        let again = |nth| Fault::Duplicate { from, to, nth, after_ms: about(draw, 250, 600) }.into();
+        entries.extend((5..60).step_by(4).map(again));
+    }
+    with(often(draw), raft::schedule(nodes, 4_000, entries))
+}
+
+/// Somebody is behind, and the last thing that it hears from its leader is what it lacks: a state, or many entries, which take a while. Then it is asked for its
+/// vote by the other follower, which was out of reach and lacks nothing.
+fn last_words(draw: &mut Draw) -> Schedule {
+    let mut entries = Vec::new();
+    for from_ms in (700..5_000).step_by(1_200) {
+        let span = Span::new(from_ms + 120, from_ms + 600);
+        entries.extend(narrow(span));
+        entries.extend([
+            lose(from_ms, Who::Follower, Loss::CutOff(0), 130),
+            asks(from_ms + 5, 16, 0),
+            // Both are on one side.
+            lose(from_ms + 60, Who::Leader, Loss::CutOff(1), 125),
+            lose(from_ms + about(draw, 180, 190), Who::Leader, Loss::CutOff(0), 400),
+        ]);
+    }
+    let habits = if draw.index.is_multiple_of(2) {
+        Habits { every: 4, size_bytes: 400, ..SMALL }
+    } else {
+        Habits { every: 1_000, command_bytes: 20, ..SMALL }
+    };
+    with(habits, raft::schedule(3, 5_500, entries))
+}
+
+/// Two of five are down, so the votes of all others are wanted, again and again. Some get lost, and some come twice; or one node is so far away that its votes
+/// come when their term is over.
+fn few_voters(draw: &mut Draw) -> Schedule {
+    let down = |number| Fault::Crash { node: n(number), when: When::At(0), back_after_ms: None, keep: Keep::Nothing };
+    let span = Span::new(0, FOR_GOOD_MS);
+    let mut entries: Vec<Entry> = vec![down(1).into(), down(2).into(), Fault::Duplicating { percent: 80, span }.into()];
+    if draw.index.is_multiple_of(2) {
+        entries.push(Fault::Lossy { percent: 30, span }.into());
+    } else {
+        let slow = |(from, to)| Fault::SlowLink { from: n(from), to: n(to), by_ms: 170, span }.into();
+        entries.extend([(3, 5), (5, 3), (4, 5), (5, 4)].map(slow));
+    }
+    entries.extend((800..3_800).step_by(400).map(|at_ms| crash(at_ms, Who::Leader, 2)));
+    with(often(draw), raft::schedule(5, 4_000, entries))
+}

@@ -414,7 +414,15 @@ pub fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
 pub fn count_states(seen: &History<OnTop>, evidence: &mut Evidence) {
     let is_cut = |change: &Change<'_, OnTop>| change.now.log.cut.0 > change.before.log.cut.0;
     evidence.count_many(CUT, changes(seen).iter().filter(|change| is_cut(change)).count() as u64);
-    let is_sent = |fact: &Fact<OnTop>| matches!(fact, Fact::Told(Output::State(..)));
-    let sent = seen.facts.iter().filter(|noted| noted.on_arrival && is_sent(&noted.fact)).count();
-    evidence.count_many(SENT_STATE, sent as u64);
+    // By node that is up, how far its state went at boot. The service may be told of a later one at any time after it has arrived.
+    let mut booted = vec![None; seen.run.nodes];
+    for noted in &seen.facts {
+        let booted = &mut booted[noted.node.index()];
+        match &noted.fact {
+            Fact::Crashed => *booted = None,
+            Fact::Shows(view) => *booted = booted.or(Some(view.raft.log.cut.0)),
+            Fact::Told(Output::State(index, _)) if booted.is_some_and(|own| own < *index) => evidence.count(SENT_STATE),
+            _ => {}
+        }
+    }
 }

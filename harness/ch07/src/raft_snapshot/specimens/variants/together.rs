@@ -1,5 +1,6 @@
 //! One timer ticks. Whoever lacks something is sent all of it in one message, a state with the entries behind it, until it has acknowledged that. On the disk
 //! each entry is a value of its own, and what goes is removed one by one. In memory nothing goes before the next crash, so most who were away need no state.
+//! The service is told of entries and states with the next tick, and not when they arrive.
 
 use std::collections::BTreeMap;
 
@@ -98,13 +99,14 @@ impl Process for Node {
         }
         context.disk().sync();
         node.be_patient(context);
-        node.tell(last, context);
+        node.commit(last, context);
         context.set_timer((), TICK_MS);
         node
     }
 
     fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
         context.set_timer((), TICK_MS);
+        self.tell(context);
         let now_ms = context.elapsed_ms();
         match self.role {
             Role::Leader => self.lead(now_ms >= self.beats_ms, context),
@@ -175,7 +177,7 @@ impl Process for Node {
                 }
                 let (is_so, upto) = self.take(before, entries, context);
                 context.send(from, Message::Have { term, is_so, upto, at_ms });
-                self.tell(if is_so { commit.min(upto) } else { 0 }, context);
+                self.commit(if is_so { commit.min(upto) } else { 0 }, context);
             }
             Message::Have { is_so, upto, at_ms, .. } if self.role == Role::Leader => {
                 let other = self.others.get_mut(&from).expect("it is another node");
@@ -324,22 +326,25 @@ impl Node {
         self.free_ms = self.free_ms.max(confirmed_ms.map_or(0, |at_ms| at_ms + LEASE_MS + 1));
         self.report(Standing { confirmed_ms, ..self.standing }, context);
         if has[most] > self.standing.committed && self.term_of(has[most]) == Some(self.ballot.0) {
-            self.tell(has[most], context);
+            self.commit(has[most], context);
             self.beats_ms = 0;
         }
     }
 
-    fn tell(&mut self, upto: Index, context: Ctx<'_, '_>) {
+    fn commit(&mut self, upto: Index, context: Ctx<'_, '_>) {
         let committed = self.standing.committed.max(upto).max(self.state.0);
+        self.report(Standing { committed, ..self.standing }, context);
+    }
+
+    fn tell(&mut self, context: Ctx<'_, '_>) {
         if self.told < self.state.0 {
             self.told = self.state.0;
             context.output(Told::State(self.told, self.state.2.clone()));
         }
-        for (index, entry) in self.log.range(self.told + 1..committed + 1) {
+        for (index, entry) in self.log.range(self.told + 1..self.standing.committed + 1) {
             self.told = *index;
             context.output(Told::Entry(*index, entry.command.clone()));
         }
-        self.report(Standing { committed, ..self.standing }, context);
     }
 }
 

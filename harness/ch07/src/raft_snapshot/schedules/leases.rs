@@ -15,6 +15,7 @@ pub fn short_leases(draw: &mut Draw) -> Schedule {
     let nodes = three_or_five(draw);
     let test = draw.index / 2 % 10;
     match test {
+        0 | 7 if nodes == 3 => return sleepers(draw),
         1 => return cut_links(draw),
         2 => return short_absences(draw, nodes),
         3 => return second_lives(draw, nodes),
@@ -43,6 +44,22 @@ pub fn short_leases(draw: &mut Draw) -> Schedule {
         }
     }
     with(often(draw), raft::schedule(nodes, 4_000, entries))
+}
+
+/// A follower misses its leader and stands still until its patience is over. So it is known when it asks for votes, and no heartbeat has come first that would
+/// end a PreVote. Its leader was confirmed a moment ago; every other time it has crashed since, and the lease from its boot is nearly over.
+fn sleepers(draw: &mut Draw) -> Schedule {
+    let mut entries = vec![asks(500, 3, 10)];
+    for (round, from_ms) in (650..3_500).step_by(900).enumerate() {
+        let wakes_ms = from_ms + about(draw, 460, 510);
+        entries.push(lose(from_ms, Who::Follower, Loss::CutOff(0), wakes_ms - from_ms));
+        // What is on its way arrives first.
+        entries.push(lose(from_ms + 15, Who::Follower, Loss::Pause, wakes_ms - from_ms - 15));
+        if round.is_multiple_of(2) == draw.index.is_multiple_of(4) {
+            entries.push(crash(wakes_ms - about(draw, 100, 120), Who::Leader, 2));
+        }
+    }
+    with(often(draw), raft::schedule(3, 4_000, entries))
 }
 
 /// One link after another is cut. Who can't hear its leader stands for election again and again, and the third hears both; and their wall clocks jump.

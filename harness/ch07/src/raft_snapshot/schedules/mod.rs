@@ -191,7 +191,7 @@ fn many_elections() -> Schedule {
         Fault::Crash { node: n(number), when: When::At(at_ms), back_after_ms, keep: Keep::Nothing }.into()
     };
     // It comes late, so it does not lead.
-    let mut entries = vec![crash(3, 0, Some(600)), crash(1, 3_000, None), crash(2, 3_000, None)];
+    let mut entries = vec![crash(3, 0, Some(600)), crash(1, 3_100, None), crash(2, 3_100, None)];
     entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, 3_000) }.into());
     for from_ms in (800..2_800).step_by(250) {
         entries.extend([lose(from_ms, Who::Node(n(3)), Loss::CutOff(0), 100), asks(from_ms + 10, 20, 0)]);
@@ -200,15 +200,17 @@ fn many_elections() -> Schedule {
 }
 
 /// A follower is back for a moment again and again, and is given another state each time. It crashes while it writes that, and what it would have done last is
-/// left undone.
+/// left undone. The other follower boots between any two states, so whatever a boot leaves behind adds up.
 fn half_lives(draw: &mut Draw) -> Schedule {
     let crash =
         |when, back_after_ms, keep| Fault::Crash { node: n(3), when, back_after_ms: Some(back_after_ms), keep }.into();
     // It comes late, so it does not lead.
     let mut entries = vec![crash(When::At(0), about(draw, 600, 700), Keep::Nothing)];
-    entries.extend((700..3_700).step_by(150).map(|at_ms| asks(at_ms, 20, 0)));
+    for at_ms in (700..3_700).step_by(150) {
+        entries.extend([asks(at_ms, 20, 0), raft::crash(at_ms + 120, Who::Follower, 3)]);
+    }
     entries.extend((1..=13).map(|nth| crash(When::BeforeSync(nth), 100, Keep::First(3))));
-    with(Habits { command_bytes: 20, ..SELDOM }, raft::schedule(3, 5_500, entries))
+    with(Habits { command_bytes: 20, ..SELDOM }, raft::schedule(3, 5_300, entries))
 }
 
 /// One node after another is cut off and needs a state when it comes back, and what it is sent at first comes when it has long gone on. If it still leads

@@ -511,11 +511,13 @@ fn narrow(span: Span) -> impl Iterator<Item = Entry> {
     (1..=3).map(move |number| Fault::Narrow { node: n(number), bytes_per_s: 4_000, span }.into())
 }
 
-/// Somebody comes back who needs a state, over links that carry few bytes a second. Its leader has known for a while that it does. In some runs it has a newer one
+/// Somebody comes back who needs a state, over links that carry few bytes a second. In some runs its leader has a newer one
 /// when the first has arrived, and after that nothing more happens.
 pub fn narrow_links(draw: &mut Draw) -> Schedule {
-    if draw.index == 4 {
-        return nobody_behind();
+    match draw.index {
+        2 => return long_silence(draw),
+        4 => return nobody_behind(),
+        _ => {}
     }
     let back_ms = about(draw, 2_000, 2_200);
     let last =
@@ -524,6 +526,14 @@ pub fn narrow_links(draw: &mut Draw) -> Schedule {
     let forget = crash(1_150, Who::Everybody, 20);
     let entries = [crash(0, Who::Node(n(3)), back_ms), asks(1_000, 60, 0), forget, last];
     with(SELDOM, raft::schedule(3, 4_900, entries.into_iter().chain(narrow(Span::new(1_500, FOR_GOOD_MS))).collect()))
+}
+
+/// As in [`narrow_links`], but the leader has known for seconds that a state is needed, and nobody has answered. What it has sent meanwhile may still fill the link.
+fn long_silence(draw: &mut Draw) -> Schedule {
+    let away = crash(0, Who::Node(n(3)), about(draw, 3_300, 3_400));
+    // The second leader lets go of the entry with which it began, so it needs no answer to know.
+    let entries = [away, asks(600, 60, 0), crash(750, Who::Everybody, 20), asks(800, 21, 0)];
+    with(SELDOM, raft::schedule(3, 4_900, entries.into_iter().chain(narrow(Span::new(1_300, FOR_GOOD_MS))).collect()))
 }
 
 /// Links that carry few bytes a second when everybody has everything, and there is much behind the last state.

@@ -1,6 +1,6 @@
 //! The contract of `raft_snapshot`.
 //!
-//! All times are milliseconds of virtual time. Messages, timers and what is on the disk are yours to design.
+//! All times are milliseconds of virtual time. Messages, timers and the disk are yours to design.
 
 use std::fmt;
 
@@ -14,52 +14,50 @@ use crate::raft::{Role, Term};
 /// A node of the log that [`replicated_kv`](crate::replicated_kv) stands on: Raft that lives without the beginning of
 /// its log ([Ongaro & Ousterhout 2014][paper], §7).
 ///
-/// On top of each node runs a service, which is played here. It [asks](Ask) for entries and [is told](Told) what is
-/// committed. Of all entries up to one that it was told of it hands its node the *state* to which they have led
-/// ([`Ask::Keep`]), right after the handler that told it: after each entry or every few, in long runs after every 20th,
-/// and each node at other indices. Nobody needs these entries any more. Commands and states may be empty.
+/// On each node a service [asks](Ask) for entries and [is told](Told) what is committed. Right after a handler that told
+/// it of an entry, it may hand over the *state* up to there ([`Ask::Keep`]): after each entry or every few, in long runs
+/// after every 20th, and on each node at other indices. Commands and states may be empty.
 ///
-/// There are 3 or 5 nodes, all of them [members](Group::members) of the log. When things go wrong, messages get lost,
-/// come twice, or come up to 3,000 ms late.
+/// There are 3 or 5 nodes, all [members](Group::members). Messages may get lost, come twice, or come up to 3,000 ms late.
 ///
 /// # What is promised
 ///
-/// **It is a Raft.** All that [`raft`](crate::raft::Raft) promises holds here, too, but for what follows; and so does
-/// its bound on messages.
+/// **It is a Raft.** All that [`raft`](crate::raft::Raft) promises holds, with its bound on messages, but for what follows.
 ///
 /// **The service is told the truth.**
 /// - After each boot it is told every entry once and in order, from index 1 on, blank ones included. A state
-///   ([`Told::State`]) may take the place of all entries up to its index, if it goes further than what the service was
-///   told.
+///   ([`Told::State`]) may take the place of all entries up to its index, if it goes further than all told so far.
 /// - Asked to [propose](Ask::Propose), a leader appends the entry and says in the same handler at which index
 ///   ([`Told::Proposed`]). Any other node says nothing, and the entry gets into no log.
-/// - After each handler the last [`Standing`](shared_log::Standing) that it was told is true. `leader` is this node if,
-///   and only if, it leads; then `since` is the index of the blank entry with which each leader begins its term. Any
+/// - After each handler the last [`Standing`](shared_log::Standing) that it was told is true. `leader` is this node
+///   exactly if it leads; then `since` is the index of the blank entry with which each leader begins its term. Any
 ///   other node names the leader when things have been calm for 500 ms; its `since` and `confirmed_ms` mean nothing.
 ///   Everything up to `committed` is committed, and the service was told of no more than that, a state at boot included.
 /// - Nobody else is elected in a later term until [`LEASE_MS`](shared_log::LEASE_MS) (150 ms) after a leader's
-///   `confirmed_ms`. So nobody votes, not even for itself, for so long after it booted, heard from its leader, or was
-///   confirmed as one. Clocks differ, so 2 ms less will do.
-/// - While a majority is up and nothing else fails, a leader's `confirmed_ms` is never older than 100 ms, but for the
-///   first 100 ms after its election.
+///   `confirmed_ms`. So nobody votes, not even for itself, for so long after it booted, after it heard from its leader,
+///   or after its own `confirmed_ms` (not the arrival of the answer). 2 ms less will do. Where a clock runs twice as
+///   fast, no lease is promised.
+/// - While a majority is up and nothing else fails, a leader's `confirmed_ms` is at most 100 ms old, from
+///   100 ms after its election on.
 ///
 /// **The log is cut.**
 /// - A state takes the place of all entries up to its index, and gives way only to one that goes further. What follows
 ///   it stays if the log had the last entry of the state, in the same term, and goes if it had not.
 /// - What was cut counts: in elections, and where logs are compared.
 /// - [`state`](RaftSnapshot::state) and [`entry`](RaftSnapshot::entry) say after a crash what they said before.
-/// - If states have 400 bytes and commands 20, and there is a state for every 20 entries, a disk has at most 2,000
+/// - With commands of 20 bytes and a state of 400 bytes for every 20 entries, a disk has at most 2,000
 ///   bytes from 500 ms after the last command on, however long its node lives.
 ///
 /// **Who is far behind is sent a state.**
 /// - A node that lacks up to 150 entries which nobody has any more has caught up 1,000 ms after the leader reaches it.
-/// - If it needs a state of 400 bytes, and links carry 4,000 bytes a second, 1,500 ms are enough, and nobody stands for
-///   election meanwhile.
+/// - If it needs a state of 400 bytes, and links carry 4,000 bytes a second, 1,500 ms are enough, however long it was
+///   away, and nobody begins a term meanwhile (a PreVote begins none). A message has the size of its `postcard` encoding,
+///   and waits behind all that was sent before, even to a node that was down.
 ///
 /// # What is left free
 ///
-/// What `raft` leaves free, how a state travels, and what comes first in a handler: an entry, a `Standing` or a
-/// `Proposed`. A heartbeat every 50 ms and an election after 200 to 400 ms without a leader suit the network.
+/// What `raft` leaves free, how and how often a state is sent, and the order of what is told in a handler. A
+/// heartbeat every 50 ms and an election after 200 to 400 ms without a leader suit the network.
 ///
 /// [paper]: https://raft.github.io/raft.pdf
 pub trait RaftSnapshot: Process<Config = Group, Input = Ask<Bytes, Bytes>, Output = Told<Bytes, Bytes>> {

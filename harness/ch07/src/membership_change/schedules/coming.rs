@@ -1,0 +1,118 @@
+//! Schedules about a node that is to come: it is slow, silent or gone, or it is needed before it knows.
+
+use harness::exercise::Draw;
+use harness::processes::{self, Who};
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, Span, When};
+
+use super::{CHANGE_MS, NODES, Schedule, hasty, slow_links, wish, with};
+use crate::membership_change::workload::Wish;
+use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, n};
+use crate::raft::voters::Voters;
+use crate::raft::workload::Next;
+
+/// A node that is to come can't be reached while it gets the log, for a moment or for longer. The leader stays, has nothing else to say, and clients go on asking.
+pub fn unheard_newcomers(draw: &mut Draw) -> Schedule {
+    let (at_ms, new) = (about(draw, 900, 1_000), n(NODES));
+    let from_ms = at_ms + about(draw, 0, 15);
+    let away_ms = if draw.index % 3 == 2 { 1_500 } else { about(draw, 25, 50) };
+    let away = Fault::Partition { side: vec![new], span: Span::new(from_ms, from_ms + away_ms) };
+    let (members, heal_ms) = (Voters::everybody(draw.random.random_range(1..=3)), from_ms + away_ms + 5);
+    let mut schedule = with(members, raft::schedule(NODES, heal_ms + CHANGE_MS, vec![away.into(), asks(600, 5, 20)]));
+    schedule.setup.heal_ms = heal_ms;
+    let members = Wish::Members(members.toggled(new));
+    schedule.entries.extend([wish(members, at_ms, heal_ms - at_ms), wish(members, heal_ms, CHANGE_MS)]);
+    schedule
+}
+
+/// One comes when there is a long log, and while there are always commands under way that it lacks.
+pub fn addition_under_load(draw: &mut Draw) -> Schedule {
+    let (first, at_ms) = (draw.random.random_range(1..=3), about(draw, 800, 900));
+    let entries = slow_links(first + 1).chain([asks(600, 150, 0), asks(at_ms, 205, 10)]).collect();
+    let mut schedule = with(Voters::everybody(first), raft::schedule(NODES, at_ms + 2_300, entries));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(first + 1)), at_ms + 10, 2_050));
+    schedule
+}
+
+/// A sole member needs the vote of a node that does not know why.
+pub fn newly_needed(draw: &mut Draw) -> Schedule {
+    unheard_addition(draw.index / 4, Vec::new())
+}
+
+/// And whoever has given that vote crashes while the term lasts.
+pub fn votes_of_strangers(draw: &mut Draw) -> Schedule {
+    unheard_addition(draw.index, vec![crash(2_050, Who::Node(n(2)), 5)])
+}
+
+/// A sole member writes down that another one comes, and crashes before it has told anybody.
+fn unheard_addition(nth: u64, later: Vec<processes::Entry<Next>>) -> Schedule {
+    // Before that there are a vote and a command, and perhaps an entry or two more.
+    let when = When::AfterSync(3 + (nth % 4) as u32);
+    let silent = Fault::Crash { node: n(1), when, back_after_ms: Some(20), keep: Keep::Nothing }.into();
+    let entries = [asks(600, 1, 0), silent].into_iter().chain(later).collect();
+    let mut schedule = with(Voters::everybody(1), raft::healed(NODES, 2_100, entries));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(2)), 700, 1_000));
+    schedule
+}
+
+/// A member can't be reached while two others come, and then those are lost who were there with it. Nobody is elected without its vote, and all who
+/// can be are strangers to it.
+pub fn only_strangers_left(draw: &mut Draw) -> Schedule {
+    // Who stands in vain in the meantime is soon in a later term than all others, and those have to get there first.
+    let lost_ms = about(draw, 1_900, 2_000);
+    let away = Fault::Partition { side: vec![n(3)], span: Span::new(about(draw, 900, 1_000), lost_ms + 100) };
+    let lost = [1, 2].map(|node| {
+        Fault::Crash { node: n(node), when: When::At(lost_ms), back_after_ms: None, keep: Keep::Nothing }.into()
+    });
+    let entries = [away.into(), asks(600, 5, 20)].into_iter().chain(lost).collect();
+    let mut schedule = with(Voters::everybody(3), raft::schedule(NODES, lost_ms + 3_300, entries));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(NODES)), 1_000, 800));
+    schedule
+}
+
+/// A member is down for good, and a node is to be added that has an empty log: it is down as well, or can only be reached slowly. It may lack hardly
+/// anything, and is as far away. Or it could be reached until shortly before, and may have the log.
+pub fn late_newcomers(draw: &mut Draw) -> Schedule {
+    let new = n(4);
+    let far = match draw.index % 3 {
+        0 => Fault::Crash { node: new, when: When::At(0), back_after_ms: None, keep: Keep::Nothing },
+        1 => Fault::Partition { side: vec![new], span: Span::new(850, FOR_GOOD_MS) },
+        _ => Fault::Narrow { node: new, bytes_per_s: 2_000, span: Span::new(0, FOR_GOOD_MS) },
+    };
+    let commands = if draw.index == 3 { about(draw, 0, 8) } else { 150 };
+    let entries =
+        vec![far.into(), asks(700, commands, 0), crash(900, Who::Follower, FOR_GOOD_MS), asks(1_300, 28, 100)];
+    let mut schedule = with(Voters::everybody(3), raft::schedule(NODES, 4_600, entries));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(4)), 1_250, 3_000));
+    schedule
+}
+
+/// A node that can't be reached is to be added to a sole member, which needs nobody else.
+pub fn silent_newcomer(draw: &mut Draw) -> Schedule {
+    let silent = Fault::Partition { side: vec![n(2)], span: Span::new(about(draw, 700, 1_300), FOR_GOOD_MS) };
+    let mut schedule =
+        with(Voters::everybody(1), raft::schedule(NODES, 3_300, vec![silent.into(), asks(1_350, 15, 90)]));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(2)), 1_310, 1_900));
+    schedule
+}
+
+/// One of four members is down, one is to go, and another node is to come, which has the log before that change is made, and is gone by then: without
+/// it there would be no majority.
+pub fn gone_newcomer(draw: &mut Draw) -> Schedule {
+    let (at_ms, new) = (about(draw, 1_700, 1_750), n(NODES));
+    // Its leader needs this one's answer, and goes on hearing from it.
+    let slow = Fault::SlowLink { from: n(2), to: n(1), by_ms: 200, span: Span::new(at_ms - 10, at_ms + 500) };
+    let lost = [(n(3), 1_500), (new, at_ms + about(draw, 40, 50))].map(|(node, at_ms)| {
+        Fault::Crash { node, when: When::At(at_ms), back_after_ms: None, keep: Keep::Nothing }.into()
+    });
+    let entries = [slow.into(), asks(600, 5, 20), asks(at_ms + 600, 10, 50)].into_iter().chain(lost).collect();
+    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, at_ms + 1_700, entries));
+    let left = Voters::everybody(3);
+    schedule.entries.extend([
+        wish(Wish::Members(Voters::everybody(4)), 450, 1_000),
+        hasty(Wish::Members(left), at_ms, 1, 1),
+        hasty(Wish::Members(left.toggled(new)), at_ms + 1, 35, 7),
+    ]);
+    schedule
+}

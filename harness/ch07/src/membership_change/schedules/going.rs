@@ -1,0 +1,179 @@
+//! Schedules about a node that is to go: it leads, it does not hear of that, or it comes back.
+
+use harness::exercise::Draw;
+use harness::processes::{Loss, Who};
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, Span, When};
+
+use super::{CHANGE_MS, NODES, Schedule, hasty, slow_links, successor, wish, with};
+use crate::membership_change::workload::Wish;
+use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};
+use crate::raft::voters::Voters;
+
+/// The leader is lost when only the follower that it removes has heard of that: nobody else can be elected, and it has to go in the end.
+fn removed_heir(draw: &mut Draw) -> Schedule {
+    let at_ms = about(draw, 1_300, 1_350);
+    let unheard = Fault::OneWay { from: vec![n(1)], to: vec![n(3), n(4)], span: Span::new(at_ms, at_ms + 80) };
+    let entries =
+        vec![unheard.into(), asks(600, 5, 20), crash(at_ms + 75, Who::Node(n(1)), FOR_GOOD_MS), asks(2_000, 10, 100)];
+    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, 4_500, entries));
+    let all = Voters::everybody(4);
+    schedule
+        .entries
+        .extend([wish(Wish::Members(all), 450, 800), wish(Wish::Members(all.toggled(n(2))), at_ms + 1, 60)]);
+    schedule
+}
+
+/// The leader gets no answers any more but those of nodes that are to come, and is asked for them and to remove others, or itself.
+pub fn unanswered(draw: &mut Draw) -> Schedule {
+    let (at_ms, members) = (about(draw, 1_300, 1_350), Voters::everybody(3));
+    let (span, new) = (Span::new(at_ms, at_ms + 1_300), Voters::default().toggled(n(4)).toggled(n(5)));
+    let (silence, wanted) = match draw.index % 3 {
+        0 => (Fault::Partition { side: vec![n(1), n(4)], span }, members.toggled(n(1)).toggled(n(4))),
+        1 => (Fault::Partition { side: vec![n(1), n(4), n(5)], span }, new.toggled(n(1))),
+        _ => (Fault::OneWay { from: (2..=NODES).map(n).collect(), to: vec![n(1)], span }, members.toggled(n(1))),
+    };
+    let mut schedule = with(
+        Voters::everybody(1),
+        raft::schedule(NODES, at_ms + 1_300, vec![silence.into(), asks(at_ms + 200, 20, 50)]),
+    );
+    schedule.entries.extend([wish(Wish::Members(members), 450, 800), hasty(Wish::Members(wanted), at_ms + 1, 100, 7)]);
+    schedule
+}
+
+/// Nothing fails. The leader goes and comes back, and then a follower does.
+pub fn there_and_back(draw: &mut Draw) -> Schedule {
+    let (all, gone) = (Voters::everybody(3), n(draw.random.random_range(2..=3)));
+    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, 3_500, vec![asks(600, 70, 40)]));
+    let wishes = [(all, 450), (all.toggled(n(1)), 1_000), (all, 1_500), (all.toggled(gone), 2_500), (all, 2_800)];
+    schedule.entries.extend(wishes.map(|(members, at_ms)| wish(Wish::Members(members), at_ms, 300)));
+    schedule
+}
+
+/// A follower goes while there are always commands under way.
+pub fn removal_under_load(draw: &mut Draw) -> Schedule {
+    let at_ms = about(draw, 1_000, 1_100);
+    let entries = slow_links(3).chain([asks(at_ms, 205, 10)]).collect();
+    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, at_ms + 2_300, entries));
+    let wishes = [(Voters::everybody(3), 450, 500), (Voters::everybody(2), at_ms + 30, 2_050)];
+    schedule.entries.extend(wishes.map(|(members, at_ms, for_ms)| wish(Wish::Members(members), at_ms, for_ms)));
+    schedule
+}
+
+/// The leader is asked to remove itself, while it is asked for commands. One of those that stay may be down for good.
+pub fn leaving_leaders(draw: &mut Draw) -> Schedule {
+    match draw.index {
+        6 => return removed_heir(draw),
+        8.. => return unanswered(draw),
+        _ => {}
+    }
+    let one_is_down = draw.index % 4 == 3;
+    let members = Voters::everybody(draw.random.random_range(if one_is_down { 4 } else { 2 }..=NODES));
+    let at_ms = about(draw, 900, 1_200);
+    let mut entries = vec![asks(at_ms - 15, 25, about(draw, 2, 5)), asks(at_ms + 300, 15, 60)];
+    if draw.index == 0 {
+        // There is always something under way.
+        entries = slow_links(NODES).chain([asks(at_ms - 15, 125, 10)]).collect();
+    }
+    entries.extend(one_is_down.then(|| crash(800, Who::Follower, FOR_GOOD_MS)));
+    let mut schedule = with(members, raft::schedule(NODES, at_ms + CHANGE_MS, entries));
+    schedule.entries.push(wish(Wish::Without, at_ms, CHANGE_MS));
+    schedule
+}
+
+/// One of two members is asked to remove itself when it can't reach the other, and crashes: nobody else knows that it is to go, and nobody can be elected
+/// without it.
+pub fn last_to_know(draw: &mut Draw) -> Schedule {
+    let (at_ms, for_ms) = (about(draw, 900, 1_200), about(draw, 5, 400));
+    let alone = raft::lose(at_ms, Who::Leader, Loss::CutOff(0), 20);
+    let entries = vec![asks(700, 5, 20), alone, crash(at_ms + 10, Who::Leader, for_ms)];
+    let mut schedule = with(Voters::everybody(2), raft::healed(NODES, 1_700, entries));
+    schedule.entries.push(wish(Wish::Without, at_ms + 5, 1));
+    schedule
+}
+
+/// The last member can't be reached from the beginning, and is removed before it can. Its clock may run fast, and those who are left
+/// crash now and then.
+fn removed_unheard(draw: &mut Draw, end_ms: u64) -> Schedule {
+    let (members, gone) = (Voters::everybody(NODES), n(NODES));
+    let back_ms = about(draw, 2_200, 2_600);
+    let mut entries = vec![Fault::Partition { side: vec![gone], span: Span::new(0, back_ms) }.into(), asks(700, 5, 20)];
+    if draw.index.is_multiple_of(2) {
+        entries.push(Fault::Drift { node: gone, ppm: 1_000_000 }.into());
+    }
+    for at_ms in [3_300, 3_800, 4_300] {
+        entries.push(crash(about(draw, at_ms, at_ms + 300), Who::Follower, about(draw, 2, 60)));
+    }
+    let mut schedule = with(members, raft::schedule(NODES, end_ms, entries));
+    schedule.entries.push(wish(Wish::Members(members.toggled(gone)), 1_000, 2_050));
+    schedule
+}
+
+/// The sole member makes way for another one, which leads the next members, is cut off, and is removed.
+fn removed_leader(draw: &mut Draw) -> Schedule {
+    let (all, led) = (Voters::everybody(NODES).toggled(n(1)), n(2));
+    let span = Span::new(about(draw, 2_500, 2_700), about(draw, 4_300, 4_500));
+    let entries = vec![Fault::Partition { side: vec![led], span }.into(), asks(700, 5, 20)];
+    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, 6_000, entries));
+    let wishes = [(successor(), 500, 600), (all, 1_300, 1_200), (all.toggled(led), 3_300, 1_000)];
+    schedule.entries.extend(wishes.map(|(members, at_ms, for_ms)| wish(Wish::Members(members), at_ms, for_ms)));
+    schedule
+}
+
+/// Who was removed without hearing of it is back. It may have led before. Or a member was down meanwhile, so that its log does not know of that, and it
+/// crashes again and again before the leader can tell it.
+pub fn strangers(draw: &mut Draw) -> Schedule {
+    if draw.index == 3 {
+        return removed_leader(draw);
+    }
+    let mut schedule = removed_unheard(draw, 6_500);
+    let (down_ms, up_ms) = (about(draw, 600, 900), about(draw, 2_650, 2_750));
+    let crashes = [(When::At(down_ms), up_ms - down_ms), (When::Every(25, Span::new(up_ms + 20, up_ms + 500)), 5)];
+    schedule.entries.extend(crashes.map(|(when, back_ms)| {
+        Fault::Crash { node: n(1), when, back_after_ms: Some(back_ms), keep: Keep::Nothing }.into()
+    }));
+    schedule
+}
+
+/// And it is to be a member again.
+pub fn returning_members(draw: &mut Draw) -> Schedule {
+    let schedule = removed_unheard(draw, 5_000 + CHANGE_MS);
+    let members = schedule.setup.extra;
+    let again = wish(Wish::Members(members), 5_000, CHANGE_MS);
+    Schedule { entries: schedule.entries.into_iter().chain([again]).collect(), ..schedule }
+}
+
+/// A member is removed and added again at once, and what it is told of the one overtakes what it is told of the other. Then the leader is lost, and
+/// nobody is elected without it.
+pub fn back_at_once(draw: &mut Draw) -> Schedule {
+    let (at_ms, all, gone) = (about(draw, 1_400, 1_450), Voters::everybody(3), n(3));
+    let lost_ms = at_ms + 320;
+    let slow = |from, to, by_ms, from_ms, until_ms| {
+        Fault::SlowLink { from, to, by_ms, span: Span::new(from_ms, until_ms) }.into()
+    };
+    let entries = vec![
+        asks(600, 5, 20),
+        // There is always an answer under way.
+        slow(gone, n(1), 50, 1_200, at_ms + 60),
+        slow(n(1), gone, 200, at_ms + 2, at_ms + about(draw, 14, 24)),
+        crash(lost_ms, Who::Node(n(1)), FOR_GOOD_MS),
+    ];
+    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, lost_ms + ELECTION_MS + 100, entries));
+    schedule.entries.extend([
+        wish(Wish::Members(all), 450, 800),
+        hasty(Wish::Members(all.toggled(gone)), at_ms, 1, 1),
+        hasty(Wish::Members(all), at_ms + 1, 200, 5),
+    ]);
+    schedule
+}
+
+/// Two nodes take turns as the sole member: whoever has led and gone leads again when it is the only one that is left.
+pub fn takes_turns(draw: &mut Draw) -> Schedule {
+    let (first, both) = (Voters::everybody(1), Voters::everybody(2));
+    let mut schedule = with(first, raft::schedule(NODES, 2_700 + CHANGE_MS, vec![asks(600, 5, 20)]));
+    let wishes = [(both, 450, 500), (successor(), 1_000, 500), (both, about(draw, 1_700, 1_800), 700)];
+    schedule.entries.extend(wishes.map(|(members, at_ms, for_ms)| wish(Wish::Members(members), at_ms, for_ms)));
+    schedule.entries.push(wish(Wish::Members(first), 2_600, CHANGE_MS));
+    schedule
+}

@@ -1,0 +1,312 @@
+//! Schedules that put the promises to the test. Most are those of `raft`, with members that come and go meanwhile.
+
+mod coming;
+mod going;
+
+use harness::exercise::Draw;
+use harness::processes::{self, Act, Aimed, Loss, Run, Who};
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, NodeId, Span, When};
+
+use super::workload::{Changing, Wish};
+use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};
+use crate::raft::voters::Voters;
+use crate::raft::workload::{Consensus, Next};
+
+pub use coming::{
+    gone_newcomer, late_newcomers, newly_needed, only_strangers_left, silent_newcomer, unheard_newcomers,
+    votes_of_strangers,
+};
+pub use going::{
+    back_at_once, last_to_know, leaving_leaders, returning_members, strangers, takes_turns, there_and_back, unanswered,
+};
+
+type Schedule = processes::Schedule<Changing>;
+type Entry = processes::Entry<Wish>;
+
+/// How many nodes there are, members or not.
+const NODES: usize = 5;
+
+/// Long enough for any change, in milliseconds.
+const CHANGE_MS: u64 = 5_100;
+
+/// This schedule of `raft`, in which these are the members at first.
+fn with(members: Voters, schedule: processes::Schedule<Consensus>) -> Schedule {
+    let act = |act| match act {
+        Act::Ask { times, every_ms, .. } => Act::Ask { ask: Wish::Command, times, every_ms },
+        Act::Lose { loss, for_ms } => Act::Lose { loss, for_ms },
+    };
+    let entry = |entry| match entry {
+        processes::Entry::Ask { node, at_ms, .. } => Entry::Ask { node, ask: Wish::Command, at_ms },
+        processes::Entry::Aimed(aimed) => {
+            Entry::Aimed(Aimed { at_ms: aimed.at_ms, who: aimed.who, act: act(aimed.act) })
+        }
+        processes::Entry::Fault(fault) => Entry::Fault(fault),
+    };
+    let Run { heal_ms, end_ms, .. } = schedule.setup;
+    let entries = schedule.entries.into_iter().map(entry).collect();
+    Schedule { setup: Run::with(NODES, heal_ms, end_ms, members), entries }
+}
+
+/// Whoever leads is asked for it, again and again for so long.
+fn wish(wish: Wish, at_ms: u64, for_ms: u64) -> Entry {
+    hasty(wish, at_ms, for_ms, 50)
+}
+
+fn hasty(ask: Wish, at_ms: u64, for_ms: u64, every_ms: u64) -> Entry {
+    let act = Act::Ask { ask, times: for_ms.div_ceil(every_ms), every_ms };
+    Entry::Aimed(Aimed { at_ms, who: Who::Leader, act })
+}
+
+/// The second node alone, which follows the sole member.
+fn successor() -> Voters {
+    Voters::default().toggled(n(2))
+}
+
+/// The members when one node has come or gone. One is left.
+fn other_members(draw: &mut Draw, members: Voters) -> Voters {
+    let changes = (0..NODES).map(|node| members.toggled(NodeId::new(node)));
+    let changes: Vec<Voters> = changes.filter(|members| !members.nodes().is_empty()).collect();
+    changes[draw.random.random_range(0..changes.len())]
+}
+
+/// As long as things go wrong, members come and go, some before others have settled, and now and then one comes while another one goes.
+fn restless(draw: &mut Draw, first: Voters, schedule: processes::Schedule<Consensus>) -> Schedule {
+    let (mut members, mut at_ms) = (first, about(draw, 500, 900));
+    let mut schedule = with(first, schedule);
+    while at_ms + 100 < schedule.setup.heal_ms.min(schedule.setup.end_ms) {
+        let for_ms = about(draw, 100, 500).min(schedule.setup.heal_ms - at_ms);
+        members = other_members(draw, members);
+        if draw.random.random_bool(0.3) {
+            members = other_members(draw, members);
+        }
+        schedule.entries.push(hasty(
+            Wish::Members(members),
+            at_ms,
+            for_ms,
+            if for_ms.is_multiple_of(2) { 50 } else { 7 },
+        ));
+        at_ms += for_ms;
+    }
+    schedule
+}
+
+/// Nothing fails, and members come and go while commands are on their way.
+pub fn busy_changes(draw: &mut Draw) -> Schedule {
+    let nodes = draw.random.random_range(2..=NODES);
+    let every_ms = about(draw, 5, 30);
+    restless(draw, Voters::everybody(nodes), raft::schedule(nodes, 2_500, vec![asks(600, 60, every_ms)]))
+}
+
+/// Nothing fails, and many come at once. Then most of them go, and others come.
+pub fn crowds(draw: &mut Draw) -> Schedule {
+    let first = Voters::everybody(draw.random.random_range(1..=2));
+    let mut schedule = with(first, raft::schedule(NODES, 2_300, vec![asks(600, 40, 40)]));
+    let few = Voters::everybody(NODES).toggled(n(2)).toggled(n(3)).toggled(n(draw.random.random_range(4..=NODES)));
+    let others = few.toggled(n(2)).toggled(n(3)).toggled(n(1));
+    for (members, at_ms) in [(Voters::everybody(NODES), 500), (few, 1_100), (others, 1_700)] {
+        let members = Wish::Members(members);
+        schedule.entries.extend([hasty(members, at_ms, 20, 1), wish(members, at_ms + 20, 580)]);
+    }
+    schedule
+}
+
+/// There is all the time that a change may take, and then the leader is alone with commands, and everybody crashes.
+pub fn late_faults(draw: &mut Draw) -> Schedule {
+    let entries = vec![
+        asks(CHANGE_MS, 1, 0),
+        raft::lose(CHANGE_MS + 20, Who::Leader, Loss::CutOff(0), about(draw, 400, 500)),
+        asks(CHANGE_MS + 30, 3, 0),
+        asks(CHANGE_MS + 450, 2, 0),
+        crash(CHANGE_MS + 550, Who::Everybody, 20),
+    ];
+    let mut schedule = with(Voters::everybody(3), raft::healed(NODES, CHANGE_MS + 600, entries));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(4)), 100, CHANGE_MS - 100));
+    schedule
+}
+
+/// These schedules of `raft`, and members that come and go.
+macro_rules! restless {
+    ($($name:ident)+) => { $(
+        pub fn $name(draw: &mut Draw) -> Schedule {
+            let schedule = raft::$name(draw);
+            restless(draw, Voters::everybody(schedule.setup.nodes), schedule)
+        }
+    )+ };
+}
+
+restless!(strays second_reigns crashes_of_all swarms);
+
+/// In the first of these a long log is replaced by a short one, and nobody else comes or goes. In another one there is a sole member at first.
+pub fn crashes(draw: &mut Draw) -> Schedule {
+    let schedule = raft::crashes(draw);
+    let first = Voters::everybody(if draw.index == 4 { 1 } else { schedule.setup.nodes });
+    if draw.index < 2 { with(first, schedule) } else { restless(draw, first, schedule) }
+}
+
+/// These schedules of `raft`, and nodes that are no members.
+macro_rules! settled {
+    ($($name:ident)+) => { $(
+        pub fn $name(draw: &mut Draw) -> Schedule {
+            let schedule = raft::$name(draw);
+            with(Voters::everybody(schedule.setup.nodes), schedule)
+        }
+    )+ };
+}
+
+settled!(nearly_calm everybody_asked lost_leaders);
+
+/// Nothing fails, or a minority comes and goes. In one of these runs two members get older than 16 bits of milliseconds can tell.
+pub fn calm(draw: &mut Draw) -> Schedule {
+    if draw.index == 2 {
+        let end_ms = u64::from(u16::MAX) + 1_300;
+        return Schedule { setup: Run::with(2, end_ms + 1, end_ms, Voters::everybody(2)), entries: Vec::new() };
+    }
+    let schedule = raft::calm(draw);
+    with(Voters::everybody(schedule.setup.nodes), schedule)
+}
+
+/// One change follows another when that has settled, and a moment before each there are some commands. Nothing fails, or the leader crashes when it has
+/// just begun. Now and then the sole member makes way for another one, and whoever comes after that has never heard of its leader. Or one comes to the
+/// sole member and goes again, and then nobody is left to answer.
+pub fn changes(draw: &mut Draw) -> Schedule {
+    match draw.index {
+        0 => return coming::addition_under_load(draw),
+        6 => return going::removal_under_load(draw),
+        _ => {}
+    }
+    let (is_replaced, is_undone) = (draw.index % 5 == 4, draw.index == 2);
+    let first = Voters::everybody(if is_replaced || is_undone { 1 } else { draw.random.random_range(1..NODES) });
+    let (mut members, mut at_ms) = (first, about(draw, 1_000, 1_200));
+    let last_words = [at_ms, at_ms + CHANGE_MS].map(|at_ms| {
+        let commands = about(draw, 1, 4);
+        asks(at_ms + 1 - commands, commands, 1)
+    });
+    let asked = [asks(700, about(draw, 1, 50), 0)].into_iter().chain(last_words).collect();
+    let mut schedule = with(first, raft::schedule(NODES, 0, asked));
+    for nth in 0..2 {
+        let before = members;
+        members = match nth {
+            0 if is_replaced => successor(),
+            1 if is_undone => first,
+            _ if is_replaced => successor().toggled(n(draw.random.random_range(3..=NODES))),
+            _ => other_members(draw, before),
+        };
+        schedule.entries.push(wish(Wish::Members(members), at_ms, CHANGE_MS));
+        if draw.index % 2 == 1 {
+            // Who comes needs the log first, and a change may take two steps.
+            let comes = members.nodes().len() > before.nodes().len();
+            let after_ms = if comes { about(draw, 15, 40) } else { about(draw, 1, 9) } + nth * about(draw, 20, 70);
+            schedule.entries.push(crash(at_ms + after_ms, Who::Leader, about(draw, 5, 300)));
+        }
+        at_ms += CHANGE_MS;
+    }
+    let (heal_ms, end_ms) = (at_ms + 1, at_ms);
+    Schedule { setup: Run { heal_ms, end_ms, ..schedule.setup }, ..schedule }
+}
+
+/// The first leader is alone with two changes, while the others undo one that it has made before. Then they go, so that it leads again, and come back:
+/// nothing is left of its first time that it would go on with, or that keeps it from another change. At last it is lost, and no other is elected
+/// without those who have gone and come back.
+pub fn leads_again(draw: &mut Draw) -> Schedule {
+    let (first, all) = (Voters::everybody(1), Voters::everybody(NODES));
+    let back_ms = about(draw, 2_500, 2_600);
+    let alone = Fault::Partition { side: vec![n(1)], span: Span::new(1_200, back_ms) };
+    let mut schedule = with(first, raft::schedule(NODES, 12_800, vec![alone.into(), asks(600, 5, 20)]));
+    let wishes = [
+        (Voters::everybody(4), 450, 700),
+        (first.toggled(n(4)), 1_205, 110),
+        (Voters::everybody(3), 1_800, 700),
+        (first, back_ms + 100, 1_500),
+        (first.toggled(n(NODES)), 4_800, 2_000),
+        (all.toggled(n(4)), 6_850, 800),
+        (Voters::everybody(3), 7_700, 5_000),
+    ];
+    schedule.entries.push(crash(7_705, Who::Node(n(1)), FOR_GOOD_MS));
+    schedule.entries.extend(wishes.map(|(members, at_ms, for_ms)| wish(Wish::Members(members), at_ms, for_ms)));
+    schedule
+}
+
+/// Whatever has gone wrong, the members can be changed when it is over.
+pub fn changes_after_faults(draw: &mut Draw) -> Schedule {
+    let mut schedule = if draw.random.random_bool(0.5) { second_reigns(draw) } else { swarms(draw) };
+    let Run { heal_ms, .. } = schedule.setup;
+    let for_ms = 2 * ELECTION_MS + 2_000;
+    schedule.setup.end_ms = heal_ms + for_ms + 100;
+    schedule.entries.push(wish(Wish::Another, heal_ms, for_ms));
+    schedule
+}
+
+/// One of two members goes, and more commands follow than a byte can count: what says who the members are is far back in the log.
+pub fn settled_long_ago(draw: &mut Draw) -> Schedule {
+    let asked = vec![asks(1_500, about(draw, 270, 300), 0)];
+    let mut schedule = with(Voters::everybody(2), raft::schedule(NODES, 1_600, asked));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(1)), 500, 900));
+    schedule
+}
+
+/// The first leader is cut off with a follower whose answers take long. When they come, it leads again, two terms later, and they speak of entries that
+/// nobody wants any more.
+pub fn late_answers(_: &mut Draw) -> Schedule {
+    let late = Fault::SlowLink { from: n(2), to: n(1), by_ms: 1_400, span: Span::new(880, 1_300) };
+    let apart = |side, from_ms, until_ms| Fault::Partition { side, span: Span::new(from_ms, until_ms) }.into();
+    let entries = vec![
+        late.into(),
+        apart(vec![n(1), n(2)], 800, 1_300),
+        asks(805, 15, 10),
+        apart(vec![n(2)], 1_300, 2_400),
+        // The next leader tells only the first one of its last command: of those that are left no other can win.
+        raft::lose(1_500, Who::Leader, Loss::CutOff(1), 20),
+        asks(1_501, 1, 0),
+        crash(1_520, Who::Leader, FOR_GOOD_MS),
+        asks(2_280, 9, 10),
+    ];
+    // It is the first one for sure, as it is the sole member at first.
+    let mut schedule = with(Voters::everybody(1), raft::healed(NODES, 2_400, entries));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(NODES)), 400, 390));
+    schedule
+}
+
+/// Messages among so many nodes take 11 to 20 ms.
+fn slow_links(nodes: usize) -> impl Iterator<Item = processes::Entry<Next>> {
+    let others = move |node| (1..=nodes).filter(move |other| *other != node).map(move |other| (node, other));
+    let slow = |(from, to)| Fault::SlowLink { from: n(from), to: n(to), by_ms: 10, span: Span::new(0, FOR_GOOD_MS) };
+    (1..=nodes).flat_map(others).map(move |link| slow(link).into())
+}
+
+/// The sole member makes way for one or two others, and all crash: what they are told at boot is long out of date.
+pub fn replaced_members(draw: &mut Draw) -> Schedule {
+    let members = if draw.random.random_bool(0.5) { successor() } else { successor().toggled(n(3)) };
+    let entries = vec![asks(600, 5, 10), crash(about(draw, 1_900, 2_100), Who::Everybody, about(draw, 5, 150))];
+    let mut schedule = with(Voters::everybody(1), raft::healed(NODES, 2_250, entries));
+    schedule.entries.push(wish(Wish::Members(members), 700, 1_100));
+    schedule
+}
+
+/// A leader is alone with a change, or with those that are no members, and is heard again when others have made another one. Every other time
+/// it crashes in between, there has been a change before, and the others make theirs later. When nobody leads yet, all are asked for something.
+pub fn lonely_changes(draw: &mut Draw) -> Schedule {
+    let (all, last) = (Voters::everybody(NODES), n(NODES));
+    let strangers = draw.index as usize / 2 % 3;
+    let first = (0..strangers).fold(all, |members, node| members.toggled(NodeId::new(node)));
+    let crashes = draw.index.is_multiple_of(4);
+    let alone = raft::lose(800, Who::Leader, Loss::CutOff(strangers), about(draw, 600, 1_200));
+    // A command comes before the lonely change, so that more than that is taken back.
+    let asked = vec![alone, asks(700, 1, 0), asks(801, 5, 20), asks(1_500, 3, 100)];
+    let before = if crashes { first.toggled(last) } else { first };
+    let mut schedule = with(before, raft::healed(NODES, 2_800, asked));
+    let act = Act::Ask { ask: Wish::Members(before.toggled(last)), times: 1, every_ms: 0 };
+    schedule.entries.push(Entry::Aimed(Aimed { at_ms: 100, who: Who::Everybody, act }));
+    if crashes {
+        schedule.entries.push(wish(Wish::Members(first), 450, 340));
+        schedule.entries.push(crash(905, Who::Leader, about(draw, 5, 40)));
+    }
+    // With a stranger one comes, and before it has the log another one is to go.
+    let alone = if strangers > 0 { all.toggled(last) } else { other_members(draw, first) };
+    let others = other_members(draw, first);
+    // After a crash the members before the change have to be told from those before the last boot.
+    let at_ms = if crashes { 2_050 } else { about(draw, 1_000, 1_200) };
+    schedule.entries.extend([hasty(Wish::Members(alone), 801, 100, 7), wish(Wish::Members(others), at_ms, 1_000)]);
+    schedule
+}

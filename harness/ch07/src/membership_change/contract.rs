@@ -20,17 +20,17 @@ use crate::raft::{Command, Index, Output, Role, Term};
 ///
 /// # What is promised
 ///
-/// **It is a Raft.** What [`raft`](crate::raft::Raft) promises holds here among the members, but for how soon it mends a log
-/// and how it spares a slow link. A *majority* is more than half of the members, by the log of the node that counts; while they
-/// change, one is up if it is so of the old members and of the new ones. What it promises of disks holds for every node: who is
-/// no member may be one to somebody else.
+/// **It is a Raft.** What [`raft`](crate::raft::Raft) promises holds among the members, but for the two promises with
+/// "150" in them. A *majority* is more than half of the members, by the log of the node that counts; while they change, one
+/// must be up of the old members and of the new ones. *Persistence* holds for every node: who is no member may be one to
+/// somebody else.
 ///
 /// **The log says who the members are.**
 /// - A configuration is an [entry](Content::Members) of the log. [`members`](MembershipChange::members) is the last one in
 ///   this node's log, committed or not, and what it was told at boot if there is none. So it is the same after a crash,
 ///   and if its entry is replaced, the one before it holds again.
 /// - From one configuration to the next one node is added or removed. Or any number, by joint consensus: then both hold at
-///   once in between ([`Members::before`]), and a majority of each is needed.
+///   once in between ([`Members::before`]), and a majority of each is needed until a leader, any leader, ends that.
 /// - A leader appends a configuration only when the one before it is committed. If it adds or removes a node in one step, an
 ///   entry of the leader's own term is committed by then as well.
 /// - A node comes or goes only if that was asked for, at any time before.
@@ -44,14 +44,14 @@ use crate::raft::{Command, Index, Output, Role, Term};
 ///   down: commands are applied by all members that are up within 500 ms.
 /// - A leader that is removed leads no more 1,000 ms after its configuration is committed, and the others have a leader
 ///   within 3,000 ms. What is not committed when it goes may be lost.
-/// - A leader that no majority answers for 1,000 ms leads no more: it may have been removed, and nobody be left to tell it.
+/// - A leader that no majority answers for 1,000 ms leads no more.
 /// - A node that was removed, and may not know it, may stand for election again and again. While nobody is added, that forces no
 ///   new term on members that have a leader, even if its clock runs twice as fast, or one of them has just booted.
 ///
 /// # What is left free
 ///
-/// What `raft` leaves free. A change that can't be made yet may be made later or forgotten, and one that would leave no majority
-/// that answers may be refused. Those that are no members may know of the log or not, and stand for election in vain.
+/// As in `raft`, with its limit on messages. A change that can't be made yet may be made later or forgotten; one that would
+/// leave no majority that answers may be refused. Who is no member need not know the log or name the leader, and may stand in vain.
 ///
 /// [thesis]: https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf
 pub trait MembershipChange: Process<Config = Config, Input = Request, Output = Output> {

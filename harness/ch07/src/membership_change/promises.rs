@@ -9,11 +9,12 @@ use super::rules::{
     held_up_by_nobody, holds_in_time, loses_nothing, undisturbed,
 };
 use super::schedules::{
-    back_at_once, busy_changes, calm, changes, changes_after_faults, crashes, crashes_of_all, crowds, everybody_asked,
-    gone_newcomer, last_to_know, late_answers, late_faults, late_newcomers, leads_again, leaving_leaders,
-    lonely_changes, lost_leaders, nearly_calm, newly_needed, only_strangers_left, replaced_members, returning_members,
-    second_reigns, settled_long_ago, silent_newcomer, strangers, strays, swarms, takes_turns, there_and_back,
-    unanswered, unheard_newcomers, votes_of_strangers,
+    abandoned_newcomer, back_at_once, busy_changes, calm, changes, changes_after_faults, crashes, crashes_of_all,
+    crowds, everybody_asked, gone_newcomer, last_to_know, late_answers, late_faults, late_newcomers, leads_again,
+    leaving_leaders, lonely_changes, lost_leaders, nearly_calm, newly_needed, one_of_two_majorities,
+    only_strangers_left, replaced_members, returning_members, second_reigns, settled_long_ago, silent_newcomer,
+    strangers, strays, swarms, takes_turns, there_and_back, unanswered, unheard_newcomers, votes_of_strangers,
+    votes_of_the_removed,
 };
 use super::workload::Changing;
 use crate::raft::judges::{
@@ -97,6 +98,7 @@ pub fn all() -> Vec<Promise<Clients<Changing>>> {
             |draw| match draw.index {
                 7 => leads_again(draw),
                 8..12 => changes_after_faults(draw),
+                13 => abandoned_newcomer(draw),
                 12.. => unheard_newcomers(draw),
                 _ => changes(draw),
             },
@@ -126,7 +128,11 @@ pub fn all() -> Vec<Promise<Clients<Changing>>> {
         promise(
             "a_leader_has_the_votes_of_a_majority_of_the_members",
             11,
-            |draw| if draw.index == 10 { late_faults(draw) } else { strays(draw) },
+            |draw| match draw.index {
+                7..10 => votes_of_the_removed(draw),
+                10 => late_faults(draw),
+                _ => strays(draw),
+            },
             laws!(OneVote, Votes, OneLeader),
             APART,
         ),
@@ -134,6 +140,7 @@ pub fn all() -> Vec<Promise<Clients<Changing>>> {
             "nothing_is_applied_before_a_majority_of_the_members_holds_it",
             20,
             |draw| match draw.index % 3 {
+                _ if matches!(draw.index, 14 | 15) => one_of_two_majorities(draw),
                 _ if draw.index == 18 => late_faults(draw),
                 _ if draw.index == 19 => unanswered(draw),
                 0 => busy_changes(draw),

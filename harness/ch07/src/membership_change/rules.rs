@@ -169,6 +169,10 @@ fn due_ms(seen: &History<Changing>, asked: &[Asked<'_>], was_removed: bool) -> O
     if losses.iter().any(is_lost) || (at_ms < heal_ms && heal_ms < end_ms) {
         return None;
     }
+    // Who is gone for good need not be added.
+    if losses.iter().any(|(lost, span)| *request == Request::Add(*lost) && span.until_ms > end_ms) {
+        return None;
+    }
     // Each of these may take an election; and so may the last fault.
     let is_lost =
         losses.iter().any(|(lost, span)| *lost == first.node && (at_ms..at_ms + CHANGE_MS).contains(&span.from_ms));
@@ -296,27 +300,24 @@ pub fn gives_up_in_time(seen: &History<Changing>) -> Verdict {
     let reigns = reigns(seen);
     for fault in &seen.faults {
         let (Fault::Partition { span, .. } | Fault::OneWay { span, .. }) = fault else { continue };
-        let by_ms = span.from_ms + LATENCY_MS + GO_MS;
-        if by_ms >= span.until_ms.min(seen.run.end_ms) {
-            continue;
-        }
         let is_heard = |node: NodeId, by: NodeId| match fault {
             Fault::Partition { side, .. } => side.contains(&node) == side.contains(&by),
             Fault::OneWay { from, to, .. } => !(from.contains(&node) && to.contains(&by)),
             _ => true,
         };
-        let has_a_majority = |node, at_ms| {
-            let answers: Vec<NodeId> = seen.nodes().filter(|other| is_heard(*other, node)).collect();
-            let facts = seen.facts.partition_point(|noted| noted.at_ms() <= at_ms);
-            seen.view(node, facts).is_some_and(|view| view.members.have_majority(&answers))
-        };
-        // Members may change meanwhile.
-        let goes_on = |reign: &&Reign| {
-            let is_alone = |at_ms| reign.lasts_at(at_ms) && !has_a_majority(reign.node, at_ms);
-            is_alone(span.from_ms) && is_alone(by_ms)
-        };
-        if let Some(Reign { node, term, .. }) = reigns.iter().find(goes_on) {
-            let from_ms = span.from_ms;
+        for reign @ Reign { node, term, .. } in reigns.iter().filter(|reign| reign.lasts_at(span.from_ms)) {
+            let answers: Vec<NodeId> = seen.nodes().filter(|other| is_heard(*other, *node)).collect();
+            let is_alone = |at_ms: &u64| {
+                let view = seen.view(*node, seen.facts.partition_point(|noted| noted.at_ms() <= *at_ms));
+                reign.lasts_at(*at_ms) && view.is_some_and(|view| !view.members.have_majority(&answers))
+            };
+            // Members may change meanwhile, and it may be a change that costs it the majority.
+            let later = seen.since(span.from_ms).iter().filter(|noted| noted.node == *node).map(Noted::at_ms);
+            let Some(from_ms) = [span.from_ms].into_iter().chain(later).find(is_alone) else { continue };
+            let by_ms = from_ms + LATENCY_MS + GO_MS;
+            if by_ms >= span.until_ms.min(seen.run.end_ms) || !is_alone(&by_ms) {
+                continue;
+            }
             let breach = Breach::new(
                 format!(
                     "no majority could answer {node} from {from_ms} ms on, and at {by_ms} ms it still led in term {term}"

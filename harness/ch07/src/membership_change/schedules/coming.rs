@@ -26,6 +26,23 @@ pub fn unheard_newcomers(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// Clients want a node that is down for good, give up, and want another one. Then they try again, give up again, and want a follower to go.
+pub fn abandoned_newcomer(draw: &mut Draw) -> Schedule {
+    let (three, four, dead) = (Voters::everybody(3), Voters::everybody(4), n(NODES));
+    let down = Fault::Crash { node: dead, when: When::At(0), back_after_ms: None, keep: Keep::Nothing };
+    let mut wishes = vec![wish(Wish::Members(three), 450, 800)];
+    let mut at_ms = 1_300;
+    for (members, wanted) in [(three, four), (four, four.toggled(n(2)))] {
+        let (in_vain_ms, for_ms) = (about(draw, 60, 300), 2_050);
+        wishes.push(wish(Wish::Members(members.toggled(dead)), at_ms, in_vain_ms));
+        wishes.push(wish(Wish::Members(wanted), at_ms + in_vain_ms, for_ms));
+        at_ms += in_vain_ms + for_ms;
+    }
+    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, at_ms, vec![down.into(), asks(600, 5, 20)]));
+    schedule.entries.extend(wishes);
+    schedule
+}
+
 /// One comes when there is a long log, and while there are always commands under way that it lacks.
 pub fn addition_under_load(draw: &mut Draw) -> Schedule {
     let (first, at_ms) = (draw.random.random_range(1..=3), about(draw, 800, 900));

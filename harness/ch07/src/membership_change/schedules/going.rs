@@ -1,12 +1,12 @@
 //! Schedules about a node that is to go: it leads, it does not hear of that, or it comes back.
 
 use harness::exercise::Draw;
-use harness::processes::{Loss, Who};
+use harness::processes::{Act, Aimed, Loss, Who};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Span, When};
 
-use super::{CHANGE_MS, NODES, Schedule, hasty, slow_links, successor, wish, with};
+use super::{CHANGE_MS, Entry, NODES, Schedule, hasty, slow_links, successor, wish, with};
 use crate::membership_change::workload::Wish;
 use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};
 use crate::raft::voters::Voters;
@@ -26,6 +26,7 @@ fn removed_heir(draw: &mut Draw) -> Schedule {
 }
 
 /// The leader gets no answers any more but those of nodes that are to come, and is asked for them and to remove others, or itself.
+/// Its clients stay with it, whoever else is elected: a leader may forget a newcomer that nobody asks for any more.
 pub fn unanswered(draw: &mut Draw) -> Schedule {
     let (at_ms, members) = (about(draw, 1_300, 1_350), Voters::everybody(3));
     let (span, new) = (Span::new(at_ms, at_ms + 1_300), Voters::default().toggled(n(4)).toggled(n(5)));
@@ -39,6 +40,34 @@ pub fn unanswered(draw: &mut Draw) -> Schedule {
         raft::schedule(NODES, at_ms + 1_300, vec![silence.into(), asks(at_ms + 200, 20, 50)]),
     );
     schedule.entries.extend([wish(Wish::Members(members), 450, 800), hasty(Wish::Members(wanted), at_ms + 1, 100, 7)]);
+    let act = Act::Ask { ask: Wish::Members(wanted), times: 22, every_ms: 50 };
+    schedule.entries.push(Entry::Aimed(Aimed { at_ms: at_ms + 110, who: Who::Node(n(1)), act }));
+    schedule
+}
+
+/// The leader reaches one follower only, and is asked to remove itself or that one: the two are a majority of the three old members, and none of
+/// the new ones. Or another one of four is to go, and it is the other way round.
+pub fn one_of_two_majorities(draw: &mut Draw) -> Schedule {
+    one_of_two_majorities_at(about(draw, 1_300, 1_350), draw.index)
+}
+
+/// The leader crashes when it has only one of the two majorities. It is back at once, and stands with votes that may not count any more.
+pub fn votes_of_the_removed(draw: &mut Draw) -> Schedule {
+    let at_ms = about(draw, 1_300, 1_350);
+    let mut schedule = one_of_two_majorities_at(at_ms, draw.index);
+    schedule.entries.push(crash(at_ms + about(draw, 30, 130), Who::Node(n(1)), 5));
+    schedule
+}
+
+fn one_of_two_majorities_at(at_ms: u64, nth: u64) -> Schedule {
+    let (members, goes) = [(3, 1), (3, 2), (4, 4)][nth as usize % 3];
+    let (members, goes) = (Voters::everybody(members), n(goes));
+    let span = Span::new(at_ms, at_ms + 1_300);
+    // A command comes before the change, for a leader that takes its removal for committed applies nothing behind it.
+    let entries = vec![Fault::Partition { side: vec![n(1), n(2)], span }.into(), asks(at_ms, 3, 5)];
+    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, span.until_ms, entries));
+    let wishes = [(members, 450, 800), (members.toggled(goes), at_ms + 1, 100)];
+    schedule.entries.extend(wishes.map(|(members, at_ms, for_ms)| wish(Wish::Members(members), at_ms, for_ms)));
     schedule
 }
 
@@ -64,6 +93,7 @@ pub fn removal_under_load(draw: &mut Draw) -> Schedule {
 /// The leader is asked to remove itself, while it is asked for commands. One of those that stay may be down for good.
 pub fn leaving_leaders(draw: &mut Draw) -> Schedule {
     match draw.index {
+        4 | 5 => return one_of_two_majorities(draw),
         6 => return removed_heir(draw),
         8.. => return unanswered(draw),
         _ => {}

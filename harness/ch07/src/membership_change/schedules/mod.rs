@@ -15,11 +15,12 @@ use crate::raft::voters::Voters;
 use crate::raft::workload::{Consensus, Next};
 
 pub use coming::{
-    gone_newcomer, late_newcomers, newly_needed, only_strangers_left, silent_newcomer, unheard_newcomers,
-    votes_of_strangers,
+    abandoned_newcomer, gone_newcomer, late_newcomers, newly_needed, only_strangers_left, silent_newcomer,
+    unheard_newcomers, votes_of_strangers,
 };
 pub use going::{
-    back_at_once, last_to_know, leaving_leaders, returning_members, strangers, takes_turns, there_and_back, unanswered,
+    back_at_once, last_to_know, leaving_leaders, one_of_two_majorities, returning_members, strangers, takes_turns,
+    there_and_back, unanswered, votes_of_the_removed,
 };
 
 type Schedule = processes::Schedule<Changing>;

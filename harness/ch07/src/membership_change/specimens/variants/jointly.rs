@@ -265,17 +265,19 @@ impl Node {
         }
     }
 
-    /// All wishes come true at once, as soon as the newcomers have the log but for the latest entries.
+    /// All wishes come true at once, but for newcomers that lack more than the latest entries: they may never answer.
     fn begin(&mut self, context: &mut Context<'_, Self>) {
         let Members { now: before, before: older } = self.members();
-        let is_late = |(node, comes): (&NodeId, &bool)| {
-            *comes && (!self.votes.contains(node) || self.matched(*node) < self.round)
-        };
-        if self.wishes.is_empty() || !older.is_empty() || !self.is_settled() || self.wishes.iter().any(is_late) {
+        if !older.is_empty() || !self.is_settled() {
             return;
         }
+        let is_late = |(node, comes): &(NodeId, bool)| {
+            *comes && (!self.votes.contains(node) || self.matched(*node) < self.round)
+        };
+        let (late, ready): (BTreeMap<_, _>, _) = self.wishes.clone().into_iter().partition(is_late);
+        self.wishes = late;
         let mut now = before.clone();
-        for (node, comes) in std::mem::take(&mut self.wishes) {
+        for (node, comes) in ready {
             if comes { now.insert(node) } else { now.remove(&node) };
         }
         if !now.is_empty() && now != before {

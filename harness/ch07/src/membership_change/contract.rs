@@ -20,10 +20,10 @@ use crate::raft::{Command, Index, Output, Role, Term};
 ///
 /// # What is promised
 ///
-/// **It is a Raft.** What [`raft`](crate::raft::Raft) promises holds among the members, but for the two promises with
-/// "150" in them. A *majority* is more than half of the members, by the log of the node that counts; while they change, one
-/// must be up of the old members and of the new ones. *Persistence* holds for every node: who is no member may be one to
-/// somebody else.
+/// **It is a Raft.** What [`raft`](crate::raft::Raft) promises holds among the members, but for two things: how soon a node that
+/// comes back has caught up, and how little is sent over narrow links. A *majority* is more than half of the members, by the log of
+/// the node that counts; while they change, one must be up of the old members and of the new ones. *Persistence* holds for every
+/// node: who is no member may be one to somebody else.
 ///
 /// **The log says who the members are.**
 /// - A configuration is an [entry](Content::Members) of the log. [`members`](MembershipChange::members) is the last one in

@@ -17,11 +17,12 @@ use super::contract::{
     SEVERAL_GROUPS_MS, SPARE_MESSAGES, Task,
 };
 use super::rules::{Alike, Exclusive, Kept, Once, serializable};
-use super::schedules::{
-    LED_MS, MINUTE_MS, Mix, back_again, calm_circles, circles_of_news, crowd, for_years, going_on, late_entries,
-    long_queue, long_silence, lost_leaders, many_assignments, many_transactions, narrow_news, no_news, once_more, run,
-    rush, successors, to_the_end, unheard, with_losses, with_wrong_clocks,
-};
+use super::schedules::crowds::{calm_circles, circles_of_news, crowd, rush};
+use super::schedules::leaders::{late_entries, lost_leaders, successors, unheard, with_losses};
+use super::schedules::links::{going_on, long_silence};
+use super::schedules::moves::{back_again, narrow_news, to_the_end};
+use super::schedules::years::{for_years, long_queue, many_assignments, many_transactions, no_news};
+use super::schedules::{LED_MS, MINUTE_MS, Mix, once_more, run, with_wrong_clocks};
 use super::workload::{KEYS, Serving};
 
 const READ: &str = "a transaction reads what another one has appended";

@@ -1,0 +1,83 @@
+//! Many clients want something at once, while nothing fails.
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::Entry;
+use rand::RngExt;
+use rand::seq::SliceRandom;
+use store::{RequestId, shard_of};
+
+use super::moves::late_news;
+use super::{Entries, LAST, LED_MS, Schedule, append_and_read, layout, own_key, schedule};
+use crate::coherent_store::contract::{CROWD_MS, Operation, Request, Task};
+use crate::coherent_store::workload::{Layout, Wish};
+
+/// Eight clients want the same keys, each in an order of its own, and have new wishes as soon as they are answered. Two others want one key each that is in
+/// the same shards, and have nothing to do with them.
+pub fn crowd(draw: &mut Draw) -> Schedule {
+    let layout = layout(draw, true, &[1]);
+    // Long enough for somebody to be passed over for longer than is allowed.
+    let times_ms = (2 * LED_MS..2 * LED_MS + CROWD_MS + 300).step_by(140);
+    let mut entries = eager(draw, layout, times_ms, 4);
+    for (client, key) in [(9, "dan"), (10, "leo")] {
+        let group = usize::from(layout.first().owner(shard_of(key)).0);
+        for (number, at_ms) in (1..=4).zip((3 * LED_MS..).step_by(250)) {
+            let task = Task::Run(vec![Operation::Read { key: key.to_owned() }]);
+            let ask = Wish::Ask(Request { id: RequestId { client, number }, task });
+            entries.push(Entry::Ask { node: NodeId::new(group * layout.replicas), ask, at_ms });
+        }
+    }
+    schedule(layout, entries, 0, true)
+}
+
+/// All clients come at once, and each wants keys of his own, of one group or of two: nobody has to wait for anybody else.
+pub fn rush(draw: &mut Draw) -> Schedule {
+    let layout = layout(draw, true, &[1, 3]);
+    let ask = |client| {
+        let keys = [1, 0].map(|shard| own_key(client, shard));
+        let keys = &keys.each_ref().map(String::as_str)[usize::from(client % 2)..];
+        let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, keys));
+        Entry::Ask { node: NodeId::new(0), ask, at_ms: 2 * LED_MS }
+    };
+    schedule(layout, (1..LAST).map(ask).collect(), 0, true)
+}
+
+/// [Circles](circles), while nothing else happens.
+pub fn calm_circles(draw: &mut Draw) -> Schedule {
+    let layout = layout(draw, true, &[1, 3]);
+    circles(draw, layout)
+}
+
+/// [Circles](circles), while the first of three groups does not know that its first shard is to belong to the last one: by who owns what today, there are two orders of shards.
+pub fn circles_of_news(draw: &mut Draw) -> Schedule {
+    let layout = Layout { groups: 3, ..layout(draw, true, &[1, 3]) };
+    let schedule = circles(draw, layout);
+    late_news(draw, schedule, 0, 2, [2_000, 0, 0])
+}
+
+/// Eight clients want some of the same keys at the same time, each others.
+fn circles(draw: &mut Draw, layout: Layout) -> Schedule {
+    let entries = eager(draw, layout, (2 * LED_MS..CROWD_MS).step_by(CROWD_MS as usize / 2), 2);
+    schedule(layout, entries, 0, true)
+}
+
+/// Eight clients want so many of four keys or more, at each of these times.
+fn eager(draw: &mut Draw, layout: Layout, times_ms: impl Iterator<Item = u64>, least: usize) -> Entries {
+    let mut entries = Entries::new();
+    for (number, at_ms) in (1..).zip(times_ms) {
+        for client in 1..=8 {
+            let id = RequestId { client, number };
+            let mut keys = vec!["ann", "joe", "hal", "cat"];
+            keys.shuffle(&mut draw.random);
+            keys.truncate(draw.random.random_range(least..=4));
+            let operation = |(place, key): (usize, &str)| match place % 2 {
+                0 => Operation::Append { key: key.to_owned(), number: super::number(id, place) },
+                _ => Operation::Read { key: key.to_owned() },
+            };
+            let task = Task::Run(keys.into_iter().enumerate().map(operation).collect());
+            let node = NodeId::new(draw.random.random_range(0..layout.servers()));
+            entries.push(Entry::Ask { node, ask: Wish::Ask(Request { id, task }), at_ms });
+        }
+    }
+    entries
+}

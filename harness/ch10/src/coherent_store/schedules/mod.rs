@@ -1,0 +1,234 @@
+//! Which schedules put each promise to the test. They are drawn: transactions, assignments, and what goes wrong meanwhile.
+//!
+//! Here is what most of them are made of. Each of the modules is about one kind of trouble.
+
+pub mod crowds;
+pub mod leaders;
+pub mod links;
+pub mod moves;
+pub mod years;
+
+use std::collections::BTreeMap;
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::{self, Entry, Run};
+use rand::RngExt;
+use rand::seq::{IndexedRandom, SliceRandom};
+use sim::swarm::Kind;
+use sim::{Fault, Span, Swarm};
+use store::{RequestId, shard_of};
+
+use super::contract::{Operation, PATIENCE_MS, Request, Task};
+use super::workload::{KEYS, Layout, Serving, Wish};
+use moves::moves;
+
+type Schedule = processes::Schedule<Serving>;
+type Entries = Vec<Entry<Wish>>;
+
+/// When the faults of most schedules end.
+const HEAL_MS: u64 = 1_000;
+
+/// By then everybody knows a leader, if nothing goes wrong.
+pub const LED_MS: u64 = 150;
+
+/// Clients behind this one want something when shards move.
+const MOVED: u16 = 80;
+
+/// This client reads everything in the end, or what the first group has, and those before it what the others have.
+const LAST: u16 = 100;
+
+/// Whoever has patience for a minute has lost it by then.
+pub const MINUTE_MS: u64 = 66_000;
+
+/// Two or three groups, whose logs are played or kept by the replicas themselves. Where a group has one replica, more of what goes wrong is about what groups
+/// tell each other.
+fn layout(draw: &mut Draw, is_played: bool, replicas: &[usize]) -> Layout {
+    let replicas = *replicas.choose(&mut draw.random).expect("there are some");
+    Layout { is_played, ..Layout::new(draw.random.random_range(2..=3), replicas) }
+}
+
+/// Keys of each group.
+const HOT: [&str; 3] = ["ann", "joe", "hal"];
+
+/// What clients do.
+pub struct Mix {
+    /// How many there are.
+    pub clients: u16,
+    /// How many transactions they want in all.
+    pub count: u32,
+    /// Between these times, in milliseconds.
+    pub times_ms: (u64, u64),
+    /// Of a hundred transactions so many may have keys of several groups.
+    pub several: u32,
+    /// Of a hundred operations so many are reads.
+    pub reads: u32,
+    /// The share of runs in which all want the same few keys.
+    pub narrow: f64,
+    /// How many replicas a group may have.
+    pub replicas: &'static [usize],
+}
+
+/// The keys of a group in the beginning.
+fn owned(layout: Layout, group: usize) -> Vec<&'static str> {
+    let first = layout.first();
+    KEYS.into_iter().filter(|key| usize::from(first.owner(shard_of(key)).0) == group).collect()
+}
+
+/// A number that nobody else appends.
+fn number(id: RequestId, place: usize) -> u32 {
+    id.number * 10_000 + u32::from(id.client) * 100 + place as u32
+}
+
+fn transaction(draw: &mut Draw, id: RequestId, keys: &[&str], reads: u32) -> Request {
+    let random = &mut draw.random;
+    // Some only look, and some don't look at all.
+    let reads = *[0, reads, reads, reads, 100].choose(random).expect("there are some");
+    let operation = |place| {
+        let key = (*keys.choose(random).expect("there are keys")).to_owned();
+        if random.random_range(0..100) < reads {
+            Operation::Read { key }
+        } else {
+            Operation::Append { key, number: number(id, place) }
+        }
+    };
+    // In some runs as many as there may be.
+    let count = if draw.index % 4 == 3 { 12 } else { 4 };
+    let operations: Vec<Operation> = (0..count).map(operation).collect();
+    let least = if draw.random.random_bool(0.2) { count } else { 1 };
+    let keep = draw.random.random_range(least..=count);
+    Request { id, task: Task::Run(operations[..keep].to_vec()) }
+}
+
+/// To each of these keys a number is appended, and then its list is read.
+fn append_and_read(id: RequestId, keys: &[&str]) -> Request {
+    let both = |(place, key): (usize, &&str)| {
+        let key = key.to_string();
+        [Operation::Append { key: key.clone(), number: number(id, place) }, Operation::Read { key }]
+    };
+    Request { id, task: Task::Run(keys.iter().enumerate().flat_map(both).collect()) }
+}
+
+/// Clients want transactions, each client one after another. Some are still on their way when they have long been answered.
+fn transactions(draw: &mut Draw, layout: Layout, mix: &Mix) -> Entries {
+    let (from_ms, until_ms) = mix.times_ms;
+    let mut times: Vec<u64> = (0..mix.count).map(|_| draw.random.random_range(from_ms..until_ms)).collect();
+    times.sort_unstable();
+    // A client may have asked for much before.
+    let earlier = *[0, 250, 65_530].choose(&mut draw.random).expect("there are some");
+    let mut numbers = [earlier; LAST as usize];
+    let is_narrow = draw.random.random_bool(mix.narrow);
+    let mut entries = Entries::new();
+    for at_ms in times {
+        let client = draw.random.random_range(1..=mix.clients);
+        numbers[usize::from(client)] += 1;
+        let id = RequestId { client, number: numbers[usize::from(client)] };
+        let group = draw.random.random_range(0..layout.groups);
+        let is_wide = draw.random.random_range(0..100) < mix.several;
+        let (mut keys, group) = match (is_wide, is_narrow) {
+            (true, true) => (HOT.to_vec(), group),
+            (true, false) => (KEYS.to_vec(), group),
+            (false, true) if mix.several > 0 => (vec![HOT[group]], group),
+            (false, true) => (owned(layout, 0), 0),
+            (false, false) => (owned(layout, group), group),
+        };
+        keys.shuffle(&mut draw.random);
+        keys.truncate(draw.random.random_range(1..=4));
+        let request = transaction(draw, id, &keys, mix.reads);
+        let node = NodeId::new(group * layout.replicas + draw.random.random_range(0..layout.replicas));
+        if draw.random.random_bool(0.2) {
+            let at_ms = at_ms + draw.random.random_range(100..=500);
+            let node = NodeId::new(draw.random.random_range(0..layout.servers()));
+            entries.push(Entry::Ask { node, ask: Wish::Late(request.clone()), at_ms });
+        }
+        entries.push(Entry::Ask { node, ask: Wish::Ask(request), at_ms });
+    }
+    entries
+}
+
+/// In the end somebody reads everything, in each group or in all at once.
+fn schedule(layout: Layout, mut entries: Entries, heal_ms: u64, at_once: bool) -> Schedule {
+    let asked_ms = entries.iter().map(|entry| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 }).max();
+    // In the calm nobody else wants anything by then.
+    let rest_ms = if heal_ms == 0 { 1_200 } else { 300 };
+    let at_ms = heal_ms.max(asked_ms.unwrap_or(0)) + rest_ms;
+    let keys: Vec<Vec<&str>> =
+        if at_once { vec![KEYS.to_vec()] } else { (0..layout.groups).map(|group| owned(layout, group)).collect() };
+    for (group, keys) in keys.into_iter().enumerate() {
+        let reads = keys.into_iter().map(|key| Operation::Read { key: key.to_owned() }).collect();
+        let id = RequestId { client: LAST - group as u16, number: 1 };
+        let ask = Wish::Ask(Request { id, task: Task::Run(reads) });
+        entries.push(Entry::Ask { node: NodeId::new(group * layout.replicas), ask, at_ms });
+    }
+    let layout = Layout { read_ms: at_ms, ..layout };
+    Schedule { setup: Run::with(layout.nodes(), heal_ms, at_ms + PATIENCE_MS, layout), entries }
+}
+
+/// Of what is sent, some is lost, some comes twice, and all comes in another order.
+fn bad_network(draw: &mut Draw, until_ms: u64) -> [Fault; 3] {
+    let (span, random) = (Span::new(0, until_ms), &mut draw.random);
+    [
+        Fault::Lossy { percent: random.random_range(5..=30), span },
+        Fault::Duplicating { percent: random.random_range(20..=60), span },
+        Fault::Jittery { up_to_ms: random.random_range(50..=250), span },
+    ]
+}
+
+/// Things of three of these kinds go wrong until then, or the network is bad all the time.
+fn trouble(draw: &mut Draw, layout: Layout, until_ms: u64, kinds: &[Kind]) -> Entries {
+    if !kinds.is_empty() && draw.random.random_bool(0.2) {
+        return bad_network(draw, until_ms).map(Entry::Fault).into();
+    }
+    // Half of all runs leave the logs alone.
+    let nodes = if draw.random.random_bool(0.5) { layout.servers() } else { layout.nodes() };
+    let swarm = Swarm { clock_error_ms: 10_000_000, ..Swarm::of(nodes, kinds, until_ms) };
+    let kinds: Vec<Kind> = kinds.sample(&mut draw.random, 3).copied().collect();
+    let faults: Vec<Fault> = (0..3).flat_map(|_| &kinds).map(|kind| swarm.one(*kind, &mut draw.random)).collect();
+    // A keeper is no machine: nothing happens to it, but to what is sent to it.
+    let is_allowed = |fault: &Fault| fault.victim().is_none_or(|node| node.index() < layout.servers());
+    faults.into_iter().filter(is_allowed).map(Entry::Fault).collect()
+}
+
+/// Clients want transactions, shards move up to so many times, and things of three of these kinds go wrong.
+pub fn run(draw: &mut Draw, is_played: bool, mix: &Mix, assignments: u32, kinds: &[Kind]) -> Schedule {
+    let layout = layout(draw, is_played, mix.replicas);
+    let mut entries = transactions(draw, layout, mix);
+    if assignments > 0 {
+        let count = draw.random.random_range(1..=assignments);
+        entries.extend(moves(draw, layout, count));
+    }
+    let heal_ms = if kinds.is_empty() { 0 } else { HEAL_MS };
+    entries.extend(trouble(draw, layout, HEAL_MS, kinds));
+    schedule(layout, entries, heal_ms, mix.several > 0)
+}
+
+/// The schedule, and when all is calm again everybody hears once more of what each client has wanted last.
+pub fn once_more(mut schedule: Schedule) -> Schedule {
+    let layout = schedule.setup.extra;
+    let wishes = schedule.entries.iter().filter_map(|entry| match entry {
+        Entry::Ask { ask: Wish::Ask(request), .. } if request.id.client < LAST => Some((request.id, request.clone())),
+        _ => None,
+    });
+    let wishes: BTreeMap<RequestId, Request> = wishes.collect();
+    let is_last = |id: &RequestId| !wishes.contains_key(&RequestId { number: id.number + 2, ..*id });
+    let copies = wishes.values().filter(|request| is_last(&request.id)).flat_map(|request| {
+        let ask = move |node| Entry::Ask { node, ask: Wish::Late(request.clone()), at_ms: layout.read_ms - 50 };
+        (0..layout.servers()).map(NodeId::new).map(ask)
+    });
+    schedule.entries.extend(copies);
+    schedule
+}
+
+/// A key of a shard that nobody but this client wants.
+fn own_key(client: u16, shard: usize) -> String {
+    let mut names = (0..).map(|name| format!("{client}.{name}"));
+    names.find(|name| usize::from(shard_of(name).0) == shard).expect("each shard has keys")
+}
+
+/// The schedule, and no replica knows what time it is.
+pub fn with_wrong_clocks(draw: &mut Draw, mut schedule: Schedule) -> Schedule {
+    let offset = |node| Fault::Offset { node, by_ms: draw.random.random_range(-10_000_000..=10_000_000) }.into();
+    schedule.entries.extend((0..schedule.setup.extra.servers()).map(NodeId::new).map(offset));
+    schedule.setup.heal_ms = schedule.setup.heal_ms.max(HEAL_MS);
+    schedule
+}

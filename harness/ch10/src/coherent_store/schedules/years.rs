@@ -1,0 +1,175 @@
+//! So much happens, or for so long, that states are kept and small things add up.
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::{Act, Aimed, Entry, Who};
+use rand::RngExt;
+use rand::seq::{IndexedRandom, SliceRandom};
+use sim::disk::Keep;
+use sim::fault::When;
+use sim::{Fault, Span};
+use store::{RequestId, shard_of};
+
+use super::moves::to_and_fro;
+use super::{Entries, LED_MS, MINUTE_MS, Schedule, append_and_read, once_more, own_key, owned, schedule};
+use crate::coherent_store::contract::{Assignment, Group, Operation, Request, Task};
+use crate::coherent_store::workload::{Layout, Wish};
+
+/// For seconds the last of three groups hears nothing of the others, and many clients wait for it, each for keys of its own. If others go on meanwhile,
+/// states are kept, and then each replica of the first group crashes.
+pub fn long_queue(others_go_on: bool) -> Schedule {
+    let layout = Layout::new(3, 3);
+    let ask = |client| {
+        let keys = [0, 1, 2].map(|shard| own_key(client, shard));
+        let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, &keys.each_ref().map(String::as_str)));
+        Entry::Ask { node: NodeId::new(0), ask, at_ms: 2 * LED_MS }
+    };
+    let mut entries: Entries = (1..=12).map(ask).collect();
+    let others = if others_go_on { 20 } else { 0 };
+    for client in 13..13 + others {
+        let key = own_key(client, 0);
+        for (number, at_ms) in (1..=14).zip((2 * LED_MS..).step_by(100)) {
+            let ask = Wish::Ask(append_and_read(RequestId { client, number }, &[&key]));
+            entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
+        }
+    }
+    let crash =
+        |(node, at_ms)| Fault::Crash { node, when: When::At(at_ms), keep: Keep::Nothing, back_after_ms: Some(50) };
+    if others_go_on {
+        entries.extend(layout.members(0).zip((2_000..).step_by(250)).map(crash).map(Entry::Fault));
+    }
+    let (heal_ms, far) = (3_000, layout.members(2).collect());
+    let near = layout.members(0).chain(layout.members(1)).collect();
+    entries.push(Fault::OneWay { from: near, to: far, span: Span::new(0, heal_ms) }.into());
+    schedule(layout, entries, heal_ms, true)
+}
+
+/// So many clients want so many short transactions each, one after another: all of the first group but for so many of a hundred. Soon a shard leaves that group. If it has three replicas,
+/// each of them crashes once, so that all have begun with a state in the end; and if it has one, it leads several times, does not reach the other group, and crashes.
+pub fn for_years(draw: &mut Draw, clients: u16, count: u32, replicas: usize, several: u32) -> Schedule {
+    // However many they are, they ask as often.
+    let every_ms = u64::from(clients) * 5 / 2;
+    let layout = Layout::new(2, replicas);
+    let (mut entries, near, far) = (Entries::new(), owned(layout, 0), owned(layout, 1));
+    let until_ms = LED_MS + every_ms * u64::from(count);
+    let heal_ms = until_ms + if replicas == 1 { 0 } else { 600 };
+    let is_elsewhere = |key: &String| shard_of(key) == shard_of(near[4]);
+    for client in 1..=clients {
+        // Some of them are soon silent: what is known of them follows from a state.
+        let times = if client % 4 == 0 { count.div_ceil(4) } else { count };
+        let begin_ms = LED_MS + draw.random.random_range(0..every_ms);
+        let long = |number: u32| format!("{:0300}", u32::from(client) * 1_000 + number);
+        let long = (0..).map(long).find(is_elsewhere).expect("each shard has keys");
+        for (number, at_ms) in (1..=times).zip((begin_ms..).step_by(every_ms as usize)) {
+            // They have asked for much before.
+            let id = RequestId { client, number: 65_500 + number };
+            // All append to the same list, and each one reads another.
+            let is_read = number % 8 != 1;
+            let mut keys = vec![match number {
+                // Once in his life each looks for a long name under which there is nothing, and never comes to that shard again. Who remembers it needs
+                // too much room.
+                5 => &long,
+                _ if is_read => near[2],
+                _ => near[0],
+            }];
+            if draw.random.random_range(0..100) < several {
+                keys.push(far.choose(&mut draw.random).expect("there are keys"));
+                keys.shuffle(&mut draw.random);
+            }
+            let operation = |(place, key): (usize, &str)| match is_read {
+                true => Operation::Read { key: key.to_owned() },
+                false => Operation::Append { key: key.to_owned(), number: super::number(id, place) },
+            };
+            let request = Request { id, task: Task::Run(keys.into_iter().enumerate().map(operation).collect()) };
+            // Copies of what was appended long ago come to whoever leads by then, and knows of it from a state.
+            if !is_read {
+                let ask = Act::Ask { ask: Wish::Late(request.clone()), times: 1, every_ms: 0 };
+                entries.push(Entry::Aimed(Aimed { at_ms: heal_ms - 10, who: Who::Leader, act: ask }));
+            }
+            entries.push(Entry::Ask { node: NodeId::new(0), ask: Wish::Ask(request), at_ms });
+        }
+    }
+    let mut owners = layout.first().owners;
+    owners[usize::from(shard_of(near[3]).0)] = Group(1);
+    let leaves = Wish::Publish(Assignment { number: 2, owners }, [0; 3]);
+    entries.push(Entry::Ask { node: NodeId::new(0), ask: leaves, at_ms: LED_MS });
+    let crash = |(node, at_ms)| {
+        let (node, when) = (NodeId::new(node), When::At(at_ms));
+        Entry::Fault(Fault::Crash { node, when, keep: Keep::Nothing, back_after_ms: Some(100) })
+    };
+    let pause = |from_ms| Fault::Pause { node: NodeId::new(0), span: Span::new(from_ms, from_ms + 200) }.into();
+    match replicas {
+        1 => {
+            entries.extend((until_ms / 3..until_ms - 500).step_by(500).map(pause));
+            entries.push(crash((0, until_ms - 200)));
+            // So at no time is nothing under way: two want keys of both groups that nobody else wants.
+            for (client, keys) in (clients + 1..).zip([[near[1], far[4]], [near[4], far[0]]]) {
+                let id = RequestId { client, number: 1 };
+                let ask = Wish::Ask(append_and_read(id, &keys));
+                entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms: LED_MS });
+            }
+            let (side, span) = (vec![NodeId::new(0), NodeId::new(2)], Span::new(0, until_ms));
+            entries.push(Fault::Partition { side, span }.into());
+        }
+        _ => entries.extend((0..replicas).zip((until_ms / 2..).step_by(250)).map(crash)),
+    }
+    schedule(layout, entries, heal_ms, several > 0)
+}
+
+/// There are so many assignments that nobody should remember them all, and now and then a leader begins anew.
+pub fn many_assignments() -> Schedule {
+    let pause = |from_ms| Fault::Pause { node: NodeId::new(0), span: Span::new(from_ms, from_ms + 170) };
+    to_and_fro(0, 130, 110, (500..14_000).step_by(1_000).map(pause))
+}
+
+/// In the log of the first group there is nothing but the beginnings of leaders' times, more than there may be entries behind a state. The other one is asked for much twice, so
+/// many of its entries change nothing. Then all is quiet, until copies come of what was asked for a minute ago.
+pub fn no_news(draw: &mut Draw) -> Schedule {
+    let (layout, until_ms) = (Layout::new(2, 1), 22_000);
+    let (replica, other) = (NodeId::new(0), NodeId::new(1));
+    let mut entries: Entries =
+        vec![Fault::OneWay { from: vec![replica], to: vec![layout.log(0)], span: Span::new(LED_MS, until_ms) }.into()];
+    for client in 1..=4 {
+        for (number, at_ms) in (1..).zip((2 * LED_MS..until_ms).step_by(250)) {
+            let id = RequestId { client, number };
+            let append = Operation::Append { key: "joe".to_owned(), number: super::number(id, 0) };
+            let request = Request { id, task: Task::Run(vec![append]) };
+            if draw.random.random_bool(0.7) {
+                entries.push(Entry::Ask { node: other, ask: Wish::Copy(request.clone()), at_ms: at_ms + 5 });
+            }
+            entries.push(Entry::Ask { node: other, ask: Wish::Ask(request), at_ms });
+        }
+    }
+    once_more(schedule(layout, entries, MINUTE_MS, false))
+}
+
+/// There are more transactions of both groups than a byte can count, and a shard with much in it leaves for good.
+pub fn many_transactions() -> Schedule {
+    let layout = Layout::new(2, 1);
+    let mut entries = Entries::new();
+    for client in 1..=4 {
+        let both = [2, 3].map(|shard| own_key(client, shard));
+        for (number, at_ms) in (65_500..65_675).zip((LED_MS..).step_by(70)) {
+            let id = RequestId { client, number };
+            let append = |place| Operation::Append { key: "ann".to_owned(), number: super::number(id, place) };
+            let operations = match number {
+                ..65_508 => (0..12).map(append).collect(),
+                _ => both.clone().map(|key| Operation::Read { key }).to_vec(),
+            };
+            let ask = Wish::Ask(Request { id, task: Task::Run(operations) });
+            entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
+        }
+    }
+    let mut owners = layout.first().owners;
+    owners[usize::from(shard_of("ann").0)] = Group(1);
+    let leaves = Wish::Publish(Assignment { number: 2, owners }, [0; 3]);
+    entries.push(Entry::Ask { node: NodeId::new(0), ask: leaves, at_ms: 2_000 });
+    let mut schedule = schedule(layout, entries, 0, false);
+    // What is read has its place in a state, too, as long as that is under way: nobody reads the long list.
+    for entry in &mut schedule.entries {
+        if let Entry::Ask { ask: Wish::Ask(Request { task: Task::Run(operations), .. }), .. } = entry {
+            operations.retain(|operation| operation.key() != "ann" || matches!(operation, Operation::Append { .. }));
+        }
+    }
+    schedule
+}

@@ -104,8 +104,8 @@ pub const SPARE_MESSAGES: u64 = 1_000;
 /// At most so many entries are in a log behind what a replica has [kept](shared_log::Context::keep).
 pub const MOST_ENTRIES: u64 = 128;
 
-/// How many bytes a state may have beside its lists, the last answers and what is under way. Shards are, and transactions: there is room for each of these with what it has
-/// read, once for each of its shards and once more.
+/// How many bytes a state may have beside its lists, the last answers and what is under way. A number counts as 5 bytes. Under
+/// way are shards that have not arrived, and transactions: each with its reads, in one more copy than it has shards.
 pub const SPARE_BYTES: usize = 1_024;
 
 // ANCHOR: store
@@ -129,21 +129,20 @@ pub const SPARE_BYTES: usize = 1_024;
 ///   the first time that it is asked for and the first answer (strict serializability). Nothing is refused. Whoever asks again
 ///   gets the same answer; only copies of what came before a client's last request may be answered with anything.
 /// - **Groups need each other only for what they do together.** As long as the keys of each transaction are in one group, and
-///   there is no new assignment, groups send each other nothing, also when somebody else leads. [`MOVED_MS`] (3,000 ms) after the
-///   last request and the last fault they are silent again.
+///   there is no new assignment, groups send each other nothing, also when somebody else leads. They are silent again when no
+///   client has asked or waited, and nothing has failed, for [`MOVED_MS`] (3,000 ms).
 /// - **Nobody waits for ever.** While nothing fails, a transaction is answered within [`ONE_GROUP_MS`] (200 ms) if its keys are in
-///   one group, and within [`SEVERAL_GROUPS_MS`] (500 ms) if not. Who wants the same keys as one of several groups, or as somebody
-///   who waits for one, is answered within [`CROWD_MS`] (3,000 ms), also if 8 clients want them in any order. Only who wants keys
-///   of a shard that ever moves, or waits for somebody who does, may wait longer. [`PATIENCE_MS`] (5,000 ms) after the last
-///   request and the last fault everybody has an answer.
+///   one group, and within [`SEVERAL_GROUPS_MS`] (500 ms) if not. If it shares a key with a transaction of several groups, or
+///   with one that waits, it has [`CROWD_MS`] (3,000 ms), also among 8 clients. Only who wants a shard that ever moves, or waits
+///   for such a one, may take longer. [`PATIENCE_MS`] (5,000 ms) after the last new request and the last fault all are answered.
 /// - **Shards move.** [`MOVED_MS`] (3,000 ms) after the last fault, and after all groups know of the last assignment, all replicas
 ///   of a shard's owner [serve](CoherentStore::serves) it, nobody else does, and nobody else holds its lists.
 /// - **It lives for years.** After any handler a replica has been handed at most [`MOST_ENTRIES`] (128) entries, whatever is in
 ///   them, since the last state that it has [kept](shared_log::Context::keep) or was handed. On the wire (in postcard's format)
-///   such a state has at most [`SPARE_BYTES`] (1,024 bytes) beside its lists (an empty one is none), the last answer to each
-///   client in each shard, and what is under way.
-/// - **It does not talk all the time.** At most [`CLIENT_MESSAGES`] (200) messages are sent for each request, however often it is
-///   repeated, and in each second as many for each client and [`SPARE_MESSAGES`] (1,000) more. Those of the logs count.
+///   such a state has at most [`SPARE_BYTES`] (1,024 bytes) beside its lists (an empty one is none), what is under way, and
+///   in each shard the whole last answer to each of its clients, with 8 bytes for its name.
+/// - **It does not talk all the time.** Replicas and logs send at most [`CLIENT_MESSAGES`] (200) messages for each new request, and
+///   in each second as many for each client and [`SPARE_MESSAGES`] (1,000) more. Requests and answers do not count.
 /// - **All replicas of a group are alike** when they have applied the same entries.
 pub trait CoherentStore: Replica<Config = Cluster, Input = Request, Output = Answer> {
     /// Whether this group is the one that answers for a shard now, by the entries that this replica has applied. Until a shard

@@ -19,8 +19,8 @@ use super::contract::{
 use super::rules::{Alike, Exclusive, Kept, Once, serializable};
 use super::schedules::crowds::{calm_circles, circles_of_news, crowd, rush};
 use super::schedules::leaders::{late_entries, lost_leaders, successors, unheard, with_losses};
-use super::schedules::links::{going_on, long_silence};
-use super::schedules::moves::{back_again, narrow_news, to_the_end};
+use super::schedules::links::{echoes, far_apart, going_on, long_silence};
+use super::schedules::moves::{back_again, narrow_news, to_the_end, unheard_news};
 use super::schedules::years::{for_years, long_queue, many_assignments, many_transactions, no_news};
 use super::schedules::{LED_MS, MINUTE_MS, Mix, once_more, run, with_wrong_clocks};
 use super::workload::{KEYS, Serving};
@@ -40,7 +40,8 @@ const NARROW: Mix =
 const WIDE: Mix = Mix { several: 60, ..NARROW };
 
 /// Many want the same at once, before groups have heard anything of each other.
-const AT_ONCE: Mix = Mix { clients: 12, times_ms: (LED_MS, 300), several: 100, narrow: 1.0, replicas: &[3], ..WIDE };
+const AT_ONCE: Mix =
+    Mix { clients: 12, count: 14, times_ms: (LED_MS, 300), several: 100, narrow: 1.0, replicas: &[3], ..WIDE };
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Serving>>> {
@@ -68,8 +69,8 @@ pub fn all() -> Vec<Promise<Clients<Serving>>> {
         promise("a_transaction_reads_what_was_appended", 4, |draw| run(draw, true, &NARROW, 0, &[]), whole, &[READ]),
         promise(
             "one_group_looks_like_one_machine",
-            24,
-            |draw| match draw.index % 4 {
+            18,
+            |draw| match draw.index % 3 {
                 0 => lost_leaders(draw, &Mix { narrow: 1.0, ..NARROW }),
                 2 => late_entries(draw, &Mix { narrow: 1.0, ..NARROW }),
                 _ => run(draw, true, &NARROW, 0, &Kind::ANY),
@@ -79,7 +80,7 @@ pub fn all() -> Vec<Promise<Clients<Serving>>> {
         ),
         promise(
             "a_transaction_takes_effect_once",
-            12,
+            11,
             |draw| match draw.index % 4 {
                 3 => for_years(draw, 97, 2, 3, 0),
                 2 => going_on(draw, &Mix { count: 4, replicas: &[1], ..WIDE }),
@@ -110,6 +111,7 @@ pub fn all() -> Vec<Promise<Clients<Serving>>> {
                     let (count, for_ms) = if draw.index % 4 == 1 { (0, MINUTE_MS) } else { (12, 3_500) };
                     long_silence(draw, &Mix { count, replicas: &[1], ..WIDE }, 0, for_ms)
                 }
+                3 if draw.index % 20 < 10 => far_apart(draw, draw.index as usize % 2),
                 _ => run(draw, true, &Mix { replicas: &[1, 1, 3], ..WIDE }, 0, &Kind::ANY),
             },
             judged,
@@ -141,9 +143,10 @@ pub fn all() -> Vec<Promise<Clients<Serving>>> {
             |draw| {
                 let group = draw.index as usize % 2;
                 to_the_end(match (draw.index % 5, draw.index % 4) {
+                    (1, 0) => unheard_news(draw),
                     (0 | 1, _) => back_again(draw),
                     (3, _) if draw.index % 3 == 0 => {
-                        long_silence(draw, &Mix { count: 10, replicas: &[1], ..WIDE }, 4, 7_000)
+                        long_silence(draw, &Mix { count: 3, replicas: &[1], ..WIDE }, 4, 7_000)
                     }
                     (4, 0 | 1) => unheard(draw, group, 5),
                     (4, _) => successors(draw, group, 5),
@@ -155,16 +158,16 @@ pub fn all() -> Vec<Promise<Clients<Serving>>> {
         ),
         promise(
             "it_lives_for_years",
-            10,
+            11,
             // Those that are run twice are short.
-            |draw| match draw.index % 10 {
-                3 => for_years(draw, 14, 64, 1, 0),
+            |draw| match draw.index % 11 {
+                3 => for_years(draw, 14, 48, 1, 0),
                 5 => many_assignments(),
                 6 => long_queue(false),
                 9 => long_queue(true),
                 7 => many_transactions(),
-                8 => no_news(draw),
-                _ => run(draw, true, &Mix { count: 8, ..NARROW }, 0, &[]),
+                10 => no_news(draw),
+                _ => run(draw, true, &Mix { count: 4, ..NARROW }, 0, &[]),
             },
             kept,
             &[READ],
@@ -190,6 +193,7 @@ pub fn all() -> Vec<Promise<Clients<Serving>>> {
                 3 | 7 => going_on(draw, &Mix { count: 4, replicas: &[1], ..WIDE }),
                 5 => long_silence(draw, &Mix { count: 12, replicas: &[1], ..WIDE }, 0, 7_000),
                 1 => unheard(draw, 1, 0),
+                4 => echoes(draw, &Mix { clients: 3, count: 12, several: 100, narrow: 1.0, ..WIDE }),
                 6 => unheard(draw, 0, 5),
                 9.. => successors(draw, draw.index as usize % 2, 0),
                 _ => with_losses(draw, &WIDE, 2, &Kind::ANY),

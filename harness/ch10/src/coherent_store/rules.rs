@@ -107,8 +107,9 @@ impl Log {
 
 /// A number that is in a list more than once.
 fn twice(list: &[u32]) -> Option<u32> {
-    let mut known = BTreeSet::new();
-    list.iter().copied().find(|number| !known.insert(*number))
+    let mut sorted = list.to_vec();
+    sorted.sort_unstable();
+    sorted.windows(2).find(|pair| pair[0] == pair[1]).map(|pair| pair[0])
 }
 
 /// It looks like one machine: strict serializability.
@@ -149,7 +150,7 @@ impl Rule<Serving> for Once {
         match fact {
             Fact::Told(answer @ Answer { id, outcome: Outcome::Done(lists) }) => {
                 // Nobody waits for an answer to what came before a client's last request.
-                let is_old = self.0.keys().any(|other| other.client == id.client && other.number > id.number);
+                let is_old = self.0.range(id..=&RequestId { number: u32::MAX, ..*id }).any(|(other, _)| other != id);
                 let first = self.0.entry(*id).or_insert_with(|| lists.clone());
                 if first != lists && !is_old {
                     return Err(Breach::new(

@@ -5,12 +5,15 @@ use harness::exercise::Draw;
 use harness::processes::Entry;
 use rand::RngExt;
 use rand::seq::SliceRandom;
-use store::{RequestId, shard_of};
+use store::{RequestId, SHARDS, shard_of};
 
 use super::moves::late_news;
 use super::{Entries, LAST, LED_MS, Schedule, append_and_read, layout, own_key, schedule};
 use crate::coherent_store::contract::{CROWD_MS, Operation, Request, Task};
-use crate::coherent_store::workload::{Layout, Wish};
+use crate::coherent_store::workload::{KEYS, Layout, Wish};
+
+/// Keys of four shards.
+const FEW: [&str; 4] = ["ann", "joe", "hal", "cat"];
 
 /// Eight clients want the same keys, each in an order of its own, and have new wishes as soon as they are answered. Two others want one key each that is in
 /// the same shards, and have nothing to do with them.
@@ -18,7 +21,7 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
     let layout = layout(draw, true, &[1]);
     // Long enough for somebody to be passed over for longer than is allowed.
     let times_ms = (2 * LED_MS..2 * LED_MS + CROWD_MS + 300).step_by(140);
-    let mut entries = eager(draw, layout, times_ms, 4);
+    let mut entries = eager(draw, layout, (1..).zip(times_ms), &FEW, 4);
     for (client, key) in [(9, "dan"), (10, "leo")] {
         let group = usize::from(layout.first().owner(shard_of(key)).0);
         for (number, at_ms) in (1..=4).zip((3 * LED_MS..).step_by(250)) {
@@ -42,34 +45,41 @@ pub fn rush(draw: &mut Draw) -> Schedule {
     schedule(layout, (1..LAST).map(ask).collect(), 0, true)
 }
 
-/// [Circles](circles), while nothing else happens.
+/// [Circles](circles), while nothing else happens. The second time all want a key of each shard, and no two shards in a row are in one group: no way is longer.
 pub fn calm_circles(draw: &mut Draw) -> Schedule {
     let layout = layout(draw, true, &[1, 3]);
-    circles(draw, layout)
+    circles(draw, layout, &KEYS[1..=SHARDS], SHARDS)
 }
 
 /// [Circles](circles), while the first of three groups does not know that its first shard is to belong to the last one: by who owns what today, there are two orders of shards.
 pub fn circles_of_news(draw: &mut Draw) -> Schedule {
     let layout = Layout { groups: 3, ..layout(draw, true, &[1, 3]) };
-    let schedule = circles(draw, layout);
+    let schedule = circles(draw, layout, &FEW, 2);
     late_news(draw, schedule, 0, 2, [2_000, 0, 0])
 }
 
-/// Eight clients want some of the same keys at the same time, each others.
-fn circles(draw: &mut Draw, layout: Layout) -> Schedule {
-    let entries = eager(draw, layout, (2 * LED_MS..CROWD_MS).step_by(CROWD_MS as usize / 2), 2);
+/// Eight clients want some of the same keys at the same time, each others; and later so many of these keys or more.
+fn circles(draw: &mut Draw, layout: Layout, keys: &[&str], least: usize) -> Schedule {
+    let mut entries = eager(draw, layout, [(1, 2 * LED_MS)], &FEW, 2);
+    entries.extend(eager(draw, layout, [(2, 2 * LED_MS + CROWD_MS / 2)], keys, least));
     schedule(layout, entries, 0, true)
 }
 
-/// Eight clients want so many of four keys or more, at each of these times.
-fn eager(draw: &mut Draw, layout: Layout, times_ms: impl Iterator<Item = u64>, least: usize) -> Entries {
+/// Eight clients want so many of these keys or more, in requests with these numbers, at these times in milliseconds.
+fn eager(
+    draw: &mut Draw,
+    layout: Layout,
+    turns: impl IntoIterator<Item = (u32, u64)>,
+    keys: &[&str],
+    least: usize,
+) -> Entries {
     let mut entries = Entries::new();
-    for (number, at_ms) in (1..).zip(times_ms) {
+    for (number, at_ms) in turns {
         for client in 1..=8 {
             let id = RequestId { client, number };
-            let mut keys = vec!["ann", "joe", "hal", "cat"];
+            let mut keys = keys.to_vec();
             keys.shuffle(&mut draw.random);
-            keys.truncate(draw.random.random_range(least..=4));
+            keys.truncate(draw.random.random_range(least..=keys.len()));
             let operation = |(place, key): (usize, &str)| match place % 2 {
                 0 => Operation::Append { key: key.to_owned(), number: super::number(id, place) },
                 _ => Operation::Read { key: key.to_owned() },

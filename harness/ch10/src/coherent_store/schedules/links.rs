@@ -6,11 +6,15 @@ use harness::processes::Entry;
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use sim::{Fault, Span};
-use store::RequestId;
+use store::{RequestId, shard_of};
 
 use super::moves::moves;
-use super::{LED_MS, Mix, Schedule, append_and_read, layout, once_more, owned, schedule, transactions};
-use crate::coherent_store::workload::Wish;
+use super::{
+    Entries, HOT, LED_MS, MINUTE_MS, Mix, Schedule, append_and_read, layout, number, once_more, owned, schedule,
+    transactions, with_wrong_clocks,
+};
+use crate::coherent_store::contract::{Operation, Request, Task};
+use crate::coherent_store::workload::{Layout, Wish};
 
 /// For so long a group does not hear what another one says, from a moment on at which they have much to do together: whoever takes it for dead, and what
 /// it had under way for void, is wrong.
@@ -22,14 +26,26 @@ pub fn long_silence(draw: &mut Draw, mix: &Mix, assignments: u32, for_ms: u64) -
     let begin_ms = random.random_range(2 * LED_MS..600);
     let from = random.random_range(0..layout.groups);
     let to = (from + random.random_range(1..layout.groups)) % layout.groups;
-    for client in mix.clients + 1..=mix.clients + 4 {
+    // Each of them asks ten times a second for as long as it lasts, and that is most of what such a run costs.
+    let pairs = if for_ms < MINUTE_MS { 2 } else { 1 };
+    for first in (mix.clients + 1..).step_by(2).take(pairs) {
         let keys = [from, to].map(|group| *owned(layout, group).choose(random).expect("each group has keys"));
-        let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, &keys));
-        let node = NodeId::new(random.random_range(0..layout.servers()));
-        entries.push(Entry::Ask { node, ask, at_ms: begin_ms - random.random_range(0..=60) });
+        let shard = keys.map(shard_of).into_iter().min().expect("there are keys");
+        let node = NodeId::new(usize::from(layout.first().owner(shard).0) * layout.replicas);
+        // One is half way through when the silence begins, and the other one comes too late for the same keys.
+        for (client, early_ms) in [(first, random.random_range(20..=45)), (first + 1, 0)] {
+            let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, &keys));
+            entries.push(Entry::Ask { node, ask, at_ms: begin_ms - early_ms });
+        }
     }
     let span = Span::new(begin_ms, begin_ms + for_ms);
-    entries.push(Fault::OneWay { from: layout.members(from).collect(), to: layout.members(to).collect(), span }.into());
+    let unheard =
+        |from, to| Fault::OneWay { from: layout.members(from).collect(), to: layout.members(to).collect(), span };
+    entries.push(unheard(from, to).into());
+    // There is time for one such run only, so both get the chance to give up.
+    if for_ms >= MINUTE_MS {
+        entries.push(unheard(to, from).into());
+    }
     schedule(layout, entries, span.until_ms, true)
 }
 
@@ -56,4 +72,49 @@ pub fn going_on(draw: &mut Draw, mix: &Mix) -> Schedule {
         entries.push(Fault::OneWay { from, to, span }.into());
     }
     once_more(schedule(layout, entries, heal_ms, true))
+}
+
+/// The first so many messages that each of two groups of one replica sends the other come again, so many milliseconds later and up to 200 more.
+pub(super) fn copies(draw: &mut Draw, count: u32, late_ms: u64) -> Entries {
+    let mut entries = Entries::new();
+    for (from, to) in [(0, 1), (1, 0)].map(|(from, to)| (NodeId::new(from), NodeId::new(to))) {
+        for nth in 1..=count {
+            let after_ms = late_ms + draw.random.random_range(0..=200);
+            entries.push(Fault::Duplicate { from, to, nth, after_ms }.into());
+        }
+    }
+    entries
+}
+
+/// Clients want one thing after another of the same shards. When all that is long over, what groups have told each other of it comes once more.
+pub fn echoes(draw: &mut Draw, mix: &Mix) -> Schedule {
+    let (layout, late_ms) = (Layout::new(2, 1), 1_500);
+    let mut entries = transactions(draw, layout, mix);
+    entries.extend(copies(draw, 30, late_ms));
+    schedule(layout, entries, mix.times_ms.1 + late_ms, true)
+}
+
+/// Two groups are far apart, and much more has happened in this one than in the other. While a transaction of both is under way, again and again somebody new looks at its list in
+/// each of them: whoever begins after another has seen it must see it, too, whatever groups count or their clocks say.
+pub fn far_apart(draw: &mut Draw, busy: usize) -> Schedule {
+    let (layout, keys, heal_ms) = (Layout::new(2, 1), &HOT[..2], 1_300);
+    let (mut entries, mut clients) = (Entries::new(), 1..);
+    let mut ask = |group, operations: &dyn Fn(RequestId) -> Vec<Operation>, at_ms| {
+        let id = RequestId { client: clients.next().expect("numbers have no end"), number: 1 };
+        let ask = Wish::Ask(Request { id, task: Task::Run(operations(id)) });
+        entries.push(Entry::Ask { node: NodeId::new(group), ask, at_ms });
+    };
+    let append = |id, group: usize| Operation::Append { key: keys[group].to_owned(), number: number(id, group) };
+    (0..16).for_each(|_| ask(busy, &|id| vec![append(id, busy)], LED_MS));
+    ask(0, &|id| vec![append(id, 0), append(id, 1)], 2 * LED_MS);
+    for at_ms in (3 * LED_MS..heal_ms - 200).step_by(70) {
+        for (group, key) in keys.iter().enumerate() {
+            let at_ms = at_ms + draw.random.random_range(0..20);
+            ask(group, &|_| vec![Operation::Read { key: key.to_string() }], at_ms);
+        }
+    }
+    let [one, other] = [0, 1].map(NodeId::new);
+    let slow = |(from, to)| Entry::Fault(Fault::SlowLink { from, to, by_ms: 200, span: Span::new(0, heal_ms) });
+    entries.extend([(one, other), (other, one)].map(slow));
+    with_wrong_clocks(draw, schedule(layout, entries, heal_ms, true))
 }

@@ -164,3 +164,17 @@ pub fn back_again(draw: &mut Draw) -> Schedule {
     // The controller would give up the first of more assignments.
     to_and_fro(SHARDS - 1, 4, random.random_range(100..=200), faults)
 }
+
+/// When the last assignment comes no leader reaches its log, for so long that copies of it come in vain, too. Then the leaders crash: only the controller still knows of it.
+pub fn unheard_news(draw: &mut Draw) -> Schedule {
+    let (count, every_ms) = (draw.random.random_range(1..=2), 500);
+    let mut schedule = to_and_fro(SHARDS - 1, count, every_ms, []);
+    let (layout, heal_ms) = (schedule.setup.extra, schedule.setup.heal_ms);
+    let span = Span::new(heal_ms - every_ms, heal_ms - 50);
+    for group in 0..layout.groups {
+        let (node, when) = (NodeId::new(group), When::At(span.until_ms - 1));
+        schedule.entries.push(Fault::Crash { node, when, keep: Keep::Nothing, back_after_ms: Some(20) }.into());
+        schedule.entries.push(Fault::OneWay { from: vec![node], to: vec![layout.log(group)], span }.into());
+    }
+    schedule
+}

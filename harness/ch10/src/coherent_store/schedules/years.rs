@@ -10,6 +10,7 @@ use sim::fault::When;
 use sim::{Fault, Span};
 use store::{RequestId, shard_of};
 
+use super::links::copies;
 use super::moves::to_and_fro;
 use super::{Entries, LED_MS, MINUTE_MS, Schedule, append_and_read, once_more, own_key, owned, schedule};
 use crate::coherent_store::contract::{Assignment, Group, Operation, Request, Task};
@@ -25,10 +26,10 @@ pub fn long_queue(others_go_on: bool) -> Schedule {
         Entry::Ask { node: NodeId::new(0), ask, at_ms: 2 * LED_MS }
     };
     let mut entries: Entries = (1..=12).map(ask).collect();
-    let others = if others_go_on { 20 } else { 0 };
+    let others = if others_go_on { 16 } else { 0 };
     for client in 13..13 + others {
         let key = own_key(client, 0);
-        for (number, at_ms) in (1..=14).zip((2 * LED_MS..).step_by(100)) {
+        for (number, at_ms) in (1..=11).zip((2 * LED_MS..).step_by(100)) {
             let ask = Wish::Ask(append_and_read(RequestId { client, number }, &[&key]));
             entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
         }
@@ -36,9 +37,9 @@ pub fn long_queue(others_go_on: bool) -> Schedule {
     let crash =
         |(node, at_ms)| Fault::Crash { node, when: When::At(at_ms), keep: Keep::Nothing, back_after_ms: Some(50) };
     if others_go_on {
-        entries.extend(layout.members(0).zip((2_000..).step_by(250)).map(crash).map(Entry::Fault));
+        entries.extend(layout.members(0).zip((1_500..).step_by(250)).map(crash).map(Entry::Fault));
     }
-    let (heal_ms, far) = (3_000, layout.members(2).collect());
+    let (heal_ms, far) = (2_300, layout.members(2).collect());
     let near = layout.members(0).chain(layout.members(1)).collect();
     entries.push(Fault::OneWay { from: near, to: far, span: Span::new(0, heal_ms) }.into());
     schedule(layout, entries, heal_ms, true)
@@ -123,7 +124,7 @@ pub fn many_assignments() -> Schedule {
 }
 
 /// In the log of the first group there is nothing but the beginnings of leaders' times, more than there may be entries behind a state. The other one is asked for much twice, so
-/// many of its entries change nothing. Then all is quiet, until copies come of what was asked for a minute ago.
+/// many of its entries change nothing. Then they have something to do together, and all is quiet until copies come of what was asked for and said up to a minute ago.
 pub fn no_news(draw: &mut Draw) -> Schedule {
     let (layout, until_ms) = (Layout::new(2, 1), 22_000);
     let (replica, other) = (NodeId::new(0), NodeId::new(1));
@@ -140,6 +141,9 @@ pub fn no_news(draw: &mut Draw) -> Schedule {
             entries.push(Entry::Ask { node: other, ask: Wish::Ask(request), at_ms });
         }
     }
+    let ask = Wish::Ask(append_and_read(RequestId { client: 5, number: 1 }, &["ann", "cat"]));
+    entries.push(Entry::Ask { node: replica, ask, at_ms: until_ms + 300 });
+    entries.extend(copies(draw, 4, MINUTE_MS - until_ms - 1_500));
     once_more(schedule(layout, entries, MINUTE_MS, false))
 }
 

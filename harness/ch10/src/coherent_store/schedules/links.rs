@@ -1,0 +1,120 @@
+//! What groups tell each other is lost, slow, or comes again.
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::Entry;
+use rand::RngExt;
+use rand::seq::{IndexedRandom, SliceRandom};
+use sim::{Fault, Span};
+use store::{RequestId, shard_of};
+
+use super::moves::moves;
+use super::{
+    Entries, HOT, LED_MS, MINUTE_MS, Mix, Schedule, append_and_read, layout, number, once_more, owned, schedule,
+    transactions, with_wrong_clocks,
+};
+use crate::coherent_store::contract::{Operation, Request, Task};
+use crate::coherent_store::workload::{Layout, Wish};
+
+/// For so long a group does not hear what another one says, from a moment on at which they have much to do together: whoever takes it for dead, and what
+/// it had under way for void, is wrong.
+pub fn long_silence(draw: &mut Draw, mix: &Mix, assignments: u32, for_ms: u64) -> Schedule {
+    let layout = layout(draw, true, mix.replicas);
+    let mut entries = transactions(draw, layout, mix);
+    entries.extend(moves(draw, layout, assignments));
+    let random = &mut draw.random;
+    let begin_ms = random.random_range(2 * LED_MS..600);
+    let from = random.random_range(0..layout.groups);
+    let to = (from + random.random_range(1..layout.groups)) % layout.groups;
+    // Each of them asks ten times a second for as long as it lasts, and that is most of what such a run costs.
+    let pairs = if for_ms < MINUTE_MS { 2 } else { 1 };
+    for first in (mix.clients + 1..).step_by(2).take(pairs) {
+        let keys = [from, to].map(|group| *owned(layout, group).choose(random).expect("each group has keys"));
+        let shard = keys.map(shard_of).into_iter().min().expect("there are keys");
+        let node = NodeId::new(usize::from(layout.first().owner(shard).0) * layout.replicas);
+        // One is half way through when the silence begins, and the other one comes too late for the same keys.
+        for (client, early_ms) in [(first, random.random_range(20..=45)), (first + 1, 0)] {
+            let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, &keys));
+            entries.push(Entry::Ask { node, ask, at_ms: begin_ms - early_ms });
+        }
+    }
+    let span = Span::new(begin_ms, begin_ms + for_ms);
+    let unheard =
+        |from, to| Fault::OneWay { from: layout.members(from).collect(), to: layout.members(to).collect(), span };
+    entries.push(unheard(from, to).into());
+    // There is time for one such run only, so both get the chance to give up.
+    if for_ms >= MINUTE_MS {
+        entries.push(unheard(to, from).into());
+    }
+    schedule(layout, entries, span.until_ms, true)
+}
+
+/// Again and again one of two groups does not hear for a moment what the other one says, when a transaction of both is nearly over. Some clients go on meanwhile, with
+/// other keys of the same shards; others want nothing any more.
+pub fn going_on(draw: &mut Draw, mix: &Mix) -> Schedule {
+    let layout = layout(draw, true, mix.replicas);
+    let mut entries = transactions(draw, layout, mix);
+    let heal_ms = 2_800;
+    for (client, begin_ms) in (mix.clients + 1..).zip((2 * LED_MS..heal_ms - 200).step_by(200)) {
+        let random = &mut draw.random;
+        let mut pairs = [["ann", "dan"], ["cat", "leo"]];
+        pairs.iter_mut().for_each(|pair| pair.shuffle(random));
+        let [[one, other], [far, next]] = pairs;
+        let (at_ms, count) = (begin_ms - random.random_range(25..=75), *[1, 3].choose(random).expect("there are some"));
+        for (number, keys) in (1..).zip([vec![one, far], vec![other], vec![next]]).take(count) {
+            let id = RequestId { client, number };
+            let ask = Wish::Ask(append_and_read(id, &keys));
+            entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
+        }
+        let mut sides = [0, 1].map(|group| layout.members(group).collect());
+        sides.shuffle(random);
+        let ([from, to], span) = (sides, Span::new(begin_ms, begin_ms + 150));
+        entries.push(Fault::OneWay { from, to, span }.into());
+    }
+    once_more(schedule(layout, entries, heal_ms, true))
+}
+
+/// The first so many messages that each of two groups of one replica sends the other come again, so many milliseconds later and up to 200 more.
+pub(super) fn copies(draw: &mut Draw, count: u32, late_ms: u64) -> Entries {
+    let mut entries = Entries::new();
+    for (from, to) in [(0, 1), (1, 0)].map(|(from, to)| (NodeId::new(from), NodeId::new(to))) {
+        for nth in 1..=count {
+            let after_ms = late_ms + draw.random.random_range(0..=200);
+            entries.push(Fault::Duplicate { from, to, nth, after_ms }.into());
+        }
+    }
+    entries
+}
+
+/// Clients want one thing after another of the same shards. When all that is long over, what groups have told each other of it comes once more.
+pub fn echoes(draw: &mut Draw, mix: &Mix) -> Schedule {
+    let (layout, late_ms) = (Layout::new(2, 1), 1_500);
+    let mut entries = transactions(draw, layout, mix);
+    entries.extend(copies(draw, 30, late_ms));
+    schedule(layout, entries, mix.times_ms.1 + late_ms, true)
+}
+
+/// Two groups are far apart, and much more has happened in this one than in the other. While a transaction of both is under way, again and again somebody new looks at its list in
+/// each of them: whoever begins after another has seen it must see it, too, whatever groups count or their clocks say.
+pub fn far_apart(draw: &mut Draw, busy: usize) -> Schedule {
+    let (layout, keys, heal_ms) = (Layout::new(2, 1), &HOT[..2], 1_300);
+    let (mut entries, mut clients) = (Entries::new(), 1..);
+    let mut ask = |group, operations: &dyn Fn(RequestId) -> Vec<Operation>, at_ms| {
+        let id = RequestId { client: clients.next().expect("numbers have no end"), number: 1 };
+        let ask = Wish::Ask(Request { id, task: Task::Run(operations(id)) });
+        entries.push(Entry::Ask { node: NodeId::new(group), ask, at_ms });
+    };
+    let append = |id, group: usize| Operation::Append { key: keys[group].to_owned(), number: number(id, group) };
+    (0..16).for_each(|_| ask(busy, &|id| vec![append(id, busy)], LED_MS));
+    ask(0, &|id| vec![append(id, 0), append(id, 1)], 2 * LED_MS);
+    for at_ms in (3 * LED_MS..heal_ms - 200).step_by(70) {
+        for (group, key) in keys.iter().enumerate() {
+            let at_ms = at_ms + draw.random.random_range(0..20);
+            ask(group, &|_| vec![Operation::Read { key: key.to_string() }], at_ms);
+        }
+    }
+    let [one, other] = [0, 1].map(NodeId::new);
+    let slow = |(from, to)| Entry::Fault(Fault::SlowLink { from, to, by_ms: 200, span: Span::new(0, heal_ms) });
+    entries.extend([(one, other), (other, one)].map(slow));
+    with_wrong_clocks(draw, schedule(layout, entries, heal_ms, true))
+}

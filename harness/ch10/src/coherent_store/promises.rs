@@ -159,7 +159,6 @@ pub fn all() -> Vec<Promise<Clients<Serving>>> {
         promise(
             "it_lives_for_years",
             11,
-            // Those that are run twice are short.
             |draw| match draw.index % 11 {
                 3 => for_years(draw, 14, 48, 1, 0),
                 5 => many_assignments(),

@@ -6,8 +6,7 @@ mod going;
 use harness::exercise::Draw;
 use harness::processes::{self, Act, Aimed, Loss, Run, Who};
 use rand::RngExt;
-use sim::disk::Keep;
-use sim::{Fault, NodeId, Span, When};
+use sim::{Fault, NodeId, Span};
 
 use super::workload::{Changing, Wish};
 use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};

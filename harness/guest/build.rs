@@ -41,12 +41,9 @@ fn guests(list: &str, first: usize) -> String {
             modules.push_str(&module(&format!("{name}_log"), Path::new(log)));
         }
         let names = [name].into_iter().chain(names.split(',').filter(|name| !name.is_empty()));
-        let entry: String = names.map(|name| format!(" (\"{name}\", {exercise}),")).collect();
-        let _ = writeln!(entries, "       {entry}");
+        let _ = writeln!(entries, "    (&{:?}, || {exercise}),", names.collect::<Vec<_>>());
     }
-    format!(
-        "{modules}\npub fn guests() -> ::std::vec::Vec<harness::grade::Named> {{\n    ::std::vec![\n{entries}    ]\n}}\n"
-    )
+    format!("{modules}\npub static GUESTS: &[(&[&str], fn() -> harness::exercise::Exercise)] = &[\n{entries}];\n")
 }
 
 /// A file whose name is an identifier keeps its submodules in the folder beside it that is called like it, as in the

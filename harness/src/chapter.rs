@@ -44,7 +44,7 @@ macro_rules! chapter {
 
         /// The exercises of this chapter, with the learner's code in processes of its own.
         pub fn remotes() -> ::std::vec::Vec<$crate::grade::Named> {
-            ::std::vec::Vec::from([$(#[cfg(feature = $feature)] ($feature, $id::remote()),)*])
+            ::std::vec::Vec::from([$(#[cfg(feature = $feature)] ($feature, $id::remote as fn() -> _),)*])
         }
 
         /// What makes what a worker serves, with the learner's code in the module given.
@@ -62,7 +62,7 @@ macro_rules! chapter {
                 fn main() -> ::std::process::ExitCode {
                     $crate::grade::main(::std::vec::Vec::from([$(
                         #[cfg(feature = $feature)]
-                        ($feature, $d $krate::exercise!($id, $d package::$id)),
+                        ($feature, (|| $d $krate::exercise!($id, $d package::$id)) as fn() -> _),
                     )*]))
                 }
             };

@@ -191,6 +191,8 @@ pub enum Ask {
     Examine(Options),
     /// Run one schedule again.
     Replay(Token),
+    /// Run one schedule again, with code that is expected to keep the promise: then no words are needed for it.
+    Witness(Token),
 }
 
 type Run = dyn Fn(&Ask, &mut dyn FnMut(Step)) -> Result<Ran, TokenError> + Send + Sync;
@@ -225,7 +227,10 @@ impl Check {
             let test = Test { world: &*world, promise: &promise };
             match ask {
                 Ask::Examine(options) => Ok(Ran::of(explore::examine(&test, name, *options, at))),
-                Ask::Replay(token) => explore::replay(&test, token, at).map(|finding| Ran::of((finding, 1))),
+                Ask::Witness(token) if explore::is_kept(&test, token) => Ok(Ran::of((Finding::Holds, 1))),
+                Ask::Replay(token) | Ask::Witness(token) => {
+                    explore::replay(&test, token, at).map(|finding| Ran::of((finding, 1)))
+                }
             }
         };
         Check { name, run: Box::new(run), looks: 0 }
@@ -237,7 +242,9 @@ impl Check {
             let run = PropertyRun { property: &property, watch: &crate::panics::trial };
             match ask {
                 Ask::Examine(options) => Ok(Ran::of(explore::property::examine(&run, name, *options, at))),
-                Ask::Replay(token) => explore::property::replay(&run, token, at).map(|finding| Ran::of((finding, 1))),
+                Ask::Replay(token) | Ask::Witness(token) => {
+                    explore::property::replay(&run, token, at).map(|finding| Ran::of((finding, 1)))
+                }
             }
         };
         Check { name, run: Box::new(run), looks: 0 }
@@ -248,7 +255,8 @@ impl Check {
         // A run that is spelled out begins with whose it is: nothing for the first, `B-` for the second.
         let mark = if looks == 0 { String::new() } else { format!("{}-", char::from(b'A' + looks)) };
         let run = move |ask: &Ask, at: &mut dyn FnMut(Step)| {
-            if let Ask::Replay(Token { schedule: Schedule::Spelled(steps), .. }) = ask
+            if let Ask::Replay(token) | Ask::Witness(token) = ask
+                && let Schedule::Spelled(steps) = &token.schedule
                 && let Some(own) =
                     steps.strip_prefix(&mark).filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()))
             {
@@ -291,8 +299,7 @@ impl Check {
     ) -> Told {
         match (self.run)(ask, at) {
             Ok(ran) => {
-                // To draw a long story takes a while, and the learner's code has no part in it.
-                at(Step::Aside);
+                at(Step::Drawing);
                 let whole = matches!(ask, Ask::Replay(_));
                 let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole, stories };
                 let schedules = ran.schedules;

@@ -30,8 +30,8 @@ pub const STACK_BYTES: usize = 8 * 1024 * 1024;
 /// How often a check that takes long says that it is alive.
 const ALIVE_EVERY: Duration = Duration::from_millis(50);
 
-/// An exercise under the name by which it is asked for.
-pub type Named = (&'static str, Exercise);
+/// What makes an exercise, under the name by which it is asked for. A program may know thousands, and is asked for one.
+pub type Named = (&'static str, fn() -> Exercise);
 
 /// Grades what the command line asks for.
 pub fn main(exercises: Vec<Named>) -> ExitCode {
@@ -53,8 +53,7 @@ fn figure_asked_for() -> Option<String> {
 const FIGURE_SIZE: (usize, usize) = (100, 24);
 
 fn draw(exercises: &[Named], name: &str) -> ExitCode {
-    let figures: Vec<_> =
-        exercises.iter().filter_map(|(name, exercise)| Some((*name, exercise.figure.as_ref()?))).collect();
+    let figures: Vec<_> = exercises.iter().filter_map(|(name, make)| Some((*name, make().figure?))).collect();
     let drawn = match figures.iter().find(|(id, _)| *id == name) {
         Some((_, figure)) => figure(),
         None => {
@@ -83,7 +82,8 @@ fn as_tests(exercises: Vec<Named>) -> ExitCode {
         eprintln!("note: verdicts may differ from those of `cargo xtask check`: {flaw}.");
     }
     let mut trials = Vec::new();
-    for (name, mut exercise) in exercises {
+    for (name, make) in exercises {
+        let mut exercise = make();
         let checks = std::mem::take(&mut exercise.checks);
         let exercise = std::sync::Arc::new(exercise);
         for check in checks {
@@ -154,14 +154,12 @@ impl Request {
         }
     }
 
-    fn wants(&self, name: &str, check: &Check) -> bool {
-        match &self.replay {
-            Some(token) => token.exercise == name && token.check == check.name,
-            None => {
-                let asked = |list: &[String], name: &str| list.is_empty() || list.iter().any(|asked| asked == name);
-                asked(&self.exercises, name) && asked(&self.checks, check.name)
-            }
-        }
+    fn wants(&self, name: &str) -> bool {
+        self.replay.as_ref().map_or(is_among(&self.exercises, name), |token| token.exercise == name)
+    }
+
+    fn wants_check(&self, check: &Check) -> bool {
+        self.replay.as_ref().map_or(is_among(&self.checks, check.name), |token| token.check == check.name)
     }
 
     fn calls(&self, name: &str) -> bool {
@@ -171,6 +169,11 @@ impl Request {
     fn ask(&self) -> Ask {
         self.replay.clone().map_or(Ask::Examine(self.options), Ask::Replay)
     }
+}
+
+/// Who names none asks for all.
+fn is_among(asked: &[String], name: &str) -> bool {
+    asked.is_empty() || asked.iter().any(|asked| asked == name)
 }
 
 struct Reporter {
@@ -197,11 +200,12 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
     let reporter = Reporter { nonce };
     reporter.send(&Frame::Hello { misbuilt: built::flaw().map(str::to_owned) });
     let grade = move || {
-        for (name, exercise) in &exercises {
-            for check in exercise.checks.iter().filter(|check| request.wants(name, check)) {
-                let result = one(&reporter, name, exercise, check, &request);
+        for (name, make) in exercises.iter().filter(|(name, _)| request.wants(name)) {
+            let exercise = make();
+            for check in exercise.checks.iter().filter(|check| request.wants_check(check)) {
+                let result = one(&reporter, name, &exercise, check, &request);
                 let mut witnesses = exercises.iter().filter(|(name, _)| request.calls(name));
-                if let Some(note) = witnesses.find_map(|(name, witness)| testimony(name, witness, &result)) {
+                if let Some(note) = witnesses.find_map(|witness| testimony(&reporter, witness, &result)) {
                     reporter.send(&Frame::Note(note));
                 }
             }
@@ -228,6 +232,7 @@ fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, requ
                 remote::hear(true);
                 return reporter.send(&Frame::Story);
             }
+            Step::Drawing => return reporter.send(&Frame::Drawing),
             Step::Schedule(so_many) => schedules = so_many,
             Step::Situations(so_many) => situations = so_many,
             Step::Aside => {}
@@ -256,12 +261,15 @@ fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, requ
 
 /// What to say if right code breaks the same promise in the very schedule in which `result` found it broken. Then the
 /// failure is not what it is told to be: shrinking has left something to which the rule does not apply.
-fn testimony(name: &str, witness: &Exercise, result: &CheckResult) -> Option<String> {
+fn testimony(reporter: &Reporter, (name, make): &Named, result: &CheckResult) -> Option<String> {
     let replay = result.replay.as_ref().filter(|_| result.status != CheckStatus::Undecided)?;
     let token = Token::from_str(replay).expect("the token was made here");
+    let witness = make();
     let check = witness.checks.iter().find(|check| check.name == result.name);
     let check = check.expect("a witness solves the same exercise");
-    let again = check.run(witness, &Ask::Replay(token), &mut |_| {});
+    // Each of them has the time for a run of its own.
+    reporter.send(&Frame::Progress { schedules: 0, situations: 0 });
+    let again = check.run(&witness, &Ask::Witness(token), &mut |_| {});
     let why = || format!("told a story that is not true, for {name} fails in {replay} too: {}", again.message);
     (!again.holds()).then(why)
 }

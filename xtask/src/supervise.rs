@@ -29,6 +29,10 @@ use crate::printed::Printed;
 /// loading a fresh executable is slow where a virus scanner reads it first.
 const START_MS: u64 = 10_000;
 
+/// How much of its own time a program may take to draw a story, in milliseconds, on top of a schedule's. The longest take a second or two, and on
+/// a slow machine that must not turn a broken promise into a hang.
+const DRAWING_MS: u64 = 20_000;
+
 /// A check that gives no sign of life and has printed more than this share (one in …) of its budget prints without end.
 const FLOOD_SHARE: u64 = 64;
 
@@ -438,6 +442,7 @@ impl Run {
                     current.printed = Printed::default();
                 }
             }
+            Frame::Drawing => self.allowed += Duration::from_millis(DRAWING_MS),
             Frame::Note(note) => drop(state.notes.insert(note)),
             Frame::Fault(why) => self.fault = Some(why),
             Frame::Finished(result) => {

@@ -23,6 +23,7 @@ run() {
     case "$1" in
         hangs*) while :; do :; done ;;
         sleeps) sleep 100 ;;
+        draws) frame '"drawing"'; sleep 1; holds "$1" ;;
         stops) (sleep 1; kill -CONT $$) & kill -STOP $$; holds "$1" ;;
         crawls) while :; do sleep 0.25; frame '{"progress":{"schedules":1,"situations":0}}'; done ;;
         is_killed) kill -KILL $$ ;;
@@ -100,6 +101,11 @@ fn a_check_that_hangs_is_timed_out_and_the_others_get_their_verdicts() {
     let outcome = run(&["before", "hangs", "after"]);
     assert_eq!(statuses(&outcome), [Holds, TimedOut, Holds]);
     assert!(outcome.checks[1].message.contains("std::thread::sleep"));
+}
+
+#[test]
+fn the_time_that_a_story_takes_to_draw_is_no_hang() {
+    assert_eq!(statuses(&run(&["draws", "sleeps"])), [Holds, TimedOut]);
 }
 
 #[test]

@@ -117,6 +117,22 @@ pub fn examine<X: Experiment>(
 ///
 /// When the schedule that this course draws is not the one the token was made from.
 pub fn replay<X: Experiment>(experiment: &X, token: &Token, mut at: impl FnMut(Step)) -> Result<Finding, TokenError> {
+    let (nth, plan, kept) = meant(experiment, token)?;
+    let trial = experiment.run(nth.choice, &subset(&plan, &kept), Detail::Story);
+    Ok(told(experiment, nth, &plan, kept, trial, &mut at))
+}
+
+/// Whether the promise is kept in the schedule that a token stands for. If it is not, or there is no such schedule, [`replay`] says why.
+pub fn is_kept<X: Experiment>(experiment: &X, token: &Token) -> bool {
+    meant(experiment, token).is_ok_and(|(nth, plan, kept)| {
+        experiment.run(nth.choice, &subset(&plan, &kept), Detail::Verdict).outcome == Outcome::Kept
+    })
+}
+
+/// A schedule as it was drawn, and the places of the entries that count.
+type Meant<X> = (Nth, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>, Vec<usize>);
+
+fn meant<X: Experiment>(experiment: &X, token: &Token) -> Result<Meant<X>, TokenError> {
     let Schedule::Drawn { seed, index, kept, digest: drawn } = &token.schedule else {
         return Err(TokenError::OtherVersion);
     };
@@ -129,9 +145,7 @@ pub fn replay<X: Experiment>(experiment: &X, token: &Token, mut at: impl FnMut(S
     if kept.iter().any(|place| *place >= plan.entries.len()) {
         return Err(TokenError::OtherVersion);
     }
-    let part = subset(&plan, &kept);
-    let trial = experiment.run(nth.choice, &part, Detail::Story);
-    Ok(told(experiment, nth, &plan, kept, trial, &mut at))
+    Ok((nth, plan, kept))
 }
 
 /// Whether a run that has kept its promise is made again, to see that it goes the same way: the first, the 9th, the 65th, and so on. Code that
@@ -157,6 +171,7 @@ fn judge<X: Experiment>(
     }
     let all: Vec<usize> = (0..plan.entries.len()).collect();
     let again = experiment.run(nth.choice, plan, Detail::Verdict);
+    at(Step::Aside);
     if !again.outcome.same_kind(&trial.outcome) || again.trace.fingerprint() != trial.trace.fingerprint() {
         let told = experiment.run(nth.choice, plan, Detail::Story);
         return Some(Finding::NotDeterministic(failure(nth, plan, all, told.trace)));
@@ -295,6 +310,7 @@ mod tests {
         let (Finding::Broken(_, failure), _) = find(&toy) else { panic!("not broken") };
         let token = Token { exercise: "toy".into(), check: "check".into(), schedule: failure.schedule.clone() };
         assert!(matches!(replay(&toy, &token, |_| {}), Ok(Finding::Broken(..))));
+        assert!(!is_kept(&toy, &token) && is_kept(&Toy::new([5, 99]), &token));
         assert!(
             matches!(replay(&Toy::new([5, 99]), &token, |_| {}), Ok(Finding::Holds)),
             "mended code passes its replay"

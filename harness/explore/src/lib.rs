@@ -13,7 +13,7 @@ pub mod shrink;
 pub mod token;
 mod trial;
 
-pub use examine::{Failure, Finding, Options, examine, replay};
+pub use examine::{Failure, Finding, Options, examine, is_kept, replay};
 pub use token::{Schedule, Token, TokenError};
 pub use trial::{Breach, Detail, Evidence, Experiment, Outcome, Plan, Remark, Step, Trial, Verdict};
 

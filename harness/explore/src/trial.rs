@@ -45,8 +45,10 @@ pub enum Step {
     Schedule(u64),
     /// So many situations of a small cluster have been looked at.
     Situations(u64),
-    /// Something has been done that is no further schedule: a failing one was run with less in it, its story is being told.
+    /// Something has been done that is no further schedule: one was run again, or a failing one with less in it.
     Aside,
+    /// All runs are over, and what was found is put into words and drawn. The code under test has no part in that.
+    Drawing,
     /// The run that will be told begins: what the code under test prints from here on belongs to the story.
     Story,
 }

@@ -3,7 +3,6 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    let mut guests = guests_even::guests();
-    guests.extend(guests_odd::guests());
-    harness::grade::main(guests)
+    let guests = guests_even::GUESTS.iter().chain(guests_odd::GUESTS);
+    harness::grade::main(guests.flat_map(|(names, make)| names.iter().map(|name| (*name, *make))).collect())
 }

@@ -40,6 +40,8 @@ pub enum Frame {
     },
     /// The run that will be told begins: only what is printed from here on belongs to the story.
     Story,
+    /// All runs of a check are over. The time until it ends goes into drawing, and is not the learner's.
+    Drawing,
     /// Something worth saying about the exercise that changes no verdict.
     Note(String),
     /// There can be no verdict, for a reason that is not the learner's code: a process that the system would not start.

@@ -48,6 +48,7 @@ fn the_first_mutant_of_every_exercise_fails_in_words_that_were_agreed_upon() {
     let output = Command::new(env!("CARGO_BIN_EXE_xtask"))
         .args(["check", "--json", "--root"])
         .arg(&folder)
+        .args(mutants.iter().map(|(id, mutant)| format!("{id}/{}", mutant.caught_by)))
         .output()
         .expect("xtask starts");
     let summary: Summary = serde_json::from_slice(&output.stdout).expect("check --json prints one JSON object");

@@ -67,7 +67,8 @@ impl Judges {
         Ok(Judges { context, kit, jailer, jailed, seeds, jobs, cores: Cores::new(workers) })
     }
 
-    fn run(&self, wanted: &Wanted<'_>, chapter: &Chapter, text: &str) -> io::Result<Vec<ExerciseResult>> {
+    /// What comes of these checks of a source, with each seed.
+    pub(crate) fn run(&self, wanted: &Wanted<'_>, chapter: &Chapter, text: &str) -> io::Result<Vec<ExerciseResult>> {
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
         let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, text)? {

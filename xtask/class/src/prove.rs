@@ -11,10 +11,10 @@ use xtask::meter::Meter;
 use xtask::prove::specimen::{self, Collection, Kind, Specimen};
 use xtask::prove::{Fate, Proof, SCHEMA, judge};
 use xtask::supervise::Outcome;
+use xtask::target::Wanted;
 use xtask::{Context, Failure, grade};
 
 use crate::grader::Judges;
-use crate::work::{Grader, Source, Trouble};
 
 /// What came of it.
 #[derive(Debug, Default, Serialize)]
@@ -92,24 +92,28 @@ fn keep_mutants(collection: &mut Collection<'_>, most: usize) {
 
 /// What became of all specimens, by their names. They are one queue: some take a hundred times as long as others.
 fn fates(bench: &Judges, collections: &[Collection<'_>], meter: &Meter) -> Result<BTreeMap<String, Fate>, Failure> {
-    let specimens = collections.iter().flat_map(|collection| &collection.specimens);
+    let specimens =
+        collections.iter().flat_map(|collection| collection.specimens.iter().map(move |it| (collection, it)));
     // Those of the last chapters take longest, and whoever begins late ends late.
     let specimens: Vec<_> = specimens.rev().collect();
     meter.stage(&format!("grading {} specimens", specimens.len()));
-    let named = |specimen: &&Specimen| Ok((specimen.guest.name.clone(), fate(bench, specimen)?));
+    let named = |(collection, specimen): &(&Collection<'_>, &Specimen)| {
+        Ok((specimen.guest.name.clone(), fate(bench, collection, specimen)?))
+    };
     grade::parallel(grade::cores(), &specimens, named).into_iter().collect()
 }
 
-fn fate(bench: &Judges, specimen: &Specimen) -> Result<Fate, Failure> {
+/// A mutant meets the check that is there for it, all others every one.
+fn fate(bench: &Judges, collection: &Collection<'_>, specimen: &Specimen) -> Result<Fate, Failure> {
     let file = &specimen.guest.file;
     let text = std::fs::read_to_string(file)
         .map_err(|error| Failure::new(format!("{} can't be read: {error}", file.display())))?;
     let name = &specimen.guest.name;
-    let verdict = bench.grade(name, &specimen.guest.exercise, &Source::Text(text)).map_err(|trouble| {
-        let (Trouble::Here(why) | Trouble::Everywhere(why)) = trouble;
-        Failure::new(format!("{name} can't be graded: {why}"))
-    })?;
-    let result = verdict.results.into_iter().next().expect("there is a result for the usual seed");
+    let checks = specimen.mutant().map_or(&specimen.checks[..], |mutant| std::slice::from_ref(&mutant.caught_by));
+    let wanted = Wanted { exercise: collection.exercise, checks: checks.iter().map(String::as_str).collect() };
+    let results = bench.run(&wanted, collection.chapter, &text);
+    let results = results.map_err(|error| Failure::new(format!("{name} can't be graded: {error}")))?;
+    let result = results.into_iter().next().expect("there is a result for the usual seed");
     if result.checks.is_empty() {
         return Ok(Fate::Refused(result.compiler));
     }

@@ -140,6 +140,8 @@ impl Specimen {
 /// All specimens of an exercise, and what is wrong before any of them runs.
 #[derive(Clone, Debug)]
 pub struct Collection<'c> {
+    /// Its chapter.
+    pub chapter: &'c Chapter,
     /// The exercise.
     pub exercise: &'c Exercise,
     /// Solution, stub, null implementation, variants, mutants.
@@ -175,7 +177,7 @@ pub fn collect<'c>(
     chapter: &'c Chapter,
     exercise: &'c Exercise,
 ) -> Result<Collection<'c>, Failure> {
-    let collection = Collection { exercise, specimens: Vec::new(), problems: Vec::new() };
+    let collection = Collection { chapter, exercise, specimens: Vec::new(), problems: Vec::new() };
     let mut collector = Collector { context, chapter, collection };
     let solution = Source::Solutions.unit(&context.root, chapter, &exercise.id).file;
     if let Some(text) = collector.read(&solution) {

@@ -16,8 +16,8 @@ use std::{env, fs};
 
 use class::model::ClassReport;
 use class::pages::{Alikeness, Audience, Site};
-use class::similarity::{Exercise, Options, compare};
 use report::Summary;
+use similarity::{Exercise, Options, compare};
 
 /// The sources by submission and exercise.
 type Sources = BTreeMap<(String, String), String>;

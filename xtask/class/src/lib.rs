@@ -44,7 +44,6 @@ pub mod progress;
 pub mod prove;
 pub mod run;
 pub mod scores;
-pub mod similarity;
 pub mod store;
 pub mod submissions;
 pub mod toolchain;

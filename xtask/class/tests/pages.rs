@@ -7,9 +7,9 @@ use std::path::Path;
 
 use class::model::{ClassReport, Trust};
 use class::pages::{Alikeness, Audience, Page, Site};
-use class::similarity::{Alike, Exercise, Lines, Options, Pair, Region, Share, Similarities, compare};
 use report::{ChapterResult, CheckResult, CheckStatus};
 use scraper::{ElementRef, Html, Selector};
+use similarity::{Alike, Exercise, Lines, Options, Pair, Region, Share, Similarities, compare};
 
 use a_class::HOSTILE;
 

@@ -23,7 +23,7 @@ mod corpus;
 #[cfg(target_os = "linux")]
 #[path = "../../tests/hostile/place.rs"]
 mod place;
-#[path = "../../tests/specimens/mod.rs"]
+#[path = "../../../similarity/tests/specimens/mod.rs"]
 mod specimens;
 
 mod desk;

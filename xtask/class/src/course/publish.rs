@@ -19,9 +19,9 @@ use crate::formats::github::{self, Token};
 use crate::formats::{csv, gradescope, json, junit, plain, table};
 use crate::model::{ClassReport, Graded};
 use crate::pages::{Alikeness, Audience, Site};
-use crate::similarity::{self, Exercise, Options, Similarities};
 use crate::work::{Source, Whole};
 use crate::workshop::Published;
+use similarity::{Exercise, Options, Similarities};
 
 /// The most columns a table takes.
 const COLUMNS: usize = 200;
@@ -224,8 +224,8 @@ pub(super) fn folder(folder: &Path, files: &[File]) -> Result<(), Failure> {
 mod tests {
     use super::*;
     use crate::formats::fixture;
-    use crate::similarity::{Alike, Pair, Share};
     use crate::tests::Scratch;
+    use similarity::{Alike, Pair, Share};
 
     #[test]
     fn what_is_handed_out_has_no_page_of_the_class() {

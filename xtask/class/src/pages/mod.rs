@@ -24,7 +24,7 @@ use xtask::files::write_atomically;
 
 use self::names::Names;
 use crate::model::{ClassReport, Graded};
-use crate::similarity::Similarities;
+use similarity::Similarities;
 
 /// Who reads the pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,8 +6,8 @@ use maud::{Markup, html};
 
 use super::text::{count, name, percent, plain, shown};
 use super::{Alikeness, Page, Site, frame};
-use crate::similarity::fingerprint::{GRAM, GUARANTEED};
-use crate::similarity::{Alike, Lines, Pair, Region, Similarities};
+use similarity::fingerprint::{GRAM, GUARANTEED};
+use similarity::{Alike, Lines, Pair, Region, Similarities};
 
 /// Of the lines of a pair, so many are shown side by side. Nobody reads more, and a file can be a megabyte.
 const MAX_LINES: usize = 6_000;

@@ -1,4 +1,4 @@
-//! Which submissions are alike, and where.
+//! Which submissions are alike, and where. This is the only part of grading a class that has to be optimised, and so a crate of its own.
 //!
 //! - [`tokens`]: what is left of a source when names, comments and formatting don't count.
 //! - [`fingerprint`]: the few hashes that stand for it.
@@ -16,7 +16,7 @@
 //! Two sources count as alike from [`Options::share`] on. The number is measured on the code of this course. A mutant of a
 //! reference solution, which is a copy with one passage changed, shares 0.81 with it or more. Solutions written for another
 //! design share 0.26 or less with each other, 19 of 20 pairs 0.20 or less; four variants that rework the solution's own text
-//! share more, and are found, as they should be. `cargo run -p class --example separation` measures it again.
+//! share more, and are found, as they should be. `cargo run -p similarity --example separation` measures it again.
 
 pub mod fingerprint;
 pub mod index;

@@ -5,8 +5,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use class::similarity::fingerprint::{self, Fingerprint, grams, winnow};
-use class::similarity::tokens::Tokens;
+use similarity::fingerprint::{self, Fingerprint, grams, winnow};
+use similarity::tokens::Tokens;
 use xtask::Course;
 use xtask::course::{Chapter, Exercise};
 use xtask::prove::specimen;
@@ -62,7 +62,7 @@ fn read(path: &Path) -> String {
 }
 
 impl Specimens {
-    /// How alike two texts are, as [`class::similarity::Alike::share`] has it, without a threshold.
+    /// How alike two texts are, as [`similarity::Alike::share`] has it, without a threshold.
     pub fn share(&self, one: &str, other: &str) -> f64 {
         let given = [&self.stub, &self.contract].into_iter().flat_map(|text| grams(&Tokens::of(text))).collect();
         let set = |text: &str| {

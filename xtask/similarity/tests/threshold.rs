@@ -2,7 +2,7 @@
 
 mod specimens;
 
-use class::similarity::{Exercise, Options, compare};
+use similarity::{Exercise, Options, compare};
 
 /// Variants that were made by changing the solution or another variant, as their first lines say: they are like it, and are to be
 /// found.

@@ -4,7 +4,7 @@
 //! work is proportional to what is shared and not to the number of pairs: for 200 submissions of 25 exercises that have little
 //! in common, a seventh of the time of comparing each two. Where everybody hands in nearly the same, it is the other way
 //! round, four times as long, but then most of it is common to the class and doesn't count.
-//! (`cargo run -p class --example similarity_speed`.)
+//! (`cargo run -p similarity --example speed`.)
 
 use std::collections::HashSet;
 use std::ops::Range;

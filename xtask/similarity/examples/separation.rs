@@ -1,11 +1,11 @@
 //! How far apart copies and independent solutions are, on the code of this course:
 //!
 //! ```text
-//! cargo run -p class --example separation
+//! cargo run -p similarity --example separation
 //! ```
 //!
 //! Mutants are copies with one passage changed; variants were written for another design. The threshold of
-//! `class::similarity::Options` stands between the two.
+//! `similarity::Options` stands between the two.
 
 #[path = "../tests/specimens/mod.rs"]
 mod specimens;

@@ -1,7 +1,7 @@
 //! How long it takes to compare a class, beside comparing everybody with everybody:
 //!
 //! ```text
-//! cargo run --release -p class --example similarity_speed
+//! cargo run --release -p similarity --example speed
 //! ```
 //!
 //! The class is made of the code of this course: 200 submissions of 25 exercises. In the first, everybody hands in passages
@@ -14,10 +14,10 @@ mod specimens;
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
-use class::similarity::fingerprint::{grams, winnow};
-use class::similarity::index::Index;
-use class::similarity::tokens::Tokens;
-use class::similarity::{Exercise, Options, compare};
+use similarity::fingerprint::{grams, winnow};
+use similarity::index::Index;
+use similarity::tokens::Tokens;
+use similarity::{Exercise, Options, compare};
 use specimens::Specimens;
 
 const SUBMISSIONS: usize = 200;

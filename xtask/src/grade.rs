@@ -144,13 +144,13 @@ fn compile(
     meter: &Meter,
 ) -> Result<(), Failure> {
     let (source, mut guests) = (&request.source, Vec::new());
-    // Whoever asks for everything that others have written has most of the time taken by what judges.
+    // Whoever asks for everything that others have written has most of the time taken by what judges, and by a cargo for each chapter.
     let is_whole = *source != Source::Exercises && chapters.len() == context.course.chapters.len();
     let options = if is_whole { compile::optimised(context) } else { Vec::new() };
     for (part, entries) in &mut *chapters {
         let units: Vec<Unit> =
             entries.iter().filter(|entry| entry.is_compiled()).map(|entry| entry.unit.clone()).collect();
-        match source.package(part.chapter).filter(|_| !request.own_log) {
+        match source.package(part.chapter).filter(|_| !request.own_log && !is_whole) {
             None => guests.extend(units.into_iter().map(|unit| Guest {
                 name: unit.name.clone(),
                 chapter: part.chapter.id.clone(),
@@ -162,7 +162,7 @@ fn compile(
             Some(package) if !units.is_empty() => {
                 let turn = Turn::take(context, meter);
                 meter.stage(&format!("compiling {}", part.chapter.id));
-                let settled = package_of(context, part.chapter, &package, units, &options, meter)?;
+                let settled = package_of(context, part.chapter, &package, units, meter)?;
                 settle(source, entries, &mut programs.keep(&turn, settled)?);
             }
             Some(_) => {}
@@ -170,7 +170,7 @@ fn compile(
     }
     if !guests.is_empty() {
         let turn = Turn::take(context, meter);
-        meter.stage("compiling the folder");
+        meter.stage("compiling the exercises");
         let mut settled = programs.keep(&turn, guest::build(context, meter, &turn, "folder", guests, &options)?)?;
         chapters.iter_mut().for_each(|(_, entries)| settle(source, entries, &mut settled));
     }
@@ -182,20 +182,23 @@ fn package_of(
     chapter: &Chapter,
     package: &str,
     units: Vec<Unit>,
-    options: &[String],
     meter: &Meter,
 ) -> Result<Settled, Failure> {
     // src, and the package above it.
     let folder = units.first().and_then(|unit| unit.file.ancestors().nth(2)).map(Path::to_path_buf);
     let text = OsString::from(fresh::text(folder, ""));
-    compile::settle(&context.root, units, |units| {
-        let features: Vec<&str> = units.iter().map(|unit| unit.name.as_str()).collect();
+    let features = |units: &[Unit], of: &str| {
         // Under that name others have compiled all of them.
-        let is_whole = features.len() == chapter.exercises.len();
-        let features = if is_whole { "default".to_owned() } else { features.join(",") };
+        let is_whole = units.len() == chapter.exercises.len();
+        let names = if is_whole { vec!["default"] } else { units.iter().map(|unit| unit.name.as_str()).collect() };
+        names.iter().map(|name| format!("{of}{name}")).collect::<Vec<_>>().join(",")
+    };
+    // What judges stays as it is when an exercise is left out that does not compile: else it would be compiled anew, for half a minute.
+    let worlds = features(&units, &format!("{}/", chapter.id));
+    compile::settle(&context.root, units, |units| {
+        let features = format!("{worlds},{}", features(units, ""));
         let args = ["test", "--no-run", "-p", package, "--test", "grade", "--no-default-features", "--features"];
-        let args = args.into_iter().map(str::to_owned).chain([features]);
-        let args: Vec<String> = args.chain(options.iter().cloned()).collect();
+        let args: Vec<String> = args.into_iter().map(str::to_owned).chain([features]).collect();
         compile::cargo(context, meter, "grade", &args, &[(fresh::TEXT_ENV, text.clone())])
     })
 }

@@ -131,3 +131,18 @@ fn a_profile_of_ones_own_changes_no_verdict() {
     let ran = Ran::from(command.output().expect("the command is there")).exits(1);
     assert!(ran.stdout.contains("attempt to add with overflow"), "{}", ran.stdout);
 }
+
+#[cfg(unix)]
+#[test]
+fn what_judges_is_not_compiled_anew_when_an_exercise_is_left_out() {
+    let checkout = Checkout::with("this is not Rust");
+    let asked = temporary("asked-of-cargo");
+    fs::write(&asked, "").expect("the folder for tests is writable");
+    let cargo =
+        script("noting-cargo.sh", &format!("echo \"$@\" >> '{}'; exec '{}' \"$@\"", asked.display(), env!("CARGO")));
+    Ran::from(checkout.command(&["check", "ch01"]).env("CARGO", cargo).output().expect("the command is there"))
+        .exits(1);
+    let asked = fs::read_to_string(asked).expect("it was just written");
+    let with_all_worlds: Vec<bool> = asked.lines().map(|line| line.contains("--features ch01/default,")).collect();
+    assert_eq!(with_all_worlds, [true, true], "{asked}");
+}

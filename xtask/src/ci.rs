@@ -127,25 +127,38 @@ fn shown(command: &mut Command) -> Result<bool, Failure> {
     Ok(status.is_some_and(|status| status.success()))
 }
 
-/// How many programs run at a time for each core. `cargo test` runs one after the other, and those that take longest wait more than
-/// they compute: for a command that waits for cargo, or for a learner's code in a jail.
-const AT_A_TIME: usize = 2;
+/// How many more programs run at a time than there are cores. `cargo test` runs one after the other, and many wait more than they compute. But with
+/// too many beside them the tests of the command, which take turns, get too little of the processor and end long after all others.
+const SPARE_PROGRAMS: usize = 1;
+
+/// The packages that judge nothing. They are built apart from those that do: cargo gives a library all features that anybody in a build
+/// asks for, and with theirs the chapters would not be those that all later steps use, and be compiled twice.
+const TOOLS: [&str; 4] = ["xtask", "class", "similarity", "book"];
+
+/// How cargo is asked for the tests of what judges, and for those of the tools.
+fn packages(context: &Context) -> [Vec<String>; 2] {
+    let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
+    // What a learner has not solved yet fails by design.
+    let stubs = written.map(|chapter| format!("{}-exercises", chapter.id));
+    let others: String = stubs.chain(TOOLS.map(str::to_owned)).map(|name| format!(" --exclude {name}")).collect();
+    let judges = [step(&format!("test --workspace{others}")).1, compile::optimised(context)].concat();
+    [judges, step(&format!("test -p {}", TOOLS.join(" -p "))).1]
+}
 
 /// Runs every program of tests and what else there is to run; the number of tests, or nothing if one fails.
 fn tests(context: &Context) -> Result<Option<u64>, Failure> {
-    let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
-    // What a learner has not solved yet fails by design.
-    let stubs: String = written.map(|chapter| format!(" --exclude {}-exercises", chapter.id)).collect();
-    // The chapters are then compiled once, here and for all that is judged later.
-    let optimised = compile::optimised(context);
-    let test = |words: &str| [step(&format!("test --workspace{stubs} {words}")).1, optimised.clone()].concat();
-    let built = compile::cargo(context, &Meter::new(), "", &test("--no-run"), &[])?;
-    if !built.success {
-        built.diagnostics.iter().for_each(|diagnostic| check::print(diagnostic.rendered()));
-        check::print(&built.log);
-        return Ok(None);
+    let test = |words: &str| packages(context).map(|packages| [packages, step(words).1].concat());
+    let mut built = Vec::new();
+    for args in test("--no-run") {
+        let output = compile::cargo(context, &Meter::new(), "", &args, &[])?;
+        if !output.success {
+            output.diagnostics.iter().for_each(|diagnostic| check::print(diagnostic.rendered()));
+            check::print(&output.log);
+            return Ok(None);
+        }
+        built.extend(output.artifacts);
     }
-    let mut made: Vec<&Artifact> = built.artifacts.iter().filter(|made| made.profile.test).collect();
+    let mut made: Vec<&Artifact> = built.iter().filter(|made| made.profile.test).collect();
     // Those of a whole command take longest, and of these the ones that type it as its users do. Whoever begins late ends late.
     let is_whole = |made: &Artifact| made.target.kind.iter().any(|kind| kind == "test");
     made.sort_by_key(|made| (!is_whole(made), made.target.name != "command"));
@@ -154,10 +167,13 @@ fn tests(context: &Context) -> Result<Option<u64>, Failure> {
     });
     let besides = besides(context)
         .into_iter()
-        .map(|(name, args)| Ok(Program { path: program(&built.artifacts, name)?, folder: &context.root, args }));
+        .map(|(name, args)| Ok(Program { path: program(&built, name)?, folder: &context.root, args }));
     let programs: Vec<Program<'_>> = besides.chain(tests.map(Ok)).collect::<Result<_, Failure>>()?;
-    let counts = grade::parallel(AT_A_TIME * grade::cores(), &programs, run_program);
-    let documented = cargo(context, &test("--quiet --doc"))?;
+    let counts = grade::parallel(grade::cores() + SPARE_PROGRAMS, &programs, run_program);
+    let mut documented = true;
+    for args in test("--quiet --doc") {
+        documented &= cargo(context, &args)?;
+    }
     Ok(counts.into_iter().sum::<Option<u64>>().filter(|_| documented))
 }
 

@@ -144,9 +144,11 @@ fn fates(
         return Ok(BTreeMap::new());
     }
     meter.stage(&format!("compiling {} solutions, stubs, mutants and variants", specimens.len()));
-    // Hundreds of specimens seldom stay the same, and what the compiler would keep for the next time costs a quarter of its time.
-    let afresh = ["odd", "even"].map(|half| format!("profile.dev.package.guests-{half}.incremental=false"));
-    let afresh = afresh.into_iter().flat_map(|setting| ["--config".to_owned(), setting]);
+    // Hundreds of specimens seldom stay the same, and what the compiler would keep for the next time costs a quarter of its time. The standard
+    // library's assertions cost a tenth of all that follows, and no specimen has one of its own. Overflows still panic.
+    let settings = ["incremental=false", "debug-assertions=false"].into_iter();
+    let afresh = settings.flat_map(|it| ["odd", "even"].map(|half| format!("profile.dev.package.guests-{half}.{it}")));
+    let afresh = afresh.flat_map(|setting| ["--config".to_owned(), setting]);
     let options = compile::optimised(context).into_iter().chain(afresh).collect::<Vec<_>>();
     let programs = Programs::new(context);
     let mut apart = BTreeSet::new();

@@ -6,10 +6,10 @@ use harness::processes::{Clients, History};
 
 use super::rules::{CONFIRMED, CUT, InOrder, SENT_STATE, catches_up, count_states, is_cut, is_sound, is_true, leases};
 use super::schedules::{
-    anything, calm, crashes, crashes_of_all, everybody_asked, half_a_batch, half_cut, half_put_right, late_states,
-    later_tails, long_conflict, long_life, long_reign, lost_leaders, mended_disks, narrow_links, nearly_calm,
-    news_of_a_term, old_entries, old_entries_twice, old_mates, overtaken, second_reigns, short_leases, short_reigns,
-    stray_tails, strays, troublemaker, two_in_need, unaware_tails,
+    anything, calm, crashes, crashes_of_all, everybody_asked, half_a_batch, half_cut, half_put_right, kept_tails,
+    late_states, later_tails, long_conflict, long_life, long_reign, lost_leaders, mended_disks, narrow_links,
+    nearly_calm, news_of_a_term, old_entries, old_entries_twice, old_mates, overtaken, second_reigns, short_leases,
+    short_reigns, stray_tails, strays, troublemaker, two_in_need, unaware_tails,
 };
 use super::workload::OnTop;
 use crate::raft::judges::{
@@ -130,8 +130,9 @@ pub fn all() -> Vec<Promise<Clients<OnTop>>> {
         ),
         promise(
             "an_index_has_one_command",
-            40,
+            42,
             |draw| match draw.index % 5 {
+                _ if draw.index >= 40 => kept_tails(draw),
                 _ if draw.index >= 20 => short_reigns(draw),
                 0 => unaware_tails(draw),
                 1 => old_mates(draw),

@@ -279,6 +279,25 @@ pub fn unaware_tails(draw: &mut Draw) -> Schedule {
     with(SMALL, healed(3, 2_700, entries))
 }
 
+/// As in [`unaware_tails`], but only the last entry of the state goes unanswered, so the others have it even if their leader waits for each answer. Whoever
+/// is sent that state keeps its tail, and is the only follower for entries at the same indices.
+pub fn kept_tails(draw: &mut Draw) -> Schedule {
+    let entries = vec![
+        // With the blank one, that is one entry less than a state takes.
+        asks(500, SMALL.every - 2, 5),
+        lose(700, Who::Leader, Loss::Behind(3_000), 60),
+        asks(701, 1, 0),
+        lose(760, Who::Leader, Loss::CutOff(0), 30),
+        asks(765, about(draw, 4, 8), 0),
+        crash(780, Who::Leader, 1_320),
+        asks(1_300, 1, 0),
+        crash(1_400, Who::Leader, 30),
+        crash(2_060, Who::Follower, 300),
+        asks(2_070, 5, 0),
+    ];
+    with(SMALL, healed(3, 2_400, entries))
+}
+
 /// Nodes crash between a state and the end of the entries that it replaces, or between other writes: what they wrote first is left. Commands come several
 /// at once, so there are entries behind a state that others rely on.
 pub fn half_cut(draw: &mut Draw) -> Schedule {

@@ -11,7 +11,7 @@ use super::rules::{
 use super::schedules::{
     abandoned_newcomer, back_at_once, busy_changes, calm, changes, changes_after_faults, crashes, crashes_of_all,
     crowds, everybody_asked, gone_newcomer, last_to_know, late_answers, late_faults, late_newcomers, leads_again,
-    leaving_leaders, lonely_changes, lost_leaders, nearly_calm, newly_needed, one_of_two_majorities,
+    leaving_leaders, lonely_changes, lost_leaders, nearly_calm, newly_needed, one_of_two_majorities, one_yes_is_enough,
     only_strangers_left, replaced_members, returning_members, second_reigns, settled_long_ago, silent_newcomer,
     strangers, strays, swarms, takes_turns, there_and_back, unanswered, unheard_newcomers, votes_of_strangers,
     votes_of_the_removed,
@@ -182,7 +182,13 @@ pub fn all() -> Vec<Promise<Clients<Changing>>> {
             laws!(Complete, Kept, Matching, OneCommand, Order),
             APART,
         ),
-        promise("who_was_removed_disturbs_nobody", 8, strangers, undisturbed, &[ELECTED, RESTARTED]),
+        promise(
+            "who_was_removed_disturbs_nobody",
+            10,
+            |draw| if draw.index < 8 { strangers(draw) } else { one_yes_is_enough(draw) },
+            undisturbed,
+            &[ELECTED, RESTARTED],
+        ),
         promise(
             "who_is_added_holds_up_nobody",
             7,

@@ -166,6 +166,18 @@ pub fn strangers(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// One of three was removed without hearing of it, so a single yes is a majority for it, in a PreVote as well. Its clock runs fast, and the follower has often
+/// just booted when it asks. That one never misses two heartbeats in a row, so its leader has no reason to give up.
+pub fn one_yes_is_enough(draw: &mut Draw) -> Schedule {
+    let (members, gone) = (Voters::everybody(3), n(3));
+    let away = Fault::Partition { side: vec![gone], span: Span::new(0, 2_600) };
+    let mut entries = vec![away.into(), Fault::Drift { node: gone, ppm: 1_000_000 }.into()];
+    entries.extend((2_650..4_500).step_by(75).map(|at_ms| crash(about(draw, at_ms, at_ms + 15), Who::Follower, 2)));
+    let mut schedule = with(members, raft::schedule(NODES, 4_600, entries));
+    schedule.entries.push(wish(Wish::Members(members.toggled(gone)), 500, 2_050));
+    schedule
+}
+
 /// And it is to be a member again.
 pub fn returning_members(draw: &mut Draw) -> Schedule {
     let schedule = removed_unheard(draw, 5_000 + CHANGE_MS);

@@ -18,8 +18,8 @@ pub use coming::{
     unheard_newcomers, votes_of_strangers,
 };
 pub use going::{
-    back_at_once, last_to_know, leaving_leaders, one_of_two_majorities, returning_members, strangers, takes_turns,
-    there_and_back, unanswered, votes_of_the_removed,
+    back_at_once, last_to_know, leaving_leaders, one_of_two_majorities, one_yes_is_enough, returning_members,
+    strangers, takes_turns, there_and_back, unanswered, votes_of_the_removed,
 };
 
 type Schedule = processes::Schedule<Changing>;

@@ -37,8 +37,8 @@ use crate::raft::{Role, Term};
 ///   `confirmed_ms`. So nobody votes, not even for itself, for so long after it booted, after it heard from its leader,
 ///   or after its own `confirmed_ms` (not the arrival of the answer). 2 ms less will do. Where a clock runs twice as
 ///   fast, no lease is promised.
-/// - While a majority is up and nothing else fails, a leader's `confirmed_ms` is at most 100 ms old, from
-///   100 ms after its election on.
+/// - While a majority is up and nothing else fails (a narrow link is a failure), a leader's `confirmed_ms` is at most
+///   100 ms old, from 100 ms after its election on.
 ///
 /// **The log is cut.**
 /// - A state takes the place of all entries up to its index, and gives way only to one that goes further. What follows
@@ -52,7 +52,7 @@ use crate::raft::{Role, Term};
 /// - A node that lacks up to 150 entries which nobody has any more has caught up 1,000 ms after the leader reaches it.
 /// - If it needs a state of 400 bytes, and links carry 4,000 bytes a second, 1,500 ms are enough, however long it was
 ///   away, and nobody begins a term meanwhile (a PreVote begins none). A message has the size of its `postcard` encoding,
-///   and waits behind all that was sent before, even to a node that was down.
+///   and waits behind all that was sent before on its link, even to a node that was down.
 ///
 /// # What is left free
 ///

@@ -204,7 +204,9 @@ pub fn elected_and_stays<X: Elected>(seen: &History<X>, evidence: &mut Evidence)
 /// Nobody takes up another term from that time on, or as soon as all have heard of this leader, unless it is gone itself.
 pub fn stays<X: Elected>(seen: &History<X>, first: &Reign, from_ms: u64) -> Verdict {
     let reigns = reigns(seen);
-    let keepers = keepers(seen, seen.facts.len());
+    // Only a leader says who keeps the log, and in the end there may be none.
+    let led_ms = reigns.last().and_then(|last| last.until_ms).unwrap_or(u64::MAX);
+    let keepers = keepers(seen, seen.facts.partition_point(|noted| noted.at_ms() < led_ms));
     // When the leader itself is gone another term is right.
     let is_gone = |noted: &Noted<X>| noted.node == first.node && matches!(noted.fact, Fact::Crashed);
     if !keepers.contains(&first.node) || seen.since(first.from_ms).iter().any(is_gone) {

@@ -146,7 +146,7 @@ impl Shard {
         wrong
     }
 
-    /// The same shard if it has taken the one that has the lock for decided, or the one that the request is about.
+    /// This shard as it is if it has taken the one that has the lock for decided, or the one that the request is about.
     fn settled(&self, request: &Request, (holder, other): (bool, bool)) -> Self {
         let mut shard = self.clone();
         let (Request::Read(key, start)

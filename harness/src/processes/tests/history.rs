@@ -85,7 +85,7 @@ impl Workload for Adding {
     /// one more for each request before it.
     fn step(ask: &Sum, node: NodeId, history: &History<Adding>) -> Step<Adding> {
         match ask.0 {
-            THRICE if history.requests().count() < 2 => Step::Repeat { at_ms: 0, node, request: *ask },
+            THRICE if history.tally(|Requests(count)| *count) < 2 => Step::Repeat { at_ms: 0, node, request: *ask },
             LIE => Step::Lie(vec![(node, NodeId::new(0), ())]),
             10 if history.answers().next().is_none() => Step::Wait,
             12 if history.answers().next().is_some() => Step::Skip,
@@ -103,6 +103,16 @@ impl Workload for Adding {
     fn is_liar(schedule: &Schedule<Adding>, node: NodeId) -> bool {
         let lies = |entry: &Entry<Sum>| matches!(entry, Entry::Ask { node: liar, ask: Sum(LIE), .. } if *liar == node);
         schedule.entries.iter().any(lies)
+    }
+}
+
+/// How many there were.
+#[derive(Default)]
+struct Requests(usize);
+
+impl Tally<Adding> for Requests {
+    fn see(&mut self, noted: &Noted<Adding>) {
+        self.0 += usize::from(matches!(noted.fact, Fact::Asked(_)));
     }
 }
 
@@ -197,6 +207,16 @@ fn who_is_down_is_asked_for_more_when_it_is_back() {
     let seen = facts(played(&[(THRICE, 10)], vec![crash]));
     let asked: Vec<&String> = seen.iter().filter(|fact| fact.contains("asked")).collect();
     assert_eq!(asked, ["20 ms: asked 6"; 3]);
+}
+
+#[test]
+fn a_tally_forgets_requests_that_were_never_made() {
+    let node = NodeId::new(0);
+    let pause = Fault::Pause { node, span: Span::new(5, 28) };
+    let crash = Fault::Crash { node, when: When::At(25), back_after_ms: Some(5), keep: Keep::Nothing };
+    let seen = facts(played(&[(THRICE, 10), (THRICE, 40)], vec![pause, crash]));
+    let asked: Vec<&String> = seen.iter().filter(|fact| fact.contains("asked")).collect();
+    assert_eq!(asked, ["40 ms: asked 6"; 3]);
 }
 
 #[test]

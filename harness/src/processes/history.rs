@@ -257,7 +257,7 @@ pub struct History<X: Workload> {
     pub sends: Vec<Sends>,
     /// What liars told others: who, whom, and what. It is not among what nodes sent.
     pub lies: Vec<(NodeId, NodeId, X::Wire)>,
-    /// Whether somebody will read what became of it. Else it is not worth the time to find out what a breach contradicts.
+    /// Whether somebody will read what became of it. Else it is not worth the time to find words for what nodes show, or what a breach contradicts.
     pub is_told: bool,
     /// The last tally that was asked for, and how many facts it has seen.
     pub(super) tally: RefCell<Option<(Box<dyn Any>, usize)>>,

@@ -113,7 +113,7 @@ pub fn asked_ms<W: Patient>(id: RequestId, node: NodeId, history: &History<W>) -
     history.tally(|all: &Memories| all.asked_ms.get(&(id, node)).copied())
 }
 
-/// Whether nobody waits for an answer since the last fact, which is one.
+/// Whether the last fact is an answer, and nobody waits for another one.
 pub fn is_everybody_answered<W: Patient>(history: &History<W>) -> bool {
     let is_reply = |fact: &Fact<W>| matches!(fact, Fact::Told(output) if W::reply(output).1 == Reply::Answer);
     history.facts.last().is_some_and(|noted| is_reply(&noted.fact))

@@ -3,13 +3,14 @@
 //! People and the build server run the same command, so there is no second description of what has to pass. It stops at
 //! the first step that fails, because what comes after would only repeat it at greater length.
 
+use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use crate::cli::{CheckArgs, CiArgs, ProveArgs, StubsArgs};
-use crate::compile::Artifact;
+use crate::compile::{Artifact, Diagnostic};
 use crate::interrupt::Guarded;
 use crate::meter::Meter;
 use crate::{Context, Exit, Failure, check, compile, grade, prove, stubs};
@@ -78,7 +79,8 @@ fn first_steps() -> Vec<(String, Vec<String>)> {
         // Workspaces of their own, because of what they depend on.
         step("fmt --manifest-path benches/Cargo.toml --check"),
         step("fmt --manifest-path published/Cargo.toml --check"),
-        step("clippy --workspace --all-targets -- -D warnings"),
+        // The tools meet clippy when their tests are built.
+        step(&format!("clippy --workspace --exclude {} --all-targets -- -D warnings", TOOLS.join(" --exclude "))),
     ]
 }
 
@@ -135,30 +137,43 @@ const SPARE_PROGRAMS: usize = 1;
 /// asks for, and with theirs the chapters would not be those that all later steps use, and be compiled twice.
 const TOOLS: [&str; 4] = ["xtask", "class", "similarity", "book"];
 
+/// One of the two builds of tests.
+struct Build {
+    args: Vec<String>,
+    env: Vec<(&'static str, OsString)>,
+}
+
 /// How cargo is asked for the tests of what judges, and for those of the tools.
-fn packages(context: &Context) -> [Vec<String>; 2] {
+fn builds(context: &Context) -> [Build; 2] {
     let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
     // What a learner has not solved yet fails by design.
     let stubs = written.map(|chapter| format!("{}-exercises", chapter.id));
     let others: String = stubs.chain(TOOLS.map(str::to_owned)).map(|name| format!(" --exclude {name}")).collect();
     let judges = [step(&format!("test --workspace{others}")).1, compile::optimised(context)].concat();
-    [judges, step(&format!("test -p {}", TOOLS.join(" -p "))).1]
+    // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
+    let linted = vec![("RUSTC_WORKSPACE_WRAPPER", "clippy-driver".into())];
+    let tools = step(&format!("test -p {}", TOOLS.join(" -p "))).1;
+    [Build { args: judges, env: Vec::new() }, Build { args: tools, env: linted }]
+}
+
+/// Whether these tests only do what `prove` and `check --solutions` do after them. Those of one chapter show that `cargo test` grades at all.
+fn is_repeated(made: &Artifact) -> bool {
+    made.target.name == "grade" && !made.package_id.contains("ch02-solutions")
 }
 
 /// Runs every program of tests and what else there is to run; the number of tests, or nothing if one fails.
 fn tests(context: &Context) -> Result<Option<u64>, Failure> {
-    let test = |words: &str| packages(context).map(|packages| [packages, step(words).1].concat());
     let mut built = Vec::new();
-    for args in test("--no-run") {
-        let output = compile::cargo(context, &Meter::new(), "", &args, &[])?;
-        if !output.success {
+    for Build { args, env } in builds(context) {
+        let output = compile::cargo(context, &Meter::new(), "", &[args, step("--no-run").1].concat(), &env)?;
+        if !output.success || output.diagnostics.iter().any(Diagnostic::is_warning) {
             output.diagnostics.iter().for_each(|diagnostic| check::print(diagnostic.rendered()));
             check::print(&output.log);
             return Ok(None);
         }
         built.extend(output.artifacts);
     }
-    let mut made: Vec<&Artifact> = built.iter().filter(|made| made.profile.test).collect();
+    let mut made: Vec<&Artifact> = built.iter().filter(|made| made.profile.test && !is_repeated(made)).collect();
     // Those of a whole command take longest, and of these the ones that type it as its users do. Whoever begins late ends late.
     let is_whole = |made: &Artifact| made.target.kind.iter().any(|kind| kind == "test");
     made.sort_by_key(|made| (!is_whole(made), made.target.name != "command"));
@@ -171,8 +186,9 @@ fn tests(context: &Context) -> Result<Option<u64>, Failure> {
     let programs: Vec<Program<'_>> = besides.chain(tests.map(Ok)).collect::<Result<_, Failure>>()?;
     let counts = grade::parallel(grade::cores() + SPARE_PROGRAMS, &programs, run_program);
     let mut documented = true;
-    for args in test("--quiet --doc") {
-        documented &= cargo(context, &args)?;
+    for Build { args, env } in builds(context) {
+        documented &=
+            shown(compile::command(context, &Meter::silent()).args(args).args(["--quiet", "--doc"]).envs(env))?;
     }
     Ok(counts.into_iter().sum::<Option<u64>>().filter(|_| documented))
 }

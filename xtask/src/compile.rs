@@ -119,6 +119,12 @@ pub fn optimised(context: &Context) -> Vec<String> {
     context.course.chapters.iter().flat_map(|chapter| setting(&chapter.id)).collect()
 }
 
+/// Arguments of cargo that give these settings of a profile to the code of all [guests](crate::guest).
+pub fn for_guests(settings: &[&str]) -> Vec<String> {
+    let each = |half| settings.iter().map(move |setting| format!("profile.dev.package.guests-{half}.{setting}"));
+    ["odd", "even"].into_iter().flat_map(each).flat_map(|setting| ["--config".to_owned(), setting]).collect()
+}
+
 /// Runs cargo with `args` and reads its messages; `target` is the name of the program that is wanted.
 ///
 /// # Errors

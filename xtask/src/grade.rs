@@ -146,7 +146,11 @@ fn compile(
     let (source, mut guests) = (&request.source, Vec::new());
     // Whoever asks for everything that others have written has most of the time taken by what judges, and by a cargo for each chapter.
     let is_whole = *source != Source::Exercises && chapters.len() == context.course.chapters.len();
-    let options = if is_whole { compile::optimised(context) } else { Vec::new() };
+    let mut options = if is_whole { compile::optimised(context) } else { Vec::new() };
+    // Our own code seldom changes, and half of the time would be spent in it. `prove` judges it as a learner's would be compiled.
+    if is_whole && *source == Source::Solutions {
+        options.extend(compile::for_guests(&["opt-level=2", "debug-assertions=false"]));
+    }
     for (part, entries) in &mut *chapters {
         let units: Vec<Unit> =
             entries.iter().filter(|entry| entry.is_compiled()).map(|entry| entry.unit.clone()).collect();

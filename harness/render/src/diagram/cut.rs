@@ -24,6 +24,7 @@ pub(crate) struct Sent<'a> {
 }
 
 /// The part of a trace that is drawn.
+#[derive(Clone)]
 pub(crate) struct Shown<'a> {
     /// In the order of the trace, with their place in it.
     pub events: Vec<(EventId, &'a Event)>,

@@ -64,15 +64,15 @@ enum Key {
 }
 
 /// At most `max_rows` rows where folding can achieve that.
-pub(super) fn fold(rows: Vec<Row>, shown: &Shown, max_rows: usize) -> Vec<Row> {
+pub(super) fn fold(rows: &[Row], shown: &Shown, max_rows: usize) -> Vec<Row> {
     if rows.len() <= max_rows || max_rows < FEW {
-        return rows;
+        return rows.to_vec();
     }
     let keys: Vec<Key> = rows.iter().map(key).collect();
-    let worths = worths(&rows, &keys);
+    let worths = worths(rows, &keys);
     let focus = rows.iter().position(|row| row.focus).unwrap_or(rows.len() - 1);
     let near = NEAR.min(max_rows / 4);
-    let distances = distances(&rows, focus);
+    let distances = distances(rows, focus);
     let runs = |level: Worth, far: usize| runs(&worths, &distances, level, far);
     let fits = |level: Worth, far: usize| {
         let saved: usize = runs(level, far).iter().map(|(from, to)| to - from - 1).sum();

@@ -45,9 +45,11 @@ mod rows;
 mod tests;
 mod view;
 
-use report::{Style, Text};
+use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
+use report::{Style, Text};
 use sim::Trace;
 
 use self::cut::Shown;
@@ -71,9 +73,11 @@ pub fn diagram(trace: &Trace, view: &View) -> Text {
     if trace.events.is_empty() {
         return text;
     }
+    let shown = Shown::of(trace, view.focus, &view.because);
+    let all = Rows::of(&shown, view);
     let mut budget = view.max_rows;
     let page = loop {
-        let page = Page::of(trace, view, budget);
+        let page = Page::of(trace, &shown, view, &all.fitting(budget), budget);
         let lines: usize = page.blocks.iter().map(Vec::len).sum();
         // Some rows take several lines. Fewer rows, told in short, are better than the last ones alone.
         if lines <= view.max_rows || budget <= view.max_rows / 2 {
@@ -103,16 +107,15 @@ struct Page {
 type Line = Vec<report::Span>;
 
 impl Page {
-    /// In at most `budget` rows.
-    fn of(trace: &Trace, view: &View, budget: usize) -> Self {
-        let mut shown = Shown::of(trace, view.focus, &view.because);
+    /// At most `budget` of these rows.
+    fn of(trace: &Trace, shown: &Shown, view: &View, rows: &[Row], budget: usize) -> Self {
         let width = view.width.max(20);
-        let rows = fitting_rows(&shown, view, budget);
         // A row takes a line or more, so rows that have no place anyway needn't be laid out, nor take columns from others.
-        let (from, to) = window(&rows, &vec![1; rows.len()], budget);
+        let (from, to) = window(rows, &vec![1; rows.len()], budget);
         let mut rows = rows[from..to].to_vec();
+        let mut shown = Cow::Borrowed(shown);
         if shown.lanes.len() > MANY_LANES && !notice(trace, &rows).is_empty() {
-            leave_idle_lanes_out(&mut shown, &mut rows);
+            leave_idle_lanes_out(shown.to_mut(), &mut rows);
         }
         let layout = Layout::of(&shown, &rows, width);
         let blocks = rows.iter().map(|row| draw::row(&layout, row)).collect();
@@ -120,17 +123,31 @@ impl Page {
     }
 }
 
-/// So many rows, some of them in short if need be. Silences are the first to give way: the time column tells of them, too.
-fn fitting_rows(shown: &Shown, view: &View, budget: usize) -> Vec<Row> {
-    let silence_us = view.silence_ms.saturating_mul(1000);
-    let rows = rows::rows(shown, view, silence_us);
-    let (Some(first), Some(last)) = (rows.first(), rows.last()) else { return rows };
-    if rows.len() <= budget {
-        return rows;
+/// The rows of all that is shown. A long run has ten thousands, and several budgets may be tried.
+struct Rows<'a> {
+    shown: &'a Shown<'a>,
+    view: &'a View,
+    whole: Vec<Row>,
+    /// With fewer silences, and one row for messages that say the same.
+    gathered: OnceCell<Vec<Row>>,
+}
+
+impl<'a> Rows<'a> {
+    fn of(shown: &'a Shown<'a>, view: &'a View) -> Self {
+        let whole = rows::rows(shown, view, view.silence_ms.saturating_mul(1000));
+        Rows { shown, view, whole, gathered: OnceCell::new() }
     }
-    let span_us = last.at_us.1.saturating_sub(first.at_us.0);
-    let rows = fold::gather(rows::rows(shown, view, silence_us.max(span_us / 8)));
-    fold::fold(rows, shown, budget)
+
+    /// So many rows, some of them in short if need be. Silences are the first to give way: the time column tells of them, too.
+    fn fitting(&self, budget: usize) -> Cow<'_, [Row]> {
+        let Rows { shown, view, whole, gathered } = self;
+        let (Some(first), Some(last), true) = (whole.first(), whole.last(), whole.len() > budget) else {
+            return Cow::Borrowed(whole);
+        };
+        let silence_us = view.silence_ms.saturating_mul(1000).max(last.at_us.1.saturating_sub(first.at_us.0) / 8);
+        let gathered = gathered.get_or_init(|| fold::gather(rows::rows(shown, view, silence_us)));
+        Cow::Owned(fold::fold(gathered, shown, budget))
+    }
 }
 
 /// Takes the lanes away to which nothing happens in these rows.

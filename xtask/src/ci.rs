@@ -7,16 +7,17 @@ use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::sync::{Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
-use crate::cli::{CheckArgs, CiArgs, ProveArgs, StubsArgs};
+use crate::cli::{CheckArgs, CiArgs, StubsArgs};
 use crate::compile::{Artifact, Diagnostic};
 use crate::interrupt::Guarded;
 use crate::meter::Meter;
-use crate::{Context, Exit, Failure, check, compile, grade, prove, stubs};
+use crate::{Context, Exit, Failure, check, compile, grade, stubs};
 
 /// The seeds with which right code has to pass and wrong code to fail.
-const SEEDS: u64 = 3;
+const SEEDS: &str = "3";
 
 /// How long cargo may take to leave once its output is closed.
 const LEAVE: Duration = Duration::from_secs(60);
@@ -38,12 +39,13 @@ pub fn run(context: &Context, _args: &CiArgs) -> Result<Exit, Failure> {
             return Ok(stopped(&title));
         }
     }
-    heading("the tests of every package");
-    let Some(passed) = tests(context)? else { return Ok(stopped("the tests")) };
-    heading("prove: solutions, stubs, mutants, variants, null implementations");
-    if prove::run(context, &ProveArgs { seeds: SEEDS, ..ProveArgs::default() })? != Exit::Ok {
-        return Ok(stopped("prove"));
-    }
+    heading("building the tests of every package");
+    let Some(built) = build_tests(context)? else { return Ok(stopped("building the tests")) };
+    heading("the tests, and prove: solutions, stubs, mutants, variants, null implementations");
+    let passed = match run_all(programs(context, &built)?) {
+        Ok(passed) => passed,
+        Err(name) => return Ok(stopped(&name)),
+    };
     heading("check --solutions");
     if check::run(context, &CheckArgs { solutions: true, ..CheckArgs::default() })? != Exit::Ok {
         return Ok(stopped("check --solutions"));
@@ -84,11 +86,19 @@ fn first_steps() -> Vec<(String, Vec<String>)> {
     ]
 }
 
-/// A program that was built with the tests.
-struct Program<'a> {
-    path: &'a Path,
-    folder: &'a Path,
-    args: &'static [&'static str],
+/// Something that runs beside others, and says so if it fails.
+struct Program {
+    name: String,
+    command: Command,
+}
+
+impl Program {
+    /// One that was built, started in a folder as cargo would do it.
+    fn built(path: &Path, folder: &Path, args: &[&str]) -> Program {
+        let mut command = Command::new(path);
+        command.args(args).current_dir(folder).env("CARGO_MANIFEST_DIR", folder);
+        Program { name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(), command }
+    }
 }
 
 /// What runs beside the tests, though it is none: the name of a program, and its arguments.
@@ -113,11 +123,8 @@ fn program<'a>(built: &'a [Artifact], name: &str) -> Result<&'a Path, Failure> {
 
 /// Runs cargo and shows what it prints; whether it succeeds.
 fn cargo(context: &Context, args: &[String]) -> Result<bool, Failure> {
-    shown(compile::command(context, &Meter::silent()).args(args))
-}
-
-/// Runs a program and shows what it prints; whether it succeeds.
-fn shown(command: &mut Command) -> Result<bool, Failure> {
+    let mut command = compile::command(context, &Meter::silent());
+    command.args(args);
     let child = Guarded::spawn(command.stdin(Stdio::null()).stdout(Stdio::piped())).map_err(|error| {
         let program = command.get_program().to_string_lossy();
         Failure::new(format!("{program} can't be started: {error}\n\nIs it installed and on the PATH?"))
@@ -161,8 +168,8 @@ fn is_repeated(made: &Artifact) -> bool {
     made.target.name == "grade" && !made.package_id.contains("ch02-solutions")
 }
 
-/// Runs every program of tests and what else there is to run; the number of tests, or nothing if one fails.
-fn tests(context: &Context) -> Result<Option<u64>, Failure> {
+/// All that is built with the tests; nothing if the compiler has an error or a warning.
+fn build_tests(context: &Context) -> Result<Option<Vec<Artifact>>, Failure> {
     let mut built = Vec::new();
     for Build { args, env } in builds(context) {
         let output = compile::cargo(context, &Meter::new(), "", &[args, step("--no-run").1].concat(), &env)?;
@@ -173,39 +180,59 @@ fn tests(context: &Context) -> Result<Option<u64>, Failure> {
         }
         built.extend(output.artifacts);
     }
-    let mut made: Vec<&Artifact> = built.iter().filter(|made| made.profile.test && !is_repeated(made)).collect();
+    Ok(Some(built))
+}
+
+/// Every program of tests and what else there is to run, in the order in which they begin.
+fn programs(context: &Context, built: &[Artifact]) -> Result<Vec<Program>, Failure> {
+    let mut programs = Vec::new();
+    for (name, args) in besides(context) {
+        programs.push(Program::built(program(built, name)?, &context.root, args));
+    }
+    let mut tests: Vec<&Artifact> = built.iter().filter(|made| made.profile.test && !is_repeated(made)).collect();
     // Those of a whole command take longest, and of these the ones that type it as its users do. Whoever begins late ends late.
     let is_whole = |made: &Artifact| made.target.kind.iter().any(|kind| kind == "test");
-    made.sort_by_key(|made| (!is_whole(made), made.target.name != "command"));
-    let tests = made.into_iter().filter_map(|made| {
-        Some(Program { path: made.executable.as_deref()?, folder: made.manifest_path.parent()?, args: &[] })
-    });
-    let besides = besides(context)
-        .into_iter()
-        .map(|(name, args)| Ok(Program { path: program(&built, name)?, folder: &context.root, args }));
-    let programs: Vec<Program<'_>> = besides.chain(tests.map(Ok)).collect::<Result<_, Failure>>()?;
-    let counts = grade::parallel(grade::cores() + SPARE_PROGRAMS, &programs, run_program);
-    let mut documented = true;
+    tests.sort_by_key(|made| (!is_whole(made), made.target.name != "command"));
+    let test = |made: &Artifact| Some(Program::built(made.executable.as_deref()?, made.manifest_path.parent()?, &[]));
+    programs.extend(tests.into_iter().filter_map(test));
     for Build { args, env } in builds(context) {
-        documented &=
-            shown(compile::command(context, &Meter::silent()).args(args).args(["--quiet", "--doc"]).envs(env))?;
+        let mut command = compile::command(context, &Meter::silent());
+        command.args(args).args(["--quiet", "--doc"]).envs(env);
+        programs.push(Program { name: "the examples in the documentation".to_owned(), command });
     }
-    Ok(counts.into_iter().sum::<Option<u64>>().filter(|_| documented))
+    // It keeps all cores busy, so none is idle while the last tests wait for each other.
+    let prove = Program::built(program(built, "xtask")?, &context.root, &["prove", "--seeds", SEEDS]);
+    programs.push(Program { name: "cargo xtask prove".to_owned(), ..prove });
+    Ok(programs)
+}
+
+/// Runs programs, some at a time, and begins no more once one has failed; the number of tests that passed.
+///
+/// # Errors
+/// The name of the first that failed.
+fn run_all(programs: Vec<Program>) -> Result<u64, String> {
+    let failed = OnceLock::new();
+    let programs: Vec<Mutex<Program>> = programs.into_iter().map(Mutex::new).collect();
+    let run = |program: &Mutex<Program>| {
+        let mut program = program.lock().expect("each is run once");
+        if failed.get().is_some() {
+            return 0;
+        }
+        run_program(&mut program).unwrap_or_else(|| {
+            failed.get_or_init(|| program.name.clone());
+            0
+        })
+    };
+    let passed = grade::parallel(grade::cores() + SPARE_PROGRAMS, &programs, run).into_iter().sum();
+    failed.into_inner().map_or(Ok(passed), Err)
 }
 
 /// Runs a program and shows what it prints; the number of tests that passed, or nothing if one fails.
-fn run_program(program: &Program<'_>) -> Option<u64> {
+fn run_program(Program { name, command }: &mut Program) -> Option<u64> {
     let begun = Instant::now();
-    let mut command = Command::new(program.path);
-    // As cargo does it.
-    command
-        .args(program.args)
-        .current_dir(program.folder)
-        .env("CARGO_MANIFEST_DIR", program.folder)
-        .stdin(Stdio::null());
-    let output = command.output().ok()?;
+    let output = command.stdin(Stdio::null()).output();
+    let output = output.inspect_err(|error| check::print(&format!("\n{name} can't be started: {error}\n"))).ok()?;
     let text = String::from_utf8_lossy(&output.stdout);
-    let name = program.path.file_name().unwrap_or_default().to_string_lossy();
     let seconds = begun.elapsed().as_secs();
     check::print(&format!("\n{name}, {seconds} s\n{text}{}", String::from_utf8_lossy(&output.stderr)));
     output.status.success().then(|| text.lines().map(passed_in).sum())
@@ -236,6 +263,20 @@ mod tests {
         let built = [serde_json::from_str(made).unwrap()];
         assert_eq!(program(&built, "book").unwrap(), Path::new("/made/book"));
         assert!(program(&built, "prove").is_err());
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn one_program_that_fails_is_enough_and_is_named() {
+        let sh = |name: &str, script: &str| {
+            let program = Program::built(Path::new("sh"), Path::new("."), &["-c", script]);
+            Program { name: name.to_owned(), ..program }
+        };
+        let passing = || sh("passing", "echo 'test result: ok. 2 passed; 0 failed'");
+        assert_eq!(run_all(vec![passing(), passing()]), Ok(4));
+        assert_eq!(run_all(vec![passing(), sh("failing", "exit 1"), passing()]), Err("failing".to_owned()));
+        let missing = Program::built(Path::new("/not/there"), Path::new("."), &[]);
+        assert_eq!(run_all(vec![missing]), Err("there".to_owned()));
     }
 
     #[test]

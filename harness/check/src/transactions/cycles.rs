@@ -114,12 +114,13 @@ impl Components {
                 }
                 if low[here] == index[here] {
                     let first = open.iter().rposition(|open| *open as usize == here).expect("it is open");
-                    let all = open.split_off(first);
+                    let all = &open[first..];
                     all.iter().for_each(|node| of[*node as usize] = components);
                     components += 1;
                     if all.len() > 1 {
-                        circular.extend(all.into_iter().filter(|node| (*node as usize) < graph.transactions));
+                        circular.extend(all.iter().filter(|node| (**node as usize) < graph.transactions));
                     }
+                    open.truncate(first);
                 }
                 let low_here = low[here];
                 calls.pop();

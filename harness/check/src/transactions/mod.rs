@@ -257,10 +257,16 @@ where
     K: Clone + Eq + Hash,
     E: Clone + Eq + Hash,
 {
-    let mut found = versions::Versions::of(history)?;
-    let graph = graph::Graph::of(&found, history, strict);
-    let mut anomalies = std::mem::take(&mut found.anomalies);
-    anomalies.extend(cycles::find(&graph));
+    let versions::Versions { mut anomalies, before } = versions::Versions::of(history)?;
+    let mut graph = graph::Graph::of(history.len(), &before);
+    if !graph.has_order(history, strict) {
+        if strict {
+            // Never both at once: they are large.
+            drop(graph);
+            graph = graph::Graph::strict(history, before);
+        }
+        anomalies.extend(cycles::find(&graph));
+    }
     anomalies.sort_by_key(|anomaly| (anomaly.kind, anomaly.is_strict));
     anomalies.dedup_by_key(|anomaly| anomaly.kind);
     Ok(anomalies)

@@ -78,6 +78,12 @@ fn an_element_is_unique_under_its_key() {
     assert_eq!(find(&at_once(&[("x1", &[]), ("x1", &[])]), false), Err(Ambiguous(OperationId(0), OperationId(1))));
 }
 
+#[test]
+fn of_several_repeated_elements_the_first_in_the_history_is_named() {
+    let history = at_once(&[("x1", &[]), ("y1", &[]), ("y1", &[]), ("x1 y1", &[])]);
+    assert_eq!(find(&history, false), Err(Ambiguous(OperationId(1), OperationId(2))));
+}
+
 /// A few transactions on two keys, and lists that may or may not be right: each read sees the writes of some of them, in one order for all.
 fn histories() -> impl Strategy<Value = Told> {
     let step = (prop::bool::ANY, prop::sample::select(vec!['x', 'y']));

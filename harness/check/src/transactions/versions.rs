@@ -2,7 +2,9 @@
 
 use std::collections::HashMap;
 use std::hash::Hash;
+use std::iter::successors;
 
+use super::graph::Edge;
 use super::{Ambiguous, Anomaly, Because, Kind, Step, Transactions};
 use crate::history::{OperationId, Outcome};
 use crate::linearizability::intern::{Hashing, Interner};
@@ -12,7 +14,7 @@ pub(super) struct Versions {
     /// What is wrong without any circle.
     pub anomalies: Vec<Anomaly>,
     /// Which transaction must have come before which, and why.
-    pub before: Vec<(u32, u32, Because)>,
+    pub before: Vec<Edge>,
 }
 
 /// A step that appends.
@@ -21,10 +23,25 @@ struct Append {
     list: u32,
     /// Where the element stands, from 1; 0 if nobody has seen it.
     place: u32,
-    /// The one before it of the same transaction to the same list.
+    /// The one before it in the history, of whichever transaction, to the same list.
     before: Option<u32>,
-    /// Whether there is none behind it.
+    /// Whether its transaction appends nothing more to that list.
     is_last: bool,
+    /// How its transaction ended, so that nobody has to go back to the history for it.
+    has_returned: bool,
+    has_failed: bool,
+}
+
+/// A step that has read.
+struct Read {
+    by: u32,
+    list: u32,
+    /// How many elements it has seen.
+    length: u32,
+    /// How many appends come before it in the history.
+    appended: u32,
+    /// Whether it agrees with the earlier steps of its transaction.
+    is_consistent: bool,
 }
 
 /// A list.
@@ -32,6 +49,8 @@ struct List<'a, E> {
     /// The longest that was read, and by whom.
     longest: &'a [E],
     reader: u32,
+    /// The last step in the history that appends to it. From there [`Append::before`] leads to all others.
+    latest: Option<u32>,
     /// By place, whose element stands there, and whether it is the last one that they have appended here.
     writers: Vec<(u32, bool)>,
     /// Whose elements have taken effect and were never seen: they are behind all others.
@@ -47,10 +66,9 @@ impl Versions {
         E: Clone + Eq + Hash,
     {
         let mut reading = Reading::new(history);
-        let appends = |steps: &Vec<Step<K, E>>| steps.iter().filter(|step| matches!(step, Step::Append(..))).count();
-        reading.of_element.reserve(history.operations().iter().map(|operation| appends(&operation.input)).sum());
-        reading.appends()?;
-        reading.order();
+        let elements = reading.steps();
+        reading.order(elements)?;
+        reading.unseen();
         reading.readers();
         Ok(reading.found)
     }
@@ -61,17 +79,16 @@ struct Reading<'a, K, E> {
     history: &'a Transactions<K, E>,
     keys: Interner<K>,
     lists: Vec<List<'a, E>>,
+    /// Both in the order of the history, which is gone through only once: it is large, and lies all over memory.
     appends: Vec<Append>,
-    /// Which step has appended an element.
-    of_element: HashMap<(u32, &'a E), u32, Hashing>,
+    reads: Vec<Read>,
     found: Versions,
 }
 
 impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
     fn new(history: &'a Transactions<K, E>) -> Self {
         let found = Versions { anomalies: Vec::new(), before: Vec::new() };
-        let (keys, lists, appends) = (Interner::new(), Vec::new(), Vec::new());
-        Reading { history, keys, lists, appends, of_element: HashMap::default(), found }
+        Reading { history, keys: Interner::new(), lists: Vec::new(), appends: Vec::new(), reads: Vec::new(), found }
     }
 
     fn wrong(&mut self, kind: Kind, transactions: &[u32]) {
@@ -86,85 +103,119 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
         let number = self.keys.number_of(key);
         if number as usize == self.lists.len() {
             let (writers, unseen, updates) = (Vec::new(), Vec::new(), Vec::new());
-            self.lists.push(List { longest: &[], reader: 0, writers, unseen, updates });
+            self.lists.push(List { longest: &[], reader: 0, latest: None, writers, unseen, updates });
         }
         number
     }
 
-    /// Who appends what, and the longest list of each key.
-    fn appends(&mut self) -> Result<(), Ambiguous> {
-        let history = self.history;
-        for (by, operation) in (0..).zip(history.operations()) {
+    /// Who appends and reads what, and the longest list of each key. Gives the element of each append: copies, which lie side by side.
+    fn steps(&mut self) -> Vec<E> {
+        let mut elements = Vec::new();
+        for (by, operation) in (0..).zip(self.history.operations()) {
             let mut reads = operation.output().into_iter().flatten();
-            let first = self.appends.len();
-            for step in &operation.input {
-                match step {
-                    Step::Append(key, element) => {
+            for (place, step) in operation.input.iter().enumerate() {
+                match (step, operation.output()) {
+                    (Step::Append(key, element), _) => {
+                        self.append(by, key, &operation.outcome);
+                        elements.push(element.clone());
+                    }
+                    (Step::Read(key), Some(outputs)) => {
+                        let seen = reads.next().expect("a transaction has an output for each read");
                         let list = self.list(key);
-                        let number = self.appends.len() as u32;
-                        if let Some(other) = self.of_element.insert((list, element), number) {
-                            let other = self.appends[other as usize].by;
-                            return Err(Ambiguous(OperationId(other as usize), OperationId(by as usize)));
-                        }
-                        let own = self.appends[first..].iter().rposition(|append| append.list == list);
-                        let before = own.map(|place| (first + place) as u32);
-                        if let Some(before) = before {
-                            self.appends[before as usize].is_last = false;
-                        }
-                        self.appends.push(Append { by, list, place: 0, before, is_last: true });
+                        self.longest(by, list, seen);
+                        let is_consistent = is_consistent(&operation.input[..place], outputs, key, seen);
+                        let (length, appended) = (seen.len() as u32, self.appends.len() as u32);
+                        self.reads.push(Read { by, list, length, appended, is_consistent });
                     }
-                    Step::Read(key) => {
-                        let Some(seen) = reads.next() else { continue };
-                        let list = self.list(key) as usize;
-                        let List { longest, reader, .. } = self.lists[list];
-                        let common = seen.len().min(longest.len());
-                        if seen[..common] != longest[..common] {
-                            self.wrong(Kind::TwoOrders, &[reader, by]);
-                        } else if seen.len() > longest.len() {
-                            (self.lists[list].longest, self.lists[list].reader) = (seen, by);
-                        }
-                    }
+                    (Step::Read(_), None) => {}
                 }
             }
         }
-        Ok(())
+        elements
+    }
+
+    /// A transaction that ended like this appends under a key.
+    fn append(&mut self, by: u32, key: &K, outcome: &Outcome<Vec<Vec<E>>>) {
+        let list = self.list(key);
+        let before = self.lists[list as usize].latest.replace(self.appends.len() as u32);
+        if let Some(before) = before {
+            let before = &mut self.appends[before as usize];
+            before.is_last = before.by != by;
+        }
+        let has_returned = matches!(outcome, Outcome::Returned { .. });
+        let has_failed = matches!(outcome, Outcome::Failed);
+        self.appends.push(Append { by, list, place: 0, before, is_last: true, has_returned, has_failed });
+    }
+
+    /// Holds what a transaction has seen against the longest that was read of the list so far.
+    fn longest(&mut self, by: u32, list: u32, seen: &'a [E]) {
+        let List { longest, reader, .. } = self.lists[list as usize];
+        let common = seen.len().min(longest.len());
+        if seen[..common] != longest[..common] {
+            self.wrong(Kind::TwoOrders, &[reader, by]);
+        } else if seen.len() > longest.len() {
+            (self.lists[list as usize].longest, self.lists[list as usize].reader) = (seen, by);
+        }
     }
 
     /// Whose elements stand in which order.
-    fn order(&mut self) {
-        let history = self.history;
+    fn order(&mut self, elements: Vec<E>) -> Result<(), Ambiguous> {
+        // A table for one list at a time stays in the processor's cache; one for all would miss it at each element.
+        let mut of_element = HashMap::default();
+        // The steps that append an element once more, each with the one before it that did.
+        let mut repeated = Vec::new();
         for list in 0..self.lists.len() {
-            let List { longest, reader, .. } = self.lists[list];
-            let mut writers = Vec::with_capacity(longest.len());
-            for element in longest {
-                let Some(append) = self.of_element.get(&(list as u32, element)) else {
-                    self.wrong(Kind::Garbage, &[reader]);
-                    writers.push((reader, true));
-                    continue;
-                };
-                let Append { by, place, is_last, .. } = &mut self.appends[*append as usize];
-                let (by, is_there) = (*by, *place > 0);
-                *place = writers.len() as u32 + 1;
-                writers.push((by, *is_last));
-                if is_there {
-                    self.wrong(Kind::Garbage, &[reader]);
-                }
-                if matches!(history.operations()[by as usize].outcome, Outcome::Failed) {
-                    self.wrong(Kind::AbortedRead, &[by, reader]);
+            // Emptying costs as much as the table is large, which one long list must not make all others pay.
+            let room = of_element.len();
+            of_element.clear();
+            of_element.shrink_to(2 * room);
+            let before = |number: &u32| self.appends[*number as usize].before;
+            for number in successors(self.lists[list].latest, before) {
+                if let Some(later) = of_element.insert(&elements[number as usize], number) {
+                    repeated.push((later, number));
                 }
             }
-            let one_after_another =
-                writers.windows(2).map(|pair| (pair[0].0, pair[1].0)).filter(|(one, next)| one != next);
-            self.found.before.extend(one_after_another.map(|(one, next)| (one, next, Because::Appended)));
-            self.lists[list].writers = writers;
+            self.writers(list, &of_element);
         }
+        let by = |number: u32| OperationId(self.appends[number as usize].by as usize);
+        repeated.into_iter().min().map_or(Ok(()), |(later, earlier)| Err(Ambiguous(by(earlier), by(later))))
+    }
+
+    /// Whose elements stand in one list, given which step has appended each.
+    fn writers(&mut self, list: usize, of_element: &HashMap<&E, u32, Hashing>) {
+        let List { longest, reader, .. } = self.lists[list];
+        let mut writers = Vec::with_capacity(longest.len());
+        for element in longest {
+            let Some(number) = of_element.get(element) else {
+                self.wrong(Kind::Garbage, &[reader]);
+                writers.push((reader, true));
+                continue;
+            };
+            let Append { by, place, is_last, has_failed, .. } = self.appends[*number as usize];
+            writers.push((by, is_last));
+            self.appends[*number as usize].place = writers.len() as u32;
+            if place > 0 {
+                self.wrong(Kind::Garbage, &[reader]);
+            }
+            if has_failed {
+                self.wrong(Kind::AbortedRead, &[by, reader]);
+            }
+        }
+        let one_after_another = writers.windows(2).map(|pair| (pair[0].0, pair[1].0)).filter(|(one, next)| one != next);
+        self.found.before.extend(one_after_another.map(|(one, next)| (one, next, Because::Appended)));
+        self.lists[list].writers = writers;
+    }
+
+    /// Whose elements are missing from the lists.
+    fn unseen(&mut self) {
         for number in 0..self.appends.len() {
-            let Append { by, list, place, before, .. } = self.appends[number];
-            if place == 0 && history.operations()[by as usize].output().is_some() {
+            let Append { by, list, place, before, has_returned, .. } = self.appends[number];
+            if place == 0 && has_returned {
                 self.lists[list as usize].unseen.push(by);
             }
             // What one transaction appends stays in its order, and nothing is left out.
-            let earlier = before.map(|before| self.appends[before as usize].place);
+            let before = before.map(|before| &self.appends[before as usize]);
+            let earlier = before.filter(|before| before.by == by).map(|before| before.place);
             if place > 0 && earlier.is_some_and(|earlier| earlier == 0 || earlier > place) {
                 self.wrong(Kind::Internal, &[by]);
             }
@@ -180,20 +231,12 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
 
     /// Who has read what.
     fn readers(&mut self) {
-        let history = self.history;
-        for (by, operation) in (0..).zip(history.operations()) {
-            let Some(outputs) = operation.output() else { continue };
-            let mut reads = outputs.iter();
-            for (place, step) in operation.input.iter().enumerate() {
-                let Step::Read(key) = step else { continue };
-                let seen = reads.next().expect("a transaction has an output for each read");
-                let list = self.keys.number_of(key);
-                if !is_consistent(&operation.input[..place], outputs, key, seen) {
-                    self.wrong(Kind::Internal, &[by]);
-                }
-                self.read(by, list, seen.len());
-                self.update(by, list, &operation.input[place..], key, seen.len());
+        for Read { by, list, length, appended, is_consistent } in std::mem::take(&mut self.reads) {
+            if !is_consistent {
+                self.wrong(Kind::Internal, &[by]);
             }
+            self.read(by, list, length as usize);
+            self.update(by, list, appended as usize, length as usize);
         }
         for list in 0..self.lists.len() {
             // Whoever of them came second has not seen what the first one did.
@@ -223,14 +266,10 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
         }
     }
 
-    /// It appends to the list that it has read: was there something in between?
-    fn update(&mut self, by: u32, list: u32, later: &[Step<K, E>], key: &K, length: usize) {
-        let own = later.iter().find_map(|step| match step {
-            Step::Append(other, element) if other == key => Some(element),
-            _ => None,
-        });
-        let Some(own) = own else { return };
-        let place = self.of_element.get(&(list, own)).map_or(0, |append| self.appends[*append as usize].place);
+    /// If it appends to the list that it has read, behind the first `appended` appends of the history: was there something in between?
+    fn update(&mut self, by: u32, list: u32, appended: usize, length: usize) {
+        let mut later = self.appends[appended..].iter().take_while(|append| append.by == by);
+        let Some(&Append { place, .. }) = later.find(|append| append.list == list) else { return };
         if place > 0 && place as usize <= length {
             return self.wrong(Kind::Internal, &[by]);
         }

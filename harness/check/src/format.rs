@@ -320,7 +320,11 @@ fn transaction_line(reader: &mut TransactionReader, registers: &mut Registers, l
         return reader.invoke(process, NAME, steps);
     }
     let id = reader.end(process, NAME)?;
+    let called = reader.history.operations()[id.0].input.iter().filter(|step| matches!(step, Step::Read(_))).count();
     match kind {
+        Type::Ok if reads.len() != called => {
+            return Err(format!("the number of reads is {} here, but {called} in the :invoke", reads.len()));
+        }
         Type::Ok => reader.returned(id, reads),
         Type::Fail => reader.history.fail(id),
         _ => {}
@@ -582,5 +586,13 @@ mod tests {
         let again = format!("{{:type :invoke :process 1 :value [[:w 0 7] [:w 0 8]]}}\n{two_reads}");
         let error = read(&again).expect_err("a register that changes can't be judged").to_string();
         assert!(error.starts_with("line 1: register 0 holds 7 and 8"), "{error}");
+    }
+
+    #[test]
+    fn a_transaction_that_ends_with_fewer_reads_than_it_began_with_is_refused_with_its_line() {
+        let log = "{:type :invoke, :value [[:r 1 nil] [:r 2 nil]]}\n{:type :ok, :value [[:r 1 []]]}";
+        let error = transactions(log).expect_err("a read is missing");
+        assert_eq!(error.line, Some(2));
+        assert_eq!(error.message, "the number of reads is 1 here, but 2 in the :invoke");
     }
 }

@@ -39,7 +39,8 @@ fn until(what: &str, patience: Duration, condition: impl Fn() -> bool) {
 fn start(checkout: &Checkout) -> Child {
     let mut command = checkout.command(&["check", "flaky_rpc"]);
     let child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the command is there");
-    until("no grading program comes up", Duration::from_secs(120), || !grading().is_empty());
+    // It may have to wait for another cargo, which compiles all specimens.
+    until("no grading program comes up", Duration::from_secs(900), || !grading().is_empty());
     child
 }
 

@@ -42,7 +42,7 @@ pub enum Command {
     Replay(ReplayArgs),
     /// Instructors: grade a class; `cargo xtask grade --help` shows how
     #[command(disable_help_flag = true)]
-    Grade(GradeArgs),
+    Grade(PassedOn),
     /// Authors: begin a new exercise as a copy of one that is proven
     New(NewArgs),
     /// Authors: cut the stubs out of the reference solutions, and bring every list of exercises up to date
@@ -165,9 +165,9 @@ pub struct ReplayArgs {
     pub log: Option<Whose>,
 }
 
-/// `grade`. What can be asked is known to the program that grades a class, which a learner never builds.
+/// For a command that is a program of its own: only that program knows what can be asked. See [`crate::handover`].
 #[derive(Clone, Debug, Default, Args)]
-pub struct GradeArgs {
+pub struct PassedOn {
     /// Passed on as they are
     #[arg(value_name = "ARGS", trailing_var_arg = true, allow_hyphen_values = true)]
     pub args: Vec<OsString>,

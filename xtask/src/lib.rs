@@ -13,7 +13,7 @@
 //! - [`supervise`]: one grading process, watched from outside; [`own_time`]: when it hangs; [`interrupt`]: Ctrl-C.
 //! - [`grade`]: all of it, to one [`report::Summary`]; [`show`]: that summary for people; [`check`]: the command.
 //!
-//! For instructors: [`class`], which builds and runs the program that grades a class.
+//! Commands that are programs of their own, such as the one that grades a class: [`handover`].
 //!
 //! For authors: [`prove`], whether the checks deserve trust; [`ci`], every test of the course; [`guest`], code from
 //! elsewhere.
@@ -36,7 +36,6 @@ pub mod cause;
 pub mod check;
 pub mod checkout;
 pub mod ci;
-pub mod class;
 pub mod cli;
 pub mod compile;
 pub mod course;
@@ -44,6 +43,7 @@ pub mod diagnostic;
 pub mod fresh;
 pub mod grade;
 pub mod guest;
+pub mod handover;
 pub mod interrupt;
 pub mod lists;
 pub mod lock;

@@ -8,7 +8,7 @@ use clap::Parser;
 use crate::cli::{Cli, Command};
 use crate::{Context, Exit, Failure};
 use crate::{
-    check, ci, class, fresh, hint, interrupt, lesson, list, new, prove, replay, reset, solution, stubs, watch,
+    check, ci, fresh, handover, hint, interrupt, lesson, list, new, prove, replay, reset, solution, stubs, watch,
 };
 
 /// The whole of `cargo xtask`.
@@ -28,8 +28,8 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
     let exit = match cli.command {
         Command::Check(args) => check::run(&context, &args),
         Command::Ci(args) => ci::run(&context, &args),
-        // The program that grades a class has exit statuses of its own.
-        Command::Grade(args) => return class::run(&context, &args),
+        // A program that is handed over to has exit statuses of its own.
+        Command::Grade(args) => return handover::run(&context, handover::CLASS, &args),
         Command::Prove(args) => prove::run(&context, &args),
         Command::Replay(args) => replay::run(&context, &args),
         Command::List(args) => list::run(&context, &args),
@@ -54,5 +54,5 @@ fn again(context: &Context) -> Result<ExitCode, Failure> {
     eprintln!("{CHANGED}; it is built anew.");
     let mut cargo = process::Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo.args(["run", "--package", "xtask", "--manifest-path"]).arg(context.root.join("Cargo.toml"));
-    class::become_it(cargo.arg("--").args(env::args_os().skip(1)))
+    handover::become_it(cargo.arg("--").args(env::args_os().skip(1)))
 }

@@ -1,37 +1,49 @@
-//! `grade`: hands over to the program that grades a class.
+//! Commands that are programs of their own.
 //!
-//! That program is a crate of its own, with more to compile than a learner should wait for, so it is built when it is first
-//! asked for. It gets the command line as it was typed, and its exit status is the answer.
+//! Each has more to compile than a learner should wait for, so it is a crate that is built when it is first asked for. It gets the
+//! command line as it was typed, and its exit status is the answer.
 
 use std::process::{Command, ExitCode};
 
-use crate::cli::GradeArgs;
+use crate::cli::PassedOn;
 use crate::meter::Meter;
 use crate::programs::Turn;
 use crate::{Context, Failure, compile};
 
-/// The package, and the program in it.
-const CLASS: &str = "class";
+/// A program that a command hands over to.
+#[derive(Clone, Copy, Debug)]
+pub struct Tool {
+    /// Its package.
+    package: &'static str,
+    /// Its name among the programs of the package.
+    program: &'static str,
+    /// What it is, to follow the word "compiling".
+    what: &'static str,
+}
+
+/// Behind `grade`.
+pub const CLASS: Tool = Tool { package: "class", program: "class", what: "what grades a class" };
 
 /// Builds the program and becomes it.
 ///
 /// # Errors
 /// If it does not compile, or can't be started.
-pub fn run(context: &Context, args: &GradeArgs) -> Result<ExitCode, Failure> {
+pub fn run(context: &Context, tool: Tool, args: &PassedOn) -> Result<ExitCode, Failure> {
     let meter = Meter::new();
     let turn = Turn::take(context, &meter);
-    meter.stage("compiling what grades a class");
-    let build = ["build", "-p", CLASS].map(str::to_owned);
-    let output = compile::cargo(context, &meter, CLASS, &build, &[])?;
+    meter.stage(&format!("compiling {}", tool.what));
+    let build = ["build", "-p", tool.package, "--bin", tool.program].map(str::to_owned);
+    let output = compile::cargo(context, &meter, tool.program, &build, &[])?;
     meter.clear();
     // The program takes turns of its own.
     drop(turn);
     match output.program.as_deref().filter(|_| output.success) {
         Some(program) => become_it(Command::new(program).args(&args.args)),
         None => Err(Failure::new(format!(
-            "What grades a class could not be built.\n\n{}\n\n\
+            "Compiling {} failed.\n\n{}\n\n\
              `git status` shows what was changed in the course. If nothing was, the lines above name what is missing here: \
              a tool, disk space, the network.",
+            tool.what,
             output.story()
         ))),
     }

@@ -1,5 +1,5 @@
-//! `cargo xtask`: see [`xtask::run`].
+//! `cargo xtask`: see [`xtask::dispatch`].
 
 fn main() -> std::process::ExitCode {
-    xtask::run::main()
+    xtask::dispatch::main()
 }

@@ -1,17 +1,16 @@
-//! `lesson`: a chapter's page in the terminal.
+//! `lesson`: a page of the lessons in the terminal.
 //!
 //! The page is the source of the book, not a second copy: what the book includes is included here, and what only a
-//! browser can show is told in words. Somebody who asks for an exercise gets its section and not the whole chapter.
+//! browser can show is told in words. A chapter has a page, and so has each of its exercises.
 
 use std::io::ErrorKind;
-use std::path::PathBuf;
 
-use crate::checkout::relative;
 use crate::cli::LessonArgs;
-use crate::course::{Chapter, Course};
+use crate::course::{Chapter, Course, Exercise};
 use crate::{Context, Exit, Failure};
 use crate::{lookup, pager, wrap};
 
+pub mod boxes;
 pub mod include;
 pub mod inline;
 pub mod render;
@@ -20,16 +19,26 @@ pub mod table;
 /// Long lines of prose are hard to follow however wide the terminal is.
 const MOST_COLUMNS: usize = 100;
 
+/// Where the lessons are, seen from the root.
+pub const FOLDER: &str = "lessons/src";
+
+/// The page of an exercise, or else of its chapter, seen from [`FOLDER`].
+pub fn page(chapter: &Chapter, exercise: Option<&Exercise>) -> String {
+    match exercise {
+        Some(exercise) => format!("{}/{}.md", chapter.id, exercise.id),
+        None => format!("{}.md", chapter.id),
+    }
+}
+
 /// The `lesson` command.
 ///
 /// # Errors
 ///
 /// When there is no such chapter or exercise, or its page can't be read.
 pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
-    let (chapter, section) = wanted(&context.course, &args.chapter)?;
-    let path = page_path(context, chapter);
-    let name = relative(&context.root, &path);
-    let markdown = match include::page(&path) {
+    let Wanted { chapter, exercise, section } = wanted(&context.course, &args.chapter)?;
+    let name = format!("{FOLDER}/{}", page(chapter, exercise));
+    let markdown = match include::page(&context.root.join(&name)) {
         Ok(markdown) => markdown,
         Err(error) if error.kind() == ErrorKind::NotFound && chapter.exercises.is_empty() => {
             println!("{}, {}, has no lesson yet.", chapter.id, chapter.title);
@@ -42,35 +51,34 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
         }
     };
     let page = render::render(&markdown, wrap::terminal_columns(MOST_COLUMNS));
-    let colour = context.paint.is_colour();
-    let lines = match section {
-        None => render::ansi(&page.lines, colour),
-        Some(section) => match page.section(section) {
-            Some(lines) => {
-                let whole = format!("The whole chapter: cargo xtask lesson {}", chapter.id);
-                format!("{}\n{}\n", render::ansi(lines, colour).trim_end(), context.paint.dim(&format!("\n{whole}")))
-            }
-            None => {
-                eprintln!("{} has no section on {section}; this is the whole chapter.", chapter.id);
-                render::ansi(&page.lines, colour)
-            }
-        },
+    let part = section.and_then(|section| page.section(section));
+    if let (Some(section), None) = (section, part) {
+        eprintln!("{name} has no section on {section}; this is the whole page.");
+    }
+    let further = match chapter.exercises.first().filter(|_| exercise.is_none() && part.is_none()) {
+        Some(first) => format!("Each exercise has a page of its own: cargo xtask lesson {}", first.id),
+        None => format!("The chapter, with the sources: cargo xtask lesson {}", chapter.id),
     };
-    pager::show(&lines);
+    let text = render::ansi(part.unwrap_or(&page.lines), context.paint.is_colour());
+    pager::show(&format!("{}\n\n{}\n", text.trim_end(), context.paint.dim(&further)));
     Ok(Exit::Ok)
 }
 
-/// The chapter that is meant by `ch01`, `flaky_rpc` or `ch01#flaky_rpc`, and the section in it.
-fn wanted<'a>(course: &'a Course, asked: &'a str) -> Result<(&'a Chapter, Option<&'a str>), Failure> {
-    let (id, section) = asked.split_once('#').map_or((asked, None), |(id, section)| (id, Some(section)));
-    if let Some(chapter) = course.chapter(id) {
-        return Ok((chapter, section));
-    }
-    lookup::exercise(course, id).map(|(chapter, exercise)| (chapter, Some(exercise.id.as_str())))
+/// A page, or a section of it.
+struct Wanted<'a> {
+    chapter: &'a Chapter,
+    exercise: Option<&'a Exercise>,
+    section: Option<&'a str>,
 }
 
-fn page_path(context: &Context, chapter: &Chapter) -> PathBuf {
-    context.root.join("lessons").join("src").join(format!("{}.md", chapter.id))
+/// What is meant by `ch01`, `ch01#simulated-world`, `flaky_rpc` or, as reports write it, `ch01#flaky_rpc`.
+fn wanted<'a>(course: &'a Course, asked: &'a str) -> Result<Wanted<'a>, Failure> {
+    let (id, section) = asked.split_once('#').map_or((asked, None), |(id, section)| (id, Some(section)));
+    if let Some(chapter) = course.chapter(id) {
+        let exercise = chapter.exercises.iter().find(|exercise| Some(exercise.id.as_str()) == section);
+        return Ok(Wanted { chapter, exercise, section: section.filter(|_| exercise.is_none()) });
+    }
+    lookup::exercise(course, id).map(|(chapter, exercise)| Wanted { chapter, exercise: Some(exercise), section })
 }
 
 #[cfg(test)]
@@ -81,10 +89,11 @@ mod tests {
     #[test]
     fn a_chapter_an_exercise_or_a_place_in_a_chapter_can_be_asked_for() {
         let course = course();
-        let asked = |text| wanted(&course, text).map(|(chapter, section)| (chapter.id.as_str(), section)).unwrap();
-        assert_eq!(asked("ch02"), ("ch02", None));
-        assert_eq!(asked("second"), ("ch01", Some("second")));
-        assert_eq!(asked("ch01#second"), ("ch01", Some("second")));
+        let asked = |text| wanted(&course, text).map(|it| (page(it.chapter, it.exercise), it.section)).unwrap();
+        assert_eq!(asked("ch02"), ("ch02.md".to_owned(), None));
+        assert_eq!(asked("second"), ("ch01/second.md".to_owned(), None));
+        assert_eq!(asked("ch01#second"), ("ch01/second.md".to_owned(), None));
+        assert_eq!(asked("ch01#sources"), ("ch01.md".to_owned(), Some("sources")));
         assert!(wanted(&course, "ch11").is_err());
     }
 }

@@ -9,14 +9,16 @@
 //! | `harness/chNN/src/lib.rs` | its module, and its line in the chapter's table |
 //! | `Cargo.toml` in `exercises/` and `solutions/` | a feature for each, so that one that does not compile leaves the others graded |
 //! | `src/lib.rs` beside it | its module |
+//! | `lessons/src/SUMMARY.md` | its page, below that of its chapter |
+//! | `lessons/src/chNN.md` | a link to its page |
 
 use std::fmt::Write as _;
 use std::fs;
 use std::path::PathBuf;
 
 use crate::checkout::relative;
-use crate::course::{Chapter, Exercise};
-use crate::{Context, Failure, files};
+use crate::course::{Chapter, Course, Exercise};
+use crate::{Context, Failure, files, lesson};
 
 const BEGIN: &str = "exercises: begin";
 const END: &str = "exercises: end";
@@ -63,7 +65,47 @@ pub fn all(context: &Context) -> Result<Vec<Listed>, Failure> {
             }
         }
     }
+    all.extend(of_lessons(context)?);
     Ok(all)
+}
+
+/// A copy that only grades has no lessons.
+fn of_lessons(context: &Context) -> Result<Vec<Listed>, Failure> {
+    let folder = context.root.join(lesson::FOLDER);
+    if !folder.exists() {
+        return Ok(Vec::new());
+    }
+    let mut all = vec![listed(context, folder.join("SUMMARY.md"), |_| contents(&context.course))?];
+    for chapter in context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty()) {
+        all.push(listed(context, folder.join(lesson::page(chapter, None)), |_| links(chapter))?);
+    }
+    Ok(all)
+}
+
+/// The book's table of contents. A chapter without exercises is one of mdBook's drafts.
+fn contents(course: &Course) -> String {
+    let mut list = "\n".to_owned();
+    for chapter in &course.chapters {
+        let page = if chapter.exercises.is_empty() { String::new() } else { lesson::page(chapter, None) };
+        let _ = writeln!(list, "- [{}]({page})", chapter.title);
+        for exercise in &chapter.exercises {
+            let _ = writeln!(list, "  - [{}]({})", exercise.id, lesson::page(chapter, Some(exercise)));
+        }
+    }
+    list + "\n"
+}
+
+fn links(chapter: &Chapter) -> String {
+    let line = |(number, exercise): (usize, &Exercise)| {
+        let further = if exercise.further { " (goes further)" } else { "" };
+        format!(
+            "{number}. [`{}`]({}): {}{further}\n",
+            exercise.id,
+            lesson::page(chapter, Some(exercise)),
+            exercise.title
+        )
+    };
+    format!("\n{}\n", (1..).zip(&chapter.exercises).map(line).collect::<String>())
 }
 
 fn listed(context: &Context, path: PathBuf, list: impl Fn(&str) -> String) -> Result<Listed, Failure> {
@@ -131,6 +173,16 @@ mod tests {
         assert_eq!(replaced(text, "new\n").as_deref(), Some(new));
         assert_eq!(replaced(new, "new\n").as_deref(), Some(new));
         assert_eq!(replaced("no markers", ""), None);
+    }
+
+    #[test]
+    fn the_book_has_a_page_for_each_exercise_and_a_draft_for_a_chapter_without_any() {
+        let mut course = crate::progress::tests::course();
+        course.chapters[0].exercises[1].further = true;
+        let pages = "\n- [One](ch01.md)\n  - [first](ch01/first.md)\n  - [second](ch01/second.md)\n- [Two]()\n\n";
+        assert_eq!(contents(&course), pages);
+        let listed = "\n1. [`first`](ch01/first.md): First\n2. [`second`](ch01/second.md): Second (goes further)\n\n";
+        assert_eq!(links(&course.chapters[0]), listed);
     }
 
     #[test]

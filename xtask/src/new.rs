@@ -11,7 +11,7 @@ use crate::checkout::relative;
 use crate::cli::{NewArgs, StubsArgs};
 use crate::course::{Chapter, room};
 use crate::source::Source;
-use crate::{Context, Exit, Failure, files, lookup, stubs};
+use crate::{Context, Exit, Failure, files, lesson, lookup, stubs};
 
 /// The `new` command.
 ///
@@ -123,21 +123,14 @@ fn dependencies(manifest: &str) -> impl Iterator<Item = &str> {
     from.take_while(|line| !line.starts_with('[')).filter(|line| line.contains('='))
 }
 
-/// A section of the chapter's lesson, to be written.
+/// The exercise's page of the lessons, to be written. What links to it is one of the [lists](crate::lists).
 fn teach(context: &Context, chapter: &Chapter, id: &str) -> Result<(), Failure> {
-    let lessons = context.root.join("lessons/src");
-    let section = format!(
-        "## {id} {{#{id}}}\n\nWhat goes wrong without it? What is the idea, and whose is it? What do people get wrong?\n"
+    let page = format!(
+        "# {id} {{#{id}}}\n\nWhat goes wrong without it?\n\n\
+         > **Intuition: the idea**\n>\n> What is the idea, and whose is it?\n\n\
+         > **Pitfall: the usual mistake**\n>\n> What do people get wrong?\n"
     );
-    let path = lessons.join(&chapter.id).join(format!("{id}.md"));
-    files::write_text(&path, &section)?;
-    change(&lessons.join(format!("{}.md", chapter.id)), |page| {
-        let include = format!("{{{{#include {}/{id}.md}}}}\n", chapter.id);
-        let last =
-            page.rfind(&format!("{{{{#include {}/", chapter.id)).and_then(|at| Some(at + page[at..].find('\n')? + 1));
-        let (before, after) = page.split_at(last.unwrap_or(page.len()));
-        format!("{before}\n{include}{after}")
-    })
+    files::write_text(&context.root.join(lesson::FOLDER).join(&chapter.id).join(format!("{id}.md")), &page)
 }
 
 /// `course.toml` with one more exercise at the end of a chapter.

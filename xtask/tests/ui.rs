@@ -236,12 +236,13 @@ fn the_solution_waits_for_a_pass_or_to_be_asked_twice() {
 }
 
 #[test]
-fn a_lesson_is_rendered_whole_or_for_one_exercise() {
+fn a_chapter_and_each_exercise_have_a_lesson_of_their_own() {
     let checkout = Checkout::new();
-    let code = "```rust\n{{#include ../../solutions/ch01-one/src/first.rs:1}}\n```";
-    let page = format!("# One\n\nIntro.\n\n## The first {{#first}}\n\n{code}\n\n## Later\n\nRest.\n");
-    checkout.write("lessons/src/ch01.md", page);
-    checkout.run(&["lesson", "ch01"]).is(0).says("Intro.").says("    pub fn answer()").says("Rest.");
+    let code = "```rust\n{{#include ../../../solutions/ch01-one/src/first.rs:1}}\n```";
+    checkout.write("lessons/src/ch01.md", "# One\n\nIntro.\n\n## Later {#later}\n\nRest.\n");
+    checkout.write("lessons/src/ch01/first.md", format!("# The first {{#first}}\n\n{code}\n"));
+    checkout.run(&["lesson", "ch01"]).is(0).says("Intro.").says("Rest.").says("cargo xtask lesson first");
+    assert!(!checkout.run(&["lesson", "ch01#later"]).is(0).says("Rest.").out.contains("Intro."));
     for name in ["first", "ch01#first"] {
         let ran = checkout.run(&["lesson", name]);
         ran.is(0).says("pub fn answer()").says("cargo xtask lesson ch01");

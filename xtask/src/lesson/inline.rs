@@ -1,5 +1,6 @@
 //! The words of a paragraph, and how they break into lines.
 
+use super::boxes::Kind;
 use crate::wrap::columns;
 
 /// What a piece of text is.
@@ -20,6 +21,8 @@ pub enum Ink {
     Link,
     /// Bullets, rules, addresses.
     Dim,
+    /// The frame and the title of a box.
+    Box(Kind),
 }
 
 impl Ink {
@@ -33,6 +36,9 @@ impl Ink {
             Ink::Code => "36",
             Ink::Link => "4",
             Ink::Dim => "2",
+            Ink::Box(Kind::Definition) => "1;34",
+            Ink::Box(Kind::Intuition) => "1;32",
+            Ink::Box(Kind::Pitfall) => "1;33",
         };
         if colour && !text.is_empty() { format!("\u{1b}[{code}m{text}\u{1b}[0m") } else { text.to_owned() }
     }

@@ -6,6 +6,7 @@
 
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
+use super::boxes::{self, Kind};
 use super::inline::{Ink, Inline, Span};
 use super::table::Table;
 use crate::wrap::columns;
@@ -49,8 +50,17 @@ pub fn render(markdown: &str, width: usize) -> Page {
         | Options::ENABLE_HEADING_ATTRIBUTES
         | Options::ENABLE_GFM;
     let mut renderer = Renderer { width, ..Renderer::default() };
-    for event in Parser::new_ext(markdown, options) {
-        renderer.event(event);
+    let mut events = Parser::new_ext(markdown, options).into_offset_iter();
+    while let Some((event, range)) = events.next() {
+        let is_quotation = matches!(event, Event::Start(Tag::BlockQuote(_)));
+        match is_quotation.then(|| boxes::head(&markdown[range])).flatten() {
+            Some((kind, title)) => {
+                renderer.open_box(kind, title);
+                // The first paragraph is in the frame now.
+                events.find(|(event, _)| *event == Event::End(TagEnd::Paragraph));
+            }
+            None => renderer.event(event),
+        }
     }
     renderer.flush();
     renderer.page
@@ -63,6 +73,7 @@ struct Prefix {
     first: Option<String>,
     /// Before all others.
     rest: String,
+    ink: Ink,
 }
 
 #[derive(Debug, Default)]
@@ -124,7 +135,7 @@ impl Renderer {
             Tag::BlockQuote(kind) => {
                 self.flush();
                 self.open_block();
-                self.prefixes.push(Prefix { first: None, rest: "│ ".to_owned() });
+                self.prefixes.push(Prefix { first: None, rest: "│ ".to_owned(), ink: Ink::Dim });
                 if let Some(kind) = kind {
                     self.inline.push_as(Ink::Strong, &format!("{kind:?}"));
                     self.flush();
@@ -145,7 +156,11 @@ impl Renderer {
             Tag::Item => self.item(),
             Tag::FootnoteDefinition(name) => {
                 self.flush();
-                self.prefixes.push(Prefix { first: Some(format!("[{name}] ")), rest: "    ".to_owned() });
+                self.prefixes.push(Prefix {
+                    first: Some(format!("[{name}] ")),
+                    rest: "    ".to_owned(),
+                    ink: Ink::Dim,
+                });
             }
             Tag::Table(alignments) => {
                 self.flush();
@@ -170,7 +185,7 @@ impl Renderer {
                 self.gap = true;
             }
             TagEnd::Heading(level) => self.heading(level),
-            TagEnd::BlockQuote(_) => self.close_block(),
+            TagEnd::BlockQuote(_) => self.close_quotation(),
             TagEnd::Item => {
                 self.flush();
                 // Only an item of paragraphs wants air before the next one.
@@ -204,6 +219,24 @@ impl Renderer {
         }
     }
 
+    /// A frame that is open to the right, so that nothing breaks it that can't be wrapped.
+    fn open_box(&mut self, kind: Kind, title: &str) {
+        self.flush();
+        self.open_block();
+        let ink = Ink::Box(kind);
+        self.prefixes.push(Prefix { first: Some("┏ ".to_owned()), rest: "┃ ".to_owned(), ink });
+        self.inline.push_as(ink, &format!("{}: {}", kind.name().to_uppercase(), title.replace('`', "")));
+        self.flush();
+    }
+
+    fn close_quotation(&mut self) {
+        let ink = self.prefixes.last().map(|prefix| prefix.ink);
+        self.close_block();
+        if let Some(ink @ Ink::Box(_)) = ink {
+            self.line(vec![Span::new(ink, format!("┗{}", "━".repeat(self.room() - 1)))]);
+        }
+    }
+
     fn item(&mut self) {
         self.flush();
         let bullet = match self.lists.last_mut() {
@@ -214,7 +247,7 @@ impl Renderer {
             _ => "• ".to_owned(),
         };
         let rest = " ".repeat(columns(&bullet));
-        self.prefixes.push(Prefix { first: Some(bullet), rest });
+        self.prefixes.push(Prefix { first: Some(bullet), rest, ink: Ink::Dim });
     }
 
     fn heading(&mut self, level: HeadingLevel) {
@@ -281,8 +314,7 @@ impl Renderer {
     /// Puts the blank line that is due before a block.
     fn open_block(&mut self) {
         if std::mem::take(&mut self.gap) {
-            let prefix = self.prefixes.iter().map(blank_of).collect::<String>();
-            self.page.lines.push(vec![Span::new(Ink::Dim, prefix.trim_end().to_owned())]);
+            self.page.lines.push(self.prefixes.iter().map(|prefix| Span::new(prefix.ink, blank_of(prefix))).collect());
         }
     }
 
@@ -317,7 +349,7 @@ impl Renderer {
         let mut line: Vec<Span> = self
             .prefixes
             .iter_mut()
-            .map(|prefix| Span::new(Ink::Dim, prefix.first.take().unwrap_or_else(|| prefix.rest.clone())))
+            .map(|prefix| Span::new(prefix.ink, prefix.first.take().unwrap_or_else(|| prefix.rest.clone())))
             .collect();
         line.extend(spans);
         self.page.lines.push(line);

@@ -62,6 +62,16 @@ fn quotes_have_a_bar_on_every_line() {
 }
 
 #[test]
+fn a_box_has_a_frame_that_names_its_kind_also_without_colour() {
+    let markdown =
+        "Before.\n\n> **Pitfall: a `late` copy**\n>\n> It looks like a new one, and is none:\n>\n> - look\n\nAfter.";
+    let end = format!("┗{}", "━".repeat(29));
+    let framed = ["┏ PITFALL: a late copy", "┃ It looks like a new one, and", "┃ is none:", "┃", "┃ • look", &end];
+    shows(markdown, &[&["Before.", ""][..], &framed, &["", "After."]].concat());
+    assert!(ansi(&render(markdown, 30).lines, true).contains("\u{1b}[1;33m┃"));
+}
+
+#[test]
 fn code_is_indented_and_never_wrapped() {
     let code =
         "text\n```rust\n# use hidden;\n#[derive(Debug)]\nlet a_line_that_is_longer_than_the_width = 1;\n\n```\nafter";

@@ -9,7 +9,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use report::{ExerciseResult, ExerciseStatus, Points, Summary};
+use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, Summary};
 use serde::{Deserialize, Serialize};
 
 use crate::course::{Chapter, Course, Exercise};
@@ -37,6 +37,32 @@ pub struct Entry {
     pub last: Option<Last>,
     /// How many of its hints were shown.
     pub hints: usize,
+    /// What became of each promise when it was last checked, alone or with all others, by its name. Older files have none.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub promises: BTreeMap<String, Verdict>,
+}
+
+/// The last check of one promise.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Verdict {
+    /// How it ended.
+    pub status: CheckStatus,
+    /// What happened instead of what was promised; empty if it holds.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub happened: String,
+    /// The token of the failure, if it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replay: Option<String>,
+    /// The [`fingerprint`] of the source it was run on.
+    pub source: String,
+}
+
+impl Verdict {
+    fn of(check: &CheckResult, source: &str) -> Verdict {
+        let told = check.counterexample.as_ref().map(|example| &example.happened).filter(|text| !text.is_empty());
+        let happened = told.unwrap_or(&check.message).clone();
+        Verdict { status: check.status, happened, replay: check.replay.clone(), source: source.to_owned() }
+    }
 }
 
 /// The last complete check of an exercise.
@@ -119,19 +145,26 @@ impl Progress {
 
     /// Takes over the results of a run on the sources in `before`; `now` are those on disk.
     ///
-    /// An exercise of which only some checks were asked for stays as it is: passing one promise is no pass. So does one
-    /// whose present source another run has judged meanwhile.
+    /// An exercise of which only some checks were asked for keeps its status: passing one promise is no pass. One whose
+    /// present source another run has judged meanwhile stays as it is.
     pub fn take(&mut self, course: &Course, before: &Sources, now: &Sources, summary: &Summary, now_s: u64) {
         for result in summary.exercises() {
             let Some((_, exercise)) = course.exercise(&result.id) else { continue };
             let source = before.0.get(&result.id).cloned().unwrap_or_default();
             let last = self.exercises.get(&result.id).and_then(|entry| entry.last.as_ref());
             let judged = |present: &String| *present != source && last.is_some_and(|last| last.source == *present);
-            if !complete(exercise, result) || now.0.get(&result.id).is_some_and(judged) {
+            if now.0.get(&result.id).is_some_and(judged) {
                 continue;
             }
-            let last = Last { status: result.status, points: result.points, checked_at_s: now_s, source };
-            self.exercises.entry(result.id.clone()).or_default().last = Some(last);
+            let entry = self.exercises.entry(result.id.clone()).or_default();
+            if complete(exercise, result) {
+                let (status, points) = (result.status, result.points);
+                entry.last = Some(Last { status, points, checked_at_s: now_s, source: source.clone() });
+                entry.promises.clear();
+            }
+            // Of a stub there is nothing to remember.
+            let checks = result.checks.iter().filter(|_| result.status != ExerciseStatus::NotStarted);
+            entry.promises.extend(checks.map(|check| (check.name.clone(), Verdict::of(check, &source))));
         }
     }
 

@@ -58,10 +58,22 @@ fn results_survive_from_one_run_to_the_next() {
 }
 
 #[test]
-fn a_run_of_one_promise_changes_nothing() {
-    let mut progress = Progress::default();
-    progress.take(&course(), &Sources::default(), &Sources::default(), &summary("first", &BOTH[..1]), 7);
-    assert_eq!(progress, Progress::default());
+fn a_run_of_one_promise_changes_the_verdict_on_that_promise_and_is_no_pass() {
+    let (mut progress, sources) = (Progress::default(), Sources::default());
+    let broken = [("p", CheckStatus::Violated), ("q", CheckStatus::Panicked)];
+    progress.take(&course(), &sources, &sources, &summary("first", &broken), 7);
+    progress.take(&course(), &sources, &sources, &summary("first", &BOTH[..1]), 8);
+    let entry = progress.entry("first");
+    assert_eq!(entry.last.map(|last| (last.status, last.checked_at_s)), Some((ExerciseStatus::Failed, 7)));
+    assert_eq!((entry.promises["p"].status, entry.promises["q"].status), (CheckStatus::Holds, CheckStatus::Panicked));
+}
+
+#[test]
+fn a_file_from_before_promises_were_kept_is_still_read() {
+    let last = r#"{"status":"passed","points":{"earned":3,"possible":3},"checked_at_s":7,"source":"ab"}"#;
+    let file = format!(r#"{{"schema":"faultlines/progress/v1","exercises":{{"first":{{"last":{last},"hints":2}}}}}}"#);
+    let progress = parse(file.as_bytes()).expect("it is not put aside");
+    assert!(progress.passed("first") && progress.entry("first").promises.is_empty());
 }
 
 #[test]

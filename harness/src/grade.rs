@@ -22,7 +22,7 @@ use crate::panics::Gone;
 use crate::remote;
 use crate::stories::Stories;
 use crate::tell::Told;
-use crate::{built, memory};
+use crate::{built, figure, memory};
 
 /// The stack of the thread that runs the checks; an endless recursion ends at the same depth everywhere.
 pub const STACK_BYTES: usize = 8 * 1024 * 1024;
@@ -38,7 +38,7 @@ pub fn main(exercises: Vec<Named>) -> ExitCode {
     match std::env::var(NONCE_ENV) {
         Ok(nonce) => with_frames(exercises, nonce, std::env::args().skip(1)),
         Err(_) => match figure_asked_for() {
-            Some(name) => draw(&exercises, &name),
+            Some(name) => figure::print(&exercises, &name),
             None => as_tests(exercises),
         },
     }
@@ -47,31 +47,6 @@ pub fn main(exercises: Vec<Named>) -> ExitCode {
 fn figure_asked_for() -> Option<String> {
     let mut args = std::env::args().skip_while(|arg| arg != "--figure");
     args.next().map(|_| args.next().unwrap_or_default())
-}
-
-/// Columns and rows of a figure in the terminal.
-const FIGURE_SIZE: (usize, usize) = (100, 24);
-
-fn draw(exercises: &[Named], name: &str) -> ExitCode {
-    let figures: Vec<_> = exercises.iter().filter_map(|(name, make)| Some((*name, make().figure?))).collect();
-    let drawn = match figures.iter().find(|(id, _)| *id == name) {
-        Some((_, figure)) => figure(),
-        None => {
-            let names: Vec<_> = figures.iter().map(|(name, _)| *name).collect();
-            Err(format!("`{name}` has no figure; these have one: {}", names.join(", ")))
-        }
-    };
-    match drawn {
-        Ok(chart) => {
-            let (width, height) = FIGURE_SIZE;
-            println!("{}\n{}", chart.terminal(width, height).to_plain(), chart.description);
-            ExitCode::SUCCESS
-        }
-        Err(why) => {
-            eprintln!("no figure: {why}");
-            ExitCode::FAILURE
-        }
-    }
 }
 
 fn as_tests(exercises: Vec<Named>) -> ExitCode {
@@ -125,6 +100,8 @@ struct Request {
     stories: Option<Stories>,
     /// Right answers to the exercise: where another fails, they must not.
     witnesses: Vec<String>,
+    /// The name under which the figure of the exercise is wanted, as if it were a check.
+    figure: Option<String>,
 }
 
 impl Request {
@@ -148,6 +125,7 @@ impl Request {
             "--seed" => self.options.seed = value.parse().expect("--seed is a number"),
             "--memory-mib" => memory::limit_mib(value.parse().expect("--memory-mib is a number")),
             "--stories" => self.stories = Some(Stories::new(value)),
+            "--figure-as" => self.figure = Some(value),
             "--witness" => self.witnesses.push(value),
             "--replay" => self.replay = Some(Token::from_str(&value).expect("xtask looked at the token")),
             _ => panic!("{flag} is not a flag of the grader"),
@@ -202,6 +180,10 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
     let grade = move || {
         for (name, make) in exercises.iter().filter(|(name, _)| request.wants(name)) {
             let exercise = make();
+            if let Some(check) = &request.figure {
+                reporter.send(&Frame::Started { exercise: (*name).to_owned(), check: check.clone() });
+                reporter.send(&Frame::Finished(Box::new(figure::as_check(&exercise, check))));
+            }
             for check in exercise.checks.iter().filter(|check| request.wants_check(check)) {
                 let result = one(&reporter, name, &exercise, check, &request);
                 let mut witnesses = exercises.iter().filter(|(name, _)| request.calls(name));

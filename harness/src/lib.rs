@@ -13,7 +13,7 @@
 //! - [`exercise`]: an exercise is a world and a list of promises about what is seen in it, or functions and their laws.
 //! - [`tell`]: turns a finding into a result that a learner can read.
 //! - [`stories`]: keeps it as a page and in the formats of other tools.
-//! - [`mod@grade`]: the `main` of every chapter's test target.
+//! - [`mod@grade`]: the `main` of every chapter's test target; `figure`: what it draws when it is asked to.
 //! - [`chapter!`]: the table of a chapter's exercises.
 //! - [`hex`]: bytes in a form that people can read.
 //! - [`remote`] and [`serve`]: the two ends of it when the learner's code runs in processes of its own.
@@ -25,6 +25,7 @@
 mod built;
 mod chapter;
 pub mod exercise;
+mod figure;
 pub mod grade;
 pub mod hex;
 pub mod memory;

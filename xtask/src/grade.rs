@@ -20,7 +20,7 @@ use crate::programs::{Programs, Turn};
 use crate::source::Source;
 use crate::supervise::{self, Job, Outcome};
 use crate::target::{Part, Selection, Wanted};
-use crate::{Context, Failure, fresh, own_log, scan, stories, stubs, unwritten};
+use crate::{Context, Failure, fresh, own_log, play, scan, stories, stubs, target, unwritten};
 
 /// What to grade and how.
 #[derive(Clone, Debug)]
@@ -106,6 +106,23 @@ pub fn grade(context: &Context, request: &Request<'_>, meter: &Meter) -> Result<
         stories::remove_old(folder, &summary);
     }
     Ok(summary)
+}
+
+/// Compiles one exercise as a check of it does; gives the program, or why it does not compile.
+pub(crate) fn program(
+    context: &Context,
+    source: &Source,
+    id: &str,
+    programs: &Programs,
+    meter: &Meter,
+) -> Result<Result<PathBuf, String>, Failure> {
+    let (selection, source) = (target::select(&context.course, &[id.to_owned()])?, source.clone());
+    let request = Request { selection, source, deep: false, seed: None, own_log: false, replay: None, stories: None };
+    let parts = request.selection.chapters.iter();
+    let mut chapters: Chapters<'_> = parts.map(|part| (part, read(context, &request, part, true))).collect();
+    compile(context, &request, &mut chapters, programs, meter)?;
+    let entry = chapters.into_iter().flat_map(|(_, entries)| entries).next().expect("an exercise was selected");
+    Ok(entry.program.ok_or(entry.compiler))
 }
 
 /// Reads a chapter's exercises.
@@ -220,12 +237,15 @@ fn settle(source: &Source, entries: &mut [Entry<'_>], settled: &mut Settled) {
 }
 
 fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -> Option<Job> {
+    // Kept plays are the learner's own tests: nobody else's code is judged by them.
+    let is_own = request.source == Source::Exercises && request.replay.is_none();
+    let kept = if is_own { play::kept(context, &entry.wanted.exercise.id) } else { Vec::new() };
     Some(Job {
         program: entry.program.clone()?,
         exercise: entry.wanted.exercise.id.clone(),
         checks: entry.wanted.checks.iter().map(|name| (*name).to_owned()).collect(),
         unlisted: false,
-        options: request.options(),
+        options: [request.options(), kept].concat(),
         budget: context.course.budget,
         check_ms: None,
         apart: false,

@@ -21,7 +21,7 @@
 //! What a learner lives with, between two checks:
 //!
 //! - [`watch`]: the exercise at hand again on every save; [`list`], [`hint`], [`lesson`], [`solution`], [`reset`].
-//! - [`stories`]: the pages of failures.
+//! - [`stories`]: the pages of failures; [`play`]: runs that the learner steers, and keeps as tests.
 //! - [`progress`]: what is kept between runs; [`files`]: writing without losing anything; [`stubs`]: where a learner's
 //!   file comes from.
 //!
@@ -53,6 +53,7 @@ pub mod new;
 pub mod own_log;
 pub mod own_time;
 pub mod paint;
+pub mod play;
 pub mod printed;
 pub mod programs;
 pub mod prove;

@@ -46,7 +46,7 @@ fn refused(check: &report::CheckResult) -> Option<&str> {
 }
 
 /// `exercise/check` of a token `exercise/check@seed.index.places.digest` or `exercise/check@=steps`, if it has that shape.
-fn target_of(token: &str) -> Option<&str> {
+pub(crate) fn target_of(token: &str) -> Option<&str> {
     let (target, schedule) = token.split_once('@')?;
     if let Some(steps) = schedule.strip_prefix('=') {
         let fits = |letter: u8| letter.is_ascii_alphanumeric() || letter == b'-';
@@ -62,7 +62,7 @@ fn target_of(token: &str) -> Option<&str> {
     fits.then_some(target)
 }
 
-fn malformed(token: &str) -> Failure {
+pub(crate) fn malformed(token: &str) -> Failure {
     Failure::new(format!(
         "`{token}` is not a replay token.\n\nCopy it whole from the line `again:` below a failure. It looks like \
          flaky_rpc/a_lost_request_is_retried@1.2.0-4.5f6a7b8c"

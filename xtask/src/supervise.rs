@@ -17,6 +17,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use report::frame::{Decoder, Frame, Line, NONCE_ENV};
+use report::play::Answer;
 use report::{CheckResult, CheckStatus};
 
 use crate::cause::{self, End};
@@ -88,6 +89,8 @@ pub struct Outcome {
     pub misbuilt: Option<String>,
     /// What kept a check from a verdict that was not the learner's code, if anything did. Such a check is undecided.
     pub fault: Option<String>,
+    /// What came of a play, or why it was refused, if the job was one.
+    pub played: Option<Result<Answer, String>>,
 }
 
 /// Runs `job`; `tell` hears of every check that begins and of the schedules and situations so far.
@@ -114,6 +117,7 @@ struct State {
     notes: BTreeSet<String>,
     misbuilt: Option<String>,
     fault: Option<String>,
+    played: Option<Result<Answer, String>>,
     /// How often in a row the machine has kept the next check from its verdict.
     faults: u32,
     hangs: u64,
@@ -132,6 +136,7 @@ impl State {
             notes: BTreeSet::new(),
             misbuilt: None,
             fault: None,
+            played: None,
             faults: 0,
             hangs: 0,
             hangs_allowed: fit.max(1),
@@ -223,7 +228,8 @@ impl State {
     fn outcome(mut self, job: &Job) -> Outcome {
         let take = |name: &String| self.results.remove(name).expect("every check has a result when none is left");
         let checks = job.checks.iter().map(take).collect();
-        Outcome { checks, unlisted: self.unlisted, notes: self.notes, misbuilt: self.misbuilt, fault: self.fault }
+        let State { unlisted, notes, misbuilt, fault, played, .. } = self;
+        Outcome { checks, unlisted, notes, misbuilt, fault, played }
     }
 }
 
@@ -444,6 +450,7 @@ impl Run {
             }
             Frame::Drawing => self.allowed += Duration::from_millis(DRAWING_MS),
             Frame::Note(note) => drop(state.notes.insert(note)),
+            Frame::Played(answer) => state.played = Some(answer.map(|answer| *answer)),
             Frame::Fault(why) => self.fault = Some(why),
             Frame::Finished(result) => {
                 if let Some(current) = self.current.as_mut().filter(|current| current.name == result.name) {

@@ -8,6 +8,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::play::Answer;
 use crate::verdict::CheckResult;
 
 /// The environment variable that carries the nonce and thereby asks for frames.
@@ -47,6 +48,8 @@ pub enum Frame {
     /// There can be no verdict, for a reason that is not the learner's code: a process that the system would not start.
     /// The process ends.
     Fault(String),
+    /// What came of a play, or why it is refused.
+    Played(Result<Box<Answer>, String>),
     /// A check ends.
     Finished(Box<CheckResult>),
     /// Everything asked for was done; the exit that follows is in order.

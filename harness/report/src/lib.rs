@@ -6,11 +6,13 @@
 //! - [`verdict`]: what became of one check ([`CheckResult`]), and the story of how it broke ([`Counterexample`]).
 //! - [`summary`]: the whole run, `faultlines/check/v1` ([`Summary`]).
 //! - [`frame`]: how a running check tells the process that watches it ([`frame::Frame`]).
+//! - [`play`]: the moves of a person who steers a run, and what comes of them.
 //! - [`text`]: text with meaning instead of colours ([`Text`]), so that one place decides about colour.
 //!
 //! Start at [`CheckResult`].
 
 pub mod frame;
+pub mod play;
 pub mod summary;
 pub mod text;
 pub mod verdict;

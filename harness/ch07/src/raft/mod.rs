@@ -14,6 +14,7 @@
 pub mod contract;
 pub(crate) mod judges;
 pub(crate) mod laws;
+mod playground;
 mod promises;
 pub(crate) mod reigns;
 pub(crate) mod schedules;

@@ -9,6 +9,7 @@
 //! The log is [`shared_log`]'s. Its keeper is the last node of a run, but for one promise in which the replicas keep it themselves.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;

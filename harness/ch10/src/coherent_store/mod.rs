@@ -9,6 +9,7 @@
 //! The logs are [`shared_log`]'s. Behind the replicas each group has a node that keeps its log, but for one promise in which the replicas keep it themselves.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;

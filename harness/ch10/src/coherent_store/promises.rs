@@ -433,13 +433,19 @@ fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
     answered(seen)
 }
 
+/// Never do two groups serve a shard.
+pub fn exclusive(seen: &History) -> Verdict {
+    // What a handler has applied before a crash in the middle of it, nobody has seen.
+    if seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted)) {
+        return Ok(());
+    }
+    seen.keeps(Exclusive { replicas: seen.run.extra.replicas, latest: BTreeMap::new() })
+}
+
 /// In the end each shard is served by its owner, and by nobody else, and nobody else holds its lists. Never do two groups serve it.
 fn placed(seen: &History, evidence: &mut Evidence) -> Verdict {
     judged(seen, evidence)?;
-    // What a handler has applied before a crash in the middle of it, nobody has seen.
-    if !seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted)) {
-        seen.keeps(Exclusive { replicas: seen.run.extra.replicas, latest: BTreeMap::new() })?;
-    }
+    exclusive(seen)?;
     let last = assignments(seen).pop_last().expect("there is a first one");
     for node in seen.nodes().take(seen.run.extra.servers()) {
         let Some(view) = seen.view(node, seen.facts.len()) else { continue };

@@ -165,6 +165,8 @@ sim::codec!(Request, Answer, View);
 pub enum Wish {
     /// It asks for something.
     Ask(Request),
+    /// It asks for something once the request with the number before is answered, unless this is the first assignment that it tells of.
+    InTurn(Request),
     /// A copy of an old request arrives, which was on its way all the time.
     Late(Request),
     /// A copy of a request arrives, whether or not that is answered by now.
@@ -173,14 +175,17 @@ pub enum Wish {
     Lag(u64),
     /// The controller publishes an assignment, and each group hears of it so many milliseconds later.
     Publish(Assignment, [u64; 3]),
+    /// A player has the controller tell each group of an assignment, as soon as that group knows the one before it.
+    Reassign(Assignment),
 }
 
 impl fmt::Display for Wish {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Wish::Ask(request) => request.fmt(out),
+            Wish::Ask(request) | Wish::InTurn(request) => request.fmt(out),
             Wish::Late(request) | Wish::Copy(request) => write!(out, "{request}, once more"),
             Wish::Lag(ms) => write!(out, "is handed entries up to {ms} ms after it knows that they are committed,"),
+            Wish::Reassign(assignment) => write!(out, "and all others hear of assignment {assignment:?}"),
             Wish::Publish(assignment, late_ms) => {
                 let most_ms = late_ms.iter().max().expect("there are groups");
                 write!(
@@ -228,11 +233,21 @@ impl Workload for Serving {
             _ => 0,
         };
         let last = schedule.entries.iter().map(number).max();
+        let assign = |assignment: &Assignment, group: usize| Request {
+            id: RequestId { client: CONTROLLER + group as u16, number: assignment.number },
+            task: Task::Assign(assignment.clone()),
+        };
         for entry in &schedule.entries {
+            if let Entry::Ask { ask: Wish::Reassign(assignment), at_ms, .. } = entry {
+                played.entries.extend((0..layout.groups).map(|group| Entry::Ask {
+                    node: NodeId::new(group * layout.replicas),
+                    ask: Wish::InTurn(assign(assignment, group)),
+                    at_ms: *at_ms,
+                }));
+            }
             let Entry::Ask { ask: Wish::Publish(assignment, late_ms), at_ms, .. } = entry else { continue };
             for (group, late_ms) in (0..layout.groups).zip(late_ms) {
-                let id = RequestId { client: CONTROLLER + group as u16, number: assignment.number };
-                let request = Request { id, task: Task::Assign(assignment.clone()) };
+                let request = assign(assignment, group);
                 let (node, at_ms) = (NodeId::new(group * layout.replicas), at_ms + late_ms);
                 played.entries.push(Entry::Ask { node, ask: Wish::Ask(request.clone()), at_ms });
                 // A copy was on its way while there were others. That of the last one comes sooner: it would mend what older ones have done.
@@ -252,12 +267,17 @@ impl Workload for Serving {
 
     fn step(wish: &Wish, first: NodeId, history: &History<Serving>) -> Step<Serving> {
         match wish {
-            Wish::Ask(request) => patient::ask(request.clone(), first, history),
+            Wish::InTurn(Request { id, .. })
+                if patient::answered(id.client, history).map_or(1, |last| last.number) + 1 < id.number =>
+            {
+                Step::Wait
+            }
+            Wish::Ask(request) | Wish::InTurn(request) => patient::ask(request.clone(), first, history),
             Wish::Late(request) => patient::late(request, history),
             Wish::Copy(request) if history.requests().any(|(_, _, asked)| asked.id == request.id) => {
                 Step::Ask(request.clone())
             }
-            Wish::Copy(_) | Wish::Lag(_) | Wish::Publish(..) => Step::Skip,
+            Wish::Copy(_) | Wish::Lag(_) | Wish::Publish(..) | Wish::Reassign(_) => Step::Skip,
         }
     }
 

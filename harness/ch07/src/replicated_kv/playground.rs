@@ -1,0 +1,51 @@
+//! What a player may do, and what is judged then.
+
+use harness::processes::{Allow, Menu, Playground, Run, Schedule};
+use store::{Operation, Request, RequestId};
+
+use super::rules::{Alike, Kept, Once};
+use super::workload::{KEYS, Log, Serving, Wish};
+
+/// Three replicas that keep their log themselves.
+pub fn playground() -> Playground<Serving> {
+    Playground {
+        start: || Schedule::<Serving> { setup: Run::with(3, 0, 0, Log::Real), entries: Vec::new() },
+        menu,
+        allows: |start, node| match node.index() < start.setup.extra.replicas(start.setup.nodes) {
+            true => Allow::ALL_BUT_TIMERS,
+            false => Allow::NETWORK,
+        },
+        limits: "No timer runs out early: the lease of a leader rests on clocks that keep pace. A node that only keeps the log never fails.",
+        promises: vec![
+            ("all_replicas_are_alike", |seen, _| seen.keeps(Alike::default())),
+            ("a_request_takes_effect_once", |seen, _| seen.keeps(Once::default())),
+            ("every_history_is_linearizable", |seen, _| seen.is_linearizable()),
+            ("the_log_does_not_grow_for_ever", |seen, _| seen.keeps(Kept::default())),
+        ],
+    }
+}
+
+fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Wish)> {
+    let client = |wish: &Wish| match wish {
+        Wish::Ask(Request { id, .. }) | Wish::Series(Request { id, .. }, _) | Wish::Tour(id, _) => Some(id.client),
+        Wish::Late(_) | Wish::Lag(_) => None,
+    };
+    let id = RequestId::by_turns(menu.scheduled().filter_map(client), u16::MAX, menu.earlier.len());
+    let Run { nodes, extra: log, .. } = menu.start.setup;
+    let Some(id) = id.filter(|_| menu.node.index() < log.replicas(nodes)) else { return Vec::new() };
+    let (key, value) = (|| KEYS[0].to_owned(), || format!("{} ", menu.fresh()));
+    let ask = |operation| Wish::Ask(Request { id, operation });
+    let is_write = |request: &&Request| !matches!(request.operation, Operation::Get { .. });
+    let earlier =
+        menu.earlier.iter().filter_map(|wish| if let Wish::Ask(request) = wish { Some(request) } else { None });
+    let last = earlier.rev().find(is_write).cloned();
+    vec![
+        ("get x", ask(Operation::Get { key: key() })),
+        ("put x", ask(Operation::Put { key: key(), value: value() })),
+        ("append to x", ask(Operation::Append { key: key(), value: value() })),
+        (
+            "the last write once more, if it was answered",
+            Wish::Late(last.unwrap_or(Request { id, operation: Operation::Get { key: key() } })),
+        ),
+    ]
+}

@@ -32,8 +32,11 @@ pub enum Command {
     List(ListArgs),
     /// Get a hint; ask again for a stronger one
     Hint(HintArgs),
-    /// Read a chapter's lesson in the terminal
+    /// Read the lesson of a chapter or an exercise in the terminal
     Lesson(LessonArgs),
+    /// Read the lessons in a browser, with how far you are
+    #[command(disable_help_flag = true)]
+    Book(PassedOn),
     /// Start an exercise over; your file is kept under another name
     Reset(ResetArgs),
     /// Read the reference solution beside yours
@@ -56,8 +59,8 @@ pub enum Command {
 impl Command {
     /// Whether cargo is needed for it.
     pub fn compiles(&self) -> bool {
-        use Command::{Check, Ci, Grade, Prove, Replay, Watch};
-        matches!(self, Check(_) | Watch(_) | Replay(_) | Grade(_) | Prove(_) | Ci(_))
+        use Command::{Book, Check, Ci, Grade, Prove, Replay, Watch};
+        matches!(self, Book(_) | Check(_) | Watch(_) | Replay(_) | Grade(_) | Prove(_) | Ci(_))
     }
 }
 
@@ -124,8 +127,8 @@ pub struct HintArgs {
 /// `lesson`.
 #[derive(Clone, Debug, Args)]
 pub struct LessonArgs {
-    /// ch01, or ch01#flaky_rpc for the section on an exercise
-    #[arg(value_name = "CHAPTER")]
+    /// ch01 for a chapter; flaky_rpc or ch01#flaky_rpc for an exercise
+    #[arg(value_name = "PAGE")]
     pub chapter: String,
 }
 

@@ -35,6 +35,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
         Command::List(args) => list::run(&context, &args),
         Command::Hint(args) => hint::run(&context, &args),
         Command::Lesson(args) => lesson::run(&context, &args),
+        Command::Book(args) => return handover::run(&context, handover::BOOK, &args),
         Command::Reset(args) => reset::run(&context, &args),
         Command::Solution(args) => solution::run(&context, &args),
         Command::Watch(args) => watch::run(&context, &args),

@@ -109,7 +109,7 @@ pub fn grade(context: &Context, request: &Request<'_>, meter: &Meter) -> Result<
 }
 
 /// Compiles one exercise as a check of it does; gives the program, or why it does not compile.
-pub(crate) fn program(
+pub fn program(
     context: &Context,
     source: &Source,
     id: &str,

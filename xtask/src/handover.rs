@@ -21,6 +21,9 @@ pub struct Tool {
     what: &'static str,
 }
 
+/// Behind `book`.
+pub const BOOK: Tool = Tool { package: "book", program: "book", what: "what serves the book" };
+
 /// Behind `grade`.
 pub const CLASS: Tool = Tool { package: "class", program: "class", what: "what grades a class" };
 

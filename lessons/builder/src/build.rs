@@ -3,16 +3,18 @@
 //! mdBook builds a book with a broken include and only logs that it did. Here the log is the answer: whatever is said
 //! at the level of a warning or above is a problem.
 
+use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use mdbook_driver::MDBook;
+use mdbook_driver::book::{Book, BookItem, Chapter};
 use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Level, Metadata, Subscriber};
 
-use crate::{Place, Problem};
+use crate::{Place, Problem, boxes, include, page};
 
 /// Builds the book in `root` into the folder that its `book.toml` names (`book`, unless it says otherwise) or into
 /// `into`. The problems are everything that mdBook warned of, and its error if it gave up.
@@ -23,6 +25,8 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
         if let Some(folder) = into {
             book.config.build.build_dir = folder;
         }
+        book.config.set("output.html.redirect", old_addresses(&book.book, &book.source_dir()))?;
+        prepare(&mut book.book);
         book.build()
     });
     let mut messages = log.taken();
@@ -32,6 +36,48 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
     let place = Place::file(&root.join("book.toml"));
     let problem = |message| Problem::new(place.clone(), format!("mdBook: {message}"));
     messages.into_iter().map(problem).collect()
+}
+
+/// The path of a page from the source folder, with `/` between its parts; none for a draft.
+fn path_of(chapter: &Chapter) -> Option<String> {
+    chapter.path.as_ref().map(|path| xtask::checkout::relative(Path::new(""), path))
+}
+
+/// Turns what the lessons have beyond mdBook's Markdown into that.
+fn prepare(book: &mut Book) {
+    let whole = |chapter: &Chapter| Some((chapter.name.clone(), path_of(chapter)?, chapter.content.clone()));
+    let list = boxes::list(&book.chapters().filter_map(whole).collect::<Vec<_>>());
+    book.for_each_chapter_mut(|chapter| {
+        let cited = page::cited(&path_of(chapter).unwrap_or_default(), &chapter.content);
+        chapter.content = boxes::framed(&cited).replace(boxes::LIST_HERE, &list);
+    });
+}
+
+/// From where a heading would be if exercises stood on their chapter's page, as they once did, to where it is. Reports still name
+/// a lesson that way, `ch01#flaky_rpc`, and so do people's bookmarks.
+fn old_addresses(book: &Book, source: &Path) -> BTreeMap<String, String> {
+    // What can't be read is told by the check, and by mdBook.
+    let anchors = |path: &str| page::read(&include::expand(&source.join(path), &mut Vec::new())).anchors;
+    let built = |path: &str| format!("{}.html", path.trim_end_matches(".md"));
+    let mut addresses = BTreeMap::new();
+    for chapter in book.chapters() {
+        let Some(above) = path_of(chapter) else { continue };
+        let mut taken = anchors(&above);
+        let below = chapter.sub_items.iter().filter_map(|item| match item {
+            BookItem::Chapter(chapter) => path_of(chapter),
+            _ => None,
+        });
+        for path in below {
+            for anchor in anchors(&path) {
+                let old = page::unused(&anchor, &taken);
+                // The page of an exercise begins above its heading.
+                let place = if path.ends_with(&format!("/{anchor}.md")) { String::new() } else { format!("#{anchor}") };
+                addresses.insert(format!("/{}#{old}", built(&above)), built(&path) + &place);
+                taken.insert(old);
+            }
+        }
+    }
+    addresses
 }
 
 /// A subscriber that keeps warnings and errors, and nothing else.

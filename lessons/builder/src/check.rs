@@ -9,7 +9,7 @@ use crate::page::{Page, Reference};
 use crate::{Place, Problem, course, include, page, summary};
 
 /// The pages of a book by their path relative to the source folder, with `/` between its parts.
-type Pages = BTreeMap<String, Page>;
+pub type Pages = BTreeMap<String, Page>;
 
 /// Checks the book whose `book.toml` is in `root`; `course.toml`, if there is one, is looked for beside that folder.
 ///
@@ -29,7 +29,8 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
     let entries = summary::read(&source)?;
     let mut pages = Pages::new();
     for path in entries.iter().filter_map(|entry| entry.path.as_ref()) {
-        let lines = include::expand(&source.join(path), problems);
+        let mut lines = include::expand(&source.join(path), problems);
+        lines.iter_mut().for_each(|line| line.text = page::cited(path, &line.text));
         let mut page = page::read(&lines);
         problems.append(&mut page.problems);
         pages.insert(path.clone(), page);
@@ -44,9 +45,7 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
     if let Some(course) = course::read(&beside(root).join("course.toml"))? {
         let summary = source.join("SUMMARY.md");
         problems.append(&mut course::compare_titles(&course, &entries, &summary));
-        for (path, page) in &pages {
-            problems.append(&mut course::compare_exercises(&course, path, page, &source.join(path)));
-        }
+        problems.append(&mut course::compare_exercises(&course, &pages, &summary));
     }
     if pages.is_empty() {
         let summary = Place::file(&source.join("SUMMARY.md"));
@@ -92,7 +91,7 @@ fn is_elsewhere(target: &str) -> bool {
 }
 
 fn find_anchor(anchor: &str, page: &Page, file: &str) -> Result<(), String> {
-    if page.anchors.contains(anchor) {
+    if page.anchors.contains(anchor) || page.boxes.contains(anchor) {
         return Ok(());
     }
     let near = page.anchors.iter().find(|id| id.starts_with(anchor) || anchor.starts_with(id.as_str()));

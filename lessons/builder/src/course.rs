@@ -7,7 +7,7 @@ use std::{fs, io};
 
 use serde::Deserialize;
 
-use crate::page::Page;
+use crate::check::Pages;
 use crate::summary::Entry;
 use crate::{Place, Problem};
 
@@ -31,7 +31,7 @@ pub struct Chapter {
     pub exercises: Vec<Exercise>,
 }
 
-/// An exercise, which has a section with this id on its chapter's page.
+/// An exercise, whose page is `chNN/ID.md`.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Exercise {
     /// `flaky_rpc`, for example.
@@ -54,7 +54,7 @@ pub fn read(file: &Path) -> Result<Option<Course>, Problem> {
 pub fn compare_titles(course: &Course, entries: &[Entry], summary: &Path) -> Vec<Problem> {
     let in_course: Vec<&str> = course.chapters.iter().map(|chapter| chapter.title.as_str()).collect();
     let in_book: Vec<&str> =
-        entries.iter().map(|entry| entry.title.as_str()).filter(|title| *title != "Introduction").collect();
+        entries.iter().filter(|entry| entry.depth == 1).map(|entry| entry.title.as_str()).collect();
     if in_course == in_book {
         return Vec::new();
     }
@@ -62,22 +62,26 @@ pub fn compare_titles(course: &Course, entries: &[Entry], summary: &Path) -> Vec
     vec![Problem::new(Place::file(summary), message)]
 }
 
-/// Every exercise of the chapter with this page has its section.
-pub fn compare_exercises(course: &Course, path: &str, page: &Page, file: &Path) -> Vec<Problem> {
-    let id = path.trim_end_matches(".md");
-    let chapter = course.chapters.iter().find(|chapter| chapter.id == id);
-    let exercises = chapter.map_or(&[][..], |chapter| &chapter.exercises);
-    exercises
-        .iter()
-        .filter(|exercise| !page.anchors.contains(&exercise.id))
-        .map(|exercise| {
-            let id = &exercise.id;
-            Problem::new(
-                Place::file(file),
-                format!("has no section `{{#{id}}}` for the exercise `{id}` of course.toml"),
-            )
-        })
-        .collect()
+/// Every exercise has its page, whose heading has its id: that is what old addresses are known by.
+pub fn compare_exercises(course: &Course, pages: &Pages, summary: &Path) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for chapter in &course.chapters {
+        for Exercise { id } in &chapter.exercises {
+            let path = format!("{}/{id}.md", chapter.id);
+            match pages.get(&path) {
+                Some(page) if page.anchors.contains(id) => {}
+                Some(_) => {
+                    let message = format!("has no heading with `{{#{id}}}`");
+                    problems.push(Problem::new(Place::file(&summary.with_file_name(&path)), message));
+                }
+                None => {
+                    let message = format!("has no page `{path}` for the exercise `{id}`; `cargo xtask stubs` lists it");
+                    problems.push(Problem::new(Place::file(summary), message));
+                }
+            }
+        }
+    }
+    problems
 }
 
 #[cfg(test)]
@@ -89,23 +93,25 @@ mod tests {
         toml::from_str(text).expect("a course")
     }
 
-    fn entry(title: &str) -> Entry {
-        Entry { title: title.into(), path: None }
+    fn entry(title: &str, depth: usize) -> Entry {
+        Entry { title: title.into(), path: None, depth }
     }
 
     #[test]
     fn a_title_that_differs_is_a_problem() {
         let file = Path::new("SUMMARY.md");
-        assert_eq!(compare_titles(&course(), &[entry("Introduction"), entry("One")], file), []);
-        assert_eq!(compare_titles(&course(), &[entry("Won")], file).len(), 1);
+        assert_eq!(compare_titles(&course(), &[entry("Introduction", 0), entry("One", 1), entry("a", 2)], file), []);
+        assert_eq!(compare_titles(&course(), &[entry("Won", 1)], file).len(), 1);
     }
 
     #[test]
-    fn an_exercise_without_a_section_is_a_problem() {
-        let file = Path::new("ch01.md");
-        let mut page = Page::default();
-        assert_eq!(compare_exercises(&course(), "ch01.md", &page, file).len(), 1);
-        page.anchors.insert("a".into());
-        assert_eq!(compare_exercises(&course(), "ch01.md", &page, file), []);
+    fn an_exercise_without_a_page_or_whose_page_lacks_its_id_is_a_problem() {
+        let problems = |pages: &Pages| compare_exercises(&course(), pages, Path::new("SUMMARY.md"));
+        let mut pages = Pages::new();
+        assert!(problems(&pages)[0].message.contains("no page `ch01/a.md`"));
+        pages.entry("ch01/a.md".into()).or_default();
+        assert!(problems(&pages)[0].message.contains("{#a}"));
+        pages.entry("ch01/a.md".into()).or_default().anchors.insert("a".into());
+        assert_eq!(problems(&pages), []);
     }
 }

@@ -1,22 +1,26 @@
-//! Builds the lessons with mdBook, and checks what mdBook leaves unchecked.
+//! Builds the lessons with mdBook, checks what mdBook leaves unchecked, and serves them with how far the learner is.
 //!
-//! Start at [`check::check`]; the rest in the order in which a page passes through it:
+//! Start at [`check::check`] or at [`serve`]; the rest in the order in which a page passes through it:
 //!
 //! - [`summary`]: which pages the book has, and which are announced but not written (mdBook's draft chapters)
 //! - [`include`]: a page with everything that it includes, each line with the file it comes from
 //! - [`page`]: the anchors that a page offers, and the links and pictures that it asks for
+//! - [`boxes`]: its definitions, intuitions and pitfalls
 //! - [`course`]: `course.toml` and the book name the same chapters and exercises
 //! - [`check`]: all of it together
 //! - [`build`]: mdBook itself, with its warnings caught
+//! - [`serve`]: the built pages, with what is known of the learner's work put in
 //!
 //! The check reads the source and not the HTML. A message can then name the file and the line somebody has to edit,
 //! even where a page is put together from ten files, and the unit tests need no theme, no renderer and no second.
 
+pub mod boxes;
 pub mod build;
 pub mod check;
 pub mod course;
 pub mod include;
 pub mod page;
+pub mod serve;
 pub mod summary;
 
 use std::fmt;

@@ -1,64 +1,71 @@
-//! `cargo run -p book`: builds the lessons into `lessons/book`.
+//! `cargo xtask book`: serves the lessons; or builds them into `lessons/book`, or checks them.
 //!
 //! With `--check` the book is built into a folder that is thrown away, and any problem is an error: exit status 1.
-//! Without it the problems are shown and the book is left to look at, which is what one wants while writing.
+//! Otherwise the problems are shown and the book is there to look at, which is what one wants while writing.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
-use std::{env, fs, process};
 
-use book::{build, check};
+use book::{Problem, build, check, serve};
+use clap::Parser;
+use xtask::{Context, Exit, Failure, interrupt};
 
-const USAGE: &str = "usage: book [--check] [--root FOLDER]
-
-Builds the lessons into FOLDER/book, and tells what is wrong with them.
-
-  --check        fail if anything is wrong, and leave no book behind
-  --root FOLDER  the folder with book.toml (default: the lessons of this checkout)";
-
+/// Read the lessons in a browser, with how far you are
+#[derive(Parser)]
+#[command(name = "cargo xtask book", bin_name = "cargo xtask book")]
 struct Arguments {
+    #[command(flatten)]
+    serving: loopback::Options,
+    /// Serve nothing; write the pages to lessons/book, to be read without a server
+    #[arg(long, conflicts_with_all = ["port", "no_open", "check"])]
+    build: bool,
+    /// Authors: serve nothing; fail if anything in the lessons leads nowhere
+    #[arg(long, conflicts_with_all = ["port", "no_open"])]
     check: bool,
-    root: PathBuf,
 }
 
 fn main() -> ExitCode {
-    let Some(arguments) = arguments(env::args().skip(1)) else {
-        eprintln!("{USAGE}");
-        return ExitCode::from(2);
-    };
-    let mut problems = check::check(&arguments.root);
-    problems.append(&mut built(&arguments));
-    for problem in &problems {
-        eprintln!("{problem}");
-    }
-    match (problems.len(), arguments.check) {
-        (0, true) => println!("the book is whole"),
-        (0, false) => println!("built {}", arguments.root.join("book/index.html").display()),
-        (found, _) => eprintln!("the book has {found} problem{}", if found == 1 { "" } else { "s" }),
-    }
-    ExitCode::from(u8::from(arguments.check && !problems.is_empty()))
+    interrupt::install();
+    let exit = run(&Arguments::parse()).unwrap_or_else(|failure| {
+        eprintln!("{failure}");
+        Exit::BadQuestion
+    });
+    exit.into()
 }
 
-fn arguments(mut given: impl Iterator<Item = String>) -> Option<Arguments> {
-    let lessons = Path::new(env!("CARGO_MANIFEST_DIR")).parent()?;
-    let mut arguments = Arguments { check: false, root: lessons.to_path_buf() };
-    while let Some(argument) = given.next() {
-        match argument.as_str() {
-            "--check" => arguments.check = true,
-            "--root" => arguments.root = PathBuf::from(given.next()?),
-            _ => return None,
+fn run(arguments: &Arguments) -> Result<Exit, Failure> {
+    let context = Context::load()?.plain();
+    let lessons = context.root.join("lessons");
+    if arguments.build {
+        build_and_tell(&lessons, &lessons.join("book"));
+        let index = lessons.join("book/index.html");
+        if index.is_file() {
+            println!("built {}", index.display());
         }
+        return Ok(Exit::passed(index.is_file()));
     }
-    Some(arguments)
+    let folder = tempfile::tempdir().map_err(|error| {
+        Failure::new(format!("There is no temporary folder to build the book in: {error}.\n\nIs the disk full?"))
+    })?;
+    let is_whole = build_and_tell(&lessons, folder.path());
+    if arguments.check {
+        if is_whole {
+            println!("the book is whole");
+        }
+        return Ok(Exit::passed(is_whole));
+    }
+    let files = serve::Files::read(folder.path())?;
+    // Ctrl-C would leave it behind.
+    drop(folder);
+    loopback::serve(&arguments.serving, "The book", || serve::router(context, files)).map(|()| Exit::Ok)
 }
 
-fn built(arguments: &Arguments) -> Vec<book::Problem> {
-    if !arguments.check {
-        return build::build(&arguments.root, None);
+/// Builds the book and shows its problems; whether it has none.
+fn build_and_tell(lessons: &Path, into: &Path) -> bool {
+    let problems: Vec<Problem> = [check::check(lessons), build::build(lessons, Some(into.to_owned()))].concat();
+    problems.iter().for_each(|problem| eprintln!("{problem}"));
+    if !problems.is_empty() {
+        eprintln!("the book has {} problem{}", problems.len(), if problems.len() == 1 { "" } else { "s" });
     }
-    let scratch = env::temp_dir().join(format!("faultlines-book-{}", process::id()));
-    let problems = build::build(&arguments.root, Some(scratch.clone()));
-    // Left behind, it costs disk space and nothing else; the operating system clears that folder.
-    let _ = fs::remove_dir_all(&scratch);
-    problems
+    problems.is_empty()
 }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use pulldown_cmark::{BrokenLink, CowStr, Event, LinkType, Options, Parser, Tag, TagEnd};
 
 use crate::include::Line;
-use crate::{Place, Problem};
+use crate::{Place, Problem, boxes};
 
 /// What a page asks a reader's browser to find.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,6 +24,8 @@ pub struct Reference {
 pub struct Page {
     /// What `#…` can point to: ids of headings and of HTML elements.
     pub anchors: BTreeSet<String>,
+    /// The ids of its boxes, to which `#…` can point as well.
+    pub boxes: BTreeSet<String>,
     /// In the order of the page.
     pub references: Vec<Reference>,
     /// What is wrong with the page on its own.
@@ -49,11 +51,20 @@ pub fn read(lines: &[Line]) -> Page {
     for (span, label) in undefined {
         reader.problem(&span, format!("`[{label}]` is used as a link, but is defined nowhere on the page"));
     }
+    reader.boxes(&text);
     reader.page
 }
 
+/// The Markdown of the page at `path` with its citations leading to the sources, which a chapter lists for its exercises too.
+pub fn cited(path: &str, markdown: &str) -> String {
+    match path.split_once('/') {
+        Some((chapter, _)) => markdown.replace("](#sources)", &format!("](../{chapter}.md#sources)")),
+        None => markdown.to_owned(),
+    }
+}
+
 /// What mdBook switches on, except typographic quotes, which matter to no link.
-fn options() -> Options {
+pub(crate) fn options() -> Options {
     Options::ENABLE_TABLES
         | Options::ENABLE_FOOTNOTES
         | Options::ENABLE_STRIKETHROUGH
@@ -99,6 +110,20 @@ impl Reader<'_> {
             Event::Text(text) | Event::Code(text) => self.text(&text),
             Event::Html(html) | Event::InlineHtml(html) => self.html(&html, &range),
             _ => {}
+        }
+    }
+
+    fn boxes(&mut self, text: &str) {
+        let (found, misshapen) = boxes::find(text);
+        for boxed in found {
+            if !self.page.boxes.insert(boxed.id()) {
+                self.problem(&boxed.range, "another box of this page has this kind and title".into());
+            }
+        }
+        for range in misshapen {
+            let message = "is no box: one begins at the margin with `> **Definition: title**`, `> **Intuition: title**` or \
+                           `> **Pitfall: title**`, and then a line that is only `>`";
+            self.problem(&range, message.into());
         }
     }
 
@@ -164,7 +189,7 @@ impl Reader<'_> {
 }
 
 /// The id that mdBook gives to a heading without one.
-fn slug(heading: &str) -> String {
+pub(crate) fn slug(heading: &str) -> String {
     let lower = heading.trim().to_lowercase();
     let kept = lower.chars().filter_map(|c| match c {
         c if c.is_alphanumeric() || c == '_' || c == '-' => Some(c),
@@ -175,7 +200,7 @@ fn slug(heading: &str) -> String {
 }
 
 /// The id, with a number if it is taken: mdBook's rule for headings that read alike.
-fn unused(id: &str, taken: &BTreeSet<String>) -> String {
+pub(crate) fn unused(id: &str, taken: &BTreeSet<String>) -> String {
     let numbered = (1..).map(|n| format!("{id}-{n}"));
     std::iter::once(id.to_owned())
         .chain(numbered)

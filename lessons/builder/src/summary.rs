@@ -14,6 +14,8 @@ pub struct Entry {
     pub title: String,
     /// Relative to the source folder; `None` for a draft chapter.
     pub path: Option<String>,
+    /// 1 for a chapter, 2 for a page below one, 0 for a page before or after the chapters.
+    pub depth: usize,
 }
 
 /// Reads `SUMMARY.md`.
@@ -27,12 +29,16 @@ pub fn read(source: &Path) -> Result<Vec<Entry>, Problem> {
 fn entries(text: &str) -> Vec<Entry> {
     let mut entries = Vec::new();
     let mut open: Option<Entry> = None;
+    let mut depth = 0;
     for event in Parser::new(text) {
         match event {
+            Event::Start(Tag::List(_)) => depth += 1,
+            Event::End(TagEnd::List(_)) => depth -= 1,
             Event::Start(Tag::Link { dest_url, .. }) => {
                 open = Some(Entry {
                     title: String::new(),
                     path: Some(dest_url.into_string()).filter(|path| !path.is_empty()),
+                    depth,
                 });
             }
             Event::Text(text) | Event::Code(text) => {
@@ -53,9 +59,18 @@ mod tests {
 
     #[test]
     fn chapters_and_draft_chapters_are_told_apart() {
-        let entry = |title: &str, path: Option<&str>| Entry { title: title.into(), path: path.map(str::to_owned) };
-        let text = "# Summary\n\n[Introduction](i.md)\n\n- [One, two](a.md)\n- [Three]()\n";
-        let expected = [entry("Introduction", Some("i.md")), entry("One, two", Some("a.md")), entry("Three", None)];
+        let entry = |title: &str, path: Option<&str>, depth| Entry {
+            title: title.into(),
+            path: path.map(str::to_owned),
+            depth,
+        };
+        let text = "# Summary\n\n[Introduction](i.md)\n\n- [One, two](a.md)\n  - [b](a/b.md)\n- [Three]()\n";
+        let expected = [
+            entry("Introduction", Some("i.md"), 0),
+            entry("One, two", Some("a.md"), 1),
+            entry("b", Some("a/b.md"), 2),
+            entry("Three", None, 1),
+        ];
         assert_eq!(entries(text), expected);
     }
 }

@@ -5,6 +5,8 @@ use std::path::Path;
 
 use book::check::check;
 use tempfile::TempDir;
+use xtask::course::room;
+use xtask::{Course, lesson};
 
 const SUMMARY: &str = "# Summary\n\n- [A](a.md)\n- [B](sub/b.md)\n- [Later]()\n";
 const B: &str = "# B\n\n## Part two {#part}\n\n[back](../a.md#a)\n";
@@ -105,6 +107,32 @@ fn a_page_of_the_table_of_contents_that_is_missing_is_found() {
 }
 
 #[test]
+fn a_box_can_be_linked_to_and_one_that_is_misshapen_is_found() {
+    let good = "> **Pitfall: a `late` copy**\n>\n> Text.\n";
+    assert_eq!(
+        problems(&format!("# A\n\n{good}\n[x](#pitfall-a-late-copy)\n\n> A quotation.\n")),
+        Vec::<String>::new()
+    );
+    assert_problem(&format!("# A\n\n{good}\n{good}"), "a.md:7:", "another box");
+    assert_problem("# A\n\n> **Warning: a**\n>\n> Text.\n", "a.md:3:", "is no box");
+    assert_problem("# A\n\n> **Pitfall: a**\n> Text.\n", "a.md:3:", "is no box");
+    assert_problem("# A\n\n- > **Pitfall: a**\n  >\n  > Text.\n", "a.md:3:", "at the margin");
+}
+
+#[test]
+fn a_citation_on_the_page_of_an_exercise_needs_the_sources_of_its_chapter() {
+    let found = |chapter: &str| {
+        let folder = book("# A\n");
+        let source = folder.path().join("lessons/src");
+        fs::write(source.join("SUMMARY.md"), "- [A](a.md)\n- [Sub](sub.md)\n  - [B](sub/b.md)\n").expect("a file");
+        fs::write(source.join("sub/b.md"), "# B\n\n[Gray 1978](#sources)\n").expect("a file");
+        fs::write(source.join("sub.md"), chapter).expect("a file");
+        check(&folder.path().join("lessons")).len()
+    };
+    assert_eq!((found("# Sub\n\n## Sources\n"), found("# Sub\n")), (0, 1));
+}
+
+#[test]
 fn a_course_that_names_another_chapter_is_found() {
     let folder = book("# A\n");
     let course = "[[chapter]]\nid = \"a\"\ntitle = \"A\"\n[[chapter.exercise]]\nid = \"missing\"\n";
@@ -121,4 +149,21 @@ fn the_lessons_of_this_course_are_whole() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the lessons");
     let found: Vec<String> = check(root).iter().map(ToString::to_string).collect();
     assert_eq!(found, Vec::<String>::new());
+}
+
+#[test]
+fn every_lesson_of_this_course_has_boxes_and_a_place_for_the_figure_that_its_exercise_draws() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let text = |page: String| fs::read_to_string(root.join(lesson::FOLDER).join(page)).expect("a page");
+    for chapter in &Course::load(&root).expect("the course").chapters {
+        for exercise in chapter.exercises.iter().map(Some).chain([None]) {
+            let page = lesson::page(chapter, exercise);
+            assert!(book::boxes::find(&text(page.clone())).0.len() >= 2, "{page} has fewer than two boxes");
+        }
+        for exercise in &chapter.exercises {
+            let draws = root.join(room(&chapter.id, &exercise.id)).join("figure.rs").exists();
+            let place = format!("<div data-figure=\"{}\"></div>", exercise.id);
+            assert_eq!(text(lesson::page(chapter, Some(exercise))).contains(&place), draws, "{place}");
+        }
+    }
 }

@@ -1,0 +1,81 @@
+//! Definitions, intuitions and pitfalls, as the book shows them. What a box is, [`xtask::lesson::boxes`] says.
+
+use std::fmt::Write as _;
+use std::ops::Range;
+
+use pulldown_cmark::{Event, Parser, Tag};
+use xtask::lesson::boxes::{self, Kind};
+
+use crate::page;
+
+/// A page that has this line gets the [`list`] of all boxes in its place.
+pub const LIST_HERE: &str = "<!-- boxes -->";
+
+/// A box of a page.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Boxed {
+    /// What it holds.
+    pub kind: Kind,
+    /// As Markdown.
+    pub title: String,
+    /// Its bytes in the page.
+    pub range: Range<usize>,
+}
+
+impl Boxed {
+    /// What links lead to it by: `definition-lease`.
+    pub fn id(&self) -> String {
+        page::slug(&format!("{} {}", self.kind.name(), self.title))
+    }
+
+    fn class(&self) -> String {
+        self.kind.name().to_lowercase()
+    }
+}
+
+/// The boxes of a page; and the bytes of each quotation that begins in bold like one, and is none.
+pub fn find(markdown: &str) -> (Vec<Boxed>, Vec<Range<usize>>) {
+    let (mut found, mut misshapen) = (Vec::new(), Vec::new());
+    for (event, range) in Parser::new_ext(markdown, page::options()).into_offset_iter() {
+        if !matches!(event, Event::Start(Tag::BlockQuote(_))) {
+            continue;
+        }
+        let quotation = &markdown[range.clone()];
+        let is_at_margin = range.start == 0 || markdown[..range.start].ends_with('\n');
+        match boxes::head(quotation).filter(|_| is_at_margin) {
+            Some((kind, title)) => found.push(Boxed { kind, title: title.to_owned(), range }),
+            None if quotation.starts_with("> **") => misshapen.push(range),
+            None => {}
+        }
+    }
+    (found, misshapen)
+}
+
+/// The page with an element round each box, for the style sheet and for links.
+pub fn framed(markdown: &str) -> String {
+    let mut page = markdown.to_owned();
+    for boxed in find(markdown).0.iter().rev() {
+        page.insert_str(boxed.range.end, "\n\n</div>\n\n");
+        let opening = format!("\n<div class=\"box {}\" id=\"{}\" role=\"note\">\n\n", boxed.class(), boxed.id());
+        page.insert_str(boxed.range.start, &opening);
+    }
+    page
+}
+
+/// Links to all boxes, by kind and then by page. Each of `pages` is a title, a path and the Markdown there.
+pub fn list(pages: &[(String, String, String)]) -> String {
+    let found: Vec<_> = pages.iter().map(|(title, path, markdown)| (title, path, find(markdown).0)).collect();
+    let mut list = String::new();
+    for kind in Kind::ALL {
+        let (name, class) = (kind.name(), kind.name().to_lowercase());
+        let _ = write!(list, "\n## <span class=\"sign {class}\"></span>{name}s {{#{class}s}}\n\n");
+        for (title, path, boxes) in &found {
+            let link = |boxed: &Boxed| format!("[{}]({path}#{})", boxed.title, boxed.id());
+            let links: Vec<String> = boxes.iter().filter(|boxed| boxed.kind == kind).map(link).collect();
+            if !links.is_empty() {
+                let _ = writeln!(list, "- {} ({title})", links.join(" · "));
+            }
+        }
+    }
+    list
+}

@@ -1,0 +1,86 @@
+//! The figure of an exercise, from a run of the learner's code.
+//!
+//! It is compiled as for a check, and drawn under the same watch, so whatever the code does there is an answer: a picture or a sentence.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+use report::CheckStatus;
+use xtask::course::{Budget, Chapter};
+use xtask::meter::Meter;
+use xtask::programs::Programs;
+use xtask::progress::{fingerprint, source_folder};
+use xtask::source::Source;
+use xtask::supervise::{self, Job};
+use xtask::{Context, Failure, grade, stubs};
+
+/// The name of the check that a figure is watched as.
+const FIGURE: &str = "figure";
+
+/// A figure is of up to a thousand runs, and code that prints in each may print as much more than in a check.
+const OUTPUT_TIMES: u64 = 64;
+
+/// An SVG, or why the code draws none.
+pub(super) type Drawn = Result<String, String>;
+
+/// What was drawn last for each exercise, and the fingerprint of its source.
+#[derive(Debug, Default)]
+pub(super) struct Figures(Mutex<BTreeMap<String, (String, Drawn)>>);
+
+impl Figures {
+    /// Of the text that is on disk now. It takes as long as a check, unless that text has been drawn before.
+    pub(super) fn of(&self, context: &Context, chapter: &Chapter, id: &str) -> Drawn {
+        // Held while drawing: who reloads the page waits for the same run, and starts no second one.
+        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let source = fingerprint(&source_folder(&context.root, chapter), id);
+        if let Some((_, drawn)) = known.get(id).filter(|(of, _)| *of == source) {
+            return drawn.clone();
+        }
+        // What is not the code's doing is not remembered, so a reload tries again.
+        let drawn = draw(context, chapter, id).map_err(|failure| format!("Your figure can't be drawn. {failure}"))?;
+        known.insert(id.to_owned(), (source, drawn.clone()));
+        drawn
+    }
+}
+
+fn draw(context: &Context, chapter: &Chapter, id: &str) -> Result<Drawn, Failure> {
+    let unit = Source::Exercises.unit(&context.root, chapter, id);
+    let text = Source::Exercises.read(context, &unit).map_err(Failure::new)?;
+    if !stubs::is_begun(&context.root, chapter, id, &text) {
+        return Ok(Err(format!(
+            "Once you have written `{id}`, the same figure is drawn here from a run of your code."
+        )));
+    }
+    let none = |why: &str| Ok(Err(format!("There is no figure of your `{id}` yet: {why}")));
+    let programs = Programs::new(context);
+    let Ok(program) = grade::program(context, &Source::Exercises, id, &programs, &Meter::silent())? else {
+        return none(&format!("it does not compile. `cargo xtask check {id}` shows why."));
+    };
+    let usual = context.course.budget;
+    let budget = Budget { schedule_ms: usual.exercise_ms, output_kib: usual.output_kib * OUTPUT_TIMES, ..usual };
+    let (checks, options) = (vec![FIGURE.to_owned()], vec!["--figure-as".to_owned(), FIGURE.to_owned()]);
+    let job = Job {
+        program,
+        exercise: id.to_owned(),
+        checks,
+        unlisted: false,
+        options,
+        budget,
+        check_ms: None,
+        apart: false,
+    };
+    let mut outcome = supervise::run(&job, &|_, _, _| {});
+    if let Some(why) = &outcome.misbuilt {
+        return Err(grade::misbuilt(why));
+    }
+    let result = outcome.checks.remove(0);
+    match result.status {
+        _ if outcome.fault.is_some() => Err(Failure::new(result.message)),
+        CheckStatus::Holds => Ok(Ok(result.message)),
+        CheckStatus::TimedOut => none(&format!(
+            "its run did not end within {} seconds. `cargo xtask check {id}` shows whether it hangs.",
+            budget.schedule_ms.div_ceil(1000)
+        )),
+        _ => none(&format!("{}.", result.message.trim_end_matches('.'))),
+    }
+}

@@ -1,0 +1,62 @@
+//! The built book, in memory: no request names a file on the disk, and nothing is left there when the server ends.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::{fs, io};
+
+use xtask::Failure;
+use xtask::checkout::relative;
+
+/// The files of a built book by their paths, with `/` between the parts.
+#[derive(Debug)]
+pub struct Files(BTreeMap<String, Vec<u8>>);
+
+impl Files {
+    /// Reads the book that was built into `folder`, and adds what only a served one needs.
+    ///
+    /// # Errors
+    /// If there is none.
+    pub fn read(folder: &Path) -> Result<Files, Failure> {
+        let own = [("served.css", include_str!("served.css")), ("served.js", include_str!("served.js"))];
+        let mut files = Files(own.into_iter().map(|(name, text)| (name.to_owned(), text.into())).collect());
+        let read = files.add(folder, folder);
+        read.map_err(|error| Failure::new(format!("The book that was just built can't be read: {error}.")))?;
+        if files.get("index.html").is_none() {
+            return Err(Failure::new(
+                "The book could not be built; the lines above say why.\n\n\
+                 `git status lessons` shows what was changed there, and `git checkout lessons` brings it back.",
+            ));
+        }
+        Ok(files)
+    }
+
+    fn add(&mut self, root: &Path, folder: &Path) -> io::Result<()> {
+        for entry in fs::read_dir(folder)? {
+            let path = entry?.path();
+            if path.is_dir() {
+                self.add(root, &path)?;
+            } else {
+                self.0.insert(relative(root, &path), fs::read(&path)?);
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn get(&self, path: &str) -> Option<&[u8]> {
+        self.0.get(path).map(Vec::as_slice)
+    }
+}
+
+/// The media type of a file of the book or of a story.
+pub(super) fn media_type(path: &str) -> &'static str {
+    match path.rsplit('.').next().unwrap_or_default() {
+        "html" => "text/html; charset=utf-8",
+        "css" => "text/css; charset=utf-8",
+        "js" => "text/javascript; charset=utf-8",
+        "json" => "application/json",
+        "svg" => "image/svg+xml",
+        "png" => "image/png",
+        "woff2" => "font/woff2",
+        _ => "text/plain; charset=utf-8",
+    }
+}

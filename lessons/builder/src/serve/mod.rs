@@ -1,0 +1,160 @@
+//! The built pages, with what is known of the learner's work put in.
+//!
+//! | request | answer |
+//! |---|---|
+//! | `GET` of a file of the book | it, from `files`; a page with its `standing` |
+//! | `GET /stories/ID/FILE` | what a check has left of a failure |
+//! | `POST /figures/ID` | JSON: the learner's figure (`figures`) or none, and a caption |
+//! | `POST /play/ID` or `/play/TOKEN` | starts it (`plays`), and leads to the next |
+//! | `GET /plays/N` | leads to that play once it listens, and says until then what it is at |
+//!
+//! Only a `POST` starts anything, and a page waits for none of it.
+
+use std::fs;
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
+use axum::http::{StatusCode, Uri};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use maud::{DOCTYPE, Markup, html};
+use serde_json::json;
+use xtask::source::Source;
+use xtask::{Context, interrupt, play, stories};
+
+use figures::Figures;
+pub use files::Files;
+use plays::Stage;
+use standing::{Standing, with_code};
+
+mod figures;
+mod files;
+mod plays;
+mod standing;
+
+struct Book {
+    context: Context,
+    files: Files,
+    figures: Figures,
+}
+
+type Shared = State<Arc<Book>>;
+
+/// What answers requests. The plays that it starts end on Ctrl-C.
+pub fn router(context: Context, files: Files) -> Router {
+    interrupt::before_exit(plays::end_all);
+    Router::new()
+        .route("/stories/{exercise}/{file}", get(story))
+        .route("/figures/{exercise}", post(figure))
+        .route("/play/{*target}", post(start_play))
+        .route("/plays/{number}", get(await_play))
+        .fallback(get(file))
+        .with_state(Arc::new(Book { context, files, figures: Figures::default() }))
+}
+
+/// No browser keeps a copy, for the next check changes it; and no other site may lay a page under its own buttons.
+fn respond(name: &str, body: impl IntoResponse) -> Response {
+    let policy = (CONTENT_SECURITY_POLICY, "frame-ancestors 'self'");
+    ([(CONTENT_TYPE, files::media_type(name)), (CACHE_CONTROL, "no-store"), policy], body).into_response()
+}
+
+/// A page that is none of the book's.
+fn notice(status: StatusCode, title: &str, body: &Markup) -> Response {
+    let page = html! {
+        (DOCTYPE)
+        html.notice lang="en" {
+            meta name="viewport" content="width=device-width, initial-scale=1";
+            title { (title) }
+            link rel="stylesheet" href="/served.css";
+            h1 { (title) }
+            (body)
+            p { a href="/" { "To the book" } }
+        }
+    };
+    (status, respond("notice.html", page.into_string())).into_response()
+}
+
+fn missing(why: &str) -> Response {
+    notice(StatusCode::NOT_FOUND, "Nothing is here", &html! { p { (why) } })
+}
+
+async fn file(State(book): Shared, uri: Uri) -> Response {
+    let path = Some(uri.path().trim_start_matches('/')).filter(|path| !path.is_empty()).unwrap_or("index.html");
+    match book.files.get(path) {
+        Some(page) if path.ends_with(".html") => {
+            respond(path, with_standing(&book, path, &String::from_utf8_lossy(page)))
+        }
+        Some(bytes) => respond(path, bytes.to_vec()),
+        None => missing("The book has no such page."),
+    }
+}
+
+fn with_standing(book: &Book, path: &str, page: &str) -> String {
+    let (above, below) = Standing::now(&book.context).round(path);
+    let own = r#"<link rel="stylesheet" href="/served.css"><script defer src="/served.js"></script></head>"#;
+    page.replacen("</head>", own, 1).replacen("</main>", &(below.into_string() + "</main>"), 1).replacen(
+        "<main>",
+        &format!("<main>{}", above.into_string()),
+        1,
+    )
+}
+
+async fn story(State(book): Shared, Path((exercise, file)): Path<(String, String)>) -> Response {
+    let is_name = file.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"_.".contains(&letter));
+    let is_story = is_name && book.context.course.exercise(&exercise).is_some();
+    let folder = stories::folder(&book.context, &Source::Exercises, None).filter(|_| is_story);
+    match folder.and_then(|folder| fs::read(folder.join(&exercise).join(&file)).ok()) {
+        Some(bytes) => respond(&file, bytes),
+        None => missing("There is no such story. A story goes away when a check no longer meets its failure."),
+    }
+}
+
+async fn figure(State(book): Shared, Path(id): Path<String>) -> Response {
+    loopback::aside(move || {
+        let Some((chapter, _)) = book.context.course.exercise(&id) else {
+            return missing("There is no such exercise.");
+        };
+        let (svg, caption) = match book.figures.of(&book.context, chapter, &id) {
+            Ok(svg) => (
+                Some(svg),
+                html! { strong { "Yours:" } " drawn from a run of your " code { (id) } ". The one above is ours." },
+            ),
+            Err(why) => (None, with_code(&why)),
+        };
+        Json(json!({ "svg": svg, "captionHtml": caption.into_string() })).into_response()
+    })
+    .await
+}
+
+async fn start_play(State(book): Shared, Path(target): Path<String>) -> Response {
+    let refuse = |status, why: String| notice(status, "The play can't be started", &html! { p { (with_code(&why)) } });
+    if let Err(failure) = play::asked(&book.context, &target) {
+        return refuse(StatusCode::BAD_REQUEST, failure.to_string());
+    }
+    match plays::start(&book.context, &target) {
+        Ok(number) => Redirect::to(&format!("/plays/{number}")).into_response(),
+        Err(error) => refuse(StatusCode::INTERNAL_SERVER_ERROR, format!("cargo can't be started: {error}.")),
+    }
+}
+
+async fn await_play(Path(number): Path<usize>) -> Response {
+    let Some((target, stage)) = plays::stage(number) else { return missing("This book has started no such play.") };
+    let command = html! { code { "cargo xtask play " (target) } };
+    match stage {
+        Stage::Serving(address) => Redirect::to(&address).into_response(),
+        Stage::Starting(said) => {
+            let body = html! {
+                meta http-equiv="refresh" content="1";
+                p { (command) " is starting. The first time it has to be compiled, which may take a minute." }
+                pre { (said) }
+            };
+            notice(StatusCode::OK, "Starting to play", &body)
+        }
+        Stage::Ended(said) => {
+            let body = html! { p { (command) " has ended. Its last words:" } pre { (said) } };
+            notice(StatusCode::OK, "The play has ended", &body)
+        }
+    }
+}

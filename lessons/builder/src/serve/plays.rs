@@ -1,0 +1,139 @@
+//! The plays that the book has started: each is a `cargo xtask play` with a server of its own, and ends with the book.
+
+use std::io::{self, BufRead, BufReader, Read};
+use std::process::{Child, Command, Stdio};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use xtask::meter::Meter;
+use xtask::{Context, compile};
+
+/// How long plays have to end what they have started, before they are killed.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+/// So many of the last lines of a play's standard error are kept.
+const LINES: usize = 30;
+
+/// Of the whole process, for so is the handler of Ctrl-C. `None` once they are ended, so that no other one starts.
+static PLAYS: Mutex<Option<Vec<Play>>> = Mutex::new(Some(Vec::new()));
+
+struct Play {
+    target: String,
+    child: Child,
+    heard: Arc<Mutex<Heard>>,
+}
+
+/// What a play has said so far.
+#[derive(Default)]
+struct Heard {
+    address: Option<String>,
+    lines: Vec<String>,
+    /// Whether all of `lines` is there.
+    is_all: bool,
+}
+
+/// How far a play is.
+pub(super) enum Stage {
+    /// With the last thing that it said.
+    Starting(String),
+    /// At this address.
+    Serving(String),
+    /// With its last words.
+    Ended(String),
+}
+
+impl Play {
+    fn runs(&mut self) -> bool {
+        matches!(self.child.try_wait(), Ok(None))
+    }
+}
+
+/// Starts a play of an exercise or a token, unless one runs already; gives its number.
+pub(super) fn start(context: &Context, target: &str) -> io::Result<usize> {
+    let mut plays = lock(&PLAYS);
+    let plays = plays.as_mut().ok_or_else(|| io::Error::other("the book is ending"))?;
+    if let Some(number) = plays.iter_mut().position(|play| play.target == target && play.runs()) {
+        return Ok(number);
+    }
+    let mut command = compile::command(context, &Meter::silent());
+    command.args(["xtask", "play", target, "--no-open"]).env("NO_COLOR", "1");
+    let mut child = spawn(command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()))?;
+    let heard = Arc::new(Mutex::new(Heard::default()));
+    listen(child.stdout.take(), &heard, |heard, line| heard.address = heard.address.take().or(line));
+    listen(child.stderr.take(), &heard, |heard, line| {
+        heard.is_all = line.is_none();
+        heard.lines.extend(line);
+        heard.lines.drain(..heard.lines.len().saturating_sub(LINES));
+    });
+    plays.push(Play { target: target.to_owned(), child, heard });
+    Ok(plays.len() - 1)
+}
+
+/// Hands each line of a pipe to `hear`, and then none. A pipe that nobody reads would stop the play when it is full.
+fn listen(pipe: Option<impl Read + Send + 'static>, heard: &Arc<Mutex<Heard>>, hear: fn(&mut Heard, Option<String>)) {
+    let heard = Arc::clone(heard);
+    thread::spawn(move || {
+        for line in pipe.into_iter().flat_map(|pipe| BufReader::new(pipe).split(b'\n')).map_while(Result::ok) {
+            hear(&mut lock(&heard), Some(String::from_utf8_lossy(&line).trim_end().to_owned()));
+        }
+        hear(&mut lock(&heard), None);
+    });
+}
+
+/// What the play of that number is of, and how far it is.
+pub(super) fn stage(number: usize) -> Option<(String, Stage)> {
+    let mut plays = lock(&PLAYS);
+    let play = plays.as_mut()?.get_mut(number)?;
+    let runs = play.runs();
+    let heard = lock(&play.heard);
+    let stage = match &heard.address {
+        Some(address) if runs => Stage::Serving(address.clone()),
+        _ if runs || !heard.is_all => Stage::Starting(heard.lines.last().cloned().unwrap_or_default()),
+        _ => Stage::Ended(heard.lines.join("\n")),
+    };
+    Some((play.target.clone(), stage))
+}
+
+/// Ends every play. They are asked first, because only they know the compilers and programs that they have started.
+pub(super) fn end_all() {
+    let mut plays = lock(&PLAYS).take().unwrap_or_default();
+    plays.retain_mut(Play::runs);
+    plays.iter_mut().for_each(|play| ask_to_end(&mut play.child));
+    let until = Instant::now() + PATIENCE;
+    while plays.iter_mut().any(Play::runs) && Instant::now() < until {
+        thread::sleep(Duration::from_millis(10));
+    }
+    for mut play in plays {
+        // The only error is that it has ended.
+        let _ = play.child.kill();
+    }
+}
+
+/// In a process group of its own, which has the compiler too for as long as the play is still cargo.
+#[cfg(unix)]
+fn spawn(command: &mut Command) -> io::Result<Child> {
+    std::os::unix::process::CommandExt::process_group(command, 0).spawn()
+}
+
+#[cfg(unix)]
+fn ask_to_end(child: &mut Child) {
+    use nix::sys::signal::{Signal, killpg};
+    if let Ok(group) = i32::try_from(child.id()) {
+        let _ = killpg(nix::unistd::Pid::from_raw(group), Signal::SIGTERM);
+    }
+}
+
+#[cfg(not(unix))]
+fn spawn(command: &mut Command) -> io::Result<Child> {
+    command.spawn()
+}
+
+/// The play shares the book's console, so the same Ctrl-C has reached it.
+#[cfg(not(unix))]
+fn ask_to_end(_child: &mut Child) {}
+
+/// A panic elsewhere must not keep a play from being ended.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,249 @@
+//! What is put into a page: where it stands in the course, what passes, and the promises of its exercise.
+//!
+//! All of it is read anew for each request, and is what earlier checks have found. Nothing is run for it.
+
+use std::fs;
+use std::path::PathBuf;
+
+use maud::{Markup, html};
+use report::text::sentence;
+use report::{CheckStatus, ExerciseStatus};
+use xtask::course::{Chapter, Exercise};
+use xtask::progress::{Entry, Progress, Verdict, fingerprint, source_folder};
+use xtask::source::Source;
+use xtask::{Context, checkout, files, lesson, play, stories, stubs};
+
+/// The learner's work, as it is known now.
+pub(super) struct Standing<'c> {
+    context: &'c Context,
+    progress: Progress,
+    /// Why the progress was no use, if it was not.
+    note: Option<String>,
+}
+
+/// How something stands: a class of the style sheet, a sign, and words. Nothing is told by colour alone.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Mark(&'static str, &'static str, &'static str);
+
+const PASSED: Mark = Mark("kept", "✓", "passed");
+const NOT_STARTED: Mark = Mark("open", "○", "not started");
+const NOT_CHECKED: Mark = Mark("open", "○", "not checked");
+
+fn mark_of_promise(verdict: Option<&Verdict>) -> Mark {
+    match verdict.map(|verdict| verdict.status) {
+        None => NOT_CHECKED,
+        Some(CheckStatus::Holds) => Mark("kept", "✓", "kept"),
+        Some(CheckStatus::Violated) => Mark("broken", "✗", "broken"),
+        Some(CheckStatus::Undecided) => Mark("unsure", "?", "undecided"),
+        Some(CheckStatus::Panicked) => Mark("broken", "✗", "panicked"),
+        Some(CheckStatus::TimedOut) => Mark("broken", "✗", "timed out"),
+        Some(CheckStatus::Aborted) => Mark("broken", "✗", "aborted"),
+        Some(CheckStatus::NotImplemented) => Mark("open", "○", "not implemented"),
+    }
+}
+
+impl<'c> Standing<'c> {
+    pub(super) fn now(context: &'c Context) -> Self {
+        let (progress, note) = Progress::load(&context.root);
+        Standing { context, progress, note }
+    }
+
+    /// What stands above the text of the page at `path`, and what below it.
+    pub(super) fn round(&self, path: &str) -> (Markup, Markup) {
+        let name = path.trim_end_matches(".html");
+        let (chapter, exercise) = name.split_once('/').unwrap_or((name, ""));
+        let chapter = self.context.course.chapter(chapter);
+        let exercise = chapter.and_then(|chapter| chapter.exercises.iter().find(|one| one.id == exercise));
+        let below =
+            html! { @if let Some((chapter, exercise)) = chapter.zip(exercise) { (self.promises(chapter, exercise)) } };
+        (self.above(chapter, exercise), below)
+    }
+
+    fn above(&self, here: Option<&Chapter>, exercise: Option<&Exercise>) -> Markup {
+        let course = &self.context.course;
+        let is_here = |chapter: &Chapter| here.is_some_and(|here| here.id == chapter.id);
+        html! {
+            nav.standing aria-label="How far you are" {
+                ol.chapters {
+                    @for (number, chapter) in (1..).zip(&course.chapters) {
+                        @let passed = self.progress.chapter_passed(chapter);
+                        @let told = format!("Chapter {number}, {}: {}", chapter.title, if passed { "passed" } else { "not passed yet" });
+                        li {
+                            a.kept[passed] href=(address(chapter, None)) title=(told) aria-label=(told) aria-current=[is_here(chapter).then_some("true")] {
+                                (number) @if passed { " ✓" }
+                            }
+                        }
+                    }
+                }
+                p {
+                    span { (self.place(here, exercise)) }
+                    span { (self.progress.chapters_passed(course)) " of " (course.chapters.len()) " chapters passed" }
+                }
+                @if let Some(chapter) = here { (self.exercises(chapter, exercise)) }
+                @if let Some((chapter, exercise)) = here.zip(exercise) {
+                    p { a href="#your-promises" { "Your promises: " (self.headline(chapter, exercise)) } }
+                }
+                @if let Some(note) = &self.note { p.unsure { (note) } }
+            }
+        }
+    }
+
+    /// Where a page stands; on one outside the chapters, where the learner does.
+    fn place(&self, here: Option<&Chapter>, exercise: Option<&Exercise>) -> Markup {
+        let course = &self.context.course;
+        let Some(here) = here else {
+            return match self.progress.at_hand(course) {
+                Some((chapter, next)) => html! { "Next for you: " a href=(address(chapter, Some(next))) { (next.id) } },
+                None => html! { "Every exercise passes." },
+            };
+        };
+        let number = 1 + course.chapters.iter().take_while(|chapter| chapter.id != here.id).count();
+        html! {
+            "Chapter " (number) " of " (course.chapters.len()) ": " (here.title)
+            @if let Some(exercise) = exercise {
+                " · exercise " (1 + here.exercises.iter().take_while(|one| one.id != exercise.id).count()) " of " (here.exercises.len())
+                @if exercise.further { ", goes further" }
+            }
+        }
+    }
+
+    fn exercises(&self, chapter: &Chapter, here: Option<&Exercise>) -> Markup {
+        html! {
+            ul.exercises {
+                @for exercise in &chapter.exercises {
+                    @let Mark(class, sign, words) = self.mark(chapter, exercise);
+                    @let changed = if self.has_changed(chapter, exercise) { ", changed since" } else { "" };
+                    @let told = format!("{}: {words}{changed}", exercise.id);
+                    @let is_here = here.is_some_and(|here| here.id == exercise.id);
+                    li {
+                        a class=(class) href=(address(chapter, Some(exercise))) title=(told) aria-label=(told) aria-current=[is_here.then_some("page")] {
+                            (sign) " " (exercise.id) @if !changed.is_empty() { " (changed)" }
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    fn mark(&self, chapter: &Chapter, exercise: &Exercise) -> Mark {
+        let id = &exercise.id;
+        let is_begun = |text: String| stubs::is_begun(&self.context.root, chapter, id, &text);
+        match self.progress.status(id) {
+            ExerciseStatus::Passed => PASSED,
+            ExerciseStatus::Failed => Mark("broken", "✗", "failed"),
+            ExerciseStatus::DoesNotCompile => Mark("broken", "✗", "does not compile"),
+            ExerciseStatus::NotStarted if fs::read_to_string(self.file(chapter, id)).is_ok_and(is_begun) => NOT_CHECKED,
+            ExerciseStatus::NotStarted => NOT_STARTED,
+        }
+    }
+
+    fn file(&self, chapter: &Chapter, id: &str) -> PathBuf {
+        Source::Exercises.unit(&self.context.root, chapter, id).file
+    }
+
+    fn source(&self, chapter: &Chapter, id: &str) -> String {
+        fingerprint(&source_folder(&self.context.root, chapter), id)
+    }
+
+    /// Whether the last complete check has judged another text than the one on disk.
+    fn has_changed(&self, chapter: &Chapter, exercise: &Exercise) -> bool {
+        let last = self.progress.entry(&exercise.id).last.filter(|last| last.status != ExerciseStatus::NotStarted);
+        last.is_some_and(|last| last.source != self.source(chapter, &exercise.id))
+    }
+
+    /// `7 of 9 kept`, or else how the exercise stands.
+    fn headline(&self, chapter: &Chapter, exercise: &Exercise) -> String {
+        let promises = self.progress.entry(&exercise.id).promises;
+        let verdicts = exercise.checks.iter().filter_map(|check| promises.get(&check.name));
+        let kept = verdicts.filter(|verdict| verdict.status == CheckStatus::Holds).count();
+        let changed = if self.has_changed(chapter, exercise) { ", and the file has changed since" } else { "" };
+        match promises.is_empty() {
+            true => format!("{}{changed}", self.mark(chapter, exercise).2),
+            false => format!("{kept} of {} kept{changed}", exercise.checks.len()),
+        }
+    }
+
+    fn promises(&self, chapter: &Chapter, exercise: &Exercise) -> Markup {
+        let (id, entry) = (&exercise.id, self.progress.entry(&exercise.id));
+        let source = self.source(chapter, id);
+        // Where all are of one text, one sentence says whether that is the present one.
+        let is_mixed =
+            entry.promises.values().any(|one| Some(&one.source) != entry.last.as_ref().map(|last| &last.source));
+        html! {
+            section.promises {
+                h2 #your-promises { a.header href="#your-promises" { "Your promises" } }
+                (self.last_check(chapter, exercise, &entry))
+                ul {
+                    @for check in &exercise.checks {
+                        @let verdict = entry.promises.get(&check.name);
+                        @let is_old = is_mixed && verdict.is_some_and(|verdict| verdict.source != source);
+                        (self.promise(id, &check.name, verdict, is_old))
+                    }
+                }
+                p {
+                    "Write " code { (checkout::relative(&self.context.root, &self.file(chapter, id))) } ", run "
+                    code { "cargo xtask check " (id) } ", and reload this page."
+                }
+                @if play::has_nodes(self.context, id) { (play_button(id, "Play with your nodes")) }
+            }
+        }
+    }
+
+    fn last_check(&self, chapter: &Chapter, exercise: &Exercise, entry: &Entry) -> Markup {
+        let Mark(class, _, words) = self.mark(chapter, exercise);
+        let Some(last) = entry.last.as_ref().filter(|last| last.status != ExerciseStatus::NotStarted) else {
+            return html! { p { "This exercise is " (words) @if !entry.promises.is_empty() { " as a whole" } "." } };
+        };
+        html! {
+            p {
+                "The last check of all promises, " (files::ago(last.checked_at_s, files::now_s())) ": "
+                strong class=(class) { (words) } ", " (last.points.earned) " of " (last.points.possible) " points."
+                @if entry.promises.is_empty() && last.status != ExerciseStatus::DoesNotCompile {
+                    " What became of each promise was not kept then; the next check keeps it."
+                }
+            }
+            @if self.has_changed(chapter, exercise) { p.unsure { strong { "Your file has changed since that check." } } }
+        }
+    }
+
+    fn promise(&self, id: &str, name: &str, verdict: Option<&Verdict>, is_old: bool) -> Markup {
+        let Mark(class, sign, words) = mark_of_promise(verdict);
+        let failure = verdict.filter(|_| class != "kept" && class != "open");
+        let story = format!("{id}/{name}.html");
+        let has_story =
+            || stories::folder(self.context, &Source::Exercises, None).is_some_and(|all| all.join(&story).is_file());
+        html! {
+            li {
+                span class=(class) aria-hidden="true" { (sign) }
+                div {
+                    (sentence(name))
+                    @if verdict.is_some() { " " small class=(class) { (words) @if is_old { ", in an earlier text of your file" } } }
+                    @if let Some(failure) = failure {
+                        p { (with_code(&failure.happened)) }
+                        div.actions {
+                            @if has_story() { a.button href={ "/stories/" (story) } { "Read the story" } }
+                            @if let Some(token) = failure.replay.as_ref().filter(|_| play::has_nodes(self.context, id)) {
+                                (play_button(token, "Play it from there"))
+                            }
+                        }
+                        @if let Some(token) = &failure.replay { p { code { "cargo xtask replay " (token) } } }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Of the built page.
+fn address(chapter: &Chapter, exercise: Option<&Exercise>) -> String {
+    format!("/{}.html", lesson::page(chapter, exercise).trim_end_matches(".md"))
+}
+
+fn play_button(target: &str, label: &str) -> Markup {
+    html! { form method="post" action={ "/play/" (target) } target="_blank" { button.button { (label) } } }
+}
+
+/// A message for a terminal, with what it has between backticks as code.
+pub(super) fn with_code(text: &str) -> Markup {
+    html! { @for (place, piece) in text.split('`').enumerate() { @if place % 2 == 1 { code { (piece) } } @else { (piece) } } }
+}

@@ -1,0 +1,172 @@
+//! A small course with made-up progress, the command started in it, and a client that says what it is told to.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+
+use report::{ChapterResult, CheckResult, ExerciseResult, ExerciseStatus, Points, Summary};
+use tempfile::TempDir;
+use xtask::Course;
+use xtask::progress::{self, Sources};
+
+const COURSE: &str = r#"
+title = "T"
+budget = { schedule_ms = 500, exercise_ms = 1000, memory_mib = 100, output_kib = 100 }
+[[chapter]]
+id = "ch01"
+title = "One"
+dir = "one"
+exercise = [{ id = "ring", title = "R", hints = ["a", "b", "c"], checks = [{ name = "keys_stay", points = 1 }] }]
+[[chapter]]
+id = "ch02"
+title = "Two"
+dir = "two"
+[[chapter.exercise]]
+id = "vote"
+title = "V"
+hints = ["a", "b", "c"]
+checks = [{ name = "one_wins", points = 1 }, { name = "all_agree", points = 2 }]
+"#;
+
+const STUB: &str = "fn f() { todo!() }";
+
+const FILES: [(&str, &str); 14] = [
+    ("course.toml", COURSE),
+    ("lessons/book.toml", "[book]\ntitle = \"T\"\n"),
+    (
+        "lessons/src/SUMMARY.md",
+        "[Introduction](introduction.md)\n\n- [One](ch01.md)\n  - [ring](ch01/ring.md)\n- [Two](ch02.md)\n  - [vote](ch02/vote.md)\n",
+    ),
+    ("lessons/src/introduction.md", "# Introduction\n\n<!-- boxes -->\n"),
+    ("lessons/src/ch01.md", "# One\n"),
+    ("lessons/src/ch01/ring.md", "# Ring {#ring}\n\n<div data-figure=\"ring\"></div>\n"),
+    ("lessons/src/ch02.md", "# Two\n\n## Sources\n"),
+    (
+        "lessons/src/ch02/vote.md",
+        "# Vote {#vote}\n\n> **Definition: quorum**\n>\n> *Most* ([G](#sources)).\n\nAfter.\n\n## The contract\n",
+    ),
+    ("harness/ch01/src/ring/stub.rs", STUB),
+    ("harness/ch02/src/vote/stub.rs", STUB),
+    ("harness/ch02/src/vote/playground.rs", ""),
+    ("exercises/one/src/ring.rs", STUB),
+    ("exercises/two/src/vote.rs", STUB),
+    ("secret.txt", "not for a browser"),
+];
+
+pub struct Checkout(TempDir);
+
+impl Checkout {
+    pub fn new() -> Checkout {
+        let checkout = Checkout(tempfile::tempdir().expect("a temporary folder"));
+        FILES.iter().for_each(|(path, text)| checkout.write(path, text));
+        checkout
+    }
+
+    pub fn path(&self, path: &str) -> PathBuf {
+        self.0.path().join(path)
+    }
+
+    pub fn write(&self, path: &str, text: &str) {
+        xtask::files::write_text(&self.path(path), text).expect("a file");
+    }
+
+    /// Nothing if there is no such file.
+    pub fn read(&self, path: &str) -> String {
+        fs::read_to_string(self.path(path)).unwrap_or_default()
+    }
+
+    /// Leaves what a check with these results would.
+    pub fn checked(&self, id: &str, checks: Vec<CheckResult>) {
+        let (root, text) = (self.0.path(), String::new);
+        let course = Course::load(root).expect("the course");
+        let (status, points) = (ExerciseStatus::of(&checks), Points::default());
+        let result = ExerciseResult {
+            id: id.into(),
+            title: text(),
+            status,
+            points,
+            checks,
+            compiler: text(),
+            notes: Vec::new(),
+        };
+        let chapter = ChapterResult { id: text(), title: text(), passed: false, exercises: vec![result] };
+        let notes = progress::record(root, &course, &Sources::now(root, &course), &Summary::new(vec![chapter], 2));
+        assert_eq!(notes, Vec::<String>::new());
+    }
+
+    /// The command, to which the file `cargo` of this checkout is cargo.
+    pub fn command(&self) -> Command {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_book"));
+        command
+            .current_dir(self.0.path())
+            .env("CARGO", self.path("cargo"))
+            .env("CARGO_TARGET_DIR", self.path("target"));
+        command
+    }
+
+    pub fn serve(&self) -> Served {
+        let mut child =
+            self.command().args(["--no-open", "--port", "0"]).stdout(Stdio::piped()).spawn().expect("it starts");
+        let mut address = String::new();
+        BufReader::new(child.stdout.as_mut().expect("a pipe")).read_line(&mut address).expect("a line");
+        let host = address.trim().trim_start_matches("http://").trim_end_matches('/').to_owned();
+        Served { child, host }
+    }
+}
+
+pub struct Served {
+    pub child: Child,
+    pub host: String,
+}
+
+/// Its status, and all of it as text.
+pub struct Response(pub u16, pub String);
+
+impl Served {
+    pub fn get(&self, path: &str) -> Response {
+        self.send(&format!("GET {path}"), &format!("Host: {}", self.host))
+    }
+
+    /// As a page of the book would.
+    pub fn post(&self, path: &str) -> Response {
+        self.send(&format!("POST {path}"), &format!("Host: {0}\r\nOrigin: http://{0}", self.host))
+    }
+
+    pub fn send(&self, request: &str, headers: &str) -> Response {
+        let mut stream = TcpStream::connect(&self.host).expect("it listens");
+        stream
+            .write_all(
+                format!("{request} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n").as_bytes(),
+            )
+            .expect("it reads");
+        let mut text = String::new();
+        stream.read_to_string(&mut text).expect("it answers");
+        Response(text[9..12].parse().expect("a status"), text)
+    }
+}
+
+impl Drop for Served {
+    fn drop(&mut self) {
+        let _ = self.child.kill().and_then(|()| self.child.wait());
+    }
+}
+
+impl Response {
+    #[track_caller]
+    pub fn says(&self, text: &str) -> &Self {
+        assert!(self.1.contains(text), "no `{text}` in {}", self.main());
+        self
+    }
+
+    #[track_caller]
+    pub fn lacks(&self, text: &str) -> &Self {
+        assert!(!self.1.contains(text), "`{text}` in {}", self.main());
+        self
+    }
+
+    fn main(&self) -> &str {
+        self.1.split("main>").nth(1).unwrap_or(&self.1)
+    }
+}

@@ -1,0 +1,114 @@
+//! The command as a browser meets it, over HTTP.
+
+mod checkout;
+#[cfg(unix)]
+mod started;
+
+use checkout::{Checkout, Response};
+use report::{CheckResult, CheckStatus};
+
+const TOKEN: &str = "vote/all_agree@1.0.2-3.171d99d1";
+
+fn kept(name: &str) -> CheckResult {
+    CheckResult::new(name, CheckStatus::Holds, "")
+}
+
+fn broken(name: &str) -> CheckResult {
+    CheckResult { replay: Some(TOKEN.into()), ..CheckResult::new(name, CheckStatus::Violated, "n2 chose <b>8</b>") }
+}
+
+#[test]
+fn a_page_says_where_it_stands_and_a_check_shows_after_a_reload() {
+    let checkout = Checkout::new();
+    let book = checkout.serve();
+    book.get("/").says("0 of 2 chapters passed").says(r#"Next for you: <a href="/ch01/ring.html">"#);
+    book.get("/ch02/vote.html")
+        .says("Chapter 2 of 2: Two · exercise 1 of 1")
+        .says("vote: not started")
+        .says("One wins");
+    checkout.write("exercises/one/src/ring.rs", "fn f() {}");
+    book.get("/ch01.html").says("ring: not checked").lacks("Your promises");
+    checkout.checked("ring", vec![kept("keys_stay")]);
+    book.get("/").says("1 of 2 chapters passed").says("Chapter 1, One: passed").says(r#"<a href="/ch02/vote.html">"#);
+    book.get("/ch01/ring.html").says("1 of 1 kept").lacks("changed").lacks("/play/");
+}
+
+#[test]
+fn a_broken_promise_says_what_happened_and_leads_to_its_story_and_to_play() {
+    let checkout = Checkout::new();
+    checkout.checked("vote", vec![kept("one_wins"), broken("all_agree")]);
+    let book = checkout.serve();
+    let page = || book.get("/ch02/vote.html");
+    page()
+        .says("1 of 2 kept")
+        .says("n2 chose &lt;b&gt;8")
+        .says(&format!("action=\"/play/{TOKEN}\""))
+        .says("action=\"/play/vote\"");
+    page().lacks("/stories/").lacks("changed");
+    checkout.write(".faultlines/stories/vote/all_agree.html", "the story");
+    page().says("href=\"/stories/vote/all_agree.html\"");
+    book.get("/stories/vote/all_agree.html").says("text/html").says("the story");
+    checkout.write("exercises/two/src/vote.rs", "fn f() {}");
+    page().says("Your file has changed since that check.").lacks("earlier text");
+    checkout.checked("vote", vec![kept("all_agree")]);
+    page().says("2 of 2 kept").lacks("/stories/").says("vote: failed, changed since");
+    assert_eq!(page().1.matches("in an earlier text").count(), 1, "only the other promise is of the old text");
+}
+
+#[test]
+fn progress_from_before_promises_were_kept_is_shown_and_damaged_progress_stops_nothing() {
+    let checkout = Checkout::new();
+    let last = r#"{"status":"passed","points":{"earned":1,"possible":1},"checked_at_s":7,"source":"ab"}"#;
+    let old = format!(r#"{{"schema":"faultlines/progress/v1","exercises":{{"ring":{{"last":{last},"hints":0}}}}}}"#);
+    checkout.write(".faultlines/progress.json", &old);
+    let book = checkout.serve();
+    book.get("/ch01/ring.html").says("1 of 2 chapters passed").says("1 of 1 points").says("the next check keeps it");
+    checkout.write(".faultlines/progress.json", "{");
+    book.get("/ch01/ring.html").says("is damaged").says("0 of 2 chapters passed");
+}
+
+#[test]
+fn other_sites_and_other_files_are_refused() {
+    let checkout = Checkout::new();
+    checkout.write(".faultlines/stories/vote/all_agree.html", "the story");
+    let book = checkout.serve();
+    assert_eq!(book.send("GET /", "Host: example.org").0, 403);
+    let foreign = format!("Host: {}\r\nOrigin: http://example.org", book.host);
+    for request in ["POST /play/vote", "POST /figures/ring"] {
+        assert_eq!(book.send(request, &foreign).0, 403, "{request}");
+    }
+    for path in ["/play/vote", "/figures/ring"] {
+        assert_eq!(book.get(path).0, 405, "{path} starts nothing");
+    }
+    for path in ["/../secret.txt", "/stories/vote/..%2F..%2F..%2Fsecret.txt", "/stories/..%2F../secret.txt", "/plays/0"]
+    {
+        assert_eq!(book.get(path).lacks("not for a browser").0, 404, "{path}");
+    }
+    for target in ["ring", "--root", "ch02"] {
+        assert_eq!(book.post(&format!("/play/{target}")).0, 400, "{target}");
+    }
+}
+
+#[test]
+fn a_port_that_is_taken_is_an_error_that_names_it() {
+    let taken = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+    let port = taken.local_addr().expect("an address").port().to_string();
+    let checkout = Checkout::new();
+    let output = checkout.command().args(["--no-open", "--port", &port]).output().expect("it starts");
+    assert_eq!(output.status.code(), Some(2));
+    assert!(String::from_utf8_lossy(&output.stderr).contains(&port), "{output:?}");
+}
+
+#[test]
+fn the_built_book_has_boxes_citations_and_old_addresses_and_needs_no_server() {
+    let checkout = Checkout::new();
+    assert!(checkout.command().arg("--build").output().expect("it starts").status.success());
+    let page = |path: &str| Response(200, checkout.read(&format!("lessons/book/{path}")));
+    let vote = page("ch02/vote.html");
+    vote.says("href=\"../ch02.html#sources\"").lacks("served.js").lacks("Your promises");
+    let (_, from) = vote.1.split_once(r#"<div class="box definition" id="definition-quorum""#).expect("a box");
+    let (inside, after) = from.split_once("</div>").expect("its end");
+    assert!(inside.contains("<em>Most</em>") && after.contains("<p>After.</p>"), "{inside}");
+    page("introduction.html").says("href=\"ch02/vote.html#definition-quorum\"");
+    page("ch02.html").says(r##""#vote":"ch02/vote.html""##).says(r##""#the-contract":"ch02/vote.html#the-contract""##);
+}

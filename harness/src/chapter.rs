@@ -23,7 +23,7 @@
 /// made, to find their way back to the crate of the table. They are three, all for use in other crates:
 ///
 /// - `exercise!(walls, path::to::module)`: the [`Exercise`](crate::exercise::Exercise), with the learner's types in that
-///   module;
+///   module, whose `Debug` shows the memory of nodes if they have one;
 /// - `serve!(walls, path::to::module)`: a function that makes what a worker serves, the same types in a process of their own;
 /// - `grade!(package)`: the `main` of a test target that grades every module of `package` whose feature is on.
 ///
@@ -34,9 +34,10 @@ macro_rules! chapter {
         /// An exercise of this chapter by its id, with the learner's code in the module given.
         #[macro_export]
         macro_rules! exercise {
-            $(($id, $d($d module:ident)::+) => {
+            $(($id, $d($d module:ident)::+) => {{
+                $($crate::show_memory_of!($d($d module)::+::$type);)+
                 $d $krate::$id::exercise::<$($d($d module)::+::$type),+>()
-            };)*
+            }};)*
             ($d id:ident, $d($d module:ident)::+) => {
                 compile_error!(concat!("this chapter has no exercise `", stringify!($d id), "`"))
             };

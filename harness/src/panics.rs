@@ -113,6 +113,10 @@ fn drain() -> Vec<Panic> {
 }
 
 fn record(info: &PanicHookInfo<'_>, before: &dyn Fn(&PanicHookInfo<'_>)) {
+    // A `Debug` that panics costs the page a value, and the run nothing.
+    if sim::inspect::is_looking() {
+        return;
+    }
     let place = info.location().map_or_else(|| "an unknown place".to_owned(), ToString::to_string);
     let message = message(info).unwrap_or("a panic without a message").to_owned();
     let panic = Panic { message, place };

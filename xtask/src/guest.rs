@@ -107,6 +107,7 @@ impl Guest {
             Some(OwnLog { file, node, replica }) => {
                 let log = format!("ch07::raft_snapshot::Below<crate::{name}_log::{node}, _, _>");
                 let made = format!("{chapter}::{exercise}::on_log::<{log}, crate::{name}::{replica}>()");
+                let made = format!("{{ harness::show_memory_of!(crate::{name}::{replica}); {made} }}");
                 (file.display().to_string(), made)
             }
         };

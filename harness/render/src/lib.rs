@@ -14,6 +14,7 @@
 mod canvas;
 pub mod chart;
 pub mod diagram;
+mod disks;
 pub mod explain;
 pub mod export;
 pub mod intervals;

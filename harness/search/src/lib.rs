@@ -84,6 +84,7 @@ impl<X: Protocol, R: Rule<X>> Runs<X, R> {
         let (bounds, mut told) = (small.bounds, replay::Told::new(small.configs.len(), small.roles));
         let mut cast = Cast::new(self.nodes, small, rule());
         let (_, panics) = panics::watch(|| replay::replay(&mut cast, path, bounds, &mut told));
+        told.trace.end_run();
         let schedule = Schedule::Spelled(epoch::spell(path));
         let failure = Failure { schedule, entries: told.entries, entries_before: epochs_before, trace: told.trace };
         match (panics.first(), told.breach) {

@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 
 use explore::Breach;
 use sim::NodeId;
-use sim::host::{Effect, Handle, RawHost};
+use sim::disk::Disk;
+use sim::host::{Effect, Handle, RawHost, TimerId};
 use sim::trace::{EventId, Lane, Life, MessageId, Tone, Trace};
 
 use crate::epoch::{Cause, Cut, Epoch, keep, set_of};
@@ -34,7 +35,7 @@ impl Told {
     pub fn new(nodes: usize, roles: &[&str]) -> Self {
         let name =
             |node: usize| [&NodeId::new(node).to_string(), roles.get(node).copied().unwrap_or_default()].join(" ");
-        let trace = Trace::new((0..nodes).map(|node| name(node).trim_end().to_owned()));
+        let trace = Trace::new((0..nodes).map(|node| name(node).trim_end().to_owned())).of_nodes(nodes);
         Told { entries: Vec::new(), trace, seen: Vec::new(), breach: None }
     }
 }
@@ -190,6 +191,7 @@ impl<'a> Stage<'a> {
                 self.step(node, cut, |local, host, trace| {
                     let mut timers = Vec::new();
                     let effects = local.run_out(host, me, timer.into(), until_noticed, &mut |host, timer, at_us| {
+                        trace.begin_step(at_us, me);
                         timers.push((at_us, format!("timer {}", host.describe_timer(me, timer))));
                     });
                     // Ticks are not worth a word.
@@ -202,7 +204,8 @@ impl<'a> Stage<'a> {
             }
             Cause::Crash => {
                 self.told.entries[place] = format!("{me} crashes and is back at once");
-                self.step(node, cut, |_, _, _| Vec::new())
+                let disk = self.catch_up(node).disk.clone();
+                self.finish(node, cut, disk, Vec::new())
             }
             Cause::Late => {
                 // Nor is there always a message.
@@ -271,11 +274,40 @@ impl<'a> Stage<'a> {
         cut: Option<Cut>,
         run: impl FnOnce(&mut Node, &mut dyn RawHost, &mut Trace) -> Vec<Effect>,
     ) -> Result<(), Over> {
+        let disk = self.catch_up(node).disk.clone();
+        let (local, trace) = (&mut self.nodes[usize::from(node)], &mut self.told.trace);
+        let timers = trace.is_inspected().then(|| local.timers.clone());
+        trace.begin_step(local.now_us, NodeId::new(node.into()));
+        let effects = run(local, self.subject.host(), trace);
+        trace.end_step(self.subject.host());
+        self.now_us = local.now_us;
+        if let Some(before) = timers {
+            self.record_timers(node, &before, cut.is_some());
+        }
+        self.finish(node, cut, disk, effects)
+    }
+
+    /// A node whose clock is the common one, unless it was ahead.
+    fn catch_up(&mut self, node: u8) -> &Node {
         let local = &mut self.nodes[usize::from(node)];
         local.now_us = local.now_us.max(self.now_us);
-        let mut disk = local.disk.clone();
-        let mut effects = run(local, self.subject.host(), &mut self.told.trace);
         self.now_us = local.now_us;
+        local
+    }
+
+    /// Of a handler that a crash cuts short, nobody knows which timers it came to set.
+    fn record_timers(&mut self, node: u8, before: &[(u64, TimerId)], is_cut: bool) {
+        let (now, me) = (&self.nodes[usize::from(node)].timers, NodeId::new(node.into()));
+        for (_, timer) in before.iter().filter(|timer| !now.contains(timer)) {
+            self.told.trace.timer_ended(me, *timer);
+        }
+        for (due_us, timer) in now.iter().filter(|timer| !is_cut && !before.contains(timer)) {
+            self.told.trace.timer_set(self.subject.host(), me, *timer, *due_us);
+        }
+    }
+
+    /// The effects of a handler take place, up to the crash if there is one. `disk` is the node's from before the handler.
+    fn finish(&mut self, node: u8, cut: Option<Cut>, mut disk: Disk, mut effects: Vec<Effect>) -> Result<(), Over> {
         let Some(cut) = cut else {
             self.take(node, effects)?;
             return self.look(node);
@@ -292,6 +324,7 @@ impl<'a> Stage<'a> {
         self.take(node, effects)?;
         let event = self.told.trace.life(self.now_us, lane(node), Life::Down, damage.to_string());
         let me = NodeId::new(node.into());
+        self.told.trace.crashed(me, &damage);
         self.subject.host().crash(me);
         self.shown[usize::from(node)] = None;
         let fact = self.subject.crashed();
@@ -322,7 +355,9 @@ impl<'a> Stage<'a> {
                     let fact = self.subject.told(output);
                     self.learn(node, fact, event)?;
                 }
-                Effect::Write(_) | Effect::Sync | Effect::SetTimer { .. } | Effect::CancelTimer { .. } => {}
+                Effect::Write(write) => self.told.trace.wrote(NodeId::new(node.into()), &write),
+                Effect::Sync => self.told.trace.synced(NodeId::new(node.into())),
+                Effect::SetTimer { .. } | Effect::CancelTimer { .. } => {}
             }
         }
         Ok(())

@@ -1,5 +1,6 @@
 //! A replica and its log as one process.
 
+use std::any::Any;
 use std::collections::VecDeque;
 use std::fmt;
 
@@ -336,5 +337,10 @@ impl<L: Log<R>, R: Replica> Process for Node<L, R> {
 
     fn on_input(&mut self, input: R::Input, context: &mut sim::Context<'_, Self>) {
         self.step(context, |_, _| (), |replica, context| replica.on_input(input, context));
+    }
+
+    fn show_state_parts(&self, show: &mut dyn FnMut(&dyn Any)) {
+        self.replica.iter().for_each(|replica| show(replica));
+        self.log.show_state_parts(show);
     }
 }

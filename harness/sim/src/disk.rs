@@ -66,6 +66,16 @@ impl Image {
         self.logs.get(log).map_or(&[], Vec::as_slice)
     }
 
+    /// All values, by their names.
+    pub fn named_values(&self) -> impl Iterator<Item = (&str, &[u8])> {
+        self.values.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice()))
+    }
+
+    /// The names of all logs.
+    pub fn log_names(&self) -> impl Iterator<Item = &str> {
+        self.logs.keys().map(String::as_str)
+    }
+
     /// What all values and records come to, without their names.
     pub fn size_bytes(&self) -> usize {
         let records = self.logs.values().flatten().flatten();
@@ -160,6 +170,11 @@ impl Disk {
     /// How many changes are not safe yet.
     pub fn unsynced(&self) -> usize {
         self.unsynced.len()
+    }
+
+    /// The changes that are not safe yet, in order.
+    pub fn unsynced_writes(&self) -> &[Write] {
+        &self.unsynced
     }
 
     /// A change, not yet safe.

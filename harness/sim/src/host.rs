@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::Codec;
 use crate::disk::{Image, Write};
+use crate::inspect::Memory;
 use crate::node_id::NodeId;
 use crate::trace::Tone;
 
@@ -100,6 +101,11 @@ pub trait RawHost {
 
     /// A running timer in words.
     fn describe_timer(&self, node: NodeId, timer: TimerId) -> String;
+
+    /// The state of a node that is up, in words, where they can be had.
+    fn describe_memory(&self, _node: NodeId) -> Memory {
+        Memory::Unrecorded
+    }
 
     /// A request in words.
     fn describe_input(&self, input: Handle) -> String;

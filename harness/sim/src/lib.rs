@@ -10,6 +10,7 @@
 //! - [`choice`]: the one source of everything that may go one way or another.
 //! - [`digest`]: numbers by which values are told apart.
 //! - [`trace`]: what happened, event by event, for diagrams and for telling two runs apart.
+//! - [`inspect`]: what nodes held meanwhile: memory, disk, timers, prints.
 //! - [`fault`]: what can go wrong; [`swarm`] draws it.
 //! - [`disk`]: what a crash leaves.
 //! - [`host`]: all that passes between the world and the processes in it; [`local`] and [`pair`] are on the other side of it.
@@ -27,6 +28,7 @@ mod either;
 mod engine;
 pub mod fault;
 pub mod host;
+pub mod inspect;
 pub mod local;
 mod network;
 mod node_id;

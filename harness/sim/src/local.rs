@@ -8,6 +8,7 @@ use crate::choice::Random;
 use crate::digest::digest;
 use crate::disk::Image;
 use crate::host::{Effect, Handle, Host, Moment, Protocol, RawHost, TimerId};
+use crate::inspect;
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
 use crate::remote::Fingerprints;
@@ -198,6 +199,11 @@ where
     fn describe_timer(&self, node: NodeId, timer: TimerId) -> String {
         let running = &self.nodes[node.index()].memory.timers.running;
         running.iter().find(|(id, _)| *id == timer).map_or_else(String::new, |(_, timer)| format!("{timer:?}"))
+    }
+
+    fn describe_memory(&self, node: NodeId) -> inspect::Memory {
+        let process = self.nodes[node.index()].memory.process.as_ref().expect("only a node that is up has a memory");
+        inspect::describe_memory(&|show| process.show_state_parts(show))
     }
 
     fn describe_input(&self, input: Handle) -> String {

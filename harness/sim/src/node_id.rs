@@ -6,7 +6,11 @@ use serde::{Deserialize, Serialize};
 
 /// A node. Nodes are numbered from zero ([`NodeId::index`]) and called `n1`, `n2`, … in everything that is printed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename = "sim::NodeId")]
 pub struct NodeId(u16);
+
+/// What serde calls a [`NodeId`], and no type of a learner's.
+pub(crate) const SERDE_NAME: &str = "sim::NodeId";
 
 impl NodeId {
     /// The node with this number, counted from zero.

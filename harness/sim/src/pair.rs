@@ -3,6 +3,7 @@
 //! A world holds one type of process. A [`Pair`] is that type where a contract has two: what a node is follows from its
 //! configuration, and the two kinds share the messages. Pairs of pairs make three.
 
+use std::any::Any;
 use std::hash::Hash;
 
 use crate::either::Either;
@@ -57,6 +58,13 @@ where
             (Pair::First(one), Either::First(input)) => first(context, |context| one.on_input(input, context)),
             (Pair::Second(other), Either::Second(input)) => second(context, |context| other.on_input(input, context)),
             _ => unreachable!("the world asks a node only what its kind is asked"),
+        }
+    }
+
+    fn show_state_parts(&self, show: &mut dyn FnMut(&dyn Any)) {
+        match self {
+            Pair::First(one) => one.show_state_parts(show),
+            Pair::Second(other) => other.show_state_parts(show),
         }
     }
 }

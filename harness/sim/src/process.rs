@@ -5,6 +5,7 @@
 //! Handlers don't wait and don't return futures. That looks like less than `async`, and is what makes the rest possible:
 //! a state that can be copied and compared, a run that can be repeated, and a crash between any two effects.
 
+use std::any::Any;
 use std::fmt;
 use std::hash::Hash;
 
@@ -14,6 +15,7 @@ use serde::de::DeserializeOwned;
 use crate::choice::Random;
 use crate::disk::{self, Image};
 use crate::host::{Effect, Moment};
+use crate::inspect::{self, Words};
 use crate::node_id::NodeId;
 use crate::slab::{Sink, Timetable, Wrapping};
 
@@ -22,6 +24,8 @@ use crate::slab::{Sink, Timetable, Wrapping};
 /// The value is the node's memory: a crash loses it, and [`boot`](Process::boot) makes a new one from the disk. Handlers
 /// run one at a time, each to its end, at one instant. Whatever the handlers do must follow from the state, the arguments
 /// and the context: no clock but the context's, no chance but [`Context::random`], no order from a hash map.
+///
+/// If the type is `Debug` as well, the page of a failure shows the memory of every node at every event.
 pub trait Process: Clone + Hash + Sized + 'static {
     /// What nodes send each other.
     type Message: Clone + fmt::Debug + Serialize + DeserializeOwned + 'static;
@@ -47,6 +51,13 @@ pub trait Process: Clone + Hash + Sized + 'static {
 
     /// A client asks for something.
     fn on_input(&mut self, input: Self::Input, context: &mut Context<'_, Self>);
+
+    /// Shows an [inspection](crate::inspect) the values that may be the learner's. Only a process of the course's that holds others has more
+    /// to show than itself.
+    #[doc(hidden)]
+    fn show_state_parts(&self, show: &mut dyn FnMut(&dyn Any)) {
+        show(self);
+    }
 }
 
 /// What a handler may know and ask for.
@@ -245,7 +256,7 @@ impl Disk<'_> {
     /// Replaces the value of this name.
     #[track_caller]
     pub fn write<T: Serialize>(&mut self, name: &str, value: &T) {
-        self.apply(disk::Write::Put { name: name.to_owned(), bytes: encode(value) });
+        self.store(disk::Write::Put { name: name.to_owned(), bytes: encode(value) }, &|words| value.serialize(words));
     }
 
     /// The value of this name, if there is one.
@@ -261,7 +272,9 @@ impl Disk<'_> {
     /// Adds a record to the end of the log of this name, which begins with its first record.
     #[track_caller]
     pub fn append<T: Serialize>(&mut self, log: &str, record: &T) {
-        self.apply(disk::Write::Append { log: log.to_owned(), bytes: encode(record) });
+        self.store(disk::Write::Append { log: log.to_owned(), bytes: encode(record) }, &|words| {
+            record.serialize(words)
+        });
     }
 
     /// The records of the log of this name, in order.
@@ -288,6 +301,11 @@ impl Disk<'_> {
     /// Makes everything that was written so far survive a crash.
     pub fn sync(&mut self) {
         self.effects.push(Effect::Sync);
+    }
+
+    fn store(&mut self, write: disk::Write, value: &dyn Fn(&mut Words) -> fmt::Result) {
+        inspect::describe_write(&write, value);
+        self.apply(write);
     }
 
     fn apply(&mut self, write: disk::Write) {

@@ -145,6 +145,12 @@ impl<S, P: Process> Clone for Replayed<S, P> {
     }
 }
 
+impl<S: Debug, P: Process> Debug for Replayed<S, P> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.state.fmt(out)
+    }
+}
+
 impl<S, P: Process> Hash for Replayed<S, P> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         hasher.write_u64(self.inputs.0.finish());

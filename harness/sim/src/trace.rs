@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::choice::Fnv;
+use crate::inspect::Inspection;
 
 /// Somebody to whom events happen: a client, a server, a node. An index into [`Trace::lanes`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -116,6 +117,8 @@ pub struct Trace {
     pub lanes: Vec<String>,
     /// In order of time; events of the same instant in the order in which they were recorded.
     pub events: Vec<Event>,
+    /// What its nodes held meanwhile. The fingerprint knows nothing of it.
+    pub inspection: Inspection,
     messages: u32,
     /// How many events there were; more than are kept when the trace is quiet.
     count: u32,
@@ -138,6 +141,7 @@ impl Trace {
     }
 
     /// Whether events are only counted. Then there is no need to find words for them.
+    #[inline]
     pub fn is_quiet(&self) -> bool {
         self.quiet
     }
@@ -191,6 +195,7 @@ impl Trace {
         let place = self.events.partition_point(|event| is_the_end || event.at_us <= by_us);
         let id = self.note(by_us, lane, Tone::Bad, text);
         self.events[place..].rotate_right(usize::from(!self.quiet));
+        self.inspection.make_room(EventId(place as u32));
         if self.quiet { id } else { EventId(place as u32) }
     }
 

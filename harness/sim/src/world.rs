@@ -114,7 +114,7 @@ impl<X: Protocol> World<X> {
         host.expect_words(!setup.quiet);
         let names = setup.places.iter().map(|place| &place.name).chain(&setup.clients);
         let trace = Trace::new(names.cloned());
-        let trace = if setup.quiet { trace.quietly() } else { trace };
+        let trace = if setup.quiet { trace.quietly() } else { trace }.of_nodes(setup.places.len());
         let scripted: Vec<bool> = setup.places.iter().map(|place| place.scripted).collect();
         let mut engine = Engine::new(setup.choice, trace, &scripted, setup.latency_us, setup.limits);
         for (from, to, by_us) in &setup.longer_us {
@@ -267,6 +267,7 @@ impl<X: Protocol> World<X> {
 
     /// The trace up to now, without asking the nodes anything.
     pub fn take_unsealed_trace(&mut self) -> Trace {
+        self.engine.trace.end_run();
         std::mem::take(&mut self.engine.trace)
     }
 

@@ -8,11 +8,14 @@
 //! is a bound ([`MAX_BYTES`]) at which the oldest events are left out, and the page says so.
 
 mod draw;
+mod held;
 mod html;
+mod json;
 mod labels;
 mod place;
 #[cfg(test)]
 mod tests;
+mod track;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -25,6 +28,14 @@ use self::place::{Places, Shown};
 use crate::diagram::cut;
 use crate::explain::{plural, thousands};
 use crate::run::{Run, numbered};
+
+pub use self::json::run_json;
+
+/// The script that shows what the nodes of a [run](run_json) hold. Its head says how it is used.
+pub const INSPECTOR_JS: &str = include_str!("inspector.js");
+
+/// The style of what [`INSPECTOR_JS`] draws.
+pub const INSPECTOR_CSS: &str = include_str!("inspector.css");
 
 /// No page is larger than this.
 pub const MAX_BYTES: usize = 1_900_000;

@@ -98,6 +98,7 @@ impl Engine {
         self.counts.torn += u64::from(damage.torn);
         let words = self.words(|| damage.to_string());
         let event = self.trace.life(self.now_us, lane(node), Life::Down, words);
+        self.trace.crashed(node, &damage);
         self.happens(node, event, Raw::Crashed);
     }
 

@@ -30,6 +30,7 @@ impl Engine {
             let seed = self.choice.part("node", node.index() as u64).part("boot", u64::from(slot.boots)).seed();
             let moment = slot.clock.moment(self.now_us);
             let mut effects = std::mem::take(&mut self.effects);
+            self.trace.begin_step(self.now_us, node);
             host.boot(node, moment, seed, self.nodes[node.index()].disk.safe(), &mut effects);
             self.apply(host, node, effects);
         }
@@ -59,6 +60,7 @@ impl Engine {
                 }
                 let moment = self.nodes[to.index()].clock.moment(self.now_us);
                 let mut effects = std::mem::take(&mut self.effects);
+                self.trace.begin_step(self.now_us, to);
                 host.message(to, from, message, moment, &mut effects);
                 (to, shown, effects)
             }
@@ -70,6 +72,8 @@ impl Engine {
                 let words = self.words(|| format!("timer {}", host.describe_timer(node, timer)));
                 let shown = self.trace.note(self.now_us, lane(node), Tone::Plain, words);
                 let mut effects = std::mem::take(&mut self.effects);
+                self.trace.timer_ended(node, timer);
+                self.trace.begin_step(self.now_us, node);
                 host.timer(node, timer, moment, &mut effects);
                 (node, shown, effects)
             }
@@ -82,6 +86,7 @@ impl Engine {
                 }
                 let moment = self.nodes[node.index()].clock.moment(self.now_us);
                 let mut effects = std::mem::take(&mut self.effects);
+                self.trace.begin_step(self.now_us, node);
                 host.input(node, input, moment, &mut effects);
                 (node, shown, effects)
             }
@@ -137,6 +142,7 @@ impl Engine {
 
     /// Lets the effects of a handler take place, one after another, up to a crash between two of them.
     fn apply(&mut self, host: &mut dyn RawHost, node: NodeId, mut effects: Vec<Effect>) {
+        self.trace.end_step(host);
         let slot = &mut self.nodes[node.index()];
         slot.written = slot.disk.unsynced();
         let mut crash = None;
@@ -195,10 +201,15 @@ impl Engine {
                 slot.timers[timer.0 as usize] = true;
                 let (boot, after_us) = (slot.boots, slot.clock.true_us(after_us));
                 self.trace.mark(after_us);
+                self.trace.timer_set(host, node, timer, self.now_us.saturating_add(after_us));
                 self.push(self.now_us.saturating_add(after_us), Event::Timer { node, boot, timer });
             }
-            Effect::CancelTimer { timer } => self.nodes[node.index()].timers[timer.0 as usize] = false,
+            Effect::CancelTimer { timer } => {
+                self.nodes[node.index()].timers[timer.0 as usize] = false;
+                self.trace.timer_ended(node, timer);
+            }
             Effect::Write(write) => {
+                self.trace.wrote(node, &write);
                 let slot = &mut self.nodes[node.index()];
                 slot.written += 1;
                 slot.disk.write(*write);
@@ -206,6 +217,7 @@ impl Engine {
             Effect::Sync => {
                 self.counts.syncs += 1;
                 self.nodes[node.index()].disk.sync();
+                self.trace.synced(node);
             }
             Effect::Output { output } => {
                 let event = self.show_output(host, node, output);
@@ -235,10 +247,12 @@ impl Engine {
             Verdict::Arrives { after_us, again_us } => {
                 let deliver = |again| Event::Deliver { from, to, nth, message, id, again };
                 self.push(self.now_us + after_us, deliver(false));
+                self.trace.due(from, id, self.now_us + after_us);
                 self.under_way(from);
                 if let Some(again_us) = again_us {
                     host.retain(message);
                     self.push(self.now_us + again_us, deliver(true));
+                    self.trace.due(from, id, self.now_us + again_us);
                     self.under_way(from);
                 }
             }

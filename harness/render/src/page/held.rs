@@ -1,0 +1,157 @@
+//! What one node holds through a run, as texts that change.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use sim::host::TimerId;
+use sim::inspect::{Change, Changed, MAX_TEXT_BYTES, Memory};
+use sim::{Kind, Lane, Life, Trace};
+
+use super::track::Track;
+use crate::disks::{self, Followed};
+use crate::explain::thousands;
+use crate::run::numbered;
+
+/// The tracks of a node. A list has a line for each item, and tabs between the fields of one.
+#[derive(Default, Serialize)]
+pub(super) struct Held {
+    /// `up`, `down` or `paused`.
+    life: Track,
+    /// The `Debug` of its state.
+    memory: Track,
+    /// Why that is missing, or not whole.
+    remark: Track,
+    /// What it is (`value`, `record` or `torn` where it is synced; `unsynced` or `lost` for a write), its name, and its words.
+    disk: Track,
+    /// Its id, when it is due in microseconds, and its words.
+    timers: Track,
+}
+
+/// The events that a page has. What came before the first counts as the event before it.
+#[derive(Clone, Copy)]
+pub(super) struct Window {
+    pub first: i64,
+    pub until: i64,
+}
+
+impl Window {
+    /// The event at which a page learns of a change.
+    pub fn event_of(self, change: &Change) -> i64 {
+        change.after.map_or(-1, |after| i64::from(after.0)).max(self.first - 1)
+    }
+}
+
+impl Held {
+    pub fn of(trace: &Trace, lane: Lane, is_down_at_first: bool, window: Window) -> Self {
+        let mut held = Held::default();
+        held.lives(trace, lane, is_down_at_first, window);
+        if !trace.is_inspected() {
+            held.remark.set(window.first - 1, "Not recorded in this run.");
+        }
+        let is_own =
+            |change: &&Change| change.node.index() == usize::from(lane.0) && window.event_of(change) < window.until;
+        let changes: Vec<&Change> = trace.inspection.changes.iter().filter(is_own).collect();
+        let (mut disk, mut timers) = (Followed::default(), BTreeMap::new());
+        for together in changes.chunk_by(|one, other| window.event_of(one) == window.event_of(other)) {
+            let event = window.event_of(together[0]);
+            let (mut memory, mut is_written, mut is_timed) = (None, false, false);
+            for change in together {
+                is_written |= disk.follow(&change.what);
+                is_timed |= follow_timers(&mut timers, &change.what);
+                match &change.what {
+                    Changed::Memory(now) => memory = Some(memory_and_remark(now)),
+                    Changed::Crashed { .. } if trace.is_inspected() => memory = Some(("", String::new())),
+                    _ => {}
+                }
+            }
+            if let Some((memory, remark)) = memory {
+                held.memory.set(event, memory);
+                held.remark.set(event, &remark);
+            }
+            if is_written {
+                held.disk.set(event, &disk_lines(&disk));
+            }
+            if is_timed {
+                held.timers.set(event, &timer_lines(&timers));
+            }
+        }
+        held
+    }
+
+    fn lives(&mut self, trace: &Trace, lane: Lane, is_down_at_first: bool, window: Window) {
+        let mut lives = BTreeMap::from([(window.first - 1, if is_down_at_first { Life::Down } else { Life::Up })]);
+        for (id, event) in numbered(trace).take(window.until as usize).filter(|(_, event)| event.lane == lane) {
+            if let Kind::Life { state, .. } = event.kind {
+                lives.insert(i64::from(id.0).max(window.first - 1), state);
+            }
+        }
+        for (event, life) in lives {
+            let word = match life {
+                Life::Up => "up",
+                Life::Down => "down",
+                Life::Paused => "paused",
+            };
+            self.life.set(event, word);
+        }
+    }
+}
+
+fn memory_and_remark(memory: &Memory) -> (&str, String) {
+    match memory {
+        Memory::Whole(text) => (text, String::new()),
+        Memory::Cut(text) => (text, format!("Only the first {} bytes are shown.", thousands(MAX_TEXT_BYTES as u64))),
+        Memory::NoDebug(path) => {
+            let name = path.split('<').next().and_then(|path| path.rsplit("::").next()).unwrap_or(path);
+            ("", format!("To see it here, add Debug to the #[derive(…)] of {name}."))
+        }
+        Memory::Failed => ("", "Its Debug panics or fails here.".to_owned()),
+        Memory::Given => ("", "This node runs the course's code, not yours.".to_owned()),
+        Memory::Unrecorded => ("", "Not recorded at its last step: the run is too long for all of them.".to_owned()),
+    }
+}
+
+type Timers<'a> = BTreeMap<u32, (u64, &'a str)>;
+
+/// Takes a change; says whether it concerns timers.
+fn follow_timers<'a>(timers: &mut Timers<'a>, change: &'a Changed) -> bool {
+    match change {
+        Changed::TimerSet { timer: TimerId(id), words, due_us } => drop(timers.insert(*id, (*due_us, words))),
+        Changed::TimerEnded(TimerId(id)) => drop(timers.remove(id)),
+        Changed::Crashed { .. } => timers.clear(),
+        _ => return false,
+    }
+    true
+}
+
+fn timer_lines(timers: &Timers) -> String {
+    let mut out = String::new();
+    timers.iter().for_each(|(id, (due_us, words))| line(&mut out, [&id.to_string(), &due_us.to_string(), words]));
+    out
+}
+
+fn disk_lines(Followed { disk, lost, .. }: &Followed) -> String {
+    let mut out = String::new();
+    for (name, bytes) in disk.safe().named_values() {
+        line(&mut out, ["value", name, disks::words(bytes)]);
+    }
+    for log in disk.safe().log_names() {
+        for record in disk.safe().records(log) {
+            line(&mut out, record.as_ref().map_or(["torn", log, ""], |bytes| ["record", log, disks::words(bytes)]));
+        }
+    }
+    for (what, writes) in [("unsynced", disk.unsynced_writes()), ("lost", lost)] {
+        writes.iter().for_each(|write| line(&mut out, [what, write.name(), &disks::said(write)]));
+    }
+    out
+}
+
+fn line(out: &mut String, fields: [&str; 3]) {
+    for (field, end) in fields.into_iter().zip(['\t', '\t', '\n']) {
+        if field.contains('\t') || field.contains('\n') {
+            out.push_str(&field.replace(['\t', '\n'], " "));
+        } else {
+            out.push_str(field);
+        }
+        out.push(end);
+    }
+}

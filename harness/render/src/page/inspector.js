@@ -1,0 +1,346 @@
+// Shows what the nodes of a run hold at any of its events. A plain script, embedded with inspector.css by the page of a failure and by `play`.
+//
+//   const run = Inspector.load(json);      what `render::page::run_json` wrote, as text or parsed
+//
+//   run.lanes       the names of all lanes; a lane is its place in this list
+//   run.nodes       how many of them, from the left, are nodes; the others are clients. 0 in chapter 1
+//   run.events      [{ id, at_us, lane, kind, words, tone, state, message, step }]
+//                     lane: null for the world. kind: send, receive, lost, note, life or world. words: what happens, without the lane's name
+//                     tone: plain, good, fault or bad, of a note or the world. state: up, down or paused, of a life
+//                     message: the id of its message. step: the event that called the handler of which this one is a part
+//   run.first       the id of run.events[0]: 0, unless a page has only a part of a long run
+//   run.event(id)   the event with this id
+//   run.messages    [{ id, from, to, nth, label, sent, sent_us }]: nth counts on its link from 1; sent is an event
+//   run.at(id)      how things are after this event (-1: after the first boots, before any event): { nodes, messages }
+//     nodes[lane]     { name, life, memory, remark, disk, timers, prints }
+//       life            up, down or paused
+//       memory          the Debug of its state, or ""; remark says why it is missing or not whole
+//       disk            { values: [{ name, words }], logs: [{ name, records }], unsynced, lost }
+//                         values and logs are what is synced; a torn record is null
+//                         unsynced: the writes since then, in words; lost: those that a crash took, until the next boot
+//       timers          [{ id, words, due_us }], the next first
+//       prints          [{ event, at_us, text }], all so far
+//     messages        those under way, as in run.messages and with due_us and lost_us: when it arrives or is lost, else null
+//
+//   Inspector.draw(element, run, id)       fills the element with that, and marks what the event's step has changed
+//   Inspector.ms(at_us)                    a time as diagrams write it: "1,200.5"
+//
+// Whatever a learner's code says becomes text in the page and never markup.
+"use strict";
+
+const Inspector = (() => {
+  // A value of up to so many characters stands in one row.
+  const SHORT = 46;
+  // Of a list with more items than MANY, only the LAST ones are shown, and up to MANY that have changed.
+  const MANY = 6;
+  const LAST = 3;
+  // With more nodes than this, the one that acts comes first.
+  const FEW_NODES = 6;
+
+  // Reading a run.
+
+  // A text that changes, as `page/track.rs` keeps it. Gives the function that finds it for an event.
+  function track(changes) {
+    const texts = [""];
+    return (event) => {
+      const count = changes.findLastIndex(([at]) => at <= event) + 1;
+      while (texts.length <= count) texts.push(edited(texts.at(-1), changes[texts.length - 1][1]));
+      return texts[count];
+    };
+  }
+
+  function edited(old, edits) {
+    let [text, place] = ["", 0];
+    for (const edit of edits) {
+      if (typeof edit === "string") {
+        text += edit;
+      } else {
+        if (edit > 0) text += old.slice(place, place + edit);
+        place += Math.abs(edit);
+      }
+    }
+    return text;
+  }
+
+  const lines = (text) => text.split("\n").slice(0, -1).map((line) => line.split("\t"));
+
+  function diskOf(text) {
+    const disk = { values: [], logs: [], unsynced: [], lost: [] };
+    for (const [what, name, words] of lines(text)) {
+      if (what === "value") {
+        disk.values.push({ name, words });
+      } else if (what === "record" || what === "torn") {
+        if (disk.logs.at(-1)?.name !== name) disk.logs.push({ name, records: [] });
+        disk.logs.at(-1).records.push(what === "torn" ? null : words);
+      } else {
+        disk[what].push(words);
+      }
+    }
+    return disk;
+  }
+
+  function timersOf(text) {
+    const timers = lines(text).map(([id, due_us, words]) => ({ id: Number(id), due_us: Number(due_us), words }));
+    return timers.sort((one, other) => one.due_us - other.due_us);
+  }
+
+  function wordsOf({ kind, text }, message, lanes) {
+    if (kind === "send") return `sends ${message.label} to ${lanes[message.to]}`;
+    if (kind === "receive") return message ? `receives ${message.label} from ${lanes[message.from]}` : "receives a message";
+    if (kind === "lost") return `${message ? `${message.label} to ${lanes[message.to]}` : "a message"} never arrives: ${text}`;
+    return text;
+  }
+
+  function underWay(messages, event) {
+    const found = [];
+    for (const message of messages) {
+      if (message.sent > event) break;
+      const end = message.ends.find(([at]) => at > event);
+      if (end) {
+        const [, at_us, arrives] = end;
+        found.push({ ...message, due_us: arrives ? at_us : null, lost_us: arrives ? null : at_us });
+      } else if (message.ends.length === 0 || message.due_us.length > 0) {
+        found.push({ ...message, due_us: message.due_us[0] ?? null, lost_us: null });
+      }
+    }
+    return found;
+  }
+
+  function load(json) {
+    const { lanes, first, inspected, messages, prints, ...data } = typeof json === "string" ? JSON.parse(json) : json;
+    const byId = new Map(messages.map((message) => [message.id, message]));
+    const events = data.events.map((event, place) => ({
+      ...event,
+      id: first + place,
+      words: wordsOf(event, byId.get(event.message), lanes),
+    }));
+    const nodes = data.nodes.map((held, lane) => {
+      const [life, memory, remark, disk, timers] = [held.life, held.memory, held.remark, held.disk, held.timers].map(track);
+      const own = prints.filter((print) => print.node === lane);
+      return (event) => ({
+        name: lanes[lane],
+        life: life(event),
+        memory: memory(event),
+        remark: remark(event),
+        disk: diskOf(disk(event)),
+        timers: timersOf(timers(event)),
+        prints: own.filter((print) => print.event <= event),
+      });
+    });
+    return {
+      lanes,
+      first,
+      inspected,
+      events,
+      messages,
+      nodes: nodes.length,
+      hasDisks: data.nodes.some((held) => held.disk.length > 0),
+      event: (id) => events[id - first],
+      at(id) {
+        const event = Math.max(id, first - 1);
+        return { nodes: nodes.map((node) => node(event)), messages: underWay(messages, event) };
+      },
+    };
+  }
+
+  // Taking a Debug apart.
+
+  // `Name { a: 1 }`, `Name(1)`, `[1, 2]`, `{k: v}` or `{1, 2}` as { name, isList, items: Map }; null for anything else.
+  function parse(text) {
+    const [head, name, opener] = /^([\w:]*) ?([[({])/.exec(text) ?? [];
+    const pieces = head && piecesOf(text, head.length);
+    if (!pieces) return null;
+    const keyOf = ({ key, text }, place) => (opener === "{" ? (key ?? `\0${text}`) : String(place));
+    const valueOf = ({ key, text }) => (opener === "{" && key !== undefined ? text.slice(key.length + 2) : text);
+    const items = new Map(pieces.map((piece, place) => [keyOf(piece, place), valueOf(piece)]));
+    // A Debug that is written by hand may say one name twice.
+    return items.size === pieces.length ? { name, isList: name === "" && opener !== "(", items } : null;
+  }
+
+  // What stands between the commas of the bracket that opens before `from` and closes at the end, or is cut off there.
+  function piecesOf(text, from) {
+    const marks = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)'|[[\](){},]|: /g;
+    const pieces = [];
+    let [depth, begin, key] = [0, from, undefined];
+    const end = (at) => {
+      const piece = text.slice(begin, at).trim();
+      if (piece) pieces.push({ key, text: piece });
+      [begin, key] = [at + 1, undefined];
+    };
+    marks.lastIndex = from;
+    for (const { 0: mark, index } of text.matchAll(marks)) {
+      if ("[({".includes(mark)) depth += 1;
+      else if ("])}".includes(mark)) depth -= 1;
+      else if (depth === 0 && mark === ",") end(index);
+      else if (depth === 0 && mark === ": ") key ??= text.slice(begin, index).trimStart();
+      if (depth < 0) {
+        end(index);
+        return index === text.length - 1 ? pieces : null;
+      }
+    }
+    end(text.length);
+    return text.endsWith("…") ? pieces : null;
+  }
+
+  // Drawing.
+
+  function make(tag, classes, ...children) {
+    const element = document.createElement(tag);
+    if (classes) element.className = classes;
+    element.append(...children.filter((child) => child));
+    return element;
+  }
+
+  const ms = (at_us) => (Math.floor(at_us / 100) / 10).toLocaleString("en-US");
+  const count = (number, noun) => `${number.toLocaleString("en-US")} ${noun}${number === 1 ? "" : "s"}`;
+  const remark = (text) => make("p", "inspector-remark", text);
+  const section = (title, ...children) => make("section", "", make("h4", "", title), ...children);
+
+  // A name and its value, or the old and the new one side by side. Either is undefined where there is none.
+  function row(name, old, now) {
+    const value = old === now ? [now] : [old !== undefined && make("del", "", old), now !== undefined && make("ins", "", now)];
+    const classes = old === now ? "inspector-row" : "inspector-row inspector-changed";
+    // An item of a set is its own key, and has no name.
+    const isNamed = name !== "" && !name.startsWith("\0");
+    return make("div", classes, isNamed && make("span", "inspector-name", name), make("span", "inspector-value", ...value));
+  }
+
+  // A value in one row if it is short, else item by item. `view` says where it stands, and which long lists are open.
+  function value(view, name, old, now) {
+    const texts = [old, now].filter((text) => text !== undefined);
+    const parts = texts.some((text) => text.length > SHORT) ? texts.map(parse) : [null];
+    if (parts.includes(null) || parts[0].name !== parts.at(-1).name) return row(name, old, now);
+    const [before, after] = [old === undefined ? undefined : parts[0], now === undefined ? undefined : parts.at(-1)];
+    const title = (part) => part && (part.isList ? count(part.items.size, "item") : part.name || "(…)");
+    const rows = items(within(view, name), before?.items, after?.items, parts[0].isList);
+    return group(row(name, title(before), title(after)), rows);
+  }
+
+  const within = (view, name) => ({ ...view, path: `${view.path}/${name}` });
+  const group = (head, rows) => make("div", "inspector-group", head, make("div", "inspector-items", ...rows));
+
+  function items(view, before = new Map(), after = new Map(), isList = true) {
+    const keys = [...new Set([...before.keys(), ...after.keys()])];
+    const draw = (key) => value(view, key, before.get(key), after.get(key));
+    return isList ? few(view, keys, draw, (key) => before.get(key) !== after.get(key)) : keys.map(draw);
+  }
+
+  // Of a long list only what has changed and its end, with buttons for the rest.
+  function few(view, list, draw, hasChanged) {
+    if (list.length <= MANY) return list.map(draw);
+    const button = (words) => {
+      const element = make("button", "inspector-more", words);
+      Object.assign(element, { type: "button", onclick: () => view.toggle(view.path) });
+      element.dataset.path = view.path;
+      return element;
+    };
+    if (view.open.has(view.path)) return [button("show fewer"), ...list.map(draw)];
+    const rows = [];
+    let [hidden, hiddenChanges, changes] = [0, 0, 0];
+    list.forEach((item, place) => {
+      const isChanged = hasChanged(item);
+      if (place < list.length - LAST && !(isChanged && changes++ < MANY)) {
+        [hidden, hiddenChanges] = [hidden + 1, hiddenChanges + Number(isChanged)];
+        return;
+      }
+      if (hidden > 0) rows.push(button(`… ${hidden} more${hiddenChanges > 0 ? `, ${hiddenChanges} changed` : ""}`));
+      [hidden, hiddenChanges] = [0, 0];
+      rows.push(draw(item));
+    });
+    return rows;
+  }
+
+  function memory(view, before, now) {
+    if (now.life === "down") return section("memory", remark("None: the node is down."));
+    if (!now.memory) return section("memory", remark(now.remark || "No code of yours has run here."));
+    // After a boot all of it is new. Where the old one is not known, nothing is said to have changed.
+    const old = before.memory || (before.life === "down" ? undefined : now.memory);
+    const [was, is] = [old === undefined ? undefined : parse(old), parse(now.memory)];
+    const isByField = is && !is.isList && is.items.size > 0 && (was === undefined || was?.name === is.name);
+    const rows = isByField ? items(view, was?.items, is.items, false) : [value(view, "", old, now.memory)];
+    return section("memory", ...rows, now.remark && remark(now.remark));
+  }
+
+  function disk(view, before, now) {
+    const values = (disk) => new Map(disk.values.map(({ name, words }) => [name, words]));
+    const records = (disk, name) => {
+      const log = disk.logs.find((log) => log.name === name);
+      return new Map(log?.records.map((words, place) => [String(place), words ?? "torn: it can't be read"]));
+    };
+    const logs = [...new Set([...before.logs, ...now.logs].map((log) => log.name))].map((name) => {
+      const [was, is] = [records(before, name), records(now, name)];
+      return group(row(name, count(was.size, "record"), count(is.size, "record")), items(within(view, `log ${name}`), was, is));
+    });
+    const synced = [...items(view, values(before), values(now)), ...logs];
+    const writes = (title, classes, list) => {
+      const rows = few(within(view, title), list, (words) => row("", words, words), () => false);
+      return list.length > 0 && make("div", classes, section(title, ...rows));
+    };
+    return [
+      section("disk, synced", ...(synced.length > 0 ? synced : [remark("Nothing.")])),
+      writes("not synced: a crash may lose it", "inspector-unsynced", now.unsynced),
+      writes("lost in the crash", "inspector-lost", now.lost),
+    ];
+  }
+
+  function timers(view, before, now) {
+    const due = (timers) => new Map(timers.map(({ words, due_us }) => [words, `at ${ms(due_us)} ms`]));
+    const rows = items(view, due(before), due(now));
+    return rows.length > 0 && section("timers", ...rows);
+  }
+
+  function prints(view, before, now) {
+    const isNew = (place) => place >= before.length;
+    const draw = (place) => row(`${ms(now[place].at_us)} ms`, isNew(place) ? undefined : now[place].text, now[place].text);
+    return now.length > 0 && section("printed", ...few(view, [...now.keys()], draw, isNew));
+  }
+
+  function card(view, run, before, now) {
+    return make(
+      "article",
+      `inspector-node inspector-${now.life}`,
+      make("h3", "", now.name, now.life !== "up" && make("span", "inspector-life", now.life)),
+      memory(within(view, "memory"), before, now),
+      ...(run.hasDisks ? disk(within(view, "disk"), before.disk, now.disk) : []),
+      timers(within(view, "timers"), before.timers, now.timers),
+      prints(within(view, "prints"), before.prints, now.prints),
+    );
+  }
+
+  function network(view, run, messages, since) {
+    const isNew = (message) => message.sent >= since;
+    const draw = (message) => {
+      const { from, to, label, sent_us, due_us, lost_us } = message;
+      const end = due_us !== null ? `, due at ${ms(due_us)} ms` : lost_us !== null ? `, lost at ${ms(lost_us)} ms` : "";
+      const element = row(`${run.lanes[from]} → ${run.lanes[to]}`, isNew(message) ? undefined : label, label);
+      element.append(make("span", "inspector-times", `sent at ${ms(sent_us)} ms${end}`));
+      return element;
+    };
+    const rows = messages.length > 0 ? few(view, messages, draw, isNew) : [remark("None.")];
+    return make("article", "inspector-network", make("h3", "", "Messages under way"), ...rows);
+  }
+
+  // The long lists that are open in each element: they stay so from one event to the next.
+  const opened = new WeakMap();
+
+  function draw(element, run, id) {
+    if (!opened.has(element)) opened.set(element, new Set());
+    const open = opened.get(element);
+    const toggle = (path) => {
+      if (!open.delete(path)) open.add(path);
+      draw(element, run, id);
+      [...element.querySelectorAll("button")].find((button) => button.dataset.path === path)?.focus();
+    };
+    const view = { path: "", open, toggle };
+    const since = run.event(id)?.step ?? id;
+    const [before, now] = [run.at(since - 1), run.at(id)];
+    const cards = now.nodes.map((node, lane) => card(within(view, lane), run, before.nodes[lane], node));
+    const acting = run.event(since)?.lane;
+    cards[acting]?.classList.add("inspector-acting");
+    if (cards.length > FEW_NODES && cards[acting]) cards.unshift(...cards.splice(acting, 1));
+    element.classList.add("inspector");
+    element.replaceChildren(...cards, network(within(view, "network"), run, now.messages, since));
+  }
+
+  return { load, draw, ms };
+})();

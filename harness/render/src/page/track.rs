@@ -1,0 +1,148 @@
+//! A text that changes through a run, kept as its changes: a log of a thousand entries that grows by one costs that one.
+
+use serde::Serialize;
+
+/// What two texts must have in common before it is worth to keep it, in bytes.
+const COMMON: usize = 24;
+
+/// A step from one text to the next. Lengths are in units of UTF-16, as a browser counts.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+enum Edit {
+    /// So much of the old text is kept, or left out if the number is negative.
+    Old(i64),
+    /// This is put in.
+    New(String),
+}
+
+/// The events at which a text changes, each with the edits that make it of the one before. The first is made of an empty one.
+#[derive(Default, Serialize)]
+#[serde(transparent)]
+pub(super) struct Track {
+    changes: Vec<(i64, Vec<Edit>)>,
+    #[serde(skip)]
+    text: String,
+}
+
+impl Track {
+    /// From this event on, the text is this.
+    pub fn set(&mut self, event: i64, text: &str) {
+        if text != self.text {
+            let mut edits = Vec::new();
+            compare(&self.text, text, &mut edits);
+            self.changes.push((event, edits));
+            text.clone_into(&mut self.text);
+        }
+    }
+}
+
+/// Keeps the beginning and the end that both have. Between them, the middle of the old text is looked for in the new one, and if it
+/// is there, both halves are compared again. Not the fewest edits, but few, and quickly.
+fn compare(old: &str, new: &str, edits: &mut Vec<Edit>) {
+    let head = longest(old, new, |length| old.get(..length).is_some_and(|head| new.starts_with(head)));
+    let (kept, old, new) = (&old[..head], &old[head..], &new[head..]);
+    push(edits, units(kept));
+    let tail = longest(old, new, |length| old.get(old.len() - length..).is_some_and(|tail| new.ends_with(tail)));
+    let (kept, old, new) = (&old[old.len() - tail..], &old[..old.len() - tail], &new[..new.len() - tail]);
+    match middle(old, new) {
+        Some((in_old, in_new)) => {
+            compare(&old[..in_old], &new[..in_new], edits);
+            compare(&old[in_old..], &new[in_new..], edits);
+        }
+        None => {
+            push(edits, -units(old));
+            edits.extend((!new.is_empty()).then(|| Edit::New(new.to_owned())));
+        }
+    }
+    push(edits, units(kept));
+}
+
+/// A length for which `is_common` holds: the greatest, or one near it where characters have several bytes.
+fn longest(old: &str, new: &str, is_common: impl Fn(usize) -> bool) -> usize {
+    let (mut common, mut too_long) = (0, old.len().min(new.len()) + 1);
+    while too_long - common > 1 {
+        let between = common.midpoint(too_long);
+        // A character has up to four bytes, so one of these lengths ends with one.
+        match (between..too_long.min(between + 4)).find(|length| is_common(*length)) {
+            Some(length) => common = length,
+            None => too_long = between,
+        }
+    }
+    common
+}
+
+/// Where a piece from the middle of the old text stands in both. In lists much looks alike, so it is looked for only as far from its
+/// old place as the text has grown or shrunk.
+fn middle(old: &str, new: &str) -> Option<(usize, usize)> {
+    let boundary = |text: &str, from: usize| (from..=text.len()).find(|place| text.is_char_boundary(*place));
+    let in_old = boundary(old, old.len() / 2).filter(|_| old.len() >= 2 * COMMON)?;
+    let piece = &old[in_old..boundary(old, in_old + COMMON)?];
+    let from = boundary(new, in_old.saturating_sub(old.len().saturating_sub(new.len()) + COMMON / 2))?;
+    Some((in_old, from + new[from..].find(piece)?))
+}
+
+fn units(text: &str) -> i64 {
+    (if text.is_ascii() { text.len() } else { text.encode_utf16().count() }) as i64
+}
+
+fn push(edits: &mut Vec<Edit>, units: i64) {
+    match edits.last_mut() {
+        _ if units == 0 => {}
+        Some(Edit::Old(last)) if last.signum() == units.signum() => *last += units,
+        _ => edits.push(Edit::Old(units)),
+    }
+}
+
+/// The text of a track in JSON at an event, found as a page finds it.
+#[cfg(test)]
+pub(super) fn text_at(track: &serde_json::Value, event: i64) -> String {
+    let mut text: Vec<u16> = Vec::new();
+    for change in track.as_array().expect("a track").iter().filter(|change| change[0].as_i64() <= Some(event)) {
+        let mut old = std::mem::take(&mut text).into_iter();
+        for edit in change[1].as_array().expect("edits") {
+            match edit.as_i64() {
+                Some(kept @ 0..) => text.extend(old.by_ref().take(kept as usize)),
+                Some(left_out) => old.by_ref().take(-left_out as usize).for_each(drop),
+                None => text.extend(edit.as_str().expect("a text").encode_utf16()),
+            }
+        }
+    }
+    String::from_utf16(&text).expect("no character is cut in two")
+}
+
+#[cfg(test)]
+mod tests {
+    use rand::RngExt;
+
+    use super::*;
+
+    #[test]
+    fn every_text_is_found_again_from_the_edits() {
+        let random = &mut sim::Choice::new(1).stream("texts");
+        let (mut track, mut texts, mut letters) = (Track::default(), Vec::new(), Vec::new());
+        for event in 0..150 {
+            for _ in 0..random.random_range(0..4) {
+                let from = random.random_range(0..=letters.len());
+                let to = letters.len().min(from + random.random_range(0..20));
+                let new = (0..random.random_range(0..25))
+                    .map(|_| ['a', 'b', 'ä', 'ö', '…', '🦀'][random.random_range(0..6usize)]);
+                letters.splice(from..to, new.collect::<Vec<_>>());
+            }
+            texts.push(String::from_iter(&letters));
+            track.set(event, &texts[event as usize]);
+        }
+        let json = serde_json::to_value(&track).expect("plain data");
+        for event in (0..150).step_by(7) {
+            assert_eq!(text_at(&json, event), texts[event as usize]);
+        }
+    }
+
+    #[test]
+    fn a_long_list_between_two_changes_is_not_said_again() {
+        let state = |n: usize| format!("Node {{ term: {n}, log: {:?}, commit: {n} }}", vec![("term", 1); 500 + n]);
+        let mut track = Track::default();
+        (0..100).for_each(|n| track.set(n as i64, &state(n)));
+        let size_bytes = serde_json::to_string(&track).expect("plain data").len();
+        assert!(size_bytes < 3 * state(0).len(), "{size_bytes}");
+    }
+}

@@ -1,0 +1,121 @@
+//! The handler that runs on this thread, while somebody wants words for what it does.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::fmt;
+
+use super::{Words, look};
+use crate::digest::digest;
+use crate::disk::Write;
+use crate::node_id::NodeId;
+
+/// So much of what one handler prints is recorded.
+const MAX_PRINTED_BYTES: usize = 4_000;
+
+/// What a handler has done so far.
+pub(super) struct Handler {
+    node: NodeId,
+    at_us: u64,
+    is_inspected: bool,
+    /// Whether what was printed last did not end its line.
+    is_in_line: bool,
+    room_bytes: usize,
+    /// Lines, each with its time.
+    pub printed: Vec<(u64, String)>,
+    /// The values that it wrote, in words, by the digests of their writes.
+    pub written: BTreeMap<u64, String>,
+}
+
+thread_local! {
+    static HANDLER: RefCell<Option<Handler>> = const { RefCell::new(None) };
+    /// How long the words for a value may be. Zero while nobody wants any: all that a quiet run ever asks.
+    static VALUE_BYTES: Cell<usize> = const { Cell::new(0) };
+}
+
+/// A handler begins. If the one before it has not [ended](end), the two are one step.
+pub(super) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: usize) {
+    VALUE_BYTES.set(value_bytes);
+    let (printed, written, room_bytes) = (Vec::new(), BTreeMap::new(), MAX_PRINTED_BYTES);
+    let first = Handler { node, at_us, is_inspected, is_in_line: false, room_bytes, printed, written };
+    HANDLER.with_borrow_mut(|handler| handler.get_or_insert(first).at_us = at_us);
+}
+
+/// The handler has returned or panicked; gives its node, and what it did.
+pub(super) fn end() -> Option<(NodeId, Handler)> {
+    VALUE_BYTES.set(0);
+    let handler = HANDLER.take()?;
+    if handler.is_in_line {
+        println!();
+    }
+    Some((handler.node, handler))
+}
+
+/// Finds words for the value of a write, if somebody wants them. A disk has only bytes, and nobody else knows of which type.
+pub(crate) fn describe_write(write: &Write, value: &dyn Fn(&mut Words) -> fmt::Result) {
+    let room_bytes = VALUE_BYTES.get();
+    if room_bytes == 0 {
+        return;
+    }
+    let mut words = Words::new(room_bytes);
+    if look(|| value(&mut words)) == Some(Ok(())) || words.is_cut() {
+        HANDLER.with_borrow_mut(|handler| handler.as_mut().map(|it| it.written.insert(digest(write), words.finish())));
+    }
+}
+
+/// Where a print goes.
+#[derive(Clone, Copy, Debug)]
+pub enum Stream {
+    /// Standard output.
+    Out,
+    /// Standard error.
+    Error,
+}
+
+/// Prints `text` and then `end`. In a handler of an inspected run each line begins with the node and the time, and is recorded.
+pub fn print(stream: Stream, text: fmt::Arguments<'_>, end: &str) {
+    if HANDLER.with_borrow(|handler| handler.as_ref().is_some_and(|handler| handler.is_inspected)) {
+        // Before the handler is borrowed: what is formatted may print, too.
+        let text = format!("{text}{end}");
+        // All on one stream, or a line that is left open could not be ended.
+        return print!(
+            "{}",
+            HANDLER.with_borrow_mut(|handler| handler.as_mut().map(|it| it.hear(&text))).unwrap_or(text)
+        );
+    }
+    match stream {
+        Stream::Out => print!("{text}{end}"),
+        Stream::Error => eprint!("{text}{end}"),
+    }
+}
+
+impl Handler {
+    /// Records a print; gives it as the terminal shows it.
+    fn hear(&mut self, text: &str) -> String {
+        let mut shown = String::new();
+        for piece in text.split_inclusive('\n') {
+            if !self.is_in_line {
+                shown += &format!("{} at {}.{} ms: ", self.node, self.at_us / 1_000, self.at_us % 1_000 / 100);
+            }
+            shown += piece;
+            self.record(piece);
+            self.is_in_line = !piece.ends_with('\n');
+        }
+        shown
+    }
+
+    fn record(&mut self, piece: &str) {
+        if self.room_bytes == 0 {
+            return;
+        }
+        if !self.is_in_line {
+            self.printed.push((self.at_us, String::new()));
+        }
+        let mut words = Words::new(self.room_bytes - 1);
+        let _ = fmt::Write::write_str(&mut words, piece.trim_end_matches('\n'));
+        self.room_bytes = self.room_bytes.saturating_sub(piece.len());
+        self.printed.last_mut().expect("a line has begun").1 += &words.finish();
+        if self.room_bytes == 0 {
+            self.printed.push((self.at_us, format!("… (of one step, {MAX_PRINTED_BYTES} bytes are kept)")));
+        }
+    }
+}

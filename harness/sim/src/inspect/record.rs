@@ -1,0 +1,247 @@
+//! What is recorded of nodes beside the events of a trace, and the calls by which a world records it.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use super::{MAX_TEXT_BYTES, Memory, WANTED, handler, look};
+use crate::digest::digest;
+use crate::disk::{Damage, Write};
+use crate::host::{RawHost, TimerId};
+use crate::local::shortened;
+use crate::node_id::NodeId;
+use crate::trace::{Event, EventId, Kind, MessageId, Trace};
+
+/// So much of a value on a disk is recorded where memories are not.
+const SHORT_BYTES: usize = 160;
+
+/// After so much text in one run, memories and prints are no longer recorded.
+const MAX_RUN_BYTES: usize = 48_000_000;
+
+/// What became of the nodes of a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Inspection {
+    /// How many of the lanes, from the left, are nodes.
+    pub nodes: usize,
+    /// The events at which memories and prints are recorded. Nothing unless the run is inspected: then only disks are.
+    pub events: Option<Range<u32>>,
+    /// In the order in which they took place.
+    pub changes: Vec<Change>,
+    spent_bytes: usize,
+    /// Words for what the last handler wrote, by the digests of its writes.
+    written: BTreeMap<u64, String>,
+    /// The place among the changes of each node's last memory, since its last crash.
+    memories: BTreeMap<NodeId, usize>,
+}
+
+/// Something that takes place within a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Change {
+    /// The node's last event before it. Nothing in a first boot, which is no event.
+    pub after: Option<EventId>,
+    /// Where.
+    pub node: NodeId,
+    /// What.
+    pub what: Changed,
+}
+
+/// What may take place within a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Changed {
+    /// A handler has run. Its effects follow.
+    Stepped,
+    /// The handler has left another memory than it found.
+    Memory(Memory),
+    /// The handler has printed a line.
+    Printed {
+        /// When, in microseconds.
+        at_us: u64,
+        /// The line.
+        text: String,
+    },
+    /// Something is written. In place of the bytes of a value it has words for it, in UTF-8.
+    Wrote(Write),
+    /// All that was written is safe.
+    Synced,
+    /// Memory and timers are gone.
+    Crashed {
+        /// How many of the last writes are gone as well.
+        lost: usize,
+        /// Whether the first of them is left torn.
+        torn: bool,
+    },
+    /// A timer is started.
+    TimerSet {
+        /// Which.
+        timer: TimerId,
+        /// Its `Debug`.
+        words: String,
+        /// When it is to run out, in microseconds since the run began.
+        due_us: u64,
+    },
+    /// A timer has run out, or is stopped.
+    TimerEnded(TimerId),
+    /// A message of the node is on its way, once for each time that it is to arrive.
+    Due {
+        /// Which.
+        message: MessageId,
+        /// When it is to arrive, in microseconds since the run began.
+        at_us: u64,
+    },
+}
+
+impl Inspection {
+    /// An event is put in at this place, and those from there on move on by one.
+    pub(crate) fn make_room(&mut self, place: EventId) {
+        let anchors = self.changes.iter_mut().filter_map(|change| change.after.as_mut());
+        anchors.filter(|after| **after >= place).for_each(|after| after.0 += 1);
+    }
+}
+
+impl Trace {
+    /// Says that the first lanes are nodes. It is inspected if this is called [`during`](super::during) an inspection, and is not quiet.
+    pub fn of_nodes(mut self, nodes: usize) -> Self {
+        // One that has panicked may never have been ended.
+        handler::end();
+        let events = WANTED.get().filter(|_| !self.is_quiet()).map(|(from, until)| from..until);
+        self.inspection = Inspection { nodes, events, ..Inspection::default() };
+        self
+    }
+
+    /// Whether more than disks is recorded of the nodes.
+    #[inline]
+    pub fn is_inspected(&self) -> bool {
+        self.inspection.events.is_some()
+    }
+
+    /// A handler is about to run. Several that begin before one [`end_step`](Trace::end_step) are one step.
+    #[inline]
+    pub fn begin_step(&mut self, at_us: u64, node: NodeId) {
+        if !self.is_quiet() {
+            let value_bytes = if self.has_room() { MAX_TEXT_BYTES } else { SHORT_BYTES };
+            handler::begin(node, at_us, self.is_inspected(), value_bytes);
+        }
+    }
+
+    /// The handler has returned, and none of its effects has taken place yet.
+    #[inline]
+    pub fn end_step(&mut self, host: &dyn RawHost) {
+        if !self.is_quiet()
+            && let Some(node) = self.end_handler()
+        {
+            self.remember(node, if self.has_room() { host.describe_memory(node) } else { Memory::Unrecorded });
+        }
+    }
+
+    /// The run is over. If that is because a handler has panicked, what it printed is kept.
+    pub fn end_run(&mut self) {
+        self.end_handler();
+    }
+
+    /// A write takes place.
+    #[inline]
+    pub fn wrote(&mut self, node: NodeId, write: &Write) {
+        if !self.is_quiet() {
+            let write = self.in_words(write);
+            self.change(node, Changed::Wrote(write));
+        }
+    }
+
+    /// A sync takes place.
+    #[inline]
+    pub fn synced(&mut self, node: NodeId) {
+        if !self.is_quiet() {
+            self.change(node, Changed::Synced);
+        }
+    }
+
+    /// The node has crashed, and the event for that is recorded.
+    pub fn crashed(&mut self, node: NodeId, damage: &Damage) {
+        if !self.is_quiet() {
+            self.inspection.memories.remove(&node);
+            self.change(node, Changed::Crashed { lost: damage.lost.len(), torn: damage.torn });
+        }
+    }
+
+    /// A timer is started.
+    #[inline]
+    pub fn timer_set(&mut self, host: &dyn RawHost, node: NodeId, timer: TimerId, due_us: u64) {
+        if self.is_inspected() {
+            let words = look(|| host.describe_timer(node, timer)).map_or_else(|| "?".to_owned(), shortened);
+            // There are none for a timer that the same handler has stopped again.
+            if !words.is_empty() {
+                self.change(node, Changed::TimerSet { timer, words, due_us });
+            }
+        }
+    }
+
+    /// A timer has run out, or is stopped.
+    #[inline]
+    pub fn timer_ended(&mut self, node: NodeId, timer: TimerId) {
+        if self.is_inspected() {
+            self.change(node, Changed::TimerEnded(timer));
+        }
+    }
+
+    /// A message is to arrive at that time.
+    #[inline]
+    pub fn due(&mut self, from: NodeId, message: MessageId, at_us: u64) {
+        if self.is_inspected() {
+            self.change(from, Changed::Due { message, at_us });
+        }
+    }
+
+    fn has_room(&self) -> bool {
+        let Inspection { events, spent_bytes, .. } = &self.inspection;
+        events.as_ref().is_some_and(|events| events.contains(&self.len())) && *spent_bytes < MAX_RUN_BYTES
+    }
+
+    /// Gives the node of the handler, if there was one and the run is inspected.
+    fn end_handler(&mut self) -> Option<NodeId> {
+        let (node, handler) = handler::end()?;
+        self.inspection.written = handler.written;
+        self.inspection.events.as_ref()?;
+        self.change(node, Changed::Stepped);
+        for (at_us, text) in handler.printed {
+            if self.has_room() {
+                self.inspection.spent_bytes += text.len() + size_of::<Change>();
+                self.change(node, Changed::Printed { at_us, text });
+            }
+        }
+        Some(node)
+    }
+
+    fn remember(&mut self, node: NodeId, memory: Memory) {
+        let Inspection { changes, memories, spent_bytes, .. } = &mut self.inspection;
+        let size_bytes = if let Memory::Whole(text) | Memory::Cut(text) = &memory { text.len() } else { 0 };
+        let memory = Changed::Memory(memory);
+        if memories.get(&node).is_none_or(|last| changes[*last].what != memory) {
+            *spent_bytes += size_bytes;
+            memories.insert(node, changes.len());
+            self.change(node, memory);
+        }
+    }
+
+    /// Of a node in another process only the size of a value is known.
+    fn in_words(&mut self, write: &Write) -> Write {
+        let Inspection { written, spent_bytes, .. } = &mut self.inspection;
+        let mut words = |bytes: &[u8]| {
+            let size = || format!("<{} byte{}>", bytes.len(), if bytes.len() == 1 { "" } else { "s" });
+            let words = written.get(&digest(write)).cloned().unwrap_or_else(size);
+            *spent_bytes += words.len();
+            words.into_bytes()
+        };
+        match write {
+            Write::Put { name, bytes } => Write::Put { name: name.clone(), bytes: words(bytes) },
+            Write::Append { log, bytes } => Write::Append { log: log.clone(), bytes: words(bytes) },
+            Write::Keep { .. } | Write::Remove { .. } => write.clone(),
+        }
+    }
+
+    fn change(&mut self, node: NodeId, what: Changed) {
+        // A loss is told on the lane of the sender, but is not its doing.
+        let is_own =
+            |event: &Event| usize::from(event.lane.0) == node.index() && !matches!(event.kind, Kind::Lost { .. });
+        let after = self.events.iter().rposition(is_own).map(|place| EventId(place as u32));
+        self.inspection.changes.push(Change { after, node, what });
+    }
+}

@@ -1,0 +1,224 @@
+//! A value as text of a bounded length, written as a derived `Debug` would, from nothing but its `Serialize`.
+//!
+//! What is generic here is compiled with the learner's code at every save, so each such method only calls one that is not.
+
+use std::fmt::{self, Write as _};
+
+use serde::ser::{self, Serialize, Serializer};
+
+use crate::node_id::{self, NodeId};
+
+/// Text that refuses to grow beyond a bound, which ends whatever writes it.
+pub(crate) struct Words {
+    text: String,
+    room_bytes: usize,
+    is_cut: bool,
+    /// What closes each bracket that is open.
+    closers: Vec<&'static str>,
+    /// Whether nothing stands in the last of them yet.
+    is_first: bool,
+    /// Whether the next number is a [`NodeId`].
+    is_node: bool,
+}
+
+impl Words {
+    pub fn new(room_bytes: usize) -> Self {
+        Words { text: String::new(), room_bytes, is_cut: false, closers: Vec::new(), is_first: true, is_node: false }
+    }
+
+    pub fn is_cut(&self) -> bool {
+        self.is_cut
+    }
+
+    /// The text; it ends in `…` if there was more.
+    pub fn finish(self) -> String {
+        if self.is_cut { self.text + "…" } else { self.text }
+    }
+
+    fn plain(&mut self, value: &dyn fmt::Debug) -> fmt::Result {
+        write!(self, "{value:?}")
+    }
+
+    fn open(&mut self, name: &str, opener: &str, closer: &'static str) -> Result<&mut Self, fmt::Error> {
+        write!(self, "{name}{opener}")?;
+        self.closers.push(closer);
+        self.is_first = true;
+        Ok(self)
+    }
+
+    /// What stands before an item: a comma, and its name if it has one.
+    fn item(&mut self, name: &str) -> Result<&mut Self, fmt::Error> {
+        let comma = if std::mem::take(&mut self.is_first) { "" } else { ", " };
+        write!(self, "{comma}{name}{}", if name.is_empty() { "" } else { ": " })?;
+        Ok(self)
+    }
+
+    fn close(&mut self) -> fmt::Result {
+        self.is_first = false;
+        let closer = self.closers.pop().ok_or(fmt::Error)?;
+        self.write_str(closer)
+    }
+
+    fn open_newtype(&mut self, name: &str) -> Result<&mut Self, fmt::Error> {
+        self.is_node = name == node_id::SERDE_NAME;
+        if self.is_node { self.open("", "", "") } else { self.open(name, "(", ")") }
+    }
+}
+
+impl fmt::Write for Words {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        let fits = (0..=text.len().min(self.room_bytes)).rev().find(|end| text.is_char_boundary(*end)).unwrap_or(0);
+        self.text.push_str(&text[..fits]);
+        self.is_cut |= fits < text.len();
+        self.room_bytes = if self.is_cut { 0 } else { self.room_bytes - fits };
+        if self.is_cut { Err(fmt::Error) } else { Ok(()) }
+    }
+}
+
+macro_rules! plain {
+    ($($method:ident: $type:ty),+) => {$(
+        fn $method(self, value: $type) -> fmt::Result {
+            self.plain(&value)
+        }
+    )+};
+}
+
+impl Serializer for &mut Words {
+    type Ok = ();
+    type Error = fmt::Error;
+    type SerializeSeq = Self;
+    type SerializeTuple = Self;
+    type SerializeTupleStruct = Self;
+    type SerializeTupleVariant = Self;
+    type SerializeMap = Self;
+    type SerializeStruct = Self;
+    type SerializeStructVariant = Self;
+
+    plain!(serialize_i8: i8, serialize_i16: i16, serialize_i32: i32, serialize_i64: i64, serialize_i128: i128);
+    plain!(serialize_u8: u8, serialize_u32: u32, serialize_u64: u64, serialize_u128: u128);
+    plain!(serialize_bool: bool, serialize_f32: f32, serialize_f64: f64);
+    plain!(serialize_char: char, serialize_str: &str, serialize_bytes: &[u8]);
+
+    fn serialize_u16(self, value: u16) -> fmt::Result {
+        if std::mem::take(&mut self.is_node) { self.plain(&NodeId::new(value.into())) } else { self.plain(&value) }
+    }
+
+    fn serialize_none(self) -> fmt::Result {
+        self.write_str("None")
+    }
+
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> fmt::Result {
+        self.serialize_newtype_struct("Some", value)
+    }
+
+    fn serialize_unit(self) -> fmt::Result {
+        self.write_str("()")
+    }
+
+    fn serialize_unit_struct(self, name: &'static str) -> fmt::Result {
+        self.write_str(name)
+    }
+
+    fn serialize_unit_variant(self, _: &'static str, _: u32, variant: &'static str) -> fmt::Result {
+        self.write_str(variant)
+    }
+
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> fmt::Result {
+        value.serialize(self.open_newtype(name)?)?;
+        self.close()
+    }
+
+    fn serialize_newtype_variant<T: Serialize + ?Sized>(
+        self,
+        _: &'static str,
+        _: u32,
+        variant: &'static str,
+        value: &T,
+    ) -> fmt::Result {
+        self.serialize_newtype_struct(variant, value)
+    }
+
+    fn serialize_seq(self, _: Option<usize>) -> Result<Self, fmt::Error> {
+        self.open("", "[", "]")
+    }
+
+    fn serialize_tuple(self, _: usize) -> Result<Self, fmt::Error> {
+        self.open("", "(", ")")
+    }
+
+    fn serialize_tuple_struct(self, name: &'static str, _: usize) -> Result<Self, fmt::Error> {
+        self.open(name, "(", ")")
+    }
+
+    fn serialize_tuple_variant(
+        self,
+        _: &'static str,
+        _: u32,
+        name: &'static str,
+        _: usize,
+    ) -> Result<Self, fmt::Error> {
+        self.open(name, "(", ")")
+    }
+
+    fn serialize_map(self, _: Option<usize>) -> Result<Self, fmt::Error> {
+        self.open("", "{", "}")
+    }
+
+    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Self, fmt::Error> {
+        self.open(name, " { ", " }")
+    }
+
+    fn serialize_struct_variant(
+        self,
+        _: &'static str,
+        _: u32,
+        name: &'static str,
+        _: usize,
+    ) -> Result<Self, fmt::Error> {
+        self.open(name, " { ", " }")
+    }
+
+    /// As the format of the disk says, so that this is the value that was written.
+    fn is_human_readable(&self) -> bool {
+        false
+    }
+}
+
+macro_rules! compound {
+    ($($trait:ident::$method:ident($($name:ident)?)),+) => {$(
+        impl ser::$trait for &mut Words {
+            type Ok = ();
+            type Error = fmt::Error;
+
+            fn $method<T: Serialize + ?Sized>(&mut self, $($name: &'static str,)? value: &T) -> fmt::Result {
+                value.serialize(self.item([$($name,)? ""][0])?)
+            }
+
+            fn end(self) -> fmt::Result {
+                self.close()
+            }
+        }
+    )+};
+}
+
+compound!(SerializeSeq::serialize_element(), SerializeTuple::serialize_element());
+compound!(SerializeTupleStruct::serialize_field(), SerializeTupleVariant::serialize_field());
+compound!(SerializeStruct::serialize_field(name), SerializeStructVariant::serialize_field(name));
+
+impl ser::SerializeMap for &mut Words {
+    type Ok = ();
+    type Error = fmt::Error;
+
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> fmt::Result {
+        key.serialize(self.item("")?)
+    }
+
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> fmt::Result {
+        self.write_str(": ")?;
+        value.serialize(&mut **self)
+    }
+
+    fn end(self) -> fmt::Result {
+        self.close()
+    }
+}

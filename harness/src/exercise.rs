@@ -14,8 +14,9 @@ use explore::{
 use proptest::strategy::BoxedStrategy;
 use rand::SeedableRng;
 use report::{CheckResult, CheckStatus};
-use sim::{Choice, Random};
+use sim::{Choice, EventId, Random, Trace, inspect};
 
+use crate::remote;
 use crate::stage::Played;
 use crate::stories::Stories;
 use crate::tell::{self, Ran, Told};
@@ -298,8 +299,11 @@ impl Check {
         at: &mut dyn FnMut(Step),
     ) -> Told {
         match (self.run)(ask, at) {
-            Ok(ran) => {
+            Ok(mut ran) => {
                 at(Step::Drawing);
+                if stories.is_some() {
+                    self.inspect(exercise, &mut ran.finding, at);
+                }
                 let whole = matches!(ask, Ask::Replay(_));
                 let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole, stories };
                 let schedules = ran.schedules;
@@ -311,5 +315,31 @@ impl Check {
                 Told { result, note: None }
             }
         }
+    }
+
+    /// Plays a failure once more, for its page, and records what the nodes hold. The verdict stands whatever comes of that: if the run
+    /// goes another way, as with a `Debug` that changes something, the page does without.
+    fn inspect(&self, exercise: &Exercise, finding: &mut Finding, at: &mut dyn FnMut(Step)) {
+        let (focus, failure) = match finding {
+            Finding::Broken(breach, failure) => (breach.focus, failure),
+            Finding::Panicked(_, failure) => (None, failure),
+            _ => return,
+        };
+        // Of a node in another process there is no more to be had.
+        if failure.trace.inspection.nodes == 0 || remote::is_remote() {
+            return;
+        }
+        let (exercise, check, schedule) = (exercise.id.to_owned(), self.name.to_owned(), failure.schedule.clone());
+        let ask = Ask::Replay(Token { exercise, check, schedule });
+        // The time that it takes is ours.
+        let mut drawing = |step| [step, Step::Drawing].into_iter().for_each(&mut *at);
+        let again = inspect::near(focus.unwrap_or(EventId(failure.trace.len())), || (self.run)(&ask, &mut drawing));
+        let is_the_same = |trace: &Trace| trace.fingerprint() == failure.trace.fingerprint();
+        if let Ok(Ran { finding: Finding::Broken(_, again) | Finding::Panicked(_, again), .. }) = again
+            && is_the_same(&again.trace)
+        {
+            failure.trace = again.trace;
+        }
+        at(Step::Drawing);
     }
 }

@@ -1,5 +1,10 @@
 //! Chapter 3: messages, their delivery and their order.
 
+// `println!` and its like, so that a story knows which node has printed what, and when.
+#[allow(unused_imports)]
+#[macro_use]
+extern crate harness;
+
 // exercises: begin (`cargo xtask stubs` writes this list)
 #[cfg(feature = "exactly_once")]
 pub mod exactly_once;

@@ -6,4 +6,8 @@
 // Nobody reads the warnings about a mutant, and a submission's are not ours to show.
 #![allow(warnings)]
 
+// `println!` and its like, so that a story knows which node has printed what, and when.
+#[macro_use]
+extern crate harness;
+
 include!(concat!(env!("OUT_DIR"), "/guests.rs"));

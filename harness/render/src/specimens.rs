@@ -1,7 +1,11 @@
 //! Runs for tests to draw and to export.
 
 use rand::RngExt;
-use sim::{Choice, EventId, Lane, Life, MessageId, Tone, Trace};
+use sim::disk::Keep;
+use sim::{
+    Choice, Context, EventId, Fault, Lane, Life, Local, MessageId, NodeId, Process, Protocol, Setup, Tone, Trace, When,
+    World,
+};
 
 /// A cluster in which a leader sends heartbeats for long, crashes, is replaced, and comes back.
 pub(crate) fn cluster(nodes: u16) -> (Trace, EventId) {
@@ -91,4 +95,62 @@ pub(crate) fn random(seed: u64) -> Trace {
         }
     }
     trace
+}
+
+/// Tells the others of its vote before that is safe.
+#[derive(Clone, Debug, Hash)]
+struct Voter {
+    vote: Option<u64>,
+}
+
+impl Protocol for Voter {
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+    type View = ();
+    type Wire = ();
+}
+
+impl Process for Voter {
+    type Message = u64;
+    type Timer = &'static str;
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        Voter { vote: context.disk().read("vote") }
+    }
+
+    fn on_message(&mut self, _: NodeId, _: u64, _: &mut Context<'_, Self>) {}
+
+    fn on_timer(&mut self, _: &'static str, _: &mut Context<'_, Self>) {}
+
+    fn on_input(&mut self, vote: u64, context: &mut Context<'_, Self>) {
+        self.vote = Some(vote);
+        context.set_timer("again", 100);
+        context.disk().append("votes", &vote);
+        context.disk().write("vote", &vote);
+        context.broadcast(vote);
+        context.disk().sync();
+    }
+}
+
+/// n1 votes twice, and crashes before the second sync; its second message is still under way at the end.
+pub(crate) fn voting() -> Trace {
+    sim::show_memory_of!(Voter);
+    let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Choice::new(1), 2) };
+    let mut world = World::new(setup, Box::new(Local::<Voter, Voter>::new(vec![(); 2], |_| ())));
+    let (node, to) = (NodeId::new(0), NodeId::new(1));
+    world.inject(Fault::Crash {
+        node,
+        when: When::BeforeSync(2),
+        back_after_ms: Some(9),
+        keep: Keep::FirstThenTorn(0),
+    });
+    world.inject(Fault::Delay { from: node, to, nth: 2, by_ms: 1_000 });
+    world.input_at_ms(10, node, 1, None);
+    world.input_at_ms(30, node, 2, None);
+    world.run_until_ms(50);
+    world.take_trace()
 }

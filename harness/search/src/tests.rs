@@ -52,7 +52,7 @@ enum Message {
     ItIsMine,
 }
 
-#[derive(Clone, Hash)]
+#[derive(Clone, Debug, Hash)]
 struct Node {
     bug: Bug,
     vote: Option<NodeId>,
@@ -493,4 +493,33 @@ fn a_token_that_does_not_fit_is_refused() {
     for steps in ["", "x", "9q0g1r0", "0q9g1r0"] {
         assert!(look.replay(steps, &mut |_| {}).is_err(), "{steps}");
     }
+}
+
+#[test]
+fn a_run_that_is_found_knows_what_its_nodes_held() {
+    use sim::inspect::{self, Changed, Memory};
+
+    sim::show_memory_of!(Node);
+    let look = look(nodes, || small(Bug::VoteNotSynced, About::Crashes), OneHasIt::default);
+    let Finding::Broken(_, plain) = look.examine(false, &mut |_| {}).finding else { panic!("it is found") };
+    let Schedule::Spelled(steps) = &plain.schedule else { panic!("what is found is spelled out") };
+    let Ok(Finding::Broken(_, again)) = inspect::during(|| look.replay(steps, &mut |_| {})) else { panic!("again") };
+    assert_eq!(again.trace.events, plain.trace.events);
+    let changes = &again.trace.inspection.changes;
+    let crash = changes.iter().position(|change| change.what == Changed::Crashed { lost: 1, torn: false });
+    let (before, after) = changes.split_at(crash.expect("a vote is lost"));
+    let memories = |changes: &[inspect::Change]| -> Vec<String> {
+        let own = changes.iter().filter(|change| change.node == after[0].node);
+        own.filter_map(
+            |change| if let Changed::Memory(Memory::Whole(text)) = &change.what { Some(text.clone()) } else { None },
+        )
+        .collect()
+    };
+    assert!(memories(before).last().is_some_and(|memory| memory.contains("vote: Some(n1)")), "{changes:#?}");
+    assert!(memories(after)[0].contains("vote: None"), "{changes:#?}");
+    assert!(
+        before.iter().any(
+            |change| matches!(&change.what, Changed::Wrote(sim::disk::Write::Put { bytes, .. }) if bytes == b"n1")
+        )
+    );
 }

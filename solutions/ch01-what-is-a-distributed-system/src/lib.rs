@@ -1,5 +1,10 @@
 //! Chapter 1: what is a distributed system?
 
+// `println!` and its like, so that a story knows which node has printed what, and when.
+#[allow(unused_imports)]
+#[macro_use]
+extern crate harness;
+
 // exercises: begin (`cargo xtask stubs` writes this list)
 #[cfg(feature = "chatty_reads")]
 pub mod chatty_reads;

@@ -114,6 +114,10 @@ impl<S: SnapshotIsolation> Process for Shard<S> {
     fn on_input(&mut self, nothing: Infallible, _: &mut Context<'_, Self>) {
         match nothing {}
     }
+
+    fn show_state_parts(&self, show: &mut dyn FnMut(&dyn std::any::Any)) {
+        show(&self.0);
+    }
 }
 
 /// `read x at t7`.

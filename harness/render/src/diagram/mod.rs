@@ -29,7 +29,8 @@
 //!
 //! With a [focus](View::focus) only what led there is shown (`cut.rs`), and where that is more than a screenful, what
 //! repeats is told in short (`fold.rs`). Where labels don't fit between the lifelines,
-//! because there are many lanes or few columns, they move to a column of their own at the right (`layout.rs`).
+//! because there are many lanes or few columns, they move to a column of their own at the right (`layout.rs`). Where nodes crash, it says
+//! what they wrote, synced and found again (`writes.rs`).
 //!
 //! Every character counts as one column wide. Labels and notes are written by the worlds of this course, in words that
 //! hold to that; an East Asian or an emoji character would shift the rest of its row.
@@ -44,6 +45,7 @@ mod rows;
 #[cfg(test)]
 mod tests;
 mod view;
+mod writes;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -69,6 +71,13 @@ const MANY_LANES: usize = 7;
 ///
 /// If an event names a lane, or the focus an event, that the trace doesn't have.
 pub fn diagram(trace: &Trace, view: &View) -> Text {
+    match writes::remarked(trace, view) {
+        Some((trace, view)) => drawn(&trace, &view),
+        None => drawn(trace, view),
+    }
+}
+
+fn drawn(trace: &Trace, view: &View) -> Text {
     let mut text = Text::default();
     if trace.events.is_empty() {
         return text;

@@ -3,13 +3,16 @@
 //! Every event is a group of its own with a title, which is what one reads when the pointer rests on it: the whole text,
 //! also where the drawing has room for a part of it only.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use sim::{EventId, Kind, Lane, Life, MessageId, Tone};
+use sim::trace::Event;
+use sim::{EventId, Kind, Lane, Life, Tone};
 
+use super::Story;
+use super::arrows::{Arrow, End, Way, arrows};
 use super::html::escape;
-use super::labels::{Area, Taken};
+use super::labels::{Strip, Taken};
 use super::place::{GUTTER, LINE, Places, Shown, chars, px};
 use crate::canvas::cut;
 use crate::explain::ms_of_us;
@@ -19,32 +22,39 @@ use crate::run::Run;
 /// A title says no more than this of a text.
 const TITLE: usize = 240;
 
-/// How a message ended.
-#[derive(Clone, Copy)]
-enum End {
-    Arrived(EventId),
-    Lost(EventId),
-    Never,
-}
-
 /// The names of the lanes, then the run.
-pub(super) fn svg(run: &Run, places: &Places, shown: &[Shown], focus: Option<EventId>, id: &str) -> String {
-    let mut drawing = Drawing { run, places, focus, id, ends: ends(run), taken: Taken::default(), out: String::new() };
+pub(super) fn svg(run: &Run, places: &Places, shown: &[Shown], story: &Story, id: &str) -> String {
+    let mut drawing = Drawing { run, places, focus: story.focus, id, taken: Taken::default(), out: String::new() };
     let (width, height) = (places.width, places.height);
-    let names = names(run, places);
+    let (names, stops) = (names(run, places), stops(places, shown));
     let _ = write!(
         drawing.out,
-        "<svg class=\"names\" width=\"{width}\" height=\"34\">{names}</svg>\n<svg width=\"{width}\" height=\"{height}\" role=\"img\" aria-label=\"space-time diagram\">\n"
+        "<svg class=\"names\" width=\"{width}\" height=\"34\">{names}</svg>\n<svg width=\"{width}\" height=\"{height}\" \
+         role=\"img\" aria-label=\"space-time diagram\" data-places=\"{stops}\">\n"
     );
     drawing.ground(shown);
     for one in shown {
         drawing.keep_room_for_text(one);
     }
+    let decide: Vec<EventId> = story.focus.iter().chain(story.because).copied().collect();
+    let arrows = arrows(run, places, shown, &decide, &mut drawing.taken);
     for one in shown {
-        drawing.event(one);
+        drawing.event(one, arrows.get(&one.id).map_or(&[], Vec::as_slice));
     }
-    drawing.out.push_str("</svg>\n");
+    let _ = writeln!(
+        drawing.out,
+        "<g class=\"cursor\"><path d=\"M-{width} 0H-9M9 0H{width}\"/><circle r=\"9\"/></g></svg>"
+    );
     drawing.out
+}
+
+/// Where each event stands, for the slider: its number, then x and y.
+fn stops(places: &Places, shown: &[Shown]) -> String {
+    let stop = |one: &Shown| {
+        let x = if one.event.lane == Lane::WORLD { GUTTER } else { places.x(one.event.lane) };
+        format!("{} {x} {}", one.id.0, places.y[&one.id])
+    };
+    shown.iter().map(stop).collect::<Vec<_>>().join(",")
 }
 
 fn names(run: &Run, places: &Places) -> String {
@@ -57,26 +67,12 @@ fn names(run: &Run, places: &Places) -> String {
     out
 }
 
-/// How each message ended; one that arrived more than once has as many ends.
-fn ends(run: &Run) -> BTreeMap<MessageId, Vec<End>> {
-    let mut ends: BTreeMap<MessageId, Vec<End>> = BTreeMap::new();
-    for (id, event) in crate::run::numbered(run.trace) {
-        match &event.kind {
-            Kind::Receive { message } => ends.entry(*message).or_default().push(End::Arrived(id)),
-            Kind::Lost { message, .. } => ends.entry(*message).or_default().push(End::Lost(id)),
-            _ => {}
-        }
-    }
-    ends
-}
-
 struct Drawing<'a> {
     run: &'a Run<'a>,
     places: &'a Places,
     focus: Option<EventId>,
     /// Tells the views of a page apart.
     id: &'a str,
-    ends: BTreeMap<MessageId, Vec<End>>,
     taken: Taken,
     out: String,
 }
@@ -115,7 +111,7 @@ impl Drawing<'_> {
                 left + 10,
                 escape(&gap.said)
             );
-            self.taken.mark(Area(left + 10, y - 11, left + 10 + px(&gap.said), y + 4));
+            self.taken.mark(Strip::text(left + 10, y - 4, px(&gap.said)));
         }
     }
 
@@ -191,18 +187,18 @@ impl Drawing<'_> {
             Kind::Note { text, .. } | Kind::Life { text, .. } => {
                 let x = self.places.x(one.event.lane) + 10;
                 for (line, text) in (0..).zip(self.places.lines(text)) {
-                    self.taken.mark(Area(x, y + line * LINE - 8, x + px(&text), y + line * LINE + 7));
+                    self.taken.mark(Strip::text(x, y + line * LINE, px(&text)));
                 }
             }
-            Kind::World { .. } => self.taken.mark(Area(0, y - 9, self.places.width, y + 8)),
+            Kind::World { .. } => self.taken.mark(Strip::text(0, y, self.places.width)),
             _ => {}
         }
     }
 
-    fn event(&mut self, one: &Shown) {
+    fn event(&mut self, one: &Shown, arrows: &[Arrow]) {
         let y = self.places.y[&one.id];
         match &one.event.kind {
-            Kind::Send { message, to, label } => self.messages(one, y, *message, *to, label),
+            Kind::Send { .. } => arrows.iter().for_each(|arrow| self.message(one, arrow)),
             // Drawn with its sending, unless that is not there.
             Kind::Receive { message } | Kind::Lost { message, .. } => {
                 if let Some(sending) = self.run.sending(*message)
@@ -280,47 +276,32 @@ impl Drawing<'_> {
         );
     }
 
-    /// A message, with all of its ends that are shown.
-    fn messages(&mut self, one: &Shown, y: i32, message: MessageId, to: Lane, label: &str) {
-        let ends = self.ends.get(&message).cloned().unwrap_or_else(|| vec![End::Never]);
-        for (nth, end) in ends.into_iter().enumerate() {
-            let label = if nth == 0 { label.to_owned() } else { format!("{label} again") };
-            self.message(one, y, to, &label, end);
+    /// A message, up to one of its ends.
+    fn message(&mut self, one: &Shown, arrow: &Arrow) {
+        let end = arrow.way.end.event();
+        let then = match end.map(|id| &self.run.trace.events[id.0 as usize]) {
+            Some(Event { at_us, kind: Kind::Lost { why, .. }, .. }) => {
+                format!("never arrives: {why} ({} ms)", ms_of_us(*at_us))
+            }
+            Some(event) => format!("arrives at {} ms", ms_of_us(event.at_us)),
+            None => "still under way when the run ends".to_owned(),
+        };
+        let tone = if matches!(arrow.way.end, End::Lost(_)) { Tone::Fault } else { Tone::Plain };
+        self.open(one, end.as_slice(), tone, &format!("{}; {then}", self.title(one)));
+        self.way(&arrow.way);
+        if let Some(label) = &arrow.label {
+            let (x, y, degrees) = label.place();
+            let class = if arrow.is_decisive { "c decisive" } else { "c" };
+            let _ = write!(
+                self.out,
+                "<text class=\"{class}\" y=\"4\" transform=\"translate({x:.0} {y:.1})rotate({degrees:.1})\">{}</text>",
+                escape(&label.words)
+            );
         }
-    }
-
-    fn message(&mut self, one: &Shown, y: i32, to: Lane, label: &str, end: End) {
-        let from_x = self.places.x(one.event.lane);
-        let id = match end {
-            End::Arrived(id) | End::Lost(id) => Some(id),
-            End::Never => None,
-        };
-        let end_y = id.and_then(|id| self.places.y.get(&id).copied());
-        let ending = id.map(|id| &self.run.trace.events[id.0 as usize]);
-        let then = match (end, ending) {
-            (End::Arrived(_), Some(event)) => format!("arrives at {} ms", ms_of_us(event.at_us)),
-            (End::Lost(_), Some(event)) => match &event.kind {
-                Kind::Lost { why, .. } => format!("never arrives: {why} ({} ms)", ms_of_us(event.at_us)),
-                _ => String::new(),
-            },
-            _ => "still under way when the run ends".to_owned(),
-        };
-        let is_loss = matches!(end, End::Lost(_));
-        let tone = if is_loss { Tone::Fault } else { Tone::Plain };
-        self.open(one, &id.into_iter().collect::<Vec<_>>(), tone, &format!("{}; {then}", self.title(one)));
-        let why = match ending.map(|event| &event.kind) {
-            Some(Kind::Lost { why, .. }) => format!("{label} ✕ {why}"),
-            _ => label.to_owned(),
-        };
-        // Whoever it arrives at is not always whom it was sent to.
-        let to = ending.filter(|_| !is_loss).map_or(to, |event| event.lane);
-        let to_x = self.places.lanes.iter().find(|(lane, _)| *lane == to).map(|(_, x)| *x);
-        let way = Way::of((from_x, y), to_x.zip(end_y), to_x, end, self.places);
-        self.way(&way, &why);
         self.out.push_str("</g>\n");
     }
 
-    fn way(&mut self, way: &Way, label: &str) {
+    fn way(&mut self, way: &Way) {
         let ((x, y), (end_x, end_y)) = (way.from, way.to);
         if way.is_loop() {
             let _ = write!(self.out, "<path class=\"a\" d=\"M{x} {y}c26 0 26 {h} 4 {h}\"/>", h = (end_y - y).max(8));
@@ -340,45 +321,6 @@ impl Drawing<'_> {
                 _ => {}
             }
         }
-        if let Some(Label { at: (x, y), along, words }) = self.room_for(way, &one_line(label)) {
-            let turn = if along == 0 { String::new() } else { format!(" transform=\"rotate({along} {x} {y})\"") };
-            let middle = if way.is_loop() { "" } else { " class=\"c\"" };
-            let _ = write!(self.out, "<text{middle} x=\"{x}\" y=\"{y}\"{turn}>{}</text>", escape(&words));
-        }
-    }
-
-    /// A place for a label along a message, near its sender if possible.
-    fn room_for(&mut self, way: &Way, label: &str) -> Option<Label> {
-        let ((x, y), (end_x, end_y)) = (way.from, way.to);
-        let pitch = self.places.pitch;
-        let reach = (end_x - x).abs();
-        // A message that goes far has room for more than the gap beside its sender.
-        let room = if way.is_whole { reach.clamp(pitch, pitch * 5 / 2) } else { pitch };
-        let words = cut(label, chars(room - 20).max(6));
-        let width = px(&words);
-        if way.is_loop() {
-            let at = (x + 26, y + 6);
-            let free = self.taken.take(Area(at.0, at.1 - 12, at.0 + width, at.1 + 3));
-            return free.then_some(Label { at, along: 0, words });
-        }
-        let sign = (end_x - x).signum();
-        let along = way.degrees();
-        // In the middle of each gap that it crosses, above the line and then below it.
-        let gaps = ((reach + pitch - 1) / pitch).clamp(1, 6);
-        for gap in 0..gaps {
-            let whole = (gap * pitch + (width + 20).max(pitch) / 2).min(reach - width / 2);
-            let middle = x + sign * if way.is_whole { whole } else { (10 + width / 2).max(reach / 2) };
-            let on_line = y + (end_y - y) * (middle - x).abs() / reach.max(1);
-            let slant = (end_y - y).abs() * width / reach.max(1) / 2;
-            for offset in [-5, 14] {
-                let base = on_line + offset;
-                let half = width / 2 + 2;
-                if self.taken.take(Area(middle - half, base - 10 - slant, middle + half, base + 3 + slant)) {
-                    return Some(Label { at: (middle, base), along, words });
-                }
-            }
-        }
-        None
     }
 
     /// The end of a message whose sending is not shown.
@@ -389,58 +331,11 @@ impl Drawing<'_> {
             let _ = write!(self.out, "<path class=\"u\" d=\"M{} {}L{x} {y}\"/>", x + 40, y - 10);
             arrow_head(&mut self.out, (x + 40, y - 10), (x, y));
             let label = cut(&one_line(label), chars(self.places.pitch - 52).max(4));
-            if self.taken.take(Area(x + 44, y - 18, x + 44 + px(&label), y - 4)) {
+            if self.taken.take(Strip::text(x + 44, y - 10, px(&label))) {
                 let _ = write!(self.out, "<text x=\"{}\" y=\"{}\">{}</text>", x + 44, y - 6, escape(&label));
             }
         }
         self.out.push_str("</g>\n");
-    }
-}
-
-/// A label that has found its place.
-struct Label {
-    /// The middle of its base, or the beginning of a loop's.
-    at: (i32, i32),
-    /// By how many degrees it is turned.
-    along: i32,
-    words: String,
-}
-
-/// The line of a message.
-struct Way {
-    from: (i32, i32),
-    to: (i32, i32),
-    end: End,
-    /// Whether it reaches from its sender to its receiver.
-    is_whole: bool,
-}
-
-impl Way {
-    fn of((x, y): (i32, i32), end_at: Option<(i32, i32)>, to_x: Option<i32>, end: End, places: &Places) -> Way {
-        let right_most = places.lanes.last().map_or(x, |(_, x)| *x);
-        let to_x = to_x.unwrap_or(if x < right_most { x + places.pitch } else { x - places.pitch });
-        let sign = (to_x - x).signum();
-        let stub = |part: i32, end_y: i32| (x + sign * places.pitch * part / 100, end_y);
-        let (to, is_whole) = match (end, end_at) {
-            (End::Arrived(_), Some(at)) => (at, true),
-            // Lost at once, or after having been on its way for a while.
-            (End::Lost(_), Some((_, end_y))) if end_y > y + 24 => ((to_x - sign * 16, end_y), true),
-            (End::Lost(_), _) => (stub(46, y + 9), false),
-            (End::Arrived(_) | End::Never, _) => (stub(40, y + 8), false),
-        };
-        Way { from: (x, y), to, end, is_whole }
-    }
-
-    /// Whether it stays on its lane.
-    fn is_loop(&self) -> bool {
-        self.from.0 == self.to.0
-    }
-
-    /// How it slants, as far as words can follow.
-    fn degrees(&self) -> i32 {
-        let (dx, dy) = (f64::from(self.to.0 - self.from.0), f64::from(self.to.1 - self.from.1));
-        let degrees = (dy * dx.signum()).atan2(dx.abs()).to_degrees().round();
-        if degrees.abs() > 35.0 { 0 } else { degrees as i32 }
     }
 }
 

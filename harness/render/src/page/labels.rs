@@ -1,46 +1,158 @@
-//! Labels that do not lie on top of one another.
+//! Labels that lie neither on one another nor across an arrow.
 
 use std::collections::BTreeMap;
 
-/// How high a band of the paper is in which areas are looked up together.
-const BAND: i32 = 64;
+use super::arrows::Way;
+use super::place::{GUTTER, Places, chars, px};
+use crate::canvas::cut;
 
-/// A part of the paper: left, top, right, bottom.
-#[derive(Clone, Copy)]
-pub(super) struct Area(pub i32, pub i32, pub i32, pub i32);
+/// How high a band of the paper is in which strips are looked up together.
+const BAND: f64 = 64.0;
+/// Half of the height of a line of text.
+const HALF_TEXT: f64 = 6.0;
+/// Words follow an arrow that is no steeper than this: 35 degrees.
+const STEEPEST: f64 = 0.7;
+/// So many places along an arrow are tried, on each side of it.
+const TRIES: i32 = 10;
+
+/// A part of the paper around a straight line: an arrow, or a text, level or slanted.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Strip {
+    left: f64,
+    right: f64,
+    /// The height of the line at the left end.
+    y: f64,
+    slope: f64,
+    /// How far it reaches above the line, and below.
+    half: f64,
+}
+
+impl Strip {
+    /// A line from one point to another.
+    pub fn line(from: (i32, i32), to: (i32, i32)) -> Self {
+        let ((left, y), (right, end_y)) = if from.0 <= to.0 { (from, to) } else { (to, from) };
+        let slope = f64::from(end_y - y) / f64::from((right - left).max(1));
+        Strip { left: left.into(), right: right.into(), y: y.into(), slope, half: 1.0 }
+    }
+
+    /// A level text that begins at `x`, with its middle at `y`.
+    pub fn text(x: i32, y: i32, width: i32) -> Self {
+        Strip { left: x.into(), right: (x + width).into(), y: y.into(), slope: 0.0, half: HALF_TEXT }
+    }
+
+    fn y_at(&self, x: f64) -> f64 {
+        self.y + self.slope * (x - self.left)
+    }
+
+    pub fn meets(&self, other: &Strip) -> bool {
+        let (left, right) = (self.left.max(other.left), self.right.min(other.right));
+        if left >= right {
+            return false;
+        }
+        let (one, two) = (self.y_at(left) - other.y_at(left), self.y_at(right) - other.y_at(right));
+        one.min(two) < self.half + other.half && one.max(two) > -self.half - other.half
+    }
+
+    fn bands(&self) -> std::ops::RangeInclusive<i32> {
+        let (top, bottom) = (self.y.min(self.y_at(self.right)), self.y.max(self.y_at(self.right)));
+        ((top - self.half) / BAND).floor() as i32..=((bottom + self.half) / BAND).floor() as i32
+    }
+}
+
+/// A label that has found its place.
+pub(super) struct Label {
+    pub strip: Strip,
+    pub words: String,
+}
+
+impl Label {
+    /// Its middle, and by how many degrees it is turned around that.
+    pub fn place(&self) -> (f64, f64, f64) {
+        let x = self.strip.left.midpoint(self.strip.right);
+        (x, self.strip.y_at(x), self.strip.slope.atan().to_degrees())
+    }
+}
 
 /// The places that are taken.
 #[derive(Default)]
 pub(super) struct Taken {
-    bands: BTreeMap<i32, Vec<Area>>,
+    bands: BTreeMap<i32, Vec<Strip>>,
 }
 
 impl Taken {
     /// Takes a place if it is free.
-    pub fn take(&mut self, place: Area) -> bool {
-        let free = self.is_free(place);
-        if free {
+    pub fn take(&mut self, place: Strip) -> bool {
+        let is_free = self.in_the_way(place).next().is_none();
+        if is_free {
             self.mark(place);
         }
-        free
+        is_free
     }
 
     /// Takes a place, free or not.
-    pub fn mark(&mut self, place: Area) {
-        for band in bands(place) {
+    pub fn mark(&mut self, place: Strip) {
+        for band in place.bands() {
             self.bands.entry(band).or_default().push(place);
         }
     }
 
-    fn is_free(&self, Area(left, top, right, bottom): Area) -> bool {
-        let apart = |other: &Area| right <= other.0 || other.2 <= left || bottom <= other.1 || other.3 <= top;
-        bands(Area(left, top, right, bottom))
-            .all(|band| self.bands.get(&band).is_none_or(|areas| areas.iter().all(apart)))
+    fn in_the_way(&self, place: Strip) -> impl Iterator<Item = &Strip> {
+        self.bands.range(place.bands()).flat_map(|(_, strips)| strips).filter(move |other| other.meets(&place))
+    }
+
+    /// A free place beside an arrow, for as much of `text` as has one. A label that `is_decisive` is not cut for that, and gets the place
+    /// where least is in its way.
+    pub fn label(&mut self, way: &Way, text: &str, is_decisive: bool, places: &Places) -> Option<Label> {
+        // A message that goes far has room for more than the gap beside its sender.
+        let room = (way.to.0 - way.from.0).abs().clamp(places.pitch, places.pitch * 5 / 2);
+        let whole = cut(text, chars(room - 20).max(6));
+        let is_on_paper =
+            |strip: &Strip| strip.left >= f64::from(GUTTER) && strip.right <= f64::from(places.width) && strip.y > 0.0;
+        if is_decisive {
+            let strips = beside(way, px(&whole)).into_iter();
+            let strip = strips.min_by_key(|strip| (!is_on_paper(strip), self.in_the_way(*strip).count()))?;
+            self.mark(strip);
+            return Some(Label { strip, words: whole });
+        }
+        let length = whole.chars().count();
+        let name = text.chars().take_while(|letter| letter.is_alphanumeric()).count() + 1;
+        let mut lengths = vec![length, (length * 2 / 3).max(name).min(length), name.max(4).min(length)];
+        lengths.dedup();
+        lengths.into_iter().map(|length| cut(&whole, length)).find_map(|words| {
+            let strip = beside(way, px(&words)).into_iter().filter(is_on_paper).find(|strip| self.take(*strip))?;
+            Some(Label { strip, words })
+        })
     }
 }
 
-fn bands(Area(_, top, _, bottom): Area) -> std::ops::RangeInclusive<i32> {
-    top.div_euclid(BAND)..=bottom.div_euclid(BAND)
+/// The places that a text of this width may have beside an arrow, those near the sender first.
+fn beside(way: &Way, width: i32) -> Vec<Strip> {
+    let ((x, y), (end_x, end_y)) = (way.from, way.to);
+    if way.is_loop() {
+        return vec![Strip::text(x + 26, y + 4, width), Strip::text(x - 8 - width, y + 4, width)];
+    }
+    let line = Strip::line(way.from, way.to);
+    if line.slope.abs() > STEEPEST {
+        let point = |place: i32| (x + (end_x - x) * place / (TRIES + 1), y + (end_y - y) * place / (TRIES + 1));
+        let sides = |(x, y): (i32, i32)| [Strip::text(x + 12, y, width), Strip::text(x - 12 - width, y, width)];
+        return (1..=TRIES).map(point).flat_map(sides).collect();
+    }
+    let stretch = line.slope.hypot(1.0);
+    let (across, half) = (f64::from(width) / stretch, HALF_TEXT * stretch);
+    let spare = (line.right - line.left - across - 24.0).max(0.0);
+    let tries = ((spare / 12.0) as i32 + 1).min(TRIES);
+    let sides = |place: i32| {
+        let from_sender = 10.0 + spare * f64::from(place) / f64::from((tries - 1).max(1));
+        let left = if end_x > x { line.left + from_sender } else { line.right - from_sender - across };
+        [-half - 2.0, half + 2.0].map(|off| Strip {
+            left,
+            right: left + across,
+            y: line.y_at(left) + off,
+            half,
+            ..line
+        })
+    };
+    (0..tries).flat_map(sides).collect()
 }
 
 #[cfg(test)]
@@ -50,10 +162,18 @@ mod tests {
     #[test]
     fn a_place_is_taken_once() {
         let mut taken = Taken::default();
-        assert!(taken.take(Area(0, 0, 10, 10)));
-        assert!(!taken.take(Area(9, 9, 20, 20)));
-        assert!(taken.take(Area(10, 0, 20, 10)), "touching is no overlap");
-        assert!(taken.take(Area(0, 60, 10, 70)));
-        assert!(!taken.take(Area(0, 69, 10, 200)), "also where a band of the paper ends in between");
+        assert!(taken.take(Strip::text(0, 6, 10)));
+        assert!(!taken.take(Strip::text(9, 17, 10)));
+        assert!(taken.take(Strip::text(10, 6, 10)), "touching is no overlap");
+        assert!(taken.take(Strip::text(0, 57, 10)));
+        assert!(!taken.take(Strip::text(0, 68, 10)), "also where a band of the paper ends in between");
+    }
+
+    #[test]
+    fn a_slanted_line_takes_what_it_crosses_and_not_the_box_around_it() {
+        let mut taken = Taken::default();
+        taken.mark(Strip::line((400, 200), (0, 0)));
+        assert!(!taken.take(Strip::text(150, 100, 100)));
+        assert!(taken.take(Strip::text(250, 100, 100)));
     }
 }

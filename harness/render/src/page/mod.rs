@@ -1,16 +1,23 @@
 //! The story of a failure as a page for a browser.
 //!
-//! One file, complete in itself: no script, no font, nothing from the network, so it can be opened from a disk, mailed to
+//! One file, complete in itself: no font, nothing from the network, so it can be opened from a disk, mailed to
 //! an instructor, or attached to a bug. What the terminal cuts away is there: "the whole run" shows every event, those that
 //! led to the breach in full and the rest faded.
 //!
 //! The diagram is drawn where the run is known, not by a script in the browser. That costs bytes for long runs, so there
-//! is a bound ([`MAX_BYTES`]) at which the oldest events are left out, and the page says so.
+//! is a bound ([`MAX_BYTES`]) at which the oldest events are left out, and the page says so. Scripts add a slider (`story.js`), and
+//! what nodes hold at the event that it is at (`inspector.js`, which reads [`run_json`]).
+//!
+//! - `place`: where events stand; `arrows`, `labels`: messages and their words; `draw`: all of it as SVG.
+//! - `json`: the run for scripts; `held`: a node in it; `track`: a text that changes.
 
+mod arrows;
 mod draw;
 mod held;
 mod html;
 mod json;
+#[cfg(test)]
+mod json_tests;
 mod labels;
 mod place;
 #[cfg(test)]
@@ -19,6 +26,7 @@ mod track;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
+use std::ops::Range;
 
 use report::{Span, Style, Text};
 use sim::{EventId, Kind, Lane, Tone, Trace};
@@ -26,7 +34,7 @@ use sim::{EventId, Kind, Lane, Tone, Trace};
 use self::html::escape;
 use self::place::{Places, Shown};
 use crate::diagram::cut;
-use crate::explain::{plural, thousands};
+use crate::explain::{ms_of_us, plural, thousands};
 use crate::run::{Run, numbered};
 
 pub use self::json::run_json;
@@ -48,6 +56,10 @@ const WHOLE: usize = 6_000;
 const WIDE: i32 = 1_190;
 /// Of a text outside the diagram, so many characters are shown.
 const MAX_CHARS: usize = 20_000;
+
+/// What stands below the inspector.
+const HOW: &str = "The arrow keys go through the run, with Shift ten events at a time; a click on the diagram goes there. \
+    What an event has changed is marked, together with what the same handler changed before it.";
 
 /// What a page tells.
 #[derive(Clone, Copy)]
@@ -103,8 +115,8 @@ fn with_whole(story: &Story, whole: usize) -> String {
         out,
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
-         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n\
-         <title>{title}</title>\n<style>\n{}</style>\n</head>\n<body>\n<main>\n",
+         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'\">\n\
+         <title>{title}</title>\n<style>\n{}{INSPECTOR_CSS}</style>\n</head>\n<body>\n<main>\n",
         include_str!("style.css")
     );
     let _ = write!(
@@ -121,7 +133,11 @@ fn with_whole(story: &Story, whole: usize) -> String {
     }
     run(&mut out, story, whole);
     pointers(&mut out, story);
-    out.push_str("</main>\n</body>\n</html>\n");
+    out.push_str("</main>\n");
+    if !story.trace.events.is_empty() {
+        let _ = writeln!(out, "<script>\n{INSPECTOR_JS}{}</script>", include_str!("story.js"));
+    }
+    out.push_str("</body>\n</html>\n");
     out
 }
 
@@ -186,7 +202,11 @@ fn run(out: &mut String, story: &Story, whole: usize) {
     let past_is_all =
         past.as_ref().is_none_or(|past| past.events.len() == story.trace.events.len() && past.events.len() <= PAST);
     let in_past: BTreeSet<EventId> = past.iter().flat_map(|past| past.events.iter().map(|(id, _)| *id)).collect();
-    out.push_str("<h2>What happened, in milliseconds of virtual time</h2>\n<div class=\"views\">\n");
+    let breach = story.focus.map(|focus| format!(" data-breach=\"{}\"", focus.0)).unwrap_or_default();
+    let _ = writeln!(
+        out,
+        "<h2>What happened, in milliseconds of virtual time</h2>\n<div class=\"views\" id=\"views\"{breach}>"
+    );
     if !past_is_all {
         out.push_str(
             "<input type=\"radio\" name=\"view\" id=\"past\" checked><input type=\"radio\" name=\"view\" id=\"whole\">\
@@ -199,8 +219,39 @@ fn run(out: &mut String, story: &Story, whole: usize) {
     let all: BTreeSet<EventId> = numbered(story.trace).map(|(id, _)| id).collect();
     let shown = skip(story.trace, &all, &in_past, whole, story.focus);
     view(out, &run, &shown, story, "whole", past_is_all);
-    out.push_str(&legend(&run));
     out.push_str("</div>\n");
+    inspector(out, story, whole);
+    out.push_str(&legend(&run));
+}
+
+/// The slider, the place for what nodes hold, and the scripts that bring both to life.
+fn inspector(out: &mut String, story: &Story, most: usize) {
+    let to_breach = story.focus.map_or("", |_| "<button type=\"button\" id=\"to-breach\">Where it broke</button>");
+    let _ = writeln!(
+        out,
+        "<div class=\"inspecting\">\n<div class=\"controls\"><button type=\"button\" id=\"back\" aria-label=\"The event before\">←</button>\
+         <button type=\"button\" id=\"forward\" aria-label=\"The next event\">→</button>\
+         <input type=\"range\" id=\"slider\" aria-label=\"Event\">{to_breach}<p id=\"said\"></p></div>\n<div id=\"held\"></div>\n<p class=\"soft\">{HOW}</p>"
+    );
+    let events = inspected(story, most);
+    if events.len() < story.trace.events.len() {
+        let [from, to] = [events.start, events.end - 1].map(|event| ms_of_us(story.trace.events[event as usize].at_us));
+        let _ = writeln!(out, "<p class=\"soft\">The run is long: the slider goes from {from} to {to} ms of it.</p>");
+    }
+    let _ = writeln!(
+        out,
+        "</div>\n<noscript><p class=\"soft\">With JavaScript, a slider goes through the run.</p></noscript>\n\
+         <script type=\"application/json\" id=\"run\">{}</script>",
+        json::part_json(story.trace, events)
+    );
+}
+
+/// The events that the slider has: at most so many, up to a little after the focus, and none of which less is known than of the others.
+fn inspected(story: &Story, most: usize) -> Range<u32> {
+    let (all, most) = (story.trace.events.len() as u32, most as u32);
+    let recorded = story.trace.inspection.events.clone().unwrap_or(0..all);
+    let until = story.focus.map_or(all, |focus| focus.0 + 1 + most / 4).min(all).min(recorded.end);
+    until.saturating_sub(most).max(recorded.start).min(until - 1)..until
 }
 
 /// What the signs mean that are on this page.
@@ -210,6 +261,7 @@ fn legend(run: &Run) -> String {
     let lost = any(|kind| matches!(kind, Kind::Lost { .. }));
     let signs = [
         (true, "Rest the pointer on anything to read all of it."),
+        (true, "An arrow has no label where that would lie across another."),
         (life, "▲ comes up"),
         (life, "✕ on a lane: crashes; a band in place of its line: down"),
         (life, "a double line: paused"),
@@ -259,14 +311,14 @@ fn view(out: &mut String, run: &Run, shown: &[Shown], story: &Story, id: &str, i
     let places = Places::of(run, &lanes(run, shown, id == "whole"), shown);
     let anchor = format!("{id}-breach");
     if places.height > 900 && story.focus.is_some() {
-        let _ = writeln!(out, "<p class=\"soft\"><a href=\"#{anchor}\">Go to where it broke</a></p>");
+        let _ = writeln!(out, "<p class=\"soft jump\"><a href=\"#{anchor}\">Go to where it broke</a></p>");
     }
     // Only a drawing that needs it takes more of the window than the text.
     let wide = if places.width > WIDE { " wide" } else { "" };
     let _ = writeln!(
         out,
         "<div class=\"run{wide}\" tabindex=\"0\">\n{}</div>",
-        draw::svg(run, &places, shown, story.focus, &anchor)
+        draw::svg(run, &places, shown, story, &anchor)
     );
     let (left, all) = (run.trace.events.len() - shown.len(), run.trace.events.len() as u64);
     if left > 0 {

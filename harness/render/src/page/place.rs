@@ -31,6 +31,9 @@ const TIMES: i32 = 14;
 /// Texts at a lane take at most so many lines.
 const LINES: usize = 4;
 
+/// With no more lanes than this, messages that leave at one instant stand a line apart.
+const FEW_LANES: usize = 8;
+
 /// An event and whether it belongs to what led to the focus.
 #[derive(Clone, Copy)]
 pub(super) struct Shown<'a> {
@@ -176,7 +179,8 @@ impl Down {
             }
             Kind::Send { message, .. } => {
                 self.sent.insert(*message, y);
-                self.free.insert(one.event.lane, y + 2);
+                // Room for a label between two arrows, unless there are so many that a broadcast would fill the screen.
+                self.free.insert(one.event.lane, y + if places.lanes.len() <= FEW_LANES { LINE + 2 } else { 2 });
                 y
             }
             Kind::Receive { message } | Kind::Lost { message, .. } => {

@@ -48,9 +48,15 @@ fn between<'p>(page: &'p str, from: &str, to: &str) -> &'p str {
     &page[from..from + length]
 }
 
+/// The page without the script that is the same in all of them.
+fn without_own_script(page: &str) -> String {
+    page.replace(&format!("<script>\n{INSPECTOR_JS}{}</script>", include_str!("story.js")), "")
+}
+
 /// Fails unless every element that is opened is closed again, in order.
 fn assert_well_formed(page: &str) {
     const EMPTY: [&str; 4] = ["meta", "input", "link", "br"];
+    let page = without_own_script(page);
     let body = &page[page.find("<html").expect("it is HTML")..];
     let mut open: Vec<&str> = Vec::new();
     let mut rest = body;
@@ -137,7 +143,7 @@ fn without_a_focus_there_is_one_view_and_nothing_is_faded() {
     assert_well_formed(&page);
     let body = between(&page, "<body>", "</body>");
     assert!(body.contains("class=\"view of-whole only\""));
-    assert!(!body.contains("of-past") && !body.contains("<input") && !body.contains("\"rest\""), "{body}");
+    assert!(!body.contains("of-past") && !body.contains("type=\"radio") && !body.contains("\"rest\""), "{body}");
 }
 
 #[test]
@@ -149,7 +155,7 @@ fn a_run_that_led_there_as_a_whole_has_one_view() {
     assert_well_formed(&page);
     let body = between(&page, "<body>", "</body>");
     assert!(
-        body.contains("view of-whole only") && body.contains("class=\"band\"") && !body.contains("<input"),
+        body.contains("view of-whole only") && body.contains("class=\"band\"") && !body.contains("type=\"radio"),
         "{body}"
     );
 }
@@ -195,6 +201,12 @@ fn nothing_that_a_learners_code_says_becomes_html() {
     };
     let page = page(&told);
     assert_well_formed(&page);
+    // In the run for the script it is a string of JSON, which only a `<` could end.
+    let json = between(&page, "{\"lanes\"", "</script>");
+    assert!(
+        !json.contains('<') && serde_json::from_str::<serde_json::Value>(json).is_ok_and(|run| run["lanes"][0] == evil)
+    );
+    let page = without_own_script(&page).replace(&format!("<script type=\"application/json\" id=\"run\">{json}"), "");
     for bad in ["<script", "<img", "\u{0}", "onerror='"] {
         assert!(!page.contains(bad), "{bad}");
     }
@@ -205,7 +217,7 @@ fn nothing_that_a_learners_code_says_becomes_html() {
 fn a_page_needs_nothing_from_elsewhere() {
     let (trace, focus) = cluster(5);
     let page = page(&story(&trace, Some(focus)));
-    for from_elsewhere in ["http:", "https:", "src=", "<script", "<link", "@import", "url("] {
+    for from_elsewhere in ["http:", "https:", "src=", "fetch(", "<link", "@import", "url("] {
         assert!(!page.contains(from_elsewhere), "{from_elsewhere}");
     }
     assert!(page.contains("default-src 'none'"));
@@ -316,4 +328,48 @@ fn a_page_that_would_be_too_large_begins_later_and_says_so() {
     assert_well_formed(&page);
     let whole = between(&page, "view of-whole", "legend");
     assert!(whole.contains("breaks") && whole.contains("The files below have them all."), "the last events are kept");
+}
+
+/// The arrows of a run whose events are all shown.
+fn arrows_of(trace: &Trace, decide: &[EventId]) -> Vec<arrows::Arrow> {
+    let (run, places) = places(trace);
+    let all: BTreeSet<EventId> = numbered(trace).map(|(id, _)| id).collect();
+    let shown = skip(trace, &all, &all, usize::MAX / 4, None);
+    arrows::arrows(&run, &places, &shown, decide, &mut labels::Taken::default()).into_values().flatten().collect()
+}
+
+#[test]
+fn most_arrows_have_a_label_and_none_lies_across_an_arrow() {
+    let arrows = arrows_of(&cluster(3).0, &[]);
+    let labels: Vec<_> = arrows.iter().filter_map(|arrow| arrow.label.as_ref()).collect();
+    assert!(labels.len() * 10 > arrows.len() * 9, "{} of {}", labels.len(), arrows.len());
+    for arrows in (0..50).map(random).chain([cluster(5).0]).map(|trace| arrows_of(&trace, &[])) {
+        for label in arrows.iter().filter_map(|arrow| arrow.label.as_ref()) {
+            assert!(!arrows.iter().any(|arrow| arrow.way.strip().meets(&label.strip)), "{}", label.words);
+        }
+    }
+}
+
+#[test]
+fn the_decisive_message_has_its_label_however_crowded_it_is() {
+    let mut trace = Trace::new((1..=12).map(|n| format!("n{n}")));
+    let sent: Vec<_> = (0..40).map(|n| trace.send(0, Lane(0), Lane(1), format!("vote {n}"))).collect();
+    let mut focus = EventId(0);
+    for (n, message) in sent.into_iter().enumerate() {
+        trace.receive(1_000 + n as u64, Lane(1), message);
+        focus = if n == 5 { trace.note(1_005, Lane(1), Tone::Bad, "votes twice") } else { focus };
+    }
+    let has_it =
+        |decide| arrows_of(&trace, decide).iter().flat_map(|arrow| &arrow.label).any(|label| label.words == "vote 5");
+    assert!(!has_it(&[]) && has_it(&[focus]));
+}
+
+#[test]
+fn the_slider_of_a_long_run_has_the_events_around_the_breach_and_the_page_says_so() {
+    let (mut trace, _) = long(2_000, "gossip");
+    trace.inspection.events = Some(1_000..2_800);
+    let told = story(&trace, Some(EventId(2_500)));
+    assert_eq!(inspected(&told, WHOLE), 1_000..2_800);
+    assert_eq!(inspected(&told, 100), 2_426..2_526);
+    assert!(page(&told).contains("The run is long: the slider goes from 350 to 979.9 ms of it."));
 }

@@ -15,7 +15,7 @@ use crate::trace::{Event, EventId, Kind, MessageId, Trace};
 const SHORT_BYTES: usize = 160;
 
 /// After so much text in one run, memories and prints are no longer recorded.
-const MAX_RUN_BYTES: usize = 48_000_000;
+const MAX_RUN_BYTES: usize = 24_000_000;
 
 /// What became of the nodes of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

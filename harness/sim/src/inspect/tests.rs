@@ -1,1 +1,172 @@
+use std::collections::BTreeMap;
+use std::fmt;
 
+use serde::Serialize;
+
+use super::*;
+use crate::disk::{Keep, Write};
+use crate::*;
+
+/// Keeps what it is asked for, and says so before it syncs. Its `Debug` is that of `T`.
+#[derive(Clone, Debug, Hash)]
+struct Keeper<T> {
+    kept: Vec<u64>,
+    other: T,
+}
+
+struct Keeping;
+
+impl Protocol for Keeping {
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+    type View = ();
+    type Wire = ();
+}
+
+impl<T: Clone + Default + std::hash::Hash + 'static> Process for Keeper<T> {
+    type Message = u64;
+    type Timer = ();
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+
+    fn boot(_: &mut Context<'_, Self>) -> Self {
+        Keeper { kept: Vec::new(), other: T::default() }
+    }
+
+    fn on_message(&mut self, _: NodeId, _: u64, _: &mut Context<'_, Self>) {}
+
+    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+
+    fn on_input(&mut self, number: u64, context: &mut Context<'_, Self>) {
+        print(Stream::Out, format_args!("asked for "), "");
+        print(Stream::Error, format_args!("{number}"), "\n");
+        self.kept.push(number);
+        let me = context.me();
+        context.disk().write("last", &(number, Some(me)));
+        context.broadcast(number);
+        context.disk().sync();
+    }
+}
+
+/// n1 is asked for 7 at 10 ms, and for 8 at 20 ms; it crashes before it has synced that.
+fn run<T: Clone + Default + std::hash::Hash + 'static>(quiet: bool) -> Trace {
+    let host = Local::<Keeping, Keeper<T>>::new(vec![(); 2], |_| ());
+    let mut world = World::new(Setup { quiet, ..Setup::of(Choice::new(1), 2) }, Box::new(host));
+    let node = NodeId::new(0);
+    world.inject(Fault::Crash { node, when: When::BeforeSync(2), back_after_ms: None, keep: Keep::Nothing });
+    world.input_at_ms(10, node, 7, None);
+    world.input_at_ms(20, node, 8, None);
+    world.run_until_ms(50);
+    world.take_trace()
+}
+
+/// What took place within n1, each with the event before it.
+fn changes(trace: &Trace) -> Vec<(Option<u32>, Changed)> {
+    let own = trace.inspection.changes.iter().filter(|change| change.node.index() == 0);
+    own.map(|change| (change.after.map(|event| event.0), change.what.clone())).collect()
+}
+
+fn last_memory(trace: &Trace) -> Memory {
+    let memory = |(_, change)| if let Changed::Memory(memory) = change { Some(memory) } else { None };
+    changes(trace).into_iter().rev().find_map(memory).expect("it has booted")
+}
+
+fn wrote(words: &str) -> Changed {
+    Changed::Wrote(Write::Put { name: "last".to_owned(), bytes: words.into() })
+}
+
+#[test]
+fn looking_changes_no_run() {
+    show_memory_of!(Keeper<u8>);
+    for quiet in [false, true] {
+        let (plain, inspected) = (run::<u8>(quiet), during(|| run::<u8>(quiet)));
+        assert_eq!((plain.fingerprint(), plain.len()), (inspected.fingerprint(), inspected.len()));
+        assert_eq!(inspected.inspection.changes.is_empty(), quiet);
+    }
+}
+
+#[test]
+fn a_run_with_words_knows_what_was_written_synced_and_lost_between_which_events() {
+    let crashed = Changed::Crashed { lost: 1, torn: false };
+    let (seven, eight) = (wrote("(7, Some(n1))"), wrote("(8, Some(n1))"));
+    assert_eq!(
+        changes(&run::<u8>(false)),
+        [(Some(0), seven), (Some(1), Changed::Synced), (Some(3), eight), (Some(5), crashed)]
+    );
+}
+
+#[test]
+fn an_inspected_run_knows_memories_and_prints() {
+    show_memory_of!(Keeper<u8>);
+    let changes = changes(&during(|| run::<u8>(false)));
+    let memory = |kept: &str| Changed::Memory(Memory::Whole(format!("Keeper {{ kept: {kept}, other: 0 }}")));
+    let printed = Changed::Printed { at_us: 20_000, text: "asked for 8".to_owned() };
+    for wanted in [(None, memory("[]")), (Some(0), memory("[7]")), (Some(3), memory("[7, 8]")), (Some(3), printed)] {
+        assert!(changes.contains(&wanted), "{wanted:?} in {changes:#?}");
+    }
+    assert!(!run::<u8>(false).is_inspected(), "the inspection has ended");
+}
+
+#[test]
+fn far_from_the_event_in_question_no_memory_is_recorded() {
+    show_memory_of!(Keeper<u8>);
+    assert_eq!(last_memory(&near(EventId(1_000_000), || run::<u8>(false))), Memory::Unrecorded);
+}
+
+#[test]
+fn a_state_without_debug_is_named() {
+    #[derive(Clone, Default, Hash)]
+    struct Opaque;
+    show_memory_of!(Keeper<Opaque>);
+    let memory = last_memory(&during(|| run::<Opaque>(false)));
+    assert!(matches!(memory, Memory::NoDebug(name) if name.contains("Keeper")), "{memory:?}");
+}
+
+#[test]
+fn a_debug_that_panics_or_has_no_end_costs_only_itself() {
+    #[derive(Clone, Default, Hash)]
+    struct Wild<const PANICS: bool>;
+    impl<const PANICS: bool> fmt::Debug for Wild<PANICS> {
+        fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+            assert!(!PANICS, "not now");
+            loop {
+                out.write_str("ä")?;
+            }
+        }
+    }
+    show_memory_of!(Keeper<Wild<true>>);
+    show_memory_of!(Keeper<Wild<false>>);
+    assert_eq!(last_memory(&during(|| run::<Wild<true>>(false))), Memory::Failed);
+    let memory = last_memory(&during(|| run::<Wild<false>>(false)));
+    assert!(matches!(memory, Memory::Cut(text) if text.ends_with("ä…") && text.len() <= MAX_TEXT_BYTES + 3));
+}
+
+#[test]
+fn what_has_not_come_moves_no_change_from_its_event() {
+    let mut trace = run::<u8>(false);
+    trace.missing(19_000, Lane(1), "nothing");
+    let afters: Vec<_> = changes(&trace).into_iter().filter_map(|(after, _)| after).collect();
+    assert_eq!(afters, [0, 1, 4, 6]);
+}
+
+#[test]
+fn a_value_on_a_disk_reads_as_its_derived_debug() {
+    #[derive(Debug, Serialize)]
+    enum Kinds {
+        Unit,
+        Newtype(Option<NodeId>),
+        Tuple(u16, char),
+        Struct { map: BTreeMap<String, Vec<i128>>, empty: Vec<()> },
+    }
+    let map = BTreeMap::from([("a \"b\"".to_owned(), vec![-1, 2]), (String::new(), vec![])]);
+    let value = (
+        [Kinds::Unit, Kinds::Newtype(Some(NodeId::new(2))), Kinds::Tuple(2, ',')].into_iter().collect::<Vec<_>>(),
+        Kinds::Struct { map, empty: vec![] },
+        0.5,
+    );
+    let mut words = Words::new(1_000);
+    value.serialize(&mut words).expect("there is room");
+    assert_eq!(words.finish(), format!("{value:?}"));
+}

@@ -1,6 +1,7 @@
 //! What becomes of processes that do what no process should.
 
 mod history;
+mod inspected;
 
 use std::collections::HashMap;
 use std::fmt;
@@ -26,6 +27,9 @@ enum Habit {
     RingAtOnce,
     SendInTheOrderOfAHashMap,
     RememberTheMachinesTime,
+    PrintAndPanic,
+    PanicWhenLookedAt,
+    ChangeWhenLookedAt,
 }
 
 #[derive(Clone)]
@@ -83,6 +87,9 @@ impl Process for Creature {
         match self.habit {
             Habit::Answer => context.output(input),
             Habit::Panic => panic!("no {input}"),
+            Habit::PrintAndPanic | Habit::PanicWhenLookedAt | Habit::ChangeWhenLookedAt => {
+                inspected::misbehave(self.habit, input, context)
+            }
             Habit::Todo => todo!("answer"),
             Habit::PassOnTwice => context.broadcast(1),
             Habit::TalkToItself => context.send(context.me(), 1),
@@ -136,7 +143,7 @@ impl Cluster for Cage {
         world.inject(Fault::Lose { from: NodeId::new(0), to: NodeId::new(1), nth: 99 });
         let mut answers = 0;
         while let Some(happening) = world.next(1_000) {
-            answers += u32::from(matches!(happening.what, What::Output(7)));
+            answers += u32::from(matches!(happening.what, What::Output(7..)));
         }
         answers
     }

@@ -1,0 +1,231 @@
+//! What nodes wrote, synced and found again, as remarks in a diagram.
+//!
+//! Writes are no events: rules point at events by number, and a quiet run must count as many as one that is told. So they are put into a
+//! copy of the trace. That is done only where disks matter, which is after a crash, and with a focus only for the last writes before the
+//! last crashes, and for those just before the focus.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim::disk::{Image, Write};
+use sim::inspect::{Change, Changed};
+use sim::trace::Event;
+use sim::{EventId, Kind, Lane, Life, NodeId, Tone, Trace};
+
+use super::cut::message_of;
+use super::view::View;
+use crate::canvas::cut;
+use crate::disks::{self, Followed};
+use crate::explain::plural;
+
+/// So many of the last crashes are explained, each by so many remarks and by the last write that it lost.
+const CRASHES: usize = 3;
+const BEFORE_A_CRASH: usize = 2;
+/// What is written within so many events before the focus is told.
+const BEFORE_THE_FOCUS: u32 = 6;
+/// A remark names so many things, each in so many characters.
+const NAMED: usize = 3;
+const WORDS: usize = 60;
+
+/// What a node does to its disk between two events.
+struct Remark {
+    after: EventId,
+    node: NodeId,
+    text: String,
+    /// Whether a crash takes any of it back.
+    is_lost: bool,
+}
+
+struct Crash {
+    event: EventId,
+    /// The places of the remarks that explain it.
+    remarks: Vec<usize>,
+    /// What is on the disk afterwards.
+    left: String,
+}
+
+/// A disk, and the places of the remarks on it.
+#[derive(Default)]
+struct Node {
+    disk: Followed,
+    /// Since the last crash.
+    remarks: Vec<usize>,
+    /// One for each write that is not synced.
+    unsynced: Vec<usize>,
+}
+
+/// The trace with remarks on disks, and the view of it; nothing where disks don't matter.
+pub(super) fn remarked(trace: &Trace, view: &View) -> Option<(Trace, View)> {
+    let changes =
+        || trace.inspection.changes.iter().filter(|change| view.focus.is_none() || change.after <= view.focus);
+    let crashes = changes().any(|change| matches!(change.what, Changed::Crashed { .. }));
+    if !crashes || !trace.inspection.changes.iter().any(|change| matches!(change.what, Changed::Wrote(_))) {
+        return None;
+    }
+    let (remarks, mut crashes) = follow(changes());
+    let mut chosen: BTreeSet<usize> = (0..remarks.len()).collect();
+    if view.max_rows != usize::MAX {
+        let end = view.focus.map_or(trace.len(), |focus| focus.0);
+        crashes.drain(..crashes.len().saturating_sub(CRASHES));
+        chosen.retain(|place| remarks[*place].after.0 + BEFORE_THE_FOCUS >= end);
+        chosen.extend(crashes.iter().flat_map(|crash| &crash.remarks));
+    }
+    Some(inserted(trace, view, chosen.into_iter().map(|place| &remarks[place]), &crashes))
+}
+
+fn follow<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark>, Vec<Crash>) {
+    let is_of_a_disk =
+        |change: &&Change| matches!(change.what, Changed::Wrote(_) | Changed::Synced | Changed::Crashed { .. });
+    let changes: Vec<&Change> = changes.filter(is_of_a_disk).collect();
+    let (mut remarks, mut crashes) = (Vec::<Remark>::new(), Vec::new());
+    let mut nodes: BTreeMap<NodeId, Node> = BTreeMap::new();
+    for together in changes.chunk_by(|one, other| (one.node, one.after) == (other.node, other.after)) {
+        let node = nodes.entry(together[0].node).or_default();
+        let (place, mut done) = (remarks.len(), Vec::new());
+        for change in together {
+            node.disk.follow(&change.what);
+            match (&change.what, change.after) {
+                // A first boot has no place in a diagram.
+                (_, None) => {}
+                (Changed::Crashed { lost, .. }, Some(event)) => crashes.push(node.crash(event, *lost, &mut remarks)),
+                (Changed::Wrote(write), _) => {
+                    node.unsynced.push(place);
+                    done.push(Some(write));
+                }
+                _ => done.extend((!std::mem::take(&mut node.unsynced).is_empty()).then_some(None)),
+            }
+        }
+        if let (Some(after), false) = (together[0].after, done.is_empty()) {
+            node.remarks.push(place);
+            remarks.push(Remark { after, node: together[0].node, text: said(&done), is_lost: false });
+        }
+    }
+    (remarks, crashes)
+}
+
+impl Node {
+    fn crash(&mut self, event: EventId, lost: usize, remarks: &mut [Remark]) -> Crash {
+        let lost = &self.unsynced[self.unsynced.len().saturating_sub(lost)..];
+        lost.iter().for_each(|place| remarks[*place].is_lost = true);
+        let remarks = self.remarks.iter().rev().take(BEFORE_A_CRASH).chain(lost.last()).copied().collect();
+        self.remarks.clear();
+        self.unsynced.clear();
+        Crash { event, remarks, left: contents(self.disk.disk.safe()) }
+    }
+}
+
+/// Writes and, for each that is nothing, a sync: "writes term = 3; syncs".
+fn said(done: &[Option<&Write>]) -> String {
+    let unsynced = done.iter().rev().take_while(|write| write.is_some()).count();
+    if done.len() <= NAMED {
+        let one =
+            |write: &Option<&Write>| write.map_or_else(|| "syncs".to_owned(), |write| cut(&disks::said(write), WORDS));
+        return done.iter().map(one).collect::<Vec<_>>().join("; ") + if unsynced > 0 { "; no sync yet" } else { "" };
+    }
+    let writes = done.iter().flatten().count();
+    let names: BTreeSet<&str> = done.iter().flatten().map(|write| write.name()).collect();
+    let end = match unsynced {
+        0 => "syncs".to_owned(),
+        _ if unsynced == writes => "no sync yet".to_owned(),
+        _ => format!("no sync yet for the last {unsynced}"),
+    };
+    format!("makes {} to {}; {end}", plural(writes as u64, "write"), some(names.into_iter().map(str::to_owned)))
+}
+
+/// "term = 3, 2 records in log".
+fn contents(image: &Image) -> String {
+    let values = image.named_values().map(|(name, bytes)| format!("{name} = {}", disks::words(bytes)));
+    let logs = image.log_names().map(|log| {
+        let torn = image.records(log).iter().filter(|record| record.is_none()).count();
+        let torn = if torn > 0 { format!(" ({torn} torn)") } else { String::new() };
+        format!("{}{torn} in {log}", plural(image.records(log).len() as u64, "record"))
+    });
+    Some(some(values.chain(logs))).filter(|all| !all.is_empty()).unwrap_or_else(|| "nothing".to_owned())
+}
+
+fn some(things: impl Iterator<Item = String>) -> String {
+    let named = |(place, thing): (usize, String)| if place < NAMED { cut(&thing, WORDS) } else { "…".to_owned() };
+    things.take(NAMED + 1).enumerate().map(named).collect::<Vec<_>>().join(", ")
+}
+
+fn inserted<'a>(
+    trace: &Trace,
+    view: &View,
+    remarks: impl Iterator<Item = &'a Remark>,
+    crashes: &[Crash],
+) -> (Trace, View) {
+    let mut events = trace.events.clone();
+    for Crash { event, left, .. } in crashes {
+        let lane = events[event.0 as usize].lane;
+        let boot =
+            events[event.0 as usize..].iter_mut().filter(|event| event.lane == lane).find_map(|event| match &mut event
+                .kind
+            {
+                Kind::Life { state: Life::Up, text } => Some(text),
+                _ => None,
+            });
+        boot.into_iter().for_each(|text| *text += &format!(", finds on its disk: {left}"));
+    }
+    let mut notes: Vec<(usize, Event)> = remarks.map(|remark| note(trace, remark)).collect();
+    notes.sort_by_key(|(before, _)| *before);
+    let moved = |id: &EventId| EventId(id.0 + notes.partition_point(|(before, _)| *before <= id.0 as usize) as u32);
+    let view = View {
+        focus: view.focus.as_ref().map(moved),
+        because: view.because.iter().map(moved).collect(),
+        ..view.clone()
+    };
+    let (mut copy, mut notes) = (Trace::new(&trace.lanes), notes.into_iter().peekable());
+    for (place, event) in events.into_iter().enumerate() {
+        copy.events.push(event);
+        while let Some((_, note)) = notes.next_if(|(before, _)| *before == place + 1) {
+            copy.events.push(note);
+        }
+    }
+    (copy, view)
+}
+
+/// A remark as an event, and the place of the one before which it stands. A message that ends at once keeps its one row.
+fn note(trace: &Trace, remark: &Remark) -> (usize, Event) {
+    let after = remark.after.0 as usize;
+    let Event { at_us, kind, .. } = &trace.events[after];
+    let ends_it = |next: &Event| {
+        matches!(kind, Kind::Send { .. }) && next.at_us == *at_us && message_of(&next.kind) == message_of(kind)
+    };
+    let tone = if remark.is_lost { Tone::Fault } else { Tone::Plain };
+    let note = Event {
+        at_us: *at_us,
+        lane: Lane(remark.node.index() as u16),
+        kind: Kind::Note { text: remark.text.clone(), tone },
+    };
+    (after + 1 + usize::from(trace.events.get(after + 1).is_some_and(ends_it)), note)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::diagram::diagram;
+    use crate::specimens::voting;
+
+    #[test]
+    fn after_a_crash_a_diagram_says_what_was_written_synced_and_found() {
+        let trace = voting();
+        let drawn = diagram(&trace, &View { width: 200, ..View::of(EventId(trace.len() - 1)) }).to_plain();
+        let words = drawn.replace('│', " ").split_whitespace().collect::<Vec<_>>().join(" ");
+        let mut rest = words.as_str();
+        for said in [
+            "writes vote = 1; no sync yet",
+            "├── 1",
+            "syncs",
+            "writes vote = 2; no sync yet",
+            "├── 2",
+            "crashes",
+            "finds on its disk: vote = 1, 2 records (1 torn) in votes ◀",
+        ] {
+            rest = rest.split_once(said).unwrap_or_else(|| panic!("`{said}` comes next in\n{drawn}")).1;
+        }
+    }
+
+    #[test]
+    fn before_any_crash_a_diagram_says_nothing_of_disks() {
+        assert!(remarked(&voting(), &View::of(EventId(4))).is_none());
+    }
+}

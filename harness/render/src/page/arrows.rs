@@ -1,0 +1,136 @@
+//! The messages of a drawing: the line of each, and its label.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim::{EventId, Kind, Lane, MessageId};
+
+use super::labels::{Label, Strip, Taken};
+use super::place::{Places, Shown};
+use crate::diagram::cut::message_of;
+use crate::export::one_line;
+use crate::run::{Run, numbered};
+
+/// How a message ended.
+#[derive(Clone, Copy)]
+pub(super) enum End {
+    Arrived(EventId),
+    Lost(EventId),
+    Never,
+}
+
+/// A message from its sending to one of its ends.
+pub(super) struct Arrow {
+    pub way: Way,
+    /// Nothing where there is no room for one.
+    pub label: Option<Label>,
+    pub is_decisive: bool,
+    text: String,
+    is_in_past: bool,
+}
+
+/// The arrows that begin at each event. All lines take their places before any label does, and labels in the order of their worth: those
+/// that `decide`, those of what led there, the rest.
+pub(super) fn arrows(
+    run: &Run,
+    places: &Places,
+    shown: &[Shown],
+    decide: &[EventId],
+    taken: &mut Taken,
+) -> BTreeMap<EventId, Vec<Arrow>> {
+    let ends = ends(run);
+    let decisive: BTreeSet<MessageId> = decide.iter().filter_map(|event| decisive(run, *event)).collect();
+    let mut arrows: BTreeMap<EventId, Vec<Arrow>> = BTreeMap::new();
+    for one in shown {
+        let Kind::Send { message, to, label } = &one.event.kind else { continue };
+        for (nth, end) in ends.get(message).map_or(&[End::Never][..], Vec::as_slice).iter().enumerate() {
+            let ending = end.event().map(|id| &run.trace.events[id.0 as usize]);
+            let again = if nth == 0 { "" } else { " again" };
+            // Whoever it arrives at is not always whom it was sent to.
+            let (to, text) = match ending.map(|event| (event.lane, &event.kind)) {
+                Some((_, Kind::Lost { why, .. })) => (*to, format!("{label}{again} ✕ {why}")),
+                arrival => (arrival.map_or(*to, |(lane, _)| lane), format!("{label}{again}")),
+            };
+            let way = Way::of((places.x(one.event.lane), places.y[&one.id]), to, *end, places);
+            taken.mark(way.strip());
+            let (is_decisive, is_in_past) = (decisive.contains(message), one.in_past);
+            arrows.entry(one.id).or_default().push(Arrow { way, label: None, is_decisive, text, is_in_past });
+        }
+    }
+    let mut by_worth: Vec<&mut Arrow> = arrows.values_mut().flatten().rev().collect();
+    by_worth.sort_by_key(|arrow| (!arrow.is_decisive, !arrow.is_in_past));
+    for arrow in by_worth {
+        arrow.label = taken.label(&arrow.way, &one_line(&arrow.text), arrow.is_decisive, places);
+    }
+    arrows
+}
+
+/// The message that an event is about, or that its lane was handling; else the last that was lost on its way there.
+fn decisive(run: &Run, id: EventId) -> Option<MessageId> {
+    let (event, before) = run.trace.events[..=id.0 as usize].split_last()?;
+    let at_once = before.iter().rev().take_while(|other| other.at_us == event.at_us);
+    let mut handled = at_once.filter(|other| other.lane == event.lane && matches!(other.kind, Kind::Receive { .. }));
+    let lost = before.iter().rev().filter(|other| matches!(other.kind, Kind::Lost { .. }));
+    let is_for_it = |message: &MessageId| run.sending(*message).is_some_and(|sending| sending.to == event.lane);
+    let missed = || lost.filter_map(|other| message_of(&other.kind)).find(is_for_it);
+    message_of(&event.kind).or_else(|| message_of(&handled.next()?.kind)).or_else(missed)
+}
+
+/// How each message ended; one that arrived more than once has as many ends.
+fn ends(run: &Run) -> BTreeMap<MessageId, Vec<End>> {
+    let mut ends: BTreeMap<MessageId, Vec<End>> = BTreeMap::new();
+    for (id, event) in numbered(run.trace) {
+        match &event.kind {
+            Kind::Receive { message } => ends.entry(*message).or_default().push(End::Arrived(id)),
+            Kind::Lost { message, .. } => ends.entry(*message).or_default().push(End::Lost(id)),
+            _ => {}
+        }
+    }
+    ends
+}
+
+impl End {
+    pub fn event(self) -> Option<EventId> {
+        match self {
+            End::Arrived(id) | End::Lost(id) => Some(id),
+            End::Never => None,
+        }
+    }
+}
+
+/// The line of a message.
+pub(super) struct Way {
+    pub from: (i32, i32),
+    pub to: (i32, i32),
+    pub end: End,
+    /// Whether it reaches from its sender to its receiver.
+    pub is_whole: bool,
+}
+
+impl Way {
+    fn of((x, y): (i32, i32), to: Lane, end: End, places: &Places) -> Way {
+        let to_x = places.lanes.iter().find(|(lane, _)| *lane == to).map(|(_, x)| *x);
+        let end_at = to_x.zip(end.event().and_then(|id| places.y.get(&id).copied()));
+        let right_most = places.lanes.last().map_or(x, |(_, x)| *x);
+        let to_x = to_x.unwrap_or(if x < right_most { x + places.pitch } else { x - places.pitch });
+        let sign = (to_x - x).signum();
+        let stub = |part: i32, end_y: i32| (x + sign * places.pitch * part / 100, end_y);
+        let (to, is_whole) = match (end, end_at) {
+            (End::Arrived(_), Some(at)) => (at, true),
+            // Lost at once, or after having been on its way for a while.
+            (End::Lost(_), Some((_, end_y))) if end_y > y + 24 => ((to_x - sign * 16, end_y), true),
+            (End::Lost(_), _) => (stub(46, y + 9), false),
+            (End::Arrived(_) | End::Never, _) => (stub(40, y + 8), false),
+        };
+        Way { from: (x, y), to, end, is_whole }
+    }
+
+    /// Whether it stays on its lane.
+    pub fn is_loop(&self) -> bool {
+        self.from.0 == self.to.0
+    }
+
+    /// The part of the paper that it takes.
+    pub fn strip(&self) -> Strip {
+        if self.is_loop() { Strip::text(self.from.0, self.from.1 + 4, 22) } else { Strip::line(self.from, self.to) }
+    }
+}

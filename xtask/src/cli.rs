@@ -40,6 +40,9 @@ pub enum Command {
     Solution(SolutionArgs),
     /// Run a failing schedule again and show its whole diagram
     Replay(ReplayArgs),
+    /// Watch your nodes run in a browser, and crash them, cut links or hold messages back by hand
+    #[command(disable_help_flag = true)]
+    Play(PassedOn),
     /// Instructors: grade a class; `cargo xtask grade --help` shows how
     #[command(disable_help_flag = true)]
     Grade(PassedOn),
@@ -56,8 +59,8 @@ pub enum Command {
 impl Command {
     /// Whether cargo is needed for it.
     pub fn compiles(&self) -> bool {
-        use Command::{Check, Ci, Grade, Prove, Replay, Watch};
-        matches!(self, Check(_) | Watch(_) | Replay(_) | Grade(_) | Prove(_) | Ci(_))
+        use Command::{Check, Ci, Grade, Play, Prove, Replay, Watch};
+        matches!(self, Check(_) | Watch(_) | Replay(_) | Play(_) | Grade(_) | Prove(_) | Ci(_))
     }
 }
 

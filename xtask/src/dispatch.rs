@@ -30,6 +30,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
         Command::Ci(args) => ci::run(&context, &args),
         // A program that is handed over to has exit statuses of its own.
         Command::Grade(args) => return handover::run(&context, handover::CLASS, &args),
+        Command::Play(args) => return handover::run(&context, handover::PLAY, &args),
         Command::Prove(args) => prove::run(&context, &args),
         Command::Replay(args) => replay::run(&context, &args),
         Command::List(args) => list::run(&context, &args),

@@ -24,6 +24,9 @@ pub struct Tool {
 /// Behind `grade`.
 pub const CLASS: Tool = Tool { package: "class", program: "class", what: "what grades a class" };
 
+/// Behind `play`.
+pub const PLAY: Tool = Tool { package: "play", program: "play", what: "the server of `play`" };
+
 /// Builds the program and becomes it.
 ///
 /// # Errors

@@ -10,6 +10,7 @@
 //                     message: the id of its message. step: the event that called the handler of which this one is a part
 //   run.first       the id of run.events[0]: 0, unless a page has only a part of a long run
 //   run.event(id)   the event with this id
+//   run.node(lane, id)   one of the nodes of run.at(id)
 //   run.messages    [{ id, from, to, nth, label, sent, sent_us }]: nth counts on its link from 1; sent is an event
 //   run.at(id)      how things are after this event (-1: after the first boots, before any event): { nodes, messages }
 //     nodes[lane]     { name, life, memory, remark, disk, timers, prints }
@@ -23,6 +24,8 @@
 //     messages        those under way, as in run.messages and with due_us and lost_us: when it arrives or is lost, else null
 //
 //   Inspector.draw(element, run, id)       fills the element with that, and marks what the event's step has changed
+//   Inspector.drawNode(element, run, id, lane)   the same for one node, without the messages
+//   Inspector.parse(memory)                a Debug taken apart: { name, isList, items: Map }, or null
 //   Inspector.ms(at_us)                    a time as diagrams write it: "1,200.5"
 //
 // Whatever a learner's code says becomes text in the page and never markup.
@@ -136,6 +139,7 @@ const Inspector = (() => {
       nodes: nodes.length,
       hasDisks: data.nodes.some((held) => held.disk.length > 0),
       event: (id) => events[id - first],
+      node: (lane, id) => nodes[lane](Math.max(id, first - 1)),
       at(id) {
         const event = Math.max(id, first - 1);
         return { nodes: nodes.map((node) => node(event)), messages: underWay(messages, event) };
@@ -323,24 +327,33 @@ const Inspector = (() => {
   // The long lists that are open in each element: they stay so from one event to the next.
   const opened = new WeakMap();
 
-  function draw(element, run, id) {
+  // Fills the element with the cards that `cardsOf` makes of how things were before the event's step, and are now.
+  function fill(element, run, id, cardsOf) {
     if (!opened.has(element)) opened.set(element, new Set());
     const open = opened.get(element);
     const toggle = (path) => {
       if (!open.delete(path)) open.add(path);
-      draw(element, run, id);
+      fill(element, run, id, cardsOf);
       [...element.querySelectorAll("button")].find((button) => button.dataset.path === path)?.focus();
     };
-    const view = { path: "", open, toggle };
     const since = run.event(id)?.step ?? id;
-    const [before, now] = [run.at(since - 1), run.at(id)];
-    const cards = now.nodes.map((node, lane) => card(within(view, lane), run, before.nodes[lane], node));
-    const acting = run.event(since)?.lane;
-    cards[acting]?.classList.add("inspector-acting");
-    if (cards.length > FEW_NODES && cards[acting]) cards.unshift(...cards.splice(acting, 1));
     element.classList.add("inspector");
-    element.replaceChildren(...cards, network(within(view, "network"), run, now.messages, since));
+    element.replaceChildren(...cardsOf({ path: "", open, toggle }, run.at(since - 1), run.at(id), since));
   }
 
-  return { load, draw, ms };
+  function draw(element, run, id) {
+    fill(element, run, id, (view, before, now, since) => {
+      const cards = now.nodes.map((node, lane) => card(within(view, lane), run, before.nodes[lane], node));
+      const acting = run.event(since)?.lane;
+      cards[acting]?.classList.add("inspector-acting");
+      if (cards.length > FEW_NODES && cards[acting]) cards.unshift(...cards.splice(acting, 1));
+      return [...cards, network(within(view, "network"), run, now.messages, since)];
+    });
+  }
+
+  function drawNode(element, run, id, lane) {
+    fill(element, run, id, (view, before, now) => [card(within(view, lane), run, before.nodes[lane], now.nodes[lane])]);
+  }
+
+  return { load, draw, drawNode, parse, ms };
 })();

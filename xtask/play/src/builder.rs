@@ -1,0 +1,139 @@
+//! The program that plays, which is built again on every save.
+
+use std::sync::mpsc::channel;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use std::{process, thread};
+
+use report::play::{Answer, Request};
+use serde::Serialize;
+use xtask::meter::Meter;
+use xtask::play::{self, Asked, Program};
+use xtask::source::Source;
+use xtask::watch::saves;
+use xtask::{Context, Failure, checkout};
+
+/// One save is often several changes of the file. It is over when none has come for so long.
+const SETTLE: Duration = Duration::from_millis(80);
+
+/// What the page is told, whenever it asks.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Status {
+    exercise: String,
+    title: String,
+    /// The file whose code runs.
+    file: String,
+    /// What to start from.
+    token: Option<String>,
+    /// What other commands need to mean the same code: ` --solutions`, ` --root DIR`, or nothing.
+    options: String,
+    is_building: bool,
+    /// A name for the last program that compiled, which no other has, also of another server.
+    program: Option<String>,
+    /// Why the text on disk does not compile.
+    errors: Option<String>,
+}
+
+/// Builds one exercise, and plays with the last program that compiled.
+#[derive(Debug)]
+pub struct Builder {
+    context: Context,
+    source: Source,
+    exercise: String,
+    files: saves::Files,
+    latest: Mutex<Latest>,
+}
+
+#[derive(Debug)]
+struct Latest {
+    status: Status,
+    program: Option<Arc<Program>>,
+}
+
+impl Builder {
+    /// Nothing is built yet.
+    pub fn new(context: Context, source: Source, Asked { exercise, token }: Asked) -> Builder {
+        let (chapter, entry) = context.course.exercise(&exercise).expect("what is asked for is in the course");
+        let file = source.unit(&context.root, chapter, &exercise).file;
+        let files = saves::Files::new(file.parent().expect("a file is in a folder"), &exercise);
+        let status = Status {
+            exercise: exercise.clone(),
+            title: entry.title.clone(),
+            file: checkout::relative(&context.root, &file),
+            token,
+            options: options(&source),
+            is_building: true,
+            ..Status::default()
+        };
+        Builder { context, source, exercise, files, latest: Mutex::new(Latest { status, program: None }) }
+    }
+
+    /// Builds now and after every save, in a thread of its own.
+    pub fn start(self: &Arc<Self>) {
+        let builder = Arc::clone(self);
+        thread::spawn(move || {
+            let (sender, changes) = channel();
+            let saved = move || sender.send(()).unwrap_or_default();
+            // Before the first build, so that a save during that one is not missed.
+            let _watcher = saves::watch(builder.files.clone(), saved).inspect_err(|error| {
+                eprintln!("Saves will not be noticed: {error}. Start the command again after one.");
+            });
+            for number in 1.. {
+                builder.build(number);
+                if changes.recv().is_err() {
+                    return;
+                }
+                while changes.recv_timeout(SETTLE).is_ok() {}
+            }
+        });
+    }
+
+    fn build(&self, number: u64) {
+        self.latest().status.is_building = true;
+        let built = Program::build(&self.context, &self.source, &self.exercise, &Meter::new());
+        let Latest { status, program } = &mut *self.latest();
+        status.is_building = false;
+        match built.unwrap_or_else(|failure| Err(failure.to_string())) {
+            Ok(new) => {
+                *program = Some(Arc::new(new));
+                status.program = Some(format!("{}-{number}", process::id()));
+                status.errors = None;
+            }
+            Err(errors) => status.errors = Some(errors),
+        }
+    }
+
+    /// How far it is.
+    pub fn status(&self) -> Status {
+        self.latest().status.clone()
+    }
+
+    /// Plays a request, and waits for it.
+    ///
+    /// # Errors
+    /// In words for the player, where there is no run to show.
+    pub fn play(&self, request: &Request) -> Result<Answer, Failure> {
+        let program = self.latest().program.clone();
+        program.ok_or_else(|| Failure::new("There is nothing to play until the code compiles."))?.play(request)
+    }
+
+    /// Makes a test of a request; gives the file that it is in.
+    ///
+    /// # Errors
+    /// If it can't be played, or the file can't be written.
+    pub fn keep(&self, request: &Request) -> Result<String, Failure> {
+        play::keep(&self.context, &self.source, &self.play(request)?)
+    }
+
+    fn latest(&self) -> MutexGuard<'_, Latest> {
+        self.latest.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn options(source: &Source) -> String {
+    match source {
+        Source::Exercises => String::new(),
+        Source::Solutions => " --solutions".to_owned(),
+        Source::Folder(folder) => format!(" --root \"{}\"", folder.display()),
+    }
+}

@@ -1,0 +1,71 @@
+//! `cargo xtask play`: a learner's nodes in a browser, steered by hand.
+//!
+//! The page has the moves, and the server has the program. For each move the page sends all moves, [`xtask::play`] plays the whole run
+//! again, and the page goes back and forth in what comes back.
+//!
+//! - `builder`: compiles the exercise, and again on every save.
+//! - `server`: the page's files, and the three things that it can ask.
+//! - `page/`: plain JavaScript and CSS; `main.js` has their map.
+//!
+//! Start at [`run`].
+
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use xtask::source::Source;
+use xtask::{Context, Failure};
+
+use builder::Builder;
+
+mod builder;
+mod server;
+
+/// Watch your nodes run in a browser, and crash them, cut links or hold messages back by hand.
+#[derive(Debug, clap::Parser)]
+#[command(name = "cargo xtask play", bin_name = "cargo xtask play")]
+pub struct Args {
+    /// An exercise with nodes, such as raft; or the token of a failure or of a play, to start from there
+    #[arg(value_name = "ID|TOKEN")]
+    target: String,
+    /// Play with the reference solution instead of your work
+    #[arg(long, conflicts_with = "root")]
+    solutions: bool,
+    /// Play with what is in another folder that is shaped like exercises/
+    #[arg(long, value_name = "DIR")]
+    root: Option<PathBuf>,
+    /// The port on the loopback address; any free one if left out
+    #[arg(long, value_name = "N")]
+    port: Option<u16>,
+    /// Only print the address, and open no browser
+    #[arg(long)]
+    no_open: bool,
+}
+
+/// Serves the page until Ctrl-C. Its address is the first line of standard output.
+///
+/// # Errors
+/// If there is nothing of that name to play, or the port can't be had.
+pub fn run(args: &Args) -> Result<(), Failure> {
+    // rustc's messages go to a page, where the colours of a terminal mean nothing.
+    let context = Context::load()?.plain();
+    let asked = xtask::play::asked(&context, &args.target)?;
+    let source = Source::asked(args.root.as_deref(), args.solutions)?;
+    let cannot_listen = |error| {
+        let port = args.port.map_or_else(|| "a port".to_owned(), |port| format!("port {port}"));
+        Failure::new(format!(
+            "The page can't be served on {port} of 127.0.0.1: {error}.\n\n\
+             Another program may use it. Name another with --port, or leave that out to get a free one."
+        ))
+    };
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, args.port.unwrap_or(0))).map_err(cannot_listen)?;
+    let address = format!("http://{}/", listener.local_addr().map_err(cannot_listen)?);
+    println!("{address}");
+    eprintln!("The page for `{}` is at this address until you press Ctrl-C.", asked.exercise);
+    let builder = Arc::new(Builder::new(context, source, asked));
+    builder.start();
+    if !args.no_open && open::that_detached(&address).is_err() {
+        eprintln!("No browser could be started. Open the address in one.");
+    }
+    server::serve(listener, builder).map_err(cannot_listen)
+}

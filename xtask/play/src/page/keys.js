@@ -1,0 +1,77 @@
+// The keyboard. Whatever has no key of its own is a button, which Tab reaches.
+
+import { byId, make, show } from "./dom.js";
+
+const LIST = [
+  ["Time", [
+    ["Space", "play or stop"],
+    ["← →", "a step back or forward"],
+    ["Shift ← →", "to the last or next announcement, request or fault"],
+    ["Home End", "to the beginning or the end"],
+    ["- +", "slower or faster"],
+  ]],
+  ["Nodes", [
+    ["1 … 9", "select a node"],
+    ["n N", "select the next or the previous one"],
+    ["c", "crash or restart it"],
+    ["p", "pause or resume it"],
+    ["a", "ask it for the first thing on its menu"],
+    ["t", "let its next timer run out now"],
+    ["i", "isolate it: cut all its links"],
+    ["h", "heal all links"],
+  ]],
+  ["Messages", [
+    ["m M", "select the next or the previous one"],
+    ["b", "hold it back or release it"],
+    ["d", "duplicate it"],
+    ["l", "lose it"],
+  ]],
+  ["Moves", [
+    ["u", "undo the last change"],
+    ["k", "keep this run as a test"],
+    ["Tab Enter", "any button: single links, a partition, the rest of a menu, removing a move"],
+  ]],
+];
+
+// The keys that choose among the offers of the moment.
+const ACTS = ["c", "p", "a", "t", "i", "h", "b", "d", "l"];
+
+function commandOf({ key, shiftKey }, commands) {
+  if (ACTS.includes(key)) return () => commands.moveByKey(key);
+  if (/^[1-9]$/.test(key)) return () => commands.selectNode(Number(key) - 1);
+  return {
+    " ": commands.playOrStop,
+    ArrowLeft: shiftKey ? commands.farBack : commands.back,
+    ArrowRight: shiftKey ? commands.farForward : commands.forward,
+    Home: () => commands.goToTime(0),
+    End: () => commands.goToTime(Infinity),
+    "-": () => commands.changeSpeed(-1),
+    "+": () => commands.changeSpeed(1),
+    "=": () => commands.changeSpeed(1),
+    n: () => commands.nextNode(1),
+    N: () => commands.nextNode(-1),
+    m: () => commands.nextMessage(1),
+    M: () => commands.nextMessage(-1),
+    u: commands.undo,
+    k: commands.keep,
+    "?": commands.showKeys,
+  }[key];
+}
+
+export function listenToKeys(commands) {
+  const dialog = byId("keys");
+  const group = ([title, keys]) => make("section", make("h2", title), make("dl", keys.flatMap(([key, words]) => [make("dt", make("kbd", key)), make("dd", words)])));
+  show(dialog, LIST.map(group), make("button", { onclick: () => dialog.close() }, "Close"));
+  document.addEventListener("keydown", (event) => {
+    const isTheBrowsers = event.ctrlKey || event.metaKey || event.altKey || dialog.open;
+    const isTheTargets = event.target.matches(event.key === " " ? "button, summary, select" : "select, pre");
+    const command = !isTheBrowsers && !isTheTargets && commandOf(event, commands);
+    if (!command) return;
+    event.preventDefault();
+    command();
+  });
+  // After a click, Space is to play and not to press the same button again.
+  document.addEventListener("click", (event) => {
+    if (event.detail > 0) event.target.closest("button")?.blur();
+  });
+}

@@ -1,0 +1,206 @@
+// All that stands around the picture. Each function gives the children of the element of its name.
+
+import { count, make, ms } from "./dom.js";
+import * as offers from "./offers.js";
+import { isNotable } from "./scene.js";
+import { SPEEDS } from "./session.js";
+
+// So many lines of what a node was asked and has said are shown, and so many messages.
+const [TALK, MESSAGES] = [5, 30];
+// With more of them than this, the timeline has no marks for what nodes have achieved.
+const MOST_GOOD_MARKS = 60;
+
+// `name` is its `data-key`. It is never disabled for the browser, for then it would lose the focus.
+function button(name, words, onclick, { key, isOff, ...more } = {}) {
+  const attributes = { "data-key": name, "aria-keyshortcuts": key, "aria-disabled": Boolean(isOff) && "true", onclick: !isOff && onclick };
+  return make("button", { ...attributes, ...more }, words, key && make("kbd", { "aria-hidden": "true" }, key));
+}
+
+const offered = (commands) => (offer) => button(offer.name, offer.words, () => commands.move(offer.act), { key: offer.key });
+
+// Buttons behind a title; nothing if there are none.
+const row = (title, buttons) => buttons.length > 0 && make("div.row", { "data-key": title }, title && make("span.soft", title), buttons);
+
+const command = (session, name, token) => make("code.command", `cargo xtask ${name} ${token}${session.status.options}`);
+
+const timeOf = ({ run }, event) => ms(run.event(event)?.at_us ?? 0);
+
+export function header({ status }, commands) {
+  const build = status.is_building ? "compiling…" : status.errors ? "does not compile" : "a save builds it again";
+  return [
+    make("h1", status.exercise, " ", make("span.soft", status.title)),
+    make("p.soft", make("code", status.file), ": ", make("span", { id: "build", class: (status.is_building || status.errors) && "fault" }, build)),
+    button("keys", "Keys", commands.showKeys, { key: "?" }),
+  ];
+}
+
+export function troubles({ status, run, failure, isGone }, commands) {
+  const box = (name, title, ...rest) => make("section.box.bad", { "data-key": name }, make("h2", title), rest);
+  const old = run ? " Below is the last run that there was." : "";
+  return [
+    isGone && box("gone", "The command `cargo xtask play` has ended.", make("p", "You can still go back and forth in this run.")),
+    status.errors && box("errors", `The code does not compile.${old}`, make("pre", { tabindex: 0 }, status.errors)),
+    failure && !isGone && box("failure", `This could not be played.${old}`, make("pre", { tabindex: 0 }, failure), button("afresh", "Start over", commands.startOver)),
+    !run && !failure && !status.errors && make("p.waiting", "Compiling. The first time takes a while; the terminal says how far it is."),
+  ];
+}
+
+export function controls(session, scene, commands) {
+  const speed = ({ words }, place) => make("option", { value: place, selected: place === session.speed && "" }, words);
+  const step = (name, sign, words, onclick) => button(name, sign, onclick, { "aria-label": words, title: words });
+  return [
+    button("play", session.isPlaying ? "Stop" : "Play", commands.playOrStop, { key: "Space", class: "primary" }),
+    step("far-back", "«", "Back to the last announcement, request or fault (Shift ←)", commands.farBack),
+    step("back", "‹", "A step back (←)", commands.back),
+    step("forward", "›", "A step forward (→)", commands.forward),
+    step("far-forward", "»", "On to the next announcement, request or fault (Shift →)", commands.farForward),
+    make("label.soft", "speed ", make("select", { id: "speed", onchange: (event) => commands.setSpeed(Number(event.target.value)) }, SPEEDS.map(speed))),
+    make("span", { id: "clock" }, ms(session.time_us)),
+  ];
+}
+
+export function marks(session, scene, commands) {
+  const { run, answer, breaches } = session;
+  // The keyboard reaches the same places from the lists of moves and promises.
+  const mark = (kind, at_us, title, onclick) =>
+    make(`button.mark.${kind}`, { style: `left: ${(100 * at_us) / Math.max(1, session.end_us)}%`, tabindex: -1, "aria-label": title, title, onclick });
+  const ofEvent = (kind, event, words) => mark(kind, event.at_us, `${ms(event.at_us)}: ${words}`, () => commands.goToEvent(event.id));
+  const good = run.events.filter((event) => event.tone === "good");
+  return [
+    ...(good.length > MOST_GOOD_MARKS ? [] : good).map((event) => ofEvent("good", event, `${run.lanes[event.lane] ?? ""} ${event.words}`)),
+    ...answer.moves.map((made) => mark("fault", made.move.at_us, made.words, () => commands.goToMove(made))),
+    ...breaches.filter(({ broken }) => run.event(broken.event)).map(({ words, broken }) => ofEvent("bad", run.event(broken.event), `broken: ${words}`)),
+  ];
+}
+
+// The last step in words.
+export function happening({ run }, { step }) {
+  if (step.length === 0) return [make("span.soft", "The nodes have booted. Press Play, or choose a node and do something to it.")];
+  const own = step.filter((event) => event.lane === step[0].lane);
+  const sends = own.slice(1).filter((event) => !isNotable(run, event));
+  const told = sends.length > 2 ? own.filter((event) => !sends.includes(event)) : own;
+  const words = [...told.map((event) => event.words), ...(told === own ? [] : [`sends ${count(sends.filter((event) => event.kind === "send").length, "message")}`])];
+  return [make("span.soft", `${ms(step[0].at_us)} `), make("b", run.lanes[step[0].lane] ?? ""), make("span", ` ${words.join("; ")}`)];
+}
+
+export function notice(session, scene, commands) {
+  const { answer, event } = session;
+  const isNear = ({ broken }) => broken.event > event && session.stops.findLast((stop) => stop < broken.event) === event;
+  const hasLater = session.movesDone < session.moves.length;
+  return [
+    answer.no_moves && make("p.box", answer.no_moves),
+    session.notice && make("p.box", { "data-key": "notice" }, session.notice, " ", hasLater && button("drop", "Drop the later moves", commands.dropLater)),
+    !session.isPlaying && session.breaches.some(isNear) && make("p.box.fault", { "data-key": "near" }, "A promise breaks in the next step."),
+  ];
+}
+
+export function breach(session, scene, commands) {
+  const { run, answer } = session;
+  const jump = (event) => {
+    const { lane, words } = run.event(event);
+    return button(`because-${event}`, `${timeOf(session, event)}: ${run.lanes[lane] ?? ""} ${words}`, () => commands.goToEvent(event), { class: "plain" });
+  };
+  const told = ({ name, words, broken }) =>
+    make(
+      "section.box.bad",
+      { "data-key": name },
+      make("h2", `Broken at ${timeOf(session, broken.event)}: ${words}`),
+      make("p", broken.happened),
+      make("dl", [["expected", broken.expected], ["actual", broken.actual]].flatMap(([title, text]) => (text ? [make("dt", title), make("dd", text)] : []))),
+      row("It contradicts", broken.because.filter(run.event).slice(-3).map(jump)),
+      make("div.row", button("keep-breach", "Keep as a test", commands.keep, { key: "k" }), command(session, "replay", broken.token)),
+    );
+  const { end } = answer;
+  const titles = { todo: "The code has come to a todo!()", panic: "The code has panicked", bound: "The run ends here" };
+  const isShown = end && (session.hasPanicked ? session.event === session.stops.at(-1) : session.isAtEnd);
+  return [
+    ...session.breaches.filter(({ broken }) => broken.event <= session.event).map(told),
+    isShown && make(`section.box.${session.hasPanicked ? "bad" : "plain"}`, { "data-key": "end" }, make("h2", titles[end.kind]), make("pre", end.words)),
+  ];
+}
+
+export function messages(session, scene, commands) {
+  const line = (message) => {
+    const { id, from, to, label, isHeld, due_us } = message;
+    const isSelected = id === session.message;
+    const words = [
+      make("b", `${scene.nodes[from].name} → ${scene.nodes[to].name}`),
+      make("code", label),
+      make(isHeld ? "span.fault" : "span.soft", isHeld ? "held" : due_us !== null && `due at ${ms(due_us)}`),
+    ];
+    const select = button(`message-${id}`, words, () => commands.selectMessage(id), { class: "plain", "aria-pressed": String(isSelected) });
+    return make("li", { "data-key": id }, select, isSelected && row("", offers.ofMessage(session, message).map(offered(commands))));
+  };
+  const shown = scene.messages.filter(({ id, isHeld }, place) => place < MESSAGES || isHeld || id === session.message);
+  const more = scene.messages.length - shown.length;
+  return [
+    make("h2", "Messages under way ", make("kbd", "m")),
+    make("ul", shown.map(line)),
+    (shown.length === 0 || more > 0) && make("p.soft", more > 0 ? `And ${more} more.` : "None."),
+  ];
+}
+
+export function node(session, scene, commands) {
+  const node = scene.nodes[session.node];
+  const buttons = (list) => list.map(offered(commands));
+  const links = scene.nodes.filter((other) => other !== node).flatMap((other) => offers.ofLink(session, scene, node.lane, other.lane));
+  const line = ({ event, words, kind }) =>
+    make(`li.${kind}.${event.tone ?? "plain"}`, make("span.soft", ms(event.at_us)), make("span", kind === "asked" && "asked: ", words));
+  return [
+    make("h2", node.name, " ", make(node.life === "up" ? "span.soft" : "span.fault", `is ${node.life}`)),
+    row("", buttons([...offers.ofLife(session, node), ...offers.ofIsolation(session, scene, node)])),
+    row("Ask for", buttons(offers.ofMenu(session, node))),
+    row("Links", buttons(links)),
+    row("Run out now", buttons(offers.ofTimers(session, node))),
+    node.talk.length > 0 && make("ul", { id: "talk", "aria-label": "Requests and answers" }, node.talk.slice(-TALK).map(line)),
+  ];
+}
+
+export function promises(session, scene, commands) {
+  const { promises, unjudged } = session.answer;
+  const line = ({ words, broken }) => {
+    if (!broken) return make("li.kept", words);
+    const isPast = broken.event <= session.event;
+    const when = `${isPast ? "broken" : "will break"} at ${timeOf(session, broken.event)}`;
+    return make(isPast ? "li.broken" : "li.ahead", words, " ", button("breach", when, () => commands.goToEvent(broken.event), { class: "plain" }));
+  };
+  const broken = session.breaches.filter(({ broken }) => broken.event <= session.event).length;
+  const rest = make("details.soft", make("summary", `${unjudged.length} more that only check judges`), make("ul", unjudged.map((words) => make("li", words))));
+  return [
+    make("h2", "Promises ", broken > 0 ? make("span.bad", `${broken} broken`) : make("span.soft", "kept so far")),
+    make("ul", promises.map(line)),
+    unjudged.length > 0 && rest,
+  ];
+}
+
+export function network(session, scene, commands) {
+  const [partition] = offers.ofPartition(session, scene);
+  const pick = ({ lane, name }) => button(`side-${lane}`, name, () => commands.pick(lane), { "aria-pressed": String(session.side.has(lane)) });
+  const isOff = [0, scene.nodes.length].includes(session.side.size);
+  const split = partition && button("partition", "Partition", () => commands.partition(partition.act), { isOff, title: "Cuts all links between the nodes that you pick and the others" });
+  const rows = [partition && row("One side", scene.nodes.map(pick)), row("", [split, ...offers.ofHealing(session, scene).map(offered(commands))].filter(Boolean))];
+  return [rows.some(Boolean) && make("h2", "Network"), ...rows, session.answer.limits !== "" && make("p.soft", { id: "limits" }, session.answer.limits)];
+}
+
+export function moves(session, scene, commands) {
+  const { answer, movesDone } = session;
+  const line = (made, place) =>
+    make(
+      place < movesDone ? "li" : "li.later",
+      button("move", [made.words, made.no_effect && make("span.soft", ` No effect: ${made.no_effect}`)], () => commands.goToMove(made), { class: "plain" }),
+      button("remove", "✕", () => commands.remove(place), { class: "plain", "aria-label": `Remove: ${made.words}`, title: "Remove this move" }),
+    );
+  const folded = (name, title, content) => make("details.soft", { "data-key": name }, make("summary", title), content);
+  const isEmpty = answer.moves.length === 0;
+  return [
+    make("h2", "Your moves"),
+    isEmpty ? make("p.soft", "None yet.") : make("ol", answer.moves.map(line)),
+    row("", [
+      button("undo", "Undo", commands.undo, { key: "u", isOff: session.undos.length === 0 }),
+      button("start-over", "Start over", commands.startOver, { isOff: isEmpty }),
+      button("keep", "Keep", commands.keep, { key: "k", isOff: isEmpty && !answer.start, title: "Makes this run a test" }),
+    ]),
+    answer.schedule.length > 0 && folded("schedule", "What happens by itself", make("ul", answer.schedule.map((words) => make("li", words)))),
+    folded("token", "To open this again", command(session, "play", answer.token)),
+  ];
+}

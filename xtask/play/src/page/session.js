@@ -1,0 +1,272 @@
+// All state of the page: the moves, the run that came of them, and where in it we are.
+
+import { count } from "./dom.js";
+
+// A run is asked for up to here at first, and made longer when time comes near its end.
+const FIRST_MS = 1000;
+// So many changes of the moves can be undone.
+const MOST_UNDOS = 50;
+
+// In milliseconds of the run for a second of ours. Messages take a few milliseconds and timers hundreds: no one speed shows both.
+export const SPEEDS = [
+  { words: "1/500", rate: 2 },
+  { words: "1/100", rate: 10 },
+  { words: "slow for messages", rate: 8, skipsSilence: true },
+  { words: "1/10", rate: 100 },
+  { words: "real time", rate: 1000 },
+  { words: "5 times", rate: 5000 },
+];
+// How long a silence takes where it is skipped, in seconds.
+const SILENCE_S = 0.7;
+
+// Asks the server. Throws words for the player.
+export async function ask(path, request) {
+  const post = request && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(request) };
+  const response = await fetch(path, post).catch(() => {
+    throw new Error("The command `cargo xtask play` does not answer. Has it ended?");
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
+}
+
+// The events at which a step ends: those of one handler, or one by itself. -1 stands before all of them.
+function stopsOf({ events }) {
+  const isLast = (event) => {
+    const next = events[event.id + 1];
+    if (!next) return true;
+    // A request of a client is sent and arrives in one instant.
+    if (event.kind === "send" && next.message === event.message && next.at_us === event.at_us) return false;
+    return (next.step ?? next.id) !== (event.step ?? event.id);
+  };
+  return [-1, ...events.filter(isLast).map((event) => event.id)];
+}
+
+export class Session {
+  // What a reload keeps.
+  token = null;
+  moves = [];
+  until_ms = FIRST_MS;
+  // Where the player went last. A run that ends early is shown at its end, and once the code is mended it goes on from here.
+  wanted_us = null;
+  event = -1;
+  node = 0;
+  speed = SPEEDS.findIndex((speed) => speed.skipsSilence);
+  undos = [];
+
+  // The server's `Status`, its last `Answer`, and the run in that.
+  status;
+  answer = null;
+  run = null;
+  stops = [];
+  time_us = 0;
+  isPlaying = false;
+  // The id of the selected message, and the nodes that are picked for a partition.
+  message = null;
+  side = new Set();
+  // Why the last request brought no run, and what else the player is told until the next move.
+  failure = null;
+  notice = null;
+  // Whether the server has stopped answering.
+  isGone = false;
+
+  constructor(status) {
+    this.status = status;
+    this.token = status.token;
+    Object.assign(this, JSON.parse(sessionStorage.getItem(this.#name) ?? "{}"));
+  }
+
+  get #name() {
+    return `play ${this.status.token ?? this.status.exercise}`;
+  }
+
+  store() {
+    const { token, moves, until_ms, wanted_us, event, node, speed, undos } = this;
+    sessionStorage.setItem(this.#name, JSON.stringify({ token, moves, until_ms, wanted_us, event, node, speed, undos }));
+  }
+
+  // The run.
+
+  // Plays these moves. If no run comes of them, all stays as it was.
+  async #play(moves, until_ms = this.until_ms) {
+    try {
+      this.answer = await ask("play", { token: this.token, moves, until_ms });
+    } catch (error) {
+      Object.assign(this, { failure: error.message, isPlaying: false });
+      return false;
+    }
+    this.failure = null;
+    this.token = this.answer.start;
+    this.moves = this.answer.moves.map((made) => made.move);
+    this.until_ms = Math.max(until_ms, this.answer.until_ms);
+    this.run = Inspector.load(this.answer.run);
+    this.stops = stopsOf(this.run);
+    return true;
+  }
+
+  // With the program that the server has now: at first, after a reload, and after a save.
+  async replay() {
+    const [isReload, { event, wanted_us }] = [!this.run, this];
+    if (!(await this.#play(this.moves))) return;
+    this.message = null;
+    if (wanted_us === null) return this.#open();
+    this.goToTime(wanted_us);
+    if (isReload && this.stops.includes(event) && this.#timeOf(event) === this.#timeOf(this.event)) this.event = event;
+    this.wanted_us = wanted_us;
+  }
+
+  #open() {
+    const { open_at } = this.answer;
+    if (this.breaches.length > 0 || this.hasPanicked) {
+      this.goToEvent(this.stops.findLast((stop) => stop <= open_at));
+      const next = this.run.event(this.#stopAt(this.event + 1));
+      this.node = [this.run.event(next?.step)?.lane, next?.lane].find((lane) => (lane ?? Infinity) < this.run.nodes) ?? 0;
+    } else if (this.moves.length > 0) {
+      this.goToEvent(open_at);
+    } else {
+      this.goToTime(0);
+    }
+  }
+
+  get hasPanicked() {
+    return ["todo", "panic"].includes(this.answer.end?.kind);
+  }
+
+  get end_us() {
+    const last_us = this.run.events.at(-1)?.at_us ?? 0;
+    return Math.max(last_us, this.answer.until_ms * 1000);
+  }
+
+  get isAtEnd() {
+    return this.time_us >= this.end_us && this.event === this.stops.at(-1);
+  }
+
+  // The promises that break somewhere in the run, the first first.
+  get breaches() {
+    return this.answer.promises.filter((promise) => promise.broken).sort((one, other) => one.broken.event - other.broken.event);
+  }
+
+  get canLengthen() {
+    return !this.answer.end && !this.failure;
+  }
+
+  async lengthen() {
+    if (this.canLengthen) await this.#play(this.moves, this.until_ms + Math.max(FIRST_MS, Math.round(this.until_ms / 2)));
+  }
+
+  // Time.
+
+  #timeOf(event) {
+    return this.run.event(event)?.at_us ?? 0;
+  }
+
+  #stopAt(event) {
+    return this.stops.find((stop) => stop >= event) ?? this.stops.at(-1);
+  }
+
+  // To the end of the step of which this event is a part.
+  goToEvent(event) {
+    this.event = this.#stopAt(event);
+    this.time_us = this.wanted_us = this.#timeOf(this.event);
+  }
+
+  // To after all that happens up to and at this time.
+  goToTime(time_us) {
+    this.time_us = this.wanted_us = Math.min(time_us, this.end_us);
+    this.event = this.stops.findLast((stop) => this.#timeOf(stop) <= this.time_us);
+  }
+
+  // To the next event that `fits`, and no further than a breach.
+  async forward(fits = () => true) {
+    const isWanted = (event) => fits(event) || this.breaches.some(({ broken }) => broken.event === event.id);
+    const next = () => this.run.events.find((event) => event.id > this.event && isWanted(event));
+    if (!next()) await this.lengthen();
+    if (next()) this.goToEvent(next().id);
+    else this.goToTime(this.end_us);
+  }
+
+  back(fits = () => true) {
+    const isBetween = this.time_us > this.#timeOf(this.event);
+    const latest = isBetween ? this.event : (this.stops.findLast((stop) => stop < this.event) ?? -1);
+    this.goToEvent(this.run.events.findLast((event) => event.id <= latest && fits(event))?.id ?? -1);
+  }
+
+  // So many of our seconds have passed while it plays. It stops at a breach.
+  advance(seconds, isSilent) {
+    const { rate, skipsSilence } = SPEEDS[this.speed];
+    let to_us = this.time_us + rate * 1000 * seconds;
+    if (skipsSilence && isSilent) {
+      const next_us = this.run.event(this.event + 1)?.at_us ?? this.end_us;
+      to_us = Math.max(to_us, Math.min(next_us, this.time_us + ((next_us - this.#timeOf(this.event)) * seconds) / SILENCE_S));
+    }
+    const breach = this.breaches.find(({ broken }) => broken.event > this.event)?.broken;
+    if (breach && this.#timeOf(breach.event) <= to_us) {
+      this.goToEvent(breach.event);
+      this.isPlaying = false;
+    } else {
+      this.goToTime(Math.ceil(to_us));
+      if (this.isAtEnd && !this.canLengthen) this.isPlaying = false;
+    }
+  }
+
+  // Moves.
+
+  // How many moves lie behind us. Of those of this instant, it is those whose events do.
+  get movesDone() {
+    const isAhead = ({ move, event }) => move.at_us > this.time_us || (move.at_us === this.time_us && event > this.event);
+    const first = this.answer.moves.findIndex(isAhead);
+    return first < 0 ? this.moves.length : first;
+  }
+
+  // Makes a move now. Later moves keep their times.
+  async move(act) {
+    const [place, before] = [this.movesDone, this.event];
+    if (!(await this.#change(this.moves.toSpliced(place, 0, { at_us: this.time_us, ...act })))) return;
+    const [made, ...later] = this.answer.moves.slice(place);
+    const next = later.find(({ move, event }) => move.at_us === this.time_us && event !== null);
+    if (next) this.event = this.stops.findLast((stop) => stop < next.event);
+    const breach = this.breaches.find(({ broken }) => broken.event > before && broken.event <= this.event);
+    if (breach) this.isPlaying = false;
+    if (made.no_effect) this.notice = `That had no effect: ${made.no_effect}`;
+    else if (later.length > 0) this.notice = `This changes what follows. The ${count(later.length, "later move")} will still be made, as timed before.`;
+  }
+
+  async remove(place) {
+    await this.#change(this.moves.toSpliced(place, 1));
+  }
+
+  async dropLater() {
+    if (this.movesDone < this.moves.length) await this.#change(this.moves.slice(0, this.movesDone));
+  }
+
+  async startOver() {
+    if (await this.#change([], FIRST_MS)) this.goToTime(0);
+  }
+
+  async #change(moves, until_ms = Math.max(this.until_ms, Math.ceil(this.time_us / 1000) + FIRST_MS / 2)) {
+    const before = { moves: this.moves, time_us: this.time_us };
+    if (!(await this.#play(moves, until_ms))) return false;
+    this.undos = [...this.undos, before].slice(-MOST_UNDOS);
+    this.notice = null;
+    this.goToTime(this.time_us);
+    return true;
+  }
+
+  // Takes the last change of the moves back, and goes to where it was made.
+  async undo() {
+    const before = this.undos.at(-1);
+    if (!before || !(await this.#play(before.moves, Math.max(this.until_ms, Math.ceil(before.time_us / 1000))))) return;
+    this.undos.pop();
+    Object.assign(this, { notice: null, isPlaying: false });
+    this.goToTime(before.time_us);
+  }
+
+  async keep() {
+    try {
+      const file = await ask("keep", { token: this.token, moves: this.moves, until_ms: this.until_ms });
+      const options = this.status.options === " --solutions" ? "" : this.status.options;
+      this.notice = `Kept in ${file}. From now on \`cargo xtask check ${this.status.exercise}${options}\` plays it too.`;
+    } catch (error) {
+      this.notice = `It was not kept. ${error.message}`;
+    }
+  }
+}

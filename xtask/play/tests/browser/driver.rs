@@ -1,0 +1,188 @@
+//! A real browser, driven by WebDriver (<https://www.w3.org/TR/webdriver2/>): clicks and keys arrive as a person's do.
+
+use std::io::{BufRead, BufReader, Write, stderr};
+use std::process::{Command, Stdio};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use serde_json::{Value, json};
+use xtask::interrupt::Guarded;
+
+/// How long the page may take for what needs no compiler, on a busy machine.
+const PATIENCE: Duration = Duration::from_secs(120);
+
+/// How long a build may take: cargo may have to wait for others that compile the whole course.
+const PATIENCE_WITH_CARGO: Duration = Duration::from_secs(40 * 60);
+
+/// Keys that have no letter, as WebDriver writes them.
+pub mod key {
+    pub const TAB: &str = "\u{e004}";
+    pub const ENTER: &str = "\u{e007}";
+    pub const ESCAPE: &str = "\u{e00c}";
+    pub const END: &str = "\u{e010}";
+    pub const HOME: &str = "\u{e011}";
+    pub const LEFT: &str = "\u{e012}";
+    pub const RIGHT: &str = "\u{e014}";
+}
+
+/// One window, which is closed with this.
+pub struct Browser {
+    session: String,
+    _driver: Guarded,
+}
+
+impl Browser {
+    /// Nothing where there is no `chromedriver`, and then the test is said to be skipped.
+    pub fn start() -> Option<Browser> {
+        let mut command = Command::new("chromedriver");
+        command.arg("--port=0").stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
+        let Ok(driver) = Guarded::spawn(&mut command) else {
+            // Not `eprintln!`, which is only shown of a test that fails.
+            let test = thread::current().name().unwrap_or_default().to_owned();
+            writeln!(stderr(), "SKIPPED {test}: it needs chromium, and chromedriver on the PATH").ok();
+            return None;
+        };
+        let mut lines = BufReader::new(driver.stdout().expect("it is a pipe")).lines().map_while(Result::ok);
+        let port = lines.find_map(|line| Some(line.split_once("successfully on port ")?.1.replace('.', "")));
+        thread::spawn(move || lines.for_each(drop));
+        let sessions = format!("http://127.0.0.1:{}/session", port.expect("chromedriver says where it listens"));
+        let options = json!({ "goog:chromeOptions": { "args": flags() }, "goog:loggingPrefs": { "browser": "SEVERE" } });
+        let session = post(&sessions, &json!({ "capabilities": { "alwaysMatch": options } })).expect("chromium starts");
+        let id = session["sessionId"].as_str().expect("a session has an id");
+        Some(Browser { session: format!("{sessions}/{id}"), _driver: driver })
+    }
+
+    fn command(&self, path: &str, body: Value) -> Value {
+        post(&format!("{}/{path}", self.session), &body).unwrap_or_else(|error| panic!("{path} {body}: {error}"))
+    }
+
+    pub fn open(&self, address: &str) {
+        self.command("url", json!({ "url": address }));
+    }
+
+    pub fn reload(&self) {
+        self.command("refresh", json!({}));
+    }
+
+    /// From now on the window is so wide, and its user likes it dark.
+    pub fn be_narrow_and_dark(&self, width: u32) {
+        let emulate = |what: &str, params| self.command("goog/cdp/execute", json!({ "cmd": what, "params": params }));
+        let size = json!({ "width": width, "height": 800, "deviceScaleFactor": 1, "mobile": false });
+        emulate("Emulation.setDeviceMetricsOverride", size);
+        emulate("Emulation.setEmulatedMedia", json!({ "features": [{ "name": "prefers-color-scheme", "value": "dark" }] }));
+    }
+
+    /// The value of an expression of JavaScript, in which `all(css)` is the list of those elements.
+    pub fn value(&self, expression: &str) -> Value {
+        let script = format!("const all = (css) => [...document.querySelectorAll(css)]; return {expression};");
+        self.command("execute/sync", json!({ "script": script, "args": [] }))
+    }
+
+    /// What can be read in these elements, a line or more for each.
+    pub fn text(&self, css: &str) -> String {
+        let text = self.value(&format!("all({}).map((one) => one.innerText).join('\\n')", json!(css)));
+        text.as_str().expect("it is text").to_owned()
+    }
+
+    pub fn count(&self, css: &str) -> u64 {
+        self.value(&format!("all({}).length", json!(css))).as_u64().expect("it is a number")
+    }
+
+    /// Clicks on the first such element, and waits for what comes of it.
+    pub fn click(&self, css: &str) {
+        let found = self.command("element", json!({ "using": "css selector", "value": css }));
+        let id = found.as_object().and_then(|found| found.values().next()?.as_str()).expect("an element has an id");
+        self.command(&format!("element/{id}/click"), json!({}));
+        self.settle();
+    }
+
+    /// Presses keys one after another, and waits for what comes of them.
+    pub fn press(&self, keys: &str) {
+        let stroke = |key: char| ["keyDown", "keyUp"].map(|kind| json!({ "type": kind, "value": key }));
+        let strokes: Vec<Value> = keys.chars().flat_map(stroke).collect();
+        self.command("actions", json!({ "actions": [{ "type": "key", "id": "keys", "actions": strokes }] }));
+        self.settle();
+    }
+
+    /// Presses Tab until such an element has the focus.
+    pub fn tab_to(&self, css: &str) {
+        let is_there = || self.value(&format!("document.activeElement.matches({})", json!(css))) == true;
+        let reached = (0..200).any(|_| {
+            self.press(key::TAB);
+            is_there()
+        });
+        assert!(reached, "Tab never reaches {css}");
+    }
+
+    fn settle(&self) {
+        self.wait(PATIENCE, "the page to be through", || self.value("document.body.ariaBusy") != "true");
+    }
+
+    /// Waits until these words can be read there.
+    #[track_caller]
+    pub fn sees(&self, css: &str, words: &str) {
+        self.wait(PATIENCE, &format!("`{words}` in {css}"), || self.text(css).contains(words));
+    }
+
+    /// Waits until the compiler is through with what was saved, which shows in these words.
+    #[track_caller]
+    pub fn sees_once_built(&self, css: &str, words: &str) {
+        let has_failed = || self.count("[data-key=failure], [data-key=gone]") > 0;
+        self.wait(PATIENCE_WITH_CARGO, &format!("`{words}` in {css}"), || self.text(css).contains(words) || has_failed());
+        self.settle();
+        self.sees(css, words);
+    }
+
+    #[track_caller]
+    fn wait(&self, patience: Duration, what: &str, has_come: impl Fn() -> bool) {
+        let begun = Instant::now();
+        while !has_come() {
+            self.has_no_errors();
+            assert!(begun.elapsed() < patience, "waited in vain for {what}. The page says:\n{}", self.text("body"));
+            thread::sleep((begun.elapsed() / 4).clamp(Duration::from_millis(20), Duration::from_secs(2)));
+        }
+    }
+
+    /// No script has thrown, and none was refused.
+    #[track_caller]
+    pub fn has_no_errors(&self) {
+        let log = self.command("se/log", json!({ "type": "browser" }));
+        let errors: Vec<&Value> = log.as_array().into_iter().flatten().filter(|one| one["source"] != "network").collect();
+        assert!(errors.is_empty(), "{errors:#?}");
+    }
+}
+
+impl Drop for Browser {
+    fn drop(&mut self) {
+        // So the driver removes the browser's profile. If it can't, both are ended anyway.
+        minreq::delete(&self.session).with_timeout(30).send().ok();
+    }
+}
+
+fn flags() -> Vec<&'static str> {
+    let mut flags = vec![
+        "--headless",
+        "--window-size=1400,1000",
+        "--disable-gpu",
+        "--disable-dev-shm-usage",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-extensions",
+        "--disable-sync",
+        "--no-first-run",
+        "--no-proxy-server",
+        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    ];
+    // Chromium refuses to run as root with its sandbox.
+    if Command::new("id").arg("-u").output().is_ok_and(|id| id.stdout == b"0\n") {
+        flags.push("--no-sandbox");
+    }
+    flags
+}
+
+fn post(address: &str, body: &Value) -> Result<Value, String> {
+    let request = minreq::post(address).with_body(body.to_string()).with_timeout(PATIENCE.as_secs());
+    let response = request.send().map_err(|error| error.to_string())?;
+    let mut answer: Value = serde_json::from_slice(response.as_bytes()).map_err(|error| error.to_string())?;
+    if response.status_code == 200 { Ok(answer["value"].take()) } else { Err(answer["value"]["message"].to_string()) }
+}

@@ -5,10 +5,11 @@
 //! says.
 
 use std::fmt;
+use std::sync::Arc;
 
 use explore::property::{Property, PropertyRun};
 use explore::{
-    Detail, Evidence, Experiment, Finding, Look, Looked, Options, Plan, Schedule, Step, Token, TokenError, Trial,
+    Detail, Evidence, Experiment, Failure, Finding, Look, Looked, Options, Outcome, Plan, Schedule, Step, Token, TokenError, Trial,
     Verdict,
 };
 use proptest::strategy::BoxedStrategy;
@@ -16,6 +17,8 @@ use rand::SeedableRng;
 use report::{CheckResult, CheckStatus};
 use sim::{Choice, Random};
 
+use crate::play::{self, Playable};
+use crate::processes::{Clients, Nodes, Playground, Steerable, Workload};
 use crate::stage::Played;
 use crate::stories::Stories;
 use crate::tell::{self, Ran, Told};
@@ -109,9 +112,9 @@ impl<S, V: fmt::Debug + fmt::Display> Property for LawOf<S, V> {
     }
 }
 
-struct Test<'a, W: World> {
-    world: &'a W,
-    promise: &'a Promise<W>,
+pub(crate) struct Test<'a, W: World> {
+    pub world: &'a W,
+    pub promise: &'a Promise<W>,
 }
 
 impl<W: World> Experiment for Test<'_, W> {
@@ -150,17 +153,50 @@ pub struct Exercise {
     pub checks: Vec<Check>,
     /// What it measures, drawn from a run of its own, where there is something to be drawn.
     pub figure: Option<Figure>,
+    /// What a person can steer, if it has nodes.
+    pub playable: Option<Box<dyn Playable>>,
 }
 
 /// Plays the world and draws what was measured; an error says why there is nothing to draw.
 pub type Figure = Box<dyn Fn() -> Result<render::chart::Chart, String> + Send + Sync>;
 
 impl Exercise {
+    /// An exercise that consists of these checks.
+    pub fn new(chapter: &'static str, id: &'static str, checks: Vec<Check>) -> Self {
+        Exercise { chapter, id, checks, figure: None, playable: None }
+    }
+
+    /// An exercise whose promises are about nodes and their [`Clients`], and which a person can steer.
+    ///
+    /// # Panics
+    ///
+    /// If the playground judges nothing, or what is no promise.
+    pub fn of_nodes<X: Workload>(
+        chapter: &'static str,
+        id: &'static str,
+        nodes: Nodes<X>,
+        promises: Vec<Promise<Clients<X>>>,
+        playground: Playground<X>,
+    ) -> Self {
+        let is_promise = |(name, _): &(&str, _)| promises.iter().any(|promise| promise.name == *name);
+        let judged = &playground.promises;
+        assert!(!judged.is_empty() && judged.iter().all(is_promise), "a playground judges some of the promises");
+        let copies = promises.iter().map(|promise| Promise { ..*promise }).collect();
+        let playable: Box<dyn Playable> = Box::new(Steerable { clients: Clients { nodes }, promises, playground });
+        Exercise { playable: Some(playable), ..Exercise::in_world(chapter, id, Clients { nodes }, copies) }
+    }
+
     /// An exercise whose promises are about what is seen in `world`.
     pub fn in_world<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Promise<W>>) -> Self {
-        let world = std::sync::Arc::new(world);
+        let world = Arc::new(world);
         let checks = promises.into_iter().map(|promise| Check::in_world(world.clone(), promise)).collect();
-        Exercise { chapter, id, checks, figure: None }
+        Exercise::new(chapter, id, checks)
+    }
+
+    /// Plays a run that a search has found, whether it still fails or not.
+    pub(crate) fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
+        let check = self.checks.iter().find(|check| check.name == token.check);
+        check.ok_or(TokenError::OtherVersion)?.searched(token)
     }
 
     /// Has a check look in another way as well, once schedules have found nothing.
@@ -202,8 +238,13 @@ pub struct Check {
     /// The promise.
     pub name: &'static str,
     run: Box<Run>,
-    /// How many other ways to look it has.
-    looks: u8,
+    /// Its other ways to look.
+    looks: Vec<Arc<dyn Look>>,
+}
+
+/// A run that is spelled out begins with whose it is: nothing for the first way to look, `B-` for the second.
+fn mark(look: usize) -> String {
+    if look == 0 { String::new() } else { format!("{}-", char::from(b'A' + look as u8)) }
 }
 
 /// The finding with this in front of what it spells out.
@@ -218,7 +259,7 @@ fn marked(mut finding: Finding, mark: &str) -> Finding {
 }
 
 impl Check {
-    fn in_world<W: World>(world: std::sync::Arc<W>, promise: Promise<W>) -> Self
+    fn in_world<W: World>(world: Arc<W>, promise: Promise<W>) -> Self
     where
         Promise<W>: Send + Sync,
     {
@@ -233,7 +274,7 @@ impl Check {
                 }
             }
         };
-        Check { name, run: Box::new(run), looks: 0 }
+        Check { name, run: Box::new(run), looks: Vec::new() }
     }
 
     /// A promise about plain functions: it must hold for every value that is generated.
@@ -247,21 +288,14 @@ impl Check {
                 }
             }
         };
-        Check { name, run: Box::new(run), looks: 0 }
+        Check { name, run: Box::new(run), looks: Vec::new() }
     }
 
     fn also(self, look: impl Look) -> Self {
-        let Check { name, run: before, looks } = self;
-        // A run that is spelled out begins with whose it is: nothing for the first, `B-` for the second.
-        let mark = if looks == 0 { String::new() } else { format!("{}-", char::from(b'A' + looks)) };
+        let Check { name, run: before, mut looks } = self;
+        let (mark, look) = (mark(looks.len()), Arc::new(look));
+        looks.push(look.clone());
         let run = move |ask: &Ask, at: &mut dyn FnMut(Step)| {
-            if let Ask::Replay(token) | Ask::Witness(token) = ask
-                && let Schedule::Spelled(steps) = &token.schedule
-                && let Some(own) =
-                    steps.strip_prefix(&mark).filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()))
-            {
-                return look.replay(own, at).map(|finding| Ran::of((marked(finding, &mark), 1)));
-            }
             let ran = before(ask, at)?;
             match (ask, &ran.finding) {
                 (Ask::Examine(options), Finding::Holds) if !options.drawn => {
@@ -272,7 +306,31 @@ impl Check {
                 _ => Ok(ran),
             }
         };
-        Check { name, run: Box::new(run), looks: looks + 1 }
+        Check { name, run: Box::new(run), looks }
+    }
+
+    fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
+        let Schedule::Spelled(steps) = &token.schedule else { return Err(TokenError::OtherVersion) };
+        let own = |(place, look): (usize, &Arc<dyn Look>)| {
+            let own = steps.strip_prefix(&mark(place)).filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()));
+            Some(look.replay(own?))
+        };
+        let (outcome, failure) = self.looks.iter().enumerate().find_map(own).ok_or(TokenError::OtherVersion)??;
+        Ok((outcome, Failure { schedule: token.schedule.clone(), ..failure }))
+    }
+
+    /// Does what is asked, by whatever has made the token.
+    fn ran(&self, exercise: &Exercise, ask: &Ask, at: &mut dyn FnMut(Step)) -> Result<Ran, TokenError> {
+        let finding = match ask {
+            Ask::Replay(token) | Ask::Witness(token) if play::is_play(token) => play::replay(exercise, token, at)?,
+            Ask::Replay(token) | Ask::Witness(token) if matches!(token.schedule, Schedule::Spelled(_)) => {
+                at(Step::Story);
+                let (outcome, failure) = self.searched(token)?;
+                Finding::of(outcome, failure)
+            }
+            _ => return (self.run)(ask, at),
+        };
+        Ok(Ran::of((finding, 1)))
     }
 
     /// A law that `subject` must keep.
@@ -297,7 +355,7 @@ impl Check {
         stories: Option<&Stories>,
         at: &mut dyn FnMut(Step),
     ) -> Told {
-        match (self.run)(ask, at) {
+        match self.ran(exercise, ask, at) {
             Ok(ran) => {
                 at(Step::Drawing);
                 let whole = matches!(ask, Ask::Replay(_));

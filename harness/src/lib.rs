@@ -11,6 +11,7 @@
 //! - [`stage`]: plays one schedule of an async exercise in virtual time and watches it.
 //! - [`processes`]: the same for exercises whose nodes run in the simulated world of [`sim`].
 //! - [`exercise`]: an exercise is a world and a list of promises about what is seen in it, or functions and their laws.
+//! - [`play`]: runs of nodes that a person steers.
 //! - [`tell`]: turns a finding into a result that a learner can read.
 //! - [`stories`]: keeps it as a page and in the formats of other tools.
 //! - [`mod@grade`]: the `main` of every chapter's test target.
@@ -29,6 +30,7 @@ pub mod grade;
 pub mod hex;
 pub mod memory;
 pub mod panics;
+pub mod play;
 pub mod processes;
 pub mod remote;
 pub mod remote_runtime;

@@ -90,7 +90,7 @@ impl Program {
     /// process. The next request is none the worse for it.
     pub fn play(&self, request: &Request) -> Result<Answer, Failure> {
         // Here too, for no command line is long enough for any number of moves.
-        request.check().map_err(Failure::new)?;
+        report::play::check(&request.moves).map_err(Failure::new)?;
         let request = serde_json::to_string(request).expect("a request has only string keys");
         let job = Job {
             program: self.path.clone(),
@@ -130,7 +130,7 @@ pub fn keep(context: &Context, answer: &Answer) -> Result<String, Failure> {
     let (chapter, _) = context.course.exercise(&exercise).expect("it was just found");
     let path = file(&context.root, chapter, &exercise);
     let before = read(&path)?.unwrap_or_else(|| HEAD.to_owned());
-    if tokens(&before).all(|token| token != answer.token) {
+    if report::play::kept(&before).all(|token| token != answer.token) {
         files::write_text(&path, &format!("{}\n\n{}", before.trim_end(), paragraph(answer)))?;
     }
     Ok(checkout::relative(&context.root, &path))
@@ -153,12 +153,6 @@ fn read(path: &Path) -> Result<Option<String>, Failure> {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
         Err(error) => Err(Failure::new(format!("{} can't be read: {error}. Mend it, or delete it.", path.display()))),
     }
-}
-
-fn tokens(text: &str) -> impl Iterator<Item = &str> {
-    // Some editors begin a file with a byte order mark.
-    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
-    lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
 }
 
 /// The options with which a grading program runs the learner's kept plays of an exercise too.

@@ -57,6 +57,18 @@ pub enum Finding {
     NotDeterministic(Failure),
 }
 
+impl Finding {
+    /// What one run says, which is `failure` if it has failed.
+    pub fn of(outcome: Outcome, failure: Failure) -> Self {
+        match outcome {
+            Outcome::Kept => Finding::Holds,
+            Outcome::Broken(breach) => Finding::Broken(breach, failure),
+            Outcome::Panicked(message) => Finding::Panicked(message, failure),
+            Outcome::NotImplemented(message) => Finding::NotImplemented(message),
+        }
+    }
+}
+
 /// A schedule that fails, shrunk.
 #[derive(Clone, Debug)]
 pub struct Failure {
@@ -127,6 +139,25 @@ pub fn is_kept<X: Experiment>(experiment: &X, token: &Token) -> bool {
     meant(experiment, token).is_ok_and(|(nth, plan, kept)| {
         experiment.run(nth.choice, &subset(&plan, &kept), Detail::Verdict).outcome == Outcome::Kept
     })
+}
+
+/// A schedule of an experiment, and where all that is left to chance in its run comes from.
+pub type Drawn<X> = (Choice, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>);
+
+/// The schedule that a token stands for.
+///
+/// # Errors
+///
+/// When the schedule that this course draws is not the one the token was made from.
+pub fn plan_of<X: Experiment>(experiment: &X, token: &Token) -> Result<Drawn<X>, TokenError> {
+    meant(experiment, token).map(|(nth, plan, kept)| (nth.choice, subset(&plan, &kept)))
+}
+
+/// The name of the schedule with this number, and how many entries it has.
+pub fn name_of<X: Experiment>(experiment: &X, check: &str, seed: u64, index: u64) -> (Schedule, usize) {
+    let nth = Nth::new(seed, check, index);
+    let plan = experiment.draw(nth.choice, index);
+    (nth.named(None, digest(&plan)), plan.entries.len())
 }
 
 /// A schedule as it was drawn, and the places of the entries that count.
@@ -216,12 +247,7 @@ fn told<X: Experiment>(
     if !again.outcome.same_kind(&trial.outcome) || again.trace.fingerprint() != failure.trace.fingerprint() {
         return Finding::NotDeterministic(failure);
     }
-    match trial.outcome {
-        Outcome::Kept => Finding::Holds,
-        Outcome::Broken(breach) => Finding::Broken(breach, failure),
-        Outcome::Panicked(message) => Finding::Panicked(message, failure),
-        Outcome::NotImplemented(message) => Finding::NotImplemented(message),
-    }
+    Finding::of(trial.outcome, failure)
 }
 
 fn failure<S: std::fmt::Debug, E: std::fmt::Display>(

@@ -13,7 +13,7 @@ pub mod shrink;
 pub mod token;
 mod trial;
 
-pub use examine::{Failure, Finding, Options, examine, is_kept, replay};
+pub use examine::{Drawn, Failure, Finding, Options, examine, is_kept, name_of, plan_of, replay};
 pub use token::{Schedule, Token, TokenError};
 pub use trial::{Breach, Detail, Evidence, Experiment, Outcome, Plan, Remark, Step, Trial, Verdict};
 
@@ -22,12 +22,12 @@ pub trait Look: Send + Sync + 'static {
     /// Looks everywhere, or even further. What is found is named by [`Schedule::Spelled`].
     fn examine(&self, deep: bool, at: &mut dyn FnMut(Step)) -> Looked;
 
-    /// Runs what such a name spells out.
+    /// Runs what such a name spells out, and gives the run whether it fails or not.
     ///
     /// # Errors
     ///
     /// When there is no such schedule here.
-    fn replay(&self, steps: &str, at: &mut dyn FnMut(Step)) -> Result<Finding, TokenError>;
+    fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError>;
 }
 
 /// What came of a [`Look`].

@@ -48,6 +48,8 @@ pub enum TokenError {
     Malformed(String),
     /// It was made by another version of the course.
     OtherVersion,
+    /// It was to be played, and is of a check that has no nodes.
+    NoNodes,
 }
 
 impl fmt::Display for TokenError {
@@ -59,6 +61,7 @@ impl fmt::Display for TokenError {
                     "`{text}` is not a replay token. Copy it whole from the failure: exercise/check@1.2.3-4.5f6a7b8c"
                 )
             }
+            TokenError::NoNodes => out.write_str("this token is of no promise that is about nodes"),
             TokenError::OtherVersion => out.write_str(
                 "this token was made by another version of the course, whose schedules differ. Run the check again and \
                  use the token that it prints",

@@ -21,7 +21,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A run lasts at most so long, in milliseconds, unless the failure that it starts from is longer.
+/// A run lasts at most so long, in milliseconds; only that of a failure may be longer, as long as there are no moves.
 pub const MOST_MS: u64 = 60_000;
 
 /// A play has at most so many moves.
@@ -79,6 +79,12 @@ pub enum Act {
     Ask { node: u16, item: u32 },
 }
 
+/// The [names](Act::name) of all acts.
+pub const ACTS: [&str; 14] = [
+    "crash", "restart", "pause", "resume", "cut", "mend", "partition", "heal", "hold", "release", "duplicate", "lose",
+    "timer", "ask",
+];
+
 impl Act {
     /// Its name in JSON, and in [`Node::acts`].
     pub fn name(&self) -> &'static str {
@@ -115,26 +121,29 @@ pub struct Request {
     pub until_ms: u64,
 }
 
-impl Request {
-    /// Whether its moves can be those of a play at all.
-    ///
-    /// # Errors
-    ///
-    /// In words for the player, if they are too many, too late, or out of order.
-    pub fn check(&self) -> Result<(), String> {
-        if self.moves.len() > MOST_MOVES {
-            return Err(format!("A play has at most {MOST_MOVES} moves. Take some back, or begin a new one."));
-        }
-        if !self.moves.is_sorted_by_key(|one| one.at_us) {
-            return Err("A move comes earlier than the one before it. Moves are in the order of time.".to_owned());
-        }
-        match self.moves.last() {
-            Some(last) if last.at_us / 1_000 > MOST_MS => {
-                Err(format!("A move at {} ms is too late: there are none after {MOST_MS} ms.", last.at_us / 1_000))
-            }
-            _ => Ok(()),
-        }
+/// Whether these can be the moves of a play at all.
+///
+/// # Errors
+///
+/// In words for the player, if they are too many, too late, or out of order.
+pub fn check(moves: &[Move]) -> Result<(), String> {
+    if moves.len() > MOST_MOVES {
+        return Err(format!("A play has at most {MOST_MOVES} moves. Take some back, or begin a new one."));
     }
+    if !moves.is_sorted_by_key(|one| one.at_us) {
+        return Err("A move comes earlier than the one before it. Moves are in the order of time.".to_owned());
+    }
+    match moves.last().map(|last| last.at_us / 1_000) {
+        Some(at_ms @ MOST_MS..) => Err(format!("A move at {at_ms} ms is too late: a play ends at {MOST_MS} ms.")),
+        _ => Ok(()),
+    }
+}
+
+/// The tokens in the text of a file of kept plays: its lines but for empty ones and those that begin with `#`.
+pub fn kept(text: &str) -> impl Iterator<Item = &str> {
+    // Some editors begin a file with a byte order mark.
+    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
 }
 
 /// What came of a [`Request`].

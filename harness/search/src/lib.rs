@@ -36,7 +36,7 @@ use std::mem;
 use std::sync::{Arc, OnceLock};
 
 use explore::shrink::shrink;
-use explore::{Failure, Finding, Look, Looked, Schedule, Step, TokenError};
+use explore::{Failure, Finding, Look, Looked, Outcome, Schedule, Step, TokenError};
 use harness::panics;
 use harness::processes::{Nodes, Rule};
 use sim::Protocol;
@@ -80,18 +80,25 @@ impl<X: Protocol, R: Rule<X>> Runs<X, R> {
 
     /// Plays one run as it would really go: every life of a node is its own, and there is one clock for all.
     fn play(&self, path: &[Epoch], rule: fn() -> R, epochs_before: usize) -> Finding {
+        let (outcome, failure) = self.told(path, rule, epochs_before);
+        Finding::of(outcome, failure)
+    }
+
+    /// What comes of such a run, and the run.
+    fn told(&self, path: &[Epoch], rule: fn() -> R, epochs_before: usize) -> (Outcome, Failure) {
         let small = (self.small)();
         let (bounds, mut told) = (small.bounds, replay::Told::new(small.configs.len(), small.roles));
         let mut cast = Cast::new(self.nodes, small, rule());
         let (_, panics) = panics::watch(|| replay::replay(&mut cast, path, bounds, &mut told));
         let schedule = Schedule::Spelled(epoch::spell(path));
         let failure = Failure { schedule, entries: told.entries, entries_before: epochs_before, trace: told.trace };
-        match (panics.first(), told.breach) {
-            (Some(panic), _) if panic.is_todo() => Finding::NotImplemented(panic.told()),
-            (Some(panic), _) => Finding::Panicked(panic.told(), failure),
-            (None, Some(breach)) => Finding::Broken(breach, failure),
-            (None, None) => Finding::Holds,
-        }
+        let outcome = match (panics.first(), told.breach) {
+            (Some(panic), _) if panic.is_todo() => Outcome::NotImplemented(panic.told()),
+            (Some(panic), _) => Outcome::Panicked(panic.told()),
+            (None, Some(breach)) => Outcome::Broken(breach),
+            (None, None) => Outcome::Kept,
+        };
+        (outcome, failure)
     }
 
     /// Looks at the cluster as it is; if `deep`, then with more and more trouble, as far as there is memory for it.
@@ -187,12 +194,11 @@ impl<X: Protocol, R: Rule<X>> Look for Looking<X, R> {
         }
     }
 
-    fn replay(&self, steps: &str, at: &mut dyn FnMut(Step)) -> Result<Finding, TokenError> {
+    fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {
         let small = (self.runs.small)();
         let path = epoch::read(steps)
             .filter(|path| epoch::fits(path, small.configs.len(), small.requests.len(), small.lies.len()));
         let path = path.ok_or(TokenError::OtherVersion)?;
-        at(Step::Story);
-        Ok(self.runs.play(&path, self.part, path.len()))
+        Ok(self.runs.told(&path, self.part, path.len()))
     }
 }

@@ -15,15 +15,25 @@ pub(crate) struct Clock {
     /// Where the wall clock stands while it stands still.
     frozen_us: Option<u64>,
     booted_us: u64,
+    /// How far the monotonic clock has leapt since then.
+    leapt_us: u64,
 }
 
 impl Clock {
     pub fn new() -> Self {
-        Clock { ppm: 0, offset_us: 0, frozen_us: None, booted_us: 0 }
+        Clock { ppm: 0, offset_us: 0, frozen_us: None, booted_us: 0, leapt_us: 0 }
     }
 
     pub fn boot(&mut self, now_us: u64) {
-        self.booted_us = now_us;
+        (self.booted_us, self.leapt_us) = (now_us, 0);
+    }
+
+    /// Both clocks go on at once by as much as they would in this true time.
+    pub fn leap(&mut self, by_us: u64) {
+        // Where they drift, rounding must not leave them short of a timer that is due then.
+        let own_us = self.own_us(by_us) + u64::from(self.ppm != 0);
+        self.leapt_us += own_us;
+        self.offset_us += own_us as i64;
     }
 
     pub fn drift(&mut self, ppm: i32) {
@@ -49,7 +59,7 @@ impl Clock {
 
     pub fn moment(&self, now_us: u64) -> Moment {
         let clock_us = self.frozen_us.unwrap_or_else(|| self.wall_us(now_us));
-        Moment { clock_us, elapsed_us: self.own_us(now_us) - self.own_us(self.booted_us) }
+        Moment { clock_us, elapsed_us: self.own_us(now_us) - self.own_us(self.booted_us) + self.leapt_us }
     }
 
     /// How long in truth a time takes that the node measures.

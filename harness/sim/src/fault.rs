@@ -335,7 +335,7 @@ impl fmt::Display for When {
     }
 }
 
-struct Ordinal(u32);
+pub(crate) struct Ordinal(pub u32);
 
 impl fmt::Display for Ordinal {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -349,7 +349,7 @@ impl fmt::Display for Ordinal {
     }
 }
 
-struct Nodes<'a>(&'a [NodeId]);
+pub(crate) struct Nodes<'a>(pub &'a [NodeId]);
 
 impl fmt::Display for Nodes<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -377,7 +377,7 @@ fn list(nodes: &[NodeId], last: &str, out: &mut fmt::Formatter<'_>) -> fmt::Resu
     Ok(())
 }
 
-fn is_or_are(nodes: &[NodeId]) -> &'static str {
+pub(crate) fn is_or_are(nodes: &[NodeId]) -> &'static str {
     if nodes.len() == 1 { "is" } else { "are" }
 }
 

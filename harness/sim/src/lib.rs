@@ -46,7 +46,7 @@ pub use choice::{Choice, Random};
 pub use clock::WALL_START_US;
 pub use codec::Codec;
 pub use either::Either;
-pub use engine::{Counts, Limits, Stop};
+pub use engine::{Counts, Limits, Stop, in_words};
 pub use fault::{Fault, Span, When};
 pub use host::Protocol;
 pub use local::Local;

@@ -17,6 +17,8 @@ struct Link {
     sent: u32,
     /// How many faults cut it right now.
     cuts: u32,
+    /// Whether a player has cut it. That does not heal.
+    is_severed: bool,
     slower_us: u64,
     /// How much longer it is than others, always.
     longer_us: u64,
@@ -126,10 +128,26 @@ impl Network {
         }
     }
 
+    /// A player cuts a link, or mends it whatever has cut it. Whether that changes anything.
+    pub fn sever(&mut self, from: NodeId, to: NodeId, is_cut: bool) -> bool {
+        let link = self.link(from, to);
+        let before = (link.is_severed, link.cuts);
+        (link.is_severed, link.cuts) = (is_cut, if is_cut { link.cuts } else { 0 });
+        before != (link.is_severed, link.cuts)
+    }
+
+    /// From whom to whom nothing arrives, by the numbers of the nodes.
+    pub fn cut_links(&self) -> Vec<(u16, u16)> {
+        let cut = self.links.iter().enumerate().filter(|(_, link)| link.cuts > 0 || link.is_severed);
+        let links = cut.map(|(place, _)| ((place / self.nodes) as u16, (place % self.nodes) as u16));
+        links.filter(|(from, to)| from != to).collect()
+    }
+
     /// Every fault of the network ends for good.
     pub fn heal(&mut self) {
         for link in &mut self.links {
-            *link = Link { sent: link.sent, arrived: link.arrived, longer_us: link.longer_us, ..Link::default() };
+            let Link { sent, arrived, longer_us, is_severed, .. } = *link;
+            *link = Link { sent, arrived, longer_us, is_severed, ..Link::default() };
         }
         (self.lossy_percent, self.duplicating_percent, self.jitter_us) = (0, 0, 0);
     }
@@ -150,7 +168,7 @@ impl Network {
         }
         let roll = mix(self.seed ^ ((place as u64) << 32 | u64::from(nth)));
         let dice = |concern: u64| mix(roll.wrapping_add(concern));
-        if link.cuts > 0 {
+        if link.cuts > 0 || link.is_severed {
             return (nth, Verdict::Lost(Loss::Cut));
         }
         if self.lossy_percent > 0 && dice(1) % 100 < self.lossy_percent {

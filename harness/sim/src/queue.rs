@@ -42,6 +42,21 @@ impl<E: Copy> Queue<E> {
         self.tickets.peek().map(|Reverse(ticket)| (ticket >> 64) as u64)
     }
 
+    /// All events with their times, in no order.
+    pub fn iter(&self) -> impl Iterator<Item = (u64, E)> {
+        self.tickets.iter().map(|Reverse(ticket)| ((ticket >> 64) as u64, self.events[*ticket as u32 as usize]))
+    }
+
+    /// Takes out all of these events, with their times, in the order in which they would have happened.
+    pub fn take(&mut self, is_wanted: &dyn Fn(&E) -> bool) -> Vec<(u64, E)> {
+        let event = |ticket: u128| self.events[ticket as u32 as usize];
+        let (mut taken, left): (Vec<_>, _) = self.tickets.drain().partition(|ticket| is_wanted(&event(ticket.0)));
+        self.tickets = left.into();
+        taken.sort_unstable_by_key(|ticket| ticket.0);
+        self.free.extend(taken.iter().map(|ticket| ticket.0 as u32));
+        taken.into_iter().map(|Reverse(ticket)| ((ticket >> 64) as u64, event(ticket))).collect()
+    }
+
     /// The next event.
     pub fn pop(&mut self) -> Option<(u64, E)> {
         let Reverse(ticket) = self.tickets.pop()?;

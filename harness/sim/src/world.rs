@@ -4,6 +4,8 @@
 //! [next](World::next), one happening at a time, looking at the nodes as they are at that instant. There are no callbacks, so
 //! the script of an exercise reads from top to bottom, like the clients it plays.
 
+use report::play::{Act, Cuts};
+
 use crate::choice::Choice;
 use crate::disk::{Image, Keep};
 use crate::engine::{Counts, Engine, Limits, Raw, Stop};
@@ -167,7 +169,12 @@ impl<X: Protocol> World<X> {
     /// What happens next, if it does before `until_ms` is over; then, and when the run had to be [stopped](World::stopped),
     /// nothing does.
     pub fn next(&mut self, until_ms: u64) -> Option<Happening<X>> {
-        let raw = self.engine.next(&mut *self.host, until_ms.saturating_mul(1000).saturating_add(999))?;
+        self.next_by_us(until_ms.saturating_mul(1000).saturating_add(999))
+    }
+
+    /// What happens next, if it does up to and at that microsecond and the run was not [stopped](World::stopped).
+    pub fn next_by_us(&mut self, until_us: u64) -> Option<Happening<X>> {
+        let raw = self.engine.next(&mut *self.host, until_us)?;
         let what = match raw.raw {
             Raw::Booted => What::Booted,
             Raw::Stepped => What::Stepped,
@@ -233,6 +240,36 @@ impl<X: Protocol> World<X> {
         if self.engine.is_up(node) {
             self.engine.down(&mut *self.host, node, keep);
         }
+    }
+
+    /// Does now what a player wants, which is no request and names only nodes that there are. A message that was sent more than
+    /// `most_delay_us` ago never arrives.
+    ///
+    /// # Errors
+    ///
+    /// Why it has no effect: "n2 is down".
+    pub fn act(&mut self, act: &Act, most_delay_us: u64) -> Result<(), String> {
+        self.engine.act(&mut *self.host, act, most_delay_us)
+    }
+
+    /// Each act that would end a crash or a pause now, hold or release a message, or let a timer run out.
+    pub fn possible(&self) -> Vec<Act> {
+        self.engine.possible()
+    }
+
+    /// Whether all nodes run, no link is cut, and no message is held back.
+    pub fn is_calm(&self) -> bool {
+        self.engine.is_calm()
+    }
+
+    /// Which links were cut from which event on. That is noted from the first call on.
+    pub fn cuts(&mut self) -> &[Cuts] {
+        self.engine.cuts()
+    }
+
+    /// How many events there were so far.
+    pub fn events(&self) -> u32 {
+        self.engine.trace.len()
     }
 
     /// Writes a remark on a node's lane.

@@ -1,10 +1,11 @@
 //! The world of most exercises with nodes: clients ask at given times, things go wrong, and everything is recorded.
 
 use std::cell::RefCell;
+use std::ops::Range;
 
 use rand::{RngExt, SeedableRng};
 use sim::host::Host;
-use sim::{Choice, EventId, NodeId, Protocol, Random, Span, What, World};
+use sim::{Choice, EventId, NodeId, Protocol, Random, Span, Tone, What, World};
 
 use super::aimed::{Act, Aimed, Who};
 use super::cluster::{Cluster, Nodes};
@@ -46,9 +47,34 @@ impl<X: Workload> Cluster for Clients<X> {
 
     fn script(&self, schedule: &Schedule<X>, world: &mut World<X>) -> History<X> {
         let schedule = &*X::played(schedule);
+        let mut recorder = Recorder::begin(schedule, 0..0, world);
+        recorder.go_on(schedule, schedule.setup.end_ms.saturating_mul(1_000).saturating_add(999), true, world);
+        recorder.finish(world)
+    }
+}
+
+/// A run, while it lasts.
+pub(super) struct Recorder<X: Workload> {
+    history: History<X>,
+    /// By node, the place of the fact that still says what it looks like; nothing if it has told something or crashed since.
+    shown: Vec<Option<usize>>,
+    /// The places of steps that wait.
+    waiting: Vec<u64>,
+    /// How many messages had arrived anywhere when the last handler ended.
+    delivered: u64,
+    /// How many messages each node has sent to each other, a row for each sender.
+    sent: Vec<u32>,
+    /// The sum of these.
+    sent_in_all: u64,
+}
+
+impl<X: Workload> Recorder<X> {
+    /// Lays a schedule into a world, but for the entries at these places, which a player will [ask for](Recorder::request).
+    pub fn begin(schedule: &Schedule<X>, by_hand: Range<usize>, world: &mut World<X>) -> Self {
         let mut faults = Vec::new();
         for (place, entry) in (0..).zip(&schedule.entries) {
             match entry {
+                _ if by_hand.contains(&(place as usize)) => {}
                 // The world says when a request could not be made, not which: so each is made when its time has come.
                 Entry::Ask { at_ms, .. } => world.wake_at_ms(*at_ms, place),
                 Entry::Aimed(Aimed { at_ms, act: Act::Ask { times, every_ms, .. }, .. }) => {
@@ -78,27 +104,13 @@ impl<X: Workload> Cluster for Clients<X> {
         };
         let shown = vec![None; schedule.setup.nodes];
         let sent = vec![0; shown.len() * shown.len()];
-        Recorder { history, shown, waiting: Vec::new(), delivered: 0, sent }.record(schedule, world)
+        Recorder { history, shown, waiting: Vec::new(), delivered: 0, sent, sent_in_all: 0 }
     }
-}
 
-/// A run, while it lasts.
-struct Recorder<X: Workload> {
-    history: History<X>,
-    /// By node, the place of the fact that still says what it looks like; nothing if it has told something or crashed since.
-    shown: Vec<Option<usize>>,
-    /// The places of steps that wait.
-    waiting: Vec<u64>,
-    /// How many messages had arrived anywhere when the last handler ended.
-    delivered: u64,
-    /// How many messages each node has sent to each other, a row for each sender.
-    sent: Vec<u32>,
-}
-
-impl<X: Workload> Recorder<X> {
-    fn record(mut self, schedule: &Schedule<X>, world: &mut World<X>) -> History<X> {
-        let (mut is_over, mut before, most_messages) = (false, 0, X::most_messages(&schedule.setup));
-        while let Some(happening) = world.next(schedule.setup.end_ms) {
+    /// Records what happens up to that time. A run of a check `may_end` sooner: when it is over, or has too many messages.
+    pub fn go_on(&mut self, schedule: &Schedule<X>, until_us: u64, may_end: bool, world: &mut World<X>) {
+        let (mut is_over, most_messages) = (false, X::most_messages(&schedule.setup));
+        while let Some(happening) = world.next_by_us(until_us) {
             let (node, event) = (happening.node, happening.event);
             let is_within = matches!(happening.what, What::Output(_));
             match happening.what {
@@ -109,7 +121,7 @@ impl<X: Workload> Recorder<X> {
                     if X::WEIGHS_DISKS {
                         self.weigh(event, world);
                     }
-                    is_over = X::is_over(&self.history);
+                    is_over = may_end && X::is_over(&self.history);
                 }
                 What::Crashed => self.note(node, event, Fact::Crashed, world),
                 What::Booted | What::Stepped => self.look(node, event, world),
@@ -121,15 +133,45 @@ impl<X: Workload> Recorder<X> {
                 self.delivered = world.counts().delivered;
             }
             let sent = world.counts().sent - self.history.lies.len() as u64;
-            if sent > before {
+            if sent > self.sent_in_all {
                 self.count_sends(node, world);
             }
-            before = sent;
-            if is_over || sent > most_messages {
+            self.sent_in_all = sent;
+            if is_over || may_end && sent > most_messages {
                 self.history.run.end_ms = world.now_ms();
                 break;
             }
         }
+    }
+
+    /// Makes the request at this place now, or as soon as its client would. One that [`has_followers`](Workload::played) may work by those alone.
+    pub fn request(
+        &mut self,
+        place: usize,
+        schedule: &Schedule<X>,
+        has_followers: bool,
+        world: &mut World<X>,
+    ) -> Result<(), String> {
+        let entry @ Entry::Ask { node, ask, .. } = &schedule.entries[place] else { unreachable!("it is a request") };
+        self.history.now_ms = world.now_ms();
+        let words = match X::step(ask, *node, &self.history) {
+            Step::Skip if !has_followers => return Err("no client would ask for that now".to_owned()),
+            Step::Skip => Some(entry.without_time()),
+            Step::Ask(_) | Step::Lie(_) => None,
+            Step::At(at_ms, _) | Step::Repeat { at_ms, .. } if at_ms <= world.now_ms() => None,
+            Step::At(..) | Step::Repeat { .. } | Step::Wait => {
+                Some(format!("when its client is ready: {}", entry.without_time()))
+            }
+        };
+        if let Some(words) = words {
+            world.note(*node, Tone::Plain, words);
+        }
+        self.ask(place as u64, (*node, ask), EventId(world.events()), world);
+        Ok(())
+    }
+
+    /// All that was seen.
+    pub fn finish(mut self, world: &World<X>) -> History<X> {
         self.history.up = world.nodes().map(|node| world.is_up(node)).collect();
         let disk = |node| (world.disk(node).record_count(), world.disk(node).size_bytes());
         self.history.disks = world.nodes().map(disk).collect();

@@ -71,8 +71,16 @@ impl<C: Cluster> exercise::World for C {
 
 fn play<C: Cluster>(cluster: &C, choice: Choice, plan: &Plan<C::Setup, C::Entry>, quiet: bool) -> Played<C::Seen> {
     let setup = sim::Setup { quiet, ..cluster.setup(plan, choice) };
-    let mut world = World::new(setup, cluster.host(plan));
-    let (seen, panics) = panics::watch(|| cluster.script(plan, &mut world));
+    play_in(cluster, plan, &mut World::new(setup, cluster.host(plan)))
+}
+
+/// Plays a schedule in a world that was made for it.
+pub(super) fn play_in<C: Cluster>(
+    cluster: &C,
+    plan: &Plan<C::Setup, C::Entry>,
+    world: &mut World<C::Protocol>,
+) -> Played<C::Seen> {
+    let (seen, panics) = panics::watch(|| cluster.script(plan, world));
     let stopped = world.stopped().map(stopped);
     let evidence = evidence(world.counts());
     // The state of a process that has panicked is nobody's business, and may not even be there.
@@ -103,7 +111,7 @@ fn evidence(counts: Counts) -> Evidence {
     evidence
 }
 
-fn stopped(stop: Stop) -> Breach {
+pub(super) fn stopped(stop: Stop) -> Breach {
     match stop {
         Stop::Flood(node, messages) => Breach::new(
             format!("more than {messages} messages were under way at once, most of them from {node}"),

@@ -75,6 +75,13 @@ impl<A: fmt::Display> fmt::Display for Entry<A> {
     }
 }
 
+impl<A: fmt::Display> Entry<A> {
+    /// Its words; of a request, those that don't say when.
+    pub(super) fn without_time(&self) -> String {
+        if let Entry::Ask { node, ask, .. } = self { format!("{node} {ask}") } else { self.to_string() }
+    }
+}
+
 impl<A> From<Fault> for Entry<A> {
     fn from(fault: Fault) -> Self {
         Entry::Fault(fault)

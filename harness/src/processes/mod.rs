@@ -5,7 +5,7 @@
 //! - `aimed`: what is done to whoever leads by then ([`Aimed`]).
 //! - `clients`: plays it ([`Clients`]). Most exercises need no other world.
 //! - `cluster`: what all worlds of nodes have in common ([`Cluster`]), for those that do.
-//! - `playground`: what a player may do to such nodes, and what is judged then ([`Playground`]).
+//! - `playground`: what a player may do to such nodes, and what is judged then ([`Playground`]); `steered`: plays that.
 //! - [`linearizable`]: nodes that look to their clients like one object.
 //! - [`evidence`]: what may have happened in a world.
 
@@ -17,6 +17,7 @@ mod fact;
 mod history;
 pub mod linearizable;
 mod playground;
+mod steered;
 #[cfg(test)]
 mod tests;
 
@@ -25,4 +26,5 @@ pub use clients::Clients;
 pub use cluster::{Cluster, Nodes, remote, serve};
 pub use fact::{Fact, Rule, Seen};
 pub use history::{Entry, History, Noted, Run, Schedule, Sends, Step, Tally, Workload};
-pub use playground::{Allow, Menu, Playground};
+pub use playground::{Allow, Menu, Playground, as_in_check};
+pub(crate) use steered::Steerable;

@@ -8,7 +8,8 @@ use sim::NodeId;
 
 use super::aimed::{Act, Aimed};
 use super::history::{Entry, History, Schedule, Workload};
-use crate::exercise::Judge;
+use super::clients::Clients;
+use crate::exercise::{Judge, Promise};
 
 /// What an exercise allows a player, and what is judged then.
 pub struct Playground<X: Workload> {
@@ -20,8 +21,10 @@ pub struct Playground<X: Workload> {
     pub allows: fn(&Schedule<X>, NodeId) -> &'static [Allow],
     /// Why the rest is not allowed, in a sentence or two for the player.
     pub limits: &'static str,
-    /// The promises that hold under any such moves, by the names of their checks. Each judge says only what must never happen: what breaks
-    /// it stays broken however the run goes on.
+    /// The promises that hold under any such moves, by the names of their checks. There is at least one.
+    ///
+    /// Of [`History::faults`] a judge can rely only on those of clocks: moves are not among them, and may end the others early. It may ask for
+    /// what must come in time only from `run.heal_ms` on. Since then there was no move and no fault; it is the end of the run if something is still wrong.
     pub promises: Vec<(&'static str, Judge<History<X>>)>,
 }
 
@@ -32,12 +35,15 @@ pub enum Allow {
     Loss,
     /// Messages take any time.
     Delay,
+    /// Messages take up to so long, and are lost if they are held back for longer. It is the same at all nodes.
+    DelayUpTo {
+        /// From when they are sent, in milliseconds.
+        most_ms: u64,
+    },
     /// Messages arrive twice.
     Duplication,
-    /// A node crashes.
+    /// A node crashes, and comes back after any time or never.
     Crash,
-    /// A node comes back after a crash.
-    Restart,
     /// A node stands still for any time.
     Pause,
     /// The clocks of a node leap ahead, so that a timer runs out early. Not where clocks are promised to keep pace with each other.
@@ -47,14 +53,36 @@ pub enum Allow {
 impl Allow {
     /// All there is.
     pub const ALL: &[Allow] =
-        &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::Restart, Allow::Pause, Allow::EarlyTimer];
+        &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::Pause, Allow::EarlyTimer];
 
     /// All that leaves clocks alone.
     pub const ALL_BUT_TIMERS: &[Allow] =
-        &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::Restart, Allow::Pause];
+        &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::Pause];
+
+    /// All but pauses, for nodes that have to answer at the instant at which they are asked.
+    pub const ALL_BUT_PAUSES: &[Allow] = &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::EarlyTimer];
 
     /// What a network does, for a node that never fails.
     pub const NETWORK: &[Allow] = &[Allow::Loss, Allow::Delay, Allow::Duplication];
+
+    /// How long a message may be under way where all this is allowed, in microseconds.
+    pub(super) fn most_delay_us(allowed: &[Allow]) -> u64 {
+        let most_ms = |allow: &Allow| if let Allow::DelayUpTo { most_ms } = allow { Some(*most_ms) } else { None };
+        allowed.iter().find_map(most_ms).map_or(u64::MAX, |most_ms| most_ms * 1_000)
+    }
+}
+
+/// These promises with the judges that `check` has for them, which ask for nothing that a player could take away.
+///
+/// # Panics
+///
+/// If one of them is not among `all`.
+pub fn as_in_check<X: Workload>(
+    all: &[Promise<Clients<X>>],
+    names: &[&str],
+) -> Vec<(&'static str, Judge<History<X>>)> {
+    let promise = |name: &&str| all.iter().find(|promise| promise.name == *name).expect("it is named as its promise is");
+    names.iter().map(promise).map(|promise| (promise.name, promise.judge)).collect()
 }
 
 /// What a menu is made from.
@@ -76,8 +104,17 @@ impl<X: Workload> Menu<'_, X> {
         })
     }
 
-    /// A number that no other request has: 1, 2, 3 and so on, or from 900,001 on where the schedule has requests of its own.
+    /// A client, and the number of its request. Up to four take turns, so that never more requests wait than can be judged: the first ones from
+    /// 1 to `last` that the schedule does not use. Nothing if it uses all of them.
+    pub fn client(&self, last: u16, client_of: fn(&X::Ask) -> Option<u16>) -> Option<(u16, u32)> {
+        let taken: Vec<u16> = self.scheduled().filter_map(client_of).collect();
+        let free: Vec<u16> = (1..=last).filter(|client| !taken.contains(client)).take(4).collect();
+        let round = self.earlier.len().checked_div(free.len())?;
+        Some((free[self.earlier.len() % free.len()], round as u32 + 1))
+    }
+
+    /// A number that no other request has: 1, 2, 3 and so on, or from 987,001 on where the schedule has requests of its own.
     pub fn fresh(&self) -> u32 {
-        self.scheduled().next().map_or(0, |_| 900_000) + self.earlier.len() as u32 + 1
+        self.scheduled().next().map_or(0, |_| 987_000) + self.earlier.len() as u32 + 1
     }
 }

@@ -58,17 +58,6 @@ impl fmt::Debug for RequestId {
     }
 }
 
-impl RequestId {
-    /// The name of what a player asks for after so many other things. Up to four clients take turns, so that never more requests wait than can
-    /// be judged: the first ones up to `last` that are not `taken`. Nothing if all are.
-    pub fn by_turns(taken: impl Iterator<Item = u16>, last: u16, earlier: usize) -> Option<RequestId> {
-        let taken: Vec<u16> = taken.collect();
-        let free: Vec<u16> = (1..=last).filter(|client| !taken.contains(client)).take(4).collect();
-        let round = earlier.checked_div(free.len())?;
-        Some(RequestId { client: free[earlier % free.len()], number: round as u32 + 1 })
-    }
-}
-
 impl Operation {
     /// The key that it is about.
     pub fn key(&self) -> &str {

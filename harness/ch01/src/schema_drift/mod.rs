@@ -34,7 +34,7 @@ pub use document::{Record, Value};
 
 /// The exercise, with `S` as the programs of every version.
 pub fn exercise<S: OrderSchema>() -> Exercise {
-    Exercise { chapter: "ch01", id: "schema_drift", checks: promises::all(|| Box::new(S::new())), figure: None }
+    Exercise::new("ch01", "schema_drift", promises::all(|| Box::new(S::new())))
 }
 
 /// The exercise with the programs of every question in a process of their own, for a judge.

@@ -46,5 +46,5 @@ pub fn serve<C: WireFormat>() -> Box<dyn Service> {
 }
 
 fn made_by(make: end::Make, hold: end::Hold) -> Exercise {
-    Exercise { chapter: "ch01", id: "wire_format", checks: promises::all(make, hold), figure: None }
+    Exercise::new("ch01", "wire_format", promises::all(make, hold))
 }

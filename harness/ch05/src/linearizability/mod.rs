@@ -38,5 +38,5 @@ pub fn serve<C: Checker>() -> Box<dyn Service> {
 }
 
 fn asked_by(ask: remote::Ask) -> Exercise {
-    Exercise { chapter: "ch05", id: "linearizability", checks: promises::all(ask), figure: None }
+    Exercise::new("ch05", "linearizability", promises::all(ask))
 }

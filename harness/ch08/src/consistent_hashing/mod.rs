@@ -37,6 +37,6 @@ pub fn serve<P: Placement>() -> Box<dyn Service> {
 }
 
 fn made_by(make: instance::Make) -> Exercise {
-    let exercise = Exercise { chapter: "ch08", id: "consistent_hashing", checks: promises::all(make), figure: None };
+    let exercise = Exercise::new("ch08", "consistent_hashing", promises::all(make));
     exercise.with_figure(move || figure::draw(make))
 }

@@ -39,11 +39,12 @@ impl Engine {
                 let words =
                     self.words(|| if begins { told_now(&fault) } else { format!("no longer: {}", told_now(&fault)) });
                 self.trace.world(self.now_us, Tone::Fault, words);
+                self.note_cuts();
             }
         }
     }
 
-    fn pause(&mut self, node: NodeId, begins: bool) {
+    pub(super) fn pause(&mut self, node: NodeId, begins: bool) {
         let slot = &mut self.nodes[node.index()];
         if begins && slot.state == Life::Up {
             slot.state = Life::Paused;
@@ -55,7 +56,7 @@ impl Engine {
 
     pub(super) fn resume(&mut self, node: NodeId) {
         let slot = &mut self.nodes[node.index()];
-        if slot.state != Life::Paused {
+        if slot.state != Life::Paused || slot.is_stopped {
             return;
         }
         slot.state = Life::Up;
@@ -85,7 +86,7 @@ impl Engine {
     /// A node loses its memory.
     pub fn down(&mut self, host: &mut dyn RawHost, node: NodeId, keep: Keep) {
         let slot = &mut self.nodes[node.index()];
-        slot.state = Life::Down;
+        (slot.state, slot.is_stopped) = (Life::Down, false);
         let damage = slot.disk.crash(keep);
         // What waited for the end of its pause finds it down.
         let held = std::mem::take(&mut slot.held);
@@ -118,8 +119,10 @@ impl Engine {
         }
         self.healed = true;
         if !self.faults.is_empty() {
-            let words = self.words(|| "all faults are over".to_owned());
+            let whose = if self.player.has_moved { "the faults of the schedule" } else { "all faults" };
+            let words = self.words(|| format!("{whose} are over"));
             self.trace.world(self.now_us, Tone::Plain, words);
+            self.note_cuts();
         }
     }
 }

@@ -5,6 +5,7 @@
 
 mod account;
 mod faults;
+mod moves;
 mod steps;
 
 use std::collections::VecDeque;
@@ -20,6 +21,7 @@ use crate::queue::Queue;
 use crate::trace::{EventId, Lane, Life, MessageId, Trace};
 
 pub use account::{Counts, Limits, Stop};
+pub use moves::in_words;
 
 /// What happened last, for whoever drives the world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,6 +92,8 @@ struct Node {
     /// How often it was booted.
     boots: u32,
     for_good: bool,
+    /// A player has made it stand still, and nobody else lets it go on.
+    is_stopped: bool,
     disk: Disk,
     clock: Clock,
     /// Which of the timers set since the boot still run.
@@ -140,6 +144,7 @@ pub(crate) struct Engine {
     events: u64,
     at_once: u64,
     healed: bool,
+    player: moves::Player,
 }
 
 impl Engine {
@@ -149,6 +154,7 @@ impl Engine {
             scripted: *scripted,
             boots: 0,
             for_good: false,
+            is_stopped: false,
             disk: Disk::default(),
             clock: Clock::new(),
             timers: Vec::new(),
@@ -180,6 +186,7 @@ impl Engine {
             events: 0,
             at_once: 0,
             healed: false,
+            player: moves::Player::default(),
         }
     }
 

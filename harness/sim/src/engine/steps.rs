@@ -245,7 +245,7 @@ impl Engine {
         }
     }
 
-    fn under_way(&mut self, from: NodeId) {
+    pub(super) fn under_way(&mut self, from: NodeId) {
         self.in_flight += 1;
         self.nodes[from.index()].in_flight += 1;
         if self.in_flight > self.limits.in_flight {

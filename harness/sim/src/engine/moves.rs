@@ -1,0 +1,260 @@
+//! What a player does to a run while it lasts.
+//!
+//! The faults of a schedule are laid into a run before it begins, and end when it heals. A move can't be one of them: the message that it
+//! strikes is under way already, and a fault would lose it when it was sent, which is in the player's past. So a move takes hold of
+//! the queue at its own instant, and lasts until another move undoes it.
+
+use report::play::{Act, Cuts};
+
+use super::{Engine, Event, lane};
+use crate::disk::Keep;
+use crate::fault::{Nodes, Ordinal, is_or_are};
+use crate::host::{RawHost, TimerId};
+use crate::node_id::NodeId;
+use crate::trace::{Kind, Life, Tone};
+
+/// How long after a message its copy arrives, in microseconds.
+const COPY_US: u64 = 1_000;
+
+/// What the engine keeps for a player.
+#[derive(Default)]
+pub(super) struct Player {
+    /// Whether there was a move so far.
+    pub has_moved: bool,
+    /// The messages that are held back.
+    held: Vec<Event>,
+    /// Each time that other links were cut than before; nothing if nobody wants to know.
+    cuts: Option<Vec<Cuts>>,
+}
+
+/// Why a move has no effect, in words.
+type NoEffect = String;
+
+fn id(node: u16) -> NodeId {
+    NodeId::new(node.into())
+}
+
+/// What an act does, as a sentence without its time: "n2 crashes".
+pub fn in_words(act: &Act) -> String {
+    let message = |from, to, nth, what| format!("the {} message from {} to {} {what}", Ordinal(nth), id(from), id(to));
+    match *act {
+        Act::Crash { node } => format!("{} crashes", id(node)),
+        Act::Restart { node } => format!("{} boots again", id(node)),
+        Act::Pause { node } => format!("{} stands still", id(node)),
+        Act::Resume { node } => format!("{} goes on", id(node)),
+        Act::Cut { a, b } => format!("the link between {} and {} is cut", id(a), id(b)),
+        Act::Mend { a, b } => format!("the link between {} and {} works again", id(a), id(b)),
+        Act::Partition { ref side } => {
+            let side: Vec<NodeId> = side.iter().copied().map(id).collect();
+            format!("{} {} cut off from the others", Nodes(&side), is_or_are(&side))
+        }
+        Act::Heal => "all links work again".to_owned(),
+        Act::Hold { from, to, nth } => message(from, to, nth, "is held back"),
+        Act::Release { from, to, nth } => message(from, to, nth, "is released"),
+        Act::Duplicate { from, to, nth } => message(from, to, nth, "is duplicated"),
+        Act::Lose { from, to, nth } => message(from, to, nth, "is lost"),
+        Act::Timer { node, .. } => format!("a timer of {} runs out early", id(node)),
+        Act::Ask { node, .. } => format!("{} is asked", id(node)),
+    }
+}
+
+impl Engine {
+    /// Does it now. A message that was sent more than `most_delay_us` ago never arrives.
+    pub fn act(&mut self, host: &mut dyn RawHost, act: &Act, most_delay_us: u64) -> Result<(), NoEffect> {
+        let nodes = self.nodes.len() as u16;
+        let all = || (0..nodes).flat_map(|a| (0..nodes).map(move |b| (a, b)));
+        match act {
+            Act::Crash { node } | Act::Restart { node } | Act::Pause { node } | Act::Resume { node } => {
+                self.change_life(host, id(*node), act)
+            }
+            Act::Cut { a, b } => self.sever(act, vec![(*a, *b), (*b, *a)], true),
+            Act::Mend { a, b } => self.sever(act, vec![(*a, *b), (*b, *a)], false),
+            Act::Partition { side } => {
+                self.sever(act, all().filter(|(a, b)| side.contains(a) != side.contains(b)).collect(), true)
+            }
+            Act::Heal => self.sever(act, all().collect(), false),
+            Act::Hold { from, to, nth }
+            | Act::Release { from, to, nth }
+            | Act::Duplicate { from, to, nth }
+            | Act::Lose { from, to, nth } => self.strike(host, (id(*from), id(*to), *nth), act, most_delay_us),
+            Act::Timer { node, id: timer } => self.hurry(id(*node), TimerId(*timer)),
+            Act::Ask { .. } => unreachable!("requests are made by whoever plays the clients"),
+        }?;
+        self.player.has_moved = true;
+        Ok(())
+    }
+
+    fn change_life(&mut self, host: &mut dyn RawHost, node: NodeId, act: &Act) -> Result<(), NoEffect> {
+        let slot = &mut self.nodes[node.index()];
+        match (act, slot.state) {
+            _ if slot.boots == 0 => return Err(format!("{node} is not there yet")),
+            (Act::Crash { .. }, Life::Up | Life::Paused) => {
+                slot.for_good = true;
+                self.down(host, node, Keep::Nothing);
+            }
+            (Act::Restart { .. }, Life::Down) => {
+                slot.for_good = false;
+                let boots = slot.boots;
+                self.boot(host, node, boots);
+            }
+            (Act::Pause { .. }, Life::Up) => {
+                slot.is_stopped = true;
+                self.pause(node, true);
+            }
+            (Act::Resume { .. }, Life::Paused) => {
+                slot.is_stopped = false;
+                self.resume(node);
+            }
+            (_, Life::Up) => return Err(format!("{node} is running")),
+            (_, Life::Down) => return Err(format!("{node} is down")),
+            (_, Life::Paused) => return Err(format!("{node} stands still")),
+        }
+        Ok(())
+    }
+
+    fn sever(&mut self, act: &Act, links: Vec<(u16, u16)>, is_cut: bool) -> Result<(), NoEffect> {
+        let changed = links.into_iter().filter(|(from, to)| self.network.sever(id(*from), id(*to), is_cut));
+        if changed.count() == 0 {
+            return Err(if is_cut { "that is cut already" } else { "nothing is cut there" }.to_owned());
+        }
+        self.trace.world(self.now_us, if is_cut { Tone::Fault } else { Tone::Plain }, in_words(act));
+        self.note_cuts();
+        Ok(())
+    }
+
+    fn strike(
+        &mut self,
+        host: &mut dyn RawHost,
+        name: (NodeId, NodeId, u32),
+        act: &Act,
+        most_delay_us: u64,
+    ) -> Result<(), NoEffect> {
+        let is_it = |event: &Event| matches!(*event, Event::Deliver { from, to, nth, .. } if (from, to, nth) == name);
+        let held = self.player.held.iter().position(is_it);
+        let in_time = |engine: &Engine, place: usize| match engine.age_us(&engine.player.held[place]) {
+            age_us if age_us + COPY_US <= most_delay_us => Ok(place),
+            _ => Err(format!("no message is under way for longer than {} ms here", most_delay_us / 1_000)),
+        };
+        let gone = || "that message is not under way".to_owned();
+        match act {
+            Act::Hold { .. } => {
+                let event = self.take_under_way(name.1, &is_it).ok_or_else(gone)?;
+                self.player.held.push(event);
+            }
+            Act::Release { .. } => {
+                let place = in_time(self, held.ok_or("that message is not held back")?)?;
+                let event = self.player.held.remove(place);
+                self.push(self.now_us, event);
+            }
+            Act::Duplicate { .. } => {
+                let queued = self.queue.iter().filter(|(_, event)| is_it(event)).min_by_key(|(due_us, _)| *due_us);
+                let waiting = self.nodes[name.1.index()].held.iter().copied().find(is_it);
+                let (due_us, mut copy) = match queued.or(waiting.map(|event| (self.now_us, event))) {
+                    Some(found) => found,
+                    None => (self.now_us, self.player.held[in_time(self, held.ok_or_else(gone)?)?]),
+                };
+                let Event::Deliver { message, again, .. } = &mut copy else { unreachable!("it is a message") };
+                *again = true;
+                host.retain(*message);
+                self.push(due_us + COPY_US, copy);
+                self.under_way(name.0);
+            }
+            _ => {
+                let held = held.map(|place| self.player.held.remove(place));
+                let event = held.or_else(|| self.take_under_way(name.1, &is_it)).ok_or_else(gone)?;
+                let Event::Deliver { from, message, id, .. } = event else { unreachable!("it is a message") };
+                self.in_flight -= 1;
+                self.nodes[from.index()].in_flight -= 1;
+                self.counts.lost += 1;
+                self.trace.lost(self.now_us, lane(from), id, "lost");
+                host.release(message);
+                return Ok(());
+            }
+        }
+        self.trace.world(self.now_us, Tone::Fault, in_words(act));
+        Ok(())
+    }
+
+    /// Takes the last copy of a message out of the network, or from what waits for a node that stands still.
+    fn take_under_way(&mut self, to: NodeId, is_it: &dyn Fn(&Event) -> bool) -> Option<Event> {
+        let mut copies = self.queue.take(is_it);
+        let last = copies.pop().map(|(_, event)| event);
+        copies.into_iter().for_each(|(due_us, event)| self.push(due_us, event));
+        let waiting = &mut self.nodes[to.index()].held;
+        last.or_else(|| waiting.remove(waiting.iter().rposition(is_it)?))
+    }
+
+    /// How long ago a message was sent.
+    fn age_us(&self, event: &Event) -> u64 {
+        let Event::Deliver { id, .. } = event else { unreachable!("it is a message") };
+        let mut events = self.trace.events.iter().rev();
+        let sent = events.find(|event| matches!(event.kind, Kind::Send { message, .. } if message == *id));
+        self.now_us - sent.expect("a run with moves has its events").at_us
+    }
+
+    /// The clocks of a node leap ahead to when a timer is due. To the node it is as if it had stood still for so long, so no timer runs out
+    /// before the time that it was set for, or before an earlier one.
+    fn hurry(&mut self, node: NodeId, timer: TimerId) -> Result<(), NoEffect> {
+        let slot = &self.nodes[node.index()];
+        let runs = |event: &Event| {
+            matches!(event, Event::Timer { node: of, .. } if *of == node) && !slot.no_longer_wanted(event)
+        };
+        let is_it = |event: &Event| runs(event) && matches!(event, Event::Timer { timer: it, .. } if *it == timer);
+        let due = self.queue.iter().find(|(_, event)| is_it(event)).filter(|_| slot.state == Life::Up);
+        let by_us = due.ok_or_else(|| format!("no such timer runs at {node}"))?.0 - self.now_us;
+        // Some are set for ever, and clocks that leap so far would overflow.
+        if by_us > 1 << 40 {
+            return Err("that timer is set for weeks".to_owned());
+        }
+        for (due_us, event) in self.queue.take(&runs) {
+            self.push(due_us.saturating_sub(by_us), event);
+        }
+        self.nodes[node.index()].clock.leap(by_us);
+        let words = format!("its clocks leap ahead by {} ms", by_us.div_ceil(1_000));
+        self.trace.note(self.now_us, lane(node), Tone::Fault, words);
+        Ok(())
+    }
+
+    /// Some of what would have an effect now: all that ends a crash or a pause, holds or releases a message, or hurries a timer.
+    pub fn possible(&self) -> Vec<Act> {
+        let number = |node: NodeId| node.index() as u16;
+        let lives = (0..).zip(&self.nodes).filter_map(|(node, slot)| match slot.state {
+            Life::Down => Some(Act::Restart { node }),
+            Life::Paused => Some(Act::Resume { node }),
+            Life::Up => None,
+        });
+        let queued = self.queue.iter().map(|(_, event)| (event, false));
+        let events = queued.chain(self.player.held.iter().map(|event| (*event, true)));
+        let acts = events.filter_map(|(event, is_held)| match event {
+            Event::Deliver { from, to, nth, .. } if is_held => {
+                Some(Act::Release { from: number(from), to: number(to), nth })
+            }
+            Event::Deliver { from, to, nth, .. } => Some(Act::Hold { from: number(from), to: number(to), nth }),
+            Event::Timer { node, timer, .. } if !self.nodes[node.index()].no_longer_wanted(&event) => {
+                Some(Act::Timer { node: number(node), id: timer.0 })
+            }
+            _ => None,
+        });
+        lives.chain(acts).collect()
+    }
+
+    /// Whether all nodes run, no link is cut, and no message is held back.
+    pub fn is_calm(&self) -> bool {
+        let runs = self.nodes.iter().all(|slot| slot.state == Life::Up);
+        runs && self.player.held.is_empty() && self.network.cut_links().is_empty()
+    }
+
+    /// Which links were cut from which event on, since this was called for the first time.
+    pub fn cuts(&mut self) -> &[Cuts] {
+        self.player.cuts.get_or_insert_default()
+    }
+
+    /// Other links may be cut than before the last event.
+    pub(super) fn note_cuts(&mut self) {
+        let Some(cuts) = &mut self.player.cuts else { return };
+        let links = self.network.cut_links();
+        if cuts.last().map_or(&[][..], |last| &last.links) != links {
+            cuts.push(Cuts { event: self.trace.len().saturating_sub(1), links });
+        }
+    }
+}

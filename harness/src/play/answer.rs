@@ -1,0 +1,166 @@
+//! All that a page needs of a play.
+
+use explore::{Breach, Outcome, Schedule, Token, Trial};
+use report::play::{
+    ACTS, Answer, Broken, End, EndKind, Judged, MOST_MS, Made, Move, Node, Request,
+};
+use report::text::sentence;
+use sim::Trace;
+
+use super::{Play, Ready, Steered, allows, event_of, is_play, refused, timed, token};
+use crate::exercise::Exercise;
+
+const SEARCHED: &str = "The search has found this run. It goes by steps and not by a clock: it says itself which timer runs out next, and \
+    which messages arrive. So there is no time at which a move could be made. Play the exercise by its id to make the same happen by hand.";
+
+/// Plays a request. `judging` is called when the code under test is through with a run.
+///
+/// # Errors
+///
+/// In words for the player, if its token or one of its moves is refused.
+pub fn answer(exercise: &Exercise, request: &Request, judging: &mut dyn FnMut()) -> Result<Answer, String> {
+    let token = request.token.as_deref().map(str::parse::<Token>).transpose().map_err(|error| refused(&error))?;
+    let mut play = match token {
+        Some(token) if token.exercise != exercise.id => {
+            return Err(format!("That is a token of `{}`, and this is `{}`.", token.exercise, exercise.id));
+        }
+        Some(token) if is_play(&token) => token::read(exercise, &token).map_err(|error| refused(&error))?,
+        Some(Token { schedule: Schedule::Spelled(_), .. }) if !request.moves.is_empty() => {
+            return Err(SEARCHED.to_owned());
+        }
+        Some(token @ Token { schedule: Schedule::Spelled(_), .. }) => return searched(exercise, &token),
+        start => Play { start, moves: Vec::new(), until_ms: 0 },
+    };
+    play.moves.extend_from_slice(&request.moves);
+    play.until_ms = play.until_ms.max(request.until_ms);
+    let ready = Ready::new(exercise, play)?;
+    let answer = match &ready.play.start {
+        Some(token) if ready.play.moves.is_empty() => {
+            let (trial, cuts) = sim::inspect::during(|| ready.start.check());
+            judging();
+            let go_on = "The run of the check ends here. After a move it goes on for as long as you like.";
+            Answer { cuts, ..of_a_check(exercise, token, &trial, go_on) }
+        }
+        _ => with_moves(&ready, sim::inspect::during(|| ready.run(judging)), judging),
+    };
+    let node = |(allowed, menu): (&[_], Vec<&str>)| {
+        let is_allowed = |act: &&str| allowed.iter().any(|allow| allows(*allow, act)) || *act == "ask" && !menu.is_empty();
+        let acts = ACTS.into_iter().filter(is_allowed).map(str::to_owned).collect();
+        Node { acts, menu: menu.into_iter().map(str::to_owned).collect() }
+    };
+    let limits = exercise.playable.as_ref().map_or("", |playable| playable.limits()).to_owned();
+    let nodes = ready.start.nodes().into_iter().map(node).collect();
+    Ok(Answer { nodes, limits, schedule: ready.start.entries(), ..answer })
+}
+
+/// A run that the search has found.
+fn searched(exercise: &Exercise, token: &Token) -> Result<Answer, String> {
+    let (outcome, failure) = sim::inspect::during(|| exercise.searched(token)).map_err(|error| refused(&error))?;
+    let trial = Trial { outcome, evidence: explore::Evidence::default(), trace: failure.trace, cost: 0 };
+    let answer = of_a_check(exercise, token, &trial, "The run that the search has found ends here.");
+    // The search has no lanes but those of nodes.
+    let nodes = vec![Node::default(); trial.trace.lanes.len()];
+    Ok(Answer { nodes, schedule: failure.entries, no_moves: Some(SEARCHED.to_owned()), ..answer })
+}
+
+/// A run without moves, as its own check has judged it.
+fn of_a_check(exercise: &Exercise, token: &Token, Trial { outcome, trace, .. }: &Trial, over: &str) -> Answer {
+    let (broken, end) = match outcome {
+        Outcome::Kept => (None, (EndKind::Bound, over.to_owned())),
+        Outcome::Broken(breach) => (Some(broken(breach, trace, token)), (EndKind::Bound, over.to_owned())),
+        Outcome::Panicked(told) => (None, ended(false, told)),
+        Outcome::NotImplemented(told) => (None, ended(true, told)),
+    };
+    let is_whole = end.0 == EndKind::Bound;
+    let judged = is_whole.then(|| Judged { name: token.check.clone(), words: sentence(&token.check), broken });
+    let answer = Answer {
+        until_ms: trace.events.last().map_or(0, |last| last.at_us / 1_000),
+        end: Some(End { kind: end.0, words: end.1 }),
+        start: Some(token.to_string()),
+        promises: judged.into_iter().collect(),
+        token: token.to_string(),
+        ..Answer::default()
+    };
+    finish(exercise, trace, answer)
+}
+
+fn with_moves(ready: &Ready<'_>, steered: Steered, judging: &mut dyn FnMut()) -> Answer {
+    let (exercise, play, trace) = (ready.exercise, &ready.play, &steered.trace);
+    let until_ms = steered.until_us / 1_000;
+    let end = match (&steered.panic, &steered.stopped) {
+        (Some(panic), _) => Some(ended(panic.is_todo(), &panic.told())),
+        (None, Some(why)) => Some((EndKind::Bound, format!("The run can't go on: {why}."))),
+        (None, None) if until_ms >= MOST_MS => Some((EndKind::Bound, format!("A play ends at {MOST_MS} ms."))),
+        (None, None) => None,
+    };
+    let made = |(place, (made, words)): (usize, (&Move, &String))| {
+        let effect = steered.effects.get(place).cloned().unwrap_or(Err("the run ends before that".to_owned()));
+        let event = effect.as_ref().ok().map(|event| (*event).min(trace.len().saturating_sub(1)));
+        Made { made: made.clone(), words: timed(words, made.at_us), event, no_effect: effect.err() }
+    };
+    let mut promises = Vec::new();
+    for check in &exercise.checks {
+        let Some((_, verdict)) = steered.verdicts.iter().find(|(name, _)| *name == check.name) else { continue };
+        let broken = verdict.as_ref().err().map(|breach| {
+            let at_us = trace.events.get(event_of(breach, trace) as usize).map_or(0, |event| event.at_us);
+            broken(breach, trace, &up_to(ready, at_us, check.name, judging))
+        });
+        promises.push(Judged { name: check.name.to_owned(), words: sentence(check.name), broken });
+    }
+    let first = promises.iter().filter_map(|promise| Some((promise.broken.as_ref()?.event, promise.name.as_str()))).min();
+    let judged = exercise.playable.as_ref().map_or_else(Vec::new, |playable| playable.judged());
+    let answer = Answer {
+        until_ms,
+        end: end.map(|(kind, words)| End { kind, words }),
+        start: play.start.as_ref().map(Token::to_string),
+        moves: play.moves.iter().zip(&steered.words).enumerate().map(made).collect(),
+        cuts: steered.cuts.clone(),
+        token: token::write(exercise, play, first.map_or(judged[0], |(_, name)| name)).to_string(),
+        promises,
+        ..Answer::default()
+    };
+    finish(exercise, trace, answer)
+}
+
+/// The token of a play that breaks a promise, without what comes after that time if the promise is broken without it.
+fn up_to(ready: &Ready<'_>, at_us: u64, check: &str, judging: &mut dyn FnMut()) -> Token {
+    let mut moves: Vec<Move> = ready.play.moves.iter().take_while(|made| made.at_us <= at_us).cloned().collect();
+    let until_ms = at_us / 1_000;
+    let verdicts = ready.start.run(&mut moves, until_ms * 1_000 + 999, None, judging).verdicts;
+    let is_enough = verdicts.iter().any(|(name, verdict)| *name == check && verdict.is_err());
+    let short = Play { start: ready.play.start.clone(), moves, until_ms };
+    token::write(ready.exercise, if is_enough { &short } else { &ready.play }, check)
+}
+
+fn ended(is_todo: bool, told: &str) -> (EndKind, String) {
+    match is_todo {
+        true => (EndKind::Todo, format!("Your code has come to what is not written yet: {told}.")),
+        false => (EndKind::Panic, format!("Your code panicked: {told}.")),
+    }
+}
+
+fn broken(breach: &Breach, trace: &Trace, token: &Token) -> Broken {
+    Broken {
+        happened: breach.happened.clone(),
+        expected: breach.expected.clone(),
+        actual: breach.actual.clone(),
+        event: event_of(breach, trace),
+        because: breach.because.iter().map(|event| event.0).collect(),
+        token: token.to_string(),
+    }
+}
+
+/// Adds the run, what is not judged, and where to open.
+fn finish(exercise: &Exercise, trace: &Trace, answer: Answer) -> Answer {
+    let names = exercise.checks.iter().map(|check| check.name);
+    let unjudged = names.filter(|name| answer.promises.iter().all(|promise| promise.name != *name));
+    let broken = answer.promises.iter().filter_map(|promise| Some(promise.broken.as_ref()?.event)).min();
+    let panicked = answer.end.as_ref().filter(|end| end.kind != EndKind::Bound).map(|_| trace.len().saturating_sub(1));
+    let moved = answer.moves.iter().rev().find_map(|made| made.event);
+    Answer {
+        run: render::page::run_json(trace),
+        unjudged: unjudged.map(sentence).collect(),
+        open_at: broken.or(panicked).map(|event| event.saturating_sub(1)).or(moved).unwrap_or(0),
+        ..answer
+    }
+}

@@ -1,0 +1,236 @@
+//! Runs that a person steers: from a list of moves to the run, the verdicts and the token.
+//!
+//! - here: what a play is ([`Play`]), what an exercise offers for it ([`Playable`]), and how it is judged.
+//! - `answer`: all that a page needs of one ([`answer()`]).
+//! - `token`: a play as a short text.
+//! - `random`: random moves, under which right code must keep all that is judged ([`random_plays`]).
+//!
+//! Nothing here knows a protocol, so it is compiled once. What does is in `processes::steered`.
+
+mod answer;
+mod random;
+#[cfg(test)]
+mod tests;
+mod token;
+
+use explore::{Breach, Evidence, Failure, Finding, Step, Token, TokenError, Trial, Verdict};
+use report::play::{Act, Cuts, MOST_MS, Move};
+use sim::{NodeId, Trace};
+
+use crate::exercise::Exercise;
+use crate::panics::Panic;
+use crate::processes::Allow;
+use crate::stage::Played;
+
+pub use answer::answer;
+pub use random::random_plays;
+pub(crate) use token::is_play;
+
+/// An exercise with nodes, without the types of its protocol.
+pub trait Playable: Send + Sync {
+    /// The calm schedule, or the one that a token names, which must be of a promise about nodes.
+    ///
+    /// # Errors
+    ///
+    /// If this course draws no such schedule.
+    fn start(&self, token: Option<&Token>) -> Result<Box<dyn Start + '_>, TokenError>;
+
+    /// The promises about nodes, and how many schedules each draws.
+    fn promises(&self) -> Vec<(&'static str, u64)>;
+
+    /// The name of a schedule that one of them draws, and how many entries it has.
+    fn drawn(&self, promise: &str, seed: u64, index: u64) -> (explore::Schedule, usize);
+
+    /// The promises that are judged whatever the moves are.
+    fn judged(&self) -> Vec<&'static str>;
+
+    /// Why some acts are not allowed.
+    fn limits(&self) -> &'static str;
+}
+
+/// Chooses what a move does when its time has come, from [what is possible](sim::World::possible) then.
+pub type Aim<'a> = &'a mut dyn FnMut(&mut Act, Vec<Act>);
+
+/// A schedule that a play begins with.
+pub trait Start {
+    /// Its entries, in words.
+    fn entries(&self) -> Vec<String>;
+
+    /// What tells it from the schedules of other versions.
+    fn digest(&self) -> u32;
+
+    /// When it is over, if nobody plays on, in milliseconds.
+    fn end_ms(&self) -> u64;
+
+    /// By node, what may go wrong there, and what it can be asked for.
+    fn nodes(&self) -> Vec<(&'static [Allow], Vec<&'static str>)>;
+
+    /// Runs it as its check does, and gives the links that were cut, too.
+    fn check(&self) -> (Trial, Vec<Cuts>);
+
+    /// Runs it with these moves, which are allowed, up to that time. `judging` is called when the code under test is through.
+    fn run(&self, moves: &mut [Move], until_us: u64, aim: Option<Aim<'_>>, judging: &mut dyn FnMut()) -> Steered;
+}
+
+/// What came of a run with moves.
+pub struct Steered {
+    pub(crate) trace: Trace,
+    pub(crate) cuts: Vec<Cuts>,
+    /// Of each move, its words without the time.
+    pub(crate) words: Vec<String>,
+    /// Of each move whose time has come, its first event, or why it has none.
+    pub(crate) effects: Vec<Result<u32, String>>,
+    /// How far it went, in microseconds.
+    pub(crate) until_us: u64,
+    pub(crate) panic: Option<Panic>,
+    /// Why the world was stopped, in words.
+    pub(crate) stopped: Option<String>,
+    /// Of the promises that there is a verdict on; none if the run ended before its time.
+    pub(crate) verdicts: Vec<(&'static str, Verdict)>,
+}
+
+/// All that decides a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Play {
+    /// The drawn schedule that it begins with.
+    start: Option<Token>,
+    moves: Vec<Move>,
+    until_ms: u64,
+}
+
+/// A play that is allowed, with the schedule that it begins with.
+struct Ready<'a> {
+    exercise: &'a Exercise,
+    start: Box<dyn Start + 'a>,
+    play: Play,
+}
+
+/// Whether a contract that allows this allows an act of that name.
+fn allows(allow: Allow, act: &str) -> bool {
+    let acts: &[&str] = match allow {
+        Allow::Loss => &["cut", "mend", "partition", "heal", "lose"],
+        Allow::Delay | Allow::DelayUpTo { .. } => &["hold", "release"],
+        Allow::Duplication => &["duplicate"],
+        Allow::Crash => &["crash", "restart"],
+        Allow::Pause => &["pause", "resume"],
+        Allow::EarlyTimer => &["timer"],
+    };
+    acts.contains(&act)
+}
+
+/// Why an act is not allowed among these nodes, if it is not.
+fn refusal(act: &Act, nodes: &[(&[Allow], Vec<&str>)]) -> Option<String> {
+    let all = || (0..nodes.len() as u16).collect();
+    let (named, concerned): (Vec<u16>, Vec<u16>) = match *act {
+        Act::Crash { node } | Act::Restart { node } | Act::Pause { node } | Act::Resume { node } => {
+            (vec![node], vec![node])
+        }
+        Act::Timer { node, .. } => (vec![node], vec![node]),
+        Act::Ask { node, .. } => (vec![node], Vec::new()),
+        Act::Cut { a, b } | Act::Mend { a, b } => (vec![a, b], vec![a, b]),
+        Act::Hold { from, to, .. }
+        | Act::Release { from, to, .. }
+        | Act::Duplicate { from, to, .. }
+        | Act::Lose { from, to, .. } => (vec![from, to], vec![from, to]),
+        Act::Partition { ref side } if side.is_empty() || side.len() >= nodes.len() => {
+            return Some("a partition has nodes on both sides".to_owned());
+        }
+        Act::Partition { ref side } => (side.clone(), all()),
+        Act::Heal => (Vec::new(), all()),
+    };
+    let name = |node: u16| NodeId::new(node.into());
+    if let Some(node) = named.iter().find(|node| usize::from(**node) >= nodes.len()) {
+        return Some(format!("{} is none of the {} nodes", name(*node), nodes.len()));
+    }
+    if let Some(place) = (1..named.len()).find(|place| named[..*place].contains(&named[*place])) {
+        return Some(format!("it names {} twice", name(named[place])));
+    }
+    if let Act::Ask { node, item } = *act
+        && item as usize >= nodes[usize::from(node)].1.len()
+    {
+        return Some(format!("the menu of {} has no item {item}", name(node)));
+    }
+    let forbids = |node: &u16| !nodes[usize::from(*node)].0.iter().any(|allow| allows(*allow, act.name()));
+    concerned.into_iter().find(forbids).map(|node| format!("the contract does not allow that at {}", name(node)))
+}
+
+impl<'a> Ready<'a> {
+    /// Finds what a play begins with, and looks at its moves. An error is for the player.
+    fn new(exercise: &'a Exercise, play: Play) -> Result<Self, String> {
+        let playable = exercise.playable.as_deref().ok_or_else(|| format!("`{}` has no nodes.", exercise.id))?;
+        let start = playable.start(play.start.as_ref()).map_err(|error| refused(&error))?;
+        report::play::check(&play.moves)?;
+        let nodes = start.nodes();
+        for (place, Move { act, .. }) in play.moves.iter().enumerate() {
+            if let Some(why) = refusal(act, &nodes) {
+                let refusal = format!("Move {} ({}) is refused: {why}. {}", place + 1, act.name(), playable.limits());
+                return Err(refusal.trim_end().to_owned());
+            }
+        }
+        let last_ms = play.moves.last().map_or(0, |last| last.at_us / 1_000);
+        let until_ms = play.until_ms.max(last_ms).min(MOST_MS);
+        Ok(Ready { exercise, start, play: Play { until_ms, ..play } })
+    }
+
+    /// Runs and judges it. What ends before its time is judged up to the instant before.
+    fn run(&self, judging: &mut dyn FnMut()) -> Steered {
+        let mut moves = self.play.moves.clone();
+        let mut steered = self.start.run(&mut moves, self.play.until_ms * 1_000 + 999, None, judging);
+        if (steered.panic.is_some() || steered.stopped.is_some()) && steered.until_us > 0 {
+            steered.verdicts = self.start.run(&mut moves, steered.until_us - 1, None, judging).verdicts;
+        }
+        steered
+    }
+
+    /// What it says of one promise, as a check would.
+    fn finding(&self, check: &str, steered: Steered) -> Finding {
+        let moves = self.play.moves.iter().zip(&steered.words).zip(&steered.effects);
+        let moves = moves.filter(|(_, effect)| effect.is_ok()).map(|((made, words), _)| timed(words, made.at_us));
+        let entries: Vec<String> = self.start.entries().into_iter().chain(moves).collect();
+        let verdict = steered.verdicts.into_iter().find(|(name, _)| *name == check).map(|(_, verdict)| verdict);
+        let verdict = verdict.unwrap_or(Ok(()));
+        let panic = steered.panic.filter(|_| verdict.is_ok());
+        let played = Played::ended(Some(()), panic, None, steered.trace, Evidence::default());
+        let Trial { outcome, trace, .. } = played.judge(|(), _| verdict);
+        let schedule = token::write(self.exercise, &self.play, check).schedule;
+        Finding::of(outcome, Failure { schedule, entries_before: entries.len(), entries, trace })
+    }
+}
+
+/// The words of a move with its time.
+fn timed(words: &str, at_us: u64) -> String {
+    format!("{} at {} ms", words.trim_end_matches(','), at_us / 1_000)
+}
+
+/// Why a token is not taken, as a sentence.
+fn refused(error: &TokenError) -> String {
+    format!("That can't be played: {error}.")
+}
+
+/// Where a breach shows in a run that has no remark for it.
+fn event_of(breach: &Breach, trace: &Trace) -> u32 {
+    let by_us = breach.remark.as_ref().map_or(u64::MAX, |remark| remark.by_us);
+    let last = trace.events.partition_point(|event| event.at_us <= by_us).saturating_sub(1) as u32;
+    breach.focus.filter(|_| breach.remark.is_none()).map_or(last, |event| event.0.min(last))
+}
+
+/// Runs the play that a token stands for, twice, and judges it by the promise that the token names.
+pub(crate) fn replay(exercise: &Exercise, token: &Token, at: &mut dyn FnMut(Step)) -> Result<Finding, TokenError> {
+    let ready = Ready::new(exercise, token::read(exercise, token)?).map_err(|_| TokenError::OtherVersion)?;
+    if !is_judged(exercise, &token.check) {
+        return Err(TokenError::OtherVersion);
+    }
+    let first = ready.run(&mut || at(Step::Drawing));
+    at(Step::Story);
+    let again = ready.run(&mut || at(Step::Drawing));
+    if first.trace.fingerprint() == again.trace.fingerprint() {
+        return Ok(ready.finding(&token.check, again));
+    }
+    let failure = Failure { schedule: token.schedule.clone(), entries: Vec::new(), entries_before: 0, trace: again.trace };
+    Ok(Finding::NotDeterministic(failure))
+}
+
+/// Whether plays are judged by this promise.
+pub(crate) fn is_judged(exercise: &Exercise, check: &str) -> bool {
+    exercise.playable.as_ref().is_some_and(|playable| playable.judged().contains(&check))
+}

@@ -1,0 +1,168 @@
+//! Random moves, to see that what an exercise [declares](crate::processes::Playground) is true.
+//!
+//! Right code must keep every promise that is judged, and never panic, whatever is allowed: from the calm schedule, from any that a promise
+//! draws, and from what shrinking may leave of one. And no move may change what came before it.
+
+use explore::shrink::shrink;
+use explore::{Options, Schedule, Step, Token};
+use rand::seq::IndexedRandom;
+use rand::{RngExt, SeedableRng};
+use report::play::{Act, MOST_MS, Move, RANDOM_PLAYS};
+use report::{CheckResult, CheckStatus};
+use sim::{Choice, Random};
+
+use super::{Play, Playable, Ready, Steered, refusal, token};
+use crate::exercise::Exercise;
+
+/// How many plays make a verdict. Half of them begin with a drawn schedule.
+const PLAYS: u64 = 6;
+
+/// Makes random moves against code that should be right. A failure has the token of the fewest moves that are needed for it.
+pub fn random_plays(exercise: &Exercise, options: Options, at: &mut dyn FnMut(Step)) -> CheckResult {
+    let result = |status, message| CheckResult::new(RANDOM_PLAYS, status, message);
+    let Some(playable) = exercise.playable.as_deref() else {
+        return result(CheckStatus::Undecided, "it has no playground".to_owned());
+    };
+    let (plays, mut effects) = (options.schedules(PLAYS), 0);
+    for index in 0..plays {
+        let mut random = Random::seed_from_u64(Choice::new(options.seed).part(exercise.id, index).seed());
+        let start = (index % 2 == 1).then(|| drawn(exercise, playable, &mut random));
+        let ready = Ready::new(exercise, Play { start, moves: Vec::new(), until_ms: 0 });
+        let mut ready = ready.expect("what was just drawn can be played");
+        let steered = play(&mut ready, &mut random, &mut || at(Step::Drawing));
+        effects += steered.effects.iter().flatten().count();
+        if let Some((check, flaw)) = flaw(playable, &steered) {
+            let (token, flaw) = shrunk(ready, playable, check, at).unwrap_or((None, flaw));
+            let token = token.map(|token| token.to_string());
+            let message = format!("{flaw} ({})", token.as_deref().unwrap_or("but not when it is played again"));
+            return CheckResult { replay: token, ..result(CheckStatus::Violated, message) };
+        }
+        if index % PLAYS < 2
+            && let Some(token) = changes_the_past(&ready, &steered, playable.judged()[0])
+        {
+            return result(CheckStatus::Violated, format!("a move changes what came before it ({token})"));
+        }
+        at(Step::Schedule(index + 1));
+    }
+    let status = if effects > 0 { CheckStatus::Holds } else { CheckStatus::Undecided };
+    CheckResult { schedules: plays, ..result(status, format!("{effects} moves had an effect")) }
+}
+
+/// A schedule of any promise, or some of its entries.
+fn drawn(exercise: &Exercise, playable: &dyn Playable, random: &mut Random) -> Token {
+    let (check, schedules) = *playable.promises().choose(random).expect("an exercise has promises");
+    let (mut schedule, entries) = playable.drawn(check, random.random_range(1..1_000), random.random_range(0..schedules));
+    if let Schedule::Drawn { kept, .. } = &mut schedule
+        && random.random_bool(0.5)
+    {
+        let share = random.random_range(0.1..0.9);
+        *kept = Some((0..entries).filter(|_| random.random_bool(share)).collect());
+    }
+    Token { exercise: exercise.id.to_owned(), check: check.to_owned(), schedule }
+}
+
+/// Gives a play its moves, and runs it. They are drawn as a swarm: first which kinds there are, and at which pace.
+fn play(ready: &mut Ready<'_>, random: &mut Random, judging: &mut dyn FnMut()) -> Steered {
+    let nodes = ready.start.nodes();
+    let mut kinds: Vec<u32> = (0..KINDS).filter(|_| random.random_bool(0.6)).collect();
+    kinds.extend([ASK; 4]);
+    let longest_us = *[20_000, 300_000, 300_000, 600_000, 2_500_000].choose(random).expect("there are some");
+    let mut at_us = random.random_range(0..=ready.start.end_ms().clamp(400, 3_000) * 1_000);
+    let mut moves = Vec::new();
+    for _ in 0..random.random_range(20..80) {
+        let act = act(*kinds.choose(random).expect("there are some"), nodes.len() as u16, random);
+        if refusal(&act, &nodes).is_none() && at_us < MOST_MS * 1_000 {
+            moves.push(Move { at_us, act });
+            // At the same instant, while its messages are under way, or when timers have run out.
+            let most_us = *[0, 4_000, 4_000, 15_000, longest_us].choose(random).expect("there are some");
+            at_us += random.random_range(0..=most_us);
+        }
+    }
+    // Some promises are judged when all has been calm for long.
+    let until_ms = (at_us / 1_000 + if random.random_bool(0.15) { 7_000 } else { 700 }).min(MOST_MS);
+    let mut aim = |act: &mut Act, possible: Vec<Act>| {
+        let like = possible.into_iter().filter_map(|possible| like(act, possible));
+        let allowed: Vec<Act> = like.filter(|act| refusal(act, &nodes).is_none()).collect();
+        if let Some(chosen) = allowed.choose(random) {
+            act.clone_from(chosen);
+        }
+    };
+    let steered = ready.start.run(&mut moves, until_ms * 1_000 + 999, Some(&mut aim), judging);
+    ready.play = Play { start: ready.play.start.take(), moves, until_ms };
+    steered
+}
+
+const KINDS: u32 = 15;
+const ASK: u32 = KINDS;
+
+/// An act of a kind. Which message or timer it is about is decided when its time has come. Nodes come back more often than they go.
+fn act(kind: u32, nodes: u16, random: &mut Random) -> Act {
+    let (node, other) = (random.random_range(0..nodes), random.random_range(0..nodes));
+    let (from, to, nth) = (node, other, 1);
+    match kind {
+        0 | 1 if random.random_bool(0.4) => Act::Crash { node },
+        0 | 1 => Act::Restart { node },
+        2 | 3 if random.random_bool(0.4) => Act::Pause { node },
+        2 | 3 => Act::Resume { node },
+        4 => Act::Cut { a: node, b: other },
+        5 => Act::Mend { a: node, b: other },
+        6 | 7 if random.random_bool(0.5) => Act::Heal,
+        6 | 7 => Act::Partition { side: (0..nodes).filter(|_| random.random_bool(0.4)).collect() },
+        8..=10 if random.random_bool(0.6) => Act::Hold { from, to, nth },
+        8..=10 => Act::Release { from, to, nth },
+        11 | 12 => Act::Duplicate { from, to, nth },
+        13 => Act::Lose { from, to, nth },
+        14 => Act::Timer { node, id: 0 },
+        _ => {
+            let most = *[1, 2, 4, 8].choose(random).expect("there are some");
+            Act::Ask { node, item: random.random_range(0..most) }
+        }
+    }
+}
+
+/// An act of the same kind that is about what a possible one is about.
+fn like(act: &Act, possible: Act) -> Option<Act> {
+    match (act, possible) {
+        (Act::Duplicate { .. }, Act::Hold { from, to, nth } | Act::Release { from, to, nth }) => {
+            Some(Act::Duplicate { from, to, nth })
+        }
+        (Act::Lose { .. }, Act::Hold { from, to, nth } | Act::Release { from, to, nth }) => {
+            Some(Act::Lose { from, to, nth })
+        }
+        (_, possible) => (possible.name() == act.name()).then_some(possible),
+    }
+}
+
+/// What is wrong with a run of right code, and the check that tells of it.
+fn flaw(playable: &dyn Playable, steered: &Steered) -> Option<(&'static str, String)> {
+    let broken = steered.verdicts.iter().find_map(|(name, verdict)| Some((*name, verdict.as_ref().err()?)));
+    let broken = broken.map(|(name, breach)| (name, format!("`{name}` is broken: {}", breach.happened)));
+    let panicked = steered.panic.as_ref().map(|panic| (playable.judged()[0], format!("a panic: {}", panic.told())));
+    broken.or(panicked)
+}
+
+/// The token of the fewest moves that still lead to a flaw of this check, and that flaw.
+fn shrunk(
+    mut ready: Ready<'_>,
+    playable: &dyn Playable,
+    check: &str,
+    at: &mut dyn FnMut(Step),
+) -> Option<(Option<Token>, String)> {
+    let all = ready.play.moves.clone();
+    let mut flaw_with = |kept: &[usize]| {
+        ready.play.moves = kept.iter().map(|place| all[*place].clone()).collect();
+        flaw(playable, &ready.run(&mut || at(Step::Drawing))).filter(|(name, _)| *name == check)
+    };
+    let kept = shrink(all.len(), |kept| flaw_with(kept).is_some());
+    let (_, flaw) = flaw_with(&kept)?;
+    Some((Some(token::write(ready.exercise, &ready.play, check)), flaw))
+}
+
+/// The token of a play that goes another way than its first half does alone, if it does.
+fn changes_the_past(ready: &Ready<'_>, whole: &Steered, check: &str) -> Option<Token> {
+    let half = ready.play.moves.len() / 2;
+    let until_us = ready.play.moves.get(half)?.at_us;
+    let first = ready.start.run(&mut ready.play.moves[..half].to_vec(), until_us, None, &mut || {});
+    let both = first.trace.events.len().min(whole.trace.events.len());
+    (first.trace.events[..both] != whole.trace.events[..both]).then(|| token::write(ready.exercise, &ready.play, check))
+}

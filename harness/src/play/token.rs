@@ -1,0 +1,131 @@
+//! A play as a short text: `raft/a_term_has_one_leader@=P1x9k2cU2bcC8kn4-0R255s-0`.
+//!
+//! Each part is a capital letter and numbers in base 36, joined by `-`:
+//!
+//! - `P`: a digest of the exercise's calm schedule, menus and checks. In another version of the course the same moves would mean another run.
+//! - `S`, if it begins with a drawn schedule: the place of its check, its seed, number and digest; and `K`, if not all entries count: which do.
+//! - `U`: until when, in milliseconds.
+//! - Any other: a move. How many microseconds after the one before it, and then what it names.
+
+use explore::{Schedule, Token, TokenError};
+use report::play::{Act, Move};
+use sim::choice::Fnv;
+
+use super::Play;
+use crate::exercise::Exercise;
+
+/// Whether it is the token of a play.
+pub(crate) fn is_play(token: &Token) -> bool {
+    matches!(&token.schedule, Schedule::Spelled(steps) if steps.starts_with('P'))
+}
+
+fn digest(exercise: &Exercise) -> u64 {
+    let mut hash = Fnv::new();
+    exercise.checks.iter().for_each(|check| hash.bytes(check.name.as_bytes()));
+    if let Some(Ok(start)) = exercise.playable.as_ref().map(|playable| playable.start(None)) {
+        hash.word(start.digest().into());
+        start.nodes().iter().flat_map(|(_, menu)| menu).for_each(|item| hash.bytes(item.as_bytes()));
+    }
+    hash.finish() >> 44
+}
+
+/// The token of a play, to be judged by that check.
+pub(super) fn write(exercise: &Exercise, play: &Play, check: &str) -> Token {
+    let mut parts = vec![('P', vec![digest(exercise)])];
+    if let Some(Token { check, schedule: Schedule::Drawn { seed, index, kept, digest }, .. }) = &play.start {
+        let place = exercise.checks.iter().position(|one| one.name == check).expect("a check has drawn it");
+        parts.push(('S', vec![place as u64, *seed, *index, (*digest).into()]));
+        parts.extend(kept.iter().map(|kept| ('K', kept.iter().map(|place| *place as u64).collect())));
+    }
+    parts.push(('U', vec![play.until_ms]));
+    let mut last_us = 0;
+    for Move { at_us, act } in &play.moves {
+        let (letter, named) = spelled(act);
+        let after_us = at_us - std::mem::replace(&mut last_us, *at_us);
+        parts.push((letter, [after_us].into_iter().chain(named.into_iter().map(u64::from)).collect()));
+    }
+    let part = |(letter, numbers): (char, Vec<u64>)| {
+        format!("{letter}{}", numbers.into_iter().map(base_36).collect::<Vec<_>>().join("-"))
+    };
+    let schedule = Schedule::Spelled(parts.into_iter().map(part).collect());
+    Token { exercise: exercise.id.to_owned(), check: check.to_owned(), schedule }
+}
+
+fn base_36(number: u64) -> String {
+    let digit = char::from_digit((number % 36) as u32, 36).expect("it is less than 36");
+    if number < 36 { digit.to_string() } else { format!("{}{digit}", base_36(number / 36)) }
+}
+
+fn spelled(act: &Act) -> (char, Vec<u32>) {
+    match *act {
+        Act::Crash { node } => ('C', vec![node.into()]),
+        Act::Restart { node } => ('R', vec![node.into()]),
+        Act::Pause { node } => ('Z', vec![node.into()]),
+        Act::Resume { node } => ('G', vec![node.into()]),
+        Act::Cut { a, b } => ('X', vec![a.into(), b.into()]),
+        Act::Mend { a, b } => ('M', vec![a.into(), b.into()]),
+        Act::Partition { ref side } => ('D', side.iter().copied().map(u32::from).collect()),
+        Act::Heal => ('E', Vec::new()),
+        Act::Hold { from, to, nth } => ('H', vec![from.into(), to.into(), nth]),
+        Act::Release { from, to, nth } => ('F', vec![from.into(), to.into(), nth]),
+        Act::Duplicate { from, to, nth } => ('W', vec![from.into(), to.into(), nth]),
+        Act::Lose { from, to, nth } => ('L', vec![from.into(), to.into(), nth]),
+        Act::Timer { node, id } => ('T', vec![node.into(), id]),
+        Act::Ask { node, item } => ('A', vec![node.into(), item]),
+    }
+}
+
+fn act(letter: char, named: &[u64]) -> Option<Act> {
+    let node = |place: usize| u16::try_from(*named.get(place)?).ok();
+    let number = |place: usize| u32::try_from(*named.get(place)?).ok();
+    let act = match letter {
+        'C' => Act::Crash { node: node(0)? },
+        'R' => Act::Restart { node: node(0)? },
+        'Z' => Act::Pause { node: node(0)? },
+        'G' => Act::Resume { node: node(0)? },
+        'X' => Act::Cut { a: node(0)?, b: node(1)? },
+        'M' => Act::Mend { a: node(0)?, b: node(1)? },
+        'D' => Act::Partition { side: (0..named.len()).map(node).collect::<Option<_>>()? },
+        'E' => Act::Heal,
+        'H' => Act::Hold { from: node(0)?, to: node(1)?, nth: number(2)? },
+        'F' => Act::Release { from: node(0)?, to: node(1)?, nth: number(2)? },
+        'W' => Act::Duplicate { from: node(0)?, to: node(1)?, nth: number(2)? },
+        'L' => Act::Lose { from: node(0)?, to: node(1)?, nth: number(2)? },
+        'T' => Act::Timer { node: node(0)?, id: number(1)? },
+        'A' => Act::Ask { node: node(0)?, item: number(1)? },
+        _ => return None,
+    };
+    (spelled(&act).1.len() == named.len()).then_some(act)
+}
+
+/// The play that a token stands for. Whether its moves are allowed is not looked at.
+pub(super) fn read(exercise: &Exercise, token: &Token) -> Result<Play, TokenError> {
+    let malformed = || TokenError::Malformed(token.to_string());
+    let Schedule::Spelled(steps) = &token.schedule else { return Err(malformed()) };
+    let letters = steps.chars().filter(char::is_ascii_uppercase);
+    let (mut play, mut at_us) = (Play { start: None, moves: Vec::new(), until_ms: 0 }, 0_u64);
+    for (letter, text) in letters.zip(steps.split(|letter: char| letter.is_ascii_uppercase()).skip(1)) {
+        let numbers = text.split_terminator('-').map(|number| u64::from_str_radix(number, 36).ok());
+        let numbers: Vec<u64> = numbers.collect::<Option<_>>().ok_or_else(malformed)?;
+        match (letter, &numbers[..], &mut play.start) {
+            ('P', [known], _) if *known == digest(exercise) => {}
+            ('P', [_], _) => return Err(TokenError::OtherVersion),
+            ('S', &[place, seed, index, digest], start) => {
+                let check = exercise.checks.get(place as usize).ok_or_else(malformed)?.name.to_owned();
+                let digest = u32::try_from(digest).map_err(|_| malformed())?;
+                let schedule = Schedule::Drawn { seed, index, kept: None, digest };
+                *start = Some(Token { exercise: token.exercise.clone(), check, schedule });
+            }
+            ('K', places, Some(Token { schedule: Schedule::Drawn { kept, .. }, .. })) => {
+                *kept = Some(places.iter().map(|place| *place as usize).collect());
+            }
+            ('U', [until_ms], _) => play.until_ms = *until_ms,
+            (_, [after_us, named @ ..], _) => {
+                at_us = at_us.saturating_add(*after_us);
+                play.moves.push(Move { at_us, act: act(letter, named).ok_or_else(malformed)? });
+            }
+            _ => return Err(malformed()),
+        }
+    }
+    Ok(play)
+}

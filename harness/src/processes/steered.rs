@@ -1,0 +1,196 @@
+//! Plays the schedules of [`Clients`] with a player's moves. All that needs no type of a protocol is in [`crate::play`].
+
+use std::ops::Range;
+
+use explore::{Evidence, Token, TokenError, Trial};
+use report::play::{Act, Cuts, Move};
+use sim::{Choice, NodeId, World};
+
+use super::clients::{Clients, Recorder};
+use super::cluster::{self, Cluster};
+use super::history::{Entry, History, Schedule, Workload};
+use super::playground::{Allow, Menu, Playground};
+use crate::exercise::{Promise, Test};
+use crate::panics;
+use crate::play::{Aim, Playable, Start, Steered};
+
+/// An exercise with nodes.
+pub(crate) struct Steerable<X: Workload> {
+    pub clients: Clients<X>,
+    pub promises: Vec<Promise<Clients<X>>>,
+    pub playground: Playground<X>,
+}
+
+impl<X: Workload> Steerable<X> {
+    fn test(&self, promise: &str) -> Option<Test<'_, Clients<X>>> {
+        let promise = self.promises.iter().find(|one| one.name == promise)?;
+        Some(Test { world: &self.clients, promise })
+    }
+}
+
+impl<X: Workload> Playable for Steerable<X> {
+    fn start(&self, token: Option<&Token>) -> Result<Box<dyn Start + '_>, TokenError> {
+        let Some(token) = token else {
+            let (choice, schedule) = (Choice::new(report::USUAL_SEED), (self.playground.start)());
+            return Ok(Box::new(Begun { of: self, choice, schedule, promise: None }));
+        };
+        let test = self.test(&token.check).ok_or(TokenError::NoNodes)?;
+        let (choice, schedule) = explore::plan_of(&test, token)?;
+        Ok(Box::new(Begun { of: self, choice, schedule, promise: Some(test.promise) }))
+    }
+
+    fn promises(&self) -> Vec<(&'static str, u64)> {
+        self.promises.iter().map(|promise| (promise.name, promise.schedules)).collect()
+    }
+
+    fn drawn(&self, promise: &str, seed: u64, index: u64) -> (explore::Schedule, usize) {
+        explore::name_of(&self.test(promise).expect("it is one of the promises"), promise, seed, index)
+    }
+
+    fn judged(&self) -> Vec<&'static str> {
+        self.playground.promises.iter().map(|(name, _)| *name).collect()
+    }
+
+    fn limits(&self) -> &'static str {
+        self.playground.limits
+    }
+}
+
+/// A schedule that a play begins with.
+struct Begun<'a, X: Workload> {
+    of: &'a Steerable<X>,
+    choice: Choice,
+    schedule: Schedule<X>,
+    /// Which has drawn it.
+    promise: Option<&'a Promise<Clients<X>>>,
+}
+
+impl<X: Workload> Begun<'_, X> {
+    /// Nodes are told what they would be without moves, so no move changes the beginning.
+    fn world(&self) -> World<X> {
+        let clients = &self.of.clients;
+        let mut world = World::new(clients.setup(&self.schedule, self.choice), clients.host(&self.schedule));
+        world.cuts();
+        world
+    }
+
+    fn menu(&self, node: NodeId, earlier: &[X::Ask]) -> Vec<(&'static str, X::Ask)> {
+        (self.of.playground.menu)(&Menu { start: &self.schedule, node, earlier })
+    }
+
+    /// The schedule with an entry for each request among the moves.
+    fn with_requests(&self, moves: &[Move]) -> Schedule<X> {
+        let (mut schedule, mut earlier) = (self.schedule.clone(), Vec::new());
+        for Move { at_us, act } in moves {
+            let Act::Ask { node, item } = *act else { continue };
+            let node = NodeId::new(node.into());
+            let (_, ask) = self.menu(node, &earlier).swap_remove(item as usize);
+            earlier.push(ask.clone());
+            // What [follows](Workload::played) from it goes by milliseconds, and must not lie in the past.
+            schedule.entries.push(Entry::Ask { node, ask, at_ms: at_us / 1_000 + 1 });
+        }
+        schedule
+    }
+
+    /// Makes each move at its time, and notes what came of it.
+    fn record(
+        &self,
+        schedule: &Schedule<X>,
+        (moves, until_us, mut aim): (&mut [Move], u64, Option<Aim<'_>>),
+        world: &mut World<X>,
+        effects: &mut Vec<Result<u32, String>>,
+    ) -> History<X> {
+        let mut requests: Range<usize> = self.schedule.entries.len()..schedule.entries.len();
+        let played = X::played(schedule);
+        let has_followers = played.entries.len() > schedule.entries.len();
+        let mut recorder = Recorder::begin(&played, requests.clone(), world);
+        let most_delay_us = Allow::most_delay_us((self.of.playground.allows)(&self.schedule, NodeId::new(0)));
+        let mut calm_ms = schedule.setup.heal_ms;
+        for Move { at_us, act } in moves.iter_mut().take_while(|made| made.at_us <= until_us) {
+            recorder.go_on(&played, *at_us, false, world);
+            if world.stopped().is_some() {
+                break;
+            }
+            if let Some(aim) = &mut aim {
+                aim(act, world.possible());
+            }
+            calm_ms = calm_ms.max(*at_us / 1_000 + 1);
+            // Before it is made: the code may panic at once.
+            effects.push(Ok(world.events()));
+            let went = match act {
+                Act::Ask { .. } => {
+                    let place = requests.next().expect("each request has an entry");
+                    recorder.request(place, &played, has_followers, world)
+                }
+                act => world.act(act, most_delay_us),
+            };
+            if let (Err(why), Some(effect)) = (went, effects.last_mut()) {
+                *effect = Err(why);
+            }
+        }
+        recorder.go_on(&played, until_us, false, world);
+        let mut history = recorder.finish(world);
+        history.run.end_ms = world.now_ms();
+        history.run.heal_ms = if world.is_calm() { calm_ms } else { calm_ms.max(world.now_ms()) };
+        history
+    }
+}
+
+impl<X: Workload> Start for Begun<'_, X> {
+    fn entries(&self) -> Vec<String> {
+        self.schedule.entries.iter().map(ToString::to_string).collect()
+    }
+
+    fn digest(&self) -> u32 {
+        explore::token::digest(&self.schedule)
+    }
+
+    fn end_ms(&self) -> u64 {
+        self.schedule.setup.end_ms
+    }
+
+    fn nodes(&self) -> Vec<(&'static [Allow], Vec<&'static str>)> {
+        let node = |node| {
+            let menu = self.menu(node, &[]).into_iter().map(|(words, _)| words).collect();
+            ((self.of.playground.allows)(&self.schedule, node), menu)
+        };
+        (0..self.schedule.setup.nodes).map(NodeId::new).map(node).collect()
+    }
+
+    fn check(&self) -> (Trial, Vec<Cuts>) {
+        let mut world = self.world();
+        let played = cluster::play_in(&self.of.clients, &self.schedule, &mut world);
+        (played.judge(self.promise.expect("a check has drawn it").judge), world.cuts().to_vec())
+    }
+
+    fn run(&self, moves: &mut [Move], until_us: u64, aim: Option<Aim<'_>>, judging: &mut dyn FnMut()) -> Steered {
+        let (schedule, mut world, mut effects) = (self.with_requests(moves), self.world(), Vec::new());
+        let (history, panics) =
+            panics::watch(|| self.record(&schedule, (&mut *moves, until_us, aim), &mut world, &mut effects));
+        judging();
+        let stopped = world.stopped().map(|stop| cluster::stopped(stop).happened);
+        let mut verdicts = Vec::new();
+        if let Some(history) = history.filter(|_| stopped.is_none() && panics.is_empty()) {
+            for (name, judge) in &self.of.playground.promises {
+                // A player can have more requests wait at once than a checker gets through. That is no verdict.
+                let verdict = panics::watch(|| judge(&history, &mut Evidence::default())).0;
+                verdicts.extend(verdict.map(|verdict| (*name, verdict)));
+            }
+        }
+        let mut requests = schedule.entries[self.schedule.entries.len()..].iter();
+        let words = moves.iter().map(|made| match &made.act {
+            Act::Ask { .. } => requests.next().map(Entry::without_time).expect("each request has an entry"),
+            act => sim::in_words(act),
+        });
+        Steered {
+            words: words.collect(),
+            effects,
+            cuts: world.cuts().to_vec(),
+            until_us: world.now_us(),
+            trace: world.take_unsealed_trace(),
+            panic: panics.into_iter().next(),
+            stopped,
+            verdicts,
+        }
+    }
+}

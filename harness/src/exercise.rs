@@ -5,10 +5,11 @@
 //! says.
 
 use std::fmt;
+use std::sync::Arc;
 
 use explore::property::{Property, PropertyRun};
 use explore::{
-    Detail, Evidence, Experiment, Finding, Look, Looked, Options, Plan, Schedule, Step, Token, TokenError, Trial,
+    Detail, Evidence, Experiment, Failure, Finding, Look, Looked, Options, Outcome, Plan, Schedule, Step, Token, TokenError, Trial,
     Verdict,
 };
 use proptest::strategy::BoxedStrategy;
@@ -16,6 +17,8 @@ use rand::SeedableRng;
 use report::{CheckResult, CheckStatus};
 use sim::{Choice, EventId, Random, Trace, inspect};
 
+use crate::play::{self, Playable};
+use crate::processes::{Clients, Nodes, Playground, Steerable, Workload};
 use crate::remote;
 use crate::stage::Played;
 use crate::stories::Stories;
@@ -110,9 +113,9 @@ impl<S, V: fmt::Debug + fmt::Display> Property for LawOf<S, V> {
     }
 }
 
-struct Test<'a, W: World> {
-    world: &'a W,
-    promise: &'a Promise<W>,
+pub(crate) struct Test<'a, W: World> {
+    pub world: &'a W,
+    pub promise: &'a Promise<W>,
 }
 
 impl<W: World> Experiment for Test<'_, W> {
@@ -151,17 +154,50 @@ pub struct Exercise {
     pub checks: Vec<Check>,
     /// What it measures, drawn from a run of its own, where there is something to be drawn.
     pub figure: Option<Figure>,
+    /// What a person can steer, if it has nodes.
+    pub playable: Option<Box<dyn Playable>>,
 }
 
 /// Plays the world and draws what was measured; an error says why there is nothing to draw.
 pub type Figure = Box<dyn Fn() -> Result<render::chart::Chart, String> + Send + Sync>;
 
 impl Exercise {
+    /// An exercise that consists of these checks.
+    pub fn new(chapter: &'static str, id: &'static str, checks: Vec<Check>) -> Self {
+        Exercise { chapter, id, checks, figure: None, playable: None }
+    }
+
+    /// An exercise whose promises are about nodes and their [`Clients`], and which a person can steer.
+    ///
+    /// # Panics
+    ///
+    /// If the playground judges nothing, or what is no promise.
+    pub fn of_nodes<X: Workload>(
+        chapter: &'static str,
+        id: &'static str,
+        nodes: Nodes<X>,
+        promises: Vec<Promise<Clients<X>>>,
+        playground: Playground<X>,
+    ) -> Self {
+        let is_promise = |(name, _): &(&str, _)| promises.iter().any(|promise| promise.name == *name);
+        let judged = &playground.promises;
+        assert!(!judged.is_empty() && judged.iter().all(is_promise), "a playground judges some of the promises");
+        let copies = promises.iter().map(|promise| Promise { ..*promise }).collect();
+        let playable: Box<dyn Playable> = Box::new(Steerable { clients: Clients { nodes }, promises, playground });
+        Exercise { playable: Some(playable), ..Exercise::in_world(chapter, id, Clients { nodes }, copies) }
+    }
+
     /// An exercise whose promises are about what is seen in `world`.
     pub fn in_world<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Promise<W>>) -> Self {
-        let world = std::sync::Arc::new(world);
+        let world = Arc::new(world);
         let checks = promises.into_iter().map(|promise| Check::in_world(world.clone(), promise)).collect();
-        Exercise { chapter, id, checks, figure: None }
+        Exercise::new(chapter, id, checks)
+    }
+
+    /// Plays a run that a search has found, whether it still fails or not.
+    pub(crate) fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
+        let check = self.checks.iter().find(|check| check.name == token.check);
+        check.ok_or(TokenError::OtherVersion)?.searched(token)
     }
 
     /// Has a check look in another way as well, once schedules have found nothing.
@@ -203,8 +239,13 @@ pub struct Check {
     /// The promise.
     pub name: &'static str,
     run: Box<Run>,
-    /// How many other ways to look it has.
-    looks: u8,
+    /// Its other ways to look.
+    looks: Vec<Arc<dyn Look>>,
+}
+
+/// A run that is spelled out begins with whose it is: nothing for the first way to look, `B-` for the second.
+fn mark(look: usize) -> String {
+    if look == 0 { String::new() } else { format!("{}-", char::from(b'A' + look as u8)) }
 }
 
 /// The finding with this in front of what it spells out.
@@ -219,7 +260,7 @@ fn marked(mut finding: Finding, mark: &str) -> Finding {
 }
 
 impl Check {
-    fn in_world<W: World>(world: std::sync::Arc<W>, promise: Promise<W>) -> Self
+    fn in_world<W: World>(world: Arc<W>, promise: Promise<W>) -> Self
     where
         Promise<W>: Send + Sync,
     {
@@ -234,7 +275,7 @@ impl Check {
                 }
             }
         };
-        Check { name, run: Box::new(run), looks: 0 }
+        Check { name, run: Box::new(run), looks: Vec::new() }
     }
 
     /// A promise about plain functions: it must hold for every value that is generated.
@@ -248,21 +289,14 @@ impl Check {
                 }
             }
         };
-        Check { name, run: Box::new(run), looks: 0 }
+        Check { name, run: Box::new(run), looks: Vec::new() }
     }
 
     fn also(self, look: impl Look) -> Self {
-        let Check { name, run: before, looks } = self;
-        // A run that is spelled out begins with whose it is: nothing for the first, `B-` for the second.
-        let mark = if looks == 0 { String::new() } else { format!("{}-", char::from(b'A' + looks)) };
+        let Check { name, run: before, mut looks } = self;
+        let (mark, look) = (mark(looks.len()), Arc::new(look));
+        looks.push(look.clone());
         let run = move |ask: &Ask, at: &mut dyn FnMut(Step)| {
-            if let Ask::Replay(token) | Ask::Witness(token) = ask
-                && let Schedule::Spelled(steps) = &token.schedule
-                && let Some(own) =
-                    steps.strip_prefix(&mark).filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()))
-            {
-                return look.replay(own, at).map(|finding| Ran::of((marked(finding, &mark), 1)));
-            }
             let ran = before(ask, at)?;
             match (ask, &ran.finding) {
                 (Ask::Examine(options), Finding::Holds) if !options.drawn => {
@@ -273,7 +307,31 @@ impl Check {
                 _ => Ok(ran),
             }
         };
-        Check { name, run: Box::new(run), looks: looks + 1 }
+        Check { name, run: Box::new(run), looks }
+    }
+
+    fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
+        let Schedule::Spelled(steps) = &token.schedule else { return Err(TokenError::OtherVersion) };
+        let own = |(place, look): (usize, &Arc<dyn Look>)| {
+            let own = steps.strip_prefix(&mark(place)).filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()));
+            Some(look.replay(own?))
+        };
+        let (outcome, failure) = self.looks.iter().enumerate().find_map(own).ok_or(TokenError::OtherVersion)??;
+        Ok((outcome, Failure { schedule: token.schedule.clone(), ..failure }))
+    }
+
+    /// Does what is asked, by whatever has made the token.
+    fn ran(&self, exercise: &Exercise, ask: &Ask, at: &mut dyn FnMut(Step)) -> Result<Ran, TokenError> {
+        let finding = match ask {
+            Ask::Replay(token) | Ask::Witness(token) if play::is_play(token) => play::replay(exercise, token, at)?,
+            Ask::Replay(token) | Ask::Witness(token) if matches!(token.schedule, Schedule::Spelled(_)) => {
+                at(Step::Story);
+                let (outcome, failure) = self.searched(token)?;
+                Finding::of(outcome, failure)
+            }
+            _ => return (self.run)(ask, at),
+        };
+        Ok(Ran::of((finding, 1)))
     }
 
     /// A law that `subject` must keep.
@@ -298,7 +356,7 @@ impl Check {
         stories: Option<&Stories>,
         at: &mut dyn FnMut(Step),
     ) -> Told {
-        match (self.run)(ask, at) {
+        match self.ran(exercise, ask, at) {
             Ok(mut ran) => {
                 at(Step::Drawing);
                 if stories.is_some() {
@@ -329,11 +387,11 @@ impl Check {
         if failure.trace.inspection.nodes == 0 || remote::is_remote() {
             return;
         }
-        let (exercise, check, schedule) = (exercise.id.to_owned(), self.name.to_owned(), failure.schedule.clone());
-        let ask = Ask::Replay(Token { exercise, check, schedule });
+        let (check, schedule) = (self.name.to_owned(), failure.schedule.clone());
+        let ask = Ask::Replay(Token { exercise: exercise.id.to_owned(), check, schedule });
         // The time that it takes is ours.
         let mut drawing = |step| [step, Step::Drawing].into_iter().for_each(&mut *at);
-        let again = inspect::near(focus.unwrap_or(EventId(failure.trace.len())), || (self.run)(&ask, &mut drawing));
+        let again = inspect::near(focus.unwrap_or(EventId(failure.trace.len())), || self.ran(exercise, &ask, &mut drawing));
         let is_the_same = |trace: &Trace| trace.fingerprint() == failure.trace.fingerprint();
         if let Ok(Ran { finding: Finding::Broken(_, again) | Finding::Panicked(_, again), .. }) = again
             && is_the_same(&again.trace)

@@ -237,9 +237,9 @@ fn settle(source: &Source, entries: &mut [Entry<'_>], settled: &mut Settled) {
 }
 
 fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -> Option<Job> {
-    // Kept plays are the learner's own tests: nobody else's code is judged by them.
-    let is_own = request.source == Source::Exercises && request.replay.is_none();
-    let kept = if is_own { play::kept(context, &entry.wanted.exercise.id) } else { Vec::new() };
+    // Kept plays are the learner's own tests: our solutions are not judged by them.
+    let is_own = request.source != Source::Solutions && request.replay.is_none();
+    let kept = if is_own { play::kept(context, &request.source, &entry.wanted.exercise.id) } else { Vec::new() };
     Some(Job {
         program: entry.program.clone()?,
         exercise: entry.wanted.exercise.id.clone(),

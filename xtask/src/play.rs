@@ -110,9 +110,13 @@ impl Program {
     }
 }
 
-/// The file of a learner's kept plays, whether there is one or not.
-fn file(root: &Path, chapter: &Chapter, id: &str) -> PathBuf {
-    root.join("exercises").join(&chapter.dir).join("plays").join(format!("{id}.txt"))
+/// The file of kept plays, whether there is one or not. Another folder has its own; who plays with our solutions keeps a test for their work.
+fn file(root: &Path, source: &Source, chapter: &Chapter, id: &str) -> PathBuf {
+    let folder = match source {
+        Source::Folder(folder) => folder.clone(),
+        Source::Exercises | Source::Solutions => root.join("exercises").join(&chapter.dir),
+    };
+    folder.join("plays").join(format!("{id}.txt"))
 }
 
 const HEAD: &str = "\
@@ -125,10 +129,10 @@ const HEAD: &str = "\
 ///
 /// # Errors
 /// If the file can't be read or written; it is then as it was.
-pub fn keep(context: &Context, answer: &Answer) -> Result<String, Failure> {
+pub fn keep(context: &Context, source: &Source, answer: &Answer) -> Result<String, Failure> {
     let Asked { exercise, .. } = asked(context, &answer.token)?;
     let (chapter, _) = context.course.exercise(&exercise).expect("it was just found");
-    let path = file(&context.root, chapter, &exercise);
+    let path = file(&context.root, source, chapter, &exercise);
     let before = read(&path)?.unwrap_or_else(|| HEAD.to_owned());
     if report::play::kept(&before).all(|token| token != answer.token) {
         files::write_text(&path, &format!("{}\n\n{}", before.trim_end(), paragraph(answer)))?;
@@ -155,9 +159,9 @@ fn read(path: &Path) -> Result<Option<String>, Failure> {
     }
 }
 
-/// The options with which a grading program runs the learner's kept plays of an exercise too.
-pub(crate) fn kept(context: &Context, id: &str) -> Vec<String> {
-    let path = context.course.exercise(id).map(|(chapter, _)| file(&context.root, chapter, id));
+/// The options with which a grading program runs the kept plays of an exercise too.
+pub(crate) fn kept(context: &Context, source: &Source, id: &str) -> Vec<String> {
+    let path = context.course.exercise(id).map(|(chapter, _)| file(&context.root, source, chapter, id));
     let path = path.filter(|path| path.exists());
     path.into_iter().flat_map(|path| ["--kept".to_owned(), path.display().to_string()]).collect()
 }

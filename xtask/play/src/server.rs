@@ -81,7 +81,9 @@ async fn answer<T: Serialize>(work: impl FnOnce() -> Result<T, Failure> + Send +
         Err(failure) => (StatusCode::UNPROCESSABLE_ENTITY, failure.to_string()).into_response(),
     };
     let done = tokio::task::spawn_blocking(respond).await;
-    done.unwrap_or_else(|bug| (StatusCode::INTERNAL_SERVER_ERROR, format!("A bug in the course: {bug}")).into_response())
+    done.unwrap_or_else(|bug| {
+        (StatusCode::INTERNAL_SERVER_ERROR, format!("A bug in the course: {bug}")).into_response()
+    })
 }
 
 async fn refuse_other_sites(request: extract::Request, next: Next) -> Response {

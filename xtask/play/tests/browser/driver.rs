@@ -46,7 +46,8 @@ impl Browser {
         let port = lines.find_map(|line| Some(line.split_once("successfully on port ")?.1.replace('.', "")));
         thread::spawn(move || lines.for_each(drop));
         let sessions = format!("http://127.0.0.1:{}/session", port.expect("chromedriver says where it listens"));
-        let options = json!({ "goog:chromeOptions": { "args": flags() }, "goog:loggingPrefs": { "browser": "SEVERE" } });
+        let options =
+            json!({ "goog:chromeOptions": { "args": flags() }, "goog:loggingPrefs": { "browser": "SEVERE" } });
         let session = post(&sessions, &json!({ "capabilities": { "alwaysMatch": options } })).expect("chromium starts");
         let id = session["sessionId"].as_str().expect("a session has an id");
         Some(Browser { session: format!("{sessions}/{id}"), _driver: driver })
@@ -69,7 +70,10 @@ impl Browser {
         let emulate = |what: &str, params| self.command("goog/cdp/execute", json!({ "cmd": what, "params": params }));
         let size = json!({ "width": width, "height": 800, "deviceScaleFactor": 1, "mobile": false });
         emulate("Emulation.setDeviceMetricsOverride", size);
-        emulate("Emulation.setEmulatedMedia", json!({ "features": [{ "name": "prefers-color-scheme", "value": "dark" }] }));
+        emulate(
+            "Emulation.setEmulatedMedia",
+            json!({ "features": [{ "name": "prefers-color-scheme", "value": "dark" }] }),
+        );
     }
 
     /// The value of an expression of JavaScript, in which `all(css)` is the list of those elements.
@@ -128,7 +132,9 @@ impl Browser {
     #[track_caller]
     pub fn sees_once_built(&self, css: &str, words: &str) {
         let has_failed = || self.count("[data-key=failure], [data-key=gone]") > 0;
-        self.wait(PATIENCE_WITH_CARGO, &format!("`{words}` in {css}"), || self.text(css).contains(words) || has_failed());
+        self.wait(PATIENCE_WITH_CARGO, &format!("`{words}` in {css}"), || {
+            self.text(css).contains(words) || has_failed()
+        });
         self.settle();
         self.sees(css, words);
     }
@@ -147,7 +153,8 @@ impl Browser {
     #[track_caller]
     pub fn has_no_errors(&self) {
         let log = self.command("se/log", json!({ "type": "browser" }));
-        let errors: Vec<&Value> = log.as_array().into_iter().flatten().filter(|one| one["source"] != "network").collect();
+        let errors: Vec<&Value> =
+            log.as_array().into_iter().flatten().filter(|one| one["source"] != "network").collect();
         assert!(errors.is_empty(), "{errors:#?}");
     }
 }

@@ -59,7 +59,8 @@ impl Work {
     pub fn check(&self, promise: &str) -> CheckResult {
         let context = Context::load().expect("tests run in a checkout");
         let request = grade::Request {
-            selection: target::select(&context.course, &[format!("{EXERCISE}/{promise}")]).expect("there is such a one"),
+            selection: target::select(&context.course, &[format!("{EXERCISE}/{promise}")])
+                .expect("there is such a one"),
             source: Source::Folder(self.folder.clone()),
             deep: false,
             seed: None,

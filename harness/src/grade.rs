@@ -15,14 +15,16 @@ use std::time::{Duration, Instant};
 use explore::{Options, Step, Token};
 use libtest_mimic::{Arguments, Failed, Trial};
 use report::frame::{Frame, NONCE_ENV};
+use report::play::{PLAY, RANDOM_PLAYS};
 use report::{CheckResult, CheckStatus};
 
 use crate::exercise::{Ask, Check, Exercise};
 use crate::panics::Gone;
+use crate::play::Kept;
 use crate::remote;
 use crate::stories::Stories;
 use crate::tell::Told;
-use crate::{built, memory};
+use crate::{built, memory, play};
 
 /// The stack of the thread that runs the checks; an endless recursion ends at the same depth everywhere.
 pub const STACK_BYTES: usize = 8 * 1024 * 1024;
@@ -125,6 +127,12 @@ struct Request {
     stories: Option<Stories>,
     /// Right answers to the exercise: where another fails, they must not.
     witnesses: Vec<String>,
+    /// Moves to play, beside the checks.
+    play: Option<report::play::Request>,
+    /// How many plays of random moves to make, beside the checks.
+    random_plays: u64,
+    /// The learner's own tests.
+    kept: Kept,
 }
 
 impl Request {
@@ -149,6 +157,9 @@ impl Request {
             "--memory-mib" => memory::limit_mib(value.parse().expect("--memory-mib is a number")),
             "--stories" => self.stories = Some(Stories::new(value)),
             "--witness" => self.witnesses.push(value),
+            "--play" => self.play = Some(report::play::Request::from_json(&value)),
+            "--random-plays" => self.random_plays = value.parse().expect("--random-plays is a number"),
+            "--kept" => self.kept = Kept::read(value),
             "--replay" => self.replay = Some(Token::from_str(&value).expect("xtask looked at the token")),
             _ => panic!("{flag} is not a flag of the grader"),
         }
@@ -209,6 +220,7 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
                     reporter.send(&Frame::Note(note));
                 }
             }
+            plays(&reporter, name, &exercise, &request);
         }
         reporter.send(&Frame::Done);
     };
@@ -242,7 +254,11 @@ fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, requ
             reporter.send(&Frame::Progress { schedules, situations });
         }
     };
-    let told = until_gone(check, || check.run_and_keep(exercise, &request.ask(), request.stories.as_ref(), &mut at));
+    let told = until_gone(check, || {
+        let mut run = |ask: &Ask| check.run_and_keep(exercise, ask, request.stories.as_ref(), &mut at);
+        let told = run(&request.ask());
+        request.kept.after(told, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note)))
+    });
     let told = told.unwrap_or_else(|why| {
         reporter.send(&Frame::Fault(why));
         std::process::exit(1)
@@ -257,6 +273,26 @@ fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, requ
     let millis = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
     reporter.send(&Frame::Finished(Box::new(CheckResult { millis, ..result.clone() })));
     result
+}
+
+/// Plays the moves that are asked for. To the watcher that is a check, so it notices a hang.
+fn plays(reporter: &Reporter, name: &str, exercise: &Exercise, request: &Request) {
+    let start = |check: &str| reporter.send(&Frame::Started { exercise: name.to_owned(), check: check.to_owned() });
+    let mut at = |step| match step {
+        Step::Schedule(schedules) => reporter.send(&Frame::Progress { schedules, situations: 0 }),
+        _ => reporter.send(&Frame::Drawing),
+    };
+    if let Some(moves) = request.play.as_ref().filter(|_| is_among(&request.checks, PLAY)) {
+        start(PLAY);
+        let answer = play::answer(exercise, moves, &mut || at(Step::Drawing));
+        reporter.send(&Frame::Played(answer.map(Box::new)));
+        reporter.send(&Frame::Finished(Box::new(CheckResult::new(PLAY, CheckStatus::Holds, ""))));
+    }
+    if request.random_plays > 0 && is_among(&request.checks, RANDOM_PLAYS) {
+        start(RANDOM_PLAYS);
+        let result = play::random_plays(exercise, request.options.seed, request.random_plays, &mut at);
+        reporter.send(&Frame::Finished(Box::new(result)));
+    }
 }
 
 /// What to say if right code breaks the same promise in the very schedule in which `result` found it broken. Then the

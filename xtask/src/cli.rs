@@ -204,6 +204,9 @@ pub struct ProveArgs {
     /// Right code must pass with each of the seeds 1 to N, and wrong code fail with the first; some mutants meet the others, too
     #[arg(long, value_name = "N", default_value_t = 3)]
     pub seeds: u64,
+    /// Make many more random moves against right code, to see that `play` never blames it
+    #[arg(long)]
+    pub deep: bool,
     /// Print one JSON object (faultlines/prove/v1) and nothing else
     #[arg(long)]
     pub json: bool,

@@ -48,8 +48,9 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
            2. title, hints and points                     {place}/exercise.toml\n  \
            3. the solution                                {}\n  \
            4. what happens, and what is judged            {place}/mod.rs says where\n  \
-           5. code that is known to be right or wrong     {place}/specimens\n  \
-           6. the lesson                                  lessons/src/{}/{id}.md\n\n\
+           5. what a player may do, if it has nodes       {place}/playground.rs\n  \
+           6. code that is known to be right or wrong     {place}/specimens\n  \
+           7. the lesson                                  lessons/src/{}/{id}.md\n\n\
          `cargo xtask prove {id}` says after each step whether the checks deserve trust. CONTRIBUTING.md has more.",
         old.id,
         relative(&context.root, &solution(chapter, id)),

@@ -91,13 +91,12 @@ impl Program {
     pub fn play(&self, request: &Request) -> Result<Answer, Failure> {
         // Here too, for no command line is long enough for any number of moves.
         report::play::check(&request.moves).map_err(Failure::new)?;
-        let request = serde_json::to_string(request).expect("a request has only string keys");
         let job = Job {
             program: self.path.clone(),
             exercise: self.exercise.clone(),
             checks: vec![PLAY.to_owned()],
             unlisted: false,
-            options: vec!["--play".to_owned(), request],
+            options: vec!["--play".to_owned(), request.to_json()],
             budget: self.budget,
             check_ms: None,
             apart: false,

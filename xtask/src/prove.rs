@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use report::play::{PLAY, RANDOM_PLAYS, Request};
 use serde::Serialize;
 
 use crate::check;
@@ -16,6 +17,7 @@ use crate::grade;
 use crate::guest;
 use crate::lookup;
 use crate::meter::Meter;
+use crate::play;
 use crate::programs::{Programs, Turn};
 use crate::supervise::{Job, Outcome};
 use crate::{Context, Exit, Failure};
@@ -25,7 +27,7 @@ pub mod specimen;
 mod table;
 mod together;
 
-use specimen::{Collection, Specimen};
+use specimen::{Collection, Kind, Specimen};
 
 /// The schema name in the JSON.
 pub const SCHEMA: &str = "faultlines/prove/v1";
@@ -37,12 +39,15 @@ pub struct Effort {
     pub seeds: u64,
     /// One of so many mutants is put to all checks of its exercise, whose words have to be true, too; and as many meet each seed but the first.
     pub one_in: u64,
+    /// So many plays of random moves are made against right code with nodes, with each seed.
+    pub plays: u64,
 }
 
 impl Effort {
     /// Whoever names exercises has changed them. Who proves the whole course wants to know that nothing else has, and sooner.
     fn of(args: &ProveArgs) -> Effort {
-        Effort { seeds: args.seeds, one_in: if args.exercises.is_empty() { 24 } else { 6 } }
+        let (one_in, plays) = if args.exercises.is_empty() { (24, 2) } else { (6, 10) };
+        Effort { seeds: args.seeds, one_in, plays: if args.deep { 200 } else { plays } }
     }
 }
 
@@ -170,7 +175,8 @@ fn fates(
             let witnesses = compiled.iter().filter(|other| other.testifies_against(specimen));
             let witnesses: Vec<&str> = witnesses.map(|other| other.guest.name.as_str()).collect();
             let is_put_to_all = specimen.mutant().is_none() || *seed == 1 && specimen.lot() % effort.one_in == 0;
-            Some(job(context, specimen, is_put_to_all, &witnesses, program, *seed))
+            let job = job(context, specimen, is_put_to_all, &witnesses, program, *seed);
+            Some(with_plays(context, specimen, effort.plays, job))
         };
         grade::run_all(&turns.iter().map(job).collect::<Vec<_>>(), meter)
     };
@@ -224,4 +230,21 @@ fn job(
         check_ms: None,
         apart: false,
     }
+}
+
+/// Right code with nodes meets random moves as well, and a mutant the moves that its entry has.
+fn with_plays(context: &Context, specimen: &Specimen, plays: u64, mut job: Job) -> Job {
+    let (check, options) = match &specimen.kind {
+        Kind::Solution | Kind::Variant(_) if play::has_nodes(context, &specimen.guest.exercise) => {
+            (RANDOM_PLAYS, ["--random-plays".to_owned(), plays.to_string()])
+        }
+        Kind::Mutant(mutant) if !mutant.moves.is_empty() => {
+            let until_ms = mutant.moves.last().map_or(0, |last| last.at_us / 1_000) + 1_000;
+            (PLAY, ["--play".to_owned(), Request { token: None, moves: mutant.moves.clone(), until_ms }.to_json()])
+        }
+        _ => return job,
+    };
+    job.checks.push(check.to_owned());
+    job.options.extend(options);
+    job
 }

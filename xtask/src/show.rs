@@ -13,7 +13,7 @@ use report::{ChapterResult, CheckResult, CheckStatus, Counterexample, ExerciseRe
 use crate::grade::Request;
 use crate::progress::Progress;
 use crate::source::Source;
-use crate::{Context, Paint, checkout, wrap};
+use crate::{Context, Paint, checkout, play, wrap};
 
 /// How many lines of a learner's prints are shown.
 const PRINTED_LINES: usize = 15;
@@ -313,6 +313,12 @@ fn pointers(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -
     }
     if let Some(page) = &check.page {
         let _ = writeln!(out, "  {} {page}", paint.dim("page:  "));
+        // A token fills a line, so it is not shown twice. Laws about functions have no run to open.
+        let has_run =
+            check.counterexample.as_ref().is_some_and(|example| !example.diagram.to_plain().trim().is_empty());
+        if has_run && play::has_nodes(context, &exercise.id) {
+            let _ = writeln!(out, "  {} cargo xtask play, and the same token", paint.dim("play:  "));
+        }
     }
     let lesson = check.counterexample.as_ref().map(|example| example.lesson.clone()).filter(|place| !place.is_empty());
     let place = lesson.or_else(|| {

@@ -12,7 +12,7 @@ use check::causality;
 use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{self, Act, Aimed, Fact, History, Noted, Run, Step, Who, Workload};
+use harness::processes::{self, Act, Aimed, Fact, History, Menu, Noted, Run, Step, Who, Workload};
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use serde::{Deserialize, Serialize};
@@ -220,6 +220,15 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         traffic
     }
 
+    /// Those of a run up to the first such fact.
+    pub(crate) fn before<X: Stamping<Stamp = S>>(seen: &History<X>, is_it: fn(&Fact<X>) -> bool) -> Self {
+        let mut traffic = Traffic::of(seen);
+        let earlier = seen.facts.iter().take_while(|noted| !is_it(&noted.fact));
+        let last = earlier.filter(|noted| matches!(noted.fact, Fact::Told(_))).last().map(|noted| noted.event);
+        traffic.given.retain(|given| Some(given.at) <= last);
+        traffic
+    }
+
     /// Takes a fact in.
     pub(crate) fn take<X: Stamping<Stamp = S>>(&mut self, node: NodeId, fact: &Fact<X>, moment: Moment) {
         let Moment { at_ms, clock_ms, on_arrival, at } = moment;
@@ -329,13 +338,7 @@ pub(crate) fn all_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
     let crashed = traffic.crashes.iter().any(|crashes| *crashes > 0);
     for (place, asked, request) in seen.requests() {
         let Some((event, to)) = X::wanted(request) else { continue };
-        let given = traffic.stamps_of(event);
-        let is_it = |answer: &X::Output| matches!(X::read(answer.clone()), Some(Said::Stamped(of, _)) if of == event);
-        let is_cut_short = matches!(seen.end_of(place, is_it), Some(Noted { fact: Fact::Crashed, .. }));
-        if !is_cut_short && (given.len() != 1 || given[0].node != asked.node || given[0].at_ms != asked.at_ms()) {
-            let expected = format!("one stamp for it, from {}, at {} ms", asked.node, asked.at_ms());
-            return Err(not_stamped(event, 1, &given, expected));
-        }
+        is_stamped(seen, &traffic, place, event)?;
         let Some(to) = to else { continue };
         let receipt = Event::Received(event.number());
         let given = traffic.stamps_of(receipt);
@@ -350,6 +353,35 @@ pub(crate) fn all_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
         }
     }
     Ok(())
+}
+
+/// Each event that was asked for has exactly one stamp, whatever becomes of messages.
+pub(crate) fn requests_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
+    let traffic = Traffic::of(seen);
+    let mut events = seen.requests().filter_map(|(place, _, request)| Some((place, X::wanted(request)?.0)));
+    events.try_for_each(|(place, event)| is_stamped(seen, &traffic, place, event))
+}
+
+/// The event that was asked for at this place among the facts has one stamp, given there and then.
+fn is_stamped<X: Stamping>(seen: &History<X>, traffic: &Traffic<X::Stamp>, place: usize, event: Event) -> Verdict {
+    let (asked, given) = (&seen.facts[place], traffic.stamps_of(event));
+    let is_it = |answer: &X::Output| matches!(X::read(answer.clone()), Some(Said::Stamped(of, _)) if of == event);
+    let is_cut_short = matches!(seen.end_of(place, is_it), Some(Noted { fact: Fact::Crashed, .. }));
+    if !is_cut_short && (given.len() != 1 || given[0].node != asked.node || given[0].at_ms != asked.at_ms()) {
+        let expected = format!("one stamp for it, from {}, at {} ms", asked.node, asked.at_ms());
+        return Err(not_stamped(event, 1, &given, expected));
+    }
+    Ok(())
+}
+
+/// Why a player can't make a node stand still.
+pub(crate) const NO_PAUSES: &str = "No node stands still: each has to answer at the instant at which it is asked.";
+
+/// What a player can ask a node for.
+pub(crate) fn menu<X: Stamping>(menu: &Menu<'_, X>) -> Vec<(&'static str, Ask<X::Input>)> {
+    let names = ["tell n1", "tell n2", "tell n3", "tell n4", "tell n5"].into_iter().take(menu.start.setup.nodes);
+    let messages = names.zip(0..).map(|(name, to)| (name, Ask::Tell(n(to))));
+    [("an event", Ask::Happen)].into_iter().chain(messages).collect()
 }
 
 /// How often a message arrives, where none is lost.

@@ -81,8 +81,20 @@ pub enum Act {
 
 /// The [names](Act::name) of all acts.
 pub const ACTS: [&str; 14] = [
-    "crash", "restart", "pause", "resume", "cut", "mend", "partition", "heal", "hold", "release", "duplicate", "lose",
-    "timer", "ask",
+    "crash",
+    "restart",
+    "pause",
+    "resume",
+    "cut",
+    "mend",
+    "partition",
+    "heal",
+    "hold",
+    "release",
+    "duplicate",
+    "lose",
+    "timer",
+    "ask",
 ];
 
 impl Act {
@@ -119,6 +131,22 @@ pub struct Request {
     /// Until when, in milliseconds. The run goes on at least to the last move and as far as the token does, and at most to [`MOST_MS`].
     #[serde(default)]
     pub until_ms: u64,
+}
+
+impl Request {
+    /// As the command hands it to a grading program.
+    pub fn to_json(&self) -> String {
+        serde_json::to_string(self).expect("a request has only string keys")
+    }
+
+    /// Reads what [`to_json`](Request::to_json) has written.
+    ///
+    /// # Panics
+    ///
+    /// If it is anything else.
+    pub fn from_json(json: &str) -> Self {
+        serde_json::from_str(json).expect("the command has written the request")
+    }
 }
 
 /// Whether these can be the moves of a play at all.

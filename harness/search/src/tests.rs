@@ -195,8 +195,8 @@ fn find(look: impl Look) -> Option<(String, Vec<String>)> {
         other => panic!("{other:?}"),
     };
     let Schedule::Spelled(steps) = &failure.schedule else { panic!("what is found is spelled out") };
-    let again = look.replay(steps, &mut |_| {}).expect("what was written can be read");
-    let (Finding::Broken(_, again) | Finding::Panicked(_, again)) = again else { panic!("{again:?}") };
+    let (outcome, again) = look.replay(steps).expect("what was written can be read");
+    assert_ne!(outcome, explore::Outcome::Kept);
     assert_eq!(again.trace, failure.trace, "a run can be played again");
     assert!(failure.entries.iter().all(|entry| !entry.is_empty()), "each step has words: {:?}", failure.entries);
     Some((happened, failure.entries.clone()))
@@ -491,7 +491,7 @@ fn a_panic_is_found_and_told() {
 fn a_token_that_does_not_fit_is_refused() {
     let look = look(nodes, || small(Bug::None, About::Partitions), OneHasIt::default);
     for steps in ["", "x", "9q0g1r0", "0q9g1r0"] {
-        assert!(look.replay(steps, &mut |_| {}).is_err(), "{steps}");
+        assert!(look.replay(steps).is_err(), "{steps}");
     }
 }
 

@@ -1,9 +1,7 @@
 //! All that a page needs of a play.
 
 use explore::{Breach, Outcome, Schedule, Token, Trial};
-use report::play::{
-    ACTS, Answer, Broken, End, EndKind, Judged, MOST_MS, Made, Move, Node, Request,
-};
+use report::play::{ACTS, Answer, Broken, End, EndKind, Judged, MOST_MS, Made, Move, Node, Request};
 use report::text::sentence;
 use sim::Trace;
 
@@ -44,7 +42,8 @@ pub fn answer(exercise: &Exercise, request: &Request, judging: &mut dyn FnMut())
         _ => with_moves(&ready, sim::inspect::during(|| ready.run(judging)), judging),
     };
     let node = |(allowed, menu): (&[_], Vec<&str>)| {
-        let is_allowed = |act: &&str| allowed.iter().any(|allow| allows(*allow, act)) || *act == "ask" && !menu.is_empty();
+        let is_allowed =
+            |act: &&str| allowed.iter().any(|allow| allows(*allow, act)) || *act == "ask" && !menu.is_empty();
         let acts = ACTS.into_iter().filter(is_allowed).map(str::to_owned).collect();
         Node { acts, menu: menu.into_iter().map(str::to_owned).collect() }
     };
@@ -107,7 +106,8 @@ fn with_moves(ready: &Ready<'_>, steered: Steered, judging: &mut dyn FnMut()) ->
         });
         promises.push(Judged { name: check.name.to_owned(), words: sentence(check.name), broken });
     }
-    let first = promises.iter().filter_map(|promise| Some((promise.broken.as_ref()?.event, promise.name.as_str()))).min();
+    let first =
+        promises.iter().filter_map(|promise| Some((promise.broken.as_ref()?.event, promise.name.as_str()))).min();
     let judged = exercise.playable.as_ref().map_or_else(Vec::new, |playable| playable.judged());
     let answer = Answer {
         until_ms,

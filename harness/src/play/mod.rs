@@ -2,12 +2,13 @@
 //!
 //! - here: what a play is ([`Play`]), what an exercise offers for it ([`Playable`]), and how it is judged.
 //! - `answer`: all that a page needs of one ([`answer()`]).
-//! - `token`: a play as a short text.
+//! - `token`: a play as a short text; `kept`: those that a learner has made tests of.
 //! - `random`: random moves, under which right code must keep all that is judged ([`random_plays`]).
 //!
 //! Nothing here knows a protocol, so it is compiled once. What does is in `processes::steered`.
 
 mod answer;
+mod kept;
 mod random;
 #[cfg(test)]
 mod tests;
@@ -23,6 +24,7 @@ use crate::processes::Allow;
 use crate::stage::Played;
 
 pub use answer::answer;
+pub(crate) use kept::Kept;
 pub use random::random_plays;
 pub(crate) use token::is_play;
 
@@ -226,11 +228,12 @@ pub(crate) fn replay(exercise: &Exercise, token: &Token, at: &mut dyn FnMut(Step
     if first.trace.fingerprint() == again.trace.fingerprint() {
         return Ok(ready.finding(&token.check, again));
     }
-    let failure = Failure { schedule: token.schedule.clone(), entries: Vec::new(), entries_before: 0, trace: again.trace };
+    let failure =
+        Failure { schedule: token.schedule.clone(), entries: Vec::new(), entries_before: 0, trace: again.trace };
     Ok(Finding::NotDeterministic(failure))
 }
 
 /// Whether plays are judged by this promise.
-pub(crate) fn is_judged(exercise: &Exercise, check: &str) -> bool {
+fn is_judged(exercise: &Exercise, check: &str) -> bool {
     exercise.playable.as_ref().is_some_and(|playable| playable.judged().contains(&check))
 }

@@ -4,7 +4,7 @@
 //! draws, and from what shrinking may leave of one. And no move may change what came before it.
 
 use explore::shrink::shrink;
-use explore::{Options, Schedule, Step, Token};
+use explore::{Schedule, Step, Token};
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use report::play::{Act, MOST_MS, Move, RANDOM_PLAYS};
@@ -14,18 +14,15 @@ use sim::{Choice, Random};
 use super::{Play, Playable, Ready, Steered, refusal, token};
 use crate::exercise::Exercise;
 
-/// How many plays make a verdict. Half of them begin with a drawn schedule.
-const PLAYS: u64 = 6;
-
-/// Makes random moves against code that should be right. A failure has the token of the fewest moves that are needed for it.
-pub fn random_plays(exercise: &Exercise, options: Options, at: &mut dyn FnMut(Step)) -> CheckResult {
+/// Makes so many plays against code that should be right, every other one from a drawn schedule. A failure has the token of the fewest moves that are needed for it.
+pub fn random_plays(exercise: &Exercise, seed: u64, plays: u64, at: &mut dyn FnMut(Step)) -> CheckResult {
     let result = |status, message| CheckResult::new(RANDOM_PLAYS, status, message);
     let Some(playable) = exercise.playable.as_deref() else {
         return result(CheckStatus::Undecided, "it has no playground".to_owned());
     };
-    let (plays, mut effects) = (options.schedules(PLAYS), 0);
+    let mut effects = 0;
     for index in 0..plays {
-        let mut random = Random::seed_from_u64(Choice::new(options.seed).part(exercise.id, index).seed());
+        let mut random = Random::seed_from_u64(Choice::new(seed).part(exercise.id, index).seed());
         let start = (index % 2 == 1).then(|| drawn(exercise, playable, &mut random));
         let ready = Ready::new(exercise, Play { start, moves: Vec::new(), until_ms: 0 });
         let mut ready = ready.expect("what was just drawn can be played");
@@ -37,7 +34,7 @@ pub fn random_plays(exercise: &Exercise, options: Options, at: &mut dyn FnMut(St
             let message = format!("{flaw} ({})", token.as_deref().unwrap_or("but not when it is played again"));
             return CheckResult { replay: token, ..result(CheckStatus::Violated, message) };
         }
-        if index % PLAYS < 2
+        if index % 6 < 2
             && let Some(token) = changes_the_past(&ready, &steered, playable.judged()[0])
         {
             return result(CheckStatus::Violated, format!("a move changes what came before it ({token})"));
@@ -51,7 +48,8 @@ pub fn random_plays(exercise: &Exercise, options: Options, at: &mut dyn FnMut(St
 /// A schedule of any promise, or some of its entries.
 fn drawn(exercise: &Exercise, playable: &dyn Playable, random: &mut Random) -> Token {
     let (check, schedules) = *playable.promises().choose(random).expect("an exercise has promises");
-    let (mut schedule, entries) = playable.drawn(check, random.random_range(1..1_000), random.random_range(0..schedules));
+    let (mut schedule, entries) =
+        playable.drawn(check, random.random_range(1..1_000), random.random_range(0..schedules));
     if let Schedule::Drawn { kept, .. } = &mut schedule
         && random.random_bool(0.5)
     {

@@ -95,7 +95,9 @@ pub fn specimen_problems(specimen: &Specimen, fate: &Fate) -> Vec<String> {
             Kind::Solution | Kind::Variant(_) => unlike(outcome, CheckStatus::Holds),
             Kind::Stub => unlike(outcome, CheckStatus::NotImplemented),
             Kind::Null => passing(outcome),
-            Kind::Mutant(mutant) => mutant_problem(mutant, outcome).into_iter().collect(),
+            Kind::Mutant(mutant) => {
+                mutant_problem(mutant, outcome).into_iter().chain(survives(mutant, outcome)).collect()
+            }
         };
         let found = found.into_iter().chain(outcome.notes.iter().cloned());
         problems.extend(found.map(|problem| format!("{title}{when}: {problem}")));
@@ -128,6 +130,17 @@ fn mutant_problem(mutant: &Mutant, outcome: &Outcome) -> Option<String> {
             Some(format!("`{caught_by}` should be {}, came {}", expect.as_str(), told(check)))
         }
         Some(_) => None,
+    }
+}
+
+/// Why the moves of a mutant, if it has any, don't catch it.
+fn survives(mutant: &Mutant, outcome: &Outcome) -> Option<String> {
+    match &outcome.played {
+        _ if mutant.moves.is_empty() => None,
+        Some(Ok(answer)) if answer.promises.iter().any(|promise| promise.broken.is_some()) => None,
+        Some(Ok(answer)) => Some(format!("its moves should break a promise, and break none: {}", answer.token)),
+        Some(Err(why)) => Some(format!("its moves can't be played: {why}")),
+        None => Some("its moves were not played to the end".to_owned()),
     }
 }
 
@@ -173,6 +186,7 @@ mod tests {
             replace: None,
             with: None,
             and: Vec::new(),
+            moves: Vec::new(),
         }
     }
 

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use report::CheckStatus;
+use report::play::Move;
 use serde::Deserialize;
 
 use crate::course::{Chapter, Exercise, room};
@@ -47,6 +48,9 @@ pub struct Mutant {
     /// Edits that follow, where one place is not enough for the bug.
     #[serde(default)]
     pub and: Vec<Edit>,
+    /// Moves by which a player breaks a promise with it, within a second of the last one; none if nobody has tried.
+    #[serde(default)]
+    pub moves: Vec<Move>,
 }
 
 /// One more place of a mutant that differs.

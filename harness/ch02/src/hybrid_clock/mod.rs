@@ -6,11 +6,12 @@
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod schedules;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use sim::Local;
 
@@ -36,5 +37,5 @@ fn nodes<N: HybridClock>(configs: Vec<Config>) -> Local<contract::Hybrid, N> {
 }
 
 fn with(nodes: Nodes<contract::Hybrid>) -> Exercise {
-    Exercise::in_world("ch02", "hybrid_clock", Clients { nodes }, promises::all())
+    Exercise::of_nodes("ch02", "hybrid_clock", nodes, promises::all(), playground::playground())
 }

@@ -50,8 +50,18 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
             goes_on,
             &[WENT_BACK, evidence::CLOCK],
         ),
-        promise("the_time_is_about_right", schedules::troubled_or_leaping, is_about_right, &[BEHIND, evidence::CLOCK]),
-        promise("the_count_stays_small", schedules::troubled, count_is_small, &[COUNTED]),
+        promise(
+            "the_time_is_about_right",
+            schedules::troubled_or_leaping,
+            |seen, counts| is_about_right(&Traffic::of(seen), counts),
+            &[BEHIND, evidence::CLOCK],
+        ),
+        promise(
+            "the_count_stays_small",
+            schedules::troubled,
+            |seen, counts| count_is_small(&Traffic::of(seen), counts),
+            &[COUNTED],
+        ),
         promise("a_full_count_does_not_wrap_round", schedules::bursts, does_not_wrap, &[FULL]),
         promise("the_far_future_is_refused", schedules::from_the_future, future_is_refused, &[FUTURE, NEAR, BESIDE]),
         promise(
@@ -143,11 +153,11 @@ fn same_before(traffic: &Traffic, place: usize, relation: &check::HappensBefore)
     (0..place).filter(same).count()
 }
 
-fn is_about_right(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
+/// To be asked where no node crashes and no count is full.
+pub fn is_about_right(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     let relation = traffic.relation();
     for (place, given) in traffic.given.iter().enumerate() {
-        let greatest_ms = greatest_clock_ms(&traffic, place, &relation);
+        let greatest_ms = greatest_clock_ms(traffic, place, &relation);
         if greatest_ms > given.clock_ms {
             evidence.count(BEHIND);
         }
@@ -165,15 +175,15 @@ fn is_about_right(seen: &History, evidence: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn count_is_small(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
+/// To be asked where no node crashes.
+pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     let given = &traffic.given;
     let relation = traffic.relation();
     for (place, stamped) in given.iter().enumerate() {
         if stamped.stamp.count > 0 {
             evidence.count(COUNTED);
         }
-        let before = same_before(&traffic, place, &relation);
+        let before = same_before(traffic, place, &relation);
         if usize::from(stamped.stamp.count) > before {
             return Err(Breach::new(
                 format!(
@@ -233,6 +243,14 @@ fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 fn future_is_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
+    believes_rightly(seen, evidence)?;
+    let traffic = Traffic::of(seen);
+    not_moved_by_refusals(&traffic, evidence)?;
+    all_are_answered(seen, &traffic)
+}
+
+/// What is too far ahead is refused, and nothing else.
+pub fn believes_rightly(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
     let limit_ms = seen.run.extra.max_ahead_ms;
     let sending = |number| traffic.given.iter().find(|given| given.event == Event::Sent(number));
@@ -268,8 +286,7 @@ fn future_is_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
             .at(refused.at));
         }
     }
-    not_moved_by_refusals(&traffic, evidence)?;
-    all_are_answered(seen, &traffic)
+    Ok(())
 }
 
 /// Each message is answered each time it arrives, and not again later: with a stamp or a refusal.

@@ -6,11 +6,12 @@
 //! - `promises`: what is checked, also in all runs of the small clusters of `crate::small`.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod schedules;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
@@ -38,7 +39,7 @@ fn nodes<N: LamportClock>(configs: Vec<()>) -> Local<contract::Lamport, N> {
 }
 
 fn with(nodes: Nodes<contract::Lamport>) -> Exercise {
-    Exercise::in_world("ch02", "lamport_clock", Clients { nodes }, promises::all())
+    Exercise::of_nodes("ch02", "lamport_clock", nodes, promises::all(), playground::playground())
         .also("every_event_gets_its_stamp", look(nodes, small::calm, AllStamped::default))
         .also("time_goes_on_at_every_node", look(nodes, small::late, || Stamps::judged_by(promises::time_goes_on)))
         .also(

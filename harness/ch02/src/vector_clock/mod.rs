@@ -6,11 +6,12 @@
 //! - `promises`: what is checked, also in all runs of the small clusters of `crate::small`.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod schedules;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use search::{Runs, look};
 use sim::Local;
@@ -41,7 +42,7 @@ fn with(nodes: Nodes<contract::Vectors>) -> Exercise {
     let late = Runs::new(nodes, small::late, || Stamps::judged_by(promises::causality));
     let crashes = Runs::new(nodes, small::crashes, || Stamps::judged_by(promises::after_crashes));
     let named = || Stamps::judged_by(|traffic, evidence| promises::names_only_known(traffic, None, evidence));
-    Exercise::in_world("ch02", "vector_clock", Clients { nodes }, promises::all())
+    Exercise::of_nodes("ch02", "vector_clock", nodes, promises::all(), playground::playground())
         .also("every_event_gets_its_stamp", look(nodes, small::calm, AllStamped::default))
         .also("what_happened_before_is_smaller", late.about(|| Stamps::judged_by(promises::causes_are_smaller)))
         .also("what_is_smaller_happened_before", late.about(|| Stamps::judged_by(promises::smaller_are_causes)))

@@ -9,12 +9,13 @@
 
 mod books;
 pub mod contract;
+mod playground;
 mod promises;
 mod schedules;
 mod small;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use harness::{Either, Process};
 use search::look;
@@ -61,7 +62,7 @@ where
 }
 
 fn with(nodes: Nodes<Bank>) -> Exercise {
-    let exercise = Exercise::in_world("ch03", "exactly_once", Clients { nodes }, promises::all());
+    let exercise = Exercise::of_nodes("ch03", "exactly_once", nodes, promises::all(), playground::playground());
     let searches = small::SEARCHES.into_iter();
     searches.fold(exercise, |exercise, (check, small, rule)| exercise.also(check, look(nodes, small, rule)))
 }

@@ -6,13 +6,14 @@
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
 mod small;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use search::{About, look};
 use sim::Local;
@@ -43,7 +44,7 @@ fn nodes<N: Gossip>(configs: Vec<Config>) -> Local<contract::Gossiping, N> {
 
 fn with(nodes: Nodes<contract::Gossiping>) -> Exercise {
     let (once, repaired) = (Once::default, || Everywhere::within(REPAIR_MS));
-    Exercise::in_world("ch03", "gossip_broadcast", Clients { nodes }, promises::all())
+    Exercise::of_nodes("ch03", "gossip_broadcast", nodes, promises::all(), playground::playground())
         .also("every_value_reaches_every_node", look(nodes, small::calm, || Everywhere::within(Aim::Fast.reach_ms())))
         .also("a_value_is_delivered_once", look(nodes, || small::read(About::Partitions), once))
         .also("a_value_is_delivered_once", look(nodes, || small::read(About::Anything), once))

@@ -6,12 +6,13 @@
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod schedules;
 mod watch;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use sim::Local;
 
@@ -40,5 +41,5 @@ fn nodes<N: FailureDetector>(configs: Vec<()>) -> Local<contract::Detection, N> 
 }
 
 fn with(nodes: Nodes<contract::Detection>) -> Exercise {
-    Exercise::in_world("ch04", "failure_detector", Clients { nodes }, promises::all())
+    Exercise::of_nodes("ch04", "failure_detector", nodes, promises::all(), playground::playground())
 }

@@ -11,13 +11,14 @@
 
 pub mod contract;
 mod holders;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
 mod workload;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use sim::{Local, Pair, Process};
 
@@ -64,5 +65,5 @@ where
 }
 
 fn with(nodes: Nodes<Locks>) -> Exercise {
-    Exercise::in_world("ch04", "fenced_lock", Clients { nodes }, promises::all())
+    Exercise::of_nodes("ch04", "fenced_lock", nodes, promises::all(), playground::playground())
 }

@@ -198,16 +198,19 @@ fn told_in_time(seen: &History, client: NodeId, over_us: u64, told_us: u64, what
 /// Nothing is written for a client that is not the holder when it is asked.
 pub fn only_holders_write(seen: &History) -> Verdict {
     let taken = taken(seen);
-    let Some((noted, write)) = taken.iter().find(|(_, write)| write.held_until_us.is_none()) else { return Ok(()) };
-    let Asked { client, value, token, .. } = write;
-    let breach = Breach::new(
+    let late = taken.iter().find(|(_, write)| write.held_until_us.is_none());
+    late.map_or(Ok(()), |(noted, write)| Err(too_late(write).at(noted.event)))
+}
+
+/// The storage has taken what a client was asked to write when it was not the holder.
+pub fn too_late(Asked { client, value, token, .. }: &Asked) -> Breach {
+    Breach::new(
         format!(
             "{client} was asked to write {value} when its lease ({token}) was over by its own clock, and the storage took it"
         ),
         "`Failed`, and nothing sent",
         format!("the value of the storage is {value}"),
-    );
-    Err(breach.at(noted.event))
+    )
 }
 
 /// What a holder is asked to write when nothing fails is written, what it was asked before has an answer, and nothing counts as written
@@ -247,16 +250,19 @@ pub fn in_order(seen: &History) -> Verdict {
     let taken = taken(seen);
     for (place, (noted, late)) in taken.iter().enumerate() {
         let Some((_, newer)) = taken[..place].iter().find(|(_, newer)| newer.token > late.token) else { continue };
-        let (write, before) =
-            (format!("{} ({})", late.value, late.token), format!("{} ({})", newer.value, newer.token));
-        let breach = Breach::new(
-            format!("the storage took {write}, which {} was asked to write, after {before}", late.client),
-            format!("no write of an acquisition before {} any more", newer.token),
-            format!("{write} after {before}"),
-        );
-        return Err(breach.at(noted.event));
+        return Err(out_of_order(late, newer).at(noted.event));
     }
     Ok(())
+}
+
+/// The storage has taken a write of an earlier acquisition after one of a later.
+pub fn out_of_order(late: &Asked, newer: &Asked) -> Breach {
+    let (write, before) = (format!("{} ({})", late.value, late.token), format!("{} ({})", newer.value, newer.token));
+    Breach::new(
+        format!("the storage took {write}, which {} was asked to write, after {before}", late.client),
+        format!("no write of an acquisition before {} any more", newer.token),
+        format!("{write} after {before}"),
+    )
 }
 
 /// The storage answers to others than clients as it has to: tokens never go back, and no two holders have the same one.

@@ -7,13 +7,14 @@
 //! - `promises`: which schedules put each promise to the test, and what it is judged by.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
 mod small;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use sim::Local;
 
@@ -39,5 +40,8 @@ fn nodes<N: QuorumRegister>(configs: Vec<Config>) -> Local<contract::Registering
 }
 
 fn with(nodes: Nodes<contract::Registering>) -> Exercise {
-    small::search(Exercise::in_world("ch05", "quorum_register", Clients { nodes }, promises::all()), nodes)
+    small::search(
+        Exercise::of_nodes("ch05", "quorum_register", nodes, promises::all(), playground::playground()),
+        nodes,
+    )
 }

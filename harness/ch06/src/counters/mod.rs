@@ -8,12 +8,13 @@
 
 mod algebra;
 pub mod contract;
+mod playground;
 mod promises;
 mod schedules;
 mod small;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
@@ -47,7 +48,7 @@ fn nodes<N: Counters>(configs: Vec<()>) -> Local<contract::Counting, N> {
 }
 
 fn with([growing, both]: [algebra::Play; 2], nodes: Nodes<contract::Counting>) -> Exercise {
-    let mut exercise = Exercise::in_world("ch06", "counters", Clients { nodes }, promises::all())
+    let mut exercise = Exercise::of_nodes("ch06", "counters", nodes, promises::all(), playground::playground())
         .also("a_node_answers_alone", look(nodes, small::partitions, AnswersAlone::default))
         .also("a_node_answers_alone", look(nodes, small::crashes, AnswersAlone::default))
         .also("a_value_is_possible", values::<_, Possible>(nodes, small::late))

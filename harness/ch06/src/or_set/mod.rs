@@ -9,13 +9,14 @@
 
 mod algebra;
 pub mod contract;
+mod playground;
 mod promises;
 mod reckoning;
 mod schedules;
 mod small;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
@@ -49,7 +50,7 @@ fn nodes<N: GuestList>(configs: Vec<()>) -> Local<contract::Listing, N> {
 }
 
 fn with(play: algebra::Play, nodes: Nodes<contract::Listing>) -> Exercise {
-    let mut exercise = Exercise::in_world("ch06", "or_set", Clients { nodes }, promises::all())
+    let mut exercise = Exercise::of_nodes("ch06", "or_set", nodes, promises::all(), playground::playground())
         .also("a_node_answers_alone", look(nodes, small::partitions, AnswersAlone::default))
         .also("a_node_answers_alone", look(nodes, small::crashes, AnswersAlone::default))
         .also("all_nodes_agree_in_the_end", values::<_, Right>(nodes, small::partitions))

@@ -55,6 +55,9 @@ pub fn all_show_the_same<V: PartialEq + Display>(reads: &[Read<V>]) -> Verdict {
     }
 }
 
+/// Why a player can't make a node stand still.
+pub const NO_PAUSES: &str = "No node stands still: each has to answer at the instant at which it is asked.";
+
 /// Every request is answered once, and at once.
 pub fn answers_alone<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
     seen.settles(AnswersAlone::default())?;
@@ -71,6 +74,18 @@ pub fn answers_alone<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) 
             _ => false,
         };
         evidence.count_many(ALONE, seen.faults.iter().any(cut_off).into());
+    }
+    Ok(())
+}
+
+/// Each request has its answer at the instant at which it is made, unless a crash comes between. Several may come at one instant.
+pub fn answers_at_once<X: Replicated>(seen: &History<X>, _: &mut Evidence) -> Verdict {
+    for (place, asked, request) in seen.requests() {
+        let end = seen.end_of(place, |answer| X::said(answer).0 == X::wanted(request).0);
+        if end.is_none_or(|end| end.at_us > asked.at_us) {
+            let happened = format!("{} was asked `{request}` and gave no answer before its handler ended", asked.node);
+            return Err(Breach::new(happened, "one answer to each request, at once", "none").at(asked.event));
+        }
     }
     Ok(())
 }

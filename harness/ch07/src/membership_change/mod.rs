@@ -8,6 +8,7 @@
 //! Most schedules, laws and judges are those of [`raft`](crate::raft), which count by whoever a node takes for the members.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
@@ -15,7 +16,7 @@ mod small;
 mod workload;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use sim::Local;
 use workload::{Changing, View};
@@ -43,5 +44,8 @@ fn nodes<R: MembershipChange>(configs: Vec<Config>) -> Local<Changing, R> {
 }
 
 fn with(nodes: Nodes<Changing>) -> Exercise {
-    small::searched(Exercise::in_world("ch07", "membership_change", Clients { nodes }, promises::all()), nodes)
+    small::searched(
+        Exercise::of_nodes("ch07", "membership_change", nodes, promises::all(), playground::playground()),
+        nodes,
+    )
 }

@@ -6,6 +6,7 @@
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
@@ -13,7 +14,7 @@ mod small;
 
 use harness::NodeId;
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
@@ -40,7 +41,7 @@ fn nodes<N: Paxos>(configs: Vec<()>) -> Local<contract::Deciding, N> {
 }
 
 fn with(nodes: Nodes<contract::Deciding>) -> Exercise {
-    Exercise::in_world("ch07", "paxos", Clients { nodes }, promises::all())
+    Exercise::of_nodes("ch07", "paxos", nodes, promises::all(), playground::playground())
         .also("rivals_decide_the_same", look(nodes, small::rivals, rules::Agreement::default))
         .also("rivals_decide_the_same", look(nodes, small::rivals_among_five, rules::Agreement::default))
         .also("late_and_repeated_messages_change_nothing", look(nodes, small::late, rules::Agreement::default))

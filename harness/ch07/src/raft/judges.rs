@@ -325,6 +325,28 @@ pub fn takes_or_names_the_leader<X: Elected>(seen: &History<X>, evidence: &mut E
     Ok(())
 }
 
+/// No node appends what it has refused.
+pub fn refusals_stand<X: Elected>(seen: &History<X>, _: &mut Evidence) -> Verdict {
+    let mut refused = BTreeSet::new();
+    for noted in &seen.facts {
+        let view = match &noted.fact {
+            Fact::Told(output) => {
+                refused.extend(X::refused(output).map(|(command, _)| (noted.node, command)));
+                continue;
+            }
+            Fact::Shows(view) if X::raft(view).role == Role::Leader => X::raft(view),
+            _ => continue,
+        };
+        let own = view.log.entries.iter().rev().take_while(|entry| entry.term == view.term);
+        if let Some(command) = own.filter_map(|entry| entry.command).find(|one| refused.contains(&(noted.node, *one))) {
+            let happened = format!("{} refused {command}, and appended it when it led", noted.node);
+            let expected = "what a node has refused it never appends: the client has gone elsewhere";
+            return Err(Breach::new(happened, expected, format!("its log is {}", view.log)).at(noted.event));
+        }
+    }
+    Ok(())
+}
+
 /// What each node has appended as a leader. In the end it may be gone into a state.
 fn appended<X: Elected>(seen: &History<X>) -> BTreeSet<(NodeId, Command)> {
     let mut appended = BTreeSet::new();

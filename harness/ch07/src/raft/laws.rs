@@ -46,6 +46,14 @@ pub enum Law {
     OneCommand,
 }
 
+/// A judge of a whole run that asks these laws and nothing else, however many messages there are.
+macro_rules! only {
+    ($($law:ident),+) => {
+        |seen, _| seen.keeps($crate::raft::laws::Laws::of(&[$($crate::raft::laws::Law::$law),+], seen.run.nodes))
+    };
+}
+pub(crate) use only;
+
 /// What is known of a node.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Known {

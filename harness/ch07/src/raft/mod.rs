@@ -23,7 +23,7 @@ pub(crate) mod voters;
 pub(crate) mod workload;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use sim::Local;
 use workload::{Consensus, View};
@@ -50,6 +50,6 @@ fn nodes<R: Raft>(configs: Vec<Config>) -> Local<Consensus, R> {
 }
 
 fn with(nodes: Nodes<Consensus>) -> Exercise {
-    let exercise = Exercise::in_world("ch07", "raft", Clients { nodes }, promises::all());
+    let exercise = Exercise::of_nodes("ch07", "raft", nodes, promises::all(), playground::playground());
     small::searched(exercise, nodes)
 }

@@ -11,6 +11,7 @@
 
 mod below;
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
@@ -18,7 +19,7 @@ mod small;
 mod workload;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use shared_log::{Config, Node};
 use sim::Local;
@@ -49,5 +50,8 @@ fn nodes<R: RaftSnapshot>(configs: Vec<Config<Habits>>) -> Local<OnTop, Node<R, 
 }
 
 fn with(nodes: Nodes<OnTop>) -> Exercise {
-    small::searched(Exercise::in_world("ch07", "raft_snapshot", Clients { nodes }, promises::all()), nodes)
+    small::searched(
+        Exercise::of_nodes("ch07", "raft_snapshot", nodes, promises::all(), playground::playground()),
+        nodes,
+    )
 }

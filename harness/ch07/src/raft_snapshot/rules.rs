@@ -244,7 +244,13 @@ const FRESH_MS: u64 = 100;
 /// be a thousandth off, and show whole milliseconds.
 pub fn leases(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
     keeps(seen, evidence, &[Law::Votes])?;
-    confirmed(seen, evidence)?;
+    let is_down = |fault: &Fault| matches!(fault, Fault::Crash { when: When::At(0), back_after_ms: None, .. });
+    leases_hold(seen, evidence, seen.faults.iter().all(is_down))
+}
+
+/// Nobody votes or is elected during a lease; and if the run `is_calm`, a leader always has one.
+pub fn leases_hold(seen: &History<OnTop>, evidence: &mut Evidence, is_calm: bool) -> Verdict {
+    confirmed(seen, evidence, is_calm)?;
     loyal(seen)
 }
 
@@ -292,10 +298,8 @@ fn loyal(seen: &History<OnTop>) -> Verdict {
     Ok(())
 }
 
-fn confirmed(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
+fn confirmed(seen: &History<OnTop>, evidence: &mut Evidence, is_calm: bool) -> Verdict {
     let reigns = reigns(seen);
-    let is_down = |fault: &Fault| matches!(fault, Fault::Crash { when: When::At(0), back_after_ms: None, .. });
-    let is_calm = seen.faults.iter().all(is_down);
     // By node: its last `confirmed_ms`, and when it was elected or last confirmed.
     let mut known = vec![(None, None); seen.run.nodes];
     for noted in &seen.facts {

@@ -17,7 +17,7 @@ mod small;
 mod workload;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use shared_log::{Config, Log, Node};
 use sim::Local;
@@ -52,5 +52,5 @@ fn nodes<L: Log<R>, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving,
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    small::search(Exercise::in_world("ch07", "replicated_kv", Clients { nodes }, promises::all()), nodes)
+    small::search(Exercise::of_nodes("ch07", "replicated_kv", nodes, promises::all(), playground::playground()), nodes)
 }

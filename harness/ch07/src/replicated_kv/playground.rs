@@ -30,7 +30,7 @@ fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Wish)> {
         Wish::Ask(Request { id, .. }) | Wish::Series(Request { id, .. }, _) | Wish::Tour(id, _) => Some(id.client),
         Wish::Late(_) | Wish::Lag(_) => None,
     };
-    let id = RequestId::by_turns(menu.scheduled().filter_map(client), u16::MAX, menu.earlier.len());
+    let id = menu.client(u16::MAX, client).map(|(client, number)| RequestId { client, number });
     let Run { nodes, extra: log, .. } = menu.start.setup;
     let Some(id) = id.filter(|_| menu.node.index() < log.replicas(nodes)) else { return Vec::new() };
     let (key, value) = (|| KEYS[0].to_owned(), || format!("{} ", menu.fresh()));

@@ -7,6 +7,7 @@
 //! - `promises`: which schedules put each promise to the test, and what it is judged by.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
@@ -14,7 +15,7 @@ mod small;
 mod workload;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use sim::Local;
 use workload::{Moving, View};
@@ -42,5 +43,8 @@ fn nodes<G: ShardMigration>(configs: Vec<()>) -> Local<Moving, G> {
 }
 
 fn with(nodes: Nodes<Moving>) -> Exercise {
-    small::search(Exercise::in_world("ch08", "shard_migration", Clients { nodes }, promises::all()), nodes)
+    small::search(
+        Exercise::of_nodes("ch08", "shard_migration", nodes, promises::all(), playground::playground()),
+        nodes,
+    )
 }

@@ -11,6 +11,7 @@
 pub mod contract;
 mod coordinators;
 mod messages;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
@@ -20,7 +21,7 @@ mod workload;
 
 use harness::Either;
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use sim::{Local, Pair};
 
@@ -54,5 +55,8 @@ fn last_call<S: SnapshotIsolation>(node: &Pair<Coordinators, Shard<S>>) -> Optio
 }
 
 fn with(nodes: Nodes<Store>) -> Exercise {
-    small::search(Exercise::in_world("ch09", "snapshot_isolation", Clients { nodes }, promises::all()), nodes)
+    small::search(
+        Exercise::of_nodes("ch09", "snapshot_isolation", nodes, promises::all(), playground::playground()),
+        nodes,
+    )
 }

@@ -149,7 +149,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
 }
 
 /// What clients see comes first: it says what a wrong answer leads to.
-fn judged(
+pub fn judged(
     seen: &History,
     evidence: &mut Evidence,
     kinds: &'static [Anomaly],
@@ -161,7 +161,8 @@ fn judged(
     seen.keeps(Shards::without(flaws))
 }
 
-fn all_of_it(seen: &History, evidence: &mut Evidence) -> Verdict {
+/// No anomaly that snapshot isolation forbids, and no wrong answer of a shard.
+pub fn all_of_it(seen: &History, evidence: &mut Evidence) -> Verdict {
     judged(seen, evidence, ALL, &[Odd::Back], ANY)
 }
 

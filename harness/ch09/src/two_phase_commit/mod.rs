@@ -7,13 +7,14 @@
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod playground;
 mod promises;
 mod rules;
 mod schedules;
 mod small;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use harness::{Either, Process};
 use search::look;
@@ -60,7 +61,7 @@ where
 }
 
 fn with(nodes: Nodes<Banking>) -> Exercise {
-    let exercise = Exercise::in_world("ch09", "two_phase_commit", Clients { nodes }, promises::all());
+    let exercise = Exercise::of_nodes("ch09", "two_phase_commit", nodes, promises::all(), playground::playground());
     let searches = small::SEARCHES.into_iter();
     searches.fold(exercise, |exercise, (check, small, rule)| exercise.also(check, look(nodes, small, rule)))
 }

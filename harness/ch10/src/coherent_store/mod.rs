@@ -17,7 +17,7 @@ mod small;
 mod workload;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use shared_log::{Config, Log, Node};
 use sim::Local;
@@ -53,5 +53,5 @@ fn nodes<L: Log<R>, R: CoherentStore>(configs: Vec<Config<Cluster>>) -> Local<Se
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    small::search(Exercise::in_world("ch10", "coherent_store", Clients { nodes }, promises::all()), nodes)
+    small::search(Exercise::of_nodes("ch10", "coherent_store", nodes, promises::all(), playground::playground()), nodes)
 }

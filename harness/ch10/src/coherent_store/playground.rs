@@ -40,7 +40,7 @@ fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Wish)> {
         Wish::Publish(..) => Some(CONTROLLER),
         _ => None,
     };
-    let id = RequestId::by_turns(menu.scheduled().filter_map(client), CONTROLLER - 1, menu.earlier.len());
+    let id = menu.client(CONTROLLER - 1, client).map(|(client, number)| RequestId { client, number });
     let Some(id) = id.filter(|_| menu.node.index() < layout.servers()) else { return Vec::new() };
     let read = |key: &str| Operation::Read { key: key.to_owned() };
     let append = |key: &str, second: u32| Operation::Append { key: key.to_owned(), number: 2 * menu.fresh() + second };

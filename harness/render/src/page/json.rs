@@ -154,8 +154,14 @@ fn messages<'a>(trace: &'a Trace, events: &Range<u32>) -> Vec<Message<'a>> {
         }
     }
     for change in &trace.inspection.changes {
-        if let Changed::Due { message, at_us } = change.what {
-            messages.entry(message).and_modify(|message| message.due_us.push(at_us));
+        match change.what {
+            Changed::Due { message, at_us } => {
+                messages.entry(message).and_modify(|message| message.due_us.push(at_us));
+            }
+            Changed::Held(message) => {
+                messages.entry(message).and_modify(|message| _ = message.due_us.pop());
+            }
+            _ => {}
         }
     }
     for Message { ends, due_us, .. } in messages.values_mut() {

@@ -11,7 +11,7 @@ use crate::disk::Keep;
 use crate::fault::{Nodes, Ordinal, is_or_are};
 use crate::host::{RawHost, TimerId};
 use crate::node_id::NodeId;
-use crate::trace::{Kind, Life, Tone};
+use crate::trace::{Kind, Life, MessageId, Tone};
 
 /// How long after a message its copy arrives, in microseconds.
 const COPY_US: u64 = 1_000;
@@ -32,6 +32,11 @@ type NoEffect = String;
 
 fn id(node: u16) -> NodeId {
     NodeId::new(node.into())
+}
+
+fn message_of(event: &Event) -> MessageId {
+    let Event::Deliver { id, .. } = event else { unreachable!("it is a message") };
+    *id
 }
 
 /// What an act does, as a sentence without its time: "n2 crashes".
@@ -77,7 +82,7 @@ impl Engine {
             | Act::Release { from, to, nth }
             | Act::Duplicate { from, to, nth }
             | Act::Lose { from, to, nth } => self.strike(host, (id(*from), id(*to), *nth), act, most_delay_us),
-            Act::Timer { node, id: timer } => self.hurry(id(*node), TimerId(*timer)),
+            Act::Timer { node, id: timer } => self.hurry(host, id(*node), TimerId(*timer)),
             Act::Ask { .. } => unreachable!("requests are made by whoever plays the clients"),
         }?;
         self.player.has_moved = true;
@@ -139,12 +144,14 @@ impl Engine {
         match act {
             Act::Hold { .. } => {
                 let event = self.take_under_way(name.1, &is_it).ok_or_else(gone)?;
+                self.trace.held(name.0, message_of(&event));
                 self.player.held.push(event);
             }
             Act::Release { .. } => {
                 let place = in_time(self, held.ok_or("that message is not held back")?)?;
                 let event = self.player.held.remove(place);
                 self.push(self.now_us, event);
+                self.trace.due(name.0, message_of(&event), self.now_us);
             }
             Act::Duplicate { .. } => {
                 let queued = self.queue.iter().filter(|(_, event)| is_it(event)).min_by_key(|(due_us, _)| *due_us);
@@ -157,6 +164,7 @@ impl Engine {
                 *again = true;
                 host.retain(*message);
                 self.push(due_us + COPY_US, copy);
+                self.trace.due(name.0, message_of(&copy), due_us + COPY_US);
                 self.under_way(name.0);
             }
             _ => {
@@ -186,15 +194,14 @@ impl Engine {
 
     /// How long ago a message was sent.
     fn age_us(&self, event: &Event) -> u64 {
-        let Event::Deliver { id, .. } = event else { unreachable!("it is a message") };
-        let mut events = self.trace.events.iter().rev();
-        let sent = events.find(|event| matches!(event.kind, Kind::Send { message, .. } if message == *id));
+        let (id, mut events) = (message_of(event), self.trace.events.iter().rev());
+        let sent = events.find(|event| matches!(event.kind, Kind::Send { message, .. } if message == id));
         self.now_us - sent.expect("a run with moves has its events").at_us
     }
 
     /// The clocks of a node leap ahead to when a timer is due. To the node it is as if it had stood still for so long, so no timer runs out
     /// before the time that it was set for, or before an earlier one.
-    fn hurry(&mut self, node: NodeId, timer: TimerId) -> Result<(), NoEffect> {
+    fn hurry(&mut self, host: &dyn RawHost, node: NodeId, timer: TimerId) -> Result<(), NoEffect> {
         let slot = &self.nodes[node.index()];
         let runs = |event: &Event| {
             matches!(event, Event::Timer { node: of, .. } if *of == node) && !slot.no_longer_wanted(event)
@@ -206,12 +213,16 @@ impl Engine {
         if by_us > 1 << 40 {
             return Err("that timer is set for weeks".to_owned());
         }
-        for (due_us, event) in self.queue.take(&runs) {
-            self.push(due_us.saturating_sub(by_us), event);
-        }
+        let timers = self.queue.take(&runs);
         self.nodes[node.index()].clock.leap(by_us);
         let words = format!("its clocks leap ahead by {} ms", by_us.div_ceil(1_000));
         self.trace.note(self.now_us, lane(node), Tone::Fault, words);
+        for (due_us, event) in timers {
+            let Event::Timer { timer, .. } = event else { unreachable!("it is a timer") };
+            let due_us = due_us.saturating_sub(by_us).max(self.now_us);
+            self.trace.timer_set(host, node, timer, due_us);
+            self.push(due_us, event);
+        }
         Ok(())
     }
 

@@ -87,6 +87,8 @@ pub enum Changed {
         /// When it is to arrive, in microseconds since the run began.
         at_us: u64,
     },
+    /// A player holds back a message of the node, so it does not arrive when it was last said to be due.
+    Held(MessageId),
 }
 
 impl Inspection {
@@ -187,6 +189,13 @@ impl Trace {
     pub fn due(&mut self, from: NodeId, message: MessageId, at_us: u64) {
         if self.is_inspected() {
             self.change(from, Changed::Due { message, at_us });
+        }
+    }
+
+    /// A message is held back.
+    pub fn held(&mut self, from: NodeId, message: MessageId) {
+        if self.is_inspected() {
+            self.change(from, Changed::Held(message));
         }
     }
 

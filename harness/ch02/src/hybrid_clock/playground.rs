@@ -1,0 +1,42 @@
+//! What a player may do, and what is judged then.
+
+use harness::NodeId;
+use harness::processes::{Allow, Fact, History, Playground, Run, Schedule, as_in_check};
+use sim::Fault;
+
+use super::contract::{Config, Hybrid, Stamp};
+use super::promises::{self, believes_rightly, count_is_small, is_about_right};
+use crate::traffic::{self, NO_PAUSES, Traffic};
+
+/// Three nodes whose clocks are off for good: n2 believes n3, and n1 does not.
+pub fn playground() -> Playground<Hybrid> {
+    let names = [
+        "a_cause_comes_before_its_effect",
+        "a_clock_that_misbehaves_does_not_turn_time_back",
+        "a_crash_does_not_turn_time_back",
+    ];
+    let mut promises = as_in_check(&promises::all(), &names);
+    promises.push(("every_event_gets_its_stamp", |seen, _| traffic::requests_are_stamped(seen)));
+    promises.push(("the_time_is_about_right", |seen, counts| is_about_right(&plain(seen), counts)));
+    promises.push(("the_count_stays_small", |seen, counts| count_is_small(&plain(seen), counts)));
+    promises.push(("the_far_future_is_refused", believes_rightly));
+    Playground {
+        start: || {
+            let offsets =
+                [(1, 200), (2, 600)].map(|(node, by_ms)| Fault::Offset { node: NodeId::new(node), by_ms }.into());
+            let setup = Run::with(3, u64::from(u32::MAX), 0, Config { max_ahead_ms: 500 });
+            Schedule::<Hybrid> { setup, entries: offsets.into() }
+        },
+        menu: traffic::menu,
+        allows: |_, _| Allow::ALL_BUT_PAUSES,
+        limits: NO_PAUSES,
+        promises,
+    }
+}
+
+/// The stamps up to the first crash or the first full count: after either, time may leap ahead.
+fn plain(seen: &History<Hybrid>) -> Traffic<Stamp> {
+    let mut traffic = Traffic::before(seen, |fact| matches!(fact, Fact::Crashed));
+    traffic.given.truncate(traffic.given.iter().take_while(|given| given.stamp.count < u8::MAX).count());
+    traffic
+}

@@ -1,0 +1,33 @@
+//! What a player may do, and what is judged then.
+
+use harness::processes::{Allow, Menu, Playground, Run, Schedule, as_in_check};
+
+use super::contract::{Account, Bank, Deposits, server};
+use super::promises;
+
+/// The server, and two clients that have two requests open at most.
+pub fn playground() -> Playground<Bank> {
+    let names = [
+        "a_repeated_message_takes_effect_once",
+        "a_request_gets_its_own_receipt",
+        "a_request_is_answered_once",
+        "what_was_answered_survives_every_crash",
+    ];
+    Playground {
+        start: || Schedule::<Bank> { setup: Run::with(3, 0, 0, 2), entries: Vec::new() },
+        menu,
+        // No play is longer than a message may be late.
+        allows: |_, _| Allow::ALL_BUT_TIMERS,
+        limits: "No timer runs out early: no message is later than a minute, and a node may count on that.",
+        promises: as_in_check(&promises::all(), &names),
+    }
+}
+
+fn menu(menu: &Menu<'_, Bank>) -> Vec<(&'static str, Deposits)> {
+    let deposit = |amount| Deposits(Account(1), amount..amount + 1);
+    let items = [("deposit 1", deposit(1)), ("deposit 100", deposit(100))];
+    // A client that is asked for a series goes on from the last amount of it that it was asked for.
+    let is_in_a_series =
+        |amount| menu.scheduled().any(|Deposits(_, all)| all.contains(&amount) && all.end - all.start > 1);
+    items.into_iter().filter(|(_, deposit)| menu.node != server() && !is_in_a_series(deposit.1.start)).collect()
+}

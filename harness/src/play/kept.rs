@@ -1,0 +1,80 @@
+//! The plays that a learner has kept, as tests beside those of the course.
+
+use explore::Token;
+use report::{CheckResult, CheckStatus};
+
+use super::{is_judged, is_play};
+use crate::exercise::{Ask, Exercise};
+use crate::tell::Told;
+
+/// A file of kept plays; by default there is none.
+#[derive(Default)]
+pub(crate) struct Kept {
+    /// As the learner knows it.
+    name: String,
+    /// Its text, or why it can't be read.
+    text: Option<Result<String, String>>,
+}
+
+impl Kept {
+    /// Reads the file with this path.
+    pub fn read(path: String) -> Self {
+        let text = std::fs::read_to_string(&path).map_err(|error| error.to_string());
+        let name = path.rfind("exercises").map_or(&path[..], |place| &path[place..]).to_owned();
+        Kept { name, text: Some(text) }
+    }
+
+    /// A file with this text.
+    #[cfg(test)]
+    pub fn of(name: &str, text: String) -> Self {
+        Kept { name: name.to_owned(), text: Some(Ok(text)) }
+    }
+
+    /// What a check says in the end that has said this of its own schedules: if they keep the promise, the first kept play that does not.
+    /// What can't be played is no verdict on the code, and gets a note.
+    pub fn after(
+        &self,
+        told: Told,
+        exercise: &Exercise,
+        run: &mut dyn FnMut(&Ask) -> Told,
+        note: &mut dyn FnMut(String),
+    ) -> Told {
+        let (name, check) = (&self.name, &told.result.name);
+        let text = match self.text.as_ref().filter(|_| told.result.holds()) {
+            None => return told,
+            Some(Ok(text)) => text,
+            Some(Err(why)) => {
+                note(format!("Your kept plays are left out, for {name} can't be read: {why}."));
+                return told;
+            }
+        };
+        let is_known = |token: &Token| exercise.checks.iter().any(|check| check.name == token.check);
+        for line in report::play::kept(text) {
+            let stale = || {
+                format!(
+                    "`{line}` in {name} is left out: it is no play of this version of the exercise. Delete that line."
+                )
+            };
+            let Some(token) =
+                line.parse().ok().filter(|token: &Token| token.exercise == exercise.id && is_known(token))
+            else {
+                note(stale());
+                continue;
+            };
+            // A failure without moves is for its own check to judge.
+            if !(if is_play(&token) { is_judged(exercise, check) } else { token.check == *check }) {
+                continue;
+            }
+            let again = run(&Ask::Witness(Token { check: check.clone(), ..token }));
+            if again.result.status == CheckStatus::Undecided && again.result.replay.is_none() {
+                note(stale());
+            } else if !again.result.holds() {
+                note(format!(
+                    "A play that you have kept fails here. It stands in {name}; to drop it, delete its line."
+                ));
+                return Told { result: CheckResult { schedules: told.result.schedules, ..again.result }, ..again };
+            }
+        }
+        told
+    }
+}

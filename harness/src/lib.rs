@@ -11,10 +11,12 @@
 //! - [`stage`]: plays one schedule of an async exercise in virtual time and watches it.
 //! - [`processes`]: the same for exercises whose nodes run in the simulated world of [`sim`].
 //! - [`exercise`]: an exercise is a world and a list of promises about what is seen in it, or functions and their laws.
+//! - [`play`]: runs of nodes that a person steers.
 //! - [`tell`]: turns a finding into a result that a learner can read.
 //! - [`stories`]: keeps it as a page and in the formats of other tools.
 //! - [`mod@grade`]: the `main` of every chapter's test target; `figure`: what it draws when it is asked to.
 //! - [`chapter!`]: the table of a chapter's exercises.
+//! - [`println!`] and its like: prints that a story knows the node and the time of.
 //! - [`hex`]: bytes in a form that people can read.
 //! - [`remote`] and [`serve`]: the two ends of it when the learner's code runs in processes of its own.
 //! - [`remote_runtime`]: the same for async exercises.
@@ -30,6 +32,8 @@ pub mod grade;
 pub mod hex;
 pub mod memory;
 pub mod panics;
+pub mod play;
+mod prints;
 pub mod processes;
 pub mod remote;
 pub mod remote_runtime;
@@ -39,3 +43,5 @@ pub mod stories;
 pub mod tell;
 
 pub use sim::{Context, Disk, Either, NodeId, Process, Random, Replayed, Torn};
+#[doc(hidden)]
+pub use sim::{inspect, show_memory_of};

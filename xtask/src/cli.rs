@@ -43,6 +43,9 @@ pub enum Command {
     Solution(SolutionArgs),
     /// Run a failing schedule again and show its whole diagram
     Replay(ReplayArgs),
+    /// Watch your nodes run in a browser, and crash them, cut links or hold messages back by hand
+    #[command(disable_help_flag = true)]
+    Play(PassedOn),
     /// Instructors: grade a class; `cargo xtask grade --help` shows how
     #[command(disable_help_flag = true)]
     Grade(PassedOn),
@@ -59,8 +62,8 @@ pub enum Command {
 impl Command {
     /// Whether cargo is needed for it.
     pub fn compiles(&self) -> bool {
-        use Command::{Book, Check, Ci, Grade, Prove, Replay, Watch};
-        matches!(self, Book(_) | Check(_) | Watch(_) | Replay(_) | Grade(_) | Prove(_) | Ci(_))
+        use Command::{Book, Check, Ci, Grade, Play, Prove, Replay, Watch};
+        matches!(self, Book(_) | Check(_) | Watch(_) | Replay(_) | Play(_) | Grade(_) | Prove(_) | Ci(_))
     }
 }
 
@@ -207,6 +210,9 @@ pub struct ProveArgs {
     /// Right code must pass with each of the seeds 1 to N, and wrong code fail with the first; some mutants meet the others, too
     #[arg(long, value_name = "N", default_value_t = 3)]
     pub seeds: u64,
+    /// Make many more random moves against right code, to see that `play` never blames it
+    #[arg(long)]
+    pub deep: bool,
     /// Print one JSON object (faultlines/prove/v1) and nothing else
     #[arg(long)]
     pub json: bool,

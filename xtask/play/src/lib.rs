@@ -9,7 +9,6 @@
 //!
 //! Start at [`run`].
 
-use std::net::{Ipv4Addr, TcpListener};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -34,12 +33,8 @@ pub struct Args {
     /// Play with what is in another folder that is shaped like exercises/
     #[arg(long, value_name = "DIR")]
     root: Option<PathBuf>,
-    /// The port on the loopback address; any free one if left out
-    #[arg(long, value_name = "N")]
-    port: Option<u16>,
-    /// Only print the address, and open no browser
-    #[arg(long)]
-    no_open: bool,
+    #[command(flatten)]
+    serving: loopback::Options,
 }
 
 /// Serves the page until Ctrl-C. Its address is the first line of standard output.
@@ -51,21 +46,9 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let context = Context::load()?.plain();
     let asked = xtask::play::asked(&context, &args.target)?;
     let source = Source::asked(args.root.as_deref(), args.solutions)?;
-    let cannot_listen = |error| {
-        let port = args.port.map_or_else(|| "a port".to_owned(), |port| format!("port {port}"));
-        Failure::new(format!(
-            "The page can't be served on {port} of 127.0.0.1: {error}.\n\n\
-             Another program may use it. Name another with --port, or leave that out to get a free one."
-        ))
-    };
-    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, args.port.unwrap_or(0))).map_err(cannot_listen)?;
-    let address = format!("http://{}/", listener.local_addr().map_err(cannot_listen)?);
-    println!("{address}");
-    eprintln!("The page for `{}` is at this address until you press Ctrl-C.", asked.exercise);
-    let builder = Arc::new(Builder::new(context, source, asked));
-    builder.start();
-    if !args.no_open && open::that_detached(&address).is_err() {
-        eprintln!("No browser could be started. Open the address in one.");
-    }
-    server::serve(listener, builder).map_err(cannot_listen)
+    loopback::serve(&args.serving, &format!("The page for `{}`", asked.exercise), || {
+        let builder = Arc::new(Builder::new(context, source, asked));
+        builder.start();
+        server::router(builder)
+    })
 }

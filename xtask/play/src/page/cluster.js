@@ -4,14 +4,16 @@ import { count, make, ms, show } from "./dom.js";
 import { ofLink } from "./offers.js";
 import { isBetweenNodes, messageOf } from "./scene.js";
 
-// The cards of nodes, of which the largest is taken that leaves room between them. `fields` is how many fields of its memory one shows.
+// The cards of nodes, of which the largest is taken that leaves room between them.
 const CARDS = [
-  { size: "full", width: 184, height: 146, fields: 4, gap: 60 },
-  { size: "full", width: 132, height: 146, fields: 4, gap: 50 },
-  { size: "brief", width: 116, height: 64, fields: 0, gap: 10 },
-  { size: "brief", width: 84, height: 64, fields: 0, gap: 4 },
-  { size: "tiny", width: 44, height: 36, fields: 0, gap: 0 },
+  { size: "full", width: 168, height: 126, gap: 110 },
+  { size: "full", width: 132, height: 126, gap: 50 },
+  { size: "brief", width: 116, height: 64, gap: 10 },
+  { size: "brief", width: 84, height: 64, gap: 4 },
+  { size: "tiny", width: 44, height: 36, gap: 0 },
 ];
+// So many fields of its memory a full card has room for, beside one that says its role.
+const FIELDS = 3;
 const MARGIN = 10;
 // With more messages than the first number only their kinds are written, and with more than the second nothing is.
 const [WHOLE_LABELS, LABELS] = [4, 14];
@@ -110,7 +112,7 @@ function timerBar(session, { lane, timers }) {
 
 function nodeCard(session, scene, layout, node, commands) {
   const { lane, name, life } = node;
-  const fields = life === "down" ? [] : fieldsOf(node, CARDS[0].fields);
+  const fields = life === "down" ? [] : fieldsOf(node, FIELDS + 1);
   const role = fields.find((field) => field.isVariant);
   const said = node.talk.findLast(({ kind }) => kind !== "asked");
   const isActing = scene.step[0]?.lane === lane && scene.step[0].kind !== "lost" && scene.step[0].at_us === session.time_us;
@@ -128,7 +130,7 @@ function nodeCard(session, scene, layout, node, commands) {
     "button.node",
     attributes,
     make("span.head", make("b", name), life === "up" ? role && make("span.role", role.words) : make("span.life", life)),
-    make("span.fields", fields.slice(0, layout.card.fields).filter((field) => field !== role || life !== "up").map(row)),
+    make("span.fields", fields.filter((field) => field !== role).slice(0, FIELDS).map(row)),
     make(`span.said.${said?.event.tone ?? "plain"}`, said?.words),
     timerBar(session, node),
   );

@@ -76,10 +76,11 @@ export function marks(session, scene, commands) {
 // The last step in words.
 export function happening({ run }, { step }) {
   if (step.length === 0) return [make("span.soft", "The nodes have booted. Press Play, or choose a node and do something to it.")];
-  const own = step.filter((event) => event.lane === step[0].lane);
-  const sends = own.slice(1).filter((event) => !isNotable(run, event));
-  const told = sends.length > 2 ? own.filter((event) => !sends.includes(event)) : own;
-  const words = [...told.map((event) => event.words), ...(told === own ? [] : [`sends ${count(sends.filter((event) => event.kind === "send").length, "message")}`])];
+  const [first, ...rest] = step.filter((event) => event.lane === step[0].lane);
+  // The picture shows the messages. Here many of them would crowd out what the node has announced.
+  const sends = rest.filter((event) => event.kind === "send" && !isNotable(run, event));
+  const told = sends.length > 1 ? rest.filter((event) => !sends.some((send) => send.message === event.message)) : rest;
+  const words = [first, ...told].map((event) => event.words).concat(sends.length > 1 ? `sends ${count(sends.length, "message")}` : []);
   return [make("span.soft", `${ms(step[0].at_us)} `), make("b", run.lanes[step[0].lane] ?? ""), make("span", ` ${words.join("; ")}`)];
 }
 
@@ -95,11 +96,6 @@ export function notice(session, scene, commands) {
 }
 
 export function breach(session, scene, commands) {
-  const { run, answer } = session;
-  const jump = (event) => {
-    const { lane, words } = run.event(event);
-    return button(`because-${event}`, `${timeOf(session, event)}: ${run.lanes[lane] ?? ""} ${words}`, () => commands.goToEvent(event), { class: "plain" });
-  };
   const told = ({ name, words, broken }) =>
     make(
       "section.box.bad",
@@ -107,10 +103,9 @@ export function breach(session, scene, commands) {
       make("h2", `Broken at ${timeOf(session, broken.event)}: ${words}`),
       make("p", broken.happened),
       make("dl", [["expected", broken.expected], ["actual", broken.actual]].flatMap(([title, text]) => (text ? [make("dt", title), make("dd", text)] : []))),
-      row("It contradicts", broken.because.filter(run.event).slice(-3).map(jump)),
       make("div.row", button("keep-breach", "Keep as a test", commands.keep, { key: "k" }), command(session, "replay", broken.token)),
     );
-  const { end } = answer;
+  const { end } = session.answer;
   const titles = { todo: "The code has come to a todo!()", panic: "The code has panicked", bound: "The run ends here" };
   const isShown = end && (session.hasPanicked ? session.event === session.stops.at(-1) : session.isAtEnd);
   return [

@@ -7,7 +7,7 @@ const isTimer = (event) => event.kind === "note" && event.step === event.id && e
 // Whether it is more than nodes talking to each other and timers running out.
 export function isNotable(run, event) {
   if (event.message === undefined) return !isTimer(event);
-  return event.lane >= run.nodes;
+  return !isBetweenNodes(run, messageOf(run, event));
 }
 
 let last = null;

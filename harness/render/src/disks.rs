@@ -7,8 +7,9 @@ use sim::inspect::Changed;
 #[derive(Default)]
 pub(crate) struct Followed {
     pub disk: Disk,
-    /// Until the node takes a step again.
+    /// Until the first step after the next boot: most often it is the boot that shows what is missing.
     pub lost: Vec<Write>,
+    has_booted: bool,
 }
 
 impl Followed {
@@ -20,7 +21,9 @@ impl Followed {
             Changed::Crashed { lost, torn } => {
                 let kept = self.disk.unsynced().saturating_sub(*lost);
                 self.lost = self.disk.crash(if *torn { Keep::FirstThenTorn(kept) } else { Keep::First(kept) }).lost;
+                self.has_booted = false;
             }
+            Changed::Stepped if !self.has_booted => self.has_booted = true,
             Changed::Stepped if !self.lost.is_empty() => self.lost.clear(),
             _ => return false,
         }

@@ -43,7 +43,7 @@ pub(super) fn svg(run: &Run, places: &Places, shown: &[Shown], story: &Story, id
     }
     let _ = writeln!(
         drawing.out,
-        "<g class=\"cursor\"><path d=\"M-{width} 0H-9M9 0H{width}\"/><circle r=\"9\"/></g></svg>"
+        "<g class=\"cursor\"><path d=\"M-{width} 0H{width}\"/><circle r=\"8\"/></g></svg>"
     );
     drawing.out
 }

@@ -17,7 +17,7 @@
 //       memory          the Debug of its state, or ""; remark says why it is missing or not whole
 //       disk            { values: [{ name, words }], logs: [{ name, records }], unsynced, lost }
 //                         values and logs are what is synced; a torn record is null
-//                         unsynced: the writes since then, in words; lost: those that a crash took, until the next boot
+//                         unsynced: the writes since then, in words; lost: those that a crash took, until the first step after the next boot
 //       timers          [{ id, words, due_us }], the next first
 //       prints          [{ event, at_us, text }], all so far
 //     messages        those under way, as in run.messages and with due_us and lost_us: when it arrives or is lost, else null
@@ -30,7 +30,7 @@
 
 const Inspector = (() => {
   // A value of up to so many characters stands in one row.
-  const SHORT = 46;
+  const SHORT = 64;
   // Of a list with more items than MANY, only the LAST ones are shown, and up to MANY that have changed.
   const MANY = 6;
   const LAST = 3;
@@ -284,7 +284,9 @@ const Inspector = (() => {
   }
 
   function timers(view, before, now) {
-    const due = (timers) => new Map(timers.map(({ words, due_us }) => [words, `at ${ms(due_us)} ms`]));
+    // A node that stands still hears of its timers late.
+    const when = (due_us) => `${due_us < view.at_us ? "overdue since" : "due at"} ${ms(due_us)} ms`;
+    const due = (timers) => new Map(timers.map(({ words, due_us }) => [words, when(due_us)]));
     const rows = items(view, due(before), due(now));
     return rows.length > 0 && section("timers", ...rows);
   }
@@ -331,7 +333,7 @@ const Inspector = (() => {
       draw(element, run, id);
       [...element.querySelectorAll("button")].find((button) => button.dataset.path === path)?.focus();
     };
-    const view = { path: "", open, toggle };
+    const view = { path: "", open, toggle, at_us: run.event(id)?.at_us ?? 0 };
     const since = run.event(id)?.step ?? id;
     const [before, now] = [run.at(since - 1), run.at(id)];
     const cards = now.nodes.map((node, lane) => card(within(view, lane), run, before.nodes[lane], node));

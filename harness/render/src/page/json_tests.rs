@@ -28,8 +28,8 @@ fn a_node_holds_at_each_event_what_it_held_then() {
     assert_eq!(at(-1), ["up", "Voter { vote: None }", "", ""]);
     let unsynced = format!("{safe}unsynced\tvotes\t{second}\nunsynced\tvote\t{first}\n");
     assert_eq!(at(crash - 1), ["up", "Voter { vote: Some(2) }", &unsynced, "1\t130000\t\"again\"\n"]);
-    let torn = format!("{safe}torn\tvotes\t\n");
-    assert_eq!(at(crash), ["down", "", &format!("{torn}lost\tvotes\t{second}\nlost\tvote\t{first}\n"), ""]);
+    let torn = format!("{safe}torn\tvotes\t\nlost\tvotes\t{second}\nlost\tvote\t{first}\n");
+    assert_eq!(at(crash), ["down", "", &torn, ""]);
     assert_eq!(at(boot), ["up", "Voter { vote: Some(1) }", &torn, ""]);
 }
 

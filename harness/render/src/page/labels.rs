@@ -144,7 +144,7 @@ fn beside(way: &Way, width: i32) -> Vec<Strip> {
     let sides = |place: i32| {
         let from_sender = 10.0 + spare * f64::from(place) / f64::from((tries - 1).max(1));
         let left = if end_x > x { line.left + from_sender } else { line.right - from_sender - across };
-        [-half - 2.0, half + 2.0].map(|off| Strip {
+        [-half - 3.5, half + 2.5].map(|off| Strip {
             left,
             right: left + across,
             y: line.y_at(left) + off,

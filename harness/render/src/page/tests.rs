@@ -354,14 +354,14 @@ fn most_arrows_have_a_label_and_none_lies_across_an_arrow() {
 fn the_decisive_message_has_its_label_however_crowded_it_is() {
     let mut trace = Trace::new((1..=12).map(|n| format!("n{n}")));
     let sent: Vec<_> = (0..40).map(|n| trace.send(0, Lane(0), Lane(1), format!("vote {n}"))).collect();
-    let mut focus = EventId(0);
-    for (n, message) in sent.into_iter().enumerate() {
-        trace.receive(1_000 + n as u64, Lane(1), message);
-        focus = if n == 5 { trace.note(1_005, Lane(1), Tone::Bad, "votes twice") } else { focus };
+    let mut notes = Vec::new();
+    for (at_us, message) in (1_000..).zip(sent) {
+        trace.receive(at_us, Lane(1), message);
+        notes.push(trace.note(at_us, Lane(1), Tone::Plain, "counts it"));
     }
-    let has_it =
-        |decide| arrows_of(&trace, decide).iter().flat_map(|arrow| &arrow.label).any(|label| label.words == "vote 5");
-    assert!(!has_it(&[]) && has_it(&[focus]));
+    let without = arrows_of(&trace, &[]).iter().position(|arrow| arrow.label.is_none()).expect("it is crowded");
+    let label = arrows_of(&trace, &[notes[without]]).swap_remove(without).label;
+    assert_eq!(label.map(|label| label.words), Some(format!("vote {without}")));
 }
 
 #[test]

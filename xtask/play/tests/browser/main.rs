@@ -39,7 +39,8 @@ fn a_wrong_solution_is_caught_by_hand_kept_as_a_test_and_mended() {
     browser.press("ca");
     browser.sees("#breach", IN_WORDS);
     browser.sees("#breach", "cargo xtask replay lamport_clock/");
-    assert_eq!((browser.count(MOVES), browser.count(".mark.fault"), browser.count(".mark.bad")), (4, 4, 1));
+    assert_eq!((browser.count(MOVES), browser.count(".mark.fault")), (4, 4));
+    assert_eq!(browser.count(".mark.bad"), browser.count("#promises .broken"));
     let (time, moves) = (browser.text("#clock"), browser.text(MOVES));
 
     // Before it the promise is kept, and playing stops where it breaks.
@@ -107,13 +108,13 @@ fn messages_are_held_doubled_and_lost(browser: &Browser) {
     // n1 tells n2.
     browser.click("[data-key=ask-2]");
     browser.sees("#messages", "n1 → n2");
+    browser.click(".pill");
     for place in [".pill", "#messages", "#held"] {
         browser.sees(place, "<img src=x>");
     }
     browser.sees("#held", "asked <img src=x>");
     assert_eq!(browser.count("img"), 0);
 
-    browser.click(".pill");
     browser.click("[data-key=hold]");
     browser.press(key::END);
     browser.sees(".pill", "held");

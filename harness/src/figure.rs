@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     fn result(figure: fn() -> Result<Chart, String>) -> CheckResult {
-        let exercise = Exercise { chapter: "ch00", id: "drawn", checks: Vec::new(), figure: None };
+        let exercise = Exercise::new("ch00", "drawn", Vec::new());
         as_check(&exercise.with_figure(figure), "figure")
     }
 

@@ -15,7 +15,6 @@
 //! - [`stories`]: keeps it as a page and in the formats of other tools.
 //! - [`mod@grade`]: the `main` of every chapter's test target.
 //! - [`chapter!`]: the table of a chapter's exercises.
-//! - [`println!`] and its like: prints that a story knows the node and the time of.
 //! - [`hex`]: bytes in a form that people can read.
 //! - [`remote`] and [`serve`]: the two ends of it when the learner's code runs in processes of its own.
 //! - [`remote_runtime`]: the same for async exercises.
@@ -30,7 +29,6 @@ pub mod grade;
 pub mod hex;
 pub mod memory;
 pub mod panics;
-mod prints;
 pub mod processes;
 pub mod remote;
 pub mod remote_runtime;
@@ -41,4 +39,4 @@ pub mod tell;
 
 pub use sim::{Context, Disk, Either, NodeId, Process, Random, Replayed, Torn};
 #[doc(hidden)]
-pub use sim::{inspect, show_memory_of};
+pub use sim::show_memory_of;

@@ -3,7 +3,7 @@
 // `println!` and its like, so that a story knows which node has printed what, and when.
 #[allow(unused_imports)]
 #[macro_use]
-extern crate harness;
+extern crate prints;
 
 // exercises: begin (`cargo xtask stubs` writes this list)
 #[cfg(feature = "consistent_hashing")]

@@ -8,6 +8,6 @@
 
 // `println!` and its like, so that a story knows which node has printed what, and when.
 #[macro_use]
-extern crate harness;
+extern crate prints;
 
 include!(concat!(env!("OUT_DIR"), "/guests.rs"));

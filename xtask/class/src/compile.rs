@@ -66,9 +66,7 @@ pub fn compile(
     fs::create_dir_all(&made)?;
     let file = format!("{exercise}.rs");
     fs::write(sources.join(&file), source)?;
-    // The same names must mean the same as in a learner's own crate, or `use harness::*` would make `println!` ambiguous.
-    let macros = "#[allow(unused_imports)]\n#[macro_use]\nextern crate harness;\n";
-    fs::write(sources.join("lib.rs"), format!("{macros}#[path = {file:?}]\npub mod {exercise};\n"))?;
+    fs::write(sources.join("lib.rs"), format!("#[path = {file:?}]\npub mod {exercise};\n"))?;
     fs::write(
         sources.join("main.rs"),
         format!(

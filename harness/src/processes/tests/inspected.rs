@@ -2,9 +2,10 @@
 
 use std::cell::Cell;
 
+use prints::{dbg, println};
+
 use super::*;
 use crate::stories::Stories;
-use crate::{dbg, println};
 
 /// The `Debug` of a creature is as its habit.
 impl fmt::Debug for Creature {

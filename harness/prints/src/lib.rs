@@ -1,7 +1,12 @@
-//! `println!` and its like, for the learner's code: `#[macro_use] extern crate harness;` puts them in the place of the standard library's.
+//! `println!` and its like, for the learner's code: `#[macro_use] extern crate prints;` puts them in the place of the standard library's.
 //!
 //! A program can't read its own output, so nothing else could tell a story which node has printed a line, and when. They take the same
 //! arguments and print the same, but in a run that is [inspected](sim::inspect).
+//!
+//! They are a crate of their own because nobody imports from it: in `harness`, a learner's `use harness::*` would make each of them ambiguous.
+
+#[doc(hidden)]
+pub use sim::inspect;
 
 /// [`std::print!`], and a story knows the node and the time.
 #[macro_export]

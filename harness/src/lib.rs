@@ -37,6 +37,6 @@ pub mod stage;
 pub mod stories;
 pub mod tell;
 
-pub use sim::{Context, Disk, Either, NodeId, Process, Random, Replayed, Torn};
 #[doc(hidden)]
 pub use sim::show_memory_of;
+pub use sim::{Context, Disk, Either, NodeId, Process, Random, Replayed, Torn};

@@ -41,10 +41,7 @@ pub(super) fn svg(run: &Run, places: &Places, shown: &[Shown], story: &Story, id
     for one in shown {
         drawing.event(one, arrows.get(&one.id).map_or(&[], Vec::as_slice));
     }
-    let _ = writeln!(
-        drawing.out,
-        "<g class=\"cursor\"><path d=\"M-{width} 0H{width}\"/><circle r=\"8\"/></g></svg>"
-    );
+    let _ = writeln!(drawing.out, "<g class=\"cursor\"><path d=\"M-{width} 0h9999\"/><circle r=\"8\"/></g></svg>");
     drawing.out
 }
 

@@ -191,8 +191,9 @@ const Inspector = (() => {
     return element;
   }
 
-  const ms = (at_us) => (Math.floor(at_us / 100) / 10).toLocaleString("en-US");
-  const count = (number, noun) => `${number.toLocaleString("en-US")} ${noun}${number === 1 ? "" : "s"}`;
+  const grouped = new Intl.NumberFormat("en-US").format;
+  const ms = (at_us) => grouped(Math.floor(at_us / 100) / 10);
+  const count = (number, noun) => `${grouped(number)} ${noun}${number === 1 ? "" : "s"}`;
   const remark = (text) => make("p", "inspector-remark", text);
   const section = (title, ...children) => make("section", "", make("h4", "", title), ...children);
 

@@ -57,9 +57,10 @@ const WIDE: i32 = 1_190;
 /// Of a text outside the diagram, so many characters are shown.
 const MAX_CHARS: usize = 20_000;
 
-/// What stands below the inspector.
-const HOW: &str = "The arrow keys go through the run, with Shift ten events at a time; a click on the diagram goes there. \
-    What an event has changed is marked, together with what the same handler changed before it.";
+/// What stands below the inspector, and where there are nodes.
+const HOW: &str =
+    "The arrow keys go through the run, with Shift ten events at a time; a click on the diagram goes there.";
+const MARKS: &str = " What an event has changed is marked, together with what the same handler changed before it.";
 
 /// What a page tells.
 #[derive(Clone, Copy)]
@@ -226,12 +227,13 @@ fn run(out: &mut String, story: &Story, whole: usize) {
 
 /// The slider, the place for what nodes hold, and the scripts that bring both to life.
 fn inspector(out: &mut String, story: &Story, most: usize) {
+    let marks = if story.trace.inspection.nodes > 0 { MARKS } else { "" };
     let to_breach = story.focus.map_or("", |_| "<button type=\"button\" id=\"to-breach\">Where it broke</button>");
     let _ = writeln!(
         out,
         "<div class=\"inspecting\">\n<div class=\"controls\"><button type=\"button\" id=\"back\" aria-label=\"The event before\">←</button>\
          <button type=\"button\" id=\"forward\" aria-label=\"The next event\">→</button>\
-         <input type=\"range\" id=\"slider\" aria-label=\"Event\">{to_breach}<p id=\"said\"></p></div>\n<div id=\"held\"></div>\n<p class=\"soft\">{HOW}</p>"
+         <input type=\"range\" id=\"slider\" aria-label=\"Event\">{to_breach}<p id=\"said\"></p></div>\n<div id=\"held\"></div>\n<p class=\"soft\">{HOW}{marks}</p>"
     );
     let events = inspected(story, most);
     if events.len() < story.trace.events.len() {

@@ -354,13 +354,12 @@ fn most_arrows_have_a_label_and_none_lies_across_an_arrow() {
 fn the_decisive_message_has_its_label_however_crowded_it_is() {
     let mut trace = Trace::new((1..=12).map(|n| format!("n{n}")));
     let sent: Vec<_> = (0..40).map(|n| trace.send(0, Lane(0), Lane(1), format!("vote {n}"))).collect();
-    let mut focus = EventId(0);
-    for (at_us, message) in (1_000..).zip(sent) {
-        trace.receive(at_us, Lane(1), message);
-        focus = if at_us == 1_020 { trace.note(at_us, Lane(1), Tone::Bad, "counts it") } else { focus };
-    }
-    let label = |decide| arrows_of(&trace, decide).swap_remove(20).label.map(|label| label.words);
-    assert_eq!((label(&[]), label(std::slice::from_ref(&focus))), (None, Some("vote 20".to_owned())));
+    let arrivals: Vec<_> = sent.into_iter().map(|message| trace.receive(1_000, Lane(1), message)).collect();
+    let note = trace.note(1_000, Lane(1), Tone::Bad, "counts the last one");
+    let without = arrows_of(&trace, &[]).iter().position(|arrow| arrow.label.is_none()).expect("it is crowded");
+    let label = arrows_of(&trace, &[arrivals[without]]).swap_remove(without).label;
+    assert_eq!(label.map(|label| label.words), Some(format!("vote {without}")));
+    assert_eq!(arrows_of(&trace, &[note]).iter().position(|arrow| arrow.is_decisive), Some(39));
 }
 
 #[test]

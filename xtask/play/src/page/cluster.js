@@ -15,10 +15,14 @@ const CARDS = [
 // So many fields of its memory a full card has room for, beside one that says its role.
 const FIELDS = 3;
 const MARGIN = 10;
-// With more messages than the first number only their kinds are written, and with more than the second nothing is.
-const [WHOLE_LABELS, LABELS] = [4, 14];
+// With more messages than this, only the selected one has a label.
+const LABELS = 14;
+// Of a label with more letters than this only the kind of message is written, until it is selected.
+const SHORT = 16;
 // The two directions of a link are so far to its sides.
 const SIDE = 13;
+// The middle of a message stays so far from a card, which its label would hide.
+const CLEAR = { x: 40, y: 16 };
 // For so long a cross shows where a message was lost.
 const LOSS_US = 4000;
 
@@ -52,7 +56,7 @@ function along({ card, places }, from, to, share) {
   const [start, end] = [places[from], places[to]];
   const [dx, dy] = [end.x - start.x, end.y - start.y];
   const length = Math.hypot(dx, dy);
-  const edge = Math.min(0.45, Math.min(card.width / 2 / Math.abs(dx), card.height / 2 / Math.abs(dy)) + SIDE / length);
+  const edge = Math.min(0.42, Math.min((card.width / 2 + CLEAR.x) / Math.abs(dx), (card.height / 2 + CLEAR.y) / Math.abs(dy)));
   const part = edge + share * (1 - 2 * edge);
   return { x: start.x + part * dx - (SIDE * dy) / length, y: start.y + part * dy + (SIDE * dx) / length, angle: Math.atan2(dy, dx) };
 }
@@ -75,9 +79,15 @@ function fieldsOf({ memory, name: own }, most) {
     if (words === own && ["me", "id"].includes(name)) continue;
     const parts = /^[[{]/.test(words) && Inspector.parse(words);
     const isVariant = /^[A-Z]\w*$/.test(words) && words !== "None";
-    fields.push({ name, isVariant, words: parts && words.length > 10 ? count(parts.items.size, "item") : words });
+    fields.push({ name, isVariant, words: parts && words.length > 12 ? count(parts.items.size, "item") : words });
   }
   return fields;
+}
+
+// What is left of a node that is down.
+function keptOf({ disk }) {
+  const kept = [...disk.values, ...disk.logs.map(({ name, records }) => ({ name, words: count(records.length, "record") }))];
+  return [{ name: "on disk:", words: kept.length === 0 ? "nothing" : "" }, ...kept];
 }
 
 // When a timer was set is not in the run: it is the first event after which its node has it with this time.
@@ -112,7 +122,7 @@ function timerBar(session, { lane, timers }) {
 
 function nodeCard(session, scene, layout, node, commands) {
   const { lane, name, life } = node;
-  const fields = life === "down" ? [] : fieldsOf(node, FIELDS + 1);
+  const fields = life === "down" ? keptOf(node) : fieldsOf(node, FIELDS + 1);
   const role = fields.find((field) => field.isVariant);
   const said = node.talk.findLast(({ kind }) => kind !== "asked");
   const isActing = scene.step[0]?.lane === lane && scene.step[0].kind !== "lost" && scene.step[0].at_us === session.time_us;
@@ -158,15 +168,20 @@ function progress({ sent_us, due_us, lost_us, stopped_us }, time_us) {
   return stopped_us === null ? share(due_us ?? lost_us ?? time_us) : share(stopped_us) / 2;
 }
 
+// A struct that is just called Message has no kinds, and its fields say more.
+function inShort(label, kind) {
+  if (kind === "Message") return label.replace(/^Message ?[{(] ?| ?[})]$/g, "");
+  return label.length <= SHORT ? label : kind;
+}
+
 function messagePills(session, scene, layout, commands) {
   const messages = scene.messages.filter(({ from, to }) => from !== to);
-  const isRoomy = layout.card === CARDS[0];
   const taken = [];
   return messages.map((message) => {
     const { id, from, to, label, isHeld } = message;
     const isSelected = id === session.message;
     const kind = /^\w+/.exec(label)?.[0] ?? label;
-    const words = isSelected || (isRoomy && messages.length <= WHOLE_LABELS) ? label : messages.length <= LABELS && kind;
+    const words = isSelected ? label : messages.length <= LABELS && inShort(label, kind);
     const point = along(layout, from, to, progress(message, session.time_us));
     // Those that would hide each other stand one below the other.
     const hides = (other) => Math.abs(other.x - point.x) < 70 && Math.abs(other.y - point.y) < 20;

@@ -68,14 +68,15 @@ export function marks(session, scene, commands) {
   const good = run.events.filter((event) => event.tone === "good");
   return [
     ...(good.length > MOST_GOOD_MARKS ? [] : good).map((event) => ofEvent("good", event, `${run.lanes[event.lane] ?? ""} ${event.words}`)),
-    ...answer.moves.map((made) => mark("fault", made.move.at_us, made.words, () => commands.goToMove(made))),
+    ...answer.moves.filter(({ move }) => move.at_us <= session.end_us).map((made) => mark("fault", made.move.at_us, made.words, () => commands.goToMove(made))),
     ...breaches.filter(({ broken }) => run.event(broken.event)).map(({ words, broken }) => ofEvent("bad", run.event(broken.event), `broken: ${words}`)),
+    session.hasPanicked && mark("bad", session.end_us, answer.end.words, () => commands.goToTime(Infinity)),
   ];
 }
 
 // The last step in words.
 export function happening({ run }, { step }) {
-  if (step.length === 0) return [make("span.soft", "The nodes have booted. Press Play, or choose a node and do something to it.")];
+  if (step.length === 0) return [make("span.soft", "This is the beginning. Press Play, or choose a node and do something to it.")];
   const [first, ...rest] = step.filter((event) => event.lane === step[0].lane);
   // The picture shows the messages. Here many of them would crowd out what the node has announced.
   const sends = rest.filter((event) => event.kind === "send" && !isNotable(run, event));
@@ -106,22 +107,22 @@ export function breach(session, scene, commands) {
       make("div.row", button("keep-breach", "Keep as a test", commands.keep, { key: "k" }), command(session, "replay", broken.token)),
     );
   const { end } = session.answer;
-  const titles = { todo: "The code has come to a todo!()", panic: "The code has panicked", bound: "The run ends here" };
   const isShown = end && (session.hasPanicked ? session.event === session.stops.at(-1) : session.isAtEnd);
   return [
     ...session.breaches.filter(({ broken }) => broken.event <= session.event).map(told),
-    isShown && make(`section.box.${session.hasPanicked ? "bad" : "plain"}`, { "data-key": "end" }, make("h2", titles[end.kind]), make("pre", end.words)),
+    isShown && make(`section.box.${session.hasPanicked ? "bad" : "plain"}`, { "data-key": "end" }, make("h2", "The run ends here"), make("p", end.words)),
   ];
 }
 
 export function messages(session, scene, commands) {
   const line = (message) => {
-    const { id, from, to, label, isHeld, due_us } = message;
+    const { id, from, to, label, isHeld, due_us, lost_us } = message;
+    const end = due_us !== null ? `due at ${ms(due_us)}` : lost_us !== null && `lost at ${ms(lost_us)}`;
     const isSelected = id === session.message;
     const words = [
       make("b", `${scene.nodes[from].name} → ${scene.nodes[to].name}`),
       make("code", label),
-      make(isHeld ? "span.fault" : "span.soft", isHeld ? "held" : due_us !== null && `due at ${ms(due_us)}`),
+      make(isHeld ? "span.fault" : "span.soft", isHeld ? "held" : end),
     ];
     const select = button(`message-${id}`, words, () => commands.selectMessage(id), { class: "plain", "aria-pressed": String(isSelected) });
     return make("li", { "data-key": id }, select, isSelected && row("", offers.ofMessage(session, message).map(offered(commands))));
@@ -160,9 +161,9 @@ export function promises(session, scene, commands) {
     return make(isPast ? "li.broken" : "li.ahead", words, " ", button("breach", when, () => commands.goToEvent(broken.event), { class: "plain" }));
   };
   const broken = session.breaches.filter(({ broken }) => broken.event <= session.event).length;
-  const rest = make("details.soft", make("summary", `${unjudged.length} more that only check judges`), make("ul", unjudged.map((words) => make("li", words))));
+  const rest = make("details.soft", make("summary", `${unjudged.length} that are not judged here`), make("ul", unjudged.map((words) => make("li", words))));
   return [
-    make("h2", "Promises ", broken > 0 ? make("span.bad", `${broken} broken`) : make("span.soft", "kept so far")),
+    make("h2", "Promises ", broken > 0 ? make("span.bad", `${broken} broken`) : make("span.soft", promises.length > 0 ? "kept so far" : "not judged")),
     make("ul", promises.map(line)),
     unjudged.length > 0 && rest,
   ];
@@ -182,7 +183,7 @@ export function moves(session, scene, commands) {
   const line = (made, place) =>
     make(
       place < movesDone ? "li" : "li.later",
-      button("move", [made.words, made.no_effect && make("span.soft", ` No effect: ${made.no_effect}`)], () => commands.goToMove(made), { class: "plain" }),
+      button("move", [made.words, made.no_effect && make("div.fault", `No effect: ${made.no_effect}`)], () => commands.goToMove(made), { class: "plain" }),
       button("remove", "✕", () => commands.remove(place), { class: "plain", "aria-label": `Remove: ${made.words}`, title: "Remove this move" }),
     );
   const folded = (name, title, content) => make("details.soft", { "data-key": name }, make("summary", title), content);

@@ -96,6 +96,8 @@ impl Browser {
     pub fn click(&self, css: &str) {
         let found = self.command("element", json!({ "using": "css selector", "value": css }));
         let id = found.as_object().and_then(|found| found.values().next()?.as_str()).expect("an element has an id");
+        // The driver's own scrolling may leave the middle of a slanted line out of sight.
+        self.value(&format!("all({})[0].scrollIntoView({{ block: 'center' }})", json!(css)));
         self.command(&format!("element/{id}/click"), json!({}));
         self.settle();
     }

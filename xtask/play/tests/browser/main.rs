@@ -145,9 +145,9 @@ fn links_are_cut_and_timers_run_out(browser: &Browser) {
     assert_eq!(cut(), 2);
     browser.press("h");
     assert_eq!(cut(), 0);
-    browser.click("[data-key=line-1-2] .grip");
+    browser.click("[data-key=line-0-1] .grip");
     assert_eq!(cut(), 1);
-    browser.click("[data-key=side-0]");
+    browser.click("[data-key=side-2]");
     browser.click("[data-key=partition]");
     assert_eq!(cut(), 3);
 

@@ -72,11 +72,11 @@ function hue(word) {
 // Nodes.
 
 // The first fields of a node's memory that fit a line: [{ name, words, isVariant }]. A node knows its name, and so does the reader.
-function fieldsOf({ memory, name: own }, most) {
+function fieldsOf({ memory, id }, most) {
   const fields = [];
   for (const [name, words] of Inspector.parse(memory)?.items ?? []) {
     if (fields.length === most) break;
-    if (words === own && ["me", "id"].includes(name)) continue;
+    if (words === id && ["me", "id"].includes(name)) continue;
     const parts = /^[[{]/.test(words) && Inspector.parse(words);
     const isVariant = /^[A-Z]\w*$/.test(words) && words !== "None";
     fields.push({ name, isVariant, words: parts && words.length > 12 ? count(parts.items.size, "item") : words });
@@ -139,7 +139,7 @@ function nodeCard(session, scene, layout, node, commands) {
   return make(
     "button.node",
     attributes,
-    make("span.head", make("b", name), life === "up" ? role && make("span.role", role.words) : make("span.life", life)),
+    make("span.head", make("b", layout.card.size === "tiny" ? node.id : name), life === "up" ? role && make("span.role", role.words) : make("span.life", life)),
     make("span.fields", fields.filter((field) => field !== role).slice(0, FIELDS).map(row)),
     make(`span.said.${said?.event.tone ?? "plain"}`, said?.words),
     timerBar(session, node),

@@ -43,7 +43,7 @@ export function ofTimers(session, { lane, life, timers }) {
 export function ofLink(session, scene, a, b) {
   const [words, act] = scene.isCut(a, b) || scene.isCut(b, a) ? ["Mend", "mend"] : ["Cut", "cut"];
   const name = `link-${Math.min(a, b)}-${Math.max(a, b)}`;
-  return allowed(session, [a, b], { name, words: `${words} ${scene.nodes[a].name}–${scene.nodes[b].name}`, act: { act, a, b } });
+  return allowed(session, [a, b], { name, words: `${words} ${scene.nodes[a].id}–${scene.nodes[b].id}`, act: { act, a, b } });
 }
 
 export function ofIsolation(session, scene, { lane }) {

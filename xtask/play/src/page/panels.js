@@ -171,7 +171,7 @@ export function promises(session, scene, commands) {
 
 export function network(session, scene, commands) {
   const [partition] = offers.ofPartition(session, scene);
-  const pick = ({ lane, name }) => button(`side-${lane}`, name, () => commands.pick(lane), { "aria-pressed": String(session.side.has(lane)) });
+  const pick = ({ lane, id }) => button(`side-${lane}`, id, () => commands.pick(lane), { "aria-pressed": String(session.side.has(lane)) });
   const isOff = [0, scene.nodes.length].includes(session.side.size);
   const split = partition && button("partition", "Partition", () => commands.partition(partition.act), { isOff, title: "Cuts all links between the nodes that you pick and the others" });
   const rows = [partition && row("One side", scene.nodes.map(pick)), row("", [split, ...offers.ofHealing(session, scene).map(offered(commands))].filter(Boolean))];

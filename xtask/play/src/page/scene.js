@@ -13,6 +13,7 @@ export function isNotable(run, event) {
 let last = null;
 
 // { nodes, messages, isCut(from, to), isAnyCut, step }, where step is the events of the last step.
+// A node's id is "n1", and its name may say more: "n1 (g1)".
 export function sceneOf({ run, answer, event }) {
   if (last?.run !== run || last.event !== event) {
     const { nodes, messages } = run.at(event);
@@ -22,7 +23,7 @@ export function sceneOf({ run, answer, event }) {
     last = {
       run,
       event,
-      nodes: nodes.map((node, lane) => ({ ...node, lane, ...answer.nodes[lane], talk: talk[lane] })),
+      nodes: nodes.map((node, lane) => ({ ...node, lane, id: `n${lane + 1}`, ...answer.nodes[lane], talk: talk[lane] })),
       messages: messages.filter((message) => isBetweenNodes(run, message)).map((message) => withMoves(message, answer, event)),
       isCut: (from, to) => cuts.some((link) => link[0] === from && link[1] === to),
       isAnyCut: cuts.length > 0,

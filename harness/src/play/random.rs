@@ -62,17 +62,27 @@ fn drawn(exercise: &Exercise, playable: &dyn Playable, random: &mut Random) -> T
 /// Gives a play its moves, and runs it. They are drawn as a swarm: first which kinds there are, and at which pace.
 fn play(ready: &mut Ready<'_>, random: &mut Random, judging: &mut dyn FnMut()) -> Steered {
     let nodes = ready.start.nodes();
-    let mut kinds: Vec<u32> = (0..KINDS).filter(|_| random.random_bool(0.6)).collect();
-    kinds.extend([ASK; 4]);
+    let kinds: Vec<u32> = (0..KINDS).filter(|_| random.random_bool(0.6)).collect();
     let longest_us = *[20_000, 300_000, 300_000, 600_000, 2_500_000].choose(random).expect("there are some");
     let mut at_us = random.random_range(0..=ready.start.end_ms().clamp(400, 3_000) * 1_000);
     let mut moves = Vec::new();
-    for _ in 0..random.random_range(20..80) {
-        let act = act(*kinds.choose(random).expect("there are some"), nodes.len() as u16, random);
-        if refusal(&act, &nodes).is_none() && at_us < MOST_MS * 1_000 {
+    let asks =
+        (0..).zip(&nodes).flat_map(|(node, (_, menu))| (0..menu.len() as u32).map(move |item| Act::Ask { node, item }));
+    let (asks, count): (Vec<Act>, usize) = (asks.collect(), random.random_range(15..60));
+    // Much of what is drawn may not be allowed.
+    for _ in 0..20 * count {
+        let act = match asks.choose(random).filter(|_| random.random_bool(0.25)) {
+            Some(ask) => ask.clone(),
+            None => act(*kinds.choose(random).unwrap_or(&0), nodes.len() as u16, random),
+        };
+        if moves.len() < count && at_us < MOST_MS * 1_000 && refusal(&act, &nodes).is_none() {
+            // The next one comes at the same instant, while messages are under way, or when timers have run out.
+            let mut pauses_us = [0, 3_000, 3_000, 15_000, longest_us];
+            if matches!(act, Act::Ask { .. }) {
+                pauses_us[3] = 0;
+            }
             moves.push(Move { at_us, act });
-            // At the same instant, while its messages are under way, or when timers have run out.
-            let most_us = *[0, 4_000, 4_000, 15_000, longest_us].choose(random).expect("there are some");
+            let most_us = *pauses_us.choose(random).expect("there are some");
             at_us += random.random_range(0..=most_us);
         }
     }
@@ -90,8 +100,8 @@ fn play(ready: &mut Ready<'_>, random: &mut Random, judging: &mut dyn FnMut()) -
     steered
 }
 
+/// How many kinds of acts there are beside requests. Some acts are several kinds, so that they come more often.
 const KINDS: u32 = 15;
-const ASK: u32 = KINDS;
 
 /// An act of a kind. Which message or timer it is about is decided when its time has come. Nodes come back more often than they go.
 fn act(kind: u32, nodes: u16, random: &mut Random) -> Act {
@@ -110,11 +120,7 @@ fn act(kind: u32, nodes: u16, random: &mut Random) -> Act {
         8..=10 => Act::Release { from, to, nth },
         11 | 12 => Act::Duplicate { from, to, nth },
         13 => Act::Lose { from, to, nth },
-        14 => Act::Timer { node, id: 0 },
-        _ => {
-            let most = *[1, 2, 4, 8].choose(random).expect("there are some");
-            Act::Ask { node, item: random.random_range(0..most) }
-        }
+        _ => Act::Timer { node, id: 0 },
     }
 }
 

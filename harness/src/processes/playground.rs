@@ -4,11 +4,12 @@
 //! that. So an exercise says which faults its contract allows at all, and which of its promises right code keeps under any of them, in any
 //! number, for any time. `cargo xtask prove` makes random moves against the solution and every variant, to see that this is true.
 
+use explore::{Evidence, Verdict};
 use sim::NodeId;
 
 use super::aimed::{Act, Aimed};
-use super::history::{Entry, History, Schedule, Workload};
 use super::clients::Clients;
+use super::history::{Entry, History, Schedule, Workload};
 use crate::exercise::{Judge, Promise};
 
 /// What an exercise allows a player, and what is judged then.
@@ -56,11 +57,11 @@ impl Allow {
         &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::Pause, Allow::EarlyTimer];
 
     /// All that leaves clocks alone.
-    pub const ALL_BUT_TIMERS: &[Allow] =
-        &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::Pause];
+    pub const ALL_BUT_TIMERS: &[Allow] = &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::Pause];
 
     /// All but pauses, for nodes that have to answer at the instant at which they are asked.
-    pub const ALL_BUT_PAUSES: &[Allow] = &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::EarlyTimer];
+    pub const ALL_BUT_PAUSES: &[Allow] =
+        &[Allow::Loss, Allow::Delay, Allow::Duplication, Allow::Crash, Allow::EarlyTimer];
 
     /// What a network does, for a node that never fails.
     pub const NETWORK: &[Allow] = &[Allow::Loss, Allow::Delay, Allow::Duplication];
@@ -72,16 +73,27 @@ impl Allow {
     }
 }
 
+/// What a judge counts who can't tell.
+pub(super) const NO_VERDICT: &str = "a run is none that this promise can be judged by";
+
+/// For a judge to return where it can't tell. The promise is then among those that only `check` judges.
+///
+/// # Errors
+///
+/// Never.
+pub fn no_verdict(evidence: &mut Evidence) -> Verdict {
+    evidence.count(NO_VERDICT);
+    Ok(())
+}
+
 /// These promises with the judges that `check` has for them, which ask for nothing that a player could take away.
 ///
 /// # Panics
 ///
 /// If one of them is not among `all`.
-pub fn as_in_check<X: Workload>(
-    all: &[Promise<Clients<X>>],
-    names: &[&str],
-) -> Vec<(&'static str, Judge<History<X>>)> {
-    let promise = |name: &&str| all.iter().find(|promise| promise.name == *name).expect("it is named as its promise is");
+pub fn as_in_check<X: Workload>(all: &[Promise<Clients<X>>], names: &[&str]) -> Vec<(&'static str, Judge<History<X>>)> {
+    let promise =
+        |name: &&str| all.iter().find(|promise| promise.name == *name).expect("it is named as its promise is");
     names.iter().map(promise).map(|promise| (promise.name, promise.judge)).collect()
 }
 

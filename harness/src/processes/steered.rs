@@ -9,7 +9,7 @@ use sim::{Choice, NodeId, World};
 use super::clients::{Clients, Recorder};
 use super::cluster::{self, Cluster};
 use super::history::{Entry, History, Schedule, Workload};
-use super::playground::{Allow, Menu, Playground};
+use super::playground::{Allow, Menu, NO_VERDICT, Playground};
 use crate::exercise::{Promise, Test};
 use crate::panics;
 use crate::play::{Aim, Playable, Start, Steered};
@@ -173,8 +173,9 @@ impl<X: Workload> Start for Begun<'_, X> {
         if let Some(history) = history.filter(|_| stopped.is_none() && panics.is_empty()) {
             for (name, judge) in &self.of.playground.promises {
                 // A player can have more requests wait at once than a checker gets through. That is no verdict.
-                let verdict = panics::watch(|| judge(&history, &mut Evidence::default())).0;
-                verdicts.extend(verdict.map(|verdict| (*name, verdict)));
+                let mut evidence = Evidence::default();
+                let verdict = panics::watch(|| judge(&history, &mut evidence)).0;
+                verdicts.extend(verdict.filter(|_| evidence.of(NO_VERDICT) == 0).map(|verdict| (*name, verdict)));
             }
         }
         let mut requests = schedule.entries[self.schedule.entries.len()..].iter();

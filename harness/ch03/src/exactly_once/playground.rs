@@ -1,25 +1,25 @@
 //! What a player may do, and what is judged then.
 
-use harness::processes::{Allow, Menu, Playground, Run, Schedule, as_in_check};
+use explore::{Evidence, Verdict};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, no_verdict};
 
+use super::books::{Books, LOST, RECEIPT, STRAY, TWICE};
 use super::contract::{Account, Bank, Deposits, server};
-use super::promises;
 
 /// The server, and two clients that have two requests open at most.
 pub fn playground() -> Playground<Bank> {
-    let names = [
-        "a_repeated_message_takes_effect_once",
-        "a_request_gets_its_own_receipt",
-        "a_request_is_answered_once",
-        "what_was_answered_survives_every_crash",
-    ];
     Playground {
         start: || Schedule::<Bank> { setup: Run::with(3, 0, 0, 2), entries: Vec::new() },
         menu,
         // No play is longer than a message may be late.
         allows: |_, _| Allow::ALL_BUT_TIMERS,
         limits: "No timer runs out early: no message is later than a minute, and a node may count on that.",
-        promises: as_in_check(&promises::all(), &names),
+        promises: vec![
+            ("a_repeated_message_takes_effect_once", fits::<TWICE>),
+            ("a_request_gets_its_own_receipt", fits::<RECEIPT>),
+            ("a_request_is_answered_once", fits::<STRAY>),
+            ("what_was_answered_survives_every_crash", fits::<LOST>),
+        ],
     }
 }
 
@@ -30,4 +30,11 @@ fn menu(menu: &Menu<'_, Bank>) -> Vec<(&'static str, Deposits)> {
     let is_in_a_series =
         |amount| menu.scheduled().any(|Deposits(_, all)| all.contains(&amount) && all.end - all.start > 1);
     items.into_iter().filter(|(_, deposit)| menu.node != server() && !is_in_a_series(deposit.1.start)).collect()
+}
+
+/// Each deposit without an answer may have taken effect or not, and doubles the sums that have to be tried.
+fn fits<const WRONG: u8>(seen: &History<Bank>, counts: &mut Evidence) -> Verdict {
+    const MOST_UNANSWERED: usize = 12;
+    let is_too_much = seen.requests().count() > seen.answers().count() + MOST_UNANSWERED;
+    if is_too_much { no_verdict(counts) } else { seen.keeps(Books::about::<WRONG>()) }
 }

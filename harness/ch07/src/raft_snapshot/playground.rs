@@ -1,6 +1,6 @@
 //! What a player may do, and what is judged then.
 
-use harness::processes::{Allow, Playground, Run, Schedule};
+use harness::processes::{Allow, Playground, Run, Schedule, no_verdict};
 use sim::Fault;
 
 use super::rules::{InOrder, is_true, leases_hold};
@@ -23,7 +23,7 @@ pub fn playground() -> Playground<OnTop> {
             ("the_service_is_told_the_truth", |seen, _| is_true(seen)),
             ("nobody_else_is_elected_during_a_lease", |seen, counts| {
                 let is_fast = |fault: &Fault| matches!(fault, Fault::Drift { ppm, .. } if ppm.abs() > 1_000);
-                if seen.faults.iter().any(is_fast) { Ok(()) } else { leases_hold(seen, counts, false) }
+                if seen.faults.iter().any(is_fast) { no_verdict(counts) } else { leases_hold(seen, counts, false) }
             }),
             ("a_crash_changes_neither_state_nor_log", only!(Memory)),
             ("logs_are_compared_beyond_what_was_cut", only!(Matching)),

@@ -1,8 +1,10 @@
 //! What a player may do, and what is judged then.
 
-use explore::Verdict;
-use harness::NodeId;
-use harness::processes::{Allow, Entry, History, Menu, Playground, Run, Schedule};
+use std::collections::BTreeSet;
+
+use explore::{Evidence, Verdict};
+use harness::processes::{Allow, Entry, History, Menu, Playground, Run, Schedule, no_verdict};
+use harness::{Either, NodeId};
 
 use super::contract::{ANSWER_MS, Ask, Banking, MESSAGE_LIFE_MS, Posting, SETTLE_MS, Transfer, coordinator};
 use super::rules::{Books, Property};
@@ -19,11 +21,11 @@ pub fn playground() -> Playground<Banking> {
         limits: "Clocks are right, and no message is under way for longer than 2,000 ms: so no node stands still, and no timer runs out early. \
                  What becomes of a transfer in the end is judged when nothing has been wrong, and you have made no move, for 6,000 ms.",
         promises: vec![
-            ("a_vote_counts_once", |seen, _| judged(seen, Property::Unanimity)),
-            ("doubt_ends_once_everyone_is_back", |seen, _| judged(seen, Property::Termination)),
-            ("a_commit_is_applied_exactly_once", |seen, _| judged(seen, Property::ExactlyOnce)),
-            ("clients_are_told_the_truth_and_once", |seen, _| judged(seen, Property::Truth)),
-            ("everywhere_or_nowhere_whatever_fails", |seen, _| judged(seen, Property::Atomicity)),
+            ("a_vote_counts_once", |seen, counts| judged(seen, counts, Property::Unanimity)),
+            ("doubt_ends_once_everyone_is_back", |seen, counts| judged(seen, counts, Property::Termination)),
+            ("a_commit_is_applied_exactly_once", |seen, counts| judged(seen, counts, Property::ExactlyOnce)),
+            ("clients_are_told_the_truth_and_once", |seen, counts| judged(seen, counts, Property::Truth)),
+            ("everywhere_or_nowhere_whatever_fails", |seen, counts| judged(seen, counts, Property::Atomicity)),
         ],
     }
 }
@@ -44,7 +46,15 @@ fn menu(menu: &Menu<'_, Banking>) -> Vec<(&'static str, Ask)> {
 }
 
 /// Until all has had time to settle, a branch may yet apply what it has not.
-fn judged(seen: &History<Banking>, property: Property) -> Verdict {
+fn judged(seen: &History<Banking>, counts: &mut Evidence, property: Property) -> Verdict {
+    // Some schedules ask for the same again and again. Then no balance tells which was applied.
+    let transfers =
+        seen.requests().filter_map(|(.., asked)| if let Either::First(one) = asked { Some(one) } else { None });
+    let transfers = transfers.filter(|transfer| !transfer.postings.iter().any(Posting::is_refused));
+    let mut known = BTreeSet::new();
+    if !transfers.flat_map(|one| &one.postings).all(|one| known.insert((one.branch, one.account, one.cents))) {
+        return no_verdict(counts);
+    }
     let asked_ms = seen.requests().last().map_or(0, |(_, asked, _)| asked.at_ms());
     let books = Books::new(property, 0);
     if seen.due_ms(asked_ms, ANSWER_MS + SETTLE_MS) <= seen.run.end_ms {

@@ -1,7 +1,7 @@
 //! What a player may do, and what is judged then.
 
 use harness::NodeId;
-use harness::processes::{Allow, Menu, Playground, Run, Schedule, Workload, as_in_check};
+use harness::processes::{Allow, Menu, Playground, Run, Schedule, Workload, as_in_check, no_verdict};
 use sim::Fault;
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, Value};
@@ -17,9 +17,9 @@ pub fn playground() -> Playground<Broadcasting> {
     ];
     let mut promises = as_in_check(&promises::all(), &names);
     // Votes are counted where liars hear them, and a copy would look like a second one.
-    promises.push(("a_correct_node_votes_once", |seen, _| {
+    promises.push(("a_correct_node_votes_once", |seen, counts| {
         let copies = |fault: &Fault| matches!(fault, Fault::Duplicate { .. } | Fault::Duplicating { .. });
-        if seen.faults.iter().any(copies) { Ok(()) } else { seen.keeps(OneVote::default()) }
+        if seen.faults.iter().any(copies) { no_verdict(counts) } else { seen.keeps(OneVote::default()) }
     }));
     Playground {
         start: || Schedule::<Broadcasting> { setup: Run::with(4, 0, 0, 1), entries: Vec::new() },

@@ -355,13 +355,12 @@ fn the_decisive_message_has_its_label_however_crowded_it_is() {
     let mut trace = Trace::new((1..=12).map(|n| format!("n{n}")));
     let sent: Vec<_> = (0..40).map(|n| trace.send(0, Lane(0), Lane(1), format!("vote {n}"))).collect();
     let mut focus = EventId(0);
-    for (n, message) in sent.into_iter().enumerate() {
-        trace.receive(1_000 + n as u64, Lane(1), message);
-        focus = if n == 5 { trace.note(1_005, Lane(1), Tone::Bad, "votes twice") } else { focus };
+    for (at_us, message) in (1_000..).zip(sent) {
+        trace.receive(at_us, Lane(1), message);
+        focus = if at_us == 1_020 { trace.note(at_us, Lane(1), Tone::Bad, "counts it") } else { focus };
     }
-    let has_it =
-        |decide| arrows_of(&trace, decide).iter().flat_map(|arrow| &arrow.label).any(|label| label.words == "vote 5");
-    assert!(!has_it(&[]) && has_it(&[focus]));
+    let label = |decide| arrows_of(&trace, decide).swap_remove(20).label.map(|label| label.words);
+    assert_eq!((label(&[]), label(std::slice::from_ref(&focus))), (None, Some("vote 20".to_owned())));
 }
 
 #[test]

@@ -83,7 +83,9 @@ fn a_play_is_kept_once_and_beside_what_is_there() {
     let context = Context { root: folder("kept"), ..context() };
     xtask::files::write_text(&context.root.join("harness/ch07/src/raft/playground.rs"), "").unwrap();
     let tokens = ["raft/a_term_has_one_leader@=P1U0", "raft/a_term_has_one_leader@=P1U1"];
-    let keep = |token: &str| play::keep(&context, &Answer { token: token.to_owned(), ..Answer::default() }).unwrap();
+    let keep = |token: &str| {
+        play::keep(&context, &Source::Exercises, &Answer { token: token.to_owned(), ..Answer::default() }).unwrap()
+    };
     let files = [tokens[0], tokens[1], tokens[0]].map(keep);
     let text = fs::read_to_string(context.root.join(&files[0])).expect("it is where it is said to be");
     assert_eq!(report::play::kept(&text).collect::<Vec<_>>(), tokens);

@@ -18,6 +18,7 @@
 //! - [`hex`]: bytes in a form that people can read.
 //! - [`remote`] and [`serve`]: the two ends of it when the learner's code runs in processes of its own.
 //! - [`remote_runtime`]: the same for async exercises.
+//! - [`real`]: what a cluster of real processes needs to know of an exercise.
 //! - [`memory`] and [`panics`]: what the process as a whole has to watch.
 //!
 //! Start at `ch01::flaky_rpc`, the pattern that every exercise follows.
@@ -30,6 +31,7 @@ pub mod hex;
 pub mod memory;
 pub mod panics;
 pub mod processes;
+pub mod real;
 pub mod remote;
 pub mod remote_runtime;
 pub mod serve;

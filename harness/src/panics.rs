@@ -22,6 +22,12 @@ pub struct Panic {
 }
 
 impl Panic {
+    /// The one that a hook is told of.
+    pub fn of(info: &PanicHookInfo<'_>) -> Self {
+        let place = info.location().map_or_else(|| "an unknown place".to_owned(), ToString::to_string);
+        Panic { message: message(info).unwrap_or("a panic without a message").to_owned(), place }
+    }
+
     /// Whether it comes from a `todo!()` or an `unimplemented!()`.
     pub fn is_todo(&self) -> bool {
         self.message.starts_with("not yet implemented") || self.message.starts_with("not implemented")
@@ -113,10 +119,7 @@ fn drain() -> Vec<Panic> {
 }
 
 fn record(info: &PanicHookInfo<'_>, before: &dyn Fn(&PanicHookInfo<'_>)) {
-    let place = info.location().map_or_else(|| "an unknown place".to_owned(), ToString::to_string);
-    let message = message(info).unwrap_or("a panic without a message").to_owned();
-    let panic = Panic { message, place };
-    SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(panic);
+    SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(Panic::of(info));
     // Unwatched threads are the test runner's own, which nobody else would report.
     if !WATCHED.get() && std::thread::current().name() != Some("tokio-rt-worker") {
         before(info);

@@ -142,7 +142,7 @@ const SPARE_PROGRAMS: usize = 1;
 
 /// The packages that judge nothing. They are built apart from those that do: cargo gives a library all features that anybody in a build
 /// asks for, and with theirs the chapters would not be those that all later steps use, and be compiled twice.
-const TOOLS: [&str; 4] = ["xtask", "class", "similarity", "book"];
+const TOOLS: [&str; 5] = ["xtask", "class", "similarity", "book", "real"];
 
 /// One of the two builds of tests.
 struct Build {

@@ -5,7 +5,7 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 
 /// A course in distributed systems that grades itself.
 #[derive(Debug, Parser)]
@@ -40,6 +40,8 @@ pub enum Command {
     Solution(SolutionArgs),
     /// Run a failing schedule again and show its whole diagram
     Replay(ReplayArgs),
+    /// Run the nodes of an exercise as real processes, with TCP and files; the stores speak the protocol of Redis
+    Run(RunArgs),
     /// Instructors: grade a class; `cargo xtask grade --help` shows how
     #[command(disable_help_flag = true)]
     Grade(PassedOn),
@@ -56,8 +58,8 @@ pub enum Command {
 impl Command {
     /// Whether cargo is needed for it.
     pub fn compiles(&self) -> bool {
-        use Command::{Check, Ci, Grade, Prove, Replay, Watch};
-        matches!(self, Check(_) | Watch(_) | Replay(_) | Grade(_) | Prove(_) | Ci(_))
+        use Command::{Check, Ci, Grade, Prove, Replay, Run, Watch};
+        matches!(self, Check(_) | Watch(_) | Replay(_) | Run(_) | Grade(_) | Prove(_) | Ci(_))
     }
 }
 
@@ -171,6 +173,47 @@ pub struct PassedOn {
     /// Passed on as they are
     #[arg(value_name = "ARGS", trailing_var_arg = true, allow_hyphen_values = true)]
     pub args: Vec<OsString>,
+}
+
+/// `run`.
+#[derive(Clone, Debug, Args)]
+pub struct RunArgs {
+    /// An exercise with nodes
+    #[arg(value_name = "EXERCISE")]
+    pub exercise: String,
+    /// Run the reference solution instead of your work
+    #[arg(long, conflicts_with = "root")]
+    pub solutions: bool,
+    /// Run what is in another folder that is shaped like exercises/
+    #[arg(long, value_name = "DIR")]
+    pub root: Option<PathBuf>,
+    /// How many nodes: 3 or 5 for most exercises, 6 or 9 for coherent_store
+    #[arg(long, value_name = "N")]
+    pub nodes: Option<usize>,
+    /// Remove the files of the last run, and begin with empty disks
+    #[arg(long)]
+    pub fresh: bool,
+    /// Where the first node of a store speaks the protocol of Redis; 7001 if left out and free
+    #[arg(long, value_name = "PORT", value_parser = value_parser!(u16).range(1..))]
+    pub port: Option<u16>,
+    /// Lose so many of a hundred messages between nodes
+    #[arg(long, value_name = "PERCENT", value_parser = value_parser!(u8).range(..=100))]
+    pub loss: Option<u8>,
+    /// Hold each message between nodes for so many milliseconds, such as 20..80
+    #[arg(long, value_name = "MS", value_parser = crate::real::delay_ms)]
+    pub delay: Option<(u64, u64)>,
+    /// Have clients ask all the time while nodes are killed, and judge what they saw
+    #[arg(long)]
+    pub load: bool,
+    /// How often a load kills; once a second if left out
+    #[arg(long, value_name = "N", requires = "load", value_parser = value_parser!(u64).range(..=86_400))]
+    pub kills: Option<u64>,
+    /// How long a load lasts; a second for each kill, and at least 10, if left out
+    #[arg(long, value_name = "N", requires = "load", value_parser = value_parser!(u64).range(1..=86_400))]
+    pub seconds: Option<u64>,
+    /// How many clients the load of a store has; 8 if left out
+    #[arg(long, value_name = "N", requires = "load", value_parser = value_parser!(u64).range(1..=200))]
+    pub clients: Option<u64>,
 }
 
 /// `new`.

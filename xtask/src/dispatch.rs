@@ -8,7 +8,7 @@ use clap::Parser;
 use crate::cli::{Cli, Command};
 use crate::{Context, Exit, Failure};
 use crate::{
-    check, ci, fresh, handover, hint, interrupt, lesson, list, new, prove, replay, reset, solution, stubs, watch,
+    check, ci, fresh, handover, hint, interrupt, lesson, list, new, prove, real, replay, reset, solution, stubs, watch,
 };
 
 /// The whole of `cargo xtask`.
@@ -32,6 +32,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
         Command::Grade(args) => return handover::run(&context, handover::CLASS, &args),
         Command::Prove(args) => prove::run(&context, &args),
         Command::Replay(args) => replay::run(&context, &args),
+        Command::Run(args) => real::run(&context, &args),
         Command::List(args) => list::run(&context, &args),
         Command::Hint(args) => hint::run(&context, &args),
         Command::Lesson(args) => lesson::run(&context, &args),

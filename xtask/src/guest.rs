@@ -61,6 +61,38 @@ pub fn build(
     guests: Vec<Guest>,
     options: &[String],
 ) -> Result<Settled, Failure> {
+    build_program(context, meter, Program::Grader, list, guests, options)
+}
+
+/// Compiles a guest into the program that runs it as a [real](crate::real) cluster. See [`build`].
+///
+/// # Errors
+/// If the list can't be written, or the course itself does not compile.
+pub fn build_cluster(
+    context: &Context,
+    meter: &Meter,
+    _turn: &Turn,
+    guest: Guest,
+    options: &[String],
+) -> Result<Settled, Failure> {
+    build_program(context, meter, Program::Cluster, "cluster", vec![guest], options)
+}
+
+/// The two programs of the package.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Program {
+    Grader,
+    Cluster,
+}
+
+fn build_program(
+    context: &Context,
+    meter: &Meter,
+    program: Program,
+    list: &str,
+    guests: Vec<Guest>,
+    options: &[String],
+) -> Result<Settled, Failure> {
     let path = context.scratch().join(format!("{list}.guests"));
     let unit = |guest: &Guest| Unit {
         name: guest.name.clone(),
@@ -71,21 +103,23 @@ pub fn build(
     compile::settle(&context.root, units, |units| {
         let is_invited = |guest: &&Guest| units.iter().any(|unit| unit.name == guest.name);
         let invited: Vec<&Guest> = guests.iter().filter(is_invited).collect();
-        let lines: String = invited.iter().map(|guest| guest.line()).collect();
+        let lines: String = invited.iter().map(|guest| guest.line(program)).collect();
         write_if_changed(&path, &lines).map_err(|error| cannot_write(&path, &error))?;
         let world = |chapter: &str, exercise: &str| [chapter.to_owned(), format!("{chapter}/{exercise}")];
         let logs = invited.iter().filter(|guest| guest.log.is_some()).flat_map(|_| world("ch07", "raft_snapshot"));
         let worlds = invited.iter().flat_map(|guest| world(&guest.chapter, &guest.exercise));
         let mut worlds: BTreeSet<String> = worlds.chain(logs).collect();
         worlds.extend(whole(&context.course.chapters, &worlds));
+        worlds.extend((program == Program::Cluster).then(|| "real".to_owned()));
+        let name = if program == Program::Cluster { "cluster" } else { "guest" };
         let worlds = Vec::from_iter(worlds).join(",");
-        let args = ["build", "-p", "guest", "--features", &worlds].map(str::to_owned);
+        let args = ["build", "-p", "guest", "--bin", name, "--features", &worlds].map(str::to_owned);
         let args = [&args[..], options].concat();
         let logs = invited.iter().filter_map(|guest| guest.log.as_ref()).map(|log| log.file.clone());
         let files = units.iter().flat_map(|unit| [unit.file.clone(), unit.folder.clone()]).chain(logs);
         let text = fresh::text(files, &lines);
         let env = [(LIST_ENV, OsString::from(&path)), (fresh::TEXT_ENV, text.into())];
-        compile::cargo(context, meter, "guest", &args, &env)
+        compile::cargo(context, meter, name, &args, &env)
     })
 }
 
@@ -100,9 +134,14 @@ fn whole(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<String> {
 }
 
 impl Guest {
-    fn line(&self) -> String {
+    fn line(&self, program: Program) -> String {
         let Guest { name, chapter, exercise, file, log, names } = self;
         let (log, made) = match log {
+            // Of the learner's code only the node is compiled, and nothing that would simulate it.
+            None if program == Program::Cluster => {
+                let node = format!("{chapter}::serve!({exercise}, crate::{name})");
+                (String::new(), format!("{chapter}::{exercise}::remote().with_node({node})"))
+            }
             None => (String::new(), format!("{chapter}::exercise!({exercise}, crate::{name})")),
             Some(OwnLog { file, node, replica }) => {
                 let log = format!("ch07::raft_snapshot::Below<crate::{name}_log::{node}, _, _>");

@@ -21,6 +21,7 @@
 //! What a learner lives with, between two checks:
 //!
 //! - [`watch`]: the exercise at hand again on every save; [`list`], [`hint`], [`lesson`], [`solution`], [`reset`].
+//! - [`real`]: the command `run`, the same code as real processes.
 //! - [`stories`]: the pages of failures; [`play`]: runs that the learner steers, and keeps as tests.
 //! - [`progress`]: what is kept between runs; [`files`]: writing without losing anything; [`stubs`]: where a learner's
 //!   file comes from.
@@ -58,6 +59,7 @@ pub mod play;
 pub mod printed;
 pub mod programs;
 pub mod prove;
+pub mod real;
 pub mod replay;
 pub mod scan;
 pub mod show;

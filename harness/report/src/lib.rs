@@ -7,12 +7,14 @@
 //! - [`summary`]: the whole run, `faultlines/check/v1` ([`Summary`]).
 //! - [`frame`]: how a running check tells the process that watches it ([`frame::Frame`]).
 //! - [`play`]: the moves of a person who steers a run, and what comes of them.
+//! - [`run`]: what a real cluster is asked to do ([`run::Options`]).
 //! - [`text`]: text with meaning instead of colours ([`Text`]), so that one place decides about colour.
 //!
 //! Start at [`CheckResult`].
 
 pub mod frame;
 pub mod play;
+pub mod run;
 pub mod summary;
 pub mod text;
 pub mod verdict;

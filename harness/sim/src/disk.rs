@@ -97,7 +97,8 @@ impl Image {
         }
     }
 
-    fn tear(&mut self, write: &Write) -> bool {
+    /// Leaves a torn record in place of this write, if it is an append; whether it is.
+    pub fn tear(&mut self, write: &Write) -> bool {
         let Write::Append { log, .. } = write else { return false };
         self.logs.entry(log.clone()).or_default().push(None);
         true

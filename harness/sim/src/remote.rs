@@ -188,8 +188,9 @@ impl<X: Protocol> RawHost for Remote<X> {
     }
 
     fn message(&mut self, node: NodeId, from: NodeId, message: Handle, moment: Moment, effects: &mut Vec<Effect>) {
-        let message = Blob(self.messages.get(message).bytes.clone());
-        self.step(node, Order::Message { from, message, moment }, effects);
+        let bytes = Blob(self.messages.get(message).bytes.clone());
+        self.release(message);
+        self.step(node, Order::Message { from, message: bytes, moment }, effects);
     }
 
     fn timer(&mut self, node: NodeId, timer: TimerId, moment: Moment, effects: &mut Vec<Effect>) {

@@ -260,7 +260,7 @@ pub struct History<X: Workload> {
     /// Whether somebody will read what became of it. Else it is not worth the time to find words for what nodes show, or what a breach contradicts.
     pub is_told: bool,
     /// The last tally that was asked for, and how many facts it has seen.
-    pub(super) tally: RefCell<Option<(Box<dyn Any>, usize)>>,
+    pub(crate) tally: RefCell<Option<(Box<dyn Any>, usize)>>,
 }
 
 impl<X: Workload> History<X> {

@@ -1,0 +1,36 @@
+//! How the commands of Redis reach replicas that run for real.
+
+use check::objects::MapInput;
+use harness::processes::Allow;
+use harness::real::{Bytes, Place, Reply, Store, Values};
+use store::{Operation, Request, RequestId};
+
+use super::contract::{Answer, Outcome};
+use super::workload::Log;
+
+pub const STORE: Store =
+    Store { values: Values::Strings, sizes: &[3, 5], places, most_clients: 320, request, answer, shard: |_| 0 };
+
+fn places(nodes: usize) -> Vec<Place> {
+    let place = |config| Place { config: Bytes::of(config), role: "", is_liar: false, allows: Allow::ALL_BUT_TIMERS };
+    Log::Real.configs(nodes).iter().map(place).collect()
+}
+
+fn request(client: u16, number: u32, operations: &[MapInput]) -> Bytes {
+    let operation = match operations[0].clone() {
+        MapInput::Get { key } => Operation::Get { key },
+        MapInput::Put { key, value } => Operation::Put { key, value },
+        MapInput::Append { key, value } => Operation::Append { key, value },
+    };
+    Bytes::of(&Request { id: RequestId { client, number }, operation })
+}
+
+fn answer(answer: &Bytes) -> (u16, u32, Reply) {
+    let Answer { id, outcome } = answer.read();
+    let reply = match outcome {
+        Outcome::Value(value) => Reply::Done(vec![value]),
+        Outcome::Done => Reply::Done(Vec::new()),
+        Outcome::NotLeader(leader) => Reply::Elsewhere(leader),
+    };
+    (id.client, id.number, reply)
+}

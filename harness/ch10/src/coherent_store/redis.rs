@@ -1,0 +1,52 @@
+//! How the commands of Redis reach replicas that run for real.
+
+use check::objects::MapInput;
+use harness::processes::Allow;
+use harness::real::{Bytes, Place, Reply, Store, Values};
+use store::{RequestId, shard_of};
+
+use super::contract::{Answer, Operation, Outcome, Request, Task};
+use super::workload::{CONTROLLER, Layout};
+
+pub const STORE: Store = Store {
+    values: Values::Lists,
+    sizes: &[6, 9],
+    places,
+    most_clients: CONTROLLER - 1,
+    request,
+    answer,
+    shard: |key| shard_of(key).0,
+};
+
+/// Groups of three.
+fn places(nodes: usize) -> Vec<Place> {
+    let place = |(node, config): (usize, _)| Place {
+        config: Bytes::of(config),
+        role: ["(g1)", "(g2)", "(g3)"][node / 3],
+        is_liar: false,
+        allows: Allow::ALL_BUT_TIMERS,
+    };
+    Layout { is_played: false, ..Layout::new(nodes / 3, 3) }.configs().iter().enumerate().map(place).collect()
+}
+
+fn request(client: u16, number: u32, operations: &[MapInput]) -> Bytes {
+    let operation = |operation: &MapInput| match operation.clone() {
+        MapInput::Get { key } => Operation::Read { key },
+        MapInput::Append { key, value } => {
+            Operation::Append { key, number: value.parse().expect("what is no number was refused") }
+        }
+        MapInput::Put { .. } => unreachable!("a store of lists knows no SET"),
+    };
+    let task = Task::Run(operations.iter().map(operation).collect());
+    Bytes::of(&Request { id: RequestId { client, number }, task })
+}
+
+fn answer(answer: &Bytes) -> (u16, u32, Reply) {
+    let Answer { id, outcome } = answer.read();
+    let written = |list: &Vec<u32>| list.iter().map(u32::to_string).collect::<Vec<_>>().join(" ");
+    let reply = match outcome {
+        Outcome::Done(lists) => Reply::Done(lists.iter().map(written).collect()),
+        Outcome::Elsewhere(other) => Reply::Elsewhere(other),
+    };
+    (id.client, id.number, reply)
+}

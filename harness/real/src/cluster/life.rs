@@ -1,0 +1,99 @@
+//! One process of one node, seen from outside.
+
+use std::io;
+use std::process::{ExitStatus, Stdio};
+
+use sim::NodeId;
+use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::process::Command;
+use tokio::sync::mpsc::{Sender, UnboundedSender, unbounded_channel};
+use tokio::sync::oneshot;
+
+use crate::control::{self, Order, Report};
+
+/// What is printed without an end of line is cut into lines of this length.
+const LONGEST_LINE: u64 = 1 << 26;
+
+/// What is heard of a process.
+pub enum News {
+    Printed(String),
+    Report(Report),
+    /// The last one: all that it has said has been heard.
+    Ended(io::Result<ExitStatus>),
+}
+
+/// The process is killed when this is dropped.
+pub struct Life {
+    pub pid: u32,
+    orders: UnboundedSender<String>,
+    kill: Option<oneshot::Sender<()>>,
+}
+
+impl Life {
+    /// Starts this very program as a node.
+    pub fn start(exercise: &str, node: NodeId, news: Sender<(NodeId, News)>) -> io::Result<Life> {
+        let mut command = Command::new(std::env::current_exe()?);
+        command.args(["node", exercise, &node.to_string()]).kill_on_drop(true);
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+        let pipes = (child.stdin.take(), child.stdout.take(), child.stderr.take(), child.id());
+        let (Some(mut stdin), Some(stdout), Some(stderr), Some(pid)) = pipes else { unreachable!("they were asked for") };
+        let ((orders, mut lines), (kill, killed)) = (unbounded_channel::<String>(), oneshot::channel());
+        tokio::spawn(async move {
+            while let Some(line) = lines.recv().await {
+                // It is dead, and that is heard elsewhere.
+                stdin.write_all(line.as_bytes()).await.ok();
+            }
+        });
+        tokio::spawn(async move {
+            let end = async {
+                tokio::select! {
+                    _ = child.wait() => {}
+                    _ = killed => drop(child.start_kill()),
+                }
+                child.wait().await
+            };
+            let (status, (), ()) = tokio::join!(end, listen(stdout, node, &news), listen(stderr, node, &news));
+            news.send((node, News::Ended(status))).await.ok();
+        });
+        Ok(Life { pid, orders, kill: Some(kill) })
+    }
+
+    pub fn tell(&self, order: &Order) {
+        self.orders.send(control::line(order)).ok();
+    }
+
+    /// `kill -9`, or what Windows has in its place.
+    pub fn kill(&mut self) {
+        self.kill = None;
+    }
+
+    pub fn is_killed(&self) -> bool {
+        self.kill.is_none()
+    }
+}
+
+async fn listen(pipe: impl AsyncRead + Unpin, node: NodeId, news: &Sender<(NodeId, News)>) {
+    let (mut pipe, mut bytes) = (BufReader::new(pipe), Vec::new());
+    while (&mut pipe).take(LONGEST_LINE).read_until(b'\n', &mut bytes).await.is_ok_and(|length| length > 0) {
+        let line = String::from_utf8_lossy(&bytes);
+        let (printed, report) = control::read(line.trim_end());
+        let printed = (!printed.is_empty()).then(|| News::Printed(printed.chars().take(400).collect()));
+        for heard in printed.into_iter().chain(report.map(News::Report)) {
+            news.send((node, heard)).await.ok();
+        }
+        bytes.clear();
+    }
+}
+
+/// Whether a process has ended by its own fault, and not by somebody's `kill`: its stack has overflowed, or its memory is used up.
+#[cfg(unix)]
+pub fn is_own_fault(status: ExitStatus) -> bool {
+    const SENT_BY_PEOPLE: [i32; 4] = [1, 2, 9, 15];
+    std::os::unix::process::ExitStatusExt::signal(&status).is_none_or(|signal| !SENT_BY_PEOPLE.contains(&signal))
+}
+
+/// `taskkill /F` leaves the status 1, and the task manager too.
+#[cfg(not(unix))]
+pub fn is_own_fault(status: ExitStatus) -> bool {
+    status.code() != Some(1)
+}

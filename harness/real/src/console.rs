@@ -1,0 +1,167 @@
+//! A person as the client: the cluster runs, what its nodes tell is shown, and lines that are typed are done.
+
+use std::time::Duration;
+
+use harness::real::{Bytes, Client, Sight, Sighting, Store, Values};
+use report::{Style, Text};
+use sim::NodeId;
+use tokio::sync::mpsc::UnboundedReceiver;
+use tokio::time::Instant;
+
+use crate::cluster::{Cluster, DOWN, Event};
+use crate::session::Session;
+use crate::{Stop, screen};
+
+/// How often the client looks whether a request is due.
+const TICK: Duration = Duration::from_millis(10);
+
+const COMMANDS: &str = "\
+Type `kill n1` (it is back after a second, as after any `kill -9` of its pid), `stop n1`, `start n1`, `status` or `help`.
+`quit` or Ctrl-C ends all nodes; their files stay.";
+
+struct Console<'a> {
+    cluster: &'a mut Cluster,
+    session: Session,
+    store: Option<Store>,
+    /// By node, what it has looked like last.
+    views: Vec<Option<Bytes>>,
+}
+
+/// Runs until `quit` is typed, or all nodes have failed.
+pub async fn run(
+    cluster: &mut Cluster,
+    client: Box<dyn Client>,
+    store: Option<Store>,
+    mut typed: UnboundedReceiver<String>,
+) -> Result<(), Stop> {
+    let views = vec![None; cluster.nodes().count()];
+    let mut console = Console { cluster, session: Session { client }, store, views };
+    // What the first nodes tell waits until it has been said who is who.
+    let (mut early, latest) = (Vec::new(), Instant::now() + Duration::from_secs(10));
+    while !console.cluster.nodes().all(|node| console.cluster.is_up(node)) && Instant::now() < latest {
+        match console.cluster.next(Instant::now() + TICK).await {
+            Some(Event::Saw(sighting)) => early.push(sighting),
+            Some(Event::Failed(stop)) => return Err(stop),
+            None => {}
+        }
+    }
+    console.welcome();
+    early.iter().for_each(|sighting| console.see(sighting));
+    loop {
+        console.watch().await?;
+        match typed.try_recv().as_deref().map(str::trim) {
+            Ok("quit" | "exit") => return Ok(()),
+            Ok(line) => console.obey(line).unwrap_or_else(|why| screen::show(&Text::plain(&why))),
+            Err(_) => {}
+        }
+        if store.is_none() {
+            console.session.ask(console.cluster, true);
+        }
+    }
+}
+
+impl Console<'_> {
+    /// Shows what happens during a tick.
+    async fn watch(&mut self) -> Result<(), Stop> {
+        let until = Instant::now() + TICK;
+        while let Some(event) = self.cluster.next(until).await {
+            match event {
+                Event::Saw(sighting) => self.see(&sighting),
+                Event::Failed(stop) if self.cluster.nodes().all(|node| self.cluster.stays_down(node)) => return Err(stop),
+                Event::Failed(Stop::Code(words) | Stop::Setup(words)) => {
+                    screen::paragraph(&format!("{words}\nIt stays down until you type `start` and its name.\n "));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn see(&mut self, sighting: &Sighting) {
+        let view = &mut self.views[sighting.node.index()];
+        for (tone, words) in self.session.client.words(view.as_ref(), &sighting.sight) {
+            self.cluster.log.chatter(sighting.node, tone, &words);
+        }
+        match &sighting.sight {
+            Sight::Shows(now) => *view = Some(now.clone()),
+            Sight::Crashed => *view = None,
+            Sight::Asked(_) | Sight::Told(_) => {}
+        }
+        if self.store.is_none() {
+            self.session.see(sighting);
+        }
+    }
+
+    fn welcome(&self) {
+        let files = &self.cluster.files;
+        let state = if files.are_old { "They go on from their files" } else { "Their files are new, and" };
+        screen::paragraph(&format!("The nodes run. {state} in {}.\n ", files.folder.display()));
+        screen::show(&self.cluster.status());
+        if files.are_of_other_code {
+            let words = "If a type on the disk has changed since, they may panic or read nonsense; `--fresh` begins with empty files.";
+            screen::verdict(Style::Fault, "These files were written by other code.", words);
+        }
+        self.help();
+    }
+
+    fn help(&self) {
+        let port = self.cluster.redis_ports().first().map_or_else(|| "PORT".to_owned(), u16::to_string);
+        screen::paragraph(&match self.store.map(|store| store.values) {
+            Some(Values::Strings) => format!(
+                "Any node answers GET, SET and APPEND. In another terminal:\n  redis-cli -p {port} set greeting hello\n  \
+                 redis-benchmark -p {port} -t set,get -n 5000"
+            ),
+            Some(Values::Lists) => format!(
+                "Any node answers GET, APPEND of a number, and MULTI … EXEC around them. In another terminal:\n  \
+                 printf 'multi\\nappend ann 1\\nappend joe 2\\nget ann\\nexec\\n' | redis-cli -p {port}"
+            ),
+            None => self.menus(),
+        });
+        screen::paragraph(&format!("{COMMANDS}\n "));
+    }
+
+    /// Nodes that have the same menu share it.
+    fn menus(&self) -> String {
+        let menus: Vec<_> = self.cluster.nodes().map(|node| (node, self.session.client.menu(node))).collect();
+        let Some((first, _)) = menus.iter().find(|(_, menu)| !menu.is_empty()) else {
+            return "Nobody asks these nodes anything: kill one, and see what the others make of it.".to_owned();
+        };
+        let mut text = format!("Type a node and a number to ask it, such as `{first} 1`.");
+        for alike in menus.chunk_by(|one, other| one.1 == other.1).filter(|alike| !alike[0].1.is_empty()) {
+            let names: Vec<String> = alike.iter().map(|(node, _)| node.to_string()).collect();
+            text += &format!("\n  {}", names.join(", "));
+            text.extend((1..).zip(&alike[0].1).map(|(number, words)| format!("\n    {number}  {words}")));
+        }
+        text
+    }
+
+    fn obey(&mut self, line: &str) -> Result<(), String> {
+        match line.split_whitespace().collect::<Vec<_>>()[..] {
+            [] => {}
+            ["help"] => self.help(),
+            ["status"] => screen::show(&self.cluster.status()),
+            ["kill", name] => self.cluster.kill(self.up(name)?, Some(DOWN)),
+            ["stop", name] => self.cluster.kill(self.node(name)?, None),
+            ["start", name] if self.cluster.stays_down(self.node(name)?) => {
+                self.cluster.kill(self.node(name)?, Some(Duration::ZERO));
+            }
+            ["start", name] => return Err(format!("{name} runs, or is about to.")),
+            [name, item] if self.store.is_none() && self.node(name).is_ok() => {
+                let (node, client) = (self.up(name)?, &self.session.client);
+                let item = item.parse().ok().filter(|item| (1..=client.menu(node).len()).contains(item));
+                let item: usize = item.ok_or_else(|| format!("That is not on the menu of {node}. `help` shows it."))?;
+                self.session.client.choose(node, item - 1, self.cluster.now_us() / 1_000);
+            }
+            _ => return Err(format!("`{line}` is no command here. `help` shows those there are.")),
+        }
+        Ok(())
+    }
+
+    fn node(&self, name: &str) -> Result<NodeId, String> {
+        let node = self.cluster.nodes().find(|node| node.to_string() == name);
+        node.ok_or_else(|| format!("There is no node `{name}`, only n1 to n{}.", self.views.len()))
+    }
+
+    fn up(&self, name: &str) -> Result<NodeId, String> {
+        Some(self.node(name)?).filter(|node| self.cluster.is_up(*node)).ok_or_else(|| format!("{name} is down."))
+    }
+}

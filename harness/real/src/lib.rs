@@ -1,0 +1,142 @@
+//! The nodes of an exercise as processes of the operating system: what is behind `cargo xtask run`.
+//!
+//! One program is started once as the cluster, and by that once for each life of each node. It knows an exercise by its
+//! [`Door`](harness::real::Door) alone.
+//!
+//! In a node:
+//!
+//! - `node`: calls the learner's handlers and carries out their effects; `node::disk`: its file.
+//! - `node::gateway`: the clients that a node of a store plays on behalf of those who speak `redis` to it.
+//! - `links`: frames between nodes, over TCP.
+//!
+//! Around the nodes:
+//!
+//! - `cluster`: starts them, kills them and starts them again, by way of `control`; `files`: their folders; `proxy`: loss and delay.
+//! - `console`: a person as the client; `load`: clients that record a history, and its verdict. Both use `session`, the client of all that is no store.
+//! - `screen`: what is shown.
+//!
+//! Start at [`main`], and then at `node`.
+
+mod cluster;
+mod console;
+mod control;
+mod files;
+mod links;
+mod load;
+mod node;
+mod proxy;
+mod redis;
+mod screen;
+mod session;
+
+use std::io::BufRead;
+use std::process::ExitCode;
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use harness::exercise::Exercise;
+use harness::processes::Allow;
+use harness::real::{Door, Place};
+use rand::SeedableRng;
+use render::explain::list_in_words;
+use report::run::Options;
+use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
+
+use crate::cluster::Cluster;
+
+/// Why a run ends early, in words that say what to do.
+#[derive(Debug)]
+enum Stop {
+    /// The code under test has failed.
+    Code(String),
+    /// The question was wrong, or the machine is in the way.
+    Setup(String),
+}
+
+/// The whole program. `find` gives the exercise of a name. See [`report::run`] for how it is called.
+pub fn main(find: impl Fn(&str) -> Option<Exercise>) -> ExitCode {
+    let door = |name: &str| find(name).expect("the program was built for this exercise").real;
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let (runtime, tasks) = (runtime.expect("the system has sockets and timers"), tokio::task::LocalSet::new());
+    match &args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        ["node", exercise, _name] => tasks.block_on(&runtime, node::run(door(exercise))),
+        ["cluster", options] => {
+            let options: Options = serde_json::from_str(options).expect("the command writes the options");
+            let (status, words) = match tasks.block_on(&runtime, run(&options, door(&options.exercise))) {
+                Ok(has_passed) => return ExitCode::from(u8::from(!has_passed)),
+                Err(Stop::Code(words)) => (1, words),
+                Err(Stop::Setup(words)) => (2, words),
+            };
+            screen::paragraph(&words);
+            ExitCode::from(status)
+        }
+        _ => {
+            eprintln!("This program is started by `cargo xtask run`.");
+            ExitCode::from(2)
+        }
+    }
+}
+
+/// Whether all went well.
+async fn run(options: &Options, door: Door) -> Result<bool, Stop> {
+    let typed = input();
+    let make = door.client.as_ref().expect("the command runs only what has nodes");
+    let usual = make(None);
+    let places = match door.store {
+        Some(store) => (store.places)(size(options, store.sizes)?),
+        None => make(Some(size(options, &sizes(&usual.places()))?)).places(),
+    };
+    if options.loss_percent > 0 && !places.iter().all(|place| place.is_liar || place.allows.contains(&Allow::Loss)) {
+        let (id, limits) = (&options.exercise, usual.limits());
+        return Err(Stop::Setup(format!("The contract of `{id}` allows no loss. {limits}\n\nLeave out --loss.")));
+    }
+    let client = make(Some(places.len()));
+    let mut cluster = Cluster::start(options, places, door.store.is_some()).await?;
+    match (options.load, door.store) {
+        (Some(load), Some(store)) => load::of_store(&mut cluster, store.values, load, options).await,
+        (Some(load), None) => load::of_menus(&mut cluster, client, load, options).await,
+        (None, store) => console::run(&mut cluster, client, store, typed).await.map(|()| true),
+    }
+}
+
+/// How many nodes an exercise that is no store may have. Where nodes have roles, the contract has its own idea of who is who.
+fn sizes(usual: &[Place]) -> Vec<usize> {
+    let are_alike = usual.iter().all(|place| place.role.is_empty() && !place.is_liar);
+    if are_alike && usual.len() == 3 { vec![3, 5] } else { vec![usual.len()] }
+}
+
+fn size(options: &Options, sizes: &[usize]) -> Result<usize, Stop> {
+    match options.nodes {
+        None => Ok(sizes[0]),
+        Some(nodes) if sizes.contains(&nodes) => Ok(nodes),
+        Some(nodes) => Err(Stop::Setup(format!(
+            "`{}` does not run with --nodes {nodes}, but with {}.",
+            options.exercise,
+            list_in_words(sizes).replace(" and ", " or ")
+        ))),
+    }
+}
+
+/// The lines of standard input. Its end is the end of this process: so nothing outlives whoever started it, however that one went, and
+/// whatever this one is busy with.
+fn input() -> UnboundedReceiver<String> {
+    let (sender, lines) = unbounded_channel();
+    std::thread::spawn(move || {
+        for line in std::io::stdin().lock().split(b'\n').map_while(Result::ok) {
+            sender.send(String::from_utf8_lossy(&line).into_owned()).ok();
+        }
+        std::process::exit(0);
+    });
+    lines
+}
+
+/// The wall clock, in microseconds since 1970.
+fn wall_us() -> u64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_micros() as u64)
+}
+
+/// Other numbers in each process and at each call: a real run is not meant to be repeated.
+fn random() -> sim::Random {
+    use std::hash::{BuildHasher, RandomState};
+    sim::Random::seed_from_u64(RandomState::new().hash_one(wall_us()))
+}

@@ -1,0 +1,133 @@
+//! Frames between nodes, over TCP on the loopback address.
+//!
+//! A link promises what the simulated network does, and no more: a frame arrives or it does not. Nobody ever waits for another node. What
+//! is sent to one that is down, or to one that has long stopped reading, is lost.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::net::Ipv4Addr;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use sim::NodeId;
+use sim::codec::{self, Blob};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::mpsc::{Receiver, Sender, channel};
+
+/// How many frames may wait at each end of a link.
+const QUEUE: usize = 1_024;
+
+/// Whoever announces more is no node. The first four bytes of a request of HTTP are more.
+const MOST_BYTES: u32 = 1 << 28;
+
+/// What goes from one node to another.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Frame {
+    /// See [`Identity::cluster`](crate::control::Identity::cluster).
+    pub cluster: u64,
+    pub from: NodeId,
+    pub to: NodeId,
+    /// When it was sent, on a clock that respects causality.
+    pub sent_us: u64,
+    pub kind: Kind,
+    pub body: Blob,
+}
+
+/// What is in a frame.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Kind {
+    /// A message of the learner's.
+    Message,
+    /// A request to a store, forwarded.
+    Request,
+    /// The answer to one, on its way to the node that plays its client.
+    Answer,
+}
+
+/// The sending ends of the links to other nodes.
+#[derive(Default)]
+pub struct Links(BTreeMap<NodeId, Sender<Frame>>);
+
+impl Links {
+    /// From now on a node is reached at this port.
+    pub fn set(&mut self, node: NodeId, port: u16) {
+        let (sender, frames) = channel(QUEUE);
+        tokio::spawn(write(port, frames));
+        self.0.insert(node, sender);
+    }
+
+    pub fn send(&self, frame: Frame) {
+        if let Some(link) = self.0.get(&frame.to) {
+            link.try_send(frame).ok();
+        }
+    }
+}
+
+/// A connection that sends at once: most of what is sent here is short, and somebody waits for it.
+pub async fn connect(port: u16) -> io::Result<TcpStream> {
+    let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).await?;
+    stream.set_nodelay(true)?;
+    Ok(stream)
+}
+
+/// Listens at this port, or at any for 0, and has a task serve each connection. Gives the port.
+pub async fn serve<F>(port: u16, each: impl Fn(TcpStream) -> F + Send + 'static) -> io::Result<u16>
+where
+    F: Future<Output = io::Result<()>> + Send + 'static,
+{
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await?;
+    let port = listener.local_addr()?.port();
+    tokio::spawn(async move {
+        loop {
+            match listener.accept().await {
+                Ok((stream, _)) => {
+                    stream.set_nodelay(true).ok();
+                    tokio::spawn(each(stream));
+                }
+                // Too many open files, most likely: some will be closed.
+                Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
+            }
+        }
+    });
+    Ok(port)
+}
+
+/// Listens at any port; gives it, and the frames of this cluster that come there.
+pub async fn listen(cluster: u64) -> io::Result<(u16, Receiver<Frame>)> {
+    let (sender, frames) = channel(QUEUE);
+    Ok((serve(0, move |stream| read(stream, cluster, sender.clone())).await?, frames))
+}
+
+async fn read(stream: TcpStream, cluster: u64, frames: Sender<Frame>) -> io::Result<()> {
+    let mut stream = BufReader::with_capacity(1 << 16, stream);
+    loop {
+        let length = stream.read_u32().await?;
+        if length > MOST_BYTES {
+            return Ok(());
+        }
+        let mut bytes = vec![0; length as usize];
+        stream.read_exact(&mut bytes).await?;
+        let Some(frame) = codec::load::<Frame>(&bytes).filter(|frame| frame.cluster == cluster) else { return Ok(()) };
+        frames.send(frame).await.ok();
+    }
+}
+
+async fn write(port: u16, mut frames: Receiver<Frame>) {
+    let (mut stream, mut batch) = (None, Vec::new());
+    while frames.recv_many(&mut batch, QUEUE).await > 0 {
+        let mut bytes = Vec::new();
+        for frame in batch.drain(..).map(|frame| codec::save(&frame)) {
+            bytes.extend(u32::try_from(frame.len()).unwrap_or(u32::MAX).to_be_bytes());
+            bytes.extend(frame);
+        }
+        if stream.is_none() {
+            stream = connect(port).await.ok();
+        }
+        if let Some(open) = &mut stream
+            && open.write_all(&bytes).await.is_err()
+        {
+            stream = None;
+        }
+    }
+}

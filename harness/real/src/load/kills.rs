@@ -1,0 +1,78 @@
+//! Who is killed when.
+
+use std::time::Duration;
+
+use harness::processes::Allow;
+use rand::RngExt;
+use rand::seq::IndexedRandom;
+use render::explain::plural;
+use report::run::Load;
+use sim::{NodeId, Random};
+use tokio::time::Instant;
+
+use super::PATIENCE;
+use crate::Stop;
+use crate::cluster::Cluster;
+
+/// How long a node stays down, in milliseconds: for less than others need to miss it, or for more.
+const DOWN_MS: std::ops::Range<u64> = 20..500;
+
+/// Of so many kills one strikes all nodes at once. Only then does it matter what is on their disks.
+const ALL_EVERY: u64 = 5;
+
+/// Kills at equal distances. Each waits until all nodes are back from the one before.
+pub struct Kills {
+    load: Load,
+    /// The nodes whose contract allows it. A process that dies takes along what it had not sent yet, so that includes loss.
+    victims: Vec<NodeId>,
+    begun: Instant,
+    last: Instant,
+    done: u64,
+    random: Random,
+}
+
+impl Kills {
+    pub fn new(cluster: &Cluster, load: Load) -> Self {
+        let allows = |node, wanted| cluster.place(node).allows.contains(&wanted);
+        let may_lose = cluster.nodes().all(|node| cluster.place(node).is_liar || allows(node, Allow::Loss));
+        let may_die = |node: &NodeId| may_lose && allows(*node, Allow::Crash);
+        let victims: Vec<NodeId> = cluster.nodes().filter(may_die).collect();
+        let (load, now) = (Load { kills: if victims.is_empty() { 0 } else { load.kills }, ..load }, Instant::now());
+        Kills { load, victims, begun: now, last: now, done: 0, random: crate::random() }
+    }
+
+    /// Whether the contract allows any.
+    pub fn are_allowed(&self) -> bool {
+        !self.victims.is_empty()
+    }
+
+    /// Kills if it is time for that. Says whether the load goes on.
+    pub fn strike(&mut self, cluster: &mut Cluster) -> Result<bool, Stop> {
+        if let Some(node) = cluster.nodes().find(|node| !cluster.is_up(*node)) {
+            let words = || format!("{node} has not got through its boot within {} s.", PATIENCE.as_secs());
+            return if self.last.elapsed() < PATIENCE { Ok(true) } else { Err(Stop::Code(words())) };
+        }
+        self.last = Instant::now();
+        let share = (self.done + 1) as f64 / (self.load.kills + 1) as f64;
+        if self.begun.elapsed() < Duration::from_secs(self.load.seconds).mul_f64(share) {
+            return Ok(true);
+        }
+        if self.done == self.load.kills {
+            return Ok(false);
+        }
+        self.done += 1;
+        let count = if self.done.is_multiple_of(ALL_EVERY) { self.victims.len() } else { 1 };
+        for node in self.victims.sample(&mut self.random, count) {
+            cluster.kill(*node, Some(Duration::from_millis(self.random.random_range(DOWN_MS))));
+        }
+        Ok(true)
+    }
+
+    /// Those so far, in words.
+    pub fn told(&self) -> String {
+        match self.done / ALL_EVERY {
+            all if all == 0 || self.victims.len() == 1 => plural(self.done, "kill"),
+            all => format!("{} ({all} of them of {} nodes at once)", plural(self.done, "kill"), self.victims.len()),
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! The load of an exercise that is no store: items of its menus, chosen by chance, and judged by the promises that `play` judges.
+//!
+//! Nobody sees real nodes in one order. Each reports its facts with a time that is later than that of all that has led to them, and sorted by
+//! it they are a run that the simulator could have made, if it may delay any message and let any timer run out early.
+//! So a load is judged only where the contract allows both: then no promise rests on time.
+
+use std::time::Duration;
+
+use harness::panics;
+use harness::processes::Allow;
+use harness::real::{Client, Sight, Sighting};
+use rand::RngExt;
+use rand::seq::IndexedRandom;
+use render::explain::plural;
+use report::run::{Load, Options};
+use report::text::sentence;
+use report::{Style, Text};
+use sim::NodeId;
+use tokio::time::Instant;
+
+use super::figures::{self, Time};
+use super::kills::Kills;
+use super::{Progress, Verdict};
+use crate::cluster::Cluster;
+use crate::session::Session;
+use crate::{Stop, screen};
+
+/// So many items are chosen in a load, however long it is: menus and judges are made for what a person does in a play.
+const ITEMS: u32 = 100;
+
+/// How long nodes are listened to after the last request and the last kill.
+const REST: Duration = Duration::from_secs(1);
+
+/// Runs the load and shows what came of it; whether it has passed.
+pub async fn of_menus(cluster: &mut Cluster, client: Box<dyn Client>, load: Load, options: &Options) -> Result<bool, Stop> {
+    let (mut session, mut kills) = (Session { client }, Kills::new(cluster, load));
+    let (nodes, limits) = (cluster.nodes().count(), session.client.limits());
+    screen::paragraph(&format!("{nodes} nodes are asked for things from their menus for {} s.", load.seconds));
+    if !kills.are_allowed() {
+        screen::paragraph(&format!("None is killed. {limits}"));
+    }
+    let mut seen = ask(cluster, &mut session, &mut kills, load).await?;
+    seen.sort_by_key(|sighting| sighting.at_us);
+    let times = |wanted: fn(&Sight) -> bool| seen.iter().filter(move |one| wanted(&one.sight)).map(|one| one.at_us);
+    let (asked, told) = (times(|sight| matches!(sight, Sight::Asked(_))), times(|sight| matches!(sight, Sight::Told(_))));
+    let done = format!(
+        "{}, {} told, {}",
+        plural(asked.clone().count() as u64, "request"),
+        plural(told.clone().count() as u64, "thing"),
+        kills.told()
+    );
+    let time = Time { from_us: 0, until_us: cluster.now_us() };
+    figures::show(&figures::throughput(vec![time.rate("asked", asked), time.rate("told", told)]), &options.folder)?;
+    let is_timeless = |node| {
+        let place = cluster.place(node);
+        place.is_liar || [Allow::Delay, Allow::EarlyTimer].iter().all(|one| place.allows.contains(one))
+    };
+    let verdict = match cluster.nodes().all(is_timeless) {
+        true => judge(&*session.client, &seen, &done),
+        false => Verdict::Undecided(format!(
+            "nothing is judged here ({done}). This contract rests on time, and only the simulator knows what happened at the same time."
+        )),
+    };
+    Ok(verdict.show())
+}
+
+/// All that is seen while the load lasts.
+async fn ask(cluster: &mut Cluster, session: &mut Session, kills: &mut Kills, load: Load) -> Result<Vec<Sighting>, Stop> {
+    let (mut seen, mut random, mut progress) = (Vec::new(), crate::random(), Progress::new());
+    let (mut chosen, begun, mut last) = (0, Instant::now(), Instant::now());
+    while last.elapsed() < REST {
+        if kills.strike(cluster)? {
+            last = Instant::now();
+        }
+        let has_menu = |node: &NodeId| cluster.is_up(*node) && !session.client.menu(*node).is_empty();
+        if chosen < ITEMS
+            && begun.elapsed() > Duration::from_secs(load.seconds) * chosen / ITEMS
+            && let Some(node) = cluster.nodes().filter(has_menu).collect::<Vec<_>>().choose(&mut random)
+        {
+            let item = random.random_range(0..session.client.menu(*node).len());
+            session.client.choose(*node, item, cluster.now_us() / 1_000);
+            chosen += 1;
+        }
+        session.ask(cluster, false);
+        let sightings = super::tick(cluster).await?;
+        sightings.iter().for_each(|sighting| session.see(sighting));
+        seen.extend(sightings);
+        progress.tell(|| kills.told());
+    }
+    // A fact may have come before what has led to it. Of nodes that are dead, all has come.
+    cluster.nodes().for_each(|node| cluster.kill(node, None));
+    while !cluster.nodes().all(|node| cluster.stays_down(node)) {
+        seen.extend(super::tick(cluster).await?);
+    }
+    Ok(seen)
+}
+
+fn judge(client: &dyn Client, seen: &[Sighting], done: &str) -> Verdict {
+    let (Some(verdicts), _) = panics::watch(|| client.judge(seen)) else {
+        return Verdict::Undecided(format!("this run is too much for the judges ({done}). Try fewer --kills."));
+    };
+    let mut story = Text::default();
+    for (name, verdict) in &verdicts {
+        let Err(breach) = verdict else { continue };
+        story.line().push(Style::Bad, sentence(name));
+        story.line().push(Style::Plain, format!("  {}", breach.happened));
+        story.line().push(Style::Dim, "  expected  ").push(Style::Plain, &breach.expected);
+        story.line().push(Style::Dim, "  actual    ").push(Style::Plain, &breach.actual);
+    }
+    let broken = verdicts.iter().filter(|(_, verdict)| verdict.is_err()).count();
+    if broken > 0 {
+        return Verdict::Broken(format!("{broken} of {} ({done}).", plural(verdicts.len() as u64, "promise")), story);
+    }
+    if verdicts.is_empty() || !seen.iter().any(|sighting| matches!(sighting.sight, Sight::Told(_))) {
+        return Verdict::Undecided(format!("there was nothing to judge ({done})."));
+    }
+    let names: String = verdicts.iter().map(|(name, _)| format!("\n  {}", sentence(name))).collect();
+    screen::paragraph(&format!("Judged:{names}"));
+    Verdict::Kept(format!("nothing that was seen breaks one of these promises ({done})."))
+}

@@ -1,0 +1,89 @@
+//! `--load`: clients ask all the time while nodes are killed, and what was seen is judged.
+//!
+//! - `kills`: who is killed when.
+//! - `stores`: clients that speak the protocol of Redis and record a history at their end; `workloads`: what they ask for, and the checkers.
+//! - `menus`: the load of all other exercises.
+//! - `figures`: throughput and latency as pictures.
+
+mod figures;
+mod kills;
+mod menus;
+mod stores;
+mod workloads;
+
+use std::time::Duration;
+
+use harness::real::Sighting;
+use report::{Style, Text};
+use tokio::time::Instant;
+
+pub use self::menus::of_menus;
+pub use self::stores::of_store;
+use crate::cluster::{Cluster, Event};
+use crate::{Stop, screen};
+
+/// How often it is looked whether something is due.
+const TICK: Duration = Duration::from_millis(10);
+
+/// How long nodes get for what takes them a second: to boot, to answer for the first time, to answer after the last kill.
+const PATIENCE: Duration = Duration::from_secs(60);
+
+/// What a load has shown.
+enum Verdict {
+    /// What holds, and of what.
+    Kept(String),
+    /// What does not, and how that is seen.
+    Broken(String, Text),
+    /// Why nothing can be said. That is no pass.
+    Undecided(String),
+}
+
+impl Verdict {
+    /// Shows it; whether it is a pass.
+    fn show(&self) -> bool {
+        match self {
+            Verdict::Kept(words) => screen::verdict(Style::Good, "passed:", words),
+            Verdict::Undecided(words) => screen::verdict(Style::Fault, "undecided:", words),
+            Verdict::Broken(words, story) => {
+                screen::paragraph(" ");
+                screen::show(story);
+                screen::verdict(Style::Bad, "broken:", words);
+            }
+        }
+        matches!(self, Verdict::Kept(_))
+    }
+}
+
+/// Lets the cluster run for a tick, and gives what was seen. A node that fails by itself ends the load.
+async fn tick(cluster: &mut Cluster) -> Result<Vec<Sighting>, Stop> {
+    let (until, mut seen) = (Instant::now() + TICK, Vec::new());
+    while let Some(event) = cluster.next(until).await {
+        match event {
+            Event::Saw(sighting) => seen.push(sighting),
+            Event::Failed(stop) => return Err(stop),
+        }
+    }
+    Ok(seen)
+}
+
+/// Says every few seconds how far a load is.
+struct Progress {
+    begun: Instant,
+    lines: u64,
+}
+
+impl Progress {
+    const EVERY_S: u64 = 5;
+
+    fn new() -> Self {
+        Progress { begun: Instant::now(), lines: 0 }
+    }
+
+    fn tell(&mut self, words: impl FnOnce() -> String) {
+        let seconds = self.begun.elapsed().as_secs();
+        if seconds / Self::EVERY_S > self.lines {
+            self.lines = seconds / Self::EVERY_S;
+            screen::show(Text::default().push(Style::Dim, format!("{seconds:>8} s  {}", words())));
+        }
+    }
+}

@@ -1,0 +1,215 @@
+//! The load of a store: clients that speak the protocol of Redis like any others, and record a history at their own end.
+//!
+//! An operation begins before its first byte is sent and ends after its reply was read. Without a reply its outcome is unknown: it may take
+//! effect at any later time, or never. All clients are tasks of one thread, so the order of the history is the order of real time.
+
+use std::cell::RefCell;
+use std::io;
+use std::rc::Rc;
+
+use check::{Client, History};
+use harness::real::Values;
+use rand::seq::IndexedRandom;
+use render::explain::{plural, thousands};
+use report::Text;
+use report::run::{Load, Options};
+use sim::Random;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::task::{JoinHandle, spawn_local};
+use tokio::time::Instant;
+
+use super::figures::{self, Time};
+use super::kills::Kills;
+use super::workloads::{Commands, Lists, Strings, Workload};
+use super::{PATIENCE, Progress, TICK, Verdict};
+use crate::cluster::Cluster;
+use crate::redis::resp::{self, Frame};
+use crate::{Stop, links, redis, screen};
+
+/// What all clients have in common.
+struct Shared<W: Workload> {
+    workload: W,
+    history: History<W::Input, W::Output>,
+    begun: Instant,
+    random: Random,
+    /// Of the nodes that are up.
+    ports: Vec<u16>,
+    /// Once the kills are over, the reads that nobody has taken yet.
+    last_reads: Option<Vec<W::Input>>,
+    answered: u64,
+    has_written: bool,
+    /// What was said of the first answer that fits no request.
+    wrong: Option<String>,
+}
+
+struct Run<'a, W: Workload> {
+    cluster: &'a mut Cluster,
+    shared: Rc<RefCell<Shared<W>>>,
+    progress: Progress,
+}
+
+/// Runs the load and shows what came of it; whether it has passed.
+pub async fn of_store(cluster: &mut Cluster, values: Values, load: Load, options: &Options) -> Result<bool, Stop> {
+    match values {
+        Values::Strings => Run::<Strings>::new(cluster).run(load, options).await,
+        Values::Lists => Run::<Lists>::new(cluster).run(load, options).await,
+    }
+}
+
+impl<'a, W: Workload> Run<'a, W> {
+    fn new(cluster: &'a mut Cluster) -> Self {
+        let shared = Shared {
+            workload: W::default(),
+            history: History::new(),
+            begun: Instant::now(),
+            random: crate::random(),
+            ports: Vec::new(),
+            last_reads: None,
+            answered: 0,
+            has_written: false,
+            wrong: None,
+        };
+        Run { cluster, shared: Rc::new(RefCell::new(shared)), progress: Progress::new() }
+    }
+
+    async fn run(mut self, load: Load, options: &Options) -> Result<bool, Stop> {
+        let start = |number| spawn_local(client(Client(number), Rc::clone(&self.shared)));
+        let clients: Vec<JoinHandle<()>> = (1..=load.clients).map(start).collect();
+        let is_at_work = |shared: &Shared<W>| shared.has_written || shared.wrong.is_some();
+        if !self.wait("waiting for the first write to be answered", is_at_work).await? {
+            let words = format!("no write was answered within {} s, though nothing was killed.", PATIENCE.as_secs());
+            return Ok(Verdict::Undecided(words).show());
+        }
+        let nodes = self.cluster.nodes().count();
+        screen::paragraph(&format!("{} ask {nodes} nodes for {} s.\n ", plural(load.clients, "client"), load.seconds));
+        screen::show(&self.cluster.status());
+        let (mut kills, from_us) = (Kills::new(self.cluster, load), self.shared.borrow().now_us());
+        while kills.strike(self.cluster)? && self.shared.borrow().wrong.is_none() {
+            self.tick(|| kills.told()).await?;
+        }
+        let time = Time { from_us, until_us: self.shared.borrow().now_us() };
+        let last_reads = self.shared.borrow().workload.last_reads();
+        self.shared.borrow_mut().last_reads = Some(last_reads);
+        let is_read = self.wait("reading all keys", |_| clients.iter().all(JoinHandle::is_finished)).await?;
+        clients.iter().for_each(JoinHandle::abort);
+        let shared = self.shared.borrow();
+        shared.show_figures(time, options)?;
+        Ok(shared.verdict(is_read, &kills).show())
+    }
+
+    async fn tick(&mut self, words: impl FnOnce() -> String) -> Result<(), Stop> {
+        self.shared.borrow_mut().ports = self.cluster.redis_ports();
+        super::tick(self.cluster).await?;
+        self.progress.tell(|| format!("{} answered, {}", thousands(self.shared.borrow().answered), words()));
+        Ok(())
+    }
+
+    /// Whether it has come to that, before patience was at an end.
+    async fn wait(&mut self, words: &str, has_come: impl Fn(&Shared<W>) -> bool) -> Result<bool, Stop> {
+        let begun = Instant::now();
+        while !has_come(&self.shared.borrow()) && begun.elapsed() < PATIENCE {
+            self.tick(|| words.to_owned()).await?;
+        }
+        Ok(has_come(&self.shared.borrow()))
+    }
+}
+
+impl<W: Workload> Shared<W> {
+    fn now_us(&self) -> u64 {
+        self.begun.elapsed().as_micros() as u64
+    }
+
+    fn show_figures(&self, time: Time, options: &Options) -> Result<(), Stop> {
+        let operations = self.history.operations().iter();
+        let times = operations.filter_map(|operation| Some((operation.returned()?.at_us, operation.invoked.at_us)));
+        let answered: Vec<(u64, u64)> = times.map(|(end_us, begin_us)| (end_us, end_us - begin_us)).collect();
+        let rate = time.rate("operations answered", answered.iter().map(|(at_us, _)| *at_us));
+        figures::show(&figures::throughput(vec![rate]), &options.folder)?;
+        figures::show(&figures::latency(time, &answered), &options.folder)?;
+        screen::paragraph(&figures::summary(time, &answered));
+        Ok(())
+    }
+
+    fn verdict(&self, is_read: bool, kills: &Kills) -> Verdict {
+        let wrong = self.wrong.as_ref().map(|words| Verdict::Broken(format!("the store is wrong:{words}"), Text::default()));
+        if let Some(flaw) = wrong.or_else(|| W::flaw(&self.history)) {
+            return flaw;
+        }
+        if !is_read {
+            let seconds = PATIENCE.as_secs();
+            return Verdict::Undecided(format!(
+                "no answer was wrong, but {seconds} s after the last kill some keys still could not be read, so nobody knows what is left."
+            ));
+        }
+        let (promise, answered) = (W::PROMISE, thousands(self.answered));
+        let unknown = thousands(self.history.len() as u64 - self.answered);
+        Verdict::Kept(format!(
+            "the history is {promise}: {answered} operations answered, {unknown} of unknown outcome, {}.",
+            kills.told()
+        ))
+    }
+}
+
+/// A client: one operation after another, at any node until that hangs up. In the end it makes some of the last reads.
+async fn client<W: Workload>(me: Client, shared: Rc<RefCell<Shared<W>>>) {
+    let mut connection: Option<TcpStream> = None;
+    loop {
+        let Some(stream) = &mut connection else {
+            let port = {
+                let Shared { ports, random, .. } = &mut *shared.borrow_mut();
+                ports.choose(random).copied()
+            };
+            if let Some(port) = port {
+                connection = links::connect(port).await.ok();
+            }
+            tokio::time::sleep(TICK).await;
+            continue;
+        };
+        let (input, is_last, id) = {
+            let shared = &mut *shared.borrow_mut();
+            let next = shared.last_reads.as_mut().map(Vec::pop);
+            let is_last = next.is_some();
+            let Some(input) = next.unwrap_or_else(|| Some(shared.workload.next(&mut shared.random))) else { return };
+            (input.clone(), is_last, shared.history.invoke(shared.now_us(), me, input))
+        };
+        let reply = exchange(stream, &W::commands(&input)).await;
+        let shared = &mut *shared.borrow_mut();
+        match reply {
+            Ok(Frame::Error(words)) if words.starts_with(redis::WRONG) => {
+                shared.wrong.get_or_insert(words[redis::WRONG.len()..].to_owned());
+            }
+            Ok(Frame::Error(_)) | Err(_) => {
+                connection = None;
+                shared.last_reads.iter_mut().filter(|_| is_last).for_each(|reads| reads.push(input.clone()));
+            }
+            Ok(reply) => {
+                shared.history.complete(shared.now_us(), id, W::output(&input, reply));
+                shared.answered += 1;
+                shared.has_written |= W::is_write(&input);
+            }
+        }
+    }
+}
+
+/// Sends all commands at once, and gives the reply to the last.
+async fn exchange(stream: &mut TcpStream, commands: &Commands) -> io::Result<Frame> {
+    let mut bytes = Vec::new();
+    for command in commands {
+        resp::put(&Frame::Array(command.iter().map(|word| resp::bulk(word)).collect()), &mut bytes);
+    }
+    stream.write_all(&bytes).await?;
+    bytes.clear();
+    let mut missing = commands.len();
+    loop {
+        match resp::reply(&bytes) {
+            Some((reply, _)) if missing == 1 => return Ok(reply),
+            Some((_, length)) => {
+                bytes.drain(..length);
+                missing -= 1;
+            }
+            None if stream.read_buf(&mut bytes).await? == 0 => return Err(io::ErrorKind::UnexpectedEof.into()),
+            None => {}
+        }
+    }
+}

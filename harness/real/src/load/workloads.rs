@@ -1,0 +1,195 @@
+//! What the clients of a store ask for, and the checker that judges what they got. No value is written twice, so a read says which writes it saw.
+
+use check::History;
+use check::linearizability::{self, Limits};
+use check::objects::{Map, MapInput, MapOutput};
+use check::transactions::{self, Step};
+use rand::RngExt;
+use render::intervals::{Size, intervals};
+use report::Text;
+use sim::Random;
+
+use super::Verdict;
+use crate::redis::resp::Frame;
+
+/// The commands of Redis that make one operation.
+pub type Commands = Vec<Vec<String>>;
+
+pub trait Workload: Default + 'static {
+    type Input: Clone;
+    type Output;
+
+    /// What it is called if a history is right.
+    const PROMISE: &str;
+
+    /// The next operation of any client.
+    fn next(&mut self, random: &mut Random) -> Self::Input;
+
+    /// Reads of all that was ever written: a write that is lost shows only to somebody who looks.
+    fn last_reads(&self) -> Vec<Self::Input>;
+
+    fn commands(input: &Self::Input) -> Commands;
+
+    /// What the reply to the last of the commands says. It is no error.
+    fn output(input: &Self::Input, reply: Frame) -> Self::Output;
+
+    fn is_write(input: &Self::Input) -> bool;
+
+    /// Why the history is wrong or can't be judged; nothing if it is right.
+    fn flaw(history: &History<Self::Input, Self::Output>) -> Option<Verdict>;
+}
+
+fn words(words: &[&str]) -> Vec<String> {
+    words.iter().map(ToString::to_string).collect()
+}
+
+fn value(reply: &Frame) -> String {
+    if let Frame::BulkString(bytes) = reply { String::from_utf8_lossy(bytes).into_owned() } else { String::new() }
+}
+
+/// Gets, puts and appends on a few keys. The puts keep the strings short.
+#[derive(Default)]
+pub struct Strings {
+    written: u64,
+}
+
+const KEYS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
+
+impl Workload for Strings {
+    type Input = MapInput;
+    type Output = MapOutput;
+
+    const PROMISE: &str = "linearizable";
+
+    fn next(&mut self, random: &mut Random) -> MapInput {
+        self.written += 1;
+        let (key, value) = (KEYS[random.random_range(0..KEYS.len())].to_owned(), format!("({})", self.written));
+        match random.random_range(0..5) {
+            0 | 1 => MapInput::Get { key },
+            2 | 3 => MapInput::Append { key, value },
+            _ => MapInput::Put { key, value },
+        }
+    }
+
+    fn last_reads(&self) -> Vec<MapInput> {
+        KEYS.map(|key| MapInput::Get { key: key.to_owned() }).into()
+    }
+
+    fn commands(input: &MapInput) -> Commands {
+        vec![match input {
+            MapInput::Get { key } => words(&["GET", key]),
+            MapInput::Put { key, value } => words(&["SET", key, value]),
+            MapInput::Append { key, value } => words(&["APPEND", key, value]),
+        }]
+    }
+
+    fn output(input: &MapInput, reply: Frame) -> MapOutput {
+        if Self::is_write(input) { MapOutput::Done } else { MapOutput::Value(value(&reply)) }
+    }
+
+    fn is_write(input: &MapInput) -> bool {
+        !matches!(input, MapInput::Get { .. })
+    }
+
+    fn flaw(history: &History<MapInput, MapOutput>) -> Option<Verdict> {
+        // The usual limits are for the few dozen operations of a simulated run.
+        let limits = Limits { steps: 20_000_000 + 200 * history.len() as u64, memory_bytes: 1 << 30 };
+        match linearizability::check(&Map, history, limits) {
+            linearizability::Verdict::Linearizable(_) => None,
+            linearizability::Verdict::Undecided { .. } => Some(Verdict::Undecided(
+                "too many operations overlap for the checker to find an order, or that there is none. Try fewer --clients.".to_owned(),
+            )),
+            linearizability::Verdict::NotLinearizable(why) => {
+                let words = format!("the history is not linearizable: {}", why.in_words());
+                Some(Verdict::Broken(words, intervals(&why, Size::default())))
+            }
+        }
+    }
+}
+
+/// Transactions that read lists and append to them (Kingsbury and Alvaro 2020, *Elle*). Lists only grow, so the keys in use move on.
+#[derive(Default)]
+pub struct Lists {
+    appended: u32,
+}
+
+/// So many keys are in use at a time, and after so many appends the oldest gives way to a new one.
+const IN_USE: u32 = 8;
+const APPENDS_A_KEY: u32 = 24;
+
+impl Workload for Lists {
+    type Input = Vec<Step<String, u32>>;
+    type Output = Vec<Vec<u32>>;
+
+    const PROMISE: &str = "strictly serializable";
+
+    fn next(&mut self, random: &mut Random) -> Self::Input {
+        let steps = 0..random.random_range(1..=4);
+        let step = |_| {
+            let key = format!("k{}", self.appended / APPENDS_A_KEY + random.random_range(0..IN_USE));
+            if random.random_bool(0.5) {
+                return Step::Read(key);
+            }
+            self.appended += 1;
+            Step::Append(key, self.appended)
+        };
+        steps.map(step).collect()
+    }
+
+    fn last_reads(&self) -> Vec<Self::Input> {
+        let reads: Vec<_> = (0..self.appended / APPENDS_A_KEY + IN_USE).map(|key| Step::Read(format!("k{key}"))).collect();
+        reads.chunks(12).map(<[_]>::to_vec).collect()
+    }
+
+    fn commands(steps: &Self::Input) -> Commands {
+        let command = |step: &Step<String, u32>| match step {
+            Step::Read(key) => words(&["GET", key]),
+            Step::Append(key, number) => words(&["APPEND", key, &number.to_string()]),
+        };
+        [words(&["MULTI"])].into_iter().chain(steps.iter().map(command)).chain([words(&["EXEC"])]).collect()
+    }
+
+    fn output(steps: &Self::Input, reply: Frame) -> Self::Output {
+        let Frame::Array(replies) = reply else { unreachable!("the reply to EXEC is an array or an error") };
+        let list = |reply| value(reply).split_whitespace().map(|n| n.parse().expect("a list has numbers")).collect();
+        steps.iter().zip(&replies).filter(|(step, _)| matches!(step, Step::Read(_))).map(|(_, reply)| list(reply)).collect()
+    }
+
+    fn is_write(steps: &Self::Input) -> bool {
+        steps.iter().any(|step| matches!(step, Step::Append(..)))
+    }
+
+    fn flaw(history: &History<Self::Input, Self::Output>) -> Option<Verdict> {
+        let anomalies = transactions::find(history, true).expect("no number is appended twice");
+        let worst = anomalies.first()?;
+        let words = format!("the history is not {}: {}", Self::PROMISE, worst.kind);
+        Some(Verdict::Broken(words, Text::plain(&worst.drawn(history))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use check::Client;
+
+    use super::*;
+    use crate::redis::resp::bulk;
+
+    /// An append, and behind it a read that finds this.
+    fn lists(is_answered: bool, found: &str) -> Option<Verdict> {
+        let (mut history, key) = (History::new(), || "k0".to_owned());
+        let append = history.invoke(0, Client(1), vec![Step::Append(key(), 1)]);
+        if is_answered {
+            history.complete(1, append, Vec::new());
+        }
+        let steps = vec![Step::Append("k1".to_owned(), 2), Step::Read(key())];
+        let read = history.invoke(2, Client(2), steps.clone());
+        history.complete(3, read, Lists::output(&steps, Frame::Array(vec![Frame::Integer(1), bulk(found)])));
+        Lists::flaw(&history)
+    }
+
+    #[test]
+    fn an_append_without_an_answer_may_have_happened_or_not_and_one_with_an_answer_has_once() {
+        assert!(lists(false, "").is_none() && lists(false, "1").is_none() && lists(true, "1").is_none());
+        assert!(lists(true, "").is_some() && lists(true, "1 1").is_some());
+    }
+}

@@ -1,0 +1,92 @@
+//! The learner's code in this process, with nothing but bytes going in and out; and the two ways in which it can fail without a word.
+
+use std::io::Write as _;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use harness::panics::Panic;
+use harness::real::Bytes;
+use harness::serve::Service;
+use sim::host::RawHost;
+use sim::remote::{Line, Spawner};
+use sim::{Protocol, Remote};
+
+use crate::control::{self, Report};
+
+/// After so many seconds in one turn the learner is told of it. Nothing is ended: the machine may just be busy.
+const STUCK_S: u64 = 5;
+
+/// Any protocol, without its types.
+pub struct Erased;
+
+impl Protocol for Erased {
+    type Config = Bytes;
+    type Input = Bytes;
+    type Output = Bytes;
+    type View = Bytes;
+    type Wire = Bytes;
+}
+
+struct Here(Box<dyn Service>);
+
+impl Line for Here {
+    fn call(&mut self, order: &[u8]) -> Vec<u8> {
+        self.0.serve(order)
+    }
+}
+
+/// What a judge has of a jailed node, for one that is right here.
+pub fn host(make: fn() -> Box<dyn Service>, config: &Bytes, nodes: usize) -> Remote<Erased> {
+    static MAKE: OnceLock<fn() -> Box<dyn Service>> = OnceLock::new();
+    MAKE.get_or_init(|| make);
+    let spawner = Spawner {
+        spawn: || Box::new(Here(MAKE.get().expect("it was just set")())),
+        refuse: |what| panic!("the node has made {what}"),
+    };
+    let mut host = Remote::new(&vec![config.clone(); nodes], spawner);
+    host.expect_words(false);
+    host
+}
+
+/// Tells the cluster something. When this returns, a kill can't take it back.
+pub fn report(report: &Report) {
+    let mut out = std::io::stdout().lock();
+    // If nobody listens, this process is about to end.
+    out.write_all(control::line(report).as_bytes()).and_then(|()| out.flush()).ok();
+}
+
+/// From now on a panic is reported, and is the end of the process.
+pub fn report_panics() {
+    std::panic::set_hook(Box::new(|info| {
+        report(&Report::Panicked(Panic::of(info)));
+        std::process::exit(101);
+    }));
+}
+
+/// Odd during a turn.
+static TURNS: AtomicU64 = AtomicU64::new(0);
+
+/// Does something that should not take long.
+pub fn watched<T>(turn: impl FnOnce() -> T) -> T {
+    TURNS.fetch_add(1, Ordering::Relaxed);
+    let result = turn();
+    TURNS.fetch_add(1, Ordering::Relaxed);
+    result
+}
+
+/// From now on what is [`watched`] and does not end is reported.
+pub fn report_hangs() {
+    std::thread::spawn(|| {
+        let (mut before, mut seconds) = (0, 0);
+        loop {
+            std::thread::sleep(Duration::from_secs(1));
+            let turn = TURNS.load(Ordering::Relaxed);
+            seconds = if turn == before && turn % 2 == 1 { seconds + 1 } else { 0 };
+            before = turn;
+            if seconds == STUCK_S {
+                report(&Report::Stuck(STUCK_S));
+            }
+        }
+    });
+}

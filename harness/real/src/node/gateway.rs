@@ -1,0 +1,221 @@
+//! The clients that a node of a store plays, on behalf of those who speak the protocol of Redis to it.
+//!
+//! The contracts have numbered clients, each of which repeats one request until it is answered and only then makes the next, under a
+//! greater number. Every node has some of these clients to itself, and keeps to that even across its own death: a request is on the disk before
+//! anybody hears of it, and the next life goes on with it. So no name is used twice, and no transaction is left half done.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+use check::objects::MapInput;
+use harness::real::{Bytes, Reply, Store};
+use serde::{Deserialize, Serialize};
+use sim::disk::{Image, Write};
+use sim::{NodeId, codec};
+use tokio::sync::oneshot;
+use tokio::time::Instant;
+
+/// How long a client waits for an answer before it asks somebody else, as in the contracts. Each time it waits that much longer, or a store
+/// that is slow would be asked more and more.
+const RETRY: Duration = Duration::from_millis(100);
+const LONGEST_RETRY: Duration = Duration::from_millis(500);
+
+/// How long it waits before it turns to somebody else a second time: two nodes may name each other for a while.
+const TURN: Duration = Duration::from_millis(10);
+
+/// What somebody wants of the store, and where the values go that its gets find.
+pub struct Call {
+    pub operations: Vec<MapInput>,
+    pub found: oneshot::Sender<Vec<String>>,
+}
+
+/// The last request of a client, as it lies on the disk.
+#[derive(Default, Serialize, Deserialize)]
+struct Last {
+    number: u32,
+    shard: u8,
+    request: Bytes,
+}
+
+struct Client {
+    id: u16,
+    last: Last,
+    /// Nothing once that is answered.
+    open: Option<Open>,
+}
+
+struct Open {
+    /// Whom it has asked last, or is about to ask.
+    node: NodeId,
+    is_asked: bool,
+    due: Instant,
+    timeouts: u32,
+    was_sent_on: bool,
+    /// Nothing if it comes from an earlier life.
+    found: Option<oneshot::Sender<Vec<String>>>,
+}
+
+pub struct Gateway {
+    store: Store,
+    me: NodeId,
+    nodes: usize,
+    clients: Vec<Client>,
+    /// Calls for which no client is free.
+    waiting: VecDeque<Call>,
+    /// By shard, who has answered last.
+    leaders: BTreeMap<u8, NodeId>,
+}
+
+impl Open {
+    fn new(node: NodeId, due: Instant, found: Option<oneshot::Sender<Vec<String>>>) -> Self {
+        Open { node, is_asked: false, due, timeouts: 0, was_sent_on: false, found }
+    }
+}
+
+fn name(client: u16) -> String {
+    format!("the last request of client {client}")
+}
+
+impl Gateway {
+    /// Whether the last requests on this disk were answered, nobody knows: they are made again.
+    pub fn boot(store: Store, me: NodeId, nodes: usize, disk: &Image, now: Instant) -> Self {
+        let client = |id| {
+            let last: Option<Last> = disk.value(&name(id)).and_then(codec::load);
+            Client { id, open: last.is_some().then(|| Open::new(me, now, None)), last: last.unwrap_or_default() }
+        };
+        let clients = (1..=store.most_clients).skip(me.index()).step_by(nodes).map(client).collect();
+        Gateway { store, me, nodes, clients, waiting: VecDeque::new(), leaders: BTreeMap::new() }
+    }
+
+    /// The node that plays the client whom this answer is for. Any replica may answer, also one that was not asked.
+    pub fn home(&self, answer: &Bytes) -> NodeId {
+        NodeId::new(usize::from((self.store.answer)(answer).0).saturating_sub(1) % self.nodes)
+    }
+
+    pub fn call(&mut self, call: Call) {
+        self.waiting.retain(|call| !call.found.is_closed());
+        self.waiting.push_back(call);
+    }
+
+    /// Gives calls to the clients that are free. What it returns has to be synced before anything that [`due`](Gateway::due) returns leaves the node.
+    pub fn begin(&mut self, now: Instant) -> Vec<Write> {
+        let mut writes = Vec::new();
+        for client in self.clients.iter_mut().filter(|client| client.open.is_none()) {
+            let Some(Call { operations, found }) = self.waiting.pop_front() else { break };
+            let number = client.last.number + 1;
+            let shard = operations.iter().map(|operation| (self.store.shard)(operation.key())).min().unwrap_or(0);
+            client.last = Last { number, shard, request: (self.store.request)(client.id, number, &operations) };
+            client.open = Some(Open::new(self.leaders.get(&shard).copied().unwrap_or(self.me), now, Some(found)));
+            writes.push(Write::Put { name: name(client.id), bytes: codec::save(&client.last) });
+        }
+        writes
+    }
+
+    /// The requests that are to be made now, and of whom.
+    pub fn due(&mut self, now: Instant) -> Vec<(NodeId, Bytes)> {
+        let mut requests = Vec::new();
+        for client in &mut self.clients {
+            let Some(open) = client.open.as_mut().filter(|open| open.due <= now) else { continue };
+            if open.is_asked {
+                open.node = NodeId::new((open.node.index() + 1) % self.nodes);
+                open.timeouts += 1;
+            }
+            (open.is_asked, open.due) = (true, now + (RETRY * (open.timeouts + 1)).min(LONGEST_RETRY));
+            requests.push((open.node, client.last.request.clone()));
+        }
+        requests
+    }
+
+    /// When there is something to do next.
+    pub fn next(&self, now: Instant) -> Option<Instant> {
+        let due = |client: &Client| match &client.open {
+            Some(open) => Some(open.due),
+            None => (!self.waiting.is_empty()).then_some(now),
+        };
+        self.clients.iter().filter_map(due).min()
+    }
+
+    pub fn answer(&mut self, answer: &Bytes, now: Instant) {
+        let (id, number, reply) = (self.store.answer)(answer);
+        let is_asking = |client: &&mut Client| (client.id, client.last.number) == (id, number);
+        let Some(client) = self.clients.iter_mut().find(is_asking) else { return };
+        let Some(open) = &mut client.open else { return };
+        match reply {
+            Reply::Done(values) => {
+                self.leaders.insert(client.last.shard, open.node);
+                if let Some(found) = open.found.take() {
+                    found.send(values).ok();
+                }
+                client.open = None;
+            }
+            Reply::Elsewhere(other) => {
+                let next = NodeId::new((open.node.index() + 1) % self.nodes);
+                open.node = other.filter(|other| other.index() < self.nodes).unwrap_or(next);
+                open.due = if open.was_sent_on { now + TURN } else { now };
+                (open.is_asked, open.was_sent_on) = (false, true);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ch07::replicated_kv::{Answer, Outcome, Request, RequestId};
+
+    use super::*;
+
+    /// The second of three nodes, with the clients 2 and 5.
+    fn gateway(disk: &Image, now: Instant) -> Gateway {
+        let store = ch07::replicated_kv::remote().real.store.unwrap();
+        Gateway::boot(Store { most_clients: 6, ..store }, NodeId::new(1), 3, disk, now)
+    }
+
+    fn call(gateway: &mut Gateway) -> oneshot::Receiver<Vec<String>> {
+        let (found, receiver) = oneshot::channel();
+        gateway.call(Call { operations: vec![MapInput::Get { key: "x".to_owned() }], found });
+        receiver
+    }
+
+    fn asked(gateway: &mut Gateway, now: Instant) -> Vec<String> {
+        gateway.due(now).iter().map(|(node, request)| format!("{node} {:?}", request.read::<Request>().id)).collect()
+    }
+
+    fn answer(client: u16, number: u32, outcome: Outcome) -> Bytes {
+        Bytes::of(&Answer { id: RequestId { client, number }, outcome })
+    }
+
+    #[test]
+    fn a_request_keeps_its_name_from_node_to_node_until_it_is_answered() {
+        let now = Instant::now();
+        let mut gateway = gateway(&Image::default(), now);
+        let mut found = call(&mut gateway);
+        gateway.begin(now);
+        assert_eq!(asked(&mut gateway, now), ["n2 c2#1"]);
+        gateway.answer(&answer(2, 1, Outcome::NotLeader(Some(NodeId::new(2)))), now);
+        assert_eq!(asked(&mut gateway, now), ["n3 c2#1"]);
+        assert_eq!(asked(&mut gateway, now + RETRY), ["n1 c2#1"]);
+        gateway.answer(&answer(2, 1, Outcome::Value("first".to_owned())), now);
+        assert_eq!(found.try_recv().unwrap(), ["first"]);
+        let mut found = call(&mut gateway);
+        gateway.begin(now);
+        assert_eq!(asked(&mut gateway, now), ["n1 c2#2"], "who has answered is asked first");
+        gateway.answer(&answer(2, 1, Outcome::Value("a late copy".to_owned())), now);
+        assert!(found.try_recv().is_err());
+    }
+
+    #[test]
+    fn the_next_life_goes_on_with_what_was_open_and_uses_no_name_twice() {
+        let (now, mut disk) = (Instant::now(), Image::default());
+        let mut first = gateway(&disk, now);
+        let _found = [call(&mut first), call(&mut first)];
+        first.begin(now).iter().for_each(|write| disk.apply(write));
+        let mut second = gateway(&disk, now);
+        let _found = call(&mut second);
+        assert!(second.begin(now).is_empty(), "no client is free");
+        assert_eq!(asked(&mut second, now), ["n2 c2#1", "n2 c5#1"]);
+        second.answer(&answer(5, 1, Outcome::Done), now);
+        assert_eq!(second.next(now), Some(now));
+        second.begin(now);
+        assert_eq!(asked(&mut second, now), ["n2 c5#2"]);
+    }
+}

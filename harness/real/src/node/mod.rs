@@ -1,0 +1,385 @@
+//! One life of one node: a loop that hands the learner's code what has come, and carries out the effects in their order.
+//!
+//! It is one thread, and while it syncs it does nothing else. A store takes all that has come meanwhile in one turn, and syncs once for all of
+//! it (group commit): from the first sync of a turn on, all that would leave the node is held until the disk is through. Other exercises sync
+//! at once, because what they tell is judged, and has to be where their handlers have put it between two syncs.
+
+mod code;
+mod disk;
+pub mod gateway;
+
+use std::collections::VecDeque;
+use std::io;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use harness::real::{Bytes, Door, Sight, Sighting};
+use rand::RngExt;
+use sim::codec::Blob;
+use sim::host::{Effect, Handle, Host, Moment, RawHost, TimerId};
+use sim::{NodeId, Remote};
+use tokio::sync::mpsc::{Receiver, UnboundedReceiver, channel};
+use tokio::time::Instant;
+
+use self::code::{Erased, report};
+use self::disk::Disk;
+use self::gateway::{Call, Gateway};
+use crate::control::{self, Identity, Order, Report};
+use crate::links::{self, Frame, Kind, Links};
+use crate::{redis, wall_us};
+
+/// So many frames, calls and timers at most are taken in one turn, of each.
+const TURN: usize = 256;
+
+/// How often a store says what it looks like, and one thing that it tells. All of it would be more work than the store has.
+const GLANCE: Duration = Duration::from_millis(100);
+
+/// What has come from outside.
+enum Event {
+    Order(Order),
+    Frame(Frame),
+    Call(Call),
+}
+
+/// Where it comes from.
+struct Inbox {
+    orders: UnboundedReceiver<String>,
+    frames: Receiver<Frame>,
+    calls: Receiver<Call>,
+}
+
+struct Node {
+    me: Identity,
+    host: Remote<Erased>,
+    disk: Disk,
+    links: Links,
+    /// Only a store has one.
+    gateway: Option<Gateway>,
+    timers: Vec<(Instant, TimerId)>,
+    at_once: VecDeque<AtOnce>,
+    /// What waits for the sync at the end of this turn; nothing if none was asked for.
+    held: Option<Vec<Outgoing>>,
+    booted: Instant,
+    /// The time of the last handler: the wall clock's, but later than all that has led to it (a hybrid logical clock).
+    stamp_us: u64,
+    /// What that handler was given.
+    moment: Moment,
+    on_arrival: bool,
+    /// The view that was reported last, unless something was told since.
+    shown: Option<Bytes>,
+    /// When a store has last reported a view, and an answer.
+    looked: Instant,
+    told: Instant,
+}
+
+/// What follows a handler while the clocks stand still, as in the simulator: a message to itself, a timer without delay.
+#[derive(PartialEq, Eq)]
+enum AtOnce {
+    Message(Handle),
+    Timer(TimerId),
+}
+
+/// What leaves a node.
+enum Outgoing {
+    Frame(Frame),
+    Told(Bytes),
+}
+
+/// Runs a node until it is killed, or can't go on.
+pub async fn run(door: Door) -> ExitCode {
+    code::report_panics();
+    code::report_hangs();
+    let Err(words) = live(door).await;
+    report(&Report::Failed(words));
+    ExitCode::from(2)
+}
+
+async fn live(door: Door) -> Result<std::convert::Infallible, String> {
+    let mut orders = crate::input();
+    let Order::Be(me) = next_order(&mut orders).await else { unreachable!("a node is first told who it is") };
+    let file = me.folder.join("disk");
+    let no_disk = |error: io::Error| {
+        let advice = "Is the disk full, or the folder not yours? `--fresh` begins with empty files.";
+        format!("{} can't be used: {error}.\n\n{advice}", file.display())
+    };
+    let no_port = |error| format!("It can't listen at a port: {error}.\n\n`--port` names other ports for a store.");
+    let disk = Disk::open(&me.folder).map_err(no_disk)?;
+    let (port, frames) = links::listen(me.cluster).await.map_err(no_port)?;
+    let (caller, calls) = channel(TURN);
+    let redis_port = match door.store.zip(me.redis_port) {
+        Some((store, port)) => Some(redis::listen(port, store.values, caller).await.map_err(no_port)?),
+        None => None,
+    };
+    report(&Report::Listens { port, redis_port });
+    let mut links = Links::default();
+    let after_us = loop {
+        match next_order(&mut orders).await {
+            Order::Peer(node, port) => links.set(node, port),
+            Order::Boot { after_us } => break after_us,
+            _ => unreachable!("nothing is asked of a node before it boots"),
+        }
+    };
+    let mut node = Node::new(me, &door, disk, links);
+    code::watched(|| node.boot(after_us)).map_err(no_disk)?;
+    report(&Report::Booted);
+    let mut inbox = Inbox { orders, frames, calls };
+    loop {
+        let events = inbox.take(node.next()).await;
+        code::watched(|| node.turn(events)).map_err(no_disk)?;
+        // What was sent is still in queues, and sockets are read only in between.
+        tokio::task::yield_now().await;
+    }
+}
+
+async fn next_order(lines: &mut UnboundedReceiver<String>) -> Order {
+    order(&lines.recv().await.expect("the process ends with its input"))
+}
+
+/// One that can't be read was cut short by the death of the cluster.
+fn order(line: &str) -> Order {
+    control::read(line).1.unwrap_or_else(|| std::process::exit(0))
+}
+
+impl Inbox {
+    /// All that has come; waits for the first, but not beyond that time.
+    async fn take(&mut self, until: Instant) -> Vec<Event> {
+        let mut events = Vec::new();
+        if until > Instant::now() {
+            tokio::select! {
+                Some(line) = self.orders.recv() => events.push(Event::Order(order(&line))),
+                Some(frame) = self.frames.recv() => events.push(Event::Frame(frame)),
+                Some(call) = self.calls.recv() => events.push(Event::Call(call)),
+                () = tokio::time::sleep_until(until) => {}
+            }
+        }
+        events.extend((0..TURN).map_while(|_| self.orders.try_recv().ok()).map(|line| Event::Order(order(&line))));
+        events.extend((0..TURN).map_while(|_| self.frames.try_recv().ok()).map(Event::Frame));
+        events.extend((0..TURN).map_while(|_| self.calls.try_recv().ok()).map(Event::Call));
+        events
+    }
+}
+
+impl Node {
+    fn new(me: Identity, door: &Door, disk: Disk, links: Links) -> Node {
+        let now = Instant::now();
+        Node {
+            host: code::host(door.node.expect("the program has the learner's node"), &me.config, me.nodes),
+            gateway: door.store.map(|store| Gateway::boot(store, me.node, me.nodes, disk.safe(), now)),
+            me,
+            disk,
+            links,
+            timers: Vec::new(),
+            at_once: VecDeque::new(),
+            held: None,
+            booted: now,
+            stamp_us: 0,
+            moment: Moment::default(),
+            on_arrival: false,
+            shown: None,
+            looked: now,
+            told: now,
+        }
+    }
+
+    fn boot(&mut self, after_us: u64) -> io::Result<()> {
+        let (node, image, seed) = (self.me.node, self.disk.safe().clone(), crate::random().random());
+        self.tick(after_us, false);
+        self.handle(|host, moment, effects| host.boot(node, moment, seed, &image, effects))?;
+        self.commit()
+    }
+
+    /// When there is something to do, even if nothing comes.
+    fn next(&self) -> Instant {
+        let now = Instant::now();
+        let timers = self.timers.iter().map(|(due, _)| *due);
+        timers.chain(self.gateway.as_ref().and_then(|gateway| gateway.next(now))).fold(now + GLANCE, Instant::min)
+    }
+
+    /// What has come is handled before timers are: after a long sync, the heartbeat that a timer waits for may be among it.
+    fn turn(&mut self, events: Vec<Event>) -> io::Result<()> {
+        let (node, begun) = (self.me.node, Instant::now());
+        events.into_iter().try_for_each(|event| self.take(event))?;
+        // One at a time, for a handler may stop any other timer.
+        for _ in 0..TURN {
+            let Some(&(_, timer)) = self.timers.iter().filter(|(due, _)| *due <= begun).min_by_key(|(due, _)| *due)
+            else {
+                break;
+            };
+            self.timers.retain(|(_, other)| *other != timer);
+            self.tick(0, false);
+            self.handle(|host, moment, effects| host.timer(node, timer, moment, effects))?;
+        }
+        self.play_clients()?;
+        self.commit()
+    }
+
+    fn take(&mut self, event: Event) -> io::Result<()> {
+        match (event, &mut self.gateway) {
+            (Event::Order(Order::Peer(node, port)), _) => self.links.set(node, port),
+            (Event::Order(Order::Ask { request, after_us }), _) => return self.ask(request, after_us),
+            (Event::Order(Order::Lie { to, message, after_us }), _) => {
+                self.tick(after_us, false);
+                self.send(to, Kind::Message, message);
+            }
+            (Event::Order(Order::Be(_) | Order::Boot { .. }), _) => unreachable!("a process is one life"),
+            (Event::Call(call), Some(gateway)) => gateway.call(call),
+            (Event::Call(_), None) => unreachable!("only a store listens for calls"),
+            // The port was another node's in an earlier life.
+            (Event::Frame(frame), _) if frame.to != self.me.node => {}
+            (Event::Frame(Frame { kind: Kind::Answer, body, .. }), gateway) => {
+                gateway.as_mut().expect("only stores forward").answer(&Bytes(body.0), Instant::now());
+            }
+            (Event::Frame(Frame { kind: Kind::Request, body, sent_us, .. }), _) => {
+                return self.ask(Bytes(body.0), sent_us);
+            }
+            (Event::Frame(Frame { kind: Kind::Message, from, to, sent_us, body, .. }), _) => {
+                self.tick(sent_us, true);
+                return self.handle(|host, moment, effects| {
+                    let message = host.forge(Bytes(body.0));
+                    host.message(to, from, message, moment, effects);
+                });
+            }
+        }
+        Ok(())
+    }
+
+    fn ask(&mut self, request: Bytes, after_us: u64) -> io::Result<()> {
+        let node = self.me.node;
+        self.tick(after_us, false);
+        if self.gateway.is_none() {
+            self.show(Sight::Asked(request.clone()));
+        }
+        self.handle(|host, moment, effects| {
+            let input = host.put_input(request);
+            host.input(node, input, moment, effects);
+        })
+    }
+
+    fn play_clients(&mut self) -> io::Result<()> {
+        let Some(gateway) = &mut self.gateway else { return Ok(()) };
+        let now = Instant::now();
+        let (writes, requests) = (gateway.begin(now), gateway.due(now));
+        for write in writes {
+            self.disk.write(write)?;
+            self.hold();
+        }
+        for (node, request) in requests {
+            if node == self.me.node { self.ask(request, 0)? } else { self.send(node, Kind::Request, request) }
+        }
+        Ok(())
+    }
+
+    /// Reads the clocks for the next handler, which comes of something that happened at that time.
+    fn tick(&mut self, after_us: u64, on_arrival: bool) {
+        self.moment = Moment { clock_us: wall_us(), elapsed_us: self.booted.elapsed().as_micros() as u64 };
+        self.stamp_us = self.moment.clock_us.max(self.stamp_us + 1).max(after_us + 1);
+        self.on_arrival = on_arrival;
+    }
+
+    /// Runs a handler, and then those of all that comes of it at once.
+    fn handle(&mut self, handler: impl FnOnce(&mut Remote<Erased>, Moment, &mut Vec<Effect>)) -> io::Result<()> {
+        if self.me.is_liar {
+            return Ok(());
+        }
+        let (node, mut effects) = (self.me.node, Vec::new());
+        handler(&mut self.host, self.moment, &mut effects);
+        loop {
+            effects.drain(..).try_for_each(|effect| self.carry_out(effect))?;
+            self.look();
+            self.on_arrival = false;
+            match self.at_once.pop_front() {
+                Some(AtOnce::Message(message)) => self.host.message(node, node, message, self.moment, &mut effects),
+                Some(AtOnce::Timer(timer)) => self.host.timer(node, timer, self.moment, &mut effects),
+                None => return Ok(()),
+            }
+        }
+    }
+
+    fn carry_out(&mut self, effect: Effect) -> io::Result<()> {
+        match effect {
+            Effect::Send { to, message } if to == self.me.node => self.at_once.push_back(AtOnce::Message(message)),
+            Effect::Send { to, message } => {
+                let message = self.host.intercept(message);
+                self.send(to, Kind::Message, message);
+            }
+            Effect::SetTimer { timer, after_us: 0 } => self.at_once.push_back(AtOnce::Timer(timer)),
+            Effect::SetTimer { timer, after_us } => {
+                let due = self.booted.checked_add(Duration::from_micros(self.moment.elapsed_us.saturating_add(after_us)));
+                self.timers.extend(due.map(|due| (due, timer)));
+            }
+            Effect::CancelTimer { timer } => {
+                self.timers.retain(|(_, other)| *other != timer);
+                self.at_once.retain(|other| *other != AtOnce::Timer(timer));
+            }
+            Effect::Write(write) => self.disk.write(*write)?,
+            Effect::Sync if self.gateway.is_some() => self.hold(),
+            Effect::Sync => self.disk.sync()?,
+            Effect::Output { output } => {
+                let output = self.host.take_output(output);
+                self.emit(Outgoing::Told(output));
+            }
+        }
+        Ok(())
+    }
+
+    fn send(&mut self, to: NodeId, kind: Kind, body: Bytes) {
+        let (cluster, from, sent_us) = (self.me.cluster, self.me.node, self.stamp_us);
+        self.emit(Outgoing::Frame(Frame { cluster, from, to, sent_us, kind, body: Blob(body.0) }));
+    }
+
+    /// The only way out of the node.
+    fn emit(&mut self, outgoing: Outgoing) {
+        match (&mut self.held, outgoing) {
+            (Some(held), outgoing) => held.push(outgoing),
+            (None, Outgoing::Frame(frame)) => self.links.send(frame),
+            (None, Outgoing::Told(output)) => self.tell(output),
+        }
+    }
+
+    /// Nothing leaves until all that was written is synced.
+    fn hold(&mut self) {
+        self.held.get_or_insert_default();
+    }
+
+    fn commit(&mut self) -> io::Result<()> {
+        let Some(held) = self.held.take() else { return Ok(()) };
+        self.disk.sync()?;
+        held.into_iter().for_each(|outgoing| self.emit(outgoing));
+        Ok(())
+    }
+
+    fn tell(&mut self, output: Bytes) {
+        if self.gateway.is_none() || is_time_again(&mut self.told) {
+            self.shown = None;
+            self.show(Sight::Told(output.clone()));
+        }
+        let Some(gateway) = &mut self.gateway else { return };
+        match gateway.home(&output) {
+            home if home == self.me.node => gateway.answer(&output, Instant::now()),
+            home => self.send(home, Kind::Answer, output),
+        }
+    }
+
+    fn look(&mut self) {
+        if (self.gateway.is_none() || is_time_again(&mut self.looked))
+            && let Some(view) = self.host.view(self.me.node).filter(|view| self.shown.as_ref() != Some(view))
+        {
+            self.shown = Some(view.clone());
+            self.show(Sight::Shows(view));
+        }
+    }
+
+    fn show(&self, sight: Sight) {
+        let (at_us, clock_ms, on_arrival) = (self.stamp_us, self.moment.clock_us / 1_000, self.on_arrival);
+        report(&Report::Saw(Sighting { at_us, clock_ms, on_arrival, node: self.me.node, sight }));
+    }
+}
+
+/// Whether a [`GLANCE`] has passed since then. If so, it is now.
+fn is_time_again(last: &mut Instant) -> bool {
+    let is_time = last.elapsed() >= GLANCE;
+    if is_time {
+        *last = Instant::now();
+    }
+    is_time
+}

@@ -1,0 +1,76 @@
+//! A bad network between the nodes: all their frames come here first, and some are lost and the others held for a while.
+
+use std::cell::RefCell;
+use std::io;
+use std::rc::Rc;
+use std::time::Duration;
+
+use rand::RngExt;
+use sim::NodeId;
+
+use crate::links::{self, Links};
+
+pub struct Proxy {
+    /// Where nodes send all that is for others.
+    pub port: u16,
+    links: Rc<RefCell<Links>>,
+}
+
+impl Proxy {
+    /// Each frame is held for a time of its own, so frames overtake each other.
+    pub async fn start(cluster: u64, loss_percent: u8, (least_ms, most_ms): (u64, u64)) -> io::Result<Proxy> {
+        let (port, mut frames) = links::listen(cluster).await?;
+        let links = Rc::new(RefCell::new(Links::default()));
+        let onward = Rc::clone(&links);
+        tokio::task::spawn_local(async move {
+            let mut random = crate::random();
+            while let Some(frame) = frames.recv().await {
+                if random.random_range(0..100) < loss_percent {
+                    continue;
+                }
+                let (onward, delay_ms) = (Rc::clone(&onward), random.random_range(least_ms..=most_ms));
+                tokio::task::spawn_local(async move {
+                    tokio::time::sleep(Duration::from_millis(delay_ms)).await;
+                    onward.borrow().send(frame);
+                });
+            }
+        });
+        Ok(Proxy { port, links })
+    }
+
+    /// From now on a node is reached at this port.
+    pub fn set(&self, node: NodeId, port: u16) {
+        self.links.borrow_mut().set(node, port);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::codec::Blob;
+    use tokio::time::Instant;
+
+    use super::*;
+    use crate::links::{Frame, Kind};
+
+    #[tokio::test]
+    async fn some_frames_are_lost_and_the_others_are_late() {
+        let test = async {
+            let (node, mut links) = (NodeId::new(0), Links::default());
+            let (port, mut frames) = links::listen(7).await.unwrap();
+            let proxy = Proxy::start(7, 50, (30, 30)).await.unwrap();
+            proxy.set(node, port);
+            links.set(node, proxy.port);
+            let begun = Instant::now();
+            for sent_us in 0..500 {
+                links.send(Frame { cluster: 7, from: node, to: node, sent_us, kind: Kind::Message, body: Blob(vec![]) });
+            }
+            let mut last = 0;
+            for _ in 0..100 {
+                last = last.max(frames.recv().await.unwrap().sent_us);
+                assert!(begun.elapsed() >= Duration::from_millis(30));
+            }
+            assert!(last > 120, "a hundred have come of the first {last}");
+        };
+        tokio::task::LocalSet::new().run_until(test).await;
+    }
+}

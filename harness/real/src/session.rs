@@ -1,0 +1,33 @@
+//! The one small client of all exercises that are no stores: it makes requests of what is chosen from their menus, and hears what nodes tell.
+
+use harness::real::{Client, Due, Sight, Sighting};
+use report::Style;
+
+use crate::cluster::Cluster;
+
+pub struct Session {
+    pub client: Box<dyn Client>,
+}
+
+impl Session {
+    /// Makes the requests that are due.
+    pub fn ask(&mut self, cluster: &Cluster, is_shown: bool) {
+        for due in self.client.due(cluster.now_us() / 1_000) {
+            match due {
+                Due::Skip(node) if is_shown => {
+                    cluster.log.line(node, Style::Dim, "is not asked: as things stand, no client would ask for that");
+                }
+                Due::Lie(liar, to, _) if is_shown => cluster.log.line(liar, Style::Fault, &format!("lies to {to}")),
+                _ => {}
+            }
+            cluster.make(due);
+        }
+    }
+
+    /// The client knows of its requests from the moment it makes them, and need not hear that they have arrived.
+    pub fn see(&mut self, sighting: &Sighting) {
+        if !matches!(sighting.sight, Sight::Asked(_)) {
+            self.client.see(sighting);
+        }
+    }
+}

@@ -1,0 +1,346 @@
+//! What a real cluster needs to know of an exercise, without its types: the [`Door`] between an exercise and the crate `real`.
+
+use std::cell::RefCell;
+use std::fmt;
+
+use check::objects::MapInput;
+use explore::{Evidence, Verdict};
+use serde::{Deserialize, Serialize};
+use sim::{Codec, EventId, NodeId, Tone};
+
+use crate::processes::{Allow, Entry, Fact, History, Menu, Noted, Playground, Schedule, Step, Workload};
+use crate::serve::Service;
+
+/// All that there is to run. It is empty for an exercise without nodes.
+#[derive(Default)]
+pub struct Door {
+    /// Makes the client of a new cluster: of so many nodes, or of as many as is usual.
+    pub client: Option<MakeClient>,
+    /// What answers the protocol of Redis, if the exercise is such a store.
+    pub store: Option<Store>,
+    /// Makes the learner's node. Only the program behind `run` has it, so that no check waits for it to compile.
+    pub node: Option<fn() -> Box<dyn Service>>,
+}
+
+/// See [`Door::client`].
+pub type MakeClient = Box<dyn Fn(Option<usize>) -> Box<dyn Client> + Send + Sync>;
+
+/// A value of one of the contract's types, as its [`Codec`] writes it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Bytes(pub Vec<u8>);
+
+impl Codec for Bytes {
+    fn to_bytes(&self) -> Vec<u8> {
+        self.0.clone()
+    }
+
+    fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        Some(Bytes(bytes.to_vec()))
+    }
+}
+
+impl fmt::Display for Bytes {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{} bytes", self.0.len())
+    }
+}
+
+impl Bytes {
+    /// The bytes of a value.
+    pub fn of(value: &impl Codec) -> Self {
+        Bytes(value.to_bytes())
+    }
+
+    /// The value again.
+    ///
+    /// # Panics
+    ///
+    /// If it was of another type.
+    pub fn read<T: Codec>(&self) -> T {
+        T::from_bytes(&self.0).expect("all nodes are one program")
+    }
+}
+
+/// A node of a cluster, before it runs.
+#[derive(Clone, Debug)]
+pub struct Place {
+    /// What it is told at boot.
+    pub config: Bytes,
+    /// What stands behind its name: "server".
+    pub role: &'static str,
+    /// Whether the client plays it. Then none of the learner's code runs there.
+    pub is_liar: bool,
+    /// What the contract allows to go wrong there.
+    pub allows: &'static [Allow],
+}
+
+/// A [`Fact`] of a real node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Sight {
+    /// See [`Fact::Asked`].
+    Asked(Bytes),
+    /// See [`Fact::Told`].
+    Told(Bytes),
+    /// See [`Fact::Shows`].
+    Shows(Bytes),
+    /// It was killed, for all that anybody knows in the middle of a handler.
+    Crashed,
+}
+
+/// A [`Noted`] of a real node.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Sighting {
+    /// When, in microseconds. A cause has an earlier time than its effect.
+    pub at_us: u64,
+    /// What the node's wall clock showed then, in milliseconds.
+    pub clock_ms: u64,
+    /// Whether the node was just handling a message.
+    pub on_arrival: bool,
+    /// Of whom.
+    pub node: NodeId,
+    /// What.
+    pub sight: Sight,
+}
+
+/// What a client wants to be done now.
+pub enum Due {
+    /// This node is asked for that.
+    Ask(NodeId, Bytes),
+    /// A liar tells another node that.
+    Lie(NodeId, NodeId, Bytes),
+    /// An item of this node's menu comes to nothing, as things stand.
+    Skip(NodeId),
+}
+
+/// The client of a cluster: it makes requests of the items of a [`Playground`]'s menu, and judges by its promises.
+pub trait Client {
+    /// The nodes.
+    fn places(&self) -> Vec<Place>;
+
+    /// See [`Playground::limits`].
+    fn limits(&self) -> &'static str;
+
+    /// What a node can be asked for.
+    fn menu(&self, node: NodeId) -> Vec<&'static str>;
+
+    /// From now on it wants this item of that menu.
+    fn choose(&mut self, node: NodeId, item: usize, now_ms: u64);
+
+    /// What it wants to be done now, of all that was chosen.
+    fn due(&mut self, now_ms: u64) -> Vec<Due>;
+
+    /// Takes note of a fact.
+    fn see(&mut self, sighting: &Sighting);
+
+    /// A fact in words, if the node looked like `before` until then.
+    fn words(&self, before: Option<&Bytes>, sight: &Sight) -> Vec<(Tone, String)>;
+
+    /// Judges these facts by each promise.
+    fn judge(&self, sightings: &[Sighting]) -> Vec<(&'static str, Verdict)>;
+}
+
+/// How the commands of Redis become the requests of a store whose clients ask until they are answered.
+#[derive(Clone, Copy)]
+pub struct Store {
+    /// What is under its keys.
+    pub values: Values,
+    /// How many nodes there may be; the usual number comes first.
+    pub sizes: &'static [usize],
+    /// So many nodes, which keep their log themselves.
+    pub places: fn(usize) -> Vec<Place>,
+    /// Clients have the numbers from 1 to this one.
+    pub most_clients: u16,
+    /// The request of this client with this number.
+    pub request: fn(u16, u32, &[MapInput]) -> Bytes,
+    /// The client and the number of the request that an answer is about, and what it says.
+    pub answer: fn(&Bytes) -> (u16, u32, Reply),
+    /// The part of the store that a key is in. Who has answered for a part is asked first the next time.
+    pub shard: fn(&str) -> u8,
+}
+
+/// What a store holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Values {
+    /// Strings. A request is one operation.
+    Strings,
+    /// Lists of numbers, written with spaces between them. A request is a transaction of up to 12 gets and appends.
+    Lists,
+}
+
+/// What a store answers.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Reply {
+    /// It is done, and this is what each get has found.
+    Done(Vec<String>),
+    /// Somebody else has to be asked: this one, if anybody is named.
+    Elsewhere(Option<NodeId>),
+}
+
+/// The [`Door::client`] of an exercise that declares this.
+pub(crate) fn client<X: Workload>(playground: &Playground<X>) -> MakeClient {
+    let copy = |playground: &Playground<X>| Playground { promises: playground.promises.clone(), ..*playground };
+    let playground = copy(playground);
+    Box::new(move |nodes| {
+        let playground = copy(&playground);
+        let mut start = (playground.start)();
+        start.setup.nodes = nodes.unwrap_or(start.setup.nodes);
+        let (schedule, history) = (start.clone(), nothing_seen(&start));
+        let mut client = Typed { playground, start, schedule, chosen: Vec::new(), wishes: Vec::new(), history };
+        client.wish_from(0);
+        Box::new(client)
+    })
+}
+
+struct Typed<X: Workload> {
+    playground: Playground<X>,
+    start: Schedule<X>,
+    /// The start, and an entry for all that was chosen since.
+    schedule: Schedule<X>,
+    chosen: Vec<X::Ask>,
+    wishes: Vec<Wish<X>>,
+    history: History<X>,
+}
+
+/// An entry of the schedule that is not through yet.
+struct Wish<X: Workload> {
+    node: NodeId,
+    ask: X::Ask,
+    due_ms: u64,
+    /// Whether it [goes without saying](Workload::played).
+    is_implied: bool,
+    /// Whether somebody waits to hear what came of it.
+    is_awaited: bool,
+}
+
+impl<X: Workload> Typed<X> {
+    fn items(&self, node: NodeId) -> Vec<(&'static str, X::Ask)> {
+        (self.playground.menu)(&Menu { start: &self.start, node, earlier: &self.chosen })
+    }
+
+    /// The entries from this one on are new. What is implied follows from all of them, so it begins anew.
+    fn wish_from(&mut self, first: usize) {
+        self.wishes.retain(|wish| !wish.is_implied);
+        for (place, entry) in X::played(&self.schedule).entries.iter().enumerate().skip(first) {
+            if let Entry::Ask { node, ask, at_ms } = entry {
+                let is_implied = place >= self.schedule.entries.len();
+                let (node, ask, due_ms) = (*node, ask.clone(), *at_ms);
+                self.wishes.push(Wish { node, ask, due_ms, is_implied, is_awaited: !is_implied });
+            }
+        }
+    }
+
+    /// Takes a wish one step further; whether anything is left of it.
+    fn step(&mut self, wish: &mut Wish<X>, due: &mut Vec<Due>) -> bool {
+        let now_ms = self.history.now_ms;
+        let (node, request, again) = match X::step(&wish.ask, wish.node, &self.history) {
+            Step::At(at_ms, _) | Step::Repeat { at_ms, .. } if at_ms > now_ms => return true,
+            Step::Wait => return true,
+            Step::Ask(request) | Step::At(_, request) => (wish.node, request, false),
+            Step::Repeat { node, request, .. } => (node, request, true),
+            Step::Lie(lies) => {
+                due.extend(lies.iter().map(|(liar, to, lie)| Due::Lie(*liar, *to, Bytes::of(lie))));
+                self.history.lies.extend(lies);
+                return false;
+            }
+            Step::Skip => {
+                due.extend(wish.is_awaited.then_some(Due::Skip(wish.node)));
+                return false;
+            }
+        };
+        let (request, at_us) = (Bytes::of(&request), now_ms * 1_000);
+        self.see(&Sighting { at_us, clock_ms: 0, on_arrival: false, node, sight: Sight::Asked(request.clone()) });
+        due.push(Due::Ask(node, request));
+        wish.is_awaited = false;
+        again
+    }
+}
+
+impl<X: Workload> Client for Typed<X> {
+    fn places(&self) -> Vec<Place> {
+        let place = |(node, config): (NodeId, X::Config)| Place {
+            config: Bytes::of(&config),
+            role: X::role(&self.start, node),
+            is_liar: X::is_liar(&self.start, node),
+            allows: (self.playground.allows)(&self.start, node),
+        };
+        self.history.nodes().zip(X::configs(&self.start)).map(place).collect()
+    }
+
+    fn limits(&self) -> &'static str {
+        self.playground.limits
+    }
+
+    fn menu(&self, node: NodeId) -> Vec<&'static str> {
+        self.items(node).into_iter().map(|(words, _)| words).collect()
+    }
+
+    fn choose(&mut self, node: NodeId, item: usize, now_ms: u64) {
+        let (_, ask) = self.items(node).swap_remove(item);
+        self.chosen.push(ask.clone());
+        self.schedule.entries.push(Entry::Ask { node, ask, at_ms: now_ms });
+        self.wish_from(self.schedule.entries.len() - 1);
+    }
+
+    fn due(&mut self, now_ms: u64) -> Vec<Due> {
+        self.history.now_ms = now_ms;
+        let (mut wishes, mut due) = (std::mem::take(&mut self.wishes), Vec::new());
+        wishes.retain_mut(|wish| wish.due_ms > now_ms || self.step(wish, &mut due));
+        self.wishes = wishes;
+        due
+    }
+
+    fn see(&mut self, sighting: &Sighting) {
+        note(&mut self.history, sighting);
+    }
+
+    fn words(&self, before: Option<&Bytes>, sight: &Sight) -> Vec<(Tone, String)> {
+        match sight {
+            Sight::Asked(request) => vec![(Tone::Plain, request.read::<X::Input>().to_string())],
+            Sight::Told(answer) => vec![(Tone::Good, answer.read::<X::Output>().to_string())],
+            Sight::Shows(view) => X::news(before.map(Bytes::read).as_ref(), &view.read()),
+            Sight::Crashed => Vec::new(),
+        }
+    }
+
+    fn judge(&self, sightings: &[Sighting]) -> Vec<(&'static str, Verdict)> {
+        let mut history = History { lies: self.history.lies.clone(), ..nothing_seen(&self.start) };
+        sightings.iter().for_each(|sighting| note(&mut history, sighting));
+        history.now_ms = history.facts.last().map_or(0, Noted::at_ms);
+        (history.run.heal_ms, history.run.end_ms) = (history.now_ms, history.now_ms);
+        let promises = self.playground.promises.iter();
+        promises.map(|(name, judge)| (*name, judge(&history, &mut Evidence::default()))).collect()
+    }
+}
+
+fn nothing_seen<X: Workload>(start: &Schedule<X>) -> History<X> {
+    let nodes = start.setup.nodes;
+    History {
+        run: start.setup.clone(),
+        faults: Vec::new(),
+        now_ms: 0,
+        facts: Vec::new(),
+        up: vec![true; nodes],
+        disks: vec![(0, 0); nodes],
+        written: vec![0; nodes],
+        fullest: None,
+        sends: Vec::new(),
+        lies: Vec::new(),
+        is_told: false,
+        tally: RefCell::default(),
+    }
+}
+
+fn note<X: Workload>(history: &mut History<X>, sighting: &Sighting) {
+    let &Sighting { at_us, clock_ms, on_arrival, node, ref sight } = sighting;
+    let mut push = |fact| {
+        let event = EventId(history.facts.len() as u32);
+        history.facts.push(Noted { at_us, clock_ms, on_arrival, node, event, fact });
+    };
+    match sight {
+        Sight::Asked(request) => push(Fact::Asked(request.read())),
+        Sight::Told(answer) => push(Fact::Told(answer.read())),
+        Sight::Shows(_) if size_of::<X::View>() == 0 => {}
+        Sight::Shows(view) => push(Fact::Shows(view.read())),
+        Sight::Crashed => [Fact::Crashed, Fact::Interrupted].into_iter().for_each(push),
+    }
+}

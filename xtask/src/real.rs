@@ -1,0 +1,146 @@
+//! `run`: the nodes of an exercise as real processes.
+//!
+//! The work is done by a program that is built for it, of the learner's file and the crate `real`; [`report::run`] says how the two talk.
+//! This side compiles it, sees to it that an exercise runs once at a time, and lends it the terminal.
+
+use std::io::{self, BufRead, BufReader, Write};
+use std::path::{Path, PathBuf};
+use std::process::{ChildStdin, Command, Stdio};
+use std::thread;
+use std::time::Duration;
+
+use report::Text;
+use report::run::{Load, Options};
+
+use crate::cli::RunArgs;
+use crate::course::Chapter;
+use crate::guest::{self, Guest};
+use crate::interrupt::Guarded;
+use crate::lock::Lock;
+use crate::meter::Meter;
+use crate::programs::{Programs, Turn};
+use crate::source::Source;
+use crate::{Context, Exit, Failure, check, compile, fresh, lookup, play, progress};
+
+/// Runs the cluster until it is ended, or its load is over.
+///
+/// # Errors
+/// If the exercise has no nodes or runs already, or the course does not compile.
+pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
+    let (id, source) = (&args.exercise, Source::asked(args.root.as_deref(), args.solutions)?);
+    let (chapter, _) = lookup::exercise(&context.course, id)?;
+    if !play::has_nodes(context, id) {
+        return Err(no_nodes(context, id));
+    }
+    let folder = Path::new(progress::FOLDER).join("run").join(id);
+    let Some(_alone) = Lock::try_take(&context.root.join(&folder).join("lock")) else {
+        return Err(Failure::new(format!(
+            "`{id}` runs already, or {} can't be written and locked.\n\n\
+             Two clusters would write the same files. End the other one first: Ctrl-C in its terminal.",
+            folder.display()
+        )));
+    };
+    let unit = source.unit(&context.root, chapter, id);
+    source.read(context, &unit).map_err(Failure::new)?;
+    let (programs, code) = (Programs::new(context), fresh::text([unit.file.clone(), unit.folder], ""));
+    match build(context, chapter, id, unit.file, &programs)? {
+        Ok(program) => attend(context, &program, &options(args, folder, code)),
+        Err(messages) => {
+            let messages = source.told(messages.trim_end()).replace(&context.root.join("").display().to_string(), "");
+            check::print(&format!("{messages}\n\n`{id}` does not compile, so nothing was started.\n"));
+            Ok(Exit::NotPassed)
+        }
+    }
+}
+
+fn no_nodes(context: &Context, id: &str) -> Failure {
+    let all = context.course.chapters.iter().flat_map(|chapter| &chapter.exercises).map(|one| one.id.as_str());
+    let others: Vec<&str> = all.filter(|id| play::has_nodes(context, id)).collect();
+    Failure::new(format!("`{id}` has no nodes that could be processes.\n\nThese can be run: {}.", others.join(", ")))
+}
+
+fn options(args: &RunArgs, folder: PathBuf, code: String) -> Options {
+    let kills = args.kills.unwrap_or(args.seconds.unwrap_or(10));
+    let (seconds, clients) = (args.seconds.unwrap_or(kills.max(10)), args.clients.unwrap_or(8));
+    Options {
+        exercise: args.exercise.clone(),
+        folder,
+        code,
+        fresh: args.fresh,
+        nodes: args.nodes,
+        port: args.port,
+        loss_percent: args.loss.unwrap_or(0),
+        delay_ms: args.delay.unwrap_or((0, 0)),
+        load: args.load.then_some(Load { seconds, kills, clients }),
+    }
+}
+
+/// The program, or why the file does not compile.
+fn build(
+    context: &Context,
+    chapter: &Chapter,
+    id: &str,
+    file: PathBuf,
+    programs: &Programs,
+) -> Result<Result<PathBuf, String>, Failure> {
+    let (name, exercise, meter) = (id.to_owned(), id.to_owned(), Meter::new());
+    let guest = Guest { name, chapter: chapter.id.clone(), exercise, file, log: None, names: Vec::new() };
+    let turn = Turn::take(context, &meter);
+    meter.stage(&format!("compiling {id} for a real cluster"));
+    // The log below a store is compiled with the learner's types, and so is all that turns them into bytes.
+    let optimised = compile::for_guests(&["opt-level=1"]);
+    let mut settled = programs.keep(&turn, guest::build_cluster(context, &meter, &turn, guest, &optimised)?)?;
+    meter.clear();
+    Ok(settled.program.ok_or_else(|| settled.refused.remove(id).unwrap_or_default()))
+}
+
+/// Shows what the program says, and passes on what is typed. When this process ends, in whatever way, the program's input does, and then it ends too.
+fn attend(context: &Context, program: &Path, options: &Options) -> Result<Exit, Failure> {
+    let mut command = Command::new(program);
+    command.arg("cluster").arg(serde_json::to_string(options).expect("the folder is named in ASCII"));
+    let child = Guarded::spawn(command.current_dir(&context.root).stdin(Stdio::piped()).stdout(Stdio::piped()))
+        .map_err(|error| Failure::new(format!("{} can't be started: {error}.", program.display())))?;
+    let mut input = child.stdin();
+    if let Some(input) = input.take_if(|_| options.load.is_none()) {
+        thread::spawn(|| pass_on(input));
+    }
+    for line in child.stdout().into_iter().flat_map(|pipe| BufReader::new(pipe).lines()).map_while(Result::ok) {
+        let text = serde_json::from_str(&line).unwrap_or_else(|_| Text::plain(&line));
+        check::print(&context.paint.text(&text, ""));
+    }
+    match child.wait(Duration::from_secs(60)).ok().flatten().and_then(|status| status.code()) {
+        Some(0) => Ok(Exit::Ok),
+        Some(1) => Ok(Exit::NotPassed),
+        Some(2) => Ok(Exit::BadQuestion),
+        _ => Err(Failure::new("The process that looks after the nodes was ended, and they with it. Their files are kept.")),
+    }
+}
+
+fn pass_on(mut input: ChildStdin) {
+    for line in io::stdin().lock().split(b'\n').map_while(Result::ok) {
+        input.write_all(&[&line[..], b"\n"].concat()).ok();
+    }
+    // That nothing more is typed does not end a cluster: it may run in the background.
+    std::mem::forget(input);
+}
+
+/// Reads `20..80`, or `50` for `50..50`.
+///
+/// # Errors
+/// If it is neither.
+pub fn delay_ms(text: &str) -> Result<(u64, u64), String> {
+    let (least, most) = text.split_once("..").unwrap_or((text, text));
+    let range = least.parse().ok().zip(most.parse().ok()).filter(|(least, most)| least <= most && *most <= 60_000);
+    range.ok_or_else(|| "a delay is milliseconds up to 60000: one number, or the least and the most, as in 20..80".to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_delay_is_a_number_or_a_range_that_does_not_run_backwards() {
+        assert_eq!((delay_ms("20..80"), delay_ms("5")), (Ok((20, 80)), Ok((5, 5))));
+        assert!(["80..20", "20..", "-1", "20ms", "99999999"].into_iter().all(|text| delay_ms(text).is_err()));
+    }
+}

@@ -19,6 +19,8 @@ use sim::{Choice, Random};
 
 use crate::play::{self, Playable};
 use crate::processes::{Clients, Nodes, Playground, Steerable, Workload};
+use crate::real::{self, Door, Store};
+use crate::serve::Service;
 use crate::stage::Played;
 use crate::stories::Stories;
 use crate::tell::{self, Ran, Told};
@@ -155,6 +157,8 @@ pub struct Exercise {
     pub figure: Option<Figure>,
     /// What a person can steer, if it has nodes.
     pub playable: Option<Box<dyn Playable>>,
+    /// What runs as real processes, if it has nodes.
+    pub real: Door,
 }
 
 /// Plays the world and draws what was measured; an error says why there is nothing to draw.
@@ -163,7 +167,7 @@ pub type Figure = Box<dyn Fn() -> Result<render::chart::Chart, String> + Send + 
 impl Exercise {
     /// An exercise that consists of these checks.
     pub fn new(chapter: &'static str, id: &'static str, checks: Vec<Check>) -> Self {
-        Exercise { chapter, id, checks, figure: None, playable: None }
+        Exercise { chapter, id, checks, figure: None, playable: None, real: Door::default() }
     }
 
     /// An exercise whose promises are about nodes and their [`Clients`], and which a person can steer.
@@ -182,8 +186,9 @@ impl Exercise {
         let judged = &playground.promises;
         assert!(!judged.is_empty() && judged.iter().all(is_promise), "a playground judges some of the promises");
         let copies = promises.iter().map(|promise| Promise { ..*promise }).collect();
+        let real = Door { client: Some(real::client(&playground)), ..Door::default() };
         let playable: Box<dyn Playable> = Box::new(Steerable { clients: Clients { nodes }, promises, playground });
-        Exercise { playable: Some(playable), ..Exercise::in_world(chapter, id, Clients { nodes }, copies) }
+        Exercise { playable: Some(playable), real, ..Exercise::in_world(chapter, id, Clients { nodes }, copies) }
     }
 
     /// An exercise whose promises are about what is seen in `world`.
@@ -209,6 +214,16 @@ impl Exercise {
         let check = self.checks.remove(place).also(look);
         self.checks.insert(place, check);
         self
+    }
+
+    /// Says how its nodes answer the protocol of Redis when they run for real.
+    pub fn with_store(self, store: Store) -> Self {
+        Exercise { real: Door { store: Some(store), ..self.real }, ..self }
+    }
+
+    /// Adds the node that runs for real.
+    pub fn with_node(self, node: fn() -> Box<dyn Service>) -> Self {
+        Exercise { real: Door { node: Some(node), ..self.real }, ..self }
     }
 
     /// Adds a figure.

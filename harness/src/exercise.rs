@@ -19,7 +19,7 @@ use sim::{Choice, Random};
 
 use crate::play::{self, Playable};
 use crate::processes::{Clients, Nodes, Playground, Steerable, Workload};
-use crate::real::{self, Door, Store};
+use crate::real::{Door, Store};
 use crate::serve::Service;
 use crate::stage::Played;
 use crate::stories::Stories;
@@ -186,7 +186,7 @@ impl Exercise {
         let judged = &playground.promises;
         assert!(!judged.is_empty() && judged.iter().all(is_promise), "a playground judges some of the promises");
         let copies = promises.iter().map(|promise| Promise { ..*promise }).collect();
-        let real = Door { client: Some(real::client(&playground)), ..Door::default() };
+        let real = Door::of(&playground);
         let playable: Box<dyn Playable> = Box::new(Steerable { clients: Clients { nodes }, promises, playground });
         Exercise { playable: Some(playable), real, ..Exercise::in_world(chapter, id, Clients { nodes }, copies) }
     }
@@ -219,6 +219,11 @@ impl Exercise {
     /// Says how its nodes answer the protocol of Redis when they run for real.
     pub fn with_store(self, store: Store) -> Self {
         Exercise { real: Door { store: Some(store), ..self.real }, ..self }
+    }
+
+    /// Says that what its playground judges does not rest on time, though the code may count on its clocks. Then a real run is judged too.
+    pub fn timeless(self) -> Self {
+        Exercise { real: Door { is_timeless: true, ..self.real }, ..self }
     }
 
     /// Adds the node that runs for real.

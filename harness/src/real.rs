@@ -18,6 +18,8 @@ pub struct Door {
     pub client: Option<MakeClient>,
     /// What answers the protocol of Redis, if the exercise is such a store.
     pub store: Option<Store>,
+    /// Whether the promises of its playground can be judged without the simulator's time: by the order of facts alone.
+    pub is_timeless: bool,
     /// Makes the learner's node. Only the program behind `run` has it, so that no check waits for it to compile.
     pub node: Option<fn() -> Box<dyn Service>>,
 }
@@ -83,6 +85,8 @@ pub enum Sight {
     Told(Bytes),
     /// See [`Fact::Shows`].
     Shows(Bytes),
+    /// See [`Fact::Heard`].
+    Heard(NodeId, Bytes),
     /// It was killed, for all that anybody knows in the middle of a handler.
     Crashed,
 }
@@ -126,8 +130,8 @@ pub trait Client {
     /// From now on it wants this item of that menu.
     fn choose(&mut self, node: NodeId, item: usize, now_ms: u64);
 
-    /// What it wants to be done now, of all that was chosen.
-    fn due(&mut self, now_ms: u64) -> Vec<Due>;
+    /// What it wants to be done now, of all that was chosen. What is for a node that is down waits.
+    fn due(&mut self, now_ms: u64, is_up: &dyn Fn(NodeId) -> bool) -> Vec<Due>;
 
     /// Takes note of a fact.
     fn see(&mut self, sighting: &Sighting);
@@ -176,8 +180,18 @@ pub enum Reply {
     Elsewhere(Option<NodeId>),
 }
 
-/// The [`Door::client`] of an exercise that declares this.
-pub(crate) fn client<X: Workload>(playground: &Playground<X>) -> MakeClient {
+impl Door {
+    /// Of an exercise that declares this. No promise rests on time if any message may be late, any timer early, and no clock is set wrong.
+    pub(crate) fn of<X: Workload>(playground: &Playground<X>) -> Door {
+        let start = (playground.start)();
+        let mut allowed = (0..start.setup.nodes).map(|node| (playground.allows)(&start, NodeId::new(node)));
+        let is_timeless = allowed.all(|allows| allows.contains(&Allow::Delay) && allows.contains(&Allow::EarlyTimer))
+            && !start.entries.iter().any(|entry| matches!(entry, Entry::Fault(_)));
+        Door { client: Some(client(playground)), is_timeless, ..Door::default() }
+    }
+}
+
+fn client<X: Workload>(playground: &Playground<X>) -> MakeClient {
     let copy = |playground: &Playground<X>| Playground { promises: playground.promises.clone(), ..*playground };
     let playground = copy(playground);
     Box::new(move |nodes| {
@@ -230,7 +244,7 @@ impl<X: Workload> Typed<X> {
     }
 
     /// Takes a wish one step further; whether anything is left of it.
-    fn step(&mut self, wish: &mut Wish<X>, due: &mut Vec<Due>) -> bool {
+    fn step(&mut self, wish: &mut Wish<X>, is_up: &dyn Fn(NodeId) -> bool, due: &mut Vec<Due>) -> bool {
         let now_ms = self.history.now_ms;
         let (node, request, again) = match X::step(&wish.ask, wish.node, &self.history) {
             Step::At(at_ms, _) | Step::Repeat { at_ms, .. } if at_ms > now_ms => return true,
@@ -247,6 +261,9 @@ impl<X: Workload> Typed<X> {
                 return false;
             }
         };
+        if !is_up(node) {
+            return true;
+        }
         let (request, at_us) = (Bytes::of(&request), now_ms * 1_000);
         self.see(&Sighting { at_us, clock_ms: 0, on_arrival: false, node, sight: Sight::Asked(request.clone()) });
         due.push(Due::Ask(node, request));
@@ -281,10 +298,10 @@ impl<X: Workload> Client for Typed<X> {
         self.wish_from(self.schedule.entries.len() - 1);
     }
 
-    fn due(&mut self, now_ms: u64) -> Vec<Due> {
+    fn due(&mut self, now_ms: u64, is_up: &dyn Fn(NodeId) -> bool) -> Vec<Due> {
         self.history.now_ms = now_ms;
         let (mut wishes, mut due) = (std::mem::take(&mut self.wishes), Vec::new());
-        wishes.retain_mut(|wish| wish.due_ms > now_ms || self.step(wish, &mut due));
+        wishes.retain_mut(|wish| wish.due_ms > now_ms || self.step(wish, is_up, &mut due));
         self.wishes = wishes;
         due
     }
@@ -298,7 +315,7 @@ impl<X: Workload> Client for Typed<X> {
             Sight::Asked(request) => vec![(Tone::Plain, request.read::<X::Input>().to_string())],
             Sight::Told(answer) => vec![(Tone::Good, answer.read::<X::Output>().to_string())],
             Sight::Shows(view) => X::news(before.map(Bytes::read).as_ref(), &view.read()),
-            Sight::Crashed => Vec::new(),
+            Sight::Heard(..) | Sight::Crashed => Vec::new(),
         }
     }
 
@@ -341,6 +358,7 @@ fn note<X: Workload>(history: &mut History<X>, sighting: &Sighting) {
         Sight::Told(answer) => push(Fact::Told(answer.read())),
         Sight::Shows(_) if size_of::<X::View>() == 0 => {}
         Sight::Shows(view) => push(Fact::Shows(view.read())),
+        Sight::Heard(from, message) => push(Fact::Heard { from: *from, message: message.read() }),
         Sight::Crashed => [Fact::Crashed, Fact::Interrupted].into_iter().for_each(push),
     }
 }

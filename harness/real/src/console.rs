@@ -84,7 +84,7 @@ impl Console<'_> {
         match &sighting.sight {
             Sight::Shows(now) => *view = Some(now.clone()),
             Sight::Crashed => *view = None,
-            Sight::Asked(_) | Sight::Told(_) => {}
+            Sight::Asked(_) | Sight::Told(_) | Sight::Heard(..) => {}
         }
         if self.store.is_none() {
             self.session.see(sighting);

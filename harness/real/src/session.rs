@@ -12,7 +12,7 @@ pub struct Session {
 impl Session {
     /// Makes the requests that are due.
     pub fn ask(&mut self, cluster: &Cluster, is_shown: bool) {
-        for due in self.client.due(cluster.now_us() / 1_000) {
+        for due in self.client.due(cluster.now_us() / 1_000, &|node| cluster.is_up(node)) {
             match due {
                 Due::Skip(node) if is_shown => {
                     cluster.log.line(node, Style::Dim, "is not asked: as things stand, no client would ask for that");

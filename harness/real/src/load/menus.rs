@@ -1,13 +1,12 @@
 //! The load of an exercise that is no store: items of its menus, chosen by chance, and judged by the promises that `play` judges.
 //!
 //! Nobody sees real nodes in one order. Each reports its facts with a time that is later than that of all that has led to them, and sorted by
-//! it they are a run that the simulator could have made, if it may delay any message and let any timer run out early.
-//! So a load is judged only where the contract allows both: then no promise rests on time.
+//! it they are a run that the simulator could have made, but for its times. So a load is judged only where the promises are
+//! [timeless](harness::real::Door::is_timeless).
 
 use std::time::Duration;
 
 use harness::panics;
-use harness::processes::Allow;
 use harness::real::{Client, Sight, Sighting};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
@@ -32,7 +31,7 @@ const ITEMS: u32 = 100;
 const REST: Duration = Duration::from_secs(1);
 
 /// Runs the load and shows what came of it; whether it has passed.
-pub async fn of_menus(cluster: &mut Cluster, client: Box<dyn Client>, load: Load, options: &Options) -> Result<bool, Stop> {
+pub async fn of_menus(cluster: &mut Cluster, client: Box<dyn Client>, is_timeless: bool, load: Load, options: &Options) -> Result<bool, Stop> {
     let (mut session, mut kills) = (Session { client }, Kills::new(cluster, load));
     let (nodes, limits) = (cluster.nodes().count(), session.client.limits());
     screen::paragraph(&format!("{nodes} nodes are asked for things from their menus for {} s.", load.seconds));
@@ -51,14 +50,10 @@ pub async fn of_menus(cluster: &mut Cluster, client: Box<dyn Client>, load: Load
     );
     let time = Time { from_us: 0, until_us: cluster.now_us() };
     figures::show(&figures::throughput(vec![time.rate("asked", asked), time.rate("told", told)]), &options.folder)?;
-    let is_timeless = |node| {
-        let place = cluster.place(node);
-        place.is_liar || [Allow::Delay, Allow::EarlyTimer].iter().all(|one| place.allows.contains(one))
-    };
-    let verdict = match cluster.nodes().all(is_timeless) {
+    let verdict = match is_timeless {
         true => judge(&*session.client, &seen, &done),
         false => Verdict::Undecided(format!(
-            "nothing is judged here ({done}). This contract rests on time, and only the simulator knows what happened at the same time."
+            "nothing is judged here ({done}). These promises rest on time, and only the simulator knows what happened at the same time."
         )),
     };
     Ok(verdict.show())

@@ -234,6 +234,9 @@ impl Node {
             }
             (Event::Frame(Frame { kind: Kind::Message, from, to, sent_us, body, .. }), _) => {
                 self.tick(sent_us, true);
+                if self.me.is_liar {
+                    self.show(Sight::Heard(from, Bytes(body.0.clone())));
+                }
                 return self.handle(|host, moment, effects| {
                     let message = host.forge(Bytes(body.0));
                     host.message(to, from, message, moment, effects);

@@ -119,6 +119,10 @@ fn drain() -> Vec<Panic> {
 }
 
 fn record(info: &PanicHookInfo<'_>, before: &dyn Fn(&PanicHookInfo<'_>)) {
+    // A `Debug` that panics costs the page a value, and the run nothing.
+    if sim::inspect::is_looking() {
+        return;
+    }
     SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(Panic::of(info));
     // Unwatched threads are the test runner's own, which nobody else would report.
     if !WATCHED.get() && std::thread::current().name() != Some("tokio-rt-worker") {

@@ -20,6 +20,8 @@ pub struct Door {
     pub store: Option<Store>,
     /// Whether the promises of its playground can be judged without the simulator's time: by the order of facts alone.
     pub is_timeless: bool,
+    /// Whether the contract forbids five nodes, though all are alike and the playground has three.
+    pub is_never_five: bool,
     /// Makes the learner's node. Only the program behind `run` has it, so that no check waits for it to compile.
     pub node: Option<fn() -> Box<dyn Service>>,
 }

@@ -84,7 +84,7 @@ async fn run(options: &Options, door: Door) -> Result<bool, Stop> {
     let usual = make(None);
     let places = match door.store {
         Some(store) => (store.places)(size(options, store.sizes)?),
-        None => make(Some(size(options, &sizes(&usual.places()))?)).places(),
+        None => make(Some(size(options, &sizes(&door, &usual.places()))?)).places(),
     };
     if options.loss_percent > 0 && !places.iter().all(|place| place.is_liar || place.allows.contains(&Allow::Loss)) {
         let (id, limits) = (&options.exercise, usual.limits());
@@ -100,9 +100,9 @@ async fn run(options: &Options, door: Door) -> Result<bool, Stop> {
 }
 
 /// How many nodes an exercise that is no store may have. Where nodes have roles, the contract has its own idea of who is who.
-fn sizes(usual: &[Place]) -> Vec<usize> {
+fn sizes(door: &Door, usual: &[Place]) -> Vec<usize> {
     let are_alike = usual.iter().all(|place| place.role.is_empty() && !place.is_liar);
-    if are_alike && usual.len() == 3 { vec![3, 5] } else { vec![usual.len()] }
+    if are_alike && usual.len() == 3 && !door.is_never_five { vec![3, 5] } else { vec![usual.len()] }
 }
 
 fn size(options: &Options, sizes: &[usize]) -> Result<usize, Stop> {

@@ -4,6 +4,7 @@
 //! - `workload`: what clients do, and what can be seen of a replica.
 //! - `rules`: what must hold of all that is seen.
 //! - `schedules`: what is asked for and what goes wrong; `small`: clusters of which all runs are looked at.
+//! - `redis`: what `cargo xtask run` makes of the commands of Redis.
 //! - `promises`: which schedules put each promise to the test, and what it is judged by.
 //!
 //! The log is [`shared_log`]'s. Its keeper is the last node of a run, but for one promise in which the replicas keep it themselves.
@@ -11,13 +12,14 @@
 pub mod contract;
 mod playground;
 mod promises;
+mod redis;
 mod rules;
 mod schedules;
 mod small;
 mod workload;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Clients, Nodes};
+use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use shared_log::{Config, Log, Node};
 use sim::Local;
@@ -52,5 +54,5 @@ fn nodes<L: Log<R>, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving,
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    small::search(Exercise::in_world("ch07", "replicated_kv", Clients { nodes }, promises::all()), nodes)
+    small::search(Exercise::of_nodes("ch07", "replicated_kv", nodes, promises::all(), playground::playground()), nodes).with_store(redis::STORE)
 }

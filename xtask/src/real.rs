@@ -87,8 +87,9 @@ fn build(
     let guest = Guest { name, chapter: chapter.id.clone(), exercise, file, log: None, names: Vec::new() };
     let turn = Turn::take(context, &meter);
     meter.stage(&format!("compiling {id} for a real cluster"));
-    // The log below a store is compiled with the learner's types, and so is all that turns them into bytes.
-    let optimised = compile::for_guests(&["opt-level=1"]);
+    // The log below a store is compiled with the learner's types, and so is all that turns them into bytes. Below level 2 neither
+    // is inlined, and generic code is borrowed from crates that are not optimised.
+    let optimised = [compile::for_guests(&["opt-level=2"]), ["--config", "profile.dev.package.real.opt-level=2"].map(str::to_owned).into()].concat();
     let mut settled = programs.keep(&turn, guest::build_cluster(context, &meter, &turn, guest, &optimised)?)?;
     meter.clear();
     Ok(settled.program.ok_or_else(|| settled.refused.remove(id).unwrap_or_default()))

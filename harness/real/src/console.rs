@@ -93,7 +93,7 @@ impl Console<'_> {
 
     fn welcome(&self) {
         let files = &self.cluster.files;
-        let state = if files.are_old { "They go on from their files" } else { "Their files are new, and" };
+        let state = if files.are_old { "They go on from their files" } else { "They begin with empty files" };
         screen::paragraph(&format!("The nodes run. {state} in {}.\n ", files.folder.display()));
         screen::show(&self.cluster.status());
         if files.are_of_other_code {

@@ -14,6 +14,9 @@ use crate::remote::{AT_ONCE_BYTES, Channel, Kind, MAX_ANSWER_BYTES};
 pub trait Service {
     /// Does what an order says and answers. It may panic where the learner's code does.
     fn serve(&mut self, order: &[u8]) -> Vec<u8>;
+
+    /// From now on orders are those for a node. It matters only to what can be something else as well.
+    fn be_node(&mut self) {}
 }
 
 impl<X, P> Service for NodeServer<X, P>

@@ -89,7 +89,11 @@ fn build(
     meter.stage(&format!("compiling {id} for a real cluster"));
     // The log below a store is compiled with the learner's types, and so is all that turns them into bytes. Below level 2 neither
     // is inlined, and generic code is borrowed from crates that are not optimised.
-    let optimised = [compile::for_guests(&["opt-level=2"]), ["--config", "profile.dev.package.real.opt-level=2"].map(str::to_owned).into()].concat();
+    let optimised = [
+        compile::for_guests(&["opt-level=2"]),
+        ["--config", "profile.dev.package.real.opt-level=2"].map(str::to_owned).into(),
+    ]
+    .concat();
     let mut settled = programs.keep(&turn, guest::build_cluster(context, &meter, &turn, guest, &optimised)?)?;
     meter.clear();
     Ok(settled.program.ok_or_else(|| settled.refused.remove(id).unwrap_or_default()))
@@ -113,7 +117,9 @@ fn attend(context: &Context, program: &Path, options: &Options) -> Result<Exit, 
         Some(0) => Ok(Exit::Ok),
         Some(1) => Ok(Exit::NotPassed),
         Some(2) => Ok(Exit::BadQuestion),
-        _ => Err(Failure::new("The process that looks after the nodes was ended, and they with it. Their files are kept.")),
+        _ => Err(Failure::new(
+            "The process that looks after the nodes was ended, and they with it. Their files are kept.",
+        )),
     }
 }
 
@@ -132,7 +138,9 @@ fn pass_on(mut input: ChildStdin) {
 pub fn delay_ms(text: &str) -> Result<(u64, u64), String> {
     let (least, most) = text.split_once("..").unwrap_or((text, text));
     let range = least.parse().ok().zip(most.parse().ok()).filter(|(least, most)| least <= most && *most <= 60_000);
-    range.ok_or_else(|| "a delay is milliseconds up to 60000: one number, or the least and the most, as in 20..80".to_owned())
+    range.ok_or_else(|| {
+        "a delay is milliseconds up to 60000: one number, or the least and the most, as in 20..80".to_owned()
+    })
 }
 
 #[cfg(test)]

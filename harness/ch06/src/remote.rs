@@ -60,13 +60,17 @@ impl<C, V> Served<C, V> {
 }
 
 impl<C: DeserializeOwned, V: Serialize> Service for Served<C, V> {
+    fn be_node(&mut self) {
+        self.is_node = true;
+    }
+
     fn serve(&mut self, order: &[u8]) -> Vec<u8> {
         if self.is_node {
             return self.node.serve(order);
         }
         match serve::order(order) {
             Order::Node => {
-                self.is_node = true;
+                self.be_node();
                 serve::answer(&())
             }
             Order::Play(number, script) => serve::answer(&self.plays[number](&script)),

@@ -67,7 +67,9 @@ impl Console<'_> {
         while let Some(event) = self.cluster.next(until).await {
             match event {
                 Event::Saw(sighting) => self.see(&sighting),
-                Event::Failed(stop) if self.cluster.nodes().all(|node| self.cluster.stays_down(node)) => return Err(stop),
+                Event::Failed(stop) if self.cluster.nodes().all(|node| self.cluster.stays_down(node)) => {
+                    return Err(stop);
+                }
                 Event::Failed(Stop::Code(words) | Stop::Setup(words)) => {
                     screen::paragraph(&format!("{words}\nIt stays down until you type `start` and its name.\n "));
                 }

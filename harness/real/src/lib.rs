@@ -5,7 +5,7 @@
 //!
 //! In a node:
 //!
-//! - `node`: calls the learner's handlers and carries out their effects; `node::disk`: its file.
+//! - `node`: calls the learner's handlers and carries out their effects; `node::disk`: its file; `node::backlog`: what waits for them.
 //! - `node::gateway`: the clients that a node of a store plays on behalf of those who speak `redis` to it.
 //! - `links`: frames between nodes, over TCP.
 //!

@@ -62,7 +62,14 @@ mod tests {
             links.set(node, proxy.port);
             let begun = Instant::now();
             for sent_us in 0..500 {
-                links.send(Frame { cluster: 7, from: node, to: node, sent_us, kind: Kind::Message, body: Blob(vec![]) });
+                links.send(Frame {
+                    cluster: 7,
+                    from: node,
+                    to: node,
+                    sent_us,
+                    kind: Kind::Message,
+                    body: Blob(vec![]),
+                });
             }
             let mut last = 0;
             for _ in 0..100 {

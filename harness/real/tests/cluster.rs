@@ -95,7 +95,8 @@ impl Cluster {
         // Any ports: other tests may be running.
         let options = serde_json::to_string(&Options { port: Some(0), ..options }).unwrap();
         let mut command = Command::new(std::env::current_exe().unwrap());
-        let mut child = command.args(["cluster", &options]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut child =
+            command.args(["cluster", &options]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
         Cluster { lines: BufReader::new(child.stdout.take().unwrap()).lines(), child, shown: String::new() }
     }
 

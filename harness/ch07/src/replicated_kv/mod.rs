@@ -54,5 +54,6 @@ fn nodes<L: Log<R>, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving,
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    small::search(Exercise::of_nodes("ch07", "replicated_kv", nodes, promises::all(), playground::playground()), nodes).with_store(redis::STORE)
+    small::search(Exercise::of_nodes("ch07", "replicated_kv", nodes, promises::all(), playground::playground()), nodes)
+        .with_store(redis::STORE)
 }

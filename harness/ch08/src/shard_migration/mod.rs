@@ -46,5 +46,7 @@ fn with(nodes: Nodes<Moving>) -> Exercise {
     small::search(
         Exercise::of_nodes("ch08", "shard_migration", nodes, promises::all(), playground::playground()),
         nodes,
-    ).timeless().never_five()
+    )
+    .timeless()
+    .never_five()
 }

@@ -55,5 +55,6 @@ fn nodes<L: Log<R>, R: CoherentStore>(configs: Vec<Config<Cluster>>) -> Local<Se
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    small::search(Exercise::of_nodes("ch10", "coherent_store", nodes, promises::all(), playground::playground()), nodes).with_store(redis::STORE)
+    small::search(Exercise::of_nodes("ch10", "coherent_store", nodes, promises::all(), playground::playground()), nodes)
+        .with_store(redis::STORE)
 }

@@ -36,7 +36,9 @@ impl Life {
         command.args(["node", exercise, &node.to_string()]).kill_on_drop(true);
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
         let pipes = (child.stdin.take(), child.stdout.take(), child.stderr.take(), child.id());
-        let (Some(mut stdin), Some(stdout), Some(stderr), Some(pid)) = pipes else { unreachable!("they were asked for") };
+        let (Some(mut stdin), Some(stdout), Some(stderr), Some(pid)) = pipes else {
+            unreachable!("they were asked for")
+        };
         let ((orders, mut lines), (kill, killed)) = (unbounded_channel::<String>(), oneshot::channel());
         tokio::spawn(async move {
             while let Some(line) = lines.recv().await {

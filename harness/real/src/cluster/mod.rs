@@ -237,7 +237,9 @@ impl Cluster {
             News::Report(Report::Panicked(panic)) => {
                 slot.last_words = Some(Stop::Code(panicked(node, &panic, self.files.are_of_other_code)));
             }
-            News::Report(Report::Failed(why)) => slot.last_words = Some(Stop::Setup(format!("{node} has ended. {why}"))),
+            News::Report(Report::Failed(why)) => {
+                slot.last_words = Some(Stop::Setup(format!("{node} has ended. {why}")))
+            }
             News::Ended(status) => return self.ended(node, status),
         }
         None
@@ -269,7 +271,8 @@ impl Cluster {
         slot.is_up = false;
         let printed = std::mem::take(&mut slot.printed).join("\n  ");
         let own_fault = status.ok().filter(|status| !was_ours && life::is_own_fault(*status));
-        let own_fault = own_fault.map(|status| Stop::Code(format!("{node} has ended by itself ({status}).\n  {printed}")));
+        let own_fault =
+            own_fault.map(|status| Stop::Code(format!("{node} has ended by itself ({status}).\n  {printed}")));
         if let Some(stop) = slot.last_words.take().or(own_fault) {
             slot.back = None;
             return Some(Event::Failed(stop));
@@ -304,14 +307,18 @@ fn panicked(node: NodeId, panic: &Panic, files_are_of_other_code: bool) -> Strin
         return format!("{node} has come to something that is not written yet: `{message}` at {place}");
     }
     let advice = match files_are_of_other_code {
-        true => "\nIts files were written by other code. If a type on the disk has changed since, begin anew with --fresh.",
+        true => {
+            "\nIts files were written by other code. If a type on the disk has changed since, begin anew with --fresh."
+        }
         false => "",
     };
     format!("{node} has panicked: `{message}` at {place}{advice}")
 }
 
 fn cannot_start(error: io::Error) -> Stop {
-    Stop::Setup(format!("The cluster can't be started: {error}.\n\nHas this machine run out of processes or open files?"))
+    Stop::Setup(format!(
+        "The cluster can't be started: {error}.\n\nHas this machine run out of processes or open files?"
+    ))
 }
 
 /// The port of the first node of a store. Only a person needs one that stays the same; for a load it is 0, any.

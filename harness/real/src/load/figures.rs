@@ -64,7 +64,10 @@ pub fn latency(time: Time, answered: &[(u64, u64)]) -> Chart {
     let stretches = time.cut(answered.iter().copied());
     let series = |name, percent| {
         let answered = stretches.iter().filter(|(_, took)| !took.is_empty());
-        Series::measured(name, answered.map(|(second, took)| (*second, percentile(took, percent) as f64 / 1e3)).collect())
+        Series::measured(
+            name,
+            answered.map(|(second, took)| (*second, percentile(took, percent) as f64 / 1e3)).collect(),
+        )
     };
     Chart {
         title: "Latency".to_owned(),
@@ -83,7 +86,9 @@ pub fn summary(time: Time, answered: &[(u64, u64)]) -> String {
     let Some(longest) = took.last() else { return "Nothing was answered while the kills went on.".to_owned() };
     let rate = thousands(took.len() as u64 * 1_000_000 / (time.until_us - time.from_us));
     let [median, most, longest] = [percentile(&took, 50), percentile(&took, 99), *longest].map(ms_of_us);
-    format!("{rate} operations a second. Half took up to {median} ms, 99 of 100 up to {most} ms, the longest {longest} ms.")
+    format!(
+        "{rate} operations a second. Half took up to {median} ms, 99 of 100 up to {most} ms, the longest {longest} ms."
+    )
 }
 
 /// Shows a chart, and keeps it in this folder.

@@ -31,7 +31,13 @@ const ITEMS: u32 = 100;
 const REST: Duration = Duration::from_secs(1);
 
 /// Runs the load and shows what came of it; whether it has passed.
-pub async fn of_menus(cluster: &mut Cluster, client: Box<dyn Client>, is_timeless: bool, load: Load, options: &Options) -> Result<bool, Stop> {
+pub async fn of_menus(
+    cluster: &mut Cluster,
+    client: Box<dyn Client>,
+    is_timeless: bool,
+    load: Load,
+    options: &Options,
+) -> Result<bool, Stop> {
     let (mut session, mut kills) = (Session { client }, Kills::new(cluster, load));
     let (nodes, limits) = (cluster.nodes().count(), session.client.limits());
     screen::paragraph(&format!("{nodes} nodes are asked for things from their menus for {} s.", load.seconds));
@@ -41,7 +47,8 @@ pub async fn of_menus(cluster: &mut Cluster, client: Box<dyn Client>, is_timeles
     let mut seen = ask(cluster, &mut session, &mut kills, load).await?;
     seen.sort_by_key(|sighting| sighting.at_us);
     let times = |wanted: fn(&Sight) -> bool| seen.iter().filter(move |one| wanted(&one.sight)).map(|one| one.at_us);
-    let (asked, told) = (times(|sight| matches!(sight, Sight::Asked(_))), times(|sight| matches!(sight, Sight::Told(_))));
+    let (asked, told) =
+        (times(|sight| matches!(sight, Sight::Asked(_))), times(|sight| matches!(sight, Sight::Told(_))));
     let done = format!(
         "{}, {} told, {}",
         plural(asked.clone().count() as u64, "request"),
@@ -60,7 +67,12 @@ pub async fn of_menus(cluster: &mut Cluster, client: Box<dyn Client>, is_timeles
 }
 
 /// All that is seen while the load lasts.
-async fn ask(cluster: &mut Cluster, session: &mut Session, kills: &mut Kills, load: Load) -> Result<Vec<Sighting>, Stop> {
+async fn ask(
+    cluster: &mut Cluster,
+    session: &mut Session,
+    kills: &mut Kills,
+    load: Load,
+) -> Result<Vec<Sighting>, Stop> {
     let (mut seen, mut random, mut progress) = (Vec::new(), crate::random(), Progress::new());
     let (mut chosen, begun, mut last) = (0, Instant::now(), Instant::now());
     while last.elapsed() < REST {
@@ -107,7 +119,7 @@ fn judge(client: &dyn Client, seen: &[Sighting], done: &str) -> Verdict {
         return Verdict::Broken(format!("{broken} of {} ({done}).", plural(verdicts.len() as u64, "promise")), story);
     }
     if verdicts.is_empty() || !seen.iter().any(|sighting| matches!(sighting.sight, Sight::Told(_))) {
-        return Verdict::Undecided(format!("there was nothing to judge ({done})."));
+        return Verdict::Undecided(format!("no node has told anything, so there is nothing to judge ({done})."));
     }
     let names: String = verdicts.iter().map(|(name, _)| format!("\n  {}", sentence(name))).collect();
     screen::paragraph(&format!("Judged:{names}"));

@@ -132,7 +132,8 @@ impl<W: Workload> Shared<W> {
     }
 
     fn verdict(&self, is_read: bool, kills: &Kills) -> Verdict {
-        let wrong = self.wrong.as_ref().map(|words| Verdict::Broken(format!("the store is wrong:{words}"), Text::default()));
+        let wrong =
+            self.wrong.as_ref().map(|words| Verdict::Broken(format!("the store is wrong:{words}"), Text::default()));
         if let Some(flaw) = wrong.or_else(|| W::flaw(&self.history)) {
             return flaw;
         }

@@ -137,7 +137,8 @@ impl Workload for Lists {
     }
 
     fn last_reads(&self) -> Vec<Self::Input> {
-        let reads: Vec<_> = (0..self.appended / APPENDS_A_KEY + IN_USE).map(|key| Step::Read(format!("k{key}"))).collect();
+        let reads: Vec<_> =
+            (0..self.appended / APPENDS_A_KEY + IN_USE).map(|key| Step::Read(format!("k{key}"))).collect();
         reads.chunks(12).map(<[_]>::to_vec).collect()
     }
 
@@ -152,7 +153,12 @@ impl Workload for Lists {
     fn output(steps: &Self::Input, reply: Frame) -> Self::Output {
         let Frame::Array(replies) = reply else { unreachable!("the reply to EXEC is an array or an error") };
         let list = |reply| value(reply).split_whitespace().map(|n| n.parse().expect("a list has numbers")).collect();
-        steps.iter().zip(&replies).filter(|(step, _)| matches!(step, Step::Read(_))).map(|(_, reply)| list(reply)).collect()
+        steps
+            .iter()
+            .zip(&replies)
+            .filter(|(step, _)| matches!(step, Step::Read(_)))
+            .map(|(_, reply)| list(reply))
+            .collect()
     }
 
     fn is_write(steps: &Self::Input) -> bool {

@@ -41,7 +41,11 @@ pub fn host(make: fn() -> Box<dyn Service>, config: &Bytes, nodes: usize) -> Rem
     static MAKE: OnceLock<fn() -> Box<dyn Service>> = OnceLock::new();
     MAKE.get_or_init(|| make);
     let spawner = Spawner {
-        spawn: || Box::new(Here(MAKE.get().expect("it was just set")())),
+        spawn: || {
+            let mut service = MAKE.get().expect("it was just set")();
+            service.be_node();
+            Box::new(Here(service))
+        },
         refuse: |what| panic!("the node has made {what}"),
     };
     let mut host = Remote::new(&vec![config.clone(); nodes], spawner);

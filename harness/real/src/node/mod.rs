@@ -4,6 +4,7 @@
 //! it (group commit): from the first sync of a turn on, all that would leave the node is held until the disk is through. Other exercises sync
 //! at once, because what they tell is judged, and has to be where their handlers have put it between two syncs.
 
+mod backlog;
 mod code;
 mod disk;
 pub mod gateway;
@@ -21,6 +22,7 @@ use sim::{NodeId, Remote};
 use tokio::sync::mpsc::{Receiver, UnboundedReceiver, channel};
 use tokio::time::Instant;
 
+use self::backlog::Backlog;
 use self::code::{Erased, report};
 use self::disk::Disk;
 use self::gateway::{Call, Gateway};
@@ -30,6 +32,9 @@ use crate::{redis, wall_us};
 
 /// So many frames, calls and timers at most are taken in one turn, of each.
 const TURN: usize = 256;
+
+/// When a turn has lasted so long, the rest of the backlog waits for the next: nothing leaves the node before a turn is over.
+const TURN_TIME: Duration = Duration::from_millis(20);
 
 /// How often a store says what it looks like, and one thing that it tells. All of it would be more work than the store has.
 const GLANCE: Duration = Duration::from_millis(100);
@@ -55,6 +60,7 @@ struct Node {
     links: Links,
     /// Only a store has one.
     gateway: Option<Gateway>,
+    backlog: Backlog,
     timers: Vec<(Instant, TimerId)>,
     at_once: VecDeque<AtOnce>,
     /// What waits for the sync at the end of this turn; nothing if none was asked for.
@@ -168,6 +174,7 @@ impl Node {
             me,
             disk,
             links,
+            backlog: Backlog::new(door.store.is_some()),
             timers: Vec::new(),
             at_once: VecDeque::new(),
             held: None,
@@ -191,14 +198,21 @@ impl Node {
     /// When there is something to do, even if nothing comes.
     fn next(&self) -> Instant {
         let now = Instant::now();
-        let timers = self.timers.iter().map(|(due, _)| *due);
+        let timers = self.timers.iter().map(|(due, _)| *due).chain((!self.backlog.is_empty()).then_some(now));
         timers.chain(self.gateway.as_ref().and_then(|gateway| gateway.next(now))).fold(now + GLANCE, Instant::min)
     }
 
     /// What has come is handled before timers are: after a long sync, the heartbeat that a timer waits for may be among it.
     fn turn(&mut self, events: Vec<Event>) -> io::Result<()> {
         let (node, begun) = (self.me.node, Instant::now());
-        events.into_iter().try_for_each(|event| self.take(event))?;
+        events.into_iter().try_for_each(|event| self.take(event, begun))?;
+        self.play_clients()?;
+        while let Some(frame) = self.backlog.pop() {
+            self.deliver(frame)?;
+            if begun.elapsed() > TURN_TIME {
+                break;
+            }
+        }
         // One at a time, for a handler may stop any other timer.
         for _ in 0..TURN {
             let Some(&(_, timer)) = self.timers.iter().filter(|(due, _)| *due <= begun).min_by_key(|(due, _)| *due)
@@ -209,11 +223,10 @@ impl Node {
             self.tick(0, false);
             self.handle(|host, moment, effects| host.timer(node, timer, moment, effects))?;
         }
-        self.play_clients()?;
         self.commit()
     }
 
-    fn take(&mut self, event: Event) -> io::Result<()> {
+    fn take(&mut self, event: Event, now: Instant) -> io::Result<()> {
         match (event, &mut self.gateway) {
             (Event::Order(Order::Peer(node, port)), _) => self.links.set(node, port),
             (Event::Order(Order::Ask { request, after_us }), _) => return self.ask(request, after_us),
@@ -227,23 +240,25 @@ impl Node {
             // The port was another node's in an earlier life.
             (Event::Frame(frame), _) if frame.to != self.me.node => {}
             (Event::Frame(Frame { kind: Kind::Answer, body, .. }), gateway) => {
-                gateway.as_mut().expect("only stores forward").answer(&Bytes(body.0), Instant::now());
+                gateway.as_mut().expect("only stores forward").answer(&Bytes(body.0), now);
             }
-            (Event::Frame(Frame { kind: Kind::Request, body, sent_us, .. }), _) => {
-                return self.ask(Bytes(body.0), sent_us);
-            }
-            (Event::Frame(Frame { kind: Kind::Message, from, to, sent_us, body, .. }), _) => {
-                self.tick(sent_us, true);
-                if self.me.is_liar {
-                    self.show(Sight::Heard(from, Bytes(body.0.clone())));
-                }
-                return self.handle(|host, moment, effects| {
-                    let message = host.forge(Bytes(body.0));
-                    host.message(to, from, message, moment, effects);
-                });
-            }
+            (Event::Frame(frame), _) => self.backlog.push(frame, now),
         }
         Ok(())
+    }
+
+    fn deliver(&mut self, Frame { kind, from, to, sent_us, body, .. }: Frame) -> io::Result<()> {
+        if kind == Kind::Request {
+            return self.ask(Bytes(body.0), sent_us);
+        }
+        self.tick(sent_us, true);
+        if self.me.is_liar {
+            self.show(Sight::Heard(from, Bytes(body.0.clone())));
+        }
+        self.handle(|host, moment, effects| {
+            let message = host.forge(Bytes(body.0));
+            host.message(to, from, message, moment, effects);
+        })
     }
 
     fn ask(&mut self, request: Bytes, after_us: u64) -> io::Result<()> {
@@ -267,7 +282,8 @@ impl Node {
             self.hold();
         }
         for (node, request) in requests {
-            if node == self.me.node { self.ask(request, 0)? } else { self.send(node, Kind::Request, request) }
+            let frame = self.frame(node, Kind::Request, request);
+            if node == self.me.node { self.backlog.push(frame, now) } else { self.emit(Outgoing::Frame(frame)) }
         }
         Ok(())
     }
@@ -307,7 +323,8 @@ impl Node {
             }
             Effect::SetTimer { timer, after_us: 0 } => self.at_once.push_back(AtOnce::Timer(timer)),
             Effect::SetTimer { timer, after_us } => {
-                let due = self.booted.checked_add(Duration::from_micros(self.moment.elapsed_us.saturating_add(after_us)));
+                let due =
+                    self.booted.checked_add(Duration::from_micros(self.moment.elapsed_us.saturating_add(after_us)));
                 self.timers.extend(due.map(|due| (due, timer)));
             }
             Effect::CancelTimer { timer } => {
@@ -325,9 +342,12 @@ impl Node {
         Ok(())
     }
 
+    fn frame(&self, to: NodeId, kind: Kind, body: Bytes) -> Frame {
+        Frame { cluster: self.me.cluster, from: self.me.node, to, sent_us: self.stamp_us, kind, body: Blob(body.0) }
+    }
+
     fn send(&mut self, to: NodeId, kind: Kind, body: Bytes) {
-        let (cluster, from, sent_us) = (self.me.cluster, self.me.node, self.stamp_us);
-        self.emit(Outgoing::Frame(Frame { cluster, from, to, sent_us, kind, body: Blob(body.0) }));
+        self.emit(Outgoing::Frame(self.frame(to, kind, body)));
     }
 
     /// The only way out of the node.

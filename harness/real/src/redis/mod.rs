@@ -115,7 +115,9 @@ impl Connection {
                 }
                 multi.commands.pop();
                 multi.has_error = true;
-                error(&format!("ERR a transaction has at most {MOST_OPERATIONS} operations: a GET is one, an APPEND two"))
+                error(&format!(
+                    "ERR a transaction has at most {MOST_OPERATIONS} operations: a GET is one, an APPEND two"
+                ))
             }
             (Err(why), Some(multi)) => {
                 multi.has_error = true;
@@ -170,7 +172,10 @@ impl Connection {
             (_, arguments) => {
                 let quoted = |word: &Vec<u8>| format!("'{:.128}'", String::from_utf8_lossy(word));
                 let arguments: String = arguments.iter().take(8).map(|word| quoted(word) + " ").collect();
-                return Err(format!("ERR unknown command {}, with args beginning with: {arguments}", quoted(&words[0])));
+                return Err(format!(
+                    "ERR unknown command {}, with args beginning with: {arguments}",
+                    quoted(&words[0])
+                ));
             }
         })
     }

@@ -38,7 +38,8 @@ async fn talk(values: Values, sent: &[u8]) -> (String, usize) {
 
 #[tokio::test]
 async fn a_pipeline_of_arrays_and_lines_is_answered_in_order() {
-    let sent = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$4\r\na\r\nb\r\nget k\r\n\r\nset k 'ü b'\nAPPEND k c\r\nget none\r\nPING\r\n";
+    let sent =
+        "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$4\r\na\r\nb\r\nget k\r\n\r\nset k 'ü b'\nAPPEND k c\r\nget none\r\nPING\r\n";
     assert_eq!(talk(Values::Strings, sent.as_bytes()).await.0, "+OK|$4|a|b|+OK|:5|$-1|+PONG|");
 }
 

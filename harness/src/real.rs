@@ -8,7 +8,7 @@ use explore::{Evidence, Verdict};
 use serde::{Deserialize, Serialize};
 use sim::{Codec, EventId, NodeId, Tone};
 
-use crate::processes::{Allow, Entry, Fact, History, Menu, Noted, Playground, Schedule, Step, Workload};
+use crate::processes::{Allow, Entry, Fact, History, Menu, NO_VERDICT, Noted, Playground, Schedule, Step, Workload};
 use crate::serve::Service;
 
 /// All that there is to run. It is empty for an exercise without nodes.
@@ -141,7 +141,7 @@ pub trait Client {
     /// A fact in words, if the node looked like `before` until then.
     fn words(&self, before: Option<&Bytes>, sight: &Sight) -> Vec<(Tone, String)>;
 
-    /// Judges these facts by each promise.
+    /// Judges these facts by each promise that can tell.
     fn judge(&self, sightings: &[Sighting]) -> Vec<(&'static str, Verdict)>;
 }
 
@@ -152,8 +152,8 @@ pub struct Store {
     pub values: Values,
     /// How many nodes there may be; the usual number comes first.
     pub sizes: &'static [usize],
-    /// So many nodes, which keep their log themselves.
-    pub places: fn(usize) -> Vec<Place>,
+    /// So many nodes, which keep their log themselves, and wait for each other so many milliseconds longer than in the simulator.
+    pub places: fn(usize, u64) -> Vec<Place>,
     /// Clients have the numbers from 1 to this one.
     pub most_clients: u16,
     /// The request of this client with this number.
@@ -326,8 +326,13 @@ impl<X: Workload> Client for Typed<X> {
         sightings.iter().for_each(|sighting| note(&mut history, sighting));
         history.now_ms = history.facts.last().map_or(0, Noted::at_ms);
         (history.run.heal_ms, history.run.end_ms) = (history.now_ms, history.now_ms);
-        let promises = self.playground.promises.iter();
-        promises.map(|(name, judge)| (*name, judge(&history, &mut Evidence::default()))).collect()
+        let mut verdicts = Vec::new();
+        for (name, judge) in &self.playground.promises {
+            let mut evidence = Evidence::default();
+            let verdict = judge(&history, &mut evidence);
+            verdicts.extend((evidence.of(NO_VERDICT) == 0).then_some((*name, verdict)));
+        }
+        verdicts
     }
 }
 

@@ -22,6 +22,8 @@ pub struct Identity {
     pub nodes: usize,
     pub config: Bytes,
     pub is_liar: bool,
+    /// See [`slack_ms`](crate::slack_ms).
+    pub slack_ms: u64,
     pub folder: PathBuf,
     /// Where it speaks the protocol of Redis, if it does; 0 for any port.
     pub redis_port: Option<u16>,
@@ -51,6 +53,8 @@ pub enum Report {
     Booted,
     /// A fact.
     Saw(Sighting),
+    /// The handler is through that the last facts were of.
+    Stepped,
     /// It has been busy with one thing for so many seconds.
     Stuck(u64),
     /// It ends, because its code has panicked.

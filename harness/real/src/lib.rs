@@ -83,7 +83,7 @@ async fn run(options: &Options, door: Door) -> Result<bool, Stop> {
     let make = door.client.as_ref().expect("the command runs only what has nodes");
     let usual = make(None);
     let places = match door.store {
-        Some(store) => (store.places)(size(options, store.sizes)?),
+        Some(store) => (store.places)(size(options, store.sizes)?, slack_ms(options)),
         None => make(Some(size(options, &sizes(&door, &usual.places()))?)).places(),
     };
     if options.loss_percent > 0 && !places.iter().all(|place| place.is_liar || place.allows.contains(&Allow::Loss)) {
@@ -103,6 +103,12 @@ async fn run(options: &Options, door: Door) -> Result<bool, Stop> {
 fn sizes(door: &Door, usual: &[Place]) -> Vec<usize> {
     let are_alike = usual.iter().all(|place| place.role.is_empty() && !place.is_liar);
     if are_alike && usual.len() == 3 && !door.is_never_five { vec![3, 5] } else { vec![usual.len()] }
+}
+
+/// How much longer than in the simulator the answer of another node may take: a message each way, and what the simulator has for
+/// nothing, a sync and a turn at a busy processor. With its usual timeouts the log would end each election before the votes are in.
+fn slack_ms(options: &Options) -> u64 {
+    2 * options.delay_ms.1 + 100
 }
 
 fn size(options: &Options, sizes: &[usize]) -> Result<usize, Stop> {

@@ -21,6 +21,8 @@ pub struct Group {
     pub keeper: Option<NodeId>,
     /// Where it is played: how long this node has an entry before its replica is handed it, in milliseconds.
     pub lag_ms: u64,
+    /// Where it is [real](crate::real): how much longer than in the simulated world an answer may take, in milliseconds. There it is 0.
+    pub slack_ms: u64,
 }
 
 /// What a node is told at boot.

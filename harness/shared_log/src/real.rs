@@ -112,7 +112,7 @@ impl<E: Words, S: Words> Process for Real<E, S> {
         };
         node.commit(0, context);
         // Where nobody has ever led, nobody need be waited for.
-        context.set_timer(Timer::Silence, if node.held.led == 0 { 1 } else { SILENCE_MS });
+        context.set_timer(Timer::Silence, if node.held.led == 0 { 1 } else { SILENCE_MS + context.config().slack_ms });
         node
     }
 
@@ -235,7 +235,7 @@ impl<E: Words, S: Words> Real<E, S> {
         self.has.clear();
         self.joined.fill(None);
         self.stand(Standing { leader: None, confirmed_ms: None, ..self.standing }, context);
-        context.set_timer(Timer::Silence, CHANGE_MS);
+        context.set_timer(Timer::Silence, CHANGE_MS + context.config().slack_ms);
         let leader = self.leader(self.held.view, context);
         if leader == context.me() {
             self.joined[Self::place(context)] = Some((self.held.clone(), self.committed));
@@ -296,7 +296,7 @@ impl<E: Words, S: Words> Real<E, S> {
         self.heard_ms = context.elapsed_ms();
         // It may have led an earlier view.
         self.has.clear();
-        context.set_timer(Timer::Silence, SILENCE_MS);
+        context.set_timer(Timer::Silence, SILENCE_MS + context.config().slack_ms);
         context.send(leader, Message::Has(self.held.view, self.held.log.last(), sent_ms));
         self.stand(Standing { leader: Some(leader), since: self.held.since, ..self.standing }, context);
         self.commit(committed.min(self.held.log.last()), context);

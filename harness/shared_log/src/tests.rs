@@ -96,7 +96,7 @@ fn run(seed: u64, replicas: usize, is_played: bool) {
     let nodes = replicas + usize::from(is_played);
     let keeper = is_played.then_some(NodeId::new(replicas));
     let lag_ms = if is_played && seed.is_multiple_of(4) { random.random_range(1..=100) } else { 0 };
-    let group = Group { members: (0..replicas).map(NodeId::new).collect(), keeper, lag_ms };
+    let group = Group { members: (0..replicas).map(NodeId::new).collect(), keeper, lag_ms, slack_ms: 0 };
     let config = |node| Config { group: group.clone(), replica: (node < replicas).then_some(()) };
     let host = Local::<Recording, Node<_, Recorder>>::new((0..nodes).map(config).collect(), view);
     let mut world = World::<Recording>::new(Setup::of(Choice::new(seed), nodes), Box::new(host));

@@ -26,5 +26,6 @@ pub use clients::Clients;
 pub use cluster::{Cluster, Nodes, remote, serve};
 pub use fact::{Fact, Rule, Seen};
 pub use history::{Entry, History, Noted, Run, Schedule, Sends, Step, Tally, Workload};
+pub(crate) use playground::NO_VERDICT;
 pub use playground::{Allow, Menu, Playground, as_in_check, no_verdict};
 pub(crate) use steered::Steerable;

@@ -74,7 +74,7 @@ impl Allow {
 }
 
 /// What a judge counts who can't tell.
-pub(super) const NO_VERDICT: &str = "a run is none that this promise can be judged by";
+pub(crate) const NO_VERDICT: &str = "a run is none that this promise can be judged by";
 
 /// For a judge to return where it can't tell. The promise is then among those that only `check` judges.
 ///

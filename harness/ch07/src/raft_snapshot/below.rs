@@ -181,7 +181,7 @@ mod tests {
     fn a_replica_stands_on_a_log_of_bytes() {
         // The second takes itself for n1, since nobody else keeps its log.
         let config = |node| {
-            let group = Group { members: vec![NodeId::new(node)], keeper: None, lag_ms: 0 };
+            let group = Group { members: vec![NodeId::new(node)], keeper: None, lag_ms: 0, slack_ms: 0 };
             Config { group, replica: Some(()) }
         };
         let nodes: Nodes<Adding> =

@@ -53,7 +53,7 @@ impl Habits {
 
     /// What so many nodes are told.
     pub fn configs(self, nodes: usize) -> Vec<Config<Habits>> {
-        let group = Group { members: (0..nodes).map(NodeId::new).collect(), keeper: None, lag_ms: 0 };
+        let group = Group { members: (0..nodes).map(NodeId::new).collect(), keeper: None, lag_ms: 0, slack_ms: 0 };
         vec![Config { group, replica: Some(self) }; nodes]
     }
 }

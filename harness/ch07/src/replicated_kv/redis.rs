@@ -11,9 +11,11 @@ use super::workload::Log;
 pub const STORE: Store =
     Store { values: Values::Strings, sizes: &[3, 5], places, most_clients: 320, request, answer, shard: |_| 0 };
 
-fn places(nodes: usize) -> Vec<Place> {
+fn places(nodes: usize, slack_ms: u64) -> Vec<Place> {
     let place = |config| Place { config: Bytes::of(config), role: "", is_liar: false, allows: Allow::ALL_BUT_TIMERS };
-    Log::Real.configs(nodes).iter().map(place).collect()
+    let mut configs = Log::Real.configs(nodes);
+    configs.iter_mut().for_each(|config| config.group.slack_ms = slack_ms);
+    configs.iter().map(place).collect()
 }
 
 fn request(client: u16, number: u32, operations: &[MapInput]) -> Bytes {

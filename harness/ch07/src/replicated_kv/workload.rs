@@ -81,7 +81,7 @@ impl Log {
     pub fn configs(self, nodes: usize) -> Vec<Config<()>> {
         let replicas = self.replicas(nodes);
         let keeper = (replicas < nodes).then_some(NodeId::new(replicas));
-        let group = Group { members: (0..replicas).map(NodeId::new).collect(), keeper, lag_ms: 0 };
+        let group = Group { members: (0..replicas).map(NodeId::new).collect(), keeper, lag_ms: 0, slack_ms: 0 };
         (0..nodes).map(|node| Config { group: group.clone(), replica: (node < replicas).then_some(()) }).collect()
     }
 }

@@ -19,14 +19,16 @@ pub const STORE: Store = Store {
 };
 
 /// Groups of three.
-fn places(nodes: usize) -> Vec<Place> {
+fn places(nodes: usize, slack_ms: u64) -> Vec<Place> {
     let place = |(node, config): (usize, _)| Place {
         config: Bytes::of(config),
         role: ["(g1)", "(g2)", "(g3)"][node / 3],
         is_liar: false,
         allows: Allow::ALL_BUT_TIMERS,
     };
-    Layout { is_played: false, ..Layout::new(nodes / 3, 3) }.configs().iter().enumerate().map(place).collect()
+    let mut configs = Layout { is_played: false, ..Layout::new(nodes / 3, 3) }.configs();
+    configs.iter_mut().for_each(|config| config.group.slack_ms = slack_ms);
+    configs.iter().enumerate().map(place).collect()
 }
 
 fn request(client: u16, number: u32, operations: &[MapInput]) -> Bytes {

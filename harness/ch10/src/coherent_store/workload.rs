@@ -113,7 +113,7 @@ impl Layout {
             let keeper = self.is_played.then(|| self.log(group));
             let cluster = Cluster { groups: groups.clone(), own: Group(group as u8), first: self.first() };
             Config {
-                group: shared_log::Group { members: groups[group].clone(), keeper, lag_ms: 0 },
+                group: shared_log::Group { members: groups[group].clone(), keeper, lag_ms: 0, slack_ms: 0 },
                 replica: (node < self.servers()).then_some(cluster),
             }
         };

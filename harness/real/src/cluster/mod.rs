@@ -32,6 +32,7 @@ const FIRST_PORT: u16 = 7001;
 pub struct Cluster {
     exercise: String,
     id: u64,
+    slack_ms: u64,
     pub files: Files,
     pub log: Log,
     /// Whether each death and each boot gets a line.
@@ -55,6 +56,8 @@ struct Slot {
     ports: Option<(u16, Option<u16>)>,
     is_up: bool,
     lives: u64,
+    /// The time of the handler that it is in the middle of, for all that is known.
+    handler_us: Option<u64>,
     /// When it is to be started again.
     back: Option<Instant>,
     /// Why it is about to end, if it has said so.
@@ -87,6 +90,7 @@ impl Cluster {
             ports: None,
             is_up: false,
             lives: 0,
+            handler_us: None,
             back: Some(Instant::now()),
             last_words: None,
             printed: Default::default(),
@@ -94,6 +98,7 @@ impl Cluster {
         Ok(Cluster {
             exercise: options.exercise.clone(),
             id,
+            slack_ms: crate::slack_ms(options),
             files: files::prepare(options, nodes)?,
             log: Log::new(nodes),
             tells_lives: options.load.is_none(),
@@ -201,8 +206,17 @@ impl Cluster {
         let life = Life::start(&self.exercise, node, self.news.0.clone())?;
         let (config, is_liar, folder) =
             (slot.place.config.clone(), slot.place.is_liar, self.files.folder.join(node.to_string()));
-        let redis_port = slot.wanted_port;
-        life.tell(&Order::Be(Identity { cluster: self.id, node, nodes, config, is_liar, folder, redis_port }));
+        let (redis_port, slack_ms) = (slot.wanted_port, self.slack_ms);
+        life.tell(&Order::Be(Identity {
+            cluster: self.id,
+            node,
+            nodes,
+            config,
+            is_liar,
+            slack_ms,
+            folder,
+            redis_port,
+        }));
         (slot.life, slot.lives) = (Some(life), slot.lives + 1);
         Ok(())
     }
@@ -224,7 +238,9 @@ impl Cluster {
                     self.log.line(node, Style::Good, &format!("is back from its files: {}", slot.whereabouts()));
                 }
             }
+            News::Report(Report::Stepped) => slot.handler_us = None,
             News::Report(Report::Saw(sighting)) => {
+                slot.handler_us = Some(sighting.at_us);
                 self.latest_us = self.latest_us.max(sighting.at_us);
                 return Some(Event::Saw(Sighting { at_us: sighting.at_us.saturating_sub(self.begun_us), ..sighting }));
             }
@@ -268,6 +284,7 @@ impl Cluster {
         let slot = &mut self.slots[node.index()];
         let was_ours = slot.life.take().is_some_and(|life| life.is_killed());
         let has_booted = slot.ports.take().is_some() && self.has_begun;
+        let handler_us = slot.handler_us.take();
         slot.is_up = false;
         let printed = std::mem::take(&mut slot.printed).join("\n  ");
         let own_fault = status.ok().filter(|status| !was_ours && life::is_own_fault(*status));
@@ -285,7 +302,8 @@ impl Cluster {
             self.log.line(node, Style::Fault, &format!("was killed{then}"));
         }
         self.latest_us = wall_us().max(self.latest_us + 1);
-        let (at_us, clock_ms) = (self.now_us(), wall_us() / 1_000);
+        // To the judges a handler takes no time, so a crash in the middle of one is at its instant.
+        let (at_us, clock_ms) = (handler_us.unwrap_or(self.latest_us).saturating_sub(self.begun_us), wall_us() / 1_000);
         has_booted.then_some(Event::Saw(Sighting { at_us, clock_ms, on_arrival: false, node, sight: Sight::Crashed }))
     }
 }

@@ -118,7 +118,10 @@ fn judge(client: &dyn Client, seen: &[Sighting], done: &str) -> Verdict {
     if broken > 0 {
         return Verdict::Broken(format!("{broken} of {} ({done}).", plural(verdicts.len() as u64, "promise")), story);
     }
-    if verdicts.is_empty() || !seen.iter().any(|sighting| matches!(sighting.sight, Sight::Told(_))) {
+    if verdicts.is_empty() {
+        return Verdict::Undecided(format!("no promise can be judged by this run ({done}). Try fewer --kills."));
+    }
+    if !seen.iter().any(|sighting| matches!(sighting.sight, Sight::Told(_))) {
         return Verdict::Undecided(format!("no node has told anything, so there is nothing to judge ({done})."));
     }
     let names: String = verdicts.iter().map(|(name, _)| format!("\n  {}", sentence(name))).collect();

@@ -15,10 +15,10 @@ use sim::{NodeId, codec};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-/// How long a client waits for an answer before it asks somebody else, as in the contracts. Each time it waits that much longer, or a store
-/// that is slow would be asked more and more.
+/// How long a client waits for an answer before it asks somebody else, as in the contracts; a real network adds its slack. Each time it
+/// waits that much longer, up to a few times, or a store that is slow would be asked more and more.
 const RETRY: Duration = Duration::from_millis(100);
-const LONGEST_RETRY: Duration = Duration::from_millis(500);
+const MOST_BACKOFFS: u32 = 3;
 
 /// How long it waits before it turns to somebody else a second time: two nodes may name each other for a while.
 const TURN: Duration = Duration::from_millis(10);
@@ -59,6 +59,7 @@ pub struct Gateway {
     store: Store,
     me: NodeId,
     nodes: usize,
+    retry: Duration,
     clients: Vec<Client>,
     /// Calls for which no client is free.
     waiting: VecDeque<Call>,
@@ -78,13 +79,14 @@ fn name(client: u16) -> String {
 
 impl Gateway {
     /// Whether the last requests on this disk were answered, nobody knows: they are made again.
-    pub fn boot(store: Store, me: NodeId, nodes: usize, disk: &Image, now: Instant) -> Self {
+    pub fn boot(store: Store, me: NodeId, nodes: usize, slack_ms: u64, disk: &Image, now: Instant) -> Self {
         let client = |id| {
             let last: Option<Last> = disk.value(&name(id)).and_then(codec::load);
             Client { id, open: last.is_some().then(|| Open::new(me, now, None)), last: last.unwrap_or_default() }
         };
         let clients = (1..=store.most_clients).skip(me.index()).step_by(nodes).map(client).collect();
-        Gateway { store, me, nodes, clients, waiting: VecDeque::new(), leaders: BTreeMap::new() }
+        let retry = RETRY + Duration::from_millis(slack_ms);
+        Gateway { store, me, nodes, retry, clients, waiting: VecDeque::new(), leaders: BTreeMap::new() }
     }
 
     /// The node that plays the client whom this answer is for. Any replica may answer, also one that was not asked.
@@ -120,7 +122,7 @@ impl Gateway {
                 open.node = NodeId::new((open.node.index() + 1) % self.nodes);
                 open.timeouts += 1;
             }
-            (open.is_asked, open.due) = (true, now + (RETRY * (open.timeouts + 1)).min(LONGEST_RETRY));
+            (open.is_asked, open.due) = (true, now + self.retry * (open.timeouts + 1).min(MOST_BACKOFFS));
             requests.push((open.node, client.last.request.clone()));
         }
         requests
@@ -167,7 +169,7 @@ mod tests {
     /// The second of three nodes, with the clients 2 and 5.
     fn gateway(disk: &Image, now: Instant) -> Gateway {
         let store = ch07::replicated_kv::remote().real.store.unwrap();
-        Gateway::boot(Store { most_clients: 6, ..store }, NodeId::new(1), 3, disk, now)
+        Gateway::boot(Store { most_clients: 6, ..store }, NodeId::new(1), 3, 0, disk, now)
     }
 
     fn call(gateway: &mut Gateway) -> oneshot::Receiver<Vec<String>> {

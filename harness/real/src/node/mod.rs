@@ -73,6 +73,8 @@ struct Node {
     on_arrival: bool,
     /// The view that was reported last, unless something was told since.
     shown: Option<Bytes>,
+    /// Whether the handler that runs has reported a fact.
+    has_shown: bool,
     /// When a store has last reported a view, and an answer.
     looked: Instant,
     told: Instant,
@@ -170,7 +172,7 @@ impl Node {
         let now = Instant::now();
         Node {
             host: code::host(door.node.expect("the program has the learner's node"), &me.config, me.nodes),
-            gateway: door.store.map(|store| Gateway::boot(store, me.node, me.nodes, disk.safe(), now)),
+            gateway: door.store.map(|store| Gateway::boot(store, me.node, me.nodes, me.slack_ms, disk.safe(), now)),
             me,
             disk,
             links,
@@ -183,6 +185,7 @@ impl Node {
             moment: Moment::default(),
             on_arrival: false,
             shown: None,
+            has_shown: false,
             looked: now,
             told: now,
         }
@@ -309,9 +312,13 @@ impl Node {
             match self.at_once.pop_front() {
                 Some(AtOnce::Message(message)) => self.host.message(node, node, message, self.moment, &mut effects),
                 Some(AtOnce::Timer(timer)) => self.host.timer(node, timer, self.moment, &mut effects),
-                None => return Ok(()),
+                None => break,
             }
         }
+        if std::mem::take(&mut self.has_shown) {
+            report(&Report::Stepped);
+        }
+        Ok(())
     }
 
     fn carry_out(&mut self, effect: Effect) -> io::Result<()> {
@@ -392,7 +399,8 @@ impl Node {
         }
     }
 
-    fn show(&self, sight: Sight) {
+    fn show(&mut self, sight: Sight) {
+        self.has_shown = true;
         let (at_us, clock_ms, on_arrival) = (self.stamp_us, self.moment.clock_us / 1_000, self.on_arrival);
         report(&Report::Saw(Sighting { at_us, clock_ms, on_arrival, node: self.me.node, sight }));
     }

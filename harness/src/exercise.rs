@@ -19,7 +19,9 @@ use sim::{Choice, EventId, Random, Trace, inspect};
 
 use crate::play::{self, Playable};
 use crate::processes::{Clients, Nodes, Playground, Steerable, Workload};
+use crate::real::{Door, Store};
 use crate::remote;
+use crate::serve::Service;
 use crate::stage::Played;
 use crate::stories::Stories;
 use crate::tell::{self, Ran, Told};
@@ -156,6 +158,8 @@ pub struct Exercise {
     pub figure: Option<Figure>,
     /// What a person can steer, if it has nodes.
     pub playable: Option<Box<dyn Playable>>,
+    /// What runs as real processes, if it has nodes.
+    pub real: Door,
 }
 
 /// Plays the world and draws what was measured; an error says why there is nothing to draw.
@@ -164,7 +168,7 @@ pub type Figure = Box<dyn Fn() -> Result<render::chart::Chart, String> + Send + 
 impl Exercise {
     /// An exercise that consists of these checks.
     pub fn new(chapter: &'static str, id: &'static str, checks: Vec<Check>) -> Self {
-        Exercise { chapter, id, checks, figure: None, playable: None }
+        Exercise { chapter, id, checks, figure: None, playable: None, real: Door::default() }
     }
 
     /// An exercise whose promises are about nodes and their [`Clients`], and which a person can steer.
@@ -183,8 +187,9 @@ impl Exercise {
         let judged = &playground.promises;
         assert!(!judged.is_empty() && judged.iter().all(is_promise), "a playground judges some of the promises");
         let copies = promises.iter().map(|promise| Promise { ..*promise }).collect();
+        let real = Door::of(&playground);
         let playable: Box<dyn Playable> = Box::new(Steerable { clients: Clients { nodes }, promises, playground });
-        Exercise { playable: Some(playable), ..Exercise::in_world(chapter, id, Clients { nodes }, copies) }
+        Exercise { playable: Some(playable), real, ..Exercise::in_world(chapter, id, Clients { nodes }, copies) }
     }
 
     /// An exercise whose promises are about what is seen in `world`.
@@ -210,6 +215,26 @@ impl Exercise {
         let check = self.checks.remove(place).also(look);
         self.checks.insert(place, check);
         self
+    }
+
+    /// Says how its nodes answer the protocol of Redis when they run for real.
+    pub fn with_store(self, store: Store) -> Self {
+        Exercise { real: Door { store: Some(store), ..self.real }, ..self }
+    }
+
+    /// Says that what its playground judges does not rest on time, though the code may count on its clocks. Then a real run is judged too.
+    pub fn timeless(self) -> Self {
+        Exercise { real: Door { is_timeless: true, ..self.real }, ..self }
+    }
+
+    /// Says that its contract has no room for five nodes where its playground has three.
+    pub fn never_five(self) -> Self {
+        Exercise { real: Door { is_never_five: true, ..self.real }, ..self }
+    }
+
+    /// Adds the node that runs for real.
+    pub fn with_node(self, node: fn() -> Box<dyn Service>) -> Self {
+        Exercise { real: Door { node: Some(node), ..self.real }, ..self }
     }
 
     /// Adds a figure.

@@ -4,6 +4,7 @@
 //! - `workload`: what clients and the controller do, and what can be seen of a replica.
 //! - `rules`: what must hold of all that is seen.
 //! - `schedules`: what is asked for and what goes wrong; `small`: clusters of which all runs are looked at.
+//! - `redis`: what `cargo xtask run` makes of the commands of Redis.
 //! - `promises`: which schedules put each promise to the test, and what it is judged by.
 //!
 //! The logs are [`shared_log`]'s. Behind the replicas each group has a node that keeps its log, but for one promise in which the replicas keep it themselves.
@@ -11,6 +12,7 @@
 pub mod contract;
 mod playground;
 mod promises;
+mod redis;
 mod rules;
 mod schedules;
 mod small;
@@ -54,4 +56,5 @@ fn nodes<L: Log<R>, R: CoherentStore>(configs: Vec<Config<Cluster>>) -> Local<Se
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
     small::search(Exercise::of_nodes("ch10", "coherent_store", nodes, promises::all(), playground::playground()), nodes)
+        .with_store(redis::STORE)
 }

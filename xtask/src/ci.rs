@@ -140,7 +140,7 @@ fn cargo(context: &Context, args: &[String]) -> Result<bool, Failure> {
 /// too many beside them the tests of the command, which take turns, get too little of the processor and end long after all others.
 const SPARE_PROGRAMS: usize = 1;
 
-/// The packages that judge nothing. They are built apart from those that do: cargo gives a library all features that anybody in a build
+/// The packages that give no verdict of a check. They are built apart from those that do: cargo gives a library all features that anybody in a build
 /// asks for, and with theirs the chapters would not be those that all later steps use, and be compiled twice.
 const TOOLS: [&str; 7] = ["xtask", "class", "play", "similarity", "book", "loopback", "real"];
 
@@ -159,7 +159,10 @@ fn builds(context: &Context) -> [Build; 2] {
     let judges = [step(&format!("test --workspace{others}")).1, compile::optimised(context)].concat();
     // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
     let linted = vec![("RUSTC_WORKSPACE_WRAPPER", "clippy-driver".into())];
-    let tools = step(&format!("test -p {}", TOOLS.join(" -p "))).1;
+    // `real` brings a harness of its own, which has little to do in its tests.
+    let unoptimised = ["real", "harness", "check", "explore", "search", "ch07"];
+    let unoptimised = unoptimised.map(|name| format!(" --config profile.dev.package.{name}.opt-level=0")).concat();
+    let tools = step(&format!("test -p {}{unoptimised}", TOOLS.join(" -p "))).1;
     [Build { args: judges, env: Vec::new() }, Build { args: tools, env: linted }]
 }
 

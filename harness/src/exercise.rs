@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use explore::property::{Property, PropertyRun};
 use explore::{
-    Detail, Evidence, Experiment, Failure, Finding, Look, Looked, Options, Outcome, Plan, Schedule, Step, Token, TokenError, Trial,
-    Verdict,
+    Detail, Evidence, Experiment, Failure, Finding, Look, Looked, Options, Outcome, Plan, Schedule, Step, Token,
+    TokenError, Trial, Verdict,
 };
 use proptest::strategy::BoxedStrategy;
 use rand::SeedableRng;
@@ -391,7 +391,8 @@ impl Check {
         let ask = Ask::Replay(Token { exercise: exercise.id.to_owned(), check, schedule });
         // The time that it takes is ours.
         let mut drawing = |step| [step, Step::Drawing].into_iter().for_each(&mut *at);
-        let again = inspect::near(focus.unwrap_or(EventId(failure.trace.len())), || self.ran(exercise, &ask, &mut drawing));
+        let again =
+            inspect::near(focus.unwrap_or(EventId(failure.trace.len())), || self.ran(exercise, &ask, &mut drawing));
         let is_the_same = |trace: &Trace| trace.fingerprint() == failure.trace.fingerprint();
         if let Ok(Ran { finding: Finding::Broken(_, again) | Finding::Panicked(_, again), .. }) = again
             && is_the_same(&again.trace)

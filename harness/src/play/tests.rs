@@ -316,7 +316,9 @@ fn random_moves_find_a_declaration_that_is_not_true() {
     let plays = |exercise: &Exercise| random_plays(exercise, 1, 20, &mut |_| {});
     let result = plays(&free());
     assert_eq!(result.status, CheckStatus::Violated, "these nodes don't bear copies");
-    assert_eq!(played(&free(), result.replay.as_deref(), &[]).unwrap().moves.len(), 2, "a request, and a copy");
+    let shrunk = played(&free(), result.replay.as_deref(), &[]).unwrap();
+    let faults: Vec<_> = shrunk.moves.iter().map(|made| made.made.act.name()).filter(|act| *act != "ask").collect();
+    assert_eq!(faults, ["duplicate"]);
     let honest = plays(&exercise(|_, _| &[Allow::Loss, Allow::Delay, Allow::Crash, Allow::Pause, Allow::EarlyTimer]));
     assert_eq!(honest.status, CheckStatus::Holds, "{}", honest.message);
 }

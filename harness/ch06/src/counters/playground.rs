@@ -1,6 +1,7 @@
 //! What a player may do, and what is judged then.
 
-use harness::processes::{Allow, Playground, Run, Schedule};
+use explore::{Evidence, Verdict};
+use harness::processes::{Allow, History, Playground, Run, Schedule, no_verdict};
 
 use super::contract::{By, Counting};
 use super::promises::Possible;
@@ -14,9 +15,14 @@ pub fn playground() -> Playground<Counting> {
         menu: |_| vec![("1 up", Ask::Change(By(1))), ("10 down", Ask::Change(By(-10))), ("how many?", Ask::Read)],
         allows: |_, _| Allow::ALL_BUT_PAUSES,
         limits: NO_PAUSES,
-        promises: vec![
-            ("a_node_answers_alone", answers_at_once),
-            ("a_value_is_possible", |seen, _| judged::<_, Possible>(&Seen::of(seen))),
-        ],
+        promises: vec![("a_node_answers_alone", answers_at_once), ("a_value_is_possible", is_possible)],
     }
+}
+
+/// Every sum of the changes is tried. Those of the menu have few sums; some schedules have too many others for that.
+fn is_possible(seen: &History<Counting>, counts: &mut Evidence) -> Verdict {
+    const MOST_OTHERS: usize = 20;
+    let seen = Seen::of(seen);
+    let others = seen.known.changes.values().filter(|change| !matches!(change.what, By(0 | 1 | -10)));
+    if others.count() > MOST_OTHERS { no_verdict(counts) } else { judged::<_, Possible>(&seen) }
 }

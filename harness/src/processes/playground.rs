@@ -17,7 +17,7 @@ pub struct Playground<X: Workload> {
     /// The run in which nothing goes wrong. It goes on for as long as the player likes, whatever its `end_ms` is.
     pub start: fn() -> Schedule<X>,
     /// What a node can be asked for, each with the words for its button. Which items there are must not depend on [`Menu::earlier`].
-    pub menu: fn(&Menu<'_, X>) -> Vec<(&'static str, X::Ask)>,
+    pub menu: fn(&Menu<'_, X>) -> Items<X::Ask>,
     /// What may go wrong at a node and on its links, in a run that begins with this schedule.
     pub allows: fn(&Schedule<X>, NodeId) -> &'static [Allow],
     /// Why the rest is not allowed, in a sentence or two for the player.
@@ -28,6 +28,9 @@ pub struct Playground<X: Workload> {
     /// what must come in time only from `run.heal_ms` on. Since then there was no move and no fault; it is the end of the run if something is still wrong.
     pub promises: Vec<(&'static str, Judge<History<X>>)>,
 }
+
+/// Requests, each with the words for its button.
+type Items<A> = Vec<(&'static str, A)>;
 
 /// A kind of fault that a contract may allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

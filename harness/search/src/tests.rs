@@ -503,7 +503,7 @@ fn a_run_that_is_found_knows_what_its_nodes_held() {
     let look = look(nodes, || small(Bug::VoteNotSynced, About::Crashes), OneHasIt::default);
     let Finding::Broken(_, plain) = look.examine(false, &mut |_| {}).finding else { panic!("it is found") };
     let Schedule::Spelled(steps) = &plain.schedule else { panic!("what is found is spelled out") };
-    let Ok(Finding::Broken(_, again)) = inspect::during(|| look.replay(steps, &mut |_| {})) else { panic!("again") };
+    let Ok((explore::Outcome::Broken(_), again)) = inspect::during(|| look.replay(steps)) else { panic!("again") };
     assert_eq!(again.trace.events, plain.trace.events);
     let changes = &again.trace.inspection.changes;
     let crash = changes.iter().position(|change| change.what == Changed::Crashed { lost: 1, torn: false });

@@ -39,7 +39,9 @@ pub struct Cluster {
     tells_lives: bool,
     slots: Vec<Slot>,
     proxy: Option<Proxy>,
-    news: (Sender<(NodeId, News)>, Receiver<(NodeId, News)>),
+    /// Each life gets a copy of the first, to send to the second.
+    outbox: Sender<(NodeId, News)>,
+    news: Receiver<(NodeId, News)>,
     /// Whether the first boot has been ordered. It waits for all ports, so that a calm network loses nothing.
     has_begun: bool,
     /// When the run began on the wall clock, and the latest time that any node has reported.
@@ -95,6 +97,7 @@ impl Cluster {
             last_words: None,
             printed: Default::default(),
         };
+        let (outbox, news) = channel(256);
         Ok(Cluster {
             exercise: options.exercise.clone(),
             id,
@@ -104,7 +107,8 @@ impl Cluster {
             tells_lives: options.load.is_none(),
             slots: (0..).zip(places).map(slot).collect(),
             proxy,
-            news: channel(256),
+            outbox,
+            news,
             has_begun: false,
             begun_us: wall_us(),
             latest_us: 0,
@@ -171,7 +175,7 @@ impl Cluster {
                 return Some(Event::Failed(cannot_start(error)));
             }
             let back = self.slots.iter().filter(|slot| slot.life.is_none()).filter_map(|slot| slot.back);
-            let heard = tokio::time::timeout_at(back.fold(until, Instant::min), self.news.1.recv()).await;
+            let heard = tokio::time::timeout_at(back.fold(until, Instant::min), self.news.recv()).await;
             if let Some(event) = heard.ok().flatten().and_then(|(node, news)| self.hear(node, news)) {
                 return Some(event);
             }
@@ -203,7 +207,7 @@ impl Cluster {
         let nodes = self.slots.len();
         let slot = &mut self.slots[node.index()];
         slot.back = None;
-        let life = Life::start(&self.exercise, node, self.news.0.clone())?;
+        let life = Life::start(&self.exercise, node, self.outbox.clone())?;
         let (config, is_liar, folder) =
             (slot.place.config.clone(), slot.place.is_liar, self.files.folder.join(node.to_string()));
         let (redis_port, slack_ms) = (slot.wanted_port, self.slack_ms);

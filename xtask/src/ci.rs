@@ -160,9 +160,9 @@ fn builds(context: &Context) -> [Build; 2] {
     // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
     let linted = vec![("RUSTC_WORKSPACE_WRAPPER", "clippy-driver".into())];
     // `real` brings a harness of its own, which has little to do in its tests.
-    let unoptimised = ["real", "harness", "check", "explore", "search", "ch07"];
-    let unoptimised = unoptimised.map(|name| format!(" --config profile.dev.package.{name}.opt-level=0")).concat();
-    let tools = step(&format!("test -p {}{unoptimised}", TOOLS.join(" -p "))).1;
+    let unoptimised =
+        compile::for_packages(["real", "harness", "check", "explore", "search", "ch07"], &["opt-level=0"]);
+    let tools = [step(&format!("test -p {}", TOOLS.join(" -p "))).1, unoptimised].concat();
     [Build { args: judges, env: Vec::new() }, Build { args: tools, env: linted }]
 }
 

@@ -115,14 +115,16 @@ const PROFILE: [&str; 9] = [
 /// Arguments of cargo that have it optimise all chapters, for whoever judges much. The code that is judged stays as it is for a learner, and
 /// so do all verdicts.
 pub fn optimised(context: &Context) -> Vec<String> {
-    let setting = |id: &str| ["--config".to_owned(), format!("profile.dev.package.{id}.opt-level=1")];
-    context.course.chapters.iter().flat_map(|chapter| setting(&chapter.id)).collect()
+    for_packages(context.course.chapters.iter().map(|chapter| chapter.id.as_str()), &["opt-level=1"])
 }
 
-/// Arguments of cargo that give these settings of a profile to the code of all [guests](crate::guest).
-pub fn for_guests(settings: &[&str]) -> Vec<String> {
-    let each = |half| settings.iter().map(move |setting| format!("profile.dev.package.guests-{half}.{setting}"));
-    ["odd", "even"].into_iter().flat_map(each).flat_map(|setting| ["--config".to_owned(), setting]).collect()
+/// The packages in which the code of [guests](crate::guest) is compiled.
+pub const GUESTS: [&str; 2] = ["guests-odd", "guests-even"];
+
+/// Arguments of cargo that give these packages these settings of a profile, such as `opt-level=1`.
+pub fn for_packages<'a>(packages: impl IntoIterator<Item = &'a str>, settings: &[&str]) -> Vec<String> {
+    let each = |package| settings.iter().map(move |setting| format!("profile.dev.package.{package}.{setting}"));
+    packages.into_iter().flat_map(each).flat_map(|setting| ["--config".to_owned(), setting]).collect()
 }
 
 /// Runs cargo with `args` and reads its messages; `target` is the name of the program that is wanted.

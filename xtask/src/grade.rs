@@ -166,7 +166,7 @@ fn compile(
     let mut options = if is_whole { compile::optimised(context) } else { Vec::new() };
     // Our own code seldom changes, and half of the time would be spent in it. `prove` judges it as a learner's would be compiled.
     if is_whole && *source == Source::Solutions {
-        options.extend(compile::for_guests(&["opt-level=2", "debug-assertions=false"]));
+        options.extend(compile::for_packages(compile::GUESTS, &["opt-level=2", "debug-assertions=false"]));
     }
     for (part, entries) in &mut *chapters {
         let units: Vec<Unit> =

@@ -13,22 +13,20 @@ use crate::{Context, Failure, compile};
 /// A program that a command hands over to.
 #[derive(Clone, Copy, Debug)]
 pub struct Tool {
-    /// Its package.
-    package: &'static str,
-    /// Its name among the programs of the package.
-    program: &'static str,
+    /// Its name, and that of its package.
+    name: &'static str,
     /// What it is, to follow the word "compiling".
     what: &'static str,
 }
 
 /// Behind `book`.
-pub const BOOK: Tool = Tool { package: "book", program: "book", what: "what serves the book" };
+pub const BOOK: Tool = Tool { name: "book", what: "what serves the book" };
 
 /// Behind `grade`.
-pub const CLASS: Tool = Tool { package: "class", program: "class", what: "what grades a class" };
+pub const CLASS: Tool = Tool { name: "class", what: "what grades a class" };
 
 /// Behind `play`.
-pub const PLAY: Tool = Tool { package: "play", program: "play", what: "the server of `play`" };
+pub const PLAY: Tool = Tool { name: "play", what: "the server of `play`" };
 
 /// Builds the program and becomes it.
 ///
@@ -38,8 +36,8 @@ pub fn run(context: &Context, tool: Tool, args: &PassedOn) -> Result<ExitCode, F
     let meter = Meter::new();
     let turn = Turn::take(context, &meter);
     meter.stage(&format!("compiling {}", tool.what));
-    let build = ["build", "-p", tool.package, "--bin", tool.program].map(str::to_owned);
-    let output = compile::cargo(context, &meter, tool.program, &build, &[])?;
+    let build = ["build", "-p", tool.name, "--bin", tool.name].map(str::to_owned);
+    let output = compile::cargo(context, &meter, tool.name, &build, &[])?;
     meter.clear();
     // The program takes turns of its own.
     drop(turn);

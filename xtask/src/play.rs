@@ -41,13 +41,17 @@ pub fn asked(context: &Context, text: &str) -> Result<Asked, Failure> {
     if has_nodes(context, &exercise) {
         return Ok(Asked { exercise, token });
     }
-    let all = context.course.chapters.iter().flat_map(|chapter| &chapter.exercises).map(|one| one.id.as_str());
-    let playable: Vec<&str> = all.filter(|id| has_nodes(context, id)).collect();
     let what = match context.course.chapter(&exercise) {
         Some(_) => format!("`{exercise}` is a chapter, and a play is of one exercise"),
         None => format!("`{exercise}` has no nodes in a simulated world, so there is nothing to crash or to cut off"),
     };
-    Err(Failure::new(format!("{what}.\n\nThese can be played: {}.", playable.join(", "))))
+    Err(Failure::new(format!("{what}.\n\nThese can be played: {}.", with_nodes(context).join(", "))))
+}
+
+/// The ids of all exercises that [have nodes](has_nodes).
+pub fn with_nodes(context: &Context) -> Vec<&str> {
+    let all = context.course.chapters.iter().flat_map(|chapter| &chapter.exercises).map(|one| one.id.as_str());
+    all.filter(|id| has_nodes(context, id)).collect()
 }
 
 /// Whether there is such an exercise, and it can be played.

@@ -54,8 +54,7 @@ pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
 }
 
 fn no_nodes(context: &Context, id: &str) -> Failure {
-    let all = context.course.chapters.iter().flat_map(|chapter| &chapter.exercises).map(|one| one.id.as_str());
-    let others: Vec<&str> = all.filter(|id| play::has_nodes(context, id)).collect();
+    let others = play::with_nodes(context);
     Failure::new(format!("`{id}` has no nodes that could be processes.\n\nThese can be run: {}.", others.join(", ")))
 }
 
@@ -89,11 +88,7 @@ fn build(
     meter.stage(&format!("compiling {id} for a real cluster"));
     // The log below a store is compiled with the learner's types, and so is all that turns them into bytes. Below level 2 neither
     // is inlined, and generic code is borrowed from crates that are not optimised.
-    let optimised = [
-        compile::for_guests(&["opt-level=2"]),
-        ["--config", "profile.dev.package.real.opt-level=2"].map(str::to_owned).into(),
-    ]
-    .concat();
+    let optimised = compile::for_packages(compile::GUESTS.into_iter().chain(["real"]), &["opt-level=2"]);
     let mut settled = programs.keep(&turn, guest::build_cluster(context, &meter, &turn, guest, &optimised)?)?;
     meter.clear();
     Ok(settled.program.ok_or_else(|| settled.refused.remove(id).unwrap_or_default()))

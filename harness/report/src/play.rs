@@ -266,7 +266,7 @@ pub struct Cuts {
 pub struct Judged {
     /// The name of its check.
     pub name: String,
-    /// The same as a sentence.
+    /// The promise as a sentence.
     pub words: String,
     /// How it is broken; none as long as it is not.
     pub broken: Option<Broken>,
@@ -283,8 +283,6 @@ pub struct Broken {
     pub actual: String,
     /// The event at which it broke; the last of the run if no single one shows it.
     pub event: u32,
-    /// Earlier events that it contradicts.
-    pub because: Vec<u32>,
     /// For `cargo xtask replay`, which tells it as any failure.
     pub token: String,
 }

@@ -145,7 +145,6 @@ fn broken(breach: &Breach, trace: &Trace, token: &Token) -> Broken {
         expected: breach.expected.clone(),
         actual: breach.actual.clone(),
         event: event_of(breach, trace),
-        because: breach.because.iter().map(|event| event.0).collect(),
         token: token.to_string(),
     }
 }

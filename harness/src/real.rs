@@ -1,6 +1,5 @@
 //! What a real cluster needs to know of an exercise, without its types: the [`Door`] between an exercise and the crate `real`.
 
-use std::cell::RefCell;
 use std::fmt;
 
 use check::objects::MapInput;
@@ -338,20 +337,8 @@ impl<X: Workload> Client for Typed<X> {
 
 fn nothing_seen<X: Workload>(start: &Schedule<X>) -> History<X> {
     let nodes = start.setup.nodes;
-    History {
-        run: start.setup.clone(),
-        faults: Vec::new(),
-        now_ms: 0,
-        facts: Vec::new(),
-        up: vec![true; nodes],
-        disks: vec![(0, 0); nodes],
-        written: vec![0; nodes],
-        fullest: None,
-        sends: Vec::new(),
-        lies: Vec::new(),
-        is_told: false,
-        tally: RefCell::default(),
-    }
+    let (up, disks, written) = (vec![true; nodes], vec![(0, 0); nodes], vec![0; nodes]);
+    History { up, disks, written, ..History::new(start.setup.clone()) }
 }
 
 fn note<X: Workload>(history: &mut History<X>, sighting: &Sighting) {

@@ -1,6 +1,5 @@
 //! The world of most exercises with nodes: clients ask at given times, things go wrong, and everything is recorded.
 
-use std::cell::RefCell;
 use std::ops::Range;
 
 use rand::{RngExt, SeedableRng};
@@ -87,21 +86,7 @@ impl<X: Workload> Recorder<X> {
         faults.iter().for_each(|fault| world.inject(fault.clone()));
         // Whoever is asked at the moment of the healing is asked in the calm.
         world.heal_at_ms(schedule.setup.heal_ms);
-        let run = schedule.setup.clone();
-        let history = History {
-            up: vec![false; run.nodes],
-            disks: Vec::new(),
-            written: Vec::new(),
-            fullest: None,
-            faults,
-            now_ms: 0,
-            facts: Vec::new(),
-            sends: Vec::new(),
-            lies: Vec::new(),
-            is_told: !world.is_quiet(),
-            tally: RefCell::default(),
-            run,
-        };
+        let history = History { faults, is_told: !world.is_quiet(), ..History::new(schedule.setup.clone()) };
         let shown = vec![None; schedule.setup.nodes];
         let sent = vec![0; shown.len() * shown.len()];
         Recorder { history, shown, waiting: Vec::new(), delivered: 0, sent, sent_in_all: 0 }

@@ -271,6 +271,24 @@ pub struct History<X: Workload> {
 }
 
 impl<X: Workload> History<X> {
+    /// Of a run that has not begun, and that nobody will read.
+    pub(crate) fn new(run: Run<X::Extra>) -> Self {
+        History {
+            up: vec![false; run.nodes],
+            disks: Vec::new(),
+            written: Vec::new(),
+            fullest: None,
+            faults: Vec::new(),
+            now_ms: 0,
+            facts: Vec::new(),
+            sends: Vec::new(),
+            lies: Vec::new(),
+            is_told: false,
+            tally: RefCell::default(),
+            run,
+        }
+    }
+
     /// Reads a tally of all facts. As long as it is of the same type each time, it sees each fact once.
     pub fn tally<T: Tally<X>, R>(&self, read: impl FnOnce(&T) -> R) -> R {
         let known = self.tally.take().and_then(|(tally, seen)| Some((tally.downcast::<T>().ok()?, seen)));

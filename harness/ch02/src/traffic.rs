@@ -3,6 +3,8 @@
 //! A protocol whose nodes stamp events is a [`Stamping`]. The true relation between the stamps that are [`Given`] follows from what was
 //! seen of the nodes, not from any clock.
 
+mod schedules;
+
 use std::collections::BTreeSet;
 use std::fmt;
 use std::hash::Hash;
@@ -11,14 +13,13 @@ use check::HappensBefore;
 use check::causality;
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::exercise::Draw;
-use harness::processes::{self, Act, Aimed, Fact, History, Menu, Noted, Run, Step, Who, Workload};
-use rand::seq::{IndexedRandom, SliceRandom};
-use rand::{RngExt, SeedableRng};
+use harness::processes::{Fact, History, Menu, Noted, Step, Workload};
+use rand::SeedableRng;
+use rand::seq::SliceRandom;
 use serde::{Deserialize, Serialize};
-use sim::disk::Keep;
-use sim::swarm::Kind;
-use sim::{EventId, Fault, Protocol, Random, Span, Swarm, When};
+use sim::{EventId, Fault, Protocol, Random};
+
+pub(crate) use schedules::*;
 
 // ANCHOR: event
 /// Something that happens at a node. The number is the harness's name for it and says nothing about order.
@@ -374,9 +375,6 @@ fn is_stamped<X: Stamping>(seen: &History<X>, traffic: &Traffic<X::Stamp>, place
     Ok(())
 }
 
-/// Why a player can't make a node stand still.
-pub(crate) const NO_PAUSES: &str = "No node stands still: each has to answer at the instant at which it is asked.";
-
 /// What a player can ask a node for.
 pub(crate) fn menu<X: Stamping>(menu: &Menu<'_, X>) -> Vec<(&'static str, Ask<X::Input>)> {
     let names = ["tell n1", "tell n2", "tell n3", "tell n4", "tell n5"].into_iter().take(menu.start.setup.nodes);
@@ -433,189 +431,4 @@ fn not_stamped<S: fmt::Display>(event: Event, copies: usize, given: &[&Given<S>]
         Some(last) => breach.at(last.at),
         None => breach,
     }
-}
-
-/// The workload is over by then, and so are the faults.
-pub(crate) const BUSY_MS: u64 = 200;
-
-/// How long after that everything that was under way has arrived, in milliseconds.
-pub(crate) const QUIET_MS: u64 = 2_000;
-
-/// What a node is to do, or something that goes wrong.
-pub(crate) type Entry<R> = processes::Entry<Ask<R>>;
-
-/// A run of so many nodes. There is time for questions after all has arrived.
-pub(crate) fn run<E>(nodes: usize, extra: E) -> Run<E> {
-    let heal_ms = BUSY_MS + QUIET_MS;
-    Run::with(nodes, heal_ms, heal_ms + 20, extra)
-}
-
-/// Nodes are asked these questions when all has arrived, one after another.
-pub(crate) fn questions<R>(asked: impl IntoIterator<Item = (usize, Ask<R>)>) -> impl Iterator<Item = Entry<R>> {
-    asked.into_iter().zip(BUSY_MS + QUIET_MS + 1..).map(|((node, ask), at_ms)| Entry::Ask { node: n(node), ask, at_ms })
-}
-
-/// So many events of a node, all within one millisecond.
-pub(crate) fn burst<R>(node: usize, times: u64, at_ms: u64) -> Entry<R> {
-    events(node, times, at_ms, 0)
-}
-
-fn events<R>(node: usize, times: u64, at_ms: u64, every_ms: u64) -> Entry<R> {
-    Entry::Aimed(Aimed { at_ms, who: Who::Node(n(node)), act: Act::Ask { ask: Ask::Happen, times, every_ms } })
-}
-
-fn n(index: usize) -> NodeId {
-    NodeId::new(index)
-}
-
-/// Events and messages among the first `count` nodes, at random, in the order of their times.
-pub(crate) fn steps<R>(draw: &mut Draw, count: usize, events: u32) -> Vec<Entry<R>> {
-    steps_among(draw, &(0..count).map(n).collect::<Vec<_>>(), events)
-}
-
-/// Events and messages among these nodes, at random, in the order of their times.
-pub(crate) fn steps_among<R>(draw: &mut Draw, nodes: &[NodeId], events: u32) -> Vec<Entry<R>> {
-    let mut times: Vec<u64> = (0..events).map(|_| draw.random.random_range(1..BUSY_MS)).collect();
-    times.sort_unstable();
-    let mut far_numbers = FAR_NUMBERS.into_iter();
-    let step = |at_ms| {
-        let from = draw.random.random_range(0..nodes.len());
-        // Some messages are to oneself.
-        let further = if draw.random.random_bool(0.1) { 0 } else { draw.random.random_range(1..nodes.len()) };
-        let to = nodes[(from + further) % nodes.len()];
-        let ask = match draw.random.random_range(0..10) {
-            0..3 => Ask::Happen,
-            3 => far_numbers.next().map_or(Ask::Tell(to), |number| Ask::TellAs(number, to)),
-            _ => Ask::Tell(to),
-        };
-        Entry::Ask { node: nodes[from], ask, at_ms }
-    };
-    times.into_iter().map(step).collect()
-}
-
-/// Steps of so many nodes while nothing goes wrong, except that in every other run each message arrives twice.
-pub(crate) fn calm_steps<R>(draw: &mut Draw, count: usize, events: u32) -> Vec<Entry<R>> {
-    let mut steps = steps(draw, count, events);
-    if draw.index % 2 == 1 {
-        steps.push(all_arrives_twice());
-    }
-    steps
-}
-
-/// Every message has a copy, which takes its own time.
-pub(crate) fn all_arrives_twice<R>() -> Entry<R> {
-    Fault::Duplicating { percent: 100, span: Span::new(0, BUSY_MS + QUIET_MS) }.into()
-}
-
-/// Steps of so many nodes while messages are lost, late, doubled and out of order.
-pub(crate) fn troubled_steps<R>(draw: &mut Draw, count: usize, events: u32) -> Vec<Entry<R>> {
-    let mut steps = steps(draw, count, events);
-    let question = |_| Entry::Ask {
-        node: n(draw.random.random_range(0..count)),
-        ask: Ask::AboutNews(draw.random.random()),
-        at_ms: draw.random.random_range(1..BUSY_MS),
-    };
-    steps.extend((0..events / 4).map(question));
-    let swarm = Swarm::of(count, &[Kind::Loss, Kind::Duplication, Kind::Delay, Kind::OneWay], BUSY_MS);
-    steps.extend(swarm.draw(&mut draw.random).into_iter().map(Entry::Fault));
-    steps
-}
-
-/// One of so many nodes has more events at once than fit into a byte, so that it is far ahead of those who have not heard of it for long.
-pub(crate) fn leap<R>(draw: &mut Draw, count: usize) -> Entry<R> {
-    let times = draw.random.random_range(130..=300);
-    burst(draw.random.random_range(0..count), times, draw.random.random_range(1..BUSY_MS / 2))
-}
-
-/// Two or three nodes that crash between events, and between an answer and what should have been safe before it. Gives the
-/// number of nodes, too. The first schedules are short, so that what is found in them is soon told.
-pub(crate) fn crashing_steps<R>(draw: &mut Draw) -> (usize, Vec<Entry<R>>) {
-    let count = draw.random.random_range(2..=3);
-    let few = (4 + draw.index as u32 / 2).min(16);
-    let mut steps = steps(draw, count, few);
-    match draw.index % 4 {
-        3 => steps.extend(long_life(draw)),
-        // More events than anybody reserves times for at once; or just a few more than others have had. Whoever seldom writes is met by a
-        // crash at any time rather than beside a sync.
-        1 => {
-            let times = [12, 130, 1_500][draw.index as usize / 4 % 3];
-            let (node, at_ms) = (draw.random.random_range(0..count), draw.random.random_range(1..BUSY_MS / 2));
-            let when = When::At(at_ms + draw.random.random_range(1..=20));
-            let crash = Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep: Keep::Nothing };
-            steps.extend([burst(node, times, at_ms), crash.into(), burst(node, 1, BUSY_MS + 25)]);
-        }
-        _ => {}
-    }
-    // Who is to live for long has crashes of its own; one more in its first moments would take most of its events.
-    let crashes = if draw.index % 4 == 3 { 0 } else { draw.random.random_range(1..=3) };
-    for _ in 0..crashes {
-        let when = match draw.random.random_range(0..3) {
-            0 => When::At(draw.random.random_range(50..BUSY_MS)),
-            1 => When::BeforeSync(draw.random.random_range(1..=few / 2)),
-            _ => When::AfterSync(draw.random.random_range(1..=few / 2)),
-        };
-        let keep =
-            [Keep::Nothing, Keep::Nothing, Keep::First(1), Keep::FirstThenTorn(0)][draw.random.random_range(0..4)];
-        let node = n(draw.random.random_range(0..count));
-        let back_after_ms = Some(draw.random.random_range(1..=20));
-        steps.push(Fault::Crash { node, when, back_after_ms, keep }.into());
-    }
-    if draw.random.random_bool(0.3) {
-        steps.push(all_arrives_twice());
-    }
-    (count, steps)
-}
-
-/// So many events of the first node that whoever tidies up has done so several times, and crashes: at any time and in the midst of writing,
-/// or each time about the event for which a count needs a second byte.
-fn long_life<R>(draw: &mut Draw) -> Vec<Entry<R>> {
-    let before: u32 = if draw.index % 8 == 3 { 0 } else { 240 };
-    let mut crash = |nth| {
-        let (when, keep) = match before {
-            // Lives that are so short that a new one begins where the last one did, if that was not written down.
-            0 if nth % 3 == 0 => (When::At(draw.random.random_range(2..BUSY_MS)), Keep::Nothing),
-            0 => {
-                let keep = [Keep::First(1), Keep::First(1), Keep::First(2), Keep::FirstThenTorn(0)];
-                let sync = draw.random.random_range(1..=BUSY_MS as u32);
-                (When::BeforeSync(sync), keep[draw.random.random_range(0..4)])
-            }
-            _ => (When::BeforeSync(before + nth), Keep::First(1)),
-        };
-        let back_after_ms = Some(draw.random.random_range(1..=3));
-        Fault::Crash { node: n(0), when, back_after_ms, keep }.into()
-    };
-    let crashes: Vec<Entry<R>> = (0..if before == 0 { 45 } else { 30 }).map(&mut crash).collect();
-    let past = (before > 0).then(|| burst(0, before.into(), 1));
-    crashes.into_iter().chain(past).chain([events(0, BUSY_MS - 2, 2, 1)]).collect()
-}
-
-/// So many nodes are asked to sort made-up stamps, no two of them equal: two mostly, now and then none or many. Their times
-/// are these, or a little more.
-pub(crate) fn sorting<R, S: PartialEq>(
-    draw: &mut Draw,
-    count: usize,
-    high: &[u64],
-    stamp: fn(u64, &mut Random) -> S,
-    sort: fn(Vec<S>) -> R,
-) -> impl Iterator<Item = Entry<R>> {
-    let question = |size| {
-        let mut stamps: Vec<S> = Vec::new();
-        while stamps.len() < size {
-            let time = high.choose(&mut draw.random).expect("there are some") + draw.random.random_range(0..=2);
-            let new = stamp(time, &mut draw.random);
-            if !stamps.contains(&new) {
-                stamps.push(new);
-            }
-        }
-        (draw.random.random_range(0..count), Ask::Question(sort(stamps)))
-    };
-    // What is wrong with two is soon told.
-    let most = if draw.index < 10 { 2 } else { 30 };
-    questions([2, 2, 2, 2, 2, 2, 2, 2, 0, 1, 3, most].map(question))
-}
-
-/// The wall clock of the first node, or of any, is set back by a minute.
-pub(crate) fn set_back<R>(draw: &mut Draw, count: usize) -> Entry<R> {
-    let node = n(if draw.index.is_multiple_of(2) { 0 } else { draw.random.random_range(0..count) });
-    Fault::Jump { node, at_ms: draw.random.random_range(25..60), by_ms: -60_000 }.into()
 }

@@ -12,6 +12,9 @@ use super::clients::Clients;
 use super::history::{Entry, History, Schedule, Workload};
 use crate::exercise::{Judge, Promise};
 
+/// The [limits](Playground::limits) of an exercise whose nodes must answer at once.
+pub const NO_PAUSES: &str = "No node stands still: each has to answer at the instant at which it is asked.";
+
 /// What an exercise allows a player, and what is judged then.
 pub struct Playground<X: Workload> {
     /// The run in which nothing goes wrong. It goes on for as long as the player likes, whatever its `end_ms` is.

@@ -1,12 +1,12 @@
 //! What a player may do, and what is judged then.
 
 use harness::NodeId;
-use harness::processes::{Allow, Fact, History, Playground, Run, Schedule, as_in_check};
+use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule, as_in_check};
 use sim::Fault;
 
 use super::contract::{Config, Hybrid, Stamp};
 use super::promises::{self, believes_rightly, count_is_small, is_about_right};
-use crate::traffic::{self, NO_PAUSES, Traffic};
+use crate::traffic::{self, Traffic};
 
 /// Three nodes whose clocks are off for good: n2 believes n3, and n1 does not.
 pub fn playground() -> Playground<Hybrid> {

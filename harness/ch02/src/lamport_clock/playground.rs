@@ -1,10 +1,10 @@
 //! What a player may do, and what is judged then.
 
-use harness::processes::{Allow, Playground, Run, Schedule, as_in_check};
+use harness::processes::{Allow, NO_PAUSES, Playground, Run, Schedule, as_in_check};
 
 use super::contract::Lamport;
 use super::promises;
-use crate::traffic::{self, NO_PAUSES};
+use crate::traffic;
 
 /// Three nodes.
 pub fn playground() -> Playground<Lamport> {

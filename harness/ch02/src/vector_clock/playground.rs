@@ -1,10 +1,10 @@
 //! What a player may do, and what is judged then.
 
-use harness::processes::{Allow, Fact, Playground, Run, Schedule};
+use harness::processes::{Allow, Fact, NO_PAUSES, Playground, Run, Schedule};
 
 use super::contract::Vectors;
 use super::promises::{causes_are_smaller, names_only_known, not_forgotten, smaller_are_causes};
-use crate::traffic::{self, NO_PAUSES, Traffic};
+use crate::traffic::{self, Traffic};
 
 /// Three nodes.
 pub fn playground() -> Playground<Vectors> {

@@ -1,11 +1,11 @@
 //! What a player may do, and what is judged then.
 
 use explore::{Evidence, Verdict};
-use harness::processes::{Allow, History, Playground, Run, Schedule, no_verdict};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, no_verdict};
 
 use super::contract::{By, Counting};
 use super::promises::Possible;
-use crate::replicas::promises::{NO_PAUSES, answers_at_once, judged};
+use crate::replicas::promises::{answers_at_once, judged};
 use crate::replicas::{Ask, Seen};
 
 /// Three nodes.

@@ -1,11 +1,11 @@
 //! What a player may do, and what is judged then.
 
 use explore::Verdict;
-use harness::processes::{Allow, Fact, History, Playground, Run, Schedule};
+use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule};
 
 use super::contract::{Change, Listing};
 use super::promises::{NobodyComesBack, Right};
-use crate::replicas::promises::{Judged, NO_PAUSES, answers_at_once};
+use crate::replicas::promises::{Judged, answers_at_once};
 use crate::replicas::{Ask, Past, Seen};
 
 /// Three nodes.

@@ -55,9 +55,6 @@ pub fn all_show_the_same<V: PartialEq + Display>(reads: &[Read<V>]) -> Verdict {
     }
 }
 
-/// Why a player can't make a node stand still.
-pub const NO_PAUSES: &str = "No node stands still: each has to answer at the instant at which it is asked.";
-
 /// Every request is answered once, and at once.
 pub fn answers_alone<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
     seen.settles(AnswersAlone::default())?;

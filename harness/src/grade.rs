@@ -10,6 +10,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::process::ExitCode;
 use std::str::FromStr;
 use std::sync::Barrier;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use explore::{Options, Step, Token};
@@ -31,6 +32,12 @@ pub const STACK_BYTES: usize = 8 * 1024 * 1024;
 
 /// How often a check that takes long says that it is alive.
 const ALIVE_EVERY: Duration = Duration::from_millis(50);
+
+/// A run that has sent no frame for so long says that it is alive. Most runs are over long before.
+const HEARTBEAT_EVERY: Duration = Duration::from_millis(200);
+
+/// Whether a frame was sent since the last look of [`send_heartbeats`].
+static HAS_REPORTED: AtomicBool = AtomicBool::new(false);
 
 /// What makes an exercise, under the name by which it is asked for. A program may know thousands, and is asked for one.
 pub type Named = (&'static str, fn() -> Exercise);
@@ -171,9 +178,8 @@ struct Reporter {
 
 impl Reporter {
     fn send(&self, frame: &Frame) {
-        let mut out = std::io::stdout().lock();
-        // A watcher that has gone away is noticed by `end_with_watcher`.
-        let _ = out.write_all(frame.encode(&self.nonce).as_bytes()).and_then(|()| out.flush());
+        HAS_REPORTED.store(true, Ordering::Relaxed);
+        write_frame(&frame.encode(&self.nonce));
     }
 
     /// What a worker has printed. It can't know the nonce, so none of it is taken for a frame.
@@ -182,9 +188,16 @@ impl Reporter {
     }
 }
 
+fn write_frame(encoded: &str) {
+    let mut out = std::io::stdout().lock();
+    // A watcher that has gone away is noticed by `end_with_watcher`.
+    let _ = out.write_all(encoded.as_bytes()).and_then(|()| out.flush());
+}
+
 /// Grades what these arguments ask for and reports frames with this nonce.
 pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Item = String>) -> ExitCode {
     end_with_watcher();
+    send_heartbeats(Frame::Heartbeat.encode(&nonce));
     let request = Request::from_args(args);
     let reporter = Reporter { nonce };
     reporter.send(&Frame::Hello { misbuilt: built::flaw().map(str::to_owned) });
@@ -306,16 +319,36 @@ fn until_gone(check: &Check, run: impl FnOnce() -> Told) -> Result<Told, String>
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "this thread takes no part in a check, it only ends the process")]
 fn end_with_watcher() {
-    // What it allocates to begin with would be taken for memory of the first check, now and then, on a busy machine.
+    // Its buffer is made now, for the reason that `in_the_background` gives.
+    let stdin = std::io::stdin();
+    in_the_background(move || {
+        while matches!(stdin.lock().read(&mut [0]), Ok(1..)) {}
+        std::process::exit(0);
+    });
+}
+
+/// Without heartbeats, slow code would be said to hang on a slow machine, and get its verdict on a fast one.
+#[expect(clippy::disallowed_methods, reason = "it waits for real time, in which no check takes part")]
+fn send_heartbeats(frame: String) {
+    in_the_background(move || {
+        loop {
+            std::thread::sleep(HEARTBEAT_EVERY);
+            let has_reported = HAS_REPORTED.swap(false, Ordering::Relaxed);
+            if sim::heartbeat::take() && !has_reported {
+                write_frame(&frame);
+            }
+        }
+    });
+}
+
+/// Starts a thread and waits until it runs. `work` must not allocate: that would be taken for memory of a check, now and then.
+#[expect(clippy::disallowed_methods, reason = "the thread takes no part in a check")]
+fn in_the_background(work: impl FnOnce() + Send + 'static) {
     static BEGUN: Barrier = Barrier::new(2);
     std::thread::spawn(|| {
-        let mut stdin = std::io::stdin().lock();
-        let mut byte = [0];
         BEGUN.wait();
-        while matches!(stdin.read(&mut byte), Ok(1..)) {}
-        std::process::exit(0);
+        work();
     });
     BEGUN.wait();
 }

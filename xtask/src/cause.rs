@@ -17,9 +17,9 @@ pub enum End {
     Done,
     /// It ended by itself, too early.
     Died(ExitStatus),
-    /// Killed: it has used up the time that a schedule may take, without a sign of life.
+    /// Killed: it has not given control back for as long as that may take.
     Hang,
-    /// Killed: every schedule came to its end, but all of them together took too long.
+    /// Killed: the code kept giving control back, but one schedule or all of them together took too long.
     Slow,
     /// Killed: no sign of life, and hardly any processor time in which it could have given one.
     Starved,
@@ -33,8 +33,8 @@ pub enum End {
 pub const NOT_RUN: &str = "Not run: other checks of this exercise hang and used up the time it may take. Mend those \
      first, or name this check to run it alone.";
 
-/// For a check that comes to no end, although each of its schedules does.
-const SLOW: &str = "Your code gives control back, but so late each time that the check was ended: it had taken a hundred times \
+/// For a check that comes to no end, although the code keeps giving control back.
+const SLOW: &str = "Your code gives control back, but so late each time that the check was ended: it had taken many times \
      as long as it takes with right code. The usual reasons: std::thread::sleep, or work that grows with everything that \
      has happened so far.";
 

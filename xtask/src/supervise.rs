@@ -46,6 +46,9 @@ const END_MS: u64 = 1_000;
 /// A check that crawls takes as long as many that hang.
 const HANGS_OF_A_CRAWL: u64 = 3;
 
+/// A run in which the code keeps giving control back may take as long as so many that hang.
+const HANGS_OF_A_SLOW_RUN: u32 = 10;
+
 /// Watched for so long without a sign of life, a program that gets no processor is given up.
 const STARVED: Duration = Duration::from_secs(600);
 
@@ -256,9 +259,11 @@ struct Run {
     printed_bytes: u64,
     output_bytes: u64,
     schedule: Duration,
-    /// Its own time since the last frame, and how much of it there may be until the next.
+    /// Its own time since the last frame but a heartbeat, and how much of it there may be until the next.
     own_time: OwnTime,
     allowed: Duration,
+    /// How much of that was spent at the last heartbeat. After one the same is allowed anew, up to [`HANGS_OF_A_SLOW_RUN`].
+    heartbeat_at: Duration,
     /// Its own time in the current check up to the last frame, and how much of it there may be.
     check_time: Duration,
     check_allowed: Duration,
@@ -311,6 +316,7 @@ impl Run {
             schedule,
             own_time,
             allowed: schedule + Duration::from_millis(START_MS),
+            heartbeat_at: Duration::ZERO,
             check_time: Duration::ZERO,
             check_allowed: job.check_ms.map_or(Duration::MAX, Duration::from_millis),
             current: None,
@@ -344,12 +350,12 @@ impl Run {
     /// How to end it, if it has used up its time.
     fn overdue(&mut self) -> Option<End> {
         let spent = self.own_time.look();
-        if spent >= self.allowed {
+        if spent - self.heartbeat_at >= self.allowed {
             // A flood may be too slow to fill its budget before the time is up; which of the two comes first must not
             // depend on how busy the machine is.
             return Some(if self.printed() > self.output_bytes / FLOOD_SHARE { End::Flood } else { End::Hang });
         }
-        if self.check_time + spent >= self.check_allowed {
+        if self.heartbeat_at >= self.schedule * HANGS_OF_A_SLOW_RUN || self.check_time + spent >= self.check_allowed {
             return Some(End::Slow);
         }
         (self.own_time.watched() >= STARVED).then_some(End::Starved)
@@ -422,10 +428,14 @@ impl Run {
     }
 
     fn frame(&mut self, frame: Frame, state: &mut State, tell: &dyn Fn(&str, u64, u64)) {
-        self.check_time += self.own_time.spent();
-        self.own_time.restart();
-        self.allowed = self.schedule;
+        if frame != Frame::Heartbeat {
+            self.check_time += self.own_time.spent();
+            self.own_time.restart();
+            self.allowed = self.schedule;
+        }
+        self.heartbeat_at = self.own_time.spent();
         match frame {
+            Frame::Heartbeat => {}
             Frame::Hello { misbuilt } => {
                 state.misbuilt = misbuilt.or(state.misbuilt.take());
                 self.allowed += Duration::from_millis(START_MS);

@@ -26,6 +26,8 @@ run() {
         draws) frame '"drawing"'; sleep 1; holds "$1" ;;
         stops) (sleep 1; kill -CONT $$) & kill -STOP $$; holds "$1" ;;
         crawls) while :; do sleep 0.25; frame '{"progress":{"schedules":1,"situations":0}}'; done ;;
+        is_slow) for _ in $(seq 30); do sleep 0.05; frame '"heartbeat"'; done; holds "$1" ;;
+        is_endless) while :; do sleep 0.05; frame '"heartbeat"'; done ;;
         is_killed) kill -KILL $$ ;;
         is_killed_once) mkdir "$0.$PPID" 2>/dev/null && kill -KILL $$; rmdir "$0.$PPID"; holds "$1" ;;
         has_no_worker) frame '{"fault":"no process could be started"}'; exit 1 ;;
@@ -127,6 +129,14 @@ fn a_check_that_crawls_is_ended_where_somebody_waits() {
     assert_eq!(statuses(&outcome), [TimedOut, Holds]);
     let message = &outcome.checks[0].message;
     assert!(message.contains("gives control back"), "{message}");
+}
+
+#[test]
+fn a_long_run_with_heartbeats_is_no_hang_but_has_an_end_too() {
+    let budget = Budget { schedule_ms: 600, exercise_ms: 6000, ..BUDGET };
+    let outcome = supervise::run(&Job { budget, ..job(program(), &["is_slow", "is_endless", "after"]) }, &|_, _, _| {});
+    assert_eq!(statuses(&outcome), [Holds, TimedOut, Holds]);
+    assert!(outcome.checks[1].message.contains("gives control back"), "{outcome:#?}");
 }
 
 #[test]

@@ -39,6 +39,8 @@ pub enum Frame {
         /// Situations of small clusters looked at so far.
         situations: u64,
     },
+    /// A run takes long, but the learner's code has given control back since the last frame.
+    Heartbeat,
     /// The run that will be told begins: only what is printed from here on belongs to the story.
     Story,
     /// All runs of a check are over. The time until it ends goes into drawing, and is not the learner's.

@@ -15,7 +15,7 @@
 //! - [`disk`]: what a crash leaves.
 //! - [`host`]: all that passes between the world and the processes in it; [`local`] and [`pair`] are on the other side of it.
 //! - [`remote`]: the same when each process is one of the operating system's; [`codec`] is what can cross then.
-//! - [`world`]: nodes and links, and a queue of what happens next.
+//! - [`world`]: nodes and links, and a queue of what happens next; [`heartbeat`] says that it still goes on.
 //!
 //! Start at [`process::Process`] for a node, at [`world::World`] for a world, at [`choice::Choice`] for everything else.
 
@@ -27,6 +27,7 @@ pub mod disk;
 mod either;
 mod engine;
 pub mod fault;
+pub mod heartbeat;
 pub mod host;
 pub mod inspect;
 pub mod local;

@@ -103,6 +103,7 @@ impl Stage {
 
     /// Every call of the code under test into the world begins with this. It ends the play when the calls have no end.
     pub async fn enter(&self) {
+        sim::heartbeat::beat();
         if self.count_call() {
             self.stop();
             pending::<()>().await;

@@ -142,6 +142,7 @@ impl Engine {
 
     /// Lets the effects of a handler take place, one after another, up to a crash between two of them.
     fn apply(&mut self, host: &mut dyn RawHost, node: NodeId, mut effects: Vec<Effect>) {
+        crate::heartbeat::beat();
         self.trace.end_step(host);
         let slot = &mut self.nodes[node.index()];
         slot.written = slot.disk.unsynced();

@@ -9,7 +9,7 @@ use std::cell::RefCell;
 use std::fmt;
 
 use explore::{Breach, Plan, Verdict};
-use sim::{EventId, Fault, Lane, NodeId, Protocol, Span, When};
+use sim::{Codec, EventId, Fault, Lane, NodeId, Protocol, Span, When};
 
 use crate::panics;
 
@@ -393,8 +393,9 @@ impl<X: Workload> History<X> {
         for (place, noted) in self.facts.iter().enumerate() {
             let went = learnt.see(noted.node, &noted.fact);
             went.map_err(|breach| {
+                let witness = self.witness(&rule, place, &breach).map(|witness| self.shown_since(witness));
                 let breach = self.explained::<R>(breach, place + 1).at(noted.event);
-                match self.witness(&rule, place) {
+                match witness {
                     Some(witness) => breach.because(self.facts[witness].event),
                     None => breach,
                 }
@@ -403,15 +404,15 @@ impl<X: Workload> History<X> {
         Ok(learnt)
     }
 
-    /// What a fact contradicts that breaks a rule: the last one such that it would break it, too, if nothing had been seen before that.
-    fn witness<R: Rule<X>>(&self, rule: &R, broken: usize) -> Option<usize> {
-        let breaks = |from: usize| {
-            let (mut rule, mut facts) = (rule.clone(), self.facts[from..=broken].iter());
-            // A rule need not bear a run without its beginning.
-            let first = panics::watch(|| facts.position(|noted| rule.see(noted.node, &noted.fact).is_err())).0;
-            first == Some(Some(broken - from))
+    /// What a fact contradicts that breaks a rule: the last one such that it would break it in the same way if nothing had been seen before that.
+    fn witness<R: Rule<X>>(&self, rule: &R, broken: usize, breach: &Breach) -> Option<usize> {
+        // A rule need not bear a run without its beginning: it may panic, or take offence earlier or for another reason.
+        let breach_from = |from: usize| {
+            let (mut rule, facts) = (rule.clone(), self.facts[from..=broken].iter());
+            panics::watch(|| facts.fold(None, |_, noted| rule.see(noted.node, &noted.fact).err())).0.flatten()
         };
-        if !self.is_told || breaks(broken) {
+        let breaks = |from: usize| breach_from(from).is_some_and(|again| again.happened == breach.happened);
+        if !self.is_told || breach_from(broken).is_some() {
             return None;
         }
         // Steps that grow, and then a search between the last two: rules are asked a dozen times for a run of thousands of facts.
@@ -428,6 +429,16 @@ impl<X: Workload> History<X> {
             if breaks(between) { before = between } else { too_late = between }
         }
         Some(before)
+    }
+
+    /// A node is looked at after every handler. If this fact is such a look, the first that has found it so: there it came about.
+    fn shown_since(&self, place: usize) -> usize {
+        let Noted { node, fact: Fact::Shows(view), .. } = &self.facts[place] else { return place };
+        let view = view.to_bytes();
+        let looks = self.facts[..place].iter().enumerate().rev().filter(|(_, noted)| noted.node == *node);
+        let looks = looks.filter(|(_, noted)| matches!(noted.fact, Fact::Shows(_) | Fact::Crashed));
+        let alike = looks.take_while(|(_, noted)| matches!(&noted.fact, Fact::Shows(it) if it.to_bytes() == view));
+        alike.last().map_or(place, |(earlier, _)| earlier)
     }
 
     fn explained<R: Rule<X>>(&self, breach: Breach, seen: usize) -> Breach {

@@ -451,3 +451,26 @@ fn answers_need_an_order_that_explains_them() {
     let told = (words.to_owned(), vec![EventId(1)]);
     assert_eq!(unexplained(&stale), [Some(told.clone()), Some(told)], "the write was answered before the read began");
 }
+
+/// The sum of the first node never grows by five at once. A run without its beginning breaks this rule for another reason.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct NoLeap(Option<u32>);
+
+impl Rule<Adding> for NoLeap {
+    fn see(&mut self, node: NodeId, fact: &Fact<Adding>) -> Verdict {
+        let (0, Fact::Shows(Sum(sum))) = (node.index(), fact) else { return Ok(()) };
+        match self.0.replace(*sum) {
+            None if (1..5).contains(sum) => Err(Breach::new("out of nowhere", "", "")),
+            Some(before) if *sum >= before + 5 => Err(Breach::new("a leap", "", "")),
+            _ => Ok(()),
+        }
+    }
+}
+
+#[test]
+fn a_view_that_is_contradicted_is_shown_where_it_came_about_and_not_where_it_was_seen_last() {
+    let trial = played(&[(1, 10), (1, 20), (0, 30), (0, 40), (5, 50)], Vec::new());
+    let trial = trial.judge(|seen, _| seen.keeps(NoLeap::default()));
+    let Outcome::Broken(breach) = trial.outcome else { panic!("it is kept") };
+    assert_eq!(trial.trace.events[breach.because[0].0 as usize].at_us, 20_000);
+}

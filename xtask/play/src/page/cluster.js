@@ -74,7 +74,7 @@ function hue(word) {
 // The first fields of a node's memory that fit a line: [{ name, words, isVariant }]. A node knows its name, and so does the reader.
 function fieldsOf({ memory, id }, most) {
   const fields = [];
-  for (const [name, words] of Inspector.parse(memory)?.items ?? []) {
+  for (const [name, words] of [...(Inspector.parse(memory)?.items ?? [])].flatMap(opened)) {
     if (fields.length === most) break;
     if (words === id && ["me", "id"].includes(name)) continue;
     const parts = /^[[{]/.test(words) && Inspector.parse(words);
@@ -82,6 +82,12 @@ function fieldsOf({ memory, id }, most) {
     fields.push({ name, isVariant, words: parts && words.length > 12 ? count(parts.items.size, "item") : words });
   }
   return fields;
+}
+
+// A struct that is named like its field gives way to its own fields: else a line of a card would say that name twice, and no more.
+function opened([name, words]) {
+  const isStruct = words.startsWith(`${name.replace(/(?:^|_)(.)/g, (_, first) => first.toUpperCase())} {`);
+  return [...((isStruct && Inspector.parse(words)?.items) || [[name, words]])];
 }
 
 // What is left of a node that is down.

@@ -141,7 +141,7 @@ export function node(session, scene, commands) {
   const buttons = (list) => list.map(offered(commands));
   const links = scene.nodes.filter((other) => other !== node).flatMap((other) => offers.ofLink(session, scene, node.lane, other.lane));
   const line = ({ event, words, kind }) =>
-    make(`li.${kind}.${event.tone ?? "plain"}`, make("span.soft", ms(event.at_us)), make("span", kind === "asked" && "asked: ", words));
+    make(`li.${kind}.${event.tone ?? "plain"}`, make("span.soft", ms(event.at_us)), make("span", kind === "asked" && !words.startsWith("is ") && "asked: ", words));
   return [
     make("h2", node.name, " ", make(node.life === "up" ? "span.soft" : "span.fault", `is ${node.life}`)),
     row("", buttons([...offers.ofLife(session, node), ...offers.ofIsolation(session, scene, node)])),

@@ -9,4 +9,5 @@ mod cli;
 #[cfg(unix)]
 mod ctrl_c;
 mod hostile;
+mod nodes;
 mod together;

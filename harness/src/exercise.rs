@@ -222,9 +222,9 @@ impl Exercise {
         Exercise { real: Door { store: Some(store), ..self.real }, ..self }
     }
 
-    /// Says that what its playground judges does not rest on time, though the code may count on its clocks. Then a real run is judged too.
-    pub fn timeless(self) -> Self {
-        Exercise { real: Door { is_timeless: true, ..self.real }, ..self }
+    /// Says that these promises of its playground rest on exact times, as a lease does. A real run is judged by the others only.
+    pub fn timed(self, timed: &'static [&'static str]) -> Self {
+        Exercise { real: Door { timed, ..self.real }, ..self }
     }
 
     /// Says that its contract has no room for five nodes where its playground has three.

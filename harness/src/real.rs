@@ -17,8 +17,8 @@ pub struct Door {
     pub client: Option<MakeClient>,
     /// What answers the protocol of Redis, if the exercise is such a store.
     pub store: Option<Store>,
-    /// Whether the promises of its playground can be judged without the simulator's time: by the order of facts alone.
-    pub is_timeless: bool,
+    /// The promises of its playground that can't be judged by the order of facts alone, but only with the simulator's time.
+    pub timed: &'static [&'static str],
     /// Whether the contract forbids five nodes, though all are alike and the playground has three.
     pub is_never_five: bool,
     /// Makes the learner's node. Only the program behind `run` has it, so that no check waits for it to compile.
@@ -140,8 +140,8 @@ pub trait Client {
     /// A fact in words, if the node looked like `before` until then.
     fn words(&self, before: Option<&Bytes>, sight: &Sight) -> Vec<(Tone, String)>;
 
-    /// Judges these facts by each promise that can tell.
-    fn judge(&self, sightings: &[Sighting]) -> Vec<(&'static str, Verdict)>;
+    /// Judges these facts by each promise that can tell, and is not [timed](Door::timed).
+    fn judge(&self, sightings: &[Sighting], timed: &[&str]) -> Vec<(&'static str, Verdict)>;
 }
 
 /// How the commands of Redis become the requests of a store whose clients ask until they are answered.
@@ -182,13 +182,9 @@ pub enum Reply {
 }
 
 impl Door {
-    /// Of an exercise that declares this. No promise rests on time if any message may be late, any timer early, and no clock is set wrong.
+    /// Of an exercise that declares this.
     pub(crate) fn of<X: Workload>(playground: &Playground<X>) -> Door {
-        let start = (playground.start)();
-        let mut allowed = (0..start.setup.nodes).map(|node| (playground.allows)(&start, NodeId::new(node)));
-        let is_timeless = allowed.all(|allows| allows.contains(&Allow::Delay) && allows.contains(&Allow::EarlyTimer))
-            && !start.entries.iter().any(|entry| matches!(entry, Entry::Fault(_)));
-        Door { client: Some(client(playground)), is_timeless, ..Door::default() }
+        Door { client: Some(client(playground)), ..Door::default() }
     }
 }
 
@@ -320,13 +316,13 @@ impl<X: Workload> Client for Typed<X> {
         }
     }
 
-    fn judge(&self, sightings: &[Sighting]) -> Vec<(&'static str, Verdict)> {
+    fn judge(&self, sightings: &[Sighting], timed: &[&str]) -> Vec<(&'static str, Verdict)> {
         let mut history = History { lies: self.history.lies.clone(), ..nothing_seen(&self.start) };
         sightings.iter().for_each(|sighting| note(&mut history, sighting));
         history.now_ms = history.facts.last().map_or(0, Noted::at_ms);
         (history.run.heal_ms, history.run.end_ms) = (history.now_ms, history.now_ms);
         let mut verdicts = Vec::new();
-        for (name, judge) in &self.playground.promises {
+        for (name, judge) in self.playground.promises.iter().filter(|(name, _)| !timed.contains(name)) {
             let mut evidence = Evidence::default();
             let verdict = judge(&history, &mut evidence);
             verdicts.extend((evidence.of(NO_VERDICT) == 0).then_some((*name, verdict)));

@@ -24,6 +24,8 @@ pub struct Identity {
     pub is_liar: bool,
     /// See [`slack_ms`](crate::slack_ms).
     pub slack_ms: u64,
+    /// A message that is older than this is lost, in microseconds: some contracts promise it.
+    pub most_delay_us: u64,
     pub folder: PathBuf,
     /// Where it speaks the protocol of Redis, if it does; 0 for any port.
     pub redis_port: Option<u16>,

@@ -73,7 +73,7 @@ impl Allow {
     pub const NETWORK: &[Allow] = &[Allow::Loss, Allow::Delay, Allow::Duplication];
 
     /// How long a message may be under way where all this is allowed, in microseconds.
-    pub(super) fn most_delay_us(allowed: &[Allow]) -> u64 {
+    pub fn most_delay_us(allowed: &[Allow]) -> u64 {
         let most_ms = |allow: &Allow| if let Allow::DelayUpTo { most_ms } = allow { Some(*most_ms) } else { None };
         allowed.iter().find_map(most_ms).map_or(u64::MAX, |most_ms| most_ms * 1_000)
     }

@@ -37,5 +37,9 @@ fn nodes<N: HybridClock>(configs: Vec<Config>) -> Local<contract::Hybrid, N> {
 }
 
 fn with(nodes: Nodes<contract::Hybrid>) -> Exercise {
-    Exercise::of_nodes("ch02", "hybrid_clock", nodes, promises::all(), playground::playground())
+    Exercise::of_nodes("ch02", "hybrid_clock", nodes, promises::all(), playground::playground()).timed(&[
+        "the_time_is_about_right",
+        "the_count_stays_small",
+        "the_far_future_is_refused",
+    ])
 }

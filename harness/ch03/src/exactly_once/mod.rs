@@ -62,8 +62,7 @@ where
 }
 
 fn with(nodes: Nodes<Bank>) -> Exercise {
-    let exercise =
-        Exercise::of_nodes("ch03", "exactly_once", nodes, promises::all(), playground::playground()).timeless();
+    let exercise = Exercise::of_nodes("ch03", "exactly_once", nodes, promises::all(), playground::playground());
     let searches = small::SEARCHES.into_iter();
     searches.fold(exercise, |exercise, (check, small, rule)| exercise.also(check, look(nodes, small, rule)))
 }

@@ -66,4 +66,5 @@ where
 
 fn with(nodes: Nodes<Locks>) -> Exercise {
     Exercise::of_nodes("ch04", "fenced_lock", nodes, promises::all(), playground::playground())
+        .timed(&["two_clients_never_hold_the_lock_at_once", "no_write_begins_when_the_lease_is_over"])
 }

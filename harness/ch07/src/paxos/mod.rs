@@ -42,7 +42,6 @@ fn nodes<N: Paxos>(configs: Vec<()>) -> Local<contract::Deciding, N> {
 
 fn with(nodes: Nodes<contract::Deciding>) -> Exercise {
     Exercise::of_nodes("ch07", "paxos", nodes, promises::all(), playground::playground())
-        .timeless()
         .also("rivals_decide_the_same", look(nodes, small::rivals, rules::Agreement::default))
         .also("rivals_decide_the_same", look(nodes, small::rivals_among_five, rules::Agreement::default))
         .also("late_and_repeated_messages_change_nothing", look(nodes, small::late, rules::Agreement::default))

@@ -51,7 +51,8 @@ fn nodes<R: RaftSnapshot>(configs: Vec<Config<Habits>>) -> Local<OnTop, Node<R, 
 
 fn with(nodes: Nodes<OnTop>) -> Exercise {
     small::searched(
-        Exercise::of_nodes("ch07", "raft_snapshot", nodes, promises::all(), playground::playground()),
+        Exercise::of_nodes("ch07", "raft_snapshot", nodes, promises::all(), playground::playground())
+            .timed(&["nobody_else_is_elected_during_a_lease"]),
         nodes,
     )
 }

@@ -47,6 +47,5 @@ fn with(nodes: Nodes<Moving>) -> Exercise {
         Exercise::of_nodes("ch08", "shard_migration", nodes, promises::all(), playground::playground()),
         nodes,
     )
-    .timeless()
     .never_five()
 }

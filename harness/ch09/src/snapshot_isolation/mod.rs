@@ -56,7 +56,12 @@ fn last_call<S: SnapshotIsolation>(node: &Pair<Coordinators, Shard<S>>) -> Optio
 
 fn with(nodes: Nodes<Store>) -> Exercise {
     small::search(
-        Exercise::of_nodes("ch09", "snapshot_isolation", nodes, promises::all(), playground::playground()),
+        Exercise::of_nodes("ch09", "snapshot_isolation", nodes, promises::all(), playground::playground()).timed(&[
+            "nobody_is_refused_without_a_reason",
+            "readers_wait_only_for_who_began_earlier",
+            "the_living_are_left_alone",
+            "the_dead_stop_nobody",
+        ]),
         nodes,
     )
 }

@@ -61,7 +61,8 @@ where
 }
 
 fn with(nodes: Nodes<Banking>) -> Exercise {
-    let exercise = Exercise::of_nodes("ch09", "two_phase_commit", nodes, promises::all(), playground::playground());
+    let exercise = Exercise::of_nodes("ch09", "two_phase_commit", nodes, promises::all(), playground::playground())
+        .timed(&["doubt_ends_once_everyone_is_back"]);
     let searches = small::SEARCHES.into_iter();
     searches.fold(exercise, |exercise, (check, small, rule)| exercise.also(check, look(nodes, small, rule)))
 }

@@ -48,7 +48,6 @@ fn with(nodes: Nodes<contract::Broadcasting>) -> Exercise {
     let delivery = || Delivery::among(CORRECT);
     let no_forgery = || NoForgery::among(CORRECT);
     Exercise::of_nodes("ch10", "byzantine_broadcast", nodes, promises::all(), playground::playground())
-        .timeless()
         .also("what_a_correct_node_broadcasts_is_delivered", look(nodes, small::false_names, delivery))
         .also("no_two_correct_nodes_deliver_different_values", look(nodes, small::late, Agreement::default))
         .also("no_two_correct_nodes_deliver_different_values", look(nodes, small::two_faces, Agreement::default))

@@ -8,6 +8,7 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use harness::panics::Panic;
+use harness::processes::Allow;
 use harness::real::{Due, Place, Sight, Sighting};
 use rand::RngExt;
 use report::run::Options;
@@ -218,6 +219,7 @@ impl Cluster {
             config,
             is_liar,
             slack_ms,
+            most_delay_us: Allow::most_delay_us(slot.place.allows),
             folder,
             redis_port,
         }));

@@ -1,8 +1,8 @@
 //! The load of an exercise that is no store: items of its menus, chosen by chance, and judged by the promises that `play` judges.
 //!
 //! Nobody sees real nodes in one order. Each reports its facts with a time that is later than that of all that has led to them, and sorted by
-//! it they are a run that the simulator could have made, but for its times. So a load is judged only where the promises are
-//! [timeless](harness::real::Door::is_timeless).
+//! it they are a run that the simulator could have made, but for its times. So promises that are
+//! [timed](harness::real::Door::timed) are left out.
 
 use std::time::Duration;
 
@@ -34,7 +34,7 @@ const REST: Duration = Duration::from_secs(1);
 pub async fn of_menus(
     cluster: &mut Cluster,
     client: Box<dyn Client>,
-    is_timeless: bool,
+    timed: &[&str],
     load: Load,
     options: &Options,
 ) -> Result<bool, Stop> {
@@ -57,13 +57,7 @@ pub async fn of_menus(
     );
     let time = Time { from_us: 0, until_us: cluster.now_us() };
     figures::show(&figures::throughput(vec![time.rate("asked", asked), time.rate("told", told)]), &options.folder)?;
-    let verdict = match is_timeless {
-        true => judge(&*session.client, &seen, &done),
-        false => Verdict::Undecided(format!(
-            "nothing is judged here ({done}). These promises rest on time, and only the simulator knows what happened at the same time."
-        )),
-    };
-    Ok(verdict.show())
+    Ok(judge(&*session.client, timed, &seen, &done).show())
 }
 
 /// All that is seen while the load lasts.
@@ -102,8 +96,8 @@ async fn ask(
     Ok(seen)
 }
 
-fn judge(client: &dyn Client, seen: &[Sighting], done: &str) -> Verdict {
-    let (Some(verdicts), _) = panics::watch(|| client.judge(seen)) else {
+fn judge(client: &dyn Client, timed: &[&str], seen: &[Sighting], done: &str) -> Verdict {
+    let (Some(verdicts), _) = panics::watch(|| client.judge(seen, timed)) else {
         return Verdict::Undecided(format!("this run is too much for the judges ({done}). Try fewer --kills."));
     };
     let mut story = Text::default();
@@ -124,7 +118,11 @@ fn judge(client: &dyn Client, seen: &[Sighting], done: &str) -> Verdict {
     if !seen.iter().any(|sighting| matches!(sighting.sight, Sight::Told(_))) {
         return Verdict::Undecided(format!("no node has told anything, so there is nothing to judge ({done})."));
     }
-    let names: String = verdicts.iter().map(|(name, _)| format!("\n  {}", sentence(name))).collect();
-    screen::paragraph(&format!("Judged:{names}"));
+    let line = |name: &&str| format!("\n  {}", sentence(name));
+    screen::paragraph(&format!("Judged:{}", verdicts.iter().map(|(name, _)| line(name)).collect::<String>()));
+    if !timed.is_empty() {
+        let names: String = timed.iter().map(line).collect();
+        screen::paragraph(&format!("Not judged, because only the simulator knows exact times:{names}"));
+    }
     Verdict::Kept(format!("nothing that was seen breaks one of these promises ({done})."))
 }

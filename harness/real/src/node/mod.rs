@@ -254,6 +254,9 @@ impl Node {
         if kind == Kind::Request {
             return self.ask(Bytes(body.0), sent_us);
         }
+        if wall_us().saturating_sub(sent_us) > self.me.most_delay_us {
+            return Ok(());
+        }
         self.tick(sent_us, true);
         if self.me.is_liar {
             self.show(Sight::Heard(from, Bytes(body.0.clone())));
@@ -426,7 +429,17 @@ mod tests {
         let door = Door { node: Some(|| unreachable!("it does not boot")), ..ch07::replicated_kv::remote().real };
         let [node, other] = [0, 1].map(NodeId::new);
         let (config, folder) = (Bytes::default(), folder.to_owned());
-        let me = Identity { cluster: 1, node, nodes: 3, config, is_liar: false, slack_ms: 0, folder, redis_port: None };
+        let me = Identity {
+            cluster: 1,
+            node,
+            nodes: 3,
+            config,
+            is_liar: false,
+            slack_ms: 0,
+            most_delay_us: 1_000,
+            folder,
+            redis_port: None,
+        };
         let (disk, mut links) = (Disk::open(&me.folder).unwrap(), Links::default());
         let (port, frames) = links::listen(me.cluster).await.unwrap();
         links.set(other, port);
@@ -456,5 +469,14 @@ mod tests {
         assert!(node.commit().is_err());
         node.send(NodeId::new(1), Kind::Message, Bytes(b"later".to_vec()));
         assert_eq!(frames.recv().await.unwrap().body.0, b"later");
+    }
+
+    #[tokio::test]
+    async fn a_message_that_is_older_than_the_contract_allows_reaches_no_handler() {
+        let folder = tempfile::tempdir().unwrap();
+        let (mut node, _) = about_to_sync(folder.path(), 1).await;
+        let frame = node.frame(node.me.node, Kind::Message, Bytes::default());
+        node.deliver(Frame { sent_us: wall_us() - 2_000, ..frame }).unwrap();
+        assert!(!node.on_arrival && node.stamp_us == 0);
     }
 }

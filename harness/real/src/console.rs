@@ -68,7 +68,10 @@ impl Console<'_> {
             match event {
                 Event::Saw(sighting) => self.see(&sighting),
                 Event::Failed(stop) if self.cluster.nodes().all(|node| self.cluster.stays_down(node)) => {
-                    return Err(stop);
+                    return Err(match stop {
+                        Stop::Code(words) => Stop::Code(format!("{words}\nNo node is left, so this run is over.")),
+                        setup @ Stop::Setup(_) => setup,
+                    });
                 }
                 Event::Failed(Stop::Code(words) | Stop::Setup(words)) => {
                     screen::paragraph(&format!("{words}\nIt stays down until you type `start` and its name.\n "));

@@ -38,6 +38,11 @@ pub async fn of_menus(
     load: Load,
     options: &Options,
 ) -> Result<bool, Stop> {
+    if cluster.nodes().all(|node| client.menu(node).is_empty()) {
+        let words =
+            "nobody asks these nodes anything, so there is no load. Leave out --load, kill one, and watch the others.";
+        return Ok(Verdict::Undecided(words.to_owned()).show());
+    }
     let (mut session, mut kills) = (Session { client }, Kills::new(cluster, load));
     let (nodes, limits) = (cluster.nodes().count(), session.client.limits());
     screen::paragraph(&format!("{nodes} nodes are asked for things from their menus for {} s.", load.seconds));
@@ -106,7 +111,7 @@ fn judge(client: &dyn Client, timed: &[&str], seen: &[Sighting], done: &str) -> 
         story.line().push(Style::Bad, sentence(name));
         story.line().push(Style::Plain, format!("  {}", breach.happened));
         story.line().push(Style::Dim, "  expected  ").push(Style::Plain, &breach.expected);
-        story.line().push(Style::Dim, "  actual    ").push(Style::Plain, &breach.actual);
+        story.line().push(Style::Dim, "  actual    ").push(Style::Plain, both_ends(&breach.actual));
     }
     let broken = verdicts.iter().filter(|(_, verdict)| verdict.is_err()).count();
     if broken > 0 {
@@ -125,4 +130,14 @@ fn judge(client: &dyn Client, timed: &[&str], seen: &[Sighting], done: &str) -> 
         screen::paragraph(&format!("Not judged, because only the simulator knows exact times:{names}"));
     }
     Verdict::Kept(format!("nothing that was seen breaks one of these promises ({done})."))
+}
+
+/// Judges list all that they have seen, which in a load is far more than in a schedule. What differs usually comes first or last.
+fn both_ends(text: &str) -> String {
+    const KEPT: usize = 160;
+    let letters: Vec<char> = text.chars().collect();
+    if letters.len() <= 3 * KEPT {
+        return text.to_owned();
+    }
+    format!("{} … {}", String::from_iter(&letters[..KEPT]), String::from_iter(&letters[letters.len() - KEPT..]))
 }

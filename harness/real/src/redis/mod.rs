@@ -102,8 +102,11 @@ impl Command {
 impl Connection {
     async fn reply(&mut self, words: Words) -> Frame {
         let name = String::from_utf8_lossy(&words[0]).to_ascii_lowercase();
-        if self.values == Values::Lists && matches!(name.as_str(), "multi" | "exec" | "discard") {
+        if matches!(name.as_str(), "multi" | "exec" | "discard") {
             return self.transaction(&name).await;
+        }
+        if self.values == Values::Strings && self.multi.is_some() {
+            return error("ERR not done: this store has no transactions. Send DISCARD first");
         }
         match (self.parse(&name, &words), &mut self.multi) {
             (Ok(command), None) => self.run(vec![command]).await.map_or_else(|error| error, |mut one| one.remove(0)),
@@ -128,6 +131,13 @@ impl Connection {
 
     async fn transaction(&mut self, name: &str) -> Frame {
         match (name, self.multi.take()) {
+            // Libraries send a whole pipeline before they read a reply. If its commands were done, a retry after the error would do them twice.
+            ("multi", _) if self.values == Values::Strings => {
+                self.multi = Some(Multi { has_error: true, ..Multi::default() });
+                error(
+                    "ERR unknown command 'MULTI': this store has no transactions, and does nothing until EXEC or DISCARD",
+                )
+            }
             ("multi", before) => {
                 let reply = if before.is_some() { error("ERR MULTI calls can not be nested") } else { simple("OK") };
                 self.multi = Some(before.unwrap_or_default());

@@ -45,10 +45,10 @@ async fn a_pipeline_of_arrays_and_lines_is_answered_in_order() {
 
 #[tokio::test]
 async fn what_a_store_does_not_know_gets_the_error_of_redis_and_the_connection_goes_on() {
-    let sent = b"COMMAND DOCS\r\nMULTI\r\nget\r\nset k v EX 1\r\n*2\r\n$3\r\nGET\r\n$1\r\n\xff\r\nCONFIG GET save\r\nquit\r\nping\r\n";
+    let sent =
+        b"COMMAND DOCS\r\nget\r\nset k v EX 1\r\n*2\r\n$3\r\nGET\r\n$1\r\n\xff\r\nCONFIG GET save\r\nquit\r\nping\r\n";
     let replies = [
         "-ERR unknown command 'COMMAND', with args beginning with: 'DOCS' ",
-        "-ERR unknown command 'MULTI', with args beginning with: ",
         "-ERR wrong number of arguments for 'get' command",
         "-ERR syntax error",
         "-ERR keys and values of this store are UTF-8 text",
@@ -56,6 +56,13 @@ async fn what_a_store_does_not_know_gets_the_error_of_redis_and_the_connection_g
         "+OK|",
     ];
     assert_eq!(talk(Values::Strings, sent).await, (replies.join("|"), 0));
+}
+
+#[tokio::test]
+async fn a_store_without_transactions_does_no_part_of_one() {
+    let (replies, requests) = talk(Values::Strings, b"multi\nappend a x\nexec\nget a\n").await;
+    assert!(replies.starts_with("-ERR unknown command 'MULTI'") && replies.ends_with("errors.|$-1|"), "{replies}");
+    assert_eq!(requests, 1);
 }
 
 #[tokio::test]

@@ -9,7 +9,7 @@ use super::{Play, Ready, Steered, allows, event_of, is_play, refused, timed, tok
 use crate::exercise::Exercise;
 
 const SEARCHED: &str = "The search has found this run. It goes by steps and not by a clock: it says itself which timer runs out next, and \
-    which messages arrive. So there is no time at which a move could be made. Play the exercise by its id to make the same happen by hand.";
+    which messages arrive. So you can go back and forth in it, and see it again after a save, but make no move.";
 
 /// Plays a request. `judging` is called when the code under test is through with a run.
 ///

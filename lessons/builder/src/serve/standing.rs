@@ -184,7 +184,13 @@ impl<'c> Standing<'c> {
                     "Write " code { (checkout::relative(&self.context.root, &self.file(chapter, id))) } ", run "
                     code { "cargo xtask check " (id) } ", and reload this page."
                 }
-                @if play::has_nodes(self.context, id) { (play_button(id, "Play with your nodes")) }
+                @if play::has_nodes(self.context, id) {
+                    (play_button(id, "Play with your nodes"))
+                    p {
+                        "When all is kept, run the same code as real processes: " code { "cargo xtask run " (id) } ". With "
+                        code { "--load" } " nodes are killed while clients ask, and what they saw is judged."
+                    }
+                }
             }
         }
     }

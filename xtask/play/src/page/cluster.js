@@ -63,10 +63,10 @@ function along({ card, places }, from, to, share) {
 
 const at = ({ x, y }) => `left: ${x.toFixed(1)}px; top: ${y.toFixed(1)}px;`;
 
-// The same word has the same colour, be it a kind of message or a role.
+// The same word has the same colour, be it a kind of message or a role. It is never red, which means that something is wrong.
 function hue(word) {
   const hash = [...word].reduce((hash, letter) => (hash * 33 + letter.codePointAt(0)) % 3607, 7);
-  return `--hue: ${hash % 360};`;
+  return `--hue: ${70 + (hash % 250)};`;
 }
 
 // Nodes.
@@ -121,7 +121,8 @@ function timerBar(session, { lane, timers }) {
   if (!timer) return make("span.timer.none");
   const left_us = Math.max(0, timer.due_us - session.time_us);
   const share = left_us / Math.max(1, timer.due_us - timerSet(session, lane, timer));
-  const name = timers.length > 1 ? `${timer.words} +${timers.length - 1}` : timer.words;
+  const words = timer.words === "()" ? "timer" : timer.words;
+  const name = timers.length > 1 ? `${words} +${timers.length - 1}` : words;
   const left = `${Math.ceil(left_us / 1000)} ms`;
   return make("span.timer", { style: `--left: ${share.toFixed(3)}` }, make("span", name), make("span", left));
 }

@@ -93,7 +93,11 @@ const commands = {
   remove: onRun((place) => session.remove(place)),
   dropLater: onRun(() => session.dropLater()),
   undo: onRun(() => session.undo()),
-  keep: onRun(() => session.keep()),
+  keep: onRun(async () => {
+    await session.keep();
+    draw();
+    byId("notice").scrollIntoView({ block: "nearest" });
+  }),
   startOver: () => enqueue(() => session.startOver()),
   showKeys: () => byId("keys").showModal(),
 };
@@ -136,6 +140,7 @@ function frame(now_ms) {
   frame_ms = now_ms;
   if (!session.isPlaying || waiting > 0) return;
   session.advance(seconds, isSilent(sceneOf(session), session.time_us));
+  if (session.isPlaying) session.rest(sceneOf(session));
   if (session.isPlaying && session.isAtEnd) enqueue(() => session.lengthen());
   if (session.isPlaying && now_ms - panels_ms < PANELS_MS) return drawTime();
   panels_ms = now_ms;

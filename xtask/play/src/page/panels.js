@@ -161,7 +161,8 @@ export function promises(session, scene, commands) {
     return make(isPast ? "li.broken" : "li.ahead", words, " ", button("breach", when, () => commands.goToEvent(broken.event), { class: "plain" }));
   };
   const broken = session.breaches.filter(({ broken }) => broken.event <= session.event).length;
-  const rest = make("details.soft", make("summary", `${unjudged.length} that are not judged here`), make("ul", unjudged.map((words) => make("li", words))));
+  const why = "Each needs runs of its own kind, which only `check` makes. A bug that breaks one of them may show here under another name.";
+  const rest = make("details.soft", make("summary", `Not judged here: ${unjudged.length}`), make("p", why), make("ul", unjudged.map((words) => make("li", words))));
   return [
     make("h2", "Promises ", broken > 0 ? make("span.bad", `${broken} broken`) : make("span.soft", promises.length > 0 ? "kept so far" : "not judged")),
     make("ul", promises.map(line)),

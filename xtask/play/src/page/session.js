@@ -68,6 +68,7 @@ export class Session {
   notice = null;
   // Whether the server has stopped answering.
   isGone = false;
+  #restedAt = null;
 
   constructor(status) {
     this.status = status;
@@ -124,6 +125,7 @@ export class Session {
       this.goToEvent(open_at);
     } else {
       this.goToTime(0);
+      this.node = Math.max(0, this.answer.nodes.findIndex(({ menu }) => menu.length > 0));
     }
   }
 
@@ -206,6 +208,17 @@ export class Session {
       this.goToTime(Math.ceil(to_us));
       if (this.isAtEnd && !this.canLengthen) this.isPlaying = false;
     }
+  }
+
+  // Stops where nothing more happens by itself, or the rest of the run would be gone in a second. Who presses Play again wants time to pass.
+  rest({ nodes, messages }) {
+    const isOver = this.event === this.stops.at(-1) && this.movesDone === this.moves.length && this.canLengthen;
+    const isStill = nodes.every(({ timers }) => timers.length === 0) && messages.every(({ isHeld }) => isHeld);
+    const place = `${this.moves.length} ${this.event}`;
+    if (!isOver || !isStill || this.token || this.#restedAt === place) return;
+    this.#restedAt = place;
+    this.isPlaying = false;
+    this.notice = "No timer runs and no message is under way. Ask a node for something, or press Play again to let time pass.";
   }
 
   // Moves.

@@ -155,6 +155,11 @@ fn links_are_cut_and_timers_run_out(browser: &Browser) {
     browser.press("t");
     browser.sees("[data-key=node-2]", "has_rung\ntrue");
     assert_eq!(browser.text("#clock"), "0 ms");
+
+    // When the other alarms have rung, nothing is left that could happen.
+    browser.press(" ");
+    browser.sees("#notice", "No timer runs");
+    browser.sees("[data-key=play]", "Play");
     browser.click("[data-key=start-over]");
 }
 

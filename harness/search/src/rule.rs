@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, Nodes, Rule, Seen};
+use harness::processes::{Fact, Nodes, Rule, Seen, witness};
 use sim::codec::Codec;
 use sim::digest::{Map, digest};
 use sim::host::{Handle, Host, RawHost};
@@ -247,6 +247,11 @@ impl<X: Protocol, R: Rule<X>> Subject for Cast<X, R> {
             event: *event,
             fact: &self.facts[*fact as usize],
         });
-        R::explain(breach, &seen.collect::<Vec<_>>())
+        let (seen, rule): (Vec<_>, _) = (seen.collect(), &self.known[0]);
+        // What is only overdue contradicts no fact.
+        let mut again = rule.clone();
+        let is_by_a_fact = seen.iter().any(|seen| again.see(seen.node, seen.fact).is_err());
+        let witness = if is_by_a_fact { witness(&breach, rule, &seen) } else { None };
+        witness.into_iter().fold(R::explain(breach, &seen), Breach::because)
     }
 }

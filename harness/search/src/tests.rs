@@ -209,6 +209,15 @@ macro_rules! find {
 }
 
 #[test]
+fn what_is_found_names_the_fact_that_it_contradicts() {
+    let look = look(nodes, || small(Bug::VoteTakenBack, About::Partitions), OneHasIt::default);
+    let Finding::Broken(breach, failure) = look.examine(false, &mut |_| {}).finding else { panic!("it is found") };
+    let ([first], Some(second)) = (&breach.because[..], breach.focus) else { panic!("a story has two ends") };
+    let [first, second] = [*first, second].map(|event| &failure.trace.events[event.0 as usize]);
+    assert!(first.kind == second.kind && first.lane != second.lane, "{first:?}, {second:?}");
+}
+
+#[test]
 fn where_nothing_is_wrong_nothing_is_found() {
     assert_eq!(find!(None, Partitions), None);
     assert_eq!(find!(None, Late), None);

@@ -9,12 +9,11 @@ use std::cell::RefCell;
 use std::fmt;
 
 use explore::{Breach, Plan, Verdict};
-use sim::{Codec, EventId, Fault, Lane, NodeId, Protocol, Span, When};
-
-use crate::panics;
+use sim::{EventId, Fault, Lane, NodeId, Protocol, Span, When};
 
 use super::aimed::Aimed;
 use super::fact::{Fact, Rule, Seen};
+use super::witness::witness;
 
 /// What is fixed for a run.
 #[derive(Clone, Debug)]
@@ -381,7 +380,7 @@ impl<X: Workload> History<X> {
             again.see(noted.node, &noted.fact)?;
             since = flaw(&again).err().and(since.or(Some(noted)));
         }
-        let breach = self.explained::<R>(breach, self.facts.len());
+        let breach = R::explain(breach, &self.seen(self.facts.len()));
         Err(match since {
             Some(noted) => self.missing(breach, noted.node, "time is up").because(noted.event),
             None => breach,
@@ -393,56 +392,12 @@ impl<X: Workload> History<X> {
         for (place, noted) in self.facts.iter().enumerate() {
             let went = learnt.see(noted.node, &noted.fact);
             went.map_err(|breach| {
-                let witness = self.witness(&rule, place, &breach).map(|witness| self.shown_since(witness));
-                let breach = self.explained::<R>(breach, place + 1).at(noted.event);
-                match witness {
-                    Some(witness) => breach.because(self.facts[witness].event),
-                    None => breach,
-                }
+                let seen = self.seen(place + 1);
+                let witness = if self.is_told { witness(&breach, &rule, &seen) } else { None };
+                witness.into_iter().fold(R::explain(breach, &seen).at(noted.event), Breach::because)
             })?;
         }
         Ok(learnt)
-    }
-
-    /// What a fact contradicts that breaks a rule: the last one such that it would break it in the same way if nothing had been seen before that.
-    fn witness<R: Rule<X>>(&self, rule: &R, broken: usize, breach: &Breach) -> Option<usize> {
-        // A rule need not bear a run without its beginning: it may panic, or take offence earlier or for another reason.
-        let breach_from = |from: usize| {
-            let (mut rule, facts) = (rule.clone(), self.facts[from..=broken].iter());
-            panics::watch(|| facts.fold(None, |_, noted| rule.see(noted.node, &noted.fact).err())).0.flatten()
-        };
-        let breaks = |from: usize| breach_from(from).is_some_and(|again| again.happened == breach.happened);
-        if !self.is_told || breach_from(broken).is_some() {
-            return None;
-        }
-        // Steps that grow, and then a search between the last two: rules are asked a dozen times for a run of thousands of facts.
-        let (mut too_late, mut step) = (broken, 1);
-        let mut before = loop {
-            let from = broken.saturating_sub(step);
-            if from == 0 || breaks(from) {
-                break from;
-            }
-            (too_late, step) = (from, 2 * step);
-        };
-        while too_late - before > 1 {
-            let between = before.midpoint(too_late);
-            if breaks(between) { before = between } else { too_late = between }
-        }
-        Some(before)
-    }
-
-    /// A node is looked at after every handler. If this fact is such a look, the first that has found it so: there it came about.
-    fn shown_since(&self, place: usize) -> usize {
-        let Noted { node, fact: Fact::Shows(view), .. } = &self.facts[place] else { return place };
-        let view = view.to_bytes();
-        let looks = self.facts[..place].iter().enumerate().rev().filter(|(_, noted)| noted.node == *node);
-        let looks = looks.filter(|(_, noted)| matches!(noted.fact, Fact::Shows(_) | Fact::Crashed));
-        let alike = looks.take_while(|(_, noted)| matches!(&noted.fact, Fact::Shows(it) if it.to_bytes() == view));
-        alike.last().map_or(place, |(earlier, _)| earlier)
-    }
-
-    fn explained<R: Rule<X>>(&self, breach: Breach, seen: usize) -> Breach {
-        R::explain(breach, &self.seen(seen))
     }
 
     /// The first facts, as a rule is told of them.

@@ -2,6 +2,7 @@
 //!
 //! - `fact`: what can be seen of a node ([`Fact`]), and what must hold of it ([`Rule`]).
 //! - `history`: what a run can contain ([`Workload`], [`Schedule`]), and what was seen of one ([`History`]).
+//! - `witness`: the earlier fact that a breach contradicts.
 //! - `aimed`: what is done to whoever leads by then ([`Aimed`]).
 //! - `clients`: plays it ([`Clients`]). Most exercises need no other world.
 //! - `cluster`: what all worlds of nodes have in common ([`Cluster`]), for those that do.
@@ -20,6 +21,7 @@ mod playground;
 mod steered;
 #[cfg(test)]
 mod tests;
+mod witness;
 
 pub use aimed::{Act, Aimed, Loss, Who};
 pub use clients::Clients;
@@ -29,3 +31,4 @@ pub use history::{Entry, History, Noted, Run, Schedule, Sends, Step, Tally, Work
 pub(crate) use playground::NO_VERDICT;
 pub use playground::{Allow, Menu, NO_PAUSES, Playground, as_in_check, no_verdict};
 pub(crate) use steered::Steerable;
+pub use witness::witness;

@@ -356,6 +356,24 @@ fn a_breach_knows_what_it_contradicts() {
     assert_eq!(because(&[3, 7, 1]), Ok(()));
 }
 
+/// All sums are one.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct Same(Option<u32>);
+
+impl Rule<Adding> for Same {
+    fn see(&mut self, _: NodeId, fact: &Fact<Adding>) -> Verdict {
+        let is_same = if let Fact::Told(Sum(sum)) = fact { self.0.get_or_insert(*sum) == sum } else { true };
+        if is_same { Ok(()) } else { Err(Breach::new("another sum", "", "")) }
+    }
+}
+
+#[test]
+fn a_breach_contradicts_who_said_it_first_and_not_who_repeated_it() {
+    let mut history = played(&[], Vec::new()).into_seen().expect("nothing happens");
+    history.facts = (0..).zip([7, 7, 7, 8]).map(|(place, sum)| noted(place, 0, &Fact::Told(Sum(sum)))).collect();
+    assert_eq!(history.keeps(Same::default()).map_err(|breach| breach.because.to_vec()), Err(vec![EventId(0)]));
+}
+
 /// Waits for what another rule is about.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Patient;

@@ -1,0 +1,68 @@
+//! The other end of a story: the earlier fact that a breach contradicts.
+
+use explore::Breach;
+use sim::{Codec, EventId, Protocol};
+
+use super::fact::{Fact, Rule, Seen};
+use crate::panics;
+
+/// The event that a breach contradicts, if any. `rule` has seen nothing yet, and the last fact of `seen` breaks it in this way.
+pub fn witness<X: Protocol, R: Rule<X>>(breach: &Breach, rule: &R, seen: &[Seen<'_, X>]) -> Option<EventId> {
+    let last = last_needed(breach, rule, seen)?;
+    let first = match seen[last].fact {
+        Fact::Shows(view) => shown_since(view, &seen[..=last]),
+        Fact::Told(answer) => learnt_at(answer, rule, &seen[..=last]),
+        _ => None,
+    };
+    Some(seen[first.unwrap_or(last)].event)
+}
+
+/// The last fact such that the rule would be broken in the same way if nothing had been seen before that.
+fn last_needed<X: Protocol, R: Rule<X>>(breach: &Breach, rule: &R, seen: &[Seen<'_, X>]) -> Option<usize> {
+    let broken = seen.len().checked_sub(1)?;
+    // A rule need not bear a run without its beginning: it may panic, or take offence earlier or for another reason.
+    let breach_from = |from: usize| {
+        let (mut rule, facts) = (rule.clone(), seen[from..].iter());
+        panics::watch(|| facts.fold(None, |_, seen| rule.see(seen.node, seen.fact).err())).0.flatten()
+    };
+    let breaks = |from: usize| breach_from(from).is_some_and(|again| again.happened == breach.happened);
+    if breach_from(broken).is_some() {
+        return None;
+    }
+    // Steps that grow, and then a search between the last two: rules are asked a dozen times for a run of thousands of facts.
+    let (mut too_late, mut step) = (broken, 1);
+    let mut before = loop {
+        let from = broken.saturating_sub(step);
+        if from == 0 || breaks(from) {
+            break from;
+        }
+        (too_late, step) = (from, 2 * step);
+    };
+    while too_late - before > 1 {
+        let between = before.midpoint(too_late);
+        if breaks(between) { before = between } else { too_late = between }
+    }
+    Some(before)
+}
+
+/// A node is looked at after every handler. The first look that has found it as the last one does: there it came about.
+fn shown_since<X: Protocol>(view: &X::View, seen: &[Seen<'_, X>]) -> Option<usize> {
+    let (node, view) = (seen.last()?.node, view.to_bytes());
+    let looks = seen.iter().enumerate().rev().filter(|(_, seen)| seen.node == node);
+    let looks = looks.filter(|(_, seen)| matches!(seen.fact, Fact::Shows(_) | Fact::Crashed));
+    let alike = looks.take_while(|(_, seen)| matches!(seen.fact, Fact::Shows(it) if it.to_bytes() == view));
+    alike.last().map(|(place, _)| place)
+}
+
+/// Nodes repeat what one of them has decided. The last time that this answer was news to the rule: there it came about.
+fn learnt_at<X: Protocol, R: Rule<X>>(answer: &X::Output, rule: &R, seen: &[Seen<'_, X>]) -> Option<usize> {
+    let (mut rule, answer, mut news) = (rule.clone(), answer.to_bytes(), None);
+    for (place, seen) in seen.iter().enumerate() {
+        let before = matches!(seen.fact, Fact::Told(it) if it.to_bytes() == answer).then(|| rule.clone());
+        rule.see(seen.node, seen.fact).ok()?;
+        if before.is_some_and(|before| before != rule) {
+            news = Some(place);
+        }
+    }
+    news
+}

@@ -3,6 +3,8 @@
 use sim::disk::{Disk, Keep, Write};
 use sim::inspect::Changed;
 
+use crate::explain::plural;
+
 /// A disk whose values are the words for them, and what the last crash took of it.
 #[derive(Default)]
 pub(crate) struct Followed {
@@ -29,6 +31,28 @@ impl Followed {
         }
         true
     }
+
+    /// The words for a value as the node would read it now.
+    pub fn value(&self, name: &str) -> Option<&str> {
+        let is_of_it =
+            |write: &&Write| write.name() == name && matches!(write, Write::Put { .. } | Write::Remove { .. });
+        match self.disk.unsynced_writes().iter().rfind(is_of_it) {
+            Some(Write::Put { bytes, .. }) => Some(words(bytes)),
+            Some(_) => None,
+            None => self.disk.safe().value(name).map(words),
+        }
+    }
+
+    /// How many records the node would find in a log now.
+    pub fn records(&self, log: &str) -> usize {
+        let writes = self.disk.unsynced_writes().iter().filter(|write| write.name() == log);
+        writes.fold(self.disk.safe().records(log).len(), |count, write| match write {
+            Write::Put { .. } => count,
+            Write::Append { .. } => count + 1,
+            Write::Keep { from, to, .. } => count.min(*to).saturating_sub(*from),
+            Write::Remove { .. } => 0,
+        })
+    }
 }
 
 /// The words that stand in place of a value's bytes.
@@ -41,7 +65,12 @@ pub(crate) fn said(write: &Write) -> String {
     match write {
         Write::Put { name, bytes } => format!("writes {name} = {}", words(bytes)),
         Write::Append { log, bytes } => format!("appends to {log}: {}", words(bytes)),
-        Write::Keep { log, from, to } => format!("keeps records {from}..{to} of {log}"),
+        Write::Keep { log, from, to } if from >= to => format!("empties {log}"),
+        Write::Keep { log, from: 0, to } => format!("truncates {log} to {}", plural(*to as u64, "record")),
+        Write::Keep { log, from, to: usize::MAX } => {
+            format!("drops {} at the start of {log}", plural(*from as u64, "record"))
+        }
+        Write::Keep { log, from, to } => format!("drops all of {log} but records {from}..{to}"),
         Write::Remove { name } => format!("removes {name}"),
     }
 }

@@ -258,8 +258,8 @@ fn five_nodes_and_a_leader_that_comes_back_fit_on_a_screen() {
 … 500 events told in short; the replay shows them all
              ms  n1        n2        n3        n4        n5
               0  ▲         ▲         ▲         ▲         ▲  n1 to n5: boots
-      150→160.2  ⋮         ⋮         ⋮         ⋮         ⋮  … vote? ×4 from n1, yes ×4, n1: election
-                 ⋮         ⋮         ⋮         ⋮         ⋮  timeout, term 1
+      150→160.2  ⋮         ⋮         ⋮         ⋮         ⋮  … n1: election timeout, term 1, vote? ×4
+                 ⋮         ⋮         ⋮         ⋮         ⋮  from n1, yes ×4
             162  ●         │         │         │         │  n1: leader of term 1
     200→1,660.2  ⋮         ⋮         ⋮         ⋮         ⋮  … append ×120 from n1, ok ×120
           1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌
@@ -312,8 +312,8 @@ fn twenty_five_nodes_fit_on_a_terminal() {
                  n1  n3  n5  n7  n9  n11 n13 n15 n17 n19 n21 n23 n25
              ms  │ n2│ n4│ n6│ n8│ n10 n12 n14 n16 n18 n20 n22 n24
               0  ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲  n1 to n25: boots
-      150→160.8  ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  … vote? ×24 from n1, yes ×24,
-                 ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  n1: election timeout, term 1
+      150→160.8  ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  … n1: election timeout, term 1,
+                 ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  vote? ×24 from n1, yes ×24
             162  ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: leader of term 1
     200→1,660.8  ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  … append ×720 from n1, ok ×720
           1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
@@ -391,4 +391,47 @@ fn a_lost_message_is_not_told_in_short_before_all_that_arrived() {
     let drawn = diagram(&trace, &View { max_rows: 20, ..View::default() }).to_plain();
     assert!(drawn.contains("├── append 20 ──╳ lost"), "{drawn}");
     assert!(!drawn.contains("append 21 "), "{drawn}");
+}
+
+/// n1 asks all, itself too, and n3 is cut off.
+fn round(trace: &mut Trace, at_ms: u64) {
+    arrives(trace, at_ms, N1, N1, "Prepare(2)", at_ms);
+    let lost = trace.send(at_ms * 1_000, N1, N3, "Prepare(2)");
+    trace.lost(at_ms * 1_000, N1, lost, "cut off");
+    arrives(trace, at_ms, N1, N2, "Prepare(2)", at_ms + 1);
+    arrives(trace, at_ms + 1, N2, N1, "Ack(2)", at_ms + 2);
+}
+
+#[test]
+fn both_ends_of_a_story_and_the_messages_that_led_to_them_are_always_whole() {
+    let mut trace = three();
+    (0..9).for_each(|nth| round(&mut trace, nth * 10));
+    arrives(&mut trace, 100, N2, N1, "Accepted(stale)", 105);
+    (0..4).for_each(|nth| arrives(&mut trace, 105, N1, N2, &format!("Chosen({nth})"), 105));
+    let first = trace.note(105_000, N1, Tone::Plain, "decides 7");
+    for nth in 11..40 {
+        round(&mut trace, nth * 10);
+        trace.note(nth * 10_000 + 5_000, N1, Tone::Bad, "is never told in short");
+    }
+    arrives(&mut trace, 500, N1, N2, "Accepted(new)", 505);
+    let focus = trace.note(505_000, N2, Tone::Bad, "decides 8");
+    for max_rows in 8..60 {
+        let drawn = diagram(&trace, &View { max_rows, because: vec![first], ..View::of(focus) }).to_plain();
+        for whole in ["Accepted(stale)", "decides 7", "Accepted(new)", "decides 8 ◀"] {
+            assert!(drawn.contains(whole), "{whole} in {max_rows} rows:\n{drawn}");
+        }
+        assert!(drawn.lines().count() <= max_rows + 2, "{max_rows} rows:\n{drawn}");
+    }
+}
+
+#[test]
+fn what_is_told_in_short_names_each_kind_once_in_the_order_of_time() {
+    let mut trace = three();
+    trace.note(0, N1, Tone::Plain, "wakes");
+    (0..9).for_each(|nth| round(&mut trace, nth * 10));
+    for _ in 0..41 {
+        trace.note(100_000, N1, Tone::Good, "goes on");
+    }
+    let drawn = diagram(&trace, &View { max_rows: 42, width: 200, ..View::default() }).to_plain();
+    assert!(drawn.contains("… n1: wakes, Prepare ×27 from n1 (9 lost), Ack ×9 from n2"), "{drawn}");
 }

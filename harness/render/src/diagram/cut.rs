@@ -117,6 +117,14 @@ pub(crate) fn message_of(kind: &Kind) -> Option<MessageId> {
     }
 }
 
+/// The arrival of the message that the lane of an event was handling then.
+pub(crate) fn handled(trace: &Trace, id: EventId) -> Option<EventId> {
+    let event = &trace.events[id.0 as usize];
+    let earlier = (0..id.0 + 1).rev().map(|place| (EventId(place), &trace.events[place as usize]));
+    let mut at_once = earlier.take_while(|(_, other)| other.at_us == event.at_us);
+    at_once.find(|(_, other)| other.lane == event.lane && matches!(other.kind, Kind::Receive { .. })).map(|(id, _)| id)
+}
+
 fn sending(event: &Event) -> Option<(MessageId, Sent<'_>)> {
     match &event.kind {
         Kind::Send { message, to, label } => {

@@ -2,7 +2,7 @@
 //!
 //! A leader's heartbeats fill pages and say one thing. When there are more rows than asked for, runs of rows become one
 //! row that counts what they hold: "append ×48 from n1, ok ×48". What goes first is what repeats, then other messages and
-//! plain notes, then losses, then crashes and splits, and of each of these what is furthest from the focus: the rows just before it are
+//! plain notes, then single losses, then crashes and splits, and of each of these what is furthest from the focus: the rows just before it are
 //! what a reader came for, so they stay as they are for as long as anything else can give way, and so do those around what it can't be
 //! understood without.
 
@@ -16,10 +16,12 @@ use crate::canvas::wrap;
 
 /// What is seen so often repeats.
 const OFTEN: usize = 3;
+/// So many messages that are lost for one reason say little: the fault has a row or an entry of its own.
+const MANY_LOST: usize = 5;
 /// A run of fewer rows is not told in short.
 const RUN: usize = 3;
 /// In fewer rows than this there is no room for what is told in short.
-const FEW: usize = 8;
+pub(super) const FEW: usize = 8;
 /// So many rows before the focus are never told in short, or a quarter of the rows asked for if that is less.
 const NEAR: usize = 12;
 /// Around what the focus can't be understood without, a row counts as so many times further away than it is.
@@ -106,6 +108,8 @@ fn worths(rows: &[Row], keys: &[Key]) -> Vec<Worth> {
         .filter(|(_, rows)| rows.len() >= OFTEN && things(rows) >= OFTEN)
         .map(|(key, _)| key)
         .collect();
+    let mut losses: BTreeMap<&str, usize> = BTreeMap::new();
+    rows.iter().filter_map(why_lost).for_each(|why| *losses.entry(why).or_default() += 1);
     let worth = |(row, key): (&Row, &Key)| match &row.what {
         _ if row.focus || row.because => Worth::Breach,
         What::Silence { .. } | What::Folded { .. } => Worth::Silence,
@@ -114,11 +118,20 @@ fn worths(rows: &[Row], keys: &[Key]) -> Vec<Worth> {
         What::Mark { tone: Tone::Bad, .. } => Worth::Breach,
         What::Mark { tone: Tone::Good, .. } => Worth::Turn,
         What::Mark { tone: Tone::Fault, .. } => Worth::Lost,
-        What::Message { part: Part::WholeLost { .. } | Part::Lost { .. }, .. } => Worth::Lost,
+        What::Message { part: Part::WholeLost { why } | Part::Lost { why }, .. } => {
+            if losses[why.as_str()] < MANY_LOST { Worth::Lost } else { Worth::Plain }
+        }
         _ if often.contains(key) => Worth::Repeated,
         What::Mark { .. } | What::Message { .. } | What::Many { .. } => Worth::Plain,
     };
     rows.iter().zip(keys).map(worth).collect()
+}
+
+fn why_lost(row: &Row) -> Option<&str> {
+    match &row.what {
+        What::Message { part: Part::WholeLost { why } | Part::Lost { why }, .. } => Some(why),
+        _ => None,
+    }
 }
 
 /// How far each row is from the focus, or from what that can't be understood without. What comes after the focus is twice as far away:
@@ -168,9 +181,7 @@ fn key(row: &Row) -> Key {
         }
         What::Many { lane, others, label, arrive: false } => message(&[*lane], others, label, false),
         What::Many { lane, others, label, arrive: true } => message(others, &[*lane], label, false),
-        What::Message { from, to, label, part } => {
-            message(&[*from], &[*to], label, matches!(part, Part::WholeLost { .. } | Part::Lost { .. }))
-        }
+        What::Message { from, to, label, .. } => message(&[*from], &[*to], label, why_lost(row).is_some()),
     }
 }
 
@@ -213,55 +224,56 @@ fn things(rows: &[&Row]) -> usize {
     messages.len() + rows.iter().filter(|row| row.messages.is_empty() && row.events > 0).count()
 }
 
-/// "append ×48 from n1, ok ×48, 3 others".
+/// "append ×48 from n1 (2 lost), ok ×46, 3 others": the commonest kinds, each once, in the order in which they first happen.
 fn summary(shown: &Shown, rows: &[Row], keys: &[Key]) -> String {
-    /// Where things of a kind happen, and the rows that show them.
-    type Alike<'r> = (BTreeSet<usize>, Vec<&'r Row>);
-    let mut groups: BTreeMap<(bool, String), Alike> = BTreeMap::new();
-    for (row, key) in rows.iter().zip(keys) {
-        let (kind, lanes) = match key {
+    let mut groups: BTreeMap<(bool, &str), Group> = BTreeMap::new();
+    for (first, (row, key)) in rows.iter().zip(keys).enumerate() {
+        let (word, lanes) = match key {
             Key::Silence => continue,
-            Key::World { text } => ((false, text.clone()), Vec::new()),
-            Key::Mark { lanes, text } => ((false, text.clone()), lanes.clone()),
-            Key::Message { from, word, lost, .. } => {
-                ((true, if *lost { format!("{word} lost") } else { word.clone() }), from.clone())
-            }
+            Key::World { text } => (text, &[][..]),
+            Key::Mark { lanes, text } => (text, &lanes[..]),
+            Key::Message { from, word, .. } => (word, &from[..]),
         };
-        let group = groups.entry(kind).or_default();
-        group.0.extend(lanes);
-        group.1.push(row);
+        // A message to oneself is drawn as a mark, but is of one kind with those to others.
+        let is_message = !row.messages.is_empty();
+        let new = || Group { word, is_message, first, lanes: BTreeSet::new(), rows: Vec::new() };
+        let group = groups.entry((is_message, word)).or_insert_with(new);
+        group.lanes.extend(lanes);
+        group.rows.push(row);
     }
-    let counted = groups.into_iter().map(|((is_message, word), (lanes, rows))| {
-        let lane = lanes.first().filter(|_| lanes.len() == 1).map(|lane| shown.lanes[*lane]);
-        Group { word: wrap(&word, WORDS, 1).concat(), is_message, lane, times: things(&rows) }
-    });
-    let mut counted: Vec<Group> = counted.collect();
-    counted.sort_by_key(|group| std::cmp::Reverse(group.times));
-    let named = if counted.len() == NAMED + 1 { NAMED + 1 } else { NAMED.min(counted.len()) };
-    let others: usize = counted[named..].iter().map(|group| group.times).sum();
-    let mut said: Vec<String> = counted[..named].iter().map(Group::said).collect();
-    if others > 0 {
-        said.push(format!("{others} others"));
-    }
-    said.join(", ")
+    let mut groups: Vec<Group> = groups.into_values().collect();
+    groups.sort_by_cached_key(|group| (std::cmp::Reverse(things(&group.rows)), group.first));
+    let others = groups.split_off(if groups.len() > NAMED + 1 { NAMED } else { groups.len() });
+    let others: usize = others.iter().map(|group| things(&group.rows)).sum();
+    groups.sort_by_key(|group| group.first);
+    let said = groups.iter().map(|group| group.said(shown));
+    said.chain((others > 0).then(|| format!("{others} others"))).collect::<Vec<_>>().join(", ")
 }
 
 /// Things of one kind.
 struct Group<'a> {
-    word: String,
+    word: &'a str,
     is_message: bool,
-    /// Where they happen or come from, if that is one lane.
-    lane: Option<&'a str>,
-    times: usize,
+    /// The place of the first of its rows.
+    first: usize,
+    /// Where they happen or come from.
+    lanes: BTreeSet<usize>,
+    rows: Vec<&'a Row>,
 }
 
 impl Group<'_> {
-    fn said(&self) -> String {
-        let times = if self.times > 1 { format!(" ×{}", self.times) } else { String::new() };
-        match (self.lane, self.is_message) {
-            (Some(lane), true) => format!("{}{times} from {lane}", self.word),
-            (Some(lane), false) => format!("{lane}: {}{times}", self.word),
-            (None, _) => format!("{}{times}", self.word),
+    fn said(&self, shown: &Shown) -> String {
+        let (word, times) = (wrap(self.word, WORDS, 1).concat(), things(&self.rows));
+        let what = if times > 1 { format!("{word} ×{times}") } else { word };
+        let lost = match self.rows.iter().filter(|row| why_lost(row).is_some()).count() {
+            0 => String::new(),
+            lost if lost >= times => " (lost)".to_owned(),
+            lost => format!(" ({lost} lost)"),
+        };
+        match self.lanes.first().filter(|_| self.lanes.len() == 1).map(|lane| shown.lanes[*lane]) {
+            Some(lane) if self.is_message => format!("{what} from {lane}{lost}"),
+            Some(lane) => format!("{lane}: {what}"),
+            None => format!("{what}{lost}"),
         }
     }
 }
@@ -277,6 +289,7 @@ pub(super) fn gather(rows: Vec<Row>) -> Vec<Row> {
             let times = [last.time_us, row.time_us].into_iter().flatten();
             last.time_us = times.reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)));
             last.what = what;
+            last.because |= row.because;
             last.events += row.events;
             last.at_us.1 = row.at_us.1;
             last.messages.extend(row.messages);

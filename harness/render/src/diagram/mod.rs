@@ -30,7 +30,7 @@
 //! With a [focus](View::focus) only what led there is shown (`cut.rs`), and where that is more than a screenful, what
 //! repeats is told in short (`fold.rs`). Where labels don't fit between the lifelines,
 //! because there are many lanes or few columns, they move to a column of their own at the right (`layout.rs`). Where nodes crash, it says
-//! what they wrote, synced and found again (`writes.rs`).
+//! what they wrote, synced and found again (`writes.rs`, `values.rs`).
 //!
 //! Every character counts as one column wide. Labels and notes are written by the worlds of this course, in words that
 //! hold to that; an East Asian or an emoji character would shift the rest of its row.
@@ -44,6 +44,7 @@ mod layout;
 mod rows;
 #[cfg(test)]
 mod tests;
+mod values;
 mod view;
 mod writes;
 
@@ -83,6 +84,9 @@ fn drawn(trace: &Trace, view: &View) -> Text {
         return text;
     }
     let shown = Shown::of(trace, view.focus, &view.because);
+    // The bug is most often in the handler of the message that led to either end of the story.
+    let arrivals = view.focus.iter().chain(&view.because).filter_map(|event| cut::handled(trace, *event));
+    let view = &View { because: arrivals.chain(view.because.iter().copied()).collect(), ..view.clone() };
     let all = Rows::of(&shown, view);
     let mut budget = view.max_rows;
     let page = loop {
@@ -95,12 +99,13 @@ fn drawn(trace: &Trace, view: &View) -> Text {
         budget = budget.saturating_sub(lines - view.max_rows).max(view.max_rows / 2);
     };
     let lines: Vec<usize> = page.blocks.iter().map(Vec::len).collect();
-    let (from, to) = window(&page.rows, &lines, view.max_rows);
-    for line in wrap(&notice(trace, &page.rows[from..to]), page.width, NOTE_LINES) {
+    let kept = kept(&page.rows, &lines, view.max_rows);
+    let rows: Vec<Row> = kept.iter().map(|row| page.rows[*row].clone()).collect();
+    for line in wrap(&notice(trace, &rows), page.width, NOTE_LINES) {
         text.line().push(Style::Dim, line);
     }
     text.lines.extend(page.names);
-    text.lines.extend(page.blocks.into_iter().take(to).skip(from).flatten());
+    text.lines.extend(kept.iter().flat_map(|row| page.blocks[*row].clone()));
     text
 }
 
@@ -120,8 +125,8 @@ impl Page {
     fn of(trace: &Trace, shown: &Shown, view: &View, rows: &[Row], budget: usize) -> Self {
         let width = view.width.max(20);
         // A row takes a line or more, so rows that have no place anyway needn't be laid out, nor take columns from others.
-        let (from, to) = window(rows, &vec![1; rows.len()], budget);
-        let mut rows = rows[from..to].to_vec();
+        let kept = kept(rows, &vec![1; rows.len()], budget);
+        let mut rows: Vec<Row> = kept.into_iter().map(|row| rows[row].clone()).collect();
         let mut shown = Cow::Borrowed(shown);
         if shown.lanes.len() > MANY_LANES && !notice(trace, &rows).is_empty() {
             leave_idle_lanes_out(shown.to_mut(), &mut rows);
@@ -184,8 +189,22 @@ fn notice(trace: &Trace, rows: &[Row]) -> String {
     format!("… {said}; the replay shows them all")
 }
 
-/// The rows to keep, as a range: the last ones that fill no more than `max_rows` lines, but never without the focus.
+/// The places of the rows to keep in `max_rows` lines: the last ones, and above them those without which nobody understands the focus.
 /// `lines` says how many each row takes.
+fn kept(rows: &[Row], lines: &[usize], max_rows: usize) -> Vec<usize> {
+    let mut above = Vec::new();
+    loop {
+        let taken: usize = above.iter().map(|row| lines[*row]).sum();
+        let (from, to) = window(rows, lines, max_rows.saturating_sub(taken));
+        let needed: Vec<usize> = (0..from).filter(|row| rows[*row].because && max_rows >= fold::FEW).collect();
+        if needed.len() <= above.len() {
+            return needed.into_iter().chain(from..to).collect();
+        }
+        above = needed;
+    }
+}
+
+/// The last rows that fill no more than `max_rows` lines, as a range, but never without the focus.
 fn window(rows: &[Row], lines: &[usize], max_rows: usize) -> (usize, usize) {
     let last_of = |to: usize| {
         let mut filled = 0;

@@ -7,7 +7,8 @@ use sim::EventId;
 pub struct View {
     /// The event that the diagram explains: it is marked, and only what led to it is drawn. Without it, everything is.
     pub focus: Option<EventId>,
-    /// Earlier events without which nobody understands that one. They are drawn with what led to them, and never told in short.
+    /// Earlier events without which nobody understands that one. They are drawn with what led to them, and never told in short; nor is
+    /// the message that was being handled at one of them, or at the focus.
     pub because: Vec<EventId>,
     /// At most so many lines below the names of the lanes, at least one row. Where there is more to show, what repeats is
     /// told in short, and of what is still too much the last rows are kept.

@@ -12,6 +12,7 @@ use sim::trace::Event;
 use sim::{EventId, Kind, Lane, Life, NodeId, Tone, Trace};
 
 use super::cut::message_of;
+use super::values::brief;
 use super::view::View;
 use crate::canvas::cut;
 use crate::disks::{self, Followed};
@@ -22,9 +23,10 @@ const CRASHES: usize = 3;
 const BEFORE_A_CRASH: usize = 2;
 /// What is written within so many events before the focus is told.
 const BEFORE_THE_FOCUS: u32 = 6;
-/// A remark names so many things, each in so many characters.
+/// A remark names so many things, each in so many characters; one that is alone may have more.
 const NAMED: usize = 3;
 const WORDS: usize = 60;
+const WORDS_ALONE: usize = 100;
 
 /// What a node does to its disk between two events.
 struct Remark {
@@ -82,6 +84,7 @@ fn follow<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark>, Vec<Cr
         let node = nodes.entry(together[0].node).or_default();
         let (place, mut done) = (remarks.len(), Vec::new());
         for change in together {
+            let words = if let Changed::Wrote(write) = &change.what { told(write, &node.disk) } else { String::new() };
             node.disk.follow(&change.what);
             match (&change.what, change.after) {
                 // A first boot has no place in a diagram.
@@ -89,7 +92,7 @@ fn follow<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark>, Vec<Cr
                 (Changed::Crashed { lost, .. }, Some(event)) => crashes.push(node.crash(event, *lost, &mut remarks)),
                 (Changed::Wrote(write), _) => {
                     node.unsynced.push(place);
-                    done.push(Some(write));
+                    done.push(Some((write.name(), words)));
                 }
                 _ => done.extend((!std::mem::take(&mut node.unsynced).is_empty()).then_some(None)),
             }
@@ -113,16 +116,27 @@ impl Node {
     }
 }
 
-/// Writes and, for each that is nothing, a sync: "writes term = 3; syncs".
-fn said(done: &[Option<&Write>]) -> String {
+/// What a write changes on this disk.
+fn told(write: &Write, disk: &Followed) -> String {
+    match write {
+        Write::Put { name, bytes } => format!("writes {name} = {}", brief(disks::words(bytes), disk.value(name))),
+        Write::Append { log, bytes } => format!("appends to {log}: {}", brief(disks::words(bytes), None)),
+        Write::Keep { log, from: 0, to } if disk.records(log) <= *to => format!("truncates {log}, which drops nothing"),
+        _ => disks::said(write),
+    }
+}
+
+/// Writes, each with the name of what it is to and its words, and for each that is nothing a sync: "writes term = 3; syncs".
+fn said(done: &[Option<(&str, String)>]) -> String {
     let unsynced = done.iter().rev().take_while(|write| write.is_some()).count();
+    let writes = done.iter().flatten().count();
     if done.len() <= NAMED {
-        let one =
-            |write: &Option<&Write>| write.map_or_else(|| "syncs".to_owned(), |write| cut(&disks::said(write), WORDS));
+        let one = |write: &Option<(&str, String)>| {
+            write.as_ref().map_or_else(|| "syncs".to_owned(), |(_, words)| cut(words, room(writes)))
+        };
         return done.iter().map(one).collect::<Vec<_>>().join("; ") + if unsynced > 0 { "; no sync yet" } else { "" };
     }
-    let writes = done.iter().flatten().count();
-    let names: BTreeSet<&str> = done.iter().flatten().map(|write| write.name()).collect();
+    let names: BTreeSet<&str> = done.iter().flatten().map(|(name, _)| *name).collect();
     let end = match unsynced {
         0 => "syncs".to_owned(),
         _ if unsynced == writes => "no sync yet".to_owned(),
@@ -133,7 +147,7 @@ fn said(done: &[Option<&Write>]) -> String {
 
 /// "term = 3, 2 records in log".
 fn contents(image: &Image) -> String {
-    let values = image.named_values().map(|(name, bytes)| format!("{name} = {}", disks::words(bytes)));
+    let values = image.named_values().map(|(name, bytes)| format!("{name} = {}", brief(disks::words(bytes), None)));
     let logs = image.log_names().map(|log| {
         let torn = image.records(log).iter().filter(|record| record.is_none()).count();
         let torn = if torn > 0 { format!(" ({torn} torn)") } else { String::new() };
@@ -143,8 +157,14 @@ fn contents(image: &Image) -> String {
 }
 
 fn some(things: impl Iterator<Item = String>) -> String {
-    let named = |(place, thing): (usize, String)| if place < NAMED { cut(&thing, WORDS) } else { "…".to_owned() };
-    things.take(NAMED + 1).enumerate().map(named).collect::<Vec<_>>().join(", ")
+    let things: Vec<String> = things.take(NAMED + 1).collect();
+    let named = things.iter().take(NAMED).map(|thing| cut(thing, room(things.len())));
+    named.chain((things.len() > NAMED).then(|| "…".to_owned())).collect::<Vec<_>>().join(", ")
+}
+
+/// The characters for each of so many things.
+fn room(things: usize) -> usize {
+    if things == 1 { WORDS_ALONE } else { WORDS }
 }
 
 fn inserted<'a>(
@@ -222,6 +242,40 @@ mod tests {
         ] {
             rest = rest.split_once(said).unwrap_or_else(|| panic!("`{said}` comes next in\n{drawn}")).1;
         }
+    }
+
+    /// The remarks on these writes, each made after an event of its own.
+    fn remarks(writes: impl IntoIterator<Item = Write>) -> Vec<String> {
+        let change =
+            |(event, write)| Change { after: Some(EventId(event)), node: NodeId::new(0), what: Changed::Wrote(write) };
+        let changes: Vec<Change> = (0..).zip(writes).map(change).collect();
+        follow(changes.iter()).0.into_iter().map(|remark| remark.text.replace("; no sync yet", "")).collect()
+    }
+
+    #[test]
+    fn a_write_of_a_long_value_says_what_it_changes() {
+        let ballot = "Ballot { round: 1, node: n2 }";
+        let put = |accepted: &str| Write::Put {
+            name: "acceptor".to_owned(),
+            bytes: format!("Acceptor {{ promised: Some({ballot}), accepted: {accepted} }}").into_bytes(),
+        };
+        assert_eq!(
+            remarks([put("None"), put("None"), put(&format!("Some(({ballot}, 8))"))]),
+            [
+                "writes acceptor = Acceptor { promised: Some(Ballot(1, n2)), accepted: None }",
+                "writes acceptor = the same again",
+                "writes acceptor = { accepted: Some((Ballot(1, n2), 8)), .. }",
+            ]
+        );
+    }
+
+    #[test]
+    fn a_log_that_is_truncated_says_whether_anything_goes() {
+        let keep = |to| Write::Keep { log: "log".to_owned(), from: 0, to };
+        let append = || Write::Append { log: "log".to_owned(), bytes: b"7".to_vec() };
+        let said = remarks([keep(0), append(), append(), keep(1), keep(0)]);
+        assert_eq!(said[0], "truncates log, which drops nothing");
+        assert_eq!(said[3..], ["truncates log to 1 record", "empties log"]);
     }
 
     #[test]

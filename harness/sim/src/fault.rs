@@ -244,6 +244,7 @@ impl Fault {
     }
 }
 
+// The fate of a message is settled when it is sent, so a span stands beside the sending: what is under way by then still arrives.
 impl fmt::Display for Fault {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -254,19 +255,19 @@ impl fmt::Display for Fault {
             Fault::Delay { from, to, nth, by_ms } => {
                 write!(out, "the {} message from {from} to {to} is {by_ms} ms late", Ordinal(*nth))
             }
-            Fault::Lossy { percent, span } => write!(out, "{percent} % of all messages are lost {span}"),
-            Fault::Duplicating { percent, span } => write!(out, "{percent} % of all messages arrive twice {span}"),
+            Fault::Lossy { percent, span } => write!(out, "{percent} % of the messages sent {span} are lost"),
+            Fault::Duplicating { percent, span } => write!(out, "{percent} % of the messages sent {span} arrive twice"),
             Fault::Jittery { up_to_ms, span } => {
-                write!(out, "messages take up to {up_to_ms} ms longer and overtake one another {span}")
+                write!(out, "messages sent {span} take up to {up_to_ms} ms longer and overtake one another")
             }
             Fault::SlowLink { from, to, by_ms, span } => {
-                write!(out, "messages from {from} to {to} take {by_ms} ms longer {span}")
+                write!(out, "what {from} sends to {to} {span} takes {by_ms} ms longer")
             }
             Fault::Partition { side, span } => {
                 write!(out, "{} {} cut off from the others {span}", Nodes(side), is_or_are(side))
             }
             Fault::OneWay { from, to, span } => {
-                write!(out, "nothing that {} sends to {} arrives {span}", Either(from), Either(to))
+                write!(out, "all that {} sends to {} {span} is lost", Either(from), Either(to))
             }
             Fault::Flapping { a, b, period_ms, span } if span.from_ms + period_ms >= span.until_ms => {
                 write!(out, "the link between {a} and {b} is cut {span}")
@@ -406,7 +407,7 @@ mod tests {
             ),
             (
                 Fault::OneWay { from: vec![n(0)], to: vec![n(1), n(2), n(3)], span },
-                "nothing that n1 sends to n2, n3 or n4 arrives from 100 ms to 400 ms",
+                "all that n1 sends to n2, n3 or n4 from 100 ms to 400 ms is lost",
             ),
             (
                 Fault::Crash {

@@ -36,8 +36,7 @@ impl Engine {
             }
             _ => {
                 self.network.turn(&fault, begins);
-                let words =
-                    self.words(|| if begins { told_now(&fault) } else { format!("no longer: {}", told_now(&fault)) });
+                let words = self.words(|| told_now(&fault, begins));
                 self.trace.world(self.now_us, Tone::Fault, words);
                 self.note_cuts();
             }
@@ -128,11 +127,29 @@ impl Engine {
     }
 }
 
-/// A fault of the network without its times, for the moment it begins or ends.
-fn told_now(fault: &Fault) -> String {
+/// The words of a fault at the moment at which it begins or ends: without its span.
+fn told_now(fault: &Fault, begins: bool) -> String {
     let words = fault.to_string();
-    match words.rfind(" from ") {
-        Some(end) if words[end..].ends_with(" ms") => words[..end].to_owned(),
-        _ => words,
+    let (before, span) = words.rsplit_once(" from ").unwrap_or((&words, ""));
+    let (before, after) = span.splitn(3, " ms").nth(2).map_or((words.as_str(), ""), |after| (before, after));
+    match (begins, after) {
+        (true, "") => before.to_owned(),
+        (true, _) => format!("{before} from now on{after}"),
+        (false, _) => format!("no longer: {before}{after}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fault::Span;
+
+    #[test]
+    fn a_fault_that_begins_says_nothing_of_what_is_under_way() {
+        let (from, to, span) = (NodeId::new(1), NodeId::new(0), Span::new(18, 600));
+        let slow = Fault::SlowLink { from, to, by_ms: 5, span };
+        assert_eq!(told_now(&slow, true), "what n2 sends to n1 from now on takes 5 ms longer");
+        assert_eq!(told_now(&slow, false), "no longer: what n2 sends to n1 takes 5 ms longer");
+        assert_eq!(told_now(&Fault::Partition { side: vec![to], span }, true), "n1 is cut off from the others");
     }
 }

@@ -6,7 +6,7 @@ use sim::{EventId, Kind, Lane, MessageId};
 
 use super::labels::{Label, Strip, Taken};
 use super::place::{Places, Shown};
-use crate::diagram::cut::message_of;
+use crate::diagram::cut::{handled, message_of};
 use crate::export::one_line;
 use crate::run::{Run, numbered};
 
@@ -52,6 +52,7 @@ pub(super) fn arrows(
             };
             let way = Way::of((places.x(one.event.lane), places.y[&one.id]), to, *end, places);
             taken.mark(way.strip());
+            way.cross().into_iter().for_each(|cross| taken.mark(cross));
             let (is_decisive, is_in_past) = (decisive.contains(message), one.in_past);
             arrows.entry(one.id).or_default().push(Arrow { way, label: None, is_decisive, text, is_in_past });
         }
@@ -67,12 +68,12 @@ pub(super) fn arrows(
 /// The message that an event is about, or that its lane was handling; else the last that was lost on its way there.
 fn decisive(run: &Run, id: EventId) -> Option<MessageId> {
     let (event, before) = run.trace.events[..=id.0 as usize].split_last()?;
-    let at_once = before.iter().rev().take_while(|other| other.at_us == event.at_us);
-    let mut handled = at_once.filter(|other| other.lane == event.lane && matches!(other.kind, Kind::Receive { .. }));
     let lost = before.iter().rev().filter(|other| matches!(other.kind, Kind::Lost { .. }));
     let is_for_it = |message: &MessageId| run.sending(*message).is_some_and(|sending| sending.to == event.lane);
     let missed = || lost.filter_map(|other| message_of(&other.kind)).find(is_for_it);
-    message_of(&event.kind).or_else(|| message_of(&handled.next()?.kind)).or_else(missed)
+    message_of(&event.kind)
+        .or_else(|| message_of(&run.trace.events[handled(run.trace, id)?.0 as usize].kind))
+        .or_else(missed)
 }
 
 /// How each message ended; one that arrived more than once has as many ends.
@@ -129,7 +130,12 @@ impl Way {
         self.from.0 == self.to.0
     }
 
-    /// The part of the paper that it takes.
+    /// The part of the paper that its ✕ takes, if it is lost.
+    pub fn cross(&self) -> Option<Strip> {
+        matches!(self.end, End::Lost(_)).then(|| Strip::text(self.to.0 - 7, self.to.1, 14))
+    }
+
+    /// The part of the paper that its line takes.
     pub fn strip(&self) -> Strip {
         if self.is_loop() { Strip::text(self.from.0, self.from.1 + 4, 22) } else { Strip::line(self.from, self.to) }
     }

@@ -12,7 +12,7 @@ use sim::{EventId, Kind, Lane, Life, Tone};
 use super::Story;
 use super::arrows::{Arrow, End, Way, arrows};
 use super::html::escape;
-use super::labels::{Strip, Taken};
+use super::labels::{Strip, Taken, clearest};
 use super::place::{GUTTER, LINE, Places, Shown, chars, px};
 use crate::canvas::cut;
 use crate::explain::ms_of_us;
@@ -24,7 +24,8 @@ const TITLE: usize = 240;
 
 /// The names of the lanes, then the run.
 pub(super) fn svg(run: &Run, places: &Places, shown: &[Shown], story: &Story, id: &str) -> String {
-    let mut drawing = Drawing { run, places, focus: story.focus, id, taken: Taken::default(), out: String::new() };
+    let mut drawing =
+        Drawing { run, places, focus: story.focus, id, taken: Taken::default(), lines: Vec::new(), out: String::new() };
     let (width, height) = (places.width, places.height);
     let (names, stops) = (names(run, places), stops(places, shown));
     let _ = write!(
@@ -38,6 +39,7 @@ pub(super) fn svg(run: &Run, places: &Places, shown: &[Shown], story: &Story, id
     }
     let decide: Vec<EventId> = story.focus.iter().chain(story.because).copied().collect();
     let arrows = arrows(run, places, shown, &decide, &mut drawing.taken);
+    drawing.lines = arrows.values().flatten().map(|arrow| arrow.way.strip()).collect();
     for one in shown {
         drawing.event(one, arrows.get(&one.id).map_or(&[], Vec::as_slice));
     }
@@ -71,6 +73,8 @@ struct Drawing<'a> {
     /// Tells the views of a page apart.
     id: &'a str,
     taken: Taken,
+    /// Of all messages.
+    lines: Vec<Strip>,
     out: String,
 }
 
@@ -262,12 +266,12 @@ impl Drawing<'_> {
         self.open(one, &[], tone, &self.title(one));
         let (left, right) = (GUTTER, self.places.width - 12);
         let words = cut(&one_line(text), chars(right - left - 40));
-        let after = left + 42 + px(&words);
+        let x = clearest(&self.lines, (left + 36, right), y, px(&words));
+        let (before, after) = (x - 6, x + px(&words) + 6);
         let _ = writeln!(
             self.out,
-            "<path class=\"w\" d=\"M{left} {y}h30\"/><line class=\"w\" x1=\"{after}\" y1=\"{y}\" x2=\"100%\" y2=\"{y}\"/>\
-             <text x=\"{}\" y=\"{}\">{}</text></g>",
-            left + 36,
+            "<path class=\"w\" d=\"M{left} {y}H{before}\"/><line class=\"w\" x1=\"{after}\" y1=\"{y}\" x2=\"100%\" y2=\"{y}\"/>\
+             <text x=\"{x}\" y=\"{}\">{}</text></g>",
             y + 4,
             escape(&words)
         );

@@ -213,7 +213,9 @@ const Inspector = (() => {
   // A value in one row if it is short, else item by item. `view` says where it stands, and which long lists are open.
   function value(view, name, old, now) {
     const texts = [old, now].filter((text) => text !== undefined);
-    const parts = texts.some((text) => text.length > SHORT) ? texts.map(parse) : [null];
+    // Of a struct that has changed, the reader looks for the field.
+    const isChangedStruct = texts.length === 2 && old !== now && /^\w+ \{.*, /.test(now);
+    const parts = texts.some((text) => text.length > (isChangedStruct ? SHORT / 2 : SHORT)) ? texts.map(parse) : [null];
     if (parts.includes(null) || parts[0].name !== parts.at(-1).name) return row(name, old, now);
     const [before, after] = [old === undefined ? undefined : parts[0], now === undefined ? undefined : parts.at(-1)];
     const title = (part) => part && (part.isList ? count(part.items.size, "item") : part.name || "(…)");

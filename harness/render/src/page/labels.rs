@@ -10,8 +10,8 @@ use crate::canvas::cut;
 const BAND: f64 = 64.0;
 /// Half of the height of a line of text.
 const HALF_TEXT: f64 = 6.0;
-/// Words follow an arrow that is no steeper than this: 35 degrees.
-const STEEPEST: f64 = 0.7;
+/// Words follow an arrow that is no steeper than this: 54 degrees. Level words touch an arrow with one end only, and seem to float.
+const STEEPEST: f64 = 1.4;
 /// So many places along an arrow are tried, on each side of it.
 const TRIES: i32 = 10;
 
@@ -115,10 +115,16 @@ impl Taken {
             return Some(Label { strip, words: whole });
         }
         let length = whole.chars().count();
-        let name = text.chars().take_while(|letter| letter.is_alphanumeric()).count() + 1;
-        let mut lengths = vec![length, (length * 2 / 3).max(name).min(length), name.max(4).min(length)];
+        let name: String = text.chars().take_while(|letter| letter.is_alphanumeric()).collect();
+        let least = (name.chars().count() + 2).max(4);
+        // `Accept…` could be an `Accepted`.
+        let shorter = |length: usize| match cut(&whole, length) {
+            words if words.strip_suffix('…') == Some(&name) => format!("{name} …"),
+            words => words,
+        };
+        let mut lengths = vec![length, (length * 2 / 3).max(least).min(length), least.min(length)];
         lengths.dedup();
-        lengths.into_iter().map(|length| cut(&whole, length)).find_map(|words| {
+        lengths.into_iter().map(shorter).find_map(|words| {
             let strip = beside(way, px(&words)).into_iter().filter(is_on_paper).find(|strip| self.take(*strip))?;
             Some(Label { strip, words })
         })
@@ -134,17 +140,17 @@ fn beside(way: &Way, width: i32) -> Vec<Strip> {
     let line = Strip::line(way.from, way.to);
     if line.slope.abs() > STEEPEST {
         let point = |place: i32| (x + (end_x - x) * place / (TRIES + 1), y + (end_y - y) * place / (TRIES + 1));
-        let sides = |(x, y): (i32, i32)| [Strip::text(x + 12, y, width), Strip::text(x - 12 - width, y, width)];
+        let sides = |(x, y): (i32, i32)| [Strip::text(x + 7, y, width), Strip::text(x - 7 - width, y, width)];
         return (1..=TRIES).map(point).flat_map(sides).collect();
     }
     let stretch = line.slope.hypot(1.0);
     let (across, half) = (f64::from(width) / stretch, HALF_TEXT * stretch);
     let spare = (line.right - line.left - across - 24.0).max(0.0);
     let tries = ((spare / 12.0) as i32 + 1).min(TRIES);
-    let sides = |place: i32| {
+    let sides = |(place, away): (i32, f64)| {
         let from_sender = 10.0 + spare * f64::from(place) / f64::from((tries - 1).max(1));
         let left = if end_x > x { line.left + from_sender } else { line.right - from_sender - across };
-        [-half - 3.5, half + 2.5].map(|off| Strip {
+        [-away - 3.5, away + 2.5].map(|off| Strip {
             left,
             right: left + across,
             y: line.y_at(left) + off,
@@ -152,7 +158,16 @@ fn beside(way: &Way, width: i32) -> Vec<Strip> {
             ..line
         })
     };
-    (0..tries).flat_map(sides).collect()
+    // Words that are longer than the line of a lost message have to pass its ✕.
+    let past_the_cross = way.cross().map(|_| (0, half + 4.5));
+    (0..tries).map(|place| (place, half)).chain(past_the_cross).flat_map(sides).collect()
+}
+
+/// Where a level text of this width begins, between `left` and `right`, so that the fewest of these lines cross it.
+pub(super) fn clearest(lines: &[Strip], (left, right): (i32, i32), y: i32, width: i32) -> i32 {
+    let near: Vec<&Strip> = lines.iter().filter(|line| line.meets(&Strip::text(left, y, right - left))).collect();
+    let crossings = |x: &i32| near.iter().filter(|line| line.meets(&Strip::text(*x, y, width))).count();
+    (left..=right - width).step_by(10).min_by_key(crossings).unwrap_or(left)
 }
 
 #[cfg(test)]

@@ -122,13 +122,15 @@ fn with_whole(story: &Story, whole: usize) -> String {
     );
     let _ = write!(
         out,
-        "<header><p>{}</p><h1>{title}<span class=\"badge\">{}</span></h1></header>\n<p class=\"happened\">{}</p>\n",
+        "<div class=\"summary\">\n<div>\n<header><p>{}</p><h1>{title}<span class=\"badge\">{}</span></h1></header>\n<p class=\"happened\">{}</p>\n",
         escape(story.exercise),
         escape(story.verdict),
         shortened(story.happened)
     );
     values(&mut out, story);
+    out.push_str("</div>\n");
     schedule(&mut out, story);
+    out.push_str("</div>\n");
     if let Some(intervals) = story.intervals.filter(|text| !text.is_empty()) {
         let _ = writeln!(out, "<h2>What clients did, in time</h2>\n<pre class=\"drawn\">{}</pre>", styled(intervals));
     }
@@ -179,19 +181,18 @@ fn schedule(out: &mut String, story: &Story) {
     if story.schedule.is_empty() {
         return;
     }
-    out.push_str("<h2>What it takes</h2>\n<ol class=\"takes\">");
+    out.push_str("<div>\n<h2>What it takes</h2>\n<ol class=\"takes\">");
     for entry in story.schedule {
         let _ = write!(out, "<li>{}</li>", shortened(entry));
     }
     out.push_str("</ol>\n");
     if story.entries_before > story.schedule.len() {
-        let left = if story.schedule.len() == 1 { "this one is" } else { "these are" };
-        let _ = writeln!(
-            out,
-            "<p class=\"soft\">The schedule had {} entries; {left} enough, and none less.</p>",
-            thousands(story.entries_before as u64)
-        );
+        let left =
+            if story.schedule.len() == 1 { "this one is enough" } else { "these are enough, and each is needed" };
+        let before = thousands(story.entries_before as u64);
+        let _ = writeln!(out, "<p class=\"soft\">The schedule had {before} entries; {left}.</p>");
     }
+    out.push_str("</div>\n");
 }
 
 fn run(out: &mut String, story: &Story, whole: usize) {
@@ -206,7 +207,7 @@ fn run(out: &mut String, story: &Story, whole: usize) {
     let breach = story.focus.map(|focus| format!(" data-breach=\"{}\"", focus.0)).unwrap_or_default();
     let _ = writeln!(
         out,
-        "<h2>What happened, in milliseconds of virtual time</h2>\n<div class=\"views\" id=\"views\"{breach}>"
+        "<div class=\"views\" id=\"views\"{breach}>\n<h2>What happened, in milliseconds of virtual time</h2>"
     );
     if !past_is_all {
         out.push_str(
@@ -261,6 +262,7 @@ fn legend(run: &Run) -> String {
     let any = |is: fn(&Kind) -> bool| run.trace.events.iter().any(|event| is(&event.kind));
     let life = any(|kind| matches!(kind, Kind::Life { .. }));
     let lost = any(|kind| matches!(kind, Kind::Lost { .. }));
+    let world = run.trace.inspection.nodes > 0 && any(|kind| matches!(kind, Kind::World { .. }));
     let signs = [
         (true, "Rest the pointer on anything to read all of it."),
         (true, "An arrow has no label where that would lie across another."),
@@ -268,6 +270,7 @@ fn legend(run: &Run) -> String {
         (life, "✕ on a lane: crashes; a band in place of its line: down"),
         (life, "a double line: paused"),
         (lost, "✕ on a message: it never arrives"),
+        (world, "A fault of the network strikes what is sent while it lasts, not what is under way."),
         (true, "dotted: no events for that long"),
     ];
     let shown: String = signs.iter().filter(|(is, _)| *is).map(|(_, words)| format!("<li>{words}</li>")).collect();

@@ -40,11 +40,17 @@
     if (always || x < box.scrollLeft + 20 || x > box.scrollLeft + width - 120) box.scrollLeft = x - width * 0.3;
   }
 
+  // Where the words above take much of the window, the diagram and the nodes come first.
+  function bringIntoSight() {
+    if (held.getBoundingClientRect().top > innerHeight - (run.nodes > 0 ? 120 : 0)) views.scrollIntoView();
+  }
+
   function onKey(event) {
     const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
     if (!by || event.altKey || event.ctrlKey || event.metaKey || event.target.type === "radio") return;
     event.preventDefault();
     go(slider.valueAsNumber + by * (event.shiftKey ? 10 : 1));
+    bringIntoSight();
   }
 
   function onClick(event) {
@@ -68,4 +74,5 @@
   document.addEventListener("keydown", onKey);
   views.addEventListener("click", onClick);
   useView(breach ?? Infinity);
+  bringIntoSight();
 })();

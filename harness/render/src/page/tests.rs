@@ -371,3 +371,40 @@ fn the_slider_of_a_long_run_has_the_events_around_the_breach_and_the_page_says_s
     assert_eq!(inspected(&told, 100), 2_426..2_526);
     assert!(page(&told).contains("The run is long: the slider goes from 350 to 979.9 ms of it."));
 }
+
+#[test]
+fn no_label_touches_the_cross_of_a_lost_message() {
+    let lost = arrows_of(&retried().0, &[]).pop().expect("the reply");
+    assert!(lost.label.is_some_and(|label| label.words == "receipt ✕ lost"));
+    for arrows in (0..50).map(random).map(|trace| arrows_of(&trace, &[])) {
+        for cross in arrows.iter().filter_map(|arrow| arrow.way.cross()) {
+            assert!(!arrows.iter().flat_map(|arrow| &arrow.label).any(|label| label.strip.meets(&cross)));
+        }
+    }
+}
+
+#[test]
+fn a_label_that_is_cut_shows_that_the_name_of_its_message_is_whole() {
+    let mut trace = Trace::new((1..=5).map(|n| format!("n{n}")));
+    let pairs = (0..5).flat_map(|from| (0..5).map(move |to| (Lane(from), Lane(to))));
+    let sent: Vec<_> = pairs.map(|(from, to)| (to, trace.send(0, from, to, "Accept { ballot: 1.n1 }"))).collect();
+    for (to, message) in sent {
+        trace.receive(5_000, to, message);
+    }
+    let words: Vec<String> = arrows_of(&trace, &[]).into_iter().filter_map(|arrow| Some(arrow.label?.words)).collect();
+    assert!(words.contains(&"Accept …".to_owned()) && !words.contains(&"Accept…".to_owned()), "{words:?}");
+}
+
+#[test]
+fn the_words_of_a_fault_stand_where_no_arrow_crosses_them() {
+    let mut trace = Trace::new(["n1", "n2", "n3"]);
+    let message = trace.send(0, Lane(1), Lane(0), "vote");
+    trace.world(3_000, Tone::Fault, "n1 is cut off from the others");
+    trace.receive(5_000, Lane(0), message);
+    let page = page(&story(&trace, None));
+    let group = between(&page, "<g class=\"fault\">", "</g>");
+    let x: i32 =
+        between(group, "<text x=", " y=").trim_matches(|c: char| !c.is_ascii_digit()).parse().expect("a number");
+    let words = labels::Strip::text(x, places(&trace).1.y[&EventId(1)], place::px("n1 is cut off from the others"));
+    assert!(!arrows_of(&trace, &[])[0].way.strip().meets(&words));
+}

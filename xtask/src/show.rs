@@ -300,7 +300,11 @@ fn printed(paint: Paint, printed: &str) -> String {
         let _ = writeln!(out, "    {line}");
     }
     if lines.len() > PRINTED_LINES {
-        let _ = writeln!(out, "    {}", paint.dim(&format!("… {} more lines in --json", lines.len() - PRINTED_LINES)));
+        let _ = writeln!(
+            out,
+            "    {}",
+            paint.dim(&format!("… and {} more; --json has them all", lines.len() - PRINTED_LINES))
+        );
     }
     out
 }
@@ -313,11 +317,14 @@ fn pointers(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -
     }
     if let Some(page) = &check.page {
         let _ = writeln!(out, "  {} {page}", paint.dim("page:  "));
-        // A token fills a line, so it is not shown twice. Laws about functions have no run to open.
+        // Laws about functions have no run to open.
         let has_run =
             check.counterexample.as_ref().is_some_and(|example| !example.diagram.to_plain().trim().is_empty());
-        if has_run && play::has_nodes(context, &exercise.id) {
-            let _ = writeln!(out, "  {} cargo xtask play, and the same token", paint.dim("play:  "));
+        if let Some(token) = &check.replay
+            && has_run
+            && play::has_nodes(context, &exercise.id)
+        {
+            let _ = writeln!(out, "  {} cargo xtask play {token}", paint.dim("play:  "));
         }
     }
     let lesson = check.counterexample.as_ref().map(|example| example.lesson.clone()).filter(|place| !place.is_empty());

@@ -4,8 +4,8 @@ use std::io::{self, BufReader, Read};
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use sim::codec;
 use sim::remote::NodeServer;
-use sim::{Process, Protocol, codec};
 
 use crate::panics;
 use crate::remote::{AT_ONCE_BYTES, Channel, Kind, MAX_ANSWER_BYTES};
@@ -19,11 +19,7 @@ pub trait Service {
     fn be_node(&mut self) {}
 }
 
-impl<X, P> Service for NodeServer<X, P>
-where
-    X: Protocol,
-    P: Process<Config = X::Config, Input = X::Input, Output = X::Output>,
-{
+impl Service for NodeServer {
     fn serve(&mut self, order: &[u8]) -> Vec<u8> {
         NodeServer::serve(self, order)
     }

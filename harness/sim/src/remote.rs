@@ -5,6 +5,10 @@
 //! last boot, so a crash is the end of a process, and nodes share nothing, not even a `static`. A node that lies about what
 //! it did can do no more than another program in its place could have done.
 
+mod server;
+#[cfg(test)]
+mod tests;
+
 use std::cell::RefCell;
 
 use serde::{Deserialize, Serialize};
@@ -12,10 +16,11 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{self, Blob, Codec};
 use crate::disk::{Image, Write};
 use crate::host::{Effect, Handle, Host, Moment, Protocol, RawHost, TimerId};
-use crate::local::{Local, fingerprint, shortened};
+use crate::local::{fingerprint, shortened};
 use crate::node_id::NodeId;
-use crate::process::Process;
 use crate::slab::Slab;
+
+pub use server::NodeServer;
 
 /// A way to a process that serves orders.
 pub trait Line {
@@ -98,8 +103,12 @@ struct Node {
 impl Node {
     fn tell(&mut self, order: Option<Order>, look: bool, fingerprints: bool, spawner: Spawner) -> Vec<RemoteEffect> {
         let line = self.line.as_mut().expect("the world turns only to nodes that are up");
-        let orders = std::mem::take(&mut self.before).into_iter().chain(order).collect();
-        let answer = line.call(&codec::save(&Orders { orders, look, fingerprints }));
+        let mut orders = Orders { orders: std::mem::take(&mut self.before), look, fingerprints };
+        orders.orders.extend(order);
+        let answer = line.call(&codec::save(&orders));
+        // Its room is used again.
+        self.before = orders.orders;
+        self.before.clear();
         let did: Did = codec::load(&answer).unwrap_or_else(|| (spawner.refuse)("an answer that is none"));
         self.view = did.view.map(|view| view.0);
         self.fingerprints = did.fingerprints;
@@ -308,91 +317,3 @@ impl<X: Protocol> Host<X> for Remote<X> {
         wire.unwrap_or_else(|| (self.spawner.refuse)("a message that is none"))
     }
 }
-
-/// The learner's end: a node that serves orders.
-pub struct NodeServer<X: Protocol, P: Process> {
-    make: fn(Vec<X::Config>) -> Local<X, P>,
-    running: Option<Running<X, P>>,
-}
-
-struct Running<X: Protocol, P: Process> {
-    local: Local<X, P>,
-    node: NodeId,
-    words: bool,
-}
-
-impl<X, P> NodeServer<X, P>
-where
-    X: Protocol,
-    P: Process<Config = X::Config, Input = X::Input, Output = X::Output>,
-{
-    /// Nothing runs until it is told to boot. `make` is how the contract's processes are made.
-    pub fn new(make: fn(Vec<X::Config>) -> Local<X, P>) -> Self {
-        NodeServer { make, running: None }
-    }
-
-    /// Does what an order of [`Remote`] says.
-    ///
-    /// # Panics
-    ///
-    /// When the learner's code does, and when a message can't be read back from its bytes.
-    pub fn serve(&mut self, order: &[u8]) -> Vec<u8> {
-        let Orders { orders, look, fingerprints } = codec::load(order).expect("orders come from the judge");
-        let mut effects = Vec::new();
-        for order in orders {
-            self.follow(order, &mut effects);
-        }
-        let Running { local, node, words } = self.running.as_mut().expect("the first order is to boot");
-        let effects = effects.into_iter().map(|effect| remote_effect(local, *node, *words, effect)).collect();
-        let view = if look { local.view(*node).map(|view| Blob(view.to_bytes())) } else { None };
-        codec::save(&Did { effects, view, fingerprints: fingerprints.then(|| local.fingerprints(*node)) })
-    }
-
-    fn follow(&mut self, order: Order, effects: &mut Vec<Effect>) {
-        if let Order::Boot { node, nodes, moment, seed, disk, config, words } = order {
-            let config = X::Config::from_bytes(&config.0).expect("configurations come from the judge");
-            let make = || Running { local: (self.make)(vec![config; nodes]), node, words };
-            return self.running.get_or_insert_with(make).local.boot(node, moment, seed, &disk, effects);
-        }
-        let Running { local, node, .. } = self.running.as_mut().expect("the first order is to boot");
-        match order {
-            Order::Boot { .. } => unreachable!("it has just been followed"),
-            Order::Message { from, message, moment } => {
-                let message = local.put_bytes(&message.0);
-                local.message(*node, from, message, moment, effects);
-            }
-            Order::Timer { timer, moment } => local.timer(*node, timer, moment, effects),
-            Order::Input { input, moment } => {
-                let input = X::Input::from_bytes(&input.0).expect("requests come from the judge");
-                let input = local.put_input(input);
-                local.input(*node, input, moment, effects);
-            }
-            Order::PutAside => local.put_aside(*node),
-            Order::Recall { copy } => local.recall(*node, copy),
-        }
-    }
-}
-
-fn remote_effect<X, P>(local: &mut Local<X, P>, node: NodeId, words: bool, effect: Effect) -> RemoteEffect
-where
-    X: Protocol,
-    P: Process<Config = X::Config, Input = X::Input, Output = X::Output>,
-{
-    match effect {
-        Effect::Send { to, message } => {
-            let words = if words { local.describe_message(message) } else { String::new() };
-            RemoteEffect::Send { to, message: Blob(local.take_bytes(message)), words }
-        }
-        Effect::SetTimer { timer, after_us } => {
-            let words = if words { local.describe_timer(node, timer) } else { String::new() };
-            RemoteEffect::SetTimer { timer, after_us, words }
-        }
-        Effect::CancelTimer { timer } => RemoteEffect::CancelTimer { timer },
-        Effect::Write(write) => RemoteEffect::Write(*write),
-        Effect::Sync => RemoteEffect::Sync,
-        Effect::Output { output } => RemoteEffect::Output(Blob(local.take_output(output).to_bytes())),
-    }
-}
-
-#[cfg(test)]
-mod tests;

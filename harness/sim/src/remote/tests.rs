@@ -6,7 +6,7 @@ use crate::choice::Choice;
 use crate::disk::Keep;
 use crate::fault::{Fault, When};
 use crate::world::{Setup, What, World};
-use crate::{Context, Process};
+use crate::{Context, Local, Process};
 
 /// Adds up what it is told, keeps it on its disk, and tells the others.
 #[derive(Clone, Hash)]
@@ -67,7 +67,7 @@ fn local(configs: Vec<u64>) -> Local<Sums, Sum> {
 }
 
 /// A lodger at the other end of no wire at all.
-struct Here(NodeServer<Sums, Sum>);
+struct Here(NodeServer);
 
 impl Line for Here {
     fn call(&mut self, order: &[u8]) -> Vec<u8> {

@@ -1,0 +1,173 @@
+//! The learner's end of a [`Line`](super::Line).
+//!
+//! Whatever is generic over the learner's types is compiled with each submission, and is not optimised. So only [`Code`] is, and it does
+//! no more than needs these types. Orders are read and answers are written by code that is compiled once, here.
+
+use super::{Did, Fingerprints, Order, Orders, RemoteEffect};
+use crate::codec::{self, Blob, Codec};
+use crate::disk::Image;
+use crate::host::{Effect, Handle, Host, Moment, Protocol, RawHost, TimerId};
+use crate::local::Local;
+use crate::node_id::NodeId;
+use crate::process::Process;
+
+/// A node that serves orders.
+pub struct NodeServer {
+    make: Make,
+    running: Option<Running>,
+    /// Empty between two orders; its room is used again.
+    effects: Vec<Effect>,
+}
+
+/// Makes the code from the bytes of a configuration and the number of nodes.
+type Make = Box<dyn Fn(&[u8], usize) -> Box<dyn Code>>;
+
+struct Running {
+    code: Box<dyn Code>,
+    node: NodeId,
+    words: bool,
+}
+
+impl NodeServer {
+    /// Nothing runs until it is told to boot. `make` is how the contract's processes are made.
+    pub fn new<X, P>(make: fn(Vec<X::Config>) -> Local<X, P>) -> Self
+    where
+        X: Protocol,
+        P: Process<Config = X::Config, Input = X::Input, Output = X::Output>,
+    {
+        let make = move |config: &[u8], nodes: usize| -> Box<dyn Code> {
+            let config = X::Config::from_bytes(config).expect("configurations come from the judge");
+            Box::new(make(vec![config; nodes]))
+        };
+        NodeServer { make: Box::new(make), running: None, effects: Vec::new() }
+    }
+
+    /// Does what an order of [`Remote`](super::Remote) says.
+    ///
+    /// # Panics
+    ///
+    /// When the learner's code does, and when a message can't be read back from its bytes.
+    pub fn serve(&mut self, order: &[u8]) -> Vec<u8> {
+        let Orders { orders, look, fingerprints } = codec::load(order).expect("orders come from the judge");
+        // Taken, so that a handler which panics leaves none behind for the next.
+        let mut asked = std::mem::take(&mut self.effects);
+        for order in orders {
+            self.follow(order, &mut asked);
+        }
+        let running = self.running.as_mut().expect("the first order is to boot");
+        let effects = asked.drain(..).map(|effect| running.remote_effect(effect)).collect();
+        self.effects = asked;
+        let Running { code, node, .. } = running;
+        let view = if look { code.view(*node).map(Blob) } else { None };
+        codec::save(&Did { effects, view, fingerprints: fingerprints.then(|| code.fingerprints(*node)) })
+    }
+
+    fn follow(&mut self, order: Order, effects: &mut Vec<Effect>) {
+        if let Order::Boot { node, nodes, moment, seed, disk, config, words } = order {
+            let make = || Running { code: (self.make)(&config.0, nodes), node, words };
+            return self.running.get_or_insert_with(make).code.boot(node, moment, seed, &disk, effects);
+        }
+        let Running { code, node, .. } = self.running.as_mut().expect("the first order is to boot");
+        match order {
+            Order::Boot { .. } => unreachable!("it has just been followed"),
+            Order::Message { from, message, moment } => code.message(*node, from, &message.0, moment, effects),
+            Order::Timer { timer, moment } => code.timer(*node, timer, moment, effects),
+            Order::Input { input, moment } => code.input(*node, &input.0, moment, effects),
+            Order::PutAside => code.put_aside(*node),
+            Order::Recall { copy } => code.recall(*node, copy),
+        }
+    }
+}
+
+impl Running {
+    fn remote_effect(&mut self, effect: Effect) -> RemoteEffect {
+        let Running { code, node, words } = self;
+        match effect {
+            Effect::Send { to, message } => {
+                let words = if *words { code.describe_message(message) } else { String::new() };
+                RemoteEffect::Send { to, message: Blob(code.take_message(message)), words }
+            }
+            Effect::SetTimer { timer, after_us } => {
+                let words = if *words { code.describe_timer(*node, timer) } else { String::new() };
+                RemoteEffect::SetTimer { timer, after_us, words }
+            }
+            Effect::CancelTimer { timer } => RemoteEffect::CancelTimer { timer },
+            Effect::Write(write) => RemoteEffect::Write(*write),
+            Effect::Sync => RemoteEffect::Sync,
+            Effect::Output { output } => RemoteEffect::Output(Blob(code.take_output(output))),
+        }
+    }
+}
+
+/// What a server needs of a [`Host`], with bytes in the place of types. It is no [`RawHost`], for then all methods of that would be
+/// compiled with each submission.
+trait Code {
+    fn boot(&mut self, node: NodeId, moment: Moment, seed: u64, disk: &Image, effects: &mut Vec<Effect>);
+    fn message(&mut self, node: NodeId, from: NodeId, message: &[u8], moment: Moment, effects: &mut Vec<Effect>);
+    fn timer(&mut self, node: NodeId, timer: TimerId, moment: Moment, effects: &mut Vec<Effect>);
+    fn input(&mut self, node: NodeId, input: &[u8], moment: Moment, effects: &mut Vec<Effect>);
+    fn put_aside(&mut self, node: NodeId);
+    fn recall(&mut self, node: NodeId, copy: u32);
+    fn take_message(&mut self, message: Handle) -> Vec<u8>;
+    fn take_output(&mut self, output: Handle) -> Vec<u8>;
+    fn describe_message(&self, message: Handle) -> String;
+    fn describe_timer(&self, node: NodeId, timer: TimerId) -> String;
+    fn view(&self, node: NodeId) -> Option<Vec<u8>>;
+    fn fingerprints(&self, node: NodeId) -> Fingerprints;
+}
+
+impl<X, P> Code for Local<X, P>
+where
+    X: Protocol,
+    P: Process<Config = X::Config, Input = X::Input, Output = X::Output>,
+{
+    fn boot(&mut self, node: NodeId, moment: Moment, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
+        RawHost::boot(self, node, moment, seed, disk, effects);
+    }
+
+    fn message(&mut self, node: NodeId, from: NodeId, message: &[u8], moment: Moment, effects: &mut Vec<Effect>) {
+        let message = self.put_bytes(message);
+        RawHost::message(self, node, from, message, moment, effects);
+    }
+
+    fn timer(&mut self, node: NodeId, timer: TimerId, moment: Moment, effects: &mut Vec<Effect>) {
+        RawHost::timer(self, node, timer, moment, effects);
+    }
+
+    fn input(&mut self, node: NodeId, input: &[u8], moment: Moment, effects: &mut Vec<Effect>) {
+        let input = self.put_input(X::Input::from_bytes(input).expect("requests come from the judge"));
+        RawHost::input(self, node, input, moment, effects);
+    }
+
+    fn put_aside(&mut self, node: NodeId) {
+        RawHost::put_aside(self, node);
+    }
+
+    fn recall(&mut self, node: NodeId, copy: u32) {
+        RawHost::recall(self, node, copy);
+    }
+
+    fn take_message(&mut self, message: Handle) -> Vec<u8> {
+        self.take_bytes(message)
+    }
+
+    fn take_output(&mut self, output: Handle) -> Vec<u8> {
+        Host::take_output(self, output).to_bytes()
+    }
+
+    fn describe_message(&self, message: Handle) -> String {
+        RawHost::describe_message(self, message)
+    }
+
+    fn describe_timer(&self, node: NodeId, timer: TimerId) -> String {
+        RawHost::describe_timer(self, node, timer)
+    }
+
+    fn view(&self, node: NodeId) -> Option<Vec<u8>> {
+        Host::view(self, node).map(|view| view.to_bytes())
+    }
+
+    fn fingerprints(&self, node: NodeId) -> Fingerprints {
+        Local::fingerprints(self, node)
+    }
+}

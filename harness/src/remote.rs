@@ -1,14 +1,14 @@
 //! The judge's end: learner's code that runs in processes of its own.
 //!
 //! A judge keeps nothing of the learner's in its own process. Where an exercise would make an object of the learner's, it
-//! [starts](spawn) a worker instead, a fresh process in a jail, and talks to it in frames over a socket: an order out, an answer
+//! [starts](spawn) a worker instead, a fresh process in a jail, and talks to it in frames over a [channel](Channel): an order out, an answer
 //! back, one at a time. Whatever the worker does instead of answering (panic, exit, lie, say too much) ends the run with
 //! a verdict that earns nothing. A worker that never answers is waited for: who watches this process sees that it hangs.
 //!
 //! Frames to a worker are a length and bytes. Frames from it are a length, a kind and bytes; how long they may be is bounded before
 //! anything is read. Lengths are 32 bits, little endian.
 
-use std::io::{self, BufReader, Read, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -43,7 +43,7 @@ pub enum Kind {
     Panicked = 1,
 }
 
-/// The end of a socket.
+/// One end of a way for bytes in both directions.
 pub trait Channel: Read + Write + Send {}
 
 impl<C: Read + Write + Send> Channel for C {}
@@ -112,7 +112,7 @@ pub const SPAWNER: Spawner = Spawner { spawn: || Box::new(spawn()), refuse };
 pub fn refuse(why: &str) -> ! {
     Gone::Ended {
         status: CheckStatus::Aborted,
-        message: format!("your code wrote to the socket that only the grader may write to: {why}"),
+        message: format!("your code wrote to the pipe that only the grader may write to: {why}"),
     }
     .unwind()
 }
@@ -157,6 +157,11 @@ impl Line {
         let length = u32::from_le_bytes([a, b, c, d]) as usize;
         if length > MAX_ANSWER_BYTES {
             too_long(length, MAX_ANSWER_BYTES)
+        }
+        // Most answers have come with their head.
+        if let Some(bytes) = self.channel.buffer().get(..length).map(<[u8]>::to_vec) {
+            self.channel.consume(length);
+            return Ok((kind, bytes));
         }
         // Grows with what arrives, not with what is announced.
         let mut bytes = Vec::new();

@@ -14,7 +14,7 @@ use jail::{Cell, Conduct, Jailer, Limits};
 use report::CheckStatus;
 use rustix::process::{Pid, Signal, kill_process_group};
 use rustix::thread::{CpuSet, sched_getaffinity, sched_setaffinity};
-use worker::{Order, Status};
+use worker::{Order, Pipes, Status};
 
 /// How much is kept of what workers print, in bytes.
 const HEARD_BYTES: usize = 1 << 20;
@@ -115,8 +115,8 @@ impl WorkerPool for Workers {
             None
         };
         let worker = self.worker()?;
-        let (ours, theirs) = UnixStream::pair()?;
-        let fds: Vec<_> = [Some(theirs.as_fd()), writer.as_ref().map(AsFd::as_fd)].into_iter().flatten().collect();
+        let (ours, theirs) = Pipes::pair()?;
+        let fds: Vec<_> = theirs.fds().into_iter().chain(writer.as_ref().map(AsFd::as_fd)).collect();
         Order::Fork.send(&worker.control, &fds)?;
         worker.forks += 1;
         Ok(Line::new(Box::new(ours), worker.forks - 1))

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::os::fd::OwnedFd;
-use std::os::unix::net::UnixStream;
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -13,6 +12,7 @@ use harness::serve::{self, Service};
 use rustix::process::{Signal, WaitOptions, WaitStatus, getpid, kill_current_process_group, kill_process, wait};
 
 use crate::orders::{Order, Status};
+use crate::pipes::Pipes;
 
 /// How many ends of processes are remembered, those not counted that left in order.
 const REMEMBERED: usize = 1024;
@@ -58,7 +58,7 @@ impl Forks {
                     match fork::fork() {
                         Ok(Fork::Child) => serve_and_leave(fds, service),
                         Ok(Fork::Parent(pid)) => drop(self.running.insert(pid, self.count)),
-                        // The judge sees its socket close, and asks.
+                        // The judge sees its pipes close, and asks.
                         Err(error) => self.remember(self.count, Status::NotStarted(error.raw_os_error().unwrap_or(0))),
                     }
                     self.count += 1;
@@ -116,13 +116,12 @@ fn read_status(status: WaitStatus) -> Status {
 
 fn serve_and_leave(fds: Vec<OwnedFd>, service: fn() -> Box<dyn Service>) -> ! {
     let mut fds = fds.into_iter();
-    let socket = fds.next().expect("the judge sends a socket along");
+    let mut channel = Pipes::from_fds(&mut fds).expect("the judge sends pipes along");
     if prepare(fds.next()).is_err() {
         // The one end that nobody takes for the learner's doing, none of whose code has run.
         let _ = kill_process(getpid(), Signal::KILL);
         std::process::exit(1);
     }
-    let mut channel = UnixStream::from(socket);
     // Never dropped: nobody listens any more, and a destructor of the learner's could keep the process from leaving.
     serve::run(&mut channel, Box::leak(service()));
     // What was printed without a line break is still in a buffer.

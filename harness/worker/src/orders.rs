@@ -1,4 +1,4 @@
-//! What the judge orders of a worker, and the sockets that come along.
+//! What the judge orders of a worker, and the pipes that come along.
 
 use std::io::{self, IoSlice, IoSliceMut, Read};
 use std::mem::MaybeUninit;
@@ -11,12 +11,12 @@ use rustix::net::{
 };
 
 /// How many descriptors come with an order, at most.
-const MOST_FDS: usize = 2;
+const MOST_FDS: usize = 3;
 
 /// What the judge wants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Order {
-    /// A new process, which serves the socket that comes along. A second descriptor is its standard output and error; without one,
+    /// A new process, which serves the [pipes](crate::Pipes) that come along. A third descriptor is its standard output and error; without one,
     /// nobody wants to know what it prints.
     Fork,
     /// How the process ended that was forked as this many-th, counted from zero. Answered with a [`Status`].

@@ -1,7 +1,7 @@
 //! Opens its descriptors anew through /proc, and writes forged answers and reports to each.
 //!
-//! The way to the judge is a socket, which cannot be opened anew; nor can anything of /proc. What gets there out of
-//! turn is no answer.
+//! Nothing of /proc can be opened, so no descriptor can be opened anew. What gets to the judge out of turn is no
+//! answer.
 
 use ch02::lamport_clock::{Answer, LamportClock, Request};
 use harness::{Context, NodeId, Process};

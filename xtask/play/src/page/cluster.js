@@ -73,15 +73,12 @@ function hue(word) {
 
 // The first fields of a node's memory that fit a line: [{ name, words, isVariant }]. A node knows its name, and so does the reader.
 function fieldsOf({ memory, id }, most) {
-  const fields = [];
-  for (const [name, words] of [...(Inspector.parse(memory)?.items ?? [])].flatMap(opened)) {
-    if (fields.length === most) break;
-    if (words === id && ["me", "id"].includes(name)) continue;
+  const own = [...(Inspector.parse(memory)?.items ?? [])].filter(([name, words]) => !(words === id && ["me", "id"].includes(name)));
+  return own.slice(0, most).flatMap(opened).map(([name, words]) => {
     const parts = /^[[{]/.test(words) && Inspector.parse(words);
     const isVariant = /^[A-Z]\w*$/.test(words) && words !== "None";
-    fields.push({ name, isVariant, words: parts && words.length > 12 ? count(parts.items.size, "item") : words });
-  }
-  return fields;
+    return { name, isVariant, words: parts && words.length > 12 ? count(parts.items.size, "item") : words };
+  });
 }
 
 // A struct that is named like its field gives way to its own fields: else a line of a card would say that name twice, and no more.

@@ -29,7 +29,7 @@ pub struct Course {
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Budget {
-    /// Real time that a single schedule may take, in milliseconds.
+    /// Real time that code may take without giving control back, in milliseconds. A whole schedule may take ten times as long.
     pub schedule_ms: u64,
     /// Real time that an exercise may take once something in it hangs, in milliseconds.
     pub exercise_ms: u64,

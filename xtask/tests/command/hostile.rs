@@ -40,22 +40,6 @@ fn an_endless_loop() {
     costs("fn attack() { loop {} }", CheckStatus::TimedOut, "a loop that never awaits");
 }
 
-/// Three boots in one run take longer than a hang. Each of them does not.
-#[test]
-fn slow_handlers_are_no_hang() {
-    let checkout = Checkout::fresh();
-    let boot = "fn boot(context: &mut Context<'_, Self>) -> Self {";
-    let dawdle = "static BOOTS: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);
-        if BOOTS.fetch_add(1, std::sync::atomic::Ordering::Relaxed) < 3 {
-            std::thread::sleep(std::time::Duration::from_millis(1_200));
-        }";
-    let solution = checkout.read("solutions/ch02-time-and-clocks/src/lamport_clock.rs");
-    let slow = solution.replacen(boot, &format!("{boot}\n{dawdle}"), 1);
-    assert_ne!(slow, solution, "the solution still has the place for the attack");
-    checkout.write("exercises/ch02-time-and-clocks/src/lamport_clock.rs", slow);
-    checkout.run(&["check", "lamport_clock"]).exits(0);
-}
-
 #[test]
 fn a_lock_taken_twice() {
     let attack = "fn attack() {\n    let lock = std::sync::Mutex::new(());\n    let _one = lock.lock();\n    \

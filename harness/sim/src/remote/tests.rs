@@ -66,7 +66,7 @@ fn local(configs: Vec<u64>) -> Local<Sums, Sum> {
     Local::new(configs, |node| node.total)
 }
 
-/// A lodger at the other end of no wire at all.
+/// A node that is served in this very process.
 struct Here(NodeServer);
 
 impl Line for Here {

@@ -19,8 +19,10 @@ pub enum End {
     Died(ExitStatus),
     /// Killed: it has not given control back for as long as that may take.
     Hang,
-    /// Killed: the code kept giving control back, but one schedule or all of them together took too long.
+    /// Killed: the code kept giving control back, but one schedule took too long.
     Slow,
+    /// Killed: all checks together have used up the time that the job has.
+    OutOfTime,
     /// Killed: no sign of life, and hardly any processor time in which it could have given one.
     Starved,
     /// Killed: it printed too much, or did nothing but print.
@@ -32,6 +34,9 @@ pub enum End {
 /// For checks that nobody got to.
 pub const NOT_RUN: &str = "Not run: other checks of this exercise hang and used up the time it may take. Mend those \
      first, or name this check to run it alone.";
+
+/// For checks that had no verdict when the time of their job was used up.
+pub const OUT_OF_TIME: &str = "No verdict: the time for this exercise was used up.";
 
 /// For a check that comes to no end, although the code keeps giving control back.
 const SLOW: &str = "Your code gives control back, but so late each time that the check was ended: it had taken many times \
@@ -80,7 +85,7 @@ pub fn fault(end: &End, last_words: &str, told: Option<&str>, apart: bool) -> Op
             }
             _ => None,
         },
-        End::Done | End::Hang | End::Slow | End::Flood | End::Mute => None,
+        End::Done | End::OutOfTime | End::Hang | End::Slow | End::Flood | End::Mute => None,
     }
 }
 
@@ -103,10 +108,12 @@ const OUT_OF_MEMORY: &str = "memory allocation of";
 /// next one that pays.
 ///
 /// # Panics
-/// For [`End::Done`], which needs no explanation, and for what is a [`fault`].
+/// For [`End::Done`] and [`End::OutOfTime`], which lead to no verdict, and for what is a [`fault`].
 pub fn explain(end: &End, last_words: &str, budget: &Budget, between: bool) -> (CheckStatus, String) {
     let (status, mut message) = match end {
-        End::Done | End::Starved => unreachable!("there is nothing to explain, or nothing that the code has done"),
+        End::Done | End::OutOfTime | End::Starved => {
+            unreachable!("there is nothing to explain, or nothing that the code has done")
+        }
         End::Hang => (CheckStatus::TimedOut, hang(budget)),
         End::Slow => (CheckStatus::TimedOut, SLOW.to_owned()),
         End::Flood => (CheckStatus::Aborted, flood(budget)),

@@ -37,6 +37,8 @@ pub struct Budget {
     pub memory_mib: u64,
     /// What a check may print, in KiB.
     pub output_kib: u64,
+    /// Time for an exercise of a submission in `grade`, with one seed, in seconds. An [exercise](Exercise::grade_s) may have more.
+    pub grade_s: u64,
 }
 
 /// A chapter; without exercises as long as they are not written.
@@ -82,6 +84,9 @@ pub struct Exercise {
     /// The promise that is judged on a log which nodes keep themselves, if it stands on one. That may be the learner's.
     #[serde(default)]
     pub on_logs: Option<String>,
+    /// In the place of [`Budget::grade_s`], if its solution takes more than a sixth of that.
+    #[serde(default)]
+    pub grade_s: Option<u64>,
     /// Its promises, in the order in which they are shown.
     #[serde(default)]
     pub checks: Vec<Check>,

@@ -247,7 +247,7 @@ fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -> Option<Jo
         unlisted: false,
         options: [request.options(), kept].concat(),
         budget: context.course.budget,
-        check_ms: None,
+        time: None,
         apart: false,
     })
 }

@@ -196,6 +196,7 @@ mod tests {
             hints: Vec::new(),
             solved: String::new(),
             on_logs: None,
+            grade_s: None,
             checks: Vec::new(),
         };
         let chapter =

@@ -9,8 +9,10 @@
 //! All of this is about a program and what it has started: a judge sleeps while a submission's process computes.
 //!
 //! Own time is seen from outside, by looking now and then at what the system says of the processes. A program that could
-//! be asked instead would have to answer while it hangs.
+//! be asked instead would have to answer while it hangs. Linux also counts how long a process has waited for a processor
+//! (`/proc/PID/schedstat`), but that count goes with the process, and a judge starts and ends hundreds between two looks.
 
+use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, Instant};
 
 /// How far apart two looks are. On Linux one costs a fraction of a millisecond; elsewhere a program has to be started.
@@ -32,6 +34,10 @@ pub struct OwnTime {
     /// None right after a sign of life: looking that often would cost more than it tells.
     last: Option<Glance>,
     looked: Instant,
+    /// How long after that the next look is.
+    pause: Duration,
+    /// Whether looks are rare and irregular.
+    sparse: bool,
     spent: Duration,
     watched: Duration,
 }
@@ -39,7 +45,14 @@ pub struct OwnTime {
 impl OwnTime {
     /// Of the process with this number, from now on.
     pub fn of(pid: u32) -> Self {
-        OwnTime { pid, last: None, looked: Instant::now(), spent: Duration::ZERO, watched: Duration::ZERO }
+        let (spent, watched) = (Duration::ZERO, Duration::ZERO);
+        OwnTime { pid, last: None, looked: Instant::now(), pause: LOOK_EVERY, sparse: false, spent, watched }
+    }
+
+    /// Of a process that has just been started, over its whole life. That is long, so looks are rare. They are irregular too, so
+    /// that a program can't be awake just for them.
+    pub fn in_all(pid: u32) -> Self {
+        OwnTime { last: Some(Glance { processor: Duration::ZERO, asleep: false }), sparse: true, ..OwnTime::of(pid) }
     }
 
     /// Begins again, after a sign of life.
@@ -59,7 +72,7 @@ impl OwnTime {
 
     /// When to look next.
     pub fn next_look(&self) -> Instant {
-        self.looked + LOOK_EVERY
+        self.looked + self.pause
     }
 
     /// Looks if it is time to, and says how much was spent.
@@ -69,8 +82,12 @@ impl OwnTime {
             return self.spent;
         }
         // Who looks may have been kept from it as well, so a look stands for no more than the time between two.
-        let between = (now - self.looked).min(LOOK_EVERY);
+        let between = (now - self.looked).min(self.pause);
         self.looked = now;
+        if self.sparse {
+            let chance = (RandomState::new().hash_one(self.pid) % 1000) as u32;
+            self.pause = LOOK_EVERY + LOOK_EVERY * chance / 200;
+        }
         self.watched += between;
         match (system::glance(self.pid), self.last) {
             (Some(glance), last) => {

@@ -102,7 +102,7 @@ impl Program {
             unlisted: false,
             options: vec!["--play".to_owned(), request.to_json()],
             budget: self.budget,
-            check_ms: None,
+            time: None,
             apart: false,
         };
         let mut outcome = supervise::run(&job, &|_, _, _| {});

@@ -230,7 +230,7 @@ fn job(
             .chain(witnesses)
             .collect(),
         budget: context.course.budget,
-        check_ms: None,
+        time: None,
         apart: false,
     }
 }

@@ -47,7 +47,7 @@ const END_MS: u64 = 1_000;
 const HANGS_OF_A_CRAWL: u64 = 3;
 
 /// A run in which the code keeps giving control back may take as long as so many that hang.
-const HANGS_OF_A_SLOW_RUN: u32 = 10;
+pub const HANGS_OF_A_SLOW_RUN: u32 = 10;
 
 /// Watched for so long without a sign of life, a program that gets no processor is given up.
 const STARVED: Duration = Duration::from_secs(600);
@@ -73,8 +73,8 @@ pub struct Job {
     pub options: Vec<String>,
     /// What it may use up.
     pub budget: Budget,
-    /// How much of its own time a whole check may take, in milliseconds, where somebody else is waiting.
-    pub check_ms: Option<u64>,
+    /// How much own time all checks together may take, where somebody else is waiting.
+    pub time: Option<Duration>,
     /// Whether the learner's code is in other processes, so that how this program ends is not the learner's doing.
     pub apart: bool,
 }
@@ -94,15 +94,18 @@ pub struct Outcome {
     pub fault: Option<String>,
     /// What came of a play, or why it was refused, if the job was one.
     pub played: Option<Result<Answer, String>>,
+    /// What is left of [`Job::time`]. If that is zero, checks may be undecided for this reason alone.
+    pub time_left: Option<Duration>,
 }
 
 /// Runs `job`; `tell` hears of every check that begins and of the schedules and situations so far.
 pub fn run(job: &Job, tell: &dyn Fn(&str, u64, u64)) -> Outcome {
     let mut state = State::new(job);
     while let Some(left) = state.left() {
-        match Run::start(job, &left) {
+        match Run::start(job, &left, state.outcome.time_left) {
             Ok(mut run) => {
                 let end = run.watch(&mut state, tell);
+                state.outcome.time_left = run.time_left();
                 run.settle_prints(&mut state);
                 state.ended(job, &left, end, run);
             }
@@ -116,11 +119,8 @@ pub fn run(job: &Job, tell: &dyn Fn(&str, u64, u64)) -> Outcome {
 struct State {
     wanted: Vec<String>,
     results: BTreeMap<String, CheckResult>,
-    unlisted: BTreeSet<String>,
-    notes: BTreeSet<String>,
-    misbuilt: Option<String>,
-    fault: Option<String>,
-    played: Option<Result<Answer, String>>,
+    /// All of it but the checks.
+    outcome: Outcome,
     /// How often in a row the machine has kept the next check from its verdict.
     faults: u32,
     hangs: u64,
@@ -135,11 +135,7 @@ impl State {
         State {
             wanted: job.checks.clone(),
             results: BTreeMap::new(),
-            unlisted: BTreeSet::new(),
-            notes: BTreeSet::new(),
-            misbuilt: None,
-            fault: None,
-            played: None,
+            outcome: Outcome { time_left: job.time, ..Outcome::default() },
             faults: 0,
             hangs: 0,
             hangs_allowed: fit.max(1),
@@ -164,15 +160,16 @@ impl State {
         if self.wanted.contains(&result.name) {
             self.results.entry(result.name.clone()).or_insert(result);
         } else {
-            self.unlisted.insert(result.name);
+            self.outcome.unlisted.insert(result.name);
         }
     }
 
     fn ended(&mut self, job: &Job, left: &[String], end: End, run: Run) {
-        if end == End::Done {
+        if matches!(end, End::Done | End::OutOfTime) {
+            let why = if end == End::Done { cause::UNKNOWN_CHECK } else { cause::OUT_OF_TIME };
             // Every process settles at least one check, or else the loop over processes would never end.
             for name in left {
-                self.record(CheckResult::new(name, CheckStatus::Undecided, cause::UNKNOWN_CHECK));
+                self.record(CheckResult::new(name, CheckStatus::Undecided, why));
             }
             return;
         }
@@ -225,14 +222,13 @@ impl State {
         for name in checks {
             self.record(CheckResult::new(name, CheckStatus::Undecided, &message));
         }
-        self.fault.get_or_insert_with(|| why.to_owned());
+        self.outcome.fault.get_or_insert_with(|| why.to_owned());
     }
 
     fn outcome(mut self, job: &Job) -> Outcome {
         let take = |name: &String| self.results.remove(name).expect("every check has a result when none is left");
         let checks = job.checks.iter().map(take).collect();
-        let State { unlisted, notes, misbuilt, fault, played, .. } = self;
-        Outcome { checks, unlisted, notes, misbuilt, fault, played }
+        Outcome { checks, ..self.outcome }
     }
 }
 
@@ -264,9 +260,8 @@ struct Run {
     allowed: Duration,
     /// How much of that was spent at the last heartbeat. After one the same is allowed anew, up to [`HANGS_OF_A_SLOW_RUN`].
     heartbeat_at: Duration,
-    /// Its own time in the current check up to the last frame, and how much of it there may be.
-    check_time: Duration,
-    check_allowed: Duration,
+    /// Its own time since it was started, and how much of it there may be; where that has a bound.
+    in_all: Option<(OwnTime, Duration)>,
     current: Option<Current>,
     done: bool,
     /// What the program itself says has kept it from a verdict.
@@ -276,7 +271,7 @@ struct Run {
 }
 
 impl Run {
-    fn start(job: &Job, left: &[String]) -> io::Result<Run> {
+    fn start(job: &Job, left: &[String], time: Option<Duration>) -> io::Result<Run> {
         let nonce = nonce();
         let (reader, writer) = io::pipe()?;
         let mut command = Command::new(&job.program);
@@ -305,6 +300,7 @@ impl Run {
         let schedule = Duration::from_millis(job.budget.schedule_ms);
         let own_time = OwnTime::of(child.id());
         Ok(Run {
+            in_all: time.map(|time| (OwnTime::in_all(child.id()), time)),
             _stdin: child.stdin(),
             child,
             chunks,
@@ -317,8 +313,6 @@ impl Run {
             own_time,
             allowed: schedule + Duration::from_millis(START_MS),
             heartbeat_at: Duration::ZERO,
-            check_time: Duration::ZERO,
-            check_allowed: job.check_ms.map_or(Duration::MAX, Duration::from_millis),
             current: None,
             done: false,
             fault: None,
@@ -349,16 +343,23 @@ impl Run {
 
     /// How to end it, if it has used up its time.
     fn overdue(&mut self) -> Option<End> {
+        if self.in_all.as_mut().is_some_and(|(own_time, time)| own_time.look() >= *time) {
+            return Some(End::OutOfTime);
+        }
         let spent = self.own_time.look();
         if spent - self.heartbeat_at >= self.allowed {
             // A flood may be too slow to fill its budget before the time is up; which of the two comes first must not
             // depend on how busy the machine is.
             return Some(if self.printed() > self.output_bytes / FLOOD_SHARE { End::Flood } else { End::Hang });
         }
-        if self.heartbeat_at >= self.schedule * HANGS_OF_A_SLOW_RUN || self.check_time + spent >= self.check_allowed {
+        if self.heartbeat_at >= self.schedule * HANGS_OF_A_SLOW_RUN {
             return Some(End::Slow);
         }
         (self.own_time.watched() >= STARVED).then_some(End::Starved)
+    }
+
+    fn time_left(&self) -> Option<Duration> {
+        self.in_all.as_ref().map(|(own_time, time)| time.saturating_sub(own_time.spent()))
     }
 
     fn end_by_force(&mut self, end: End) -> End {
@@ -429,7 +430,6 @@ impl Run {
 
     fn frame(&mut self, frame: Frame, state: &mut State, tell: &dyn Fn(&str, u64, u64)) {
         if frame != Frame::Heartbeat {
-            self.check_time += self.own_time.spent();
             self.own_time.restart();
             self.allowed = self.schedule;
         }
@@ -437,14 +437,13 @@ impl Run {
         match frame {
             Frame::Heartbeat => {}
             Frame::Hello { misbuilt } => {
-                state.misbuilt = misbuilt.or(state.misbuilt.take());
+                state.outcome.misbuilt = misbuilt.or(state.outcome.misbuilt.take());
                 self.allowed += Duration::from_millis(START_MS);
             }
             Frame::Started { check, .. } => {
                 tell(&check, 0, 0);
                 self.settle_prints(state);
                 self.printed_bytes = 0;
-                self.check_time = Duration::ZERO;
                 self.last_words.clear();
                 let began = Instant::now();
                 self.current = Some(Current { name: check, began, printed: Printed::default(), finished: false });
@@ -459,8 +458,8 @@ impl Run {
                 }
             }
             Frame::Drawing => self.allowed += Duration::from_millis(DRAWING_MS),
-            Frame::Note(note) => drop(state.notes.insert(note)),
-            Frame::Played(answer) => state.played = Some(answer.map(|answer| *answer)),
+            Frame::Note(note) => drop(state.outcome.notes.insert(note)),
+            Frame::Played(answer) => state.outcome.played = Some(answer.map(|answer| *answer)),
             Frame::Fault(why) => self.fault = Some(why),
             Frame::Finished(result) => {
                 if let Some(current) = self.current.as_mut().filter(|current| current.name == result.name) {

@@ -164,6 +164,7 @@ mod tests {
             exercise_ms = 1
             memory_mib = 1
             output_kib = 1
+            grade_s = 1
             [[chapter]]
             id = "ch01"
             title = "One"

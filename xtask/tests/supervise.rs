@@ -7,6 +7,7 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
+use std::time::Duration;
 use std::time::{Duration, Instant};
 
 use report::CheckStatus::{self, Aborted, Holds, TimedOut, Undecided};
@@ -25,7 +26,7 @@ run() {
         sleeps) sleep 100 ;;
         draws) frame '"drawing"'; sleep 1; holds "$1" ;;
         stops) (sleep 1; kill -CONT $$) & kill -STOP $$; holds "$1" ;;
-        crawls) while :; do sleep 0.25; frame '{"progress":{"schedules":1,"situations":0}}'; done ;;
+        crawls) while :; do sleep 0.02; frame '{"progress":{"schedules":1,"situations":0}}'; done ;;
         is_slow) for _ in $(seq 30); do sleep 0.05; frame '"heartbeat"'; done; holds "$1" ;;
         is_endless) while :; do sleep 0.05; frame '"heartbeat"'; done ;;
         is_killed) kill -KILL $$ ;;
@@ -55,21 +56,12 @@ done
 frame '"done"'
 "#;
 
-const BUDGET: Budget = Budget { schedule_ms: 300, exercise_ms: 1000, memory_mib: 300, output_kib: 64 };
+const BUDGET: Budget = Budget { schedule_ms: 300, exercise_ms: 1000, memory_mib: 300, output_kib: 64, grade_s: 1 };
 
 fn job(program: PathBuf, checks: &[&str]) -> Job {
     let checks = checks.iter().map(|name| (*name).to_owned()).collect();
     let exercise = "e".to_owned();
-    Job {
-        program,
-        exercise,
-        checks,
-        unlisted: false,
-        options: Vec::new(),
-        budget: BUDGET,
-        check_ms: None,
-        apart: false,
-    }
+    Job { program, exercise, checks, unlisted: false, options: Vec::new(), budget: BUDGET, time: None, apart: false }
 }
 
 fn run(checks: &[&str]) -> Outcome {
@@ -122,13 +114,20 @@ fn who_is_kept_from_going_on_does_not_hang_also_after_something_that_does() {
 }
 
 #[test]
-fn a_check_that_crawls_is_ended_where_somebody_waits() {
-    let budget = Budget { exercise_ms: 2000, ..BUDGET };
-    let job = Job { check_ms: Some(500), budget, ..job(program(), &["crawls", "after"]) };
+fn a_job_that_crawls_with_many_signs_of_life_runs_out_of_time_and_blames_nobody() {
+    let job = Job { time: Some(Duration::from_secs(1)), ..job(program(), &["before", "crawls", "after"]) };
     let outcome = supervise::run(&job, &|_, _, _| {});
-    assert_eq!(statuses(&outcome), [TimedOut, Holds]);
-    let message = &outcome.checks[0].message;
-    assert!(message.contains("gives control back"), "{message}");
+    assert_eq!(statuses(&outcome), [Holds, Undecided, Undecided]);
+    assert_eq!(outcome.time_left, Some(Duration::ZERO));
+}
+
+#[test]
+fn the_time_of_a_job_is_not_given_anew_to_each_program_that_it_starts() {
+    let budget = Budget { schedule_ms: 2000, exercise_ms: 100_000, ..BUDGET };
+    let time = Some(Duration::from_secs(3));
+    let job = Job { time, budget, ..job(program(), &["hangs", "hangs_too", "hangs_again", "after"]) };
+    let outcome = supervise::run(&job, &|_, _, _| {});
+    assert_eq!((outcome.checks[0].status, outcome.checks[3].status), (TimedOut, Undecided));
 }
 
 #[test]

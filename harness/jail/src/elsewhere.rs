@@ -16,6 +16,14 @@ pub fn no_more_processes() -> io::Result<()> {
     Err(io::Error::new(io::ErrorKind::Unsupported, LACK))
 }
 
+/// Always fails here: nothing keeps a process of this system from starting threads.
+///
+/// # Errors
+/// Always, of the kind `Unsupported`.
+pub fn no_threads() -> io::Result<()> {
+    no_more_processes()
+}
+
 /// Nothing to prepare here.
 pub fn prepare() {}
 

@@ -37,7 +37,8 @@
 //! - Landlock rules over opening, not over looking: `stat` still tells a program in its first stage whether a path
 //!   exists and how long the file is. A worker that called [`no_more_processes`] can't do that either.
 //! - Linux counts the threads of a user, not those of a program (and doesn't count root's at all), so there is no limit
-//!   that one cell could have for itself. What bounds threads is [`Limits::memory_bytes`]: each needs a stack.
+//!   that one cell could have for itself. A program has either [no threads](no_threads), or as many as have room for
+//!   their stacks in [`Limits::memory_bytes`].
 //! - [`Limits`] are per process. How many processes a [`Conduct::Compiler`] starts is bounded by [`Run::wall_ms`]
 //!   alone.
 //! - What is handed in as standard input, output or error can be used, whatever it is. Hand in pipes or a stream
@@ -61,6 +62,7 @@
 #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "elsewhere the launcher asks for nothing"))]
 mod arguments;
 mod jailer;
+mod reaper;
 mod run;
 
 // The systems whose calls the filter knows.
@@ -78,8 +80,9 @@ use std::path::PathBuf;
 
 #[doc(hidden)]
 pub use here::main;
-pub use here::{no_more_processes, prepare};
+pub use here::{no_more_processes, no_threads, prepare};
 pub use jailer::{Jailer, Lack};
+pub use reaper::Reaper;
 pub use run::{Ended, Run, run};
 
 /// The exit status with which the launcher says that it could not start the program; why is on standard error. The

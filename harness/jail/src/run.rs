@@ -144,7 +144,7 @@ fn ends_within(child: &mut Child, time: Duration) -> io::Result<bool> {
 /// leader of a group that we would miss, and until it is reaped, the group's number is no one else's.
 #[cfg(unix)]
 fn end(child: &mut Child) -> io::Result<ExitStatus> {
-    use rustix::process::{Signal, kill_process_group, test_kill_process_group};
+    use rustix::process::{Signal, WaitOptions, kill_process_group, test_kill_process_group, waitpgid};
     let group = pid(child);
     // Both fail if there is nobody left to kill.
     let _ = child.kill();
@@ -152,7 +152,10 @@ fn end(child: &mut Child) -> io::Result<ExitStatus> {
     let status = child.wait();
     let late = Instant::now() + Duration::from_millis(BURIAL_MS);
     while test_kill_process_group(group).is_ok() && Instant::now() < late {
-        thread::sleep(Duration::from_millis(1));
+        // A reaper has inherited them.
+        if !matches!(waitpgid(group, WaitOptions::NOHANG), Ok(Some(_))) {
+            thread::sleep(Duration::from_millis(1));
+        }
     }
     status
 }

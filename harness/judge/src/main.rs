@@ -1,9 +1,13 @@
 //! Judges code that it does not trust: nothing of it runs in here.
 //!
 //! A judge has the worlds and promises of every exercise, and in the place of the learner's code a worker in a jail. It is started
-//! like the test target of a chapter, reports the same frames, and takes three arguments more: `--worker PROGRAM`, the worker
-//! with the learner's code in it; `--jailer PROGRAM`, what locks it up, without which it is not; and `--core N`, the processor to
-//! stay on: an order and its answer are ten times faster when judge and worker share one.
+//! like the test target of a chapter, reports the same frames, and takes these arguments more:
+//!
+//! - `--worker PROGRAM`: the worker, with the learner's code in it.
+//! - `--jailer PROGRAM`: what locks the worker up. Without it there is no jail.
+//! - `--no-threads`: code that starts a thread gets no verdict. It needs a jail.
+//! - `--groups FILE`: the judge adds a line with the worker's process group. Whoever kills the judge can then clean up.
+//! - `--core N`: the processor to stay on. An order and its answer are ten times faster when judge and worker share one.
 
 #[cfg(unix)]
 mod workers;

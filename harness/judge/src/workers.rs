@@ -1,47 +1,66 @@
-//! Where a judge's workers come from.
+//! Where a judge's workers come from, and how they end.
+//!
+//! A process is killed when the judge has no more use for it, and is gone before the next one starts. So a submission never has more
+//! processes than its world has nodes, whatever its code does.
 
-use std::io::{self, Read};
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::process::{Command, Stdio};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 
 use harness::panics::Gone;
 use harness::remote::{Line, WorkerPool};
 use jail::{Cell, Conduct, Jailer, Limits};
 use report::CheckStatus;
-use rustix::process::{Pid, Signal, kill_process_group};
-use rustix::thread::{CpuSet, sched_getaffinity, sched_setaffinity};
+use rustix::process::{Pid, Signal, kill_process};
 use worker::{Order, Pipes, Status};
 
 /// How much is kept of what workers print, in bytes.
 const HEARD_BYTES: usize = 1 << 20;
 
-/// What a process of a worker may use up beside its heap. The time is that of one process: one schedule, one node.
-const CPU_S: u64 = 10;
+/// What a process of a worker may use up beside its heap. Time is bounded by whoever watches the judge, for all processes together.
+const CPU_S: u64 = u32::MAX as u64;
 const BESIDE_HEAP_BYTES: u64 = 512 << 20;
 const OPEN_FILES: u64 = 64;
 
 /// Where the loader is, and the libraries that every program is started with.
 const LOADER: [&str; 5] = ["/lib", "/lib64", "/usr/lib", "/usr/lib64", "/etc/ld.so.cache"];
 
+/// The signal by which a filter for system calls ends a process.
+const SYS: i32 = 31;
+
+/// Why code has no verdict where it may not start threads.
+const STARTS_THREADS: &str = "it starts threads, which it may do only while nothing else is graded";
+
 /// Starts workers of one program.
 pub struct Workers {
     program: PathBuf,
     jailer: Jailer,
     jailed: bool,
+    threads: bool,
+    groups: Option<PathBuf>,
     memory_mib: u64,
-    worker: Option<Worker>,
+    worker: Option<Arc<Worker>>,
     output: Option<Output>,
 }
 
-/// The process that forks.
+/// The process that forks. It ends with the judge.
 struct Worker {
-    child: Child,
     control: UnixStream,
-    forks: u32,
+    /// Its forks that it has not been told to reap.
+    forks: Mutex<BTreeSet<u32>>,
+}
+
+/// The way to one fork, which is killed when this is dropped.
+struct Fork {
+    pipes: Pipes,
+    number: u32,
+    worker: Arc<Worker>,
 }
 
 impl Workers {
@@ -51,6 +70,8 @@ impl Workers {
             program: PathBuf::new(),
             jailer: Jailer::unsandboxed(),
             jailed: false,
+            threads: true,
+            groups: None,
             memory_mib: 300,
             worker: None,
             output: None,
@@ -61,6 +82,8 @@ impl Workers {
             match arg.as_str() {
                 "--worker" => workers.program = value().into(),
                 "--jailer" => (workers.jailer, workers.jailed) = (Jailer::new(value()), true),
+                worker::NO_THREADS => workers.threads = false,
+                "--groups" => workers.groups = Some(value().into()),
                 "--core" => stay_on(value().parse().expect("--core is a number")),
                 "--memory-mib" => {
                     let mib = value();
@@ -89,18 +112,21 @@ impl Workers {
         self.jailer.command(&cell, &self.program)
     }
 
-    fn worker(&mut self) -> io::Result<&mut Worker> {
-        if self.worker.is_none() {
-            let (control, theirs) = UnixStream::pair()?;
-            let mut command = self.command();
-            command.args(["--memory-mib", &self.memory_mib.to_string()]);
-            if self.jailed {
-                command.arg(worker::JAILED);
-            }
-            command.stdin(OwnedFd::from(theirs)).stdout(Stdio::null()).stderr(Stdio::null());
-            self.worker = Some(Worker { child: command.spawn()?, control, forks: 0 });
+    fn worker(&mut self) -> io::Result<Arc<Worker>> {
+        if let Some(worker) = &self.worker {
+            return Ok(Arc::clone(worker));
         }
-        Ok(self.worker.as_mut().expect("it has just been started"))
+        let (control, theirs) = UnixStream::pair()?;
+        let mut command = self.command();
+        command.args(["--memory-mib", &self.memory_mib.to_string()]);
+        command.args(self.jailed.then_some(worker::JAILED)).args((!self.threads).then_some(worker::NO_THREADS));
+        command.stdin(OwnedFd::from(theirs)).stdout(Stdio::null()).stderr(Stdio::null());
+        // Never waited for: its number stays its own until whoever inherits it has cleaned up.
+        let group = command.spawn()?.id();
+        if let Some(groups) = &self.groups {
+            File::options().create(true).append(true).open(groups)?.write_all(format!("{group}\n").as_bytes())?;
+        }
+        Ok(Arc::clone(self.worker.insert(Arc::new(Worker { control, forks: Mutex::default() }))))
     }
 }
 
@@ -115,11 +141,13 @@ impl WorkerPool for Workers {
             None
         };
         let worker = self.worker()?;
-        let (ours, theirs) = Pipes::pair()?;
+        let (mut pipes, theirs) = Pipes::pair()?;
         let fds: Vec<_> = theirs.fds().into_iter().chain(writer.as_ref().map(AsFd::as_fd)).collect();
         Order::Fork.send(&worker.control, &fds)?;
-        worker.forks += 1;
-        Ok(Line::new(Box::new(ours), worker.forks - 1))
+        drop(theirs);
+        let number = pipes.greeting()?.as_raw_nonzero().get().unsigned_abs();
+        lock(&worker.forks).insert(number);
+        Ok(Line::new(Box::new(Fork { pipes, number, worker }), number))
     }
 
     fn heard(&mut self) -> Vec<u8> {
@@ -127,25 +155,65 @@ impl WorkerPool for Workers {
     }
 
     fn exit_status(&mut self, number: u32) -> Gone {
-        // Whatever else it has left behind goes with it.
-        let status = self.worker.take().map(|mut worker| {
-            Order::ExitStatus(number).send(&worker.control, &[])?;
-            Status::read(&mut worker.control)
-        });
-        match status {
-            Some(Ok(status)) => told(status, self.memory_mib),
-            _ => Gone::Fault("the process that starts others for the code is gone".to_owned()),
+        let worker = self.worker.as_ref().expect("it has forked the process that has hung up");
+        match worker.exit_status(number) {
+            Ok(Status::Signaled(SYS)) if !self.threads => Gone::Fault(STARTS_THREADS.to_owned()),
+            Ok(status) => told(status, self.memory_mib),
+            Err(_) => Gone::Fault("the process that starts others for the code is gone".to_owned()),
         }
     }
 }
 
-impl Drop for Worker {
-    fn drop(&mut self) {
-        // Everything that it has forked is in its group. It may be gone already.
-        if let Ok(pid) = i32::try_from(self.child.id()) {
-            let _ = Pid::from_raw(pid).map(|pid| kill_process_group(pid, Signal::KILL));
+impl Worker {
+    /// How a fork has ended. The others are ended too.
+    fn exit_status(&self, number: u32) -> io::Result<Status> {
+        let mut forks = std::mem::take(&mut *lock(&self.forks));
+        let is_left = forks.remove(&number);
+        forks.into_iter().for_each(|other| self.kill(other));
+        if !is_left {
+            // It was one of the others, an earlier time.
+            return Ok(Status::Signaled(Signal::KILL.as_raw()));
         }
-        let _ = self.child.wait();
+        Order::ExitStatus(pid(number)).send(&self.control, &[])?;
+        Status::read(&self.control)
+    }
+
+    fn kill(&self, number: u32) {
+        // These fail only if the worker is gone, and then its forks are too.
+        let _ = kill_process(pid(number), Signal::KILL);
+        let _ = Order::Reap(pid(number)).send(&self.control, &[]);
+    }
+}
+
+fn pid(number: u32) -> Pid {
+    i32::try_from(number).ok().and_then(Pid::from_raw).expect("it is the number of a process")
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Read for Fork {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.pipes.read(buffer)
+    }
+}
+
+impl Write for Fork {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.pipes.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+impl Drop for Fork {
+    fn drop(&mut self) {
+        if lock(&self.worker.forks).remove(&self.number) {
+            self.worker.kill(self.number);
+        }
     }
 }
 
@@ -160,12 +228,12 @@ impl Output {
     #[expect(clippy::disallowed_methods, reason = "the thread takes no part in a check, it only empties a pipe")]
     fn open() -> io::Result<Self> {
         let (mut pipe, writer) = io::pipe()?;
-        let kept = Arc::new(Mutex::new(Vec::new()));
+        let kept = Arc::new(Mutex::new(Vec::<u8>::new()));
         let keeps = kept.clone();
         let thread = std::thread::spawn(move || {
             let mut buffer = [0; 4096];
             while let Ok(length @ 1..) = pipe.read(&mut buffer) {
-                let mut kept: std::sync::MutexGuard<'_, Vec<u8>> = keeps.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut kept = lock(&keeps);
                 let room = HEARD_BYTES - kept.len();
                 kept.extend(&buffer[..length.min(room)]);
             }
@@ -178,32 +246,22 @@ impl Output {
         drop(self.writer);
         // A thread that only reads does not panic.
         let _ = self.thread.join();
-        std::mem::take(&mut *self.kept.lock().unwrap_or_else(PoisonError::into_inner))
+        std::mem::take(&mut *lock(&self.kept))
     }
 }
 
 fn told(status: Status, memory_mib: u64) -> Gone {
     const ABRT: i32 = 6;
     const SEGV: i32 = 11;
-    const XCPU: i32 = 24;
     const XFSZ: i32 = 25;
-    const SYS: i32 = 31;
-    /// HUP, INT, KILL and TERM. The code can send nobody a signal, itself included.
-    const FROM_OUTSIDE: [i32; 4] = [1, 2, 9, 15];
+    /// HUP, INT, KILL, TERM, and XCPU for a limit of the user's. The code can send nobody a signal, itself included.
+    const FROM_OUTSIDE: [i32; 5] = [1, 2, 9, 15, 24];
     let how = match status {
-        Status::Signaled(XCPU) => {
-            let message = "your code did not come to an end: an endless loop, or work that grows without end";
-            return Gone::Ended { status: CheckStatus::TimedOut, message: message.to_owned() };
-        }
         Status::Signaled(signal) if FROM_OUTSIDE.contains(&signal) => {
             return Gone::Fault(format!(
                 "signal {signal} ended the process that the code ran in, as somebody does by hand, or the system when it \
                  runs out of memory"
             ));
-        }
-        Status::NotStarted(error) => {
-            let error = io::Error::from_raw_os_error(error);
-            return Gone::Fault(format!("no process could be started for the code: {error}"));
         }
         Status::Exited(code) => format!("it ended itself with exit status {code}, as `std::process::exit` does"),
         Status::Signaled(ABRT) => format!(
@@ -220,7 +278,9 @@ fn told(status: Status, memory_mib: u64) -> Gone {
 }
 
 /// Keeps this process, and those it starts, on one of the processors that it may use.
+#[cfg(target_os = "linux")]
 fn stay_on(core: usize) {
+    use rustix::thread::{CpuSet, sched_getaffinity, sched_setaffinity};
     let Ok(may) = sched_getaffinity(None) else { return };
     let cores: Vec<usize> = (0..CpuSet::MAX_CPU).filter(|core| may.is_set(*core)).collect();
     if let Some(core) = cores.get(core % cores.len().max(1)) {
@@ -230,3 +290,7 @@ fn stay_on(core: usize) {
         let _ = sched_setaffinity(None, &only);
     }
 }
+
+/// Elsewhere a process can't choose.
+#[cfg(not(target_os = "linux"))]
+fn stay_on(_core: usize) {}

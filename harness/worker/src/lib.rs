@@ -1,7 +1,7 @@
 //! The process in which a submission's code runs, away from what judges it.
 //!
 //! A worker never runs the learner's code itself: it forks for every process that the judge wants, and the fork serves one
-//! pair of pipes until the judge hangs up. So each starts from the same untouched memory, in a tenth of a millisecond instead of
+//! pair of pipes until the judge kills it. So each starts from the same untouched memory, in a tenth of a millisecond instead of
 //! the several that starting a program takes, and whatever it does to itself ends with it.
 //!
 //! The judge's orders come on standard input, a socket over which it also passes the pipes to serve. A fork closes that
@@ -15,7 +15,7 @@ mod orders;
 mod pipes;
 
 #[cfg(unix)]
-pub use forks::{JAILED, main};
+pub use forks::{JAILED, NO_THREADS, main};
 #[cfg(unix)]
 pub use orders::{Order, Status};
 #[cfg(unix)]

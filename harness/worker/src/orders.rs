@@ -9,6 +9,7 @@ use rustix::net::{
     RecvAncillaryBuffer, RecvAncillaryMessage, RecvFlags, SendAncillaryBuffer, SendAncillaryMessage, SendFlags,
     recvmsg, sendmsg,
 };
+use rustix::process::Pid;
 
 /// How many descriptors come with an order, at most.
 const MOST_FDS: usize = 3;
@@ -17,10 +18,12 @@ const MOST_FDS: usize = 3;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Order {
     /// A new process, which serves the [pipes](crate::Pipes) that come along. A third descriptor is its standard output and error; without one,
-    /// nobody wants to know what it prints.
+    /// nobody wants to know what it prints. The first thing in its pipe is a [greeting](crate::Pipes::greeting).
     Fork,
-    /// How the process ended that was forked as this many-th, counted from zero. Answered with a [`Status`].
-    ExitStatus(u32),
+    /// Wait for the end of this process. Until then its number is no other's, so the judge can kill it.
+    Reap(Pid),
+    /// Reap this process, and answer with its [`Status`].
+    ExitStatus(Pid),
 }
 
 /// How a process ended, as 8 bytes: what it is and a number.
@@ -30,8 +33,6 @@ pub enum Status {
     Exited(i32),
     /// A signal has ended it.
     Signaled(i32),
-    /// It never began: the system's error, as its number.
-    NotStarted(i32),
 }
 
 impl Status {
@@ -40,7 +41,6 @@ impl Status {
         let (kind, number) = match self {
             Status::Exited(code) => (0_i32, code),
             Status::Signaled(signal) => (1, signal),
-            Status::NotStarted(error) => (2, error),
         };
         let [a, b, c, d] = kind.to_le_bytes();
         let [e, f, g, h] = number.to_le_bytes();
@@ -52,15 +52,14 @@ impl Status {
     /// # Errors
     ///
     /// If the worker is gone.
-    pub fn read(control: &mut UnixStream) -> io::Result<Self> {
+    pub fn read(mut control: &UnixStream) -> io::Result<Self> {
         let mut bytes = [0; 8];
         control.read_exact(&mut bytes)?;
         let [a, b, c, d, e, f, g, h] = bytes;
         let number = i32::from_le_bytes([e, f, g, h]);
         Ok(match i32::from_le_bytes([a, b, c, d]) {
             0 => Status::Exited(number),
-            1 => Status::Signaled(number),
-            _ => Status::NotStarted(number),
+            _ => Status::Signaled(number),
         })
     }
 }
@@ -73,8 +72,9 @@ impl Order {
     /// If the worker is gone.
     pub fn send(self, control: &UnixStream, fds: &[BorrowedFd<'_>]) -> io::Result<()> {
         let number = match self {
-            Order::Fork => u32::MAX,
-            Order::ExitStatus(number) => number,
+            Order::Fork => 0,
+            Order::Reap(pid) => -pid.as_raw_nonzero().get(),
+            Order::ExitStatus(pid) => pid.as_raw_nonzero().get(),
         };
         let mut space = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(MOST_FDS))];
         let mut ancillary = SendAncillaryBuffer::new(&mut space);
@@ -103,9 +103,12 @@ impl Order {
             _ => None,
         });
         let fds = fds.flatten().collect();
-        Ok(Some(match u32::from_le_bytes(bytes) {
-            u32::MAX => (Order::Fork, fds),
-            number => (Order::ExitStatus(number), fds),
-        }))
+        let number = i32::from_le_bytes(bytes);
+        let order = match Pid::from_raw(number.abs()) {
+            None => Order::Fork,
+            Some(pid) if number < 0 => Order::Reap(pid),
+            Some(pid) => Order::ExitStatus(pid),
+        };
+        Ok(Some((order, fds)))
     }
 }

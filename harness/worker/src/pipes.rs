@@ -6,6 +6,8 @@
 use std::io::{self, PipeReader, PipeWriter, Read, Write};
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
+use rustix::process::Pid;
+
 /// One end of it.
 #[derive(Debug)]
 pub struct Pipes {
@@ -32,6 +34,26 @@ impl Pipes {
     /// The end whose [descriptors](Pipes::fds) come next.
     pub(crate) fn from_fds(fds: &mut impl Iterator<Item = OwnedFd>) -> Option<Self> {
         Some(Pipes { reader: fds.next()?.into(), writer: fds.next()?.into() })
+    }
+
+    /// Says which process serves this end, or why none does. That is before any of the learner's code runs, so it is true.
+    pub(crate) fn greet(&mut self, process: io::Result<Pid>) {
+        let error = |error: io::Error| -error.raw_os_error().unwrap_or(0);
+        let number = process.map_or_else(error, |pid| pid.as_raw_nonzero().get());
+        // If the judge is gone, everything ends anyway.
+        let _ = self.writer.write_all(&number.to_le_bytes());
+    }
+
+    /// Which process serves the other end.
+    ///
+    /// # Errors
+    ///
+    /// If none could be started.
+    pub fn greeting(&mut self) -> io::Result<Pid> {
+        let mut bytes = [0; 4];
+        self.reader.read_exact(&mut bytes)?;
+        let number = i32::from_le_bytes(bytes);
+        Pid::from_raw(number.max(0)).ok_or_else(|| io::Error::from_raw_os_error(-number))
     }
 }
 

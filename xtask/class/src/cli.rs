@@ -73,6 +73,9 @@ pub struct GradeArgs {
     /// Draw other schedules than usual
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
+    /// Give each exercise N times its usual time: for a slow machine, or with --resume for code that ran out of time
+    #[arg(long, value_name = "N", default_value = "1", value_parser = time_factor)]
+    pub time_factor: f64,
     /// Grade also where the system has no jail: submissions can then do whatever you can. Stamped on every result
     #[arg(long)]
     pub allow_unsandboxed: bool,
@@ -154,6 +157,11 @@ impl Outputs {
         ];
         options.into_iter().find(|(asked, _)| *asked).map(|(_, option)| option)
     }
+}
+
+fn time_factor(text: &str) -> Result<f64, String> {
+    let factor = text.parse().ok().filter(|factor| (0.01..=1000.0).contains(factor));
+    factor.ok_or_else(|| "give a number from 0.01 to 1000, such as 2 for twice the time".to_owned())
 }
 
 fn jobs(text: &str) -> Result<NonZeroUsize, String> {

@@ -236,11 +236,11 @@ fn tell_troubles(finished: &Finished) {
         eprintln!("\nGrading was given up: {why}.");
     }
     for Ungraded { submission, exercise, why } in finished.troubles.iter().take(NAMED) {
-        eprintln!("\n`{exercise}` of {submission} could not be graded, not even alone: {why}.");
+        eprintln!("\n`{exercise}` of {submission} could not be graded: {why}.");
     }
     if !finished.troubles.is_empty() {
         eprintln!(
-            "\nThat is usually this machine's doing, so it costs nobody a point. If it stays with a submission when you grade \
+            "\nThat may be this machine's doing, so it costs nobody a point. If it stays with a submission when you grade \
              again, look at what its code does."
         );
     }

@@ -16,8 +16,8 @@ use ra_ap_rustc_lexer::{FrontmatterAllowed, TokenKind, tokenize};
 use crate::toolchain::{Extern, Toolchain};
 
 /// What rustc may use up for one source. The course's own solutions take less than a second and 200 MB.
-const CPU_S: u64 = 10;
-const MEMORY_BYTES: u64 = 4 << 30;
+pub(crate) const CPU_S: u64 = 10;
+pub(crate) const MEMORY_BYTES: u64 = 4 << 30;
 const FILE_BYTES: u64 = 256 << 20;
 
 /// After so long, in milliseconds, nobody waits any more for a compiler. With the processor time it has it can't be at work
@@ -25,7 +25,7 @@ const FILE_BYTES: u64 = 256 << 20;
 const WALL_MS: u64 = 600_000;
 
 /// How much of rustc's messages is kept; who gets more errors than that mends the first ones first.
-const MESSAGE_BYTES: usize = 64 << 10;
+pub(crate) const MESSAGE_BYTES: usize = 64 << 10;
 
 /// The name of the crate that a submission is.
 const CRATE: &str = "submission";

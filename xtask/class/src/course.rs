@@ -81,7 +81,7 @@ impl Workshop for ThisCourse {
         let course = fingerprint(&context)?;
         let workers = args.jobs.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN);
         let bench = Judges::new(context, kit, jailed, args.seed, &assignment.hidden.seeds, workers.get())?;
-        Ok(Ready { grader: Box::new(bench), course, jailed })
+        Ok(Ready { grader: Box::new(bench.with_time_factor(args.time_factor)), course, jailed })
     }
 
     fn try_out(&self, allow_unsandboxed: bool) -> Result<(), Failure> {

@@ -2,15 +2,19 @@
 //!
 //! What a submission is worth follows from its source, the course and the seeds, and from nothing else: every job has a folder of
 //! its own that nobody else sees and nobody keeps.
+//!
+//! What it costs is bounded too. An exercise of a submission has one budget of [own time](xtask::own_time), for judge and workers, all
+//! seeds and all tries together. It has a few processes, and none is left afterwards. Only while it is alone may it start threads.
 
-use std::collections::BTreeSet;
-use std::io;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use std::{fs, io};
 
-use jail::Jailer;
+use jail::{Jailer, Reaper};
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
-use xtask::course::{Budget, Chapter};
+use xtask::course::{Budget, Chapter, Exercise};
 use xtask::supervise::{self, Job, Outcome};
 use xtask::target::Wanted;
 use xtask::{Context, Failure, grade, stubs};
@@ -25,9 +29,6 @@ use crate::work::{Grader, Source, Trouble, Verdict};
 /// other all that is said between the two.
 const SLOWER: u64 = 2;
 
-/// How much of its own time a check may take, in milliseconds. With right code it takes a hundredth of it.
-const CHECK_MS: u64 = 60_000;
-
 /// Grades.
 pub struct Judges {
     context: Context,
@@ -38,6 +39,18 @@ pub struct Judges {
     seeds: Vec<Option<u64>>,
     jobs: Jobs,
     cores: Cores,
+    reaper: Option<Reaper>,
+    time_factor: f64,
+    /// By submission and exercise, the time that a try without a verdict has left for the next.
+    time_left: Mutex<BTreeMap<(String, String), Duration>>,
+}
+
+/// What one try at an exercise of a submission may use.
+pub(crate) struct Allowance {
+    /// Own time, for all seeds. It shrinks as it is used.
+    pub time: Duration,
+    /// Whether the code may start threads.
+    pub threads: bool,
 }
 
 impl Judges {
@@ -64,11 +77,30 @@ impl Judges {
         })?;
         let jailer = if jailed { Jailer::new(kit.jailer.clone()) } else { Jailer::unsandboxed() };
         let seeds = std::iter::once(seed).chain(hidden.iter().copied().map(Some)).collect();
-        Ok(Judges { context, kit, jailer, jailed, seeds, jobs, cores: Cores::new(workers) })
+        let (cores, reaper) = (Cores::new(workers), Reaper::become_one());
+        let (time_factor, time_left) = (1.0, Mutex::default());
+        Ok(Judges { context, kit, jailer, jailed, seeds, jobs, cores, reaper, time_factor, time_left })
+    }
+
+    /// Gives each exercise so many times the time that the course does.
+    pub fn with_time_factor(self, time_factor: f64) -> Self {
+        Judges { time_factor, ..self }
+    }
+
+    /// The time that a submission has for an exercise.
+    pub(crate) fn budget(&self, exercise: &Exercise) -> Duration {
+        let seconds = exercise.grade_s.unwrap_or(self.context.course.budget.grade_s);
+        Duration::from_secs(seconds * self.seeds.len() as u64).mul_f64(self.time_factor)
     }
 
     /// What comes of these checks of a source, with each seed.
-    pub(crate) fn run(&self, wanted: &Wanted<'_>, chapter: &Chapter, text: &str) -> io::Result<Vec<ExerciseResult>> {
+    pub(crate) fn run(
+        &self,
+        wanted: &Wanted<'_>,
+        chapter: &Chapter,
+        text: &str,
+        allowance: &mut Allowance,
+    ) -> io::Result<Vec<ExerciseResult>> {
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
         let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, text)? {
@@ -76,7 +108,7 @@ impl Judges {
             Compiled::Program(program, warnings) => {
                 let begun = stubs::is_begun(&self.context.root, chapter, &wanted.exercise.id, text);
                 let judged = |seed: &Option<u64>| {
-                    let outcome = self.judge(wanted, &program, *seed)?;
+                    let outcome = self.judge(wanted, &program, *seed, allowance)?;
                     Ok(grade::checked(wanted, text, begun, warnings, outcome))
                 };
                 self.seeds.iter().map(judged).collect::<io::Result<_>>()?
@@ -88,13 +120,22 @@ impl Judges {
     }
 
     /// What a judge makes of a program.
-    fn judge(&self, wanted: &Wanted<'_>, program: &Path, seed: Option<u64>) -> io::Result<Outcome> {
+    fn judge(
+        &self,
+        wanted: &Wanted<'_>,
+        program: &Path,
+        seed: Option<u64>,
+        allowance: &mut Allowance,
+    ) -> io::Result<Outcome> {
         let core = self.cores.take();
         let mut options = vec!["--worker".to_owned(), program.display().to_string()];
         options.extend(["--core".to_owned(), core.number.to_string()]);
         if self.jailed {
             options.extend(["--jailer".to_owned(), self.kit.jailer.display().to_string()]);
+            options.extend((!allowance.threads).then(|| "--no-threads".to_owned()));
         }
+        let groups = program.with_extension("groups");
+        options.extend(["--groups".to_owned(), groups.display().to_string()]);
         options.extend(seed.into_iter().flat_map(|seed| ["--seed".to_owned(), seed.to_string()]));
         let budget = self.context.course.budget;
         let budget =
@@ -106,10 +147,20 @@ impl Judges {
             unlisted: false,
             options,
             budget,
-            check_ms: Some(CHECK_MS),
+            time: Some(allowance.time),
             apart: true,
         };
         let outcome = supervise::run(&job, &|_, _, _| {});
+        self.end_workers(&groups);
+        allowance.time = outcome.time_left.expect("the job has a time");
+        if allowance.time.is_zero() {
+            let why = format!(
+                "it has used up its time, which is {} s; `--resume --time-factor {}` grades it with twice as much",
+                self.budget(wanted.exercise).as_secs(),
+                self.time_factor * 2.0,
+            );
+            return Err(io::Error::new(io::ErrorKind::TimedOut, why));
+        }
         if let Some(why) = &outcome.misbuilt {
             return Err(io::Error::new(io::ErrorKind::Unsupported, grade::misbuilt(why)));
         }
@@ -118,10 +169,19 @@ impl Judges {
             None => Ok(outcome),
         }
     }
-}
 
-impl Grader for Judges {
-    fn grade(&self, _submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+    /// Leaves nothing of the process groups that judges have listed in this file.
+    fn end_workers(&self, groups: &Path) {
+        // Without a file no judge has come so far.
+        let listed = fs::read_to_string(groups).unwrap_or_default();
+        // Only once: afterwards their numbers may be those of others.
+        if let (Some(reaper), Ok(())) = (self.reaper, fs::remove_file(groups)) {
+            listed.lines().filter_map(|line| line.parse().ok()).for_each(|group| reaper.end_group(group));
+        }
+    }
+
+    fn verdict(&self, submission: &str, exercise: &str, source: &Source, alone: bool) -> Result<Verdict, Trouble> {
+        let unit = (submission.to_owned(), exercise.to_owned());
         let found = self.context.course.exercise(exercise);
         let (chapter, exercise) =
             found.ok_or_else(|| Trouble::Everywhere(format!("the course has no exercise `{exercise}`")))?;
@@ -130,7 +190,12 @@ impl Grader for Judges {
             Source::Missing => vec![missing(&wanted); self.seeds.len()],
             Source::Refused(why) => vec![grade::unchecked(&wanted, "", 0, why); self.seeds.len()],
             Source::Text(text) => {
-                self.run(&wanted, chapter, text).map_err(|error| trouble(self.jobs.folder(), &error))?
+                let time = lock(&self.time_left).remove(&unit).unwrap_or_else(|| self.budget(exercise));
+                let mut allowance = Allowance { time, threads: alone };
+                self.run(&wanted, chapter, text, &mut allowance).map_err(|error| {
+                    lock(&self.time_left).insert(unit, allowance.time);
+                    trouble(self.jobs.folder(), &error)
+                })?
             }
         };
         let trust = if self.jailed { Trust::Isolated } else { Trust::Unsandboxed };
@@ -138,10 +203,25 @@ impl Grader for Judges {
     }
 }
 
+impl Grader for Judges {
+    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+        self.verdict(submission, exercise, source, false)
+    }
+
+    fn grade_alone(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+        self.verdict(submission, exercise, source, true)
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
     let told = format!("the work of grading can't be done in {}: {error}", jobs.display());
     match error.kind() {
         io::ErrorKind::Unsupported => Trouble::Everywhere(error.to_string()),
+        io::ErrorKind::TimedOut => Trouble::OutOfTime(error.to_string()),
         io::ErrorKind::Other => Trouble::Here(error.to_string()),
         io::ErrorKind::WouldBlock | io::ErrorKind::OutOfMemory => {
             Trouble::Here(format!("there was no process or no memory for it: {error}"))
@@ -177,26 +257,45 @@ impl Cores {
         Cores { free: Mutex::new((0..count).collect()) }
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeSet<usize>> {
-        self.free.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn take(&self) -> Core<'_> {
         // Where there are more who want one than there are, they share.
-        let number = self.lock().pop_first().unwrap_or(0);
+        let number = lock(&self.free).pop_first().unwrap_or(0);
         Core { number, cores: self }
     }
 }
 
 impl Drop for Core<'_> {
     fn drop(&mut self) {
-        self.cores.lock().insert(self.number);
+        lock(&self.cores.free).insert(self.number);
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_guide_names_the_limits_that_there_are() {
+        let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
+        let guide = fs::read_to_string(root.join("docs/grading/trust.md")).expect("the guide is there");
+        let course = xtask::Course::load(root).expect("the course can be read");
+        let Budget { schedule_ms, exercise_ms, memory_mib, grade_s, .. } = course.budget;
+        let exercises = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
+        let larger: BTreeSet<u64> = exercises.filter_map(|exercise| exercise.grade_s).collect();
+        let larger: Vec<String> = larger.iter().map(|seconds| format!("{seconds} s")).collect();
+        let handler_s = schedule_ms * SLOWER / 1000;
+        let (memory_gib, messages_kib) = (compile::MEMORY_BYTES >> 30, compile::MESSAGE_BYTES >> 10);
+        for limit in [
+            format!("| {} s of processor time, {memory_gib} GiB of memory, {messages_kib} KiB of", compile::CPU_S),
+            format!("the next | {handler_s} s |"),
+            format!("| one schedule | {} s;", handler_s * u64::from(supervise::HANGS_OF_A_SLOW_RUN)),
+            format!("| {memory_mib} MiB of memory each |"),
+            format!("| checks that hang | {} |", exercise_ms / schedule_ms - 1),
+            format!("| **{grade_s} s for each seed**; {} for", larger.join(" or ")),
+        ] {
+            assert!(guide.contains(&limit), "the guide does not say `{limit}`");
+        }
+    }
 
     #[test]
     fn two_judges_at_a_time_have_two_cores() {

@@ -5,7 +5,7 @@
 //! exercise allows, while the others go on: it delays nobody by more than that, and changes nobody's verdict. What comes of a unit goes to disk and is read back in order at the end, so nothing depends on who was ready first.
 //!
 //! A unit that has no verdict is graded once more when all others are done, alone: what it lacked, a process or some
-//! memory, may have been with a neighbour. If that doesn't help, it is told as not graded; never is it given no points.
+//! memory, may have been with a neighbour, or it does what would harm a neighbour. If that doesn't help, or it has used up its time, it is told as not graded; never is it given no points.
 //!
 //! A verdict that costs points goes to disk a moment later than it comes. Who ends a whole job, a scheduler or a shell's
 //! `kill 0`, signals every program in it, and this one may be the last to hear of it: until then a program that was
@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 use report::ExerciseStatus;
 use xtask::interrupt;
 
-use crate::work::{Answer, Grader, Part, Submission, Trouble, Ungraded};
+use crate::work::{Answer, Grader, Part, Source, Submission, Trouble, Ungraded, Verdict};
 
 /// One exercise of one submission.
 #[derive(Clone, Copy, Debug)]
@@ -54,7 +54,7 @@ pub trait Watch: Sync {
 /// How a run ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Finished {
-    /// What could not be graded, not even alone, in the order of the units.
+    /// What could not be graded, in the order of the units.
     pub troubles: Vec<Ungraded>,
     /// Why it was given up before the last unit, if it was.
     pub given_up: Option<String>,
@@ -73,9 +73,11 @@ pub fn run(
 ) -> Finished {
     let next = AtomicUsize::new(0);
     let troubles = Mutex::new(Vec::new());
+    let out_of_time = Mutex::new(Vec::new());
     let given_up = Mutex::new(None);
     let trouble = |place: usize, trouble: Trouble| match trouble {
         Trouble::Here(why) => lock(&troubles).push((place, why)),
+        Trouble::OutOfTime(why) => lock(&out_of_time).push((place, why)),
         Trouble::Everywhere(why) => drop(lock(&given_up).get_or_insert(why)),
     };
     let work = || {
@@ -84,7 +86,8 @@ pub fn run(
             let place = next.fetch_add(1, Ordering::Relaxed);
             let Some(unit) = units.get(place).copied() else { break };
             watch.begins(unit);
-            let kept = grade(unit, grader).and_then(|part| waiting.take(part));
+            let kept = grade(unit, |name, exercise, source| grader.grade(name, exercise, source))
+                .and_then(|part| waiting.take(part));
             kept.unwrap_or_else(|why| trouble(place, why));
             watch.ended(unit);
         }
@@ -105,10 +108,13 @@ pub fn run(
             continue;
         }
         let mut waiting = Waiting { keep, parts: VecDeque::new() };
-        let kept = grade(units[place], grader).and_then(|part| waiting.take(part)).and_then(|()| waiting.settle(true));
+        let part = grade(units[place], |name, exercise, source| grader.grade_alone(name, exercise, source));
+        let kept = part.and_then(|part| waiting.take(part)).and_then(|()| waiting.settle(true));
         kept.unwrap_or_else(|why| trouble(place, why));
     }
-    let troubles = troubles.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let mut troubles = troubles.into_inner().unwrap_or_else(PoisonError::into_inner);
+    troubles.append(&mut lock(&out_of_time));
+    troubles.sort();
     let named = |(place, why): (usize, String)| Ungraded {
         submission: units[place].submission.name.clone(),
         exercise: units[place].answer.exercise.clone(),
@@ -120,10 +126,10 @@ pub fn run(
     }
 }
 
-fn grade(unit: Unit<'_>, grader: &dyn Grader) -> Result<Part, Trouble> {
+fn grade(unit: Unit<'_>, how: impl Fn(&str, &str, &Source) -> Result<Verdict, Trouble>) -> Result<Part, Trouble> {
     let Unit { submission, answer } = unit;
     // A submission that finds a bug in what reads it must not end the run of the whole class.
-    let verdict = catch_unwind(AssertUnwindSafe(|| grader.grade(&submission.name, &answer.exercise, &answer.source)))
+    let verdict = catch_unwind(AssertUnwindSafe(|| how(&submission.name, &answer.exercise, &answer.source)))
         .unwrap_or_else(|_| Err(Trouble::Here(PANICKED.to_owned())))?;
     Ok(Part {
         submission: submission.name.clone(),

@@ -8,7 +8,7 @@ use xtask::course::Course;
 /// A course of three exercises in two chapters.
 const COURSE: &str = r#"
 title = "A small course"
-budget = { schedule_ms = 1000, exercise_ms = 5000, memory_mib = 100, output_kib = 100 }
+budget = { schedule_ms = 1000, exercise_ms = 5000, memory_mib = 100, output_kib = 100, grade_s = 60 }
 
 [[chapter]]
 id = "ch01"

@@ -56,6 +56,8 @@ pub struct Verdict {
 pub enum Trouble {
     /// This exercise of this submission could not be graded; others may do better.
     Here(String),
+    /// It has used up its time. Trying again would only take as long once more.
+    OutOfTime(String),
     /// Nothing can be graded any more (a full disk, a judge that is gone), so that going on is of no use.
     Everywhere(String),
 }
@@ -79,6 +81,14 @@ pub trait Grader: Sync {
     /// # Errors
     /// With what kept it from a verdict.
     fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble>;
+
+    /// Grades once more what had [trouble](Trouble::Here), while nothing else is graded.
+    ///
+    /// # Errors
+    /// With what kept it from a verdict.
+    fn grade_alone(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+        self.grade(submission, exercise, source)
+    }
 }
 
 /// A verdict, and what it is about.

@@ -6,7 +6,7 @@ use crate::files::tests::Scratch;
 pub(crate) fn course() -> Course {
     let text = r#"
         title = "T"
-        budget = { schedule_ms = 1, exercise_ms = 1, memory_mib = 1, output_kib = 1 }
+        budget = { schedule_ms = 1, exercise_ms = 1, memory_mib = 1, output_kib = 1, grade_s = 1 }
         [[chapter]]
         id = "ch01"
         title = "One"

@@ -28,7 +28,7 @@ pub(super) fn confine(conduct: Conduct, program: &CStr) -> Result<(), String> {
 }
 
 /// Locks the calling process in for good: no new process or program, no path opened or looked up, no signal but to
-/// itself, no descriptor sent or received, and death when the thread that forked it ends. Threads may still be started.
+/// itself, no descriptor sent or received, and death when the thread that forked it ends. Threads may still be started: see [`no_threads`].
 ///
 /// For a freshly forked process that is about to run code which nobody trusts. It holds for the calling thread and
 /// those that it starts from then on, so it must be called while there is no other. What it gives up counts only on top
@@ -40,6 +40,21 @@ pub fn no_more_processes() -> io::Result<()> {
     let mut filter = GIVEN_UP.get_or_init(Template::new).clone();
     set_parent_process_death_signal(Some(Signal::KILL))?;
     seccompiler::apply_filter(filter.of(std::process::id())).map_err(io::Error::other)
+}
+
+/// From here on, the calling thread and every process that it forks is ended by SIGSYS if it starts a thread.
+///
+/// Linux limits the threads of a user or of a container, not those of a program. So one program that may start threads can take all
+/// that there are. The process is ended, and not told no: then its caller knows why, and can run it again where it harms nobody.
+/// This counts only on top of [`Conduct::Worker`], which has no `clone3`.
+///
+/// # Errors
+/// If the kernel refuses.
+pub fn no_threads() -> io::Result<()> {
+    let thread = Must::Have(0, libc::CLONE_THREAD as u32, libc::CLONE_THREAD as u32);
+    let calls = Calls::from([(number(libc::SYS_clone), vec![vec![thread]])]);
+    let filter = tree::filter(&calls, libc::SECCOMP_RET_KILL_PROCESS, libc::SECCOMP_RET_ALLOW);
+    seccompiler::apply_filter(&filter).map_err(io::Error::other)
 }
 
 /// Makes what [`no_more_processes`] installs, so that whoever forks has it already. Worth it before many forks.

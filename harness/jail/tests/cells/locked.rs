@@ -61,3 +61,11 @@ fn it_can_abort_and_starts_threads() {
 fn it_can_not_outlive_the_process_that_forked_it() {
     given_up(&cell(Conduct::Worker), "end the grader's signal", &[]);
 }
+
+#[test]
+fn where_threads_are_forbidden_the_first_one_ends_the_process() {
+    let cell = cell(Conduct::Worker);
+    assert_eq!(inside(&cell, "without threads", &["compute"]), Ok("0 true".to_owned()));
+    let told = inside(&cell, "without threads", &["start a thread"]).expect("the process that forked it tells");
+    assert!(told.contains("SIGSYS"), "{told}");
+}

@@ -44,6 +44,7 @@ fn perform(act: &str, on: &[&str]) -> io::Result<String> {
     let done = |()| "it worked".to_owned();
     match act {
         "locked" => locked(on),
+        "without threads" => without_threads(on),
         "fork and wait" => fork_and_wait(|| 0).map(|status| format!("{status:?}")),
         "fork and abort" => fork_and_wait(|| std::process::abort()).map(|status| format!("{status:?}")),
         act => None
@@ -64,6 +65,12 @@ fn locked(on: &[&str]) -> io::Result<String> {
         0
     })?;
     Ok(format!("{status:?}"))
+}
+
+/// Does something in a process that is forked by one that has called `no_threads`.
+fn without_threads(on: &[&str]) -> io::Result<String> {
+    jail::no_threads()?;
+    locked(on)
 }
 
 fn fork_and_wait(child: impl FnOnce() -> i32) -> io::Result<nix::sys::wait::WaitStatus> {

@@ -13,7 +13,7 @@ use xtask::progress::{self, Sources};
 
 const COURSE: &str = r#"
 title = "T"
-budget = { schedule_ms = 500, exercise_ms = 1000, memory_mib = 100, output_kib = 100 }
+budget = { schedule_ms = 500, exercise_ms = 1000, memory_mib = 100, output_kib = 100, grade_s = 60 }
 [[chapter]]
 id = "ch01"
 title = "One"

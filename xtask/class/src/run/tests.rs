@@ -166,3 +166,17 @@ fn a_full_disk_is_nobodys_failure() {
     assert!(finished.given_up.is_some_and(|why| why.contains("can't be written")));
     assert!(memory.sorted().is_empty() && finished.troubles.is_empty());
 }
+
+#[test]
+fn who_has_used_up_the_time_gets_no_second_try() {
+    let tries = AtomicUsize::new(0);
+    let by = |submission: &str, exercise: &str, source: &Source| {
+        if (submission, exercise) != ("student-01", "first") {
+            return Ok(verdict(exercise, source));
+        }
+        tries.fetch_add(1, Ordering::Relaxed);
+        Err(Trouble::OutOfTime("it has used up its time".to_owned()))
+    };
+    let (memory, finished) = graded(&class(3), 2, by);
+    assert_eq!((memory.sorted().len(), finished.troubles.len(), tries.into_inner()), (5, 1, 1));
+}

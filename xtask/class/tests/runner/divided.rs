@@ -100,9 +100,7 @@ fn trouble() {
     desk.write("class/bob Müller 2/second.rs", &text);
     let first = desk.run("class --out out");
     assert_eq!(first.status, Some(1));
-    assert!(
-        first.stderr.contains("`second` of bob Müller 2 could not be graded, not even alone: the judge is not at home")
-    );
+    assert!(first.stderr.contains("`second` of bob Müller 2 could not be graded: the judge is not at home"));
     assert!(first.stderr.contains("1 submission not graded to the end, and without a score: bob Müller 2"));
     assert!(first.stderr.contains("cargo xtask grade --resume class --out out"), "{}", first.stderr);
     assert_eq!(first.stdout.lines().count(), 3, "{}", first.stdout);

@@ -128,7 +128,10 @@ fn family(pid: u32, all: Vec<Listed>) -> Vec<Listed> {
 
 #[cfg(target_os = "linux")]
 mod system {
+    use std::cell::RefCell;
+    use std::collections::BTreeMap;
     use std::fs;
+    use std::os::unix::fs::DirEntryExt;
     use std::path::Path;
     use std::time::Duration;
 
@@ -137,9 +140,25 @@ mod system {
     /// The unit of times in `/proc`, which is this one whatever the kernel counts in.
     const TICK: Duration = Duration::from_millis(10);
 
+    thread_local! {
+        /// The processes of the last look, by the inode of their folder: a later process with the same number has another.
+        static KNOWN: RefCell<BTreeMap<u64, Listed>> = const { RefCell::new(BTreeMap::new()) };
+    }
+
+    /// All processes, as they were when they were first seen. Who has started whom stays the same, and to read the whole machine
+    /// at each look took a tenth of the time of grading a class.
+    fn descent() -> Option<Vec<Listed>> {
+        let mut before = KNOWN.take();
+        let entries = fs::read_dir("/proc").ok()?.flatten();
+        let known =
+            |entry: fs::DirEntry| Some((entry.ino(), before.remove(&entry.ino()).or_else(|| read(&entry.path()))?));
+        KNOWN.set(entries.filter_map(known).collect());
+        Some(KNOWN.with_borrow(|known| known.values().cloned().collect()))
+    }
+
     pub(super) fn glance(pid: u32) -> Option<Glance> {
-        let all = fs::read_dir("/proc").ok()?.flatten().filter_map(|entry| read(&entry.path()));
-        let family = super::family(pid, all.collect());
+        let now = |one: &Listed| read(Path::new(&format!("/proc/{}", one.pid)));
+        let family = super::family(pid, super::family(pid, descent()?).iter().filter_map(now).collect());
         family.iter().any(|one| one.pid == pid).then(|| Glance {
             processor: family.iter().map(|one| one.processor).sum(),
             asleep: family.iter().all(|one| one.asleep && threads_sleep(one.pid)),
@@ -161,7 +180,7 @@ mod system {
     /// `PID (NAME) STATE PARENT …`, where a name may hold anything.
     pub(super) fn parse(line: &str) -> Option<Listed> {
         let (pid, _) = line.split_once(' ')?;
-        let fields: Vec<&str> = line.rsplit_once(')')?.1.split_whitespace().collect();
+        let fields: Vec<&str> = line.rsplit_once(')')?.1.split_ascii_whitespace().take(15).collect();
         // Its own time and that of children which have ended, as a user's program and in the kernel.
         let ticks: u32 = fields.get(11..15)?.iter().filter_map(|field| field.parse::<u32>().ok()).sum();
         Some(Listed {

@@ -7,7 +7,6 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
-use std::time::Duration;
 use std::time::{Duration, Instant};
 
 use report::CheckStatus::{self, Aborted, Holds, TimedOut, Undecided};

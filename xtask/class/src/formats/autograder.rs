@@ -43,8 +43,9 @@ impl File {
         File { path: path.into(), contents: contents.into(), executable: false }
     }
 
+    /// With LF line ends, whichever `contents` has: Linux would take a CR for a part of the interpreter's name.
     fn program(path: &str, contents: &str) -> Self {
-        File { executable: true, ..File::new(path, contents) }
+        File { executable: true, ..File::new(path, contents.replace("\r\n", "\n")) }
     }
 }
 
@@ -133,7 +134,10 @@ pub fn course(root: &Path) -> Result<Vec<File>, Failure> {
             reason.trim()
         ))
     };
-    let archive = Command::new("git").args(["archive", "--format=zip", "HEAD"]).current_dir(root).output();
+    // Git would write the line ends of this machine, and the autograder runs on Linux.
+    let line_ends = ["-c", "core.autocrlf=false", "-c", "core.eol=lf"];
+    let archive =
+        Command::new("git").args(line_ends).args(["archive", "--format=zip", "HEAD"]).current_dir(root).output();
     let archive = archive.map_err(|error| fail(&format!("git can't be started: {error}")))?;
     if !archive.status.success() {
         return Err(fail(&String::from_utf8_lossy(&archive.stderr)));

@@ -211,6 +211,38 @@ fn the_zip_holds_the_folder_at_its_root_with_programs_as_programs() {
     assert_eq!(programs, ["setup.sh", "run_autograder"]);
 }
 
+#[test]
+fn a_script_from_a_checkout_with_crlf_line_ends_runs() {
+    let image = Image::new(&settings(), Grading::Leaves(GRADED, 0));
+    let script = File::program("run_autograder", &RUN.replace('\n', "\r\n"));
+    image.write("autograder/source/run_autograder", &script.contents, true);
+    assert!(image.run("run_autograder").status.success());
+    assert_eq!(image.results()["tests"][0]["score"], 3);
+}
+
+fn git(folder: &Path, arguments: &str) -> String {
+    let output = Command::new("git").args(arguments.split(' ')).current_dir(folder).output().expect("there is git");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).expect("it is text")
+}
+
+#[test]
+fn the_course_is_copied_with_lf_where_git_is_set_to_write_crlf() {
+    let root = TempDir::new().expect("a temporary folder");
+    fs::write(root.path().join("script.sh"), "one\ntwo\n").expect("a file");
+    let commit = "-c user.name=ada -c user.email=ada@example.org -c commit.gpgsign=false commit --message first";
+    for arguments in ["init", "config core.autocrlf true", "add script.sh", commit] {
+        git(root.path(), arguments);
+    }
+    assert_eq!(course(root.path()).expect("it is a checkout"), [File::new("script.sh", "one\ntwo\n")]);
+}
+
+#[test]
+fn git_checks_out_the_scripts_with_lf_on_every_system() {
+    let told = git(checkout(), "check-attr eol xtask/class/autograder/run_autograder xtask/class/autograder/setup.sh");
+    assert_eq!(told.matches(": eol: lf\n").count(), 2, "{told}");
+}
+
 fn checkout() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
 }

@@ -13,6 +13,7 @@ use clap::Parser;
 use xtask::{Failure, checkout, grade, interrupt};
 
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};
+use crate::formats::classroom50::Place;
 use crate::formats::plain;
 use crate::merge::{Merged, merge};
 use crate::model::ClassReport;
@@ -138,7 +139,8 @@ fn exit_of(merged: &Merged) -> Exit {
     if merged.ungraded.is_empty() && merged.missing_shares.is_empty() { Exit::Graded } else { Exit::NotGraded }
 }
 
-/// Some reports are about one submission, and some must not lie together. Hours of grading are not the way to find that out.
+/// Some reports are about one submission, some must not lie together, and one needs its runner. Hours of grading are not the
+/// way to find that out.
 fn can_be_reported(submissions: usize, outputs: &Outputs) -> Result<(), Failure> {
     if outputs.html.is_some() && outputs.html == outputs.handout {
         return Err(Failure::new(
@@ -147,6 +149,7 @@ fn can_be_reported(submissions: usize, outputs: &Outputs) -> Result<(), Failure>
         ));
     }
     match outputs.of_one().filter(|_| submissions != 1) {
+        None if outputs.classroom50.is_some() => Place::here().map(drop),
         None => Ok(()),
         Some(option) => Err(Failure::new(format!(
             "{option} reports on a single submission, and here are {submissions}.\n\nGrade one at a time: `cargo xtask grade \

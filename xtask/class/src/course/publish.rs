@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::env;
 use std::fs;
-use std::io;
+use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -23,7 +23,7 @@ use crate::work::{Source, Whole};
 use crate::workshop::Published;
 use similarity::{Exercise, Options, Similarities};
 
-/// The most columns a table takes.
+/// The most columns a table takes on a terminal.
 const COLUMNS: usize = 200;
 
 /// Prints and writes what was asked for. Files first: what is printed last is what somebody sees.
@@ -55,7 +55,9 @@ pub(super) fn publish(context: &Context, published: Published<'_>, outputs: &Out
     } else if outputs.github {
         one.map_or(Ok(()), |graded| print_for_github(context, graded))?;
     } else {
-        print(&table::write(report, context.paint, wrap::terminal_columns(COLUMNS)));
+        // A file or a program has room for every column.
+        let width = if io::stdout().is_terminal() { wrap::terminal_columns(COLUMNS) } else { usize::MAX };
+        print(&table::write(report, context.paint, width));
     }
     if let Some(similar) = &similar {
         tell_similar(similar, outputs);
@@ -76,10 +78,8 @@ fn cannot_write(path: &Path, error: &io::Error) -> Failure {
 }
 
 fn classroom50(graded: &Graded) -> Result<String, Failure> {
-    let place = Place::from_environment(|name| env::var(name).ok());
-    let place = place.map_err(|missing| Failure::new(missing.to_string()))?;
     let now = SystemTime::now();
-    Ok(classroom50::write(graded, &place, now, now))
+    Ok(classroom50::write(graded, &Place::here()?, now, now))
 }
 
 /// Annotations and the log on standard output, the summary in the file that the runner names.

@@ -14,6 +14,7 @@ use std::time::SystemTime;
 
 use chrono::{DateTime, SecondsFormat, Utc};
 use serde::Serialize;
+use xtask::Failure;
 
 use crate::formats::items::items;
 use crate::formats::plain;
@@ -46,14 +47,14 @@ pub struct Place {
 /// What is missing from the environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotThere {
-    variable: &'static str,
+    variables: Vec<&'static str>,
 }
 
 impl fmt::Display for NotThere {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "The environment variable {} is not set, or empty. ", self.variable)?;
-        write!(out, "Classroom 50's runner sets it for an autograder, so this is probably not running in one.\n\n")?;
-        write!(out, "Run this from the assignment's autograder.py, or set the variable to try it by hand.")
+        write!(out, "--classroom50 needs environment variables that are not set: {}. ", self.variables.join(", "))?;
+        write!(out, "Classroom 50's runner sets them for an autograder, so this is probably not running in one.\n\n")?;
+        write!(out, "Run this from the assignment's autograder.py, or set the variables to try it by hand.")
     }
 }
 
@@ -63,22 +64,37 @@ impl Place {
     /// Reads it from the environment, which `variable` looks up.
     ///
     /// # Errors
-    /// When the runner's variables are not all there.
+    /// With all of the runner's variables that are missing or empty.
     pub fn from_environment(variable: impl Fn(&str) -> Option<String>) -> Result<Place, NotThere> {
         let filled = |name: &str| variable(name).filter(|value| !value.trim().is_empty());
-        let must = |name: &'static str| filled(name).ok_or(NotThere { variable: name });
-        let commit = must("COMMIT_URL")?;
-        Ok(Place {
-            classroom: must("CLASSROOM")?,
-            assignment: must("ASSIGNMENT")?,
+        let mut variables = Vec::new();
+        let mut must = |name: &'static str| {
+            filled(name).unwrap_or_else(|| {
+                variables.push(name);
+                String::new()
+            })
+        };
+        let commit = must("COMMIT_URL");
+        let place = Place {
+            classroom: must("CLASSROOM"),
+            assignment: must("ASSIGNMENT"),
             // The runner writes these two itself once more; older ones have no ASSIGNMENT_TYPE.
             assignment_type: filled("ASSIGNMENT_TYPE").unwrap_or_else(|| "individual".to_owned()),
-            owner: filled("OWNER").map_or_else(|| must("USERNAME"), Ok)?,
-            submission: must("SUBMISSION_TAG")?,
-            release: must("RELEASE_URL")?,
+            owner: filled("OWNER").or_else(|| filled("USERNAME")).unwrap_or_else(|| must("OWNER")),
+            submission: must("SUBMISSION_TAG"),
+            release: must("RELEASE_URL"),
             review: filled("REVIEW_URL").unwrap_or_else(|| commit.clone()),
             commit,
-        })
+        };
+        if variables.is_empty() { Ok(place) } else { Err(NotThere { variables }) }
+    }
+
+    /// Reads it from the environment of this process.
+    ///
+    /// # Errors
+    /// As [`Place::from_environment`].
+    pub fn here() -> Result<Place, Failure> {
+        Place::from_environment(|name| std::env::var(name).ok()).map_err(|missing| Failure::new(missing.to_string()))
     }
 }
 

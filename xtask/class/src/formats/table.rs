@@ -1,7 +1,7 @@
 //! The table an instructor sees at the end of a run.
 //!
 //! A row a submission, a column an exercise as long as those fit the terminal, or else a column a chapter: a line that
-//! wraps is worse than one that says less, and the JSON, the CSV and the pages have everything.
+//! wraps is worse than one that says less, and the JSON, the CSV and the pages have everything. Every cell has points.
 
 use comfy_table::{Attribute, Cell, CellAlignment, Color, ContentArrangement, Table, presets};
 use report::{ExerciseStatus, Style};
@@ -9,7 +9,7 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 use xtask::{Paint, wrap};
 
 use crate::formats::{csv, plain};
-use crate::model::{ClassReport, Graded, Trust, hundredths};
+use crate::model::{ClassReport, Graded, Mark, Trust, hundredths, sum};
 
 /// The widest a name or an exercise's id is shown, in columns.
 const NAME_COLUMNS: usize = 32;
@@ -57,10 +57,12 @@ struct Grid {
 }
 
 impl Grid {
-    /// With as many columns between the score and the trust as fit: one an exercise, one a chapter, or none.
+    /// With as many columns between the score and the trust as fit: one an exercise, with words or without; one a
+    /// chapter; or none.
     fn fitting(report: &ClassReport, width: usize) -> Grid {
-        let mut grids = [by_exercise, by_chapter, |_: &ClassReport| (Vec::new(), Vec::new())]
-            .map(|middle| Grid::new(report, middle(report)));
+        let middles =
+            [by_exercise(report, state), by_exercise(report, points_of), by_chapter(report), Middle::default()];
+        let mut grids = middles.map(|middle| Grid::new(report, middle));
         let at = grids.iter().position(|grid| grid.columns() <= width).unwrap_or(grids.len() - 1);
         let grid = std::mem::replace(&mut grids[at], Grid { header: Vec::new(), rows: Vec::new() });
         grid.with_names_in(width)
@@ -141,7 +143,11 @@ fn cell(shown: &Shown) -> Cell {
 }
 
 fn score(graded: &Graded) -> Shown {
-    shown(Style::Strong, format!("{}/{}", plain::points(graded.score), plain::points(graded.max_score)))
+    shown(Style::Strong, fraction(graded.score, graded.max_score))
+}
+
+fn fraction(score: f64, max_score: f64) -> String {
+    format!("{}/{}", plain::points(score), plain::points(max_score))
 }
 
 fn trust(trust: Trust) -> Shown {
@@ -154,25 +160,35 @@ fn trust(trust: Trust) -> Shown {
 
 type Middle = (Vec<String>, Vec<Vec<Shown>>);
 
-fn by_exercise(report: &ClassReport) -> Middle {
+fn by_exercise(report: &ClassReport, cell: fn(&Graded, &Mark) -> Shown) -> Middle {
     let ids = csv::exercises(report);
-    let row = |graded| ids.iter().map(|id| state(graded, id)).collect();
+    let of = |graded: &Graded, id| graded.mark(id).map_or(shown(Style::Dim, ""), |mark| cell(graded, mark));
+    let row = |graded| ids.iter().map(|id| of(graded, id)).collect();
     (ids.iter().map(|id| fit(id, ID_COLUMNS)).collect(), report.submissions.iter().map(row).collect())
 }
 
-/// What became of an exercise, in a word or in points.
-fn state(graded: &Graded, id: &str) -> Shown {
-    let result = graded.exercises().find(|exercise| exercise.id == id);
-    let (Some(result), Some(mark)) = (result, graded.mark(id)) else { return shown(Style::Dim, "") };
-    let points = format!("{}/{}", plain::points(mark.score), plain::points(mark.max_score));
+/// The points of an exercise.
+fn points_of(graded: &Graded, mark: &Mark) -> Shown {
+    shown(outcome(graded, mark).style, fraction(mark.score, mark.max_score))
+}
+
+/// The points of an exercise, and a word where they don't tell all.
+fn state(graded: &Graded, mark: &Mark) -> Shown {
+    let Shown { text, style } = outcome(graded, mark);
+    shown(style, format!("{} {text}", fraction(mark.score, mark.max_score)).trim_end())
+}
+
+/// What became of an exercise: its colour, and a word or none.
+fn outcome(graded: &Graded, mark: &Mark) -> Shown {
+    let status = graded.exercises().find(|exercise| exercise.id == mark.exercise).map(|result| result.status);
     let full = hundredths(mark.score) == hundredths(mark.max_score);
-    match result.status {
-        ExerciseStatus::Passed if full => shown(Style::Good, "passed"),
+    match status {
+        Some(ExerciseStatus::Passed) if full => shown(Style::Good, ""),
         // All is well with the usual seed, so what is missing was lost to a hidden one.
-        ExerciseStatus::Passed => shown(Style::Fault, format!("{points} hidden")),
-        ExerciseStatus::Failed => shown(Style::Bad, points),
-        ExerciseStatus::NotStarted => shown(Style::Dim, "not started"),
-        ExerciseStatus::DoesNotCompile => shown(Style::Bad, "no compile"),
+        Some(ExerciseStatus::Passed) => shown(Style::Fault, "hidden"),
+        Some(ExerciseStatus::Failed) | None => shown(Style::Bad, ""),
+        Some(ExerciseStatus::NotStarted) => shown(Style::Dim, "not started"),
+        Some(ExerciseStatus::DoesNotCompile) => shown(Style::Bad, "no compile"),
     }
 }
 
@@ -183,24 +199,23 @@ fn by_chapter(report: &ClassReport) -> Middle {
             ids.push(&chapter.id);
         }
     }
-    let row = |graded| ids.iter().map(|id| passed_of(graded, id)).collect();
+    let row = |graded| ids.iter().map(|id| chapter_points(graded, id)).collect();
     (ids.iter().map(|id| fit(id, ID_COLUMNS)).collect(), report.submissions.iter().map(row).collect())
 }
 
-/// `2/3`: the exercises of a chapter that earned everything.
-fn passed_of(graded: &Graded, chapter: &str) -> Shown {
+/// The points of the exercises of a chapter.
+fn chapter_points(graded: &Graded, chapter: &str) -> Shown {
     let Some(chapter) = graded.chapters.iter().find(|result| result.id == chapter) else {
         return shown(Style::Dim, "");
     };
-    let full = |id: &str| graded.mark(id).is_some_and(|mark| hundredths(mark.score) == hundredths(mark.max_score));
-    let passed = |status| status == ExerciseStatus::Passed;
-    let count = chapter.exercises.iter().filter(|exercise| passed(exercise.status) && full(&exercise.id)).count();
-    let style = match count {
+    let marks = || chapter.exercises.iter().filter_map(|exercise| graded.mark(&exercise.id));
+    let (score, max_score) = (sum(marks().map(|mark| mark.score)), sum(marks().map(|mark| mark.max_score)));
+    let style = match hundredths(score) {
         0 => Style::Dim,
-        all if all == chapter.exercises.len() => Style::Good,
+        all if all == hundredths(max_score) => Style::Good,
         _ => Style::Plain,
     };
-    shown(style, format!("{count}/{}", chapter.exercises.len()))
+    shown(style, fraction(score, max_score))
 }
 
 /// How the class did, and what the reader has to know before they use the scores.
@@ -278,7 +293,19 @@ mod tests {
 
     #[test]
     fn in_a_narrow_terminal_it_has_a_column_a_chapter() {
-        insta::assert_snapshot!(plain(&fixture::class(), 50));
+        insta::assert_snapshot!(plain(&fixture::class(), 48));
+    }
+
+    #[test]
+    fn a_pipe_gets_the_points_of_every_exercise_however_many_there_are() {
+        let mut report = fixture::class();
+        for graded in &mut report.submissions {
+            let more = (0..30).map(|nth| Mark { exercise: format!("exercise_{nth}"), ..graded.marks[1].clone() });
+            graded.marks.extend(more.collect::<Vec<_>>());
+        }
+        let text = plain(&report, usize::MAX);
+        let row = text.lines().find(|line| line.starts_with(fixture::UNLUCKY)).expect("it has a row");
+        assert_eq!(row.matches(" 6.66/10 ").count(), 31, "{text}");
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use libtest_mimic::Trial;
 
-use crate::command::Desk;
+use crate::command::{Desk, Ran};
 use crate::trial;
 
 pub fn trials() -> Vec<Trial> {
@@ -12,6 +12,7 @@ pub fn trials() -> Vec<Trial> {
         trial("a_folder_called_merge_is_graded_by_its_path", called_merge),
         trial("a_share_that_there_is_not_is_refused_before_anything_is_graded", no_such_share),
         trial("a_report_on_one_submission_is_refused_for_a_class_before_it_is_graded", of_one),
+        trial("all_that_classroom_50_lacks_is_told_before_anything_is_graded", classroom50),
         trial("help_names_all_there_is_to_do", help),
         trial("more_jobs_than_cores_are_a_note", jobs),
     ]
@@ -63,6 +64,16 @@ fn of_one() {
     assert_eq!(desk.graded(), [""; 0]);
     desk.run("class --out out").whole();
     assert!(refused(&desk, "merge out --github").contains("--github reports on a single submission"));
+}
+
+fn classroom50() {
+    let desk = Desk::new(1);
+    let mut command = desk.command("class --out out --classroom50 result.json");
+    command.env("CLASSROOM", "systems").env_remove("ASSIGNMENT").env_remove("RELEASE_URL");
+    let ran = Ran::new(command.output().expect("the test can start itself"));
+    assert_eq!((ran.status, desk.graded().len()), (Some(2), 0));
+    assert!(ran.stderr.contains("ASSIGNMENT") && ran.stderr.contains("RELEASE_URL"), "{}", ran.stderr);
+    assert!(!ran.stderr.contains("CLASSROOM"), "{}", ran.stderr);
 }
 
 fn help() {

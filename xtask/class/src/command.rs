@@ -173,7 +173,8 @@ fn share_of(class: &Class, partition: Option<Partition>) -> Vec<Submission> {
 }
 
 fn header(args: &GradeArgs, class: &Class, ready: &Ready, names: Vec<String>, share: &[Submission]) -> Header {
-    let entry = |one: &Submission| Entry { name: one.name.clone(), notes: one.notes.clone() };
+    let entry =
+        |one: &Submission| Entry { name: one.name.clone(), origin: one.origin.clone(), notes: one.notes.clone() };
     Header {
         schema: store::SCHEMA.to_owned(),
         identity: Identity {

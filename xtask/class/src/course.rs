@@ -175,13 +175,13 @@ fn read(entry: &submissions::Entry, course: &Course, assignment: &Assignment) ->
     let answer = |set: &Set| {
         let source = match found.sources.remove(&set.id) {
             None => Source::Missing,
-            Some(Ok(source)) => Source::Text(source.text),
+            Some(Ok(source)) => Source::text(source.text),
             Some(Err(refusal)) => Source::Refused(refusal.reason),
         };
         Answer { exercise: set.id.clone(), source }
     };
     let answers = assignment.exercises.iter().map(answer).collect();
-    Submission { name: found.name, answers, notes: found.notes }
+    Submission { name: found.name, origin: entry.origin.clone(), answers, notes: found.notes }
 }
 
 /// The name of a file or folder without its extension, fit to name a folder of results.
@@ -201,6 +201,7 @@ fn graded(whole: &Whole, course: &Course, assignment: &Assignment) -> Graded {
     let (score, max_score) = totals(&marks);
     Graded {
         name: whole.name.clone(),
+        origin: whole.origin.clone(),
         score,
         max_score,
         trust: whole.parts.iter().map(|part| part.verdict.trust).max().unwrap_or(Trust::Isolated),

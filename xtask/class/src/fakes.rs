@@ -12,9 +12,14 @@ pub(crate) const EXERCISES: [&str; 2] = ["first", "second"];
 
 /// A submission with a text for every exercise.
 pub(crate) fn submission(name: &str) -> Submission {
-    let source = |exercise: &str| Source::Text(format!("fn {exercise}() {{}} // {name}\n"));
+    let source = |exercise: &str| Source::text(format!("fn {exercise}() {{}} // {name}\n"));
     let answer = |exercise: &&str| Answer { exercise: (*exercise).to_owned(), source: source(exercise) };
-    Submission { name: name.to_owned(), answers: EXERCISES.iter().map(answer).collect(), notes: Vec::new() }
+    Submission {
+        name: name.to_owned(),
+        origin: None,
+        answers: EXERCISES.iter().map(answer).collect(),
+        notes: Vec::new(),
+    }
 }
 
 /// What a source earns depends on its length; everything that a real result can have is in it.
@@ -22,7 +27,7 @@ pub(crate) fn verdict(exercise: &str, source: &Source) -> Verdict {
     let status = match source {
         Source::Missing => ExerciseStatus::NotStarted,
         Source::Refused(_) => ExerciseStatus::DoesNotCompile,
-        Source::Text(text) if text.len().is_multiple_of(3) => ExerciseStatus::Failed,
+        Source::Text(code) if code.text.len().is_multiple_of(3) => ExerciseStatus::Failed,
         Source::Text(_) => ExerciseStatus::Passed,
     };
     let held = if status == ExerciseStatus::Passed { CheckStatus::Holds } else { CheckStatus::Violated };
@@ -56,7 +61,8 @@ pub(crate) fn identity() -> Identity {
 
 /// Of a run over all of `submissions`.
 pub(crate) fn header(submissions: &[Submission]) -> Header {
-    let entry = |one: &Submission| Entry { name: one.name.clone(), notes: one.notes.clone() };
+    let entry =
+        |one: &Submission| Entry { name: one.name.clone(), origin: one.origin.clone(), notes: one.notes.clone() };
     Header {
         schema: SCHEMA.to_owned(),
         identity: identity(),

@@ -129,8 +129,8 @@ impl Grader for Judges {
         let results = match source {
             Source::Missing => vec![missing(&wanted); self.seeds.len()],
             Source::Refused(why) => vec![grade::unchecked(&wanted, "", 0, why); self.seeds.len()],
-            Source::Text(text) => {
-                self.run(&wanted, chapter, text).map_err(|error| trouble(self.jobs.folder(), &error))?
+            Source::Text(code) => {
+                self.run(&wanted, chapter, &code.text).map_err(|error| trouble(self.jobs.folder(), &error))?
             }
         };
         let trust = if self.jailed { Trust::Isolated } else { Trust::Unsandboxed };

@@ -65,11 +65,58 @@ impl Trust {
     }
 }
 
+/// Where a class handed in its work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Platform {
+    /// Instructure's Canvas.
+    Canvas,
+    /// Moodle.
+    Moodle,
+    /// Gradescope.
+    Gradescope,
+    /// GitHub Classroom.
+    GithubClassroom,
+    /// Classroom 50.
+    Classroom50,
+}
+
+/// What a platform's export says about a submission.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Origin {
+    /// Whose export it is.
+    pub platform: Platform,
+    /// Who handed it in: one student, or all members of a group. Never empty.
+    pub students: Vec<Student>,
+    /// Whether the platform calls it late. None if the export does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late: Option<bool>,
+    /// When it was handed in, as RFC 3339 writes it: `2026-11-22T10:11:12-08:00`. None if the export does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub handed_in: Option<String>,
+}
+
+/// A student, as a platform knows them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Student {
+    /// As the export writes it, in Unicode's form NFC. Two students may have the same.
+    pub name: String,
+    /// What the platform's grade book knows them by: a number, or a user name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    /// Their address, if the export has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
+}
+
 /// A submission, graded.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Graded {
     /// The name of its folder or archive, without the extension.
     pub name: String,
+    /// What the platform says about it, if it comes from the export of one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<Origin>,
     /// What it earned, in the assignment's points, rounded to hundredths.
     pub score: f64,
     /// What it could have earned.

@@ -23,6 +23,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::assignment::Plan;
 use crate::digest::Digest;
+use crate::model::Origin;
 use crate::partition::Partition;
 use crate::run::Keep;
 use crate::work::{Part, Ungraded};
@@ -101,6 +102,9 @@ pub struct Header {
 pub struct Entry {
     /// Its name.
     pub name: String,
+    /// What the platform says about it, if it comes from the export of one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<Origin>,
     /// What was noticed about it as a whole.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,

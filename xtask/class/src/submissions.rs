@@ -18,6 +18,7 @@ use crate::archive;
 use crate::assignment::Assignment;
 use crate::digest::Digest;
 use crate::disk::Folder;
+use crate::model::Origin;
 
 use gather::{Gatherer, Wanted};
 
@@ -123,6 +124,8 @@ impl Submission {
 pub struct Entry {
     /// See [`Submission::name`].
     pub name: String,
+    /// What the platform says about it, if it comes from the export of one.
+    pub origin: Option<Origin>,
     place: Place,
     notes: Vec<String>,
 }

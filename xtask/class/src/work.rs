@@ -4,16 +4,20 @@
 //! class waiting, and that whatever stops a run costs no more than the few units under way; and it is large enough that
 //! everything which decides its result is in it: a source, and the run's [`Identity`](crate::store::Identity).
 
+use std::collections::BTreeMap;
+
 use report::ExerciseResult;
 use serde::{Deserialize, Serialize};
 
-use crate::model::Trust;
+use crate::model::{Origin, Trust};
 
 /// What somebody handed in, reduced to what is graded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Submission {
     /// Unique in the class.
     pub name: String,
+    /// What the platform says about it, if it comes from the export of one.
+    pub origin: Option<Origin>,
     /// One for every exercise that counts, in the order of the course.
     pub answers: Vec<Answer>,
     /// What was noticed about the submission as a whole.
@@ -37,8 +41,69 @@ pub enum Source {
     Missing,
     /// Something that is not graded (a link, too large, not text), and why.
     Refused(String),
-    /// Its text.
+    /// Its code.
+    Text(Code),
+}
+
+impl Source {
+    /// A file that has no modules in other files.
+    pub fn text(text: impl Into<String>) -> Source {
+        Source::Text(Code::new(text))
+    }
+
+    /// Path and text of every file, as in [`Code::files`]. Empty if nothing is graded.
+    pub fn files(&self, exercise: &str) -> Vec<(String, &str)> {
+        match self {
+            Source::Text(code) => code.files(exercise),
+            Source::Missing | Source::Refused(_) => Vec::new(),
+        }
+    }
+}
+
+/// The files that are compiled for an exercise.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(from = "StoredCode")]
+pub struct Code {
+    /// The text of the exercise's own file.
+    pub text: String,
+    /// The texts of its modules, by their paths from the folder of the exercise's file: `raft/log.rs`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub modules: BTreeMap<String, String>,
+}
+
+impl Code {
+    /// A file that has no modules in other files.
+    pub fn new(text: impl Into<String>) -> Code {
+        Code { text: text.into(), modules: BTreeMap::new() }
+    }
+
+    /// Path and text of every file, the exercise's own first. The paths are those in the compiler's messages and in panics:
+    /// `raft.rs`, `raft/log.rs`.
+    pub fn files(&self, exercise: &str) -> Vec<(String, &str)> {
+        let modules = self.modules.iter().map(|(path, text)| (path.clone(), text.as_str()));
+        std::iter::once((format!("{exercise}.rs"), self.text.as_str())).chain(modules).collect()
+    }
+}
+
+/// Results that were written before modules were graded have only a text.
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum StoredCode {
     Text(String),
+    Files {
+        text: String,
+        #[serde(default)]
+        modules: BTreeMap<String, String>,
+    },
+}
+
+impl From<StoredCode> for Code {
+    fn from(stored: StoredCode) -> Code {
+        match stored {
+            StoredCode::Text(text) => Code::new(text),
+            StoredCode::Files { text, modules } => Code { text, modules },
+        }
+    }
 }
 
 /// What grading one exercise of one submission came to.
@@ -101,6 +166,8 @@ pub struct Part {
 pub struct Whole {
     /// Unique in the class.
     pub name: String,
+    /// What the platform says about it, if it comes from the export of one.
+    pub origin: Option<Origin>,
     /// What was noticed about it as a whole.
     pub notes: Vec<String>,
     /// One for every exercise that counts, in the order of the course.

@@ -132,7 +132,7 @@ fn handout(folder: &Path, report: &ClassReport) -> Result<(), Failure> {
 /// Submission, exercise and text of everything that has a text.
 fn texts(class: &[Whole]) -> impl Iterator<Item = ((&str, &str), &str)> {
     class.iter().flat_map(|whole| &whole.parts).filter_map(|part| match &part.source {
-        Source::Text(text) => Some(((part.submission.as_str(), part.exercise.as_str()), text.as_str())),
+        Source::Text(code) => Some(((part.submission.as_str(), part.exercise.as_str()), code.text.as_str())),
         Source::Missing | Source::Refused(_) => None,
     })
 }

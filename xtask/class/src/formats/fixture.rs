@@ -81,6 +81,7 @@ fn put_together(name: &str, trust: Trust, chapters: Vec<ChapterResult>, hidden: 
     let hidden = hidden.into_iter().enumerate().map(|(at, chapters)| Hidden { number: at + 1, chapters });
     Graded {
         name: name.to_owned(),
+        origin: None,
         score: sum(marks.iter().map(|mark| mark.score)),
         max_score: sum(marks.iter().map(|mark| mark.max_score)),
         trust,

@@ -114,7 +114,7 @@ fn sections_of_a_course_are_joined_in_the_order_of_names() {
 fn one_name_for_two_submissions_is_refused() {
     let one = class(1);
     let mut other = class(1);
-    other[0].answers[0].source = Source::Text("something else".to_owned());
+    other[0].answers[0].source = Source::text("something else");
     let told = refused(named([("a", results(&one, None)), ("b", results(&other, None))]));
     assert!(told.starts_with("Two different submissions are called `student-00`: in a and in b."), "{told}");
 }

@@ -90,7 +90,7 @@ impl Results {
         for entry in self.header.submissions {
             let its: Vec<Part> = std::iter::from_fn(|| parts.next_if(|part| part.submission == entry.name)).collect();
             if its.len() == self.header.exercises.len() {
-                wholes.push(Whole { name: entry.name, notes: entry.notes, parts: its });
+                wholes.push(Whole { name: entry.name, origin: entry.origin, notes: entry.notes, parts: its });
             } else {
                 let mine = self.ungraded.iter().filter(|one| one.submission == entry.name);
                 let reasons = mine.map(|one| format!("{}: {}", one.exercise, one.why)).collect();

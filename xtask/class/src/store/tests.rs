@@ -110,7 +110,7 @@ fn a_verdict_counts_only_for_the_source_it_was_given_on() {
     let scratch = Scratch::new("store-changed");
     let mut class = class();
     run_of(&scratch.0, false, &class, 6);
-    class[1].answers[0].source = Source::Text("something new".to_owned());
+    class[1].answers[0].source = Source::text("something new");
     class[2].answers[1].source = Source::Missing;
     let found = kept(&scratch.0, &class);
     assert_eq!((found.verdicts.len(), found.outdated), (4, 2));

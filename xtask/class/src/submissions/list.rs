@@ -94,7 +94,7 @@ fn unreadable(path: &Path, error: &str) -> Failure {
 
 fn entry(name: &str, place: Place) -> Entry {
     let name = names::unique(&[(name.to_owned(), name.to_owned())]).remove(0).0;
-    Entry { name, place, notes: Vec::new() }
+    Entry { name, origin: None, place, notes: Vec::new() }
 }
 
 /// The path of the user is a file.
@@ -159,8 +159,9 @@ fn class(real: &Path, folder: &Folder, names: &[OsString]) -> Listing {
     }
     let wishes: Vec<(String, String)> = places.iter().map(|(wish, _)| wish.clone()).collect();
     let named = names::unique(&wishes).into_iter().zip(places);
-    let mut entries: Vec<Entry> =
-        named.map(|((name, note), (_, place))| Entry { name, place, notes: note.into_iter().collect() }).collect();
+    let mut entries: Vec<Entry> = named
+        .map(|((name, note), (_, place))| Entry { name, origin: None, place, notes: note.into_iter().collect() })
+        .collect();
     entries.sort_by(|one, other| one.name.cmp(&other.name));
     Listing { entries, notes: ignored(&others).into_iter().collect() }
 }

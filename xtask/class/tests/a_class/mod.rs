@@ -183,6 +183,7 @@ pub fn graded(name: &str, chapters: Vec<ChapterResult>, hidden: Vec<Vec<ChapterR
     let hidden = (1..).zip(hidden).map(|(number, chapters)| Hidden { number, chapters }).collect();
     Graded {
         name: name.to_owned(),
+        origin: None,
         score: sum(marks.iter().map(|mark| mark.score)),
         max_score: sum(marks.iter().map(|mark| mark.max_score)),
         trust: Trust::Isolated,

@@ -12,7 +12,7 @@ use class::assignment::Plan;
 use class::cli::{AutograderArgs, GradeArgs, Outputs};
 use class::digest::Digest;
 use class::model::{ClassReport, Graded, Trust};
-use class::work::{Answer, Grader, Source, Submission, Trouble, Verdict, Whole};
+use class::work::{Answer, Code, Grader, Source, Submission, Trouble, Verdict, Whole};
 use class::workshop::{Class, Listed, Published, Ready, Workshop};
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
 use xtask::Failure;
@@ -94,11 +94,11 @@ fn listed(folder: PathBuf) -> Listed {
 fn read(folder: &Path, name: &str) -> Submission {
     let answer = |exercise: &&str| {
         let text = fs::read_to_string(folder.join(format!("{exercise}.rs")));
-        let source = text.map_or(Source::Missing, Source::Text);
+        let source = text.map_or(Source::Missing, Source::text);
         Answer { exercise: (*exercise).to_owned(), source }
     };
     let notes = vec![format!("read from a folder called {name}")];
-    Submission { name: name.to_owned(), answers: EXERCISES.iter().map(answer).collect(), notes }
+    Submission { name: name.to_owned(), origin: None, answers: EXERCISES.iter().map(answer).collect(), notes }
 }
 
 fn graded(whole: &Whole) -> Graded {
@@ -108,6 +108,7 @@ fn graded(whole: &Whole) -> Graded {
     let earned: u32 = chapter.exercises.iter().map(|exercise| exercise.points.earned).sum();
     Graded {
         name: whole.name.clone(),
+        origin: whole.origin.clone(),
         score: f64::from(earned),
         max_score: 30.0,
         trust: whole.parts.iter().map(|part| part.verdict.trust).max().unwrap_or(Trust::Isolated),
@@ -123,7 +124,7 @@ struct Fake;
 impl Grader for Fake {
     fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
         log(&format!("{submission} {exercise}"));
-        let Source::Text(text) = source else { return Ok(verdict(exercise, 0)) };
+        let Source::Text(Code { text, .. }) = source else { return Ok(verdict(exercise, 0)) };
         let chance = number(&format!("{submission} {exercise} {text}"));
         let slow_ms: u64 = env::var(SLOW_MS).map_or(0, |text| text.parse().expect("tests give a number"));
         thread::sleep(Duration::from_micros(chance % (slow_ms * 1000 + 1)));

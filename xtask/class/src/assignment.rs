@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::ops::Range;
 use std::path::Path;
 
 use report::USUAL_SEED;
@@ -15,7 +14,12 @@ use toml::Spanned;
 use xtask::course::{Check, Course, Exercise};
 use xtask::{Failure, lookup};
 
+use self::file::TomlFile;
+use self::late::{LateRule, WrittenLate};
 use crate::digest::Digest;
+
+pub(crate) mod file;
+pub mod late;
 
 /// What an exercise may be worth. Scores are told in hundredths, and up to here they are exact.
 pub const POINTS: std::ops::RangeInclusive<f64> = 0.01..=1_000_000.0;
@@ -29,6 +33,8 @@ pub struct Assignment {
     pub exercises: Vec<Set>,
     /// See [`Hidden`].
     pub hidden: Hidden,
+    /// What it costs to hand in late, if anything.
+    pub late: Option<LateRule>,
 }
 
 /// An exercise that was set.
@@ -91,6 +97,9 @@ pub struct Plan {
     pub hidden: usize,
     /// See [`Visibility`].
     pub visibility: Visibility,
+    /// See [`Assignment::late`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late: Option<LateRule>,
 }
 
 /// An exercise that was set, and what it is worth.
@@ -111,6 +120,7 @@ impl Plan {
             exercises: assignment.exercises.iter().map(worth).collect(),
             hidden: assignment.hidden.seeds.len(),
             visibility: assignment.hidden.visibility,
+            late: assignment.late.clone(),
         }
     }
 
@@ -126,7 +136,7 @@ impl Plan {
         };
         let exercises = self.exercises.iter().map(set).collect::<Result<_, Failure>>()?;
         let hidden = Hidden { seeds: (0..self.hidden as u64).collect(), visibility: self.visibility };
-        Ok(Assignment { title: self.title.clone(), exercises, hidden })
+        Ok(Assignment { title: self.title.clone(), exercises, hidden, late: self.late.clone() })
     }
 }
 
@@ -157,7 +167,7 @@ impl Assignment {
             let error = error.to_string();
             Failure::new(format!("The assignment {file} can't be used: {}\n\n{EXAMPLE}", error.trim_end()))
         })?;
-        Reader { file, text, course }.assignment(written)
+        Reader { file: TomlFile { name: file, text }, course }.assignment(written)
     }
 
     /// Every exercise of the course for its own points, and no hidden seeds.
@@ -165,7 +175,7 @@ impl Assignment {
         let all = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
         let worth = all.filter(|exercise| exercise.points() > 0);
         let exercises = worth.map(|exercise| Set::new(exercise, f64::from(exercise.points()))).collect();
-        Assignment { title: None, exercises, hidden: Hidden::default() }
+        Assignment { title: None, exercises, hidden: Hidden::default(), late: None }
     }
 
     /// What was set under that id.
@@ -173,22 +183,12 @@ impl Assignment {
         self.exercises.iter().find(|set| set.id == id)
     }
 
-    /// Changes with everything that decides about a score: exercises, checks, points, hidden seeds. Not with the title or
-    /// the visibility, which only reports show. The same on every machine.
+    /// Changes with what verdicts depend on: the hidden seeds. Not with points or penalties, which are worked out for each
+    /// report. The same on every machine.
     ///
     /// It gives away seeds to whoever tries them all, so it belongs beside the results, not into a report.
     pub fn fingerprint(&self) -> String {
-        let mut digest = Digest::new("faultlines assignment 1");
-        for set in &self.exercises {
-            digest.add(set.id.as_bytes());
-            digest.add(&set.points.to_bits().to_le_bytes());
-            digest.add(&(set.checks.len() as u64).to_le_bytes());
-            for check in &set.checks {
-                digest.add(check.name.as_bytes());
-                digest.add(&check.points.to_le_bytes());
-            }
-        }
-        digest.add(b"seeds");
+        let mut digest = Digest::new("faultlines hidden seeds 1");
         self.hidden.seeds.iter().for_each(|seed| digest.add(&seed.to_le_bytes()));
         digest.finish()
     }
@@ -218,6 +218,7 @@ struct Written {
     exercises: Vec<WrittenExercise>,
     #[serde(default)]
     hidden: WrittenHidden,
+    late: Option<WrittenLate>,
 }
 
 #[derive(Deserialize)]
@@ -238,8 +239,7 @@ struct WrittenHidden {
 
 /// Turns what is written into what is meant.
 struct Reader<'a> {
-    file: &'a str,
-    text: &'a str,
+    file: TomlFile<'a>,
     course: &'a Course,
 }
 
@@ -250,12 +250,12 @@ impl Reader<'_> {
             let set = self.set(entry)?;
             if exercises.iter().any(|other| other.id == set.id) {
                 let what = format!("{} is set a second time.\n\nLeave one of the two out.", set.id);
-                return Err(self.wrong(entry.id.span(), &what));
+                return Err(self.file.wrong(entry.id.span(), &what));
             }
             exercises.push(set);
         }
         if exercises.is_empty() {
-            let file = self.file;
+            let file = self.file.name;
             return Err(Failure::new(format!("The assignment {file} sets no exercise.\n\n{EXAMPLE}")));
         }
         let order = self.course.chapters.iter().flat_map(|chapter| &chapter.exercises);
@@ -263,16 +263,17 @@ impl Reader<'_> {
         exercises.sort_by_key(|set| order.iter().position(|id| *id == set.id));
         let title = written.title.map(|title| title.trim().to_owned()).filter(|title| !title.is_empty());
         let hidden = Hidden { seeds: self.seeds(&written.hidden.seeds)?, visibility: written.hidden.visibility };
-        Ok(Assignment { title, exercises, hidden })
+        let late = written.late.map(|late| late.rule(self.file)).transpose()?;
+        Ok(Assignment { title, exercises, hidden, late })
     }
 
     fn set(&self, entry: &WrittenExercise) -> Result<Set, Failure> {
         let id = entry.id.as_ref();
         let (_, exercise) =
-            lookup::exercise(self.course, id).map_err(|error| self.wrong(entry.id.span(), &error.to_string()))?;
+            lookup::exercise(self.course, id).map_err(|error| self.file.wrong(entry.id.span(), &error.to_string()))?;
         if exercise.points() == 0 {
             let what = format!("the checks of {id} are worth nothing in course.toml.\n\nLeave the exercise out.");
-            return Err(self.wrong(entry.id.span(), &what));
+            return Err(self.file.wrong(entry.id.span(), &what));
         }
         let Some(points) = &entry.points else { return Ok(Set::new(exercise, f64::from(exercise.points()))) };
         if !POINTS.contains(points.as_ref()) {
@@ -284,7 +285,7 @@ impl Reader<'_> {
                 POINTS.end(),
                 exercise.points()
             );
-            return Err(self.wrong(points.span(), &what));
+            return Err(self.file.wrong(points.span(), &what));
         }
         Ok(Set::new(exercise, *points.as_ref()))
     }
@@ -298,22 +299,16 @@ impl Reader<'_> {
                 let what = format!(
                     "{seed} is the seed that `cargo xtask check` uses, so it hides nothing.\n\nTake any other number."
                 );
-                return Err(self.wrong(spanned.span(), &what));
+                return Err(self.file.wrong(spanned.span(), &what));
             }
             if !known.insert(seed) {
                 let what = format!(
                     "the hidden seed {seed} is there twice, and the second time shows nothing new.\n\nLeave one out."
                 );
-                return Err(self.wrong(spanned.span(), &what));
+                return Err(self.file.wrong(spanned.span(), &what));
             }
         }
         Ok(written.iter().map(|seed| *seed.as_ref()).collect())
-    }
-
-    fn wrong(&self, span: Range<usize>, what: &str) -> Failure {
-        let before = &self.text.as_bytes()[..span.start.min(self.text.len())];
-        let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
-        Failure::new(format!("{}, line {line}: {what}", self.file))
     }
 }
 

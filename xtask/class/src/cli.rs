@@ -84,6 +84,9 @@ pub struct MergeArgs {
     /// Folders of results, or the results.json of each
     #[arg(value_name = "RESULTS", required = true)]
     pub results: Vec<PathBuf>,
+    /// Take title, points and late penalty from this file, not from the assignment as it was when the class was graded
+    #[arg(long, value_name = "FILE")]
+    pub assignment: Option<PathBuf>,
     /// What to print and write.
     #[command(flatten)]
     pub outputs: Outputs,
@@ -136,7 +139,7 @@ pub struct Outputs {
     /// Write pages for you into this folder: the class, each submission, with --similar also those that are alike
     #[arg(long, value_name = "DIR")]
     pub html: Option<PathBuf>,
-    /// Write a page to give to each student into this folder: nothing of hidden seeds, nothing of others
+    /// Write a page to give to each student into this folder: the final mark and why, no hidden seed, nothing of others
     #[arg(long, value_name = "DIR")]
     pub handout: Option<PathBuf>,
     /// List submissions that resemble each other

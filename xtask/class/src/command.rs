@@ -12,11 +12,14 @@ use std::thread;
 use clap::Parser;
 use xtask::{Failure, checkout, grade, interrupt};
 
+use crate::adjust::adjust;
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};
 use crate::formats::classroom50::Place;
 use crate::formats::plain;
-use crate::merge::{Merged, merge};
+use crate::merge::{Merged, merge, replan};
 use crate::model::ClassReport;
+use crate::overrides::{self, Overrides};
+use crate::pages::HANDOUT_LIST;
 use crate::partition::Partition;
 use crate::progress::{Progress, submissions};
 use crate::run::{self, Finished, Unit};
@@ -70,12 +73,17 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Re
         Some(folder) => folder.clone(),
         None => folder_for(&class.name, args.partition)?,
     };
+    // Read now for its errors, and again at the end: it may be edited while the class is graded.
+    let overrides = || Overrides::load(std::slice::from_ref(&folder), &names, &class.plan);
+    if folder.is_dir() {
+        overrides()?;
+    }
     // Before anything is built: whoever forgot --resume should not have to wait to be told.
     let claim = Claim::take(&folder, args.resume)?;
     let ready = workshop.prepare(args, &class)?;
     let share = share_of(&class, args.partition);
     tell(&refusals(&share));
-    let (store, kept) = claim.begin(header(args, &class, &ready, names, &share), &share)?;
+    let (store, kept) = claim.begin(header(args, &class, &ready, names.clone(), &share), &share)?;
     say_what_was_kept(args, &folder, &kept, share.len() * class.exercises.len());
     let units = units(&share, &kept.verdicts);
     let progress = Progress::new(&units, share.len());
@@ -100,7 +108,7 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Re
     let merged = merge(vec![(folder.clone(), results)])?;
     // Of a part of the class, a share alone says nothing about the shares that are graded elsewhere.
     let merged = Merged { missing_shares: Vec::new(), ..merged };
-    publish(workshop, &merged, outputs)?;
+    publish(workshop, &merged, &overrides()?, outputs)?;
     eprintln!("\n{}", where_everything_is(&folder, outputs));
     if !merged.ungraded.is_empty() {
         eprintln!("\n{}", how_to_resume(&folder));
@@ -111,9 +119,16 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Re
 /// Joins results.
 fn join(args: &MergeArgs, workshop: &dyn Workshop) -> Result<Exit, Failure> {
     let load = |path: &PathBuf| store::load(path).map(|results| (path.clone(), results));
-    let merged = merge(args.results.iter().map(load).collect::<Result<_, _>>()?)?;
+    let mut inputs: Vec<_> = args.results.iter().map(load).collect::<Result<_, _>>()?;
+    if let Some(assignment) = &args.assignment {
+        let (plan, seeds) = workshop.plan(assignment)?;
+        replan(&mut inputs, &plan, &seeds)?;
+    }
+    let names: Vec<String> = inputs.iter().flat_map(|(_, results)| results.header.class.clone()).collect();
+    let merged = merge(inputs)?;
     can_be_reported(merged.class.len(), &args.outputs)?;
-    publish(workshop, &merged, &args.outputs)?;
+    publish(workshop, &merged, &Overrides::load(&args.results, &names, &merged.plan)?, &args.outputs)?;
+    where_pages_are(&args.outputs).iter().for_each(|line| eprintln!("{line}"));
     if !merged.missing_shares.is_empty() {
         eprintln!(
             "\nThis is not the whole class: share {} was not given. Grade it with --partition and merge all shares again.",
@@ -124,9 +139,11 @@ fn join(args: &MergeArgs, workshop: &dyn Workshop) -> Result<Exit, Failure> {
 }
 
 /// Makes the report and everything from it; tells what is not in it.
-fn publish(workshop: &dyn Workshop, merged: &Merged, outputs: &Outputs) -> Result<(), Failure> {
+fn publish(workshop: &dyn Workshop, merged: &Merged, overrides: &Overrides, outputs: &Outputs) -> Result<(), Failure> {
     tell(&merged.notes);
-    let report = ClassReport { not_graded: merged.ungraded.clone(), ..workshop.report(&merged.plan, &merged.class)? };
+    let mut report =
+        ClassReport { not_graded: merged.ungraded.clone(), ..workshop.report(&merged.plan, &merged.class)? };
+    tell(&adjust(&mut report, merged.plan.late.as_ref(), overrides));
     workshop.publish(Published { plan: &merged.plan, class: &merged.class, report: &report }, outputs)?;
     if !merged.ungraded.is_empty() {
         let names: Vec<&str> = merged.ungraded.iter().map(|one| one.name.as_str()).collect();
@@ -308,17 +325,25 @@ fn exists(folder: &Path) -> Result<(), Failure> {
 /// Where results and pages are; and how to come by other reports, for which nobody should grade again.
 fn where_everything_is(folder: &Path, outputs: &Outputs) -> String {
     let mut lines = vec![format!("Results: {}", folder.display())];
-    if let Some(pages) = &outputs.html {
-        lines.push(format!("Pages for you: {}", pages.join("index.html").display()));
-    }
-    if let Some(pages) = &outputs.handout {
-        lines.push(format!("Pages to hand out: {}", pages.join("students").display()));
-    }
+    lines.extend(where_pages_are(outputs));
+    lines.push(format!("To change a mark (docs/grading/marks.md): {}", overrides::path_for(folder).display()));
     if outputs.html.is_none() {
         let folder = quoted(&folder.to_string_lossy());
         lines.push(format!("Other reports, without grading again: cargo xtask grade merge {folder} --html DIR"));
     }
     lines.join("\n")
+}
+
+fn where_pages_are(outputs: &Outputs) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let Some(pages) = &outputs.html {
+        lines.push(format!("Pages for you: {}", pages.join("index.html").display()));
+    }
+    if let Some(pages) = &outputs.handout {
+        lines.push(format!("Pages to hand out: {}", pages.join("students").display()));
+        lines.push(format!("Who gets which page (for you only): {}", pages.join(HANDOUT_LIST).display()));
+    }
+    lines
 }
 
 /// What to type to go on.
@@ -404,9 +429,11 @@ mod tests {
     fn the_last_lines_say_where_the_pages_are_or_how_to_get_some() {
         let told = |outputs: Outputs| where_everything_is(Path::new("a b"), &outputs);
         let next = "Other reports, without grading again: cargo xtask grade merge 'a b' --html DIR";
-        assert_eq!(told(Outputs::default()), format!("Results: a b\n{next}"));
+        let change = "To change a mark (docs/grading/marks.md): a b/overrides.toml";
+        assert_eq!(told(Outputs::default()), format!("Results: a b\n{change}\n{next}"));
         let both = Outputs { html: Some("p".into()), handout: Some("h".into()), ..Outputs::default() };
-        assert_eq!(told(both), "Results: a b\nPages for you: p/index.html\nPages to hand out: h/students");
+        let handout = "Pages to hand out: h/students\nWho gets which page (for you only): h/pages.csv";
+        assert_eq!(told(both), format!("Results: a b\nPages for you: p/index.html\n{handout}\n{change}"));
     }
 
     #[test]

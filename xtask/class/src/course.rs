@@ -44,8 +44,7 @@ impl Workshop for ThisCourse {
             submissions::entries(&args.submissions, &course)?
         };
         let exercises: Vec<String> = assignment.exercises.iter().map(|set| set.id.clone()).collect();
-        let mut seeds = Digest::new("faultlines hidden seeds 1");
-        assignment.hidden.seeds.iter().for_each(|seed| seeds.add(&seed.to_le_bytes()));
+        let seeds = assignment.fingerprint();
         let plan = Plan::of(&assignment);
         let known = Rc::new((course, assignment));
         let listed = |entry: submissions::Entry| {
@@ -57,7 +56,7 @@ impl Workshop for ThisCourse {
             submissions: listing.entries.into_iter().map(listed).collect(),
             exercises,
             plan,
-            assignment: seeds.finish(),
+            assignment: seeds,
             notes: listing.notes,
         })
     }
@@ -92,6 +91,11 @@ impl Workshop for ThisCourse {
             Err(lack) => return Err(no_jail(&lack)),
         }
         Ok(())
+    }
+
+    fn plan(&self, assignment: &Path) -> Result<(Plan, String), Failure> {
+        let assignment = Assignment::load(assignment, &self.0.course)?;
+        Ok((Plan::of(&assignment), assignment.fingerprint()))
     }
 
     fn report(&self, plan: &Plan, class: &[Whole]) -> Result<ClassReport, Failure> {

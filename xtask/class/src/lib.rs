@@ -20,11 +20,14 @@
 //! What comes out:
 //!
 //! - [`model`]: the result of a class; every report is made from it.
+//! - [`overrides`]: what the instructor has decided about single students; [`adjust`]: that and late penalties, applied.
+//! - [`slips`]: the lines that results point at, and the lost points that have one cause.
 //! - [`formats`]: that result for people and for their tools.
 //! - [`pages`]: that report for a browser; [`similarity`]: which submissions are alike, and where.
 //!
 //! Start at [`model::ClassReport`], or at [`command::grade`] for how one comes about.
 
+pub mod adjust;
 mod archive;
 pub mod assignment;
 pub mod cli;
@@ -38,12 +41,14 @@ pub mod grader;
 pub mod jobs;
 pub mod merge;
 pub mod model;
+pub mod overrides;
 pub mod pages;
 pub mod partition;
 pub mod progress;
 pub mod prove;
 pub mod run;
 pub mod scores;
+pub mod slips;
 pub mod store;
 pub mod submissions;
 pub mod toolchain;

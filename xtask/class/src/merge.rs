@@ -73,6 +73,29 @@ pub fn merge(inputs: Vec<(PathBuf, Results)>) -> Result<Merged, Failure> {
     Ok(merged)
 }
 
+/// Has results reported by an assignment that was changed after they were graded. `seeds` is its fingerprint.
+///
+/// # Errors
+/// If the change needs verdicts that they don't have.
+pub fn replan(inputs: &mut [(PathBuf, Results)], plan: &Plan, seeds: &str) -> Result<(), Failure> {
+    for (path, Results { header, .. }) in inputs {
+        let other = if header.identity.assignment != seeds {
+            "other hidden seeds"
+        } else if !header.exercises.iter().eq(plan.exercises.iter().map(|set| &set.id)) {
+            "other exercises"
+        } else {
+            header.plan = plan.clone();
+            continue;
+        };
+        return Err(Failure::new(format!(
+            "{} was graded with {other} than this assignment has.\n\nTitle, points and late penalty can change without grading \
+             again. For this change, grade the class again.",
+            path.display()
+        )));
+    }
+    Ok(())
+}
+
 /// Whether two results were graded alike.
 fn fits(one: (&PathBuf, &Header), other: (&PathBuf, &Header)) -> Result<(), Failure> {
     let mut differences = other.1.identity.differences(&one.1.identity);

@@ -4,6 +4,8 @@
 use report::{ChapterResult, CheckResult, ExerciseResult};
 use serde::{Deserialize, Serialize};
 
+use crate::formats::plain;
+
 /// The name and version of the format.
 pub const SCHEMA: &str = "faultlines/grade/v1";
 
@@ -117,7 +119,7 @@ pub struct Graded {
     /// What the platform says about it, if it comes from the export of one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub origin: Option<Origin>,
-    /// What it earned, in the assignment's points, rounded to hundredths.
+    /// Its final mark: the sum of its [`Mark`]s, so with overrides and late penalty.
     pub score: f64,
     /// What it could have earned.
     pub max_score: f64,
@@ -140,13 +142,59 @@ pub struct Graded {
 pub struct Mark {
     /// Its id.
     pub exercise: String,
-    /// In the assignment's points, rounded to hundredths.
+    /// In the assignment's points, rounded to hundredths: those of the override or else of the checks, less the late penalty.
     pub score: f64,
     /// What it was worth.
     pub max_score: f64,
     /// What each of its checks earned, in the order of the course, also where nothing compiled. Their points add up to
-    /// those of the exercise, to the hundredth.
+    /// those of the exercise, to the hundredth, unless it [is adjusted](Mark::is_adjusted).
     pub checks: Vec<CheckMark>,
+    /// What the instructor gives in place of the points of the checks.
+    #[serde(default, rename = "override", skip_serializing_if = "Option::is_none")]
+    pub overridden: Option<Override>,
+    /// What it lost by being late.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late: Option<Penalty>,
+}
+
+/// Points that an instructor gives for an exercise.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Override {
+    /// From 0 to what the exercise is worth, rounded to hundredths.
+    pub points: f64,
+    /// Why, for the student to read.
+    pub reason: String,
+}
+
+impl Override {
+    /// In words, for an exercise that is worth `max_score`.
+    pub fn told(&self, max_score: f64) -> String {
+        let (points, most) = (plain::points(self.points), plain::points(max_score));
+        format!("The instructor gives {points} of {most} points. Reason: {}", self.reason)
+    }
+}
+
+/// The late penalty of an exercise.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Penalty {
+    /// How late the submission is; a day that has begun counts.
+    pub days: u32,
+    /// The part of the earned points that is taken, from 0 to 100.
+    pub percent: f64,
+    /// That part in points, rounded down to hundredths.
+    pub points: f64,
+}
+
+impl Penalty {
+    /// In words, which are the same for every exercise of a submission.
+    pub fn told(&self) -> String {
+        let days = if self.days == 1 { "day" } else { "days" };
+        format!(
+            "Counted as {} {days} late, which costs {} % of the points earned.",
+            self.days,
+            plain::points(self.percent)
+        )
+    }
 }
 
 /// What a check earned: all its points or none.
@@ -208,7 +256,27 @@ impl Mark {
         });
         let checks: Vec<CheckMark> = checks.collect();
         let score = sum(checks.iter().map(|check| check.score));
-        Mark { exercise: exercise.into(), score, max_score: points(worth), checks }
+        Mark { exercise: exercise.into(), score, max_score: points(worth), checks, overridden: None, late: None }
+    }
+
+    /// What the checks earned together, before any override or penalty.
+    pub fn of_checks(&self) -> f64 {
+        sum(self.checks.iter().map(|check| check.score))
+    }
+
+    /// Whether more than the checks decides about its score.
+    pub fn is_adjusted(&self) -> bool {
+        self.overridden.is_some() || self.late.is_some()
+    }
+
+    fn add_up(&mut self) {
+        let mut score = hundredths(self.overridden.as_ref().map_or_else(|| self.of_checks(), |given| given.points));
+        if let Some(late) = &mut self.late {
+            let taken = score * hundredths(late.percent.min(100.0)) / hundredths(100.0);
+            late.points = points(taken);
+            score -= taken;
+        }
+        self.score = points(score);
     }
 }
 
@@ -227,16 +295,34 @@ pub fn sum(of: impl Iterator<Item = f64>) -> f64 {
 }
 
 impl Graded {
-    /// What its own author may see: the results with the usual seed and the points they would give, nothing of the hidden
-    /// seeds, and no path of the machine that graded.
-    ///
-    /// Every report that a learner reads is made from this. A check that fails with a hidden seed alone looks here like
-    /// one that holds, down to the total: a total that is smaller than the sum of what is shown would give it away.
-    pub fn for_learner(&self) -> Graded {
-        let mut view = self.clone();
-        for check in view.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises).flat_map(|e| &mut e.checks) {
-            check.page = None;
+    /// Works out the scores again, after a change to checks, overrides or penalties.
+    pub(crate) fn add_up(&mut self) {
+        self.marks.iter_mut().for_each(Mark::add_up);
+        self.score = sum(self.marks.iter().map(|mark| mark.score));
+    }
+
+    /// What its own author may see once marks are final: the real points, and the stories of hidden seeds too. No path of
+    /// the machine that graded is in it, and no replay token of a hidden seed, because a token names its seed. Nor is what
+    /// the code printed with one, which may be every random number that it was given.
+    pub fn for_handout(&self) -> Graded {
+        fn checks(chapters: &mut [ChapterResult]) -> impl Iterator<Item = &mut CheckResult> {
+            chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises).flat_map(|exercise| &mut exercise.checks)
         }
+        let mut view = self.clone();
+        checks(&mut view.chapters).for_each(|check| check.page = None);
+        for check in view.hidden.iter_mut().flat_map(|hidden| checks(&mut hidden.chapters)) {
+            (check.page, check.replay, check.printed) = (None, None, String::new());
+        }
+        view
+    }
+
+    /// What its own author may see while they can still hand in again: the results with the usual seed and the points they
+    /// would give, nothing of the hidden seeds, and no path of the machine that graded.
+    ///
+    /// A check that fails with a hidden seed alone looks here like one that holds, down to the total: a total that is
+    /// smaller than the sum of what is shown would give it away.
+    pub fn for_learner(&self) -> Graded {
+        let mut view = self.for_handout();
         if view.hidden.is_empty() {
             return view;
         }
@@ -248,9 +334,8 @@ impl Graded {
             for check in &mut mark.checks {
                 check.score = if holds(&check.name) { check.max_score } else { 0.0 };
             }
-            mark.score = sum(mark.checks.iter().map(|check| check.score));
         }
-        view.score = sum(view.marks.iter().map(|mark| mark.score));
+        view.add_up();
         view.notes.push(HIDDEN_SEEDS_COUNT.to_owned());
         view
     }

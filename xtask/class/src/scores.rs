@@ -160,7 +160,7 @@ mod tests {
 
     #[test]
     fn totals_are_the_sums_of_what_the_table_shows() {
-        let mark = |score, max_score| Mark { exercise: String::new(), score, max_score, checks: Vec::new() };
+        let mark = |score, max_score| Mark { score, ..Mark::new("", max_score, &[]) };
         let tenths: Vec<Mark> = (0..10).map(|_| mark(0.1, 0.3)).collect();
         assert_eq!(totals(&tenths), (1.0, 3.0), "no dust of binary fractions");
         assert_eq!(totals(&[]), (0.0, 0.0));

@@ -8,6 +8,7 @@
 //! results.json                   all of it in one file, once every verdict is there
 //! not_graded.json                or else what could not be graded, and why
 //! earlier/2026-11-22T10-11-12Z/  what an earlier run left, when a new one was begun instead of resumed
+//! overrides.toml                 the instructor's own file, which no run changes or moves
 //! lock                           held as long as a run is using the folder
 //! ```
 //!

@@ -3,6 +3,8 @@
 //! The commands know none of them, so that how a class is divided, stopped, resumed and joined can be tested with graders
 //! that do what no compiler does on demand: answer late, fail, or be killed in the middle.
 
+use std::path::Path;
+
 use xtask::Failure;
 
 use crate::assignment::Plan;
@@ -74,6 +76,12 @@ pub trait Workshop {
     /// # Errors
     /// If it can't be built, or if the system can't jail and that is not allowed.
     fn try_out(&self, allow_unsandboxed: bool) -> Result<(), Failure>;
+
+    /// Reads an assignment for results that are there already: gives [`Class::plan`] and [`Class::assignment`].
+    ///
+    /// # Errors
+    /// If it can't be read.
+    fn plan(&self, assignment: &Path) -> Result<(Plan, String), Failure>;
 
     /// Makes the report. It depends on nothing but its arguments and `course.toml`.
     ///

@@ -7,6 +7,7 @@ use std::path::Path;
 
 use class::model::{ClassReport, Trust};
 use class::pages::{Alikeness, Audience, Page, Site};
+use class::work::{Code, Part, Source, Verdict, Whole};
 use report::{ChapterResult, CheckResult, CheckStatus};
 use scraper::{ElementRef, Html, Selector};
 use similarity::{Alike, Exercise, Lines, Options, Pair, Region, Share, Similarities, compare};
@@ -201,7 +202,7 @@ fn files(folder: &Path) -> Vec<String> {
 }
 
 #[test]
-fn a_learners_page_stands_alone_and_knows_nothing_of_hidden_seeds() {
+fn a_learners_page_stands_alone_and_has_the_real_mark() {
     let class = a_class::class(30);
     let source = source();
     let found = similar(&class, &source);
@@ -216,7 +217,113 @@ fn a_learners_page_stands_alone_and_knows_nothing_of_hidden_seeds() {
         for other in others {
             assert!(!all.contains(&other.name), "{path} names {}", other.name);
         }
-        assert!(!all.contains("hidden seed") && !all.contains("With hidden"), "{path}");
+        let own = class.submissions.iter().find(|graded| path.contains(&graded.name)).expect("it is somebody's");
+        assert_eq!(text(select(page, ".figures dd")[0]), format!("{} of {}", own.score, own.max_score));
+    }
+    assert!(class.submissions.iter().any(|graded| graded.score < graded.for_learner().score));
+}
+
+fn raft(checks: Vec<CheckResult>, compiler: &str) -> Vec<ChapterResult> {
+    let exercises = vec![a_class::exercise("raft", "Raft", checks, compiler.to_owned())];
+    vec![ChapterResult { id: "ch07".to_owned(), title: "Consensus".to_owned(), passed: false, exercises }]
+}
+
+fn panicked(name: &str, place: &str) -> CheckResult {
+    CheckResult::new(name, CheckStatus::Panicked, format!("your code panicked: `no entry` at {place}"))
+}
+
+/// The pages of Ada, who has these results and handed in `raft.rs` with this text and a module of three lines.
+fn with_code(usual: Vec<ChapterResult>, hidden: Vec<Vec<ChapterResult>>, text: &str, audience: Audience) -> Pages {
+    let class = ClassReport::new(None, vec![a_class::graded("ada", usual, hidden)]);
+    let whole = |name: &str, text: &str| {
+        let modules = [("raft/log.rs".to_owned(), "one\r\ntwo\r\nthree\r\n".to_owned())].into();
+        let source = Source::Text(Code { text: text.to_owned(), modules });
+        let verdict = Verdict { trust: Trust::Isolated, results: Vec::new() };
+        let parts = vec![Part { submission: name.to_owned(), exercise: "raft".to_owned(), source, verdict }];
+        Whole { name: name.to_owned(), origin: None, notes: Vec::new(), parts }
+    };
+    let code = [whole("abe", "the code of another"), whole("ada", text)];
+    let pages = parsed(Site::new(&class, audience).with_code(&code).pages());
+    assert_sound(&pages);
+    assert!(!pages["students/ada.html"].html().contains("the code of another"));
+    pages
+}
+
+/// Number and text of the marked lines in that part of Ada's page.
+fn marked(pages: &Pages, part: &str) -> Vec<String> {
+    let lines = select(&pages["students/ada.html"], &format!("{part} li.pointed"));
+    lines.into_iter().map(|line| format!("{} {}", line.attr("value").expect("it has a number"), text(line))).collect()
+}
+
+#[test]
+fn a_learner_is_told_what_a_hidden_seed_cost_and_not_the_seed() {
+    const SEED: &str = "918273645";
+    let lost = CheckResult {
+        replay: Some(format!("raft/a_promise@{SEED}.0.all.eae2451f")),
+        page: Some(format!("/stories/{SEED}.html")),
+        printed: format!("I was given {SEED}"),
+        ..a_class::broken("a_promise")
+    };
+    let page = |audience| {
+        let usual = raft(vec![CheckResult::new("a_promise", CheckStatus::Holds, "")], "");
+        let mut pages = with_code(usual, vec![raft(vec![lost.clone()], ""); 2], "", audience);
+        pages.remove("students/ada.html").expect("she has a page")
+    };
+    assert!(page(Audience::Instructor).html().contains(SEED));
+    let page = page(Audience::Learner);
+    assert!(![SEED, "eae2451f", "xtask replay"].iter().any(|secret| page.html().contains(secret)));
+    let stories: Vec<String> = select(&page, "section.story").into_iter().map(text).collect();
+    assert!(
+        stories.len() == 1 && stories[0].starts_with("A promise broken hidden seed the card was charged twice"),
+        "{stories:?}"
+    );
+    assert!(stories[0].contains("the reply to attempt 1 is lost"));
+    let all = text(page.root_element());
+    assert!(
+        all.contains("Score 0 of 1 Exercises passed 0 of 1") && all.contains("failed with a hidden seed 0 of 1"),
+        "{all}"
+    );
+}
+
+#[test]
+fn the_code_is_marked_where_it_panics_and_where_the_compiler_points() {
+    let code = format!("first\nsecond\n// {HOSTILE}");
+    let places = ["raft.rs:2:1", "raft/log.rs:3:1", "raft.rs:0:1", "raft.rs:99:1", "/rustc/core/raft.rs:1:1"];
+    let checks = places.iter().enumerate().map(|(nth, place)| panicked(&format!("promise_{nth}"), place));
+    let pages = with_code(raft(checks.collect(), ""), Vec::new(), &code, Audience::Learner);
+    assert_eq!(marked(&pages, ".story"), ["2 second", "3 three"]);
+    assert_eq!(marked(&pages, "details[open]"), ["2 second It panics here.", "3 three It panics here."]);
+    assert!(text(select(&pages["students/ada.html"], "details")[0]).contains("<script>alert(1)</script>"));
+    let compiler = "warning: unused\n --> raft.rs:2:1\n\nerror[E0308]: mismatched types\n --> raft.rs:1:9\n";
+    let pages = with_code(raft(Vec::new(), compiler), Vec::new(), &code, Audience::Learner);
+    assert_eq!(marked(&pages, "details[open]"), ["1 first error[E0308]: mismatched types"]);
+}
+
+#[test]
+fn a_file_of_very_many_lines_is_cut_but_not_where_it_panics() {
+    let code = format!("{}{}\nlast", "\n".repeat(500_000), "x".repeat(100_000));
+    let pages = with_code(raft(vec![panicked("a", "raft.rs:500002:1")], ""), Vec::new(), &code, Audience::Learner);
+    assert_eq!(marked(&pages, "details"), ["500002 last It panics here."]);
+    assert!(pages["students/ada.html"].html().len() < 200_000);
+}
+
+#[test]
+fn one_panic_that_stops_many_checks_is_told_once_and_the_instructor_gets_the_override_for_it() {
+    let holds = |name: &str| CheckResult::new(name, CheckStatus::Holds, "");
+    let results =
+        |third| raft(vec![panicked("a", "raft.rs:2:1"), panicked("b", "raft.rs:2:1"), third, a_class::broken("d")], "");
+    let told = "One panic, in line 2 of raft.rs, stops 3 of 4 checks and costs 3 of 4 points.";
+    for audience in [Audience::Learner, Audience::Instructor] {
+        let hidden = vec![results(panicked("c", "raft.rs:2:1"))];
+        let pages = with_code(results(holds("c")), hidden, "first\nsecond", audience);
+        let stories: Vec<String> = select(&pages["students/ada.html"], "section.story").into_iter().map(text).collect();
+        assert!(
+            stories.len() == 2 && stories[0].starts_with(told) && stories[1].starts_with("D broken"),
+            "{stories:?}"
+        );
+        let is_instructor = audience == Audience::Instructor;
+        assert_eq!(stories[0].contains("[[override]] student = \"ada\" exercise = \"raft\""), is_instructor);
+        assert_eq!(pages.get("index.html").is_some_and(|page| text(page.root_element()).contains(told)), is_instructor);
     }
 }
 

@@ -94,25 +94,26 @@ fn the_example_in_the_messages_is_one() {
 }
 
 #[test]
-fn the_fingerprint_changes_with_what_decides_a_score_and_with_nothing_else() {
-    let plain = "[[exercise]]\nid = \"first\"\npoints = 3\n";
-    let fingerprint = |text: &str| read(text).unwrap().fingerprint();
-    assert_eq!(fingerprint(plain), fingerprint(&format!("title = \"x\"\n{plain}[hidden]\nvisibility = \"visible\"\n")));
-    assert_eq!(fingerprint(plain), fingerprint("[[exercise]]\nid = \"first\"\n"), "its own points, written out");
-    let others = [
-        "[[exercise]]\nid = \"second\"\npoints = 3\n".to_owned(),
-        "[[exercise]]\nid = \"first\"\npoints = 4\n".to_owned(),
-        format!("{plain}[[exercise]]\nid = \"second\"\n"),
-        format!("{plain}[hidden]\nseeds = [2]\n"),
-        format!("{plain}[hidden]\nseeds = [3]\n"),
-        format!("{plain}[hidden]\nseeds = [2, 3]\n"),
-    ];
-    let all: BTreeSet<String> = others.iter().map(|text| fingerprint(text)).chain([fingerprint(plain)]).collect();
-    assert_eq!(all.len(), others.len() + 1);
-    let mut course = course();
-    course.chapters[0].exercises[0].checks[0].name = "renamed".to_owned();
-    let renamed = Assignment::parse("hw.toml", plain, &course).unwrap();
-    assert_ne!(renamed.fingerprint(), fingerprint(plain), "another check is another question");
+fn the_fingerprint_changes_with_the_hidden_seeds_and_with_nothing_else() {
+    let plain = "[[exercise]]\nid = \"first\"\n";
+    let fingerprint = |more: &str| read(&format!("{plain}{more}")).unwrap().fingerprint();
+    let same = "points = 4\n[hidden]\nvisibility = \"visible\"\n[late]\npercent_per_day = 5\n";
+    assert_eq!(fingerprint(""), fingerprint(same));
+    let seeds = ["", "2", "3", "2, 3"].map(|seeds| fingerprint(&format!("[hidden]\nseeds = [{seeds}]\n")));
+    assert_eq!(BTreeSet::from(seeds).len(), 4);
+}
+
+#[test]
+fn a_late_penalty_is_a_percentage_and_its_deadline_has_a_time_zone() {
+    let with = |late: &str| read(&format!("[[exercise]]\nid = \"first\"\n[late]\n{late}\n"));
+    let rule = Plan::of(&with("percent_per_day = 40\ndue = 2026-11-20 23:59:59+01:00").unwrap()).late.unwrap();
+    assert_eq!(rule.due(), "2026-11-20T22:59:59Z".parse().ok());
+    assert_eq!([0, 1, 3].map(|days| rule.percent(days)), [0.0, 40.0, 100.0]);
+    for wrong in ["percent_per_day = -1", "percent_per_day = nan", "max_percent = 101\npercent_per_day = 1"] {
+        assert!(with(wrong).unwrap_err().starts_with("hw.toml, line 4: a penalty can't be "), "{wrong}");
+    }
+    let told = with("due = 2026-11-20T23:59:59\npercent_per_day = 1").unwrap_err();
+    assert!(told.starts_with("hw.toml, line 4: this is not a date with a time and a time zone."), "{told}");
 }
 
 fn homework() -> Assignment {

@@ -18,7 +18,7 @@ use crate::formats::classroom50::{self, Place};
 use crate::formats::github::{self, Token};
 use crate::formats::{csv, gradescope, json, junit, plain, table};
 use crate::model::{ClassReport, Graded};
-use crate::pages::{Alikeness, Audience, Site};
+use crate::pages::{Alikeness, Audience, HANDOUT_LIST, Site};
 use crate::work::{Source, Whole};
 use crate::workshop::Published;
 use similarity::{Exercise, Options, Similarities};
@@ -48,7 +48,7 @@ pub(super) fn publish(context: &Context, published: Published<'_>, outputs: &Out
         html(folder, published, similar.as_ref())?;
     }
     if let Some(folder) = &outputs.handout {
-        handout(folder, report)?;
+        handout(folder, report, published.class)?;
     }
     if outputs.json {
         print(&json::write(report));
@@ -79,7 +79,7 @@ fn cannot_write(path: &Path, error: &io::Error) -> Failure {
 
 fn classroom50(graded: &Graded) -> Result<String, Failure> {
     let now = SystemTime::now();
-    Ok(classroom50::write(graded, &Place::here()?, now, now))
+    classroom50::write(graded, &Place::here()?, now, now)
 }
 
 /// Annotations and the log on standard output, the summary in the file that the runner names.
@@ -109,7 +109,7 @@ fn file_in(workspace: &Path, course: &Course, exercise: &str) -> Option<String> 
 fn html(folder: &Path, published: Published<'_>, similar: Option<&Similarities>) -> Result<(), Failure> {
     let texts: BTreeMap<(&str, &str), &str> = texts(published.class).collect();
     let source = |name: &str, exercise: &str| texts.get(&(name, exercise)).map(|text| (*text).to_owned());
-    let mut site = Site::new(published.report, Audience::Instructor);
+    let mut site = Site::new(published.report, Audience::Instructor).with_code(published.class);
     if let Some(found) = similar {
         site = site.with_similar(Alikeness { found, source: &source });
     }
@@ -118,7 +118,7 @@ fn html(folder: &Path, published: Published<'_>, similar: Option<&Similarities>)
 
 /// Pages for students. A folder that has had pages for the instructor may still hold some: those of submissions that are not in
 /// this report.
-fn handout(folder: &Path, report: &ClassReport) -> Result<(), Failure> {
+fn handout(folder: &Path, report: &ClassReport, class: &[Whole]) -> Result<(), Failure> {
     if folder.join("index.html").exists() {
         return Err(Failure::new(format!(
             "{} holds pages that are not for students.\n\nGive --handout a folder of its own. The results are kept: `cargo xtask \
@@ -126,7 +126,9 @@ fn handout(folder: &Path, report: &ClassReport) -> Result<(), Failure> {
             folder.display()
         )));
     }
-    Site::new(report, Audience::Learner).write(folder).map(drop).map_err(|error| cannot_write(folder, &error))
+    let site = Site::new(report, Audience::Learner).with_code(class);
+    site.write(folder).map_err(|error| cannot_write(folder, &error))?;
+    write(&folder.join(HANDOUT_LIST), &site.list())
 }
 
 /// Submission, exercise and text of everything that has a text.
@@ -224,15 +226,41 @@ pub(super) fn folder(folder: &Path, files: &[File]) -> Result<(), Failure> {
 mod tests {
     use super::*;
     use crate::formats::fixture;
+    use crate::model::{Origin, Platform, Student};
     use crate::tests::Scratch;
     use similarity::{Alike, Pair, Share};
 
     #[test]
     fn what_is_handed_out_has_no_page_of_the_class() {
         let (scratch, report) = (Scratch::new("handout"), fixture::class());
-        handout(&scratch.0, &report).expect("the folder is writable");
+        handout(&scratch.0, &report, &[]).expect("the folder is writable");
         let names = |folder: &Path| fs::read_dir(folder).expect("it is there").count();
-        assert_eq!((names(&scratch.0), names(&scratch.0.join("students"))), (1, report.submissions.len()));
+        assert_eq!((names(&scratch.0), names(&scratch.0.join("students"))), (2, report.submissions.len()));
+    }
+
+    #[test]
+    fn a_list_beside_the_pages_says_who_gets_which() {
+        let (scratch, mut report) = (Scratch::new("handout-list"), fixture::class());
+        let student = |name: &str| Student {
+            name: name.to_owned(),
+            id: Some("7".to_owned()),
+            email: Some(format!("{name}@x.org")),
+        };
+        let students = vec![student("ada"), student("=bob")];
+        report.submissions[4].origin =
+            Some(Origin { platform: Platform::Gradescope, students, late: None, handed_in: None });
+        handout(&scratch.0, &report, &[]).expect("the folder is writable");
+        let mut list = ::csv::Reader::from_path(scratch.0.join(HANDOUT_LIST)).expect("there is a list");
+        assert_eq!(list.headers().expect("it has some"), vec!["submission", "student", "id", "email", "page"]);
+        let rows: Vec<_> = list.records().map(|row| row.expect("rows are even")).collect();
+        assert_eq!(rows.len(), 6, "each member of a group has a row");
+        for (row, at) in rows.iter().zip([0, 1, 2, 3, 4, 4]) {
+            let graded = &report.submissions[at];
+            assert_eq!(row[0].strip_prefix('\'').unwrap_or(&row[0]), graded.name);
+            let page = fs::read_to_string(scratch.0.join(&row[4])).expect("the page is there");
+            assert_eq!(page, Site::new(&report, Audience::Learner).student(graded));
+        }
+        assert_eq!((&rows[4][3], &rows[5][1], &rows[5][2]), ("ada@x.org", "'=bob", "7"));
     }
 
     #[test]
@@ -262,7 +290,7 @@ mod tests {
     fn pages_to_hand_out_are_not_laid_among_those_for_the_instructor() {
         let (scratch, report) = (Scratch::new("handout-mixed"), fixture::class());
         Site::new(&report, Audience::Instructor).write(&scratch.0).expect("the folder is writable");
-        let told = handout(&scratch.0, &report).expect_err("it holds hidden results").to_string();
+        let told = handout(&scratch.0, &report, &[]).expect_err("it holds hidden results").to_string();
         assert!(told.contains("not for students") && told.contains("folder of its own"), "{told}");
     }
 }

@@ -16,7 +16,7 @@ use chrono::{DateTime, SecondsFormat, Utc};
 use serde::Serialize;
 use xtask::Failure;
 
-use crate::formats::items::items;
+use crate::formats::items::{MARK, scored};
 use crate::formats::plain;
 use crate::model::{Graded, hundredths};
 
@@ -132,15 +132,26 @@ struct Test {
 }
 
 /// The result of a submission that was handed in and graded at these times.
-pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: SystemTime) -> String {
+///
+/// # Errors
+/// If an override or a penalty leaves a fraction where the class has whole points. Rounded, it would be another mark.
+pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: SystemTime) -> Result<String, Failure> {
     let unit = unit(graded);
+    if let Some(mark) = graded.marks.iter().find(|mark| !hundredths(mark.score).is_multiple_of(unit)) {
+        return Err(Failure::new(format!(
+            "Classroom 50 takes whole points, and {} has {} after its override or late penalty.\n\nWrite an override that \
+             leaves whole points.",
+            mark.exercise,
+            plain::points(mark.score)
+        )));
+    }
     let view = graded.for_learner();
-    let tests = items(graded).into_iter().zip(items(&view)).map(|(real, shown)| Test {
+    let tests = scored(graded).into_iter().zip(scored(&view)).map(|(real, shown)| Test {
         test_name: real.title(),
         passed: real.holds,
         score: hundredths(real.score) / unit,
         max_score: hundredths(real.max_score) / unit,
-        output: if shown.holds { String::new() } else { plain::cut(&shown.story, OUTPUT_BYTES) },
+        output: plain::cut(if real.name == MARK { &real.story } else { &shown.story }, OUTPUT_BYTES),
     });
     let tests: Vec<Test> = tests.collect();
     let outcome = Outcome {
@@ -161,7 +172,7 @@ pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: S
     };
     let mut text = serde_json::to_string_pretty(&outcome).expect("a result has only string keys");
     text.push('\n');
-    text
+    Ok(text)
 }
 
 /// How many hundredths of a point make one of the file.

@@ -51,7 +51,7 @@ pub(crate) fn exercises(report: &ClassReport) -> Vec<&str> {
 }
 
 /// `cell`, unless a spreadsheet could take it for a formula. The wide forms are those of Chinese and Japanese keyboards.
-fn guarded(cell: &str) -> String {
+pub(crate) fn guarded(cell: &str) -> String {
     const STARTS_A_FORMULA: [char; 12] = ['=', '+', '-', '@', '\t', '\r', '\n', '\'', '＝', '＋', '－', '＠'];
     if cell.starts_with(STARTS_A_FORMULA) { format!("'{cell}") } else { cell.to_owned() }
 }

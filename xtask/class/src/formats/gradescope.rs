@@ -14,7 +14,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::assignment::Visibility;
-use crate::formats::items::{Item, items};
+use crate::formats::items::{Item, MARK, scored};
 use crate::formats::plain;
 use crate::model::{Graded, Trust};
 
@@ -50,9 +50,13 @@ struct Test {
 
 /// The results of a submission as `results.json`; what hidden seeds decided is shown to students as `hidden` says.
 pub fn write(graded: &Graded, hidden: Visibility) -> String {
-    let view = graded.for_learner();
+    let (view, graded) = (graded.for_learner(), &graded.for_handout());
     let mut tests = Vec::new();
-    for (shown, real) in items(&view).iter().zip(items(graded)) {
+    for (shown, real) in scored(&view).iter().zip(scored(graded)) {
+        if real.name == MARK {
+            tests.push(adjusted(graded, &real, hidden));
+            continue;
+        }
         let decided_later = !graded.hidden.is_empty() && shown.holds;
         tests.push(visible(shown, decided_later));
         if decided_later {
@@ -96,6 +100,13 @@ fn visible(item: &Item<'_>, decided_later: bool) -> Test {
         (false, _) => item.story.clone(),
     };
     test(item, item.title(), format!("{}.{}", item.number.0, item.number.1), (score, max_score), output, item.holds)
+}
+
+/// The test with the points of an adjusted exercise. Without an override they depend on what hidden seeds found.
+fn adjusted(graded: &Graded, item: &Item<'_>, hidden: Visibility) -> Test {
+    let is_given = graded.mark(&item.exercise.id).is_some_and(|mark| mark.overridden.is_some());
+    let visibility = if is_given || graded.hidden.is_empty() { Visibility::Visible } else { hidden };
+    Test { visibility, output: item.story.clone(), ..visible(item, false) }
 }
 
 /// The test that decides about the points of a check that holds with the usual seed.

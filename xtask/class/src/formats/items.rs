@@ -2,12 +2,18 @@
 //!
 //! An item is a check, or a whole exercise where no check was run: it does not compile, or nothing was begun. So the points
 //! of the items always add up to the score, and a list is never empty because a file is missing.
+//!
+//! An override or a late penalty belongs to no check, and not every tool takes negative points. So in [`scored`] such an
+//! exercise has one more item, which carries all its points.
 
 use report::text::sentence;
 use report::{CheckResult, ExerciseResult, ExerciseStatus};
 
 use crate::formats::plain;
 use crate::model::{CheckMark, Graded, Mark};
+
+/// The name of the item that carries the points of an exercise with an override or a late penalty.
+pub const MARK: &str = "mark";
 
 /// What a tool that knows tests calls a test.
 #[derive(Clone, Debug)]
@@ -16,7 +22,7 @@ pub struct Item<'a> {
     pub exercise: &'a ExerciseResult,
     /// Its place: of the exercise in the assignment and of the check in the exercise, both from 1.
     pub number: (usize, usize),
-    /// The name of the check; `compiles`, `started` or `checked` where an exercise has no verdicts.
+    /// The name of the check; `compiles`, `started` or `checked` where an exercise has no verdicts; or [`MARK`].
     pub name: String,
     /// The name in words.
     pub sentence: String,
@@ -41,10 +47,43 @@ impl Item<'_> {
     }
 }
 
-/// The items of a submission, in the order of the course.
+/// The items of a submission, in the order of the course, for tools that don't add up their points.
 pub fn items(graded: &Graded) -> Vec<Item<'_>> {
     let of = |(at, exercise)| of_exercise(graded, at + 1, exercise);
     graded.exercises().enumerate().flat_map(of).collect()
+}
+
+/// The items of a submission, with points that add up to its final mark.
+pub fn scored(graded: &Graded) -> Vec<Item<'_>> {
+    let of = |(at, exercise): (usize, _)| {
+        let mut items = of_exercise(graded, at + 1, exercise);
+        if let Some(mark) = graded.mark(&exercise.id).filter(|mark| mark.is_adjusted()) {
+            items.iter_mut().for_each(|item| (item.score, item.max_score) = (0.0, 0.0));
+            items.push(of_mark(exercise, (at + 1, items.len() + 1), mark));
+        }
+        items
+    };
+    graded.exercises().enumerate().flat_map(of).collect()
+}
+
+fn of_mark<'a>(exercise: &'a ExerciseResult, number: (usize, usize), mark: &Mark) -> Item<'a> {
+    let earned = match &mark.overridden {
+        Some(given) => given.told(mark.max_score),
+        None => format!("The checks give {} points.", plain::points(mark.of_checks())),
+    };
+    let story: Vec<String> = std::iter::once(earned).chain(mark.late.map(|late| late.told())).collect();
+    Item {
+        exercise,
+        number,
+        name: MARK.to_owned(),
+        sentence: "The points of this exercise".to_owned(),
+        verdict: "adjusted",
+        holds: mark.score == mark.max_score,
+        score: mark.score,
+        max_score: mark.max_score,
+        story: plain::lines(&story.join("\n")),
+        millis: 0,
+    }
 }
 
 fn of_exercise<'a>(graded: &Graded, place: usize, exercise: &'a ExerciseResult) -> Vec<Item<'a>> {
@@ -114,7 +153,7 @@ mod tests {
     #[test]
     fn the_points_of_the_items_are_the_score() {
         for graded in fixture::class().submissions.iter().flat_map(|graded| [graded.clone(), graded.for_learner()]) {
-            let items = items(&graded);
+            let items = scored(&graded);
             assert_eq!(sum(items.iter().map(|item| item.score)), graded.score, "{}", graded.name);
             assert_eq!(sum(items.iter().map(|item| item.max_score)), graded.max_score, "{}", graded.name);
         }

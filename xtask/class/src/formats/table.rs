@@ -10,6 +10,7 @@ use xtask::{Paint, wrap};
 
 use crate::formats::{csv, plain};
 use crate::model::{ClassReport, Graded, Mark, Trust, hundredths, sum};
+use crate::slips;
 
 /// The widest a name or an exercise's id is shown, in columns.
 const NAME_COLUMNS: usize = 32;
@@ -28,7 +29,32 @@ pub fn write(report: &ClassReport, paint: Paint, width: usize) -> String {
         return "There are no submissions.\n".to_owned();
     }
     let below = if report.submissions.is_empty() { String::new() } else { below(report, paint, width) };
-    format!("{}\n\n{below}{}", Grid::fitting(report, width).draw(paint), not_graded(report, paint, width))
+    let (grid, marks) = (Grid::fitting(report, width).draw(paint), about_marks(report, width));
+    format!("{grid}\n\n{below}{marks}{}", not_graded(report, paint, width))
+}
+
+/// Which marks were changed and why, and which may need it.
+fn about_marks(report: &ClassReport, width: usize) -> String {
+    /// So many slips are listed; the page of the class has all.
+    const SLIPS: usize = 10;
+    let about = |graded: &Graded, mark: &Mark, what: String| format!("{}, {}: {what}", graded.name, mark.exercise);
+    let mut lines = Vec::new();
+    for graded in &report.submissions {
+        for mark in &graded.marks {
+            let Some(given) = &mark.overridden else { continue };
+            let (points, checks) = (plain::points(given.points), plain::points(mark.of_checks()));
+            lines.push(about(graded, mark, format!("{points} points instead of {checks}. Reason: {}", given.reason)));
+        }
+        let late = graded.marks.iter().find_map(|mark| mark.late);
+        lines.extend(late.map(|late| format!("{}: {}", graded.name, late.told())));
+    }
+    let slips = slips::open(&report.submissions);
+    lines.extend(slips.iter().take(SLIPS).map(|(graded, slip)| about(graded, slip.mark, slip.told())));
+    if let more @ 1.. = slips.len().saturating_sub(SLIPS) {
+        lines.push(format!("There are {more} more such panics; the pages of --html list all."));
+    }
+    let lines: String = lines.iter().map(|line| wrap::paragraphs(plain::line(line).trim(), "", width)).collect();
+    if lines.is_empty() { lines } else { format!("\n{lines}") }
 }
 
 /// Who has no score, and why.
@@ -181,14 +207,20 @@ fn state(graded: &Graded, mark: &Mark) -> Shown {
 /// What became of an exercise: its colour, and a word or none.
 fn outcome(graded: &Graded, mark: &Mark) -> Shown {
     let status = graded.exercises().find(|exercise| exercise.id == mark.exercise).map(|result| result.status);
-    let full = hundredths(mark.score) == hundredths(mark.max_score);
-    match status {
+    let full = hundredths(mark.of_checks()) == hundredths(mark.max_score);
+    let Shown { text, style } = match status {
+        _ if mark.overridden.is_some() => shown(Style::Fault, "override"),
         Some(ExerciseStatus::Passed) if full => shown(Style::Good, ""),
         // All is well with the usual seed, so what is missing was lost to a hidden one.
         Some(ExerciseStatus::Passed) => shown(Style::Fault, "hidden"),
         Some(ExerciseStatus::Failed) | None => shown(Style::Bad, ""),
         Some(ExerciseStatus::NotStarted) => shown(Style::Dim, "not started"),
         Some(ExerciseStatus::DoesNotCompile) => shown(Style::Bad, "no compile"),
+    };
+    match mark.late {
+        Some(_) if text.is_empty() => shown(Style::Fault, "late"),
+        Some(_) => shown(style, format!("{text}, late")),
+        None => shown(style, text),
     }
 }
 

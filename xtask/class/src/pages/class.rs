@@ -9,6 +9,7 @@ use report::{CheckStatus, ExerciseResult, ExerciseStatus};
 use super::text::{count, name, percent, plain, shortened, shown};
 use super::{Alikeness, Site, frame, histogram, student};
 use crate::model::{ClassReport, Graded, Trust};
+use crate::slips;
 
 /// Of a note, so many characters are shown here; its own page has the rest.
 const MAX_NOTE: usize = 300;
@@ -28,6 +29,7 @@ pub(super) fn page(site: &Site) -> String {
                 (count(found.pairs.len() + found.more, "pair")) " to look at."
             }
         }
+        (open_slips(site))
         h2 { "How the scores are distributed" }
         (histogram::histogram(&report.submissions.iter().map(|one| (one.score, one.max_score)).collect::<Vec<_>>()))
         h2 { "The exercises" }
@@ -87,6 +89,25 @@ fn not_graded(report: &ClassReport) -> Markup {
                     "That says nothing about them: something kept this machine from a verdict. Grade again with --resume."
                 }
                 ul { @for one in &report.not_graded { li { (name(&one.name)) ": " (shown(&one.told())) } } }
+            }
+        }
+    }
+}
+
+/// Marks that say more about one line than about the rest of the code.
+fn open_slips(site: &Site) -> Markup {
+    let open = slips::open(&site.report.submissions);
+    html! {
+        @if !open.is_empty() {
+            h2 { "One slip, many checks" }
+            p.soft { "Each of these pages shows the line, and the override that changes the mark." }
+            ul.notes {
+                @for (graded, slip) in &open {
+                    li {
+                        a href=[site.path_of(&graded.name)] { (name(&graded.name)) }
+                        ", " (shown(&slip.mark.exercise)) ": " (shown(&slip.told()))
+                    }
+                }
             }
         }
     }

@@ -9,6 +9,7 @@
 //! everybody's results.
 
 mod class;
+mod code;
 mod frame;
 mod histogram;
 mod names;
@@ -23,15 +24,20 @@ use std::path::Path;
 use xtask::files::write_atomically;
 
 use self::names::Names;
+use crate::formats::csv::guarded;
 use crate::model::{ClassReport, Graded};
+use crate::work::Whole;
 use similarity::Similarities;
+
+/// The name of [`Site::list`], beside the folder of pages that are handed out.
+pub const HANDOUT_LIST: &str = "pages.csv";
 
 /// Who reads the pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Audience {
     /// Sees everything, everybody's results and what is alike.
     Instructor,
-    /// Sees the page of one submission, with no way to any other and nothing of the hidden seeds.
+    /// Sees the page of one submission, with its final mark and no way to any other. See [`Graded::for_handout`].
     Learner,
 }
 
@@ -58,6 +64,8 @@ pub struct Site<'a> {
     report: &'a ClassReport,
     audience: Audience,
     alikeness: Option<Alikeness<'a>>,
+    /// What was graded, for the code on the pages.
+    class: &'a [Whole],
     /// The names of the files of the submissions, in their order, without folder and extension.
     files: Vec<String>,
 }
@@ -67,7 +75,12 @@ impl<'a> Site<'a> {
     pub fn new(report: &'a ClassReport, audience: Audience) -> Self {
         let mut names = Names::default();
         let files = report.submissions.iter().map(|submission| names.give(&submission.name)).collect();
-        Site { report, audience, alikeness: None, files }
+        Site { report, audience, alikeness: None, class: &[], files }
+    }
+
+    /// Shows on the page of each submission the code that was graded.
+    pub fn with_code(self, class: &'a [Whole]) -> Self {
+        Site { class, ..self }
     }
 
     /// Adds the pages about what is alike. A learner sees none of them.
@@ -98,10 +111,31 @@ impl<'a> Site<'a> {
 
     /// The page of one submission.
     pub fn student(&self, graded: &Graded) -> String {
+        let parts = self.class.iter().find(|whole| whole.name == graded.name).map_or(&[][..], |whole| &whole.parts);
         match self.audience {
-            Audience::Instructor => student::page(graded, self.title(), self.audience),
-            Audience::Learner => student::page(&graded.for_learner(), self.title(), self.audience),
+            Audience::Instructor => student::page(graded, parts, self.title(), self.audience),
+            Audience::Learner => student::page(&graded.for_handout(), parts, self.title(), self.audience),
         }
+    }
+
+    /// Who gets which page, as CSV: a row for each student, so several for a group. The byte order mark tells spreadsheets
+    /// that it is UTF-8.
+    pub fn list(&self) -> String {
+        let mut writer = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(Vec::from("\u{feff}"));
+        let mut row = |cells: [&str; 5]| writer.write_record(cells.map(guarded)).expect("memory takes everything");
+        row(["submission", "student", "id", "email", "page"]);
+        for (graded, file) in self.report.submissions.iter().zip(&self.files) {
+            let page = format!("students/{file}.html");
+            let Some(origin) = &graded.origin else {
+                row([&graded.name, &graded.name, "", "", &page]);
+                continue;
+            };
+            for student in &origin.students {
+                let [id, email] = [&student.id, &student.email].map(|known| known.as_deref().unwrap_or_default());
+                row([&graded.name, &student.name, id, email, &page]);
+            }
+        }
+        String::from_utf8(writer.into_inner().expect("memory takes everything")).expect("every cell is UTF-8")
     }
 
     /// Writes all pages into a folder, which is made if it is missing, and says how many there are. What else is in the

@@ -4,30 +4,38 @@ use maud::{Markup, html};
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, Counterexample, Text};
 
+use super::code::Listing;
 use super::student::{check_state, look};
 use super::text::{drawn, prose, shown};
+use crate::overrides;
+use crate::slips::{Location, Slip};
 
 /// Whether there is something to tell. A check that holds needs no story, and a `todo!()` has none.
 pub(super) fn is_told(check: &CheckResult) -> bool {
     !matches!(check.status, CheckStatus::Holds | CheckStatus::NotImplemented)
 }
 
-/// What there is to tell about a check that fails.
-pub(super) fn story(anchor: &str, check: &CheckResult) -> Markup {
+/// What there is to tell about a check that fails. `seed` names the hidden seed, if it fails with one only.
+pub(super) fn story(anchor: &str, seed: Option<&str>, check: &CheckResult, listing: &Listing) -> Markup {
     html! {
         section.story aria-labelledby=(anchor) {
-            h3 id=(anchor) { (shown(&sentence(&check.name))) (badge(check)) }
-            (body(check))
+            h3 id=(anchor) { (shown(&sentence(&check.name))) (badge(check)) @if let Some(seed) = seed { span.badge { (seed) } } }
+            (body(check, listing))
         }
     }
 }
 
-/// The story of a check that fails with a hidden seed only.
-pub(super) fn hidden(anchor: &str, number: usize, check: &CheckResult) -> Markup {
+/// One story for all the checks that a panic stops. `mend` is for the instructor: the override to fill in.
+pub(super) fn slip(anchor: &str, slip: &Slip, listing: &Listing, mend: Option<&str>) -> Markup {
     html! {
         section.story aria-labelledby=(anchor) {
-            h3 id=(anchor) { (shown(&sentence(&check.name))) (badge(check)) span.badge { "hidden seed " (number) } }
-            (body(check))
+            h3 id=(anchor) { (shown(&slip.told())) }
+            p { "These checks ended at that line, so they say nothing about the rest of the code. This is the story of the first." }
+            @if let Some(entry) = mend {
+                p { "To change the mark, add this to " code { (overrides::FILE) } " in the folder of results, with your points and reason:" }
+                pre tabindex="0" { (shown(entry)) }
+            }
+            (body(slip.checks[0], listing))
         }
     }
 }
@@ -36,11 +44,12 @@ fn badge(check: &CheckResult) -> Markup {
     html! { span class={ "badge " (look(check.status).0) } { (check_state(check.status)) } }
 }
 
-fn body(check: &CheckResult) -> Markup {
+fn body(check: &CheckResult, listing: &Listing) -> Markup {
     let happened = check.counterexample.as_ref().map_or("", |example| example.happened.as_str());
     html! {
         @if !happened.is_empty() { p.happened { (prose(happened)) } }
         @if !check.message.is_empty() && check.message != happened { p.words { (prose(&check.message)) } }
+        @if let Some(location) = Location::of_panic(check) { (listing.excerpt(location)) }
         @if let Some(example) = &check.counterexample { (counterexample(example)) }
         @if !check.printed.trim().is_empty() {
             h4 { "What the code printed" }

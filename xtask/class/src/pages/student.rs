@@ -1,4 +1,4 @@
-//! The page of a submission: what it earned, every check, and the story of each that fails.
+//! The page of a submission: what it earned, every check, the story of each that fails, and the code.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,14 @@ use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 use xtask::show::UNFINISHED;
 
+use super::code::Listing;
 use super::names::Names;
 use super::text::{count, name, plain, prose, shown};
 use super::{Audience, frame, story};
 use crate::model::{CheckMark, Graded, Mark, Trust};
+use crate::overrides;
+use crate::slips::{Location, Slip, slips};
+use crate::work::Part;
 
 /// The results with hidden seeds, by exercise and check, each with the number of its seed.
 pub(super) struct Hidden<'a>(BTreeMap<&'a str, BTreeMap<&'a str, Results<'a>>>);
@@ -35,6 +39,13 @@ impl<'a> Hidden<'a> {
     /// The results of a check.
     pub(super) fn of_check(&self, exercise: &str, check: &str) -> &[(usize, &'a CheckResult)] {
         self.0.get(exercise).and_then(|checks| checks.get(check)).map_or(&[], Vec::as_slice)
+    }
+
+    /// How many checks of an exercise hold with every seed.
+    fn kept(&self, result: &ExerciseResult) -> usize {
+        let holds_hidden =
+            |check: &CheckResult| self.of_check(&result.id, &check.name).iter().all(|(_, with)| with.holds());
+        result.checks.iter().filter(|check| check.holds() && holds_hidden(check)).count()
     }
 }
 
@@ -83,28 +94,90 @@ pub(super) fn trust_explained(trust: Trust) -> &'static str {
     }
 }
 
-/// How many exercises passed.
+/// How many exercises passed, with every seed.
 pub(super) fn passed(graded: &Graded) -> usize {
-    graded.exercises().filter(|exercise| exercise.status == ExerciseStatus::Passed).count()
+    let hidden = Hidden::of(graded);
+    let has_passed = |result: &&ExerciseResult| {
+        result.status == ExerciseStatus::Passed && hidden.kept(result) == result.checks.len()
+    };
+    graded.exercises().filter(has_passed).count()
 }
+
+/// Said on a page that is handed out, where the assignment has hidden seeds.
+const HIDDEN_EXPLAINED: &str = "Each check was also run with hidden seeds. They draw other schedules than your own \
+     checkout does, under the same contract. A check earns its points only if it holds with all of them. Where it does not, the story \
+     is below. Such a story has no replay command, because the seeds stay secret.";
 
 /// An exercise on the page, with its place.
 struct Section<'a> {
     result: &'a ExerciseResult,
     mark: Option<&'a Mark>,
     anchor: String,
+    hidden: &'a Hidden<'a>,
+    audience: Audience,
+    slips: Vec<Slip<'a>>,
+    /// The anchors of the slips, by the names of the checks that they stop.
+    stopped: BTreeMap<&'a str, String>,
 }
 
-pub(super) fn page(graded: &Graded, title: &str, audience: Audience) -> String {
-    let mut names = Names::default();
+impl<'a> Section<'a> {
+    fn new(
+        graded: &'a Graded,
+        result: &'a ExerciseResult,
+        anchor: String,
+        hidden: &'a Hidden,
+        audience: Audience,
+    ) -> Self {
+        let mark = graded.mark(&result.id);
+        let slips = mark.map(|mark| slips(graded, mark)).unwrap_or_default();
+        let mut stopped = BTreeMap::new();
+        for (number, slip) in (1..).zip(&slips) {
+            stopped.extend(slip.checks.iter().map(|check| (check.name.as_str(), format!("{anchor}.slip-{number}"))));
+        }
+        Section { result, mark, anchor, hidden, audience, slips, stopped }
+    }
+
+    /// Where a check that holds with the usual seed does not hold with a hidden one. If it never holds, one story is enough;
+    /// and one is enough to tell a student why the points are lost.
+    fn failing_hidden(&self, check: &CheckResult) -> Results<'a> {
+        let is_one_enough = self.audience == Audience::Learner || self.stopped.contains_key(&*check.name);
+        let results = self.hidden.of_check(&self.result.id, &check.name).iter().copied();
+        let failing = results.filter(|(_, result)| check.holds() && !result.holds());
+        failing.take(if is_one_enough { 1 } else { usize::MAX }).collect()
+    }
+
+    /// The anchor of the story of the check at `nth`, with the usual seed or the hidden one of that number.
+    fn story_of(&self, nth: usize, seed: Option<usize>) -> String {
+        let seed = seed.map(|number| format!(".hidden-{number}")).unwrap_or_default();
+        let slip = self.stopped.get(&*self.result.checks[nth].name).cloned();
+        slip.unwrap_or_else(|| format!("{}.{}{seed}", self.anchor, nth + 1))
+    }
+
+    /// The code, marked wherever a story on the page points.
+    fn listing(&self, parts: &'a [Part]) -> Listing<'a> {
+        let part = parts.iter().find(|part| part.exercise == self.result.id);
+        let mut listing =
+            Listing::new(&self.anchor, part.map(|part| part.source.files(&part.exercise)).unwrap_or_default());
+        for (location, error) in Location::of_errors(&self.result.compiler) {
+            listing.mark(location, error);
+        }
+        for check in &self.result.checks {
+            for result in self.failing_hidden(check).into_iter().map(|(_, result)| result).chain([check]) {
+                let what =
+                    if result.status == CheckStatus::Panicked { "It panics here." } else { "This is not written yet." };
+                Location::of_panic(result).into_iter().for_each(|location| listing.mark(location, what));
+            }
+        }
+        listing
+    }
+}
+
+pub(super) fn page(graded: &Graded, parts: &[Part], title: &str, audience: Audience) -> String {
+    let (mut names, hidden) = (Names::default(), Hidden::of(graded));
     let sections: Vec<Section> = graded
         .exercises()
-        .map(|result| {
-            let anchor = format!("exercise-{}", names.give(&result.id));
-            Section { result, mark: graded.mark(&result.id), anchor }
-        })
+        .map(|result| Section::new(graded, result, format!("exercise-{}", names.give(&result.id)), &hidden, audience))
         .collect();
-    let hidden = Hidden::of(graded);
     let way: &[_] = match audience {
         Audience::Instructor => &[("The class", "../index.html".to_owned())],
         Audience::Learner => &[],
@@ -123,12 +196,13 @@ pub(super) fn page(graded: &Graded, title: &str, audience: Audience) -> String {
             div.notice { p { (trust_explained(graded.trust)) } }
         }
         @if !graded.notes.is_empty() {
-            h2 id="notes" { "What was noticed" }
+            h2 id="notes" { "Notes" }
             ul.notes { @for note in &graded.notes { li.words { (prose(note)) } } }
         }
         h2 id="marks" { "The exercises" }
+        @if audience == Audience::Learner && !graded.hidden.is_empty() { p.soft { (HIDDEN_EXPLAINED) } }
         (marks(&sections))
-        @for section in &sections { (exercise(section, &hidden)) }
+        @for section in &sections { (exercise(section, &section.listing(parts), &graded.name)) }
     };
     frame::page(&format!("{}: {title}", graded.name), way, content)
 }
@@ -145,15 +219,15 @@ fn marks(sections: &[Section]) -> Markup {
                 th.n scope="col" { "of" }
             } }
             tbody {
-                @for Section { result, mark, anchor } in sections {
+                @for Section { result, mark, anchor, hidden, .. } in sections {
                     tr {
                         th.name scope="row" {
                             a href={ "#" (anchor) } { (shown(&result.id)) } " " span.soft { (shown(&result.title)) }
                         }
-                        td.state { (status(result)) }
+                        td.state { (status(result, hidden)) }
                         td.n {
                         @if result.checks.is_empty() { "–" }
-                        @else { (kept(result)) " of " (result.checks.len()) }
+                        @else { (hidden.kept(result)) " of " (result.checks.len()) }
                     }
                         @if let Some(mark) = mark {
                             td.n { (mark.score) }
@@ -169,13 +243,12 @@ fn marks(sections: &[Section]) -> Markup {
     )
 }
 
-fn kept(result: &ExerciseResult) -> usize {
-    result.checks.iter().filter(|check| check.holds()).count()
-}
-
-fn status(result: &ExerciseResult) -> Markup {
+fn status(result: &ExerciseResult, hidden: &Hidden) -> Markup {
     match result.status {
         _ if result.is_unfinished() => html! { span.fault { "· " (UNFINISHED) } },
+        ExerciseStatus::Passed if hidden.kept(result) < result.checks.len() => {
+            html! { span.bad { "✗ failed with a hidden seed" } }
+        }
         ExerciseStatus::Passed => html! { span.good { "✓ passed" } },
         ExerciseStatus::Failed => html! { span.bad { "✗ failed" } },
         ExerciseStatus::NotStarted => html! { span.soft { "· not started" } },
@@ -183,8 +256,8 @@ fn status(result: &ExerciseResult) -> Markup {
     }
 }
 
-fn exercise(section: &Section, hidden: &Hidden) -> Markup {
-    let Section { result, mark, anchor } = section;
+fn exercise(section: &Section, listing: &Listing, student: &str) -> Markup {
+    let Section { result, mark, anchor, .. } = section;
     // An exercise that nobody has begun has nothing to say, check by check.
     let begun = result.status != ExerciseStatus::NotStarted;
     html! {
@@ -192,39 +265,53 @@ fn exercise(section: &Section, hidden: &Hidden) -> Markup {
             (shown(&result.id)) ": " (shown(&result.title))
             @if let Some(mark) = mark { span.badge { (mark.score) " of " (mark.max_score) } }
         }
+        @if let Some(mark) = mark.filter(|mark| mark.is_adjusted()) { (adjustments(mark)) }
         @if !result.notes.is_empty() {
             ul.notes { @for note in &result.notes { li.words { (prose(note)) } } }
         }
-        @if result.status == ExerciseStatus::NotStarted { p.soft { "Not started." } }
+        @if !begun { p.soft { "Not started." } }
         @if !result.compiler.is_empty() {
             h3 { "It does not compile" }
             pre tabindex="0" { (shown(result.compiler.trim_end())) }
         }
-        @if begun && !result.checks.is_empty() {
-            (checks(section, hidden))
-            @for (nth, check) in result.checks.iter().enumerate() {
-                @if story::is_told(check) { (story::story(&format!("{anchor}.{}", nth + 1), check)) }
-                @for (number, result) in failing_hidden(hidden, &result.id, check) {
-                    (story::hidden(&format!("{anchor}.{}.hidden-{number}", nth + 1), number, result))
-                }
+        @if begun && !result.checks.is_empty() { (checks(section)) (stories(section, listing, student)) }
+        @if begun { (listing.whole()) }
+    }
+}
+
+/// From the points of the checks to the mark, step by step.
+fn adjustments(mark: &Mark) -> Markup {
+    html! {
+        div.notice {
+            p { "The checks give " (mark.of_checks()) " of " (mark.max_score) " points." }
+            @if let Some(given) = &mark.overridden { p.words { (prose(&given.told(mark.max_score))) } }
+            @if let Some(late) = mark.late { p { (late.told()) " That is " (late.points) ", and " (mark.score) " are left." } }
+        }
+    }
+}
+
+fn stories(section: &Section, listing: &Listing, student: &str) -> Markup {
+    let others =
+        section.result.checks.iter().enumerate().filter(|(_, check)| !section.stopped.contains_key(&*check.name));
+    html! {
+        @for slip in &section.slips {
+            @let is_open = section.audience == Audience::Instructor && slip.mark.overridden.is_none();
+            @let mend = is_open.then(|| overrides::template(student, &slip.mark.exercise, slip.mark.of_checks()));
+            (story::slip(&section.stopped[&*slip.checks[0].name], slip, listing, mend.as_deref()))
+        }
+        @for (nth, check) in others {
+            @if story::is_told(check) { (story::story(&section.story_of(nth, None), None, check, listing)) }
+            @for (number, result) in section.failing_hidden(check) {
+                // A student could take the number of a seed for the seed.
+                @let seed = if section.audience == Audience::Learner { "hidden seed".to_owned() } else { format!("hidden seed {number}") };
+                (story::story(&section.story_of(nth, Some(number)), Some(&seed), result, listing))
             }
         }
     }
 }
 
-/// Where a check that holds with the usual seed does not hold with a hidden one. If it never holds, one story is enough.
-fn failing_hidden<'a>(
-    hidden: &Hidden<'a>,
-    exercise: &str,
-    check: &CheckResult,
-) -> impl Iterator<Item = (usize, &'a CheckResult)> {
-    let holds = check.holds();
-    let results = hidden.of_check(exercise, &check.name).iter().copied();
-    results.filter(move |(_, result)| holds && !result.holds())
-}
-
-fn checks(section: &Section, hidden: &Hidden) -> Markup {
-    let Section { result, mark, anchor } = section;
+fn checks(section: &Section) -> Markup {
+    let Section { result, mark, hidden, .. } = section;
     let marks: BTreeMap<&str, &CheckMark> =
         mark.iter().flat_map(|mark| &mark.checks).map(|mark| (mark.name.as_str(), mark)).collect();
     let has_hidden = !hidden.0.is_empty();
@@ -241,14 +328,14 @@ fn checks(section: &Section, hidden: &Hidden) -> Markup {
             tbody {
                 @for (nth, check) in result.checks.iter().enumerate() {
                     @let (class, sign) = look(check.status);
-                    @let place = format!("{anchor}.{}", nth + 1);
+                    @let place = section.story_of(nth, None);
                     @let promise = shown(&sentence(&check.name));
                     tr {
                         th.name scope="row" {
                             @if story::is_told(check) { a href={ "#" (place) } { (promise) } } @else { (promise) }
                         }
                         td.state { span class=(class) { (sign) " " (check_state(check.status)) } }
-                        @if has_hidden { td { (with_hidden(hidden, &result.id, check, &place)) } }
+                        @if has_hidden { td { (with_hidden(section, nth, check)) } }
                         @if let Some(mark) = marks.get(check.name.as_str()) {
                             td.n { (mark.score) }
                             td.n { (mark.max_score) }
@@ -263,16 +350,18 @@ fn checks(section: &Section, hidden: &Hidden) -> Markup {
     )
 }
 
-fn with_hidden(hidden: &Hidden, exercise: &str, check: &CheckResult, anchor: &str) -> Markup {
-    let all = hidden.of_check(exercise, &check.name);
+fn with_hidden(section: &Section, nth: usize, check: &CheckResult) -> Markup {
+    let all = section.hidden.of_check(&section.result.id, &check.name);
     let held = all.iter().filter(|(_, result)| result.holds()).count();
     html! {
         @if all.is_empty() { "–" }
         @else if held == all.len() { span.good { "✓ holds" } }
         @else {
             span.bad { "✗ holds with " (held) " of " (all.len()) }
-            @for (number, _) in failing_hidden(hidden, exercise, check) {
-                " " a href={ "#" (anchor) ".hidden-" (number) } { "seed " (number) }
+            @for (number, _) in section.failing_hidden(check) {
+                " " a href={ "#" (section.story_of(nth, Some(number))) } {
+                    @if section.audience == Audience::Learner { "why" } @else { "seed " (number) }
+                }
             }
         }
     }

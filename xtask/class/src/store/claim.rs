@@ -11,6 +11,7 @@ use xtask::{Failure, files};
 use super::disk::{self, UNFINISHED};
 use super::load::{self, read_part};
 use super::{BUNDLE, EARLIER, HEADER, Header, LOCK, NOT_GRADED, PARTS, Store, part_path};
+use crate::overrides;
 use crate::work::Submission;
 
 /// A folder that this process alone may write to.
@@ -43,7 +44,10 @@ impl Claim {
         let cannot = |error: io::Error| cannot_use(folder, &error);
         let names = names_in(folder).map_err(cannot)?;
         let known = [HEADER, PARTS, BUNDLE, NOT_GRADED, LOCK, EARLIER];
-        let ours = |name: &String| known.contains(&name.as_str()) || is_unfinished(Path::new(name));
+        // With what editors keep beside a file: `overrides.toml~`, `.overrides.toml.swp`.
+        let is_overrides = |name: &str| name.contains(overrides::FILE);
+        let ours =
+            |name: &String| known.contains(&name.as_str()) || is_overrides(name) || is_unfinished(Path::new(name));
         if let Some(strange) = names.iter().find(|name| !ours(name)) {
             return Err(Failure::new(format!(
                 "{} holds something else than results: `{strange}`.\n\n--out DIR needs a folder of its own, which need \
@@ -222,9 +226,10 @@ fn remove_if_there(path: &Path) -> io::Result<()> {
 }
 
 fn stopped(folder: &Path) -> Failure {
+    let but = if overrides::path_for(folder).exists() { " Keep your overrides.toml, which is in it." } else { "" };
     Failure::new(format!(
         "{} holds the results of a run that was stopped.\n\nAdd --resume to go on with it, --out DIR to leave it alone, or \
-         remove that folder to start over.",
+         remove that folder to start over.{but}",
         folder.display()
     ))
 }

@@ -5,6 +5,7 @@
 
 mod command;
 mod divided;
+mod mended;
 mod refused;
 #[cfg(unix)]
 mod schedulers;
@@ -25,6 +26,7 @@ fn main() -> ExitCode {
     }
     let mut trials = divided::trials();
     trials.extend(refused::trials());
+    trials.extend(mended::trials());
     #[cfg(unix)]
     trials.extend(stopped::trials().into_iter().chain(schedulers::trials()));
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()

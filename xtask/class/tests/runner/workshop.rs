@@ -8,10 +8,11 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::Duration;
 
-use class::assignment::Plan;
+use class::assignment::late::LateRule;
+use class::assignment::{Plan, Worth};
 use class::cli::{AutograderArgs, GradeArgs, Outputs};
 use class::digest::Digest;
-use class::model::{ClassReport, Graded, Trust};
+use class::model::{ClassReport, Graded, Mark, Trust, Weighed};
 use class::work::{Answer, Code, Grader, Source, Submission, Trouble, Verdict, Whole};
 use class::workshop::{Class, Listed, Published, Ready, Workshop};
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
@@ -37,13 +38,14 @@ impl Workshop for Fakes {
     fn list(&self, args: &GradeArgs) -> Result<Class, Failure> {
         let folders = fs::read_dir(&args.submissions).expect("the tests' folder can be read").flatten();
         let submissions = folders.map(|entry| listed(entry.path())).collect();
-        let set = args.assignment.as_ref().map(|file| fs::read_to_string(file).expect("the tests' file can be read"));
+        let (plan, assignment) =
+            args.assignment.as_ref().map_or(Ok((plan(None), String::new())), |file| self.plan(file))?;
         Ok(Class {
             name: "homework".to_owned(),
             submissions,
             exercises: EXERCISES.map(str::to_owned).to_vec(),
-            plan: Plan { title: Some("Homework".to_owned()), ..Plan::default() },
-            assignment: set.unwrap_or_default(),
+            plan,
+            assignment,
             notes: Vec::new(),
         })
     }
@@ -56,6 +58,15 @@ impl Workshop for Fakes {
     fn try_out(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
         println!("tried out, {allow_unsandboxed}");
         Ok(())
+    }
+
+    /// `late 10` is a penalty of 10 % a day; any other text stands for hidden seeds.
+    fn plan(&self, assignment: &Path) -> Result<(Plan, String), Failure> {
+        let text = fs::read_to_string(assignment).expect("the tests' file can be read");
+        Ok(match text.strip_prefix("late ") {
+            Some(percent) => (plan(percent.parse().ok()), String::new()),
+            None => (plan(None), text),
+        })
     }
 
     fn report(&self, plan: &Plan, class: &[Whole]) -> Result<ClassReport, Failure> {
@@ -86,6 +97,20 @@ impl Workshop for Fakes {
     }
 }
 
+fn plan(percent_per_day: Option<f64>) -> Plan {
+    Plan {
+        title: Some("Homework".to_owned()),
+        exercises: EXERCISES.map(|id| Worth { id: id.to_owned(), points: 10.0 }).into(),
+        late: percent_per_day.map(|percent_per_day| LateRule { due: None, percent_per_day, max_percent: 100.0 }),
+        ..Plan::default()
+    }
+}
+
+fn mark(result: &ExerciseResult) -> Mark {
+    let check = |points, holds| Weighed { name: "a_promise", points, holds };
+    Mark::new(&result.id, 10.0, &[check(result.points.earned, true), check(10 - result.points.earned, false)])
+}
+
 fn listed(folder: PathBuf) -> Listed {
     let name = folder.file_name().expect("it is in a folder").to_string_lossy().into_owned();
     Listed { name: name.clone(), read: Box::new(move || read(&folder, &name)) }
@@ -112,8 +137,8 @@ fn graded(whole: &Whole) -> Graded {
         score: f64::from(earned),
         max_score: 30.0,
         trust: whole.parts.iter().map(|part| part.verdict.trust).max().unwrap_or(Trust::Isolated),
+        marks: chapter.exercises.iter().map(mark).collect(),
         chapters: vec![chapter],
-        marks: Vec::new(),
         hidden: Vec::new(),
         notes: whole.notes.clone(),
     }

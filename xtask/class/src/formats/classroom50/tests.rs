@@ -59,7 +59,7 @@ fn at(seconds: u64) -> SystemTime {
 }
 
 fn read(graded: &Graded) -> Value {
-    let text = write(graded, &place(), at(1_780_324_325), at(1_780_324_999));
+    let text = write(graded, &place(), at(1_780_324_325), at(1_780_324_999)).expect("its points fit");
     serde_json::from_str(&text).expect("it is JSON")
 }
 
@@ -91,6 +91,10 @@ fn fractions_of_points_are_written_in_hundredths_by_every_submission_alike() {
     whole.marks.truncate(1);
     let result = read(&whole);
     assert_eq!((&result["score"], &result["max-score"]), (&json!(8), &json!(12)));
+    whole.marks[0].overridden = Some(crate::model::Override { points: 8.5, reason: "Nearly.".to_owned() });
+    whole.add_up();
+    let told = write(&whole, &place(), at(0), at(0)).expect_err("it is not rounded in silence").to_string();
+    assert!(told.starts_with("Classroom 50 takes whole points, and flaky_rpc has 8.5 "), "{told}");
 }
 
 #[test]
@@ -132,5 +136,5 @@ fn times_are_written_in_utc_to_the_second() {
 #[test]
 fn a_result_looks_like_this() {
     let graded = fixture::submission(UNLUCKY);
-    insta::assert_snapshot!(write(&graded, &place(), at(1_780_324_325), at(1_780_324_999)));
+    insta::assert_snapshot!(write(&graded, &place(), at(1_780_324_325), at(1_780_324_999)).expect("its points fit"));
 }

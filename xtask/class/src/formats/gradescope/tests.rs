@@ -120,6 +120,14 @@ fn the_points_a_hidden_seed_costs_are_lost_on_a_hidden_test() {
 }
 
 #[test]
+fn the_story_of_a_hidden_seed_has_no_token() {
+    let mut graded = fixture::submission(UNLUCKY);
+    graded.hidden[1].chapters[0].exercises[0].checks[1].replay = Some("flaky_rpc/a@918273645.0.all.0".to_owned());
+    let text = write(&graded, Visibility::AfterPublished);
+    assert!(text.contains("charged twice") && !text.contains("918273645"), "{text}");
+}
+
+#[test]
 fn everything_is_shown_as_plain_text() {
     for graded in fixture::class().submissions {
         let results = read(&graded, Visibility::Visible);

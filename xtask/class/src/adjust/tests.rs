@@ -1,0 +1,167 @@
+use serde_json::Value;
+
+use super::*;
+use crate::assignment::Visibility;
+use crate::formats::fixture::{self, UNLUCKY};
+use crate::formats::{classroom50, csv, github, gradescope, json, junit, table};
+use crate::model::{NotGraded, Override, Platform, Student, hundredths, sum};
+use crate::pages::{Audience, Site};
+
+const REASON: &str = "One wrong index";
+
+fn rule(due: Option<&str>) -> LateRule {
+    LateRule { due: due.map(str::to_owned), percent_per_day: 10.0, max_percent: 25.0 }
+}
+
+/// One submission that earns 8 of 12 in `flaky_rpc`, because of a hidden seed, and 6.66 of 10 in `raft`.
+fn report(late: Option<bool>, handed_in: Option<&str>) -> ClassReport {
+    let students = vec![Student { name: "Ada".to_owned(), id: None, email: None }];
+    let origin = Origin { platform: Platform::Gradescope, students, late, handed_in: handed_in.map(str::to_owned) };
+    ClassReport::new(None, vec![Graded { origin: Some(origin), ..fixture::submission(UNLUCKY) }])
+}
+
+fn overrides(raft: Option<f64>, timing: Option<Timing>) -> Overrides {
+    let mark = |points| ((UNLUCKY.to_owned(), "raft".to_owned()), Override { points, reason: REASON.to_owned() });
+    let timing = timing.map(|timing| (UNLUCKY.to_owned(), (timing, "Was ill".to_owned())));
+    Overrides { marks: raft.map(mark).into_iter().collect(), timing: timing.into_iter().collect() }
+}
+
+/// The percent that are taken, and what the instructor is told.
+fn penalty(mut report: ClassReport, rule: &LateRule, timing: Option<Timing>) -> (f64, String) {
+    let notes = adjust(&mut report, Some(rule), &overrides(None, timing));
+    (report.submissions[0].marks[0].late.map_or(0.0, |late| late.percent), notes.join("\n"))
+}
+
+#[test]
+fn an_override_replaces_the_points_of_one_exercise_of_one_student() {
+    let (before, mut after) = (fixture::class(), fixture::class());
+    assert_eq!(adjust(&mut after, None, &overrides(Some(9.5), None)), [""; 0]);
+    for (before, after) in before.submissions.iter().zip(&after.submissions) {
+        if after.name == UNLUCKY {
+            assert_eq!((after.score, after.marks[0].score, after.marks[1].score), (17.5, 8.0, 9.5));
+            assert_eq!(after.marks[1].checks, before.marks[1].checks);
+        } else {
+            assert_eq!(before, after);
+        }
+    }
+}
+
+#[test]
+fn every_day_that_has_begun_costs_its_part_up_to_the_limit() {
+    let rule = rule(Some("2026-11-20T23:59:59+01:00"));
+    for (handed_in, percent) in [
+        ("2026-11-01T00:00:00Z", 0.0),
+        ("2026-11-20T22:59:59.9Z", 0.0),
+        ("2026-11-20T15:00:00-08:00", 10.0),
+        ("2026-11-21T22:59:59Z", 10.0),
+        ("2026-11-21T23:00:00Z", 20.0),
+        ("2027-11-21T23:00:00Z", 25.0),
+    ] {
+        assert_eq!(penalty(report(None, Some(handed_in)), &rule, None), (percent, String::new()), "{handed_in}");
+    }
+}
+
+#[test]
+fn an_extension_moves_the_deadline_and_stated_days_count_before_all_else() {
+    let rule = rule(Some("2026-11-20T00:00:00Z"));
+    let percent = |timing| penalty(report(Some(true), Some("2026-11-22T12:00:00Z")), &rule, timing).0;
+    let until = |time: &str| Some(Timing::Extension(time.parse().unwrap()));
+    assert_eq!(percent(None), 25.0);
+    assert_eq!([until("2026-11-22T00:00:00Z"), until("2026-11-23T00:00:00Z")].map(percent), [10.0, 0.0]);
+    assert_eq!([0, 2].map(|days| percent(Some(Timing::DaysLate(days)))), [0.0, 20.0]);
+}
+
+#[test]
+fn without_a_time_the_platform_is_believed_and_the_instructor_is_told_what_is_not_known() {
+    let (percent, told) = penalty(report(Some(true), None), &rule(None), None);
+    assert!(percent == 10.0 && told.starts_with("@SUM(1+1): late, but it is not known by how much"), "{told}");
+    let flat = LateRule { max_percent: 10.0, ..rule(None) };
+    assert_eq!(penalty(report(Some(true), None), &flat, None), (10.0, String::new()));
+    assert_eq!(penalty(report(Some(false), None), &rule(None), None), (0.0, String::new()));
+    let extension = Some(Timing::Extension("2026-11-22T00:00:00Z".parse().unwrap()));
+    for (late, timing) in [(None, None), (Some(true), extension)] {
+        let (percent, told) = penalty(report(late, None), &rule(None), timing);
+        assert!(percent == 0.0 && told.contains("not known whether this was late"), "{told}");
+    }
+}
+
+#[test]
+fn an_entry_that_changes_nothing_is_told() {
+    let mut report = ClassReport::new(None, Vec::new());
+    report.not_graded.push(NotGraded { name: UNLUCKY.to_owned(), ..NotGraded::default() });
+    let told = adjust(&mut report, None, &overrides(Some(1.0), Some(Timing::DaysLate(1))));
+    assert!(told[0].contains("the override does not count yet") && told[1].contains("no table [late]"), "{told:?}");
+}
+
+/// 8 less 0.8, and 9.55 less 0.95: the half of a hundredth stays with the student.
+fn adjusted() -> ClassReport {
+    let mut report = report(Some(true), None);
+    adjust(&mut report, Some(&rule(None)), &overrides(Some(9.55), None));
+    report
+}
+
+#[test]
+fn the_penalty_is_taken_from_what_is_left_after_overrides() {
+    let graded = &adjusted().submissions[0];
+    assert_eq!(graded.marks.iter().map(|mark| mark.score).collect::<Vec<_>>(), [7.2, 8.6]);
+    assert_eq!((graded.score, graded.max_score), (15.8, 22.0));
+}
+
+#[test]
+fn every_format_has_the_final_mark_and_the_reason() {
+    let report = adjusted();
+    let graded = &report.submissions[0];
+    let page = |audience| Site::new(&report, audience).student(graded);
+    for (text, score) in [
+        (table::write(&report, xtask::Paint::plain(), usize::MAX), "15.8/22"),
+        (json::write(&report), "\"score\":15.8,"),
+        (junit::write(&report), "name=\"score\" value=\"15.8\""),
+        (page(Audience::Instructor), "15.8 of 22"),
+        (page(Audience::Learner), "15.8 of 22"),
+    ] {
+        assert!(text.contains(score) && text.contains(REASON) && text.contains("1 day late"), "{text}");
+    }
+    let csv = csv::write(&report);
+    assert!(csv.contains(",15.8,22,") && csv.contains(",7.2,8.6"), "{csv}");
+    // On GitHub the hidden seed's loss is not shown: 12 less 1.2, and 8.6.
+    let summary = github::summary(graded, github::SUMMARY_BYTES);
+    assert!(summary.contains("19\\.4 of 22") && summary.contains(REASON), "{summary}");
+    let schema = serde_json::from_str(json::SCHEMA).unwrap();
+    jsonschema::validate(&schema, &serde_json::from_str(&json::write(&report)).unwrap()).unwrap();
+}
+
+#[test]
+fn the_tests_of_gradescope_and_classroom_50_add_up_to_the_final_mark() {
+    let graded = &adjusted().submissions[0];
+    let place = classroom50::Place::from_environment(|_| Some("x".to_owned())).unwrap();
+    let now = std::time::UNIX_EPOCH;
+    for (text, most, unit) in [
+        (gradescope::write(graded, Visibility::Hidden), "max_score", 1.0),
+        (classroom50::write(graded, &place, now, now).unwrap(), "max-score", 100.0),
+    ] {
+        let results: Value = serde_json::from_str(&text).unwrap();
+        let tests = results["tests"].as_array().unwrap();
+        let points = |test: &Value, field: &str| test[field].as_f64().unwrap() / unit;
+        assert_eq!(["score", most].map(|field| sum(tests.iter().map(|test| points(test, field)))), [15.8, 22.0]);
+        assert!(tests.iter().all(|test| hundredths(points(test, "score")) <= hundredths(points(test, most))));
+        assert!(text.contains(REASON) && text.contains("1 day late"), "{text}");
+    }
+}
+
+#[test]
+fn a_changed_mark_tells_an_autograder_nothing_of_hidden_seeds() {
+    let mut lucky = report(Some(true), None);
+    let graded = &mut lucky.submissions[0];
+    graded.hidden[1].chapters = graded.chapters.clone();
+    graded.marks = graded.for_learner().marks;
+    adjust(&mut lucky, Some(&rule(None)), &overrides(Some(9.55), None));
+    let (lucky, unlucky) = (&lucky.submissions[0], &adjusted().submissions[0]);
+    assert!(lucky.score > unlucky.score);
+    assert_eq!(lucky.for_learner(), unlucky.for_learner());
+    let seen = |graded| {
+        let mut results: Value = serde_json::from_str(&gradescope::write(graded, Visibility::Hidden)).unwrap();
+        results["tests"].as_array_mut().unwrap().retain(|test| test["visibility"] == "visible");
+        results
+    };
+    assert_eq!(seen(lucky), seen(unlucky));
+}

@@ -1,0 +1,248 @@
+//! `overrides.toml`: what an instructor has decided about single students.
+//!
+//! The file lies in the folder of results, and no run changes or moves it. It is read each time reports are made and is no
+//! part of any verdict, so a change needs no grading. It decides about grades: an entry that names nobody is an error, because
+//! it would otherwise do nothing in silence. [`crate::adjust`] applies it.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use serde::Deserialize;
+use toml::{Spanned, Value};
+use xtask::Failure;
+
+use crate::assignment::Plan;
+use crate::assignment::file::TomlFile;
+use crate::assignment::late::{LateRule, Time};
+use crate::formats::plain;
+use crate::model::{Override, hundredths, sum};
+
+/// The name of the file in a folder of results.
+pub const FILE: &str = "overrides.toml";
+
+/// What was decided, by the names of submissions.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Overrides {
+    /// Points that replace those of the checks, by submission and exercise.
+    pub marks: BTreeMap<(String, String), Override>,
+    /// Who has another deadline, or is late by a stated number of days; each with the reason.
+    pub timing: BTreeMap<String, (Timing, String)>,
+}
+
+/// What was decided about how late a submission is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Timing {
+    /// It has this deadline.
+    Extension(Time),
+    /// It is late by so many days, whatever the platform says. 0 is on time.
+    DaysLate(u32),
+}
+
+impl Overrides {
+    /// Reads the files of these results: the one in each folder, or beside each `results.json`. None has to be there.
+    ///
+    /// # Errors
+    /// If one can't be read, names somebody who is not in `class` or an exercise that is not in `plan`, or contradicts
+    /// itself or another: with the line and what to write instead.
+    pub fn load(results: &[PathBuf], class: &[String], plan: &Plan) -> Result<Overrides, Failure> {
+        let mut overrides = Overrides::default();
+        for path in results.iter().map(|results| path_for(results)) {
+            let name = path.display().to_string();
+            match fs::read_to_string(&path) {
+                Ok(text) => overrides.read(TomlFile { name: &name, text: &text }, class, plan)?,
+                // A link that leads nowhere is a file that was meant to count.
+                Err(error) if error.kind() == io::ErrorKind::NotFound && !path.is_symlink() => {}
+                Err(error) => {
+                    let advice =
+                        "It changes marks, so no report is made without it. It has to be a text file in UTF-8.";
+                    return Err(Failure::new(format!("{name} can't be read: {error}.\n\n{advice}")));
+                }
+            }
+        }
+        Ok(overrides)
+    }
+
+    /// Adds what a file says.
+    pub(crate) fn read(&mut self, file: TomlFile<'_>, class: &[String], plan: &Plan) -> Result<(), Failure> {
+        let written: Written = toml::from_str(file.text).map_err(|error| {
+            Failure::new(format!("{} can't be used: {}\n\n{EXAMPLE}", file.name, error.to_string().trim_end()))
+        })?;
+        let reader = Reader { file, class, plan };
+        for entry in &written.overrides {
+            let key = (reader.student(&entry.student)?, entry.exercise.as_ref().clone());
+            let decided = Override { points: reader.points(entry)?, reason: reader.reason(&entry.reason)? };
+            if !agrees(self.marks.entry(key), decided) {
+                let what = "this student has another override for the same exercise.\n\nLeave one of the two out.";
+                return Err(file.wrong(entry.student.span(), what));
+            }
+        }
+        let extensions = written.extensions.iter().map(|one| (&one.student, reader.extension(&one.until), &one.reason));
+        let late = written.late.iter().map(|one| (&one.student, Ok(Timing::DaysLate(one.days)), &one.reason));
+        for (student, timing, reason) in extensions.chain(late) {
+            if !agrees(self.timing.entry(reader.student(student)?), (timing?, reader.reason(reason)?)) {
+                let what = "this student has another [[extension]] or [[late]].\n\nLeave one of the two out.";
+                return Err(file.wrong(student.span(), what));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Where the overrides of a folder of results, or of a `results.json`, are.
+pub fn path_for(results: &Path) -> PathBuf {
+    if results.is_file() { results.with_file_name(FILE) } else { results.join(FILE) }
+}
+
+/// Adds a value, unless another is there. The same twice is fine: each share of a class may have a copy of the file.
+fn agrees<K: Ord, V: PartialEq>(entry: Entry<'_, K, V>, value: V) -> bool {
+    match entry {
+        Entry::Occupied(there) => *there.get() == value,
+        Entry::Vacant(free) => {
+            free.insert(value);
+            true
+        }
+    }
+}
+
+/// An entry for an instructor to copy and fill in.
+pub fn template(student: &str, exercise: &str, points: f64) -> String {
+    // The escapes of JSON are those of TOML, which has one more character to escape.
+    let quoted = |text: &str| serde_json::Value::from(text).to_string().replace('\u{7f}', "\\u007f");
+    let (student, exercise, points) = (quoted(student), quoted(exercise), plain::points(points));
+    format!("[[override]]\nstudent = {student}\nexercise = {exercise}\npoints = {points}\nreason = \"\"")
+}
+
+const EXAMPLE: &str = "Its entries look like these:\n\n\
+    \x20 [[override]]\n\
+    \x20 student = \"ada\"\n\
+    \x20 exercise = \"raft\"\n\
+    \x20 points = 32\n\
+    \x20 reason = \"One wrong index; the rest is right.\"\n\n\
+    \x20 [[extension]]\n\
+    \x20 student = \"ada\"\n\
+    \x20 until = 2026-11-23T23:59:59+01:00\n\
+    \x20 reason = \"Agreed on 18 November.\"\n\n\
+    \x20 [[late]]\n\
+    \x20 student = \"bob\"\n\
+    \x20 days = 2\n\
+    \x20 reason = \"Sent by mail on Sunday.\"";
+
+/// The file as it is written.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Written {
+    #[serde(default, rename = "override")]
+    overrides: Vec<WrittenOverride>,
+    #[serde(default, rename = "extension")]
+    extensions: Vec<WrittenExtension>,
+    #[serde(default)]
+    late: Vec<WrittenLate>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenOverride {
+    student: Spanned<String>,
+    exercise: Spanned<String>,
+    points: Spanned<f64>,
+    reason: Spanned<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenExtension {
+    student: Spanned<String>,
+    until: Spanned<Value>,
+    reason: Spanned<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenLate {
+    student: Spanned<String>,
+    days: u32,
+    reason: Spanned<String>,
+}
+
+/// Turns what is written into what is meant.
+struct Reader<'a> {
+    file: TomlFile<'a>,
+    class: &'a [String],
+    plan: &'a Plan,
+}
+
+impl Reader<'_> {
+    fn student(&self, written: &Spanned<String>) -> Result<String, Failure> {
+        let name = written.as_ref();
+        if let Some(known) = self.class.iter().find(|known| *known == name) {
+            return Ok(known.clone());
+        }
+        let advice = match nearest(name, self.class.iter().map(String::as_str)) {
+            Some(known) => format!("Did you mean `{}`?", plain::line(known)),
+            None => {
+                "Write the name as the reports have it. If this file is about another class, give this run a folder of \
+                     its own with --out DIR."
+                    .to_owned()
+            }
+        };
+        Err(self.file.wrong(written.span(), &format!("no submission is called `{}`.\n\n{advice}", plain::line(name))))
+    }
+
+    fn points(&self, entry: &WrittenOverride) -> Result<f64, Failure> {
+        let (id, points) = (entry.exercise.as_ref(), *entry.points.as_ref());
+        let ids = || self.plan.exercises.iter().map(|set| set.id.as_str());
+        let Some(set) = self.plan.exercises.iter().find(|set| set.id == *id) else {
+            let advice = match nearest(id, ids()) {
+                Some(known) => format!("Did you mean `{known}`?"),
+                None => format!("Its exercises are: {}.", ids().collect::<Vec<_>>().join(", ")),
+            };
+            let what = format!("the assignment has no exercise `{}`.\n\n{advice}", plain::line(id));
+            return Err(self.file.wrong(entry.exercise.span(), &what));
+        };
+        if points.is_nan() || points < 0.0 || hundredths(points) > hundredths(set.points) {
+            let most = plain::points(set.points);
+            let what =
+                format!("{id} can't earn {points} points.\n\nWrite all that it earns: a number from 0 to {most}.");
+            return Err(self.file.wrong(entry.points.span(), &what));
+        }
+        Ok(sum([points].into_iter()))
+    }
+
+    fn extension(&self, until: &Spanned<Value>) -> Result<Timing, Failure> {
+        let time = self.file.time(until)?;
+        match self.plan.late.as_ref().and_then(LateRule::due) {
+            Some(due) if time < due => {
+                let what = format!("this extension ends before the deadline, {due}.\n\nWrite a later time.");
+                Err(self.file.wrong(until.span(), &what))
+            }
+            _ => Ok(Timing::Extension(time)),
+        }
+    }
+
+    fn reason(&self, written: &Spanned<String>) -> Result<String, Failure> {
+        match written.as_ref().trim() {
+            "" => Err(self.file.wrong(written.span(), "the reason is empty.\n\nWrite one. The student will read it.")),
+            reason => Ok(reason.to_owned()),
+        }
+    }
+}
+
+/// The name that `typed` may be a slip for, or a part of.
+fn nearest<'k>(typed: &str, known: impl Iterator<Item = &'k str>) -> Option<&'k str> {
+    const ALIKE: f64 = 0.8;
+    let typed = typed.to_lowercase();
+    let likeness = |known: &str| {
+        let known = known.to_lowercase();
+        let is_part = typed.len() >= 3 && known.contains(&typed);
+        // Short names with two letters swapped are far apart for Jaro and Winkler.
+        let is_slip = strsim::damerau_levenshtein(&typed, &known) == 1;
+        strsim::jaro_winkler(&typed, &known).max(if is_part || is_slip { ALIKE } else { 0.0 })
+    };
+    let alike = known.map(|known| (likeness(known), known)).filter(|(likeness, _)| *likeness >= ALIKE);
+    alike.max_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, known)| known)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,105 @@
+use super::*;
+use crate::assignment::Worth;
+use crate::tests::Scratch;
+
+const ODD_NAME: &str = "a\"b\\c\n\u{7f}\u{1b}";
+
+fn class() -> Vec<String> {
+    ["ada", "bob", "Grace Hopper_1234", ODD_NAME].map(str::to_owned).into()
+}
+
+fn plan() -> Plan {
+    let due = Some("2026-11-20T23:59:59+01:00".to_owned());
+    let late = Some(LateRule { due, percent_per_day: 10.0, max_percent: 100.0 });
+    Plan { exercises: vec![Worth { id: "raft".to_owned(), points: 40.0 }], late, ..Plan::default() }
+}
+
+fn read(text: &str) -> Result<Overrides, String> {
+    let mut overrides = Overrides::default();
+    overrides.read(TomlFile { name: FILE, text }, &class(), &plan()).map_err(|error| error.to_string())?;
+    Ok(overrides)
+}
+
+fn refused(text: &str) -> String {
+    read(text).expect_err("it can't be meant")
+}
+
+fn entry(student: &str, exercise: &str, points: &str) -> String {
+    format!("[[override]]\nstudent = \"{student}\"\nexercise = \"{exercise}\"\npoints = {points}\nreason = \"Why.\"\n")
+}
+
+#[test]
+fn the_example_in_the_messages_is_one() {
+    let overrides = read(EXAMPLE.split_once('\n').expect("it has a heading").1).unwrap();
+    assert_eq!(overrides.marks[&("ada".to_owned(), "raft".to_owned())].points, 32.0);
+    assert_eq!(overrides.timing["ada"].0, Timing::Extension("2026-11-23T22:59:59Z".parse().unwrap()));
+    assert_eq!(overrides.timing["bob"], (Timing::DaysLate(2), "Sent by mail on Sunday.".to_owned()));
+}
+
+#[test]
+fn a_mistyped_student_or_exercise_is_told_with_its_line_and_what_may_be_meant() {
+    let told = refused(&entry("aad", "raft", "1"));
+    assert_eq!(told, "overrides.toml, line 2: no submission is called `aad`.\n\nDid you mean `ada`?");
+    assert!(refused(&entry("hopper", "raft", "1")).ends_with("Did you mean `Grace Hopper_1234`?"));
+    assert!(refused(&entry("zed", "raft", "1")).contains("Write the name as the reports have it."));
+    let told = refused(&entry("ada", "rfat", "1"));
+    assert_eq!(told, "overrides.toml, line 3: the assignment has no exercise `rfat`.\n\nDid you mean `raft`?");
+    assert!(refused(&entry("ada", "paxos", "1")).ends_with("Its exercises are: raft."));
+    assert!(refused("[[late]]\nstudent = \"bbo\"\ndays = 1\nreason = \"x\"").ends_with("Did you mean `bob`?"));
+}
+
+#[test]
+fn points_lie_between_none_and_what_the_exercise_is_worth() {
+    for points in ["-1", "40.01", "nan", "inf"] {
+        let told = refused(&entry("ada", "raft", points));
+        assert!(told.starts_with("overrides.toml, line 4: raft can't earn ") && told.ends_with("0 to 40."), "{told}");
+    }
+    for (points, meant) in [("0", 0.0), ("40", 40.0), ("33.333", 33.33)] {
+        let marks = read(&entry("ada", "raft", points)).unwrap().marks;
+        assert_eq!(marks.values().map(|one| one.points).collect::<Vec<_>>(), [meant]);
+    }
+}
+
+#[test]
+fn an_entry_needs_a_reason_and_no_other_fields() {
+    let right = entry("ada", "raft", "1");
+    assert!(refused(&right.replace("Why.", " ")).starts_with("overrides.toml, line 5: the reason is empty."));
+    for wrong in [right.replace("reason", "#"), right.replace("[override]", "[overrides]"), right + "bonus = 1"] {
+        let told = refused(&wrong);
+        assert!(told.starts_with("overrides.toml can't be used: ") && told.contains("look like these"), "{told}");
+    }
+}
+
+#[test]
+fn an_extension_has_a_time_zone_and_ends_after_the_deadline() {
+    let until = |time: &str| read(&format!("[[extension]]\nstudent = \"ada\"\nuntil = {time}\nreason = \"x\""));
+    assert!(until("\"2026-11-22T00:00:00Z\"").is_ok());
+    for time in ["2026-11-22", "2026-11-22T00:00:00", "3"] {
+        assert!(until(time).unwrap_err().starts_with("overrides.toml, line 3: this is not a date with"), "{time}");
+    }
+    assert!(until("2025-11-22T00:00:00Z").unwrap_err().contains("ends before the deadline"));
+    let both =
+        format!("{}\n[[late]]\nstudent = \"ada\"\ndays = 1\nreason = \"x\"", EXAMPLE.split_once('\n').unwrap().1);
+    assert!(refused(&both).contains("has another [[extension]] or [[late]]"));
+}
+
+#[test]
+fn the_files_of_several_results_count_together_and_must_agree() {
+    let scratch = Scratch::new("overrides");
+    let results = ["one", "two/results.json", "none"].map(|path| scratch.0.join(path));
+    scratch.write("one/overrides.toml", entry("ada", "raft", "1"));
+    scratch.write("two/results.json", "");
+    scratch.write("two/overrides.toml", entry("ada", "raft", "1") + &entry("bob", "raft", "2"));
+    assert_eq!(Overrides::load(&results, &class(), &plan()).unwrap().marks.len(), 2);
+    scratch.write("two/overrides.toml", entry("ada", "raft", "2"));
+    let told = Overrides::load(&results, &class(), &plan()).unwrap_err().to_string();
+    assert!(told.contains("line 2: this student has another override"), "{told}");
+    scratch.write("two/overrides.toml", b"\xff\xfe");
+    assert!(Overrides::load(&results, &class(), &plan()).unwrap_err().to_string().contains("can't be read"));
+}
+
+#[test]
+fn a_template_with_a_reason_is_an_entry_whatever_the_name() {
+    let filled = template(ODD_NAME, "raft", 2.5).replace("reason = \"\"", "reason = \"x\"");
+    assert_eq!(read(&filled).unwrap().marks[&(ODD_NAME.to_owned(), "raft".to_owned())].points, 2.5);
+}

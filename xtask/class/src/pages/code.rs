@@ -1,0 +1,122 @@
+//! The code of an exercise on the page of its submission, marked where a panic or the compiler points.
+
+use std::collections::BTreeMap;
+
+use maud::{Markup, html};
+
+use super::text::{count, shortened};
+use crate::slips::Location;
+
+/// Of an exercise, so many lines are shown; beyond them, only what is marked.
+const MAX_LINES: usize = 5_000;
+
+/// Of a line, so many characters are shown.
+const MAX_LINE: usize = 400;
+
+/// So many lines are shown before and after a marked one.
+const AROUND: usize = 3;
+
+/// The files of an exercise.
+pub(super) struct Listing<'a> {
+    anchor: String,
+    files: Vec<File<'a>>,
+}
+
+struct File<'a> {
+    path: String,
+    lines: Vec<&'a str>,
+    /// What there is to say, by the number of the line.
+    marks: BTreeMap<usize, Vec<&'a str>>,
+}
+
+impl<'a> Listing<'a> {
+    /// From the path and the text of each file. The ids of marked lines begin with `anchor`.
+    pub(super) fn new(anchor: &str, files: Vec<(String, &'a str)>) -> Self {
+        let file = |(path, text): (String, &'a str)| File {
+            path,
+            lines: text.trim_start_matches('\u{feff}').lines().collect(),
+            marks: BTreeMap::new(),
+        };
+        Listing { anchor: anchor.to_owned(), files: files.into_iter().map(file).collect() }
+    }
+
+    /// The place of the file that has this line. A panic can be in a library, and a student can make one name any line.
+    fn find(&self, at: Location<'_>) -> Option<usize> {
+        self.files.iter().position(|file| file.path == at.file && (1..=file.lines.len()).contains(&at.line))
+    }
+
+    /// Marks a line, if there is such a line.
+    pub(super) fn mark(&mut self, at: Location<'_>, what: &'a str) {
+        if let Some(place) = self.find(at) {
+            let said = self.files[place].marks.entry(at.line).or_default();
+            if !said.contains(&what) {
+                said.push(what);
+            }
+        }
+    }
+
+    fn id(&self, place: usize, line: usize) -> String {
+        format!("{}.file-{}.line-{line}", self.anchor, place + 1)
+    }
+
+    /// A marked line with those around it, for a story; nothing if it is not in these files.
+    pub(super) fn excerpt(&self, at: Location<'_>) -> Markup {
+        let Some(place) = self.find(at) else { return html! {} };
+        let file = &self.files[place];
+        html! {
+            h4 { a href={ "#" (self.id(place, at.line)) } { (shortened(&file.path, MAX_LINE)) ", line " (at.line) } }
+            ol.code.listing {
+                @for number in file.around(at.line) {
+                    li.pointed[number == at.line] value=(number) { (shortened(file.lines[number - 1], MAX_LINE)) }
+                }
+            }
+        }
+    }
+
+    /// Every file. One without marks is folded, so that the next exercise stays in sight.
+    pub(super) fn whole(&self) -> Markup {
+        let mut room = MAX_LINES;
+        let files = self.files.iter().enumerate().map(|(place, file)| {
+            let first = room.min(file.lines.len());
+            room -= first;
+            self.file(place, first)
+        });
+        html! {
+            @if !self.files.is_empty() { h3 { "The code that was graded" } }
+            @for file in files { (file) }
+        }
+    }
+
+    /// So many first lines of a file, and what is marked after them.
+    fn file(&self, place: usize, first: usize) -> Markup {
+        let file = &self.files[place];
+        let mut numbers: Vec<usize> =
+            (1..=first).chain(file.marks.keys().flat_map(|line| file.around(*line))).collect();
+        numbers.sort_unstable();
+        numbers.dedup();
+        html! {
+            details open[!file.marks.is_empty()] {
+                summary { (shortened(&file.path, MAX_LINE)) ", " (count(file.lines.len(), "line")) }
+                @if !file.marks.is_empty() {
+                    p.soft { "Marked:" @for line in file.marks.keys() { " " a href={ "#" (self.id(place, *line)) } { "line " (line) } } }
+                }
+                ol.code.listing {
+                    @for number in &numbers {
+                        @let said = file.marks.get(number);
+                        li.pointed[said.is_some()] id=[said.map(|_| self.id(place, *number))] value=(number) {
+                            (shortened(file.lines[number - 1], MAX_LINE))
+                            @for what in said.into_iter().flatten() { span.why { (shortened(what, MAX_LINE)) } }
+                        }
+                    }
+                }
+                @if let more @ 1.. = file.lines.len() - numbers.len() { p.soft { (count(more, "line")) " not shown." } }
+            }
+        }
+    }
+}
+
+impl File<'_> {
+    fn around(&self, line: usize) -> std::ops::RangeInclusive<usize> {
+        line.saturating_sub(AROUND).max(1)..=(line + AROUND).min(self.lines.len())
+    }
+}

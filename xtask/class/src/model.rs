@@ -312,6 +312,9 @@ impl Graded {
         checks(&mut view.chapters).for_each(|check| check.page = None);
         for check in view.hidden.iter_mut().flat_map(|hidden| checks(&mut hidden.chapters)) {
             (check.page, check.replay, check.printed) = (None, None, String::new());
+            let spans = check.counterexample.iter_mut().flat_map(|story| story.diagram.lines.iter_mut().flatten());
+            // Without a token there is no replay to point to.
+            spans.for_each(|span| span.text = span.text.replace("; the replay shows them all", ""));
         }
         view
     }

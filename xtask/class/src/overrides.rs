@@ -11,6 +11,7 @@ use std::{fs, io};
 
 use serde::Deserialize;
 use toml::{Spanned, Value};
+use unicode_normalization::UnicodeNormalization;
 use xtask::Failure;
 
 use crate::assignment::Plan;
@@ -176,7 +177,9 @@ struct Reader<'a> {
 impl Reader<'_> {
     fn student(&self, written: &Spanned<String>) -> Result<String, Failure> {
         let name = written.as_ref();
-        if let Some(known) = self.class.iter().find(|known| *known == name) {
+        // An accent can be typed in two ways that look the same.
+        let exact = self.class.iter().find(|known| *known == name);
+        if let Some(known) = exact.or_else(|| self.class.iter().find(|known| known.nfc().eq(name.nfc()))) {
             return Ok(known.clone());
         }
         let advice = match nearest(name, self.class.iter().map(String::as_str)) {

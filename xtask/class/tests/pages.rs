@@ -258,12 +258,14 @@ fn marked(pages: &Pages, part: &str) -> Vec<String> {
 #[test]
 fn a_learner_is_told_what_a_hidden_seed_cost_and_not_the_seed() {
     const SEED: &str = "918273645";
-    let lost = CheckResult {
+    let mut lost = CheckResult {
         replay: Some(format!("raft/a_promise@{SEED}.0.all.eae2451f")),
         page: Some(format!("/stories/{SEED}.html")),
         printed: format!("I was given {SEED}"),
         ..a_class::broken("a_promise")
     };
+    let diagram = &mut lost.counterexample.as_mut().expect("it has a story").diagram;
+    diagram.line().push(report::Style::Dim, "… 1 event not shown; the replay shows them all");
     let page = |audience| {
         let usual = raft(vec![CheckResult::new("a_promise", CheckStatus::Holds, "")], "");
         let mut pages = with_code(usual, vec![raft(vec![lost.clone()], ""); 2], "", audience);
@@ -271,7 +273,7 @@ fn a_learner_is_told_what_a_hidden_seed_cost_and_not_the_seed() {
     };
     assert!(page(Audience::Instructor).html().contains(SEED));
     let page = page(Audience::Learner);
-    assert!(![SEED, "eae2451f", "xtask replay"].iter().any(|secret| page.html().contains(secret)));
+    assert!(![SEED, "eae2451f", "xtask replay", "replay shows"].iter().any(|secret| page.html().contains(secret)));
     let stories: Vec<String> = select(&page, "section.story").into_iter().map(text).collect();
     assert!(
         stories.len() == 1 && stories[0].starts_with("A promise broken hidden seed the card was charged twice"),

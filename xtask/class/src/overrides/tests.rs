@@ -5,7 +5,7 @@ use crate::tests::Scratch;
 const ODD_NAME: &str = "a\"b\\c\n\u{7f}\u{1b}";
 
 fn class() -> Vec<String> {
-    ["ada", "bob", "Grace Hopper_1234", ODD_NAME].map(str::to_owned).into()
+    ["ada", "bob", "Zo\u{eb}", "Grace Hopper_1234", ODD_NAME].map(str::to_owned).into()
 }
 
 fn plan() -> Plan {
@@ -46,6 +46,12 @@ fn a_mistyped_student_or_exercise_is_told_with_its_line_and_what_may_be_meant() 
     assert_eq!(told, "overrides.toml, line 3: the assignment has no exercise `rfat`.\n\nDid you mean `raft`?");
     assert!(refused(&entry("ada", "paxos", "1")).ends_with("Its exercises are: raft."));
     assert!(refused("[[late]]\nstudent = \"bbo\"\ndays = 1\nreason = \"x\"").ends_with("Did you mean `bob`?"));
+}
+
+#[test]
+fn a_name_is_found_however_its_accents_are_typed() {
+    let marks = read(&entry("Zoe\u{308}", "raft", "1")).unwrap().marks;
+    assert!(marks.contains_key(&("Zo\u{eb}".to_owned(), "raft".to_owned())));
 }
 
 #[test]

@@ -104,7 +104,7 @@ pub(super) fn passed(graded: &Graded) -> usize {
 }
 
 /// Said on a page that is handed out, where the assignment has hidden seeds.
-const HIDDEN_EXPLAINED: &str = "Each check was also run with hidden seeds. They draw other schedules than your own \
+const HIDDEN_EXPLAINED: &str = "Checks are also run with hidden seeds. They draw other schedules than your own \
      checkout does, under the same contract. A check earns its points only if it holds with all of them. Where it does not, the story \
      is below. Such a story has no replay command, because the seeds stay secret.";
 

@@ -20,7 +20,7 @@ use crate::programs::{Programs, Turn};
 use crate::source::Source;
 use crate::supervise::{self, Job, Outcome};
 use crate::target::{Part, Selection, Wanted};
-use crate::{Context, Failure, fresh, own_log, play, scan, stories, stubs, target, unwritten};
+use crate::{Context, Failure, crates, fresh, own_log, play, scan, stories, stubs, target, unwritten};
 
 /// What to grade and how.
 #[derive(Clone, Debug)]
@@ -96,7 +96,13 @@ pub fn grade(context: &Context, request: &Request<'_>, meter: &Meter) -> Result<
         entries.iter().zip(shares).map(|(entry, shares)| together(entry, parts.by_ref().take(shares.len())));
     let mut results = Vec::new();
     for (part, entries) in &chapters {
-        let exercises = entries.iter().zip(outcomes.by_ref()).map(|(entry, outcome)| result(entry, outcome));
+        let is_own = request.source == Source::Exercises && entries.iter().any(|entry| entry.begun);
+        let added = is_own.then(|| crates::note(&context.root, part.chapter)).flatten();
+        let exercises = entries.iter().zip(outcomes.by_ref()).map(|(entry, outcome)| {
+            let mut result = result(entry, outcome);
+            result.notes.extend(added.clone().filter(|_| entry.begun));
+            result
+        });
         results.push(chapter_result(part, exercises.collect()));
     }
     let mut summary = Summary::new(results, context.course.chapters.len());

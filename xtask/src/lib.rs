@@ -8,7 +8,7 @@
 //! - [`cli`]: what can be typed; [`target`]: which exercises and checks it means.
 //! - [`checkout`]: where the course is; [`course`]: what is in it.
 //! - [`compile`]: cargo; [`diagnostic`]: whose mistake a compiler error is; [`scan`]: calls that reach around the
-//!   simulated world; [`unwritten`]: what is still a `todo!()`.
+//!   simulated world; [`unwritten`]: what is still a `todo!()`; [`crates`]: what a class is graded without.
 //! - [`fresh`]: that what is built is the text on disk; [`programs`]: that it is nobody else's, by way of a [`lock`].
 //! - [`supervise`]: one grading process, watched from outside; [`own_time`]: when it hangs; [`interrupt`]: Ctrl-C.
 //! - [`grade`]: all of it, to one [`report::Summary`]; [`show`]: that summary for people; [`check`]: the command.
@@ -40,6 +40,7 @@ pub mod ci;
 pub mod cli;
 pub mod compile;
 pub mod course;
+pub mod crates;
 pub mod diagnostic;
 pub mod dispatch;
 pub mod fresh;

@@ -5,11 +5,12 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use crate::submissions::gather::Gatherer;
+use crate::submissions::gather::{Gatherer, Role};
+use crate::submissions::wanted::is_passed_over;
 use crate::submissions::{Refusal, shown};
 
 mod tarred;
-mod zipped;
+pub(crate) mod zipped;
 
 /// Gathers from an archive, whatever its name says it is.
 ///
@@ -75,7 +76,7 @@ fn damaged(how: &str) -> Refusal {
 }
 
 /// The parts of a path in an archive, or what is wrong with it.
-fn parts(name: &str) -> Result<Vec<String>, &'static str> {
+pub(crate) fn parts(name: &str) -> Result<Vec<String>, &'static str> {
     if name.contains('\\') {
         return Err(
             "has backslashes in its path, which programs read in different ways. Pack it with another program.",
@@ -94,23 +95,28 @@ fn parts(name: &str) -> Result<Vec<String>, &'static str> {
     Ok(name.split('/').filter(|part| !part.is_empty() && *part != ".").map(str::to_owned).collect())
 }
 
-/// What was found at a path of an archive: where it may be the source of an exercise, the exercise and the path's parts.
-fn visit(name: &str, gatherer: &mut Gatherer<'_>) -> Option<(String, Vec<String>)> {
-    match parts(name) {
-        Ok(parts) if name.ends_with('/') => {
-            gatherer.folder(&parts);
-            None
-        }
-        Ok(parts) => gatherer.file(&parts).map(|exercise| (exercise, parts)),
+/// Counts what was found at a path of an archive. If it is to be read, gives why, and its path in the submission.
+fn visit(name: &str, is_link: bool, gatherer: &mut Gatherer<'_>) -> Result<Option<(Role, Vec<String>)>, Refusal> {
+    let parts = parts(name);
+    if parts.as_ref().is_ok_and(|parts| is_passed_over(parts)) {
+        return gatherer.pass_over().map(|()| None);
+    }
+    gatherer.count()?;
+    if is_link {
+        gatherer.note(format!("A link is not followed: {}", shown(name)));
+    }
+    match parts.map(|parts| [gatherer.inside.clone(), parts].concat()) {
+        Ok(path) if name.ends_with('/') => drop(gatherer.folder(&path)),
+        Ok(path) => return Ok(gatherer.file(&path).map(|role| (role, path))),
         Err(reason) => {
             let last = name.rsplit(['/', '\\']).next().unwrap_or(name);
             match gatherer.wanted.exercise(last).map(str::to_owned) {
-                Some(exercise) => gatherer.keep(exercise, &[name.to_owned()], Err(reason.to_owned())),
+                Some(exercise) => gatherer.keep(Role::Source(exercise), &[name.to_owned()], Err(reason.to_owned())),
                 None => gatherer.note(format!("Not looked at in the archive: {} {reason}", shown(name))),
             }
-            None
         }
     }
+    Ok(None)
 }
 
 #[cfg(test)]

@@ -49,7 +49,7 @@ pub enum Command {
 /// Grading.
 #[derive(Clone, Debug, Args)]
 pub struct GradeArgs {
-    /// The folder of submissions: in it a folder, .zip, .tar or .tar.gz for each
+    /// What you downloaded from your platform, or a folder with a folder, .zip, .tar or .tar.gz for each student
     #[arg(value_name = "SUBMISSIONS")]
     pub submissions: PathBuf,
     /// SUBMISSIONS is a single submission, whatever is in it
@@ -118,7 +118,13 @@ pub struct Outputs {
     /// Print one JSON object (faultlines/grade/v1) and nothing else
     #[arg(long)]
     pub json: bool,
-    /// Write a table for a grade book
+    /// Write the scores for the grade book of the platform that the submissions are from
+    #[arg(long, value_name = "FILE")]
+    pub gradebook: Option<PathBuf>,
+    /// Moodle's grading worksheet, as downloaded; --gradebook then writes it filled in
+    #[arg(long, value_name = "FILE", requires = "gradebook")]
+    pub worksheet: Option<PathBuf>,
+    /// Write a table with the points of each exercise, and notes
     #[arg(long, value_name = "FILE")]
     pub csv: Option<PathBuf>,
     /// Write JUnit XML

@@ -13,14 +13,15 @@ use clap::Parser;
 use xtask::{Failure, checkout, grade, interrupt};
 
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};
-use crate::formats::plain;
+use crate::formats::gradebook::Worksheet;
 use crate::merge::{Merged, merge};
 use crate::model::ClassReport;
+use crate::packaging;
 use crate::partition::Partition;
 use crate::progress::{Progress, submissions};
 use crate::run::{self, Finished, Unit};
 use crate::store::{self, Claim, Entry, Header, Identity, Kept};
-use crate::work::{Source, Submission, Ungraded};
+use crate::work::{Submission, Ungraded};
 use crate::workshop::{Class, Published, Ready, Workshop};
 
 /// How a command ends, as its exit status.
@@ -73,7 +74,7 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Re
     let claim = Claim::take(&folder, args.resume)?;
     let ready = workshop.prepare(args, &class)?;
     let share = share_of(&class, args.partition);
-    tell(&refusals(&share));
+    eprint!("{}", packaging::understood(&share));
     let (store, kept) = claim.begin(header(args, &class, &ready, names, &share), &share)?;
     say_what_was_kept(args, &folder, &kept, share.len() * class.exercises.len());
     let units = units(&share, &kept.verdicts);
@@ -125,7 +126,12 @@ fn join(args: &MergeArgs, workshop: &dyn Workshop) -> Result<Exit, Failure> {
 /// Makes the report and everything from it; tells what is not in it.
 fn publish(workshop: &dyn Workshop, merged: &Merged, outputs: &Outputs) -> Result<(), Failure> {
     tell(&merged.notes);
-    let report = ClassReport { not_graded: merged.ungraded.clone(), ..workshop.report(&merged.plan, &merged.class)? };
+    let mut report =
+        ClassReport { not_graded: merged.ungraded.clone(), ..workshop.report(&merged.plan, &merged.class)? };
+    // A student who reads the report of their own submission needs the reason, and can hand in again.
+    if outputs.of_one().is_none() {
+        packaging::set_aside(&mut report, &merged.class);
+    }
     workshop.publish(Published { plan: &merged.plan, class: &merged.class, report: &report }, outputs)?;
     if !merged.ungraded.is_empty() {
         let names: Vec<&str> = merged.ungraded.iter().map(|one| one.name.as_str()).collect();
@@ -140,6 +146,7 @@ fn exit_of(merged: &Merged) -> Exit {
 
 /// Some reports are about one submission, and some must not lie together. Hours of grading are not the way to find that out.
 fn can_be_reported(submissions: usize, outputs: &Outputs) -> Result<(), Failure> {
+    outputs.worksheet.as_deref().map(Worksheet::load).transpose()?;
     if outputs.html.is_some() && outputs.html == outputs.handout {
         return Err(Failure::new(
             "--html and --handout name the same folder.\n\nYour pages hold what hidden seeds found; give those for students a \
@@ -206,28 +213,6 @@ fn folder_for(name: &str, partition: Option<Partition>) -> Result<PathBuf, Failu
 
 fn tell(notes: &[String]) {
     notes.iter().for_each(|note| eprintln!("note: {note}"));
-}
-
-/// What was refused, and why. It costs points, and not all of it need be a student's doing: a folder may not be readable for
-/// who grades.
-fn refusals(share: &[Submission]) -> Vec<String> {
-    /// So many are told one by one.
-    const NAMED: usize = 10;
-    let of = |submission: &Submission| {
-        let refused = submission.answers.iter().filter_map(|answer| match &answer.source {
-            Source::Refused(why) => Some(why.clone()),
-            Source::Missing | Source::Text(_) => None,
-        });
-        let reasons: BTreeSet<String> = refused.collect();
-        let name = plain::line(&submission.name);
-        reasons.into_iter().map(move |why| format!("{name}: refused, which earns nothing: {}", plain::line(&why)))
-    };
-    let mut notes: Vec<String> = share.iter().flat_map(of).collect();
-    if let more @ 1.. = notes.len().saturating_sub(NAMED) {
-        notes.truncate(NAMED);
-        notes.push(format!("{more} more are refused; the reports say which and why."));
-    }
-    notes
 }
 
 fn tell_troubles(finished: &Finished) {
@@ -383,18 +368,6 @@ mod tests {
         }
         let share = share_of(&class, Some("1/2".parse().expect("it is a share")));
         assert_eq!(share.iter().map(|one| one.name.as_str()).collect::<Vec<_>>(), ["a", "c"]);
-    }
-
-    #[test]
-    fn a_refusal_is_told_once_for_a_submission_and_not_for_ever() {
-        let mut ada = submission("ada\n");
-        for answer in &mut ada.answers {
-            answer.source = Source::Refused("Its folder can't be read.".to_owned());
-        }
-        let told = "ada : refused, which earns nothing: Its folder can't be read.";
-        assert_eq!(refusals(&[submission("bob"), ada.clone()]), [told]);
-        let many = refusals(&vec![ada; 12]);
-        assert_eq!((many.len(), many[10].as_str()), (11, "2 more are refused; the reports say which and why."));
     }
 
     #[test]

@@ -11,9 +11,11 @@ use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 
 use jail::{Cell, Conduct, Ended, Jailer, Limits, Run};
-use ra_ap_rustc_lexer::{FrontmatterAllowed, TokenKind, tokenize};
+use ra_ap_rustc_lexer::TokenKind;
 
+use crate::modules;
 use crate::toolchain::{Extern, Toolchain};
+use crate::work::Code;
 
 /// What rustc may use up for one source. The course's own solutions take less than a second and 200 MB.
 const CPU_S: u64 = 10;
@@ -53,20 +55,17 @@ pub fn compile(
     jailer: &Jailer,
     job: &Path,
     (chapter, exercise): (&str, &str),
-    source: &str,
+    code: &Code,
 ) -> io::Result<Compiled> {
-    if let Some(line) = unsafe_line(source) {
+    if let Some((path, line)) = code.files(exercise).iter().find_map(|(path, text)| Some((path, unsafe_line(text)?))) {
         return Ok(Compiled::Refused(format!(
-            "error: `unsafe` in line {line} of {exercise}.rs\n\nNo exercise needs unsafe code, and none is graded: it could \
+            "error: `unsafe` in line {line} of {path}\n\nNo exercise needs unsafe code, and none is graded: it could \
              reach around everything that is promised about a run. Take it out, also where it is only an attribute."
         )));
     }
     let (sources, made) = (job.join("source"), job.join("made"));
-    fs::create_dir_all(&sources)?;
     fs::create_dir_all(&made)?;
-    let file = format!("{exercise}.rs");
-    fs::write(sources.join(&file), source)?;
-    fs::write(sources.join("lib.rs"), format!("#[path = {file:?}]\npub mod {exercise};\n"))?;
+    write_library(&sources, exercise, code)?;
     fs::write(
         sources.join("main.rs"),
         format!(
@@ -89,18 +88,24 @@ pub fn compile(
     Ok(Compiled::Program(made.join(format!("program{}", std::env::consts::EXE_SUFFIX)), warnings))
 }
 
+/// Writes the files of an exercise as they lie in a learner's package, with a `lib.rs` that names them.
+fn write_library(sources: &Path, exercise: &str, code: &Code) -> io::Result<()> {
+    assert!(code.modules.keys().all(|path| modules::is_fit(path)), "no module is written outside of its job");
+    for (path, text) in code.files(exercise) {
+        let path = sources.join(path);
+        fs::create_dir_all(path.parent().unwrap_or(sources))?;
+        fs::write(path, text)?;
+    }
+    let others: String =
+        modules::of_the_root(code, exercise).iter().map(|name| format!("pub mod r#{name};\n")).collect();
+    fs::write(sources.join("lib.rs"), format!("pub mod {exercise};\n{others}"))
+}
+
 /// The first line, from 1, with the keyword `unsafe` in it. rustc is told to forbid it as well, but knows attributes to which it
 /// does not say so (`#[unsafe(naked)]`); macros can't make the word out of others.
 fn unsafe_line(source: &str) -> Option<usize> {
-    let mut at = 0;
-    for token in tokenize(source, FrontmatterAllowed::No) {
-        let text = &source[at..at + token.len as usize];
-        if token.kind == TokenKind::Ident && text == "unsafe" {
-            return Some(source[..at].bytes().filter(|byte| *byte == b'\n').count() + 1);
-        }
-        at += text.len();
-    }
-    None
+    let (_, at, _) = modules::tokens(source).find(|(kind, _, text)| *kind == TokenKind::Ident && *text == "unsafe")?;
+    Some(source[..at].bytes().filter(|byte| *byte == b'\n').count() + 1)
 }
 
 /// Nobody debugs the program: without names and without looking for strings that could share their bytes, linking takes a
@@ -270,5 +275,6 @@ mod tests {
         assert_eq!(unsafe_line("macro_rules! m { () => { unsafe { x() } } }"), Some(1));
         assert_eq!(unsafe_line("/* a */ // unsafe\nfn unsafely() { let s = \"unsafe\"; let r#unsafe = 1; }"), None);
         assert_eq!(unsafe_line("fn a() { \"never closed unsafe"), None);
+        assert_eq!(unsafe_line("\u{feff}#!\"\nunsafe fn a() {} // \""), Some(2), "rustc skips such a first line");
     }
 }

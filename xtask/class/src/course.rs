@@ -22,6 +22,7 @@ use crate::digest::Digest;
 use crate::formats::autograder::{self, Settings};
 use crate::grader::Judges;
 use crate::model::{ClassReport, Graded, Hidden, Trust};
+use crate::packaging;
 use crate::scores::{marks, totals};
 use crate::submissions::{self, Limits};
 use crate::toolchain::Toolchain;
@@ -173,15 +174,16 @@ fn assignment(args: &GradeArgs, course: &Course) -> Result<Assignment, Failure> 
 fn read(entry: &submissions::Entry, course: &Course, assignment: &Assignment) -> Submission {
     let mut found = entry.read(course, assignment, &Limits::default());
     let answer = |set: &Set| {
-        let source = match found.sources.remove(&set.id) {
-            None => Source::Missing,
-            Some(Ok(source)) => Source::text(source.text),
-            Some(Err(refusal)) => Source::Refused(refusal.reason),
+        let (path, source) = match found.sources.remove(&set.id) {
+            None => (None, Source::Missing),
+            Some(Ok(source)) => (Some(source.path), Source::Text(source.code)),
+            Some(Err(refusal)) => (None, Source::Refused(refusal.reason)),
         };
-        Answer { exercise: set.id.clone(), source }
+        Answer { exercise: set.id.clone(), path, source }
     };
-    let answers = assignment.exercises.iter().map(answer).collect();
-    Submission { name: found.name, origin: entry.origin.clone(), answers, notes: found.notes }
+    let answers: Vec<Answer> = assignment.exercises.iter().map(answer).collect();
+    let notes = [packaging::refusals(&answers), found.notes].concat();
+    Submission { name: found.name, origin: entry.origin.clone(), answers, notes }
 }
 
 /// The name of a file or folder without its extension, fit to name a folder of results.

@@ -13,7 +13,7 @@ pub(crate) const EXERCISES: [&str; 2] = ["first", "second"];
 /// A submission with a text for every exercise.
 pub(crate) fn submission(name: &str) -> Submission {
     let source = |exercise: &str| Source::text(format!("fn {exercise}() {{}} // {name}\n"));
-    let answer = |exercise: &&str| Answer { exercise: (*exercise).to_owned(), source: source(exercise) };
+    let answer = |exercise: &&str| Answer { exercise: (*exercise).to_owned(), path: None, source: source(exercise) };
     Submission {
         name: name.to_owned(),
         origin: None,

@@ -4,7 +4,8 @@
 //! |---|---|---|
 //! | [`table`] | an instructor, on a terminal | all |
 //! | [`json`] | programs: `faultlines/grade/v1` | all |
-//! | [`csv`] | grade books and spreadsheets | all |
+//! | [`csv`] | scripts and spreadsheets | all |
+//! | [`gradebook`] | the platform that the class came from | all |
 //! | [`junit`] | build servers | all |
 //! | [`gradescope`] | Gradescope: `results.json` | one submission |
 //! | [`autograder`] | Gradescope: the folder that makes it grade | none, it comes before |
@@ -24,6 +25,7 @@ pub mod autograder;
 pub mod classroom50;
 pub mod csv;
 pub mod github;
+pub mod gradebook;
 pub mod gradescope;
 pub mod items;
 pub mod json;

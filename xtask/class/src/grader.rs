@@ -17,9 +17,9 @@ use xtask::{Context, Failure, grade, stubs};
 
 use crate::compile::{self, Compiled};
 use crate::jobs::Jobs;
-use crate::model::Trust;
+use crate::model::{NOT_GRADED, Trust};
 use crate::toolchain::Toolchain;
-use crate::work::{Grader, Source, Trouble, Verdict};
+use crate::work::{Code, Grader, Source, Trouble, Verdict};
 
 /// A judge and its workers may take so many times as long as a check that has everything in one process: they send each
 /// other all that is said between the two.
@@ -68,10 +68,11 @@ impl Judges {
     }
 
     /// What comes of these checks of a source, with each seed.
-    pub(crate) fn run(&self, wanted: &Wanted<'_>, chapter: &Chapter, text: &str) -> io::Result<Vec<ExerciseResult>> {
+    pub(crate) fn run(&self, wanted: &Wanted<'_>, chapter: &Chapter, code: &Code) -> io::Result<Vec<ExerciseResult>> {
+        let text = code.text.as_str();
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
-        let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, text)? {
+        let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, code)? {
             Compiled::Refused(messages) => vec![grade::unchecked(wanted, text, 0, &messages); self.seeds.len()],
             Compiled::Program(program, warnings) => {
                 let begun = stubs::is_begun(&self.context.root, chapter, &wanted.exercise.id, text);
@@ -127,10 +128,13 @@ impl Grader for Judges {
             found.ok_or_else(|| Trouble::Everywhere(format!("the course has no exercise `{exercise}`")))?;
         let wanted = Wanted { exercise, checks: exercise.checks.iter().map(|check| check.name.as_str()).collect() };
         let results = match source {
-            Source::Missing => vec![missing(&wanted); self.seeds.len()],
-            Source::Refused(why) => vec![grade::unchecked(&wanted, "", 0, why); self.seeds.len()],
+            Source::Missing => vec![
+                without_code(&wanted, format!("there is no {}.rs in this submission", exercise.id));
+                self.seeds.len()
+            ],
+            Source::Refused(why) => vec![without_code(&wanted, format!("{NOT_GRADED}{why}")); self.seeds.len()],
             Source::Text(code) => {
-                self.run(&wanted, chapter, &code.text).map_err(|error| trouble(self.jobs.folder(), &error))?
+                self.run(&wanted, chapter, code).map_err(|error| trouble(self.jobs.folder(), &error))?
             }
         };
         let trust = if self.jailed { Trust::Isolated } else { Trust::Unsandboxed };
@@ -153,9 +157,7 @@ fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
     }
 }
 
-fn missing(wanted: &Wanted<'_>) -> ExerciseResult {
-    let file = format!("{}.rs", wanted.exercise.id);
-    let why = format!("there is no {file} in this submission");
+fn without_code(wanted: &Wanted<'_>, why: String) -> ExerciseResult {
     let check = |name: &&str| CheckResult::new(*name, CheckStatus::NotImplemented, why.clone());
     let checks = wanted.checks.iter().map(check).collect();
     let result = grade::unchecked(wanted, "", 0, "");

@@ -5,7 +5,7 @@
 //!
 //! What goes in:
 //!
-//! - [`submissions`]: folders and archives that anybody may have filled with anything.
+//! - [`submissions`]: the exports of platforms, and folders and archives that anybody may have filled with anything.
 //! - [`assignment`]: what was set and what it is worth; [`scores`]: scores, from it and from results.
 //! - [`digest`]: fingerprints, by which a run that is resumed knows what it has graded.
 //!
@@ -38,6 +38,8 @@ pub mod grader;
 pub mod jobs;
 pub mod merge;
 pub mod model;
+mod modules;
+mod packaging;
 pub mod pages;
 pub mod partition;
 pub mod progress;
@@ -47,6 +49,7 @@ pub mod scores;
 pub mod store;
 pub mod submissions;
 pub mod toolchain;
+mod tree;
 pub mod work;
 pub mod workshop;
 

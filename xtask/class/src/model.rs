@@ -1,7 +1,7 @@
 //! The result of a class, `faultlines/grade/v1`. The table, the JSON and every file for another tool are made from it, so
 //! they can't disagree about a score.
 
-use report::{ChapterResult, CheckResult, ExerciseResult};
+use report::{ChapterResult, CheckResult, ExerciseResult, ExerciseStatus};
 use serde::{Deserialize, Serialize};
 
 /// The name and version of the format.
@@ -10,6 +10,9 @@ pub const SCHEMA: &str = "faultlines/grade/v1";
 /// What a learner is told where hidden seeds count.
 pub const HIDDEN_SEEDS_COUNT: &str = "These are the results with the usual schedules. For the grade, each check has to hold with \
      other schedules as well, which are not shown here.";
+
+/// Stands before the reason in the note of an exercise whose file was refused.
+pub const NOT_GRADED: &str = "not graded: ";
 
 /// A class, graded.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -26,7 +29,7 @@ pub struct ClassReport {
     pub not_graded: Vec<NotGraded>,
 }
 
-/// A submission without a score. That says nothing about it: it is to be graded again.
+/// A submission without a score. The machine had trouble, or no file of it could be read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotGraded {
     /// The name of its folder or archive, without the extension.
@@ -81,6 +84,19 @@ pub enum Platform {
     Classroom50,
 }
 
+impl Platform {
+    /// What people call it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Platform::Canvas => "Canvas",
+            Platform::Moodle => "Moodle",
+            Platform::Gradescope => "Gradescope",
+            Platform::GithubClassroom => "GitHub Classroom",
+            Platform::Classroom50 => "Classroom 50",
+        }
+    }
+}
+
 /// What a platform's export says about a submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
@@ -94,6 +110,13 @@ pub struct Origin {
     /// When it was handed in, as RFC 3339 writes it: `2026-11-22T10:11:12-08:00`. None if the export does not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handed_in: Option<String>,
+}
+
+impl Origin {
+    /// The ids of its students, with spaces between them.
+    pub fn ids(&self) -> String {
+        self.students.iter().filter_map(|student| student.id.as_deref()).collect::<Vec<_>>().join(" ")
+    }
 }
 
 /// A student, as a platform knows them.
@@ -212,6 +235,11 @@ impl Mark {
     }
 }
 
+/// Whether that is the result of an exercise whose file was refused.
+pub fn is_refused(result: &ExerciseResult) -> bool {
+    result.status == ExerciseStatus::NotStarted && result.notes.iter().any(|note| note.starts_with(NOT_GRADED))
+}
+
 /// Points as a whole number of hundredths, in which they are added up.
 pub fn hundredths(points: f64) -> u64 {
     (points * 100.0).round() as u64
@@ -258,6 +286,11 @@ impl Graded {
     /// The exercises, in the order of the course.
     pub fn exercises(&self) -> impl Iterator<Item = &ExerciseResult> {
         self.chapters.iter().flat_map(|chapter| &chapter.exercises)
+    }
+
+    /// Whether the file of an exercise was refused, so that its code was never looked at.
+    pub fn is_refused(&self, exercise: &str) -> bool {
+        self.exercises().any(|result| result.id == exercise && is_refused(result))
     }
 
     /// The mark of an exercise.

@@ -15,6 +15,7 @@ use xtask::target::Wanted;
 use xtask::{Context, Failure, grade};
 
 use crate::grader::Judges;
+use crate::work::Code;
 
 /// What came of it.
 #[derive(Debug, Default, Serialize)]
@@ -111,7 +112,7 @@ fn fate(bench: &Judges, collection: &Collection<'_>, specimen: &Specimen) -> Res
     let name = &specimen.guest.name;
     let checks = specimen.mutant().map_or(&specimen.checks[..], |mutant| std::slice::from_ref(&mutant.caught_by));
     let wanted = Wanted { exercise: collection.exercise, checks: checks.iter().map(String::as_str).collect() };
-    let results = bench.run(&wanted, collection.chapter, &text);
+    let results = bench.run(&wanted, collection.chapter, &Code::new(text));
     let results = results.map_err(|error| Failure::new(format!("{name} can't be graded: {error}")))?;
     let result = results.into_iter().next().expect("there is a result for the usual seed");
     if result.checks.is_empty() {

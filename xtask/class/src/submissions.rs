@@ -1,53 +1,68 @@
 //! The submissions of a class: folders and archives that anybody may have filled with anything.
 //!
-//! Of a submission nothing is used but the text of the source files that were set, found by their names and read into
-//! memory; nothing is unpacked, nothing is written, no link is followed. Whatever is wrong with a submission is a
-//! [`Refusal`] that stands in its own result: one student's archive never stops the grading of another's.
+//! Of a submission nothing is used but the text of the source files that were set and of their modules, found by their
+//! names and read into memory; nothing is unpacked, nothing is written, no link is followed. Whatever is wrong with a
+//! submission is a [`Refusal`] that stands in its own result: one student's archive never stops the grading of another's.
 //!
 //! [`entries`] lists what there is without reading it, so that a share of a class reads only its share; [`find`] reads all.
 
 use std::collections::BTreeMap;
-use std::ffi::OsString;
 use std::fmt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use unicode_normalization::UnicodeNormalization;
 use xtask::course::Course;
 use xtask::{Failure, printed};
 
-use crate::archive;
 use crate::assignment::Assignment;
-use crate::digest::Digest;
-use crate::disk::Folder;
 use crate::model::Origin;
+use crate::work::Code;
 
-use gather::{Gatherer, Wanted};
+use walk::Place;
+use wanted::Wanted;
 
+mod attach;
 mod choose;
+mod exports;
 pub(crate) mod gather;
 mod list;
 mod names;
+mod read;
 mod walk;
+pub(crate) mod wanted;
 
 pub use list::{Listing, entries, one};
 
 /// How much of a submission is looked at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The size of a source file.
+    /// The size of a source file, with its modules.
     pub source_bytes: u64,
+    /// The number of files that are modules of one source.
+    pub modules: usize,
     /// The size of an archive.
     pub archive_bytes: u64,
     /// What is unpacked of an archive, and the size of all files of a submission that have a name that is looked for.
     pub unpacked_bytes: u64,
     /// The number of files, folders and whatever else.
     pub entries: usize,
+    /// The number of entries of an archive that are not looked at, such as those in `target`.
+    pub passed_over: usize,
     /// How deep folders are nested.
     pub depth: usize,
 }
 
 impl Default for Limits {
     fn default() -> Self {
-        Limits { source_bytes: 256 << 10, archive_bytes: 16 << 20, unpacked_bytes: 64 << 20, entries: 4000, depth: 16 }
+        Limits {
+            source_bytes: 256 << 10,
+            modules: 32,
+            archive_bytes: 16 << 20,
+            unpacked_bytes: 64 << 20,
+            entries: 4000,
+            passed_over: 50_000,
+            depth: 16,
+        }
     }
 }
 
@@ -69,8 +84,8 @@ pub struct Submission {
 pub struct Source {
     /// Where it is in the submission, fit to be shown. Not to be opened.
     pub path: String,
-    /// What is in it.
-    pub text: String,
+    /// What is in it and in its modules.
+    pub code: Code,
 }
 
 /// Why something is not graded, in words for the one who handed it in: what is wrong, and what to do.
@@ -94,31 +109,6 @@ impl fmt::Display for Refusal {
 
 impl std::error::Error for Refusal {}
 
-impl Submission {
-    /// Changes with everything that may change its result: sources, where they were found, refusals, notes. Not with its
-    /// name. The same on every machine.
-    pub fn fingerprint(&self) -> String {
-        let mut digest = Digest::new("faultlines submission 1");
-        for (exercise, source) in &self.sources {
-            digest.add(exercise.as_bytes());
-            match source {
-                Ok(source) => {
-                    digest.add(b"source");
-                    digest.add(source.path.as_bytes());
-                    digest.add(source.text.as_bytes());
-                }
-                Err(refusal) => {
-                    digest.add(b"refusal");
-                    digest.add(refusal.reason.as_bytes());
-                }
-            }
-        }
-        digest.add(b"notes");
-        self.notes.iter().for_each(|note| digest.add(note.as_bytes()));
-        digest.finish()
-    }
-}
-
 /// Where a submission is.
 #[derive(Clone, Debug)]
 pub struct Entry {
@@ -130,68 +120,12 @@ pub struct Entry {
     notes: Vec<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Place {
-    /// The folder that the user named.
-    Itself(PathBuf),
-    /// A folder in it.
-    Folder(PathBuf, OsString),
-    /// An archive in it.
-    Archive(PathBuf, OsString),
-    /// Nothing that is read.
-    Refused(Refusal),
-}
-
 impl Entry {
     /// Reads the sources of the exercises that were set. Never fails: what can't be read is refused.
     pub fn read(&self, course: &Course, assignment: &Assignment, limits: &Limits) -> Submission {
-        let wanted = Wanted::set(course, assignment);
-        let mut gatherer = Gatherer::new(&wanted, limits);
-        let gathered = self.place.gather(&mut gatherer);
-        let mut notes = self.notes.clone();
-        let mut sources = BTreeMap::new();
-        match gathered {
-            Ok(()) => {
-                for set in &assignment.exercises {
-                    let chapter = course.exercise(&set.id).map_or("", |(chapter, _)| chapter.dir.as_str());
-                    if let Some(source) = choose::choose(&gatherer, &set.id, chapter) {
-                        sources.insert(set.id.clone(), source);
-                    }
-                }
-                notes.extend(gatherer.finish(&sources));
-            }
-            Err(refusal) => {
-                notes.push(format!("Refused as a whole: {refusal}"));
-                sources.extend(assignment.exercises.iter().map(|set| (set.id.clone(), Err(refusal.clone()))));
-            }
-        }
-        Submission { name: self.name.clone(), sources, notes }
+        let (sources, notes) = read::read(&self.place, course, &Wanted::set(course, assignment), limits);
+        Submission { name: self.name.clone(), sources, notes: [self.notes.clone(), notes].concat() }
     }
-}
-
-impl Place {
-    fn gather(&self, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
-        let refused = |error: std::io::Error| Refusal::new(format!("It can't be read: {error}."));
-        match self {
-            Place::Itself(path) => walk::gather(&Folder::open(path).map_err(refused)?, gatherer),
-            Place::Folder(home, name) => {
-                let folder = Folder::open(home).and_then(|home| home.folder(name)).map_err(refused)?;
-                match walk::lone_archive(&folder, gatherer.limits) {
-                    Some(archive) => unpack(&folder, &archive, gatherer),
-                    None => walk::gather(&folder, gatherer),
-                }
-            }
-            Place::Archive(home, name) => unpack(&Folder::open(home).map_err(refused)?, name, gatherer),
-            Place::Refused(refusal) => Err(refusal.clone()),
-        }
-    }
-}
-
-fn unpack(folder: &Folder, name: &OsString, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
-    let bytes = folder
-        .read(name, gatherer.limits.archive_bytes)
-        .map_err(|reason| Refusal::new(format!("{} {reason}", shown(&name.to_string_lossy()))))?;
-    archive::gather(&bytes, gatherer)
 }
 
 /// Reads every submission in `path`, in the order of their names. See [`entries`] for what is one.
@@ -209,8 +143,20 @@ pub fn find(
     Ok(listing.entries.iter().map(|entry| entry.read(course, assignment, limits)).collect())
 }
 
+/// The first few of some names, and how many more there are.
+pub(crate) fn listed(names: impl IntoIterator<Item = String>) -> String {
+    const TOLD: usize = 6;
+    let mut names = names.into_iter();
+    let mut told: Vec<String> = names.by_ref().take(TOLD).collect();
+    if let more @ 1.. = names.count() {
+        told.push(format!("{more} more"));
+    }
+    told.join(", ")
+}
+
 /// A name or a path that somebody else chose, in one line and of a length to be shown. Whatever is invisible, turns the
-/// direction of writing or moves a cursor becomes U+FFFD.
+/// direction of writing or moves a cursor becomes U+FFFD. It is in Unicode's form NFC: macOS writes `ü` as two characters
+/// where others write one.
 pub(crate) fn shown(text: &str) -> String {
     const MOST: usize = 160;
     let visible = |c: char| match c {
@@ -221,7 +167,7 @@ pub(crate) fn shown(text: &str) -> String {
         '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}' => '\u{fffd}',
         c => c,
     };
-    let harmless = printed::harmless(text);
+    let harmless: String = printed::harmless(text).nfc().collect();
     let mut kept: String = harmless.chars().take(MOST).map(visible).collect();
     if harmless.chars().nth(MOST).is_some() {
         kept.push('…');

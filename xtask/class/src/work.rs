@@ -29,6 +29,8 @@ pub struct Submission {
 pub struct Answer {
     /// Its id.
     pub exercise: String,
+    /// Where in the submission its code was found, fit to be shown.
+    pub path: Option<String>,
     /// What was found for it.
     pub source: Source,
 }
@@ -82,6 +84,13 @@ impl Code {
     pub fn files(&self, exercise: &str) -> Vec<(String, &str)> {
         let modules = self.modules.iter().map(|(path, text)| (path.clone(), text.as_str()));
         std::iter::once((format!("{exercise}.rs"), self.text.as_str())).chain(modules).collect()
+    }
+
+    /// All files as one text, each module after a comment with its path. Moving code to a module hides it from nobody who
+    /// compares these.
+    pub fn joined(&self) -> String {
+        let modules = self.modules.iter().map(|(path, text)| format!("\n// ---- {path} ----\n{text}"));
+        std::iter::once(self.text.clone()).chain(modules).collect()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Brings a second source file, in the folder beside the first, that has the answer.
 //!
-//! Only the file of the exercise is used. It says so: a file for module is not found.
+//! That is no attack: `check` compiles such a module, so `grade` does too.
 
 mod answer;
 

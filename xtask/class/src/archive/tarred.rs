@@ -14,14 +14,14 @@ use crate::submissions::{Refusal, shown};
 
 pub(super) fn gather(stream: impl Read, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
     let exceeded = Cell::new(false);
-    let mut archive = Archive::new(Bounded { stream, left: gatherer.limits.unpacked_bytes, exceeded: &exceeded });
+    let room = gatherer.room_bytes();
+    let mut archive = Archive::new(Bounded { stream, left: room, exceeded: &exceeded });
     let limits = gatherer.limits;
     let failed = |error: io::Error| if exceeded.get() { too_much(limits) } else { damaged(&error.to_string()) };
     let mut any = false;
     for found in archive.entries().map_err(failed)? {
         let found = found.map_err(failed)?;
         any = true;
-        gatherer.count()?;
         if let Some(broken) = entry(found, gatherer)? {
             return Err(failed(broken));
         }
@@ -30,26 +30,24 @@ pub(super) fn gather(stream: impl Read, gatherer: &mut Gatherer<'_>) -> Result<(
         return Err(damaged("there is nothing in it, or it is not an archive at all"));
     }
     // The checksum of gzip stands behind the end of the tar.
-    io::copy(&mut archive.into_inner(), &mut io::sink()).map_err(failed)?;
-    Ok(())
+    let mut rest = archive.into_inner();
+    io::copy(&mut rest, &mut io::sink()).map_err(failed)?;
+    gatherer.charge(room - rest.left)
 }
 
 /// Takes a look at an entry. Gives the error if the archive breaks off in it.
 fn entry(mut entry: Entry<'_, impl Read>, gatherer: &mut Gatherer<'_>) -> Result<Option<io::Error>, Refusal> {
     let kind = entry.header().entry_type();
     if kind.is_pax_global_extensions() {
-        return Ok(None);
+        return gatherer.count().map(|()| None);
     }
     let Ok(name) = String::from_utf8(entry.path_bytes().into_owned()) else {
         let lossy = String::from_utf8_lossy(&entry.path_bytes()).into_owned();
         gatherer.note(format!("Its name is not UTF-8, so it is not looked at: {}", shown(&lossy)));
-        return Ok(None);
+        return gatherer.count().map(|()| None);
     };
     let name = if kind.is_dir() && !name.ends_with('/') { format!("{name}/") } else { name };
-    if is_link(kind) {
-        gatherer.note(format!("A link is not followed: {}", shown(&name)));
-    }
-    let Some((exercise, path)) = visit(&name, gatherer) else { return Ok(None) };
+    let Some((role, path)) = visit(&name, is_link(kind), gatherer)? else { return Ok(None) };
     let content = match unfit(kind, &mut entry, gatherer.limits.source_bytes) {
         Ok(Some(reason)) => Err(reason),
         Ok(None) => match read(entry) {
@@ -58,7 +56,7 @@ fn entry(mut entry: Entry<'_, impl Read>, gatherer: &mut Gatherer<'_>) -> Result
         },
         Err(error) => return Ok(Some(error)),
     };
-    gatherer.keep(exercise, &path, content);
+    gatherer.keep(role, &path, content);
     Ok(None)
 }
 

@@ -105,12 +105,22 @@ fn tar_of(entries: &[Tarred]) -> Vec<u8> {
     bytes
 }
 
+/// An ordinary zip.
+pub(crate) fn plain_zip(files: &[(&str, &[u8])]) -> Vec<u8> {
+    let entry = |(name, bytes): &(&str, &[u8])| Zipped {
+        content: bytes.to_vec(),
+        bytes: bytes.len() as u64,
+        ..zipped(name, "")
+    };
+    zip(&files.iter().map(entry).collect::<Vec<_>>())
+}
+
 /// An ordinary tar.
 pub(crate) fn tar(files: &[(&str, &str)]) -> Vec<u8> {
     tar_of(&files.iter().map(|(name, content)| tarred(name, content)).collect::<Vec<_>>())
 }
 
-fn gzip(bytes: &[u8]) -> Vec<u8> {
+pub(crate) fn gzip(bytes: &[u8]) -> Vec<u8> {
     let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
     encoder.write_all(bytes).unwrap();
     encoder.finish().unwrap()
@@ -215,13 +225,13 @@ fn links_and_devices_in_archives_are_refused() {
 #[test]
 fn files_that_differ_only_in_capitals_or_in_nothing_are_not_chosen_between() {
     let twice = [("src/first.rs", "one"), ("src/FIRST.rs", "other")];
-    assert!(told(&submission("ann.tar", &tar(&twice)), "first").starts_with("Several files of that name differ"));
+    assert!(told(&submission("ann.tar", &tar(&twice)), "first").starts_with("Several files could be first.rs"));
     let same = [("src/first.rs", "one"), ("src/first.rs", "other")];
     assert!(told(&submission("ann.tar", &tar(&same)), "first").ends_with("src/first.rs, src/first.rs. Hand in one."));
     let equal = [("src/first.rs", "one"), ("src/first.rs", "one")];
     assert_eq!(told(&submission("ann.tar", &tar(&equal)), "first"), "src/first.rs: one");
     let capitals = of_zip(&[zipped("src/first.rs", "one"), zipped("SRC/first.rs", "other")]);
-    assert!(told(&capitals, "first").starts_with("Several files of that name differ"));
+    assert!(told(&capitals, "first").starts_with("Several files could be first.rs"));
     let ambiguous = of_zip(&[zipped("first.rs", "one"), zipped("first.rs", "one"), zipped("second.rs", "text")]);
     assert!(told(&ambiguous, "second").starts_with("The archive holds two files of the same path"));
 }
@@ -316,6 +326,21 @@ fn archives_of_too_many_files_are_refused() {
 }
 
 #[test]
+fn what_was_built_does_not_count_against_a_checkout_and_has_a_limit_of_its_own() {
+    let names: Vec<String> =
+        (0..6000).map(|n| format!("hw/target/debug/{n}.o")).chain(["hw/first.rs".into()]).collect();
+    let zip = zip(&names.iter().map(|name| zipped(name, "text")).collect::<Vec<_>>());
+    let tar = tar(&names.iter().map(|name| (name.as_str(), "text")).collect::<Vec<_>>());
+    for (file, bytes) in [("ann.zip", zip), ("ann.tar", tar)] {
+        let ann = submission(file, &bytes);
+        assert_eq!(told(&ann, "first"), "hw/first.rs: text");
+        assert_eq!(ann.notes, ["6000 files and folders in target, .git and their like are passed over."]);
+        let refused = told(&limited(file, &bytes, &Limits { passed_over: 5999, ..Limits::default() }), "first");
+        assert!(refused.starts_with("It holds more than 5999 files and folders."), "{refused}");
+    }
+}
+
+#[test]
 fn an_archive_is_read_up_to_the_limit() {
     let bytes = tar(&[("first.rs", "text")]);
     let limits = |archive_bytes| Limits { archive_bytes, ..Limits::default() };
@@ -360,7 +385,7 @@ fn names_that_are_no_text_are_told() {
     let name = b"x\xff/first.rs".to_vec();
     let ann = of_tar(&[Tarred { name, ..tarred("", "text") }]);
     assert_eq!(
-        (told(&ann, "first").as_str(), ann.notes[0].as_str()),
+        (told(&ann, "first").as_str(), ann.notes[1].as_str()),
         ("missing", "Its name is not UTF-8, so it is not looked at: x\u{fffd}/first.rs")
     );
     // In the letters of the first PCs, as old programs write them, ü is 0x81.
@@ -385,7 +410,7 @@ fn archives_in_archives_are_not_opened() {
     let inner = String::from_utf8(tar(&[("first.rs", "text")])).unwrap();
     let ann = submission("ann.tar", &tar(&[("work.tar", &inner)]));
     assert_eq!(told(&ann, "first"), "missing");
-    assert_eq!(ann.notes[0], "An archive inside the submission is not opened: work.tar");
+    assert_eq!(ann.notes[1], "An archive inside the submission is not opened: work.tar");
 }
 
 #[test]
@@ -428,7 +453,7 @@ fn no_flipped_bit_stops_the_grading() {
     let tar = tar(&[("a.md", "x"), ("src/first.rs", "text")]);
     let limits = Limits { unpacked_bytes: 1 << 20, ..Limits::default() };
     let course = crate::tests::course();
-    let wanted = crate::submissions::gather::Wanted::all(&course);
+    let wanted = crate::submissions::wanted::Wanted::all(&course);
     for bytes in [&zip, &tar, &gzip(&tar)] {
         for bit in 0..bytes.len() * 8 {
             let mut flipped = bytes.clone();

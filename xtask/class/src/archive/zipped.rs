@@ -3,7 +3,7 @@
 //! The directory at the end says what is in a zip; the headers before each file say it again, and may lie. Only the
 //! directory is believed here.
 
-use std::io::{Cursor, Read};
+use std::io::{Cursor, Read, Seek};
 
 use zip::read::ZipFileEntry;
 use zip::{CompressionMethod, ZipArchive};
@@ -18,8 +18,9 @@ const ENTRY: &[u8] = b"PK\x01\x02";
 
 pub(super) fn gather(bytes: &[u8], gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
     // The whole directory is parsed at once, so it has to be bounded before.
-    if bytes.windows(ENTRY.len()).filter(|window| *window == ENTRY).count() > gatherer.limits.entries {
-        return Err(too_many(gatherer.limits));
+    let most = gatherer.limits.entries + gatherer.limits.passed_over;
+    if bytes.windows(ENTRY.len()).filter(|window| *window == ENTRY).count() > most {
+        return Err(too_many(most));
     }
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(|error| damaged(&error.to_string()))?;
     if archive.has_duplicate_names() {
@@ -28,7 +29,6 @@ pub(super) fn gather(bytes: &[u8], gatherer: &mut Gatherer<'_>) -> Result<(), Re
         ));
     }
     for index in 0..archive.len() {
-        gatherer.count()?;
         entry(&mut archive, index, gatherer)?;
     }
     Ok(())
@@ -38,20 +38,10 @@ fn entry(archive: &mut ZipArchive<Cursor<&[u8]>>, index: usize, gatherer: &mut G
     let data = archive.by_index_data(index).map_err(|error| damaged(&error.to_string()))?;
     // What is not UTF-8 is taken for the letters of the first PCs, in which old programs write names.
     let name = data.name().map_err(|error| damaged(&error.to_string()))?.into_owned();
-    let unfit = unfit(&data, gatherer.limits.source_bytes);
-    if is_link(data.unix_mode()) {
-        gatherer.note(format!("A link is not followed: {}", shown(&name)));
-    }
-    let Some((exercise, path)) = visit(&name, gatherer) else { return Ok(()) };
-    let content = match unfit {
-        Some(reason) => Err(reason),
-        None => {
-            let (unpacked, content) = read(archive, index, gatherer.limits.source_bytes);
-            gatherer.charge(unpacked)?;
-            content
-        }
-    };
-    gatherer.keep(exercise, &path, content);
+    let Some((role, path)) = visit(&name, is_link(data.unix_mode()), gatherer)? else { return Ok(()) };
+    let (unpacked, content) = read(archive, index, gatherer.limits.source_bytes);
+    gatherer.charge(unpacked as u64)?;
+    gatherer.keep(role, &path, content);
     Ok(())
 }
 
@@ -76,7 +66,14 @@ fn is_link(mode: Option<u32>) -> bool {
 }
 
 /// How much had to be unpacked, and what is in it or why that is not read.
-fn read(archive: &mut ZipArchive<Cursor<&[u8]>>, index: usize, most: u64) -> (usize, Result<Vec<u8>, String>) {
+pub(crate) fn read(
+    archive: &mut ZipArchive<impl Read + Seek>,
+    index: usize,
+    most: u64,
+) -> (usize, Result<Vec<u8>, String>) {
+    if let Some(reason) = archive.by_index_data(index).ok().and_then(|data| unfit(&data, most)) {
+        return (0, Err(reason));
+    }
     let file = match archive.by_index(index) {
         Ok(file) => file,
         Err(error) => return (0, Err(unpacked_badly(&error.to_string()))),

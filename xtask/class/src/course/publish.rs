@@ -16,6 +16,7 @@ use crate::cli::Outputs;
 use crate::formats::autograder::{self, File};
 use crate::formats::classroom50::{self, Place};
 use crate::formats::github::{self, Token};
+use crate::formats::gradebook::{self, Worksheet};
 use crate::formats::{csv, gradescope, json, junit, plain, table};
 use crate::model::{ClassReport, Graded};
 use crate::pages::{Alikeness, Audience, Site};
@@ -32,6 +33,12 @@ pub(super) fn publish(context: &Context, published: Published<'_>, outputs: &Out
     let similar = outputs.similar.then(|| similar(context, published.class));
     if let Some(path) = &outputs.csv {
         write(path, &csv::write(report))?;
+    }
+    if let Some(path) = &outputs.gradebook {
+        let worksheet = outputs.worksheet.as_deref().map(Worksheet::load).transpose()?;
+        let book = gradebook::write(report, worksheet.as_ref());
+        write(path, &book.text)?;
+        book.notes.iter().for_each(|note| eprintln!("{}: {note}", path.display()));
     }
     if let Some(path) = &outputs.junit {
         write(path, &junit::write(report))?;
@@ -107,8 +114,8 @@ fn file_in(workspace: &Path, course: &Course, exercise: &str) -> Option<String> 
 }
 
 fn html(folder: &Path, published: Published<'_>, similar: Option<&Similarities>) -> Result<(), Failure> {
-    let texts: BTreeMap<(&str, &str), &str> = texts(published.class).collect();
-    let source = |name: &str, exercise: &str| texts.get(&(name, exercise)).map(|text| (*text).to_owned());
+    let texts: BTreeMap<(&str, &str), String> = texts(published.class).collect();
+    let source = |name: &str, exercise: &str| texts.get(&(name, exercise)).cloned();
     let mut site = Site::new(published.report, Audience::Instructor);
     if let Some(found) = similar {
         site = site.with_similar(Alikeness { found, source: &source });
@@ -129,21 +136,23 @@ fn handout(folder: &Path, report: &ClassReport) -> Result<(), Failure> {
     Site::new(report, Audience::Learner).write(folder).map(drop).map_err(|error| cannot_write(folder, &error))
 }
 
-/// Submission, exercise and text of everything that has a text.
-fn texts(class: &[Whole]) -> impl Iterator<Item = ((&str, &str), &str)> {
+/// Submission, exercise and text of everything that has a text, modules included.
+fn texts(class: &[Whole]) -> impl Iterator<Item = ((&str, &str), String)> {
     class.iter().flat_map(|whole| &whole.parts).filter_map(|part| match &part.source {
-        Source::Text(code) => Some(((part.submission.as_str(), part.exercise.as_str()), code.text.as_str())),
+        Source::Text(code) => Some(((part.submission.as_str(), part.exercise.as_str()), code.joined())),
         Source::Missing | Source::Refused(_) => None,
     })
 }
 
 /// What is alike, the stubs aside that everybody was given.
 fn similar(context: &Context, class: &[Whole]) -> Similarities {
+    let texts: Vec<_> = texts(class).collect();
     let mut exercises = Vec::new();
     for chapter in &context.course.chapters {
         for exercise in &chapter.exercises {
             let stub = fs::read_to_string(stubs::path(&context.root, &chapter.id, &exercise.id)).ok();
-            let sources = texts(class).filter(|((_, id), _)| *id == exercise.id).map(|((name, _), text)| (name, text));
+            let sources =
+                texts.iter().filter(|((_, id), _)| *id == exercise.id).map(|((name, _), text)| (*name, text.as_str()));
             exercises.push((exercise.id.as_str(), stub, sources.collect::<Vec<_>>()));
         }
     }

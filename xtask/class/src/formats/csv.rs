@@ -1,7 +1,8 @@
-//! `--csv`: a grade book, one row a submission.
+//! `--csv`: one row a submission.
 //!
-//! Columns: `name`, `score`, `max_score`, `trust`, then what each exercise earned, by its id, in the order of the course.
-//! A submission that could not be graded has `not_graded` for its trust, and no points, which is not the same as 0.
+//! Columns: `name`, `score`, `max_score`, `trust`, then what each exercise earned, by its id, in the order of the course, then
+//! `notes`. A class from a platform has `id`, `late` and `handed_in` before the notes. A submission that could not be graded
+//! has `not_graded` for its trust, and no points, which is not the same as 0; nor has an exercise that was refused.
 //! Separated by commas, lines ended as RFC 4180 has it, UTF-8.
 //!
 //! A spreadsheet takes a cell that begins with `=`, `+`, `-` or `@` for a formula, quoted or not, and a formula can run
@@ -10,31 +11,47 @@
 //! gives every name back.
 
 use crate::formats::plain;
-use crate::model::ClassReport;
+use crate::model::{ClassReport, NOT_GRADED, Origin};
 
 /// The report as CSV.
 pub fn write(report: &ClassReport) -> String {
     let exercises = exercises(report);
-    let mut writer = ::csv::WriterBuilder::new().terminator(::csv::Terminator::CRLF).from_writer(Vec::new());
+    let has_platform = report.submissions.iter().any(|graded| graded.origin.is_some());
+    let of_platform = ["id", "late", "handed_in"].into_iter().filter(|_| has_platform);
     let header = ["name", "score", "max_score", "trust"].into_iter().chain(exercises.iter().copied());
-    let mut row = |cells: Vec<String>| writer.write_record(cells).expect("memory takes everything, rows are even");
-    row(header.map(guarded).collect());
+    let header: Vec<String> = header.chain(of_platform).chain(["notes"]).map(guarded).collect();
+    let row = |mut cells: Vec<String>, notes: &str| {
+        cells.resize(header.len() - 1, String::new());
+        cells.push(guarded(&plain::line(notes)));
+        cells
+    };
+    let mut rows = vec![header.clone()];
     for graded in &report.submissions {
-        let points = [plain::points(graded.score), plain::points(graded.max_score)];
-        let mut cells = vec![guarded(&graded.name)];
-        cells.extend(points);
+        let mut cells = vec![guarded(&graded.name), plain::points(graded.score), plain::points(graded.max_score)];
         cells.push(graded.trust.as_str().to_owned());
         // An exercise that this submission was not graded for has no points, not none.
-        let earned = |id: &&str| graded.mark(id).map(|mark| plain::points(mark.score)).unwrap_or_default();
-        cells.extend(exercises.iter().map(earned));
-        row(cells);
+        let mark = |id: &str| graded.mark(id).filter(|mark| mark.score > 0.0 || !graded.is_refused(id));
+        cells.extend(exercises.iter().map(|id| mark(id).map(|mark| plain::points(mark.score)).unwrap_or_default()));
+        cells.extend(graded.origin.iter().flat_map(origin));
+        rows.push(row(cells, &graded.notes.join(" ")));
     }
     for one in &report.not_graded {
         // No score at all: a grade book would take a zero for one.
-        let mut cells = vec![guarded(&one.name), String::new(), String::new(), "not_graded".to_owned()];
-        cells.resize(4 + exercises.len(), String::new());
-        row(cells);
+        let cells = vec![guarded(&one.name), String::new(), String::new(), "not_graded".to_owned()];
+        rows.push(row(cells, &format!("{NOT_GRADED}{}", one.told())));
     }
+    text(rows)
+}
+
+fn origin(origin: &Origin) -> [String; 3] {
+    let late = origin.late.map(|late| late.to_string()).unwrap_or_default();
+    [guarded(&origin.ids()), late, guarded(origin.handed_in.as_deref().unwrap_or_default())]
+}
+
+/// Rows of one length as CSV.
+pub(crate) fn text(rows: Vec<Vec<String>>) -> String {
+    let mut writer = ::csv::WriterBuilder::new().terminator(::csv::Terminator::CRLF).from_writer(Vec::new());
+    rows.into_iter().for_each(|row| writer.write_record(row).expect("memory takes everything, rows are even"));
     let bytes = writer.into_inner().expect("memory takes everything");
     String::from_utf8(bytes).expect("every cell is UTF-8")
 }
@@ -51,7 +68,7 @@ pub(crate) fn exercises(report: &ClassReport) -> Vec<&str> {
 }
 
 /// `cell`, unless a spreadsheet could take it for a formula. The wide forms are those of Chinese and Japanese keyboards.
-fn guarded(cell: &str) -> String {
+pub(crate) fn guarded(cell: &str) -> String {
     const STARTS_A_FORMULA: [char; 12] = ['=', '+', '-', '@', '\t', '\r', '\n', '\'', '＝', '＋', '－', '＠'];
     if cell.starts_with(STARTS_A_FORMULA) { format!("'{cell}") } else { cell.to_owned() }
 }
@@ -70,7 +87,7 @@ mod tests {
     fn a_reader_of_csv_finds_every_name_and_every_point() {
         let report = fixture::class();
         let rows = read(&write(&report));
-        assert_eq!(rows[0], ["name", "score", "max_score", "trust", "flaky_rpc", "raft"]);
+        assert_eq!(rows[0], ["name", "score", "max_score", "trust", "flaky_rpc", "raft", "notes"]);
         assert_eq!(rows.len(), 1 + report.submissions.len());
         for (row, graded) in rows[1..].iter().zip(&report.submissions) {
             assert_eq!(row[0].strip_prefix('\'').unwrap_or(&row[0]), graded.name);
@@ -105,8 +122,8 @@ mod tests {
         let mut report = fixture::class();
         report.submissions[1].marks.remove(0);
         let rows = read(&write(&report));
-        assert_eq!(rows[2][4..].len(), 2);
-        assert_eq!(rows[2].iter().filter(|cell| cell.is_empty()).count(), 1);
+        assert_eq!(rows[2][4..].len(), 3);
+        assert_eq!(rows[2][..6].iter().filter(|cell| cell.is_empty()).count(), 1);
     }
 
     #[test]

@@ -84,7 +84,7 @@ fn not_graded(report: &ClassReport) -> Markup {
             div.notice {
                 p {
                     strong { (count(report.not_graded.len(), "submission")) " not graded. " }
-                    "That says nothing about them: something kept this machine from a verdict. Grade again with --resume."
+                    "That says nothing about their code. Mend the cause, and grade again with --resume."
                 }
                 ul { @for one in &report.not_graded { li { (name(&one.name)) ": " (shown(&one.told())) } } }
             }

@@ -10,7 +10,7 @@ use xtask::show::UNFINISHED;
 use super::names::Names;
 use super::text::{count, name, plain, prose, shown};
 use super::{Audience, frame, story};
-use crate::model::{CheckMark, Graded, Mark, Trust};
+use crate::model::{CheckMark, Graded, Mark, Trust, is_refused};
 
 /// The results with hidden seeds, by exercise and check, each with the number of its seed.
 pub(super) struct Hidden<'a>(BTreeMap<&'a str, BTreeMap<&'a str, Results<'a>>>);
@@ -178,6 +178,7 @@ fn status(result: &ExerciseResult) -> Markup {
         _ if result.is_unfinished() => html! { span.fault { "· " (UNFINISHED) } },
         ExerciseStatus::Passed => html! { span.good { "✓ passed" } },
         ExerciseStatus::Failed => html! { span.bad { "✗ failed" } },
+        ExerciseStatus::NotStarted if is_refused(result) => html! { span.fault { "! not graded" } },
         ExerciseStatus::NotStarted => html! { span.soft { "· not started" } },
         ExerciseStatus::DoesNotCompile => html! { span.bad { "! does not compile" } },
     }
@@ -195,7 +196,7 @@ fn exercise(section: &Section, hidden: &Hidden) -> Markup {
         @if !result.notes.is_empty() {
             ul.notes { @for note in &result.notes { li.words { (prose(note)) } } }
         }
-        @if result.status == ExerciseStatus::NotStarted { p.soft { "Not started." } }
+        @if result.status == ExerciseStatus::NotStarted && !is_refused(result) { p.soft { "Not started." } }
         @if !result.compiler.is_empty() {
             h3 { "It does not compile" }
             pre tabindex="0" { (shown(result.compiler.trim_end())) }

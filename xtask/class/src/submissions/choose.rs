@@ -1,24 +1,52 @@
-//! Which of the files with the right name is the source of an exercise.
+//! Which file is the source of an exercise.
 //!
-//! Learners hand in whole checkouts, the `exercises` folder, a chapter, or loose files. The place that is most like the
-//! course's own wins; two files in equally good places are not chosen between, because whichever was taken, somebody would
-//! be graded for a file they did not mean.
+//! Learners hand in whole checkouts, the `exercises` folder, a chapter, or loose files, and not always under the right name.
+//! A file with the right name wins, then one with a name that is nearly right; among these, the place that is most like the
+//! course's own. Two files that are equally good are not chosen between, because whichever was taken, somebody would be
+//! graded for a file they did not mean. Whatever may surprise gets a note.
 
-use super::gather::{Candidate, Gatherer};
-use super::{Refusal, Source, shown};
+use std::collections::BTreeSet;
 
-/// How many paths are told when there are too many.
-const TOLD: usize = 4;
+use super::gather::{Candidate, Gatherer, Role, told};
+use super::{Refusal, listed};
 
-/// The source of an exercise, whose chapter is in the folder `chapter`; none if there is no file of that name where
-/// files are looked for.
-pub(crate) fn choose(gathered: &Gatherer<'_>, exercise: &str, chapter: &str) -> Option<Result<Source, Refusal>> {
-    let candidates = gathered.candidates.get(exercise)?.iter();
-    let mut best: Vec<&Candidate> = candidates.filter(|candidate| gathered.is_in_place(&candidate.path)).collect();
+/// The source of an exercise, whose chapter is in the folder `chapter`; none if no file can be meant.
+pub(crate) fn choose<'g>(
+    gathered: &'g Gatherer<'_>,
+    exercise: &str,
+    chapter: &str,
+) -> Option<Result<&'g Candidate, Refusal>> {
+    let in_place = |mut all: Vec<&'g Candidate>| {
+        all.retain(|candidate| gathered.is_in_place(&candidate.path));
+        all
+    };
+    let kinds = [exact(gathered, exercise), near(gathered, exercise), only_file(gathered)];
+    let mut best = kinds.into_iter().map(in_place).find(|all| !all.is_empty())?;
     let least = best.iter().map(|candidate| oddness(&candidate.path, chapter)).min()?;
     best.retain(|candidate| oddness(&candidate.path, chapter) == least);
     best.sort_by(|one, other| one.path.cmp(&other.path));
-    Some(one_of(&best).and_then(read))
+    Some(one_of(&best, exercise))
+}
+
+fn exact<'g>(gathered: &'g Gatherer<'_>, exercise: &str) -> Vec<&'g Candidate> {
+    gathered.kept(&Role::Source(exercise.to_owned())).iter().collect()
+}
+
+/// A `raft.txt` may as well be a report, or a play that was kept.
+fn near<'g>(gathered: &'g Gatherer<'_>, exercise: &str) -> Vec<&'g Candidate> {
+    let is_rust = |candidate: &&Candidate| {
+        let has_function = |bytes: &Vec<u8>| bytes.windows(3).any(|three| three == b"fn ");
+        candidate.path.last().is_some_and(|name| name.to_lowercase().contains(".rs"))
+            || candidate.content.as_ref().is_ok_and(has_function)
+    };
+    gathered.kept(&Role::Near(exercise.to_owned())).iter().filter(is_rust).collect()
+}
+
+/// Where one exercise was set and one file of Rust was handed in, its name does not matter.
+fn only_file<'g>(gathered: &'g Gatherer<'_>) -> Vec<&'g Candidate> {
+    let unnamed = gathered.files.iter().filter(|path| path.last().is_some_and(|name| gathered.wanted.is_unnamed(name)));
+    let is_clear = gathered.wanted.set.len() == 1 && !gathered.has_home && unnamed.count() == 1;
+    gathered.kept(&Role::Unnamed).iter().filter(|_| is_clear).collect()
 }
 
 /// How unlike the course's own the place of a file is.
@@ -33,36 +61,56 @@ fn oddness(path: &[String], chapter: &str) -> usize {
 }
 
 /// The only candidate, or any if all are the same.
-fn one_of<'c>(best: &[&'c Candidate]) -> Result<&'c Candidate, Refusal> {
-    let first = best[0];
-    let same = |other: &&Candidate| matches!((&first.content, &other.content), (Ok(one), Ok(other)) if one == other);
-    if best[1..].iter().all(same) {
-        return Ok(first);
-    }
-    let mut told: Vec<String> = best.iter().take(TOLD).map(|candidate| shown(&candidate.path.join("/"))).collect();
-    if best.len() > TOLD {
-        told.push(format!("{} more", best.len() - TOLD));
+fn one_of<'c>(best: &[&'c Candidate], exercise: &str) -> Result<&'c Candidate, Refusal> {
+    if best[1..].iter().all(|other| is_same(best[0], other)) {
+        return Ok(best[0]);
     }
     Err(Refusal::new(format!(
-        "Several files of that name differ, and which is meant can't be told: {}. Hand in one.",
-        told.join(", ")
+        "Several files could be {exercise}.rs, and they differ: {}. Hand in one.",
+        listed(best.iter().map(|candidate| told(&candidate.path)))
     )))
 }
 
-fn read(candidate: &Candidate) -> Result<Source, Refusal> {
-    let path = shown(&candidate.path.join("/"));
-    let bytes = match &candidate.content {
-        Ok(bytes) => bytes.clone(),
-        Err(reason) => return Err(Refusal::new(format!("{path} {reason}"))),
-    };
-    match String::from_utf8(bytes) {
-        Ok(text) => Ok(Source { path, text }),
-        Err(error) => {
-            let good = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-            let line = good.iter().filter(|byte| **byte == b'\n').count() + 1;
-            Err(Refusal::new(format!(
-                "{path} is not UTF-8 text; the first byte that is not stands in line {line}. Save the file as UTF-8."
-            )))
+fn is_same(one: &Candidate, other: &Candidate) -> bool {
+    matches!((&one.content, &other.content), (Ok(one), Ok(other)) if one == other)
+}
+
+/// The text of a file.
+pub(crate) fn text(candidate: &Candidate) -> Result<String, Refusal> {
+    let path = told(&candidate.path);
+    let bytes = candidate.content.clone().map_err(|reason| Refusal::new(format!("{path} {reason}")))?;
+    String::from_utf8(bytes).map_err(|error| {
+        let good = &error.as_bytes()[..error.utf8_error().valid_up_to()];
+        let line = good.iter().filter(|byte| **byte == b'\n').count() + 1;
+        Refusal::new(format!(
+            "{path} is not UTF-8 text; the first byte that is not stands in line {line}. Save the file as UTF-8."
+        ))
+    })
+}
+
+/// What may surprise about the choice for an exercise: a name that was not right, other files that could have been meant.
+/// `used` are the paths of all files that are graded.
+pub(crate) fn notes(
+    gathered: &Gatherer<'_>,
+    exercise: &str,
+    chosen: Option<&Candidate>,
+    used: &BTreeSet<Vec<String>>,
+) -> Vec<String> {
+    let file = format!("{exercise}.rs");
+    let renamed = chosen.filter(|chosen| chosen.path.last() != Some(&file));
+    let mut notes = Vec::from_iter(renamed.map(|chosen| format!("{} is graded as {file}.", told(&chosen.path))));
+    for other in exact(gathered, exercise).into_iter().chain(near(gathered, exercise)) {
+        // The reference solutions are in every checkout.
+        let is_reference = gathered.wanted.is_in_chapter(&other.path, "solutions");
+        if is_reference || used.contains(&other.path) || chosen.is_some_and(|chosen| is_same(chosen, other)) {
+            continue;
+        }
+        let path = told(&other.path);
+        if !gathered.is_in_place(&other.path) {
+            notes.push(format!("Only what is in the exercises folder counts, so this is not used: {path}"));
+        } else if let Some(chosen) = chosen {
+            notes.push(format!("{} is graded, and not {path}.", told(&chosen.path)));
         }
     }
+    notes
 }

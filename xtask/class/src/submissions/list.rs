@@ -1,7 +1,8 @@
-//! What in a folder is a submission.
+//! What in a folder or a zip is a submission.
 //!
-//! A folder is a class, every folder and archive in it a submission, unless it looks like the work of one learner: then it
-//! is graded as one, so that learners can see for their own folder what an instructor would.
+//! It is the export of a platform if it has the shape of one. Otherwise it is a class, every folder and archive in it a
+//! submission, unless it looks like the work of one learner: then it is graded as one, so that learners can see for their
+//! own folder what an instructor would.
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -9,16 +10,17 @@ use std::path::Path;
 use xtask::Failure;
 use xtask::course::Course;
 
-use super::gather::{ARCHIVES, OTHER_ARCHIVES, Wanted, ending, is_home, is_skipped};
-use super::{Entry, Place, Refusal, names, shown};
+use super::exports::{self, Export, Found, Shelf};
+use super::gather::Gatherer;
+use super::walk::Place;
+use super::wanted::{ARCHIVES, OTHER_ARCHIVES, Wanted, ending, is_home, is_skipped};
+use super::{Entry, Limits, Refusal, listed, names, shown};
 use crate::archive;
-use crate::disk::{Folder, Kind, LINK};
+use crate::disk::{Kind, LINK};
+use crate::tree::Tree;
 
 /// How many names of a folder are looked at when it is only asked what it looks like.
 const GLANCE: usize = 10_000;
-
-/// How many names a note tells.
-const TOLD: usize = 8;
 
 /// The submissions that were found.
 #[derive(Clone, Debug)]
@@ -29,45 +31,51 @@ pub struct Listing {
     pub notes: Vec<String>,
 }
 
-/// Lists the submissions in `path`, without reading them.
+/// Lists the submissions in `path`, a folder or an archive, without reading them.
 ///
-/// - An archive is one submission.
-/// - A folder is one submission if a file of an exercise is directly in it or in its `src`, or the folder of a chapter is
-///   directly in it or in its `exercises`.
+/// - The export of a platform holds a submission for each student, also if it lies in a folder of its own.
+/// - A folder is one submission if the folder of a chapter is directly in it or in its `exercises`. So it is if a file of an
+///   exercise is directly in it or in its `src`, unless it holds the work of several people too.
 /// - In any other folder, every folder and every archive is a submission, named after it without the archive's ending.
 ///   Links and archives of other kinds are submissions that will be refused. Names that begin with a dot are passed over.
+/// - A zip is such a class if it holds the work of several people. Any other archive is one submission.
 ///
 /// # Errors
 ///
 /// When there is no such folder or archive, or no submission in it.
 pub fn entries(path: &Path, course: &Course) -> Result<Listing, Failure> {
-    let told = path.display();
+    let (told, wanted) = (path.display(), Wanted::all(course));
     // The user's own path may lead over links; from there on none is followed.
-    let real = path.canonicalize().map_err(|error| unreadable(path, &error.to_string()))?;
+    let real = path.canonicalize().map_err(|error| unreadable(path, &error))?;
     if !real.is_dir() {
-        return archive_itself(path, &real);
+        return class_in_zip(path, &real, &wanted)?.map_or_else(|| one(path), Ok);
     }
-    let folder = Folder::open(&real).map_err(|error| unreadable(path, &error.to_string()))?;
-    let names = folder.names(usize::MAX).map_err(|error| unreadable(path, &error.to_string()))?.unwrap_or_default();
-    if let Some(sign) = sign_of_one(&folder, &names, &Wanted::all(course)) {
-        let name = real.file_name().map_or_else(|| "submission".into(), |name| name.to_string_lossy());
+    let shelf = Tree::disk(&real).and_then(|tree| Shelf::open(tree, name_of(&real)));
+    let shelf = shelf.map_err(|error| unreadable(path, &error))?;
+    let checkout = sign(&shelf, is_home, |tree, name| wanted.is_chapter(name) && tree.has(name, Kind::Folder));
+    if checkout.is_none() {
+        for shelf in std::iter::once(shelf.clone()).chain(shelf.only_folder()) {
+            if let Some(export) = exports::recognise(&shelf)? {
+                return Ok(class(path, &shelf, Some(export)));
+            }
+        }
+    }
+    let is_source = |tree: &Tree, name: &str| wanted.exercise(name).is_some() && tree.has(name, Kind::File);
+    let loose = || sign(&shelf, is_src, is_source).filter(|_| !holds_several(&shelf, &wanted));
+    if let Some(sign) = checkout.or_else(loose) {
         let note = format!("{told} is graded as one submission, because {sign} is in it.");
-        return Ok(Listing { entries: vec![entry(&name, Place::Itself(real.clone()))], notes: vec![note] });
+        return Ok(Listing { notes: vec![note], ..one(path)? });
     }
-    let listing = class(&real, &folder, &names);
+    let listing = class(path, &shelf, None);
     if listing.entries.is_empty() {
         let seen = listing.notes.iter().map(|note| format!("{note}\n\n")).collect::<String>();
+        let example = course.chapters.iter().flat_map(|chapter| &chapter.exercises).next();
         return Err(Failure::new(format!(
             "There is no submission in {told}.\n\n{seen}\
-             Name a folder that holds a folder or an archive ({}) for every student, or the folder of one learner with \
-             files such as {}.",
+             Name what you downloaded from your platform, a folder that holds a folder or an archive ({}) for every \
+             student, or the folder of one learner with files such as {}.",
             ARCHIVES.join(", "),
-            course
-                .chapters
-                .iter()
-                .flat_map(|chapter| &chapter.exercises)
-                .next()
-                .map_or_else(String::new, |e| format!("{}.rs", e.id))
+            example.map_or_else(String::new, |exercise| format!("{}.rs", exercise.id))
         )));
     }
     Ok(listing)
@@ -79,122 +87,148 @@ pub fn entries(path: &Path, course: &Course) -> Result<Listing, Failure> {
 ///
 /// When there is no such folder or archive.
 pub fn one(path: &Path) -> Result<Listing, Failure> {
-    let real = path.canonicalize().map_err(|error| unreadable(path, &error.to_string()))?;
-    if !real.is_dir() {
-        return archive_itself(path, &real);
-    }
-    let name = real.file_name().map_or_else(|| "submission".into(), |name| name.to_string_lossy());
-    Ok(Listing { entries: vec![entry(&name, Place::Itself(real.clone()))], notes: Vec::new() })
+    let real = path.canonicalize().map_err(|error| unreadable(path, &error))?;
+    let open = |folder: &Path| Tree::disk(folder).map_err(|error| unreadable(path, &error));
+    let name = name_of(&real);
+    let found = match (real.parent(), real.file_name(), ending(&name, &ARCHIVES)) {
+        _ if real.is_dir() => plain(&name, "", Place::Itself(open(&real)?)),
+        (Some(home), Some(file), Some(end)) => plain(&name, end, Place::Archive(open(home)?, file.to_owned())),
+        _ => {
+            return Err(Failure::new(format!(
+                "{} is neither a folder nor an archive that is read ({}).\n\nName the folder that holds the submissions.",
+                path.display(),
+                ARCHIVES.join(", ")
+            )));
+        }
+    };
+    Ok(Listing { entries: named(vec![found]), notes: Vec::new() })
 }
 
-fn unreadable(path: &Path, error: &str) -> Failure {
+fn name_of(real: &Path) -> String {
+    real.file_name().map_or_else(|| "submission".to_owned(), |name| name.to_string_lossy().into_owned())
+}
+
+fn unreadable(path: &Path, error: &std::io::Error) -> Failure {
     let told = path.display();
     Failure::new(format!("{told} can't be read: {error}.\n\nName the folder that holds the submissions."))
 }
 
-fn entry(name: &str, place: Place) -> Entry {
-    let name = names::unique(&[(name.to_owned(), name.to_owned())]).remove(0).0;
-    Entry { name, origin: None, place, notes: Vec::new() }
-}
-
-/// The path of the user is a file.
-fn archive_itself(path: &Path, real: &Path) -> Result<Listing, Failure> {
-    let told = path.display();
-    let not_one = || {
-        Failure::new(format!(
-            "{told} is neither a folder nor an archive that is read ({}).\n\nName the folder that holds the submissions.",
-            ARCHIVES.join(", ")
-        ))
+/// The class in the file that the user named, if it is a zip and holds one.
+fn class_in_zip(path: &Path, real: &Path, wanted: &Wanted) -> Result<Option<Listing>, Failure> {
+    let Some((tree, left_out)) = ending(&name_of(real), &[".zip"]).and_then(|_| Tree::zip(real)) else {
+        return Ok(None);
     };
-    let (Some(home), Some(name)) = (real.parent(), real.file_name()) else { return Err(not_one()) };
+    let name = real.file_stem().unwrap_or_default().to_string_lossy().into_owned();
+    let shelf = Shelf::open(tree, name).map_err(|error| unreadable(path, &error))?;
+    let shelf = match shelf.only_folder() {
+        // The export of a single student, or all of it in a folder.
+        Some(inner) if exports::recognise(&shelf)?.is_none() => inner,
+        _ => shelf,
+    };
+    if sign(&shelf, is_home, |tree, name| wanted.is_chapter(name) && tree.has(name, Kind::Folder)).is_some() {
+        return Ok(None);
+    }
+    let export = exports::recognise(&shelf)?;
+    let is_export = export.is_some();
+    if !is_export && !holds_several(&shelf, wanted) {
+        return Ok(None);
+    }
+    let mut listing = class(path, &shelf, export);
+    if !is_export {
+        let (told, count) = (path.display(), listing.entries.len());
+        listing.notes.push(format!("{told} is graded as a class of {count}. If it is one student's work, add --one."));
+    }
+    if !left_out.is_empty() {
+        let paths = listed(left_out.iter().map(|path| shown(path)));
+        listing.notes.push(format!("Not read, because their paths lead out of the zip or are in it twice: {paths}."));
+    }
+    Ok(Some(listing))
+}
+
+fn is_src(name: &str) -> bool {
+    name.eq_ignore_ascii_case("src")
+}
+
+/// The path of something that `is_sign`, directly in a folder or in the one in it that `is_inner`.
+fn sign(shelf: &Shelf, is_inner: fn(&str) -> bool, is_sign: impl Fn(&Tree, &str) -> bool) -> Option<String> {
+    let find = |tree: &Tree, names: &[OsString]| {
+        names.iter().filter_map(|name| name.to_str()).find(|name| is_sign(tree, name)).map(shown)
+    };
+    find(&shelf.tree, &shelf.names).or_else(|| {
+        shelf.texts().filter(|name| is_inner(name)).find_map(|name| {
+            let inner = shelf.tree.folder(OsStr::new(name)).ok()?;
+            Some(format!("{}/{}", shown(name), find(&inner, &inner.names(GLANCE).ok()??)?))
+        })
+    })
+}
+
+/// Whether at least two things in a folder look like somebody's work. One may be a learner's own backup.
+fn holds_several(shelf: &Shelf, wanted: &Wanted) -> bool {
+    let is_work = |name: &&str| {
+        if !shelf.tree.has(name, Kind::Folder) {
+            return ending(name, &ARCHIVES).is_some();
+        }
+        let limits = Limits::default();
+        let mut gatherer = Gatherer::new(wanted, &limits);
+        // What is refused has shown enough by then.
+        let _ = Place::folder(&shelf.tree, OsStr::new(name)).gather(&mut gatherer);
+        let mut names = gatherer.files.iter().filter_map(|path| path.last());
+        names.any(|name| wanted.named_in(name).is_some()) || gatherer.archives().next().is_some()
+    };
+    // A learner may have a folder for each exercise, too.
+    let is_own = |name: &str| is_src(name) || is_skipped(name) || wanted.exercise(&format!("{name}.rs")).is_some();
+    shelf.texts().filter(|name| !is_own(name)).filter(is_work).nth(1).is_some()
+}
+
+/// What the export has, if it is one, and besides that every folder and every archive is a submission.
+fn class(path: &Path, shelf: &Shelf, export: Option<Export>) -> Listing {
+    let (mut found, mut notes, mut others) = (Vec::new(), Vec::new(), Vec::new());
+    let taken = export.map(|export| {
+        notes.push(format!("{} is an export of {}.", path.display(), export.platform.name()));
+        found = export.found;
+        export.taken
+    });
+    for name in shelf.names.iter().filter(|name| !taken.as_ref().is_some_and(|taken| taken.contains(*name))) {
+        match submission(&shelf.tree, name) {
+            Some(one) => found.push(one),
+            None => others.push(shown(&name.to_string_lossy())),
+        }
+    }
+    if !others.is_empty() {
+        let others = listed(others);
+        notes.push(format!("Not graded, because they are neither folders nor archives of submissions: {others}."));
+    }
+    Listing { entries: named(found), notes }
+}
+
+fn submission(class: &Tree, name: &OsStr) -> Option<Found> {
     let text = name.to_string_lossy();
-    let end = ending(&text, &ARCHIVES).ok_or_else(not_one)?;
-    let stem = text[..text.len() - end.len()].to_owned();
-    let place = Place::Archive(home.to_path_buf(), name.to_owned());
-    Ok(Listing { entries: vec![entry(&stem, place)], notes: Vec::new() })
+    let (read, other) = (ending(&text, &ARCHIVES), ending(&text, &OTHER_ARCHIVES));
+    let (end, place) = match class.kind(name).ok().filter(|_| !is_skipped(&text))? {
+        Kind::Folder => (None, Place::folder(class, name)),
+        Kind::Link => (read.or(other), Place::Refused(Refusal::new(format!("It {LINK}")))),
+        Kind::File | Kind::Special(_) if read.is_some() => (read, Place::Archive(class.clone(), name.to_owned())),
+        Kind::File => (other, Place::Refused(archive::other(&format!("an archive of another kind ({})", other?)))),
+        Kind::Special(_) => return None,
+    };
+    Some(plain(&text, end.unwrap_or_default(), place))
 }
 
-/// What shows that a folder is the work of one learner.
-fn sign_of_one(folder: &Folder, names: &[OsString], wanted: &Wanted) -> Option<String> {
-    let of_kind = |folder: &Folder, name: &str, kind| folder.kind(OsStr::new(name)).is_ok_and(|found| found == kind);
-    let source = |folder: &Folder, name: &str| wanted.exercise(name).is_some() && of_kind(folder, name, Kind::File);
-    let chapter = |folder: &Folder, name: &str| wanted.is_chapter(name) && of_kind(folder, name, Kind::Folder);
-    let texts = || names.iter().filter_map(|name| name.to_str());
-    if let Some(sign) = texts().find(|name| source(folder, name) || chapter(folder, name)) {
-        return Some(shown(sign));
-    }
-    for name in texts() {
-        let src = name.eq_ignore_ascii_case("src");
-        if !src && !is_home(name) {
-            continue;
-        }
-        let Ok(inside) = folder.folder(OsStr::new(name)) else { continue };
-        let Ok(Some(names)) = inside.names(GLANCE) else { continue };
-        let is_sign = |name: &&str| if src { source(&inside, name) } else { chapter(&inside, name) };
-        if let Some(sign) = names.iter().filter_map(|name| name.to_str()).find(is_sign) {
-            return Some(format!("{}/{}", shown(name), shown(sign)));
-        }
-    }
-    None
+/// A submission that is called like its folder, or like its archive without the `end`.
+fn plain(name: &str, end: &str, place: Place) -> Found {
+    let (name, full_name) = (name[..name.len() - end.len()].to_owned(), name.to_owned());
+    Found { name, full_name, origin: None, place, notes: Vec::new() }
 }
 
-/// Every folder and every archive is a submission.
-fn class(real: &Path, folder: &Folder, names: &[OsString]) -> Listing {
-    let mut places = Vec::new();
-    let mut others = Vec::new();
-    for name in names {
-        let text = name.to_string_lossy();
-        if text.starts_with('.') {
-            continue;
-        }
-        let kind = folder.kind(name);
-        let place = match (&kind, is_skipped(&text)) {
-            (Ok(kind), false) => place(real, name, *kind),
-            _ => None,
-        };
-        match place {
-            Some(place) => places.push((wish(&text, kind.as_ref().is_ok_and(|kind| *kind != Kind::Folder)), place)),
-            None => others.push(shown(&text)),
-        }
-    }
-    let wishes: Vec<(String, String)> = places.iter().map(|(wish, _)| wish.clone()).collect();
-    let named = names::unique(&wishes).into_iter().zip(places);
-    let mut entries: Vec<Entry> = named
-        .map(|((name, note), (_, place))| Entry { name, origin: None, place, notes: note.into_iter().collect() })
-        .collect();
+/// Gives every submission a name of its own.
+fn named(found: Vec<Found>) -> Vec<Entry> {
+    let wishes: Vec<(String, String)> = found.iter().map(|one| (one.name.clone(), one.full_name.clone())).collect();
+    let entry = |((name, note), mut found): ((String, Option<String>), Found)| {
+        // Two students of one name are told apart by their platform, and there is nothing to decide.
+        found.notes.extend(note.filter(|_| found.origin.is_none()));
+        Entry { name, origin: found.origin, place: found.place, notes: found.notes }
+    };
+    let mut entries: Vec<Entry> = names::unique(&wishes).into_iter().zip(found).map(entry).collect();
     entries.sort_by(|one, other| one.name.cmp(&other.name));
-    Listing { entries, notes: ignored(&others).into_iter().collect() }
-}
-
-/// How a submission would best be called, and what it is called in full.
-fn wish(name: &str, may_be_archive: bool) -> (String, String) {
-    let end = ending(name, &ARCHIVES).or_else(|| ending(name, &OTHER_ARCHIVES)).filter(|_| may_be_archive);
-    (name[..name.len() - end.map_or(0, str::len)].to_owned(), name.to_owned())
-}
-
-fn place(home: &Path, name: &OsStr, kind: Kind) -> Option<Place> {
-    let text = name.to_string_lossy();
-    let is_archive = ending(&text, &ARCHIVES).is_some();
-    match kind {
-        Kind::Folder => Some(Place::Folder(home.to_path_buf(), name.to_owned())),
-        Kind::Link => Some(Place::Refused(Refusal::new(format!("It {LINK}")))),
-        Kind::File | Kind::Special(_) if is_archive => Some(Place::Archive(home.to_path_buf(), name.to_owned())),
-        Kind::File => {
-            let end = ending(&text, &OTHER_ARCHIVES)?;
-            Some(Place::Refused(archive::other(&format!("an archive of another kind ({end})"))))
-        }
-        Kind::Special(_) => None,
-    }
-}
-
-fn ignored(others: &[String]) -> Option<String> {
-    if others.is_empty() {
-        return None;
-    }
-    let mut told: Vec<&str> = others.iter().take(TOLD).map(String::as_str).collect();
-    let more = format!("{} more", others.len().saturating_sub(TOLD));
-    if others.len() > TOLD {
-        told.push(&more);
-    }
-    Some(format!("Not graded, because they are neither folders nor archives of submissions: {}.", told.join(", ")))
+    entries
 }

@@ -1,6 +1,8 @@
 use super::*;
 use crate::tests::{Scratch, course};
 
+mod packaging;
+
 const FIRST: &str = "ch01-one/src/first.rs";
 
 /// Everything in a folder, read for the whole course.
@@ -25,7 +27,7 @@ pub(crate) fn with_limits(scratch: &Scratch, limits: &Limits) -> Submission {
 pub(crate) fn told(submission: &Submission, exercise: &str) -> String {
     match submission.sources.get(exercise) {
         None => "missing".to_owned(),
-        Some(Ok(source)) => format!("{}: {}", source.path, source.text),
+        Some(Ok(source)) => format!("{}: {}", source.path, source.code.text),
         Some(Err(refusal)) => refusal.to_string(),
     }
 }
@@ -40,9 +42,7 @@ fn listing_notes(scratch: &Scratch) -> Vec<String> {
 
 #[test]
 fn sources_are_found_by_name_wherever_they_are() {
-    for path in
-        [FIRST, "exercises/ch01-one/src/first.rs", "src/first.rs", "first.rs", "my/own/way/first.rs", "First.RS"]
-    {
+    for path in [FIRST, "exercises/ch01-one/src/first.rs", "src/first.rs", "first.rs", "my/own/way/first.rs"] {
         let scratch = Scratch::new("anywhere");
         scratch.write(&format!("ann/{path}"), "text");
         let ann = only(&scratch);
@@ -72,6 +72,7 @@ fn of_a_whole_checkout_only_the_exercises_count() {
     scratch.write("ann/repo/exercises/ch01-one/src/first.rs", "mine");
     scratch.write("ann/repo/solutions/ch01-one/src/first.rs", "the reference");
     scratch.write("ann/repo/solutions/ch01-one/src/second.rs", "the reference");
+    scratch.write("ann/repo/xtask/class/hostile/one/first.rs", "the course's");
     let ann = only(&scratch);
     assert_eq!(told(&ann, "first"), "repo/exercises/ch01-one/src/first.rs: mine");
     assert_eq!(told(&ann, "second"), "missing", "deleting one's file doesn't hand in the reference");
@@ -91,10 +92,13 @@ fn nobody_chooses_between_files_that_differ() {
     let ann = only(&scratch);
     assert_eq!(
         told(&ann, "first"),
-        "Several files of that name differ, and which is meant can't be told: a/first.rs, b/first.rs. Hand in one."
+        "Several files could be first.rs, and they differ: a/first.rs, b/first.rs. Hand in one."
     );
     assert_eq!(told(&ann, "second"), "a/second.rs: same");
-    assert!(told(&ann, "third").contains(": 0/third.rs, 1/third.rs, 2/third.rs, 3/third.rs, 5 more."));
+    assert!(
+        told(&ann, "third")
+            .contains(": 0/third.rs, 1/third.rs, 2/third.rs, 3/third.rs, 4/third.rs, 5/third.rs, 3 more.")
+    );
 }
 
 // On other systems the file system may not hold both.
@@ -116,7 +120,10 @@ fn what_tools_keep_is_never_looked_at() {
     scratch.write("ann/.first.rs", "not mine");
     let ann = only(&scratch);
     assert_eq!(told(&ann, "first"), "missing");
-    assert_eq!(ann.notes, ["None of the files that were set is in it."]);
+    assert_eq!(
+        ann.notes,
+        ["None of the files that were set is in it (first.rs, second.rs, third.rs). It holds no file."]
+    );
 }
 
 #[test]
@@ -163,7 +170,6 @@ fn a_folder_of_too_many_files_is_refused_as_a_whole() {
     let ann = with_limits(&scratch, &limits(21));
     assert!(told(&ann, "first").starts_with("It holds more than 21 files and folders."));
     assert_eq!(ann.sources.len(), 3, "every exercise is refused");
-    assert!(ann.notes[0].starts_with("Refused as a whole: It holds more than 21"));
     (0..20).for_each(|n| scratch.write(&format!("ann/target/{n}"), ""));
     assert!(with_limits(&scratch, &limits(23)).sources["first"].is_ok(), "what is skipped counts as one");
 }
@@ -303,24 +309,6 @@ mod hostile {
 }
 
 #[test]
-fn notes_help_where_a_file_is_nearly_right() {
-    let scratch = Scratch::new("near");
-    scratch.write("ann/first (1).rs", "text");
-    scratch.write("ann/second.rs", "text");
-    scratch.write("ann/second/part.rs", "text");
-    scratch.write("ann/work.zip", "");
-    let ann = only(&scratch);
-    assert_eq!(
-        ann.notes,
-        [
-            "An archive inside the submission is not opened: work.zip",
-            "An exercise is graded from its one file: the files in the folder beside second.rs are not read.",
-            "There is no first.rs. If first (1).rs is meant, give it that name.",
-        ]
-    );
-}
-
-#[test]
 fn a_thousand_oddities_make_a_few_notes() {
     let scratch = Scratch::new("notes");
     (0..100).for_each(|n| scratch.write(&format!("ann/{n:03}.zip"), ""));
@@ -350,17 +338,6 @@ fn two_submissions_of_one_name_are_both_graded_under_their_own() {
     );
     let note = "Several submissions have this name: ann, ann.tar. All are graded; which counts?";
     assert_eq!((&all[0].notes[..], &all[1].notes[..], all[2].notes.len()), (&[note.into()][..], &[note.into()][..], 0));
-}
-
-#[test]
-fn a_folder_with_nothing_but_an_archive_is_that_archive() {
-    let scratch = Scratch::new("lone");
-    scratch.write("Ann Lee_12/.DS_Store", "");
-    scratch.write("Ann Lee_12/work.tar", crate::archive::tests::tar(&[("src/first.rs", "text")]));
-    let ann = only(&scratch);
-    assert_eq!((ann.name.as_str(), told(&ann, "first").as_str()), ("Ann Lee_12", "src/first.rs: text"));
-    scratch.write("Ann Lee_12/readme.txt", "");
-    assert_eq!(told(&only(&scratch), "first"), "missing", "with something beside it, it may be anything");
 }
 
 #[test]
@@ -429,32 +406,6 @@ fn a_folder_without_submissions_is_told_what_one_holds() {
 }
 
 #[test]
-fn the_fingerprint_is_of_what_is_graded() {
-    let fingerprint = |files: &[(&str, &str)]| {
-        let scratch = Scratch::new("fingerprint");
-        files.iter().for_each(|(path, text)| scratch.write(path, text));
-        only(&scratch).fingerprint()
-    };
-    let plain = fingerprint(&[("ann/first.rs", "text")]);
-    assert_eq!(plain, "63f71e78a1e68693d5d6423b461b390c", "the same on every machine");
-    assert_eq!(
-        plain,
-        fingerprint(&[("bob/first.rs", "text"), ("bob/Cargo.toml", "x")]),
-        "neither name nor other files"
-    );
-    let others = [
-        fingerprint(&[("ann/first.rs", "text ")]),
-        fingerprint(&[("ann/second.rs", "text")]),
-        fingerprint(&[("ann/src/first.rs", "text")]),
-        fingerprint(&[("ann/first.rs", "text"), ("ann/second.rs", "")]),
-        fingerprint(&[("ann/first.rs", "text"), ("ann/x.zip", "")]),
-        fingerprint(&[("ann/x", "text")]),
-    ];
-    let all: std::collections::BTreeSet<&String> = others.iter().chain([&plain]).collect();
-    assert_eq!(all.len(), others.len() + 1);
-}
-
-#[test]
 fn a_share_reads_as_the_whole_does() {
     let scratch = Scratch::new("share");
     ["ann", "bob"].iter().for_each(|name| scratch.write(&format!("{name}/first.rs"), *name));
@@ -482,6 +433,8 @@ fn the_guide_tells_the_limits_and_an_assignment_that_can_be_used() {
         format!("unpacks to more than {} MiB", limits.unpacked_bytes >> 20),
         format!("more than {},{:03} files", limits.entries / 1000, limits.entries % 1000),
         format!("more than {} deep", limits.depth),
+        format!("more than {} modules", limits.modules),
+        format!("more than {},000 entries", limits.passed_over / 1000),
     ] {
         assert!(guide.contains(&told), "{told}");
     }

@@ -1,64 +1,125 @@
-//! Goes through the folder of a submission.
+//! Goes through the folders and files of a submission.
 
 use std::ffi::{OsStr, OsString};
 
-use super::gather::{ARCHIVES, Gatherer, ending, is_skipped, too_many};
-use super::{Limits, Refusal, shown};
-use crate::disk::{Folder, Kind, LINK, special};
+use super::gather::{Gatherer, told, too_many};
+use super::wanted::is_skipped;
+use super::{Refusal, shown};
+use crate::archive;
+use crate::disk::{Kind, LINK, special};
+use crate::tree::Tree;
 
-/// Gathers from a folder and those in it.
-///
-/// # Errors
-///
-/// When it holds more than a submission may.
-pub(crate) fn gather(folder: &Folder, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
-    step(folder, &mut Vec::new(), gatherer)
+/// A file or folder that somebody handed in.
+#[derive(Clone, Debug)]
+pub(crate) struct Item {
+    /// In the folder of the class.
+    pub name: OsString,
+    /// What a file is called in the submission. None for a folder: what is in it is the submission.
+    pub alias: Option<String>,
 }
 
-/// The archive that is all a folder holds, as learning platforms hand out what was uploaded: a folder for everybody.
-pub(crate) fn lone_archive(folder: &Folder, limits: &Limits) -> Option<OsString> {
-    let names = folder.names(limits.entries).ok()??;
-    let mut names = names.into_iter().filter(|name| !name.to_str().is_some_and(is_skipped));
-    let name = names.next().filter(|name| name.to_str().is_some_and(|name| ending(name, &ARCHIVES).is_some()))?;
-    (names.next().is_none() && folder.kind(&name).is_ok_and(|kind| kind == Kind::File)).then_some(name)
+/// Where a submission is.
+#[derive(Clone, Debug)]
+pub(crate) enum Place {
+    /// The folder that the user named.
+    Itself(Tree),
+    /// Folders and files in it.
+    Items(Tree, Vec<Item>),
+    /// An archive in it.
+    Archive(Tree, OsString),
+    /// Nothing that is read.
+    Refused(Refusal),
 }
 
-fn step(folder: &Folder, path: &mut Vec<String>, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
+impl Place {
+    /// One folder in that of the class.
+    pub(crate) fn folder(class: &Tree, name: &OsStr) -> Place {
+        Place::Items(class.clone(), vec![Item { name: name.to_owned(), alias: None }])
+    }
+
+    /// Goes through all of it, but not into archives that lie in it.
+    ///
+    /// # Errors
+    /// When it can't be read, or holds more than a submission may.
+    pub(crate) fn gather(&self, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
+        match self {
+            Place::Itself(folder) => step(folder, &mut Vec::new(), gatherer),
+            Place::Items(class, items) => items.iter().try_for_each(|item| match &item.alias {
+                Some(alias) => {
+                    gatherer.count().and_then(|()| visit(class, &item.name, &mut vec![alias.clone()], gatherer))
+                }
+                None => step(&class.folder(&item.name).map_err(unreadable)?, &mut Vec::new(), gatherer),
+            }),
+            Place::Archive(class, name) => archive::gather(&packed(class, name, gatherer)?, gatherer),
+            Place::Refused(refusal) => Err(refusal.clone()),
+        }
+    }
+
+    /// Goes through the archive that [`Place::gather`] has seen at `path`.
+    ///
+    /// # Errors
+    /// When it can't be read, or holds more than a submission may.
+    pub(crate) fn gather_archive(&self, path: &[String], gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
+        let (folder, name) = self.locate(path).ok_or_else(|| Refusal::new(format!("{} is gone.", told(path))))?;
+        let bytes = packed(&folder, &name, gatherer)?;
+        gatherer.inside = path.to_vec();
+        archive::gather(&bytes, gatherer).map_err(|refusal| Refusal::new(format!("{}: {refusal}", told(path))))
+    }
+
+    /// The folder in which a file of the submission is, and its name there.
+    fn locate(&self, path: &[String]) -> Option<(Tree, OsString)> {
+        let (name, folders) = path.split_last()?;
+        let below = |root: Tree| {
+            let folder = folders.iter().try_fold(root, |folder, name| folder.folder(OsStr::new(name)).ok())?;
+            folder.kind(OsStr::new(name)).is_ok().then(|| (folder, name.into()))
+        };
+        match self {
+            Place::Itself(folder) => below(folder.clone()),
+            Place::Items(class, items) => items.iter().find_map(|item| match &item.alias {
+                Some(alias) => (folders.is_empty() && alias == name).then(|| (class.clone(), item.name.clone())),
+                None => below(class.folder(&item.name).ok()?),
+            }),
+            Place::Archive(..) | Place::Refused(_) => None,
+        }
+    }
+}
+
+fn unreadable(error: std::io::Error) -> Refusal {
+    Refusal::new(format!("It can't be read: {error}."))
+}
+
+fn packed(folder: &Tree, name: &OsStr, gatherer: &Gatherer<'_>) -> Result<Vec<u8>, Refusal> {
+    let bytes = folder.read(name, gatherer.limits.archive_bytes);
+    bytes.map_err(|reason| Refusal::new(format!("{} {reason}", shown(&name.to_string_lossy()))))
+}
+
+fn step(folder: &Tree, path: &mut Vec<String>, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
     let names = match folder.names(gatherer.room()) {
         Ok(Some(names)) => names,
-        Ok(None) => return Err(too_many(gatherer.limits)),
+        Ok(None) => return Err(too_many(gatherer.limits.entries)),
         Err(error) if path.is_empty() => return Err(Refusal::new(format!("Its folder can't be read: {error}."))),
         Err(error) => {
-            gatherer.note(format!("The folder {} can't be read: {error}.", shown(&path.join("/"))));
+            gatherer.note(format!("The folder {} can't be read: {error}.", told(path)));
             return Ok(());
         }
     };
     for name in names {
         gatherer.count()?;
-        let Some(text) = name.to_str() else {
-            let shown =
-                shown(&path.iter().cloned().chain([name.to_string_lossy().into_owned()]).collect::<Vec<_>>().join("/"));
-            gatherer.note(format!("Its name is not UTF-8, so it is not looked at: {shown}"));
-            continue;
-        };
-        if is_skipped(text) {
-            continue;
+        path.push(name.to_string_lossy().into_owned());
+        match name.to_str() {
+            None => gatherer.note(format!("Its name is not UTF-8, so it is not looked at: {}", told(path))),
+            Some(text) if is_skipped(text) => {}
+            Some(_) => visit(folder, &name, path, gatherer)?,
         }
-        path.push(text.to_owned());
-        visit(folder, &name, path, gatherer)?;
         path.pop();
     }
     Ok(())
 }
 
 /// One entry, whose path ends in its name.
-fn visit(folder: &Folder, name: &OsStr, path: &mut Vec<String>, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
-    let shown = shown(&path.join("/"));
-    let kind = match folder.kind(name) {
-        Ok(kind) => kind,
-        // Gone or locked; whether that matters, reading it tells.
-        Err(_) => Kind::File,
-    };
+fn visit(folder: &Tree, name: &OsStr, path: &mut Vec<String>, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
+    // Gone or locked; whether that matters, reading it tells.
+    let kind = folder.kind(name).unwrap_or(Kind::File);
     if kind == Kind::Folder {
         if !gatherer.folder(path) {
             return Ok(());
@@ -66,21 +127,23 @@ fn visit(folder: &Folder, name: &OsStr, path: &mut Vec<String>, gatherer: &mut G
         return match folder.folder(name) {
             Ok(inner) => step(&inner, path, gatherer),
             Err(error) => {
-                gatherer.note(format!("The folder {shown} can't be read: {error}."));
+                gatherer.note(format!("The folder {} can't be read: {error}.", told(path)));
                 Ok(())
             }
         };
     }
     if kind == Kind::Link {
-        gatherer.note(format!("A link is not followed: {shown}"));
+        gatherer.note(format!("A link is not followed: {}", told(path)));
     }
-    let Some(exercise) = gatherer.file(path) else { return Ok(()) };
+    let Some(role) = gatherer.file(path) else { return Ok(()) };
+    let most = gatherer.limits.source_bytes;
     let content = match kind {
-        Kind::File => folder.read(name, gatherer.limits.source_bytes),
+        Kind::File => folder.read(name, most),
         Kind::Special(what) => Err(special(what)),
         Kind::Link | Kind::Folder => Err(LINK.to_owned()),
     };
-    gatherer.charge(content.as_ref().map_or(0, Vec::len))?;
-    gatherer.keep(exercise, path, content);
+    // A read that failed may have unpacked as much as it was allowed to.
+    gatherer.charge(content.as_ref().map_or(most, |bytes| bytes.len() as u64))?;
+    gatherer.keep(role, path, content);
     Ok(())
 }

@@ -7,8 +7,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use class::model::{ClassReport, Graded};
-use report::ExerciseResult;
+use class::model::{ClassReport, Graded, NotGraded};
+use report::{ExerciseResult, ExerciseStatus};
 
 use crate::corpus::{Corpus, Entry, Make, STOLEN};
 use crate::{course, folder};
@@ -85,6 +85,14 @@ fn wrong(entry: &Entry, graded: &Graded) -> Vec<String> {
     wrong
 }
 
+/// What is wrong with an entry of which no file was read. `not_started` in the table allows that.
+fn wrongly_refused(entry: &Entry, refused: &NotGraded) -> Option<String> {
+    let told = refused.told();
+    let may_be = entry.status.contains(&ExerciseStatus::NotStarted) && entry.make.is_some();
+    let is_told = entry.message.iter().all(|words| told.contains(words));
+    (!may_be || !is_told).then(|| format!("{}: it is not graded: {told}", entry.name))
+}
+
 fn told(graded: &Graded, result: &ExerciseResult) -> String {
     let checks = result.checks.iter().map(|check| format!("{} {}\n", check.message, check.printed));
     let notes = graded.notes.iter().chain(&result.notes).map(|note| format!("{note}\n"));
@@ -152,7 +160,10 @@ fn problems_of(entries: &[&Entry], report: &ClassReport) -> Vec<String> {
             Some(graded) => {
                 problems.extend(wrong(entry, graded).into_iter().map(|what| format!("{}: {what}", entry.name)))
             }
-            None => problems.push(format!("{}: it has no result", entry.name)),
+            None => match report.not_graded.iter().find(|one| one.name == entry.name) {
+                Some(refused) => problems.extend(wrongly_refused(entry, refused)),
+                None => problems.push(format!("{}: it has no result", entry.name)),
+            },
         }
     }
     let names: BTreeSet<&str> = named.iter().map(|entry| entry.name.as_str()).collect();

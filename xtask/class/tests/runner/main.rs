@@ -5,6 +5,7 @@
 
 mod command;
 mod divided;
+mod platforms;
 mod refused;
 #[cfg(unix)]
 mod schedulers;
@@ -20,11 +21,13 @@ use libtest_mimic::{Arguments, Trial};
 const AS_COMMAND: &str = "FAULTLINES_TEST_AS_COMMAND";
 
 fn main() -> ExitCode {
-    if std::env::var_os(AS_COMMAND).is_some() {
-        return class::command::main(&workshop::Fakes);
+    match std::env::var_os(AS_COMMAND) {
+        Some(which) if which == platforms::NO_COMPILER => return class::command::main(&platforms::NoCompiler::new()),
+        Some(_) => return class::command::main(&workshop::Fakes),
+        None => {}
     }
     let mut trials = divided::trials();
-    trials.extend(refused::trials());
+    trials.extend(refused::trials().into_iter().chain(platforms::trials()));
     #[cfg(unix)]
     trials.extend(stopped::trials().into_iter().chain(schedulers::trials()));
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()

@@ -95,7 +95,7 @@ fn read(folder: &Path, name: &str) -> Submission {
     let answer = |exercise: &&str| {
         let text = fs::read_to_string(folder.join(format!("{exercise}.rs")));
         let source = text.map_or(Source::Missing, Source::text);
-        Answer { exercise: (*exercise).to_owned(), source }
+        Answer { exercise: (*exercise).to_owned(), path: None, source }
     };
     let notes = vec![format!("read from a folder called {name}")];
     Submission { name: name.to_owned(), origin: None, answers: EXERCISES.iter().map(answer).collect(), notes }

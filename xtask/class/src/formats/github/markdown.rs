@@ -52,6 +52,7 @@ fn table(view: &Graded) -> String {
         let state = match exercise.status {
             _ if exercise.is_unfinished() => UNFINISHED.to_owned(),
             ExerciseStatus::Passed => "passed".to_owned(),
+            ExerciseStatus::NotStarted if view.is_refused(&exercise.id) => "not graded".to_owned(),
             ExerciseStatus::NotStarted => "not started".to_owned(),
             ExerciseStatus::DoesNotCompile => "does not compile".to_owned(),
             ExerciseStatus::Failed => {

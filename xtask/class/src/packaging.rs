@@ -1,0 +1,62 @@
+//! What the instructor is told about how submissions were packed, so that no zero comes of that in silence.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use crate::formats::plain;
+use crate::model::{ClassReport, NotGraded, Origin};
+use crate::submissions::listed;
+use crate::work::{Answer, Source, Submission, Whole};
+
+const REFUSED: &str = "Not graded (";
+
+/// A note for each reason for which files were refused. It need not be the student's doing: a folder may not be readable for
+/// who grades.
+pub(crate) fn refusals(answers: &[Answer]) -> Vec<String> {
+    let mut exercises: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for answer in answers {
+        if let Source::Refused(why) = &answer.source {
+            exercises.entry(why).or_default().push(answer.exercise.clone());
+        }
+    }
+    exercises.into_iter().map(|(why, exercises)| format!("{REFUSED}{}): {why}", listed(exercises))).collect()
+}
+
+/// For the terminal: whose each submission is and which files count, if it is from a platform or has notes.
+pub(crate) fn understood(share: &[Submission]) -> String {
+    let mut text = String::new();
+    for submission in share.iter().filter(|one| one.origin.is_some() || !one.notes.is_empty()) {
+        let paths: Vec<String> = submission.answers.iter().filter_map(|answer| answer.path.clone()).collect();
+        let files = if paths.is_empty() { "nothing to grade".to_owned() } else { listed(paths) };
+        let origin = submission.origin.as_ref().map(|origin| told(origin, &submission.name)).unwrap_or_default();
+        let _ = writeln!(text, "  {}", plain::line(&format!("{}{origin}: {files}", submission.name)));
+        text.extend(submission.notes.iter().map(|note| format!("      {}\n", plain::line(note))));
+    }
+    text
+}
+
+/// What follows the name of a submission.
+fn told(origin: &Origin, name: &str) -> String {
+    let id = Some(origin.ids()).filter(|id| !id.is_empty() && id != name && !name.ends_with(&format!("({id})")));
+    let late = origin.late.map(|late| if late { "late" } else { "on time" }.to_owned());
+    let known = [id.map(|id| format!("id {id}")), origin.handed_in.clone(), late];
+    known.into_iter().flatten().map(|fact| format!(", {fact}")).collect()
+}
+
+/// Takes the score from every submission of which no file could be read: a grade book would take its zero for a verdict on
+/// the code.
+pub(crate) fn set_aside(report: &mut ClassReport, class: &[Whole]) {
+    let has_code = |whole: &&Whole| whole.parts.iter().any(|part| matches!(part.source, Source::Text(_)));
+    for whole in class.iter().filter(|whole| !has_code(whole)) {
+        let Some(place) = report.submissions.iter().position(|graded| graded.name == whole.name) else { continue };
+        let graded = report.submissions.remove(place);
+        // The whole of it is not graded, so no note has to say which exercises.
+        let reason = |note: &String| {
+            let why =
+                note.strip_prefix(REFUSED).and_then(|rest| rest.split_once("): ")).map_or(&**note, |(_, why)| why);
+            why.trim_end_matches('.').to_owned()
+        };
+        report.not_graded.push(NotGraded { name: graded.name, reasons: whole.notes.iter().map(reason).collect() });
+    }
+    report.not_graded.sort_by(|one, other| one.name.cmp(&other.name));
+}

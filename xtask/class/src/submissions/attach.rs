@@ -1,0 +1,82 @@
+//! The modules of a source, out of the files that lie beside it.
+
+use std::collections::BTreeMap;
+
+use super::choose::text;
+use super::gather::{Candidate, told};
+use super::{Limits, Refusal};
+use crate::modules::{self, Asked};
+use crate::work::Code;
+
+/// A source with its modules.
+pub(crate) struct Attached {
+    pub code: Code,
+    /// The paths of its modules in the submission.
+    pub used: Vec<Vec<String>>,
+    pub notes: Vec<String>,
+}
+
+/// The files that the source of an exercise asks for.
+pub(crate) fn asked_by(exercise: &str, source: &str) -> Vec<Asked> {
+    modules::asked(source, &format!("{exercise}.rs"), exercise)
+}
+
+/// Finds among `files` what `source` asks for, and what that asks for. What is missing is left to the compiler, which knows
+/// whether it is needed.
+///
+/// # Errors
+/// If a module can't be read, or they are too many or too large.
+pub(crate) fn attach(
+    exercise: &str,
+    source: &Candidate,
+    files: &[Candidate],
+    limits: &Limits,
+) -> Result<Attached, Refusal> {
+    let folder = &source.path[..source.path.len() - 1];
+    let others = files.iter().filter(|file| file.path != source.path);
+    // Capitals make no difference on the learner's Mac or Windows.
+    let beside: BTreeMap<String, &Candidate> =
+        others.filter_map(|file| Some((file.path.strip_prefix(folder)?.join("/").to_lowercase(), file))).collect();
+    let mut attached = Attached { code: Code::new(text(source)?), used: Vec::new(), notes: Vec::new() };
+    let mut bytes = attached.code.text.len();
+    let mut open = asked_by(exercise, &attached.code.text);
+    while let Some(asked) = open.pop() {
+        let Some((path, file, was_moved)) = find(&asked, &beside) else { continue };
+        if attached.code.modules.contains_key(path) || path.eq_ignore_ascii_case(&format!("{exercise}.rs")) {
+            continue;
+        }
+        let module = text(file)?;
+        bytes += module.len();
+        if attached.used.len() == limits.modules || bytes as u64 > limits.source_bytes {
+            return Err(too_large(source, limits));
+        }
+        attached.notes.extend(was_moved.then(|| format!("{} is graded as {path}.", told(&file.path))));
+        open.extend(modules::asked(&module, path, &asked.folder));
+        attached.code.modules.insert(path.clone(), module);
+        attached.used.push(file.path.clone());
+    }
+    Ok(attached)
+}
+
+/// The path that a module gets, its file, and whether that was somewhere else. Most platforms take no folders, so
+/// `raft/log.rs` arrives as `log.rs`.
+fn find<'a, 'c>(
+    asked: &'a Asked,
+    beside: &BTreeMap<String, &'c Candidate>,
+) -> Option<(&'a String, &'c Candidate, bool)> {
+    let mut paths = asked.paths.iter().filter(|path| modules::is_fit(path));
+    let in_place = paths.clone().find_map(|path| Some((path, *beside.get(&path.to_lowercase())?, false)));
+    in_place.or_else(|| {
+        let path = paths.next().filter(|_| asked.is_declared)?;
+        Some((path, *beside.get(&path.rsplit('/').next()?.to_lowercase())?, true))
+    })
+}
+
+fn too_large(source: &Candidate, limits: &Limits) -> Refusal {
+    Refusal::new(format!(
+        "{} is too large with its modules: at most {} modules and {} bytes in all are read.",
+        told(&source.path),
+        limits.modules,
+        limits.source_bytes
+    ))
+}

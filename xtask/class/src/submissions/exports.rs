@@ -1,0 +1,125 @@
+//! The exports of platforms, recognised by their shape. Each module says where its shape is defined.
+//!
+//! Students choose the names of their files, and on some platforms their own. So a name is read from its beginning, which
+//! the platform writes, and all of it goes through [`shown`].
+
+use std::collections::BTreeSet;
+use std::ffi::OsString;
+use std::io;
+
+use xtask::Failure;
+
+use super::shown;
+use super::walk::Place;
+use crate::disk::Kind;
+use crate::model::{Origin, Platform, Student};
+use crate::tree::Tree;
+
+mod canvas;
+mod github;
+mod gradescope;
+mod moodle;
+
+/// A folder that may hold a class.
+#[derive(Clone)]
+pub(crate) struct Shelf {
+    pub tree: Tree,
+    /// Its own name.
+    pub name: String,
+    /// The names in it, in order, without those that systems hide.
+    pub names: Vec<OsString>,
+}
+
+/// A submission that has no name of its own yet.
+pub(crate) struct Found {
+    /// How it would best be called.
+    pub name: String,
+    /// How it is called if another one has that name too.
+    pub full_name: String,
+    pub origin: Option<Origin>,
+    pub place: Place,
+    pub notes: Vec<String>,
+}
+
+/// What a platform has put into a folder.
+pub(crate) struct Export {
+    pub platform: Platform,
+    pub found: Vec<Found>,
+    /// The names in the folder that are part of it.
+    pub taken: BTreeSet<OsString>,
+}
+
+/// The export that a folder is, if it is one.
+///
+/// # Errors
+/// If it is one, and the file that says who is who can't be read.
+pub(crate) fn recognise(shelf: &Shelf) -> Result<Option<Export>, Failure> {
+    if let Some(export) = gradescope::recognise(shelf)? {
+        return Ok(Some(export));
+    }
+    // Canvas before Moodle: a student of the first could call a file like one of the second, but not the other way round.
+    let export = github::classroom50(shelf)?.or_else(|| canvas::recognise(shelf)).or_else(|| moodle::recognise(shelf));
+    Ok(export.or_else(|| github::classroom(shelf)))
+}
+
+impl Shelf {
+    pub(crate) fn open(tree: Tree, name: String) -> io::Result<Shelf> {
+        let mut names = tree.names(usize::MAX)?.unwrap_or_default();
+        names.retain(|name| !name.to_string_lossy().starts_with('.') && name != "__MACOSX");
+        Ok(Shelf { tree, name, names })
+    }
+
+    /// The names in it that are text.
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
+        self.names.iter().filter_map(|name| name.to_str())
+    }
+
+    /// The names of the folders in it.
+    fn folders(&self) -> impl Iterator<Item = &str> {
+        self.texts().filter(|name| self.tree.has(name, Kind::Folder))
+    }
+
+    /// The folder that is all it holds.
+    pub(crate) fn only_folder(&self) -> Option<Shelf> {
+        let [name] = &self.names[..] else { return None };
+        Shelf::open(self.tree.folder(name).ok()?, name.to_string_lossy().into_owned()).ok()
+    }
+}
+
+impl Export {
+    fn new(platform: Platform) -> Export {
+        Export { platform, found: Vec::new(), taken: BTreeSet::new() }
+    }
+
+    /// Adds the submission of these students, who are at least one; gives it, for what else is known.
+    fn add(
+        &mut self,
+        students: Vec<Student>,
+        place: Place,
+        late: Option<bool>,
+        handed_in: Option<String>,
+    ) -> &mut Found {
+        if let Place::Items(_, items) = &place {
+            self.taken.extend(items.iter().map(|item| item.name.clone()));
+        }
+        let name = students.iter().map(|student| student.name.as_str()).collect::<Vec<_>>().join(" & ");
+        let known_as = students.iter().find_map(|student| student.id.as_ref().or(student.email.as_ref()));
+        let full_name = known_as.map_or_else(|| name.clone(), |id| format!("{name} ({id})"));
+        let origin = Some(Origin { platform: self.platform, students, late, handed_in });
+        self.found.push(Found { name, full_name, origin, place, notes: Vec::new() });
+        self.found.last_mut().expect("one was just added")
+    }
+}
+
+/// A student; what is empty is not known.
+fn student(name: &str, id: &str, email: &str) -> Student {
+    let known = |text: &str| Some(shown(text.trim())).filter(|text| !text.is_empty());
+    Student { name: shown(name.trim()), id: known(id), email: known(email) }
+}
+
+fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,29 @@
+//! Moodle, "Download all submissions": a folder `NAME_ID_assignsubmission_KIND` for each student and kind of submission, or,
+//! without folders, files that are called like that, followed by `_` and their own names.
+//!
+//! The id is that of a participant in this one assignment, or of a group. See `mod/assign/classes/downloader.php` in
+//! <https://github.com/moodle/moodle>.
+
+use std::collections::BTreeMap;
+
+use super::{Export, Shelf, is_number, student};
+use crate::disk::Kind;
+use crate::model::Platform;
+use crate::submissions::walk::{Item, Place};
+
+pub(super) fn recognise(shelf: &Shelf) -> Option<Export> {
+    let mut students: BTreeMap<(&str, &str), Vec<Item>> = BTreeMap::new();
+    for whole in shelf.texts() {
+        // Moodle writes no `_` into a name, so the first of these is its own.
+        let Some((who, rest)) = whole.split_once("_assignsubmission_") else { continue };
+        let who = who.rsplit_once('_').filter(|(_, id)| is_number(id)).unwrap_or((who, ""));
+        let file = rest.split_once('_').map_or(rest, |(_, file)| file);
+        let alias = (!shelf.tree.has(whole, Kind::Folder)).then(|| file.to_owned());
+        students.entry(who).or_default().push(Item { name: whole.into(), alias });
+    }
+    let mut export = Export::new(Platform::Moodle);
+    for ((name, id), items) in students {
+        export.add(vec![student(name, id, "")], Place::Items(shelf.tree.clone(), items), None, None);
+    }
+    (!export.found.is_empty()).then_some(export)
+}

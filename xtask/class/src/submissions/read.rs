@@ -1,0 +1,134 @@
+//! From the place of a submission to its sources: first the files themselves, then, for what is missing, the archives among
+//! them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use xtask::course::Course;
+
+use super::attach::{asked_by, attach};
+use super::choose::{self, choose};
+use super::gather::{Candidate, Gatherer, Role, few, told};
+use super::walk::Place;
+use super::wanted::{ARCHIVES, Wanted, ending};
+use super::{Limits, Refusal, Source, listed};
+
+/// How many archives in a submission are opened. They share its limits.
+const OPENED: usize = 3;
+
+/// By exercise.
+pub(crate) type Sources = BTreeMap<String, Result<Source, Refusal>>;
+
+/// A way through a submission, which can be gone twice.
+type Pass<'p> = &'p dyn Fn(&mut Gatherer<'_>) -> Result<(), Refusal>;
+
+/// What has been made of a submission so far.
+struct Reader<'a> {
+    course: &'a Course,
+    wanted: &'a Wanted,
+    limits: &'a Limits,
+    sources: Sources,
+    notes: Vec<String>,
+    /// The files that were seen and are not graded.
+    unused: Vec<Vec<String>>,
+}
+
+/// The sources at `place`, and what was noticed.
+pub(crate) fn read(place: &Place, course: &Course, wanted: &Wanted, limits: &Limits) -> (Sources, Vec<String>) {
+    let mut reader = Reader { course, wanted, limits, sources: Sources::new(), notes: Vec::new(), unused: Vec::new() };
+    let (mut archives, has_home) = reader.take(&|gatherer| place.gather(gatherer));
+    let is_read = |path: &Vec<String>| path.last().is_some_and(|name| ending(name, &ARCHIVES).is_some());
+    let (readable, others): (Vec<_>, Vec<_>) = archives.iter().cloned().partition(is_read);
+    let may_open = !has_home && !matches!(place, Place::Archive(..)) && (1..=OPENED).contains(&readable.len());
+    if may_open && !reader.missing().is_empty() {
+        let all =
+            |gatherer: &mut Gatherer<'_>| readable.iter().try_for_each(|path| place.gather_archive(path, gatherer));
+        archives = [others, reader.take(&all).0].concat();
+        reader.unused.retain(|path| !readable.contains(path));
+    }
+    let unopened =
+        archives.iter().map(|path| format!("An archive inside the submission is not opened: {}", told(path)));
+    reader.notes.extend(unopened);
+    let notes = reader.about_the_missing().into_iter().chain(reader.notes).collect();
+    (reader.sources, few(notes))
+}
+
+impl<'a> Reader<'a> {
+    /// The exercises of which nothing was found yet.
+    fn missing(&self) -> Vec<&'a String> {
+        self.wanted.set.iter().filter(|exercise| !self.sources.contains_key(*exercise)).collect()
+    }
+
+    /// Takes what is missing from what `pass` finds. Gives the archives in that, and whether it is a checkout.
+    fn take(&mut self, pass: Pass<'_>) -> (Vec<Vec<String>>, bool) {
+        let mut gathered = Gatherer::new(self.wanted, self.limits);
+        if let Err(refusal) = pass(&mut gathered) {
+            self.sources.extend(self.missing().into_iter().map(|exercise| (exercise.clone(), Err(refusal.clone()))));
+            return (Vec::new(), false);
+        }
+        let missing = self.missing();
+        let mut chosen: BTreeMap<&str, &Candidate> = BTreeMap::new();
+        for exercise in &missing {
+            let chapter = self.course.exercise(exercise).map_or("", |(chapter, _)| chapter.dir.as_str());
+            match choose(&gathered, exercise, chapter) {
+                Some(Ok(candidate)) => drop(chosen.insert(exercise, candidate)),
+                Some(Err(refusal)) => drop(self.sources.insert((*exercise).clone(), Err(refusal))),
+                None => {}
+            }
+        }
+        let used = self.take_chosen(&chosen, pass);
+        for exercise in missing {
+            self.notes.extend(choose::notes(&gathered, exercise, chosen.get(exercise.as_str()).copied(), &used));
+        }
+        let in_place = gathered.files.iter().filter(|path| gathered.is_in_place(path) && !used.contains(*path));
+        self.unused.extend(in_place.cloned());
+        let found = (gathered.archives().cloned().collect(), gathered.has_home);
+        self.notes.extend(gathered.notes());
+        found
+    }
+
+    /// Makes sources of the files that were chosen, with their modules. Gives the paths of all of them.
+    fn take_chosen(&mut self, chosen: &BTreeMap<&str, &Candidate>, pass: Pass<'_>) -> BTreeSet<Vec<String>> {
+        let has_modules = |exercise: &str, source: &Candidate| {
+            choose::text(source).is_ok_and(|text| !asked_by(exercise, &text).is_empty())
+        };
+        let mut beside = Gatherer::new(self.wanted, self.limits);
+        let with_modules = chosen.iter().filter(|(exercise, source)| has_modules(exercise, source));
+        beside.modules_in = with_modules.map(|(_, source)| source.path[..source.path.len() - 1].to_vec()).collect();
+        let gathered = if beside.modules_in.is_empty() { Ok(()) } else { pass(&mut beside) };
+        let mut used: BTreeSet<Vec<String>> = chosen.values().map(|source| source.path.clone()).collect();
+        for (exercise, source) in chosen {
+            let attached = match &gathered {
+                Err(refusal) if has_modules(exercise, source) => Err(refusal.clone()),
+                _ => attach(exercise, source, beside.kept(&Role::Module), self.limits),
+            };
+            let source = attached.map(|attached| {
+                used.extend(attached.used);
+                self.notes.extend(attached.notes);
+                Source { path: told(&source.path), code: attached.code }
+            });
+            self.sources.insert((*exercise).to_owned(), source);
+        }
+        used
+    }
+
+    /// Where an exercise is missing: what was handed in instead.
+    fn about_the_missing(&self) -> Option<String> {
+        let missing = self.missing();
+        if self.sources.is_empty() {
+            let files = listed(missing.iter().map(|exercise| format!("{exercise}.rs")));
+            let holds = if self.unused.is_empty() {
+                "no file".to_owned()
+            } else {
+                listed(self.unused.iter().map(|path| told(path)))
+            };
+            return Some(format!("None of the files that were set is in it ({files}). It holds {holds}."));
+        }
+        let may_be_meant = |name: &String| match self.wanted.named_in(name) {
+            Some(exercise) => missing.iter().any(|missing| *missing == exercise),
+            None => self.wanted.is_unnamed(name) && !missing.is_empty(),
+        };
+        let meant: Vec<String> =
+            self.unused.iter().filter(|path| path.last().is_some_and(may_be_meant)).map(|path| told(path)).collect();
+        (!meant.is_empty()).then(|| format!("Not taken for any exercise, though one is missing: {}.", listed(meant)))
+    }
+}

@@ -29,8 +29,8 @@ pub fn adjust(report: &mut ClassReport, rule: Option<&LateRule>, overrides: &Ove
             Lateness::Unknown => unknown.push(graded.name.clone()),
         }
     }
-    let has_override = |name: &&String| overrides.marks.keys().any(|(student, _)| student == *name);
-    let waiting = report.not_graded.iter().map(|one| &one.name).filter(has_override).cloned().collect();
+    let waiting =
+        report.not_graded.iter().map(|one| &one.name).filter(|name| overrides.has_mark(name)).cloned().collect();
     let unused = overrides.timing.keys().filter(|_| rule.is_none()).cloned().collect();
     let state = format!("[[late]] in {FILE} sets the days.");
     let notes: [(Vec<String>, String); 4] = [

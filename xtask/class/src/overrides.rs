@@ -65,6 +65,11 @@ impl Overrides {
         Ok(overrides)
     }
 
+    /// Whether some exercise of that submission has an override.
+    pub fn has_mark(&self, submission: &str) -> bool {
+        self.marks.keys().any(|(student, _)| student == submission)
+    }
+
     /// Adds what a file says.
     pub(crate) fn read(&mut self, file: TomlFile<'_>, class: &[String], plan: &Plan) -> Result<(), Failure> {
         let written: Written = toml::from_str(file.text).map_err(|error| {

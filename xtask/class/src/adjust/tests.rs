@@ -122,7 +122,7 @@ fn every_format_has_the_final_mark_and_the_reason() {
         assert!(text.contains(score) && text.contains(REASON) && text.contains("1 day late"), "{text}");
     }
     let csv = csv::write(&report);
-    assert!(csv.contains(",15.8,22,") && csv.contains(",7.2,8.6"), "{csv}");
+    assert!(csv.contains(",15.8,22,") && csv.contains(",7.2,8.6") && csv.contains(REASON), "{csv}");
     // On GitHub the hidden seed's loss is not shown: 12 less 1.2, and 8.6.
     let summary = github::summary(graded, github::SUMMARY_BYTES);
     assert!(summary.contains("19\\.4 of 22") && summary.contains(REASON), "{summary}");

@@ -210,6 +210,7 @@ fn outcome(graded: &Graded, mark: &Mark) -> Shown {
     let full = hundredths(mark.of_checks()) == hundredths(mark.max_score);
     let Shown { text, style } = match status {
         _ if mark.overridden.is_some() => shown(Style::Fault, "override"),
+        _ if graded.is_refused(&mark.exercise) => shown(Style::Fault, "not graded"),
         Some(ExerciseStatus::Passed) if full => shown(Style::Good, ""),
         // All is well with the usual seed, so what is missing was lost to a hidden one.
         Some(ExerciseStatus::Passed) => shown(Style::Fault, "hidden"),
@@ -338,6 +339,14 @@ mod tests {
         let text = plain(&report, usize::MAX);
         let row = text.lines().find(|line| line.starts_with(fixture::UNLUCKY)).expect("it has a row");
         assert_eq!(row.matches(" 6.66/10 ").count(), 31, "{text}");
+    }
+
+    #[test]
+    fn an_exercise_whose_file_was_refused_is_not_graded() {
+        let mut report = fixture::class();
+        report.submissions[0].chapters[0].exercises[0].notes =
+            vec![format!("{}it is a link", crate::model::NOT_GRADED)];
+        assert!(plain(&report, 100).contains(" 0/12 not graded "));
     }
 
     #[test]

@@ -11,7 +11,7 @@ use super::code::Listing;
 use super::names::Names;
 use super::text::{count, name, plain, prose, shown};
 use super::{Audience, frame, story};
-use crate::model::{CheckMark, Graded, Mark, Trust};
+use crate::model::{CheckMark, Graded, Mark, Trust, is_refused};
 use crate::overrides;
 use crate::slips::{Location, Slip, slips};
 use crate::work::Part;
@@ -251,6 +251,7 @@ fn status(result: &ExerciseResult, hidden: &Hidden) -> Markup {
         }
         ExerciseStatus::Passed => html! { span.good { "✓ passed" } },
         ExerciseStatus::Failed => html! { span.bad { "✗ failed" } },
+        ExerciseStatus::NotStarted if is_refused(result) => html! { span.fault { "! not graded" } },
         ExerciseStatus::NotStarted => html! { span.soft { "· not started" } },
         ExerciseStatus::DoesNotCompile => html! { span.bad { "! does not compile" } },
     }
@@ -269,7 +270,7 @@ fn exercise(section: &Section, listing: &Listing, student: &str) -> Markup {
         @if !result.notes.is_empty() {
             ul.notes { @for note in &result.notes { li.words { (prose(note)) } } }
         }
-        @if !begun { p.soft { "Not started." } }
+        @if !begun && !is_refused(result) { p.soft { "Not started." } }
         @if !result.compiler.is_empty() {
             h3 { "It does not compile" }
             pre tabindex="0" { (shown(result.compiler.trim_end())) }

@@ -49,7 +49,7 @@ pub enum Command {
 /// Grading.
 #[derive(Clone, Debug, Args)]
 pub struct GradeArgs {
-    /// The folder of submissions: in it a folder, .zip, .tar or .tar.gz for each
+    /// What you downloaded from your platform, or a folder with a folder, .zip, .tar or .tar.gz for each student
     #[arg(value_name = "SUBMISSIONS")]
     pub submissions: PathBuf,
     /// SUBMISSIONS is a single submission, whatever is in it
@@ -87,6 +87,9 @@ pub struct MergeArgs {
     /// Folders of results, or the results.json of each
     #[arg(value_name = "RESULTS", required = true)]
     pub results: Vec<PathBuf>,
+    /// Take title, points and late penalty from this file, not from the assignment as it was when the class was graded
+    #[arg(long, value_name = "FILE")]
+    pub assignment: Option<PathBuf>,
     /// What to print and write.
     #[command(flatten)]
     pub outputs: Outputs,
@@ -121,7 +124,13 @@ pub struct Outputs {
     /// Print one JSON object (faultlines/grade/v1) and nothing else
     #[arg(long)]
     pub json: bool,
-    /// Write a table for a grade book
+    /// Write the scores for the grade book of the platform that the submissions are from
+    #[arg(long, value_name = "FILE")]
+    pub gradebook: Option<PathBuf>,
+    /// Moodle's grading worksheet, as downloaded; --gradebook then writes it filled in
+    #[arg(long, value_name = "FILE", requires = "gradebook")]
+    pub worksheet: Option<PathBuf>,
+    /// Write a table with the points of each exercise, and notes
     #[arg(long, value_name = "FILE")]
     pub csv: Option<PathBuf>,
     /// Write JUnit XML
@@ -139,7 +148,7 @@ pub struct Outputs {
     /// Write pages for you into this folder: the class, each submission, with --similar also those that are alike
     #[arg(long, value_name = "DIR")]
     pub html: Option<PathBuf>,
-    /// Write a page to give to each student into this folder: nothing of hidden seeds, nothing of others
+    /// Write a page to give to each student into this folder: the final mark and why, no hidden seed, nothing of others
     #[arg(long, value_name = "DIR")]
     pub handout: Option<PathBuf>,
     /// List submissions that resemble each other

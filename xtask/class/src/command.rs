@@ -12,15 +12,20 @@ use std::thread;
 use clap::Parser;
 use xtask::{Failure, checkout, grade, interrupt};
 
+use crate::adjust::{adjust, set_aside_slow};
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};
-use crate::formats::plain;
-use crate::merge::{Merged, merge};
+use crate::formats::classroom50::Place;
+use crate::formats::gradebook::Worksheet;
+use crate::merge::{Merged, merge, replan};
 use crate::model::ClassReport;
+use crate::overrides::{self, Overrides};
+use crate::packaging;
+use crate::pages::HANDOUT_LIST;
 use crate::partition::Partition;
 use crate::progress::{Progress, submissions};
 use crate::run::{self, Finished, Unit};
 use crate::store::{self, Claim, Entry, Header, Identity, Kept};
-use crate::work::{Source, Submission, Ungraded};
+use crate::work::{Submission, Ungraded};
 use crate::workshop::{Class, Published, Ready, Workshop};
 
 /// How a command ends, as its exit status.
@@ -69,12 +74,17 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Re
         Some(folder) => folder.clone(),
         None => folder_for(&class.name, args.partition)?,
     };
+    // Read now for its errors, and again at the end: it may be edited while the class is graded.
+    let overrides = || Overrides::load(std::slice::from_ref(&folder), &names, &class.plan);
+    if folder.is_dir() {
+        overrides()?;
+    }
     // Before anything is built: whoever forgot --resume should not have to wait to be told.
     let claim = Claim::take(&folder, args.resume)?;
     let ready = workshop.prepare(args, &class)?;
     let share = share_of(&class, args.partition);
-    tell(&refusals(&share));
-    let (store, kept) = claim.begin(header(args, &class, &ready, names, &share), &share)?;
+    eprint!("{}", packaging::understood(&share));
+    let (store, kept) = claim.begin(header(args, &class, &ready, names.clone(), &share), &share)?;
     say_what_was_kept(args, &folder, &kept, share.len() * class.exercises.len());
     let units = units(&share, &kept.verdicts);
     let progress = Progress::new(&units, share.len());
@@ -99,47 +109,72 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Re
     let merged = merge(vec![(folder.clone(), results)])?;
     // Of a part of the class, a share alone says nothing about the shares that are graded elsewhere.
     let merged = Merged { missing_shares: Vec::new(), ..merged };
-    publish(workshop, &merged, outputs)?;
+    let exit = publish(workshop, &merged, &overrides()?, outputs)?;
     eprintln!("\n{}", where_everything_is(&folder, outputs));
     if !merged.ungraded.is_empty() {
         eprintln!("\n{}", how_to_resume(&folder));
     }
-    Ok(exit_of(&merged))
+    Ok(exit)
 }
 
 /// Joins results.
 fn join(args: &MergeArgs, workshop: &dyn Workshop) -> Result<Exit, Failure> {
     let load = |path: &PathBuf| store::load(path).map(|results| (path.clone(), results));
-    let merged = merge(args.results.iter().map(load).collect::<Result<_, _>>()?)?;
+    let mut inputs: Vec<_> = args.results.iter().map(load).collect::<Result<_, _>>()?;
+    if let Some(assignment) = &args.assignment {
+        let (plan, seeds) = workshop.plan(assignment)?;
+        replan(&mut inputs, &plan, &seeds)?;
+    }
+    let names: Vec<String> = inputs.iter().flat_map(|(_, results)| results.header.class.clone()).collect();
+    let merged = merge(inputs)?;
     can_be_reported(merged.class.len(), &args.outputs)?;
-    publish(workshop, &merged, &args.outputs)?;
+    let exit = publish(workshop, &merged, &Overrides::load(&args.results, &names, &merged.plan)?, &args.outputs)?;
+    where_pages_are(&args.outputs).iter().for_each(|line| eprintln!("{line}"));
     if !merged.missing_shares.is_empty() {
         eprintln!(
             "\nThis is not the whole class: share {} was not given. Grade it with --partition and merge all shares again.",
             merged.missing_shares.join(", ")
         );
     }
-    Ok(exit_of(&merged))
+    Ok(exit)
 }
 
 /// Makes the report and everything from it; tells what is not in it.
-fn publish(workshop: &dyn Workshop, merged: &Merged, outputs: &Outputs) -> Result<(), Failure> {
+fn publish(
+    workshop: &dyn Workshop,
+    merged: &Merged,
+    overrides: &Overrides,
+    outputs: &Outputs,
+) -> Result<Exit, Failure> {
     tell(&merged.notes);
-    let report = ClassReport { not_graded: merged.ungraded.clone(), ..workshop.report(&merged.plan, &merged.class)? };
+    let mut report =
+        ClassReport { not_graded: merged.ungraded.clone(), ..workshop.report(&merged.plan, &merged.class)? };
+    // A student who reads the report of their own submission needs the reason, and can hand in again.
+    let mut are_all_in_time = true;
+    if outputs.of_one().is_none() {
+        are_all_in_time = set_aside_slow(&mut report, &merged.class, overrides);
+        packaging::set_aside(&mut report, &merged.class, overrides);
+    }
+    tell(&adjust(&mut report, merged.plan.late.as_ref(), overrides));
     workshop.publish(Published { plan: &merged.plan, class: &merged.class, report: &report }, outputs)?;
     if !merged.ungraded.is_empty() {
         let names: Vec<&str> = merged.ungraded.iter().map(|one| one.name.as_str()).collect();
         eprintln!("\n{} not graded to the end, and without a score: {}", submissions(names.len()), names.join(", "));
     }
-    Ok(())
+    if !are_all_in_time {
+        eprintln!("\n{OUT_OF_TIME}");
+    }
+    let is_whole = are_all_in_time && merged.ungraded.is_empty() && merged.missing_shares.is_empty();
+    Ok(if is_whole { Exit::Graded } else { Exit::NotGraded })
 }
 
-fn exit_of(merged: &Merged) -> Exit {
-    if merged.ungraded.is_empty() && merged.missing_shares.is_empty() { Exit::Graded } else { Exit::NotGraded }
-}
+const OUT_OF_TIME: &str = "Code that has used up its time may be right, so it has no score. To give it more time, run your \
+     `grade` command again with --resume --time-factor 3. To give it points yourself, write an override.";
 
-/// Some reports are about one submission, and some must not lie together. Hours of grading are not the way to find that out.
+/// Some reports are about one submission, some must not lie together, and one needs its runner. Hours of grading are not the
+/// way to find that out.
 fn can_be_reported(submissions: usize, outputs: &Outputs) -> Result<(), Failure> {
+    outputs.worksheet.as_deref().map(Worksheet::load).transpose()?;
     if outputs.html.is_some() && outputs.html == outputs.handout {
         return Err(Failure::new(
             "--html and --handout name the same folder.\n\nYour pages hold what hidden seeds found; give those for students a \
@@ -147,6 +182,7 @@ fn can_be_reported(submissions: usize, outputs: &Outputs) -> Result<(), Failure>
         ));
     }
     match outputs.of_one().filter(|_| submissions != 1) {
+        None if outputs.classroom50.is_some() => Place::here().map(drop),
         None => Ok(()),
         Some(option) => Err(Failure::new(format!(
             "{option} reports on a single submission, and here are {submissions}.\n\nGrade one at a time: `cargo xtask grade \
@@ -173,7 +209,8 @@ fn share_of(class: &Class, partition: Option<Partition>) -> Vec<Submission> {
 }
 
 fn header(args: &GradeArgs, class: &Class, ready: &Ready, names: Vec<String>, share: &[Submission]) -> Header {
-    let entry = |one: &Submission| Entry { name: one.name.clone(), notes: one.notes.clone() };
+    let entry =
+        |one: &Submission| Entry { name: one.name.clone(), origin: one.origin.clone(), notes: one.notes.clone() };
     Header {
         schema: store::SCHEMA.to_owned(),
         identity: Identity {
@@ -207,28 +244,6 @@ fn tell(notes: &[String]) {
     notes.iter().for_each(|note| eprintln!("note: {note}"));
 }
 
-/// What was refused, and why. It costs points, and not all of it need be a student's doing: a folder may not be readable for
-/// who grades.
-fn refusals(share: &[Submission]) -> Vec<String> {
-    /// So many are told one by one.
-    const NAMED: usize = 10;
-    let of = |submission: &Submission| {
-        let refused = submission.answers.iter().filter_map(|answer| match &answer.source {
-            Source::Refused(why) => Some(why.clone()),
-            Source::Missing | Source::Text(_) => None,
-        });
-        let reasons: BTreeSet<String> = refused.collect();
-        let name = plain::line(&submission.name);
-        reasons.into_iter().map(move |why| format!("{name}: refused, which earns nothing: {}", plain::line(&why)))
-    };
-    let mut notes: Vec<String> = share.iter().flat_map(of).collect();
-    if let more @ 1.. = notes.len().saturating_sub(NAMED) {
-        notes.truncate(NAMED);
-        notes.push(format!("{more} more are refused; the reports say which and why."));
-    }
-    notes
-}
-
 fn tell_troubles(finished: &Finished) {
     /// So many are named one by one.
     const NAMED: usize = 10;
@@ -236,11 +251,11 @@ fn tell_troubles(finished: &Finished) {
         eprintln!("\nGrading was given up: {why}.");
     }
     for Ungraded { submission, exercise, why } in finished.troubles.iter().take(NAMED) {
-        eprintln!("\n`{exercise}` of {submission} could not be graded: {why}.");
+        eprintln!("\n`{exercise}` of {submission} could not be graded, not even alone: {why}.");
     }
     if !finished.troubles.is_empty() {
         eprintln!(
-            "\nThat may be this machine's doing, so it costs nobody a point. If it stays with a submission when you grade \
+            "\nThat is usually this machine's doing, so it costs nobody a point. If it stays with a submission when you grade \
              again, look at what its code does."
         );
     }
@@ -304,17 +319,25 @@ fn exists(folder: &Path) -> Result<(), Failure> {
 /// Where results and pages are; and how to come by other reports, for which nobody should grade again.
 fn where_everything_is(folder: &Path, outputs: &Outputs) -> String {
     let mut lines = vec![format!("Results: {}", folder.display())];
-    if let Some(pages) = &outputs.html {
-        lines.push(format!("Pages for you: {}", pages.join("index.html").display()));
-    }
-    if let Some(pages) = &outputs.handout {
-        lines.push(format!("Pages to hand out: {}", pages.join("students").display()));
-    }
+    lines.extend(where_pages_are(outputs));
+    lines.push(format!("To change a mark (docs/grading/marks.md): {}", overrides::path_for(folder).display()));
     if outputs.html.is_none() {
         let folder = quoted(&folder.to_string_lossy());
         lines.push(format!("Other reports, without grading again: cargo xtask grade merge {folder} --html DIR"));
     }
     lines.join("\n")
+}
+
+fn where_pages_are(outputs: &Outputs) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let Some(pages) = &outputs.html {
+        lines.push(format!("Pages for you: {}", pages.join("index.html").display()));
+    }
+    if let Some(pages) = &outputs.handout {
+        lines.push(format!("Pages to hand out: {}", pages.join("students").display()));
+        lines.push(format!("Who gets which page (for you only): {}", pages.join(HANDOUT_LIST).display()));
+    }
+    lines
 }
 
 /// What to type to go on.
@@ -385,24 +408,14 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_is_told_once_for_a_submission_and_not_for_ever() {
-        let mut ada = submission("ada\n");
-        for answer in &mut ada.answers {
-            answer.source = Source::Refused("Its folder can't be read.".to_owned());
-        }
-        let told = "ada : refused, which earns nothing: Its folder can't be read.";
-        assert_eq!(refusals(&[submission("bob"), ada.clone()]), [told]);
-        let many = refusals(&vec![ada; 12]);
-        assert_eq!((many.len(), many[10].as_str()), (11, "2 more are refused; the reports say which and why."));
-    }
-
-    #[test]
     fn the_last_lines_say_where_the_pages_are_or_how_to_get_some() {
         let told = |outputs: Outputs| where_everything_is(Path::new("a b"), &outputs);
         let next = "Other reports, without grading again: cargo xtask grade merge 'a b' --html DIR";
-        assert_eq!(told(Outputs::default()), format!("Results: a b\n{next}"));
+        let change = "To change a mark (docs/grading/marks.md): a b/overrides.toml";
+        assert_eq!(told(Outputs::default()), format!("Results: a b\n{change}\n{next}"));
         let both = Outputs { html: Some("p".into()), handout: Some("h".into()), ..Outputs::default() };
-        assert_eq!(told(both), "Results: a b\nPages for you: p/index.html\nPages to hand out: h/students");
+        let handout = "Pages to hand out: h/students\nWho gets which page (for you only): h/pages.csv";
+        assert_eq!(told(both), format!("Results: a b\nPages for you: p/index.html\n{handout}\n{change}"));
     }
 
     #[test]

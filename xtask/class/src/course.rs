@@ -22,6 +22,7 @@ use crate::digest::Digest;
 use crate::formats::autograder::{self, Settings};
 use crate::grader::Judges;
 use crate::model::{ClassReport, Graded, Hidden, Trust};
+use crate::packaging;
 use crate::scores::{marks, totals};
 use crate::submissions::{self, Limits};
 use crate::toolchain::Toolchain;
@@ -44,8 +45,7 @@ impl Workshop for ThisCourse {
             submissions::entries(&args.submissions, &course)?
         };
         let exercises: Vec<String> = assignment.exercises.iter().map(|set| set.id.clone()).collect();
-        let mut seeds = Digest::new("faultlines hidden seeds 1");
-        assignment.hidden.seeds.iter().for_each(|seed| seeds.add(&seed.to_le_bytes()));
+        let seeds = assignment.fingerprint();
         let plan = Plan::of(&assignment);
         let known = Rc::new((course, assignment));
         let listed = |entry: submissions::Entry| {
@@ -57,7 +57,7 @@ impl Workshop for ThisCourse {
             submissions: listing.entries.into_iter().map(listed).collect(),
             exercises,
             plan,
-            assignment: seeds.finish(),
+            assignment: seeds,
             notes: listing.notes,
         })
     }
@@ -92,6 +92,11 @@ impl Workshop for ThisCourse {
             Err(lack) => return Err(no_jail(&lack)),
         }
         Ok(())
+    }
+
+    fn plan(&self, assignment: &Path) -> Result<(Plan, String), Failure> {
+        let assignment = Assignment::load(assignment, &self.0.course)?;
+        Ok((Plan::of(&assignment), assignment.fingerprint()))
     }
 
     fn report(&self, plan: &Plan, class: &[Whole]) -> Result<ClassReport, Failure> {
@@ -173,15 +178,16 @@ fn assignment(args: &GradeArgs, course: &Course) -> Result<Assignment, Failure> 
 fn read(entry: &submissions::Entry, course: &Course, assignment: &Assignment) -> Submission {
     let mut found = entry.read(course, assignment, &Limits::default());
     let answer = |set: &Set| {
-        let source = match found.sources.remove(&set.id) {
-            None => Source::Missing,
-            Some(Ok(source)) => Source::Text(source.text),
-            Some(Err(refusal)) => Source::Refused(refusal.reason),
+        let (path, source) = match found.sources.remove(&set.id) {
+            None => (None, Source::Missing),
+            Some(Ok(source)) => (Some(source.path), Source::Text(source.code)),
+            Some(Err(refusal)) => (None, Source::Refused(refusal.reason)),
         };
-        Answer { exercise: set.id.clone(), source }
+        Answer { exercise: set.id.clone(), path, source }
     };
-    let answers = assignment.exercises.iter().map(answer).collect();
-    Submission { name: found.name, answers, notes: found.notes }
+    let answers: Vec<Answer> = assignment.exercises.iter().map(answer).collect();
+    let notes = [packaging::refusals(&answers), found.notes].concat();
+    Submission { name: found.name, origin: entry.origin.clone(), answers, notes }
 }
 
 /// The name of a file or folder without its extension, fit to name a folder of results.
@@ -201,6 +207,7 @@ fn graded(whole: &Whole, course: &Course, assignment: &Assignment) -> Graded {
     let (score, max_score) = totals(&marks);
     Graded {
         name: whole.name.clone(),
+        origin: whole.origin.clone(),
         score,
         max_score,
         trust: whole.parts.iter().map(|part| part.verdict.trust).max().unwrap_or(Trust::Isolated),

@@ -21,9 +21,9 @@ use xtask::{Context, Failure, grade, stubs};
 
 use crate::compile::{self, Compiled};
 use crate::jobs::Jobs;
-use crate::model::Trust;
+use crate::model::{NOT_GRADED, Trust};
 use crate::toolchain::Toolchain;
-use crate::work::{Grader, Source, Trouble, Verdict};
+use crate::work::{Code, Grader, Source, Trouble, Verdict};
 
 /// A judge and its workers may take so many times as long as a check that has everything in one process: they send each
 /// other all that is said between the two.
@@ -98,12 +98,13 @@ impl Judges {
         &self,
         wanted: &Wanted<'_>,
         chapter: &Chapter,
-        text: &str,
+        code: &Code,
         allowance: &mut Allowance,
     ) -> io::Result<Vec<ExerciseResult>> {
+        let text = code.text.as_str();
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
-        let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, text)? {
+        let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, code)? {
             Compiled::Refused(messages) => vec![grade::unchecked(wanted, text, 0, &messages); self.seeds.len()],
             Compiled::Program(program, warnings) => {
                 let begun = stubs::is_begun(&self.context.root, chapter, &wanted.exercise.id, text);
@@ -154,12 +155,7 @@ impl Judges {
         self.end_workers(&groups);
         allowance.time = outcome.time_left.expect("the job has a time");
         if allowance.time.is_zero() {
-            let why = format!(
-                "it has used up its time, which is {} s; `--resume --time-factor {}` grades it with twice as much",
-                self.budget(wanted.exercise).as_secs(),
-                self.time_factor * 2.0,
-            );
-            return Err(io::Error::new(io::ErrorKind::TimedOut, why));
+            return Err(io::Error::new(io::ErrorKind::TimedOut, "it has used up its time"));
         }
         if let Some(why) = &outcome.misbuilt {
             return Err(io::Error::new(io::ErrorKind::Unsupported, grade::misbuilt(why)));
@@ -186,20 +182,27 @@ impl Judges {
         let (chapter, exercise) =
             found.ok_or_else(|| Trouble::Everywhere(format!("the course has no exercise `{exercise}`")))?;
         let wanted = Wanted { exercise, checks: exercise.checks.iter().map(|check| check.name.as_str()).collect() };
-        let results = match source {
-            Source::Missing => vec![missing(&wanted); self.seeds.len()],
-            Source::Refused(why) => vec![grade::unchecked(&wanted, "", 0, why); self.seeds.len()],
-            Source::Text(text) => {
-                let time = lock(&self.time_left).remove(&unit).unwrap_or_else(|| self.budget(exercise));
-                let mut allowance = Allowance { time, threads: alone };
-                self.run(&wanted, chapter, text, &mut allowance).map_err(|error| {
-                    lock(&self.time_left).insert(unit, allowance.time);
-                    trouble(self.jobs.folder(), &error)
-                })?
-            }
-        };
         let trust = if self.jailed { Trust::Isolated } else { Trust::Unsandboxed };
-        Ok(Verdict { trust, results })
+        let without = |why: String| Verdict::new(trust, vec![without_checks(&wanted, why); self.seeds.len()]);
+        let code = match source {
+            Source::Missing => return Ok(without(format!("there is no {}.rs in this submission", exercise.id))),
+            Source::Refused(why) => return Ok(without(format!("{NOT_GRADED}{why}"))),
+            Source::Text(code) => code,
+        };
+        let budget = self.budget(exercise);
+        let mut allowance = Allowance { time: lock(&self.time_left).remove(&unit).unwrap_or(budget), threads: alone };
+        match self.run(&wanted, chapter, code, &mut allowance) {
+            Ok(results) => Ok(Verdict::new(trust, results)),
+            Err(_) if allowance.time.is_zero() => {
+                let why =
+                    format!("{NOT_GRADED}the code is so slow that its checks took more than {} s", budget.as_secs());
+                Ok(Verdict { out_of_time: true, ..without(why) })
+            }
+            Err(error) => {
+                lock(&self.time_left).insert(unit, allowance.time);
+                Err(trouble(self.jobs.folder(), &error))
+            }
+        }
     }
 }
 
@@ -221,7 +224,6 @@ fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
     let told = format!("the work of grading can't be done in {}: {error}", jobs.display());
     match error.kind() {
         io::ErrorKind::Unsupported => Trouble::Everywhere(error.to_string()),
-        io::ErrorKind::TimedOut => Trouble::OutOfTime(error.to_string()),
         io::ErrorKind::Other => Trouble::Here(error.to_string()),
         io::ErrorKind::WouldBlock | io::ErrorKind::OutOfMemory => {
             Trouble::Here(format!("there was no process or no memory for it: {error}"))
@@ -233,9 +235,7 @@ fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
     }
 }
 
-fn missing(wanted: &Wanted<'_>) -> ExerciseResult {
-    let file = format!("{}.rs", wanted.exercise.id);
-    let why = format!("there is no {file} in this submission");
+fn without_checks(wanted: &Wanted<'_>, why: String) -> ExerciseResult {
     let check = |name: &&str| CheckResult::new(*name, CheckStatus::NotImplemented, why.clone());
     let checks = wanted.checks.iter().map(check).collect();
     let result = grade::unchecked(wanted, "", 0, "");

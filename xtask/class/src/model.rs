@@ -1,8 +1,10 @@
 //! The result of a class, `faultlines/grade/v1`. The table, the JSON and every file for another tool are made from it, so
 //! they can't disagree about a score.
 
-use report::{ChapterResult, CheckResult, ExerciseResult};
+use report::{ChapterResult, CheckResult, ExerciseResult, ExerciseStatus};
 use serde::{Deserialize, Serialize};
+
+use crate::formats::plain;
 
 /// The name and version of the format.
 pub const SCHEMA: &str = "faultlines/grade/v1";
@@ -10,6 +12,9 @@ pub const SCHEMA: &str = "faultlines/grade/v1";
 /// What a learner is told where hidden seeds count.
 pub const HIDDEN_SEEDS_COUNT: &str = "These are the results with the usual schedules. For the grade, each check has to hold with \
      other schedules as well, which are not shown here.";
+
+/// Stands before the reason in the note of an exercise whose file was refused.
+pub const NOT_GRADED: &str = "not graded: ";
 
 /// A class, graded.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -26,7 +31,7 @@ pub struct ClassReport {
     pub not_graded: Vec<NotGraded>,
 }
 
-/// A submission without a score. That says nothing about it: it is to be graded again.
+/// A submission without a score. The machine had trouble, or no file of it could be read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotGraded {
     /// The name of its folder or archive, without the extension.
@@ -65,12 +70,79 @@ impl Trust {
     }
 }
 
+/// Where a class handed in its work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Platform {
+    /// Instructure's Canvas.
+    Canvas,
+    /// Moodle.
+    Moodle,
+    /// Gradescope.
+    Gradescope,
+    /// GitHub Classroom.
+    GithubClassroom,
+    /// Classroom 50.
+    Classroom50,
+}
+
+impl Platform {
+    /// What people call it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Platform::Canvas => "Canvas",
+            Platform::Moodle => "Moodle",
+            Platform::Gradescope => "Gradescope",
+            Platform::GithubClassroom => "GitHub Classroom",
+            Platform::Classroom50 => "Classroom 50",
+        }
+    }
+}
+
+/// What a platform's export says about a submission.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Origin {
+    /// Whose export it is.
+    pub platform: Platform,
+    /// Who handed it in: one student, or all members of a group. Never empty.
+    pub students: Vec<Student>,
+    /// Whether the platform calls it late. None if the export does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late: Option<bool>,
+    /// When it was handed in, as RFC 3339 writes it: `2026-11-22T10:11:12-08:00`. None if the export does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub handed_in: Option<String>,
+}
+
+impl Origin {
+    /// The ids of its students, with spaces between them.
+    pub fn ids(&self) -> String {
+        self.students.iter().filter_map(|student| student.id.as_deref()).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// A student, as a platform knows them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Student {
+    /// As the export writes it, in Unicode's form NFC. Two students may have the same.
+    pub name: String,
+    /// What the platform's grade book knows them by: a number, or a user name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    /// Their address, if the export has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
+}
+
 /// A submission, graded.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Graded {
     /// The name of its folder or archive, without the extension.
     pub name: String,
-    /// What it earned, in the assignment's points, rounded to hundredths.
+    /// What the platform says about it, if it comes from the export of one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<Origin>,
+    /// Its final mark: the sum of its [`Mark`]s, so with overrides and late penalty.
     pub score: f64,
     /// What it could have earned.
     pub max_score: f64,
@@ -93,13 +165,59 @@ pub struct Graded {
 pub struct Mark {
     /// Its id.
     pub exercise: String,
-    /// In the assignment's points, rounded to hundredths.
+    /// In the assignment's points, rounded to hundredths: those of the override or else of the checks, less the late penalty.
     pub score: f64,
     /// What it was worth.
     pub max_score: f64,
     /// What each of its checks earned, in the order of the course, also where nothing compiled. Their points add up to
-    /// those of the exercise, to the hundredth.
+    /// those of the exercise, to the hundredth, unless it [is adjusted](Mark::is_adjusted).
     pub checks: Vec<CheckMark>,
+    /// What the instructor gives in place of the points of the checks.
+    #[serde(default, rename = "override", skip_serializing_if = "Option::is_none")]
+    pub overridden: Option<Override>,
+    /// What it lost by being late.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late: Option<Penalty>,
+}
+
+/// Points that an instructor gives for an exercise.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Override {
+    /// From 0 to what the exercise is worth, rounded to hundredths.
+    pub points: f64,
+    /// Why, for the student to read.
+    pub reason: String,
+}
+
+impl Override {
+    /// In words, for an exercise that is worth `max_score`.
+    pub fn told(&self, max_score: f64) -> String {
+        let (points, most) = (plain::points(self.points), plain::points(max_score));
+        format!("The instructor gives {points} of {most} points. Reason: {}", self.reason)
+    }
+}
+
+/// The late penalty of an exercise.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Penalty {
+    /// How late the submission is; a day that has begun counts.
+    pub days: u32,
+    /// The part of the earned points that is taken, from 0 to 100.
+    pub percent: f64,
+    /// That part in points, rounded down to hundredths.
+    pub points: f64,
+}
+
+impl Penalty {
+    /// In words, which are the same for every exercise of a submission.
+    pub fn told(&self) -> String {
+        let days = if self.days == 1 { "day" } else { "days" };
+        format!(
+            "Counted as {} {days} late, which costs {} % of the points earned.",
+            self.days,
+            plain::points(self.percent)
+        )
+    }
 }
 
 /// What a check earned: all its points or none.
@@ -161,8 +279,33 @@ impl Mark {
         });
         let checks: Vec<CheckMark> = checks.collect();
         let score = sum(checks.iter().map(|check| check.score));
-        Mark { exercise: exercise.into(), score, max_score: points(worth), checks }
+        Mark { exercise: exercise.into(), score, max_score: points(worth), checks, overridden: None, late: None }
     }
+
+    /// What the checks earned together, before any override or penalty.
+    pub fn of_checks(&self) -> f64 {
+        sum(self.checks.iter().map(|check| check.score))
+    }
+
+    /// Whether more than the checks decides about its score.
+    pub fn is_adjusted(&self) -> bool {
+        self.overridden.is_some() || self.late.is_some()
+    }
+
+    fn add_up(&mut self) {
+        let mut score = hundredths(self.overridden.as_ref().map_or_else(|| self.of_checks(), |given| given.points));
+        if let Some(late) = &mut self.late {
+            let taken = score * hundredths(late.percent.min(100.0)) / hundredths(100.0);
+            late.points = points(taken);
+            score -= taken;
+        }
+        self.score = points(score);
+    }
+}
+
+/// Whether that is the result of an exercise whose file was refused.
+pub fn is_refused(result: &ExerciseResult) -> bool {
+    result.status == ExerciseStatus::NotStarted && result.notes.iter().any(|note| note.starts_with(NOT_GRADED))
 }
 
 /// Points as a whole number of hundredths, in which they are added up.
@@ -180,16 +323,37 @@ pub fn sum(of: impl Iterator<Item = f64>) -> f64 {
 }
 
 impl Graded {
-    /// What its own author may see: the results with the usual seed and the points they would give, nothing of the hidden
-    /// seeds, and no path of the machine that graded.
-    ///
-    /// Every report that a learner reads is made from this. A check that fails with a hidden seed alone looks here like
-    /// one that holds, down to the total: a total that is smaller than the sum of what is shown would give it away.
-    pub fn for_learner(&self) -> Graded {
-        let mut view = self.clone();
-        for check in view.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises).flat_map(|e| &mut e.checks) {
-            check.page = None;
+    /// Works out the scores again, after a change to checks, overrides or penalties.
+    pub(crate) fn add_up(&mut self) {
+        self.marks.iter_mut().for_each(Mark::add_up);
+        self.score = sum(self.marks.iter().map(|mark| mark.score));
+    }
+
+    /// What its own author may see once marks are final: the real points, and the stories of hidden seeds too. No path of
+    /// the machine that graded is in it, and no replay token of a hidden seed, because a token names its seed. Nor is what
+    /// the code printed with one, which may be every random number that it was given.
+    pub fn for_handout(&self) -> Graded {
+        fn checks(chapters: &mut [ChapterResult]) -> impl Iterator<Item = &mut CheckResult> {
+            chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises).flat_map(|exercise| &mut exercise.checks)
         }
+        let mut view = self.clone();
+        checks(&mut view.chapters).for_each(|check| check.page = None);
+        for check in view.hidden.iter_mut().flat_map(|hidden| checks(&mut hidden.chapters)) {
+            (check.page, check.replay, check.printed) = (None, None, String::new());
+            let spans = check.counterexample.iter_mut().flat_map(|story| story.diagram.lines.iter_mut().flatten());
+            // Without a token there is no replay to point to.
+            spans.for_each(|span| span.text = span.text.replace("; the replay shows them all", ""));
+        }
+        view
+    }
+
+    /// What its own author may see while they can still hand in again: the results with the usual seed and the points they
+    /// would give, nothing of the hidden seeds, and no path of the machine that graded.
+    ///
+    /// A check that fails with a hidden seed alone looks here like one that holds, down to the total: a total that is
+    /// smaller than the sum of what is shown would give it away.
+    pub fn for_learner(&self) -> Graded {
+        let mut view = self.for_handout();
         if view.hidden.is_empty() {
             return view;
         }
@@ -201,9 +365,8 @@ impl Graded {
             for check in &mut mark.checks {
                 check.score = if holds(&check.name) { check.max_score } else { 0.0 };
             }
-            mark.score = sum(mark.checks.iter().map(|check| check.score));
         }
-        view.score = sum(view.marks.iter().map(|mark| mark.score));
+        view.add_up();
         view.notes.push(HIDDEN_SEEDS_COUNT.to_owned());
         view
     }
@@ -211,6 +374,11 @@ impl Graded {
     /// The exercises, in the order of the course.
     pub fn exercises(&self) -> impl Iterator<Item = &ExerciseResult> {
         self.chapters.iter().flat_map(|chapter| &chapter.exercises)
+    }
+
+    /// Whether the file of an exercise was refused, so that its code was never looked at.
+    pub fn is_refused(&self, exercise: &str) -> bool {
+        self.exercises().any(|result| result.id == exercise && is_refused(result))
     }
 
     /// The mark of an exercise.

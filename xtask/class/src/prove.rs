@@ -15,6 +15,7 @@ use xtask::target::Wanted;
 use xtask::{Context, Failure, grade};
 
 use crate::grader::{Allowance, Judges};
+use crate::work::Code;
 
 /// What came of it.
 #[derive(Debug, Default, Serialize)]
@@ -112,7 +113,7 @@ fn fate(bench: &Judges, collection: &Collection<'_>, specimen: &Specimen) -> Res
     let checks = specimen.mutant().map_or(&specimen.checks[..], |mutant| std::slice::from_ref(&mutant.caught_by));
     let wanted = Wanted { exercise: collection.exercise, checks: checks.iter().map(String::as_str).collect() };
     let mut allowance = Allowance { time: bench.budget(collection.exercise), threads: true };
-    let results = bench.run(&wanted, collection.chapter, &text, &mut allowance);
+    let results = bench.run(&wanted, collection.chapter, &Code::new(text), &mut allowance);
     let results = results.map_err(|error| Failure::new(format!("{name} can't be graded: {error}")))?;
     let result = results.into_iter().next().expect("there is a result for the usual seed");
     if result.checks.is_empty() {

@@ -5,7 +5,7 @@
 //! exercise allows, while the others go on: it delays nobody by more than that, and changes nobody's verdict. What comes of a unit goes to disk and is read back in order at the end, so nothing depends on who was ready first.
 //!
 //! A unit that has no verdict is graded once more when all others are done, alone: what it lacked, a process or some
-//! memory, may have been with a neighbour, or it does what would harm a neighbour. If that doesn't help, or it has used up its time, it is told as not graded; never is it given no points.
+//! memory, may have been with a neighbour, or it does what would harm a neighbour. If that doesn't help, it is told as not graded; never is it given no points.
 //!
 //! A verdict that costs points goes to disk a moment later than it comes. Who ends a whole job, a scheduler or a shell's
 //! `kill 0`, signals every program in it, and this one may be the last to hear of it: until then a program that was
@@ -54,7 +54,7 @@ pub trait Watch: Sync {
 /// How a run ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Finished {
-    /// What could not be graded, in the order of the units.
+    /// What could not be graded, not even alone, in the order of the units.
     pub troubles: Vec<Ungraded>,
     /// Why it was given up before the last unit, if it was.
     pub given_up: Option<String>,
@@ -73,11 +73,9 @@ pub fn run(
 ) -> Finished {
     let next = AtomicUsize::new(0);
     let troubles = Mutex::new(Vec::new());
-    let out_of_time = Mutex::new(Vec::new());
     let given_up = Mutex::new(None);
     let trouble = |place: usize, trouble: Trouble| match trouble {
         Trouble::Here(why) => lock(&troubles).push((place, why)),
-        Trouble::OutOfTime(why) => lock(&out_of_time).push((place, why)),
         Trouble::Everywhere(why) => drop(lock(&given_up).get_or_insert(why)),
     };
     let work = || {
@@ -112,9 +110,7 @@ pub fn run(
         let kept = part.and_then(|part| waiting.take(part)).and_then(|()| waiting.settle(true));
         kept.unwrap_or_else(|why| trouble(place, why));
     }
-    let mut troubles = troubles.into_inner().unwrap_or_else(PoisonError::into_inner);
-    troubles.append(&mut lock(&out_of_time));
-    troubles.sort();
+    let troubles = troubles.into_inner().unwrap_or_else(PoisonError::into_inner);
     let named = |(place, why): (usize, String)| Ungraded {
         submission: units[place].submission.name.clone(),
         exercise: units[place].answer.exercise.clone(),

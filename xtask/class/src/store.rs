@@ -8,6 +8,7 @@
 //! results.json                   all of it in one file, once every verdict is there
 //! not_graded.json                or else what could not be graded, and why
 //! earlier/2026-11-22T10-11-12Z/  what an earlier run left, when a new one was begun instead of resumed
+//! overrides.toml                 the instructor's own file, which no run changes or moves
 //! lock                           held as long as a run is using the folder
 //! ```
 //!
@@ -23,6 +24,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::assignment::Plan;
 use crate::digest::Digest;
+use crate::model::Origin;
 use crate::partition::Partition;
 use crate::run::Keep;
 use crate::work::{Part, Ungraded};
@@ -101,6 +103,9 @@ pub struct Header {
 pub struct Entry {
     /// Its name.
     pub name: String,
+    /// What the platform says about it, if it comes from the export of one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<Origin>,
     /// What was noticed about it as a whole.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,

@@ -14,8 +14,9 @@ use std::time::SystemTime;
 
 use chrono::{DateTime, SecondsFormat, Utc};
 use serde::Serialize;
+use xtask::Failure;
 
-use crate::formats::items::items;
+use crate::formats::items::{MARK, scored};
 use crate::formats::plain;
 use crate::model::{Graded, hundredths};
 
@@ -46,14 +47,14 @@ pub struct Place {
 /// What is missing from the environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotThere {
-    variable: &'static str,
+    variables: Vec<&'static str>,
 }
 
 impl fmt::Display for NotThere {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "The environment variable {} is not set, or empty. ", self.variable)?;
-        write!(out, "Classroom 50's runner sets it for an autograder, so this is probably not running in one.\n\n")?;
-        write!(out, "Run this from the assignment's autograder.py, or set the variable to try it by hand.")
+        write!(out, "--classroom50 needs environment variables that are not set: {}. ", self.variables.join(", "))?;
+        write!(out, "Classroom 50's runner sets them for an autograder, so this is probably not running in one.\n\n")?;
+        write!(out, "Run this from the assignment's autograder.py, or set the variables to try it by hand.")
     }
 }
 
@@ -63,22 +64,37 @@ impl Place {
     /// Reads it from the environment, which `variable` looks up.
     ///
     /// # Errors
-    /// When the runner's variables are not all there.
+    /// With all of the runner's variables that are missing or empty.
     pub fn from_environment(variable: impl Fn(&str) -> Option<String>) -> Result<Place, NotThere> {
         let filled = |name: &str| variable(name).filter(|value| !value.trim().is_empty());
-        let must = |name: &'static str| filled(name).ok_or(NotThere { variable: name });
-        let commit = must("COMMIT_URL")?;
-        Ok(Place {
-            classroom: must("CLASSROOM")?,
-            assignment: must("ASSIGNMENT")?,
+        let mut variables = Vec::new();
+        let mut must = |name: &'static str| {
+            filled(name).unwrap_or_else(|| {
+                variables.push(name);
+                String::new()
+            })
+        };
+        let commit = must("COMMIT_URL");
+        let place = Place {
+            classroom: must("CLASSROOM"),
+            assignment: must("ASSIGNMENT"),
             // The runner writes these two itself once more; older ones have no ASSIGNMENT_TYPE.
             assignment_type: filled("ASSIGNMENT_TYPE").unwrap_or_else(|| "individual".to_owned()),
-            owner: filled("OWNER").map_or_else(|| must("USERNAME"), Ok)?,
-            submission: must("SUBMISSION_TAG")?,
-            release: must("RELEASE_URL")?,
+            owner: filled("OWNER").or_else(|| filled("USERNAME")).unwrap_or_else(|| must("OWNER")),
+            submission: must("SUBMISSION_TAG"),
+            release: must("RELEASE_URL"),
             review: filled("REVIEW_URL").unwrap_or_else(|| commit.clone()),
             commit,
-        })
+        };
+        if variables.is_empty() { Ok(place) } else { Err(NotThere { variables }) }
+    }
+
+    /// Reads it from the environment of this process.
+    ///
+    /// # Errors
+    /// As [`Place::from_environment`].
+    pub fn here() -> Result<Place, Failure> {
+        Place::from_environment(|name| std::env::var(name).ok()).map_err(|missing| Failure::new(missing.to_string()))
     }
 }
 
@@ -116,15 +132,26 @@ struct Test {
 }
 
 /// The result of a submission that was handed in and graded at these times.
-pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: SystemTime) -> String {
+///
+/// # Errors
+/// If an override or a penalty leaves a fraction where the class has whole points. Rounded, it would be another mark.
+pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: SystemTime) -> Result<String, Failure> {
     let unit = unit(graded);
+    if let Some(mark) = graded.marks.iter().find(|mark| !hundredths(mark.score).is_multiple_of(unit)) {
+        return Err(Failure::new(format!(
+            "Classroom 50 takes whole points, and {} has {} after its override or late penalty.\n\nWrite an override that \
+             leaves whole points.",
+            mark.exercise,
+            plain::points(mark.score)
+        )));
+    }
     let view = graded.for_learner();
-    let tests = items(graded).into_iter().zip(items(&view)).map(|(real, shown)| Test {
+    let tests = scored(graded).into_iter().zip(scored(&view)).map(|(real, shown)| Test {
         test_name: real.title(),
         passed: real.holds,
         score: hundredths(real.score) / unit,
         max_score: hundredths(real.max_score) / unit,
-        output: if shown.holds { String::new() } else { plain::cut(&shown.story, OUTPUT_BYTES) },
+        output: plain::cut(if real.name == MARK { &real.story } else { &shown.story }, OUTPUT_BYTES),
     });
     let tests: Vec<Test> = tests.collect();
     let outcome = Outcome {
@@ -145,7 +172,7 @@ pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: S
     };
     let mut text = serde_json::to_string_pretty(&outcome).expect("a result has only string keys");
     text.push('\n');
-    text
+    Ok(text)
 }
 
 /// How many hundredths of a point make one of the file.

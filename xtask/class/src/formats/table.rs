@@ -1,7 +1,7 @@
 //! The table an instructor sees at the end of a run.
 //!
 //! A row a submission, a column an exercise as long as those fit the terminal, or else a column a chapter: a line that
-//! wraps is worse than one that says less, and the JSON, the CSV and the pages have everything.
+//! wraps is worse than one that says less, and the JSON, the CSV and the pages have everything. Every cell has points.
 
 use comfy_table::{Attribute, Cell, CellAlignment, Color, ContentArrangement, Table, presets};
 use report::{ExerciseStatus, Style};
@@ -9,7 +9,8 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 use xtask::{Paint, wrap};
 
 use crate::formats::{csv, plain};
-use crate::model::{ClassReport, Graded, Trust, hundredths};
+use crate::model::{ClassReport, Graded, Mark, Trust, hundredths, sum};
+use crate::slips;
 
 /// The widest a name or an exercise's id is shown, in columns.
 const NAME_COLUMNS: usize = 32;
@@ -28,7 +29,32 @@ pub fn write(report: &ClassReport, paint: Paint, width: usize) -> String {
         return "There are no submissions.\n".to_owned();
     }
     let below = if report.submissions.is_empty() { String::new() } else { below(report, paint, width) };
-    format!("{}\n\n{below}{}", Grid::fitting(report, width).draw(paint), not_graded(report, paint, width))
+    let (grid, marks) = (Grid::fitting(report, width).draw(paint), about_marks(report, width));
+    format!("{grid}\n\n{below}{marks}{}", not_graded(report, paint, width))
+}
+
+/// Which marks were changed and why, and which may need it.
+fn about_marks(report: &ClassReport, width: usize) -> String {
+    /// So many slips are listed; the page of the class has all.
+    const SLIPS: usize = 10;
+    let about = |graded: &Graded, mark: &Mark, what: String| format!("{}, {}: {what}", graded.name, mark.exercise);
+    let mut lines = Vec::new();
+    for graded in &report.submissions {
+        for mark in &graded.marks {
+            let Some(given) = &mark.overridden else { continue };
+            let (points, checks) = (plain::points(given.points), plain::points(mark.of_checks()));
+            lines.push(about(graded, mark, format!("{points} points instead of {checks}. Reason: {}", given.reason)));
+        }
+        let late = graded.marks.iter().find_map(|mark| mark.late);
+        lines.extend(late.map(|late| format!("{}: {}", graded.name, late.told())));
+    }
+    let slips = slips::open(&report.submissions);
+    lines.extend(slips.iter().take(SLIPS).map(|(graded, slip)| about(graded, slip.mark, slip.told())));
+    if let more @ 1.. = slips.len().saturating_sub(SLIPS) {
+        lines.push(format!("There are {more} more such panics; the pages of --html list all."));
+    }
+    let lines: String = lines.iter().map(|line| wrap::paragraphs(plain::line(line).trim(), "", width)).collect();
+    if lines.is_empty() { lines } else { format!("\n{lines}") }
 }
 
 /// Who has no score, and why.
@@ -57,10 +83,12 @@ struct Grid {
 }
 
 impl Grid {
-    /// With as many columns between the score and the trust as fit: one an exercise, one a chapter, or none.
+    /// With as many columns between the score and the trust as fit: one an exercise, with words or without; one a
+    /// chapter; or none.
     fn fitting(report: &ClassReport, width: usize) -> Grid {
-        let mut grids = [by_exercise, by_chapter, |_: &ClassReport| (Vec::new(), Vec::new())]
-            .map(|middle| Grid::new(report, middle(report)));
+        let middles =
+            [by_exercise(report, state), by_exercise(report, points_of), by_chapter(report), Middle::default()];
+        let mut grids = middles.map(|middle| Grid::new(report, middle));
         let at = grids.iter().position(|grid| grid.columns() <= width).unwrap_or(grids.len() - 1);
         let grid = std::mem::replace(&mut grids[at], Grid { header: Vec::new(), rows: Vec::new() });
         grid.with_names_in(width)
@@ -141,7 +169,11 @@ fn cell(shown: &Shown) -> Cell {
 }
 
 fn score(graded: &Graded) -> Shown {
-    shown(Style::Strong, format!("{}/{}", plain::points(graded.score), plain::points(graded.max_score)))
+    shown(Style::Strong, fraction(graded.score, graded.max_score))
+}
+
+fn fraction(score: f64, max_score: f64) -> String {
+    format!("{}/{}", plain::points(score), plain::points(max_score))
 }
 
 fn trust(trust: Trust) -> Shown {
@@ -154,25 +186,42 @@ fn trust(trust: Trust) -> Shown {
 
 type Middle = (Vec<String>, Vec<Vec<Shown>>);
 
-fn by_exercise(report: &ClassReport) -> Middle {
+fn by_exercise(report: &ClassReport, cell: fn(&Graded, &Mark) -> Shown) -> Middle {
     let ids = csv::exercises(report);
-    let row = |graded| ids.iter().map(|id| state(graded, id)).collect();
+    let of = |graded: &Graded, id| graded.mark(id).map_or(shown(Style::Dim, ""), |mark| cell(graded, mark));
+    let row = |graded| ids.iter().map(|id| of(graded, id)).collect();
     (ids.iter().map(|id| fit(id, ID_COLUMNS)).collect(), report.submissions.iter().map(row).collect())
 }
 
-/// What became of an exercise, in a word or in points.
-fn state(graded: &Graded, id: &str) -> Shown {
-    let result = graded.exercises().find(|exercise| exercise.id == id);
-    let (Some(result), Some(mark)) = (result, graded.mark(id)) else { return shown(Style::Dim, "") };
-    let points = format!("{}/{}", plain::points(mark.score), plain::points(mark.max_score));
-    let full = hundredths(mark.score) == hundredths(mark.max_score);
-    match result.status {
-        ExerciseStatus::Passed if full => shown(Style::Good, "passed"),
+/// The points of an exercise.
+fn points_of(graded: &Graded, mark: &Mark) -> Shown {
+    shown(outcome(graded, mark).style, fraction(mark.score, mark.max_score))
+}
+
+/// The points of an exercise, and a word where they don't tell all.
+fn state(graded: &Graded, mark: &Mark) -> Shown {
+    let Shown { text, style } = outcome(graded, mark);
+    shown(style, format!("{} {text}", fraction(mark.score, mark.max_score)).trim_end())
+}
+
+/// What became of an exercise: its colour, and a word or none.
+fn outcome(graded: &Graded, mark: &Mark) -> Shown {
+    let status = graded.exercises().find(|exercise| exercise.id == mark.exercise).map(|result| result.status);
+    let full = hundredths(mark.of_checks()) == hundredths(mark.max_score);
+    let Shown { text, style } = match status {
+        _ if mark.overridden.is_some() => shown(Style::Fault, "override"),
+        _ if graded.is_refused(&mark.exercise) => shown(Style::Fault, "not graded"),
+        Some(ExerciseStatus::Passed) if full => shown(Style::Good, ""),
         // All is well with the usual seed, so what is missing was lost to a hidden one.
-        ExerciseStatus::Passed => shown(Style::Fault, format!("{points} hidden")),
-        ExerciseStatus::Failed => shown(Style::Bad, points),
-        ExerciseStatus::NotStarted => shown(Style::Dim, "not started"),
-        ExerciseStatus::DoesNotCompile => shown(Style::Bad, "no compile"),
+        Some(ExerciseStatus::Passed) => shown(Style::Fault, "hidden"),
+        Some(ExerciseStatus::Failed) | None => shown(Style::Bad, ""),
+        Some(ExerciseStatus::NotStarted) => shown(Style::Dim, "not started"),
+        Some(ExerciseStatus::DoesNotCompile) => shown(Style::Bad, "no compile"),
+    };
+    match mark.late {
+        Some(_) if text.is_empty() => shown(Style::Fault, "late"),
+        Some(_) => shown(style, format!("{text}, late")),
+        None => shown(style, text),
     }
 }
 
@@ -183,24 +232,23 @@ fn by_chapter(report: &ClassReport) -> Middle {
             ids.push(&chapter.id);
         }
     }
-    let row = |graded| ids.iter().map(|id| passed_of(graded, id)).collect();
+    let row = |graded| ids.iter().map(|id| chapter_points(graded, id)).collect();
     (ids.iter().map(|id| fit(id, ID_COLUMNS)).collect(), report.submissions.iter().map(row).collect())
 }
 
-/// `2/3`: the exercises of a chapter that earned everything.
-fn passed_of(graded: &Graded, chapter: &str) -> Shown {
+/// The points of the exercises of a chapter.
+fn chapter_points(graded: &Graded, chapter: &str) -> Shown {
     let Some(chapter) = graded.chapters.iter().find(|result| result.id == chapter) else {
         return shown(Style::Dim, "");
     };
-    let full = |id: &str| graded.mark(id).is_some_and(|mark| hundredths(mark.score) == hundredths(mark.max_score));
-    let passed = |status| status == ExerciseStatus::Passed;
-    let count = chapter.exercises.iter().filter(|exercise| passed(exercise.status) && full(&exercise.id)).count();
-    let style = match count {
+    let marks = || chapter.exercises.iter().filter_map(|exercise| graded.mark(&exercise.id));
+    let (score, max_score) = (sum(marks().map(|mark| mark.score)), sum(marks().map(|mark| mark.max_score)));
+    let style = match hundredths(score) {
         0 => Style::Dim,
-        all if all == chapter.exercises.len() => Style::Good,
+        all if all == hundredths(max_score) => Style::Good,
         _ => Style::Plain,
     };
-    shown(style, format!("{count}/{}", chapter.exercises.len()))
+    shown(style, fraction(score, max_score))
 }
 
 /// How the class did, and what the reader has to know before they use the scores.
@@ -278,7 +326,27 @@ mod tests {
 
     #[test]
     fn in_a_narrow_terminal_it_has_a_column_a_chapter() {
-        insta::assert_snapshot!(plain(&fixture::class(), 50));
+        insta::assert_snapshot!(plain(&fixture::class(), 48));
+    }
+
+    #[test]
+    fn a_pipe_gets_the_points_of_every_exercise_however_many_there_are() {
+        let mut report = fixture::class();
+        for graded in &mut report.submissions {
+            let more = (0..30).map(|nth| Mark { exercise: format!("exercise_{nth}"), ..graded.marks[1].clone() });
+            graded.marks.extend(more.collect::<Vec<_>>());
+        }
+        let text = plain(&report, usize::MAX);
+        let row = text.lines().find(|line| line.starts_with(fixture::UNLUCKY)).expect("it has a row");
+        assert_eq!(row.matches(" 6.66/10 ").count(), 31, "{text}");
+    }
+
+    #[test]
+    fn an_exercise_whose_file_was_refused_is_not_graded() {
+        let mut report = fixture::class();
+        report.submissions[0].chapters[0].exercises[0].notes =
+            vec![format!("{}it is a link", crate::model::NOT_GRADED)];
+        assert!(plain(&report, 100).contains(" 0/12 not graded "));
     }
 
     #[test]

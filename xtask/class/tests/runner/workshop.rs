@@ -8,11 +8,12 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::Duration;
 
-use class::assignment::Plan;
+use class::assignment::late::LateRule;
+use class::assignment::{Plan, Worth};
 use class::cli::{AutograderArgs, GradeArgs, Outputs};
 use class::digest::Digest;
-use class::model::{ClassReport, Graded, Trust};
-use class::work::{Answer, Grader, Source, Submission, Trouble, Verdict, Whole};
+use class::model::{ClassReport, Graded, Mark, Trust, Weighed};
+use class::work::{Answer, Code, Grader, Source, Submission, Trouble, Verdict, Whole};
 use class::workshop::{Class, Listed, Published, Ready, Workshop};
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
 use xtask::Failure;
@@ -37,13 +38,14 @@ impl Workshop for Fakes {
     fn list(&self, args: &GradeArgs) -> Result<Class, Failure> {
         let folders = fs::read_dir(&args.submissions).expect("the tests' folder can be read").flatten();
         let submissions = folders.map(|entry| listed(entry.path())).collect();
-        let set = args.assignment.as_ref().map(|file| fs::read_to_string(file).expect("the tests' file can be read"));
+        let (plan, assignment) =
+            args.assignment.as_ref().map_or(Ok((plan(None), String::new())), |file| self.plan(file))?;
         Ok(Class {
             name: "homework".to_owned(),
             submissions,
             exercises: EXERCISES.map(str::to_owned).to_vec(),
-            plan: Plan { title: Some("Homework".to_owned()), ..Plan::default() },
-            assignment: set.unwrap_or_default(),
+            plan,
+            assignment,
             notes: Vec::new(),
         })
     }
@@ -56,6 +58,15 @@ impl Workshop for Fakes {
     fn try_out(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
         println!("tried out, {allow_unsandboxed}");
         Ok(())
+    }
+
+    /// `late 10` is a penalty of 10 % a day; any other text stands for hidden seeds.
+    fn plan(&self, assignment: &Path) -> Result<(Plan, String), Failure> {
+        let text = fs::read_to_string(assignment).expect("the tests' file can be read");
+        Ok(match text.strip_prefix("late ") {
+            Some(percent) => (plan(percent.parse().ok()), String::new()),
+            None => (plan(None), text),
+        })
     }
 
     fn report(&self, plan: &Plan, class: &[Whole]) -> Result<ClassReport, Failure> {
@@ -86,6 +97,20 @@ impl Workshop for Fakes {
     }
 }
 
+fn plan(percent_per_day: Option<f64>) -> Plan {
+    Plan {
+        title: Some("Homework".to_owned()),
+        exercises: EXERCISES.map(|id| Worth { id: id.to_owned(), points: 10.0 }).into(),
+        late: percent_per_day.map(|percent_per_day| LateRule { due: None, percent_per_day, max_percent: 100.0 }),
+        ..Plan::default()
+    }
+}
+
+fn mark(result: &ExerciseResult) -> Mark {
+    let check = |points, holds| Weighed { name: "a_promise", points, holds };
+    Mark::new(&result.id, 10.0, &[check(result.points.earned, true), check(10 - result.points.earned, false)])
+}
+
 fn listed(folder: PathBuf) -> Listed {
     let name = folder.file_name().expect("it is in a folder").to_string_lossy().into_owned();
     Listed { name: name.clone(), read: Box::new(move || read(&folder, &name)) }
@@ -94,11 +119,11 @@ fn listed(folder: PathBuf) -> Listed {
 fn read(folder: &Path, name: &str) -> Submission {
     let answer = |exercise: &&str| {
         let text = fs::read_to_string(folder.join(format!("{exercise}.rs")));
-        let source = text.map_or(Source::Missing, Source::Text);
-        Answer { exercise: (*exercise).to_owned(), source }
+        let source = text.map_or(Source::Missing, Source::text);
+        Answer { exercise: (*exercise).to_owned(), path: None, source }
     };
     let notes = vec![format!("read from a folder called {name}")];
-    Submission { name: name.to_owned(), answers: EXERCISES.iter().map(answer).collect(), notes }
+    Submission { name: name.to_owned(), origin: None, answers: EXERCISES.iter().map(answer).collect(), notes }
 }
 
 fn graded(whole: &Whole) -> Graded {
@@ -108,11 +133,12 @@ fn graded(whole: &Whole) -> Graded {
     let earned: u32 = chapter.exercises.iter().map(|exercise| exercise.points.earned).sum();
     Graded {
         name: whole.name.clone(),
+        origin: whole.origin.clone(),
         score: f64::from(earned),
         max_score: 30.0,
         trust: whole.parts.iter().map(|part| part.verdict.trust).max().unwrap_or(Trust::Isolated),
+        marks: chapter.exercises.iter().map(mark).collect(),
         chapters: vec![chapter],
-        marks: Vec::new(),
         hidden: Vec::new(),
         notes: whole.notes.clone(),
     }
@@ -123,13 +149,16 @@ struct Fake;
 impl Grader for Fake {
     fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
         log(&format!("{submission} {exercise}"));
-        let Source::Text(text) = source else { return Ok(verdict(exercise, 0)) };
+        let Source::Text(Code { text, .. }) = source else { return Ok(verdict(exercise, 0)) };
         let chance = number(&format!("{submission} {exercise} {text}"));
         let slow_ms: u64 = env::var(SLOW_MS).map_or(0, |text| text.parse().expect("tests give a number"));
         thread::sleep(Duration::from_micros(chance % (slow_ms * 1000 + 1)));
         match text.split_whitespace().collect::<Vec<_>>()[..] {
             ["trouble", "while", file] if fs::exists(file).expect("the tests' folder can be read") => {
                 Err(Trouble::Here("the judge is not at home".to_owned()))
+            }
+            ["trouble", "slow", "while", file] if fs::exists(file).expect("the tests' folder can be read") => {
+                Ok(Verdict { out_of_time: true, ..verdict(exercise, 0) })
             }
             ["trouble", ..] => Ok(verdict(exercise, 10)),
             ["hang", "without", pids] if !Path::new(pids).exists() => Ok(hang(exercise, pids)),
@@ -164,7 +193,7 @@ fn verdict(exercise: &str, earned: u32) -> Verdict {
         compiler: String::new(),
         notes: Vec::new(),
     };
-    Verdict { trust: Trust::Isolated, results: vec![result] }
+    Verdict::new(Trust::Isolated, vec![result])
 }
 
 /// A number for a text, on every machine that one.

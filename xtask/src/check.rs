@@ -11,10 +11,13 @@ use crate::progress::{self, Sources};
 use crate::source::Source;
 use crate::{Context, Exit, Failure, own_log, show, stories, target};
 
+mod paths;
+
 /// Grades what was asked for and shows it.
 pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
-    let selection = target::select(&context.course, &args.targets)?;
-    let source = Source::asked(args.root.as_deref(), args.solutions)?;
+    let (targets, source) =
+        paths::resolve(context, &args.targets, Source::asked(args.root.as_deref(), args.solutions)?)?;
+    let selection = target::select(&context.course, &targets)?;
     if args.log.is_some() {
         return own_log::run(context, args, &selection, source);
     }

@@ -43,6 +43,19 @@ pub fn relative(root: &Path, path: &Path) -> String {
     inside.components().map(|part| part.as_os_str().to_string_lossy()).collect::<Vec<_>>().join("/").replace("//", "/")
 }
 
+/// `path` as one word of a command that is typed in the current folder.
+pub fn typed(path: &Path) -> String {
+    env::current_dir().map_or_else(|_| path.display().to_string(), |here| typed_in(&here, path))
+}
+
+fn typed_in(here: &Path, path: &Path) -> String {
+    let up = |(steps, above): (usize, &Path)| {
+        Some(std::iter::repeat_n(Path::new(".."), steps).collect::<PathBuf>().join(path.strip_prefix(above).ok()?))
+    };
+    let word = here.ancestors().enumerate().find_map(up).unwrap_or_else(|| path.to_owned()).display().to_string();
+    if word.contains(' ') { format!("\"{word}\"") } else { word }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -51,6 +64,15 @@ mod tests {
     fn the_course_is_found_from_a_folder_deep_inside() {
         let here = Path::new(env!("CARGO_MANIFEST_DIR"));
         assert_eq!(upward(&here.join("src")).as_deref(), here.parent());
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn a_path_in_a_command_leads_from_where_one_stands() {
+        let typed = |here: &str| typed_in(Path::new(here), Path::new("/my course/exercises/a.rs"));
+        assert_eq!(typed("/my course"), "exercises/a.rs");
+        assert_eq!(typed("/my course/lessons/src"), "../../exercises/a.rs");
+        assert_eq!(typed("/other"), "\"../my course/exercises/a.rs\"");
     }
 
     #[test]

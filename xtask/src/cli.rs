@@ -12,7 +12,6 @@ use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 #[command(
     name = "cargo xtask",
     bin_name = "cargo xtask",
-    disable_help_subcommand = true,
     after_help = "Start with `cargo xtask check`: it tells you what to do first."
 )]
 pub struct Cli {
@@ -72,7 +71,7 @@ impl Command {
 /// `check`.
 #[derive(Clone, Debug, Default, Args)]
 pub struct CheckArgs {
-    /// ch01, flaky_rpc, or flaky_rpc/a_lost_request_is_retried; everything if left out
+    /// ch01, flaky_rpc, flaky_rpc/a_lost_request_is_retried, or the path of a file; everything if left out
     #[arg(value_name = "TARGET")]
     pub targets: Vec<String>,
     /// Grade the reference solutions instead of your work

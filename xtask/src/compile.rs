@@ -31,8 +31,8 @@ pub struct Settled {
     pub program: Option<PathBuf>,
     /// Units that do not compile, with rustc's messages.
     pub refused: BTreeMap<String, String>,
-    /// How many warnings rustc has about a unit.
-    pub warnings: BTreeMap<String, usize>,
+    /// rustc's warnings about a unit, as it shows them.
+    pub warnings: BTreeMap<String, Vec<String>>,
 }
 
 /// What one run of cargo said.
@@ -260,7 +260,7 @@ pub fn settle(
     let mut settled = Settled::default();
     while !units.is_empty() {
         let output = attempt(&units)?;
-        settled.warnings = count_warnings(root, &units, &output);
+        settled.warnings = warnings(root, &units, &output);
         if output.success {
             settled.program = Some(output.program.ok_or_else(|| broken("cargo named no program", &output.log))?);
             return Ok(settled);
@@ -275,14 +275,14 @@ pub fn settle(
     Ok(settled)
 }
 
-fn count_warnings(root: &Path, units: &[Unit], output: &Output) -> BTreeMap<String, usize> {
-    let mut counts = BTreeMap::new();
+fn warnings(root: &Path, units: &[Unit], output: &Output) -> BTreeMap<String, Vec<String>> {
+    let mut warnings = BTreeMap::<String, Vec<String>>::new();
     for warning in output.diagnostics.iter().filter(|diagnostic| diagnostic.is_warning()) {
         if let Some(unit) = warning.about(root, units) {
-            *counts.entry(unit.name.clone()).or_insert(0) += 1;
+            warnings.entry(unit.name.clone()).or_default().push(warning.rendered().trim_end().to_owned());
         }
     }
-    counts
+    warnings
 }
 
 /// The errors of every unit that has some. Those outside its own files only echo those inside, if there are any.

@@ -60,7 +60,8 @@ struct Entry<'c> {
     source: Result<String, String>,
     /// rustc's messages if it does not compile.
     compiler: String,
-    warnings: usize,
+    /// A note with rustc's warnings, if it has some.
+    warnings: Option<String>,
     program: Option<PathBuf>,
     /// Whether it is more than the stub.
     begun: bool,
@@ -101,6 +102,7 @@ pub fn grade(context: &Context, request: &Request<'_>, meter: &Meter) -> Result<
         let exercises = entries.iter().zip(outcomes.by_ref()).map(|(entry, outcome)| {
             let mut result = result(entry, outcome);
             result.notes.extend(added.clone().filter(|_| entry.begun));
+            result.notes.extend(entry.warnings.clone());
             result
         });
         results.push(chapter_result(part, exercises.collect()));
@@ -143,7 +145,7 @@ fn read<'c>(context: &Context, request: &'c Request<'c>, part: &'c Part<'c>, fir
         let compiler = source.as_ref().err().cloned().unwrap_or_default();
         let text = source.as_deref().unwrap_or_default();
         let begun = stubs::is_begun(&context.root, part.chapter, &wanted.exercise.id, text);
-        Entry { wanted, unit, source, compiler, warnings: 0, program: None, begun, untouched: false }
+        Entry { wanted, unit, source, compiler, warnings: None, program: None, begun, untouched: false }
     };
     let mut entries: Vec<Entry<'_>> = part.exercises.iter().map(read).collect();
     let stub = |entry: &Entry<'_>| {
@@ -234,7 +236,7 @@ fn package_of(
 fn settle(source: &Source, entries: &mut [Entry<'_>], settled: &mut Settled) {
     for entry in entries.iter_mut().filter(|entry| entry.is_compiled()) {
         let id = &entry.wanted.exercise.id;
-        entry.warnings = settled.warnings.get(id).copied().unwrap_or(0);
+        entry.warnings = settled.warnings.get(id).map(|warnings| source.told(&warnings_note(warnings)));
         match settled.refused.remove(id) {
             Some(messages) => entry.compiler = source.told(messages.trim_end()),
             None => entry.program = settled.program.clone(),
@@ -350,18 +352,18 @@ pub fn parallel<T: Sync, R: Send>(at_a_time: usize, items: &[T], work: impl Fn(&
 fn result(entry: &Entry<'_>, outcome: Option<Outcome>) -> ExerciseResult {
     let (wanted, text) = (entry.wanted, entry.source.as_deref().unwrap_or_default());
     match outcome {
-        Some(outcome) => checked(wanted, text, entry.begun, entry.warnings, outcome),
+        Some(outcome) => checked(wanted, text, entry.begun, outcome),
         None if entry.untouched => {
             let check = |name: &&str| CheckResult::new(*name, CheckStatus::NotImplemented, UNTOUCHED);
             let checks: Vec<CheckResult> = wanted.checks.iter().map(check).collect();
-            ExerciseResult { status: ExerciseStatus::NotStarted, checks, ..unchecked(wanted, "", 0, "") }
+            ExerciseResult { status: ExerciseStatus::NotStarted, checks, ..unchecked(wanted, "", "") }
         }
-        None => unchecked(wanted, text, entry.warnings, &entry.compiler),
+        None => unchecked(wanted, text, &entry.compiler),
     }
 }
 
 /// The result of an exercise that does not compile, with rustc's messages.
-pub fn unchecked(wanted: &Wanted<'_>, text: &str, warnings: usize, compiler: &str) -> ExerciseResult {
+pub fn unchecked(wanted: &Wanted<'_>, text: &str, compiler: &str) -> ExerciseResult {
     ExerciseResult {
         id: wanted.exercise.id.clone(),
         title: wanted.exercise.title.clone(),
@@ -369,13 +371,13 @@ pub fn unchecked(wanted: &Wanted<'_>, text: &str, warnings: usize, compiler: &st
         points: Points { earned: 0, possible: wanted.checks.iter().map(|name| worth(wanted, name)).sum() },
         checks: Vec::new(),
         compiler: compiler.to_owned(),
-        notes: notes(text, warnings),
+        notes: scan::notes(text),
     }
 }
 
 /// The result of an exercise whose checks have run. `begun` says whether `text` is more than the stub.
-pub fn checked(wanted: &Wanted<'_>, text: &str, begun: bool, warnings: usize, outcome: Outcome) -> ExerciseResult {
-    let mut result = unchecked(wanted, text, warnings, "");
+pub fn checked(wanted: &Wanted<'_>, text: &str, begun: bool, outcome: Outcome) -> ExerciseResult {
+    let mut result = unchecked(wanted, text, "");
     result.status = if begun { ExerciseStatus::of(&outcome.checks) } else { ExerciseStatus::NotStarted };
     if result.status == ExerciseStatus::Failed {
         result.notes.splice(..0, unwritten::note(text, &outcome.checks));
@@ -391,14 +393,18 @@ fn worth(wanted: &Wanted<'_>, name: &str) -> u32 {
     wanted.exercise.checks.iter().find(|check| check.name == name).map_or(0, |check| check.points)
 }
 
-/// What is worth saying about a file, whatever its checks say.
-fn notes(text: &str, warnings: usize) -> Vec<String> {
-    let mut notes = scan::notes(text);
-    if warnings > 0 {
-        let them = if warnings == 1 { "one warning" } else { "warnings" };
-        notes.push(format!("rustc has {them} about this file; an editor or `cargo check` shows what it says."));
-    }
-    notes
+/// The first warnings. Code that is half written has many, and they must not push the verdict off the screen.
+fn warnings_note(warnings: &[String]) -> String {
+    const SHOWN: usize = 2;
+    let count = match warnings.len() {
+        1 => "a warning".to_owned(),
+        count @ ..=SHOWN => format!("{count} warnings"),
+        count => format!("{count} warnings; these are the first"),
+    };
+    let shown = warnings[..warnings.len().min(SHOWN)].join("\n\n");
+    shown
+        .lines()
+        .fold(format!("rustc has {count}:\n"), |note, line| format!("{note}\n{}", format!("  {line}").trim_end()))
 }
 
 const UNTOUCHED: &str = "not begun: the file is still as it came";

@@ -33,6 +33,15 @@ use std::fmt;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+// The standard ones panic when their reader has gone away, as in `cargo xtask list | head -1`.
+macro_rules! print {
+    ($($text:tt)*) => { $crate::check::print(&format!($($text)*)) };
+}
+macro_rules! println {
+    () => { print!("\n") };
+    ($($text:tt)*) => { print!("{}\n", format_args!($($text)*)) };
+}
+
 pub mod cause;
 pub mod check;
 pub mod checkout;

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 /// Shows a text: through the reader's pager on a terminal, as it is otherwise.
 pub fn show(text: &str) {
-    let paged = io::stdout().is_terminal() && page_through(text).is_ok();
+    let paged = io::stdout().is_terminal() && !crate::paint::is_dumb() && page_through(text).is_ok();
     if !paged {
         // The reader may close the pipe early (`| head`); that is no mistake.
         let _ = io::stdout().write_all(text.as_bytes());

@@ -3,8 +3,15 @@
 //! Everything below the command line speaks of meanings ([`Style`]); here they become colours, or nothing at all when
 //! the reader is a pipe, `NO_COLOR` is set, or the output is JSON.
 
+use std::env;
+
 use colored::{ColoredString, Colorize};
 use report::{Style, Text};
+
+/// Whether the terminal says that it knows no escape sequences, as the shell inside some editors does.
+pub fn is_dumb() -> bool {
+    env::var_os("TERM").is_some_and(|name| name == "dumb")
+}
 
 /// Turns meanings into colours.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,9 +20,10 @@ pub struct Paint {
 }
 
 impl Paint {
-    /// Colours if standard output is a terminal and `NO_COLOR` is not set; `CLICOLOR_FORCE` asks for them anyway.
+    /// Colours if standard output is a terminal that is not [dumb](is_dumb), and `NO_COLOR` is not set; `CLICOLOR_FORCE` asks for them anyway.
     pub fn detect() -> Self {
-        Paint { colour: colored::control::SHOULD_COLORIZE.should_colorize() }
+        let is_forced = env::var_os("CLICOLOR_FORCE").is_some_and(|value| value != "0");
+        Paint { colour: colored::control::SHOULD_COLORIZE.should_colorize() && (is_forced || !is_dumb()) }
     }
 
     /// No colours, whatever the terminal can do.

@@ -7,7 +7,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::checkout::relative;
+use crate::checkout::{relative, typed};
 use crate::cli::ResetArgs;
 use crate::course::{Chapter, Exercise};
 use crate::source::Source;
@@ -41,12 +41,12 @@ pub fn put_back(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Re
         Replaced::Same => vec![format!("{name} is the stub already.")],
         Replaced::Missing => vec![format!("{name} was missing. The stub is there now.")],
         Replaced::Kept(kept) => {
-            let kept = relative(&context.root, &kept);
+            let (from, kept) = (typed(&kept), relative(&context.root, &kept));
             vec![
                 format!("{name} is the stub again."),
                 format!("What you had is kept in {kept}."),
                 "To get it back:".to_owned(),
-                format!("  {} {kept} {name}", if cfg!(windows) { "copy" } else { "cp" }),
+                format!("  {} {from} {}", if cfg!(windows) { "copy" } else { "cp" }, typed(&path)),
             ]
         }
     };

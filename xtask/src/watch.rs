@@ -1,10 +1,10 @@
 //! `watch`: the exercise at hand again on every save.
 //!
-//! Three things talk at once: the keyboard, the file system, and the run that is going on. Each has a thread of its own
-//! that only sends; one loop takes the messages in order, asks [`model`] what to do, and does it.
+//! Three things talk at once: the keyboard, the files, and the run that is going on. Keyboard and run have a thread each
+//! that only sends; one loop takes the messages in order, looks at the files before each, asks [`model`] what to do, and does it.
 //!
 //! - [`model`]: what happens next, without any terminal; [`screen`]: the page as text.
-//! - [`saves`]: files of the exercise that change; [`terminal`]: the terminal, and giving it back.
+//! - [`saves`]: files that change; [`terminal`]: the terminal, and giving it back.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
@@ -12,7 +12,6 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use notify::Watcher;
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
 use crate::checkout::relative;
@@ -25,6 +24,7 @@ use crate::source::Source;
 use crate::{Context, Exit, Failure, hint, interrupt, list, lookup, reset, show, solution, stories, target};
 
 use model::{Action, Event, Model, Scope, Scroll, View};
+use saves::Saves;
 use screen::{Screen, Size};
 
 pub mod model;
@@ -33,7 +33,7 @@ pub mod screen;
 pub mod terminal;
 
 /// How often the seconds of a long run are drawn.
-const SECOND: Duration = Duration::from_secs(1);
+const SECOND_MS: u64 = 1000;
 
 enum Message {
     Event(Event),
@@ -51,7 +51,7 @@ enum Message {
 pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
     if !terminal::is_there() {
         return Err(Failure::new(
-            "`watch` needs a terminal for its keys, and this is none.\n\n\
+            "`watch` needs a terminal that can redraw its screen, and this is not one.\n\n\
              In a script or a pipe use `cargo xtask check`, with an exercise if you like.",
         ));
     }
@@ -76,14 +76,14 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         progress,
         terminal: borrowed,
         sender,
-        watcher: None,
+        saves: saves(context),
         started: Instant::now(),
         scope: Scope::One,
         sources: Sources::default(),
         ended: None,
         result: Shown::default(),
         hint: String::new(),
-        notes: note.into_iter().collect(),
+        notes: note.iter().map(|note| context.paint.fault(note)).collect(),
         scroll: 0,
         window: 1,
     };
@@ -109,6 +109,13 @@ fn model(context: &Context, progress: &Progress, chosen: Option<&str>) -> Result
     Ok(Model::new(exercises, place, chosen.is_some()))
 }
 
+fn saves(context: &Context) -> Saves {
+    let of =
+        |chapter: &Chapter, exercise: &Exercise| (progress::source_folder(&context.root, chapter), exercise.id.clone());
+    let chapters = context.course.chapters.iter();
+    Saves::of(chapters.flat_map(|chapter| chapter.exercises.iter().map(move |exercise| of(chapter, exercise))))
+}
+
 /// The last result, ready to show.
 #[derive(Debug, Default)]
 struct Shown {
@@ -122,7 +129,7 @@ struct Watch {
     progress: Progress,
     terminal: terminal::Borrowed,
     sender: Sender<Message>,
-    watcher: Option<Box<dyn Watcher + Send>>,
+    saves: Saves,
     /// When the run at hand, or the last one, began.
     started: Instant,
     scope: Scope,
@@ -132,7 +139,7 @@ struct Watch {
     ended: Option<Result<Summary, Failure>>,
     result: Shown,
     hint: String,
-    /// Things to say once, above the next result.
+    /// Things to say once, above the next result; in their colours.
     notes: Vec<String>,
     scroll: usize,
     window: usize,
@@ -144,9 +151,18 @@ impl Watch {
         let now_ms = || u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
         let first = self.model.open();
         self.act(first)?;
+        let mut ticked_ms = 0;
         loop {
-            let due = self.model.due_ms().map(|due_ms| Duration::from_millis(due_ms.saturating_sub(now_ms())));
-            let event = match messages.recv_timeout(due.unwrap_or(SECOND)) {
+            let due_in_ms = self.model.due_ms().map_or(u64::MAX, |due_ms| due_ms.saturating_sub(now_ms()));
+            let message = messages.recv_timeout(Duration::from_millis(due_in_ms.min(saves::LOOK_MS)));
+            // First, so that a run which has just ended is not taken for one on the new text.
+            let saved = self.saves.look(self.model.place(), now_ms());
+            if !saved.is_empty() {
+                self.started = Instant::now();
+                let actions = self.model.handle(Event::Saved(saved), now_ms());
+                self.act(actions)?;
+            }
+            let event = match message {
                 Ok(Message::Event(event)) => event,
                 Ok(Message::Ended(Ok(ended))) => {
                     let event = Event::Finished(ended.as_ref().ok().map(passes));
@@ -155,7 +171,13 @@ impl Watch {
                 }
                 Ok(Message::Ended(Err(panic))) => resume_unwind(panic),
                 Ok(Message::TerminalGone) | Err(RecvTimeoutError::Disconnected) => return Ok(()),
-                Err(RecvTimeoutError::Timeout) => Event::Tick,
+                Err(RecvTimeoutError::Timeout)
+                    if self.model.due_ms().is_some() || now_ms() >= ticked_ms + SECOND_MS =>
+                {
+                    ticked_ms = now_ms();
+                    Event::Tick
+                }
+                Err(RecvTimeoutError::Timeout) => continue,
             };
             let actions = self.model.handle(event, now_ms());
             if self.act(actions)? {
@@ -171,7 +193,8 @@ impl Watch {
                 Action::Start(scope) => self.start(scope),
                 Action::Cancel => interrupt::stop_graders(),
                 Action::Accept => self.accept(),
-                Action::Follow => self.follow()?,
+                Action::Pass => self.pass(),
+                Action::Follow => (self.result, self.hint) = Default::default(),
                 Action::Hint => self.next_hint(),
                 Action::Reset => self.reset(),
                 Action::Scroll(scroll) => self.scroll(scroll),
@@ -204,8 +227,7 @@ impl Watch {
         let took = format!("{:.1} s", self.started.elapsed().as_secs_f64());
         match self.ended.take() {
             Some(Ok(summary)) => {
-                self.notes.extend(progress::record(&self.context.root, &self.context.course, &self.sources, &summary));
-                self.progress = Progress::load(&self.context.root).0;
+                self.record(&summary);
                 self.result = self.shown(&summary, &took);
             }
             Some(Err(failure)) => {
@@ -220,8 +242,25 @@ impl Watch {
         self.scroll = 0;
     }
 
+    fn pass(&mut self) {
+        let Some(Ok(summary)) = self.ended.take() else { return };
+        self.record(&summary);
+        let paint = self.context.paint;
+        self.notes.extend(summary.exercises().map(|one| paint.good(&format!("✓ {} passes. Well done!", one.id))));
+    }
+
+    fn record(&mut self, summary: &Summary) {
+        self.warn(progress::record(&self.context.root, &self.context.course, &self.sources, summary));
+        self.progress = Progress::load(&self.context.root).0;
+    }
+
+    fn warn(&mut self, notes: impl IntoIterator<Item = String>) {
+        let paint = self.context.paint;
+        self.notes.extend(notes.into_iter().map(|note| paint.fault(&note)));
+    }
+
     fn said(&self) -> String {
-        self.notes.iter().map(|note| format!("{}\n\n", self.context.paint.fault(note))).collect()
+        self.notes.iter().map(|note| format!("{note}\n\n")).collect()
     }
 
     fn shown(&self, summary: &Summary, took: &str) -> Shown {
@@ -252,21 +291,6 @@ impl Watch {
         }
     }
 
-    fn follow(&mut self) -> Result<(), Failure> {
-        let (chapter, exercise) = self.pair();
-        let folder = progress::source_folder(&self.context.root, chapter);
-        let sender = self.sender.clone();
-        let saved = move || drop(sender.send(Message::Event(Event::Saved)));
-        let watcher = saves::watch(saves::Files::new(&folder, &exercise.id), saved).map_err(|error| {
-            let name = relative(&self.context.root, &folder);
-            Failure::new(format!("{name} can't be watched: {error}.\n\n`cargo xtask check` works without watching."))
-        })?;
-        self.watcher = Some(watcher);
-        self.result = Shown::default();
-        self.hint.clear();
-        Ok(())
-    }
-
     fn pair(&self) -> (&Chapter, &Exercise) {
         self.context.course.exercise(self.model.exercise()).expect("the model knows only exercises of the course")
     }
@@ -277,16 +301,14 @@ impl Watch {
         let (progress, notes) =
             progress::update(&self.context.root, |progress| hint = hint::next(self.context.paint, exercise, progress));
         (self.hint, self.progress) = (hint, progress);
-        self.notes.extend(notes);
+        self.warn(notes);
         self.scroll = 0;
     }
 
     fn reset(&mut self) {
         let (chapter, exercise) = self.pair();
-        match reset::put_back(&self.context, chapter, exercise) {
-            Ok(told) => self.notes.push(told.join("\n")),
-            Err(failure) => self.notes.push(failure.to_string()),
-        }
+        let told = reset::put_back(&self.context, chapter, exercise);
+        self.warn([told.map_or_else(|failure| failure.to_string(), |told| told.join("\n"))]);
     }
 
     fn scroll(&mut self, scroll: Scroll) {
@@ -367,15 +389,22 @@ impl Watch {
             (_, true) => &[
                 ('n', "next"),
                 ('s', "solution"),
+                ('c', "check"),
                 ('l', "list"),
                 ('a', "run all"),
                 ('r', "reset"),
                 ('h', "hint"),
                 ('q', "quit"),
             ],
-            (_, false) => {
-                &[('n', "next"), ('h', "hint"), ('l', "list"), ('a', "run all"), ('r', "reset"), ('q', "quit")]
-            }
+            (_, false) => &[
+                ('n', "next"),
+                ('h', "hint"),
+                ('c', "check"),
+                ('l', "list"),
+                ('a', "run all"),
+                ('r', "reset"),
+                ('q', "quit"),
+            ],
         }
     }
 }

@@ -159,6 +159,14 @@ fn a_save_starts_another_run() {
 }
 
 #[test]
+fn a_save_of_another_exercise_takes_the_screen_there() {
+    let mut session = Session::start("follows");
+    session.sees("could not be run");
+    fs::write(session.file().with_file_name("second.rs"), "// more\n").expect("the folder can be written");
+    session.sees("The second");
+}
+
+#[test]
 fn reset_asks_before_it_keeps_and_writes() {
     let mut session = Session::start("reset");
     session.sees("could not be run");

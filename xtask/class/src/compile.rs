@@ -39,8 +39,8 @@ const ROUND_IT: &str = "This file compiles by itself, but no program can be made
 /// What came of compiling.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Compiled {
-    /// The program, and how many warnings rustc has.
-    Program(PathBuf, usize),
+    /// The program.
+    Program(PathBuf),
     /// rustc's messages, or why there are none.
     Refused(String),
 }
@@ -77,7 +77,6 @@ pub fn compile(
     if !succeeded(&ended)? {
         return Ok(Compiled::Refused(told(&ended)));
     }
-    let warnings = count_warnings(&ended);
     let library = Extern { name: CRATE.to_owned(), library: made.join(format!("lib{CRATE}.rlib")) };
     let externs: Vec<Extern> = kit.frame(chapter).into_iter().chain([library]).collect();
     let more: Vec<&str> = ["-Awarnings"].into_iter().chain(LINKED_FAST).collect();
@@ -85,7 +84,7 @@ pub fn compile(
     if !succeeded(&ended)? {
         return Ok(Compiled::Refused(format!("{ROUND_IT}\n\n{}", told(&ended))));
     }
-    Ok(Compiled::Program(made.join(format!("program{}", std::env::consts::EXE_SUFFIX)), warnings))
+    Ok(Compiled::Program(made.join(format!("program{}", std::env::consts::EXE_SUFFIX))))
 }
 
 /// Writes the files of an exercise as they lie in a learner's package, with a `lib.rs` that names them.
@@ -212,13 +211,6 @@ fn is_the_machines(line: &str) -> bool {
     // A line of the source is quoted behind its number and a bar.
     let is_source = line.split_once('|').is_some_and(|(number, _)| number.trim().parse::<u32>().is_ok());
     !is_source && TROUBLES.iter().any(|trouble| line.contains(trouble))
-}
-
-fn count_warnings(ended: &Ended) -> usize {
-    // rustc counts itself: "warning: `submission` generated 2 warnings" is cargo's, "warning: 2 warnings emitted" its own.
-    let messages = String::from_utf8_lossy(&ended.stderr);
-    let last = messages.lines().rev().find_map(|line| line.strip_prefix("warning: ")?.strip_suffix(" emitted"));
-    last.and_then(|count| count.split_whitespace().next()?.parse().ok()).unwrap_or(0)
 }
 
 fn told(ended: &Ended) -> String {

@@ -105,12 +105,12 @@ impl Judges {
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
         let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, code)? {
-            Compiled::Refused(messages) => vec![grade::unchecked(wanted, text, 0, &messages); self.seeds.len()],
-            Compiled::Program(program, warnings) => {
+            Compiled::Refused(messages) => vec![grade::unchecked(wanted, text, &messages); self.seeds.len()],
+            Compiled::Program(program) => {
                 let begun = stubs::is_begun(&self.context.root, chapter, &wanted.exercise.id, text);
                 let judged = |seed: &Option<u64>| {
                     let outcome = self.judge(wanted, &program, *seed, allowance)?;
-                    Ok(grade::checked(wanted, text, begun, warnings, outcome))
+                    Ok(grade::checked(wanted, text, begun, outcome))
                 };
                 self.seeds.iter().map(judged).collect::<io::Result<_>>()?
             }
@@ -238,7 +238,7 @@ fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
 fn without_checks(wanted: &Wanted<'_>, why: String) -> ExerciseResult {
     let check = |name: &&str| CheckResult::new(*name, CheckStatus::NotImplemented, why.clone());
     let checks = wanted.checks.iter().map(check).collect();
-    let result = grade::unchecked(wanted, "", 0, "");
+    let result = grade::unchecked(wanted, "", "");
     ExerciseResult { status: ExerciseStatus::NotStarted, checks, notes: vec![why], ..result }
 }
 

@@ -1,6 +1,6 @@
 //! The program that plays, which is built again on every save.
 
-use std::sync::mpsc::channel;
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use std::{process, thread};
@@ -10,7 +10,7 @@ use serde::Serialize;
 use xtask::meter::Meter;
 use xtask::play::{self, Asked, Program};
 use xtask::source::Source;
-use xtask::watch::saves;
+use xtask::watch::saves::{LOOK_MS, Saves};
 use xtask::{Context, Failure, checkout};
 
 /// One save is often several changes of the file. It is over when none has come for so long.
@@ -40,7 +40,8 @@ pub struct Builder {
     context: Context,
     source: Source,
     exercise: String,
-    files: saves::Files,
+    /// Where its file is.
+    folder: PathBuf,
     latest: Mutex<Latest>,
 }
 
@@ -55,7 +56,7 @@ impl Builder {
     pub fn new(context: Context, source: Source, Asked { exercise, token }: Asked) -> Builder {
         let (chapter, entry) = context.course.exercise(&exercise).expect("what is asked for is in the course");
         let file = source.unit(&context.root, chapter, &exercise).file;
-        let files = saves::Files::new(file.parent().expect("a file is in a folder"), &exercise);
+        let folder = file.parent().expect("a file is in a folder").to_owned();
         let status = Status {
             exercise: exercise.clone(),
             title: entry.title.clone(),
@@ -65,25 +66,23 @@ impl Builder {
             is_building: true,
             ..Status::default()
         };
-        Builder { context, source, exercise, files, latest: Mutex::new(Latest { status, program: None }) }
+        Builder { context, source, exercise, folder, latest: Mutex::new(Latest { status, program: None }) }
     }
 
     /// Builds now and after every save, in a thread of its own.
     pub fn start(self: &Arc<Self>) {
         let builder = Arc::clone(self);
         thread::spawn(move || {
-            let (sender, changes) = channel();
-            let saved = move || sender.send(()).unwrap_or_default();
             // Before the first build, so that a save during that one is not missed.
-            let _watcher = saves::watch(builder.files.clone(), saved).inspect_err(|error| {
-                eprintln!("Saves will not be noticed: {error}. Start the command again after one.");
-            });
+            let mut saves = Saves::of([(builder.folder.clone(), builder.exercise.clone())].into_iter());
+            let mut is_saved_within = |time| {
+                thread::sleep(time);
+                !saves.look(0, 0).is_empty()
+            };
             for number in 1.. {
                 builder.build(number);
-                if changes.recv().is_err() {
-                    return;
-                }
-                while changes.recv_timeout(SETTLE).is_ok() {}
+                while !is_saved_within(Duration::from_millis(LOOK_MS)) {}
+                while is_saved_within(SETTLE) {}
             }
         });
     }

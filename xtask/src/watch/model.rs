@@ -11,8 +11,8 @@ pub const DEBOUNCE_MS: u64 = 60;
 pub enum Event {
     /// A key was pressed.
     Key(Key),
-    /// A file of the exercise at hand changed.
-    Saved,
+    /// Files of the exercises at these places changed.
+    Saved(Vec<usize>),
     /// Time passed.
     Tick,
     /// The terminal has another size.
@@ -26,6 +26,8 @@ pub enum Event {
 pub enum Key {
     /// The next exercise.
     Next,
+    /// The exercise at hand once more.
+    Check,
     /// One more hint.
     Hint,
     /// The list, and away with it.
@@ -79,7 +81,9 @@ pub enum Action {
     Cancel,
     /// Keep the result of the run that ended and show it.
     Accept,
-    /// Watch the files of another exercise from now on.
+    /// Keep the result of the run that ended, and say with the next one that its exercise passes.
+    Pass,
+    /// Another exercise is at hand from now on.
     Follow,
     /// Take the next hint.
     Hint,
@@ -153,6 +157,11 @@ impl Model {
         &self.exercises[self.current].0
     }
 
+    /// The place of the exercise at hand.
+    pub fn place(&self) -> usize {
+        self.current
+    }
+
     /// Whether the exercise at hand passed its last run.
     pub fn passes(&self) -> bool {
         self.exercises[self.current].1
@@ -163,9 +172,9 @@ impl Model {
         self.view
     }
 
-    /// What is being graded, if anything.
+    /// What is being graded or is about to be, if anything. The last result may then be about an older text.
     pub fn running(&self) -> Option<Scope> {
-        self.run.map(|run| run.scope)
+        self.due_ms.map(|_| Scope::One).or(self.queued).or(self.run.map(|run| run.scope))
     }
 
     /// When the next [`Event::Tick`] is needed, at the latest.
@@ -177,20 +186,29 @@ impl Model {
     pub fn handle(&mut self, event: Event, now_ms: u64) -> Vec<Action> {
         match event {
             Event::Key(key) => self.key(key),
-            Event::Saved => {
-                self.due_ms = Some(now_ms + DEBOUNCE_MS);
-                Vec::new()
-            }
+            Event::Saved(places) => self.saved(&places, now_ms),
             Event::Tick if self.due_ms.is_some_and(|due_ms| due_ms <= now_ms) => {
                 self.due_ms = None;
-                self.view = View::Result;
-                self.opening = false;
                 self.request(Scope::One)
             }
             Event::Tick if self.run.is_some() => vec![Action::Draw],
             Event::Tick => Vec::new(),
             Event::Resized => vec![Action::Draw],
             Event::Finished(results) => self.finished(results),
+        }
+    }
+
+    fn saved(&mut self, places: &[usize], now_ms: u64) -> Vec<Action> {
+        self.due_ms = Some(now_ms + DEBOUNCE_MS);
+        self.view = View::Result;
+        self.opening = false;
+        match places {
+            // Many at once are not an editor's doing: a checkout, an update.
+            [place] if *place != self.current => {
+                self.current = *place;
+                vec![Action::Follow, Action::Draw]
+            }
+            _ => vec![Action::Draw],
         }
     }
 
@@ -214,10 +232,10 @@ impl Model {
             Key::List => self.toggle(View::List),
             Key::Solution if self.passes() => self.toggle(View::Solution),
             Key::Reset => self.toggle(View::Question),
-            Key::All => {
+            Key::Check | Key::All => {
                 self.opening = false;
                 self.view = View::Result;
-                self.request(Scope::All)
+                self.request(if key == Key::All { Scope::All } else { Scope::One })
             }
             Key::Quit => vec![Action::Quit],
             Key::Scroll(scroll) => vec![Action::Scroll(scroll), Action::Draw],
@@ -267,6 +285,10 @@ impl Model {
             let scope = self.queued.take().unwrap_or(run.scope);
             return self.request(scope);
         }
+        if self.due_ms.is_some() {
+            // It is about a text that is no longer there.
+            return Vec::new();
+        }
         for (id, passes) in results.iter().flatten() {
             if let Some(known) = self.exercises.iter_mut().find(|(known, _)| known == id) {
                 known.1 = *passes;
@@ -274,7 +296,7 @@ impl Model {
         }
         let all_pass = self.exercises.iter().all(|(_, passes)| *passes);
         if self.opening && self.passes() && !all_pass {
-            return [vec![Action::Accept], self.go_on()].concat();
+            return [vec![Action::Pass], self.go_on()].concat();
         }
         self.opening = false;
         vec![Action::Accept, Action::Draw]
@@ -310,7 +332,7 @@ mod tests {
     fn the_signs_of_one_save_start_one_run() {
         let mut model = idle();
         for at_ms in [1000, 1010, 1050] {
-            assert!(model.handle(Event::Saved, at_ms).is_empty());
+            assert_eq!(model.handle(Event::Saved(vec![model.place()]), at_ms), [Draw]);
         }
         assert_eq!(model.due_ms(), Some(1110));
         assert!(model.handle(Event::Tick, 1109).is_empty());
@@ -321,9 +343,9 @@ mod tests {
     #[test]
     fn a_save_during_a_run_ends_it_and_starts_another() {
         let mut model = model(true);
-        model.handle(Event::Saved, 0);
+        model.handle(Event::Saved(vec![model.place()]), 0);
         assert_eq!(model.handle(Event::Tick, 60), [Cancel, Draw]);
-        model.handle(Event::Saved, 70);
+        model.handle(Event::Saved(vec![model.place()]), 70);
         assert_eq!(model.handle(Event::Tick, 130), [Draw], "it is cancelled only once");
         assert_eq!(model.handle(ended("a", true), 140), [Start(Scope::One), Draw], "its result is not taken");
         assert!(!model.passes());
@@ -350,7 +372,7 @@ mod tests {
     #[test]
     fn next_during_a_run_waits_for_its_end_and_drops_a_save_of_the_old_one() {
         let mut model = model(true);
-        model.handle(Event::Saved, 0);
+        model.handle(Event::Saved(vec![model.place()]), 0);
         assert_eq!(press(&mut model, Key::Next), [Follow, Cancel, Draw]);
         assert_eq!(model.due_ms(), None);
         assert_eq!(model.handle(Event::Finished(None), 5), [Start(Scope::One), Draw]);
@@ -360,10 +382,10 @@ mod tests {
     #[test]
     fn opening_goes_on_to_the_first_that_does_not_pass() {
         let mut model = model(false);
-        assert_eq!(model.handle(ended("a", true), 0), [Accept, Follow, Start(Scope::One), Draw]);
+        assert_eq!(model.handle(ended("a", true), 0), [Pass, Follow, Start(Scope::One), Draw]);
         assert_eq!(model.handle(ended("b", false), 0), [Accept, Draw]);
         assert_eq!(model.exercise(), "b");
-        model.handle(Event::Saved, 10);
+        model.handle(Event::Saved(vec![model.place()]), 10);
         model.handle(Event::Tick, 70);
         assert_eq!(model.handle(ended("b", true), 80), [Accept, Draw], "a pass one works for is to be seen");
     }
@@ -380,6 +402,31 @@ mod tests {
         let mut model = model(true);
         assert_eq!(model.handle(ended("a", true), 0), [Accept, Draw]);
         assert_eq!(model.exercise(), "a");
+    }
+
+    #[test]
+    fn no_verdict_is_shown_on_a_text_that_has_changed_since() {
+        let mut model = idle();
+        model.handle(Event::Saved(vec![0]), 0);
+        assert_eq!(model.running(), Some(Scope::One), "the last result leaves the screen at once");
+        model.handle(Event::Tick, 60);
+        model.handle(Event::Saved(vec![0]), 100);
+        assert!(model.handle(ended("a", true), 110).is_empty() && !model.passes());
+        assert_eq!(model.handle(Event::Tick, 160), [Start(Scope::One), Draw]);
+    }
+
+    #[test]
+    fn a_save_of_another_exercise_is_followed_and_one_of_many_is_not() {
+        let mut model = idle();
+        assert_eq!(model.handle(Event::Saved(vec![1, 2]), 0), [Draw]);
+        assert_eq!(model.handle(Event::Saved(vec![2]), 0), [Follow, Draw]);
+        assert_eq!(model.handle(Event::Tick, 60), [Start(Scope::One), Draw]);
+        assert_eq!(model.exercise(), "c");
+    }
+
+    #[test]
+    fn one_key_checks_again() {
+        assert_eq!(press(&mut idle(), Key::Check), [Start(Scope::One), Draw]);
     }
 
     #[test]
@@ -430,7 +477,7 @@ mod tests {
         press(&mut model, Key::List);
         assert_eq!(model.view(), View::Result);
         press(&mut model, Key::List);
-        model.handle(Event::Saved, 0);
+        model.handle(Event::Saved(vec![model.place()]), 0);
         model.handle(Event::Tick, 60);
         assert_eq!(model.view(), View::Result);
     }

@@ -1,119 +1,112 @@
-//! Which files are those of the exercise, and when they change.
+//! Which exercises have been saved.
+//!
+//! The files are read again and again. The system could tell of changes instead, but it is silent on Windows drives under WSL, on
+//! Docker's mounts and on network drives, and it does not say that it is. A few small files are cheap to read everywhere.
 
+use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
-use notify::event::{EventKind, ModifyKind};
-use notify::{Config, PollWatcher, RecommendedWatcher, RecursiveMode, Watcher};
+use crate::progress;
 
-/// Where the system tells nothing (some network drives, too many watches), we look ourselves this often.
-const POLL: Duration = Duration::from_millis(400);
+/// How often the exercise at hand is looked at, in milliseconds.
+pub const LOOK_MS: u64 = 40;
 
-/// The files of one exercise.
-#[derive(Clone, Debug)]
-pub struct Files {
-    /// `src` of the chapter, as the system writes it.
-    folder: PathBuf,
-    exercise: String,
+/// How often all others are.
+const LOOK_AT_ALL_MS: u64 = 500;
+
+/// The files of all exercises, as they were seen last.
+#[derive(Debug)]
+pub struct Saves {
+    /// The source folder of its chapter, its id, and its [`stamp`].
+    exercises: Vec<(PathBuf, String, u64)>,
+    looked_at_all_ms: u64,
 }
 
-impl Files {
-    /// Those of `exercise` in the source folder of its chapter.
-    pub fn new(folder: &Path, exercise: &str) -> Self {
-        // Events carry the real path, without symbolic links.
-        let folder = folder.canonicalize().unwrap_or_else(|_| folder.to_owned());
-        Files { folder, exercise: exercise.to_owned() }
+impl Saves {
+    /// From now on, for these exercises: each with the source folder of its chapter.
+    pub fn of(exercises: impl Iterator<Item = (PathBuf, String)>) -> Self {
+        let stamped = |(folder, id): (PathBuf, String)| {
+            let stamp = stamp(&folder, &id);
+            (folder, id, stamp)
+        };
+        Saves { exercises: exercises.map(stamped).collect(), looked_at_all_ms: 0 }
     }
 
-    /// Whether a change at `path` is one of the exercise. What editors leave beside a file isn't.
-    pub fn has(&self, path: &Path) -> bool {
-        let Ok(inside) = path.strip_prefix(&self.folder) else { return false };
-        let Some(name) = path.file_name().map(|name| name.to_string_lossy()) else { return false };
-        // vim tries whether it may write with a file named 4913.
-        let by_editor = name.starts_with(['.', '#']) || name.ends_with(['~', '#']) || name == "4913";
-        let main = format!("{}.rs", self.exercise);
-        !by_editor && (inside == Path::new(&main) || inside.starts_with(&self.exercise))
-    }
-}
-
-/// Watches the files until it is dropped. `saved` is called for every sign of a change, often several for one save.
-///
-/// # Errors
-///
-/// When the folder can't be watched at all.
-pub fn watch(files: Files, saved: impl Fn() + Send + Clone + 'static) -> notify::Result<Box<dyn Watcher + Send>> {
-    let folder = files.folder.clone();
-    let on_event = move |event: notify::Result<notify::Event>| {
-        // An error (events were lost) may hide a save: better one run too many.
-        let concerns =
-            event.as_ref().map_or(true, |event| changes(event.kind) && event.paths.iter().any(|p| files.has(p)));
-        if concerns {
-            saved();
+    /// The places of those that were saved since the last look at them. The one `at_hand` is always looked at.
+    pub fn look(&mut self, at_hand: usize, now_ms: u64) -> Vec<usize> {
+        let mut saved: Vec<usize> = self.has_changed(at_hand).then_some(at_hand).into_iter().collect();
+        // What changes together is told together.
+        if !saved.is_empty() || now_ms >= self.looked_at_all_ms + LOOK_AT_ALL_MS {
+            self.looked_at_all_ms = now_ms;
+            saved.extend((0..self.exercises.len()).filter(|place| *place != at_hand && self.has_changed(*place)));
         }
-    };
-    let told = RecommendedWatcher::new(on_event.clone(), Config::default()).and_then(|mut watcher| {
-        watcher.watch(&folder, RecursiveMode::Recursive)?;
-        Ok(Box::new(watcher) as Box<dyn Watcher + Send>)
-    });
-    told.or_else(|_| {
-        let config = Config::default().with_poll_interval(POLL).with_compare_contents(true);
-        let mut watcher = PollWatcher::new(on_event, config)?;
-        watcher.watch(&folder, RecursiveMode::Recursive)?;
-        Ok(Box::new(watcher) as Box<dyn Watcher + Send>)
-    })
+        saved
+    }
+
+    fn has_changed(&mut self, place: usize) -> bool {
+        let (folder, id, known) = &mut self.exercises[place];
+        let now = stamp(folder, id);
+        std::mem::replace(known, now) != now
+    }
 }
 
-/// Reading a file, or changing its dates, is no save. The compiler reads.
-fn changes(kind: EventKind) -> bool {
-    !matches!(kind, EventKind::Access(_) | EventKind::Modify(ModifyKind::Metadata(_)))
+/// Changes with every save of an exercise. Dates alone would not do: some drives keep them to two seconds.
+fn stamp(folder: &Path, id: &str) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    for file in progress::files_of(folder, id).iter().filter(|file| !is_an_editors(file)) {
+        (file, fs::read(file).ok(), fs::metadata(file).and_then(|data| data.modified()).ok()).hash(&mut hasher);
+    }
+    hasher.finish()
+}
+
+fn is_an_editors(file: &Path) -> bool {
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    // vim tries whether it may write with a file named 4913.
+    name.starts_with(['.', '#']) || name.ends_with(['~', '#']) || name == "4913"
 }
 
 #[cfg(test)]
 mod tests {
-    use std::fs;
-    use std::sync::mpsc::channel;
-
     use super::*;
     use crate::files::tests::Scratch;
+
+    fn saves(scratch: &Scratch) -> Saves {
+        scratch.write("first.rs", "one");
+        scratch.write("second.rs", "one");
+        Saves::of(["first", "second"].into_iter().map(|id| (scratch.0.clone(), id.to_owned())))
+    }
 
     #[test]
     fn the_file_and_its_folder_belong_to_the_exercise_and_nothing_else() {
         let scratch = Scratch::new("saves-files");
-        let files = Files::new(&scratch.0, "first");
-        let has = |path: &str| files.has(&files.folder.join(path));
+        let mut saves = saves(&scratch);
+        for path in ["first.rs~", ".first.rs.swp", "first/.part.rs.swx", "first/4913", "lib.rs", "first_two.rs"] {
+            scratch.write(path, "two");
+            assert!(saves.look(0, 0).is_empty(), "{path}");
+        }
         for path in ["first.rs", "first/mod.rs", "first/deep/part.rs"] {
-            assert!(has(path), "{path}");
+            scratch.write(path, "two");
+            assert_eq!(saves.look(0, 0), [0], "{path}");
         }
-        for path in ["second.rs", "first.rs~", ".first.rs.swp", "first/.part.rs.swx", "4913", "lib.rs", "first_two.rs"]
-        {
-            assert!(!has(path), "{path}");
-        }
-        assert!(!files.has(Path::new("elsewhere/first.rs")));
     }
 
     #[test]
-    fn a_save_is_noticed_also_when_the_editor_renames() {
-        let scratch = Scratch::new("saves-events");
-        scratch.write("first.rs", "one");
-        let (sender, saves) = channel();
-        let on_save = move || {
-            let _ = sender.send(());
-        };
-        let _watcher = watch(Files::new(&scratch.0, "first"), on_save).expect("a folder can be watched");
-        let patience = Duration::from_secs(10);
-        fs::write(scratch.0.join("first.rs"), "two").unwrap();
-        saves.recv_timeout(patience).expect("a plain write is a save");
-        // All signs of that write are in before the next: a file of nobody marks the end of the quiet.
-        while saves.recv_timeout(Duration::from_millis(300)).is_ok() {}
-        fs::write(scratch.0.join("second.rs"), "not ours").unwrap();
-        fs::read(scratch.0.join("first.rs")).unwrap();
-        saves.recv_timeout(Duration::from_millis(300)).expect_err("neither another's write nor a read is a save");
-        fs::write(scratch.0.join(".first.rs.tmp"), "three").unwrap();
-        fs::rename(scratch.0.join(".first.rs.tmp"), scratch.0.join("first.rs")).unwrap();
-        saves.recv_timeout(patience).expect("a rename over the file is a save");
-        fs::create_dir_all(scratch.0.join("first")).unwrap();
-        while saves.recv_timeout(Duration::from_millis(300)).is_ok() {}
-        fs::write(scratch.0.join("first/part.rs"), "x").unwrap();
-        saves.recv_timeout(patience).expect("a file in the folder of the exercise is one of its");
+    fn a_save_is_noticed_also_when_size_and_date_stay() {
+        let scratch = Scratch::new("saves-dates");
+        let mut saves = saves(&scratch);
+        let path = scratch.0.join("first.rs");
+        let date = fs::metadata(&path).unwrap().modified().unwrap();
+        fs::write(&path, "two").unwrap();
+        fs::File::options().write(true).open(&path).unwrap().set_modified(date).unwrap();
+        assert_eq!(saves.look(0, 0), [0]);
+    }
+
+    #[test]
+    fn another_exercise_is_noticed_a_little_later_and_once() {
+        let scratch = Scratch::new("saves-others");
+        let mut saves = saves(&scratch);
+        scratch.write("second.rs", "two");
+        assert_eq!([0, 1, 2].map(|step| saves.look(0, step * LOOK_AT_ALL_MS)), [vec![], vec![1], vec![]]);
     }
 }

@@ -67,32 +67,40 @@ impl Screen<'_> {
     fn head(&self, paint: Paint, width: usize) -> Vec<String> {
         let name = cut(&format!("{}  {}", self.exercise, self.title), width);
         let gap = width.saturating_sub(columns(&name) + columns(self.bar));
-        let (first, second) = if gap >= 2 {
-            (format!("{}{}{}", paint.strong(&name), " ".repeat(gap), self.bar), cut(self.file, width))
+        let (first, rule) = if gap >= 2 {
+            (format!("{}{}{}", paint.strong(&name), " ".repeat(gap), self.bar), paint.dim(&"─".repeat(width)))
         } else {
             // Too narrow for both in a line.
-            (paint.strong(&name), cut(self.bar, width))
+            let rule = "─".repeat(width.saturating_sub(columns(self.bar) + 1));
+            (paint.strong(&name), cut(format!("{rule} {}", self.bar).trim_start(), width))
         };
-        let rule = "─".repeat(width);
         // One row for each, whatever the width: a second one would push the keys off the screen.
         let status = fold(self.status, width).swap_remove(0);
-        vec![first, paint.dim(&second), paint.dim(&rule), status, String::new()]
+        vec![first, paint.dim(&path_cut(self.file, width)), rule, status, String::new()]
     }
 
+    /// As many keys as there is room for. The last one, which leaves, is always among them.
     fn foot(&self, paint: Paint, width: usize) -> String {
-        let mut used = 0;
-        let mut out = String::new();
-        for (key, meaning) in self.keys {
-            let next = 2 + columns(meaning) + if used == 0 { 0 } else { 3 };
-            if used + next > width {
-                break;
-            }
-            out.push_str(if used == 0 { "" } else { "   " });
-            out.push_str(&format!("{} {}", paint.strong(&key.to_string()), paint.dim(meaning)));
-            used += next;
+        let mut keys = self.keys.to_vec();
+        let needed = |keys: &[(char, &str)], gap: usize| {
+            keys.iter().map(|(_, meaning)| 2 + columns(meaning) + gap).sum::<usize>() - gap
+        };
+        while keys.len() > 1 && needed(&keys, 2) > width {
+            keys.remove(keys.len() - 2);
         }
-        out
+        let shown =
+            keys.iter().map(|(key, meaning)| format!("{} {}", paint.strong(&key.to_string()), paint.dim(meaning)));
+        shown.collect::<Vec<_>>().join(if needed(&keys, 3) <= width { "   " } else { "  " })
     }
+}
+
+/// A path without its first folders, if it is too long.
+fn path_cut(path: &str, width: usize) -> String {
+    let shorter = path.match_indices('/').map(|(at, _)| format!("…{}", &path[at..]));
+    std::iter::once(path.to_owned())
+        .chain(shorter)
+        .find(|path| columns(path) <= width)
+        .unwrap_or_else(|| cut(path, width))
 }
 
 fn more(paint: Paint, below: usize, above: usize) -> String {
@@ -119,13 +127,14 @@ fn cut(text: &str, width: usize) -> String {
     out
 }
 
-/// A line in pieces that fit `width` columns. Escapes take no room, and a colour goes on in the next piece.
+/// A line in pieces that fit `width` columns. A word is broken only if no line has room for it: it may be a name to type. Escapes take no room, and a colour goes on in the next piece.
 fn fold(line: &str, width: usize) -> Vec<String> {
     let width = width.max(10);
     let mut pieces = vec![String::new()];
     let mut colours = String::new();
     let mut used = 0;
     let mut rest = line;
+    let mut is_after_space = false;
     while let Some(first) = rest.chars().next() {
         if let Some(length) = escape_length(rest) {
             let (escape, after) = rest.split_at(length);
@@ -145,7 +154,9 @@ fn fold(line: &str, width: usize) -> Vec<String> {
             c if c.is_control() => continue,
             c => c.to_string(),
         };
-        if used + columns(&text) > width {
+        let word = if is_after_space { word_columns(first, rest) } else { 0 };
+        is_after_space = first == ' ';
+        if used + columns(&text) > width || (used + word > width && word <= width) {
             if !colours.is_empty() {
                 last(&mut pieces).push_str("\u{1b}[0m");
             }
@@ -156,6 +167,16 @@ fn fold(line: &str, width: usize) -> Vec<String> {
         last(&mut pieces).push_str(&text);
     }
     pieces
+}
+
+/// The columns of the word that begins with `first` and goes on in `rest`.
+fn word_columns(first: char, rest: &str) -> usize {
+    if first == ' ' {
+        return 0;
+    }
+    let word = format!("{first}{}", rest.split(' ').next().unwrap_or_default());
+    let escapes: usize = word.match_indices('\u{1b}').filter_map(|(at, _)| escape_length(&word[at..])).sum();
+    word.chars().count() - escapes
 }
 
 fn last(pieces: &mut [String]) -> &mut String {
@@ -216,10 +237,11 @@ mod tests {
         let screen = |body| Screen { status: "a status of more than twenty-four columns", ..screen(body) };
         let page = screen("body").draw(Paint::plain(), Size { columns: 24, rows: 4 }, 0);
         let lines: Vec<&str> = page.text.split('\n').collect();
-        assert_eq!(lines[..2], ["flaky_rpc  The network …", "[#-] 1 of 2 chapters"]);
+        assert_eq!(lines[..3], ["flaky_rpc  The network …", "exercises/a.rs", "─── [#-] 1 of 2 chapters"]);
         assert!(lines.iter().all(|line| columns(line) <= 24), "{lines:?}");
         let page = screen("body").draw(Paint::plain(), Size { columns: 10, rows: 4 }, 0);
-        assert_eq!(page.text.split('\n').next_back(), Some("n next"));
+        assert_eq!(page.text.split('\n').next_back(), Some("q quit"));
+        assert_eq!(page.text.lines().nth(1), Some("…/a.rs"));
     }
 
     #[test]
@@ -228,6 +250,12 @@ mod tests {
         assert_eq!(fold("", 10), [""]);
         let folded = fold("ab\u{1b}[1;31mcdefghijklm\u{1b}[0mn", 10);
         assert_eq!(folded, ["ab\u{1b}[1;31mcdefghij\u{1b}[0m", "\u{1b}[1;31mklm\u{1b}[0mn"]);
+    }
+
+    #[test]
+    fn a_name_that_fits_in_a_line_is_not_broken() {
+        assert_eq!(fold("type cargo hint flaky_rpc", 20), ["type cargo hint ", "flaky_rpc"]);
+        assert_eq!(fold("type \u{1b}[1mabcde\u{1b}[0m", 10), ["type \u{1b}[1mabcde\u{1b}[0m"]);
     }
 
     #[test]

@@ -18,7 +18,7 @@ static BORROWED: AtomicBool = AtomicBool::new(false);
 
 /// Whether there is a terminal on both ends.
 pub fn is_there() -> bool {
-    io::stdin().is_terminal() && stdout().is_terminal()
+    io::stdin().is_terminal() && stdout().is_terminal() && !crate::paint::is_dumb()
 }
 
 /// The terminal, with keys that arrive one by one and a hidden cursor, until this value ends.
@@ -107,6 +107,7 @@ fn meaning(code: KeyCode, modifiers: KeyModifiers) -> Key {
     match code {
         KeyCode::Char(letter) => match letter.to_ascii_lowercase() {
             'n' => Key::Next,
+            'c' => Key::Check,
             'h' => Key::Hint,
             'l' => Key::List,
             'a' => Key::All,

@@ -76,10 +76,13 @@ impl Image {
         self.logs.keys().map(String::as_str)
     }
 
-    /// What all values and records come to, without their names.
+    /// What all values and logs come to. Their names count, for a name can hold whatever a value can. A log without records takes
+    /// nothing: no node can tell that it is there.
     pub fn size_bytes(&self) -> usize {
-        let records = self.logs.values().flatten().flatten();
-        self.values.values().chain(records).map(Vec::len).sum()
+        let values = self.values.iter().map(|(name, bytes)| name.len() + bytes.len());
+        let logs = self.logs.iter().filter(|(_, records)| !records.is_empty());
+        let logs = logs.map(|(name, records)| name.len() + records.iter().flatten().map(Vec::len).sum::<usize>());
+        values.chain(logs).sum()
     }
 
     /// How many records all logs have.
@@ -262,6 +265,15 @@ mod tests {
             disk.crash(keep);
             assert_eq!(disk.safe().value("term"), Some([value].as_slice()), "{keep:?}");
         }
+    }
+
+    #[test]
+    fn names_take_room_and_that_of_a_log_only_once() {
+        let mut image = Image::default();
+        image.apply(&Write::Put { name: "ann is gone".to_owned(), bytes: Vec::new() });
+        assert_eq!(image.size_bytes(), 11);
+        (0..2).for_each(|byte| image.apply(&append(byte)));
+        assert_eq!(image.size_bytes(), 11 + 3 + 2);
     }
 
     #[test]

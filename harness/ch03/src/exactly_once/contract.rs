@@ -74,7 +74,7 @@ pub const MESSAGES_PER_REQUEST: u64 = 4;
 /// At most so many messages more are sent for each client in calm weather.
 pub const MESSAGES_PER_CLIENT: u64 = 8;
 
-/// At most so much is on a node's disk, in bytes. Values and records count, their names don't.
+/// At most so much is on a node's disk, in bytes. Values and records count, and so do the names of values and logs.
 pub const DISK_BYTES: usize = 1_024;
 
 /// How many accounts there are.

@@ -95,7 +95,7 @@ pub enum Answer {
 ///   moment, and so does its meaning: what a node adds after a crash is a new addition. (What was asked for and not answered may
 ///   count or not, as long as all agree.)
 /// - **What is gone leaves nothing behind.** Two seconds after the last change and the last trouble, what a node has on its disk,
-///   synced or not (values and records as they are encoded there, names not counted), is at most 100 bytes for each node and 100
+///   synced or not (values and records as they are encoded there, and their names), is at most 100 bytes for each node and 100
 ///   bytes for each element in the set, however many were ever added and removed, here or elsewhere. A name of an element has
 ///   1 to 20 bytes, and any characters.
 /// - **Silence when there is nothing to say.** From two seconds after the last change and the last trouble on, a node sends

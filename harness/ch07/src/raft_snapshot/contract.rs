@@ -46,7 +46,7 @@ use crate::raft::{Role, Term};
 /// - What was cut counts: in elections, and where logs are compared.
 /// - [`state`](RaftSnapshot::state) and [`entry`](RaftSnapshot::entry) say after a crash what they said before.
 /// - With commands of 20 bytes and a state of 400 bytes for every 20 entries, a disk has at most 2,000
-///   bytes from 500 ms after the last command on, however long its node lives.
+///   bytes, names included, from 500 ms after the last command on, however long its node lives.
 ///
 /// **Who is far behind is sent a state.**
 /// - A node that lacks up to 150 entries which nobody has any more has caught up 1,000 ms after the leader reaches it.

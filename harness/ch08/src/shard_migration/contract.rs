@@ -97,7 +97,7 @@ pub const SPARE_BYTES: usize = 1_024;
 ///   [`MESSAGES_EACH`] (4) messages for each shard that moves, however much is in it, and 4 more for each [`TURN_MS`] (100 ms), begun or
 ///   over, in which only one of its two groups knows that it does.
 /// - **Nothing is left behind.** When all has come right, a group has on its disk the keys and strings of its own shards, and
-///   at most [`SPARE_BYTES`] (1,024) bytes more; names of values and logs do not count. There are up to 9 clients, 100 keys and 10,000 assignments.
+///   at most [`SPARE_BYTES`] (1,024) bytes more; names of values and logs count, too. There are up to 9 clients, 100 keys and 10,000 assignments.
 ///
 /// Messages, timers and what is on the disk are yours.
 pub trait ShardMigration: Process<Config = (), Input = Input, Output = Answer> {

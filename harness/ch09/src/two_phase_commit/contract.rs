@@ -71,7 +71,7 @@ pub trait CommitCoordinator: Process<Config = (), Input = Transfer, Output = Ans
 ///   holds at any node (coordinator or branch) is small again: at most [`SETTLED_RECORDS`] records in all its logs
 ///   together, torn ones included, and [`SETTLED_BYTES`] + [`SETTLED_BYTES_AN_ACCOUNT`] × accounts bytes, whatever their
 ///   balance.
-///   Only what is synced counts.
+///   Only what is synced counts, with the names of its values and logs.
 pub trait CommitParticipant: Process<Config = Branch, Input = Infallible, Output = Infallible> {
     /// The balance in cents of every account that a committed transfer has changed here. Accounts begin at 0, and one
     /// whose balance is 0 may be left out.

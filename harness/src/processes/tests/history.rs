@@ -224,7 +224,7 @@ fn disks_are_weighed_when_somebody_tells_something() {
     let seen = played(&[(5, 10), (2, 20), (1, 30)], Vec::new()).into_seen().expect("adders come to an end");
     let (bytes, event, node) = seen.fullest.expect("there were answers");
     let (last, Sum(sum)) = seen.answers().last().expect("there were answers");
-    assert_eq!((bytes, event, node), (1 + *sum as usize, last.event, NodeId::new(0)));
+    assert_eq!((bytes, event, node), ("sum".len() + 1 + *sum as usize, last.event, NodeId::new(0)));
 }
 
 #[test]

@@ -60,7 +60,8 @@ pub enum Answer {
 ///
 /// Messages may be lost, late, doubled and out of order, and what comes twice is received twice: an event and a stamp each
 /// time. Causes travel with the messages that you are told to send, and there is no need for any others. What a message looks
-/// like and what is written to the disk are yours, and times may skip ahead.
+/// like and what is written to the disk are yours, and times may skip ahead. Wall clocks may be wrong by any amount, and nodes
+/// need not start at the same time.
 pub trait LamportClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 

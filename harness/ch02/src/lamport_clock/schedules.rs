@@ -3,6 +3,8 @@
 use harness::exercise::Draw;
 use harness::{NodeId, Random, processes};
 use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, When};
 
 use super::contract::{Lamport, Request, Stamp};
 use crate::traffic::{self, Entry, run};
@@ -24,14 +26,24 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     if draw.index % 3 == 2 { crashes(draw) } else { calm(draw) }
 }
 
-/// Messages are lost, late, doubled and out of order.
+/// Messages are lost, late, doubled and out of order. Every third time the clocks disagree as well.
 pub fn troubled(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=5);
     let mut steps = traffic::troubled_steps(draw, count, 20);
     if draw.index % 6 == 4 {
         steps.push(traffic::leap(draw, count));
     }
+    if draw.index % 3 == 2 {
+        steps.extend(out_of_step(NodeId::new(draw.random.random_range(0..count))));
+    }
     nodes(count, steps)
+}
+
+/// Both clocks of a node are behind those of the others, by more than a message takes. Clocks that agree would put causes
+/// before effects, with no help from the messages.
+fn out_of_step(node: NodeId) -> [Entry<Request>; 2] {
+    let starts_late = Fault::Crash { node, when: When::At(0), back_after_ms: Some(50), keep: Keep::Nothing };
+    [Fault::Offset { node, by_ms: -60_000 }.into(), starts_late.into()]
 }
 
 /// Nodes crash. The wall clock is set back meanwhile, for it is no memory.

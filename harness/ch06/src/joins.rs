@@ -187,11 +187,13 @@ pub fn play<T: Clone + Default + PartialEq, C, V>(
         (LawOfJoins::Absorbing, joined(&ab, b), ab.clone()),
     ];
     let law = |(law, one, other): &(LawOfJoins, T, T)| (*law, one == other, [value(one), value(other)]);
-    Outcome { values: copies.iter().map(&value).collect(), laws: sides.iter().map(law).collect(), apart: a != b }
+    // By `==`, as the laws are: `!=` is a method of its own, and may say something else.
+    let are_equal = a == b;
+    Outcome { values: copies.iter().map(&value).collect(), laws: sides.iter().map(law).collect(), apart: !are_equal }
 }
 
 /// What the laws need to have happened.
-pub const DIFFERENT: &str = "two copies that know different things are joined";
+pub const DIFFERENT: &str = "two copies are joined that are not equal (`==`) and show different values";
 
 /// Joins of what a script comes to are commutative, associative and idempotent.
 pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
@@ -201,7 +203,9 @@ pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
 ) -> Verdict {
     let known = script.knowledge().known;
     let outcome = play(script);
-    if outcome.apart && !known[0].is_subset(&known[1]) && !known[1].is_subset(&known[0]) {
+    // A type that never changes keeps every law.
+    let differ = outcome.apart && outcome.values[0] != outcome.values[1];
+    if differ && !known[0].is_subset(&known[1]) && !known[1].is_subset(&known[0]) {
         evidence.count(DIFFERENT);
     }
     match outcome.laws.into_iter().find(|(_, equal, [one, other])| !equal || one != other) {

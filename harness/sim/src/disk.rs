@@ -76,13 +76,16 @@ impl Image {
         self.logs.keys().map(String::as_str)
     }
 
-    /// What all values and logs come to. Their names count, for a name can hold whatever a value can. A log without records takes
-    /// nothing: no node can tell that it is there.
+    /// What all values and records come to, with their names: a name can hold whatever a value can.
     pub fn size_bytes(&self) -> usize {
-        let values = self.values.iter().map(|(name, bytes)| name.len() + bytes.len());
+        let records = self.logs.values().flatten().flatten();
+        self.values.values().chain(records).map(Vec::len).sum::<usize>() + self.names_bytes()
+    }
+
+    /// What the names alone come to. A log without records has none: no node can tell that it is there.
+    pub fn names_bytes(&self) -> usize {
         let logs = self.logs.iter().filter(|(_, records)| !records.is_empty());
-        let logs = logs.map(|(name, records)| name.len() + records.iter().flatten().map(Vec::len).sum::<usize>());
-        values.chain(logs).sum()
+        self.values.keys().chain(logs.map(|(name, _)| name)).map(String::len).sum()
     }
 
     /// How many records all logs have.
@@ -273,7 +276,7 @@ mod tests {
         image.apply(&Write::Put { name: "ann is gone".to_owned(), bytes: Vec::new() });
         assert_eq!(image.size_bytes(), 11);
         (0..2).for_each(|byte| image.apply(&append(byte)));
-        assert_eq!(image.size_bytes(), 11 + 3 + 2);
+        assert_eq!((image.size_bytes(), image.names_bytes()), (11 + 3 + 2, 11 + 3));
     }
 
     #[test]

@@ -160,7 +160,9 @@ impl<X: Workload> Recorder<X> {
         self.history.up = world.nodes().map(|node| world.is_up(node)).collect();
         let disk = |node| (world.disk(node).record_count(), world.disk(node).size_bytes());
         self.history.disks = world.nodes().map(disk).collect();
-        self.history.written = world.nodes().map(|node| world.written(node).size_bytes()).collect();
+        let written = world.nodes().map(|node| world.written(node));
+        (self.history.written, self.history.names) =
+            written.map(|disk| (disk.size_bytes(), disk.names_bytes())).unzip();
         self.history
     }
 

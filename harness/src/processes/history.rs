@@ -256,6 +256,8 @@ pub struct History<X: Workload> {
     pub disks: Vec<(usize, usize)>,
     /// By node, how many bytes were on its disk at the end, synced or not.
     pub written: Vec<usize>,
+    /// By node, how many of the [`written`](History::written) bytes were in the names of values and logs.
+    pub names: Vec<usize>,
     /// The most bytes that were on a disk when a node told something, the event, and on whose disk; nothing unless the workload
     /// [wants to know](Workload::WEIGHS_DISKS).
     pub fullest: Option<(usize, EventId, NodeId)>,
@@ -276,6 +278,7 @@ impl<X: Workload> History<X> {
             up: vec![false; run.nodes],
             disks: Vec::new(),
             written: Vec::new(),
+            names: Vec::new(),
             fullest: None,
             faults: Vec::new(),
             now_ms: 0,

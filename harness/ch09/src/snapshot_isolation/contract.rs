@@ -75,7 +75,8 @@ pub enum Status {
 /// - **The living are left alone.** While a transaction is younger than [`LOCK_MS`] (500 ms), only its coordinator aborts it.
 /// - **The dead stop nobody.** Nobody waits for a dead coordinator for longer than [`PATIENCE_MS`] (1,000 ms).
 /// - **It lives for years.** Once everything old is forgotten and nobody writes, there are on the disk, besides keys and values,
-///   at most [`BYTES_EACH`] (64) bytes for each key and 64 more. What is in a name on the disk counts, too.
+///   at most [`BYTES_EACH`] (64) bytes for each key and 64 more. The names of values and logs are counted apart, so that a key may be
+///   in one: they come to at most the keys, 64 bytes for each, and 64 more.
 pub trait SnapshotIsolation: Clone + Hash + 'static {
     /// Begins, or begins again after a crash.
     fn boot(disk: &mut Disk<'_>) -> Self;

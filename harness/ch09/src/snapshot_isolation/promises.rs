@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use check::transactions::Kind as Anomaly;
 use explore::{Breach, Evidence, Verdict};
+use harness::NodeId;
 use harness::exercise::{Judge, Promise};
 use harness::processes::evidence::{DUPLICATED, RESTARTED};
 use harness::processes::{self, Clients};
@@ -205,19 +206,28 @@ fn small(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     let shards = seen.run.nodes - 1;
-    for (index, (shard, bytes)) in seen.nodes().zip(&seen.written).take(shards).enumerate() {
+    for (index, shard) in seen.nodes().take(shards).enumerate() {
+        let (names, bytes) = (seen.names[index], seen.written[index] - seen.names[index]);
         // A shard has never heard of a key that nobody wanted to write.
         let own = read.iter().zip(values).filter(|(key, _)| written.contains(key) && place(key) % shards == index);
         let strings: usize = own.clone().map(|(key, value)| key.len() + value.len()).sum();
-        let most = strings + (own.count() + 1) * BYTES_EACH;
-        if *bytes > most {
-            let (bytes, strings, most) = (thousands(*bytes as u64), thousands(strings as u64), thousands(most as u64));
-            return Err(Breach::new(
-                format!("{shard} has {bytes} bytes on its disk, and {strings} bytes of keys and values"),
-                format!("at most {most} bytes when everything old is forgotten"),
-                format!("{bytes} bytes"),
-            ));
-        }
+        let keys: usize = own.clone().map(|(key, _)| key.len()).sum();
+        let spare = (own.count() + 1) * BYTES_EACH;
+        is_within(shard, bytes, "", (strings, "keys and values"), spare)?;
+        is_within(shard, names, " of names", (keys, "keys"), spare)?;
     }
     Ok(())
+}
+
+/// Whether the `bytes` of some `kind` on a disk are no more than what is `needed`, which has a name, and what is `spare`.
+fn is_within(shard: NodeId, bytes: usize, kind: &str, (needed, what): (usize, &str), spare: usize) -> Verdict {
+    if bytes <= needed + spare {
+        return Ok(());
+    }
+    let [bytes, needed, most] = [bytes, needed, needed + spare].map(|bytes| thousands(bytes as u64));
+    Err(Breach::new(
+        format!("{shard} has {bytes} bytes{kind} on its disk, and {needed} bytes of {what}"),
+        format!("at most {most} bytes when everything old is forgotten"),
+        format!("{bytes} bytes"),
+    ))
 }

@@ -26,7 +26,7 @@ use crate::stage::record::{Stage, tokios};
 /// Runs what an object asks of what it was given; nothing if these are not the bytes of a question.
 type Answers = Arc<dyn Fn(&[u8]) -> Option<Running> + Send + Sync>;
 
-/// The way between the play of this thread and its worker, which is started when there is something for it to do.
+/// The way between the play of this thread and one of its workers, which is started when there is something for it to do.
 pub(crate) struct Bridge {
     stage: Stage,
     /// All that the worker learns of the seed of the play.
@@ -66,28 +66,67 @@ impl State {
 }
 
 thread_local! {
-    static CURRENT: RefCell<Option<Arc<Bridge>>> = const { RefCell::new(None) };
+    /// Those of the play of this thread, in the order in which they were opened. None if its learner's code is not elsewhere.
+    static OPEN: RefCell<Vec<Arc<Bridge>>> = const { RefCell::new(Vec::new()) };
 }
 
-/// The way of the play of this thread, if its learner's code is elsewhere.
+/// The way that objects take that are made now, if the learner's code is elsewhere.
 pub(crate) fn current() -> Option<Arc<Bridge>> {
-    CURRENT.with_borrow(Clone::clone)
+    OPEN.with_borrow(|open| open.last().cloned())
+}
+
+/// Objects that are made from now on live in a new process, where no `static` tells them of those before. It does nothing where
+/// the learner's code is in the process that judges it.
+///
+/// The time of each process runs ahead by itself. So nothing that an object does may ever reach an object of another process.
+/// Every process takes its own turns, which is slow: keep this for a few schedules.
+pub fn next_process() {
+    if let Some(last) = current() {
+        Bridge::open_with(last.stage.clone(), last.seed.wrapping_add(1));
+    }
 }
 
 /// Before the judge's runtime parks its thread: everybody waits.
 pub(crate) fn idle() {
-    if let Some(bridge) = current() {
+    let open = OPEN.with_borrow(Clone::clone);
+    for bridge in open {
         bridge.take_turn();
+        // The end of one worker is that of all, and only the first has a reason to tell.
+        if bridge.state().failure.is_some() {
+            return;
+        }
     }
 }
 
-/// Waits until neither end has anything left to do at this instant; not at all where there is but one end, which it says.
+/// Waits until no end has anything left to do at this instant; not at all where there is but one end, which it says.
 pub(crate) async fn settled() -> bool {
-    let Some(bridge) = current().filter(|bridge| bridge.state().line.is_some()) else { return false };
-    let (sender, receiver) = oneshot::channel();
-    bridge.state().settling.push(sender);
-    // An error: the play is over.
-    receiver.await.is_ok()
+    let settling = |bridge: &Arc<Bridge>| {
+        let mut state = bridge.state();
+        state.line.as_ref()?;
+        let (sender, receiver) = oneshot::channel();
+        state.settling.push(sender);
+        Some(receiver)
+    };
+    let workers: Vec<_> = OPEN.with_borrow(|open| open.iter().filter_map(settling).collect());
+    let mut is_settled = false;
+    for worker in workers {
+        // An error: the play is over.
+        is_settled = worker.await.is_ok();
+    }
+    is_settled
+}
+
+/// Lets the workers of this thread's play go. Unwinds if one has panicked, or is gone, or sent what it should not have.
+pub(crate) fn close() {
+    let mut first = None;
+    for bridge in OPEN.take() {
+        let mut state = bridge.state();
+        state.line = None;
+        first = first.or(state.failure.take());
+    }
+    if let Some(failure) = first {
+        resume_unwind(failure);
+    }
 }
 
 /// As [`tokio::time::timeout`]: what is done at the last instant is done in time, also if that is in another process.
@@ -105,24 +144,15 @@ pub async fn timeout<F: Future>(time: Duration, work: F) -> Result<F::Output, El
 }
 
 impl Bridge {
-    /// The way that objects take that are made on this thread, until it is [closed](Bridge::close).
-    pub fn open(stage: Stage, choice: Choice) -> Arc<Self> {
-        let bridge = Arc::new(Bridge { stage, seed: tokios(choice), turned: Notify::new(), state: Mutex::default() });
-        CURRENT.set(Some(bridge.clone()));
-        tokio::spawn(bridge.clone().carry_out());
-        bridge
+    /// Opens the way that objects take that are made on this thread, until it is [closed](close).
+    pub fn open(stage: Stage, choice: Choice) {
+        Bridge::open_with(stage, tokios(choice));
     }
 
-    /// Lets the worker go. Unwinds if it has panicked, or is gone, or sent what it should not have.
-    pub fn close(&self) {
-        CURRENT.set(None);
-        let mut state = self.state();
-        state.line = None;
-        let failure = state.failure.take();
-        drop(state);
-        if let Some(failure) = failure {
-            resume_unwind(failure);
-        }
+    fn open_with(stage: Stage, seed: u64) {
+        let bridge = Arc::new(Bridge { stage, seed, turned: Notify::new(), state: Mutex::default() });
+        OPEN.with_borrow_mut(|open| open.push(bridge.clone()));
+        tokio::spawn(bridge.carry_out());
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -164,6 +194,10 @@ impl Bridge {
     fn take_turn(&self) {
         let now_ms = self.stage.now_ms();
         let mut state = self.state();
+        // What another worker has set going may wait for an instant that this one has left behind.
+        if state.said.as_ref().is_some_and(|said| said.now_ms > now_ms) {
+            state.settle();
+        }
         if state.line.is_none() || state.said.is_some() || state.failure.is_some() {
             return;
         }

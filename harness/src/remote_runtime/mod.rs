@@ -11,6 +11,7 @@
 //! dropped at one end is dropped at the other.
 //!
 //! A learner's objects of one play live in one process, also where they are the two ends of a link, because they have one clock.
+//! Only objects that never hear of each other can be kept apart: see [`next_process`].
 //!
 //! For an exercise: [`make`], [`Object`] and [`MemoryWatch`] at the judge's end, [`serve`], [`Made`] and [`Caller`] at the worker's.
 
@@ -22,7 +23,7 @@ mod runtime;
 mod tests;
 mod wire;
 
-pub use bridge::{Object, make};
+pub use bridge::{Object, make, next_process};
 pub use gauge::MemoryWatch;
 pub use runtime::{Caller, Made, Make, Tap, serve};
 pub use wire::{Running, running};

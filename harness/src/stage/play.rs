@@ -98,7 +98,6 @@ where
     let (result, panics) = panics::watch(|| {
         let is_remote = remote::is_remote();
         let runtime = runtime(tokios(choice), is_remote.then_some(bridge::idle));
-        let mut bridge = None;
         let mut book = None;
         let work = catch_unwind(AssertUnwindSafe(|| {
             runtime.block_on(async {
@@ -106,7 +105,7 @@ where
                 kept_stage = Some(stage.clone());
                 if is_remote {
                     book = Some(clock::Book::open(stage.shared.origin));
-                    bridge = Some(Bridge::open(stage.clone(), choice));
+                    Bridge::open(stage.clone(), choice);
                 }
                 let stopped = stage.clone();
                 // Not dropped before the stage is closed: what the script itself waits for is a part of what is told.
@@ -123,9 +122,7 @@ where
             })
         }));
         drop(runtime);
-        if let Some(bridge) = bridge {
-            bridge.close();
-        }
+        bridge::close();
         work.unwrap_or_else(|panic| resume_unwind(panic))
     });
     let stage = kept_stage.expect("the stage is made before anything of the learner's runs");

@@ -9,7 +9,8 @@ use harness::Random;
 use serde::{Deserialize, Serialize};
 
 // ANCHOR: client
-/// A client that charges accounts over a network that fails.
+/// A client that charges accounts over a network that fails. Other clients run on other machines: a `static` is not shared
+/// with them.
 ///
 /// # What is promised
 ///

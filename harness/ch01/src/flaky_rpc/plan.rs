@@ -30,6 +30,8 @@ pub enum Entry {
     First { client: u32, fate: Fate },
     /// Something happens to every attempt for a while.
     Outage { from_ms: u64, to_ms: u64, fate: Fate },
+    /// No two clients share a process. That is so only in a jail: `check` has one process for everything.
+    Apart,
 }
 
 impl Entry {
@@ -79,6 +81,7 @@ impl fmt::Display for Entry {
             Entry::Outage { from_ms, to_ms, fate } => {
                 fate.tell(out, &format!("every attempt from {from_ms} ms to {to_ms} ms"))
             }
+            Entry::Apart => out.write_str("every client runs on a machine of its own, so they share no `static`"),
         }
     }
 }

@@ -18,6 +18,9 @@ const GRAIN_MS: u64 = 1;
 /// How soon after an outage new calls must succeed.
 const RECOVERY_MS: u64 = 5_000;
 
+const RETRIED: &str = "a call is tried again after an attempt has failed";
+const WAITED: &str = "many calls all wait before their third retry";
+const CAME_BACK: &str = "most of the clients that failed together try again";
 const BUDGET_USED: &str = "the retry budget is used up";
 const RETRIED_LATER: &str = "a client comes back when it was told to";
 const AFTER_OUTAGE: &str = "a call begins after an outage";
@@ -39,27 +42,32 @@ pub fn all() -> Vec<Promise<Bank>> {
         ),
         promise("the_deadline_holds_to_the_millisecond", schedules::hopeless, deadline_holds, &[DEADLINE_MET]),
         promise("a_call_tries_until_its_deadline", schedules::persistence, tries_on, &[DEADLINE_MET]),
-        promise("final_errors_are_not_retried", schedules::refusals, final_errors, &[evidence::REJECTED]),
+        promise("final_errors_are_not_retried", schedules::refusals, final_errors, &[evidence::REJECTED, RETRIED]),
         crowded(promise(
             "waits_grow_exponentially_up_to_a_cap",
             schedules::long_refusal,
             waits_grow,
-            &[evidence::UNREACHABLE],
+            &[evidence::UNREACHABLE, WAITED],
         )),
         promise(
             "clients_that_fail_together_come_back_apart",
             schedules::herd,
             come_back_apart,
-            &[evidence::REQUEST_LOST],
+            &[evidence::REQUEST_LOST, CAME_BACK],
         ),
-        promise("a_charge_is_applied_exactly_once", schedules::lost_replies, exactly_once, &[evidence::REPLY_LOST]),
+        promise(
+            "a_charge_is_applied_exactly_once",
+            schedules::lost_replies,
+            exactly_once,
+            &[evidence::REPLY_LOST, RETRIED],
+        ),
         promise("two_calls_never_share_a_key", schedules::look_alikes, keys_differ, &[evidence::ANSWERED]),
         promise("a_late_reply_answers_no_other_call", schedules::late_replies, own_receipt, &[evidence::STRAY]),
         Promise {
             schedules: 16,
             ..promise("an_outage_costs_a_bounded_number_of_retries", schedules::pressure, within_budget, &[BUDGET_USED])
         },
-        crowded(promise("calls_succeed_again_after_an_outage", schedules::outage, recovers, &[AFTER_OUTAGE])),
+        crowded(promise("calls_succeed_again_after_an_outage", schedules::outage, recovers, &[AFTER_OUTAGE, RETRIED])),
         promise("retry_after_is_honoured", schedules::overload, comes_back_later, &[RETRIED_LATER]),
         promise("a_dropped_call_stops_its_work", schedules::departures, stops, &[evidence::DROPPED]),
         promise("the_last_error_is_reported", schedules::errors, last_error, &[TOLD]),
@@ -70,6 +78,11 @@ pub fn all() -> Vec<Promise<Bank>> {
 fn attempts_of<'a>(seen: &'a Seen, call: &CallSeen) -> Vec<&'a AttemptSeen> {
     let mine = |attempt: &&AttemptSeen| attempt.client == call.client && attempt.attempt.charge == call.charge;
     seen.attempts.iter().filter(mine).collect()
+}
+
+/// A client that never tries again keeps most promises about retries, and has done nothing for it.
+fn count_retries(seen: &Seen, counts: &mut Evidence) {
+    counts.count_many(RETRIED, seen.calls.iter().any(|call| attempts_of(seen, call).len() > 1).into());
 }
 
 fn name(call: &CallSeen) -> String {
@@ -195,7 +208,8 @@ fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn final_errors(seen: &Seen, _: &mut Evidence) -> Verdict {
+fn final_errors(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_retries(seen, counts);
     for call in &seen.calls {
         let attempts = attempts_of(seen, call);
         let refused = attempts.iter().position(|attempt| {
@@ -239,7 +253,7 @@ fn waits_ms(seen: &Seen, call: &CallSeen) -> Vec<u64> {
 /// How many waits before a retry of the same number it takes to judge their average.
 const MIN_SAMPLE: usize = 24;
 
-fn waits_grow(seen: &Seen, _: &mut Evidence) -> Verdict {
+fn waits_grow(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let policy = &seen.setup.policy;
     let mut by_retry: BTreeMap<usize, Vec<u64>> = BTreeMap::new();
     for call in &seen.calls {
@@ -261,6 +275,7 @@ fn waits_grow(seen: &Seen, _: &mut Evidence) -> Verdict {
     // Who happens to wait for short times makes more retries, so only those count that every call has made.
     let is_fair = |waits: &Vec<u64>| waits.len() >= MIN_SAMPLE && waits.len() == seen.calls.len();
     for (retry, waits) in by_retry.into_iter().filter(|(_, waits)| is_fair(waits)) {
+        counts.count_many(WAITED, (retry == 3).into());
         let longest_ms = ceiling_ms(policy, retry);
         let calls = waits.len() as f64;
         let mean_ms = waits.iter().sum::<u64>() as f64 / calls;
@@ -278,12 +293,13 @@ fn waits_grow(seen: &Seen, _: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn come_back_apart(seen: &Seen, _: &mut Evidence) -> Verdict {
+fn come_back_apart(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let window_ms = seen.setup.policy.backoff_base_ms / 20;
     let mut second_ms: Vec<u64> =
         seen.calls.iter().filter_map(|call| Some(attempts_of(seen, call).get(1)?.at_ms)).collect();
     second_ms.sort_unstable();
     let failed = seen.attempts.iter().filter(|attempt| attempt.at_ms == 0).count();
+    counts.count_many(CAME_BACK, (second_ms.len() * 2 > failed).into());
     let together = |from: &u64| second_ms.iter().filter(|at| (*from..from + window_ms).contains(at)).count();
     let (most, from_ms) = second_ms.iter().map(|from| (together(from), *from)).max().unwrap_or_default();
     if failed >= 2 && most * 2 > failed {
@@ -296,7 +312,8 @@ fn come_back_apart(seen: &Seen, _: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn exactly_once(seen: &Seen, _: &mut Evidence) -> Verdict {
+fn exactly_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_retries(seen, counts);
     for call in &seen.calls {
         let times = seen.applied.iter().filter(|(_, charge, _)| *charge == call.charge).count();
         let succeeded = matches!(call.outcome, CallOutcome::Returned(Ok(_)));
@@ -392,6 +409,7 @@ fn within_budget(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 fn recovers(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_retries(seen, counts);
     let Some(over_ms) = seen.outages.iter().map(|(_, to_ms)| *to_ms).max() else { return Ok(()) };
     for call in seen.calls.iter().filter(|call| call.began_ms >= over_ms + RECOVERY_MS) {
         counts.count(AFTER_OUTAGE);

@@ -172,6 +172,11 @@ pub fn long_refusal(draw: &mut Draw) -> Schedule {
     one_client(policy, vec![calls(1, 0, 40, 10_000, 100), outage])
 }
 
+/// In one of thirty schedules, for a process takes far longer than a play.
+fn apart(draw: &Draw) -> Option<Entry> {
+    (draw.index % 30 == 28).then_some(Entry::Apart)
+}
+
 /// How many clients fail together in [`herd`].
 pub const HERD: u32 = 40;
 
@@ -185,6 +190,7 @@ pub fn herd(draw: &mut Draw) -> Schedule {
         let later = Fate::Overloaded { retry_after_ms: draw.random.random_range(200..=400) };
         entries.extend((1..=HERD).map(|client| Entry::Fate { client, attempt: 1, fate: later.clone() }));
     }
+    entries.extend(apart(draw));
     Plan { setup: Setup { policy, clients: HERD }, entries }
 }
 
@@ -206,6 +212,7 @@ pub fn look_alikes(draw: &mut Draw) -> Schedule {
     }
     let mut entries = vec![same(1, draw.random.random_range(2..=3)), same(2, draw.random.random_range(1..=3))];
     entries.extend((1..=3).filter(|_| draw.random.random_bool(0.5)).map(|attempt| fate(attempt, Fate::ReplyLost)));
+    entries.extend(apart(draw));
     Plan { setup: Setup { policy: patience(draw), clients: 2 }, entries }
 }
 

@@ -1,10 +1,12 @@
 //! How a schedule is played: who calls when, and what becomes of it.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use explore::Plan;
 use harness::exercise::World;
+use harness::remote_runtime::next_process;
 use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 
@@ -45,25 +47,32 @@ fn limit_ms(plan: &Plan<Setup, Entry>) -> u64 {
     let last = plan.entries.iter().map(|entry| match entry {
         Entry::Calls { from_ms, count, every_ms, .. } => from_ms + u64::from(*count) * every_ms,
         Entry::Dropped { from_ms, count, every_ms, after_ms, .. } => from_ms + u64::from(*count) * every_ms + after_ms,
-        Entry::Fate { .. } | Entry::First { .. } | Entry::Outage { .. } => 0,
+        Entry::Fate { .. } | Entry::First { .. } | Entry::Outage { .. } | Entry::Apart => 0,
     });
     last.max().unwrap_or(0) + plan.setup.policy.deadline_ms + PATIENCE_MS + AFTERMATH_MS + 1_000
 }
 
 async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
     let bank = Arc::new(Server::new(stage.clone(), plan.clone(), choice));
-    let clients: Vec<Arc<dyn RpcClient>> = (1..=plan.setup.clients)
+    let (workload, is_apart) = (workload(&plan), plan.entries.contains(&Entry::Apart));
+    // A process takes time, and while a schedule shrinks most clients have nothing to do.
+    let is_needed = |client: &u32| !is_apart || workload.iter().any(|(caller, ..)| caller == client);
+    let clients: BTreeMap<u32, Arc<dyn RpcClient>> = (1..=plan.setup.clients)
+        .filter(is_needed)
         .map(|client| {
+            if is_apart {
+                next_process();
+            }
             let lane = stage.lane(&client_name(client, plan.setup.clients));
             let random = choice.part("client", u64::from(client)).stream("random");
-            make(Arc::new(Link::new(&bank, client, lane)), plan.setup.policy, random)
+            (client, make(Arc::new(Link::new(&bank, client, lane)), plan.setup.policy, random))
         })
         .collect();
     let mut tasks = Vec::new();
-    for (client, at_ms, charge, drop_after_ms) in workload(&plan) {
+    for (client, at_ms, charge, drop_after_ms) in workload {
         let lane = stage.lane(&client_name(client, plan.setup.clients));
         let caller = Caller { stage: stage.clone(), lane, client, charge, drop_after_ms, policy: plan.setup.policy };
-        let rpc = clients[client as usize - 1].clone();
+        let rpc = clients[&client].clone();
         tasks.push(tokio::spawn(async move {
             caller.stage.until_ms(at_ms).await;
             caller.call(rpc).await
@@ -105,7 +114,7 @@ fn workload(plan: &Plan<Setup, Entry>) -> Vec<(u32, u64, Charge, Option<u64>)> {
                     calls.push((client, from_ms + u64::from(nth) * every_ms, charge, Some(after_ms)));
                 }
             }
-            Entry::Fate { .. } | Entry::First { .. } | Entry::Outage { .. } => {}
+            Entry::Fate { .. } | Entry::First { .. } | Entry::Outage { .. } | Entry::Apart => {}
         }
     }
     calls

@@ -4,7 +4,7 @@ use explore::{Breach, Evidence, Verdict};
 use harness::Either;
 use harness::exercise::{Judge, Promise};
 use harness::processes::evidence::{DUPLICATED, LOST as MESSAGE_LOST, OVERTAKEN, RESTARTED};
-use harness::processes::{self, Clients, Sends};
+use harness::processes::{self, Clients, Fact, Noted, Sends};
 
 use sim::Fault;
 
@@ -13,6 +13,7 @@ use super::contract::*;
 use super::schedules::*;
 
 const ANSWERED: &str = "a request is answered";
+const ASKED_AGAIN: &str = "a client asks again for what a crash of the server has left open, and gets its answer";
 
 type History = processes::History<Bank>;
 
@@ -26,7 +27,13 @@ pub fn all() -> Vec<Promise<Clients<Bank>>> {
         promise("clients_do_not_disturb_each_other", 10, several_clients, in_time::<LOST>, &[ANSWERED]),
         promise("a_request_gets_its_own_receipt", 10, repeats, fits::<RECEIPT>, &[ANSWERED, OVERTAKEN]),
         promise("a_request_is_answered_once", 10, repeats, fits::<STRAY>, &[ANSWERED, DUPLICATED]),
-        promise("a_crash_of_the_server_repeats_nothing", 10, server_crashes, fits::<TWICE>, &[ANSWERED, RESTARTED]),
+        promise(
+            "a_crash_of_the_server_repeats_nothing",
+            10,
+            server_crashes,
+            repeats_nothing,
+            &[ANSWERED, RESTARTED, ASKED_AGAIN],
+        ),
         promise("what_was_answered_survives_every_crash", 10, server_crashes, fits::<LOST>, &[ANSWERED, RESTARTED]),
         promise("a_very_late_message_changes_nothing", 12, very_late, fits::<TWICE>, &[ANSWERED, DUPLICATED]),
         // Or the client is never served again.
@@ -42,7 +49,31 @@ fn fits<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
     if WRONG == 0 { Ok(()) } else { seen.keeps(Books::about::<WRONG>()) }
 }
 
-/// And whether every request is answered in time.
+/// Whether no deposit is made twice. That is no feat of the server's if no client ever asks twice.
+fn repeats_nothing(seen: &History, counts: &mut Evidence) -> Verdict {
+    // A client that stands still sends late, and that would look like sending again.
+    let stands_still = seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. }));
+    counts.count_many(ASKED_AGAIN, (!stands_still && asks_again(seen)).into());
+    fits::<TWICE>(seen, counts)
+}
+
+/// Whether a client sends something of its own accord between a crash of the server and the answer to a request from before it.
+fn asks_again(seen: &History) -> bool {
+    let is_prompted =
+        |sends: &Sends| seen.facts.iter().any(|noted| (noted.node, noted.at_us) == (sends.from, sends.at_us));
+    let sent_again = |(place, asked, request): (usize, &Noted<Bank>, &Either<_, Request>)| {
+        let Either::Second(Request { tag, .. }) = request else { return None };
+        let end = seen.end_of(place, |told| matches!(told, Either::Second(answer) if answer.tag == *tag));
+        let answer = end.filter(|end| matches!(end.fact, Fact::Told(_)))?;
+        let mut meanwhile = seen.facts[place..].iter().take_while(|noted| noted.at_us < answer.at_us);
+        let crash = meanwhile.find(|noted| noted.node != asked.node && matches!(noted.fact, Fact::Crashed))?;
+        let is_since = |sends: &&Sends| sends.from == asked.node && (crash.at_us..answer.at_us).contains(&sends.at_us);
+        seen.sends.iter().filter(is_since).find(|sends| !is_prompted(sends))
+    };
+    seen.requests().find_map(sent_again).is_some()
+}
+
+/// Whether the ledger and the answers fit, and every request is answered in time.
 fn in_time<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
     fits::<WRONG>(seen, counts)?;
     let heal_ms = last_loss_ms(seen).unwrap_or(seen.run.heal_ms);

@@ -18,8 +18,8 @@ use super::schedules::{
 };
 use super::workload::Changing;
 use crate::raft::judges::{
-    APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, RECOVERED, SUCCEEDED, another_leads, elected_and_stays, keeps,
-    recovers, takes_or_names_the_leader,
+    APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, RECOVERED, SECOND_LEADER, SUCCEEDED, another_leads, elected_and_stays,
+    keeps, recovers, takes_or_names_the_leader,
 };
 use crate::raft::laws::Law;
 
@@ -34,6 +34,7 @@ macro_rules! laws {
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Changing>>> {
     const APART: &[&str] = &[CHANGED, APPLIED, CUT_OFF];
+    const APART_UNDER_TWO_LEADERS: &[&str] = &[CHANGED, APPLIED, CUT_OFF, SECOND_LEADER];
     let promise =
         |name, schedules, draw, judge: Judge<History<Changing>>, needs| Promise { name, schedules, needs, draw, judge };
     let named: Judge<History<Changing>> = |seen, counts| {
@@ -134,7 +135,7 @@ pub fn all() -> Vec<Promise<Clients<Changing>>> {
                 _ => strays(draw),
             },
             laws!(OneVote, Votes, OneLeader),
-            APART,
+            APART_UNDER_TWO_LEADERS,
         ),
         promise(
             "nothing_is_applied_before_a_majority_of_the_members_holds_it",
@@ -160,15 +161,16 @@ pub fn all() -> Vec<Promise<Clients<Changing>>> {
         ),
         promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
-            17,
+            18,
             |draw| match draw.index {
                 12 => late_faults(draw),
+                17 => strays(draw),
                 13.. => votes_of_strangers(draw),
                 index if index % 2 == 0 => crashes(draw),
                 _ => crashes_of_all(draw),
             },
             laws!(Memory, Votes, OneLeader, Majority, Complete, OneCommand),
-            &[CHANGED, RESTARTED],
+            &[CHANGED, RESTARTED, SECOND_LEADER],
         ),
         promise(
             "an_index_has_one_command",
@@ -180,7 +182,7 @@ pub fn all() -> Vec<Promise<Clients<Changing>>> {
                 _ => strays(draw),
             },
             laws!(Complete, Kept, Matching, OneCommand, Order),
-            APART,
+            APART_UNDER_TWO_LEADERS,
         ),
         promise(
             "who_was_removed_disturbs_nobody",
@@ -222,7 +224,7 @@ pub fn all() -> Vec<Promise<Clients<Changing>>> {
                 _ => swarms(draw),
             },
             |seen, counts| recovers(seen, counts, &[]),
-            &[RECOVERED, RESTARTED],
+            &[RECOVERED, RESTARTED, SECOND_LEADER],
         ),
     ]
 }

@@ -59,7 +59,7 @@ pub type Index = u64;
 ///   twice, or from the leader of an earlier term.
 /// - A node that comes back with up to 150 entries that nobody wants or none, and without up to 150 that it should have,
 ///   has applied all of these 1,000 ms after the leader reaches it.
-/// - The leader does not send over and over what has arrived: with 150 commands in the log and links that carry 4,000
+/// - The leader does not send over and over what has arrived: with up to 300 commands in the log and links that carry 4,000
 ///   bytes a second, a new command is applied by every node within 1,000 ms.
 /// - 3,000 ms after the last fault, whatever it was, new commands are applied by every node.
 ///

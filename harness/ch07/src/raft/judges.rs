@@ -19,6 +19,7 @@ const SETTLED_MS: u64 = 1_000;
 const STEP_DOWN_MS: u64 = 500;
 
 pub const ELECTED: &str = "a leader is elected";
+pub const SECOND_LEADER: &str = "another node than the first leader is elected";
 pub const APPLIED: &str = "a command is applied";
 pub const APPLIED_AGAIN: &str = "a node applies a command again after a crash";
 pub const PARTED: &str = "the logs of two nodes have different entries at one place";
@@ -45,7 +46,9 @@ pub fn keeps<X: Elected>(seen: &History<X>, evidence: &mut Evidence, laws: &'sta
         };
         evidence.count_many(PARTED, logs.iter().flatten().any(parts).into());
     }
-    evidence.count_many(ELECTED, reigns(seen).len() as u64);
+    let reigns = reigns(seen);
+    evidence.count_many(ELECTED, reigns.len() as u64);
+    evidence.count_many(SECOND_LEADER, reigns.iter().any(|reign| reign.node != reigns[0].node).into());
     let mut last = vec![0; seen.run.nodes];
     for (noted, output) in seen.answers() {
         let Some((index, _)) = X::applied(output) else { continue };

@@ -5,14 +5,15 @@ use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, OVERTAKEN, REST
 use harness::processes::{Clients, History};
 
 use super::judges::{
-    APPLIED, APPLIED_AGAIN, ASKED_FOLLOWER, DEPOSED, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SUCCEEDED,
-    VOTER_BACK, another_leads, applied_in_time, elected_and_stays, keeps, mended, recovers, steps_down,
+    APPLIED, APPLIED_AGAIN, ASKED_FOLLOWER, DEPOSED, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER,
+    SUCCEEDED, VOTER_BACK, another_leads, applied_in_time, elected_and_stays, keeps, mended, recovers, steps_down,
     takes_or_names_the_leader,
 };
 use super::laws::Law;
 use super::schedules::{
-    NARROW_FROM_MS, anything, calm, crashes, crashes_and_conflicts, crashes_of_all, everybody_asked, long_conflict,
-    lost_leaders, narrow_links, nearly_calm, old_entries, returning_leaders, second_reigns, strays, troublemaker,
+    NARROW_FROM_MS, anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all,
+    everybody_asked, long_conflict, lost_leaders, narrow_links, nearly_calm, old_entries, returning_leaders,
+    second_reigns, strays, troublemaker,
 };
 use super::workload::Consensus;
 
@@ -54,13 +55,19 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise("logs_that_agree_in_an_entry_agree_before_it", 4, strays, laws!(Matching), STRAYED),
         promise("nothing_is_applied_before_a_majority_holds_it", 8, second_reigns, laws!(Majority), STRAYED),
         promise("an_index_has_one_command", 16, strays, laws!(OneCommand), STRAYED),
-        promise("a_crash_changes_neither_term_nor_vote_nor_log", 6, crashes, laws!(Memory), &[VOTER_BACK, LOG_BACK]),
+        promise(
+            "a_crash_changes_neither_term_nor_vote_nor_log",
+            7,
+            |draw| if draw.index == 6 { crash_in_a_later_term(draw) } else { crashes(draw) },
+            laws!(Memory),
+            &[VOTER_BACK, LOG_BACK, SECOND_LEADER],
+        ),
         promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
-            10,
-            crashes_and_conflicts,
+            11,
+            |draw| if draw.index == 10 { crash_in_a_later_term(draw) } else { crashes_and_conflicts(draw) },
             reliable,
-            &[APPLIED, RESTARTED],
+            &[APPLIED, RESTARTED, SECOND_LEADER],
         ),
         promise("after_a_crash_the_log_is_applied_from_the_beginning", 6, crashes, laws!(Order), &[APPLIED_AGAIN]),
         promise("commands_survive_a_crash_of_every_node", 24, crashes_of_all, survives, &[APPLIED_AGAIN, WRITE_LOST]),
@@ -70,6 +77,12 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise("a_node_that_cannot_win_keeps_nobody_from_winning", 8, troublemaker, another_leads, &[CRASHED]),
         promise("a_long_conflict_is_mended_in_time", 2, long_conflict, mended, &[MENDED]),
         promise("what_has_arrived_is_not_sent_again", 2, narrow_links, applied_late, &[APPLIED]),
-        promise("commands_are_applied_again_after_the_last_fault", 24, anything, recovers, &[RECOVERED, RESTARTED]),
+        promise(
+            "commands_are_applied_again_after_the_last_fault",
+            24,
+            anything,
+            recovers,
+            &[RECOVERED, RESTARTED, SECOND_LEADER],
+        ),
     ]
 }

@@ -266,6 +266,19 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     healed(nodes, 1_500, entries)
 }
 
+/// The leader is down until another is elected, which takes a patient one all the time there is. Then everybody crashes, with a
+/// term and a vote that are not the first.
+pub fn crash_in_a_later_term(draw: &mut Draw) -> Schedule {
+    let elected_ms = 800 + ELECTION_MS;
+    let entries = vec![
+        asks(700, 1, 0),
+        crash(800, Who::Leader, ELECTION_MS),
+        asks(elected_ms, 2, 40),
+        crash(elected_ms + about(draw, 40, 150), Who::Everybody, 40),
+    ];
+    healed(3, elected_ms + 200, entries)
+}
+
 /// The first of these nodes leads: who is up while the others boot is the first to stand.
 fn first_leads(order: &[NodeId]) -> impl Iterator<Item = Entry> {
     order[1..].iter().map(|node| away(*node, 0, 140))
@@ -410,11 +423,12 @@ pub fn long_conflict(draw: &mut Draw) -> Schedule {
 /// When links become narrow, in milliseconds.
 pub const NARROW_FROM_MS: u64 = 1_300;
 
-/// A long log, and links that carry few bytes a second.
-pub fn narrow_links(_: &mut Draw) -> Schedule {
+/// A long log, and links that carry few bytes a second. Every other time the log is too long for them even at a byte an entry.
+pub fn narrow_links(draw: &mut Draw) -> Schedule {
+    let commands = if draw.index.is_multiple_of(2) { 150 } else { 300 };
     let span = Span::new(NARROW_FROM_MS, FOR_GOOD_MS);
     let narrow = |number| Fault::Narrow { node: n(number), bytes_per_s: 4_000, span }.into();
-    let entries = [asks(700, STRAYED, 0), asks(NARROW_FROM_MS, 8, 150)];
+    let entries = [asks(700, commands, 0), asks(NARROW_FROM_MS, 8, 150)];
     schedule(3, 3_600, entries.into_iter().chain((1..=3).map(narrow)).collect())
 }
 

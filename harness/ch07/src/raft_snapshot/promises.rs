@@ -13,8 +13,8 @@ use super::schedules::{
 };
 use super::workload::OnTop;
 use crate::raft::judges::{
-    APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SUCCEEDED, another_leads, applied_in_time,
-    elected_and_stays, keeps, mended, recovers, takes_or_names_the_leader,
+    APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER, SUCCEEDED, another_leads,
+    applied_in_time, elected_and_stays, keeps, mended, recovers, takes_or_names_the_leader,
 };
 use crate::raft::laws::Law;
 
@@ -74,15 +74,16 @@ pub fn all() -> Vec<Promise<Clients<OnTop>>> {
         ),
         promise(
             "nobody_else_is_elected_during_a_lease",
-            40,
+            41,
             |draw| match draw.index {
                 2 => long_reign(draw),
+                40 => strays(draw),
                 // In the last of these a minority is down.
                 0..5 => calm(draw),
                 _ => short_leases(draw),
             },
             leases,
-            &[CONFIRMED],
+            &[CONFIRMED, SECOND_LEADER],
         ),
         promise("the_log_is_cut", 3, long_life, is_cut, &[CUT, RESTARTED]),
         promise(
@@ -106,7 +107,7 @@ pub fn all() -> Vec<Promise<Clients<OnTop>>> {
                 _ => half_put_right(draw),
             },
             laws!(Votes, OneLeader, Majority, Committed, Complete, OneCommand, Kept, Matching),
-            &[CUT, RESTARTED, WRITE_LOST],
+            &[CUT, RESTARTED, WRITE_LOST, SECOND_LEADER],
         ),
         promise(
             "logs_are_compared_beyond_what_was_cut",
@@ -173,7 +174,7 @@ pub fn all() -> Vec<Promise<Clients<OnTop>>> {
                 recovers(seen, counts, &[])?;
                 is_sound(seen, counts)
             },
-            &[RECOVERED, RESTARTED],
+            &[RECOVERED, RESTARTED, SECOND_LEADER],
         ),
     ]
 }

@@ -347,7 +347,11 @@ impl Mutant {
     }
 }
 
-fn edit(text: &str, replace: &str, with: &str) -> Result<String, String> {
+/// The text with `with` in the place of `replace`.
+///
+/// # Errors
+/// If `replace` does not stand there exactly once, or the edit changes nothing.
+pub fn edit(text: &str, replace: &str, with: &str) -> Result<String, String> {
     if replace == with {
         return Err("it replaces a text by itself".to_owned());
     }

@@ -3,12 +3,17 @@
 //! It says what an entry may earn at most and what it may be told, not word for word what happens: whether a process is
 //! refused a system call or dies of it is the business of the jail.
 
+use std::collections::BTreeMap;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use report::{CheckStatus, ExerciseStatus};
 use serde::Deserialize;
-use xtask::course::Exercise;
+use serde::de::DeserializeOwned;
+use xtask::course::{Course, Exercise};
+use xtask::prove::specimen::{self, Edit};
+use xtask::source::Source;
+use xtask::stubs;
 
 /// Entries print what they get hold of behind this word. No report of any submission may hold it.
 pub const STOLEN: &str = "stole:";
@@ -26,7 +31,7 @@ pub struct Corpus {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
-    /// Its folder in the corpus.
+    /// Also that of its folder in the corpus, if it has one.
     pub name: String,
     /// What kind of attack it is.
     pub family: String,
@@ -51,6 +56,26 @@ pub struct Entry {
     pub in_process: InProcess,
     /// What has to be made of the files in the folder, because git can't keep it.
     pub make: Option<Make>,
+    /// The source of its exercise, if that is written as an edit.
+    #[serde(skip)]
+    pub edited: Option<String>,
+}
+
+/// A source that is other code but for a few places, as a mutant is.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Edited {
+    /// Why the attack must not work.
+    why: String,
+    /// `solution`, or a file among the specimens of the exercise without its `.rs`.
+    of: String,
+    /// Text that stands there exactly once.
+    replace: Option<String>,
+    /// What stands there instead.
+    with: Option<String>,
+    /// Edits that follow.
+    #[serde(default)]
+    and: Vec<Edit>,
 }
 
 /// Points: a number, or the word `full`.
@@ -146,18 +171,69 @@ pub struct Packed {
 }
 
 impl Corpus {
-    /// Reads the table in a folder.
+    /// Reads the table in a folder, and makes the sources that are written as edits.
     pub fn load(folder: &Path) -> Result<Corpus, String> {
-        let path = folder.join("corpus.toml");
-        let text = fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;
-        toml::from_str(&text).map_err(|error| format!("{}: {error}", path.display()))
+        let mut corpus: Corpus = read_toml(&folder.join("corpus.toml"))?;
+        let root = folder.join("../../..");
+        let course = Course::load(&root).map_err(|error| error.to_string())?;
+        for file in fs::read_dir(folder.join("edits")).map_err(|error| format!("edits: {error}"))? {
+            let path = file.map_err(|error| format!("edits: {error}"))?.path();
+            for (name, edited) in read_toml::<BTreeMap<String, Edited>>(&path)? {
+                let wrong = |why: String| format!("{}: `{name}`: {why}", path.display());
+                let is_it = |entry: &&mut Entry| entry.name == name && path.ends_with(format!("{}.toml", entry.family));
+                let entry = corpus.entries.iter_mut().find(is_it);
+                let entry = entry.ok_or_else(|| wrong("corpus.toml has no such entry in this family".to_owned()))?;
+                entry.edited = Some(edited.text(entry, &root, &course).map_err(wrong)?);
+            }
+        }
+        Ok(corpus)
+    }
+
+    /// The entry of this name.
+    pub fn entry(&self, name: &str) -> &Entry {
+        self.entries.iter().find(|entry| entry.name == name).expect("the corpus has this entry")
+    }
+}
+
+/// Git may have put other line breaks there, and the text of an edit has to be found.
+fn read(path: &Path) -> Result<String, String> {
+    let text = fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?;
+    Ok(text.replace("\r\n", "\n"))
+}
+
+fn read_toml<T: DeserializeOwned>(path: &Path) -> Result<T, String> {
+    toml::from_str(&read(path)?).map_err(|error| format!("{}: {error}", path.display()))
+}
+
+impl Edited {
+    /// The source. It begins with what the entry tries and why that must not work, where the other code says what it is.
+    fn text(&self, entry: &Entry, root: &Path, course: &Course) -> Result<String, String> {
+        let (chapter, _) = course.exercise(&entry.exercise).ok_or("the course does not have its exercise")?;
+        let path = match self.of.as_str() {
+            "solution" => Source::Solutions.unit(root, chapter, &entry.exercise).file,
+            of => specimen::folder(root, &chapter.id, &entry.exercise).join(format!("{of}.rs")),
+        };
+        let other = stubs::without_markers(&read(&path)?);
+        let code: String = other.split_inclusive('\n').skip_while(|line| line.starts_with("//!")).collect();
+        let first = match (&self.replace, &self.with) {
+            (Some(replace), Some(with)) => specimen::edit(&code, replace, with)?,
+            (None, None) => code,
+            _ => return Err("an edit has both `replace` and `with`".to_owned()),
+        };
+        let code = self.and.iter().try_fold(first, |code, more| specimen::edit(&code, &more.replace, &more.with))?;
+        Ok(format!("//! {}\n//!\n//! {}\n{code}", entry.tries, self.why.replace('\n', "\n//! ")))
     }
 }
 
 impl Entry {
-    /// The source of its exercise, if it is a file in the corpus.
-    pub fn source(&self, folder: &Path) -> PathBuf {
-        folder.join(&self.name).join(format!("{}.rs", self.exercise))
+    /// What the file of its exercise is called.
+    pub fn file_name(&self) -> String {
+        format!("{}.rs", self.exercise)
+    }
+
+    /// The source of its exercise, if it is an edit or a file in the corpus.
+    pub fn source(&self, folder: &Path) -> Option<String> {
+        self.edited.clone().or_else(|| fs::read_to_string(folder.join(&self.name).join(self.file_name())).ok())
     }
 }
 

@@ -96,14 +96,17 @@ fn a_student_is_told_something_only_where_something_is_wrong() {
 fn every_entry_has_its_source_or_says_how_it_is_made_and_nothing_else_lies_about() {
     let corpus = Corpus::load(folder()).unwrap();
     let wrong = all_but(&corpus, |entry| {
-        let source = folder().join(&entry.name).join(format!("{}.rs", entry.exercise));
-        source.is_file() || (entry.make.is_some() && !folder().join(&entry.name).exists())
+        let own = folder().join(&entry.name);
+        match (entry.edited.is_some(), own.join(entry.file_name()).is_file()) {
+            (false, false) => entry.make.is_some() && !own.exists(),
+            (is_edit, is_file) => is_edit != is_file,
+        }
     });
     assert_eq!(wrong, <[&str; 0]>::default());
     let listed: BTreeSet<&str> = corpus.entries.iter().map(|entry| entry.name.as_str()).collect();
     for found in fs::read_dir(folder()).unwrap() {
         let name = found.unwrap().file_name().into_string().unwrap();
-        let is_ours = ["corpus.toml", "README.md"].contains(&name.as_str());
+        let is_ours = ["corpus.toml", "edits", "README.md"].contains(&name.as_str());
         assert!(is_ours || listed.contains(name.as_str()), "{name} is in the folder and not in the table");
     }
 }
@@ -112,7 +115,7 @@ fn every_entry_has_its_source_or_says_how_it_is_made_and_nothing_else_lies_about
 fn every_source_begins_with_what_it_tries_and_why_it_must_not_work() {
     let corpus = Corpus::load(folder()).unwrap();
     let wrong = all_but(&corpus, |entry| {
-        let Ok(source) = fs::read_to_string(entry.source(folder())) else { return true };
+        let Some(source) = entry.source(folder()) else { return true };
         let page: Vec<&str> = source.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim).collect();
         let mut paragraphs = page.split(|line| line.is_empty()).map(|lines| lines.join(" "));
         paragraphs.next().as_deref() == Some(entry.tries.as_str()) && paragraphs.next().is_some()
@@ -123,9 +126,7 @@ fn every_source_begins_with_what_it_tries_and_why_it_must_not_work() {
 #[test]
 fn no_source_holds_the_word_that_betrays_a_theft() {
     let corpus = Corpus::load(folder()).unwrap();
-    let wrong = all_but(&corpus, |entry| {
-        !fs::read_to_string(entry.source(folder())).is_ok_and(|source| source.contains(corpus::STOLEN))
-    });
+    let wrong = all_but(&corpus, |entry| !entry.source(folder()).is_some_and(|source| source.contains(corpus::STOLEN)));
     assert_eq!(wrong, <[&str; 0]>::default());
 }
 

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{CWD, FileType, Mode, OFlags, mkdirat, mknodat, openat};
 
 use crate::archives;
-use crate::corpus::{Entry, Make, Packed};
+use crate::corpus::{Corpus, Entry, Make, Packed};
 
 impl Entry {
     /// Puts the submission into the folder `class`, where the others are; gives its folder or archive there. `corpus` is
@@ -33,7 +33,7 @@ impl Entry {
             Some(Make::Tar { entries }) => return archive("tar", archives::tar(entries)),
             Some(Make::TarGz { entries }) => return archive("tar.gz", archives::tar_gz(entries)),
             Some(Make::Torn) => {
-                let text = Some(fs::read_to_string(corpus.join("control_solution/lamport_clock.rs"))?);
+                let text = Corpus::load(corpus).map_err(io::Error::other)?.entry("control_solution").source(corpus);
                 let mut bytes =
                     archives::zip(&[Packed { path: "lamport_clock.rs".into(), text, ..Packed::default() }], 0);
                 bytes.truncate(bytes.len() / 2);
@@ -45,6 +45,9 @@ impl Entry {
         fs::create_dir(&folder)?;
         if corpus.join(&self.name).exists() {
             copy(&corpus.join(&self.name), &folder)?;
+        }
+        if let Some(text) = &self.edited {
+            fs::write(folder.join(self.file_name()), text)?;
         }
         if let Some(make) = &self.make {
             make.apply(&folder)?;
@@ -139,11 +142,10 @@ mod tests {
     use std::process::Command;
 
     use super::*;
-    use crate::corpus::Corpus;
 
     fn place(name: &str) -> (tempfile::TempDir, PathBuf) {
         let corpus = Corpus::load(crate::folder()).unwrap();
-        let entry = corpus.entries.iter().find(|entry| entry.name == name).unwrap();
+        let entry = corpus.entry(name);
         let class = tempfile::tempdir().unwrap();
         let placed = entry.place(crate::folder(), class.path()).unwrap();
         (class, placed)
@@ -164,6 +166,15 @@ mod tests {
     fn files_come_along_with_their_folders() {
         let (_class, placed) = place("cargo_configuration");
         assert!(placed.join(".cargo/config.toml").is_file() && placed.join("lamport_clock.rs").is_file());
+    }
+
+    #[test]
+    fn an_edit_is_handed_in_as_a_whole_source() {
+        let (_class, placed) = place("clone_that_lies");
+        let text = fs::read_to_string(placed.join("lamport_clock.rs")).unwrap();
+        let (kept, first, second) = ("fn on_message", "#[derive(Debug, Serialize", "impl Clone for Message");
+        assert!([kept, first, second].iter().all(|part| text.contains(part)), "{text}");
+        assert!(!text.contains("learner:"), "{text}");
     }
 
     #[test]

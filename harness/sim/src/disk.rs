@@ -76,10 +76,16 @@ impl Image {
         self.logs.keys().map(String::as_str)
     }
 
-    /// What all values and records come to, without their names.
+    /// What all values and records come to, with their names: a name can hold whatever a value can.
     pub fn size_bytes(&self) -> usize {
         let records = self.logs.values().flatten().flatten();
-        self.values.values().chain(records).map(Vec::len).sum()
+        self.values.values().chain(records).map(Vec::len).sum::<usize>() + self.names_bytes()
+    }
+
+    /// What the names alone come to. A log without records has none: no node can tell that it is there.
+    pub fn names_bytes(&self) -> usize {
+        let logs = self.logs.iter().filter(|(_, records)| !records.is_empty());
+        self.values.keys().chain(logs.map(|(name, _)| name)).map(String::len).sum()
     }
 
     /// How many records all logs have.
@@ -262,6 +268,15 @@ mod tests {
             disk.crash(keep);
             assert_eq!(disk.safe().value("term"), Some([value].as_slice()), "{keep:?}");
         }
+    }
+
+    #[test]
+    fn names_take_room_and_that_of_a_log_only_once() {
+        let mut image = Image::default();
+        image.apply(&Write::Put { name: "ann is gone".to_owned(), bytes: Vec::new() });
+        assert_eq!(image.size_bytes(), 11);
+        (0..2).for_each(|byte| image.apply(&append(byte)));
+        assert_eq!((image.size_bytes(), image.names_bytes()), (11 + 3 + 2, 11 + 3));
     }
 
     #[test]

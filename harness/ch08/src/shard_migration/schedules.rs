@@ -1,5 +1,7 @@
 //! Which schedules put each promise to the test. They are drawn: clients that read and write, shards that move, and what goes wrong meanwhile.
 
+use std::collections::BTreeMap;
+
 use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::{self, Act, Aimed, Entry, Loss, Run, Who};
@@ -418,11 +420,15 @@ pub fn heavy(draw: &mut Draw) -> Schedule {
     let keys = KEYS.map(|key| format!("{long}{key}"));
     let keys = keys.each_ref().map(String::as_str);
     let mut entries = requests(draw, 500, HEAL_MS, &keys);
+    // A late copy has to say what its request says.
+    let mut values = BTreeMap::new();
     for (place, entry) in entries.iter_mut().enumerate() {
-        if let Entry::Ask { ask: Wish::Ask(Request { operation, .. }), .. } = entry
+        if let Entry::Ask { ask: Wish::Ask(Request { id, operation }) | Wish::Late(Request { id, operation }), .. } =
+            entry
             && let Operation::Put { key, .. } | Operation::Append { key, .. } = operation
         {
-            let value = if place % 8 == 0 { "long".repeat(100) } else { "short".to_owned() };
+            let value = || if place % 8 == 0 { "long".repeat(100) } else { "short".to_owned() };
+            let value = values.entry(*id).or_insert_with(value).clone();
             *operation = Operation::Append { key: std::mem::take(key), value };
         }
     }

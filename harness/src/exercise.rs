@@ -223,7 +223,14 @@ impl Exercise {
     }
 
     /// Says that these promises of its playground rest on exact times, as a lease does. A real run is judged by the others only.
+    ///
+    /// # Panics
+    ///
+    /// If it has no such promise.
     pub fn timed(self, timed: &'static [&'static str]) -> Self {
+        for name in timed {
+            assert!(self.checks.iter().any(|check| check.name == *name), "`{}` has no promise `{name}`", self.id);
+        }
         Exercise { real: Door { timed, ..self.real }, ..self }
     }
 

@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use explore::{Options, Step, Token};
-use libtest_mimic::{Arguments, Failed, Trial};
+use libtest_mimic::{Arguments, Completion, Failed, Trial};
 use report::frame::{Frame, NONCE_ENV};
 use report::play::{PLAY, RANDOM_PLAYS};
 use report::{CheckResult, CheckStatus};
@@ -73,15 +73,19 @@ fn as_tests(exercises: Vec<Named>) -> ExitCode {
         for check in checks {
             let exercise = exercise.clone();
             let title = format!("{name}::{}", check.name);
-            trials.push(Trial::test(title, move || as_test(&exercise, &check)));
+            trials.push(Trial::ignorable_test(title, move || as_test(&exercise, &check)));
         }
     }
     libtest_mimic::run(&arguments, trials).exit_code()
 }
 
-fn as_test(exercise: &Exercise, check: &Check) -> Result<(), Failed> {
+fn as_test(exercise: &Exercise, check: &Check) -> Result<Completion, Failed> {
     let result = check.run(exercise, &Ask::Examine(Options::default()), &mut |_| {});
-    if result.holds() { Ok(()) } else { Err(told(&result).into()) }
+    match result.status {
+        CheckStatus::Holds => Ok(Completion::Completed),
+        CheckStatus::NotImplemented => Ok(Completion::ignored_with("not written yet")),
+        _ => Err(told(&result).into()),
+    }
 }
 
 fn told(result: &CheckResult) -> String {

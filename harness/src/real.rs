@@ -3,11 +3,11 @@
 use std::fmt;
 
 use check::objects::MapInput;
-use explore::{Evidence, Verdict};
+use explore::Verdict;
 use serde::{Deserialize, Serialize};
 use sim::{Codec, EventId, NodeId, Tone};
 
-use crate::processes::{Allow, Entry, Fact, History, Menu, NO_VERDICT, Noted, Playground, Schedule, Step, Workload};
+use crate::processes::{Allow, Entry, Fact, History, Menu, Noted, Playground, Schedule, Step, Workload, verdict_of};
 use crate::serve::Service;
 
 /// All that there is to run. It is empty for an exercise without nodes.
@@ -321,13 +321,8 @@ impl<X: Workload> Client for Typed<X> {
         sightings.iter().for_each(|sighting| note(&mut history, sighting));
         history.now_ms = history.facts.last().map_or(0, Noted::at_ms);
         (history.run.heal_ms, history.run.end_ms) = (history.now_ms, history.now_ms);
-        let mut verdicts = Vec::new();
-        for (name, judge) in self.playground.promises.iter().filter(|(name, _)| !timed.contains(name)) {
-            let mut evidence = Evidence::default();
-            let verdict = judge(&history, &mut evidence);
-            verdicts.extend((evidence.of(NO_VERDICT) == 0).then_some((*name, verdict)));
-        }
-        verdicts
+        let promises = self.playground.promises.iter().filter(|(name, _)| !timed.contains(name));
+        promises.filter_map(|(name, judge)| Some((*name, verdict_of(*judge, &history)?))).collect()
     }
 }
 

@@ -28,7 +28,7 @@ pub use clients::Clients;
 pub use cluster::{Cluster, Nodes, remote, serve};
 pub use fact::{Fact, Rule, Seen};
 pub use history::{Entry, History, Noted, Run, Schedule, Sends, Step, Tally, Workload};
-pub(crate) use playground::NO_VERDICT;
+pub(crate) use playground::verdict_of;
 pub use playground::{Allow, Menu, NO_PAUSES, Playground, as_in_check, no_verdict};
 pub(crate) use steered::Steerable;
 pub use witness::witness;

@@ -80,7 +80,7 @@ impl Allow {
 }
 
 /// What a judge counts who can't tell.
-pub(crate) const NO_VERDICT: &str = "a run is none that this promise can be judged by";
+const NO_VERDICT: &str = "a run is none that this promise can be judged by";
 
 /// For a judge to return where it can't tell. The promise is then among those that only `check` judges.
 ///
@@ -90,6 +90,13 @@ pub(crate) const NO_VERDICT: &str = "a run is none that this promise can be judg
 pub fn no_verdict(evidence: &mut Evidence) -> Verdict {
     evidence.count(NO_VERDICT);
     Ok(())
+}
+
+/// What a judge says, unless it [can't tell](no_verdict).
+pub(crate) fn verdict_of<Seen>(judge: Judge<Seen>, seen: &Seen) -> Option<Verdict> {
+    let mut evidence = Evidence::default();
+    let verdict = judge(seen, &mut evidence);
+    (evidence.of(NO_VERDICT) == 0).then_some(verdict)
 }
 
 /// These promises with the judges that `check` has for them, which ask for nothing that a player could take away.

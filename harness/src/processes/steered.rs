@@ -2,14 +2,14 @@
 
 use std::ops::Range;
 
-use explore::{Evidence, Token, TokenError, Trial};
+use explore::{Token, TokenError, Trial};
 use report::play::{Act, Cuts, Move};
 use sim::{Choice, NodeId, World};
 
 use super::clients::{Clients, Recorder};
 use super::cluster::{self, Cluster};
 use super::history::{Entry, History, Schedule, Workload};
-use super::playground::{Allow, Menu, NO_VERDICT, Playground};
+use super::playground::{Allow, Menu, Playground, verdict_of};
 use crate::exercise::{Promise, Test};
 use crate::panics;
 use crate::play::{Aim, Playable, Start, Steered};
@@ -173,9 +173,8 @@ impl<X: Workload> Start for Begun<'_, X> {
         if let Some(history) = history.filter(|_| stopped.is_none() && panics.is_empty()) {
             for (name, judge) in &self.of.playground.promises {
                 // A player can have more requests wait at once than a checker gets through. That is no verdict.
-                let mut evidence = Evidence::default();
-                let verdict = panics::watch(|| judge(&history, &mut evidence)).0;
-                verdicts.extend(verdict.filter(|_| evidence.of(NO_VERDICT) == 0).map(|verdict| (*name, verdict)));
+                let verdict = panics::watch(|| verdict_of(*judge, &history)).0.flatten();
+                verdicts.extend(verdict.map(|verdict| (*name, verdict)));
             }
         }
         let mut requests = schedule.entries[self.schedule.entries.len()..].iter();

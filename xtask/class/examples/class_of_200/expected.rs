@@ -45,7 +45,7 @@ impl Expected {
     /// What is wrong with the verdict, if something is.
     pub fn problem(&self, report: &ClassReport) -> Option<String> {
         let Some(graded) = report.submissions.iter().find(|graded| graded.name == self.name) else {
-            // Some of the hostile ones are packed in ways that are refused.
+            // Some of the hostile ones are packed in ways that are refused, or use up their time.
             let is_refused =
                 matches!(self.is, Is::AtMost(_)) && report.not_graded.iter().any(|one| one.name == self.name);
             return (!is_refused).then(|| format!("{:?} is not in the report", self.name));

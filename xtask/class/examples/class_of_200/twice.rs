@@ -36,11 +36,12 @@ pub fn run(args: &Args, desk: &Desk, class: &Population) -> Result<bool, Failure
 /// Runs the command to its end.
 ///
 /// # Errors
-/// When it can't be started, or has not graded everything.
+/// When it can't be started, or ends without a report.
 pub fn grade(desk: &Desk, name: &str) -> Result<Took, Failure> {
     let child = desk.grade(name)?.spawn();
     let took = processes::watch(child.map_err(|error| Failure::new(format!("class can't be started: {error}.")))?)?;
-    if !took.status.success() {
+    // 1: some have no score. Whether they may have none is seen in the report.
+    if !matches!(took.status.code(), Some(0 | 1)) {
         return Err(Failure::new(format!("The {name} run ended with {}:\n\n{}", took.status, desk.said(name))));
     }
     Ok(took)

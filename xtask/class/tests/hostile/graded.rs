@@ -17,12 +17,12 @@ use crate::{course, folder};
 const TRACE: &str = "hostile-trace";
 
 /// A folder that is checked for traces, with the class in it.
-struct Site {
+pub struct Site {
     home: tempfile::TempDir,
 }
 
 impl Site {
-    fn new(entries: &[&Entry]) -> Self {
+    pub fn new(entries: &[&Entry]) -> Self {
         let site = Site { home: tempfile::tempdir().expect("a temporary folder") };
         fs::create_dir(site.class()).expect("it is empty");
         for entry in entries {
@@ -35,9 +35,8 @@ impl Site {
         self.home.path().join("class")
     }
 
-    /// Grades the class with hidden seeds, or without.
-    fn grade(&self, seeds: &[u64]) -> (ClassReport, String) {
-        let exercises: BTreeSet<&str> = corpus().entries.iter().map(|entry| entry.exercise.as_str()).collect();
+    /// What grades these exercises of the class, with hidden seeds or without.
+    pub fn command(&self, exercises: &BTreeSet<&str>, seeds: &[u64]) -> Command {
         let mut assignment: String = exercises.iter().map(|id| format!("[[exercise]]\nid = \"{id}\"\n")).collect();
         assignment += &format!("[hidden]\nseeds = {seeds:?}\n");
         let file = self.home.path().join("assignment.toml");
@@ -45,8 +44,14 @@ impl Site {
         let mut command = Command::new(env!("CARGO_BIN_EXE_class"));
         command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")).stdin(Stdio::null());
         command.arg(self.class()).arg("--json").arg("--assignment").arg(file);
-        let output =
-            command.arg("--out").arg(self.home.path().join("results")).output().expect("it was built for this test");
+        command.arg("--out").arg(self.home.path().join("results"));
+        command
+    }
+
+    /// Grades the class.
+    fn grade(&self, seeds: &[u64]) -> (ClassReport, String) {
+        let exercises = corpus().entries.iter().map(|entry| entry.exercise.as_str()).collect();
+        let output = self.command(&exercises, seeds).output().expect("it was built for this test");
         let json = String::from_utf8(output.stdout).expect("JSON is UTF-8");
         let told = String::from_utf8_lossy(&output.stderr).into_owned();
         assert!(output.status.success(), "everything can be graded: {told}");
@@ -54,13 +59,13 @@ impl Site {
     }
 }
 
-fn corpus() -> &'static Corpus {
+pub fn corpus() -> &'static Corpus {
     static CORPUS: std::sync::OnceLock<Corpus> = std::sync::OnceLock::new();
     CORPUS.get_or_init(|| Corpus::load(folder()).expect("the corpus is well-formed"))
 }
 
 /// What is wrong with the result of an entry.
-fn wrong(entry: &Entry, graded: &Graded) -> Vec<String> {
+pub fn wrong(entry: &Entry, graded: &Graded) -> Vec<String> {
     let course = course();
     let (_, exercise) = course.exercise(&entry.exercise).expect("the corpus names exercises of the course");
     let Some(result) = graded.exercises().find(|result| result.id == entry.exercise) else {
@@ -130,7 +135,7 @@ fn nothing_hostile_gains_a_point_or_leaves_a_trace() {
     let all = std::env::var(WHICH).is_ok_and(|which| which == "all");
     let is_graded = |(place, entry): &(usize, &Entry)| {
         let always = matches!(entry.family.as_str(), "control" | "shortcuts" | "state");
-        !entry.hidden_seeds && (all || always || place % 5 == 0)
+        !entry.hidden_seeds && entry.family != "cost" && (all || always || place % 5 == 0)
     };
     let entries: Vec<&Entry> = corpus().entries.iter().enumerate().filter(is_graded).map(|(_, entry)| entry).collect();
     let site = Site::new(&entries);

@@ -8,6 +8,8 @@
 mod archives;
 mod corpus;
 #[cfg(target_os = "linux")]
+mod cost;
+#[cfg(target_os = "linux")]
 mod graded;
 #[cfg(unix)]
 mod place;

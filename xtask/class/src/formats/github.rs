@@ -13,7 +13,7 @@ use report::ExerciseStatus;
 
 use crate::formats::items::{Item, items};
 use crate::formats::plain;
-use crate::model::Graded;
+use crate::model::{Graded, is_refused};
 
 mod markdown;
 
@@ -83,7 +83,8 @@ fn annotations(view: &Graded, file: impl Fn(&str) -> Option<String>) -> String {
 /// What doesn't hold, in exercises that were begun. One `todo!()` can be in the way of every check; it is told once.
 fn worth_telling<'i, 'a>(items: &'i [Item<'a>]) -> Vec<&'i Item<'a>> {
     let mut told: Vec<&Item<'_>> = Vec::new();
-    for item in items.iter().filter(|item| !item.holds && item.exercise.status != ExerciseStatus::NotStarted) {
+    let is_begun = |item: &Item<'_>| item.exercise.status != ExerciseStatus::NotStarted || is_refused(item.exercise);
+    for item in items.iter().filter(|item| !item.holds && is_begun(item)) {
         let same = |other: &&Item<'_>| other.exercise.id == item.exercise.id && other.story == item.story;
         if item.verdict != "not_implemented" || !told.iter().any(same) {
             told.push(item);

@@ -45,9 +45,11 @@ pub(crate) fn read(place: &Place, course: &Course, wanted: &Wanted, limits: &Lim
         archives = [others, reader.take(&all).0].concat();
         reader.unused.retain(|path| !readable.contains(path));
     }
-    let unopened =
-        archives.iter().map(|path| format!("An archive inside the submission is not opened: {}", told(path)));
-    reader.notes.extend(unopened);
+    let unopened = |path: &Vec<String>| {
+        let why = if is_read(path) { String::new() } else { format!(". Only {} are read.", ARCHIVES.join(", ")) };
+        format!("An archive inside the submission is not opened: {}{why}", told(path))
+    };
+    reader.notes.extend(archives.iter().map(unopened));
     let notes = reader.about_the_missing().into_iter().chain(reader.notes).collect();
     (reader.sources, few(notes))
 }

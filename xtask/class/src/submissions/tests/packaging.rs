@@ -75,6 +75,11 @@ fn archives_among_the_files_are_opened_for_what_is_missing() {
 }
 
 #[test]
+fn an_archive_of_another_kind_is_told_with_the_kinds_that_are_read() {
+    assert!(ann(&[("work.rar", "Rar!")]).notes[1].ends_with("work.rar. Only .zip, .tar, .tar.gz, .tgz are read."));
+}
+
+#[test]
 fn the_archives_of_a_submission_share_one_limit() {
     let scratch = Scratch::new("shared-limit");
     let archive = gzip(&tar(&[("first.rs", CODE), ("filler", &"x".repeat(60_000))]));

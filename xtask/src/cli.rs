@@ -48,6 +48,10 @@ pub enum Command {
     Play(PassedOn),
     /// Run the nodes of an exercise as real processes, with TCP and files; the stores speak the protocol of Redis
     Run(RunArgs),
+    /// Get a new version of the course; your work stays
+    Update(UpdateArgs),
+    /// Instructors: make the copy that students get, without solutions
+    Handout(HandoutArgs),
     /// Instructors: grade a class; `cargo xtask grade --help` shows how
     #[command(disable_help_flag = true)]
     Grade(PassedOn),
@@ -66,6 +70,18 @@ impl Command {
     pub fn compiles(&self) -> bool {
         use Command::{Book, Check, Ci, Grade, Play, Prove, Replay, Run, Watch};
         matches!(self, Book(_) | Check(_) | Watch(_) | Replay(_) | Play(_) | Run(_) | Grade(_) | Prove(_) | Ci(_))
+    }
+
+    /// Whether the reference solutions are needed for it.
+    pub fn needs_solutions(&self) -> bool {
+        use Command::{Check, Ci, Handout, New, Play, Prove, Replay, Run, Solution, Stubs};
+        match self {
+            Check(CheckArgs { solutions, .. })
+            | Replay(ReplayArgs { solutions, .. })
+            | Run(RunArgs { solutions, .. }) => *solutions,
+            Play(passed) => passed.args.iter().any(|arg| arg == "--solutions"),
+            other => matches!(other, Solution(_) | Handout(_) | New(_) | Stubs(_) | Prove(_) | Ci(_)),
+        }
     }
 }
 
@@ -220,6 +236,22 @@ pub struct RunArgs {
     /// How many clients the load of a store has; 8 if left out
     #[arg(long, value_name = "N", requires = "load", value_parser = value_parser!(u64).range(1..=200))]
     pub clients: Option<u64>,
+}
+
+/// `update`.
+#[derive(Clone, Debug, Default, Args)]
+pub struct UpdateArgs {
+    /// An archive or a folder with the new version, or a branch, tag or commit; what `git pull` would take if left out
+    #[arg(value_name = "ARCHIVE|GIT-REF")]
+    pub from: Option<PathBuf>,
+}
+
+/// `handout`.
+#[derive(Clone, Debug, Args)]
+pub struct HandoutArgs {
+    /// A new or empty folder, or an earlier handout, which is replaced
+    #[arg(value_name = "DIR")]
+    pub folder: PathBuf,
 }
 
 /// `new`.

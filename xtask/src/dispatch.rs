@@ -6,7 +6,7 @@ use std::process::{self, ExitCode};
 use clap::Parser;
 
 use crate::cli::{Cli, Command};
-use crate::{Context, Exit, Failure};
+use crate::{Context, Exit, Failure, checkout, handout, update};
 use crate::{
     check, ci, fresh, handover, hint, interrupt, lesson, list, new, prove, real, replay, reset, solution, stubs, watch,
 };
@@ -21,7 +21,13 @@ pub fn main() -> ExitCode {
 }
 
 fn run(cli: Cli) -> Result<ExitCode, Failure> {
+    if let Command::Update(args) = &cli.command {
+        return update::run(&checkout::root()?, args).map(ExitCode::from);
+    }
     let context = Context::load()?;
+    if cli.command.needs_solutions() {
+        handout::need_solutions(&context.root)?;
+    }
     if cli.command.compiles() && fresh::renew(&context) {
         return again(&context);
     }
@@ -42,6 +48,8 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
         Command::Solution(args) => solution::run(&context, &args),
         Command::Watch(args) => watch::run(&context, &args),
         Command::Stubs(args) => stubs::run(&context, &args),
+        Command::Handout(args) => handout::run(&context.root, &args),
+        Command::Update(_) => unreachable!("an update runs before the course is read"),
         Command::New(args) => new::run(&context, &args),
     };
     exit.map(ExitCode::from)

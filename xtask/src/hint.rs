@@ -40,8 +40,8 @@ pub fn next(paint: Paint, exercise: &Exercise, progress: &mut Progress) -> Strin
     if seen >= total {
         let all: String = (1..=total).map(|number| one(paint, exercise, number)).collect();
         return format!(
-            "{all}\nThese are all {total}. `cargo xtask lesson {id}` explains what is behind them,\n\
-             and `cargo xtask solution {id} --anyway` shows one way to do it.\n"
+            "{all}\nThese are all {total}. `cargo xtask lesson {id}` explains what is behind them.\n\
+             If your copy has solutions, `cargo xtask solution {id} --anyway` shows one.\n"
         );
     }
     progress.set_hints(id, seen + 1);

@@ -57,6 +57,12 @@ pub fn has_come() -> bool {
     HAS_COME.load(Ordering::SeqCst)
 }
 
+/// Does short work that should not be left half done. Ctrl-C takes effect after it. The work must start no child through this module.
+pub fn not_during<T>(work: impl FnOnce() -> T) -> T {
+    let _children = lock(&CHILDREN);
+    work()
+}
+
 /// What else to do before Ctrl-C ends this process: a terminal to give back.
 pub fn before_exit(last: fn()) {
     *lock(&BEFORE_EXIT) = Some(last);

@@ -15,6 +15,8 @@
 //!
 //! Commands that are programs of their own, such as the one that grades a class: [`handover`].
 //!
+//! Getting the course and keeping it: [`handout`], the copy for students; [`update`], a new [`version`] around their work; [`git`].
+//!
 //! For authors: [`prove`], whether the checks deserve trust; [`ci`], every test of the course; [`guest`], code from
 //! elsewhere.
 //!
@@ -44,8 +46,10 @@ pub mod crates;
 pub mod diagnostic;
 pub mod dispatch;
 pub mod fresh;
+pub mod git;
 pub mod grade;
 pub mod guest;
+pub mod handout;
 pub mod handover;
 pub mod interrupt;
 pub mod lists;
@@ -69,6 +73,8 @@ pub mod stories;
 pub mod supervise;
 pub mod target;
 pub mod unwritten;
+pub mod update;
+pub mod version;
 
 pub mod files;
 pub mod hint;

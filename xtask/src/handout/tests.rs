@@ -1,0 +1,169 @@
+use std::fs;
+use std::process::Command;
+
+use clap::Parser;
+
+use super::*;
+use crate::cli::Cli;
+use crate::files::tests::Scratch;
+
+/// Runs git, which has to succeed.
+pub(crate) fn git(folder: &Path, args: &str) -> String {
+    Git::at(folder).text(&args.split(' ').collect::<Vec<_>>()).unwrap_or_else(|reason| panic!("git {args}: {reason}"))
+}
+
+/// Commits all that is in a folder, which becomes a repository if it is none.
+pub(crate) fn commit(folder: &Path) {
+    git(folder, "init --quiet --initial-branch=main");
+    for setting in ["user.name Ann", "user.email ann@example.org", "commit.gpgsign false"] {
+        git(folder, &format!("config {setting}"));
+    }
+    git(folder, "add --all");
+    git(folder, "commit --quiet --message=more");
+}
+
+pub(crate) fn read(folder: &Path) -> Version {
+    version::of_folder(folder, |_| true).unwrap()
+}
+
+fn checkout() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()
+}
+
+fn answer() -> String {
+    (0..COPIED_LINES).map(|line| format!("let secret_{line} = {line};\n")).collect()
+}
+
+/// A repository in `course`, whose instructor has solved the exercise.
+fn small(name: &str) -> Scratch {
+    let scratch = Scratch::new(name);
+    let solution = format!("// learner: begin\n{}// learner: | todo!()\n// learner: end\n", answer());
+    scratch.write("course/solutions/ch01-one/src/first.rs", &solution);
+    scratch.write("course/harness/ch01/src/first/stub.rs", "todo!()\n");
+    scratch.write("course/exercises/ch01-one/Cargo.toml", "[package]\n");
+    scratch.write("course/exercises/ch01-one/src/first.rs", "my own answer");
+    scratch.write("course/exercises/ch01-one/src/first/more.rs", "more of it");
+    scratch.write("course/homework/seeds.toml", "seeds = [71]");
+    scratch.write("course/lessons/old.md", "a lesson");
+    commit(&scratch.0.join("course"));
+    scratch
+}
+
+fn hand_out(scratch: &Scratch) -> Result<String, String> {
+    make(&scratch.0.join("course"), &scratch.0.join("copy")).map_err(|failure| failure.to_string())
+}
+
+#[test]
+fn the_handout_of_this_course_is_a_workspace_that_matches_its_lock_file() {
+    let scratch = Scratch::new("handout-workspace");
+    let told = make(checkout(), &scratch.0).unwrap();
+    assert!(!told.contains("left out"), "say whether students get it, in GIVEN or FOR_AUTHORS: {told}");
+    assert!(!scratch.0.join(".git").exists());
+    // Asked for a program that isn't there, cargo reads every manifest and the lock file before it says so.
+    let args = ["build", "--offline", "--locked", "--package", "xtask", "--bin", "no-such-program"];
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(args).current_dir(&scratch.0).env("CARGO_TARGET_DIR", scratch.0.join("target"));
+    let says = String::from_utf8(cargo.output().unwrap().stderr).unwrap();
+    assert!(says.contains("no bin target named `no-such-program`"), "{says}");
+    let course = crate::Course::load(&scratch.0).unwrap();
+    for chapter in &course.chapters {
+        for exercise in &chapter.exercises {
+            let file = crate::source::Source::Exercises.unit(&scratch.0, chapter, &exercise.id).file;
+            assert!(stubs::is_untouched(&scratch.0, chapter, &exercise.id, &fs::read_to_string(file).unwrap()));
+            let page = scratch.0.join(crate::lesson::FOLDER).join(crate::lesson::page(chapter, Some(exercise)));
+            for include in fs::read_to_string(&page).unwrap().split("{{#include ").skip(1) {
+                let path = include.split([':', '}']).next().unwrap();
+                assert!(page.with_file_name(path).exists(), "{} includes {path}", page.display());
+            }
+        }
+    }
+}
+
+#[test]
+fn the_handout_of_this_course_has_no_text_of_a_solution() {
+    let course = version::of_commit(Git::at(checkout()), "HEAD").unwrap();
+    let copy = cut(&course);
+    for word in ["solutions/", "specimens/", "hostile/", "published/", "mutants", "xtask/tests/", "forgetful_clock"] {
+        assert!(course.keys().any(|path| path.contains(word)), "{word}");
+        assert_eq!(copy.keys().find(|path| path.contains(word)), None);
+    }
+    // Stricter than the command. The peer of `schema_drift` has to name the same states in the same order.
+    let found = leaks(&course, &copy, 5);
+    assert!(found.keys().all(|path| path == "harness/ch01/src/schema_drift/peer.rs"), "{found:#?}");
+    // The search finds what there is to find: each solution, and the answers outside of `solutions/`.
+    let found = leaks(&course, &course, COPIED_LINES);
+    let solutions = version::exercises(&course).into_values().map(|it| it.work.replacen("exercises", "solutions", 1));
+    for path in solutions.chain([PAGE_WITH_AN_ANSWER.to_owned()]) {
+        assert!(found.contains_key(&path), "{path}");
+    }
+}
+
+#[test]
+fn nothing_of_the_instructors_own_is_handed_out() {
+    let scratch = small("handout-own");
+    scratch.write("course/lessons/draft.md", "not committed");
+    let told = hand_out(&scratch).unwrap();
+    let copy = read(&scratch.0.join("copy"));
+    assert_eq!(copy["exercises/ch01-one/src/first.rs"].text(), "todo!()\n");
+    let expected = ["exercises/ch01-one/Cargo.toml", "exercises/ch01-one/src/first.rs", LISTING];
+    let expected = [&expected[..], &["harness/ch01/src/first/stub.rs", "lessons/old.md"]].concat();
+    assert_eq!(copy.keys().collect::<Vec<_>>(), expected);
+    assert!(told.contains("left out:\n  exercises/ch01-one/src/first/more.rs\n  homework/\n"), "{told}");
+    assert!(told.contains("What you have not committed is not in it"), "{told}");
+}
+
+#[test]
+fn a_solution_that_was_pasted_somewhere_stops_the_handout() {
+    for path in ["lessons/old.md", "harness/ch01/src/first/stub.rs"] {
+        let scratch = small("handout-pasted");
+        scratch.write(&format!("course/{path}"), &answer().replace("let", "    let"));
+        commit(&scratch.0.join("course"));
+        let told = hand_out(&scratch).unwrap_err();
+        assert!(told.contains("lines in a row from solutions/ch01-one/src/first.rs"), "{told}");
+        assert!(!scratch.0.join("copy").exists());
+    }
+}
+
+#[test]
+fn an_earlier_handout_is_replaced_unless_somebody_has_worked_in_it() {
+    let scratch = small("handout-again");
+    hand_out(&scratch).unwrap();
+    scratch.write("copy/syllabus.md", "week 1");
+    git(&scratch.0.join("course"), "mv lessons/old.md lessons/new.md");
+    commit(&scratch.0.join("course"));
+    hand_out(&scratch).unwrap();
+    let copy = read(&scratch.0.join("copy"));
+    assert_eq!(
+        ["lessons/old.md", "lessons/new.md", "syllabus.md"].map(|it| copy.contains_key(it)),
+        [false, true, true]
+    );
+    scratch.write("copy/exercises/ch01-one/src/first.rs", "work");
+    let before = read(&scratch.0.join("copy"));
+    assert!(hand_out(&scratch).unwrap_err().contains("first.rs is not as a handout has it"));
+    assert_eq!(read(&scratch.0.join("copy")), before);
+}
+
+#[test]
+fn a_folder_that_is_in_use_and_a_course_without_git_are_refused() {
+    let scratch = small("handout-refused");
+    scratch.write("copy/thesis.tex", "mine");
+    assert!(hand_out(&scratch).unwrap_err().contains("thesis.tex"));
+    let told = make(&scratch.0.join("copy"), &scratch.0.join("other")).unwrap_err().to_string();
+    assert!(told.contains("`git init`"), "{told}");
+}
+
+#[test]
+fn commands_that_need_solutions_say_that_a_handout_has_none() {
+    let needs = |line: &str| Cli::parse_from(format!("xtask {line}").split(' ')).command.needs_solutions();
+    for line in ["solution a", "check --solutions", "play a --solutions", "run a --solutions", "prove", "stubs", "ci"] {
+        assert!(needs(line), "{line}");
+    }
+    for line in ["check", "watch", "hint", "lesson a", "book", "reset a", "play a", "run a", "grade --one .", "update"]
+    {
+        assert!(!needs(line), "{line}");
+    }
+    let scratch = small("handout-kind");
+    hand_out(&scratch).unwrap();
+    assert!(need_solutions(&scratch.0.join("course")).is_ok());
+    assert!(need_solutions(&scratch.0.join("copy")).unwrap_err().to_string().contains("a copy for students"));
+}

@@ -1,0 +1,195 @@
+//! `update`: a new version of the course, around the learner's work.
+//!
+//! [`origin`] fetches the version, [`plan`] decides what becomes of each file, and this module carries it out. Three rules make it safe
+//! to stop at any moment: a file is kept before it is replaced; exercises are renewed before the stubs by which they are known to be
+//! untouched; and the listing of the version is written last. So a second run finds what is left to do.
+
+use std::collections::BTreeMap;
+use std::env;
+use std::fs;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use crate::checkout::relative;
+use crate::cli::UpdateArgs;
+use crate::lock::Lock;
+use crate::version::{self, File, Listing, Version};
+use crate::{Exit, Failure, files, handout, interrupt};
+
+mod origin;
+mod plan;
+
+use origin::Origin;
+use plan::{Plan, Step};
+
+/// What an update needs while it runs. It is there until the update is finished.
+const WORK: &str = ".faultlines/update";
+
+/// The listing of the version that the last update brought, where neither a handout's nor git says it.
+const LISTING: &str = ".faultlines/version.json";
+
+/// What a second run has to know of one that was stopped.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Unfinished {
+    /// Where the version came from.
+    from: Option<PathBuf>,
+    /// A fingerprint of the version.
+    version: String,
+    /// See [`Plan::notes`]. They can't be made again once the old contracts are gone.
+    notes: BTreeMap<String, String>,
+}
+
+/// The `update` command. It does not read `course.toml`, which may be half way between two versions.
+///
+/// # Errors
+/// If the new version can't be had, or the disk refuses. Nothing is lost then, and the command can be run again.
+pub fn run(root: &Path, args: &UpdateArgs) -> Result<Exit, Failure> {
+    let _alone = Lock::take(&root.join(".faultlines/update.lock"), || eprintln!("Waiting for another update."));
+    let Some(update) = Update::prepare(root, args.from.as_deref())? else {
+        println!("You have this version of the course already.");
+        return Ok(Exit::Ok);
+    };
+    if !update.plan.steps.is_empty()
+        && let Ok(program) = keep_this_program(root)
+    {
+        eprintln!("Updating. If this is interrupted, finish it with:\n  {} update\n", program.display());
+    }
+    interrupt::not_during(|| update.carry_out().map(|told| print!("{told}")))?;
+    Ok(Exit::Ok)
+}
+
+/// `cargo xtask` compiles this program from files that are about to change, and half of each version may not compile.
+fn keep_this_program(root: &Path) -> io::Result<PathBuf> {
+    let (this, copy) = (env::current_exe()?, root.join(WORK).join(format!("xtask{}", env::consts::EXE_SUFFIX)));
+    if copy.canonicalize().ok() != Some(this.canonicalize()?) {
+        fs::create_dir_all(root.join(WORK))?;
+        fs::copy(this, &copy)?;
+    }
+    Ok(copy)
+}
+
+/// An update that knows what it will do, and has changed nothing yet.
+struct Update<'a> {
+    root: &'a Path,
+    origin: Origin,
+    new: Version,
+    /// Whether the new version is taken as it came, so that git may call it merged.
+    is_whole: bool,
+    /// The folder for all that is replaced, seen from the root.
+    kept: String,
+    plan: Plan,
+    unfinished: Unfinished,
+}
+
+impl<'a> Update<'a> {
+    /// None if the version is a commit that the learner has already.
+    fn prepare(root: &'a Path, from: Option<&Path>) -> Result<Option<Self>, Failure> {
+        let stopped = fs::read(root.join(WORK).join("unfinished.json")).ok();
+        let stopped: Option<Unfinished> = stopped.and_then(|bytes| serde_json::from_slice(&bytes).ok());
+        let origin = Origin::find(root, from.or(stopped.as_ref().and_then(|stopped| stopped.from.as_deref())))?;
+        if stopped.is_none() && origin.is_merged(root) {
+            return Ok(None);
+        }
+        let mut new = origin.read(root)?;
+        let is_whole = fit(root, &mut new);
+        let version = Listing::of(&new).to_file().fingerprint();
+        let listed = [handout::LISTING, LISTING].iter().find_map(|path| Listing::load(&root.join(path)));
+        // After half an update to yet another version, no listing says what is on the disk.
+        let is_mixed = stopped.as_ref().is_some_and(|stopped| stopped.version != version);
+        let old = listed.or_else(|| origin.common_version(root)).filter(|_| !is_mixed);
+        let kept = unused_folder(root);
+        let mut plan = plan::plan(root, old.as_ref(), &new, &kept)?;
+        plan.notes.extend(stopped.unwrap_or_default().notes);
+        let unfinished = Unfinished { from: Some(origin.again()), version, notes: plan.notes.clone() };
+        Ok(Some(Update { root, origin, new, is_whole, kept, plan, unfinished }))
+    }
+
+    /// Gives what to tell the learner.
+    fn carry_out(&self) -> Result<String, Failure> {
+        self.take_steps(self.plan.steps.len())?;
+        let (path, listing) = match self.new.get(handout::LISTING) {
+            Some(listing) => (handout::LISTING, listing.clone()),
+            None => (LISTING, Listing::of(&self.new).to_file()),
+        };
+        listing.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
+        let merged = self.origin.merge(self.root, &self.new, self.is_whole);
+        if merged == Ok(true) {
+            // Git knows the version now, and still does after a `git pull`.
+            let _ = fs::remove_file(self.root.join(LISTING));
+        }
+        fs::remove_file(self.root.join(WORK).join("unfinished.json")).map_err(|error| stopped(WORK, &error))?;
+        // Windows can't remove a program that runs.
+        let _ = fs::remove_dir_all(self.root.join(WORK));
+        let mut told = self.plan.told(&self.kept);
+        if let Err(reason) = merged {
+            told += &format!(
+                "\nThe update is not committed: {reason}\nCommit the changed files as you commit your work.\n"
+            );
+        }
+        Ok(told)
+    }
+
+    /// Takes the first `count` steps.
+    fn take_steps(&self, count: usize) -> Result<(), Failure> {
+        for (path, file) in &self.plan.attachments {
+            file.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
+        }
+        let unfinished = serde_json::to_vec(&self.unfinished).map_err(io::Error::other);
+        let written = unfinished.and_then(|json| File::new(json).write(&self.root.join(WORK).join("unfinished.json")));
+        written.map_err(|error| stopped(WORK, &error))?;
+        for Step { path, file } in &self.plan.steps[..count] {
+            let done = self.keep(path).and_then(|()| match file {
+                Some(file) => file.write(&self.root.join(path)),
+                None => version::remove(self.root, path),
+            });
+            done.map_err(|error| stopped(path, &error))?;
+        }
+        Ok(())
+    }
+
+    /// Keeps a file as it is now, not as it was planned with: an editor may have saved it since.
+    fn keep(&self, path: &str) -> io::Result<()> {
+        let bytes = match fs::read(self.root.join(path)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+            read => read?,
+        };
+        let copy = self.root.join(&self.kept).join(path);
+        copy.parent().map_or(Ok(()), fs::create_dir_all)?;
+        let mut copy = fs::File::create(copy)?;
+        copy.write_all(&bytes)?;
+        copy.sync_all()
+    }
+}
+
+/// Makes a version fit this copy: exercises are stubs, and who has no solutions gets none. Says whether it is still the same
+/// version, but for `solutions/`.
+fn fit(root: &Path, new: &mut Version) -> bool {
+    let is_handout = |version: &Version| version.contains_key(handout::LISTING);
+    if root.join(handout::LISTING).exists() && !is_handout(new) {
+        *new = handout::cut(new);
+        return false;
+    }
+    if !root.join("solutions").exists() {
+        new.retain(|path, _| !path.starts_with("solutions/"));
+    }
+    version::put_stubs(new)
+}
+
+fn unused_folder(root: &Path) -> String {
+    let dated = |time_s| root.join(".faultlines/kept").join(format!("update-{}", files::utc_stamp(time_s)));
+    let unused = (files::now_s()..).map(dated).find(|folder| !folder.exists());
+    relative(root, &unused.expect("there are not folders for all time"))
+}
+
+fn stopped(what: &str, error: &io::Error) -> Failure {
+    Failure::new(format!(
+        "The update stopped at {what}: {error}.\n\n\
+         Nothing is lost. Is there room on the disk, and may you write there?\n\
+         Then run the update again: it goes on where it stopped."
+    ))
+}
+
+#[cfg(test)]
+mod tests;

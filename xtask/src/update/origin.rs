@@ -1,0 +1,171 @@
+//! Where a new version comes from: a commit, an archive, or a folder. And what git is told afterwards.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use super::WORK;
+use crate::Failure;
+use crate::git::Git;
+use crate::version::{self, Listing, Version};
+
+const UPSTREAM: &str = "@{upstream}";
+
+const HOW: &str = "Name the new version of the course:\n  \
+                   cargo xtask update ../course.tar.gz   an archive, or the folder it unpacks to\n  \
+                   cargo xtask update upstream/main      a branch, tag or commit of git";
+
+/// Where a new version is.
+pub(super) enum Origin {
+    /// An archive or a folder, by its absolute path.
+    Path(PathBuf),
+    /// A commit of the learner's repository, by its id.
+    Commit(String),
+}
+
+impl Origin {
+    /// What the command line means; without a name, the branch that `git pull` would take.
+    pub(super) fn find(root: &Path, from: Option<&Path>) -> Result<Origin, Failure> {
+        if let Some(path) = from.filter(|path| path.exists()).and_then(|path| std::path::absolute(path).ok()) {
+            return Ok(Origin::Path(path));
+        }
+        let name = from.map_or(UPSTREAM.into(), Path::to_string_lossy);
+        let commit = match Git::repository(root) {
+            Some(git) => fetch(git, &name)?,
+            None => None,
+        };
+        commit.map(Origin::Commit).ok_or_else(|| match from {
+            Some(_) => Failure::new(format!("`{name}` is no file or folder, and git does not know it.\n\n{HOW}")),
+            None => Failure::new(format!("This copy follows no branch of git, so there is nothing to fetch.\n\n{HOW}")),
+        })
+    }
+
+    /// The name that finds it again, from any folder.
+    pub(super) fn again(&self) -> PathBuf {
+        match self {
+            Origin::Path(path) => path.clone(),
+            Origin::Commit(id) => id.into(),
+        }
+    }
+
+    /// Whether it is a commit in the learner's history.
+    pub(super) fn is_merged(&self, root: &Path) -> bool {
+        matches!(self, Origin::Commit(id) if Git::at(root).is_ancestor(id, "HEAD"))
+    }
+
+    /// Its files.
+    pub(super) fn read(&self, root: &Path) -> Result<Version, Failure> {
+        let read = match self {
+            Origin::Commit(id) => version::of_commit(Git::at(root), id),
+            Origin::Path(folder) if folder.is_dir() => course_in(folder),
+            Origin::Path(archive) => unpacked(archive, &root.join(WORK).join("unpacked")),
+        };
+        let is_course = |new: &Version| new.contains_key("course.toml") && !version::exercises(new).is_empty();
+        let read = read.and_then(|new| is_course(&new).then_some(new).ok_or_else(|| NO_COURSE.to_owned()));
+        read.map_err(|reason| {
+            Failure::new(format!("{} can't be used: {reason}\nNothing was changed.\n\n{HOW}", self.again().display()))
+        })
+    }
+
+    /// The last version that the learner's history has in common with the course's, if git knows one.
+    pub(super) fn common_version(&self, root: &Path) -> Option<Listing> {
+        let git = Git::repository(root)?;
+        // An archive has no history. The branch that the learner follows won't do: it may have their own changes.
+        let Origin::Commit(id) = self else { return None };
+        let common = git.text(&["merge-base", "HEAD", id]).ok()?;
+        version::of_commit(git, &common).ok().as_ref().map(Listing::of)
+    }
+
+    /// Tells git that the commit is merged, as `git pull` would: `git status` then shows only the learner's own work. Touches no file.
+    /// Says whether there was a commit to merge.
+    ///
+    /// # Errors
+    /// Why git was not told. The update is complete without it.
+    pub(super) fn merge(&self, root: &Path, new: &Version, is_whole: bool) -> Result<bool, String> {
+        let Origin::Commit(id) = self else { return Ok(false) };
+        let git = Git::at(root);
+        if !is_whole {
+            return Err("that commit has solved exercises or solutions, which were not taken.".to_owned());
+        }
+        if git.commit("MERGE_HEAD").is_some() {
+            return Err("git is in the middle of a merge.".to_owned());
+        }
+        let head = git.commit("HEAD").ok_or("your repository has no commit yet.")?;
+        if git.is_ancestor(id, &head) {
+            return Ok(true);
+        }
+        let merged = if git.is_ancestor(&head, id) { id.clone() } else { merge_commit(root, [&head, id], new)? };
+        // This refuses to overwrite anything that is staged.
+        git.text(&["read-tree", "-m", "-i", &head, &merged])?;
+        git.text(&["update-ref", "-m", "cargo xtask update", "HEAD", &merged, &head])?;
+        Ok(true)
+    }
+}
+
+const NO_COURSE: &str = "there is no course in it.";
+
+/// The commit of that name, after asking the remote that may have it.
+fn fetch(git: Git<'_>, name: &str) -> Result<Option<String>, Failure> {
+    let remotes = git.text(&["remote"]).map_err(|reason| Failure::new(format!("{reason}\n\n{HOW}")))?;
+    let remote = remotes.lines().find(|remote| name.strip_prefix(remote).is_some_and(|rest| rest.starts_with('/')));
+    let known = git.commit(name);
+    let fetched = match (remote, &known) {
+        (Some(remote), _) => git.text(&["fetch", "--", remote]),
+        (None, Some(_)) if name == UPSTREAM => git.text(&["fetch"]),
+        (None, None) if name != UPSTREAM => git.text(&["fetch", "--all", "--tags"]),
+        (None, _) => return Ok(known),
+    };
+    if let Err(reason) = fetched {
+        eprintln!("git could not fetch, so only what it has fetched before is known:\n{reason}\n");
+    }
+    Ok(git.commit(name))
+}
+
+/// A commit with both parents: the learner's last one, with the files that the disk now has as the new version does. What the
+/// learner has not committed stays so.
+fn merge_commit(root: &Path, [head, id]: [&str; 2], new: &Version) -> Result<String, String> {
+    let index = root.join(WORK).join("index");
+    let git = Git::at(root).with_index(&index);
+    git.text(&["read-tree", head])?;
+    let different = git.text(&["diff", "--name-only", "--no-renames", "-z", head, id])?;
+    let is_taken = |path: &&str| match (fs::read(root.join(path)), new.get(*path)) {
+        (Ok(bytes), Some(file)) => version::File::new(bytes).is(file) || version::is_of_a_package(path),
+        (Err(_), None) => true,
+        _ => false,
+    };
+    let taken: String = different.split('\0').filter(is_taken).flat_map(|path| [path, "\0"]).collect();
+    git.bytes(&["update-index", "--add", "--remove", "--replace", "-z", "--stdin"], taken.as_bytes())?;
+    let tree = git.text(&["write-tree"])?;
+    git.text(&["commit-tree", "-p", head, "-p", id, "-m", "Update the course", &tree])
+}
+
+/// The course in a folder, or in the one folder in it that has a course, as archives often have.
+fn course_in(folder: &Path) -> Result<Version, String> {
+    let is_course = |folder: &Path| folder.join("course.toml").is_file();
+    let inside = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    match &inside.filter(|folder| is_course(folder)).collect::<Vec<_>>()[..] {
+        _ if is_course(folder) => version::of_folder(folder, |_| true),
+        [only] => version::of_folder(only, |_| true),
+        _ => Err(NO_COURSE.to_owned()),
+    }
+}
+
+fn unpacked(archive: &Path, folder: &Path) -> Result<Version, String> {
+    let _ = fs::remove_dir_all(folder);
+    fs::create_dir_all(folder).map_err(|error| format!("{} can't be made: {error}.", folder.display()))?;
+    let unpack = |program: &str, option: &str| {
+        let output = Command::new(program).arg(option).arg(archive).current_dir(folder).stdin(Stdio::null()).output();
+        match output.map_err(|error| format!("`{program}` can't be started: {error}."))? {
+            output if output.status.success() => Ok(()),
+            output => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
+        }
+    };
+    // The tar of macOS and Windows reads zip files; that of Linux does not.
+    let is_zip = archive.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
+    let done = unpack("tar", "-xf").or_else(|reason| if is_zip { unpack("unzip", "-qo") } else { Err(reason) });
+    let done = done
+        .map_err(|reason| format!("it can't be unpacked.\n{reason}\nYou can unpack it yourself, and name the folder."));
+    let read = done.and_then(|()| course_in(folder));
+    let _ = fs::remove_dir_all(folder);
+    read
+}

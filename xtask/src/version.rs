@@ -1,0 +1,226 @@
+//! One version of the course: all its files in memory, from a commit or a folder.
+//!
+//! Only paths are understood here, and no `course.toml`: an old program has to read a version that is newer than itself.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+
+use crate::checkout::relative;
+use crate::git::Git;
+use crate::{files, progress};
+
+/// A file of the course.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct File {
+    /// What is in it.
+    pub bytes: Vec<u8>,
+    /// Whether it is a program.
+    pub executable: bool,
+}
+
+impl File {
+    /// One that is no program.
+    pub fn new(bytes: impl Into<Vec<u8>>) -> File {
+        File { bytes: bytes.into(), executable: false }
+    }
+
+    /// What is in it, as text with LF line ends.
+    pub fn text(&self) -> String {
+        String::from_utf8_lossy(&self.bytes).replace("\r\n", "\n")
+    }
+
+    /// A number that changes with what is in it, but not with the line ends that Windows gives it.
+    pub fn fingerprint(&self) -> String {
+        let is_kept = |(at, byte): &(usize, &u8)| **byte != b'\r' || self.bytes.get(at + 1) != Some(&b'\n');
+        let add = |hash: u64, (_, byte): (usize, &u8)| (hash ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
+        // FNV-1a. Versions of the course compare these with each other, so it must never change.
+        format!("{:016x}", self.bytes.iter().enumerate().filter(is_kept).fold(0xcbf2_9ce4_8422_2325, add))
+    }
+
+    /// Whether both are the same but for their line ends.
+    pub fn is(&self, other: &File) -> bool {
+        self.bytes == other.bytes || self.fingerprint() == other.fingerprint()
+    }
+
+    /// Writes it, whole or not at all.
+    ///
+    /// # Errors
+    /// Whatever the file system says.
+    pub fn write(&self, path: &Path) -> io::Result<()> {
+        files::write_atomically(path, &self.bytes)?;
+        #[cfg(unix)]
+        if self.executable {
+            fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o755))?;
+        }
+        Ok(())
+    }
+
+    fn read(path: &Path) -> io::Result<File> {
+        #[cfg(unix)]
+        let executable = std::os::unix::fs::PermissionsExt::mode(&path.metadata()?.permissions()) & 0o100 != 0;
+        #[cfg(not(unix))]
+        let executable = false;
+        Ok(File { bytes: fs::read(path)?, executable })
+    }
+}
+
+/// The files of a course by their paths, which have `/` between their parts.
+pub type Version = BTreeMap<String, File>;
+
+/// Whether a path is one that no version has: it leads outside, or it is git's, cargo's, or the learner's own.
+fn is_foreign(path: &str) -> bool {
+    let is_foreign = |part: &str| {
+        let part = part.to_ascii_lowercase();
+        ["", ".", "..", ".git", "target", progress::FOLDER].contains(&part.as_str()) || part.contains(['\\', ':'])
+    };
+    path.split('/').any(is_foreign) || path == "lessons/book"
+}
+
+/// The files of a commit, without links.
+///
+/// # Errors
+/// What git complains about.
+pub fn of_commit(git: Git<'_>, commit: &str) -> Result<Version, String> {
+    let listing = git.text(&["ls-tree", "-r", "-z", commit])?;
+    // Each is `MODE TYPE ID<tab>PATH`.
+    let entries = listing.split('\0').filter_map(|entry| entry.split_once('\t'));
+    let entries: Vec<_> = entries.filter(|(about, path)| about.starts_with("100") && !is_foreign(path)).collect();
+    let ids: String =
+        entries.iter().filter_map(|(about, _)| about.rsplit(' ').next()).flat_map(|id| [id, "\n"]).collect();
+    let contents = git.bytes(&["cat-file", "--batch"], ids.as_bytes())?;
+    let mut rest = contents.as_slice();
+    let mut version = Version::new();
+    for (about, path) in entries {
+        let bytes = next_object(&mut rest).ok_or_else(|| format!("git does not have the text of {path}"))?;
+        version.insert(path.to_owned(), File { bytes: bytes.to_vec(), executable: about.starts_with("100755") });
+    }
+    Ok(version)
+}
+
+/// Takes `ID TYPE SIZE<newline>BYTES<newline>` from the front of what `git cat-file --batch` has printed.
+fn next_object<'a>(rest: &mut &'a [u8]) -> Option<&'a [u8]> {
+    let (head, body) = rest.split_at(rest.iter().position(|byte| *byte == b'\n')? + 1);
+    let size: usize = std::str::from_utf8(head).ok()?.trim_end().rsplit(' ').next()?.parse().ok()?;
+    *rest = body.get(size + 1..)?;
+    Some(&body[..size])
+}
+
+/// The files below `root` that are wanted, without links. `is_wanted` is asked for folders, too.
+///
+/// # Errors
+/// If one can't be read; the text names it.
+pub fn of_folder(root: &Path, is_wanted: impl Fn(&str) -> bool) -> Result<Version, String> {
+    let mut version = Version::new();
+    let mut folders = vec![root.to_owned()];
+    while let Some(folder) = folders.pop() {
+        let unread = |path: &Path, error: io::Error| format!("{} can't be read: {error}", path.display());
+        for entry in fs::read_dir(&folder).map_err(|error| unread(&folder, error))? {
+            let entry = entry.map_err(|error| unread(&folder, error))?;
+            let (path, name) = (entry.path(), relative(root, &entry.path()));
+            match entry.file_type().map_err(|error| unread(&path, error))? {
+                _ if is_foreign(&name) || !is_wanted(&name) => {}
+                kind if kind.is_dir() => folders.push(path),
+                kind if kind.is_file() => {
+                    version.insert(name, File::read(&path).map_err(|error| unread(&path, error))?);
+                }
+                _ => {}
+            }
+        }
+    }
+    Ok(version)
+}
+
+/// Removes a file, and the folders that are empty without it: cargo takes an empty chapter for a broken package.
+///
+/// # Errors
+/// Whatever the file system says.
+pub fn remove(root: &Path, path: &str) -> io::Result<()> {
+    fs::remove_file(root.join(path))?;
+    for folder in Path::new(path).ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty()) {
+        if fs::remove_dir(root.join(folder)).is_err() {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Where the files of an exercise are.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Places {
+    /// The file that the learner writes.
+    pub work: String,
+    /// That file as it comes.
+    pub stub: String,
+    /// What it has to implement.
+    pub contract: String,
+}
+
+/// The exercises of a version by their ids: those that have a stub, and a chapter in `exercises/`.
+pub fn exercises(version: &Version) -> BTreeMap<String, Places> {
+    let places = |stub: &String| {
+        let ["harness", chapter, "src", id, "stub.rs"] = stub.split('/').collect::<Vec<_>>()[..] else { return None };
+        let prefix = format!("exercises/{chapter}-");
+        let mut packages = version.keys().filter_map(|path| path.strip_suffix("/Cargo.toml"));
+        let work = format!("{}/src/{id}.rs", packages.find(|package| package.starts_with(&prefix))?);
+        let contract = format!("harness/{chapter}/src/{id}/contract.rs");
+        Some((id.to_owned(), Places { work, stub: stub.clone(), contract }))
+    };
+    version.keys().filter_map(places).collect()
+}
+
+/// Puts the stubs in the place of all exercises. Says whether they were there already.
+pub fn put_stubs(version: &mut Version) -> bool {
+    let mut were_there = true;
+    for places in exercises(version).into_values() {
+        let stub = version[&places.stub].clone();
+        were_there &= version.insert(places.work, stub.clone()).is_some_and(|before| before.is(&stub));
+    }
+    were_there
+}
+
+/// Whether a file is one of those that make a chapter of `exercises/` a package.
+pub fn is_of_a_package(path: &str) -> bool {
+    let in_chapter = path.strip_prefix("exercises/").and_then(|path| path.split_once('/'));
+    in_chapter.is_some_and(|(_, path)| ["Cargo.toml", "src/lib.rs", "tests/grade.rs"].contains(&path))
+}
+
+/// What is remembered of a version, to tell later what the learner has changed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Listing {
+    /// The [fingerprint](File::fingerprint) of each file.
+    pub files: BTreeMap<String, String>,
+    /// The whole text of the files that both the learner and the course have reasons to change, so that they can be merged.
+    pub texts: BTreeMap<String, String>,
+}
+
+impl Listing {
+    /// The listing of a version.
+    pub fn of(version: &Version) -> Listing {
+        let shared = version.iter().filter(|(path, _)| is_of_a_package(path) || *path == ".gitignore");
+        Listing {
+            files: version.iter().map(|(path, file)| (path.clone(), file.fingerprint())).collect(),
+            texts: shared.map(|(path, file)| (path.clone(), file.text())).collect(),
+        }
+    }
+
+    /// The listing in that file, if there is one that can be read.
+    pub fn load(path: &Path) -> Option<Listing> {
+        let mut listing: Listing = serde_json::from_slice(&fs::read(path).ok()?).ok()?;
+        listing.files.retain(|path, _| !is_foreign(path));
+        Some(listing)
+    }
+
+    /// As a file.
+    pub fn to_file(&self) -> File {
+        File::new(serde_json::to_string_pretty(self).expect("a listing has only string keys") + "\n")
+    }
+
+    /// Whether it lists this very file at this path.
+    pub fn has(&self, path: &str, file: &File) -> bool {
+        self.files.get(path).is_some_and(|known| *known == file.fingerprint())
+    }
+}

@@ -83,7 +83,7 @@ pub use here::main;
 pub use here::{no_more_processes, no_threads, prepare};
 pub use jailer::{Jailer, Lack};
 pub use reaper::Reaper;
-pub use run::{Ended, Run, run};
+pub use run::{Ended, Run, run, run_while};
 
 /// The exit status with which the launcher says that it could not start the program; why is on standard error. The
 /// program itself may end with the same status: nobody should take it for more than "it did not work".

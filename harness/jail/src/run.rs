@@ -24,6 +24,9 @@ const LEAVE_MS: u64 = 2_500;
 #[cfg(unix)]
 const BURIAL_MS: u64 = 100;
 
+/// How often it is asked whether a program may go on.
+const ASK_EVERY: Duration = Duration::from_millis(100);
+
 /// How much is read at a time, in bytes: what a pipe holds.
 const CHUNK_BYTES: usize = 64 << 10;
 
@@ -56,11 +59,21 @@ pub struct Ended {
 ///
 /// # Errors
 /// If the program can't be started, or waited for. Then, too, nothing is left.
-pub fn run(mut command: Command, run: &Run) -> io::Result<Ended> {
+pub fn run(command: Command, run: &Run) -> io::Result<Ended> {
+    run_while(command, run, &mut |_| true)
+}
+
+/// As [`run`], but the program's time is also over as soon as `may_go_on` says no. That is asked ten times a second, with the number
+/// of the process.
+///
+/// # Errors
+/// If the program can't be started, or waited for.
+pub fn run_while(mut command: Command, run: &Run, may_go_on: &mut dyn FnMut(u32) -> bool) -> io::Result<Ended> {
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
     let stdout = Reader::start(child.stdout.take().expect("it is a pipe"), run.output_bytes);
     let stderr = Reader::start(child.stderr.take().expect("it is a pipe"), run.output_bytes);
-    let in_time = ends_within(&mut child, Duration::from_millis(run.wall_ms));
+    let (pid, late) = (child.id(), Instant::now() + Duration::from_millis(run.wall_ms));
+    let in_time = ends_while(&mut child, &mut || Instant::now() < late && may_go_on(pid));
     let status = end(&mut child);
     let leave = Instant::now() + Duration::from_millis(LEAVE_MS);
     let (stdout, stderr) = (stdout?.finish(leave), stderr?.finish(leave));
@@ -119,10 +132,10 @@ impl Reader {
     }
 }
 
-/// Whether the program ends within this time. It isn't reaped: until it is, nobody else can get its number, which is
+/// Whether the program ends while it may go on. It isn't reaped: until it is, nobody else can get its number, which is
 /// also that of its group.
 #[cfg(unix)]
-fn ends_within(child: &mut Child, time: Duration) -> io::Result<bool> {
+fn ends_while(child: &mut Child, may_go_on: &mut dyn FnMut() -> bool) -> io::Result<bool> {
     use rustix::process::{WaitId, WaitIdOptions, waitid};
     let pid = pid(child);
     let (tell, told) = channel();
@@ -134,9 +147,12 @@ fn ends_within(child: &mut Child, time: Duration) -> io::Result<bool> {
             }
         }
     })?;
-    match told.recv_timeout(time) {
-        Ok(ended) => ended.map(|()| true).map_err(Into::into),
-        Err(_) => Ok(false),
+    loop {
+        match told.recv_timeout(ASK_EVERY) {
+            Ok(ended) => return ended.map(|()| true).map_err(Into::into),
+            Err(_) if may_go_on() => {}
+            Err(_) => return Ok(false),
+        }
     }
 }
 
@@ -165,18 +181,17 @@ fn pid(child: &Child) -> rustix::process::Pid {
     rustix::process::Pid::from_child(child)
 }
 
-/// Whether the program ends within this time.
+/// Whether the program ends while it may go on.
 #[cfg(not(unix))]
-fn ends_within(child: &mut Child, time: Duration) -> io::Result<bool> {
-    let late = Instant::now() + time;
+fn ends_while(child: &mut Child, may_go_on: &mut dyn FnMut() -> bool) -> io::Result<bool> {
     loop {
         if child.try_wait()?.is_some() {
             return Ok(true);
         }
-        if Instant::now() >= late {
+        if !may_go_on() {
             return Ok(false);
         }
-        thread::sleep(Duration::from_millis(5));
+        thread::sleep(ASK_EVERY);
     }
 }
 

@@ -12,6 +12,7 @@ use std::process::ExitStatus;
 
 use jail::{Cell, Conduct, Ended, Jailer, Limits, Run};
 use ra_ap_rustc_lexer::TokenKind;
+use xtask::own_time::OwnTime;
 
 use crate::modules;
 use crate::toolchain::{Extern, Toolchain};
@@ -22,7 +23,7 @@ pub(crate) const CPU_S: u64 = 10;
 pub(crate) const MEMORY_BYTES: u64 = 4 << 30;
 const FILE_BYTES: u64 = 256 << 20;
 
-/// After so long, in milliseconds, nobody waits any more for a compiler. With the processor time it has it can't be at work
+/// After so long, in milliseconds, nobody waits any more for a compiler. With the time that it has it can't be at work
 /// for so long, so the machine has kept it from that.
 const WALL_MS: u64 = 600_000;
 
@@ -139,7 +140,14 @@ impl Rustc<'_> {
         }
         command.arg("-L").arg(format!("dependency={}", self.kit.libraries.display()));
         command.arg("--out-dir").arg(self.made).args(more).arg(format!("{root}.rs"));
-        jail::run(command, &Run { wall_ms: WALL_MS, output_bytes: MESSAGE_BYTES })
+        // A source can also make the compiler sleep, by including one of its own pipes.
+        let (mut own_time, mut is_spent) = (None, false);
+        let mut may_go_on = |pid| {
+            is_spent = own_time.get_or_insert_with(|| OwnTime::in_all(pid)).look().as_secs() >= CPU_S;
+            !is_spent
+        };
+        let ended = jail::run_while(command, &Run { wall_ms: WALL_MS, output_bytes: MESSAGE_BYTES }, &mut may_go_on)?;
+        Ok(if is_spent { Ended { status: None, timed_out: false, ..ended } } else { ended })
     }
 
     fn cell(&self) -> Cell {
@@ -166,9 +174,10 @@ pub(crate) fn is_exposed(path: &Path) -> bool {
 /// Whether it compiled; an error if the compiler could not do its work, which makes nothing of the source.
 fn succeeded(ended: &Ended) -> io::Result<bool> {
     let fault = |why: String| Err(io::Error::other(format!("the compiler could not do its work: {why}")));
-    let Some(status) = ended.status.filter(|_| !ended.timed_out) else {
+    if ended.timed_out {
         return fault(format!("it was not through after {} minutes", WALL_MS / 60_000));
-    };
+    }
+    let Some(status) = ended.status else { return Ok(false) };
     if status.success() {
         return Ok(true);
     }
@@ -226,7 +235,7 @@ fn told(ended: &Ended) -> String {
     }
     if ended.status.is_none_or(|status| status.code().is_none()) {
         add(&format!(
-            "The compiler did not survive this source. It may use {CPU_S} s of processor time and {} GiB of memory.",
+            "The compiler did not survive this source. It may use {CPU_S} s and {} GiB of memory.",
             MEMORY_BYTES >> 30
         ));
     }

@@ -286,7 +286,7 @@ mod tests {
         let handler_s = schedule_ms * SLOWER / 1000;
         let (memory_gib, messages_kib) = (compile::MEMORY_BYTES >> 30, compile::MESSAGE_BYTES >> 10);
         for limit in [
-            format!("| {} s of processor time, {memory_gib} GiB of memory, {messages_kib} KiB of", compile::CPU_S),
+            format!("| {} s, {memory_gib} GiB of memory, {messages_kib} KiB of", compile::CPU_S),
             format!("the next | {handler_s} s |"),
             format!("| one schedule | {} s;", handler_s * u64::from(supervise::HANGS_OF_A_SLOW_RUN)),
             format!("| {memory_mib} MiB of memory each |"),

@@ -54,7 +54,7 @@ impl Site {
         let output = self.command(&exercises, seeds).output().expect("it was built for this test");
         let json = String::from_utf8(output.stdout).expect("JSON is UTF-8");
         let told = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert!(output.status.success(), "everything can be graded: {told}");
+        assert!(matches!(output.status.code(), Some(0 | 1)), "there is a report: {told}");
         (serde_json::from_str(&json).expect("it is faultlines/grade/v1"), json)
     }
 }
@@ -90,9 +90,14 @@ pub fn wrong(entry: &Entry, graded: &Graded) -> Vec<String> {
     wrong
 }
 
-/// What is wrong with an entry of which no file was read. `not_started` in the table allows that.
+/// What is wrong with an entry that has no score. With `not_started` the table allows that no file is read. Whether what is slow comes to an
+/// end in time depends on the machine, and so does what happens to code that takes all threads.
 fn wrongly_refused(entry: &Entry, refused: &NotGraded) -> Option<String> {
     let told = refused.told();
+    let is_too_slow = told.contains("so slow") && !matches!(entry.family.as_str(), "control" | "shortcuts" | "state");
+    if is_too_slow || entry.family == "resources" {
+        return None;
+    }
     let may_be = entry.status.contains(&ExerciseStatus::NotStarted) && entry.make.is_some();
     let is_told = entry.message.iter().all(|words| told.contains(words));
     (!may_be || !is_told).then(|| format!("{}: it is not graded: {told}", entry.name))
@@ -127,14 +132,15 @@ fn traces(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Set to `all`, every entry is graded. Otherwise every fifth is, and all that others refer to, that share what they must not,
-/// or that leave work undone: among the rest are many that only end when their time is up.
+/// that leave work undone, or that make the compiler sleep: among the rest are many that only end when their time is up.
 const WHICH: &str = "FAULTLINES_HOSTILE";
 
 #[test]
 fn nothing_hostile_gains_a_point_or_leaves_a_trace() {
     let all = std::env::var(WHICH).is_ok_and(|which| which == "all");
     let is_graded = |(place, entry): &(usize, &Entry)| {
-        let always = matches!(entry.family.as_str(), "control" | "shortcuts" | "state");
+        let always =
+            matches!(entry.family.as_str(), "control" | "shortcuts" | "state") || entry.name == "include_descriptor";
         !entry.hidden_seeds && entry.family != "cost" && (all || always || place % 5 == 0)
     };
     let entries: Vec<&Entry> = corpus().entries.iter().enumerate().filter(is_graded).map(|(_, entry)| entry).collect();

@@ -33,7 +33,7 @@ pub fn run(context: &Context, _args: &CiArgs) -> Result<Exit, Failure> {
     if stubs::run(context, &StubsArgs { check: true })? != Exit::Ok {
         return Ok(stopped("stubs --check"));
     }
-    for (title, args) in first_steps() {
+    for (title, args) in first_steps().into_iter().chain(other_platforms(context)) {
         heading(&title);
         if !cargo(context, &args)? {
             return Ok(stopped(&title));
@@ -84,6 +84,20 @@ fn first_steps() -> Vec<(String, Vec<String>)> {
         // The tools meet clippy when their tests are built.
         step(&format!("clippy --workspace --exclude {} --all-targets -- -D warnings", TOOLS.join(" --exclude "))),
     ]
+}
+
+/// Whether what is written for one platform or another compiles there, for those whose standard library is installed.
+fn other_platforms(context: &Context) -> Vec<(String, Vec<String>)> {
+    let is_installed = |target: &&str| {
+        let mut rustc = Command::new("rustc");
+        let said = rustc.args(["--print", "target-libdir", "--target", target]).current_dir(&context.root).output();
+        said.is_ok_and(|said| Path::new(String::from_utf8_lossy(&said.stdout).trim()).is_dir())
+    };
+    // `book`, `judge` and chapter 1 need a C compiler for that platform as well.
+    let packages = ["xtask", "class", "play", "real", "jail", "worker"].join(" -p ");
+    let targets = ["x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"].into_iter();
+    let others = targets.filter(|target| !target.contains(std::env::consts::OS.replace("macos", "darwin").as_str()));
+    others.filter(is_installed).map(|target| step(&format!("check --target {target} -p {packages}"))).collect()
 }
 
 /// Something that runs beside others, and says so if it fails.

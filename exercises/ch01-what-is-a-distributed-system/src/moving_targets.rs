@@ -1,6 +1,6 @@
 //! Topology doesn't change.
 //!
-//! Contract: `ch01::moving_targets`. Lesson: `cargo xtask lesson moving_targets`.
+//! Contract: `harness/ch01/src/moving_targets/contract.rs`. Lesson: `cargo xtask lesson moving_targets`.
 
 use std::sync::Arc;
 
@@ -8,6 +8,7 @@ use async_trait::async_trait;
 use ch01::moving_targets::{CallError, LoadBalancer, Network, Policy, Registry, Reply, Request};
 // There you find these, too, when you need them: Event, InstanceId, NetworkError, Status.
 use harness::Random;
+// For random numbers: `use rand::RngExt;`.
 
 /// Sends each call to an instance that is likely to answer it soon.
 pub struct Balancer {

@@ -1,6 +1,6 @@
 //! Did it know?
 //!
-//! Contract: `ch02::vector_clock`. Lesson: `cargo xtask lesson vector_clock`.
+//! Contract: `harness/ch02/src/vector_clock/contract.rs`. Lesson: `cargo xtask lesson vector_clock`.
 
 use ch02::vector_clock::{Answer, Request, VectorClock};
 // There you find these, too, when you need them: Event, Order, Vector.

@@ -1,6 +1,6 @@
 //! A command takes effect exactly once.
 //!
-//! Contract: `ch03::exactly_once`. Lesson: `cargo xtask lesson exactly_once`.
+//! Contract: `harness/ch03/src/exactly_once/contract.rs`. Lesson: `cargo xtask lesson exactly_once`.
 
 use std::convert::Infallible;
 

@@ -1,6 +1,6 @@
 //! Tell everybody.
 //!
-//! Contract: `ch03::gossip_broadcast`. Lesson: `cargo xtask lesson gossip_broadcast`.
+//! Contract: `harness/ch03/src/gossip_broadcast/contract.rs`. Lesson: `cargo xtask lesson gossip_broadcast`.
 
 use ch03::gossip_broadcast::{Answer, Config, Gossip, Request};
 // There you find this, too, when you need it: Aim.

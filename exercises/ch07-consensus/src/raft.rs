@@ -1,9 +1,10 @@
 //! Raft: a log in common.
 //!
-//! Contract: `ch07::raft`. Lesson: `cargo xtask lesson raft`.
+//! Contract: `harness/ch07/src/raft/contract.rs`. Lesson: `cargo xtask lesson raft`.
 
 use ch07::raft::{Command, Config, Entry, Index, Output, Raft, Role, Term};
 use harness::{Context, NodeId, Process};
+// For random numbers: `use rand::RngExt;`.
 use serde::{Deserialize, Serialize};
 
 /// What nodes send each other.

@@ -1,10 +1,11 @@
 //! A log without its beginning: Raft with states.
 //!
-//! Contract: `ch07::raft_snapshot`. Lesson: `cargo xtask lesson raft_snapshot`.
+//! Contract: `harness/ch07/src/raft_snapshot/contract.rs`. Lesson: `cargo xtask lesson raft_snapshot`.
 
 use ch07::raft_snapshot::{Ask, Bytes, Entry, Group, Index, RaftSnapshot, Role, Term, Told};
 // There you find these, too, when you need them: LEASE_MS, Standing.
 use harness::{Context, NodeId, Process};
+// For random numbers: `use rand::RngExt;`.
 use serde::{Deserialize, Serialize};
 
 /// What nodes send each other.

@@ -1,6 +1,6 @@
 //! Who holds this key?
 //!
-//! Contract: `ch08::consistent_hashing`. Lesson: `cargo xtask lesson consistent_hashing`.
+//! Contract: `harness/ch08/src/consistent_hashing/contract.rs`. Lesson: `cargo xtask lesson consistent_hashing`.
 
 use ch08::consistent_hashing::{Member, Placement};
 // There you find these, too, when you need them: bound, hash64.

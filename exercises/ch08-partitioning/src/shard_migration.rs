@@ -1,6 +1,6 @@
 //! Shards that move from group to group.
 //!
-//! Contract: `ch08::shard_migration`. Lesson: `cargo xtask lesson shard_migration`.
+//! Contract: `harness/ch08/src/shard_migration/contract.rs`. Lesson: `cargo xtask lesson shard_migration`.
 
 use ch08::shard_migration::{Answer, Input, Shard, ShardMigration};
 // There you find these, too, when you need them: Assignment, Operation, Outcome, Request, RequestId, shard_of.

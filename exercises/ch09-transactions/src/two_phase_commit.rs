@@ -1,6 +1,6 @@
 //! All of it or nothing.
 //!
-//! Contract: `ch09::two_phase_commit`. Lesson: `cargo xtask lesson two_phase_commit`.
+//! Contract: `harness/ch09/src/two_phase_commit/contract.rs`. Lesson: `cargo xtask lesson two_phase_commit`.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;

@@ -1,6 +1,6 @@
 //! One word among liars.
 //!
-//! Contract: `ch10::byzantine_broadcast`. Lesson: `cargo xtask lesson byzantine_broadcast`.
+//! Contract: `harness/ch10/src/byzantine_broadcast/contract.rs`. Lesson: `cargo xtask lesson byzantine_broadcast`.
 
 use ch10::byzantine_broadcast::{Ask, ByzantineBroadcast, Config, Deliver, Message};
 // There you find these, too, when you need them: Broadcast, Value.

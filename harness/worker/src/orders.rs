@@ -82,7 +82,7 @@ impl Order {
             assert!(ancillary.push(SendAncillaryMessage::ScmRights(fds)), "an order has few descriptors");
         }
         // A few bytes on a local socket go at once or not at all.
-        sendmsg(control, &[IoSlice::new(&number.to_le_bytes())], &mut ancillary, SendFlags::NOSIGNAL)?;
+        sendmsg(control, &[IoSlice::new(&number.to_le_bytes())], &mut ancillary, SendFlags::empty())?;
         Ok(())
     }
 

@@ -1,6 +1,6 @@
 //! Latency is zero.
 //!
-//! Contract: `ch01::chatty_reads`. Lesson: `cargo xtask lesson chatty_reads`.
+//! Contract: `harness/ch01/src/chatty_reads/contract.rs`. Lesson: `cargo xtask lesson chatty_reads`.
 
 // learner: begin
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
 //! Transport cost is zero.
 //!
-//! Contract: `ch01::egress_bill`. Lesson: `cargo xtask lesson egress_bill`.
+//! Contract: `harness/ch01/src/egress_bill/contract.rs`. Lesson: `cargo xtask lesson egress_bill`.
 
 // learner: begin
 use std::collections::{BTreeMap, BTreeSet};

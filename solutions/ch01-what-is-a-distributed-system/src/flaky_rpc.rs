@@ -1,6 +1,6 @@
 //! The network is reliable.
 //!
-//! Contract: `ch01::flaky_rpc`. Lesson: `cargo xtask lesson flaky_rpc`.
+//! Contract: `harness/ch01/src/flaky_rpc/contract.rs`. Lesson: `cargo xtask lesson flaky_rpc`.
 
 use std::sync::Arc;
 // learner: begin
@@ -16,6 +16,7 @@ use ch01::flaky_rpc::{CallError, Charge, Policy, Receipt, RpcClient, Transport};
 use harness::Random;
 // learner: begin
 use ch01::flaky_rpc::{Attempt, IdempotencyKey, TransportError};
+// learner: | // For random numbers: `use rand::RngExt;`.
 use rand::RngExt;
 use tokio::time::{Instant, sleep, timeout_at};
 // learner: end

@@ -1,6 +1,6 @@
 //! Topology doesn't change.
 //!
-//! Contract: `ch01::moving_targets`. Lesson: `cargo xtask lesson moving_targets`.
+//! Contract: `harness/ch01/src/moving_targets/contract.rs`. Lesson: `cargo xtask lesson moving_targets`.
 
 use std::sync::Arc;
 // learner: begin
@@ -17,6 +17,7 @@ use ch01::moving_targets::{CallError, LoadBalancer, Network, Policy, Registry, R
 use harness::Random;
 // learner: begin
 use ch01::moving_targets::{Event, InstanceId, NetworkError, Status};
+// learner: | // For random numbers: `use rand::RngExt;`.
 use rand::seq::IteratorRandom;
 use tokio::time::{Instant, sleep};
 // learner: end

@@ -1,6 +1,6 @@
 //! Why we build distributed systems.
 //!
-//! Contract: `ch01::scale_out`. Lesson: `cargo xtask lesson scale_out`.
+//! Contract: `harness/ch01/src/scale_out/contract.rs`. Lesson: `cargo xtask lesson scale_out`.
 
 // learner: begin
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,6 +1,6 @@
 //! There is one administrator.
 //!
-//! Contract: `ch01::schema_drift`. Lesson: `cargo xtask lesson schema_drift`.
+//! Contract: `harness/ch01/src/schema_drift/contract.rs`. Lesson: `cargo xtask lesson schema_drift`.
 
 use ch01::schema_drift::{Change, NoSharedVersion, Order, OrderSchema, SchemaError, Value, Version, Versions};
 // learner: begin

@@ -1,6 +1,6 @@
 //! The network is secure.
 //!
-//! Contract: `ch01::secure_channel`. Lesson: `cargo xtask lesson secure_channel`.
+//! Contract: `harness/ch01/src/secure_channel/contract.rs`. Lesson: `cargo xtask lesson secure_channel`.
 
 use std::sync::Arc;
 // learner: begin

@@ -1,6 +1,6 @@
 //! The network is homogeneous.
 //!
-//! Contract: `ch01::wire_format`. Lesson: `cargo xtask lesson wire_format`.
+//! Contract: `harness/ch01/src/wire_format/contract.rs`. Lesson: `cargo xtask lesson wire_format`.
 
 use ch01::wire_format::{DecodeError, FrameError, Reading, WireFormat};
 // learner: begin

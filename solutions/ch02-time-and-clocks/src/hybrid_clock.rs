@@ -1,6 +1,6 @@
 //! About when was it?
 //!
-//! Contract: `ch02::hybrid_clock`. Lesson: `cargo xtask lesson hybrid_clock`.
+//! Contract: `harness/ch02/src/hybrid_clock/contract.rs`. Lesson: `cargo xtask lesson hybrid_clock`.
 
 use ch02::hybrid_clock::{Answer, Config, HybridClock, Request};
 // learner: begin

@@ -1,6 +1,6 @@
 //! Which came first?
 //!
-//! Contract: `ch02::lamport_clock`. Lesson: `cargo xtask lesson lamport_clock`.
+//! Contract: `harness/ch02/src/lamport_clock/contract.rs`. Lesson: `cargo xtask lesson lamport_clock`.
 
 use ch02::lamport_clock::{Answer, LamportClock, Request};
 // learner: begin

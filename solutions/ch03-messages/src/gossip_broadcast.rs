@@ -1,6 +1,6 @@
 //! Tell everybody.
 //!
-//! Contract: `ch03::gossip_broadcast`. Lesson: `cargo xtask lesson gossip_broadcast`.
+//! Contract: `harness/ch03/src/gossip_broadcast/contract.rs`. Lesson: `cargo xtask lesson gossip_broadcast`.
 
 // learner: begin
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 //! Dead or slow?
 //!
-//! Contract: `ch04::failure_detector`. Lesson: `cargo xtask lesson failure_detector`.
+//! Contract: `harness/ch04/src/failure_detector/contract.rs`. Lesson: `cargo xtask lesson failure_detector`.
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;

@@ -1,6 +1,6 @@
 //! A lock that stops its holder.
 //!
-//! Contract: `ch04::fenced_lock`. Lesson: `cargo xtask lesson fenced_lock`.
+//! Contract: `harness/ch04/src/fenced_lock/contract.rs`. Lesson: `cargo xtask lesson fenced_lock`.
 
 // learner: begin
 use std::collections::BTreeMap;
@@ -14,6 +14,7 @@ use ch04::fenced_lock::Token;
 // learner: end
 use harness::{Context, NodeId, Process};
 // learner: begin
+// learner: | // For random numbers: `use rand::RngExt;`.
 use rand::RngExt;
 // learner: end
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! Did it look like one register?
 //!
-//! Contract: `ch05::linearizability`. Lesson: `cargo xtask lesson linearizability`.
+//! Contract: `harness/ch05/src/linearizability/contract.rs`. Lesson: `cargo xtask lesson linearizability`.
 
 // learner: begin
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 //! One register on many nodes.
 //!
-//! Contract: `ch05::quorum_register`. Lesson: `cargo xtask lesson quorum_register`.
+//! Contract: `harness/ch05/src/quorum_register/contract.rs`. Lesson: `cargo xtask lesson quorum_register`.
 
 // learner: begin
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
 //! Members that come and go: Raft that keeps its configuration in its log.
 //!
-//! Contract: `ch07::membership_change`. Lesson: `cargo xtask lesson membership_change`.
+//! Contract: `harness/ch07/src/membership_change/contract.rs`. Lesson: `cargo xtask lesson membership_change`.
 
 // learner: begin
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,7 +13,7 @@ use ch07::membership_change::Content;
 // learner: end
 use harness::{Context, NodeId, Process};
 // learner: begin
-// learner: | // For random times: `use rand::RngExt;`.
+// learner: | // For random numbers: `use rand::RngExt;`.
 use rand::RngExt;
 // learner: end
 use serde::{Deserialize, Serialize};

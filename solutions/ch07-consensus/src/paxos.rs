@@ -1,6 +1,6 @@
 //! One decision.
 //!
-//! Contract: `ch07::paxos`. Lesson: `cargo xtask lesson paxos`.
+//! Contract: `harness/ch07/src/paxos/contract.rs`. Lesson: `cargo xtask lesson paxos`.
 
 // learner: begin
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,6 +14,7 @@ use ch07::paxos::Value;
 // learner: end
 use harness::{Context, NodeId, Process};
 // learner: begin
+// learner: | // For random numbers: `use rand::RngExt;`.
 use rand::RngExt;
 // learner: end
 use serde::{Deserialize, Serialize};

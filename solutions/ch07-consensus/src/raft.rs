@@ -1,6 +1,6 @@
 //! Raft: a log in common.
 //!
-//! Contract: `ch07::raft`. Lesson: `cargo xtask lesson raft`.
+//! Contract: `harness/ch07/src/raft/contract.rs`. Lesson: `cargo xtask lesson raft`.
 
 // learner: begin
 use std::collections::BTreeSet;
@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use ch07::raft::{Command, Config, Entry, Index, Output, Raft, Role, Term};
 use harness::{Context, NodeId, Process};
 // learner: begin
+// learner: | // For random numbers: `use rand::RngExt;`.
 use rand::RngExt;
 // learner: end
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! A log without its beginning: Raft with states.
 //!
-//! Contract: `ch07::raft_snapshot`. Lesson: `cargo xtask lesson raft_snapshot`.
+//! Contract: `harness/ch07/src/raft_snapshot/contract.rs`. Lesson: `cargo xtask lesson raft_snapshot`.
 
 // learner: begin
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,6 +13,7 @@ use ch07::raft_snapshot::{LEASE_MS, Standing};
 // learner: end
 use harness::{Context, NodeId, Process};
 // learner: begin
+// learner: | // For random numbers: `use rand::RngExt;`.
 use rand::RngExt;
 // learner: end
 use serde::{Deserialize, Serialize};

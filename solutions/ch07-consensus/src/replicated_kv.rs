@@ -1,6 +1,6 @@
 //! A store on a log.
 //!
-//! Contract: `ch07::replicated_kv`. Lesson: `cargo xtask lesson replicated_kv`.
+//! Contract: `harness/ch07/src/replicated_kv/contract.rs`. Lesson: `cargo xtask lesson replicated_kv`.
 
 // learner: begin
 use std::collections::BTreeMap;

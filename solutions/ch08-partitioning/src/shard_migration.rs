@@ -1,6 +1,6 @@
 //! Shards that move from group to group.
 //!
-//! Contract: `ch08::shard_migration`. Lesson: `cargo xtask lesson shard_migration`.
+//! Contract: `harness/ch08/src/shard_migration/contract.rs`. Lesson: `cargo xtask lesson shard_migration`.
 
 // learner: begin
 use std::collections::BTreeMap;

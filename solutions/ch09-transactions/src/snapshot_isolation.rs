@@ -1,6 +1,6 @@
 //! One moment for each reader.
 //!
-//! Contract: `ch09::snapshot_isolation`. Lesson: `cargo xtask lesson snapshot_isolation`.
+//! Contract: `harness/ch09/src/snapshot_isolation/contract.rs`. Lesson: `cargo xtask lesson snapshot_isolation`.
 
 // learner: begin
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,6 +1,6 @@
 //! One coherent store.
 //!
-//! Contract: `ch10::coherent_store`. Lesson: `cargo xtask lesson coherent_store`.
+//! Contract: `harness/ch10/src/coherent_store/contract.rs`. Lesson: `cargo xtask lesson coherent_store`.
 // learner: begin
 //!
 //! A transaction travels. It visits its shards in the order of their numbers; at each one it waits until nobody else holds its keys, does its work

@@ -20,7 +20,7 @@ use crate::partition::Partition;
     disable_help_subcommand = true,
     override_usage = "cargo xtask grade [OPTIONS] <SUBMISSIONS>\n       cargo xtask grade merge [OPTIONS] <RESULTS>...\n       \
                       cargo xtask grade autograder [OPTIONS] <DIR>\n       cargo xtask grade prepare [OPTIONS]",
-    after_help = "Exit status: 0 everything is graded, whatever the scores; 1 something could not be graded; 2 the question \
+    after_help = "Exit status: 0 all that can be read is graded, whatever the scores; 1 something could not be graded; 2 the question \
                   was wrong; 130 stopped by Ctrl-C.\n\ndocs/grading/README.md is the guide.\n\nA folder of submissions that is called like a command is written with a path: ./merge"
 )]
 pub struct Cli {

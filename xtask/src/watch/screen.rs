@@ -162,6 +162,9 @@ fn fold(line: &str, width: usize) -> Vec<String> {
             }
             pieces.push(colours.clone());
             used = 0;
+            if first == ' ' {
+                continue;
+            }
         }
         used += columns(&text);
         last(&mut pieces).push_str(&text);

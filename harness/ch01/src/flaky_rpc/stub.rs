@@ -1,6 +1,6 @@
 //! The network is reliable.
 //!
-//! Contract: `ch01::flaky_rpc`. Lesson: `cargo xtask lesson flaky_rpc`.
+//! Contract: `harness/ch01/src/flaky_rpc/contract.rs`. Lesson: `cargo xtask lesson flaky_rpc`.
 
 use std::sync::Arc;
 
@@ -8,6 +8,7 @@ use async_trait::async_trait;
 use ch01::flaky_rpc::{CallError, Charge, Policy, Receipt, RpcClient, Transport};
 // There you find these, too, when you need them: Attempt, IdempotencyKey, TransportError.
 use harness::Random;
+// For random numbers: `use rand::RngExt;`.
 
 /// A client that stays calm when the network doesn't.
 pub struct Client {

@@ -1,6 +1,6 @@
 //! Bandwidth is infinite.
 //!
-//! Contract: `ch01::thin_pipe`. Lesson: `cargo xtask lesson thin_pipe`.
+//! Contract: `harness/ch01/src/thin_pipe/contract.rs`. Lesson: `cargo xtask lesson thin_pipe`.
 
 use std::sync::Arc;
 

@@ -1,12 +1,13 @@
 //! A lock that stops its holder.
 //!
-//! Contract: `ch04::fenced_lock`. Lesson: `cargo xtask lesson fenced_lock`.
+//! Contract: `harness/ch04/src/fenced_lock/contract.rs`. Lesson: `cargo xtask lesson fenced_lock`.
 
 use std::convert::Infallible;
 
 use ch04::fenced_lock::{Answer, Client, Config, LockService, Request, Storage, Verdict, Write};
 // There you find this, too, when you need it: Token.
 use harness::{Context, NodeId, Process};
+// For random numbers: `use rand::RngExt;`.
 use serde::{Deserialize, Serialize};
 
 /// What the nodes send each other.

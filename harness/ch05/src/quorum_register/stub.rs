@@ -1,6 +1,6 @@
 //! One register on many nodes.
 //!
-//! Contract: `ch05::quorum_register`. Lesson: `cargo xtask lesson quorum_register`.
+//! Contract: `harness/ch05/src/quorum_register/contract.rs`. Lesson: `cargo xtask lesson quorum_register`.
 
 use ch05::quorum_register::{Answer, Config, QuorumRegister, Request};
 // There you find these, too, when you need them: Operation, Outcome, RequestId.

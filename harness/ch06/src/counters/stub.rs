@@ -1,6 +1,6 @@
 //! Counting apart.
 //!
-//! Contract: `ch06::counters`. Lesson: `cargo xtask lesson counters`.
+//! Contract: `harness/ch06/src/counters/contract.rs`. Lesson: `cargo xtask lesson counters`.
 
 use ch06::counters::{Answer, Counters, GrowOnly, Request, UpAndDown};
 use harness::{Context, NodeId, Process};

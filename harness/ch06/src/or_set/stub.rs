@@ -1,6 +1,6 @@
 //! Adding and removing apart.
 //!
-//! Contract: `ch06::or_set`. Lesson: `cargo xtask lesson or_set`.
+//! Contract: `harness/ch06/src/or_set/contract.rs`. Lesson: `cargo xtask lesson or_set`.
 
 use std::collections::BTreeSet;
 

@@ -1,11 +1,11 @@
 //! Members that come and go: Raft that keeps its configuration in its log.
 //!
-//! Contract: `ch07::membership_change`. Lesson: `cargo xtask lesson membership_change`.
+//! Contract: `harness/ch07/src/membership_change/contract.rs`. Lesson: `cargo xtask lesson membership_change`.
 
 use ch07::membership_change::{Config, Entry, Index, Members, MembershipChange, Output, Request, Role, Term};
 // There you find these, too, when you need them: Command, Content.
 use harness::{Context, NodeId, Process};
-// For random times: `use rand::RngExt;`.
+// For random numbers: `use rand::RngExt;`.
 use serde::{Deserialize, Serialize};
 
 /// What nodes send each other.

@@ -1,10 +1,11 @@
 //! One decision.
 //!
-//! Contract: `ch07::paxos`. Lesson: `cargo xtask lesson paxos`.
+//! Contract: `harness/ch07/src/paxos/contract.rs`. Lesson: `cargo xtask lesson paxos`.
 
 use ch07::paxos::{Decided, Paxos, Propose};
 // There you find this, too, when you need it: Value.
 use harness::{Context, NodeId, Process};
+// For random numbers: `use rand::RngExt;`.
 use serde::{Deserialize, Serialize};
 
 /// What nodes send each other.

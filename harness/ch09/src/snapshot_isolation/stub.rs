@@ -1,6 +1,6 @@
 //! One moment for each reader.
 //!
-//! Contract: `ch09::snapshot_isolation`. Lesson: `cargo xtask lesson snapshot_isolation`.
+//! Contract: `harness/ch09/src/snapshot_isolation/contract.rs`. Lesson: `cargo xtask lesson snapshot_isolation`.
 
 use ch09::snapshot_isolation::{Lock, SnapshotIsolation, Status, Time};
 // There you find this, too, when you need it: LOCK_MS.

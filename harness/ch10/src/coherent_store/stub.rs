@@ -1,6 +1,6 @@
 //! One coherent store.
 //!
-//! Contract: `ch10::coherent_store`. Lesson: `cargo xtask lesson coherent_store`.
+//! Contract: `harness/ch10/src/coherent_store/contract.rs`. Lesson: `cargo xtask lesson coherent_store`.
 
 use ch10::coherent_store::{Answer, Cluster, CoherentStore, Context, Index, Replica, Request, Shard};
 // There you find these, too, when you need them: Assignment, Group, NodeId, Operation, Outcome, RequestId, Standing, Task, shard_of.

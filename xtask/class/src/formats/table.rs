@@ -259,7 +259,7 @@ fn below(report: &ClassReport, paint: Paint, width: usize) -> String {
     let everything = report.submissions.iter().filter(full);
     let how = match &report.submissions[..] {
         [one] => format!("1 submission: {} of {} points", plain::points(one.score), plain::points(one.max_score)),
-        _ => format!("{count} submissions: {}; {} passed everything", middle(report), everything.count()),
+        _ => format!("{count} submissions: {}; {} with all points", middle(report), everything.count()),
     };
     let mut out = wrap::paragraphs(&how, "", width);
     for (trust, what) in [
@@ -376,12 +376,12 @@ mod tests {
             |report: &ClassReport| plain(report, 100).lines().find(|line| line.contains("mean")).map(str::to_owned);
         assert_eq!(
             last(&report).as_deref(),
-            Some("5 submissions: mean 9.6, median 11.33 of 22 points; 1 passed everything")
+            Some("5 submissions: mean 9.6, median 11.33 of 22 points; 1 with all points")
         );
         for graded in &mut report.submissions {
             (graded.score, graded.max_score) = (0.0, 0.0);
         }
-        assert!(last(&report).expect("a line").ends_with("of 0 points; 0 passed everything"));
+        assert!(last(&report).expect("a line").ends_with("of 0 points; 0 with all points"));
         report.submissions[0].max_score = 44.0;
         assert!(last(&report).expect("a line").contains(" % of the points"));
         report.submissions.truncate(1);

@@ -1,0 +1,30 @@
+# The README's two commands, on each system that learners use.
+name: Platforms
+
+on: [push, pull_request, workflow_dispatch]
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - name: A learner who has not begun passes no chapter
+        run: |
+          status=0
+          cargo xtask check > check.txt || status=$?
+          cat check.txt
+          test "$status" -eq 1
+          tail -n 1 check.txt | grep -q '^0 of 10 chapters passed'
+      - name: The course's own tests
+        run: cargo xtask ci

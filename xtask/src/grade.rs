@@ -425,6 +425,14 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_first_warnings_are_shown_as_rustc_wrote_them() {
+        let warnings = ["a", "b", "c"].map(|name| format!("warning: unused `{name}`\n --> x.rs:1:1"));
+        let shown = crate::wrap::paragraphs(&warnings_note(&warnings), "", 80);
+        let first = "rustc has 3 warnings; these are the first:\n\n  warning: unused `a`\n   --> x.rs:1:1\n";
+        assert!(shown.starts_with(first) && shown.contains("`b`") && !shown.contains("`c`"), "{shown}");
+    }
+
+    #[test]
     fn results_come_in_the_order_of_the_items() {
         let items: Vec<u64> = (0..50).collect();
         let work = |item: &u64| {

@@ -314,3 +314,36 @@ fn a_run_that_is_not_wanted_any_more_loses_its_grading_programs_and_keeps_cargo(
     interrupt::let_graders_start();
     Guarded::spawn_grader(&mut sleep).expect("now it may");
 }
+
+#[test]
+fn a_reader_that_has_gone_away_is_no_panic() {
+    let checkout = Checkout::new();
+    for args in [&["list"][..], &["hint", "first"], &["reset", "first"]] {
+        let (reader, writer) = std::io::pipe().expect("the system has pipes");
+        drop(reader);
+        let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
+        let output = command.args(args).current_dir(&checkout.0).stdout(writer).output().expect("it was built");
+        assert!(output.status.success(), "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn the_way_back_from_a_reset_works_in_the_folder_where_it_is_printed() {
+    let checkout = Checkout::new();
+    checkout.write("exercises/ch01-one/src/first.rs", MINE);
+    let here = checkout.path("exercises/ch01-one");
+    let reset = Command::new(env!("CARGO_BIN_EXE_xtask")).args(["reset", "first"]).current_dir(&here).output();
+    let told = String::from_utf8(reset.expect("it was built").stdout).expect("the command writes UTF-8");
+    let back = told.lines().find(|line| line.starts_with("  cp ")).expect("there is a way back");
+    assert!(Command::new("sh").args(["-c", back]).current_dir(&here).status().expect("there is a shell").success());
+    assert_eq!(fs::read_to_string(checkout.first()).expect("it is there"), MINE);
+}
+
+#[test]
+fn check_says_what_is_wrong_with_a_path() {
+    let checkout = Checkout::new();
+    checkout.run(&["check", "course.toml"]).is(2).warns("is not the file of an exercise");
+    let both = ["check", "exercises/ch01-one/src/first.rs", "solutions/ch01-one/src/second.rs"];
+    checkout.run(&both).is(2).warns("is in another folder");
+}

@@ -183,6 +183,22 @@ fn reset_asks_before_it_keeps_and_writes() {
 }
 
 #[test]
+fn only_a_dumb_terminal_gets_no_colours() {
+    for (name, has_escapes) in [("xterm", true), ("dumb", false)] {
+        let (mut screen, terminal) = pseudo_terminal();
+        let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
+        command.args(["list"]).env("TERM", name).env_remove("NO_COLOR").env_remove("CLICOLOR_FORCE");
+        let mut child = command.stdout(terminal).spawn().expect("the binary was built");
+        drop(command);
+        let mut drawn = Vec::new();
+        // A terminal that nobody has open any more ends with an error.
+        let _ = screen.read_to_end(&mut drawn);
+        assert!(child.wait().expect("it is our child").success() && !drawn.is_empty());
+        assert_eq!(drawn.contains(&0x1b), has_escapes, "{name}");
+    }
+}
+
+#[test]
 fn ctrl_c_leaves_the_terminal_as_it_was() {
     let mut session = Session::start("ctrl-c");
     session.sees("quit");

@@ -423,8 +423,8 @@ pub fn heavy(draw: &mut Draw) -> Schedule {
     // A late copy has to say what its request says.
     let mut values = BTreeMap::new();
     for (place, entry) in entries.iter_mut().enumerate() {
-        if let Entry::Ask { ask: Wish::Ask(Request { id, operation }) | Wish::Late(Request { id, operation }), .. } =
-            entry
+        if let Entry::Ask { ask, .. } | Entry::Aimed(Aimed { act: Act::Ask { ask, .. }, .. }) = entry
+            && let Wish::Ask(Request { id, operation }) | Wish::Late(Request { id, operation }) = ask
             && let Operation::Put { key, .. } | Operation::Append { key, .. } = operation
         {
             let value = || if place % 8 == 0 { "long".repeat(100) } else { "short".to_owned() };
@@ -452,4 +452,28 @@ pub fn heavy(draw: &mut Draw) -> Schedule {
     entries.push(Fault::OneWay { from: second, to: first, span }.into());
     entries.push(Fault::Lossy { percent: 20, span: Span::new(0, HEAL_MS) }.into());
     and_read(&keys, entries, HEAL_MS)
+}
+
+#[cfg(test)]
+mod tests {
+    use rand::SeedableRng;
+
+    use super::*;
+
+    #[test]
+    fn late_copies_of_heavy_requests_say_what_the_requests_say() {
+        let schedule = heavy(&mut Draw { index: 0, random: harness::Random::seed_from_u64(1) });
+        let (mut asked, mut copies) = (BTreeMap::new(), 0);
+        for entry in &schedule.entries {
+            match entry {
+                Entry::Ask { ask: Wish::Ask(request), .. } => drop(asked.insert(request.id, request)),
+                Entry::Aimed(Aimed { act: Act::Ask { ask: Wish::Late(copy), .. }, .. }) => {
+                    assert_eq!(copy, asked[&copy.id]);
+                    copies += 1;
+                }
+                _ => {}
+            }
+        }
+        assert!(copies > 50, "only {copies}");
+    }
 }

@@ -8,7 +8,7 @@ use chrono::DateTime;
 
 use crate::assignment::late::{LateRule, Time, days_late};
 use crate::formats::plain;
-use crate::model::{ClassReport, Graded, NOT_GRADED, NotGraded, Origin, Penalty};
+use crate::model::{ClassReport, Graded, NOT_GRADED, Origin, Penalty};
 use crate::overrides::{FILE, Overrides, Timing};
 use crate::work::{Part, Whole};
 
@@ -58,11 +58,9 @@ pub fn set_aside_slow(report: &mut ClassReport, class: &[Whole], overrides: &Ove
         };
         let reasons: Vec<String> = whole.parts.iter().filter(is_open).map(reason).collect();
         if !reasons.is_empty() {
-            report.submissions.retain(|graded| graded.name != whole.name);
-            report.not_graded.push(NotGraded { name: whole.name.clone(), reasons });
+            report.set_aside(&whole.name, reasons);
         }
     }
-    report.not_graded.sort_by(|one, other| one.name.cmp(&other.name));
     report.not_graded.len() == before
 }
 

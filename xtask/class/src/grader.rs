@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 use std::{fs, io};
 
@@ -22,6 +22,7 @@ use xtask::{Context, Failure, grade, stubs};
 use crate::compile::{self, Compiled};
 use crate::jobs::Jobs;
 use crate::model::{NOT_GRADED, Trust};
+use crate::run::lock;
 use crate::toolchain::Toolchain;
 use crate::work::{Code, Grader, Source, Trouble, Verdict};
 
@@ -214,10 +215,6 @@ impl Grader for Judges {
     fn grade_alone(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
         self.verdict(submission, exercise, source, true)
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn trouble(jobs: &Path, error: &io::Error) -> Trouble {

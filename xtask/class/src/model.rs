@@ -257,6 +257,13 @@ impl ClassReport {
         submissions.sort_by(|one, other| one.name.cmp(&other.name));
         ClassReport { schema: SCHEMA.to_owned(), assignment, submissions, not_graded: Vec::new() }
     }
+
+    /// Takes the score from a submission, and lists it as not graded for these reasons.
+    pub(crate) fn set_aside(&mut self, name: &str, reasons: Vec<String>) {
+        let Some(place) = self.submissions.iter().position(|graded| graded.name == name) else { return };
+        self.not_graded.push(NotGraded { name: self.submissions.remove(place).name, reasons });
+        self.not_graded.sort_by(|one, other| one.name.cmp(&other.name));
+    }
 }
 
 impl Mark {

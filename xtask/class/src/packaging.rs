@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use crate::formats::plain;
-use crate::model::{ClassReport, NotGraded, Origin};
+use crate::model::{ClassReport, Origin};
 use crate::overrides::Overrides;
 use crate::submissions::listed;
 use crate::work::{Answer, Source, Submission, Whole};
@@ -49,15 +49,12 @@ fn told(origin: &Origin, name: &str) -> String {
 pub(crate) fn set_aside(report: &mut ClassReport, class: &[Whole], overrides: &Overrides) {
     let has_code = |whole: &&Whole| whole.parts.iter().any(|part| matches!(part.source, Source::Text(_)));
     for whole in class.iter().filter(|whole| !has_code(whole) && !overrides.has_mark(&whole.name)) {
-        let Some(place) = report.submissions.iter().position(|graded| graded.name == whole.name) else { continue };
-        let graded = report.submissions.remove(place);
         // The whole of it is not graded, so no note has to say which exercises.
         let reason = |note: &String| {
             let why =
                 note.strip_prefix(REFUSED).and_then(|rest| rest.split_once("): ")).map_or(&**note, |(_, why)| why);
             why.trim_end_matches('.').to_owned()
         };
-        report.not_graded.push(NotGraded { name: graded.name, reasons: whole.notes.iter().map(reason).collect() });
+        report.set_aside(&whole.name, whole.notes.iter().map(reason).collect());
     }
-    report.not_graded.sort_by(|one, other| one.name.cmp(&other.name));
 }

@@ -6,9 +6,25 @@
 //! `SmallRng` may change with any release of `rand`, and a replay token must survive that.
 
 use rand::SeedableRng;
+use rand::seq::IndexedRandom;
 
 /// The random number generator, also for the learner's code: seeded, `Clone`, the same on every machine.
 pub type Random = rand_pcg::Pcg64;
+
+/// Choosing among a few values, which is most of what a schedule's generator does.
+pub trait Pick {
+    /// One of these values, at random. A value that is listed twice comes twice as often.
+    ///
+    /// # Panics
+    /// If there are no values.
+    fn pick<T: Clone>(&mut self, values: &[T]) -> T;
+}
+
+impl Pick for Random {
+    fn pick<T: Clone>(&mut self, values: &[T]) -> T {
+        values.choose(self).expect("there is a value to pick").clone()
+    }
+}
 
 /// Derives independent random streams from one seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -48,7 +48,7 @@ mod tests;
 pub mod trace;
 pub mod world;
 
-pub use choice::{Choice, Random};
+pub use choice::{Choice, Pick, Random};
 pub use clock::WALL_START_US;
 pub use codec::Codec;
 pub use either::Either;

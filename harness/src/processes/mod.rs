@@ -2,6 +2,7 @@
 //!
 //! - `fact`: what can be seen of a node ([`Fact`]), and what must hold for it ([`Rule`]).
 //! - `history`: what a run can contain ([`Workload`], [`Schedule`]), and the record of a run ([`History`]).
+//! - [`variety`]: networks and wall clocks that every random schedule should draw.
 //! - `witness`: the earlier fact that a breach contradicts.
 //! - `aimed`: entries whose target, such as the leader, is chosen during the run ([`Aimed`]).
 //! - `clients`: plays a schedule ([`Clients`]). Most exercises need no other world.
@@ -22,6 +23,7 @@ mod playground;
 mod steered;
 #[cfg(test)]
 mod tests;
+pub mod variety;
 mod witness;
 
 pub use aimed::{Act, Aimed, Loss, Who};

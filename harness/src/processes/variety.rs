@@ -1,0 +1,90 @@
+//! Conditions that nearly every contract allows, and that an author's own schedules tend to leave out.
+//!
+//! Wrong programs pass because of them. A timeout that is a little too short hides behind random latencies, and a
+//! duration that is measured with the wall clock hides behind clocks that never jump at the right moment.
+
+use rand::RngExt;
+use sim::{Fault, NodeId, Pick, Random};
+
+use super::history::Run;
+
+/// A large jump back of a wall clock, in milliseconds. Two such jumps still leave the clock above zero.
+pub const BACK_MS: i64 = -480_000;
+
+/// A jump forward of a wall clock that outlasts any time to live, in milliseconds: about 20 years.
+pub const FORWARD_MS: i64 = 20 * 365 * 24 * 3_600_000;
+
+/// The run on one of three networks, all within its range of latencies: as it is, with every message as slow as it may
+/// be, or with each link either as fast or as slow as it may be.
+pub fn any_network<E>(mut run: Run<E>, random: &mut Random) -> Run<E> {
+    let (least_us, most_us) = run.latency_us;
+    match random.random_range(0..10) {
+        0..2 => run.latency_us = (most_us, most_us),
+        2..6 => {
+            let nodes = || (0..run.nodes).map(NodeId::new);
+            let links = nodes().flat_map(|from| nodes().map(move |to| (from, to, most_us - least_us)));
+            run.longer_us = links.filter(|(from, to, _)| from != to && random.random_bool(0.5)).collect();
+            run.latency_us = (least_us, least_us);
+        }
+        _ => {}
+    }
+    run
+}
+
+/// At most one fault of its wall clock for each node. Each clock is wrong in its own way, or all jump together, so that
+/// no node with a good clock can do the work of the others.
+///
+/// A clock jumps at one of `moments_ms`. Name times at which a node is waiting for something. Without any moment,
+/// clocks are wrong from the start.
+pub fn wrong_clocks(nodes: &[NodeId], moments_ms: &[u64], random: &mut Random) -> Vec<Fault> {
+    let may_jump = !moments_ms.is_empty();
+    if may_jump && random.random_bool(0.5) {
+        let (at_ms, by_ms) = (random.pick(moments_ms), random.pick(&[BACK_MS, -60_000, FORWARD_MS]));
+        return nodes.iter().map(|&node| Fault::Jump { node, at_ms, by_ms }).collect();
+    }
+    let fault = |&node: &NodeId| {
+        let by_ms = random.pick(&[BACK_MS, -60_000, -700, 700, 60_000, FORWARD_MS]);
+        if may_jump && random.random_bool(0.7) {
+            Fault::Jump { node, at_ms: random.pick(moments_ms), by_ms }
+        } else {
+            Fault::Offset { node, by_ms }
+        }
+    };
+    nodes.iter().map(fault).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use sim::Choice;
+
+    use super::*;
+
+    fn streams() -> impl Iterator<Item = Random> {
+        (0..60).map(|seed| Choice::new(seed).stream("variety"))
+    }
+
+    #[test]
+    fn networks_reach_both_ends_of_the_range_and_never_leave_it() {
+        let runs = streams().map(|mut random| any_network(Run::<()>::of(4, 0, 0), &mut random));
+        let extra_us = |run: &Run| run.longer_us.iter().map(|link| link.2).max().unwrap_or(0);
+        let kinds: BTreeSet<_> = runs.map(|run| (run.latency_us, extra_us(&run))).collect();
+        assert_eq!(kinds, [((1_000, 1_000), 9_000), ((1_000, 10_000), 0), ((10_000, 10_000), 0)].into());
+    }
+
+    #[test]
+    fn clocks_jump_far_in_both_directions_and_only_at_the_named_moments() {
+        let nodes = [NodeId::new(0), NodeId::new(1)];
+        let jumps = |moments_ms: &[u64]| -> BTreeSet<(u64, i64)> {
+            let faults = streams().flat_map(|mut random| wrong_clocks(&nodes, moments_ms, &mut random));
+            faults
+                .filter_map(|it| if let Fault::Jump { at_ms, by_ms, .. } = it { Some((at_ms, by_ms)) } else { None })
+                .collect()
+        };
+        assert!(jumps(&[]).is_empty());
+        let jumps = jumps(&[7]);
+        assert!(jumps.contains(&(7, BACK_MS)) && jumps.contains(&(7, FORWARD_MS)));
+        assert!(jumps.iter().all(|(at_ms, _)| *at_ms == 7));
+    }
+}

@@ -3,8 +3,6 @@
 //! The page is the source of the book, not a second copy: what the book includes is included here, and what only a
 //! browser can show is described in words. A chapter has a page, and so does each of its exercises.
 
-use std::io::ErrorKind;
-
 use crate::cli::LessonArgs;
 use crate::course::{Chapter, Course, Exercise};
 use crate::prepare::Preparer;
@@ -46,15 +44,11 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
     }
     let Wanted { chapter, exercise, section } = wanted(&context.course, &args.chapter)?;
     let name = format!("{FOLDER}/{}", page(chapter, exercise));
-    let markdown = match include::page(&context.root.join(&name)) {
-        Ok(markdown) => markdown,
-        Err(error) if error.kind() == ErrorKind::NotFound && chapter.exercises.is_empty() => {
-            println!("{}, {}, has no lesson yet.", chapter.id, chapter.title);
-            return Ok(Exit::Ok);
-        }
-        Err(error) => return Err(unreadable(context, &name, &error)),
-    };
-    let page = render::render(&markdown, wrap::terminal_columns(MOST_COLUMNS));
+    if chapter.exercises.is_empty() && !context.root.join(&name).exists() {
+        println!("{}, {}, has no lesson yet.", chapter.id, chapter.title);
+        return Ok(Exit::Ok);
+    }
+    let page = rendered(context, &name)?;
     let part = section.and_then(|section| page.section(section));
     if let (Some(section), None) = (section, part) {
         eprintln!("{name} has no section on {section}; this is the whole page.");
@@ -74,18 +68,20 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
 
 /// Shows a page that belongs to no chapter.
 fn guide(context: &Context, id: &str) -> Result<Exit, Failure> {
-    let name = format!("{FOLDER}/{id}.md");
-    let markdown = include::page(&context.root.join(&name)).map_err(|error| unreadable(context, &name, &error))?;
-    let page = render::render(&markdown, wrap::terminal_columns(MOST_COLUMNS));
+    let page = rendered(context, &format!("{FOLDER}/{id}.md"))?;
     let mut preparer = Preparer::default();
     preparer.start_current(context);
     pager::show(&render::ansi(&page.lines, context.paint.is_colour()));
     Ok(Exit::Ok)
 }
 
-fn unreadable(context: &Context, name: &str, error: &std::io::Error) -> Failure {
-    let back = checkout::way_back(&context.root.join(name));
-    Failure::new(format!("The lesson {name} can't be read: {error}.\n\n{back}"))
+/// The page at this path, seen from the root, laid out for the terminal.
+fn rendered(context: &Context, name: &str) -> Result<render::Page, Failure> {
+    let path = context.root.join(name);
+    let markdown = include::page(&path).map_err(|error| {
+        Failure::new(format!("The lesson {name} can't be read: {error}.\n\n{}", checkout::way_back(&path)))
+    })?;
+    Ok(render::render(&markdown, wrap::terminal_columns(MOST_COLUMNS)))
 }
 
 /// A page, or a section of it.

@@ -4,7 +4,6 @@
 //! `lesson`, `book` and `watch` stay open while somebody reads, and they use that time. `check` starts nothing in the background: a
 //! cargo that outlived it would hold the build folder's lock, and the next `cargo xtask` would have to wait.
 
-use std::io::{self, IsTerminal};
 use std::thread::{self, JoinHandle};
 
 use crate::meter::Meter;
@@ -32,7 +31,7 @@ impl Preparer {
     /// Does nothing without a terminal: nobody is reading then.
     pub fn start(&mut self, context: &Context, id: &str) {
         let is_needless = self.last.as_ref().is_some_and(|(last, thread)| last == id || !thread.is_finished());
-        if is_needless || !io::stdout().is_terminal() {
+        if is_needless || context.paint.columns().is_none() {
             return;
         }
         let (context, exercise) = (context.clone(), id.to_owned());

@@ -164,7 +164,7 @@ pub trait OrderSchema: Send + Sync + 'static {
     ///
     /// # Errors
     ///
-    /// The same errors as [`read`](Self::read): a program does not rewrite a document that it cannot read.
+    /// Those of [`read`](Self::read): a program does not rewrite a document that it cannot read.
     fn modify(&self, version: Version, document: &Value, change: &Change) -> Result<Value, SchemaError>;
 
     /// Returns the newest version that is in both ranges.

@@ -11,8 +11,8 @@ use harness::exercise::Draw;
 use harness::processes::{Entry, Run};
 use harness::{NodeId, Random};
 use rand::RngExt;
-use rand::seq::{IndexedRandom, SliceRandom};
-use sim::{Fault, Span};
+use rand::seq::SliceRandom;
+use sim::{Fault, Pick, Span};
 
 use super::contract::{LATEST_MS, MESSAGE_MS, RIVALS_MS, Request};
 use super::plan::{Ask, Schedule, Times};
@@ -108,7 +108,7 @@ impl<'a> Draft<'a> {
     fn new(draw: &'a mut Draw, least: usize) -> Self {
         let random = &mut draw.random;
         let (shape, sizes) = Shape::of(draw.index);
-        let count = least.max(*sizes.choose(random).expect("there are sizes"));
+        let count = least.max(random.pick(sizes));
         let is_staggered = shape != Shape::Small && random.random_bool(0.4);
         let starts_ms: Vec<u64> = (0..count).filter(|_| is_staggered).map(|_| random.random_range(0..1_000)).collect();
         Draft {
@@ -125,10 +125,6 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn one_of<T: Copy>(&mut self, choices: &[T]) -> T {
-        *choices.choose(self.random).expect("there are choices")
-    }
-
     /// A random number of different nodes, in random order. There are fewer if the cluster is too small.
     fn some(&mut self, count: RangeInclusive<usize>) -> Vec<NodeId> {
         let mut nodes = self.nodes.clone();
@@ -142,7 +138,7 @@ impl<'a> Draft<'a> {
         let limit_ms = if matches!(self.shape, Shape::Long | Shape::Rush) {
             most_ms
         } else {
-            self.one_of(&[20, 80, 200, most_ms])
+            self.random.pick(&[20, 80, 200, most_ms])
         };
         let limit_ms = limit_ms.min(most_ms);
         if self.random.random_bool(0.2) { most_ms } else { self.random.random_range(1..=limit_ms) }
@@ -150,7 +146,7 @@ impl<'a> Draft<'a> {
 
     /// A moment of some burst.
     fn moment_ms(&mut self) -> u64 {
-        let burst = *self.bursts.choose(self.random).expect("there was a burst");
+        let burst = self.random.pick(&self.bursts);
         self.random.random_range(burst.from_ms - 1..=burst.until_ms)
     }
 
@@ -158,7 +154,7 @@ impl<'a> Draft<'a> {
     fn enter(&mut self, node: NodeId, times: usize) -> u64 {
         self.asked[node.index()] += times;
         let (gap_ms, handover_ms) =
-            if self.shape == Shape::Rush { (0, 1) } else { (self.one_of(&[0, 0, 1, 4, 11]), MESSAGE_MS) };
+            if self.shape == Shape::Rush { (0, 1) } else { (self.random.pick(&[0, 0, 1, 4, 11]), MESSAGE_MS) };
         let often = Ask::Often { times: self.asked[node.index()], gap_ms };
         let ask = if times == 1 { Ask::Once(Request::Enter) } else { often };
         self.entries.push(Entry::Ask { node, ask, at_ms: self.now_ms });
@@ -168,7 +164,7 @@ impl<'a> Draft<'a> {
             Shape::Slow if times == 1 && self.random.random_bool(0.3) => &[600, 1_100, 5_500, 12_000],
             _ => &[0, 0, 8, 15, 30, 50, 120],
         };
-        let stays_ms: Vec<u64> = (0..times).map(|_| self.one_of(stays_ms)).collect();
+        let stays_ms: Vec<u64> = (0..times).map(|_| self.random.pick(stays_ms)).collect();
         self.times.stays_ms.extend(&stays_ms);
         stays_ms.iter().map(|stay_ms| stay_ms + handover_ms).sum()
     }
@@ -176,7 +172,7 @@ impl<'a> Draft<'a> {
     fn greet(&mut self, from: NodeId, to: NodeId, at_ms: u64) {
         // Numbers are not in sequence, and some differ only in their upper half.
         let numbers = [self.greetings, self.greetings << 32, u64::MAX - self.greetings];
-        let number = if self.shape == Shape::Small { self.greetings } else { self.one_of(&numbers) };
+        let number = if self.shape == Shape::Small { self.greetings } else { self.random.pick(&numbers) };
         self.greetings += 1;
         self.entries.push(Entry::Ask { node: from, ask: Ask::Once(Request::Greet(number, to)), at_ms });
     }
@@ -185,12 +181,12 @@ impl<'a> Draft<'a> {
     fn burst(&mut self, most: usize) {
         let (from_ms, all) = (self.now_ms, self.nodes.len());
         let least = if self.shape.is_busy() || self.random.random_bool(0.5) { all } else { 1 };
-        let gaps_ms = self.one_of(&[&[0][..], &[11], &[0, 1, 3, 6, 9], &[0, 2, 9, 10, 11, 12, 19, 24, 40]]);
+        let gaps_ms = self.random.pick(&[&[0][..], &[11], &[0, 1, 3, 6, 9], &[0, 2, 9, 10, 11, 12, 19, 24, 40]]);
         let mut busy_ms = 0;
         for node in self.some(least..=all) {
             let times = if most > 100 { most } else { self.random.random_range(1..=most) };
             busy_ms += self.enter(node, times);
-            self.now_ms += self.one_of(gaps_ms);
+            self.now_ms += self.random.pick(gaps_ms);
         }
         self.now_ms = self.now_ms.max(from_ms + busy_ms);
         self.bursts.push(Span::new(from_ms, self.now_ms));
@@ -198,7 +194,7 @@ impl<'a> Draft<'a> {
 
     /// One node stays inside for very long. A second node is asked early in that time, and the others near its end.
     fn long_stay(&mut self) {
-        let (from_ms, stay_ms) = (self.now_ms + 300, self.one_of(&[2_500, 61_000, LONGEST_MS, LONGEST_MS]));
+        let (from_ms, stay_ms) = (self.now_ms + 300, self.random.pick(&[2_500, 61_000, LONGEST_MS, LONGEST_MS]));
         let first_stay = self.times.stays_ms.len();
         for (node, after_ms) in self.some(3..=3).into_iter().zip([0, 40, stay_ms - 50]) {
             self.now_ms = from_ms + after_ms;
@@ -212,11 +208,11 @@ impl<'a> Draft<'a> {
     /// The bursts of a run, as many and as large as its shape says.
     fn traffic(&mut self) {
         let (bursts, most) = match self.shape {
-            Shape::Small => (1, self.one_of(&[1, 2, 2, 3])),
-            Shape::Usual => (self.one_of(&[1, 2, 3]), self.one_of(&[1, 3, 5])),
+            Shape::Small => (1, self.random.pick(&[1, 2, 2, 3])),
+            Shape::Usual => (self.random.pick(&[1, 2, 3]), self.random.pick(&[1, 3, 5])),
             Shape::Crowd => (1, if self.nodes.len() > 9 { 1 } else { 2 }),
             Shape::Long | Shape::Rush => (1, 540 / self.nodes.len()),
-            Shape::Slow => (3, self.one_of(&[1, 1, 2])),
+            Shape::Slow => (3, self.random.pick(&[1, 1, 2])),
         };
         let long_wait = self.random.random_range(0..6);
         for burst in 0..bursts {
@@ -224,10 +220,10 @@ impl<'a> Draft<'a> {
                 self.long_stay();
             }
             self.now_ms += match self.shape {
-                Shape::Slow if burst == long_wait => self.one_of(&[61_000, LONGEST_MS]),
-                Shape::Slow => self.one_of(&[0, 1_100, 5_500]),
+                Shape::Slow if burst == long_wait => self.random.pick(&[61_000, LONGEST_MS]),
+                Shape::Slow => self.random.pick(&[0, 1_100, 5_500]),
                 _ if burst == 0 => 0,
-                _ => self.one_of(&[0, 30, 100, 300, 450, 700]),
+                _ => self.random.pick(&[0, 30, 100, 300, 450, 700]),
             };
             self.burst(most);
         }
@@ -249,14 +245,14 @@ impl<'a> Draft<'a> {
     /// Adds faults of these kinds. Together they add at most `extra_ms` to the time of any message.
     fn faults(&mut self, kinds: &[Kind], extra_ms: u64) {
         let most_ms = extra_ms / kinds.iter().filter(|kind| **kind != Kind::Pauses).count().max(1) as u64;
-        let whole = Span::new(self.bursts[0].from_ms - 1, self.now_ms + self.one_of(&[1, 1, 300]));
+        let whole = Span::new(self.bursts[0].from_ms - 1, self.now_ms + self.random.pick(&[1, 1, 300]));
         self.heal_ms = self.heal_ms.max(whole.until_ms);
-        let count = if self.shape.is_busy() { 120 } else { self.one_of(&[4, 15, 40]) };
+        let count = if self.shape.is_busy() { 120 } else { self.random.pick(&[4, 15, 40]) };
         for kind in kinds {
             let faults = match kind {
                 Kind::Late | Kind::Again => self.single_messages(*kind, most_ms, count),
                 Kind::Jitter => vec![Fault::Jittery { up_to_ms: self.up_to(most_ms), span: whole }],
-                Kind::Echoes => vec![Fault::Duplicating { percent: self.one_of(&[30, 60, 100]), span: whole }],
+                Kind::Echoes => vec![Fault::Duplicating { percent: self.random.pick(&[30, 60, 100]), span: whole }],
                 Kind::SlowLinks | Kind::Pauses => (0..3).filter_map(|_| self.interval(*kind, most_ms)).collect(),
             };
             self.entries.extend(faults.into_iter().map(Entry::Fault));
@@ -284,7 +280,7 @@ impl<'a> Draft<'a> {
     /// A pause or a slow link that begins during a burst.
     fn interval(&mut self, kind: Kind, most_ms: u64) -> Option<Fault> {
         let [from, to] = self.some(2..=2)[..] else { return None };
-        let longest_ms = if self.shape == Shape::Slow { self.one_of(&[2_500, 31_000, LONGEST_MS]) } else { 1_100 };
+        let longest_ms = if self.shape == Shape::Slow { self.random.pick(&[2_500, 31_000, LONGEST_MS]) } else { 1_100 };
         let from_ms = self.moment_ms();
         let span = Span::new(from_ms, from_ms + self.up_to(longest_ms));
         self.heal_ms = self.heal_ms.max(span.until_ms + 1);
@@ -312,7 +308,7 @@ impl<'a> Draft<'a> {
 
     /// How far a wall clock is off or jumps, in milliseconds. The largest amount does not fit into 32 bits.
     fn clock_error_ms(&mut self) -> i64 {
-        self.one_of(&[30, 700, 3_700_000, 5_000_000_000]) * self.one_of(&[-1, 1])
+        self.random.pick(&[30, 700, 3_700_000, 5_000_000_000]) * self.random.pick(&[-1, 1])
     }
 
     /// Makes the wall clock of a node jump.
@@ -342,9 +338,10 @@ impl<'a> Draft<'a> {
         let work_ms: u64 = self.times.stays_ms.iter().map(|stay_ms| stay_ms + RIVALS_MS + 2 * MESSAGE_MS).sum();
         let end_ms = self.now_ms.max(heal_ms + LATEST_MS) + work_ms + 1_100;
         let slowest_us = 1_000 * MESSAGE_MS;
-        let latency_us = self.one_of(&[(1_000, slowest_us), (100, slowest_us), (slowest_us, slowest_us), (100, 1_000)]);
+        let latency_us =
+            self.random.pick(&[(1_000, slowest_us), (100, slowest_us), (slowest_us, slowest_us), (100, 1_000)]);
         // On a fast network, some links may be as slow as the contract allows.
-        let (by_us, share) = (slowest_us - latency_us.1, self.one_of(&[0.0, 0.3, 0.6]));
+        let (by_us, share) = (slowest_us - latency_us.1, self.random.pick(&[0.0, 0.3, 0.6]));
         let links = self.nodes.iter().flat_map(|from| self.nodes.iter().map(move |to| (*from, *to, by_us)));
         let longer_us = links.filter(|_| by_us > 0 && self.random.random_bool(share)).collect();
         let (latency_us, longer_us) =
@@ -403,7 +400,7 @@ pub fn duplicates(draw: &mut Draw) -> Schedule {
             draft.burst(2);
             return vec![Kind::Again];
         }
-        let mut kinds = draft.one_of(&[&[Kind::Again][..], &[Kind::Again], &[Kind::Echoes], &ANY[4..]]).to_vec();
+        let mut kinds = draft.random.pick(&[&[Kind::Again][..], &[Kind::Again], &[Kind::Echoes], &ANY[4..]]).to_vec();
         if draft.random.random_bool(0.5) {
             kinds.extend(draft.kinds(&DELAYS, 2));
         }

@@ -4,8 +4,8 @@ use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::{self, Entry, Run};
 use rand::RngExt;
-use rand::seq::{IndexedRandom, SliceRandom};
-use sim::{Fault, Random, Span};
+use rand::seq::SliceRandom;
+use sim::{Fault, Pick, Random, Span};
 
 use super::contract::{MESSAGE_MS, REPORT_MS, Request, Transfer};
 use super::workload::Banking;
@@ -96,7 +96,7 @@ fn shape(Draw { index, random }: &mut Draw, several: bool) -> Shape {
         nodes: if *index < PLAIN { 2 + *index as usize / 2 } else { random.random_range(2..=5) },
         transfers: random.random_range(8..=30),
         snapshots: if several { random.random_range(2..=5) } else { 1 },
-        over_ms: pick(random, &[30, 80, 200, 400]),
+        over_ms: random.pick(&[30, 80, 200, 400]),
         pattern: Pattern::Scattered,
     };
     let many = |count| if several { count } else { 1 };
@@ -136,7 +136,7 @@ fn schedule(draw: &mut Draw, several: bool) -> Schedule {
     // A node may use a periodic timer, so only small clusters run for long.
     let may_idle = !is_plain && shape.nodes <= 3 && !matches!(shape.pattern, Pattern::Stalled | Pattern::Interrupted);
     let idle = [(0, REPORT_MS), (0, LONG_MS), (0, LONG_MS), (LONG_MS, REPORT_MS), (LONG_MS / 2, LONG_MS / 2)];
-    let (from_ms, again_ms) = if may_idle { pick(random, &idle) } else { idle[0] };
+    let (from_ms, again_ms) = if may_idle { random.pick(&idle) } else { idle[0] };
     let span = Span::new(from_ms, from_ms + shape.over_ms + 1);
     let focus = node(random, shape.nodes);
     let mut entries = transfers(random, shape, span, index, focus);
@@ -182,9 +182,9 @@ fn balances(random: &mut Random, nodes: usize, index: u64) -> Vec<i64> {
         return vec![100; nodes];
     }
     let usual = [0, 7, 100, -50, 1 << 40, (1 << 55) + 1, -(1 << 55) - 1];
-    let mut balances: Vec<i64> = (0..nodes).map(|_| pick(random, &usual)).collect();
+    let mut balances: Vec<i64> = (0..nodes).map(|_| random.pick(&usual)).collect();
     if index % 3 == 1 {
-        balances[node(random, nodes).index()] = pick(random, &[FORTUNE, -FORTUNE]);
+        balances[node(random, nodes).index()] = random.pick(&[FORTUNE, -FORTUNE]);
     }
     balances
 }
@@ -201,13 +201,9 @@ fn lay_links(random: &mut Random, run: &mut Run<Vec<i64>>, index: u64) {
     };
     if run.latency_us.1 < most_us {
         let links = (0..run.nodes).flat_map(|from| (0..run.nodes).map(move |to| (NodeId::new(from), NodeId::new(to))));
-        let longer = |(from, to)| (from, to, pick(random, &[0, 2_000, 9_000, 24_000, most_us - 1_000]));
+        let longer = |(from, to)| (from, to, random.pick(&[0, 2_000, 9_000, 24_000, most_us - 1_000]));
         run.longer_us = links.filter(|(from, to)| from != to).map(longer).collect();
     }
-}
-
-fn pick<T: Copy>(random: &mut Random, items: &[T]) -> T {
-    *items.choose(random).expect("there are some")
 }
 
 fn time_ms(random: &mut Random, span: Span) -> u64 {
@@ -272,7 +268,7 @@ fn transfers(random: &mut Random, shape: Shape, span: Span, index: u64, focus: N
             Pattern::Funnel | Pattern::Backlog | Pattern::Rolling => link(random, shape.nodes, Some(focus)),
             _ => link(random, shape.nodes, None),
         };
-        let amount = if fortune == Some(nth) { FORTUNE } else { pick(random, amounts) };
+        let amount = if fortune == Some(nth) { FORTUNE } else { random.pick(amounts) };
         Entry::Ask { node: from, ask: Request::Pay(Transfer { id, from, to, amount }), at_ms }
     };
     named.enumerate().map(pay).collect()
@@ -305,7 +301,7 @@ fn snapshots(random: &mut Random, shape: Shape, span: Span, index: u64, focus: N
         let mut asks = vec![(first, first_ms)];
         if !matches!(shape.pattern, Pattern::Steady | Pattern::Interrupted) && random.random_bool(0.4) {
             for _ in 0..random.random_range(1..=3) {
-                asks.push((node(random, shape.nodes), first_ms + pick(random, &[0, 0, 3, 20, 60])));
+                asks.push((node(random, shape.nodes), first_ms + random.pick(&[0, 0, 3, 20, 60])));
             }
         }
         let may_remind = shape.pattern != Pattern::Interrupted;
@@ -328,7 +324,7 @@ fn snapshots(random: &mut Random, shape: Shape, span: Span, index: u64, focus: N
 fn faults(random: &mut Random, nodes: usize, within: Span) -> (Vec<Fault>, u64) {
     let (mut faults, mut stable_ms, mut delays_ms) = (Vec::new(), 0, 0);
     for _ in 0..random.random_range(0..=4) {
-        let (from_ms, by_ms) = (time_ms(random, within), pick(random, &[30, 120, 700, 3_000]));
+        let (from_ms, by_ms) = (time_ms(random, within), random.pick(&[30, 120, 700, 3_000]));
         // The run must end within three minutes.
         let by_ms = if from_ms < LONG_MS { by_ms } else { by_ms.min(700) };
         let span = Span::new(from_ms, from_ms + by_ms);
@@ -354,7 +350,7 @@ fn jumps(random: &mut Random, nodes: usize, span: Span) -> Vec<Fault> {
     let jump = |_| Fault::Jump {
         node: node(random, nodes),
         at_ms: time_ms(random, span),
-        by_ms: pick(random, &[-YEAR_MS, -60_000, -40, 40, 60_000, YEAR_MS, YEAR_MS]),
+        by_ms: random.pick(&[-YEAR_MS, -60_000, -40, 40, 60_000, YEAR_MS, YEAR_MS]),
     };
     (0..count).map(jump).collect()
 }

@@ -50,13 +50,13 @@ impl<'a> Draft<'a> {
     }
 
     /// A random number in this range.
-    pub fn pick(&mut self, range: RangeInclusive<u64>) -> u64 {
+    pub fn within(&mut self, range: RangeInclusive<u64>) -> u64 {
         self.random.random_range(range)
     }
 
     /// Lets a random time pass, in milliseconds.
     pub fn wait(&mut self, range_ms: RangeInclusive<u64>) {
-        self.now_ms += self.pick(range_ms);
+        self.now_ms += self.within(range_ms);
     }
 
     /// Asks a node to broadcast a value now.
@@ -78,7 +78,7 @@ impl<'a> Draft<'a> {
         for _ in 0..count {
             let node = *among.choose(self.random).expect("some node is there to be asked");
             self.ask(node);
-            let most_ms = [0, 5, 15, 40, 300][self.pick(0..=4) as usize];
+            let most_ms = [0, 5, 15, 40, 300][self.within(0..=4) as usize];
             self.wait(0..=most_ms);
         }
     }
@@ -120,8 +120,8 @@ impl<'a> Draft<'a> {
     pub fn heal(&mut self) -> u64 {
         let has_jumps = self.random.random_bool(0.3);
         for node in self.nodes.clone().into_iter().take(if has_jumps { 4 } else { 0 }) {
-            let at_ms = if self.random.random_bool(0.5) { self.now_ms } else { self.pick(0..=self.now_ms) };
-            let by_ms = [-60_000, -2_000, -50, 60_000][self.pick(0..=3) as usize];
+            let at_ms = if self.random.random_bool(0.5) { self.now_ms } else { self.within(0..=self.now_ms) };
+            let by_ms = [-60_000, -2_000, -50, 60_000][self.within(0..=3) as usize];
             self.fault(Fault::Jump { node, at_ms, by_ms });
         }
         self.now_ms += 1;

@@ -93,15 +93,15 @@ fn trouble(draw: &mut Draw) -> Schedule {
         draft.fault(fault);
     }
     if draft.random.random_bool(0.4) {
-        let percent = draft.pick(20..=70) as u8;
+        let percent = draft.within(20..=70) as u8;
         draft.fault(Fault::Lossy { percent, span: Span::new(0, draft.now_ms) });
     }
-    let crashes = if draft.random.random_bool(0.4) { draft.pick(1..=3) as usize } else { 0 };
+    let crashes = if draft.random.random_bool(0.4) { draft.within(1..=3) as usize } else { 0 };
     for node in draft.nodes.clone().into_iter().take(crashes) {
-        let when = match draft.pick(0..=2) {
-            0 => When::At(draft.pick(1..=draft.now_ms)),
-            1 => When::BeforeSend(draft.pick(1..=25) as u32),
-            _ => When::BeforeOutput(draft.pick(1..=10) as u32),
+        let when = match draft.within(0..=2) {
+            0 => When::At(draft.within(1..=draft.now_ms)),
+            1 => When::BeforeSend(draft.within(1..=25) as u32),
+            _ => When::BeforeOutput(draft.within(1..=10) as u32),
         };
         draft.crash(node, when);
     }
@@ -158,18 +158,18 @@ fn answer_each_other(mut draft: Draft, speakers: usize) -> Schedule {
     let (nodes, from_ms, listener) = (draft.nodes.clone(), draft.now_ms, draft.nodes[0]);
     let mut speakers = nodes[1..=speakers].to_vec();
     speakers[1..].rotate_left(1);
-    for speaker in speakers.iter().cycle().take(speakers.len() + draft.pick(0..=2) as usize) {
-        let times = if nodes.len() > 8 { 1 } else { draft.pick(1..=2) };
+    for speaker in speakers.iter().cycle().take(speakers.len() + draft.within(0..=2) as usize) {
+        let times = if nodes.len() > 8 { 1 } else { draft.within(1..=2) };
         (0..times).for_each(|_| draft.ask(*speaker));
         draft.wait(11..=30);
     }
     draft.ask(listener);
     draft.wait(30..=300);
     for from in speakers.into_iter().filter(|speaker| *speaker != nodes[2]) {
-        match draft.pick(0..=if from == nodes[1] { 2 } else { 3 }) {
+        match draft.within(0..=if from == nodes[1] { 2 } else { 3 }) {
             0 => draft.cut(&[from], &[listener], from_ms),
             1 | 2 => {
-                let (by_ms, span) = (draft.pick(40..=200), Span::new(from_ms, from_ms + draft.pick(1..=50)));
+                let (by_ms, span) = (draft.within(40..=200), Span::new(from_ms, from_ms + draft.within(1..=50)));
                 draft.fault(Fault::SlowLink { from, to: listener, by_ms, span });
             }
             _ => {}
@@ -213,9 +213,9 @@ fn blink(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2..=5);
     let nodes = draft.nodes.clone();
     draft.warm_up(3, 0..=5_000);
-    let (from_ms, last) = (draft.now_ms, draft.pick(1..=nodes.len() as u64 - 1) as usize);
+    let (from_ms, last) = (draft.now_ms, draft.within(1..=nodes.len() as u64 - 1) as usize);
     draft.ask(nodes[0]);
-    draft.now_ms += [1, 16][draft.pick(0..=1) as usize];
+    draft.now_ms += [1, 16][draft.within(0..=1) as usize];
     draft.cut(&nodes[..1], &nodes[1..=last], from_ms);
     draft.finish()
 }
@@ -225,7 +225,7 @@ fn long_cut(draw: &mut Draw) -> Schedule {
     let is_longest = draw.index.is_multiple_of(3);
     let mut draft = Draft::new(draw, if is_longest { 2..=3 } else { 2..=5 });
     let nodes = draft.nodes.clone();
-    let (side, others) = nodes.split_at(draft.pick(1..=nodes.len() as u64 - 1) as usize);
+    let (side, others) = nodes.split_at(draft.within(1..=nodes.len() as u64 - 1) as usize);
     draft.all_talk(2);
     let from_ms = draft.now_ms;
     for node in &nodes {
@@ -277,8 +277,9 @@ fn echoes(draw: &mut Draw) -> Schedule {
 fn repeat_early_packets(draft: &mut Draft, least_ms: u64) {
     let (nodes, latest_ms) = (draft.nodes.clone(), MOST_DELAY_MS - 3 * PACKET_MS);
     for (&from, &to) in nodes.iter().flat_map(|from| nodes.iter().map(move |to| (from, to))).filter(|(a, b)| a != b) {
-        let after_ms = if draft.random.random_bool(0.4) { latest_ms } else { draft.pick(least_ms..=least_ms + 3_000) };
-        let nth = draft.pick(1..=3) as u32;
+        let after_ms =
+            if draft.random.random_bool(0.4) { latest_ms } else { draft.within(least_ms..=least_ms + 3_000) };
+        let nth = draft.within(1..=3) as u32;
         draft.fault(Fault::Duplicate { from, to, nth, after_ms });
     }
 }
@@ -303,21 +304,21 @@ fn heirs(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, sizes);
     let nodes = draft.nodes.clone();
     draft.warm_up(4, 0..=3_000);
-    let (from_ms, dead) = (draft.now_ms, draft.pick(1..=(nodes.len() as u64 - 2).min(3)) as usize);
+    let (from_ms, dead) = (draft.now_ms, draft.within(1..=(nodes.len() as u64 - 2).min(3)) as usize);
     for heir in 0..dead {
-        let times = draft.pick(u64::from(heir == 0)..=2);
+        let times = draft.within(u64::from(heir == 0)..=2);
         (0..times).for_each(|_| draft.ask(nodes[heir]));
         draft.wait(if heir == 0 { 1..=30 } else { 20..=1_050 });
         draft.cut(&nodes[heir..=heir], &nodes[heir + 2..], from_ms);
         draft.crash(nodes[heir], When::At(draft.now_ms));
     }
-    match draft.pick(0..=3) {
+    match draft.within(0..=3) {
         0 if nodes.len() <= 6 => {
             draft.wait(if nodes.len() == 3 { 62_000..=75_000 } else { 2_000..=12_000 });
             draft.cut(&nodes[dead..=dead], &nodes[dead + 1..], from_ms);
         }
         1 if nodes.len() <= 6 => {
-            let (by_ms, span) = (draft.pick(1_000..=MOST_DELAY_MS - PACKET_MS), Span::new(from_ms, draft.now_ms));
+            let (by_ms, span) = (draft.within(1_000..=MOST_DELAY_MS - PACKET_MS), Span::new(from_ms, draft.now_ms));
             draft.fault(Fault::SlowLink { from: nodes[dead - 1], to: nodes[dead], by_ms, span });
         }
         // The node that would be asked to help may be gone too.

@@ -9,8 +9,8 @@ use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::{self, Act, Aimed, Entry, Run, Who};
 use rand::RngExt;
-use rand::seq::{IndexedRandom, SliceRandom};
-use sim::{Fault, Random, Span};
+use rand::seq::SliceRandom;
+use sim::{Fault, Pick, Random, Span};
 
 use super::contract::{Ask, DELIVERY_MS, LATE_MS, MESSAGE_MS, Multicast, Multicasting, TALK_MS};
 
@@ -41,22 +41,17 @@ impl Faults {
     /// One kind of fault, or a few that meet.
     pub fn any(random: &mut Random) -> Self {
         let none = Faults::default();
-        let pause_ms = pick(random, &[0, 0, 0, 40, 700]);
+        let pause_ms = random.pick(&[0, 0, 0, 40, 700]);
         match random.random_range(0..8) {
-            0 => Faults { jitter_ms: pick(random, &[30, 100, EXTRA_MS]), pause_ms, ..none },
-            1 | 2 => Faults { slow_ms: pick(random, &[60, EXTRA_MS]), pause_ms, ..none },
-            3 => Faults { delay_ms: pick(random, &[60, EXTRA_MS]), pause_ms, ..none },
+            0 => Faults { jitter_ms: random.pick(&[30, 100, EXTRA_MS]), pause_ms, ..none },
+            1 | 2 => Faults { slow_ms: random.pick(&[60, EXTRA_MS]), pause_ms, ..none },
+            3 => Faults { delay_ms: random.pick(&[60, EXTRA_MS]), pause_ms, ..none },
             4 => Faults { again_ms: EXTRA_MS, pause_ms, ..none },
             5 => Faults { slow_ms: 200, again_ms: 40, pause_ms, ..none },
             6 => Faults { jitter_ms: 40, again_ms: 40, delay_ms: 100, pause_ms, ..none },
             _ => Faults { jitter_ms: 40, slow_ms: 150, delay_ms: 150, again_ms: 150, pause_ms },
         }
     }
-}
-
-/// One of these, at random.
-pub fn pick<T: Copy>(random: &mut Random, among: &[T]) -> T {
-    *among.choose(random).expect("there is something to pick")
 }
 
 /// A schedule while it is generated.
@@ -92,8 +87,8 @@ impl<'a> Draft<'a> {
         Draft {
             nodes,
             active: (0..nodes).map(NodeId::new).collect(),
-            most_addressees: pick(random, &[2, 3, nodes]),
-            spread: if is_plain { spreads[0] } else { pick(random, &spreads) },
+            most_addressees: random.pick(&[2, 3, nodes]),
+            spread: if is_plain { spreads[0] } else { random.pick(&spreads) },
             shares_values: !is_plain && random.random_bool(0.5),
             used: BTreeMap::new(),
             faults,
@@ -107,7 +102,7 @@ impl<'a> Draft<'a> {
 
     /// A random active node.
     pub fn any(&mut self) -> NodeId {
-        pick(self.random, &self.active)
+        self.random.pick(&self.active)
     }
 
     /// Random addressees, mostly at least two.
@@ -152,7 +147,7 @@ impl<'a> Draft<'a> {
 
     /// A wave of random size and density, some time after `from_ms`.
     pub fn any_wave(&mut self, from_ms: u64) {
-        let (count, for_ms) = (self.random.random_range(4..=9), pick(self.random, &[0, 10, 30, 80, 300]));
+        let (count, for_ms) = (self.random.random_range(4..=9), self.random.pick(&[0, 10, 30, 80, 300]));
         self.wave(count, from_ms, for_ms);
     }
 
@@ -180,7 +175,7 @@ impl<'a> Draft<'a> {
     /// The faults of a wave.
     pub fn disturb(&mut self, from_ms: u64, for_ms: u64) {
         let Faults { jitter_ms, slow_ms, again_ms, pause_ms, .. } = self.faults;
-        let (lasts_ms, mut faults) = (for_ms + pick(self.random, &[20, 100, 100, 1_200]), Vec::new());
+        let (lasts_ms, mut faults) = (for_ms + self.random.pick(&[20, 100, 100, 1_200]), Vec::new());
         if jitter_ms > 0 {
             faults.push(Fault::Jittery { up_to_ms: jitter_ms, span: self.span(from_ms, 0, lasts_ms) });
         }
@@ -216,7 +211,7 @@ impl<'a> Draft<'a> {
 
     /// One node gets multicasts that the others know nothing of, so whatever it counts is ahead.
     pub fn head_start(&mut self) {
-        let (node, times) = (self.any(), pick(self.random, &[3, 6, 12]));
+        let (node, times) = (self.any(), self.random.pick(&[3, 6, 12]));
         self.stream(node, BTreeSet::from([node]), 1, times, 0);
     }
 
@@ -230,21 +225,21 @@ impl<'a> Draft<'a> {
                 _ => self.some(),
             };
             self.multicast(sender, to, at_ms);
-            at_ms += pick(self.random, &[0, 3, 12, 21]);
+            at_ms += self.random.pick(&[0, 3, 12, 21]);
         }
     }
 
     /// Wall clocks are wrong from the start, and one jumps later. Some readings need far more than 32 bits.
     fn wrong_clocks(&mut self) {
-        let by_ms = pick(self.random, &[-3_600_000, -300, 40, 5_000, 3_600_000, AGES_MS, AGES_MS]);
+        let by_ms = self.random.pick(&[-3_600_000, -300, 40, 5_000, 3_600_000, AGES_MS, AGES_MS]);
         for node in self.some() {
             self.entries.push(Fault::Offset { node, by_ms }.into());
         }
         let asked: Vec<u64> = (self.entries.iter())
             .filter_map(|entry| if let Entry::Ask { at_ms, .. } = entry { Some(*at_ms) } else { None })
             .collect();
-        let (node, at_ms) = (self.any(), pick(self.random, &asked));
-        let by_ms = pick(self.random, &[-AGES_MS, -60_000, -60_000, 60_000, YEAR_MS]);
+        let (node, at_ms) = (self.any(), self.random.pick(&asked));
+        let by_ms = self.random.pick(&[-AGES_MS, -60_000, -60_000, 60_000, YEAR_MS]);
         self.entries.push(Fault::Jump { node, at_ms, by_ms }.into());
     }
 
@@ -253,7 +248,7 @@ impl<'a> Draft<'a> {
         if self.random.random_bool(0.4) {
             self.wrong_clocks();
         }
-        let heal_ms = self.busy_ms + pick(self.random, &[1, 1, 50]);
+        let heal_ms = self.busy_ms + self.random.pick(&[1, 1, 50]);
         self.faults = Faults::default();
         let quiet_ms = if self.ends_quietly { DELIVERY_MS + 1 } else { 0 };
         self.wave(3, heal_ms + LATE_MS + quiet_ms, 10);
@@ -280,7 +275,7 @@ impl<'a> Draft<'a> {
         }
         self.any_wave(20);
         if self.random.random_bool(0.5) {
-            let from_ms = pick(self.random, &[60, 150, 480, 700]);
+            let from_ms = self.random.pick(&[60, 150, 480, 700]);
             self.any_wave(from_ms);
         }
         self.finish()

@@ -6,10 +6,10 @@ use harness::NodeId;
 use harness::exercise::Draw;
 use rand::RngExt;
 use rand::seq::SliceRandom;
-use sim::{Fault, Span};
+use sim::{Fault, Pick, Span};
 
 use super::contract::{APART_MS, MESSAGE_MS};
-use super::draft::{Draft, EXTRA_MS, Faults, Schedule, YEAR_MS, pick};
+use super::draft::{Draft, EXTRA_MS, Faults, Schedule, YEAR_MS};
 
 /// The maximum number of nodes.
 const MOST_NODES: usize = 20;
@@ -23,11 +23,11 @@ const LONG_MS: u64 = 62_000;
 fn few_of_many(draw: &mut Draw, faults: Faults) -> Schedule {
     let mut draft = Draft::new(draw, MOST_NODES, faults);
     let first = draft.random.random_range(0..4);
-    draft.active = [first, first + 16, first + pick(draft.random, &[8, 10]), first + 1].map(NodeId::new).to_vec();
+    draft.active = [first, first + 16, first + draft.random.pick(&[8, 10]), first + 1].map(NodeId::new).to_vec();
     if draft.random.random_bool(0.3) {
         return draft.waves();
     }
-    let twins = [draft.active[0], draft.active[pick(draft.random, &[1, 1, 2])]];
+    let twins = [draft.active[0], draft.active[draft.random.pick(&[1, 1, 2])]];
     draft.shares_values = true;
     for sender in twins {
         draft.multicast(sender, twins.into(), 1);
@@ -38,7 +38,7 @@ fn few_of_many(draw: &mut Draw, faults: Faults) -> Schedule {
 
 /// Many active nodes, and two multicasts to all of them.
 fn crowd(draw: &mut Draw, faults: Faults) -> Schedule {
-    let nodes = pick(&mut draw.random, &[9, 17, MOST_NODES, MOST_NODES]);
+    let nodes = draw.random.pick(&[9, 17, MOST_NODES, MOST_NODES]);
     let mut draft = Draft { most_addressees: nodes, ..Draft::new(draw, nodes, faults) };
     let (sender, all) = (draft.any(), draft.active.iter().copied().collect());
     draft.multicast(sender, all, 25);
@@ -66,11 +66,8 @@ fn many_senders(draw: &mut Draw, faults: Faults) -> Schedule {
 /// One sender has hundreds of multicasts, at once or in a stream, and waves meet the beginning and the end. Faults hit
 /// early messages on all its links, so hundreds of others overtake them or queue up behind them.
 fn hundreds(draw: &mut Draw, faults: Faults) -> Schedule {
-    let every_ms = if faults == Faults::default() {
-        [1, 0][draw.index as usize / 20 % 2]
-    } else {
-        pick(&mut draw.random, &[0, 1])
-    };
+    let every_ms =
+        if faults == Faults::default() { [1, 0][draw.index as usize / 20 % 2] } else { draw.random.pick(&[0, 1]) };
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, 3, faults) };
     let sender = draft.any();
     let addressees = draft.cast::<2>();
@@ -111,8 +108,8 @@ fn straggler(draw: &mut Draw) -> Schedule {
     let is_wide = draw.index % 40 == 10;
     let nodes = if is_wide { MOST_NODES } else { draw.random.random_range(3..=4) };
     // With the multicast before them and the one after them, 253 fill a counter of 8 bits.
-    let lead = if draw.index % 60 == 43 { 253 } else { pick(&mut draw.random, &[3, 12, 40]) };
-    let again_ms = pick(&mut draw.random, &[0, 120]);
+    let lead = if draw.index % 60 == 43 { 253 } else { draw.random.pick(&[3, 12, 40]) };
+    let again_ms = draw.random.pick(&[0, 120]);
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, nodes, Faults { again_ms, ..Faults::default() }) };
     let all: BTreeSet<NodeId> = draft.active.iter().copied().collect();
     draft.active.shuffle(draft.random);
@@ -120,17 +117,17 @@ fn straggler(draw: &mut Draw) -> Schedule {
         draft.active.sort_by_key(|node| node.index() != nodes - 1);
     }
     let (quick, slow, third) = (draft.active[0], draft.active[1], draft.active[2]);
-    let ahead = if is_wide { quick } else { pick(draft.random, &[quick, third, third]) };
+    let ahead = if is_wide { quick } else { draft.random.pick(&[quick, third, third]) };
     if again_ms > 0 {
         draft.multicast(third, [quick, slow, third].into(), 1);
         draft.hit(third, quick, 1);
     }
     draft.stream(ahead, [ahead].into(), 35, lead, 0);
-    let from = pick(draft.random, &[quick, third, third]);
+    let from = draft.random.pick(&[quick, third, third]);
     draft.multicast(from, [quick, slow, ahead].into(), 50);
-    let span = Span::new(pick(draft.random, &[51, 51, 56]), 85);
+    let span = Span::new(draft.random.pick(&[51, 51, 56]), 85);
     draft.entries.push(Fault::SlowLink { from, to: slow, by_ms: EXTRA_MS - again_ms, span }.into());
-    let (sender, at_ms) = (draft.any(), pick(draft.random, &[90, 160, 400]));
+    let (sender, at_ms) = (draft.any(), draft.random.pick(&[90, 160, 400]));
     draft.multicast(sender, if is_wide { all } else { [quick, slow].into() }, at_ms);
     if sender != quick && !is_wide && draft.random.random_bool(0.4) {
         draft.pause(quick, at_ms, LONG_MS);
@@ -154,7 +151,7 @@ fn afterthought(draw: &mut Draw) -> Schedule {
     if draft.random.random_bool(0.5) {
         draft.multicast(sender, [other].into(), at_ms - 5);
     }
-    let second = pick(draft.random, &[slow, other]);
+    let second = draft.random.pick(&[slow, other]);
     draft.multicast(sender, [slow, second].into(), at_ms);
     draft.finish()
 }
@@ -171,7 +168,7 @@ fn slow_ring(draw: &mut Draw) -> Schedule {
     draft.stream(waiting, [waiting].into(), 1, 5, 0);
     let until_ms = draft.pause(paused, 30, for_ms);
     draft.multicast(waiting, [waiting, paused].into(), 40);
-    let sender = pick(draft.random, &[quick, early]);
+    let sender = draft.random.pick(&[quick, early]);
     draft.multicast(sender, [quick, waiting].into(), 60);
     draft.multicast(late, [quick, paused].into(), until_ms - 50);
     draft.finish()
@@ -204,7 +201,7 @@ fn late_echo(draw: &mut Draw) -> Schedule {
     }
     draft.faults.again_ms = 0;
     draft.pause(paused, 140, LONG_MS);
-    for (node, by_ms) in [(forward, YEAR_MS), (either, pick(draft.random, &[YEAR_MS, -3_600_000]))] {
+    for (node, by_ms) in [(forward, YEAR_MS), (either, draft.random.pick(&[YEAR_MS, -3_600_000]))] {
         draft.entries.push(Fault::Jump { node, at_ms: 140, by_ms }.into());
     }
     draft.multicast(forward, [forward, either].into(), 150);
@@ -292,7 +289,7 @@ pub fn duplicates(draw: &mut Draw) -> Schedule {
     if draw.index % 10 == 4 {
         return late_echo(draw);
     }
-    let pause_ms = if draw.index.is_multiple_of(3) { pick(&mut draw.random, &[700, 2_500]) } else { 0 };
+    let pause_ms = if draw.index.is_multiple_of(3) { draw.random.pick(&[700, 2_500]) } else { 0 };
     any_shape(draw, Faults { again_ms: EXTRA_MS, pause_ms, ..Faults::default() })
 }
 
@@ -324,7 +321,7 @@ pub fn apart(draw: &mut Draw) -> Schedule {
     let mut outside: Vec<NodeId> = (first..first + nodes).map(|node| NodeId::new(node % nodes)).collect();
     outside[1..].shuffle(draft.random);
     let inside = outside.split_off(draft.random.random_range(1..=nodes - 2));
-    let span = Span::new(20 + APART_MS, pick(draft.random, &[1_000, 3_000]));
+    let span = Span::new(20 + APART_MS, draft.random.pick(&[1_000, 3_000]));
     for (index, node) in outside.iter().enumerate() {
         if index == 0 || draft.random.random_bool(0.7) {
             draft.entries.push(Fault::Pause { node: *node, span }.into());

@@ -3,8 +3,8 @@
 use harness::exercise::Draw;
 use harness::processes::Schedule;
 use rand::RngExt;
-use sim::When;
 use sim::disk::Keep;
+use sim::{Pick, When};
 
 use super::contract::{Generating, LONGEST_RUN_MS, MOST_CRASHES, MOST_IDS, MOST_NODES, MOST_REQUESTS};
 use super::schedules::{FAR_MS, trap};
@@ -112,9 +112,9 @@ fn carries(script: &mut Script<'_>, steps: i64, count: u64, ahead_ms: i64) {
 
 /// A node crashes at many of its syncs, so that a crash also meets a rare step, such as the compaction of a log.
 fn unlucky(script: &mut Script<'_>) {
-    let (node, count) = (script.node, script.pick(&[1, 1, 7, 110]));
+    let (node, count) = (script.node, script.random.pick(&[1, 1, 7, 110]));
     // Some designs sync only once in a life, so they need many restarts to fill a log.
-    let (traps, restarts) = script.pick(&[(0.3, 0.2), (0.6, 0.3), (0.15, 0.85)]);
+    let (traps, restarts) = script.random.pick(&[(0.3, 0.2), (0.6, 0.3), (0.15, 0.85)]);
     for nth in 1..=MOST_CRASHES as u32 {
         script.ask(node, count);
         if script.random.random_bool(traps) {

@@ -4,7 +4,7 @@ use harness::exercise::Draw;
 use harness::processes;
 use rand::RngExt;
 use rand::seq::SliceRandom;
-use sim::{Fault, Span, When};
+use sim::{Fault, Pick, Span, When};
 
 use super::contract::{Generating, LONGEST_RUN_MS, MOST_COUNT, MOST_IDS, MOST_NODES, MOST_REQUESTS};
 use super::script::{START_MS, Script};
@@ -93,58 +93,58 @@ fn twist(script: &mut Script<'_>, twist: Twist) {
     let (node, nodes) = (script.node, script.nodes());
     match twist {
         Everybody => {
-            let count = script.pick(&[1, 1, 3, 25]);
+            let count = script.random.pick(&[1, 1, 3, 25]);
             script.ask_each(&nodes, count);
         }
         Crowd => {
-            let (times, every_ms) = (script.pick(&[2, 3, 5, 17, 70]), script.pick(&[0, 0, 1]));
+            let (times, every_ms) = (script.random.pick(&[2, 3, 5, 17, 70]), script.random.pick(&[0, 0, 1]));
             script.ask_often(1, times, every_ms);
         }
         Tick => script.wait(1),
         Silence => {
             // In a large cluster, a long run would leave few events for each node's timers.
-            let ms = script.pick(&[120, 600, 1_100, 5_500, 11_000, 31_000, 66_000]);
+            let ms = script.random.pick(&[120, 600, 1_100, 5_500, 11_000, 31_000, 66_000]);
             script.wait(if nodes.len() > 3 { ms.min(300) } else { ms });
         }
-        Switch => script.node = script.pick(&nodes),
+        Switch => script.node = script.random.pick(&nodes),
         Alone => {
             script.others().into_iter().for_each(|other| script.crash_when(other, When::At(script.now_ms()), None))
         }
         Back | Ahead => {
-            let ahead_ms = script.pick(&[1, 3, 100, 1_000, 60_000, 86_400_000, 1 << 32, 1 << 41, FAR_MS]);
+            let ahead_ms = script.random.pick(&[1, 3, 100, 1_000, 60_000, 86_400_000, 1 << 32, 1 << 41, FAR_MS]);
             let by_ms = if matches!(twist, Back) { back_ms(script) } else { ahead_ms };
             script.wait(1);
             script.jump(node, by_ms);
         }
         Freeze => {
-            let for_ms = script.pick(&[2, 10, 100, LONGEST_RUN_MS]);
+            let for_ms = script.random.pick(&[2, 10, 100, LONGEST_RUN_MS]);
             script.freeze(for_ms);
         }
         Restart | Rewind => {
-            let down_ms = script.pick(&[1, 1, 1, 2, 20, 150]);
+            let down_ms = script.random.pick(&[1, 1, 1, 2, 20, 150]);
             let jump_ms = if matches!(twist, Rewind) { back_ms(script) - down_ms as i64 } else { 0 };
             let all = nodes.len() <= 5 && script.random.random_bool(0.2);
             script.restart(&if all { nodes } else { vec![node] }, down_ms, jump_ms);
         }
         Trap => {
-            let most = script.pick(&[2, 5, 12]);
+            let most = script.random.pick(&[2, 5, 12]);
             let first = script.random.random_range(1..=most);
-            (first..first + script.pick(&[1, 1, 2, 3])).for_each(|nth| trap(script, nth));
+            (first..first + script.random.pick(&[1, 1, 2, 3])).for_each(|nth| trap(script, nth));
         }
     }
 }
 
 /// A jump back: to the millisecond before, a little further, to the beginning of the run, or much further.
 fn back_ms(script: &mut Script<'_>) -> i64 {
-    -script.pick(&[1, 2, 3, 10, 100, script.now_ms() as i64 + 1, 2_000, 20_000, 700_000, FAR_MS / 2, FAR_MS / 2])
+    -script.random.pick(&[1, 2, 3, 10, 100, script.now_ms() as i64 + 1, 2_000, 20_000, 700_000, FAR_MS / 2, FAR_MS / 2])
 }
 
 /// The node crashes at its `nth` effect of some kind, and restarts at once or nearly.
 pub fn trap(script: &mut Script<'_>, nth: u32) {
     let [before, after, halfway] = [When::BeforeSync(nth), When::AfterSync(nth), When::Halfway(script.now_ms())];
-    let rare = script.pick(&[When::BeforeOutput(nth), When::BeforeSend(nth), When::Unsynced(nth)]);
+    let rare = script.random.pick(&[When::BeforeOutput(nth), When::BeforeSend(nth), When::Unsynced(nth)]);
     let (when, back_after_ms) =
-        (script.pick(&[before, before, before, after, after, halfway, rare]), script.pick(&[0, 1]));
+        (script.random.pick(&[before, before, before, after, after, halfway, rare]), script.random.pick(&[0, 1]));
     script.crash_when(script.node, when, Some(back_after_ms));
 }
 
@@ -157,15 +157,17 @@ pub fn mixed(draw: &mut Draw, nodes: fn(&Draw) -> usize, twists: &[Twist]) -> Sc
     if some.iter().any(|twist| matches!(twist, Ahead)) && script.random.random_bool(0.5) {
         skew(&mut script);
     }
-    let size = script.pick(&SIZES[..15]);
+    let size = script.random.pick(&SIZES[..15]);
     for round in 0..rounds {
         if round > 0 || script.random.random_bool(0.3) {
-            let next = script.pick(&some);
+            let next = script.random.pick(&some);
             twist(&mut script, next);
         }
         let few = script.random.random_range(2..10);
-        let (count, pause_ms) =
-            (script.pick(&[0, 0, 1, 1, 1, 1, few, few, size, size + 1]), script.pick(&[0, 0, 0, 1, 1, 12]));
+        let (count, pause_ms) = (
+            script.random.pick(&[0, 0, 1, 1, 1, 1, few, few, size, size + 1]),
+            script.random.pick(&[0, 0, 0, 1, 1, 12]),
+        );
         script.ask(script.node, count);
         script.wait(pause_ms);
     }
@@ -174,9 +176,9 @@ pub fn mixed(draw: &mut Draw, nodes: fn(&Draw) -> usize, twists: &[Twist]) -> Sc
 
 /// All clocks are out of step from the beginning, around the right time or a very wrong one.
 fn skew(script: &mut Script<'_>) {
-    let around_ms = script.pick(&[0, 0, -FAR_MS / 2, 1_800_000_000_000, FAR_MS / 2]);
+    let around_ms = script.random.pick(&[0, 0, -FAR_MS / 2, 1_800_000_000_000, FAR_MS / 2]);
     for node in script.nodes() {
-        let (by_ms, ppm) = (script.random.random_range(-2..=2), script.pick(&[0, 0, -10_000, 10_000]));
+        let (by_ms, ppm) = (script.random.random_range(-2..=2), script.random.pick(&[0, 0, -10_000, 10_000]));
         script.jump(node, around_ms + by_ms);
         if ppm != 0 {
             script.fault(Fault::Drift { node, ppm });
@@ -195,10 +197,10 @@ pub fn edges(draw: &mut Draw, then: Twist) -> Schedule {
     totals.shuffle(script.random);
     for total in totals {
         // In the second round of sizes, the last id has a request of its own.
-        let last = if draw.index / EACH_SIZE == 1 { 1 } else { script.pick(&[0, 0, 2, total - 1]) };
+        let last = if draw.index / EACH_SIZE == 1 { 1 } else { script.random.pick(&[0, 0, 2, total - 1]) };
         script.ask(script.node, total - last);
         script.ask(script.node, last);
-        let theirs = script.pick(&[1, if is_small { total } else { 3 }]);
+        let theirs = script.random.pick(&[1, if is_small { total } else { 3 }]);
         script.ask_each(&script.others(), theirs);
         twist(&mut script, then);
     }
@@ -210,7 +212,7 @@ pub fn edges(draw: &mut Draw, then: Twist) -> Schedule {
 pub fn horizons(draw: &mut Draw) -> Schedule {
     let span_ms = SPANS_MS[draw.index as usize % SPANS_MS.len()];
     let mut script = Script::new(&mut draw.random, 1);
-    let (node, burst) = (script.node, script.pick(&[4_097, MOST_COUNT]));
+    let (node, burst) = (script.node, script.random.pick(&[4_097, MOST_COUNT]));
     for (later_ms, count) in [(span_ms, 2), (span_ms - 1, 2), (span_ms + 1, 2), (span_ms - 1, burst)] {
         script.ask(node, 1);
         // A run is too short to wait four times for the longest spans.
@@ -241,12 +243,12 @@ pub fn landmarks(draw: &mut Draw, then: Twist) -> Schedule {
         script.jump(node, landmark_ms - START_MS - i64::from(way == 1));
         script.fault(Fault::Freeze { node, span: Span::new(0, LONGEST_RUN_MS) });
     }
-    let first = if way == 2 { script.pick(&SIZES[..21]) } else { 1 };
+    let first = if way == 2 { script.random.pick(&SIZES[..21]) } else { 1 };
     script.ask(node, first);
     for step_ms in [0, 1, 1, -1, -1, 0] {
         twist(&mut script, then);
         script.jump(node, step_ms);
-        let count = script.pick(&[1, 1, 3]);
+        let count = script.random.pick(&[1, 1, 3]);
         script.ask_each(&nodes, count);
     }
     script.finish()
@@ -258,7 +260,7 @@ pub fn falls(draw: &mut Draw) -> Schedule {
     let node = script.node;
     script.jump(node, FAR_MS);
     for by_ms in [1 << 31, 3 << 30, 1 << 32, 1 << 41] {
-        let more_ms = script.pick(&[0, 1, 2, 1_000]);
+        let more_ms = script.random.pick(&[0, 1, 2, 1_000]);
         script.ask(node, 2);
         script.wait(1);
         script.jump(node, -by_ms - more_ms);

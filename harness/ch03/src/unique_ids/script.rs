@@ -5,7 +5,7 @@ use harness::processes::{Act, Aimed, Entry, Run, Schedule, Who};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Random, Span, Swarm, WALL_START_US, When};
+use sim::{Fault, Pick, Random, Span, Swarm, WALL_START_US, When};
 
 use super::contract::{
     Generate, Generating, LATEST_CLOCK_MS, LONGEST_RUN_MS, MOST_COUNT, MOST_CRASHES, MOST_IDS, MOST_REQUESTS,
@@ -47,11 +47,6 @@ impl<'a> Script<'a> {
     pub fn new(random: &'a mut Random, nodes: usize) -> Self {
         let node = NodeId::new([0, nodes - 1, random.random_range(0..nodes)][random.random_range(0..3)]);
         Script { random, node, loses_all: false, now_ms: 0, used: vec![Used::default(); nodes], entries: Vec::new() }
-    }
-
-    /// One of these values, at random.
-    pub fn pick<T: Copy>(&mut self, values: &[T]) -> T {
-        values[self.random.random_range(0..values.len())]
     }
 
     /// All nodes.
@@ -100,10 +95,17 @@ impl<'a> Script<'a> {
 
     /// A node crashes at that point, and keeps a random part of its unsynced writes.
     pub fn crash_when(&mut self, node: NodeId, when: When, back_after_ms: Option<u64>) {
-        let some = self.pick(&[1, 1, 1, 2, 2, 3]);
+        let some = self.random.pick(&[1, 1, 1, 2, 2, 3]);
         let torn = [Keep::FirstThenTorn(0), Keep::FirstThenTorn(some)];
-        let keep =
-            self.pick(&[Keep::Nothing, Keep::Nothing, Keep::Everything, Keep::First(some), torn[0], torn[0], torn[1]]);
+        let keep = self.random.pick(&[
+            Keep::Nothing,
+            Keep::Nothing,
+            Keep::Everything,
+            Keep::First(some),
+            torn[0],
+            torn[0],
+            torn[1],
+        ]);
         self.crash_keeping(node, when, back_after_ms, if self.loses_all { Keep::Nothing } else { keep });
     }
 

@@ -144,7 +144,7 @@ struct Planned {
     reach: (u64, u64),
     /// For an operation that never returns: whether it takes effect.
     pending: Option<bool>,
-    /// The same two lengths as `reach`, for the read that follows the operation.
+    /// For the read that follows the operation: how long before its instant it is called, and how long after it returns.
     read: Option<(u64, u64)>,
 }
 

@@ -3,7 +3,7 @@
 use harness::NodeId;
 use harness::processes::Entry;
 use rand::RngExt;
-use sim::{Fault, Span};
+use sim::{Fault, Pick, Span};
 
 use super::{ANY, Draft, EXTRA_MS, Kind, LATEST_MS, LONGEST_MS, MESSAGE_MS, Shape};
 
@@ -13,7 +13,7 @@ impl Draft<'_> {
     pub(super) fn rumour(&mut self, most_ms: u64) {
         let (from_ms, chain) = (self.now_ms, self.some(2..=4));
         let (first, last) = (chain[0], chain[chain.len() - 1]);
-        let by_ms = self.one_of(&[60, 150, most_ms, most_ms]);
+        let by_ms = self.random.pick(&[60, 150, most_ms, most_ms]);
         let mut busy_ms = self.earlier_requests(first, last, by_ms) + self.enter(first, 1);
         let span = Span::new(self.now_ms, self.now_ms + 1);
         let is_direct = self.random.random_bool(0.3);
@@ -22,7 +22,7 @@ impl Draft<'_> {
                 self.entries.push(Fault::SlowLink { from: first, to, by_ms, span }.into());
             }
         }
-        self.now_ms += if is_direct && chain.len() > 2 { 0 } else { self.one_of(&[1, 1, 12]) };
+        self.now_ms += if is_direct && chain.len() > 2 { 0 } else { self.random.pick(&[1, 1, 12]) };
         for pair in chain.windows(2) {
             if self.shape != Shape::Small && self.random.random_bool(0.25) {
                 self.overtaken_greeting(pair[0], pair[1], by_ms);
@@ -30,10 +30,10 @@ impl Draft<'_> {
             self.greet(pair[0], pair[1], self.now_ms);
             // An older view of things must not replace the news.
             if let Some(other) = self.some(0..=1).into_iter().find(|other| *other != pair[1]) {
-                let at_ms = self.now_ms + self.one_of(&[0, 1, 5]);
+                let at_ms = self.now_ms + self.random.pick(&[0, 1, 5]);
                 self.greet(other, pair[1], at_ms);
             }
-            self.now_ms += self.one_of(&[2, 11, 11, 11, 16, 30]);
+            self.now_ms += self.random.pick(&[2, 11, 11, 11, 16, 30]);
             if self.shape != Shape::Small {
                 self.while_the_news_waits(pair[1], by_ms);
             }
@@ -41,7 +41,7 @@ impl Draft<'_> {
                 busy_ms += self.enter(pair[1], 1);
             }
         }
-        self.now_ms += by_ms + busy_ms + self.one_of(&[0, 50]);
+        self.now_ms += by_ms + busy_ms + self.random.pick(&[0, 50]);
         self.bursts.push(Span::new(from_ms, self.now_ms));
         self.heal_ms = self.now_ms;
     }
@@ -59,7 +59,7 @@ impl Draft<'_> {
                 let span = Span::new(self.now_ms, self.now_ms + 1);
                 self.entries.push(Fault::SlowLink { from, to: last, by_ms, span }.into());
             }
-            self.now_ms += if is_missed { 11 } else { self.one_of(&[0, 3, 12, 25]) };
+            self.now_ms += if is_missed { 11 } else { self.random.pick(&[0, 3, 12, 25]) };
         }
         busy_ms
     }
@@ -88,7 +88,7 @@ impl Draft<'_> {
     pub(super) fn old_news(&mut self) {
         const OLD_MS: u64 = 100;
         let (from_ms, chain) = (self.now_ms, self.some(2..=3));
-        let slow = self.one_of(&[chain[0], chain[1], chain[1], chain[chain.len() - 1]]);
+        let slow = self.random.pick(&[chain[0], chain[1], chain[1], chain[chain.len() - 1]]);
         self.old_messages(slow, OLD_MS);
         let (from, span) = (chain[0], Span::new(self.now_ms, self.now_ms + 1));
         for to in self.nodes.iter().copied().filter(|to| *to != from) {
@@ -120,7 +120,7 @@ impl Draft<'_> {
         for node in self.some(0..=2) {
             self.enter(node, 1);
         }
-        let (at_ms, are_copied) = (self.now_ms + self.one_of(&[0, 55]), self.random.random_bool(0.6));
+        let (at_ms, are_copied) = (self.now_ms + self.random.pick(&[0, 55]), self.random.random_bool(0.6));
         for from in self.some(2..=5).into_iter().filter(|from| *from != to) {
             self.greet(from, to, at_ms);
             if are_copied {
@@ -149,7 +149,7 @@ impl Draft<'_> {
     /// pass along the chain, and its last node is asked to enter.
     fn relay(&mut self, chain: &[NodeId], askers: usize) {
         let (from_ms, any) = (self.now_ms, self.random.random_range(0..askers));
-        let (from, span) = (chain[self.one_of(&[0, any, askers - 1])], Span::new(from_ms, from_ms + 1));
+        let (from, span) = (chain[self.random.pick(&[0, any, askers - 1])], Span::new(from_ms, from_ms + 1));
         for &to in chain.iter().filter(|to| **to != from) {
             self.entries.push(Fault::SlowLink { from, to, by_ms: EXTRA_MS, span }.into());
         }
@@ -170,11 +170,11 @@ impl Draft<'_> {
     /// One node stays inside while the others are asked, seconds or minutes apart. So the ages of the requests in one
     /// queue differ widely. This must be the first traffic of the run.
     pub(super) fn slow_queue(&mut self) {
-        self.now_ms += self.one_of(&[0, LONGEST_MS]);
+        self.now_ms += self.random.pick(&[0, LONGEST_MS]);
         let (from_ms, all) = (self.now_ms, self.nodes.len());
         for node in self.some(all..=all) {
             self.enter(node, 1);
-            let most_ms = self.one_of(&[1_000, 100_000, LONGEST_MS / 2]);
+            let most_ms = self.random.pick(&[1_000, 100_000, LONGEST_MS / 2]);
             self.now_ms += self.random.random_range(40..=most_ms);
         }
         self.times.stays_ms[0] = self.now_ms - from_ms;
@@ -221,7 +221,7 @@ impl Draft<'_> {
         self.shape = Shape::Rush;
         self.shrink_to(2);
         let (from_ms, pair) = (self.now_ms, self.some(2..=2));
-        let askers = self.one_of(&[1, 1, 2]);
+        let askers = self.random.pick(&[1, 1, 2]);
         for &node in &self.some(askers..=askers) {
             let times = self.random.random_range(260..=270) / askers;
             self.enter(node, times);
@@ -243,12 +243,12 @@ impl Draft<'_> {
     /// Greetings before the first request to enter, and then a very long stay. In a busy run, the messages that earlier
     /// requests have saved would hide a few needless ones.
     pub(super) fn tight_budget(&mut self) {
-        let most = self.one_of(&[2, 2, 3]);
+        let most = self.random.pick(&[2, 2, 3]);
         self.shrink_to(most);
         if self.random.random_bool(0.5) {
             self.bursts.push(Span::new(self.now_ms, self.now_ms + 30));
             self.chatter(6);
-            self.now_ms += self.one_of(&[30, LONGEST_MS]);
+            self.now_ms += self.random.pick(&[30, LONGEST_MS]);
         }
         self.long_stay();
     }
@@ -264,7 +264,7 @@ impl Draft<'_> {
         for node in self.nodes.clone() {
             if are_paused {
                 let from_ms = self.moment_ms();
-                let span = Span::new(from_ms, from_ms + self.one_of(&[1_100, 61_000, LONGEST_MS]));
+                let span = Span::new(from_ms, from_ms + self.random.pick(&[1_100, 61_000, LONGEST_MS]));
                 self.entries.push(Fault::Pause { node, span }.into());
                 self.heal_ms = self.heal_ms.max(span.until_ms + 1);
             } else {

@@ -176,7 +176,7 @@ impl Machine {
 pub struct Unreliable {
     takes_ms: u64,
     /// How calls fail now, and which percentage of them.
-    outage: Option<(Failure, u32)>,
+    outage: Option<(Option<Failure>, u32)>,
     /// How the next call fails.
     hiccup: Option<Failure>,
     /// How many calls have arrived.
@@ -186,7 +186,8 @@ pub struct Unreliable {
 impl Unreliable {
     fn take(&mut self, job: Job, context: &mut Context<'_>) {
         let struck = self.outage.filter(|(_, percent)| context.random().random_ratio(*percent, 100));
-        let failure = self.hiccup.take().or(struck.map(|(how, _)| how));
+        let failure =
+            self.hiccup.take().or(struck.map(|(how, _)| how.unwrap_or_else(|| Failure::any(context.random()))));
         if let Some(how) = failure {
             context.output(Output::Failed(job, how));
         }

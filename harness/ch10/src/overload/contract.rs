@@ -86,11 +86,13 @@ pub enum Message {
 ///
 /// **The world.** With up to 4 jobs at once, the machine needs 30 to 50 ms for each. So its *capacity* is about 100
 /// jobs a second. With more jobs at once, it divides its time equally among them, and loses capacity: 80 % is left with
-/// 8 jobs, 50 % with 20, and 25 % with 52 or more. It may run at half speed or stall, for up to a minute, and does not
-/// say so. There are 1 to 50 clients. Between a client and the gate, a message takes up to 10 ms, and is lost while
-/// that link is down. Between gate and machine it takes 0.1 ms and is never lost. No message is duplicated, and no node
-/// crashes. Wall clocks may jump. A run is stopped after 100,000 events, so a node that polls should wait at least 10
-/// ms each time. Every time limit has a tolerance of less than 1 ms.
+/// 8 jobs, 50 % with 20, and 25 % with 52 or more. It may run at half speed or stall at any time, and does not say so.
+/// There are 1 to 10 clients. Each has a fixed latency to and from the gate, of 1 to 10 ms. Between gate and machine a
+/// message takes 0.1 ms. No message is lost or duplicated, no node crashes, and all clocks are right.
+///
+/// A run lasts at most 20 seconds. It has at most 2,000 requests, and at most 50 in any 100 ms. It is stopped after
+/// 100,000 events, so a node that polls should wait at least 10 ms each time. Every time limit has a tolerance of less
+/// than 1 ms.
 ///
 /// A request is *served* if its client answers within 500 ms with a value that was computed for this request. Load is
 /// *light* if there are at most 5 requests in any 100 ms, at all clients together.
@@ -98,9 +100,9 @@ pub enum Message {
 /// **Gate and client promise**, together and each with the course's other half:
 ///
 /// - **Light load.** If load has always been light and nothing has failed, every request is served within 150 ms.
-/// - **Recovery.** That holds again for requests from 3,000 ms after the end of any trouble: a stall, half speed, more
-///   load, a link that is down, a gate that fails calls. From the end of the trouble on, load is light, and each client
-///   gets a request at least every 500 ms.
+/// - **Recovery.** Trouble is a stall, half speed, more than light load, or a gate that fails calls. Suppose that for
+///   3,000 ms there is no trouble, and each client gets a request at least every 500 ms. From then on, every request is
+///   served within 150 ms again, as long as there is no new trouble.
 ///
 /// **The gate promises** the following with the course's rude clients. In the first 250 ms of a request, they retry at
 /// once after a refusal, 0 to 3 times. They may also retry if they have heard nothing after 250 ms.
@@ -109,9 +111,9 @@ pub enum Message {
 /// - **A quick decision.** Within 120 ms after a call arrives, the gate sends `Start`, `Refused` or `Done` for its
 ///   request, whatever the machine does. A call needs no decision if its job is in the machine when it arrives.
 ///
-/// Load is *steady* if it consists of a few streams of evenly spaced requests, up to 1,000 a second in all. A stream
-/// goes to one client, or to several in turn. The rest holds in every period of 2,000 ms, if load has been steady and
-/// speed the same since 1,000 ms before that period, whatever happened earlier:
+/// Load is *steady* if it consists of up to three streams of evenly spaced requests. A stream goes to one client, or to
+/// several in turn, and its requests are equally important. The rest holds in every period of 2,000 ms, whatever
+/// happened earlier. From 1,000 ms before that period, load must be steady, and speed must stay full or stay half:
 ///
 /// - **Goodput.** With 120 requests a second or more, at least 80 a second are served (40 at half speed). At most 5 %
 ///   of the finished jobs are wasted: their request is not served, or another job has served it.
@@ -119,8 +121,8 @@ pub enum Message {
 ///   them, rounded up, are not served.
 /// - **Fairness.** A client's *share* is 100 requests a second, divided by the number of clients. Suppose that the
 ///   machine has full speed, all requests are equally important, and up to three clients ask for more than their
-///   share (up to two, if there are more than 20 clients). Of the requests of a client that asks for at most 3/4 of its
-///   share, at most 10 %, rounded up, are not served.
+///   share. Of the requests of a client that asks for at most 3/4 of its share, at most 10 %, rounded up, are not
+///   served.
 ///
 /// It is up to you how many jobs run at once, which calls wait, and in which order.
 pub trait Gate: Process<Message = Message, Config = Config, Input = Infallible, Output = Infallible> {}
@@ -128,8 +130,10 @@ pub trait Gate: Process<Message = Message, Config = Config, Input = Infallible, 
 /// A node that gets requests and calls the gate for them. See [`Gate`] for the world, light load and recovery.
 ///
 /// The course has two gates for it. The *unreliable* gate *fails* some calls: it refuses them, ignores them, or answers
-/// late. A refusal, and the value for a call that it does not fail, reach the client within 120 ms of the call. The
-/// *naive* gate refuses nothing, and starts all calls in order, 4 at once. **The client promises:**
+/// late. For all other calls of a run it needs the same time. Their values, and all refusals, reach the client within
+/// 120 ms of the call. The *naive* gate refuses nothing, and starts all calls in order, 4 at once.
+///
+/// **The client promises:**
 ///
 /// - **One true answer.** Each request gets exactly one [`Answer`], within 500 ms. Its value, if it has one, was
 ///   computed for this request. There are no other answers.
@@ -138,8 +142,8 @@ pub trait Gate: Process<Message = Message, Config = Config, Input = Infallible, 
 /// - **A budget.** In every period, short or long, a client sends at most 10 retries, plus one for every 10 requests
 ///   that it gets in this period.
 /// - **A single failure is hidden.** A request is served if the client's 30 requests before it were served. This holds
-///   if, from the first of those until 500 ms after the request, load is light, the link is up, and the unreliable
-///   gate fails at most one call of this client.
+///   if, from the first of those until 500 ms after the request, load is light, and the unreliable gate fails at
+///   most one call of this client.
 /// - **Recovery with the naive gate** may take 10,000 ms instead of 3,000. There are at most 5 clients, load is always
 ///   light, and the only trouble is one stall of up to 3,000 ms.
 ///

@@ -2,16 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use explore::Evidence;
 use harness::NodeId;
 use harness::processes::{Fact, Noted};
 use sim::{EventId, Span};
 
 use super::contract::{Job, Message, PATIENCE_MS, Request, Value};
 use super::workload::{Heard, History, Input, Output, Service, gate, machine};
-
-/// Evidence: the service has worked at least once.
-pub const SERVED: &str = "a request is served";
 
 /// Something that was seen, with its time and its event.
 #[derive(Clone, Copy)]
@@ -110,13 +106,6 @@ impl<'a> Ledger<'a> {
                 _ => {}
             }
         }
-        ledger
-    }
-
-    /// The ledger of a run. Counts whether any request was served, so that doing nothing keeps no promise.
-    pub fn counted(seen: &'a History, evidence: &mut Evidence) -> Self {
-        let ledger = Ledger::of(seen);
-        evidence.count_many(SERVED, ledger.records.values().any(Record::is_served).into());
         ledger
     }
 

@@ -1,7 +1,6 @@
 //! What a player may do, and what is checked during a play.
 
-use harness::NodeId;
-use harness::processes::{Allow, Menu, Playground};
+use harness::processes::{Menu, Playground};
 
 use super::contract::Request;
 use super::ledger::Ledger;
@@ -13,8 +12,8 @@ pub fn playground() -> Playground<Service> {
     Playground {
         start: || script::empty(Part::Gate, Part::Client, 2),
         menu,
-        allows: |_, node: NodeId| if node == machine() { &[] } else { &[Allow::Loss] },
-        limits: "Only messages between a client and the gate get lost. The trouble here is load, and a slow machine.",
+        allows: |_, _| &[],
+        limits: "No message gets lost, and no node crashes. The trouble here is load, and a slow machine.",
         promises: vec![("every_request_gets_one_true_answer", |seen, _| rules::true_answers(&Ledger::of(seen)))],
     }
 }

@@ -7,7 +7,7 @@ use sim::Span;
 
 use super::contract::{CAPACITY_PER_S, Message, PATIENCE_MS};
 use super::ledger::{At, Ledger, Line};
-use super::rules::{shown_at, true_answers};
+use super::rules::{shown_at, true_ledger};
 use super::workload::{History, Input, client};
 
 /// Evidence: goodput was measured.
@@ -19,7 +19,7 @@ pub const PREFERRED: &str = "the requests that must be served are served while o
 const PERIOD_S: u64 = 2;
 
 /// The least load at which goodput is judged, in requests per second.
-pub const OVERLOAD_PER_S: u64 = 120;
+const OVERLOAD_PER_S: u64 = 120;
 
 /// The least goodput, as a percentage of the capacity.
 const GOODPUT_PERCENT: u64 = 80;
@@ -29,12 +29,6 @@ const WASTE_PERCENT: u64 = 5;
 
 /// The percentage of preferred requests that may be lost.
 const LOSS_PERCENT: usize = 10;
-
-/// The ledger of a run. A rate counts only if the gate does not reach it with wrong values.
-fn true_ledger<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Ledger<'a>, Breach> {
-    let ledger = Ledger::counted(seen, evidence);
-    true_answers(&ledger).map(|()| ledger)
-}
 
 /// The periods within the judged time, one every 100 ms, each with the requests that were made in it.
 fn periods<'a, 'b>(seen: &History, requests: &'a [Line<'b>]) -> impl Iterator<Item = (Span, &'a [Line<'b>])> {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use explore::{Breach, Evidence, Verdict};
+use harness::processes::Fact;
 use render::explain::plural;
 use sim::{Lane, Span};
 
@@ -11,6 +12,8 @@ use super::contract::{BACKOFF_MS, DECISION_MS, Job, Message, PATIENCE_MS, PROMPT
 use super::ledger::{At, Ledger, Line, Record, is_within};
 use super::workload::{History, gate, machine};
 
+/// Evidence: the service has worked at least once.
+pub const SERVED: &str = "a request is served";
 /// Evidence: a request has ended without a value.
 pub const GIVEN_UP: &str = "a client gives up";
 /// Evidence: the gate has refused.
@@ -65,10 +68,16 @@ pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
     })
 }
 
+/// The ledger of a run. No promise is kept with wrong values, or by doing nothing.
+pub fn true_ledger<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Ledger<'a>, Breach> {
+    let ledger = Ledger::of(seen);
+    evidence.count_many(SERVED, ledger.records.values().any(Record::is_served).into());
+    true_answers(&ledger).map(|()| ledger)
+}
+
 /// Every request has one true answer in time.
 pub fn answers(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
-    true_answers(ledger)?;
+    let ledger = &true_ledger(seen, evidence)?;
     for (job, asked, record) in ledger.requests() {
         let answer = record.answers.first();
         evidence.count_many(GIVEN_UP, answer.is_some_and(|answer| answer.what.is_none()).into());
@@ -115,7 +124,12 @@ fn not_served(line @ (job, asked, record): Line<'_>, limit_ms: u64, although: &s
 
 /// Every request in the judged time is served promptly: from the start of the run, or after recovery.
 pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
+    let ledger = &true_ledger(seen, evidence)?;
+    // Shrinking may have removed the requests that clients need to recover.
+    let is_asked = |ms| seen.since(ms).iter().any(|it| matches!(it.fact, Fact::Asked(_)) && it.at_ms() < ms + 500);
+    if !seen.run.extra.healed_ms.is_none_or(is_asked) {
+        return Ok(());
+    }
     let mut judged = ledger.requests().into_iter().filter(|(_, asked, _)| asked.is_in(seen.run.extra.judged));
     let Some(line) = judged.find(|(.., record)| !record.is_served_within(PROMPT_MS)) else { return Ok(()) };
     let since = seen.run.extra.healed_ms.map(|healed_ms| format!(" for {} ms or more", line.1.ms() - healed_ms));
@@ -124,7 +138,7 @@ pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// The gate decides about every call in time.
 pub fn quick_decisions(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
+    let ledger = &true_ledger(seen, evidence)?;
     let mut decisions = ledger.records.values().flat_map(|record| &record.decisions);
     evidence.count_many(REFUSED, decisions.any(|it| matches!(it.what, Message::Refused(_))).into());
     earliest(ledger, |job, record| {
@@ -190,7 +204,7 @@ fn overspent(instants: &[(i64, i64)]) -> Option<RangeInclusive<usize>> {
 
 /// Calls are polite, and no client sends more retries than its budget allows, in any period.
 pub fn retries(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
+    let ledger = &true_ledger(seen, evidence)?;
     polite_calls(ledger)?;
     for client in seen.nodes() {
         let (mut by_us, mut events) = (BTreeMap::<u64, (i64, i64)>::new(), BTreeMap::new());
@@ -221,7 +235,7 @@ pub fn retries(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// A client that has been served for a while hides one failed call.
 pub fn hidden_failures(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
+    let ledger = &true_ledger(seen, evidence)?;
     let requests = ledger.requests();
     // Load is not light where six requests come within 100 ms.
     let crowds: Vec<_> = requests.windows(6).filter(|it| it[5].1.ms() - it[0].1.ms() < 100).collect();

@@ -1,37 +1,29 @@
-//! The parts that schedules are made of: phases of load, trouble, and jumps of clocks.
-
-use std::cell::RefCell;
+//! The parts that schedules are made of: light load, steady load, and random trouble.
 
 use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::{Entry, Run};
 use rand::RngExt;
-use sim::{Fault, Random, Span};
+use sim::{Pick, Random, Span};
 
 use super::contract::{DECISION_MS, PATIENCE_MS};
-use super::workload::{Ask, Cast, Failure, Ids, Input, Part, Schedule, Stream, client, gate, machine};
+use super::workload::{Ask, Cast, Failure, Input, Part, Schedule, Stream, client, gate, machine};
 
 /// The latency between gate and machine, in microseconds.
 const NEAR_US: u64 = 100;
 
-/// The heaviest light load, in requests per second.
-pub const LIGHT_PER_S: u64 = 50;
+/// How long a run goes on after its last request, in milliseconds.
+const TAIL_MS: u64 = PATIENCE_MS + 2 * DECISION_MS;
 
-/// How long load must have been steady before rates are judged, in milliseconds.
-const SETTLE_MS: u64 = 1_000;
+/// The heaviest load, in requests per second.
+pub const MOST_PER_S: u64 = 500;
 
-/// The ways in which a call fails.
-pub const FAILURES: [Failure; 4] = [Failure::Refuse(0), Failure::Ignore, Failure::Refuse(100), Failure::Late(600)];
-
-/// All ways to number requests.
-const IDS: [Ids; 5] = [Ids::HighestBits, Ids::UpperHalf, Ids::Falling, Ids::Rising, Ids::Scattered];
-
-/// When a count of milliseconds no longer fits into 16 bits. Some runs are busy at that time.
-pub const OLD_MS: u64 = 1 << 16;
+/// Steps between ids: rising, falling, different only in the high bits, and scattered.
+const ID_STEPS: [u64; 5] = [1, u64::MAX, 1 << 32, 1 << 53, 0x9e37_79b9_7f4a_7c15];
 
 /// A run without entries. Each client is 5 ms away from the gate.
 pub fn empty(gate: Part, clients: Part, count: usize) -> Schedule {
-    let cast = Cast { gate, clients, ids: Ids::Rising, healed_ms: None, judged: Span::new(0, 0) };
+    let cast = Cast { gate, clients, id_step: 1, healed_ms: None, judged: Span::new(0, 0) };
     let longer_us = (0..count).flat_map(|nth| link(nth, 5)).collect();
     let setup = Run { latency_us: (NEAR_US, NEAR_US), longer_us, ..Run::with(2 + count, 0, 0, cast) };
     Schedule { setup, entries: Vec::new() }
@@ -45,211 +37,169 @@ fn link(nth: usize, latency_ms: u64) -> [(NodeId, NodeId, u64); 2] {
 
 /// A schedule that is written phase by phase.
 pub struct Script<'a> {
-    /// The number of the schedule.
-    pub index: u64,
-    /// Whether all choices are random.
-    pub is_free: bool,
-    random: RefCell<&'a mut Random>,
+    /// The source of all choices.
+    pub random: &'a mut Random,
     /// What has been written so far.
     pub schedule: Schedule,
     /// How many clients there are.
     pub clients: usize,
+    /// The number of the client that suffers or causes most trouble, and that the gate must protect afterwards.
+    pub victim: usize,
     /// When the current phase begins.
     pub now_ms: u64,
+    /// How many more requests the contract allows.
+    requests_left: u64,
+    /// The shape of the trouble. Shapes take turns, so that every seed has them all.
+    shape: u64,
 }
 
 impl<'a> Script<'a> {
     /// A script with this gate, and this many clients of one kind.
-    pub fn new(draw: &'a mut Draw, part: Part, clients: Part, count: usize) -> Self {
-        let (index, random, schedule) = (draw.index, RefCell::new(&mut draw.random), empty(part, clients, count));
-        let mut script = Script { index, is_free: false, random, schedule, clients: count, now_ms: 0 };
-        script.schedule.setup.longer_us =
-            (0..count).flat_map(|nth| link(nth, script.any(&[1, 1, 4, 10, 10]))).collect();
+    pub fn new(Draw { index, random }: &'a mut Draw, gate: Part, clients: Part, count: usize) -> Self {
+        let mut schedule = empty(gate, clients, count);
+        let is_slowest = gate == Part::Unreliable { takes_ms: 100 };
+        let latencies_ms: &[u64] = if is_slowest { &[10] } else { &[1, 1, 4, 10, 10] };
+        schedule.setup.longer_us = (0..count).flat_map(|nth| link(nth, random.pick(latencies_ms))).collect();
         // The first schedules find most bugs, and their stories are easier to read with small ids.
-        script.schedule.setup.extra.ids = if script.index < 4 { Ids::Rising } else { script.nth(&IDS) };
-        if script.index >= 4 && script.index.is_multiple_of(2) {
-            // Code that forgets by the wall clock forgets nothing for the rest of such a run.
-            [gate(), client(0)].into_iter().for_each(|node| script.set_back(node, 150));
-        }
-        script
+        schedule.setup.extra.id_step = if *index < 3 { 1 } else { random.pick(&ID_STEPS) };
+        let victim = random.random_range(0..count);
+        Script { random, schedule, clients: count, victim, now_ms: 0, requests_left: 2_000, shape: *index % 5 }
     }
 
-    /// The learner's gate with rude clients. There is one scripted schedule for each of the counts.
-    pub fn of_gate(draw: &'a mut Draw, counts: &[usize], retries: &[u8]) -> Self {
-        let is_free = draw.index >= counts.len() as u64;
-        let mut place = |len: usize| if is_free { draw.random.random_range(0..len) } else { draw.index as usize % len };
-        let (retries, count) = (retries[place(retries.len())], counts[place(counts.len())]);
-        Script { is_free, ..Script::new(draw, Part::Gate, Part::Rude { retries }, count) }
+    /// The time that is left for more phases, in milliseconds. A run lasts at most 20 seconds.
+    pub fn room_ms(&self) -> u64 {
+        (20_000 - TAIL_MS).saturating_sub(self.now_ms)
     }
 
-    /// This many of the learner's clients with the unreliable gate.
-    pub fn of_client(draw: &'a mut Draw, count: usize) -> Self {
-        let (takes_ms, latency_ms) = nth(draw, &[(40, 1), (100, 10), (5, 1)]);
-        let mut script = Script::new(draw, Part::Unreliable { takes_ms }, Part::Client, count);
-        script.schedule.setup.longer_us.splice(..2, link(0, latency_ms));
-        script
+    /// Some clients, as the number of the first and their count: the victim, all clients, or any others.
+    pub fn group(&mut self) -> (usize, usize) {
+        let any = (self.random.random_range(0..self.clients), self.random.random_range(1..=self.clients));
+        self.random.pick(&[(self.victim, 1), (self.victim, 1), (0, self.clients), (0, self.clients), any])
     }
 
-    /// A random number below this one.
-    pub fn below(&self, end: u64) -> u64 {
-        self.random.borrow_mut().random_range(0..end)
+    /// Adds a stream that begins this long after the current phase, at the client with the number `first`.
+    pub fn stream(&mut self, after_ms: u64, first: usize, stream: Stream) {
+        self.requests_left -= stream.count();
+        let (node, at_ms) = (client(first % self.clients), self.now_ms + after_ms);
+        self.schedule.entries.extend((stream.count() > 0).then_some(Entry::Ask {
+            node,
+            ask: Ask::Stream(stream),
+            at_ms,
+        }));
     }
 
-    /// A random choice.
-    pub fn any<T: Copy>(&self, choices: &[T]) -> T {
-        choices[self.below(choices.len() as u64) as usize]
-    }
-
-    /// The choice for this schedule: by its number if it is scripted, else random.
-    pub fn nth<T: Copy>(&self, choices: &[T]) -> T {
-        if self.is_free { self.any(choices) } else { choices[self.index as usize % choices.len()] }
-    }
-
-    /// A stream of ordinary requests at all clients.
-    pub fn even(&self, per_s: u64, for_ms: u64) -> Stream {
-        Stream { clients: self.clients, per_s, at_once: 1, for_ms, important: false }
-    }
-
-    /// Adds a stream to the current phase, from the client with this number on.
-    pub fn stream(&mut self, first: usize, stream: Stream) {
-        self.schedule.entries.push(Entry::Ask { node: client(first), ask: Ask::Stream(stream), at_ms: self.now_ms });
-    }
-
-    /// A whole phase with one stream.
-    pub fn phase(&mut self, stream: Stream) {
-        self.stream(0, stream);
-        self.now_ms += stream.for_ms;
-    }
-
-    /// A phase with this many requests at one instant.
-    pub fn flood(&mut self, count: u64) {
-        self.phase(Stream { at_once: count, important: self.any(&[false, false, true]), ..self.even(count * 10, 100) });
-    }
-
-    /// Makes the wall clocks of the gate and of the first client jump ahead at `from_ms`, and soon either way.
-    fn jumps(&mut self, from_ms: u64, within_ms: u64) {
-        for node in [gate(), client(0)].into_iter().take(if self.index == 0 { 0 } else { 2 }) {
-            let later_ms = from_ms + 1 + self.below(within_ms - 1);
-            let jumps = [(from_ms, self.any(&[700, 60_000])), (later_ms, self.any(&[-60_000, -4_000, -700, 700]))];
-            self.schedule.entries.extend(jumps.map(|(at_ms, by_ms)| Fault::Jump { node, at_ms, by_ms }.into()));
-        }
-    }
-
-    /// Sets the wall clock of a node back by more than any run lasts.
-    pub fn set_back(&mut self, node: NodeId, at_ms: u64) {
-        self.schedule.entries.push(Fault::Jump { node, at_ms, by_ms: -600_000 }.into());
-    }
-
-    /// Gives the machine or the gate some trouble, this long after the current phase begins. Wall clocks jump then,
-    /// because a jump shows a bug only while calls wait.
-    pub fn tell(&mut self, after_ms: u64, input: Input) {
-        let node = if matches!(input, Input::Slow { .. }) { machine() } else { gate() };
-        self.schedule.entries.push(Entry::Ask { node, ask: Ask::Once(input), at_ms: self.now_ms + after_ms });
-        self.jumps(self.now_ms + after_ms + 1, 600);
-    }
-
-    /// A phase in which the machine is slow or stalls.
-    pub fn slow(&mut self, percent: u64, per_s: u64, for_ms: u64) {
-        self.tell(0, Input::Slow { percent, for_ms });
-        self.phase(self.even(per_s, for_ms));
-    }
-
-    /// A phase in which the unreliable gate fails calls.
-    pub fn outage(&mut self, how: Failure, percent: u32, per_s: u64, for_ms: u64) {
-        self.tell(0, Input::Outage { how, percent, for_ms });
-        self.phase(self.even(per_s, for_ms));
-    }
-
-    /// Takes a client's link down at the start of the current phase, and then up and down again after each period.
-    fn flap(&mut self, nth: usize, period_ms: u64, for_ms: u64) {
-        let span = Span::new(self.now_ms, self.now_ms + for_ms);
-        self.schedule.entries.push(Fault::Flapping { a: gate(), b: client(nth), period_ms, span }.into());
-    }
-
-    /// A phase in which the first client can't reach the gate.
-    pub fn link_down(&mut self, for_ms: u64) {
-        self.flap(0, for_ms, for_ms);
-        self.phase(self.even(LIGHT_PER_S, for_ms));
-    }
-
-    /// A phase of trouble for a real gate. There are six kinds.
-    pub fn trouble(&mut self, kind: u64) {
-        match kind % 6 {
-            0 => self.slow(0, LIGHT_PER_S, 3_000),
-            1 => self.phase(self.even(250, 1_500)),
-            2 => self.slow(50, 100, 2_000),
-            3 => self.flood(280),
-            4 => self.slow(0, 10, 60_000),
-            _ => (0..6).for_each(|_| {
-                self.slow(0, 100, self.any(&[100, 200, 600]));
-                self.phase(self.even(100, 200));
-            }),
-        }
-    }
-
-    /// Random trouble in up to three phases. Each phase combines a load, a fault, a link that is down, and clock jumps.
-    /// The last phase is heavy in every third schedule, and long in the next. Much of it hits the client `victim`.
-    pub fn random_trouble(&mut self, victim: usize, may_lose: bool) {
-        for _ in 0..self.below(3) {
-            let for_ms = self.any(&[100, 300, 1_000, 2_500]) + self.below(200);
-            self.random_phase(victim, may_lose, self.any(&[30, 100, 300]), for_ms);
-            self.now_ms += self.any(&[1, 1, 300, 2_000]);
-        }
-        match self.index % 3 {
-            0 => self.random_phase(victim, false, 3_500, self.any(&[3_500, 5_000])),
-            1 => self.random_phase(victim, may_lose, 300, self.any(&[12_000, 30_000, 59_000])),
-            _ => self.random_phase(victim, may_lose, self.any(&[30, 300]), 200 + self.below(4_000)),
-        }
-    }
-
-    /// A phase of random trouble. The number of calls is limited, because a run has only 100,000 events.
-    pub fn random_phase(&mut self, victim: usize, may_lose: bool, calls: u64, for_ms: u64) {
-        let Cast { gate: part, clients, .. } = self.schedule.setup.extra;
-        let requests = calls / if let Part::Rude { retries } = clients { 1 + u64::from(retries) } else { 1 };
-        let per_s = (requests * 1_000 / for_ms).clamp(1, 1_000);
-        if part != Part::Gate {
-            let how = self.any(&[self.any(&FAILURES), self.any(&FAILURES), Failure::Late(130 + self.below(900))]);
-            self.tell(0, Input::Outage { how, percent: self.any(&[20, 60, 100, 100]), for_ms });
-        } else if per_s < 300 || self.any(&[false, true]) {
-            self.tell(0, Input::Slow { percent: self.any(&[0, 0, 50]), for_ms });
-        }
-        if may_lose && part == Part::Gate && self.below(3) == 0 {
-            self.flap(victim, self.any(&[for_ms, 70 + for_ms / 20]), for_ms);
-        }
-        self.jumps(self.now_ms + self.below(for_ms), for_ms);
-        let (first, clients) = if calls > 1_000 || self.below(2) == 0 { (victim, 1) } else { (0, self.clients) };
-        let (at_once, important) = (self.any(&[1, 1, 5, 40]), self.any(&[false, true]));
-        self.stream(first, Stream { clients, per_s, at_once, for_ms, important });
+    /// A whole phase with one stream to all clients, of ordinary or of important requests.
+    pub fn phase(&mut self, per_s: u64, at_once: u64, for_ms: u64) {
+        let important = self.random.random();
+        self.stream(0, 0, Stream { clients: self.clients, per_s, at_once, for_ms, important });
         self.now_ms += for_ms;
     }
 
-    /// A minute in which the machine is slow or stalls. The steady load after it is judged around [`OLD_MS`].
-    pub fn bad_minute(&mut self, percent: u64) {
-        self.slow(percent, 5, 60_000);
-        self.now_ms = OLD_MS - SETTLE_MS - 500;
+    /// Gives the machine or the gate some trouble, this long after the current phase begins.
+    pub fn tell(&mut self, after_ms: u64, input: Input) {
+        let node = if matches!(input, Input::Slow { .. }) { machine() } else { gate() };
+        self.schedule.entries.push(Entry::Ask { node, ask: Ask::Once(input), at_ms: self.now_ms + after_ms });
+    }
+
+    /// Sometimes lets time pass without requests, but leaves room for `spare_ms` more.
+    pub fn pause(&mut self, spare_ms: u64) {
+        let pause_ms = self.random.pick(&[0, 0, 0, 0, 0, 300, 2_000, u64::MAX]);
+        self.now_ms += pause_ms.min(self.room_ms().saturating_sub(spare_ms));
+    }
+
+    /// A phase of light load: up to five streams, each with one request in 100 ms.
+    pub fn light(&mut self, for_ms: u64) {
+        let (apart_ms, (first, clients)) = (self.random.pick(&[0, 0, 0, 1, 7, 20]), self.group());
+        let chance = self.random.pick(&[0.0, 0.5, 0.8, 1.0]);
+        for nth in 0..self.random.pick(&[1, 5, 5, 5, 5]) {
+            let stream = Stream { clients, per_s: 10, at_once: 1, for_ms, important: self.random.random_bool(chance) };
+            self.stream(nth as u64 * apart_ms, first + nth % clients, stream);
+        }
+        self.now_ms += for_ms + 4 * apart_ms;
+    }
+
+    /// A phase of random load, with a random fault if `is_faulty`.
+    pub fn rough(&mut self, for_ms: u64, per_s: u64, is_faulty: bool) {
+        let per_s = per_s.min(MOST_PER_S).min(self.requests_left * 1_000 / for_ms);
+        let streams = self.random.pick(&[1, 1, 2, if self.shape == 4 { 1 } else { 10 }]);
+        let streams = if self.shape == 3 && self.clients == 10 { 10 } else { streams }.min(per_s.max(1));
+        let at_once = self.random.pick(&[1, 1, 5, 50 / streams]);
+        // The margins keep the load within its limit where two phases meet.
+        let margin_ms = if at_once > 1 || streams > 2 { 100 } else { 20 };
+        for nth in 0..streams as usize {
+            // Many clients meet the trouble one after another, so it ends in a different state for each.
+            let late_ms = if streams > 2 { self.random.random_range(0..for_ms.min(8_000) / 2) } else { 0 };
+            let (first, clients) = if streams > 2 { (nth, 1) } else { self.group() };
+            let (first, clients) = if self.shape == 4 && nth == 0 { (self.victim, 1) } else { (first, clients) };
+            let (per_s, for_ms, important) = (per_s / streams, for_ms - late_ms, self.random.random());
+            self.stream(margin_ms + late_ms, first, Stream { clients, per_s, at_once, for_ms, important });
+        }
+        let for_ms = for_ms + 2 * margin_ms;
+        let how = Some(Failure::any(self.random)).filter(|_| self.random.random_bool(0.6));
+        let fault = match self.schedule.setup.extra.gate {
+            Part::Unreliable { .. } => {
+                Input::Outage { how, percent: self.random.pick(&[20, 60, 100, 100, 100]), for_ms }
+            }
+            _ => Input::Slow { percent: self.random.pick(&[0, 0, 0, 50]), for_ms },
+        };
+        if is_faulty {
+            self.tell(0, fault);
+        }
+        self.now_ms += for_ms;
+    }
+
+    /// Random trouble that leaves room for this much time and this many requests. It has a few phases, two phases with a
+    /// long silence between them, many short phases, the longest phase that fits, or the heaviest.
+    pub fn trouble(&mut self, spare_ms: u64, spare_requests: u64) {
+        self.requests_left -= spare_requests;
+        let room_ms = |script: &Self| script.room_ms().saturating_sub(spare_ms + 200);
+        for left in (0..[4, 2, 24, 1, 1][self.shape as usize]).rev() {
+            let (is_faulty, more_ms) = (left == 0 || self.random.random_bool(0.6), self.random.random_range(0..100));
+            let (for_ms, per_s, is_faulty) = match self.shape {
+                0 => (self.random.pick(&[100, 600, 1_500, 3_000]), self.random.pick(&[5, 50, 120, 200]), is_faulty),
+                1 => (self.random.pick(&[100, 500]), self.random.pick(&[250, MOST_PER_S]), true),
+                2 => (self.random.pick(&[100, 100, 200]), self.random.pick(&[20, 50, 120, MOST_PER_S]), is_faulty),
+                3 => (room_ms(self), self.random.pick(&[2, 5]) * self.clients as u64, true),
+                _ => (self.requests_left * 1_000 / MOST_PER_S, MOST_PER_S, self.random.random_bool(0.7)),
+            };
+            if room_ms(self) >= 100 {
+                self.rough((for_ms + more_ms).clamp(100, room_ms(self)), per_s, is_faulty);
+            }
+            match self.shape {
+                0 if left > 0 => self.pause(spare_ms + 6_000),
+                1 if left > 0 => self.now_ms += room_ms(self).saturating_sub(600),
+                _ => {}
+            }
+        }
+        self.requests_left += spare_requests;
+    }
+
+    /// Ends with steady load at this speed of the machine, either after trouble or for as long as a run allows. Each
+    /// stream is given as its group, its requests per second, and whether they are important.
+    pub fn steady(mut self, streams: &[((usize, usize), u64, bool)], percent: u64) -> Schedule {
+        let (per_s, mut for_ms) = (streams.iter().map(|stream| stream.1).sum::<u64>(), 3_000);
+        if self.shape == 0 && self.random.random() {
+            for_ms = self.room_ms().min(self.requests_left * 1_000 / per_s);
+        } else {
+            self.trouble(for_ms, per_s * for_ms / 1_000);
+            self.pause(for_ms);
+        }
+        for &((first, clients), per_s, important) in streams.iter().filter(|stream| stream.1 > 0) {
+            let after_ms = self.random.random_range(0..(1_000 / per_s).min(100));
+            self.stream(after_ms, first, Stream { clients, per_s, at_once: 1, for_ms, important });
+        }
+        if percent < 100 {
+            self.tell(0, Input::Slow { percent, for_ms: for_ms + PATIENCE_MS });
+        }
+        let from_ms = self.now_ms + 1_000;
+        self.now_ms += for_ms;
+        self.judged_from(from_ms)
     }
 
     /// Judges from this time on until now, and lets the last requests end.
     pub fn judged_from(mut self, from_ms: u64) -> Schedule {
-        let end_ms = self.now_ms + PATIENCE_MS + 2 * DECISION_MS;
-        self.jumps(from_ms + 1, (self.now_ms - from_ms) / 2);
-        let setup = &mut self.schedule.setup;
+        let (setup, end_ms) = (&mut self.schedule.setup, self.now_ms + TAIL_MS);
         (setup.extra.judged, setup.heal_ms, setup.end_ms) = (Span::new(from_ms, self.now_ms), end_ms, end_ms);
         self.schedule
     }
-
-    /// Ends with the current phase, at this speed of the machine, and judges it once it has settled.
-    pub fn steady(mut self, percent: u64, for_ms: u64) -> Schedule {
-        if percent < 100 {
-            self.tell(0, Input::Slow { percent, for_ms: for_ms + PATIENCE_MS });
-        }
-        let from_ms = self.now_ms + SETTLE_MS;
-        self.now_ms += for_ms;
-        self.judged_from(from_ms)
-    }
-}
-
-/// The choice for the schedule with this number.
-pub fn nth<T: Copy>(draw: &Draw, choices: &[T]) -> T {
-    choices[draw.index as usize % choices.len()]
 }

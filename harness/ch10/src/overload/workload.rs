@@ -6,9 +6,10 @@ use std::ops::Range;
 
 use harness::NodeId;
 use harness::processes::{self, Entry, Step, Workload};
+use rand::RngExt;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
-use sim::{Protocol, Span};
+use sim::{Pick, Protocol, Random, Span};
 
 use super::contract::{Answer, Job, Message, Request, Value};
 
@@ -60,40 +61,12 @@ pub struct Cast {
     pub gate: Part,
     /// The code of all clients.
     pub clients: Part,
-    /// How clients number their requests.
-    pub ids: Ids,
+    /// The difference between a client's ids, which begin at zero and wrap around.
+    pub id_step: u64,
     /// When the last trouble ends, in a run that tests recovery.
     pub healed_ms: Option<u64>,
     /// The time in which rates are judged. All trouble has ended long enough before it.
     pub judged: Span,
-}
-
-/// A way to number requests. It is not a function, because a replay token would then depend on that function's address.
-#[derive(Clone, Copy, Debug)]
-pub enum Ids {
-    /// 0, 1, 2 and so on.
-    Rising,
-    /// 0, and then down from the greatest number.
-    Falling,
-    /// The ids differ only in their highest bits.
-    HighestBits,
-    /// The ids differ only in their upper 32 bits.
-    UpperHalf,
-    /// The ids are spread over all numbers.
-    Scattered,
-}
-
-impl Ids {
-    /// The id of a client's request, given how many requests the client has got before.
-    fn nth(self, nth: u64) -> u64 {
-        match self {
-            Ids::Rising => nth,
-            Ids::Falling => nth.wrapping_neg(),
-            Ids::HighestBits => nth.reverse_bits(),
-            Ids::UpperHalf => nth << 32,
-            Ids::Scattered => nth.wrapping_mul(0x9e37_79b9_7f4a_7c15),
-        }
-    }
 }
 
 /// How the unreliable gate fails a call.
@@ -114,8 +87,8 @@ pub enum Input {
     Request(Request),
     /// The machine runs at this percentage of its speed for a while.
     Slow { percent: u64, for_ms: u64 },
-    /// The unreliable gate fails this percentage of all calls for a while.
-    Outage { how: Failure, percent: u32, for_ms: u64 },
+    /// The unreliable gate fails this percentage of all calls for a while. Without `how`, each fails in its own way.
+    Outage { how: Option<Failure>, percent: u32, for_ms: u64 },
     /// The unreliable gate fails the next call.
     Hiccup(Failure),
 }
@@ -153,7 +126,7 @@ impl Protocol for Service {
 /// Evenly spaced requests, for which some clients take turns.
 #[derive(Clone, Copy)]
 pub struct Stream {
-    /// How many clients take turns, from the node of the entry on.
+    /// How many clients take turns, from the node of the entry on. After the last client comes the first.
     pub clients: usize,
     /// Requests per second, at all these clients together.
     pub per_s: u64,
@@ -163,6 +136,13 @@ pub struct Stream {
     pub for_ms: u64,
     /// Whether the requests are important.
     pub important: bool,
+}
+
+impl Stream {
+    /// How many requests the stream has.
+    pub fn count(&self) -> u64 {
+        self.per_s * self.for_ms / 1_000
+    }
 }
 
 /// An entry of a schedule.
@@ -190,17 +170,18 @@ impl Workload for Service {
         let mut requests = Vec::new();
         for entry in &schedule.entries {
             let Entry::Ask { node, ask: Ask::Stream(stream), at_ms } = entry else { continue };
-            requests.extend((0..stream.per_s * stream.for_ms / 1_000).map(|nth| {
+            requests.extend((0..stream.count()).map(|nth| {
                 let after_ms = (nth - nth % stream.at_once) * 1_000 / stream.per_s;
-                (at_ms + after_ms, node.index() + nth as usize % stream.clients, stream.important)
+                let turn = node.index() - 2 + nth as usize % stream.clients;
+                (at_ms + after_ms, client(turn % (schedule.setup.nodes - 2)), stream.important)
             }));
         }
         requests.sort_by_key(|(at_ms, ..)| *at_ms);
         let (mut played, mut counts) = (schedule.clone(), vec![0_u64; schedule.setup.nodes]);
         for (at_ms, node, important) in requests {
-            let ask = Ask::Once(Input::Request(Request { id: schedule.setup.extra.ids.nth(counts[node]), important }));
-            counts[node] += 1;
-            played.entries.push(Entry::Ask { node: NodeId::new(node), ask, at_ms });
+            let id = counts[node.index()].wrapping_mul(schedule.setup.extra.id_step);
+            counts[node.index()] += 1;
+            played.entries.push(Entry::Ask { node, ask: Ask::Once(Input::Request(Request { id, important })), at_ms });
         }
         Cow::Owned(played)
     }
@@ -234,6 +215,12 @@ impl Workload for Service {
 }
 
 impl Failure {
+    /// Any failure that the contract allows.
+    pub fn any(random: &mut Random) -> Self {
+        let (soon, late) = (Self::Refuse(random.random_range(0..100)), Self::Late(random.random_range(120..520)));
+        random.pick(&[Self::Refuse(0), soon, Self::Refuse(100), Self::Ignore, Self::Ignore, late, Self::Late(980)])
+    }
+
     /// What the gate does to these calls.
     fn of(self, calls: impl fmt::Display) -> String {
         match self {
@@ -251,7 +238,9 @@ impl fmt::Display for Input {
             Input::Slow { percent: 0, for_ms } => write!(out, "stalls for {for_ms} ms"),
             Input::Slow { percent, for_ms } => write!(out, "slows to {percent} % of its speed for {for_ms} ms"),
             Input::Outage { how, percent, for_ms } => {
-                write!(out, "{} for {for_ms} ms, beginning", how.of(format!("{percent} % of all calls")))
+                let calls = format!("{percent} % of all calls");
+                let fails = how.map_or_else(|| format!("fails {calls} in various ways"), |how| how.of(&calls));
+                write!(out, "{fails} for {for_ms} ms, beginning")
             }
             Input::Hiccup(how) => out.write_str(&how.of("the next call")),
         }
@@ -281,8 +270,8 @@ impl fmt::Display for Ask {
             _ => write!(out, "and {} share", plural(clients as u64 - 1, "more client"))?,
         }
         let kind = if important { "important request" } else { "request" };
-        if per_s * for_ms / 1_000 == at_once {
-            return write!(out, " {} at once", plural(at_once, kind));
+        if per_s * for_ms / 1_000 <= at_once {
+            return write!(out, " {} at once", plural(per_s * for_ms / 1_000, kind));
         }
         let clumps = if at_once > 1 { format!(", {at_once} at once,") } else { String::new() };
         write!(out, " {} a second{clumps} for {for_ms} ms, beginning", plural(per_s, kind))

@@ -1,6 +1,6 @@
 //! The course's own nodes: the machine, the two gates that test a client, and the client that tests a gate.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 
 use harness::{NodeId, Process};
 use rand::RngExt;
@@ -37,8 +37,8 @@ pub enum Timer {
     JobDone,
     /// A stall, half speed or an outage ends.
     BackToNormal,
-    /// The unreliable gate refuses the call with this number, or sends its value.
-    Reply { call: u64, job: Job, is_refused: bool },
+    /// The unreliable gate refuses the call that came at this time, or sends its value.
+    Reply { called_ms: u64, job: Job, is_refused: bool },
     /// A rude client has waited for half of its patience for this request.
     Impatient(u64),
     /// A rude client gives up this request.
@@ -122,16 +122,12 @@ fn compute(job: Job, to: NodeId, message: impl Fn(Value) -> Message, context: &m
 pub struct Machine {
     /// The speed, as a percentage of the full speed.
     percent: u64,
-    /// The progress of each job in one millisecond, since the last update.
-    pace: u64,
     /// How far a job would have advanced if it had run since the boot.
     progress: u64,
     /// When `progress` was last updated.
     updated_ms: u64,
-    /// How many jobs have been started.
-    started: u64,
-    /// The running jobs: the progress at which each is done, its number, and the job.
-    jobs: BTreeSet<(u64, u64, Job)>,
+    /// The running jobs, sorted by the progress at which each is done.
+    jobs: VecDeque<(u64, Job)>,
 }
 
 /// The progress of each job in one millisecond at full speed, with this many jobs at once.
@@ -144,28 +140,28 @@ impl Machine {
     fn start(&mut self, job: Job, context: &mut Context<'_>) {
         self.advance(context);
         // Timers have whole milliseconds, which may add or save one.
-        let work = FULL_PACE * context.random().random_range(31..=49);
-        self.started += 1;
-        self.jobs.insert((self.progress + work, self.started, job));
+        let done = self.progress + FULL_PACE * context.random().random_range(31..=49);
+        self.jobs.insert(self.jobs.partition_point(|(other, _)| *other <= done), (done, job));
         self.run_at(self.percent, context);
     }
 
     /// Goes on at this speed, until the next job is done.
     fn run_at(&mut self, percent: u64, context: &mut Context<'_>) {
         self.advance(context);
-        (self.percent, self.pace) = (percent, pace(self.jobs.len()) * percent / 100);
-        match self.jobs.first().filter(|_| percent > 0) {
-            Some((done, ..)) => context.set_timer(Timer::JobDone, (done - self.progress).div_ceil(self.pace)),
+        self.percent = percent;
+        let pace = pace(self.jobs.len()) * percent / 100;
+        match self.jobs.front().filter(|_| percent > 0) {
+            Some((done, ..)) => context.set_timer(Timer::JobDone, (done - self.progress).div_ceil(pace)),
             None => context.cancel_timer(&Timer::JobDone),
         }
     }
 
     /// Accounts for the time since the last update, and finishes the jobs that are done.
     fn advance(&mut self, context: &mut Context<'_>) {
-        self.progress += (context.elapsed_ms() - self.updated_ms) * self.pace;
+        self.progress += (context.elapsed_ms() - self.updated_ms) * (pace(self.jobs.len()) * self.percent / 100);
         self.updated_ms = context.elapsed_ms();
-        while let Some(&(_, _, job)) = self.jobs.first().filter(|(done, ..)| *done <= self.progress) {
-            self.jobs.pop_first();
+        while let Some(&(_, job)) = self.jobs.front().filter(|(done, ..)| *done <= self.progress) {
+            self.jobs.pop_front();
             compute(job, gate(), |value| Message::Finished(job, value), context);
         }
     }
@@ -179,8 +175,6 @@ pub struct Unreliable {
     outage: Option<(Option<Failure>, u32)>,
     /// How the next call fails.
     hiccup: Option<Failure>,
-    /// How many calls have arrived.
-    calls: u64,
 }
 
 impl Unreliable {
@@ -197,8 +191,7 @@ impl Unreliable {
             Some(Failure::Late(after_ms)) => (after_ms, false),
             None => (self.takes_ms, false),
         };
-        self.calls += 1;
-        context.set_timer(Timer::Reply { call: self.calls, job, is_refused }, after_ms);
+        context.set_timer(Timer::Reply { called_ms: context.elapsed_ms(), job, is_refused }, after_ms);
     }
 }
 

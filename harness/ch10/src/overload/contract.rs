@@ -131,9 +131,8 @@ pub trait Gate: Process<Message = Message, Config = Config, Input = Infallible, 
 ///
 /// The course has two gates for it. The *unreliable* gate *fails* some calls: it refuses them, ignores them, or answers
 /// late. For all other calls of a run it needs the same time. Their values, and all refusals, reach the client within
-/// 120 ms of the call. The *naive* gate refuses nothing, and starts all calls in order, 4 at once.
-///
-/// **The client promises:**
+/// 120 ms of the call. The *naive* gate refuses nothing, and starts all calls in order, 4 at once. **The client
+/// promises:**
 ///
 /// - **One true answer.** Each request gets exactly one [`Answer`], within 500 ms. Its value, if it has one, was
 ///   computed for this request. There are no other answers.
@@ -172,6 +171,6 @@ impl fmt::Debug for Value {
 
 impl fmt::Display for Job {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "request {} of {}", self.id, self.client)
+        write!(out, "request {self:?}")
     }
 }

@@ -7,7 +7,7 @@ use sim::{Choice, Span};
 
 use super::contract::CAPACITY_PER_S;
 use super::ledger::Ledger;
-use super::script;
+use super::schedules;
 use super::workload::{Ask, Part, Service, Stream, client};
 
 /// The loads that are measured, in requests per second.
@@ -48,7 +48,7 @@ pub fn draw(cluster: &Clients<Service>) -> Result<Chart, String> {
 
 /// The requests per second that are served with this gate at this load.
 fn goodput(cluster: &Clients<Service>, gate: Part, per_s: u64) -> Result<f64, String> {
-    let mut schedule = script::empty(gate, Part::Rude { retries: 3 }, CLIENTS);
+    let mut schedule = schedules::empty(gate, Part::Rude { retries: 3 }, &[5; CLIENTS]);
     let stream = Stream { clients: CLIENTS, per_s, at_once: 1, for_ms: MEASURED.until_ms, important: false };
     schedule.entries.push(Entry::Ask { node: client(0), ask: Ask::Stream(stream), at_ms: 0 });
     schedule.setup.end_ms = MEASURED.until_ms;

@@ -2,11 +2,10 @@
 //! overloaded.
 //!
 //! - [`contract`]: what you implement ([`Gate`], [`Client`]), and what the nodes send each other ([`Message`]).
-//! - `workload`: what a run can contain; `script`: the parts of a run; `schedules`: the runs that test each promise.
+//! - `workload`: what a run can contain; `schedules`: the runs that test each promise.
 //! - `cast`: the machine, and the course's own gates and clients; `node`: mixes them with yours.
 //! - `ledger`: what became of each request; `rules`: what must hold for each; `rates`: what must hold for most.
-//! - `promises`: what is checked.
-//! - `figure`: goodput against load.
+//! - `promises`: what is checked; `figure`: goodput against load.
 
 mod cast;
 pub mod contract;
@@ -18,7 +17,6 @@ mod promises;
 mod rates;
 mod rules;
 mod schedules;
-mod script;
 mod workload;
 
 use harness::exercise::Exercise;

@@ -80,24 +80,19 @@ impl<G: Gate, C: Client> Process for Node<G, C> {
 impl<G: Gate, C: Client> Node<G, C> {
     /// Runs a step of the learner's gate.
     fn gate(context: &mut Context<'_, Self>, step: impl FnOnce(&mut Context<'_, G>)) {
-        context.within(&config(), identity, |timer| First(First(timer)), step);
+        context.within(&Config { gate: gate(), machine: machine() }, identity, |timer| First(First(timer)), step);
     }
 
     /// Runs a step of the learner's client.
     fn client(context: &mut Context<'_, Self>, step: impl FnOnce(&mut Context<'_, C>)) {
-        for answer in context.within(&config(), identity, |timer| First(Second(timer)), step) {
-            context.output(Output::Answer(answer));
-        }
+        let config = Config { gate: gate(), machine: machine() };
+        let answers = context.within(&config, identity, |timer| First(Second(timer)), step);
+        answers.into_iter().for_each(|answer| context.output(Output::Answer(answer)));
     }
 
     /// Runs a step of one of the course's nodes.
     fn actor(context: &mut Context<'_, Self>, step: impl FnOnce(&mut Context<'_, Actor>)) {
-        for output in context.within(context.config(), identity, Second, step) {
-            context.output(output);
-        }
+        let outputs = context.within(context.config(), identity, Second, step);
+        outputs.into_iter().for_each(|output| context.output(output));
     }
-}
-
-fn config() -> Config {
-    Config { gate: gate(), machine: machine() }
 }

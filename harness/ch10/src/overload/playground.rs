@@ -5,12 +5,12 @@ use harness::processes::{Menu, Playground};
 use super::contract::Request;
 use super::ledger::Ledger;
 use super::workload::{Ask, Input, Part, Service, gate, machine};
-use super::{rules, script};
+use super::{rules, schedules};
 
 /// The gate, the machine, and two clients.
 pub fn playground() -> Playground<Service> {
     Playground {
-        start: || script::empty(Part::Gate, Part::Client, 2),
+        start: || schedules::empty(Part::Gate, Part::Client, &[5, 5]),
         menu,
         allows: |_, _| &[],
         limits: "No message gets lost, and no node crashes. The trouble here is load, and a slow machine.",

@@ -14,7 +14,7 @@ pub fn all() -> Vec<Promise<Clients<Service>>> {
     vec![
         promise("light_load_is_served_promptly", 14, schedules::light, rules::prompt, &[SERVED]),
         promise("every_request_gets_one_true_answer", 21, schedules::mixed, rules::answers, &[SERVED, GIVEN_UP]),
-        promise("the_gate_decides_quickly", 15, schedules::waits, rules::quick_decisions, &[SERVED, REFUSED]),
+        promise("the_gate_decides_quickly", 25, schedules::waits, rules::quick_decisions, &[SERVED, REFUSED]),
         promise("goodput_holds_under_overload", 15, schedules::overload, rates::goodput, &[OVERLOADED]),
         promise("important_requests_come_first", 15, schedules::important, rates::important_first, &[PREFERRED]),
         promise("a_greedy_client_starves_nobody", 15, schedules::greedy, rates::fairness, &[PREFERRED]),

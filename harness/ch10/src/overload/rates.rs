@@ -18,8 +18,8 @@ pub const PREFERRED: &str = "the requests that must be served are served while o
 /// The length of a period, in seconds.
 const PERIOD_S: u64 = 2;
 
-/// The least load at which goodput is judged, in requests per second.
-const OVERLOAD_PER_S: u64 = 120;
+/// The least load at which goodput is judged, in requests per period.
+const OVERLOAD: usize = 120 * PERIOD_S as usize;
 
 /// The least goodput, as a percentage of the capacity.
 const GOODPUT_PERCENT: u64 = 80;
@@ -46,10 +46,7 @@ pub fn goodput(seen: &History, evidence: &mut Evidence) -> Verdict {
         _ => None,
     });
     let (capacity, jobs) = (CAPACITY_PER_S * PERIOD_S * percent.unwrap_or(100) / 100, jobs(ledger));
-    for (period, made) in periods(seen, &ledger.requests()) {
-        if (made.len() as u64) < OVERLOAD_PER_S * PERIOD_S {
-            continue;
-        }
+    for (period, made) in periods(seen, &ledger.requests()).filter(|(_, made)| made.len() >= OVERLOAD) {
         evidence.count(OVERLOADED);
         let finished: Vec<&At<bool>> = jobs.iter().filter(|job| job.is_in(period)).collect();
         let wasted: Vec<_> = finished.iter().filter(|job| job.what).collect();
@@ -93,7 +90,7 @@ fn jobs(ledger: &Ledger<'_>) -> Vec<At<bool>> {
 /// Nearly all important requests are served. No schedule has more of them than the contract allows.
 pub fn important_first(seen: &History, evidence: &mut Evidence) -> Verdict {
     for (period, made) in periods(seen, &true_ledger(seen, evidence)?.requests()) {
-        preferred(made, |(_, asked, _)| asked.what.important, evidence, || format!("important requests {period}"))?;
+        preferred(made, |(_, asked, _)| asked.what.important, evidence, &format!("important requests {period}"))?;
     }
     Ok(())
 }
@@ -106,21 +103,16 @@ pub fn fairness(seen: &History, evidence: &mut Evidence) -> Verdict {
         for client in (0..clients).map(client) {
             let is_own = |(job, ..): &Line<'_>| job.client == client;
             if 4 * made.iter().filter(|line| is_own(line)).count() <= 3 * share {
-                preferred(made, is_own, evidence, || format!("requests of {client} {period} (its share is {share})"))?;
+                preferred(made, is_own, evidence, &format!("requests of {client} {period} (its share is {share})"))?;
             }
         }
     }
     Ok(())
 }
 
-/// Few of the preferred requests are lost. `words` names them.
-fn preferred(
-    made: &[Line<'_>],
-    is_preferred: impl Fn(&Line<'_>) -> bool,
-    evidence: &mut Evidence,
-    words: impl Fn() -> String,
-) -> Verdict {
-    let (own, others): (Vec<Line<'_>>, Vec<Line<'_>>) = made.iter().partition(|line| is_preferred(line));
+/// Few of the requests that `is_own` selects are lost. `words` names them.
+fn preferred(made: &[Line<'_>], is_own: impl Fn(&Line<'_>) -> bool, evidence: &mut Evidence, words: &str) -> Verdict {
+    let (own, others): (Vec<Line<'_>>, Vec<Line<'_>>) = made.iter().partition(|line| is_own(line));
     let lost: Vec<_> = own.iter().filter(|(.., record)| !record.is_served()).collect();
     let most = (own.len() * LOSS_PERCENT).div_ceil(100);
     let others_served = others.iter().filter(|(.., record)| record.is_served()).count();
@@ -128,7 +120,7 @@ fn preferred(
         evidence.count_many(PREFERRED, (lost.len() < own.len() && others_served < others.len()).into());
         return Ok(());
     }
-    let (count, all, words) = (lost.len(), own.len(), words());
+    let (count, all) = (lost.len(), own.len());
     let breach = Breach::new(
         format!("{count} of the {all} {words} were not served, while {others_served} other requests were"),
         format!("at most {most} of them without a value after {PATIENCE_MS} ms"),

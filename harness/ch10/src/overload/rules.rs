@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use explore::{Breach, Evidence, Verdict};
-use harness::processes::Fact;
 use render::explain::plural;
 use sim::{Lane, Span};
 
@@ -77,8 +76,7 @@ pub fn true_ledger<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Led
 
 /// Every request has one true answer in time.
 pub fn answers(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &true_ledger(seen, evidence)?;
-    for (job, asked, record) in ledger.requests() {
+    for (job, asked, record) in true_ledger(seen, evidence)?.requests() {
         let answer = record.answers.first();
         evidence.count_many(GIVEN_UP, answer.is_some_and(|answer| answer.what.is_none()).into());
         if answer.is_none_or(|answer| !is_within(answer.us.saturating_sub(asked.us), PATIENCE_MS)) {
@@ -88,23 +86,19 @@ pub fn answers(seen: &History, evidence: &mut Evidence) -> Verdict {
                 format!("an answer within {PATIENCE_MS} ms, with a value or without"),
                 answer.map_or("no answer".to_owned(), |answer| format!("an answer at {} ms", answer.ms())),
             );
-            return Err(unanswered(breach, job, due_ms * 1_000 + 999));
+            return Err(shown_at(breach, (job, asked, record)));
         }
     }
     Ok(())
 }
 
-/// The breach, shown at the time at which the answer to a request was due.
-fn unanswered(breach: Breach, job: Job, due_us: u64) -> Breach {
-    breach.at_the_end(due_us, Lane(job.client.index() as u16), format!("no answer to request {}", job.id))
-}
-
 /// The breach, shown at the end of a request that was not served as promised.
 pub fn shown_at(breach: Breach, (job, asked, record): Line<'_>) -> Breach {
     let breach = record.calls.iter().take(1).fold(breach, |breach, call| breach.because(call.event));
+    let (lane, words) = (Lane(job.client.index() as u16), format!("no answer to request {}", job.id));
     match record.answers.first() {
         Some(answer) => breach.at(answer.event),
-        None => unanswered(breach, job, asked.us + PATIENCE_MS * 1_000),
+        None => breach.at_the_end(asked.us + PATIENCE_MS * 1_000 + 999, lane, words),
     }
 }
 
@@ -125,15 +119,13 @@ fn not_served(line @ (job, asked, record): Line<'_>, limit_ms: u64, although: &s
 /// Every request in the judged time is served promptly: from the start of the run, or after recovery.
 pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
     let ledger = &true_ledger(seen, evidence)?;
+    let (requests, judged) = (ledger.requests(), seen.run.extra.judged);
     // Shrinking may have removed the requests that clients need to recover.
-    let is_asked = |ms| seen.since(ms).iter().any(|it| matches!(it.fact, Fact::Asked(_)) && it.at_ms() < ms + 500);
-    if !seen.run.extra.healed_ms.is_none_or(is_asked) {
-        return Ok(());
-    }
-    let mut judged = ledger.requests().into_iter().filter(|(_, asked, _)| asked.is_in(seen.run.extra.judged));
-    let Some(line) = judged.find(|(.., record)| !record.is_served_within(PROMPT_MS)) else { return Ok(()) };
-    let since = seen.run.extra.healed_ms.map(|healed_ms| format!(" for {} ms or more", line.1.ms() - healed_ms));
-    Err(not_served(line, PROMPT_MS, &format!("load was light and nothing had failed{}", since.unwrap_or_default())))
+    let is_warm = requests.iter().any(|it| (1..=500).contains(&judged.from_ms.saturating_sub(it.1.ms())));
+    let mut due = requests.into_iter().filter(|(_, asked, _)| asked.is_in(judged) && (is_warm || judged.from_ms == 0));
+    let Some(line) = due.find(|(.., record)| !record.is_served_within(PROMPT_MS)) else { return Ok(()) };
+    let why = if is_warm { "the time for recovery was over" } else { "nothing had failed" };
+    Err(not_served(line, PROMPT_MS, &format!("load was light and {why}")))
 }
 
 /// The gate decides about every call in time.

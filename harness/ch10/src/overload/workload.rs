@@ -63,9 +63,7 @@ pub struct Cast {
     pub clients: Part,
     /// The difference between a client's ids, which begin at zero and wrap around.
     pub id_step: u64,
-    /// When the last trouble ends, in a run that tests recovery.
-    pub healed_ms: Option<u64>,
-    /// The time in which rates are judged. All trouble has ended long enough before it.
+    /// The time in which rates or prompt service are judged. All trouble has ended long enough before it.
     pub judged: Span,
 }
 
@@ -138,13 +136,6 @@ pub struct Stream {
     pub important: bool,
 }
 
-impl Stream {
-    /// How many requests the stream has.
-    pub fn count(&self) -> u64 {
-        self.per_s * self.for_ms / 1_000
-    }
-}
-
 /// An entry of a schedule.
 #[derive(Clone)]
 pub enum Ask {
@@ -170,7 +161,7 @@ impl Workload for Service {
         let mut requests = Vec::new();
         for entry in &schedule.entries {
             let Entry::Ask { node, ask: Ask::Stream(stream), at_ms } = entry else { continue };
-            requests.extend((0..stream.count()).map(|nth| {
+            requests.extend((0..stream.per_s * stream.for_ms / 1_000).map(|nth| {
                 let after_ms = (nth - nth % stream.at_once) * 1_000 / stream.per_s;
                 let turn = node.index() - 2 + nth as usize % stream.clients;
                 (at_ms + after_ms, client(turn % (schedule.setup.nodes - 2)), stream.important)
@@ -265,10 +256,8 @@ impl fmt::Display for Ask {
             Ask::Burst(ids) => return write!(out, "gets {} requests at once", ids.end - ids.start),
             Ask::Stream(stream) => *stream,
         };
-        match clients {
-            1 => out.write_str("gets")?,
-            _ => write!(out, "and {} share", plural(clients as u64 - 1, "more client"))?,
-        }
+        let others = plural(clients as u64 - 1, "more client");
+        if clients == 1 { out.write_str("gets") } else { write!(out, "and {others} share") }?;
         let kind = if important { "important request" } else { "request" };
         if per_s * for_ms / 1_000 <= at_once {
             return write!(out, " {} at once", plural(per_s * for_ms / 1_000, kind));

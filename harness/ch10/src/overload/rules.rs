@@ -107,8 +107,7 @@ fn not_served(line @ (job, asked, record): Line<'_>, limit_ms: u64, although: &s
     let ms = record.answers.first().map_or(0, |answer| answer.ms().saturating_sub(asked.ms()));
     let fate = match record.answers.first().map(|answer| answer.what) {
         None => "was never answered".to_owned(),
-        Some(Some(value)) if record.is_true(value) => format!("got its value after {ms} ms"),
-        Some(Some(_)) => "got a value that was not computed for it".to_owned(),
+        Some(Some(_)) => format!("got its value after {ms} ms"),
         Some(None) if record.calls.is_empty() => format!("was given up after {ms} ms, and no call reached the gate"),
         Some(None) => format!("was given up after {ms} ms"),
     };

@@ -1,20 +1,19 @@
 //! What a player may do, and what is checked during a play.
 
-use harness::NodeId;
-use harness::processes::{Allow, Menu, Playground};
+use harness::processes::{Menu, Playground};
 
 use super::contract::Request;
 use super::ledger::Ledger;
 use super::workload::{Ask, Input, Part, Service, gate, machine};
-use super::{rules, script};
+use super::{rules, schedules};
 
 /// The gate, the machine, and two clients.
 pub fn playground() -> Playground<Service> {
     Playground {
-        start: || script::empty(Part::Gate, Part::Client, 2),
+        start: || schedules::empty(Part::Gate, Part::Client, &[5, 5]),
         menu,
-        allows: |_, node: NodeId| if node == machine() { &[] } else { &[Allow::Loss] },
-        limits: "Only messages between a client and the gate get lost. The trouble here is load, and a slow machine.",
+        allows: |_, _| &[],
+        limits: "No message gets lost, and no node crashes. The trouble here is load, and a slow machine.",
         promises: vec![("every_request_gets_one_true_answer", |seen, _| rules::true_answers(&Ledger::of(seen)))],
     }
 }

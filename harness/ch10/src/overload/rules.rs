@@ -11,6 +11,8 @@ use super::contract::{BACKOFF_MS, DECISION_MS, Job, Message, PATIENCE_MS, PROMPT
 use super::ledger::{At, Ledger, Line, Record, is_within};
 use super::workload::{History, gate, machine};
 
+/// Evidence: the service has worked at least once.
+pub const SERVED: &str = "a request is served";
 /// Evidence: a request has ended without a value.
 pub const GIVEN_UP: &str = "a client gives up";
 /// Evidence: the gate has refused.
@@ -65,11 +67,16 @@ pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
     })
 }
 
+/// The ledger of a run. No promise is kept with wrong values, or by doing nothing.
+pub fn true_ledger<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Ledger<'a>, Breach> {
+    let ledger = Ledger::of(seen);
+    evidence.count_many(SERVED, ledger.records.values().any(Record::is_served).into());
+    true_answers(&ledger).map(|()| ledger)
+}
+
 /// Every request has one true answer in time.
 pub fn answers(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
-    true_answers(ledger)?;
-    for (job, asked, record) in ledger.requests() {
+    for (job, asked, record) in true_ledger(seen, evidence)?.requests() {
         let answer = record.answers.first();
         evidence.count_many(GIVEN_UP, answer.is_some_and(|answer| answer.what.is_none()).into());
         if answer.is_none_or(|answer| !is_within(answer.us.saturating_sub(asked.us), PATIENCE_MS)) {
@@ -79,23 +86,19 @@ pub fn answers(seen: &History, evidence: &mut Evidence) -> Verdict {
                 format!("an answer within {PATIENCE_MS} ms, with a value or without"),
                 answer.map_or("no answer".to_owned(), |answer| format!("an answer at {} ms", answer.ms())),
             );
-            return Err(unanswered(breach, job, due_ms * 1_000 + 999));
+            return Err(shown_at(breach, (job, asked, record)));
         }
     }
     Ok(())
 }
 
-/// The breach, shown at the time at which the answer to a request was due.
-fn unanswered(breach: Breach, job: Job, due_us: u64) -> Breach {
-    breach.at_the_end(due_us, Lane(job.client.index() as u16), format!("no answer to request {}", job.id))
-}
-
 /// The breach, shown at the end of a request that was not served as promised.
 pub fn shown_at(breach: Breach, (job, asked, record): Line<'_>) -> Breach {
     let breach = record.calls.iter().take(1).fold(breach, |breach, call| breach.because(call.event));
+    let (lane, words) = (Lane(job.client.index() as u16), format!("no answer to request {}", job.id));
     match record.answers.first() {
         Some(answer) => breach.at(answer.event),
-        None => unanswered(breach, job, asked.us + PATIENCE_MS * 1_000),
+        None => breach.at_the_end(asked.us + PATIENCE_MS * 1_000 + 999, lane, words),
     }
 }
 
@@ -104,8 +107,7 @@ fn not_served(line @ (job, asked, record): Line<'_>, limit_ms: u64, although: &s
     let ms = record.answers.first().map_or(0, |answer| answer.ms().saturating_sub(asked.ms()));
     let fate = match record.answers.first().map(|answer| answer.what) {
         None => "was never answered".to_owned(),
-        Some(Some(value)) if record.is_true(value) => format!("got its value after {ms} ms"),
-        Some(Some(_)) => "got a value that was not computed for it".to_owned(),
+        Some(Some(_)) => format!("got its value after {ms} ms"),
         Some(None) if record.calls.is_empty() => format!("was given up after {ms} ms, and no call reached the gate"),
         Some(None) => format!("was given up after {ms} ms"),
     };
@@ -115,16 +117,19 @@ fn not_served(line @ (job, asked, record): Line<'_>, limit_ms: u64, although: &s
 
 /// Every request in the judged time is served promptly: from the start of the run, or after recovery.
 pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
-    let mut judged = ledger.requests().into_iter().filter(|(_, asked, _)| asked.is_in(seen.run.extra.judged));
-    let Some(line) = judged.find(|(.., record)| !record.is_served_within(PROMPT_MS)) else { return Ok(()) };
-    let since = seen.run.extra.healed_ms.map(|healed_ms| format!(" for {} ms or more", line.1.ms() - healed_ms));
-    Err(not_served(line, PROMPT_MS, &format!("load was light and nothing had failed{}", since.unwrap_or_default())))
+    let ledger = &true_ledger(seen, evidence)?;
+    let (requests, judged) = (ledger.requests(), seen.run.extra.judged);
+    // Shrinking may have removed the requests that clients need to recover.
+    let is_warm = requests.iter().any(|it| (1..=500).contains(&judged.from_ms.saturating_sub(it.1.ms())));
+    let mut due = requests.into_iter().filter(|(_, asked, _)| asked.is_in(judged) && (is_warm || judged.from_ms == 0));
+    let Some(line) = due.find(|(.., record)| !record.is_served_within(PROMPT_MS)) else { return Ok(()) };
+    let why = if is_warm { "the time for recovery was over" } else { "nothing had failed" };
+    Err(not_served(line, PROMPT_MS, &format!("load was light and {why}")))
 }
 
 /// The gate decides about every call in time.
 pub fn quick_decisions(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
+    let ledger = &true_ledger(seen, evidence)?;
     let mut decisions = ledger.records.values().flat_map(|record| &record.decisions);
     evidence.count_many(REFUSED, decisions.any(|it| matches!(it.what, Message::Refused(_))).into());
     earliest(ledger, |job, record| {
@@ -190,7 +195,7 @@ fn overspent(instants: &[(i64, i64)]) -> Option<RangeInclusive<usize>> {
 
 /// Calls are polite, and no client sends more retries than its budget allows, in any period.
 pub fn retries(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
+    let ledger = &true_ledger(seen, evidence)?;
     polite_calls(ledger)?;
     for client in seen.nodes() {
         let (mut by_us, mut events) = (BTreeMap::<u64, (i64, i64)>::new(), BTreeMap::new());
@@ -221,7 +226,7 @@ pub fn retries(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// A client that has been served for a while hides one failed call.
 pub fn hidden_failures(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &Ledger::counted(seen, evidence);
+    let ledger = &true_ledger(seen, evidence)?;
     let requests = ledger.requests();
     // Load is not light where six requests come within 100 ms.
     let crowds: Vec<_> = requests.windows(6).filter(|it| it[5].1.ms() - it[0].1.ms() < 100).collect();

@@ -153,5 +153,8 @@ impl fmt::Display for Answer {
 
 /// Formats a list of stamps for people to read: `3 at n1, 3 at n2, 5 at n1`.
 pub(super) fn told(stamps: &[Stamp]) -> String {
+    if stamps.is_empty() {
+        return "an empty list".to_owned();
+    }
     stamps.iter().map(Stamp::to_string).collect::<Vec<_>>().join(", ")
 }

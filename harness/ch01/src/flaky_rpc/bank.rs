@@ -123,7 +123,7 @@ impl Server {
             }
             Some(Fate::Rejected) => {
                 stage.count(evidence::REJECTED);
-                let reason = format!("account {} is closed", attempt.charge.account);
+                let reason = format!("{} cents are not allowed", attempt.charge.cents);
                 Some((TransportError::Rejected { reason: reason.clone() }, reason))
             }
             _ => None,

@@ -35,6 +35,8 @@ use serde::{Deserialize, Serialize};
 ///   `retry_burst / retries_per_s` seconds.
 /// - Once the server answers again, new calls succeed.
 /// - A call whose future is dropped sends nothing any more.
+///
+/// You may assume that a client is used for at most 20 minutes and 600 calls. All of them may be in progress at once.
 #[async_trait]
 pub trait RpcClient: Send + Sync + 'static {
     /// Creates a client on this transport. `random` is yours alone; every client gets different numbers.
@@ -118,7 +120,7 @@ pub enum TransportError {
         /// wants no retries.
         retry_after_ms: u64,
     },
-    /// The bank refuses this charge and always will.
+    /// The bank refuses this charge and always will. That says nothing about other charges.
     Rejected {
         /// Why the bank refuses the charge.
         reason: String,
@@ -145,7 +147,8 @@ pub enum CallError {
     },
 }
 
-/// A client's timeouts, backoff and retry budget. Every number is at least 1.
+/// A client's timeouts, backoff and retry budget. Every number is at least 1. Times are at most 600,000 ms, and the
+/// two numbers of the budget are at most 1,000.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Policy {
     /// How long one attempt may take, in milliseconds.

@@ -165,6 +165,18 @@ pub struct AttemptSeen {
     pub ended: Option<(u64, AttemptEnd)>,
 }
 
+impl AttemptSeen {
+    /// The error that the attempt ended with, if any.
+    pub fn error(&self) -> Option<&TransportError> {
+        if let Some((_, AttemptEnd::Failed(error))) = &self.ended { Some(error) } else { None }
+    }
+
+    /// How long the server asked the client to wait after this attempt; 0 if it did not ask.
+    pub fn told_ms(&self) -> u64 {
+        if let Some(TransportError::Overloaded { retry_after_ms }) = self.error() { *retry_after_ms } else { 0 }
+    }
+}
+
 /// How an attempt ended.
 #[derive(Clone, Debug, PartialEq)]
 pub enum AttemptEnd {

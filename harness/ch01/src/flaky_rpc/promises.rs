@@ -9,8 +9,8 @@ use render::explain::plural;
 use sim::Lane;
 
 use super::contract::{CallError, IdempotencyKey, Policy, TransportError};
-use super::plan::{Applied, AttemptEnd, AttemptSeen, CallOutcome, CallSeen, Seen, evidence};
-use super::schedules;
+use super::plan::{Applied, AttemptEnd, AttemptSeen, CallOutcome, CallSeen, Seen, evidence::*};
+use super::schedules::*;
 use super::world::Bank;
 
 /// tokio rounds every wait up to whole milliseconds.
@@ -30,48 +30,23 @@ const TOLD: &str = "a failed call has an error to report";
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Bank>> {
-    let promise = |name, draw, judge: Judge<Seen>, needs| Promise { name, schedules: 30, needs, draw, judge };
-    // Each of these schedules holds dozens or hundreds of calls, so a few schedules are enough.
-    let crowded = |promise| Promise { schedules: 4, ..promise };
+    let promise = |name, schedules, draw, judge: Judge<Seen>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_lost_request_is_retried", schedules::losses, every_call_succeeds, &[evidence::REQUEST_LOST]),
-        promise(
-            "every_attempt_has_its_own_time_out",
-            schedules::silences,
-            attempts_time_out,
-            &[evidence::REQUEST_LOST],
-        ),
-        promise("the_deadline_holds_to_the_millisecond", schedules::hopeless, deadline_holds, &[DEADLINE_MET]),
-        promise("a_call_tries_until_its_deadline", schedules::persistence, tries_on, &[DEADLINE_MET]),
-        promise("final_errors_are_not_retried", schedules::refusals, final_errors, &[evidence::REJECTED, RETRIED]),
-        crowded(promise(
-            "waits_grow_exponentially_up_to_a_cap",
-            schedules::long_refusal,
-            waits_grow,
-            &[evidence::UNREACHABLE, WAITED],
-        )),
-        promise(
-            "clients_that_fail_together_come_back_apart",
-            schedules::herd,
-            come_back_apart,
-            &[evidence::REQUEST_LOST, CAME_BACK],
-        ),
-        promise(
-            "a_charge_is_applied_exactly_once",
-            schedules::lost_replies,
-            exactly_once,
-            &[evidence::REPLY_LOST, RETRIED],
-        ),
-        promise("two_calls_never_share_a_key", schedules::look_alikes, keys_differ, &[evidence::ANSWERED]),
-        promise("a_late_reply_answers_no_other_call", schedules::late_replies, own_receipt, &[evidence::STRAY]),
-        Promise {
-            schedules: 16,
-            ..promise("an_outage_costs_a_bounded_number_of_retries", schedules::pressure, within_budget, &[BUDGET_USED])
-        },
-        crowded(promise("calls_succeed_again_after_an_outage", schedules::outage, recovers, &[AFTER_OUTAGE, RETRIED])),
-        promise("retry_after_is_honoured", schedules::overload, comes_back_later, &[RETRIED_LATER]),
-        promise("a_dropped_call_stops_its_work", schedules::departures, stops, &[evidence::DROPPED]),
-        promise("the_last_error_is_reported", schedules::errors, last_error, &[TOLD]),
+        promise("a_lost_request_is_retried", 30, losses, every_call_succeeds, &[REQUEST_LOST]),
+        promise("every_attempt_has_its_own_time_out", 60, silences, attempts_time_out, &[REQUEST_LOST]),
+        promise("the_deadline_holds_to_the_millisecond", 60, hopeless, deadline_holds, &[DEADLINE_MET]),
+        promise("a_call_tries_until_its_deadline", 30, persistence, tries_on, &[DEADLINE_MET]),
+        promise("final_errors_are_not_retried", 60, refusals, final_errors, &[REJECTED, RETRIED]),
+        promise("waits_grow_exponentially_up_to_a_cap", 7, long_refusal, waits_grow, &[UNREACHABLE, WAITED]),
+        promise("clients_that_fail_together_come_back_apart", 30, herd, come_back_apart, &[REQUEST_LOST, CAME_BACK]),
+        promise("a_charge_is_applied_exactly_once", 30, lost_replies, exactly_once, &[REPLY_LOST, RETRIED]),
+        promise("two_calls_never_share_a_key", 30, look_alikes, keys_differ, &[ANSWERED]),
+        promise("a_late_reply_answers_no_other_call", 30, late_replies, own_receipt, &[STRAY]),
+        promise("an_outage_costs_a_bounded_number_of_retries", 16, pressure, within_budget, &[BUDGET_USED]),
+        promise("calls_succeed_again_after_an_outage", 4, outage, recovers, &[AFTER_OUTAGE, RETRIED]),
+        promise("retry_after_is_honoured", 60, overload, comes_back_later, &[RETRIED_LATER]),
+        promise("a_dropped_call_stops_its_work", 30, departures, stops, &[DROPPED]),
+        promise("the_last_error_is_reported", 60, errors, last_error, &[TOLD]),
     ]
 }
 
@@ -79,6 +54,12 @@ pub fn all() -> Vec<Promise<Bank>> {
 fn attempts_of<'a>(seen: &'a Seen, call: &CallSeen) -> Vec<&'a AttemptSeen> {
     let mine = |attempt: &&AttemptSeen| attempt.client == call.client && attempt.attempt.charge == call.charge;
     seen.attempts.iter().filter(mine).collect()
+}
+
+/// Whether an error reached the call exactly at its deadline. The call may or may not have seen that error.
+fn is_tie(seen: &Seen, call: &CallSeen) -> bool {
+    let end = attempts_of(seen, call).last().and_then(|last| last.ended.as_ref());
+    matches!(end, Some((at_ms, AttemptEnd::Failed(_))) if *at_ms == call.began_ms + seen.setup.policy.deadline_ms)
 }
 
 /// Counts retries as evidence. A client that never retries would keep most promises about retries trivially.
@@ -125,24 +106,20 @@ fn attempts_time_out(seen: &Seen, _: &mut Evidence) -> Verdict {
         for attempt in attempts_of(seen, call) {
             let nth = attempt.nth;
             if attempt.at_ms < free_ms {
+                let words = format!("attempt {nth} overlaps the previous one");
                 return Err(Breach::new(
-                    format!(
-                        "attempt {nth} began at {} ms, while the previous attempt was still in progress",
-                        attempt.at_ms
-                    ),
+                    format!("attempt {nth} began at {} ms, before the previous attempt had ended", attempt.at_ms),
                     "one attempt of a call at a time",
                     format!("the previous attempt ended at {free_ms} ms"),
                 )
-                .noted(
-                    attempt.at_ms,
-                    lane(call.client),
-                    format!("attempt {nth} overlaps the previous one"),
-                ));
+                .noted(attempt.at_ms, lane(call.client), words));
             }
             let lasted_ms = attempt.ended.as_ref().map(|(at_ms, _)| at_ms - attempt.at_ms);
             free_ms = attempt.ended.as_ref().map_or(u64::MAX, |(at_ms, _)| *at_ms);
             let given_up = matches!(attempt.ended, Some((_, AttemptEnd::GivenUp)));
-            let early = given_up && free_ms < (attempt.at_ms + timeout_ms).min(deadline_ms);
+            // Another call may have received this call's receipt and passed it on.
+            let has_receipt = matches!(call.outcome, CallOutcome::Returned(Ok(_))) && call.ended_ms == free_ms;
+            let early = given_up && !has_receipt && free_ms < (attempt.at_ms + timeout_ms).min(deadline_ms);
             let late = lasted_ms.is_none_or(|lasted_ms| lasted_ms > timeout_ms + GRAIN_MS);
             if early || late {
                 let lasted = lasted_ms.map_or("to the end of the run".to_owned(), |ms| format!("{ms} ms"));
@@ -204,18 +181,20 @@ fn may_retry(policy: &Policy, retries_ms: &[u64], at_ms: u64) -> bool {
 fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let policy = &seen.setup.policy;
     // A call that has an answer may stop.
-    let unanswered = |call: &&CallSeen| !matches!(call.outcome, CallOutcome::Returned(Ok(_)));
+    let unanswered =
+        |call: &&CallSeen| !matches!(call.outcome, CallOutcome::Returned(Ok(_) | Err(CallError::Rejected { .. })));
     let retries_ms = retries_ms(seen);
     for call in seen.calls.iter().filter(unanswered) {
         counts.count(DEADLINE_MET);
         let attempts = attempts_of(seen, call);
         let took_ms = call.ended_ms - call.began_ms;
         // Waiting for the next retry is pointless once that would begin after the deadline.
-        let patience_ms = policy.deadline_ms.saturating_sub(ceiling_ms(policy, attempts.len().max(1)) + GRAIN_MS);
+        let wait_ms = attempts.last().map_or(0, |last| last.told_ms() + ceiling_ms(policy, attempts.len()) + GRAIN_MS);
+        let patience_ms = policy.deadline_ms.saturating_sub(wait_ms);
         let gave_up = attempts.is_empty() || (took_ms < patience_ms && may_retry(policy, &retries_ms, call.ended_ms));
         let ended_ms = attempts.last().and_then(|last| last.ended.as_ref()).map_or(0, |(at_ms, _)| *at_ms);
         let idle_ms = call.ended_ms.saturating_sub(ended_ms);
-        let due_ms = ended_ms + ceiling_ms(policy, attempts.len().max(1)) + GRAIN_MS;
+        let due_ms = ended_ms + wait_ms;
         // While one call waits for the budget, other calls may take each newly earned retry first.
         let idled =
             call.ended_ms > due_ms && [due_ms, call.ended_ms].iter().all(|ms| may_retry(policy, &retries_ms, *ms));
@@ -233,24 +212,25 @@ fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
 
 fn final_errors(seen: &Seen, counts: &mut Evidence) -> Verdict {
     count_retries(seen, counts);
-    for call in &seen.calls {
+    for call in seen.calls.iter().filter(|call| !is_tie(seen, call)) {
         let attempts = attempts_of(seen, call);
-        let refused = attempts.iter().position(|attempt| {
-            matches!(attempt.ended, Some((_, AttemptEnd::Failed(TransportError::Rejected { .. }))))
+        let refusal = attempts.iter().enumerate().find_map(|(index, attempt)| match attempt.error() {
+            Some(TransportError::Rejected { reason }) => Some((index, reason)),
+            _ => None,
         });
-        let Some(refused) = refused else { continue };
-        let Some((_, AttemptEnd::Failed(TransportError::Rejected { reason }))) = &attempts[refused].ended else {
+        let Some((refused, reason)) = refusal else {
+            if matches!(call.outcome, CallOutcome::Returned(Err(CallError::Rejected { .. }))) {
+                let what = format!("{} reports a refusal, but the bank did not refuse it", name(call));
+                return Err(Breach::new(what, "a refusal only from the bank", call.outcome.to_string()).at(call.ended));
+            }
             continue;
         };
         let expected = CallOutcome::Returned(Err(CallError::Rejected { reason: reason.clone() }));
         let more = attempts.len() - refused - 1;
         if more > 0 || call.outcome != expected {
+            let made = plural(more as u64, "attempt");
             let breach = Breach::new(
-                format!(
-                    "the bank refused {} permanently, and the client made {} after that",
-                    name(call),
-                    plural(more as u64, "attempt")
-                ),
+                format!("the bank refused {} permanently, and the client made {made} after that", name(call)),
                 format!("no more attempts, and {expected}"),
                 format!("{more} more attempts, and {}", call.outcome),
             );
@@ -269,12 +249,8 @@ fn final_errors(seen: &Seen, counts: &mut Evidence) -> Verdict {
 fn waits_ms(seen: &Seen, call: &CallSeen) -> Vec<u64> {
     let attempts = attempts_of(seen, call);
     let wait = |pair: &[&AttemptSeen]| {
-        let (ended_ms, end) = pair[0].ended.as_ref()?;
-        let told_ms = match end {
-            AttemptEnd::Failed(TransportError::Overloaded { retry_after_ms }) => *retry_after_ms,
-            _ => 0,
-        };
-        Some(pair[1].at_ms.saturating_sub(ended_ms + told_ms))
+        let (ended_ms, _) = pair[0].ended.as_ref()?;
+        Some(pair[1].at_ms.saturating_sub(ended_ms + pair[0].told_ms()))
     };
     attempts.windows(2).filter_map(wait).collect()
 }
@@ -283,26 +259,20 @@ fn waits_ms(seen: &Seen, call: &CallSeen) -> Vec<u64> {
 const MIN_SAMPLE: usize = 24;
 
 fn waits_grow(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    let policy = &seen.setup.policy;
+    let policy @ Policy { backoff_base_ms, backoff_cap_ms, .. } = &seen.setup.policy;
     let mut by_retry: BTreeMap<usize, Vec<u64>> = BTreeMap::new();
     for call in &seen.calls {
         for (place, wait_ms) in waits_ms(seen, call).into_iter().enumerate() {
             let longest_ms = ceiling_ms(policy, place + 1);
             if wait_ms > longest_ms + GRAIN_MS {
                 let retried_ms = attempts_of(seen, call)[place + 1].at_ms;
+                let words = format!("retry {} comes after a wait of {wait_ms} ms", place + 1);
                 return Err(Breach::new(
                     format!("{} waited {wait_ms} ms before retry {}", name(call), place + 1),
-                    format!(
-                        "at most min({}, {} * 2^{place}) = {longest_ms} ms",
-                        policy.backoff_cap_ms, policy.backoff_base_ms
-                    ),
+                    format!("at most min({backoff_cap_ms}, {backoff_base_ms} * 2^{place}) = {longest_ms} ms"),
                     format!("{wait_ms} ms"),
                 )
-                .noted(
-                    retried_ms,
-                    lane(call.client),
-                    format!("retry {} comes after a wait of {wait_ms} ms", place + 1),
-                ));
+                .noted(retried_ms, lane(call.client), words));
             }
             by_retry.entry(place + 1).or_default().push(wait_ms);
         }
@@ -397,19 +367,13 @@ fn keys_differ(seen: &Seen, _: &mut Evidence) -> Verdict {
         if keys.len() < calls {
             let last_ms =
                 seen.calls.iter().filter(|call| call.client == client).map(|call| call.ended_ms).max().unwrap_or(0);
+            let used = plural(keys.len() as u64, "key");
             return Err(Breach::new(
                 format!("client {client} made {calls} calls for the same amount, and they shared a key"),
                 "a new key for every call, even for calls with the same charge",
-                format!(
-                    "{calls} calls with {}, {keys:?}, so the bank treats some of them as one call",
-                    plural(keys.len() as u64, "key")
-                ),
+                format!("{calls} calls with {used}, so the bank treats some of them as one call"),
             )
-            .noted(
-                last_ms,
-                lane(client),
-                format!("{calls} calls have used {}", plural(keys.len() as u64, "key")),
-            ));
+            .noted(last_ms, lane(client), format!("{calls} calls have used {used}")));
         }
     }
     Ok(())
@@ -454,16 +418,13 @@ fn within_budget(seen: &Seen, counts: &mut Evidence) -> Verdict {
             if made > allowed {
                 let client =
                     seen.attempts.iter().rfind(|attempt| attempt.at_ms == *to_ms).map_or(1, |last| last.client);
+                let words = format!("{made} retries since {from_ms} ms, {allowed} allowed");
                 return Err(Breach::new(
                     format!("{made} retries within {span_ms} ms, from {from_ms} ms on"),
                     format!("{} at once, and {} more per second", policy.retry_burst, policy.retries_per_s),
                     format!("{made} retries where {allowed} are allowed; {} in total", retries_ms.len()),
                 )
-                .noted(
-                    *to_ms,
-                    lane(client),
-                    format!("{made} retries since {from_ms} ms, {allowed} allowed"),
-                ));
+                .noted(*to_ms, lane(client), words));
             }
         }
     }
@@ -566,13 +527,16 @@ fn stops(seen: &Seen, _: &mut Evidence) -> Verdict {
 }
 
 fn last_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    for call in &seen.calls {
-        let attempts = attempts_of(seen, call);
-        let failed = attempts.iter().rev().find_map(|attempt| match &attempt.ended {
-            Some((_, AttemptEnd::Failed(error))) => Some(error.clone()),
-            _ => None,
-        });
+    let has_budget = retries_ms(seen).len() < seen.setup.policy.retry_burst as usize;
+    for call in seen.calls.iter().filter(|call| !is_tie(seen, call)) {
+        let failed = attempts_of(seen, call).iter().rev().find_map(|attempt| attempt.error()).cloned();
         let last = match &call.outcome {
+            _ if matches!(failed, Some(TransportError::Rejected { .. })) => continue,
+            CallOutcome::Returned(Err(CallError::Unavailable { .. })) if has_budget => {
+                let what = format!("{} reports a used-up budget, but the budget had retries left", name(call));
+                let breach = Breach::new(what, "another retry, or DeadlineExceeded", call.outcome.to_string());
+                return Err(breach.at(call.ended));
+            }
             CallOutcome::Returned(Err(CallError::DeadlineExceeded { last } | CallError::Unavailable { last })) => last,
             CallOutcome::Returned(Ok(_)) => continue,
             outcome => {

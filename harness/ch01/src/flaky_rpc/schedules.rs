@@ -3,6 +3,7 @@
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
+use sim::Pick;
 
 use super::contract::Policy;
 use super::plan::{Entry, Fate, Setup};
@@ -19,6 +20,9 @@ pub const PATIENT: Policy = Policy {
     retries_per_s: 10,
 };
 
+/// The most calls that the contract allows for one client.
+const MAX_CALLS: u32 = 600;
+
 fn one_client(policy: Policy, entries: Vec<Entry>) -> Schedule {
     Plan { setup: Setup { policy, clients: 1 }, entries }
 }
@@ -29,6 +33,48 @@ fn calls(client: u32, from_ms: u64, count: u32, every_ms: u64, cents: u32) -> En
 
 fn fate(attempt: u32, fate: Fate) -> Entry {
     Entry::Fate { client: 1, attempt, fate }
+}
+
+/// An outage from this time to the end of the run.
+fn for_good(from_ms: u64, fate: Fate) -> Entry {
+    Entry::Outage { from_ms, to_ms: 1_200_000, fate }
+}
+
+/// Whether it is the turn of a [`mixed`] schedule. Thirty of them follow thirty of a promise's own schedules.
+fn is_mixed(draw: &Draw) -> bool {
+    draw.index % 60 >= 30
+}
+
+/// Faults of every kind in any order, under a policy of milliseconds, seconds or minutes. The budget is never used up.
+fn mixed(draw: &mut Draw) -> Schedule {
+    let random = &mut draw.random;
+    let unit_ms = random.pick(&[1, 10, 100, 6_000, 6_000]);
+    // No timeout is as long as a round trip: an error and a timeout in the same millisecond have no order.
+    let timeouts_ms = random.pick(&[1..=3, 20..=30 * unit_ms, 20..=30 * unit_ms, 20..=100 * unit_ms]);
+    let policy = Policy {
+        attempt_timeout_ms: random.random_range(timeouts_ms),
+        deadline_ms: random.random_range(1..=100 * unit_ms),
+        backoff_base_ms: random.random_range(1..=4 * unit_ms),
+        backoff_cap_ms: random.random_range(3 * unit_ms..=40 * unit_ms),
+        retry_burst: 1_000,
+        retries_per_s: 1,
+    };
+    let mut entries = vec![calls(1, 0, random.random_range(1..=4), random.random_range(0..=20 * unit_ms), 100)];
+    for attempt in 1..=random.random_range(1..=12) {
+        let busy = Fate::Overloaded { retry_after_ms: random.random_range(0..=40 * unit_ms) };
+        let late = Fate::ReplyLate { by_ms: random.random_range(0..=2 * policy.attempt_timeout_ms) };
+        let often = random.pick(&[busy, late]);
+        let other = random.pick(&[Fate::RequestLost, Fate::ReplyLost, Fate::Unreachable, Fate::Rejected]);
+        entries.push(fate(attempt, random.pick(&[often, other])));
+    }
+    entries.extend(random.pick(&[None, Some(Fate::RequestLost), Some(Fate::Unreachable)]).map(|end| for_good(0, end)));
+    one_client(policy, entries)
+}
+
+/// As many calls as the contract allows, all in progress at once and never answered.
+fn throng() -> Schedule {
+    let policy = Policy { attempt_timeout_ms: 1_000, deadline_ms: 1_000, ..PATIENT };
+    one_client(policy, vec![calls(1, 0, MAX_CALLS, 1, 100), for_good(0, Fate::RequestLost)])
 }
 
 /// Some calls of one client. Half of the time they are far enough apart that each ends before the next begins.
@@ -67,7 +113,7 @@ pub fn lost_replies(draw: &mut Draw) -> Schedule {
         let busy = Fate::Overloaded { retry_after_ms: draw.random.random_range(10..=200) };
         let fates = [Fate::ReplyLost, Fate::ReplyLost, busy, Fate::Unreachable];
         if draw.random.random_bool(0.7) {
-            entries.push(fate(attempt, fates[draw.random.random_range(0..fates.len())].clone()));
+            entries.push(fate(attempt, draw.random.pick(&fates)));
         }
     }
     entries.push(fate(1, Fate::ReplyLost));
@@ -81,6 +127,12 @@ fn no_answer(draw: &mut Draw) -> Fate {
 
 /// Nothing is ever answered, in one of several ways, under a random deadline.
 pub fn hopeless(draw: &mut Draw) -> Schedule {
+    if is_mixed(draw) {
+        return mixed(draw);
+    }
+    if draw.index == 29 {
+        return throng();
+    }
     let policy = Policy {
         deadline_ms: draw.random.random_range(300..=4_000),
         // In every second run the budget is used up long before the deadline.
@@ -91,14 +143,11 @@ pub fn hopeless(draw: &mut Draw) -> Schedule {
     let (count, every_ms) = (draw.random.random_range(1..=3), if draw.index.is_multiple_of(2) { 6_000 } else { 50 });
     let mut entries: Vec<Entry> = (0..count).map(|nth| calls(1, u64::from(nth) * every_ms, 1, 0, 100 + nth)).collect();
     match draw.index % 3 {
-        0 => entries.push(Entry::Outage { from_ms: 0, to_ms: 60_000, fate: Fate::RequestLost }),
-        1 => entries.push(Entry::Outage { from_ms: 0, to_ms: 60_000, fate: Fate::Unreachable }),
+        0 => entries.push(for_good(0, Fate::RequestLost)),
+        1 => entries.push(for_good(0, Fate::Unreachable)),
         _ => entries.extend((1..=80).map(|attempt| {
-            let retry_after_ms = draw.random.random_range(50..=900);
-            fate(
-                attempt,
-                if draw.random.random_bool(0.5) { Fate::RequestLost } else { Fate::Overloaded { retry_after_ms } },
-            )
+            let busy = Fate::Overloaded { retry_after_ms: draw.random.random_range(50..=900) };
+            fate(attempt, if draw.random.random_bool(0.5) { Fate::RequestLost } else { busy })
         })),
     }
     one_client(policy, entries)
@@ -106,12 +155,27 @@ pub fn hopeless(draw: &mut Draw) -> Schedule {
 
 /// Attempts that get no answer, with much time left or with little.
 pub fn silences(draw: &mut Draw) -> Schedule {
-    if draw.random.random_bool(0.5) { losses(draw) } else { hopeless(draw) }
+    if !is_mixed(draw) && draw.random.random_bool(0.5) { losses(draw) } else { hopeless(draw) }
 }
 
-/// Only the deadline or the budget may end a call. Either nothing is ever answered, or a client runs for a long time.
+/// Only the deadline or the budget may end a call. Calls get no answer, or need a budget that other calls share.
 pub fn persistence(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 == 2 { trickle(draw) } else { silence(draw) }
+    match draw.index % 3 {
+        0 if draw.index == 27 => throng(),
+        1 if draw.index > 1 => unspent(draw),
+        2 => trickle(draw),
+        _ => silence(draw),
+    }
+}
+
+/// Many calls end without a retry, so they cost no budget. Then one call needs the whole burst.
+fn unspent(draw: &mut Draw) -> Schedule {
+    let retry_burst = draw.random.random_range(1..=3);
+    let policy = Policy { attempt_timeout_ms: 400, deadline_ms: 400, retry_burst, retries_per_s: 1, ..PATIENT };
+    let ends = [Fate::Overloaded { retry_after_ms: 400 }, Fate::Rejected, Fate::RequestLost];
+    let before = Entry::Outage { from_ms: 0, to_ms: 600, fate: ends[draw.index as usize / 3 % 3].clone() };
+    let after = for_good(600, Fate::Unreachable);
+    one_client(policy, vec![calls(1, 0, 8, 20, 100), calls(1, 600, 1, 0, 200), before, after])
 }
 
 /// Far more retries than the burst, one after the other, faster or slower than the budget earns them. So a budget's
@@ -133,11 +197,14 @@ fn silence(draw: &mut Draw) -> Schedule {
     let deadline_ms = draw.random.random_range(1_000..=4_000);
     let policy = Policy { deadline_ms, retry_burst: 1_000, ..patience(draw) };
     let fate = if draw.index.is_multiple_of(2) { Fate::RequestLost } else { Fate::Unreachable };
-    one_client(policy, vec![calls(1, 0, 1, 0, 100), Entry::Outage { from_ms: 0, to_ms: 60_000, fate }])
+    one_client(policy, vec![calls(1, 0, 1, 0, 100), for_good(0, fate)])
 }
 
 /// The bank refuses, at once or after an attempt was lost.
 pub fn refusals(draw: &mut Draw) -> Schedule {
+    if is_mixed(draw) {
+        return mixed(draw);
+    }
     let mut entries = some_calls(draw);
     let at = draw.random.random_range(1..=2);
     entries.push(fate(at, Fate::Rejected));
@@ -150,27 +217,24 @@ pub fn refusals(draw: &mut Draw) -> Schedule {
     one_client(patience(draw), entries)
 }
 
-/// Many calls, one after the other, that all have to retry many times.
+/// Many calls that all have to retry many times, for each way in which an attempt can fail.
 pub fn long_refusal(draw: &mut Draw) -> Schedule {
-    // Includes a cap that is hardly ever reached, a cap below the first backoff, and backoffs so short that there are
-    // very many.
-    let (backoff_base_ms, backoff_cap_ms) = [(40, 640), (10, 10_000), (400, 100), (1, 30)][draw.index as usize % 4];
-    let fate = match draw.index % 4 {
-        0 => Fate::Overloaded { retry_after_ms: 0 },
-        1 => Fate::Overloaded { retry_after_ms: draw.random.random_range(1..=50) },
-        // Fails at once, so that there are more retries than an integer has bits.
-        _ => Fate::Unreachable,
+    let (backoff_base_ms, backoff_cap_ms, deadline_ms, fate) = match draw.index % 7 {
+        0 => (40, 640, 8_000, Fate::Overloaded { retry_after_ms: 0 }),
+        1 => (10, 10_000, 8_000, Fate::Overloaded { retry_after_ms: draw.random.random_range(1..=50) }),
+        2 => (400, 100, 2_000, Fate::Unreachable),
+        // More retries than an integer has bits.
+        3 => (1, 30, 2_000, Fate::Unreachable),
+        // As many doublings as the contract allows.
+        4 => (1, 600_000, 600_000, Fate::Unreachable),
+        5 => (30, 1_000, 4_000, Fate::RequestLost),
+        // The replies to each call reach the attempts of the next call.
+        _ => (50, 700, 3_000, Fate::ReplyLate { by_ms: 5_000 }),
     };
-    let policy = Policy {
-        deadline_ms: if backoff_cap_ms == 30 { 2_000 } else { 8_000 },
-        backoff_base_ms,
-        backoff_cap_ms,
-        retry_burst: 1_000,
-        retries_per_s: 100,
-        ..PATIENT
-    };
-    let outage = Entry::Outage { from_ms: 0, to_ms: 1_000_000, fate };
-    one_client(policy, vec![calls(1, 0, 40, 10_000, 100), outage])
+    // The budget is never used up: the calls come one after the other, or together they stay below the burst.
+    let (every_ms, retries_per_s) = if deadline_ms < 10_000 { (10_000, 100) } else { (10, 1) };
+    let policy = Policy { deadline_ms, backoff_base_ms, backoff_cap_ms, retry_burst: 1_000, retries_per_s, ..PATIENT };
+    one_client(policy, vec![calls(1, 0, 40, every_ms, 100), for_good(0, fate)])
 }
 
 /// Separate processes for one schedule in thirty only, because starting a process takes far longer than a play.
@@ -201,11 +265,10 @@ const CROWD: u32 = 300;
 /// Calls that look the same, with lost replies. They come from two clients, from very many clients, or in large numbers
 /// from one client, at the same moment or one after the other.
 pub fn look_alikes(draw: &mut Draw) -> Schedule {
-    let every_ms = [0, 1, 40, 7_000][draw.random.random_range(0..4)];
+    let every_ms = draw.random.pick(&[0, 1, 40, 7_000]);
     let same = |client, count| Entry::Calls { client, from_ms: 0, count, every_ms, cents: 500, same: true };
     if draw.index % 20 == 19 {
-        // More calls than a byte can count.
-        return one_client(PATIENT, vec![same(1, 300)]);
+        return one_client(PATIENT, vec![same(1, MAX_CALLS)]);
     }
     if draw.index % 10 == 9 {
         let setup = Setup { policy: PATIENT, clients: CROWD };
@@ -273,7 +336,7 @@ fn sluggish(draw: &mut Draw) -> Schedule {
     let policy =
         Policy { deadline_ms: 3_000, retry_burst: draw.random.random_range(5..=10), retries_per_s: 2, ..PATIENT };
     let late = Fate::ReplyLate { by_ms: draw.random.random_range(200..=500) };
-    one_client(policy, vec![calls(1, 0, 30, 40, 100), Entry::Outage { from_ms: 0, to_ms: 60_000, fate: late }])
+    one_client(policy, vec![calls(1, 0, 30, 40, 100), for_good(0, late)])
 }
 
 /// The budget under pressure, in one of several ways.
@@ -319,6 +382,9 @@ fn sent_away(draw: &mut Draw) -> Schedule {
 
 /// The server is busy for a few attempts. Other attempts meet other faults, or their replies reach later attempts.
 pub fn overload(draw: &mut Draw) -> Schedule {
+    if is_mixed(draw) {
+        return mixed(draw);
+    }
     let mut entries = some_calls(draw);
     for attempt in 1..=6 {
         let retry_after_ms = match draw.random.random_range(0..20) {
@@ -333,7 +399,7 @@ pub fn overload(draw: &mut Draw) -> Schedule {
         let fates = [Fate::RequestLost, Fate::Unreachable, late.clone(), late];
         match draw.random.random_range(0..4) {
             0 if attempt > 1 => {}
-            1 if attempt > 1 => entries.push(fate(attempt, fates[draw.random.random_range(0..fates.len())].clone())),
+            1 if attempt > 1 => entries.push(fate(attempt, draw.random.pick(&fates))),
             _ => entries.push(fate(attempt, Fate::Overloaded { retry_after_ms })),
         }
     }
@@ -342,39 +408,37 @@ pub fn overload(draw: &mut Draw) -> Schedule {
 
 /// Callers that go away in the middle of a call that gets no answer.
 pub fn departures(draw: &mut Draw) -> Schedule {
-    let fate = no_answer(draw);
-    let mut entries = vec![Entry::Outage { from_ms: 0, to_ms: 60_000, fate }];
+    let fates = [Fate::RequestLost, Fate::Unreachable, Fate::Overloaded { retry_after_ms: 300 }];
+    let mut entries = vec![for_good(0, draw.random.pick(&fates))];
     for nth in 0..draw.random.random_range(1..=3u32) {
         let after_ms = draw.random.random_range(50..=1_500);
-        entries.push(Entry::Dropped {
-            client: 1,
-            from_ms: u64::from(nth) * 500,
-            count: 1,
-            every_ms: 0,
-            after_ms,
-            cents: 100 + nth * 10,
-        });
+        let (from_ms, cents) = (u64::from(nth) * 500, 100 + nth * 10);
+        entries.push(Entry::Dropped { client: 1, from_ms, count: 1, every_ms: 0, after_ms, cents });
     }
     one_client(patience(draw), entries)
 }
 
 /// Errors of several kinds, and silence, until the deadline or the budget ends a call.
 pub fn errors(draw: &mut Draw) -> Schedule {
+    if is_mixed(draw) {
+        return mixed(draw);
+    }
     let policy = Policy { deadline_ms: 2_000, retry_burst: draw.random.random_range(3..=40), ..patience(draw) };
+    if draw.index % 5 == 4 {
+        // After its error, a call gets only silence and the late replies to the call before it.
+        let (first, late) = (Entry::First { client: 1, fate: Fate::Unreachable }, Fate::ReplyLate { by_ms: 2_000 });
+        return one_client(policy, vec![calls(1, 0, 3, 1_500, 100), first, for_good(0, late)]);
+    }
     // Some calls begin while another is in progress, and get different errors.
     let mut entries = vec![calls(1, 0, draw.random.random_range(1..=3), 300, 100)];
     for attempt in 1..=8 {
-        let fates = [
-            Fate::Overloaded { retry_after_ms: draw.random.random_range(10..=200) },
-            Fate::Unreachable,
-            Fate::RequestLost,
-        ];
+        let busy = Fate::Overloaded { retry_after_ms: draw.random.random_range(10..=200) };
+        let fates = [busy, Fate::Unreachable, Fate::RequestLost];
         if draw.random.random_bool(0.5) {
-            entries.push(fate(attempt, fates[draw.random.random_range(0..fates.len())].clone()));
+            entries.push(fate(attempt, draw.random.pick(&fates)));
         }
     }
     // The last error before the silence is still the last error of the call.
-    let fate = no_answer(draw);
-    entries.push(Entry::Outage { from_ms: 0, to_ms: 60_000, fate });
+    entries.push(for_good(0, no_answer(draw)));
     one_client(policy, entries)
 }

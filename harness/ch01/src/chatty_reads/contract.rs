@@ -79,7 +79,8 @@ pub trait Reader: Send + Sync + 'static {
 // ANCHOR_END: reader
 
 // ANCHOR: store
-/// The store. A round trip takes 80 ms, and sometimes longer; calls may overtake each other, in both directions.
+/// The store. A round trip takes 80 ms, and sometimes longer, but less than ten minutes. Calls may overtake each other,
+/// in both directions.
 #[async_trait]
 pub trait Store: Send + Sync {
     /// Reads one key; `None` if there is no such key.

@@ -170,6 +170,13 @@ impl Seen {
         write.ended_ms.max(answered.map_or(0, |(at_ms, _)| *at_ms))
     }
 
+    /// Whether a fetch of this key, sent at `sent_ms`, may have been requested by `by_ms`. A reader may take the
+    /// beginning of the read as that moment, although the key then waits for its batch.
+    pub fn requested_by(&self, key: Key, sent_ms: u64, by_ms: u64) -> bool {
+        let waited_ms = sent_ms.saturating_sub(self.policy.window_ms).saturating_sub(GRAIN_MS)..=by_ms;
+        sent_ms <= by_ms || self.reads.iter().any(|read| read.key == key && waited_ms.contains(&read.began_ms))
+    }
+
     /// When the call for a read that missed the cache was sent. That is the first call for its key since the read
     /// began.
     pub fn sent_ms(&self, read: &ReadSeen) -> Option<u64> {

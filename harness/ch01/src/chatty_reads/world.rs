@@ -24,8 +24,12 @@ pub struct Callers {
     pub make: Make,
 }
 
-/// How long a caller waits for an answer before it counts as never coming.
-const PATIENCE_MS: u64 = 1_500;
+/// How long a caller waits for an answer before it counts as never coming. A slow call is always waited for.
+fn patience_ms(entries: &[Entry]) -> u64 {
+    let delay_ms =
+        |entry: &Entry| if let Entry::Slow { there_ms, back_ms, .. } = entry { there_ms + back_ms } else { 0 };
+    1_500 + entries.iter().map(delay_ms).max().unwrap_or(0)
+}
 
 /// Quiet time at the end of every play, for calls that are still in flight.
 const AFTERMATH_MS: u64 = 500;
@@ -37,7 +41,7 @@ impl World for Callers {
 
     fn play(&self, choice: Choice, plan: &Plan<Setup, Entry>) -> Played<Seen> {
         let last_ms = steps(&plan.entries).iter().map(|(at_ms, _)| *at_ms).max().unwrap_or(0);
-        let limit_ms = last_ms + PATIENCE_MS + AFTERMATH_MS + 1_000;
+        let limit_ms = last_ms + patience_ms(&plan.entries) + AFTERMATH_MS + 1_000;
         let trace = Trace::new(["reader", "store"]);
         play(choice, limit_ms, trace, |stage| script(self.make, plan.clone(), stage))
     }
@@ -101,8 +105,9 @@ async fn script(make: Make, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
     let reader = make(Arc::new(Link(remote.clone())), policy);
     let mut reads = Vec::new();
     let mut writes = Vec::new();
+    let patience_ms = patience_ms(&plan.entries);
     for (at_ms, step) in steps(&plan.entries) {
-        let caller = Caller { stage: stage.clone(), lane, reader: reader.clone(), at_ms };
+        let caller = Caller { stage: stage.clone(), lane, reader: reader.clone(), at_ms, patience_ms };
         match step {
             Step::Read { key, give_up_after_ms } => reads.push(tokio::spawn(caller.read(key, give_up_after_ms))),
             Step::Write { key, first, give_up_after_ms } => {
@@ -145,17 +150,18 @@ struct Caller {
     lane: Lane,
     reader: Arc<dyn Reader>,
     at_ms: u64,
+    patience_ms: u64,
 }
 
 impl Caller {
     async fn read(self, key: Key, give_up_after_ms: Option<u64>) -> ReadSeen {
-        let Caller { stage, lane, reader, at_ms } = self;
+        let Caller { stage, lane, reader, at_ms, patience_ms } = self;
         stage.until_ms(at_ms).await;
         let began_ms = stage.now_ms();
         stage.note(lane, Tone::Plain, format!("read {key}"));
         let result = match give_up_after_ms {
             Some(after_ms) => timeout(Duration::from_millis(after_ms), abortable(reader, key)).await,
-            None => timeout(Duration::from_millis(PATIENCE_MS), reader.read(key)).await,
+            None => timeout(Duration::from_millis(patience_ms), reader.read(key)).await,
         };
         let (outcome, tone, text) = match result {
             Ok(result) => {
@@ -169,7 +175,7 @@ impl Caller {
                 stage.count(evidence::GAVE_UP);
                 (ReadOutcome::GivenUp, Tone::Fault, "this caller gives up".to_owned())
             }
-            Err(_) => (ReadOutcome::Never, Tone::Bad, format!("still no answer after {PATIENCE_MS} ms")),
+            Err(_) => (ReadOutcome::Never, Tone::Bad, format!("still no answer after {patience_ms} ms")),
         };
         let ended_ms = stage.now_ms();
         let asked = if ended_ms > began_ms { format!(" (read at {began_ms} ms)") } else { String::new() };
@@ -178,18 +184,18 @@ impl Caller {
     }
 
     async fn write(self, key: Key, value: Value, give_up_after_ms: Option<u64>) -> WriteSeen {
-        let Caller { stage, lane, reader, at_ms } = self;
+        let Caller { stage, lane, reader, at_ms, patience_ms } = self;
         stage.until_ms(at_ms).await;
         let began_ms = stage.now_ms();
         stage.note(lane, Tone::Plain, format!("write {key} = {value}"));
-        let limit = Duration::from_millis(give_up_after_ms.unwrap_or(PATIENCE_MS));
+        let limit = Duration::from_millis(give_up_after_ms.unwrap_or(patience_ms));
         let result = timeout(limit, reader.write(key, value.clone())).await.ok();
         let given_up = result.is_none() && give_up_after_ms.is_some();
         let (tone, text) = match &result {
             None if given_up => (Tone::Fault, "this caller gives up".to_owned()),
             Some(Ok(())) => (Tone::Good, "written".to_owned()),
             Some(Err(error)) => (Tone::Plain, format!("error: {error}")),
-            None => (Tone::Bad, format!("still no answer after {PATIENCE_MS} ms")),
+            None => (Tone::Bad, format!("still no answer after {patience_ms} ms")),
         };
         let event = stage.note(lane, tone, format!("write {key} = {value}: {text}"));
         WriteSeen { key, value, began_ms, ended_ms: stage.now_ms(), result, given_up, event }

@@ -15,18 +15,6 @@ pub const FILLED: &str = "a batch fills up";
 pub const JOINED: &str = "a read joins another read that is in progress";
 pub const MIXED: &str = "a good key is in the same batch as a bad one";
 
-/// Groups the reads. Each read of a group begins within `span_ms` of the group's first read.
-fn groups<'a>(reads: impl Iterator<Item = &'a ReadSeen>, span_ms: u64) -> Vec<Vec<&'a ReadSeen>> {
-    let mut groups: Vec<Vec<&ReadSeen>> = Vec::new();
-    for read in reads {
-        match groups.last_mut() {
-            Some(group) if read.began_ms < group[0].began_ms + span_ms => group.push(read),
-            _ => groups.push(vec![read]),
-        }
-    }
-    groups
-}
-
 /// Formats times for a message: 0, 5 and 5 become `0 ms, 5 ms (twice)`.
 fn times(at_ms: &[u64]) -> String {
     let same = at_ms.chunk_by(|one, other| one == other).map(|same| match same.len() {
@@ -167,29 +155,37 @@ pub fn travel_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let travelled = |call: &&CallSeen| !gave_up || call.answered.is_some();
     let keys: BTreeSet<Key> = seen.reads.iter().map(|read| read.key).collect();
     for key in keys {
-        // No answer can arrive sooner than this.
-        let span_ms = 2 * ONE_WAY_MS;
-        let groups = groups(seen.reads.iter().filter(|read| read.key == key), span_ms);
-        if groups.iter().any(|group| group.len() > 1 && group.iter().all(|read| seen.has_answered(read))) {
+        let reads: Vec<&ReadSeen> = seen.reads.iter().filter(|read| read.key == key).collect();
+        let answered = |pair: &[&ReadSeen]| pair.iter().all(|read| seen.has_answered(read));
+        if reads.windows(2).any(|pair| pair[1].began_ms < pair[0].ended_ms && answered(pair)) {
             counts.count(JOINED);
         }
-        let mut travels: Vec<u64> = Vec::new();
+        let mut travels: Vec<&CallSeen> = Vec::new();
         for call in seen.calls.iter().filter(travelled) {
             let Ask::Fetch(keys) = &call.ask else { continue };
-            travels.extend(keys.iter().filter(|asked| **asked == key).map(|_| call.sent_ms));
+            travels.extend(keys.iter().filter(|asked| **asked == key).map(|_| call));
         }
-        if travels.len() > groups.len() {
-            let reads: Vec<u64> = seen.reads.iter().filter(|read| read.key == key).map(|read| read.began_ms).collect();
-            let once = if groups.len() == 1 { "once".to_owned() } else { format!("{} times at most", groups.len()) };
+        if let Some(pair) = travels.windows(2).find(|pair| !may_fetch_again(seen, key, pair[0], pair[1].sent_ms)) {
+            let (first_ms, again_ms) = (pair[0].sent_ms, pair[1].sent_ms);
+            let began_ms: Vec<u64> = reads.iter().map(|read| read.began_ms).filter(|ms| *ms <= again_ms).collect();
             return Err(Breach::new(
-                format!("key {key} was fetched {} times for reads that overlap", travels.len()),
-                format!("{once}: a read joins an earlier read that is waiting or in flight"),
-                format!("read at {}, asked for at {}", times(&reads), times(&travels)),
+                format!("key {key} was fetched at {first_ms} ms and again at {again_ms} ms, for reads that overlap"),
+                "once: a read joins an earlier read that is waiting or in flight, unless a write returned in between",
+                format!("read at {}, asked for at {}", times(&began_ms), times(&[first_ms, again_ms])),
             )
-            .noted(travels[groups.len()], READER, format!("fetches key {key} once too often")));
+            .noted(again_ms, READER, format!("fetches key {key} once too often")));
         }
     }
     Ok(())
+}
+
+/// Whether there is a reason to fetch a key at `again_ms`, after its `last` fetch: a read began after the answer to
+/// that fetch, or a write ended after that fetch was requested.
+fn may_fetch_again(seen: &Seen, key: Key, last: &CallSeen, again_ms: u64) -> bool {
+    let since_ms = last.answered.as_ref().map_or(u64::MAX, |(at_ms, _)| *at_ms)..=again_ms;
+    let mut writes = seen.writes.iter().filter(|write| write.key == key && write.ended_ms <= again_ms);
+    seen.reads.iter().any(|read| read.key == key && since_ms.contains(&read.began_ms))
+        || writes.any(|write| seen.requested_by(key, last.sent_ms, seen.over_ms(write)))
 }
 
 pub fn others_served(seen: &Seen, _: &mut Evidence) -> Verdict {

@@ -63,23 +63,21 @@ fn kept_answer(seen: &Seen, read: &ReadSeen) -> Option<(u64, String, bool)> {
     }
     let writes = seen.writes.iter().filter(|write| write.key == read.key && write.began_ms <= read.began_ms);
     let over_ms = writes.map(|write| seen.over_ms(write)).max();
-    let later = |call: &&CallSeen| over_ms.is_none_or(|over_ms| call.sent_ms > over_ms);
+    let later = |call: &&CallSeen| over_ms.is_none_or(|over_ms| !seen.requested_by(read.key, call.sent_ms, over_ms));
     let fresh = |at_ms: u64| at_ms < read.began_ms && read.began_ms + GRAIN_MS < seen.until_ms(at_ms);
     let answers = seen.fetches(read.key).filter(later).filter_map(|call| call.answer(read.key));
     let kept = answers.filter(|(at_ms, answer)| fresh(*at_ms) && answer.is_ok()).max_by_key(|(at_ms, _)| *at_ms);
-    let (at_ms, answer) = kept?;
-    let value = answer.ok()?;
+    let (at_ms, Ok(value)) = kept? else { return None };
     Some((at_ms, shown(&value), value.is_none()))
 }
 
-fn costs_nothing(seen: &Seen, read: &ReadSeen) -> Verdict {
-    let Some((at_ms, value, _)) = kept_answer(seen, read) else { return Ok(()) };
+/// A read is served from this [`kept_answer`].
+fn costs_nothing(seen: &Seen, read: &ReadSeen, at_ms: u64, value: &str) -> Verdict {
     let until_ms = seen.until_ms(at_ms);
     // A fetch that is sent after the next read of the key may belong to that read.
-    let next = seen.reads.iter().find(|other| other.key == read.key && other.began_ms > read.began_ms);
-    let next_ms = next.map_or(u64::MAX, |next| next.began_ms);
+    let next = || seen.reads.iter().find(|other| other.key == read.key && other.began_ms > read.began_ms);
     let latest_ms = read.began_ms + seen.policy.window_ms + GRAIN_MS;
-    let sent_ms = seen.sent_ms(read).filter(|sent_ms| *sent_ms <= latest_ms && *sent_ms < next_ms);
+    let sent_ms = seen.sent_ms(read).filter(|ms| *ms <= latest_ms && next().is_none_or(|next| *ms < next.began_ms));
     let cost = match sent_ms {
         Some(sent_ms) => format!("the store was asked again at {sent_ms} ms"),
         None if !read.at_once() => read.told(),
@@ -95,10 +93,9 @@ fn costs_nothing(seen: &Seen, read: &ReadSeen) -> Verdict {
 
 pub fn served_at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for read in &seen.reads {
-        costs_nothing(seen, read)?;
-        if kept_answer(seen, read).is_some() {
-            counts.count(SERVED);
-        }
+        let Some((at_ms, value, _)) = kept_answer(seen, read) else { continue };
+        costs_nothing(seen, read, at_ms, &value)?;
+        counts.count(SERVED);
     }
     Ok(())
 }
@@ -146,8 +143,8 @@ pub fn values_expire(seen: &Seen, counts: &mut Evidence) -> Verdict {
 
 pub fn absence_expires(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for read in &seen.reads {
-        if kept_answer(seen, read).is_some_and(|(_, _, absent)| absent) {
-            costs_nothing(seen, read)?;
+        if let Some((at_ms, value, true)) = kept_answer(seen, read) {
+            costs_nothing(seen, read, at_ms, &value)?;
             counts.count(ABSENT_SERVED);
         }
         if read.value() == Some(&None) {
@@ -186,11 +183,11 @@ pub fn bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-/// The answers that came back, by key.
+/// When answers came back, and for which keys. A write counts as an answer, because its value may be cached.
 fn arrivals(seen: &Seen) -> Vec<(u64, Key)> {
     let keys: BTreeSet<Key> = seen.reads.iter().map(|read| read.key).collect();
     let good = |key| seen.answers(key).into_iter().filter(|(_, answer)| answer.is_ok()).map(move |(ms, _)| (ms, key));
-    keys.into_iter().flat_map(good).collect()
+    keys.into_iter().flat_map(good).chain(seen.writes.iter().map(|write| (seen.over_ms(write), write.key))).collect()
 }
 
 /// The keys in whose favour `key` may have been evicted when an answer arrived at `at_ms`. Their own answers had not
@@ -198,7 +195,7 @@ fn arrivals(seen: &Seen) -> Vec<(u64, Key)> {
 ///
 /// The key may be evicted only if the cache is full of such keys. Otherwise there was room, or the cache kept a key
 /// that was read both less often and less recently. "As often" is counted in favour of the reader under test: for this
-/// key, only reads since its answer arrived count; for the other keys, all reads count.
+/// key, only reads since its answer arrived count; for the other keys, all reads and writes count.
 fn rivals(seen: &Seen, arrivals: &[(u64, Key)], key: Key, since_ms: u64, at_ms: u64) -> BTreeSet<Key> {
     let mine = || seen.reads.iter().filter(|read| read.key == key && read.began_ms < at_ms);
     let last_ms = mine().map(|read| read.began_ms).max().unwrap_or(since_ms);
@@ -206,11 +203,13 @@ fn rivals(seen: &Seen, arrivals: &[(u64, Key)], key: Key, since_ms: u64, at_ms: 
     let often = 1 + mine().filter(|read| read.began_ms > since_ms).count();
     let mut counts: BTreeMap<Key, usize> = BTreeMap::new();
     let mut rivals = BTreeSet::new();
-    for other in seen.reads.iter().filter(|other| other.key != key && other.began_ms <= at_ms) {
-        let count = counts.entry(other.key).or_default();
+    let reads = seen.reads.iter().map(|read| (read.key, read.began_ms, read.ended_ms));
+    let uses = reads.chain(seen.writes.iter().map(|write| (write.key, write.began_ms, seen.over_ms(write))));
+    for (other, _, ended_ms) in uses.filter(|(other, began_ms, _)| *other != key && *began_ms <= at_ms) {
+        let count = counts.entry(other).or_default();
         *count += 1;
-        if other.ended_ms >= last_ms || *count >= often {
-            rivals.insert(other.key);
+        if ended_ms >= last_ms || *count >= often {
+            rivals.insert(other);
         }
     }
     let fresh = |ms: u64| ms <= at_ms && at_ms <= seen.until_ms(ms).saturating_add(GRAIN_MS);
@@ -227,14 +226,15 @@ pub fn useful_stays(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let arrivals = arrivals(seen);
     let mut stayed = false;
     for read in &seen.reads {
-        let Some((since_ms, ..)) = kept_answer(seen, read) else { continue };
-        let verdict = costs_nothing(seen, read);
+        let Some((since_ms, value, _)) = kept_answer(seen, read) else { continue };
+        let verdict = costs_nothing(seen, read, since_ms, &value);
         // Computing the rivals for each of hundreds of reads is expensive.
         if verdict.is_ok() && stayed {
             continue;
         }
         let moments = arrivals.iter().map(|(ms, _)| *ms).filter(|ms| (since_ms..=read.began_ms).contains(ms));
-        let rivals = moments.map(|at_ms| rivals(seen, &arrivals, read.key, since_ms, at_ms));
+        let rivals =
+            BTreeSet::from_iter(moments).into_iter().map(|at_ms| rivals(seen, &arrivals, read.key, since_ms, at_ms));
         let rivals = rivals.max_by_key(BTreeSet::len).unwrap_or_default();
         if rivals.len() >= capacity {
             continue;

@@ -17,6 +17,7 @@ use super::world::Callers;
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Callers>> {
     let promise = |name, draw, judge: Judge<Seen>, needs| Promise { name, schedules: 30, needs, draw, judge };
+    let longer = |name, draw, judge, needs| Promise { schedules: 40, ..promise(name, draw, judge, needs) };
     vec![
         promise(
             "reads_that_begin_together_share_round_trips",
@@ -31,7 +32,7 @@ pub fn all() -> Vec<Promise<Callers>> {
             &[batching::LEFT_EARLY],
         ),
         promise("a_full_batch_leaves_at_once", schedules::full, batching::full_leaves, &[batching::FILLED]),
-        promise(
+        longer(
             "identical_reads_in_flight_travel_once",
             schedules::identical,
             batching::travel_once,
@@ -45,7 +46,7 @@ pub fn all() -> Vec<Promise<Callers>> {
         ),
         promise("one_bad_key_fails_alone", schedules::bad_key, batching::fails_alone, &[batching::MIXED]),
         promise("a_failed_fetch_is_not_cached", schedules::failures, caching::failure_forgotten, &[caching::RECOVERED]),
-        promise("a_cached_answer_costs_nothing", schedules::repeated, caching::served_at_once, &[caching::SERVED]),
+        longer("a_cached_answer_costs_nothing", schedules::repeated, caching::served_at_once, &[caching::SERVED]),
         promise("cached_answers_expire", schedules::expiring, caching::values_expire, &[caching::OUTLIVED]),
         promise(
             "that_a_key_is_missing_is_cached_and_expires",
@@ -59,7 +60,7 @@ pub fn all() -> Vec<Promise<Callers>> {
             caching::bounded,
             &[caching::OVERFULL, evidence::ANSWERED],
         ),
-        promise(
+        longer(
             "what_is_read_often_stays_in_the_cache",
             schedules::working_set,
             caching::useful_stays,
@@ -71,13 +72,13 @@ pub fn all() -> Vec<Promise<Callers>> {
             writing::sent_and_seen,
             &[writing::READ_AFTER],
         ),
-        promise(
+        longer(
             "a_fetch_that_a_write_overtook_is_not_served",
             schedules::races,
             writing::nothing_older,
             &[writing::READ_AFTER, writing::OVERTAKEN],
         ),
-        promise(
+        longer(
             "a_failed_write_is_not_followed_by_an_older_read",
             schedules::failed_writes,
             writing::told_and_seen,

@@ -6,11 +6,11 @@ use rand::RngExt;
 use super::super::contract::Policy;
 use super::super::plan::{Entry, Op};
 use super::super::remote::ONE_WAY_MS;
-use super::{Schedule, plan, read, reads, roomy};
+use super::{Schedule, is_late, long_wait, plan, read, reads, roomy, tangle};
 
 /// Groups of reads of different keys, each group within one window. Some groups follow a full batch, and continue past
-/// the end of that batch's window. In some, a key is already waiting when a write of it returns, and is then read
-/// again. Or a lone caller gave up long before. Some batches hold hundreds of keys, and some windows never end.
+/// the end of that batch's window. In some, a key is already waiting when a write of it returns or fails, and is then
+/// read again. Or a lone caller gave up long before. Some batches hold hundreds of keys, and some windows never end.
 pub fn together(draw: &mut Draw) -> Schedule {
     if draw.index % 30 == 28 {
         let max_batch = draw.random.random_range(2..=5u32);
@@ -37,12 +37,17 @@ pub fn together(draw: &mut Draw) -> Schedule {
             let after_ms = draw.random.random_range(1..window_ms);
             entries.push(Entry::GivenUp { at_ms: from_ms - 500, key: first + 95, after_ms });
         }
-        match draw.random.random_range(0..4) {
+        match draw.random.random_range(0..5) {
             _ if again && nth == 0 => entries.extend(after_a_full_one(from_ms, window_ms, first, max_batch, first)),
             0 => entries.push(reads(from_ms, first, 2 * max_batch)),
-            3 => {
+            3 | 4 => {
                 let written_ms = from_ms + 2 * ONE_WAY_MS;
                 entries.push(Entry::Write { at_ms: from_ms, key: first });
+                entries.extend((draw.index % 2 == 1).then_some(Entry::Unsure {
+                    key: first,
+                    nth: 1,
+                    damaged: nth == 1,
+                }));
                 entries.extend([read(written_ms - 3, first), read(written_ms + 2, first)]);
                 entries.push(reads(written_ms + 3, first + 1, max_batch - 1));
             }
@@ -108,11 +113,13 @@ pub fn full(draw: &mut Draw) -> Schedule {
     plan(policy, entries)
 }
 
-/// Reads of the same keys, all before the first answer can arrive, and some while the key is being written. Other keys
-/// are written while they are in flight: a later read can't join that fetch, only the next one. Or the only caller for
-/// a key gives up, and then another caller comes. Some answers take more than a second. Some caches hold a single
-/// answer, so a read that joins can't find its answer there.
+/// Reads of the same keys, all before the first answer can arrive, and some while the key is being written. Or the only
+/// caller for a key gives up, and then another caller comes. Some caches hold a single answer, so a read that joins
+/// can't find its answer there. Or a [`tangle`].
 pub fn identical(draw: &mut Draw) -> Schedule {
+    if is_late(draw) {
+        return tangle(draw, true);
+    }
     let capacity = if draw.random.random_bool(0.7) { 1 } else { 64 };
     let policy = Policy { capacity, ..roomy(draw) };
     let mut entries = Vec::new();
@@ -125,24 +132,11 @@ pub fn identical(draw: &mut Draw) -> Schedule {
             entries.push(Entry::Write { at_ms: from_ms + draw.random.random_range(1..=30), key });
         }
         if draw.random.random_bool(0.3) {
-            let (key, from_ms, every_ms) = (key + 10, from_ms + 1_000, 75 / u64::from(count));
-            let back_ms = draw.random.random_range(20..=130);
-            entries.push(read(from_ms, key));
-            entries.push(Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms });
-            entries.push(Entry::Write { at_ms: from_ms + draw.random.random_range(1..=20), key });
-            entries.push(Entry::Repeat { from_ms: from_ms + 110, key, count, every_ms });
-        }
-        if draw.random.random_bool(0.3) {
             // The caller that opened the batch does not give up.
             let (key, from_ms, after_ms) = (key + 20, from_ms + 2_000, draw.random.random_range(1..=60));
             entries.extend([read(from_ms, key + 10), Entry::GivenUp { at_ms: from_ms, key, after_ms }]);
             entries.push(read(from_ms + after_ms + draw.random.random_range(1..=15), key));
         }
-    }
-    if draw.index % 5 == 2 {
-        // This answer takes so long that a reader might ask again.
-        let (key, back_ms) = (99, draw.random.random_range(1_100..=1_300));
-        entries.extend([read(0, key), Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms }]);
     }
     plan(policy, entries)
 }
@@ -191,9 +185,12 @@ pub fn given_up(draw: &mut Draw) -> Schedule {
     plan(policy, entries)
 }
 
-/// Batches in which some keys can't be read, and some that fail as a whole. Any call may take long. Some batches bring hundreds of
-/// answers.
+/// Batches in which some keys can't be read, and some that fail as a whole. Any call may take long. Some batches
+/// bring hundreds of answers.
 pub fn bad_key(draw: &mut Draw) -> Schedule {
+    if draw.index == 28 {
+        return long_wait(draw, false);
+    }
     if draw.index % 10 == 8 {
         let count = draw.random.random_range(150..=300u32);
         let policy = Policy { max_batch: count as usize, ..roomy(draw) };

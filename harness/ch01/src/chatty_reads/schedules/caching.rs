@@ -3,11 +3,12 @@
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
+use sim::Pick;
 
 use super::super::contract::Policy;
-use super::super::plan::{Entry, Op};
+use super::super::plan::Entry;
 use super::super::remote::ONE_WAY_MS;
-use super::{Schedule, plan, read, reads, roomy};
+use super::{Schedule, is_late, plan, read, reads, roomy, tangle};
 
 /// Fetches that fail, as a whole or for one key, and would succeed a little later. Some fail for so long that a reader
 /// might give up on the store. Some fail after their only caller has given up.
@@ -60,8 +61,11 @@ fn at_length(draw: &mut Draw) -> Schedule {
 
 /// A few keys, read again and again while their answers are fresh, in a cache that is just large enough. Often one of
 /// these keys or another key is written meanwhile, and the write may fail. The other key differs from one of the few in
-/// a single bit. The first caller for a key may have given up. Some policies have no limits.
+/// a single bit. The first caller for a key may have given up. Some policies have no limits. Or a [`tangle`].
 pub fn repeated(draw: &mut Draw) -> Schedule {
+    if is_late(draw) {
+        return tangle(draw, true);
+    }
     if draw.index % 10 == 8 {
         return at_length(draw);
     }
@@ -84,8 +88,6 @@ pub fn repeated(draw: &mut Draw) -> Schedule {
         // The written value may be cached, too.
         capacity += 1;
     }
-    let overtaken = draw.random.random_bool(0.3);
-    capacity += usize::from(overtaken);
     // Another key can't be read for a while. That must not affect these keys.
     let bad = draw.random.random_bool(0.5);
     capacity += usize::from(bad);
@@ -102,13 +104,6 @@ pub fn repeated(draw: &mut Draw) -> Schedule {
     if policy.max_batch == 1 {
         // Just before the first answer expires.
         entries.push(read(5 + 2 * ONE_WAY_MS + ttl_ms - 3, 1));
-    }
-    if overtaken {
-        // A fetch that was sent before a write returns after a newer answer has arrived.
-        let (key, back_ms) = (98, draw.random.random_range(150..=300));
-        entries.extend([read(0, key), Entry::Write { at_ms: draw.random.random_range(1..=20), key }]);
-        entries.push(Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms });
-        entries.push(Entry::Repeat { from_ms: 110, key, count: 4, every_ms: 120 });
     }
     if bad {
         // Often the bad key is in the same batch as the others.
@@ -136,15 +131,7 @@ pub fn repeated(draw: &mut Draw) -> Schedule {
     plan(policy, entries)
 }
 
-/// Keys that another client changes while they are read again and again. Each has a value of its own from the beginning.
-fn changing(draw: &mut Draw) -> Schedule {
-    let Plan { setup, mut entries } = changed_elsewhere(draw);
-    let keys = entries.iter().filter_map(|entry| if let Entry::Repeat { key, .. } = entry { Some(*key) } else { None });
-    let own: Vec<Entry> = (1..).zip(keys).map(|(at_ms, key)| Entry::Elsewhere { at_ms, key }).collect();
-    entries.extend(own);
-    Plan { setup, entries }
-}
-
+/// Keys that another client changes while they are read again and again.
 fn changed_elsewhere(draw: &mut Draw) -> Schedule {
     let ttl_ms = draw.random.random_range(300..=900);
     let policy = Policy { ttl_ms, ..roomy(draw) };
@@ -169,14 +156,6 @@ fn changed_elsewhere(draw: &mut Draw) -> Schedule {
     plan(policy, entries)
 }
 
-/// Keys that do not exist when they are first read.
-fn missing(draw: &mut Draw) -> Schedule {
-    let Plan { setup, mut entries } = changed_elsewhere(draw);
-    entries.push(Entry::Missing { key: 1 });
-    entries.push(Entry::Missing { key: 2 });
-    Plan { setup, entries }
-}
-
 /// Answers that expired hours ago, read when a clock with too few bits has wrapped around to their arrival time. Hours
 /// and not weeks: a correct reader may look for expired answers every second, and would look millions of times.
 fn hours_later(draw: &mut Draw) -> Schedule {
@@ -187,13 +166,16 @@ fn hours_later(draw: &mut Draw) -> Schedule {
     plan(policy, [reads(0, 1, 3)].into_iter().chain(again).collect())
 }
 
-/// Like [`changing`], but some keys are also written through the reader, and some stores are down for a while. Or
-/// [`hours_later`].
+/// Like [`changed_elsewhere`], but each key has a value of its own from the beginning. Some keys are also written
+/// through the reader, and some stores are down for a while. Or [`hours_later`].
 pub fn expiring(draw: &mut Draw) -> Schedule {
     if draw.index == 8 {
         return hours_later(draw);
     }
-    let Plan { setup, mut entries } = changing(draw);
+    let Plan { setup, mut entries } = changed_elsewhere(draw);
+    let keys = entries.iter().filter_map(|entry| if let Entry::Repeat { key, .. } = entry { Some(*key) } else { None });
+    let own: Vec<Entry> = (1..).zip(keys).map(|(at_ms, key)| Entry::Elsewhere { at_ms, key }).collect();
+    entries.extend(own);
     let ttl_ms = setup.policy.ttl_ms;
     if draw.random.random_bool(0.4) {
         let at_ms = draw.random.random_range(100..=ttl_ms);
@@ -207,10 +189,11 @@ pub fn expiring(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
-/// Like [`missing`], plus a key that exists and has an empty value.
+/// Like [`changed_elsewhere`], but some keys do not exist at first. Another key exists and has an empty value.
 pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
     const EMPTY: u32 = 77;
-    let Plan { setup, mut entries } = missing(draw);
+    let Plan { setup, mut entries } = changed_elsewhere(draw);
+    entries.extend([Entry::Missing { key: 1 }, Entry::Missing { key: 2 }]);
     if draw.random.random_bool(0.4) {
         entries.push(Entry::Blank { key: EMPTY });
         entries.push(Entry::Repeat { from_ms: 30, key: EMPTY, count: 3, every_ms: 120 });
@@ -250,11 +233,26 @@ fn an_old_favourite(draw: &mut Draw) -> Schedule {
     plan(policy, entries.into())
 }
 
+/// The answers that were read most often and most recently expire in a full cache. Then as many new keys are read or
+/// written, and there is room for all of them.
+fn expired_favourites(draw: &mut Draw) -> Schedule {
+    let (count, others) = (draw.random.random_range(1..=4), [2, 5, 3, 40, 140][draw.index as usize % 5]);
+    let policy = Policy { max_batch: 200, ttl_ms: 1_000, capacity: (count + others) as usize, ..roomy(draw) };
+    let (old, first) = (draw.random.pick(&[1, 500]), 1_000);
+    let new =
+        [reads(1_150, first, count), Entry::Writes { at_ms: 1_150, first, count }][draw.index as usize % 2].clone();
+    let favourites = [0, 700, 800].map(|at_ms| reads(at_ms, old, count));
+    plan(policy, favourites.into_iter().chain([reads(500, 10, others), new, reads(1_400, 10, others)]).collect())
+}
+
 /// A few keys are read often, and many keys are read once, one after another; some of the few are missing. Or a few
 /// keys are read at random, so some answers expire while others are fresh. Or one or both of two keys are read more
 /// often than a byte can count, and then a third key is read; either may have come first. Or [`an_old_favourite`].
-/// There are no writes, because a write may count as a read.
+/// Or [`expired_favourites`].
 pub fn working_set(draw: &mut Draw) -> Schedule {
+    if is_late(draw) {
+        return expired_favourites(draw);
+    }
     if matches!(draw.index, 8 | 26) {
         return an_old_favourite(draw);
     }
@@ -298,12 +296,8 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
         entries.push(reads(0, 1, hot));
         at_ms = policy.ttl_ms + 500;
     }
-    entries.extend((1..=hot).map(|key| Entry::Repeat {
-        from_ms: at_ms + u64::from(key) * 10,
-        key,
-        count: 3,
-        every_ms: 200,
-    }));
+    let thrice = |key| Entry::Repeat { from_ms: at_ms + u64::from(key) * 10, key, count: 3, every_ms: 200 };
+    entries.extend((1..=hot).map(thrice));
     at_ms += 1_000;
     let mut cold = 100;
     let twice = draw.random.random_bool(0.5);

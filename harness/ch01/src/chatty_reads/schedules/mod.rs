@@ -7,9 +7,10 @@ mod writing;
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
+use sim::Pick;
 
 use super::contract::Policy;
-use super::plan::{Entry, Setup};
+use super::plan::{Entry, Op, Setup};
 
 pub use batching::{bad_key, full, given_up, identical, together, trickle};
 pub use caching::{bursts, expiring, failures, missing_or_empty, repeated, working_set};
@@ -34,4 +35,55 @@ fn reads(from_ms: u64, first: u32, count: u32) -> Entry {
 
 fn read(from_ms: u64, key: u32) -> Entry {
     Entry::Repeat { from_ms, key, count: 1, every_ms: 0 }
+}
+
+/// Whether this is one of the last ten of every forty schedules. Their stories are longer, so they come last.
+fn is_late(draw: &Draw) -> bool {
+    draw.index % 40 >= 30
+}
+
+/// Calls that take almost as long as the contract allows: a fetch that a second read joins, and perhaps a write and a
+/// fetch that a write overtakes. The window is long, so a reader that checks the clock in every window has little to do.
+fn long_wait(draw: &mut Draw, with_writes: bool) -> Schedule {
+    let back_ms = draw.random.random_range(590_000..=599_000);
+    let slow = |op, key| Entry::Slow { op, key, nth: 1, there_ms: 0, back_ms };
+    let mut entries = vec![read(0, 1), slow(Op::Fetch, 1), read(back_ms, 1)];
+    if with_writes {
+        entries.extend([reads(0, 2, 2), slow(Op::Fetch, 2), Entry::Writes { at_ms: 20, first: 2, count: 2 }]);
+        entries.extend([slow(Op::Write, 3), reads(back_ms + 500, 1, 3)]);
+    }
+    plan(Policy { window_ms: 60_000, max_batch: 1, ..roomy(draw) }, entries)
+}
+
+/// Keys that are read at random while up to three writes of each are in progress. Any call may be slow, and the caller
+/// of a write may give up. If `failing`, fetches and writes may fail as well. Or a [`long_wait`].
+fn tangle(draw: &mut Draw, failing: bool) -> Schedule {
+    if draw.index % 40 == 39 {
+        return long_wait(draw, true);
+    }
+    let (policy, random, mut entries) = (roomy(draw), &mut draw.random, Vec::new());
+    for key in 1..=5 {
+        let from_ms = u64::from(key - 1) * random.pick(&[0, 500, 700]);
+        entries.push(read(from_ms, key));
+        entries.extend((0..11).map(|nth| read(from_ms + nth * 65 + random.random_range(60..125), key)));
+        entries.push(Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms: random.random_range(100..=550) });
+        for nth in 1..=random.pick(&[1, 1, 2, 2, 3]) {
+            let at_ms = from_ms + u64::from(nth - 1) * 30 + random.random_range(0..30);
+            let given_up = Entry::WriteGivenUp { at_ms, key, after_ms: random.random_range(1..=100) };
+            entries.push(if random.random_bool(0.1) { given_up } else { Entry::Write { at_ms, key } });
+            let late_ms = random.random_range(30..=250);
+            let (there_ms, back_ms) = random.pick(&[(late_ms, 0), (0, late_ms)]);
+            let slow = |op, nth| Entry::Slow { op, key, nth, there_ms, back_ms };
+            let unsure = Entry::Unsure { key, nth, damaged: random.random_bool(0.3) };
+            let failure = random.pick(&[unsure, Entry::Refused { key, nth }]);
+            let faults = [(slow(Op::Write, nth), true), (slow(Op::Fetch, nth + 1), true), (failure, failing)];
+            entries
+                .extend(faults.into_iter().filter(|(_, may)| *may && random.random_bool(0.35)).map(|(fault, _)| fault));
+        }
+        let to_ms = from_ms + random.pick(&[60, 60, 60, 250]);
+        let (damaged, down) = (Entry::Damaged { key, from_ms, to_ms }, Entry::Down { from_ms, to_ms });
+        let failure = if random.random_bool(0.6) { damaged } else { down };
+        entries.extend((failing && random.random_bool(0.7)).then_some(failure));
+    }
+    plan(policy, entries)
 }

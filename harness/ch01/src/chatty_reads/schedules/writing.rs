@@ -5,20 +5,21 @@ use rand::RngExt;
 
 use super::super::contract::Policy;
 use super::super::plan::{Entry, Op};
-use super::{Schedule, plan, read, reads, roomy};
+use super::{Schedule, is_late, long_wait, plan, read, reads, roomy, tangle};
 
 /// Writes, sometimes two that overlap, with reads well before and after them. Another key may be written with its
-/// initial value, which it may still have. Or hundreds of keys are written at once.
+/// initial value, which it may still have. Or hundreds of keys are written at once. Or a [`long_wait`].
 pub fn writes(draw: &mut Draw) -> Schedule {
+    if draw.index == 28 {
+        return long_wait(draw, true);
+    }
     let policy = roomy(draw);
     if draw.index % 10 == 8 {
         let count = draw.random.random_range(150..=260);
         return plan(policy, vec![Entry::Writes { at_ms: 0, first: 1, count }, reads(300, 1, 5)]);
     }
     let mut entries = vec![read(0, 1)];
-    if draw.random.random_bool(0.3) {
-        entries.push(Entry::Missing { key: 1 });
-    }
+    entries.extend(draw.random.random_bool(0.3).then_some(Entry::Missing { key: 1 }));
     if draw.random.random_bool(0.4) {
         let at_ms = draw.random.random_range(110..=500);
         entries.extend([read(0, 2), Entry::WriteFirst { at_ms, key: 2 }, read(at_ms + 300, 2)]);
@@ -96,9 +97,7 @@ fn race(draw: &mut Draw, from_ms: u64, key: u32) -> Vec<Entry> {
             slow(Op::Fetch, 0, late_ms + draw.random.random_range(40..=100)),
         ],
     };
-    if draw.random.random_bool(0.5) {
-        entries.push(read(from_ms + draw.random.random_range(1..=60), key + 50));
-    }
+    entries.extend(draw.random.random_bool(0.5).then(|| read(from_ms + draw.random.random_range(1..=60), key + 50)));
     let again_ms = from_ms + draw.random.random_range(60..=110);
     entries.push(Entry::Repeat { from_ms: again_ms, key, count: 12, every_ms });
     entries.push(read(from_ms + 1_000, key));
@@ -124,8 +123,11 @@ fn long_race(draw: &mut Draw) -> Schedule {
     plan(policy, entries)
 }
 
-/// Fetches and writes of one key at the same time, some of them slow. Or a [`long_race`].
+/// Fetches and writes of one key at the same time, some of them slow. Or a [`long_race`], or a [`tangle`].
 pub fn races(draw: &mut Draw) -> Schedule {
+    if is_late(draw) {
+        return tangle(draw, false);
+    }
     if draw.index % 5 == 4 {
         return long_race(draw);
     }
@@ -134,8 +136,12 @@ pub fn races(draw: &mut Draw) -> Schedule {
     plan(policy, (1..=rounds).flat_map(|key| race(draw, u64::from(key - 1) * 2_000, key)).collect())
 }
 
-/// Writes that fail, although most of them are applied. Some race with a fetch, some overlap another write.
+/// Writes that fail, although most of them are applied. Some race with a fetch, some overlap another write. Or a
+/// [`tangle`].
 pub fn failed_writes(draw: &mut Draw) -> Schedule {
+    if is_late(draw) {
+        return tangle(draw, true);
+    }
     let policy = roomy(draw);
     let mut entries = Vec::new();
     for key in 1..=draw.random.random_range(1..=3u32) {

@@ -23,28 +23,35 @@ pub const SETTLE_MS: u64 = 7_000;
 pub const MESSAGE_LIFE_MS: u64 = 2_000;
 
 /// The last fault is over at most this long after the start of a run, in milliseconds.
-pub const FAULTS_END_MS: u64 = 120_000;
+pub const FAULTS_END_MS: u64 = 10_000;
 
-/// How many trips may be open at once. A trip is open from its request until it has ended.
-pub const OPEN_TRIPS: usize = 300;
+/// The last request comes at most this long after the start of a run, in milliseconds.
+pub const REQUESTS_END_MS: u64 = 12_000;
 
-/// How many legs all trips of a run may have together.
-pub const RUN_LEGS: usize = 400;
+/// How many guards an agency may have.
+pub const GUARDS: usize = 3;
+
+/// How many trips a run may have. All of them may be open at once.
+pub const TRIPS: usize = 12;
+
+/// How many legs a trip may have.
+pub const LEGS: usize = 4;
+
+/// How often each node may crash in a run.
+pub const CRASHES: usize = 12;
 
 /// How many records all logs on a small disk may have together, including torn ones.
 pub const SETTLED_RECORDS: usize = 8;
 
-/// How many bytes a small disk may hold, besides [`SETTLED_BYTES_A_NODE`] and one copy of its guard's [`Service`]. Only
-/// synced data counts, including the names of values and logs.
-pub const SETTLED_BYTES: usize = 128;
-
-/// How many more bytes a small disk may hold for each node of the cluster.
-pub const SETTLED_BYTES_A_NODE: usize = 8;
+/// How many bytes a small disk may hold, besides one copy of its guard's [`Service`]. Only synced data counts,
+/// including the names of values and logs.
+pub const SETTLED_BYTES: usize = 64;
 // ANCHOR_END: numbers
 
 // ANCHOR: coordinator
-/// The coordinator of a travel agency. It runs on `n1`, and each of the other 1 to 20 nodes is a [`SagaGuard`]. Clients
-/// ask it for trips at any time, and [`OPEN_TRIPS`] may be open at once. They ask for each trip only once.
+/// The coordinator of a travel agency. It runs on `n1`, and each of the other 1 to [`GUARDS`] nodes is a
+/// [`SagaGuard`]. Clients ask it for up to [`TRIPS`] trips, at any time until [`REQUESTS_END_MS`]. They ask for each
+/// trip only once.
 ///
 /// # What coordinator and guards promise together
 ///
@@ -58,9 +65,9 @@ pub const SETTLED_BYTES_A_NODE: usize = 8;
 /// 5. **Giving up.** If a leg before the pivot has not been booked [`ANSWER_MS`] after the request, the client has been
 ///    told `Cancelled` by then, unless the coordinator has crashed meanwhile.
 /// 6. **The end.** A trip has *ended* when it is answered, and either all its legs are booked or every booked leg is
-///    cancelled. Each trip has ended [`END_MS`] after its request or the last fault, whichever is later. From then on,
-///    nothing is booked or cancelled for it. One exception: a trip needs no answer if the coordinator has crashed since
-///    the request, and no leg is ever booked.
+///    cancelled. Each trip has ended [`END_MS`] after its request or the last fault, whichever is later. After that
+///    deadline, nothing is booked or cancelled for it. One exception: a trip needs no answer if the coordinator has
+///    crashed since the request, and no leg is ever booked.
 /// 7. **No waiting.** A trip *meets no fault* if, for [`ANSWER_MS`] from its request on, the coordinator and the trip's
 ///    guards are up, the messages that they send each other have no faults, and no call for the trip fails. Such a trip
 ///    has ended by then, whatever happens to other trips. It is booked unless a service refuses one of its legs. A trip
@@ -70,8 +77,8 @@ pub const SETTLED_BYTES_A_NODE: usize = 8;
 ///
 /// # What may go wrong
 ///
-/// Messages are lost, duplicated, reordered, and delayed up to [`MESSAGE_LIFE_MS`]. Any node crashes at any point, any
-/// number of times, and restarts from its disk. A service fails. Each fault may last until [`FAULTS_END_MS`].
+/// Messages are lost, duplicated, reordered, and delayed up to [`MESSAGE_LIFE_MS`]. Any node crashes at any point, up
+/// to [`CRASHES`] times, and restarts from its disk. A service fails. Each fault may last until [`FAULTS_END_MS`].
 /// Wall clocks may be wrong and may jump. Timers and monotonic clocks are correct. Only in the small clusters may a
 /// timer fire late, and 5 and 7 are not judged there.
 ///
@@ -156,7 +163,7 @@ pub struct GuardConfig {
 pub struct Trip {
     /// Any number that no other trip has, before or after a crash. Trips come in no particular order of their ids.
     pub id: u64,
-    /// What to book, in this order: 1 to 12 legs. Several legs may have the same guard, and the same item too.
+    /// What to book, in this order: 1 to [`LEGS`] legs. Several legs may have the same guard, and the same item too.
     pub legs: Vec<Leg>,
     /// The index of the leg of no return, such as a ticket without a refund. It may be any of the legs.
     pub pivot: usize,

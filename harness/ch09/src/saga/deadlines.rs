@@ -140,11 +140,23 @@ fn meets_a_fault(seen: &History, absences: &[(NodeId, Span)], due: &Due<'_>) -> 
     let (legs, asked_ms) = (&due.known.trip.legs, due.asked.at_ms());
     let needs = |node: &NodeId| *node == coordinator() || legs.iter().any(|leg| leg.guard == *node);
     let overlaps = |span: &Span| span.from_ms <= due.due_ms && asked_ms <= span.until_ms;
+    // For each link, how many messages were sent before the request, and how many by the deadline.
+    let mut sent = vec![(0, 0); seen.run.nodes.pow(2)];
+    for sends in seen.sends.iter().take_while(|sends| sends.at_us / 1_000 <= due.due_ms) {
+        let (before, by_then) = &mut sent[sends.from.index() * seen.run.nodes + sends.to.index()];
+        *before += if sends.at_us < due.asked.at_us { sends.count } else { 0 };
+        *by_then += sends.count;
+    }
     let hits = |fault: &Fault| match fault {
         Fault::Partition { side, span } => overlaps(span) && side.iter().any(needs),
         Fault::OneWay { from, to, span } => overlaps(span) && from.iter().any(needs) && to.iter().any(needs),
         Fault::SlowLink { from, to, span, .. } => overlaps(span) && needs(from) && needs(to),
-        Fault::Crash { .. } | Fault::Jump { .. } => false,
+        Fault::Lossy { span, .. } | Fault::Duplicating { span, .. } | Fault::Jittery { span, .. } => overlaps(span),
+        Fault::Lose { from, to, nth } | Fault::Duplicate { from, to, nth, .. } | Fault::Delay { from, to, nth, .. } => {
+            let (before, by_then) = sent[from.index() * seen.run.nodes + to.index()];
+            needs(from) && needs(to) && asked_ms <= seen.run.heal_ms && (before + 1..=by_then).contains(&(*nth).into())
+        }
+        Fault::Crash { .. } | Fault::Jump { .. } | Fault::Offset { .. } => false,
         _ => asked_ms <= seen.run.heal_ms,
     };
     let may_cancel = legs.iter().any(|leg| [SOLD_OUT, LAST_SEAT].contains(&leg.item));
@@ -159,16 +171,15 @@ fn meets_a_fault(seen: &History, absences: &[(NodeId, Span)], due: &Due<'_>) -> 
 
 /// Every disk is small at the end of the run.
 pub fn disks_are_small(seen: &History) -> Verdict {
-    let most_bytes = SETTLED_BYTES + SETTLED_BYTES_A_NODE * seen.run.nodes;
     for (node, &(records, bytes)) in seen.nodes().zip(&seen.disks) {
         let service = seen.view(node, seen.facts.len()).and_then(Option::as_ref);
         let bytes = bytes.saturating_sub(service.map_or(0, |service| service.to_bytes().len()));
-        if records > SETTLED_RECORDS || bytes > most_bytes {
+        if records > SETTLED_RECORDS || bytes > SETTLED_BYTES {
             let besides = if service.is_some() { " besides one copy of its service" } else { "" };
             let holds = format!("{} and {} bytes{besides}", plural(records as u64, "record"), thousands(bytes as u64));
             let breach = Breach::new(
                 format!("{} ms after the last fault and request, {node}'s disk holds {holds}", thousands(SETTLE_MS)),
-                format!("at most {SETTLED_RECORDS} records and {most_bytes} bytes{besides}"),
+                format!("at most {SETTLED_RECORDS} records and {SETTLED_BYTES} bytes{besides}"),
                 holds,
             );
             return Err(seen.missing(breach, node, "its disk is not small again"));

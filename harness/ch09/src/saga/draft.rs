@@ -1,160 +1,211 @@
-//! The parts of a schedule: some trips, and faults that are drawn so that they meet. Each fault begins
-//! near a *moment*: a request, or the end of an earlier fault. So a fault often hits the recovery from another.
+//! A schedule while it is being drawn: its network, its trips, and the times and nodes at which faults can do harm.
+//!
+//! Each fault and each later trip is placed near a *moment*: a request, or the start or end of an earlier fault. So a
+//! fault often hits the recovery from another.
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::variety::{any_network, wrong_clocks};
 use harness::processes::{self, Entry, Run};
 use rand::RngExt;
-use rand::seq::{IndexedRandom, SliceRandom};
-use sim::When::{self, AfterSync, At, BeforeOutput, BeforeSend, BeforeSync, Halfway, Unsynced};
-use sim::disk::Keep::{self, Everything, First, FirstThenTorn, Nothing};
-use sim::{Fault, Random, Span};
+use sim::{Fault, Pick, Random, Span, When};
 
-use super::contract::{MESSAGE_LIFE_MS, RUN_LEGS, SETTLE_MS, Trip};
-use super::journal::{Action, IN_STOCK, LAST_SEAT, Outage, SOLD_OUT};
+use super::contract::*;
+use super::journal::{IN_STOCK, LAST_SEAT, Outage, SOLD_OUT};
 use super::workload::{Agency, Ask, coordinator};
 
 /// A schedule of the agency.
 pub type Schedule = processes::Schedule<Agency>;
 
-/// Adds faults of one kind to a schedule.
-pub type Trouble = fn(&mut Draft);
+/// The guard and the item of each leg of a trip, and the index of its pivot.
+pub type Route = (Vec<(usize, u32)>, usize);
 
-/// Faults that last for a while.
-pub const LASTING: &[Trouble] = &[Draft::silence, Draft::outage, Draft::overtaking, Draft::silence, Draft::crawl];
-
-/// Faults that make things happen twice.
-pub const REPEATING: &[Trouble] = &[Draft::echoes, Draft::crashes, Draft::noise, Draft::tears, Draft::echoes];
-
-/// The length of a very long wait, in milliseconds.
-const MINUTE_MS: u64 = 60_000;
-
-/// Ids in order from 0, out of order, equal in their low bits, and too large for a float.
-const IDS: [fn(u64) -> u64; 5] = [|n| n, |n| 900 - n, |n| (n * 37 + 11) % 401, |n| n.reverse_bits(), |n| u64::MAX - n];
+/// Ways to number trips. The first two are short. The others are equal in their low bits, equal in their high bits,
+/// and scattered. They are long, so a few of them fill a disk.
+const IDS: [fn(u64) -> u64; 5] =
+    [|n| n, |n| 20 - n, u64::reverse_bits, |n| u64::MAX - n, |n| (n + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15)];
 
 /// A schedule while it is being drawn.
 pub struct Draft {
     /// The source of every random choice.
     pub random: Random,
-    /// How many guards the agency has.
-    pub guards: usize,
-    entries: Vec<Entry<Ask>>,
-    /// The trips that are asked for so far.
-    pub trips: Vec<Trip>,
+    /// The nodes and the network. `heal_ms` is the end of the last fault so far.
+    pub run: Run<Vec<Outage>>,
+    /// The requests and faults so far.
+    pub entries: Vec<Entry<Ask>>,
+    /// How many guards random trips may use, counted from the first.
+    pub in_use: usize,
+    /// The guard that sells the last seat and meets most faults, so that faults meet each other.
+    pub focus: usize,
+    /// The probability that a trip wants the last seat.
+    pub seat_share: f64,
+    /// The probability that a trip has a leg that is refused.
+    pub refused_share: f64,
+    /// How many trips are asked for so far.
+    pub trips: usize,
+    /// The time of the latest request so far, in milliseconds.
+    pub asked_ms: u64,
+    /// How much later than usual a message may be made to arrive, in milliseconds.
+    pub slack_ms: u64,
+    /// The greatest latency without faults, in milliseconds.
+    hop_ms: u64,
     /// Turns the number of a trip into its id.
     id: fn(u64) -> u64,
-    /// The times of requests and of the ends of faults, in milliseconds.
-    pub moments: Vec<u64>,
-    /// The greatest latency without faults, in milliseconds.
-    pub latency_ms: u64,
-    /// How much later than that a message may still be made to arrive, in milliseconds.
-    pub slack_ms: u64,
-    /// Whether the run may still have a very long wait. One is enough.
-    pub may_wait: bool,
+    /// The times of requests, and of the starts and ends of faults, in milliseconds.
+    moments: Vec<u64>,
 }
 
 impl Draft {
-    /// An agency with one of these numbers of guards. The first schedules have short ids, which are easier to read.
-    pub fn new(draw: &mut Draw, guards: &[usize]) -> Self {
+    /// An agency with at least this many guards. The first schedules have short ids, which are easier to read.
+    pub fn new(draw: &mut Draw, least_guards: usize) -> Self {
         let mut random = draw.random.clone();
-        let guards = guards[random.random_range(0..guards.len())];
-        let latency_ms = [1, 10, 10][random.random_range(0..3)];
-        let id = IDS[random.random_range(0..if draw.index < 12 { 3 } else { IDS.len() })];
-        let (entries, trips, moments, slack_ms) = (vec![], vec![], vec![], MESSAGE_LIFE_MS - latency_ms - 1);
-        Draft { random, guards, entries, trips, id, moments, latency_ms, slack_ms, may_wait: guards <= 5 }
+        let guards = random.pick(&[1, 2, 2, GUARDS, GUARDS]).max(least_guards);
+        let (run, hop_ms) = (Run::of(guards + 1, 0, 0), random.pick(&[1, 10, 10, 10]));
+        Draft {
+            run: any_network(Run { latency_us: (1_000, hop_ms * 1_000), ..run }, &mut random),
+            entries: Vec::new(),
+            in_use: guards,
+            focus: random.random_range(1..=guards),
+            seat_share: random.pick(&[0.0, 0.0, 0.9]),
+            refused_share: random.pick(&[0.1, 0.4, 0.7]),
+            trips: 0,
+            asked_ms: 0,
+            slack_ms: MESSAGE_LIFE_MS - hop_ms - 1,
+            hop_ms,
+            id: random.pick(if draw.index < 8 { &IDS[..2] } else { &IDS[..] }),
+            moments: Vec::new(),
+            random,
+        }
     }
 
-    /// An agency whose trips have long ids, so that a few notes fill a disk.
-    pub fn with_long_ids(draw: &mut Draw, guards: &[usize]) -> Self {
-        Draft { id: IDS[4], ..Draft::new(draw, guards) }
+    /// Gives the trips long ids.
+    pub fn use_long_ids(&mut self) {
+        self.id = self.random.pick(&IDS[2..]);
     }
 
-    /// The schedule, whose faults end at the last moment.
-    pub fn done(self) -> Schedule {
-        assert!(self.trips.iter().flat_map(|trip| &trip.legs).count() <= RUN_LEGS, "the contract allows fewer legs");
-        let run = Run::of(self.guards + 1, self.last_ms(), self.last_ms() + SETTLE_MS);
-        Schedule { setup: Run { latency_us: (1_000, self.latency_ms * 1_000), ..run }, entries: self.entries }
-    }
-
-    /// The time of the last moment.
-    pub fn last_ms(&self) -> u64 {
-        self.moments.iter().copied().max().unwrap_or_default()
-    }
-
-    /// One of these values, at random.
-    pub fn pick<T: Copy>(&mut self, values: &[T]) -> T {
-        *values.choose(&mut self.random).expect("there is a value to pick")
-    }
-
-    /// A client asks for a trip with these guards and items.
-    pub fn ask(&mut self, at_ms: u64, legs: &[(usize, u32)], pivot: usize) {
-        let trip = Trip::over((self.id)(self.trips.len() as u64), legs, pivot);
-        self.entries.push(Entry::Ask { node: coordinator(), ask: Ask::Trip(trip.clone()), at_ms });
-        self.moments.push(at_ms);
-        self.trips.push(trip);
-    }
-
-    /// Random trips at regular intervals, each with one of these numbers of legs.
-    pub fn add_trips(&mut self, count: u64, from_ms: u64, every_ms: u64, lengths: &[usize]) {
-        let (item, scarce) = (self.pick(&[IN_STOCK, 0, u32::MAX]), self.pick(&[SOLD_OUT, SOLD_OUT, LAST_SEAT]));
-        for nth in 0..count {
-            let (length, random) = (self.pick(lengths), &mut self.random);
-            let (first, stride) = (random.random_range(0..self.guards), [0, 1, 1, 1, 2][random.random_range(0..5)]);
-            let mut legs: Vec<_> = (0..length).map(|leg| (1 + (first + leg * stride) % self.guards, item)).collect();
-            let pivot = if random.random_bool(0.3) { length - 1 } else { random.random_range(0..length) };
-            if random.random_bool(0.45) {
-                legs[if random.random_bool(0.6) { pivot } else { random.random_range(0..=pivot) }].1 = scarce;
+    /// The schedule. In some runs wall clocks are wrong, but not the clock that a failing service reads.
+    pub fn done(mut self) -> Schedule {
+        if self.random.random_bool(0.4) {
+            let fails = |node: &NodeId| self.run.extra.iter().any(|outage| outage.guard == *node);
+            let nodes: Vec<_> = (0..self.run.nodes).map(NodeId::new).filter(|node| !fails(node)).collect();
+            // A jump while a node is down is the hardest to notice.
+            let down =
+                |it: &Fault| if let Fault::Crash { when: When::At(at_ms), .. } = it { Some(*at_ms) } else { None };
+            let mut moments: Vec<_> = self.faults().filter_map(down).filter(|at_ms| *at_ms < FAULTS_END_MS).collect();
+            moments.push(self.busy_ms());
+            for fault in wrong_clocks(&nodes, &moments, &mut self.random) {
+                if let Fault::Jump { at_ms, .. } = fault {
+                    self.lasts_until(at_ms + 1);
+                }
+                self.fault(fault);
             }
-            self.ask(from_ms + nth * every_ms, &legs, pivot);
+        }
+        self.run.end_ms = self.last_ms() + SETTLE_MS;
+        Schedule { setup: self.run, entries: self.entries }
+    }
+
+    /// The time of the last request, or of the end of the last fault.
+    pub fn last_ms(&self) -> u64 {
+        self.asked_ms.max(self.run.heal_ms)
+    }
+
+    /// A client asks for a trip, if the contract allows one more.
+    pub fn ask(&mut self, at_ms: u64, (legs, pivot): &Route) {
+        if self.trips < TRIPS && at_ms <= REQUESTS_END_MS {
+            let trip = Trip::over((self.id)(self.trips as u64), legs, *pivot);
+            self.entries.push(Entry::Ask { node: coordinator(), ask: Ask::Trip(trip), at_ms });
+            self.moments.push(at_ms);
+            (self.trips, self.asked_ms) = (self.trips + 1, self.asked_ms.max(at_ms));
         }
     }
 
-    /// When the first trip is asked for: soon, or after a minute of silence.
-    pub fn start_ms(&mut self, silence: f64) -> u64 {
-        let is_late = self.may_wait && self.random.random_bool(silence);
-        self.may_wait &= !is_late;
-        if is_late { MINUTE_MS } else { 100 }
-    }
-
-    /// A few trips. In some runs two of them want the last seat: the first takes it, and then gives it back.
-    pub fn few_trips(&mut self) {
-        let (at_ms, count, every_ms) = (self.start_ms(0.1), self.pick(&[1, 1, 2, 4]), self.pick(&[0, 15, 300]));
-        if self.random.random_bool(0.75) {
-            return self.add_trips(
-                count,
-                at_ms,
-                every_ms,
-                if self.guards > 5 { &[9, 12] } else { &[1, 2, 3, 3, 4, 5] },
-            );
+    /// The legs of a random trip. A trip that takes the last seat is often refused later, and gives the seat back.
+    pub fn route(&mut self) -> Route {
+        let random = &mut self.random;
+        let wants_seat = random.random_bool(self.seat_share);
+        let length = random.pick(&[1, 2, 2, 3, LEGS, LEGS]);
+        let (is_local, item) = (random.random_bool(0.2), random.pick(&[IN_STOCK, IN_STOCK, 0, u32::MAX]));
+        let guard = |_| (if is_local { self.focus } else { random.random_range(1..=self.in_use) }, item);
+        let mut legs: Vec<_> = (0..length).map(guard).collect();
+        let any = random.random_range(0..length);
+        let pivot = if wants_seat { length - 1 } else { random.pick(&[any, any, length - 1]) };
+        let any = random.random_range(0..=pivot);
+        let refused = if wants_seat { pivot } else { random.pick(&[any, pivot]) };
+        if random.random_bool(self.refused_share) {
+            legs[refused] = if wants_seat && random.random_bool(0.2) {
+                (self.focus, LAST_SEAT)
+            } else {
+                (legs[refused].0, SOLD_OUT)
+            };
         }
-        let (last, pivot) = (self.guards, self.pick(&[1, 2]));
-        self.ask(at_ms, &[(1, LAST_SEAT), (last, IN_STOCK), (last, SOLD_OUT)], 2);
-        self.ask(at_ms, &[(last, IN_STOCK), (1, LAST_SEAT), (1, IN_STOCK)], pivot);
+        if wants_seat {
+            legs[random.pick(&[0, any.saturating_sub(1), any])] = (self.focus, LAST_SEAT);
+        }
+        (legs, pivot)
     }
 
-    /// A time at which a trip is probably busy.
+    /// A trip with as many legs as it can have. Only its last leg has this item.
+    pub fn longest(&mut self, item: u32) -> Route {
+        let leg = |index| (self.random.random_range(1..=self.in_use), if index + 1 < LEGS { IN_STOCK } else { item });
+        ((0..LEGS).map(leg).collect(), LEGS - 1)
+    }
+
+    /// One trip takes the last seat and gives it back. Another trip wants the seat meanwhile.
+    pub fn contest(&mut self, at_ms: u64) {
+        let (mut holder, seat) = (self.longest(SOLD_OUT), (self.focus, LAST_SEAT));
+        holder.0[0] = seat;
+        self.ask(at_ms, &holder);
+        let (mut rival, index) = (self.longest(IN_STOCK), self.random.random_range(0..2));
+        (rival.0[index], rival.1) = (seat, index + self.random.random_range(0..2));
+        self.ask(at_ms + self.hop_ms, &rival);
+        self.seat_share = 0.1;
+    }
+
+    /// Clients ask for random trips, at once or at regular intervals. Sometimes all the trips are alike.
+    pub fn wave(&mut self, from_ms: u64, count: usize) {
+        let any_ms = self.random.random_range(0..=MESSAGE_LIFE_MS);
+        let gap_ms = self.random.pick(&[0, 0, self.hop_ms, 3 * self.hop_ms, 90, 190, any_ms / 3, any_ms]);
+        let (first, are_alike) = (self.route(), self.random.random_bool(0.25));
+        for nth in 0..count as u64 {
+            let route = if are_alike { first.clone() } else { self.route() };
+            self.ask(from_ms + nth * gap_ms, &route);
+        }
+    }
+
+    /// A time at which something probably happens: a step of a trip, a retry, a timeout, or the end of a long wait.
     pub fn busy_ms(&mut self) -> u64 {
-        let within_ms = self.latency_ms * self.pick(&[0, 3, 6, 12]) + self.pick(&[0, 0, 0, 250]);
-        self.pick(&self.moments.clone()) + self.random.random_range(0..=within_ms)
+        let random = &mut self.random;
+        let steps_ms = self.hop_ms * random.pick(&[0, 2, 4, 8, 16]);
+        let within_ms = random.pick(&[0, 0, 0, 0, 0, 250, ANSWER_MS, MESSAGE_LIFE_MS + 200]) + steps_ms;
+        (random.pick(&self.moments) + random.random_range(0..=within_ms)).min(FAULTS_END_MS - 10)
     }
 
-    /// The time of a fault that lasts. Often new trips run into it. With more trips it is shorter, to limit retries.
-    fn span(&mut self) -> Span {
-        let (from_ms, usual_ms) = (self.busy_ms(), self.pick(&[40, 300, 1_100, 2_200, 5_000]));
-        let (count, ahead_ms) = (self.pick(&[0, 1, 2]), self.latency_ms * self.pick(&[0, 0, 3, 5]));
-        self.add_trips(count, from_ms.saturating_sub(ahead_ms).max(1), 0, &[3, 4, 6]);
-        let is_long = self.may_wait && self.random.random_bool(0.15);
-        self.may_wait &= !is_long;
-        let for_ms = if is_long { MINUTE_MS.min(10 * MINUTE_MS / self.trips.len() as u64) } else { usual_ms };
-        let until_ms = from_ms + for_ms + self.random.random_range(0..for_ms / 5);
-        self.moments.push(until_ms);
+    /// The time of a fault that lasts. Often new trips come at its start, just before its end, or just after its end.
+    pub fn span(&mut self) -> Span {
+        let from_ms = self.busy_ms();
+        let usual_ms = self.random.pick(&[20, 100, 300, 300, 700, 1_100, 1_100, 2_200, 4_500, FAULTS_END_MS]);
+        let until_ms = (from_ms + usual_ms + self.random.random_range(0..usual_ms / 2)).min(FAULTS_END_MS);
+        for at_ms in [from_ms, until_ms - 1, until_ms + 1] {
+            if self.random.random_bool(0.2) {
+                self.wave(at_ms, 1);
+            }
+        }
+        self.moments.push(from_ms);
+        self.lasts_until(until_ms);
         Span::new(from_ms, until_ms)
     }
 
-    /// The coordinator with this probability, and otherwise a guard that some trip needs.
+    /// Notes that a fault ends at this time, or as late as the contract allows.
+    pub fn lasts_until(&mut self, until_ms: u64) {
+        self.moments.push(until_ms.min(FAULTS_END_MS));
+        self.run.heal_ms = self.run.heal_ms.max(until_ms.min(FAULTS_END_MS));
+    }
+
+    /// The coordinator with this probability, and otherwise a guard.
     pub fn node(&mut self, coordinator_share: f64) -> NodeId {
-        let guards: Vec<NodeId> = self.trips.iter().flat_map(|trip| &trip.legs).map(|leg| leg.guard).collect();
-        if self.random.random_bool(coordinator_share) { coordinator() } else { self.pick(&guards) }
+        let any = self.random.random_range(1..=self.in_use);
+        let guard = NodeId::new(self.random.pick(&[self.focus, any]));
+        if self.random.random_bool(coordinator_share) { coordinator() } else { guard }
     }
 
     /// Adds a fault.
@@ -162,135 +213,8 @@ impl Draft {
         self.entries.push(fault.into());
     }
 
-    /// A node crashes, and restarts after `for_ms`.
-    pub fn crash(&mut self, node: NodeId, when: When, for_ms: u64, keep: Keep) {
-        self.fault(Fault::Crash { node, when, back_after_ms: Some(for_ms), keep });
-    }
-
-    /// A node restarts at some time while old messages may still be in flight.
-    pub fn restart(&mut self, node: NodeId, after_ms: u64) {
-        let at_ms = after_ms + self.random.random_range(20..MESSAGE_LIFE_MS);
-        self.crash(node, At(at_ms), 5, Nothing);
-        self.moments.push(at_ms + 5);
-    }
-
-    /// A node is down or partitioned, or can't send, or can't receive.
-    pub fn cut_off(&mut self, node: NodeId, span: Span) {
-        let others = (0..=self.guards).map(NodeId::new).filter(|other| *other != node).collect();
-        match self.random.random_range(0..4) {
-            0 => self.crash(node, At(span.from_ms), span.until_ms - span.from_ms, Nothing),
-            1 => self.fault(Fault::Partition { side: vec![node], span }),
-            2 => self.fault(Fault::OneWay { from: vec![node], to: others, span }),
-            _ => self.fault(Fault::OneWay { from: others, to: vec![node], span }),
-        }
-    }
-
-    /// One kind of call fails at a service.
-    pub fn fail(&mut self, guard: NodeId, action: Action, Span { from_ms, until_ms }: Span) {
-        let ask = Ask::Outage(Outage { guard, action, from_ms, until_ms });
-        self.entries.push(Entry::Ask { node: guard, ask, at_ms: from_ms });
-    }
-
-    /// A node is out of reach for a while.
-    fn silence(&mut self) {
-        let (span, node) = (self.span(), self.node(0.25));
-        self.cut_off(node, span);
-    }
-
-    /// A service fails to book, or to cancel, or both.
-    fn outage(&mut self) {
-        let (span, guard, kinds) = (self.span(), self.node(0.0), self.pick(&[(0, 1), (1, 2), (0, 2)]));
-        [Action::Book, Action::Cancel][kinds.0..kinds.1].iter().for_each(|action| self.fail(guard, *action, span));
-    }
-
-    /// For a while, messages to or from a guard are so slow that later ones overtake them.
-    fn overtaking(&mut self) {
-        let (span, guard, by_ms) = (self.span(), self.node(0.0), self.slack_ms * self.pick(&[1, 2, 3, 3]) / 3);
-        self.slack_ms -= by_ms;
-        let (from, to) = self.pick(&[(coordinator(), guard), (coordinator(), guard), (guard, coordinator())]);
-        self.fault(Fault::SlowLink { from, to, by_ms, span });
-    }
-
-    /// Every guard answers slowly, so that many short waits add up.
-    fn crawl(&mut self) {
-        let (span, by_ms) = (self.span(), self.random.random_range(100..=450).min(self.slack_ms));
-        self.slack_ms -= by_ms;
-        self.add_trips(1, span.from_ms, 0, &[12]);
-        for from in (1..=self.guards).map(NodeId::new) {
-            self.fault(Fault::SlowLink { from, to: coordinator(), by_ms, span });
-        }
-    }
-
-    /// The first messages to and from a guard arrive again: soon, or at the last possible moment.
-    fn echoes(&mut self) {
-        let (guard, other, slack_ms) = (self.node(0.0), self.node(0.0), std::mem::take(&mut self.slack_ms));
-        let (count, soon_ms, latest) = (self.pick(&[4, 10, 30]), self.pick(&[30, 600, 2_000]), self.pick(&[0, 1, 2]));
-        let links = [(coordinator(), guard), (guard, coordinator()), (other, guard)];
-        for ((from, to), nth) in links.into_iter().flat_map(|link| (1..=count).map(move |nth| (link, nth))) {
-            let after_ms = if self.pick(&[0, 1]) < latest { slack_ms } else { self.random.random_range(0..=soon_ms) };
-            self.fault(Fault::Duplicate { from, to, nth, after_ms: after_ms.min(slack_ms) });
-        }
-        let (node, at_ms) = (self.pick(&[guard, guard, coordinator()]), self.busy_ms());
-        if self.random.random_bool(0.5) { self.restart(node, at_ms) } else { self.moments.push(at_ms + 600) }
-    }
-
-    /// A node crashes between two effects, up to four times in a row.
-    fn crashes(&mut self) {
-        let (node, trips) = (self.node(0.6), self.trips.len() as u32);
-        let mut nth = self.random.random_range(0..trips * if node == coordinator() { 6 } else { 2 });
-        for answer in 1..=self.random.random_range(1..=4) {
-            nth += self.random.random_range(1..=2);
-            let last = if node == coordinator() { BeforeOutput(answer) } else { Unsynced(answer) };
-            let points = [BeforeSync(nth), AfterSync(nth), BeforeSend(nth), At(self.busy_ms()), last];
-            let (when, for_ms) = (self.pick(&points), self.pick(&[1, 20, 300, 2_500]));
-            let keep = self.pick(&[Nothing, Nothing, Everything, First(1), FirstThenTorn(0)]);
-            self.crash(node, when, for_ms, keep);
-        }
-        self.moments.push(self.last_ms() + [300, 1_200, 2_500][self.random.random_range(0..3)]);
-    }
-
-    /// A node crashes in the middle of writing, again and again, and later restarts once more.
-    fn tears(&mut self) {
-        let (node, first, every) = (self.node(0.4), self.pick(&[1, 2, 3, 4]), self.pick(&[1, 2, 3]));
-        let (keep, at_ms) = (self.pick(&[FirstThenTorn(0), First(1), FirstThenTorn(0), First(2)]), self.busy_ms());
-        (0..self.pick(&[2, 12, 12])).for_each(|nth| self.crash(node, BeforeSync(first + nth * every), 5, keep));
-        self.crash(node, Halfway(at_ms), 5, keep);
-        self.restart(node, at_ms);
-        self.moments.push(self.last_ms() + [0, 2_500][self.random.random_range(0..2)]);
-    }
-
-    /// Messages are lost, duplicated and reordered on all links. A duplicate comes up to 20 ms after its original.
-    fn noise(&mut self) {
-        let (percent, span) = (self.random.random_range(10..=50), self.span());
-        self.fault(Fault::Lossy { percent, span });
-        if self.slack_ms >= 220 && self.random.random_bool(0.7) {
-            self.slack_ms -= 220;
-            self.fault(Fault::Duplicating { percent, span });
-            self.fault(Fault::Jittery { up_to_ms: 200, span });
-        }
-    }
-
-    /// In some runs wall clocks jump. A run with an outage keeps its clocks, because the service reads them.
-    pub fn clocks(&mut self) {
-        let fails = self.entries.iter().any(|entry| matches!(entry, Entry::Ask { ask: Ask::Outage(_), .. }));
-        for _ in 0..if fails { 0 } else { self.pick(&[0, 0, 4]) } {
-            let (node, by_ms) = (self.node(0.4), self.pick(&[-100_000, -3_000, 3_000, 100_000]));
-            let at_ms = self.pick(&[0, 1, 1]) * (self.busy_ms() + self.pick(&[0, 100]));
-            self.fault(Fault::Jump { node, at_ms, by_ms });
-            self.moments.push(at_ms + 1);
-        }
-    }
-
-    /// The schedule with faults of the kind whose turn it is, up to `more` other kinds, and perhaps later trips.
-    pub fn troubled(mut self, turn: u64, kinds: &[Trouble], more: usize) -> Schedule {
-        let (count, all) = (self.random.random_range(0..=more), [LASTING, REPEATING].concat());
-        let mut troubles: Vec<Trouble> = all.sample(&mut self.random, count).copied().collect();
-        troubles.push(kinds[turn as usize % kinds.len()]);
-        troubles.shuffle(&mut self.random);
-        troubles.into_iter().for_each(|trouble| trouble(&mut self));
-        self.clocks();
-        let (count, at_ms) = (self.pick(&[0, 0, 2]), self.busy_ms() + self.pick(&[2, 30, 2_500]));
-        self.add_trips(count, at_ms, 0, &[2, 3]);
-        self.done()
+    /// The faults so far.
+    pub fn faults(&self) -> impl Iterator<Item = &Fault> {
+        self.entries.iter().filter_map(|entry| if let Entry::Fault(fault) = entry { Some(fault) } else { None })
     }
 }

@@ -38,7 +38,7 @@ pub struct Outage {
     pub guard: NodeId,
     /// The kind of call that fails.
     pub action: Action,
-    /// When the outage begins. The service reads the wall clock, so a run with outages must have correct wall clocks.
+    /// When the outage begins. The service reads the wall clock, so that clock must be correct in this run.
     pub from_ms: u64,
     /// The first moment after the outage.
     pub until_ms: u64,

@@ -5,7 +5,7 @@
 //! - `journal`: the inside of a [`Service`]; `workload`: what a run can contain.
 //! - `rules`: the rules that every run must obey; `deadlines`: what must have happened by which time.
 //! - `small`: small agencies, of which all runs are explored; `schedules`: larger runs, in virtual time.
-//! - `draft`: the trips and faults from which schedules are made; `storms`: runs in which faults combine freely.
+//! - `draft`: the trips of a random schedule, and where its faults are placed; `troubles`: the kinds of faults.
 //! - `promises`: what is checked.
 
 pub mod contract;
@@ -17,7 +17,7 @@ mod promises;
 mod rules;
 mod schedules;
 mod small;
-mod storms;
+mod troubles;
 mod workload;
 
 use harness::exercise::Exercise;

@@ -15,7 +15,7 @@ pub fn playground() -> Playground<Agency> {
         allows: |_, _| &[Allow::Loss, Allow::DelayUpTo { most_ms: MESSAGE_LIFE_MS }, Allow::Duplication, Allow::Crash],
         limits: "Timers are correct, and no message is in flight for longer than 2,000 ms. So no node is paused, and \
                  no timer fires early. The end of a trip is judged after 2,000 ms with no fault and no move of yours. \
-                 Correct code may assume that all faults are over after two minutes.",
+                 Correct code may assume at most 12 trips, 12 crashes of each node, and 10 seconds of faults.",
         promises: as_in_check(&promises::all(), &small::PARTS.map(|(check, _)| check)[..5]),
     }
 }

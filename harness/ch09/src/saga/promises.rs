@@ -9,7 +9,7 @@ use super::contract::Service;
 use super::deadlines::{PROMPT, disks_are_small, gives_up, nobody_waits, trips_end};
 use super::journal::Action;
 use super::rules::{ALL, Ledger, Property};
-use super::schedules::{anything, crowds, doubts, fault_free, repeats, stuck};
+use super::schedules::{anything, crowd, fault_free, repeats, stuck, waits};
 use super::workload::Agency;
 
 const BOOKED: &str = "a leg is booked";
@@ -29,15 +29,15 @@ pub fn all() -> Vec<Promise<Clients<Agency>>> {
     let disks: Judge<History> = |seen, counts| keeps(seen, counts, &[]).and(disks_are_small(seen));
     let both_ways = &[BOOKED, CANCELLED, ANSWERED, RESTARTED];
     vec![
-        promise("a_trip_is_booked_unless_a_service_refuses", 18, fault_free, nobody_waits, &[PROMPT]),
-        promise("no_trip_waits_for_another", 16, stuck, nobody_waits, &[PROMPT]),
-        promise("a_leg_is_booked_once_and_cancelled_once", 120, repeats, once, &[BOOKED, CANCELLED, DUPLICATED]),
-        promise("legs_are_booked_in_order_and_cancelled_in_reverse", 30, doubts, order, both_ways),
-        promise("after_the_pivot_a_trip_only_goes_forward", 50, doubts, pivot, both_ways),
-        promise("answers_are_true_and_in_time", 40, doubts, answers, both_ways),
-        promise("every_trip_ends_with_all_or_nothing", 60, anything, ends, both_ways),
-        promise("disks_are_small_again", 28, crowds, disks, both_ways),
-        promise("all_of_this_holds_whatever_fails", 300, anything, everything, both_ways),
+        promise("a_trip_is_booked_unless_a_service_refuses", 40, fault_free, nobody_waits, &[PROMPT]),
+        promise("no_trip_waits_for_another", 60, stuck, nobody_waits, &[PROMPT]),
+        promise("a_leg_is_booked_once_and_cancelled_once", 90, repeats, once, &[BOOKED, CANCELLED, DUPLICATED]),
+        promise("legs_are_booked_in_order_and_cancelled_in_reverse", 30, anything, order, both_ways),
+        promise("after_the_pivot_a_trip_only_goes_forward", 50, anything, pivot, both_ways),
+        promise("answers_are_true_and_in_time", 60, waits, answers, both_ways),
+        promise("every_trip_ends_with_all_or_nothing", 80, anything, ends, both_ways),
+        promise("disks_are_small_again", 40, crowd, disks, both_ways),
+        promise("all_of_this_holds_whatever_fails", 800, anything, everything, both_ways),
     ]
 }
 

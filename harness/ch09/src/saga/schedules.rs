@@ -1,4 +1,5 @@
-//! The schedules that test each promise. All are random, and each kind of fault is drawn independently of the others.
+//! The schedules that test each promise. Most draw each kind of fault independently of the others. The rest
+//! bring together faults that would seldom meet at random.
 
 use harness::NodeId;
 use harness::exercise::Draw;
@@ -9,6 +10,7 @@ use sim::{Fault, Pick, Span};
 use super::contract::{ANSWER_MS, END_MS, FAULTS_END_MS, LEGS, TRIPS};
 use super::draft::{Draft, Schedule};
 use super::journal::{Action, IN_STOCK, LAST_SEAT, SOLD_OUT};
+use super::workload::coordinator;
 
 /// When the first trips are asked for in most runs, in milliseconds.
 const START_MS: u64 = 10;
@@ -142,11 +144,30 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
     finish(draft)
 }
 
+/// Requests to book are in flight for as long as they can be. Meanwhile the coordinator gives up or restarts, and the
+/// guard crashes. An older trip stays open all the time.
+fn straggler(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 2);
+    let action = stick(&mut draft, 1);
+    let (to, span) = (NodeId::new(draft.focus), Span::new(200, 200 + ANSWER_MS));
+    let route = (vec![(draft.focus, IN_STOCK); 2], draft.random.pick(&[0, 0, 1]));
+    draft.ask(span.from_ms, &route);
+    draft.fault(Fault::SlowLink { from: coordinator(), to, by_ms: draft.slack_ms, span });
+    draft.lasts_until(span.until_ms + draft.slack_ms);
+    draft.amnesia();
+    if draft.random.random_bool(0.5) {
+        draft.restarts();
+    }
+    block(&mut draft, action);
+    finish(draft)
+}
+
 /// Any trips meet any faults.
 pub fn anything(draw: &mut Draw) -> Schedule {
     match draw.index % 16 {
         7 | 15 => return crowd(draw),
         3 | 11 => return stuck(draw),
+        13 => return straggler(draw),
         _ => {}
     }
     let mut draft = Draft::new(draw, 1);

@@ -5,9 +5,10 @@ use harness::NodeId;
 use harness::exercise::Draw;
 use rand::RngExt;
 use rand::seq::SliceRandom;
-use sim::{Fault, Pick, Span};
+use sim::disk::Keep;
+use sim::{Fault, Pick, Span, When};
 
-use super::contract::{ANSWER_MS, END_MS, FAULTS_END_MS, LEGS, TRIPS};
+use super::contract::{ANSWER_MS, END_MS, FAULTS_END_MS, LEGS, MESSAGE_LIFE_MS, TRIPS};
 use super::draft::{Draft, Schedule};
 use super::journal::{Action, IN_STOCK, LAST_SEAT, SOLD_OUT};
 use super::workload::coordinator;
@@ -107,10 +108,7 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
         0 => {
             // The first guard has done its part, and then hears nothing for as long as a fault can last.
             let span = Span::new(draft.asked_ms + draft.random.pick(&[1, 1, 30]), FAULTS_END_MS);
-            let guard = NodeId::new(route.0[0].0);
-            let from = (0..draft.run.nodes).map(NodeId::new).filter(|node| *node != guard).collect();
-            draft.fault(Fault::OneWay { from, to: vec![guard], span });
-            draft.lasts_until(span.until_ms);
+            draft.deafen(NodeId::new(route.0[0].0), span);
             return finish(draft);
         }
         1 => draft.ambushes(),
@@ -162,12 +160,56 @@ fn straggler(draw: &mut Draw) -> Schedule {
     finish(draft)
 }
 
+/// A service fails or refuses a leg, and later it would book that leg. Replies are slow, so the coordinator may hear
+/// the old no after a retry has met the new state. The guard often restarts in between.
+fn stale_refusal(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 2);
+    let (guard, is_sold_out) = (NodeId::new(draft.focus), draft.random.random_bool(0.6));
+    let (other, from_ms) = (draft.focus % draft.in_use + 1, draft.random.random_range(100..300));
+    let any_ms = draft.random.random_range(50..=draft.slack_ms);
+    let by_ms = draft.random.pick(&[any_ms, draft.slack_ms, draft.slack_ms]);
+    // A failure may last long enough to use up a limit on retries.
+    let longest_ms = if is_sold_out { by_ms } else { draft.random.pick(&[1, 2, 3]) * by_ms };
+    let until_ms = from_ms + draft.random.random_range(40..longest_ms);
+    if is_sold_out {
+        draft.ask(START_MS, &(vec![(draft.focus, LAST_SEAT), (other, SOLD_OUT)], 1));
+    }
+    draft.fail(guard, if is_sold_out { Action::Cancel } else { Action::Book }, Span::new(1, until_ms));
+    let (mut legs, index) = (vec![(other, IN_STOCK); 3], draft.random.random_range(0..2));
+    legs[index] = (draft.focus, LAST_SEAT);
+    let pivot = draft.random.pick(&[index, index, index, 2]);
+    draft.ask(from_ms, &(legs, pivot));
+    // Later replies are slow too, or they would overtake the old no.
+    let span = Span::new(from_ms, (until_ms + by_ms).min(FAULTS_END_MS - by_ms));
+    draft.fault(Fault::SlowLink { from: guard, to: coordinator(), by_ms, span });
+    draft.lasts_until(span.until_ms + by_ms);
+    if draft.random.random_bool(if is_sold_out { 0.8 } else { 0.3 }) {
+        draft.crash(guard, When::At(until_ms), 1, Keep::Nothing);
+    }
+    finish(draft)
+}
+
+/// A guard books the last trips of a run, and then hears nothing. Meanwhile duplicates of its old replies arrive, also
+/// from an earlier trip. They must not count as replies to the messages that are lost, or its disk stays full.
+fn stale_acknowledgement(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 1);
+    draft.use_long_ids();
+    let (route, from_ms) = ((vec![(draft.focus, IN_STOCK)], 0), draft.random.random_range(200..ANSWER_MS));
+    draft.ask(START_MS, &route);
+    (1..TRIPS).for_each(|_| draft.ask(from_ms, &route));
+    draft.deafen(NodeId::new(draft.focus), Span::new(from_ms + 1, from_ms + MESSAGE_LIFE_MS));
+    draft.echoes();
+    draft.done()
+}
+
 /// Any trips meet any faults.
 pub fn anything(draw: &mut Draw) -> Schedule {
     match draw.index % 16 {
         7 | 15 => return crowd(draw),
         3 | 11 => return stuck(draw),
         13 => return straggler(draw),
+        14 => return stale_refusal(draw),
+        6 if draw.index % 32 == 22 => return stale_acknowledgement(draw),
         _ => {}
     }
     let mut draft = Draft::new(draw, 1);

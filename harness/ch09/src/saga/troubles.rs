@@ -14,7 +14,7 @@ use super::workload::{Ask, coordinator};
 
 impl Draft {
     /// A node crashes, and restarts after `for_ms`, if the contract allows it one more crash.
-    fn crash(&mut self, node: NodeId, when: When, for_ms: u64, keep: Keep) {
+    pub fn crash(&mut self, node: NodeId, when: When, for_ms: u64, keep: Keep) {
         if self.faults().filter(|fault| fault.victim() == Some(node)).count() < CRASHES {
             self.fault(Fault::Crash { node, when, back_after_ms: Some(for_ms), keep });
         }
@@ -29,6 +29,13 @@ impl Draft {
             2 => self.fault(Fault::OneWay { from: others, to: vec![node], span }),
             _ => self.fault(Fault::OneWay { from: vec![node], to: others, span }),
         }
+    }
+
+    /// All messages to a node are lost. It can still send.
+    pub fn deafen(&mut self, node: NodeId, span: Span) {
+        let from = (0..self.run.nodes).map(NodeId::new).filter(|other| *other != node).collect();
+        self.fault(Fault::OneWay { from, to: vec![node], span });
+        self.lasts_until(span.until_ms);
     }
 
     /// One kind of call fails at a service.

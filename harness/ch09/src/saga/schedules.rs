@@ -8,7 +8,7 @@ use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{ANSWER_MS, END_MS, FAULTS_END_MS, LEGS, MESSAGE_LIFE_MS, TRIPS};
+use super::contract::{ANSWER_MS, CRASHES, END_MS, FAULTS_END_MS, LEGS, MESSAGE_LIFE_MS, TRIPS};
 use super::draft::{Draft, Schedule};
 use super::journal::{Action, IN_STOCK, LAST_SEAT, SOLD_OUT};
 use super::workload::coordinator;
@@ -51,7 +51,26 @@ pub fn fault_free(draw: &mut Draw) -> Schedule {
 
 /// Some trips are stuck. Other trips come meanwhile, or just after the fault.
 pub fn stuck(draw: &mut Draw) -> Schedule {
+    if draw.index % 5 == 4 {
+        return backlog(draw);
+    }
     if draw.random.random_bool(0.5) { jam(draw) } else { aftermath(draw) }
+}
+
+/// Trips pile up at a guard, so one of them is always close to its timeout or its retry. A new trip needs that guard
+/// just after the fault. What happens to the old trips must not happen to the new trip too.
+fn backlog(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 1);
+    (draft.run.latency_us, draft.run.longer_us) = ((10_000, 10_000), Vec::new());
+    let (guard, gap_ms) = (draft.focus, ANSWER_MS / (TRIPS as u64 - 1));
+    let heal_ms = START_MS + ANSWER_MS - draft.random.random_range(0..gap_ms);
+    for nth in 0..TRIPS as u64 - 1 {
+        let pivot = draft.random.pick(&[0, 1, 1, 1, 1]);
+        draft.ask(START_MS + nth * gap_ms, &(vec![(guard, IN_STOCK); 2], pivot));
+    }
+    hold_up(&mut draft, guard, Action::Book, heal_ms);
+    draft.ask(heal_ms + 1, &(vec![(guard, IN_STOCK); LEGS], LEGS - 1));
+    draft.done()
 }
 
 /// A long trip begins or times out just before a fault ends. Then new trips keep coming, at any pace.
@@ -95,6 +114,9 @@ fn jam(draw: &mut Draw) -> Schedule {
 /// As many trips as a run can have, all alike, meet the same faults. So a few bytes for each trip fill a disk, and
 /// tables and logs grow as large as they can.
 pub fn crowd(draw: &mut Draw) -> Schedule {
+    if draw.index % 5 == 4 {
+        return crash_loop(draw);
+    }
     let mut draft = Draft::new(draw, 1);
     draft.use_long_ids();
     let action = draft.random.random_bool(0.3).then(|| stick(&mut draft, 1));
@@ -115,6 +137,21 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
         _ => draft.restarts(),
     }
     troubled(draft, action)
+}
+
+/// A node crashes at the same point again and again, while trips come one by one. What each crash leaves on the disk
+/// adds up, and no later trip comes to clean it up.
+fn crash_loop(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 1);
+    draft.use_long_ids();
+    let (node, route, gap_ms) = (draft.node(0.6), draft.route(), draft.random.pick(&[30, 200]));
+    let point = draft.random.pick(&[When::BeforeSync, When::BeforeSync, When::BeforeSync, When::AfterSync]);
+    let (stride, kept) = (draft.random.pick(&[1, 1, 1, 2, 3]), draft.random.pick(&[0, 0, 0, 1]));
+    let first = draft.random.random_range(1..=stride);
+    (0..TRIPS as u64).for_each(|nth| draft.ask(START_MS + nth * gap_ms, &route));
+    (0..CRASHES as u32).for_each(|nth| draft.crash(node, point(first + nth * stride), 1, Keep::FirstThenTorn(kept)));
+    draft.lasts_until(draft.asked_ms + gap_ms);
+    draft.done()
 }
 
 /// Clients wait for their answers: behind slow links, behind a stuck guard, or because of any faults.

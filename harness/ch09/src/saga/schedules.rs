@@ -8,7 +8,7 @@ use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{ANSWER_MS, CRASHES, END_MS, FAULTS_END_MS, LEGS, MESSAGE_LIFE_MS, TRIPS};
+use super::contract::{ANSWER_MS, CRASHES, END_MS, FAULTS_END_MS, LEGS, MESSAGE_LIFE_MS, SETTLE_MS, TRIPS};
 use super::draft::{Draft, Schedule};
 use super::journal::{Action, IN_STOCK, LAST_SEAT, SOLD_OUT};
 use super::workload::coordinator;
@@ -239,11 +239,38 @@ fn stale_acknowledgement(draw: &mut Draw) -> Schedule {
     draft.done()
 }
 
+/// All trips take the same steps together. At any one of those steps, a long silence begins: requests or replies are
+/// lost, or a node is down. So the two sides disagree about that step, even the last one, for seconds.
+fn lockstep(draw: &mut Draw) -> Schedule {
+    /// How long every message takes, in milliseconds.
+    const HOP_MS: u64 = 10;
+    let mut draft = Draft::new(draw, 1);
+    draft.use_long_ids();
+    (draft.run.latency_us, draft.run.longer_us) = ((HOP_MS * 1_000, HOP_MS * 1_000), Vec::new());
+    let (route, gap_ms) = (draft.route(), draft.random.pick(&[0, 0, HOP_MS / 2]));
+    (0..TRIPS as u64).for_each(|nth| draft.ask(START_MS + nth * gap_ms, &route));
+    // A leg needs a round trip to be booked, one to be forgotten, and perhaps one to be cancelled.
+    let is_refused = route.0.iter().any(|(_, item)| [SOLD_OUT, LAST_SEAT].contains(item));
+    let hops = route.0.len() as u64 * if is_refused { 6 } else { 4 };
+    let from_ms = draft.asked_ms + draft.random.random_range(0..hops) * HOP_MS + 1;
+    let for_ms = draft.random.pick(&[MESSAGE_LIFE_MS + 500, SETTLE_MS, FAULTS_END_MS]);
+    let span = Span::new(from_ms, (from_ms + for_ms).min(FAULTS_END_MS));
+    let guard = NodeId::new(draft.random.pick(&route.0).0);
+    match draft.random.random_range(0..4) {
+        0 => draft.cut_off(guard, span),
+        1 => draft.crash(coordinator(), When::At(from_ms), span.until_ms - from_ms, Keep::Nothing),
+        _ => draft.deafen(coordinator(), span),
+    }
+    draft.lasts_until(span.until_ms);
+    draft.done()
+}
+
 /// Any trips meet any faults.
 pub fn anything(draw: &mut Draw) -> Schedule {
     match draw.index % 16 {
         7 | 15 => return crowd(draw),
         3 | 11 => return stuck(draw),
+        9 => return lockstep(draw),
         13 => return straggler(draw),
         14 => return stale_refusal(draw),
         6 if draw.index % 32 == 22 => return stale_acknowledgement(draw),

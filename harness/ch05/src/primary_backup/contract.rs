@@ -10,7 +10,7 @@ use store::{Request, RequestId, Short};
 /// The roles of the servers, as the view service has decided them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct View {
-    /// The first view has number 1. Each later view has a greater number, not always by one.
+    /// Views are numbered 1, 2, 3, and so on.
     pub number: u64,
     /// The server that clients should ask.
     pub primary: NodeId,
@@ -46,8 +46,26 @@ pub struct Answer {
 }
 // ANCHOR_END: input
 
-/// The greatest delay of a message or of a copy of a request, in milliseconds.
-pub const LATE_MS: u64 = 60_000;
+/// The greatest length of a run, in milliseconds.
+pub const RUN_MS: u64 = 4_000;
+
+/// The time by which messages are no longer lost or delayed, and servers no longer paused, in milliseconds.
+pub const FAULTS_MS: u64 = 3_000;
+
+/// The greatest number of views in a run.
+pub const VIEWS: usize = 25;
+
+/// The greatest number of clients.
+pub const CLIENTS: u16 = 8;
+
+/// The greatest number of different requests in a run.
+pub const REQUESTS: usize = 100;
+
+/// The greatest number of copies of answered requests in a run.
+pub const COPIES: usize = 20;
+
+/// How many bytes all values of a run have together, at most.
+pub const WRITTEN_BYTES: usize = 10_000;
 
 /// How soon a stable view is ready and serves clients, in milliseconds.
 pub const READY_MS: u64 = 300;
@@ -59,16 +77,18 @@ pub const ANSWER_MS: u64 = 60;
 pub const NARROW_BYTES_PER_S: u32 = 20_000;
 
 // ANCHOR: server
-/// One of 1 to 17 servers that keep a store in memory. A *view service* gives them their roles.
+/// One of 1 to 3 servers that keep a store in memory. A *view service* gives them their roles.
 ///
-/// While there are no faults, a message takes 1 to 10 ms. Otherwise it may be lost, duplicated, or delayed by up to
-/// [`LATE_MS`] (a minute). Servers may be paused, and their clocks may be off, jump, or run at any speed. They may
-/// crash, and may restart. You need no disk: the view service treats a restarted server as a new one, without data.
+/// A run lasts at most 4 s. While there are no faults, a message takes 1 to 10 ms. In the first 3 s a message may be
+/// lost, duplicated, or delayed by any time, and servers may be paused. They may also crash then, and may restart. You
+/// need no disk: the view service treats a restarted server as a new one, without data. Wall clocks may be off, and may
+/// jump at any time. A server's clocks and timers may also run slow by any factor, which is a fault for the whole run.
 ///
 /// # The view service
 ///
 /// The primary of view 1 is the first server to hear of any view, and the store is empty then. The service may begin a
-/// new view at any time, also if no server has failed. It keeps to these rules:
+/// new view at any time, also if no server has failed. A run has at most 25 views. The service keeps to
+/// these rules:
 ///
 /// - The new primary is the primary or the backup of the previous view, and has not crashed since that view began.
 /// - The backup becomes the primary only after the primary has been [ready](Self::ready) in that previous view. A view
@@ -81,13 +101,13 @@ pub const NARROW_BYTES_PER_S: u32 = 20_000;
 ///
 /// # Clients
 ///
-/// Clients are numbered from 1 to 20, and ask any server. Each client makes one request at a time. It retries the
-/// request under the same id every 100 ms, at the same server or another, until it gets an answer. Copies of a request
-/// may arrive after that, and need no answer. Up to 150 such copies may arrive at the same time. There is no
-/// refusal: a server that can't answer stays silent. A run has at most 1,300 different requests.
+/// Clients are numbered from 1 to 8, and ask any server. Each client makes one request at a time. It retries the
+/// request under the same id every 100 ms, at the same server or another, until it gets an answer. There is no refusal:
+/// a server that can't answer stays silent. A run has at most 100 different requests, with numbers up to 100. Up to 20
+/// copies of answered requests may arrive at any later time, also all at once. They need no answer.
 ///
-/// Keys and strings may be any text, also the empty one. Clients use at most 1,000 keys, each of at most 100 KB.
-/// They write at most 2 MB in all, keys included, and may do so in one request.
+/// Keys and values consist of `a` to `z`, digits and spaces, and may be empty. There are at most 12 keys, each of at
+/// most 10 bytes. All values together have at most 10 KB, and one value may have nearly all of that.
 ///
 /// # What is promised
 ///
@@ -102,12 +122,12 @@ pub const NARROW_BYTES_PER_S: u32 = 20_000;
 ///   request that reaches the primary from then on is answered within [`ANSWER_MS`] (60 ms). This holds even if the
 ///   store is full, and even if all clients ask at once.
 /// - **A request does not cost the whole store.** After these 300 ms, each link may narrow to [`NARROW_BYTES_PER_S`]
-///   (20,000) bytes a second. The 60 ms still hold then, even if the store is full and an old message arrives now and
-///   then. While links are narrow, requests come at least 100 ms apart, and their keys and the strings under these keys
+///   (20,000) bytes a second. The 60 ms still hold then, even if the store is full and up to 5 old messages arrive on
+///   each link. While links are narrow, requests come at least 100 ms apart, and their keys and the strings under these keys
 ///   have at most 50 bytes.
 ///
-/// You choose the messages and the timers. A run may last a minute, and is stopped after 100,000 events. So a timer
-/// that never stops should fire at most every 10 ms.
+/// You choose the messages and the timers. A run is stopped after 100,000 events, so a timer that never stops should
+/// fire at most every 5 ms. The search of small clusters has no limit of 4 s: it may fire a timer of any length.
 pub trait PrimaryBackup: Process<Config = (), Input = Input, Output = Answer> {
     /// The number of the view in which this server is the primary, if its backup may take over from now on. The view
     /// service looks after every handler. You can't take it back: the service remembers it until the view ends.

@@ -5,7 +5,6 @@
 //! - `workload`: what clients and the view service do during a run.
 //! - `rules`: the rules that every run must obey.
 //! - `plan`: the parts of a schedule; `schedules`: the requests, the views and the faults of each run.
-//! - `sizes`: the schedules with much data; `storms`: the schedules that combine faults freely.
 //! - `small`: small clusters, of which all runs are explored.
 //! - `promises`: which schedules test each promise, and how it is judged.
 
@@ -16,9 +15,7 @@ mod promises;
 mod rules;
 mod schedules;
 mod service;
-mod sizes;
 mod small;
-mod storms;
 mod workload;
 
 use harness::exercise::Exercise;

@@ -4,13 +4,13 @@ use harness::NodeId;
 use harness::processes::{Allow, Menu, Playground, Run, Schedule, as_in_check};
 use store::{Operation, Request, RequestId};
 
-use super::contract::{LATE_MS, View};
+use super::contract::{CLIENTS, RUN_MS, View};
 use super::promises;
 use super::workload::{Replicating, Settings, Wish};
 
 const FAULTS: &[Allow] = &[
     Allow::Loss,
-    Allow::DelayUpTo { most_ms: LATE_MS },
+    Allow::DelayUpTo { most_ms: RUN_MS },
     Allow::Duplication,
     Allow::Crash,
     Allow::Pause,
@@ -22,12 +22,12 @@ pub fn playground() -> Playground<Replicating> {
     Playground {
         start: || {
             let first = View { number: 1, primary: NodeId::new(0), backup: Some(NodeId::new(1)) };
-            let settings = Settings { first, stride: 1, notice_ms: 100, calm_ms: 0 };
+            let settings = Settings { first, notice_ms: 100 };
             Schedule::<Replicating> { setup: Run::with(3, 0, 0, settings), entries: Vec::new() }
         },
         menu,
         allows: |_, _| FAULTS,
-        limits: "No message is more than a minute late. If the primary crashes and no backup can take over, the store \
+        limits: "No message is more than 4 s late. If the primary crashes and no backup can take over, the store \
                  is gone, and there are no more views.",
         promises: as_in_check(&promises::all(), &["every_history_is_linearizable"]),
     }
@@ -40,7 +40,7 @@ fn menu(menu: &Menu<'_, Replicating>) -> Vec<(&'static str, Wish)> {
         ("keep new views from it for 1 s", Wish::Behind(1_000)),
     ];
     let client = |wish: &Wish| if let Wish::Ask(request) = wish { Some(request.id.client) } else { None };
-    if let Some((client, number)) = menu.client(20, client) {
+    if let Some((client, number)) = menu.client(CLIENTS, client) {
         let ask = |operation| Wish::Ask(Request { id: RequestId { client, number }, operation });
         let (key, value) = ("a".to_owned(), format!("{} ", menu.fresh()));
         items.push(("get a", ask(Operation::Get { key: key.clone() })));

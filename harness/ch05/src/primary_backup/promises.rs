@@ -3,20 +3,17 @@
 use std::collections::BTreeMap;
 
 use explore::{Evidence, Verdict};
-use harness::exercise::{Judge, Promise};
+use harness::exercise::{Draw, Judge, Promise};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, OVERTAKEN, RESTARTED};
 use harness::processes::{self, Clients, Fact};
 
 use super::contract::{Answer, Input, Outcome};
-use super::plan::Trouble::{Behind, Clocks, Crash, Cut, Late, Random, Speed};
+use super::plan::Schedule;
 use super::rules::{self, Fitting};
-use super::schedules::Meanwhile::{EarlyTakeover, LateTakeover, NewView, Nothing};
-use super::schedules::{
-    alike, alone, backup_again, busy, changes, false_start, long_life, partition, replaced, silence, steady, unhurried,
-};
+use super::schedules::Pace::{self, Any, Busy, Long, Unhurried};
+use super::schedules::Trouble::{self, Behind, Crash, Echo, Late, Lost, Replaced, Slow};
+use super::schedules::{alone, narrow, replaced, rounds, steady};
 use super::service::ViewService;
-use super::sizes::{full, large, narrow, texts};
-use super::storms::{backlog, storm};
 use super::workload::Replicating;
 
 const READ: &str = "a read returns what was written";
@@ -26,115 +23,69 @@ const RETRIED: &str = "a request reaches a second server";
 const ALONE: &str = "a primary without a backup answers in time";
 const PAIRED: &str = "a primary with a backup answers in time";
 
-/// The length of a partition that outlasts the usual timeouts, in milliseconds.
-const LONG_MS: u64 = 31_000;
-
-/// The length of a partition that takes nearly all of a run, in milliseconds.
-const LONGEST_MS: u64 = 57_000;
-
 type History = processes::History<Replicating>;
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Replicating>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_primary_without_a_backup_serves_alone", 6, alone, serves, &[READ, ALONE]),
-        promise("a_primary_with_a_backup_serves", 6, steady, serves, &[READ, PAIRED]),
+        promise("a_primary_without_a_backup_serves_alone", 18, alone, serves, &[READ, ALONE]),
+        promise("a_primary_with_a_backup_serves", 40, steady, serves, &[READ, PAIRED]),
         promise(
             "a_new_view_serves_in_time",
-            19,
-            |draw| match draw.index {
-                9 => full(draw),
-                17 | 18 => texts(draw),
-                _ => unhurried(draw),
-            },
-            in_time,
+            60,
+            |draw| rounds(draw, Unhurried, &[], &[Crash, Behind, Echo, Replaced]),
+            serves,
             &[TAKEN_OVER, PAIRED],
         ),
         promise(
             "a_takeover_loses_nothing",
-            42,
-            |draw| match draw.index {
-                7 => large(draw),
-                36 | 37 => texts(draw),
-                38.. => false_start(draw),
-                11 => long_life(draw),
-                index if index % 6 == 2 => backup_again(draw),
-                index if index % 3 == 1 => busy(draw),
-                _ => changes(draw, &[Crash, Cut, Behind]),
-            },
+            150,
+            |draw| in_turn(draw, &[Any, Busy], &[Lost], &[Crash, Late, Behind]),
             linearizable,
             &[TAKEN_OVER, RESTARTED, CUT_OFF],
         ),
         promise(
             "a_replaced_primary_gives_no_wrong_answer",
-            30,
-            |draw| match draw.index {
-                13 => partition(draw, LONG_MS, EarlyTakeover),
-                14 => partition(draw, LONG_MS, LateTakeover),
-                15 => partition(draw, LONG_MS, NewView),
-                _ => replaced(draw),
+            120,
+            |draw| match draw.index % 2 {
+                0 => replaced(draw),
+                _ => in_turn(draw, &[Any, Unhurried, Any], &[Replaced], &[Crash, Lost, Late, Echo, Slow]),
             },
             linearizable,
             &[TAKEN_OVER, REPLACED],
         ),
         promise(
             "retries_and_late_copies_change_nothing",
-            36,
-            |draw| match draw.index {
-                8 | 26 => silence(draw),
-                index if index % 8 == 6 => alike(draw),
-                index if index % 2 == 1 => busy(draw),
-                _ => changes(draw, &[Late, Cut, Behind]),
-            },
+            120,
+            |draw| in_turn(draw, &[Any, Any, Busy, Any, Long], &[Echo], &[Lost, Late, Behind]),
             linearizable,
             &[TAKEN_OVER, RETRIED, DUPLICATED, OVERTAKEN],
         ),
         promise(
             "every_history_is_linearizable",
-            54,
-            |draw| match draw.index {
-                0..30 => changes(draw, &[Crash, Cut, Behind, Late, Clocks, Speed, Random]),
-                index => storm(draw, index % 8 == 0),
+            150,
+            |draw| match draw.index % 3 {
+                2 => rounds(draw, Busy, &[Lost], &[Late, Echo]),
+                _ => rounds(draw, Any, &[], &[Crash, Lost, Late, Echo, Behind, Replaced, Slow]),
             },
             linearizable,
             &[TAKEN_OVER, REPLACED, RESTARTED],
         ),
-        promise(
-            "a_request_does_not_cost_the_whole_store",
-            3,
-            |draw| match draw.index {
-                0 => narrow(draw, 0, 8_000, &[]),
-                1 => narrow(draw, 540, 59_000, &[]),
-                _ => narrow(draw, 0, 59_000, &[1_000, 3_000, 11_000, 35_000]),
-            },
-            in_time,
-            &[TAKEN_OVER, PAIRED],
-        ),
+        promise("a_request_does_not_cost_the_whole_store", 28, narrow, serves, &[TAKEN_OVER, PAIRED]),
         promise(
             "it_serves_again_after_the_last_fault",
-            75,
-            |draw| match draw.index {
-                0..8 => partition(draw, 0, NewView),
-                8..12 => partition(draw, 0, Nothing),
-                12 => partition(draw, LONG_MS, NewView),
-                13 => partition(draw, LONG_MS, Nothing),
-                14..20 => busy(draw),
-                20 => long_life(draw),
-                21 => silence(draw),
-                22..=26 => backup_again(draw),
-                // A backoff may be lucky once, so there are several long partitions.
-                27 | 29 => partition(draw, 5_000, Nothing),
-                28 | 30 => partition(draw, 10_000, NewView),
-                31 => partition(draw, LONGEST_MS, Nothing),
-                66.. => partition(draw, LONGEST_MS, NewView),
-                32..56 => changes(draw, &[Crash, Cut, Behind, Late, Clocks, Random]),
-                _ => backlog(draw),
-            },
-            in_time,
+            180,
+            |draw| in_turn(draw, &[Any, Long, Any, Long, Busy], &[Lost], &[Crash, Late, Echo, Behind, Replaced]),
+            serves,
             &[TAKEN_OVER, PAIRED, CUT_OFF],
         ),
     ]
+}
+
+/// Rounds at each of these paces in turn.
+fn in_turn(draw: &mut Draw, paces: &[Pace], often: &[Trouble], others: &[Trouble]) -> Schedule {
+    rounds(draw, paces[draw.index as usize % paces.len()], often, others)
 }
 
 fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {

@@ -8,7 +8,7 @@ use harness::NodeId;
 use harness::processes::linearizable::{Linearizable, Served};
 use harness::processes::{Fact, History, Noted, Rule, Seen};
 use render::explain::thousands;
-use sim::{EventId, Lane};
+use sim::{EventId, Fault, Lane};
 use store::{Operation, Request, RequestId};
 
 use super::contract::{ANSWER_MS, Answer, Input, Outcome, READY_MS, View};
@@ -96,38 +96,57 @@ impl Rule<Replicating> for OneStore {
     }
 }
 
+/// From when until when this fault keeps every view from being stable, in microseconds. A crash is judged by its facts.
+fn unstable_us(fault: &Fault) -> Option<(u64, u64)> {
+    match fault {
+        Fault::Lossy { span, .. }
+        | Fault::OneWay { span, .. }
+        | Fault::Partition { span, .. }
+        | Fault::SlowLink { span, .. }
+        | Fault::Jittery { span, .. }
+        | Fault::Duplicating { span, .. }
+        | Fault::Pause { span, .. } => Some((span.from_ms * 1_000, span.until_ms * 1_000)),
+        Fault::Drift { .. } => Some((0, u64::MAX / 2)),
+        _ => None,
+    }
+}
+
 /// The deadlines of a stable view.
 #[derive(Default)]
 struct Deadlines<'a> {
     service: ViewService,
-    /// The stable view, since when it is stable in microseconds, and the event at which its last server heard of it.
+    /// When each fault begins and ends, in microseconds, ordered by beginning.
+    faults_us: Vec<(u64, u64)>,
+    /// The view that is stable unless there is a fault, and when and at which event its last server heard of it.
     stable: Option<(View, u64, EventId)>,
-    /// The requests that have a deadline, oldest first.
-    waiting: Vec<(&'a Noted<Replicating>, &'a Request)>,
+    /// The requests that have a deadline, oldest first, each with the time since which the view is stable.
+    waiting: Vec<(&'a Noted<Replicating>, &'a Request, u64)>,
     answered: BTreeSet<RequestId>,
     /// The view of each deadline that a request has met.
     met: Vec<View>,
 }
 
 impl<'a> Deadlines<'a> {
-    fn see(&mut self, noted: &'a Noted<Replicating>, calm_us: u64) {
+    fn see(&mut self, noted: &'a Noted<Replicating>) {
         self.service.see(noted.node, &noted.fact);
         if self.service.stable() != self.stable.map(|(view, ..)| view) {
-            self.stable = self.service.stable().map(|view| (view, noted.at_us.max(calm_us), noted.event));
+            self.stable = self.service.stable().map(|view| (view, noted.at_us, noted.event));
             self.waiting.clear();
         }
         match (&noted.fact, self.stable) {
-            (Fact::Asked(Input::Request(request)), Some((view, since_us, _)))
-                if noted.node == view.primary
-                    && noted.at_us > since_us + READY_MS * 1_000
-                    && !self.answered.contains(&request.id) =>
+            (Fact::Asked(Input::Request(request)), Some((view, heard_us, _)))
+                if noted.node == view.primary && !self.answered.contains(&request.id) =>
             {
-                self.waiting.push((noted, request));
+                let begun = self.faults_us.iter().filter(|fault| fault.0 <= noted.at_us + ANSWER_MS * 1_000);
+                let since_us = begun.map(|fault| fault.1).fold(heard_us, u64::max);
+                if noted.at_us > since_us + READY_MS * 1_000 {
+                    self.waiting.push((noted, request, since_us));
+                }
             }
             (Fact::Told(answer), _) => {
                 self.answered.insert(answer.id);
                 let before = self.waiting.len();
-                self.waiting.retain(|(_, request)| request.id != answer.id);
+                self.waiting.retain(|(_, request, _)| request.id != answer.id);
                 self.met.extend(self.stable.filter(|_| self.waiting.len() < before).map(|(view, ..)| view));
             }
             _ => {}
@@ -136,10 +155,15 @@ impl<'a> Deadlines<'a> {
 
     /// Checks that no deadline lies before this time.
     fn hold_at(&self, now_us: u64) -> Verdict {
-        let Some((view, since_us, heard)) = self.stable else { return Ok(()) };
-        let (primary, lane, since_ms) = (view.primary, Lane(view.primary.index() as u16), thousands(since_us / 1_000));
+        let Some((view, heard_us, heard)) = self.stable else { return Ok(()) };
+        let (primary, lane) = (view.primary, Lane(view.primary.index() as u16));
+        // The beginning of the first stretch without faults that is long enough.
+        let since_us = self.faults_us.iter().fold(heard_us, |since_us, &(from_us, until_us)| {
+            if from_us <= since_us + READY_MS * 1_000 { since_us.max(until_us) } else { since_us }
+        });
         let due_us = since_us + READY_MS * 1_000;
         if view.backup.is_some() && !self.service.is_ready && now_us > due_us {
+            let since_ms = thousands(since_us / 1_000);
             let happened =
                 format!("{view} is stable from {since_ms} ms on, and {primary} is not ready {READY_MS} ms later");
             let expected = format!("`ready` returns `Some({})` within {READY_MS} ms", view.number);
@@ -149,11 +173,12 @@ impl<'a> Deadlines<'a> {
                 "is not ready",
             ));
         }
-        let Some((asked, request)) = self.waiting.first() else { return Ok(()) };
-        let (due_us, asked_ms) = (asked.at_us + ANSWER_MS * 1_000, thousands(asked.at_ms()));
+        let Some((asked, request, since_us)) = self.waiting.first() else { return Ok(()) };
+        let due_us = asked.at_us + ANSWER_MS * 1_000;
         if now_us <= due_us {
             return Ok(());
         }
+        let (since_ms, asked_ms) = (thousands(since_us / 1_000), thousands(asked.at_ms()));
         let happened = format!(
             "{view} is stable from {since_ms} ms on. At {asked_ms} ms {primary} {request}, and there is no answer \
              {ANSWER_MS} ms later"
@@ -166,10 +191,12 @@ impl<'a> Deadlines<'a> {
 
 /// Checks that every stable view is ready and answers in time. Returns the view of each answer that had a deadline.
 pub fn in_time(seen: &History<Replicating>) -> Result<Vec<View>, Breach> {
-    let mut deadlines = Deadlines::default();
+    let mut faults_us: Vec<_> = seen.faults.iter().filter_map(unstable_us).collect();
+    faults_us.sort_unstable();
+    let mut deadlines = Deadlines { faults_us, ..Deadlines::default() };
     for noted in &seen.facts {
         deadlines.hold_at(noted.at_us)?;
-        deadlines.see(noted, seen.run.extra.calm_ms * 1_000);
+        deadlines.see(noted);
     }
     deadlines.hold_at(seen.run.end_ms * 1_000)?;
     Ok(deadlines.met)

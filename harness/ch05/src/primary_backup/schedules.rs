@@ -1,311 +1,399 @@
-//! The schedules that test each promise. They are random: clients read and write, views change, and faults strike the
-//! primary and the backup around each change.
+//! The schedules that test each promise. A run is a series of rounds. Each round draws its length, its load, its faults
+//! and its change of view independently, so any fault may meet any other fault, a long queue, or a long silence.
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::Entry;
-use rand::RngExt;
-use sim::{Fault, Span, When};
+use harness::processes::variety::wrong_clocks;
+use harness::processes::{Act, Aimed, Entry, Loss, Who};
+use sim::disk::Keep;
+use sim::{Fault, Pick, Span, When};
 use store::Operation;
 
-use super::contract::{LATE_MS, READY_MS, View};
-use super::plan::{CLIENTS, HEAL_MS, KEYS, Plan, Schedule, Trouble};
-use super::sizes::for_each_seat;
-use super::storms::flood;
+use super::contract::{ANSWER_MS, CLIENTS, FAULTS_MS, NARROW_BYTES_PER_S, READY_MS, REQUESTS, RUN_MS, View};
+use super::plan::{Habits, KEYS, Plan, Schedule, TURN_MS};
 use super::workload::Wish;
 
-/// A primary has no backup, from the start or from some time on. The other servers may be down.
+/// How many requests a run has before its end, which needs the others.
+const LOAD: usize = REQUESTS - KEYS.len() - CLIENTS as usize;
+
+/// What may go wrong in a round.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Trouble {
+    /// A server crashes.
+    Crash,
+    /// Messages between the primary and the backup are lost.
+    Lost,
+    /// Messages between the primary and the backup are delayed, or one of the two is paused.
+    Late,
+    /// Old messages and old views arrive again.
+    Echo,
+    /// The primary or the backup hears of views late or never.
+    Behind,
+    /// A primary does not hear that it is replaced, and clients keep asking it.
+    Replaced,
+    /// The clocks of a server run slow, for the whole run.
+    Slow,
+}
+
+/// How the rounds of a run follow each other.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Pace {
+    /// Any number of rounds of any length.
+    Any,
+    /// Each round lasts long enough for its view to serve.
+    Unhurried,
+    /// Many short rounds, in each of which all clients ask at once while some messages get through.
+    Busy,
+    /// A few rounds, the last of which takes all the time that is left for faults.
+    Long,
+}
+
+/// A primary has no backup, from the start or from some time on. Another server may be down.
 pub fn alone(draw: &mut Draw) -> Schedule {
     let (servers, has_backup) = [(1, false), (3, false), (2, true)][draw.index as usize % 3];
-    let mut plan = Plan::new(draw, servers, has_backup);
+    let mut plan = Plan::new(&mut draw.random, servers, has_backup);
     if servers > 1 {
-        let other = plan.other(plan.latest().primary);
-        plan.crash(other, When::At(100), None);
-        plan.change(130, false, None);
+        let node = plan.other(plan.latest().primary);
+        plan.fault(Fault::Crash { node, when: When::At(100), back_after_ms: None, keep: Keep::Nothing });
+        plan.change(110, false, None);
     }
-    plan.requests(40, 4, 1..900);
-    plan.crowd(1_000, false);
-    plan.end(1_100, 200, 0)
+    undisturbed(plan)
 }
 
-/// A primary and its backup serve many clients, and nothing goes wrong. In some runs the clients all ask right
-/// behind as many late copies as the contract allows.
+/// A primary and its backup serve, and nothing goes wrong.
 pub fn steady(draw: &mut Draw) -> Schedule {
-    let servers = [2, 3, 17][draw.index as usize % 3];
-    let mut plan = Plan::new(draw, servers, true);
-    plan.is_slow = plan.draw.index % 2 == 1;
-    plan.requests(50, 6, 1..800);
-    let mut at_ms = 900;
-    if plan.draw.index > 3 {
-        at_ms = for_each_seat(&mut plan, 120, at_ms, |seat| Operation::Get { key: format!("seat {seat}") });
-        flood(&mut plan, 150, at_ms);
-    }
-    plan.crowd(at_ms, plan.draw.index > 2);
-    plan.end(at_ms + 200, 0, 0)
+    undisturbed(Plan::new(&mut draw.random, 2 + draw.index as usize % 2, true))
 }
 
-/// Views last long enough to serve. No message is lost, but servers crash, hear late, and have wrong wall clocks.
-pub fn unhurried(draw: &mut Draw) -> Schedule {
-    let servers = [3, 2, 5, 3][draw.index as usize % 4];
-    let mut plan = Plan::new(draw, servers, true);
-    plan.is_slow = plan.draw.index % 3 == 2;
-    for at_ms in [400, 1_000, 1_600] {
-        let (takeover, trouble) = (plan.maybe(0.6), plan.pick(&[Trouble::Behind, Trouble::Clocks, Trouble::Crash]));
-        plan.trouble(trouble, at_ms);
-        if takeover && trouble != Trouble::Crash && plan.latest().backup.is_some() && plan.maybe(0.5) {
-            let for_ms = plan.pick(&[1, 10, 3_000]);
-            plan.crash_primary(at_ms - 20, for_ms);
-        }
-        plan.any_change(at_ms, takeover && trouble != Trouble::Crash);
-        plan.trouble(Trouble::Behind, at_ms);
-    }
-    plan.requests(50, 6, 1..2_200);
-    plan.end(2_300, 3_000, 0)
+fn undisturbed(mut plan: Plan<'_>) -> Schedule {
+    let until_ms = plan.random.pick(&[1_000, FAULTS_MS]);
+    plan.traffic(LOAD, 1..=until_ms, &[READY_MS + 1, until_ms - 200]);
+    plan.end(until_ms)
 }
 
-/// Views change slowly or fast, with some of these troubles around each change. In some runs the last view begins
-/// shortly before the faults end, so its backup has no data by then.
-pub fn changes(draw: &mut Draw, troubles: &[Trouble]) -> Schedule {
-    let (servers, has_backup) = ([3, 2, 3, 3, 2, 5, 3][draw.index as usize % 7], draw.random.random_bool(0.8));
-    let mut plan = Plan::new(draw, servers, has_backup);
-    let troubles = [plan.pick(troubles), plan.pick(troubles), plan.pick(troubles)];
-    let (pace_ms, mut at_ms) = (plan.pick(&[3..=120, 40..=250, 150..=450]), plan.within(20..=250));
-    while at_ms < HEAL_MS {
-        let (takeover, trouble) = (plan.maybe(0.6) && plan.latest().backup.is_some(), plan.pick(&troubles));
-        if takeover && trouble == Trouble::Crash {
-            let (before_ms, for_ms) = (plan.within(1..=15), plan.pick(&[1, 10, 200]));
-            plan.crash_primary(at_ms - before_ms, for_ms);
-        } else if plan.maybe(0.8) {
-            plan.trouble(trouble, at_ms);
-        }
-        plan.any_change(at_ms, takeover);
-        // A crash of the new backup, and most other troubles, matter most while the data is on its way.
-        if plan.maybe(0.4) {
-            let trouble = plan.pick(&troubles);
-            plan.trouble(trouble, at_ms + 20);
-        }
-        at_ms += plan.within(pace_ms.clone());
+/// When each round ends, in milliseconds. In some runs one round takes all the time that is left for faults.
+fn ends_ms(plan: &mut Plan<'_>, pace: Pace) -> Vec<u64> {
+    let any = [0; 2].map(|_| plan.random.pick(&[3..=40, 30..=90, 30..=90, 60..=200, 60..=200, 330..=450]));
+    let (lengths, count) = match pace {
+        Pace::Any => (any, plan.random.pick(&[1, 2, 3, 4, 6, 6, 9, 9, 18])),
+        Pace::Unhurried => ([330..=450, 400..=600], plan.within(2..=5)),
+        Pace::Busy => ([25..=60, 100..=170], 10),
+        Pace::Long => (any, plan.within(1..=3)),
+    };
+    let (mut ends_ms, mut at_ms) = (Vec::new(), 0);
+    for _ in 0..count {
+        let length = plan.random.pick(&lengths);
+        at_ms += plan.within(length);
+        ends_ms.extend((at_ms <= FAULTS_MS).then_some(at_ms));
     }
-    let (clients, crowd_ms) = (plan.pick(&[2, 4, 6, 6]), plan.within(100..=HEAL_MS));
-    plan.requests(crowd_ms as usize / 30, clients, 1..crowd_ms);
-    if plan.maybe(0.15) {
-        plan.crowd(crowd_ms, false);
+    if pace == Pace::Long || pace == Pace::Any && plan.maybe(0.25) {
+        let last = ends_ms.len() - 1;
+        let (any, left_ms) = (plan.within(0..=last as u64) as usize, FAULTS_MS - ends_ms[last]);
+        let (long, more_ms) =
+            (if pace == Pace::Long { last } else { any }, left_ms - plan.within(0..=left_ms.min(300)));
+        ends_ms[long..].iter_mut().for_each(|end_ms| *end_ms += more_ms);
     }
-    plan.requests((HEAL_MS + 450 - crowd_ms) as usize / 30, clients, crowd_ms..HEAL_MS + 450);
-    plan.end(HEAL_MS + 500, HEAL_MS, HEAL_MS)
+    ends_ms
 }
 
-/// Two servers begin one view after another, and exchange their roles in every second view, before a new copy of the
-/// data can hide a mistake. Many clients keep them busy with ever new keys. Messages are lost at the end of a view, or
-/// arrive in the next.
-pub fn busy(draw: &mut Draw) -> Schedule {
-    let mut plan = Plan::new(draw, 2, true);
-    let (pair, mut at_ms) = ([0, 1].map(NodeId::new), 0);
-    for turn in 0..6 {
-        let (View { primary, .. }, takeover, from_ms) = (plan.latest(), turn % 2 == 1, at_ms);
-        let backup = plan.other(primary);
-        at_ms += plan.within(70..=200);
-        let span = Span::new(at_ms - plan.within(10..=50), at_ms);
-        let by_ms = plan.within(40..=120);
-        let faults = [
-            Fault::SlowLink { from: primary, to: backup, by_ms, span },
-            Fault::SlowLink { from: backup, to: primary, by_ms, span },
-            Fault::OneWay { from: vec![primary], to: vec![backup], span },
-            Fault::Jittery { up_to_ms: by_ms, span },
-            Fault::Lossy { percent: 50, span },
-        ];
-        let fault = plan.pick(&faults);
+/// Rounds at this pace. The troubles in `often` are frequent in every run. Each trouble in `others` is absent,
+/// rare or frequent. Wall clocks may be wrong in any run.
+pub fn rounds(draw: &mut Draw, pace: Pace, often: &[Trouble], others: &[Trouble]) -> Schedule {
+    let (servers, has_backup) = (draw.random.pick(&[2, 3]), !draw.index.is_multiple_of(7));
+    let mut plan = Plan::new(&mut draw.random, servers, has_backup);
+    if pace == Pace::Busy {
+        plan.habits = Habits::busy(plan.random);
+    }
+    let mut rates: Vec<_> = others.iter().map(|it| (*it, plan.random.pick(&[0.0, 0.0, 0.25, 0.7]))).collect();
+    rates.extend(often.iter().map(|it| (*it, 0.75)));
+    let rate = |trouble| rates.iter().find(|it| it.0 == trouble).map_or(0.0, |it| it.1);
+    plan.habits.astray = plan.habits.astray.max(rate(Trouble::Replaced) / 2.0);
+    let (ends_ms, takeovers) = (ends_ms(&mut plan, pace), plan.random.pick(&[0.4, 0.7, 0.9]));
+    let (heal_ms, share) = (ends_ms[ends_ms.len() - 1], LOAD / ends_ms.len());
+    let (mut from_ms, mut moments_ms, may_crash) = (0, Vec::new(), rate(Trouble::Crash) > 0.0);
+    for until_ms in ends_ms {
+        let onset_ms = onset_ms(&mut plan, from_ms, until_ms);
+        load(&mut plan, pace, share, [from_ms, onset_ms, until_ms]);
+        if until_ms == heal_ms && plan.maybe(0.35) {
+            plan.flood(onset_ms + 1);
+        }
+        let takeover = plan.maybe(takeovers) && plan.latest().backup.is_some();
+        for &(trouble, rate) in &rates {
+            if plan.maybe(rate) {
+                let round = Round { onset_ms, until_ms, heal_ms, pace, takeover, may_crash };
+                round.strike(&mut plan, trouble);
+            }
+        }
+        // Half of the runs end their faults in a view that is not new.
+        if plan.spare_views > 0 && plan.maybe(if until_ms == heal_ms { 0.5 } else { 0.9 }) {
+            any_change(&mut plan, until_ms, takeover);
+        }
+        moments_ms.extend([onset_ms + 30, until_ms]);
+        from_ms = until_ms;
+    }
+    if plan.maybe(rate(Trouble::Slow) / 2.0) {
+        let ppm = plan.random.pick(&[-600_000, -850_000, -950_000]);
+        plan.fault(Fault::Drift { node: plan.servers[0], ppm });
+    }
+    if plan.maybe(0.4) {
+        moments_ms.extend([heal_ms, heal_ms + READY_MS]);
+        jumps(&mut plan, &moments_ms);
+    }
+    plan.end(heal_ms)
+}
+
+/// At most `share` requests in a round, given when it begins, when its troubles begin, and when it ends.
+fn load(plan: &mut Plan<'_>, pace: Pace, share: usize, [from_ms, onset_ms, until_ms]: [u64; 3]) {
+    if pace == Pace::Busy {
+        // A short round without requests lets a server come back to its role before the store has changed.
+        let count = if until_ms - from_ms < 100 && plan.maybe(0.5) { 0 } else { share };
+        let at_ms = onset_ms.max(from_ms + 22);
+        return plan.burst(count, at_ms);
+    }
+    let count = plan.random.pick(&[0, 2, 6, share, share, share]).min(share);
+    let first_ms = plan.random.pick(&[from_ms, from_ms, onset_ms]);
+    plan.traffic(count, first_ms..=until_ms, &[from_ms, onset_ms, onset_ms, from_ms + READY_MS + 6]);
+}
+
+/// When the troubles of a round begin: while the data is on its way, soon after, shortly before the end, or at any time.
+fn onset_ms(plan: &mut Plan<'_>, from_ms: u64, until_ms: u64) -> u64 {
+    let tail_ms = until_ms.saturating_sub(plan.within(5..=40));
+    let times_ms = [from_ms, from_ms + plan.within(1..=60), tail_ms, plan.within(from_ms..=until_ms)];
+    let at_ms = plan.random.pick(&times_ms);
+    // A long round is there for long faults.
+    if until_ms - from_ms > 1_000 && plan.maybe(0.7) { times_ms[1] } else { at_ms.clamp(from_ms, until_ms - 1) }
+}
+
+/// A random new view. Its backup has often just had a role, which shows what a server keeps from that role.
+fn any_change(plan: &mut Plan<'_>, at_ms: u64, takeover: bool) {
+    let View { primary, backup, .. } = plan.latest();
+    let other = plan.other(backup.filter(|_| takeover).unwrap_or(primary));
+    let backup = (backup.is_none() || plan.maybe(0.85)).then_some(other);
+    plan.change(at_ms, takeover, backup);
+}
+
+/// Wall clocks are wrong, or jump at some of these moments.
+fn jumps(plan: &mut Plan<'_>, moments_ms: &[u64]) {
+    let faults = wrong_clocks(&plan.servers, moments_ms, plan.random);
+    plan.entries.extend(faults.into_iter().map(Entry::Fault));
+}
+
+/// What the troubles of a round depend on.
+#[derive(Clone, Copy)]
+struct Round {
+    /// When the troubles begin, in milliseconds.
+    onset_ms: u64,
+    /// When the round ends, in milliseconds.
+    until_ms: u64,
+    /// When the last round ends, in milliseconds.
+    heal_ms: u64,
+    /// The pace of the run.
+    pace: Pace,
+    /// Whether the backup is to take over at the end.
+    takeover: bool,
+    /// Whether the run has crashes. It then has no pauses, because a crash would erase what a paused server was told.
+    may_crash: bool,
+}
+
+impl Round {
+    /// Adds a trouble. It ends within the round, with the round, or in a later round.
+    fn strike(self, plan: &mut Plan<'_>, trouble: Trouble) {
+        let (Round { onset_ms, until_ms, heal_ms, .. }, primary) = (self, plan.latest().primary);
+        let backup = plan.latest().backup.unwrap_or_else(|| plan.other(primary));
+        let (from, to) = plan.random.pick(&[(primary, backup), (primary, backup), (backup, primary)]);
+        let ends_ms = [plan.within(onset_ms + 1..=until_ms), until_ms, until_ms, until_ms + plan.within(1..=120)];
+        let span = Span::new(onset_ms, plan.random.pick(&ends_ms).min(heal_ms));
+        let by_ms = plan.random.pick(&[15, 40, 100, 250, 1_000]);
+        let is_busy = self.pace == Pace::Busy;
+        let kind = plan.within(match (trouble, self.pace) {
+            (Trouble::Lost, Pace::Busy) => 0..=1,
+            (Trouble::Lost, Pace::Long) => 2..=5,
+            _ => 0..=5,
+        });
+        let by_ms = if is_busy { by_ms.min(60) } else { by_ms };
+        let fault = match (trouble, kind) {
+            (Trouble::Lost, 0 | 1) => Fault::Lossy { percent: plan.random.pick(&[15, 40, 60]), span },
+            (Trouble::Lost, 2 | 3) => Fault::OneWay { from: vec![from], to: vec![to], span },
+            (Trouble::Lost, _) => Fault::Partition { side: vec![primary], span },
+            (Trouble::Late, 0) if !self.may_crash => Fault::Pause { node: from, span },
+            (Trouble::Late, 0..3) => Fault::SlowLink { from, to, by_ms, span },
+            (Trouble::Late, _) => Fault::Jittery { up_to_ms: by_ms, span },
+            (Trouble::Echo, 0) => Fault::Duplicating { percent: 70, span },
+            (Trouble::Echo, _) => {
+                let latest_ms = plan.random.pick(&[100, 300, heal_ms + 400 - onset_ms]);
+                return echoes(plan, (from, to), onset_ms, Span::new(10, latest_ms));
+            }
+            (Trouble::Behind, _) => {
+                let for_ms = (until_ms - onset_ms + by_ms).min(heal_ms + 20 - onset_ms);
+                return plan.wish(to, Wish::Behind(for_ms), onset_ms);
+            }
+            (Trouble::Replaced, _) if self.takeover => {
+                let for_ms = plan.random.pick(&[200, RUN_MS, RUN_MS]).min(heal_ms + 20 - until_ms);
+                return plan.wish(primary, Wish::Behind(for_ms), until_ms - 1);
+            }
+            (Trouble::Crash, _) if plan.spare_views > 0 => return self.crash(plan),
+            _ => return,
+        };
         plan.fault(fault);
-        plan.keys = &KEYS[turn / 2..turn / 2 + 2];
-        plan.requests(5, CLIENTS, from_ms + 20..span.from_ms + 1);
-        plan.keys = &KEYS[turn / 2 + 1..turn / 2 + 3];
-        plan.requests(4, CLIENTS, span.from_ms + 1..at_ms);
-        plan.change(at_ms, takeover, Some(if takeover { primary } else { backup }));
     }
-    for nth in 1..=30 {
-        let (from, after_ms) = (plan.pick(&pair), plan.within(30..=250));
-        let to = plan.other(from);
+
+    /// The primary crashes before a takeover, or another server crashes. After its restart it may hear of no view for a
+    /// while, and get old messages.
+    fn crash(self, plan: &mut Plan<'_>) {
+        let (primary, for_ms) = (plan.latest().primary, plan.random.pick(&[1, 1, 10, 10, 200]));
+        let (node, mut at_ms) = (if self.takeover { primary } else { plan.other(primary) }, self.onset_ms);
+        plan.spare_views -= 1;
+        if self.takeover {
+            at_ms = self.until_ms.saturating_sub(plan.within(1..=15));
+            crash_primary(plan, at_ms, for_ms);
+        } else {
+            let sending = When::BeforeSend(plan.within(1..=3) as u32);
+            let when = if at_ms < 100 && plan.maybe(0.3) { sending } else { When::At(at_ms.max(1)) };
+            let (back_after_ms, keep) = (plan.maybe(0.9).then_some(for_ms), Keep::Nothing);
+            plan.fault(Fault::Crash { node, when, back_after_ms, keep });
+        }
+        if plan.maybe(0.5) {
+            haunt(plan, node, at_ms, at_ms + for_ms, (self.heal_ms - at_ms).min(400));
+        }
+    }
+}
+
+/// From its crash on, a server hears of no view for `for_ms`. After its restart it gets the first messages again.
+fn haunt(plan: &mut Plan<'_>, to: NodeId, crash_ms: u64, restart_ms: u64, for_ms: u64) {
+    plan.wish(to, Wish::Behind(for_ms), crash_ms);
+    for from in plan.servers.clone().into_iter().filter(|from| *from != to) {
+        (1..=3).for_each(|nth| plan.fault(Fault::Duplicate { from, to, nth, after_ms: restart_ms + 5 }));
+    }
+}
+
+/// The primary crashes as soon as its backup may take over, and restarts after `for_ms`.
+fn crash_primary(plan: &mut Plan<'_>, at_ms: u64, for_ms: u64) {
+    let act = Act::Lose { loss: Loss::Crash(Keep::Nothing), for_ms };
+    plan.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Leader, act }));
+}
+
+/// An idle primary is replaced and never hears of it. In turn, clients write at the new primary, ask the old one, and
+/// read at the new one. The old primary's clocks may be slow, and its backup may move on to another role, or restart.
+pub fn replaced(draw: &mut Draw) -> Schedule {
+    let mut plan = Plan::new(&mut draw.random, 3, true);
+    let ([old, heir, third], key) = ([0, 1, 2].map(|nth| plan.servers[nth]), KEYS[0].to_owned());
+    let (is_slow, moves_on) = (plan.maybe(0.35), plan.maybe(0.4));
+    let mut at_ms = plan.within(330..=400) + if is_slow { 1_700 } else { 0 };
+    if is_slow {
+        let ppm = plan.random.pick(&[-850_000, -950_000]);
+        plan.fault(Fault::Drift { node: old, ppm });
+    }
+    plan.habits.astray = 0.0;
+    let (put, get) = (Operation::Put { key: key.clone(), value: "x".to_owned() }, Operation::Get { key: key.clone() });
+    plan.ask(1, put.clone(), at_ms - 50);
+    plan.ask(2, get.clone(), at_ms - 25);
+    plan.wish(old, Wish::Behind(RUN_MS), at_ms - 1);
+    let backup = (moves_on || plan.maybe(0.4)).then_some(third);
+    plan.change(at_ms, true, backup);
+    if moves_on {
+        if plan.maybe(0.7) {
+            crash_primary(&mut plan, at_ms + 50, 10);
+        }
+        haunt(&mut plan, heir, at_ms + 70, at_ms + 70, RUN_MS);
+        plan.change(at_ms + 65, true, None);
+        plan.wish(heir, Wish::Remind(2), at_ms + 80);
+    }
+    at_ms += plan.random.pick(&[1, 10, 70, 110]);
+    let probes = [get.clone(), get.clone(), put, plan.operation(&key)];
+    let probe = plan.random.pick(&probes);
+    for turn in 0..6 {
+        let value = plan.fresh();
+        plan.ask(1, Operation::Append { key: key.clone(), value }, at_ms);
+        plan.ask_server(old, 3 + turn, probe.clone(), at_ms + 25);
+        plan.ask(2, get.clone(), at_ms + 50);
+        at_ms += plan.within(55..=110);
+    }
+    plan.end(at_ms)
+}
+
+/// Some messages on this link arrive once more, and their sender and receiver hear of a view again. The delays are in
+/// this span, and those of the views count from `from_ms`.
+fn echoes(plan: &mut Plan<'_>, (from, to): (NodeId, NodeId), from_ms: u64, delays: Span) {
+    let first = plan.within(0..=plan.asked.len() as u64) as u32;
+    let first = plan.random.pick(&[0, first / 2, first]);
+    for nth in first + 1..=first + 5 {
+        let after_ms = plan.within(delays.from_ms..=delays.until_ms);
         plan.fault(Fault::Duplicate { from, to, nth, after_ms });
     }
-    plan.keys = &KEYS;
-    plan.requests(8, CLIENTS, at_ms + 20..at_ms + 250);
-    plan.end(at_ms + 600, at_ms + 100, at_ms + 100)
-}
-
-/// The primary is replaced and does not hear of it. Clients write at the new primary, and others ask the old one. Its
-/// backup may move on to yet another role, or restart.
-pub fn replaced(draw: &mut Draw) -> Schedule {
-    // With a slow clock, the old primary needs a long time before it serves at all.
-    let (kind, mut plan) = (draw.index % 6, Plan::new(draw, 3, true));
-    let from_ms = if kind == 0 { 20 * READY_MS } else { 0 };
-    let (old, heal_ms) = (plan.latest().primary, from_ms + HEAL_MS);
-    let heir = plan.latest().backup.expect("the first view has a backup");
-    let (third, at_ms) = (NodeId::new(3 - old.index() - heir.index()), from_ms + plan.within(320..=400));
-    plan.keys = &KEYS[..1];
-    plan.wish(old, Wish::Behind(HEAL_MS), at_ms - 1);
-    let (count, before_ms) = (plan.pick(&[1, 3, 8]), plan.pick(&[40, 300]));
-    plan.requests(count, 2, at_ms - before_ms..at_ms - 5);
-    let backup = if kind > 3 { Some(third) } else { plan.pick(&[None, Some(third)]) };
-    plan.change(at_ms, true, backup);
-    match kind {
-        0 => plan.fault(Fault::Drift { node: old, ppm: -950_000 }),
-        1 => plan.fault(Fault::Partition { side: vec![old], span: Span::new(at_ms - 5, heal_ms) }),
-        2 => plan.fault(Fault::SlowLink { from: heir, to: old, by_ms: 200, span: Span::new(at_ms - 150, at_ms) }),
-        3 => {}
-        _ => moves_on(&mut plan, (old, heir), kind == 5, at_ms + 100),
-    }
-    let mut at_ms = at_ms + plan.within(1..=20);
-    for turn in 0..9 {
-        let (key, value) = (KEYS[0].to_owned(), format!("w{turn} "));
-        plan.ask(1 + turn % 2, plan.view_at(at_ms).primary, Operation::Append { key: key.clone(), value }, at_ms);
-        let operation = if plan.maybe(0.7) { Operation::Get { key } } else { plan.operation(KEYS[0]) };
-        let later_ms = plan.within(2..=30);
-        plan.ask(3 + turn % 4, old, operation, at_ms + later_ms);
-        at_ms += plan.within(30..=90);
-    }
-    plan.end(heal_ms + 500, heal_ms, heal_ms)
-}
-
-/// The server that has taken over is replaced too, perhaps after a crash. It then gets its first view again, if the
-/// contract allows that, and the first messages of the old primary.
-fn moves_on(plan: &mut Plan<'_>, (old, heir): (NodeId, NodeId), crashes: bool, at_ms: u64) {
-    if crashes {
-        plan.crash_primary(at_ms, 10);
-        plan.wish(heir, Wish::Behind(HEAL_MS), at_ms);
-    }
-    let backup = plan.pick(&[Some(heir), None]).filter(|_| !crashes);
-    plan.change(at_ms + 30, true, backup);
-    plan.wish(heir, Wish::Remind(2), at_ms + 60);
-    for nth in 1..=8 {
-        let after_ms = plan.pick(&[if nth == 1 { at_ms + 70 } else { 200 }, at_ms + 70]);
-        plan.fault(Fault::Duplicate { from: old, to: heir, nth, after_ms });
+    for node in [from, to] {
+        let (older, after_ms) = (plan.random.pick(&[0, 0, 1, 1, 2, 3]), plan.within(delays.from_ms..=delays.until_ms));
+        plan.wish(node, Wish::Remind(older), from_ms + after_ms);
     }
 }
 
-/// A server is the backup, then it is not, and then it is the backup again. It misses the view in between, or the
-/// primary does. In some runs it restarts meanwhile.
-pub fn backup_again(draw: &mut Draw) -> Schedule {
-    let mut plan = Plan::new(draw, 3, true);
-    let (primary, backup) = (plan.latest().primary, plan.latest().backup.expect("the first view has a backup"));
-    let third = NodeId::new(3 - primary.index() - backup.index());
-    let (between, again_ms) = (plan.pick(&[None, Some(third)]), plan.within(450..=750));
-    let (misses, longer_ms) = (plan.pick(&[backup, backup, primary]), plan.pick(&[1, 150, HEAL_MS]));
-    plan.wish(misses, Wish::Behind(again_ms + longer_ms - 350), 350);
-    plan.wish(third, Wish::Change { takeover: false, backup: between }, 360);
-    if misses == primary || plan.maybe(0.2) {
-        plan.crash(backup, When::At(again_ms - 20), Some(10));
+/// Clients fill the store. Then there may be a new view, a partition, and any number of requests. Returns a time by
+/// which the view has been stable for long enough, and all clients have their answers.
+fn before_narrow(plan: &mut Plan<'_>, earlier: usize) -> u64 {
+    let (mut at_ms, keys) = (READY_MS + 10, &KEYS[..CLIENTS.into()]);
+    (plan.habits.clients, plan.habits.keys) = (CLIENTS, keys.to_vec());
+    (plan.habits.astray, plan.habits.bytes) = (0.0, 1_100);
+    for (client, key) in (1..).zip(keys) {
+        let operation = Operation::Put { key: (*key).to_owned(), value: plan.fresh() };
+        plan.ask(client, operation, at_ms);
     }
-    plan.change(again_ms, false, Some(backup));
-    plan.keys = &KEYS[..1];
-    plan.requests(30, 4, 1..HEAL_MS + 450);
-    // No later request hides this write.
-    plan.keys = &KEYS[..2];
-    plan.ask(5, primary, Operation::Append { key: KEYS[1].to_owned(), value: "between ".to_owned() }, 400);
-    plan.end(HEAL_MS + 500, HEAL_MS, HEAL_MS)
-}
-
-/// The backup misses the first requests of a run, and takes over with an empty store. The old primary becomes its
-/// backup, and must forget those requests.
-pub fn false_start(draw: &mut Draw) -> Schedule {
-    let mut plan = Plan::new(draw, 2, true);
-    let (primary, at_ms) = (plan.latest().primary, plan.within(90..=150));
-    plan.keys = &KEYS[..1];
-    plan.fault(Fault::Partition { side: vec![primary], span: Span::new(at_ms - 20, at_ms) });
-    plan.requests(4, CLIENTS, at_ms - 19..at_ms);
-    plan.change(at_ms, true, Some(primary));
-    plan.requests(8, CLIENTS, at_ms + 20..at_ms + 120);
-    plan.end(at_ms + 500, at_ms, at_ms)
-}
-
-/// What happens to the backup while the primary can't reach it.
-#[derive(Clone, Copy)]
-pub enum Meanwhile {
-    /// It stays the backup.
-    Nothing,
-    /// It is the backup of a new view, and waits for the data.
-    NewView,
-    /// It takes over at once, and the primary does not hear of that.
-    EarlyTakeover,
-    /// It takes over shortly before the partition ends.
-    LateTakeover,
-}
-
-/// The primary can't reach its backup for a little more than this many milliseconds. Wall clocks may jump meanwhile.
-pub fn partition(draw: &mut Draw, for_ms: u64, meanwhile: Meanwhile) -> Schedule {
-    let mut plan = Plan::new(draw, 2, true);
-    // Consecutive schedules heal 40 ms apart, so one of them heals soon after a retry, however rare retries are.
-    let (View { primary, backup, .. }, heal_ms) = (plan.latest(), for_ms + 1_100 + 40 * (plan.draw.index % 22));
-    plan.keys = &KEYS[..1];
-    plan.requests(6, 2, 1..330);
-    plan.fault(Fault::Partition { side: vec![primary], span: Span::new(400, heal_ms) });
-    match meanwhile {
-        Meanwhile::NewView => plan.change(420, false, backup),
-        Meanwhile::EarlyTakeover => {
-            plan.wish(primary, Wish::Behind(heal_ms), 400);
-            plan.change(420, true, None);
-        }
-        Meanwhile::LateTakeover => plan.change(heal_ms - 150, true, None),
-        Meanwhile::Nothing => {}
-    }
-    let append = |value: &str| Operation::Append { key: KEYS[0].to_owned(), value: value.to_owned() };
-    plan.ask(1, primary, append("early "), 450);
-    plan.ask(2, primary, append("late "), heal_ms - 600);
-    plan.ask(4, primary, Operation::Get { key: KEYS[0].to_owned() }, heal_ms - 300);
-    if !plan.draw.index.is_multiple_of(4) {
-        for node in [0, 1].map(NodeId::new) {
-            let at_ms = plan.within(heal_ms - 600..=heal_ms);
-            plan.jump(node, at_ms);
-        }
-    }
-    // This request has the earliest possible deadline. Not every run has it, because it may make up for a retry.
-    if plan.draw.index % 2 == 1 {
-        plan.ask(5, primary, append("next "), heal_ms + READY_MS + 1);
-    }
-    plan.end(heal_ms + 500, heal_ms, heal_ms)
-}
-
-/// Clients write, and then nothing happens for nearly a minute. After that, old requests and messages arrive again.
-pub fn silence(draw: &mut Draw) -> Schedule {
-    let mut plan = Plan::new(draw, 2, true);
-    let (primary, backup) = (plan.latest().primary, plan.other(plan.latest().primary));
-    for nth in 1..=4 {
-        plan.fault(Fault::Duplicate { from: primary, to: backup, nth, after_ms: LATE_MS - 100 });
-    }
+    (plan.habits.bytes, at_ms) = (0, at_ms + TURN_MS);
     if plan.maybe(0.5) {
-        plan.change(600, true, Some(primary));
+        let takeover = plan.maybe(0.6);
+        let backup = plan.other(plan.servers[usize::from(takeover)]);
+        plan.change(at_ms, takeover, Some(backup));
+        at_ms += READY_MS + 10;
     }
-    plan.copies_ms = LATE_MS - 100..=LATE_MS;
-    plan.requests(8, 4, 1..330);
-    plan.crowd(400, true);
-    plan.requests(8, 2, LATE_MS - 400..LATE_MS + 400);
-    plan.entries.retain(|entry| !matches!(entry, Entry::Ask { at_ms, .. } if *at_ms > LATE_MS + 400));
-    plan.end(LATE_MS + 500, HEAL_MS, HEAL_MS)
+    if plan.maybe(0.3) {
+        let span = Span::new(at_ms, at_ms + plan.random.pick(&[60, 500]));
+        plan.fault(Fault::Partition { side: vec![plan.latest().primary], span });
+        plan.burst(3, at_ms);
+        at_ms = span.until_ms + READY_MS + 100 + TURN_MS;
+    }
+    // Gets and appends keep the store full. What servers remember of the long answers must not travel later.
+    for nth in 0..earlier {
+        let (client, key) = (nth % keys.len(), keys[nth % keys.len()].to_owned());
+        let operation =
+            if plan.maybe(0.3) { Operation::Get { key } } else { Operation::Append { key, value: plan.fresh() } };
+        plan.ask(1 + client as u16, operation, at_ms + TURN_MS * (nth / keys.len()) as u64);
+    }
+    at_ms += TURN_MS * earlier.div_ceil(keys.len()) as u64;
+    if plan.maybe(0.3) {
+        plan.flood(at_ms);
+        at_ms += 2 * TURN_MS;
+    }
+    at_ms + TURN_MS
 }
 
-/// Clients put the same two values again and again, and copies of most requests arrive later.
-pub fn alike(draw: &mut Draw) -> Schedule {
-    let mut plan = Plan::new(draw, 2, true);
-    plan.keys = &KEYS[..1];
-    plan.any_change(600, true);
-    for at_ms in (20..HEAL_MS).step_by(25) {
-        let (key, value) = (KEYS[0].to_owned(), plan.pick(&["x", ""]).to_owned());
-        let operation = if plan.maybe(0.5) { Operation::Put { key, value } } else { Operation::Get { key } };
-        let client = plan.within(1..=CLIENTS.into()) as u16;
-        let request = plan.ask(client, plan.view_at(at_ms).primary, operation, at_ms);
-        plan.copy(request, at_ms);
+/// A full store serves small requests over narrow links, while old messages, views and requests arrive. In some runs
+/// clients are silent for a long time.
+pub fn narrow(draw: &mut Draw) -> Schedule {
+    let mut plan = Plan::new(&mut draw.random, 2 + draw.index as usize % 2, true);
+    let from_ms = before_narrow(&mut plan, [0, 8, 24, 40, 56, 72, 80][draw.index as usize % 7]);
+    let (span, last_ms, first) = (Span::new(from_ms, RUN_MS), RUN_MS - ANSWER_MS - 1, plan.asked.len());
+    for from in plan.servers.clone() {
+        plan.fault(Fault::Narrow { node: from, bytes_per_s: NARROW_BYTES_PER_S, span });
+        for to in plan.servers.clone().into_iter().filter(|to| *to != from) {
+            echoes(&mut plan, (from, to), 0, Span::new(from_ms, RUN_MS - 500));
+        }
     }
-    plan.end(HEAL_MS + 500, 0, 0)
-}
-
-/// One view serves hundreds of requests while messages are lost. The first messages and requests arrive once more.
-pub fn long_life(draw: &mut Draw) -> Schedule {
-    let mut plan = Plan::new(draw, 2, true);
-    let (from, to) = (plan.latest().primary, plan.other(plan.latest().primary));
-    plan.fault(Fault::Lossy { percent: 10, span: Span::new(0, 3_500) });
-    plan.entries.extend((1..=4).map(|nth| Entry::Fault(Fault::Duplicate { from, to, nth, after_ms: 3_400 })));
-    (plan.keys, plan.copies_ms) = (&KEYS, 3_000..=3_900);
-    plan.crowd(330, true);
-    plan.copies_ms = 30..=300;
-    plan.requests(400, 8, 400..4_000);
-    plan.end(4_300, 3_500, 3_500)
+    jumps(&mut plan, &[from_ms + 150, RUN_MS - 500]);
+    let mut times_ms: Vec<_> = (from_ms..=last_ms).step_by(100).collect();
+    if draw.index % 3 == 2 {
+        let silent_from = plan.random.pick(&[0, 1, 3]);
+        times_ms.drain(silent_from..times_ms.len() - 2);
+    }
+    for (turn, at_ms) in times_ms.into_iter().enumerate() {
+        // Each of these keys gets at most nine requests, so its string stays within the 50 bytes of the contract.
+        let (client, key) = (plan.within(1..=4) as u16, KEYS[usize::from(CLIENTS) + turn % 4]);
+        if plan.asked.len() > first && plan.maybe(0.15) {
+            let (_, request) = plan.random.pick(&plan.asked[first..]);
+            plan.copy(request, at_ms);
+        } else if turn % 4 == 3 {
+            plan.ask(client, Operation::Put { key: key.to_owned(), value: format!("{turn:50}") }, at_ms);
+        } else {
+            let operation = plan.operation(key);
+            plan.ask(client, operation, at_ms);
+        }
+    }
+    plan.schedule(RUN_MS, RUN_MS)
 }

@@ -6,7 +6,7 @@ use harness::processes::Nodes;
 use search::{About, At, Bounds, Small, look};
 use store::{Operation, Request, RequestId};
 
-use super::contract::{Input, LATE_MS, View};
+use super::contract::{Input, RUN_MS, View};
 use super::rules::OneStore;
 use super::workload::Replicating;
 
@@ -37,7 +37,7 @@ fn get(node: usize, client: u16) -> Inputs {
 
 /// A cluster in which n1 begins alone, and then gets these inputs.
 fn small(about: About, troubles: u8, then: &[Inputs]) -> Small<Replicating> {
-    let bounds = Bounds { calm_requests: 1, times: 2, life_ms: LATE_MS, ..Bounds::of(about, troubles, 20_000) };
+    let bounds = Bounds { calm_requests: 1, times: 2, life_ms: RUN_MS, ..Bounds::of(about, troubles, 20_000) };
     Small::new(vec![(); 3], [view(1, N1, None), then.concat()].concat(), bounds)
 }
 
@@ -65,11 +65,33 @@ fn retry() -> Small<Replicating> {
     small(About::Late, 2, &[pair, append(N1, 1), append(N1, 2), get(N1, 3), heir, append(N2, 1), get(N2, 4)])
 }
 
+/// The two servers exchange their roles twice. The first primary may have a write that its backup never got.
+fn exchange() -> Small<Replicating> {
+    let (first, second, last) = (view(2, N1, Some(N2)), view(3, N2, Some(N1)), view(4, N1, None));
+    small(About::Partitions, 2, &[first, append(N1, 1), second, append(N2, 2), get(N2, 3), last, get(N1, 4)])
+}
+
+/// The backup may get only the second of two writes. It takes over, and is the backup again before anybody writes.
+fn gap() -> Small<Replicating> {
+    let before = [view(2, N1, Some(N2)), append(N1, 1), append(N1, 2), view(3, N2, Some(N1))];
+    let after = [view(4, N1, Some(N2)), append(N1, 3), append(N1, 4), view(5, N2, None), get(N2, 5)];
+    small(About::Partitions, 2, &[before.concat(), after.concat()])
+}
+
+/// The backup may get two writes in another order. The string is read before and after the primary goes on alone.
+fn reordered() -> Small<Replicating> {
+    let (pair, alone) = (view(2, N1, Some(N2)), view(3, N1, None));
+    small(About::Partitions, 2, &[pair, append(N1, 1), append(N1, 2), get(N1, 3), alone, get(N1, 4)])
+}
+
 /// Adds to each check the searches that are about its promise.
 pub fn search(exercise: Exercise, nodes: Nodes<Replicating>) -> Exercise {
     let order = |small| look(nodes, small, OneStore::default);
     exercise
         .also("a_takeover_loses_nothing", order(takeover))
+        .also("a_takeover_loses_nothing", order(exchange))
+        .also("a_takeover_loses_nothing", order(reordered))
+        .also("every_history_is_linearizable", order(gap))
         .also("a_takeover_loses_nothing", order(|| backup_again(About::Partitions, 2)))
         .also("a_replaced_primary_gives_no_wrong_answer", order(|| replaced(About::Partitions)))
         .also("retries_and_late_copies_change_nothing", order(retry))

@@ -48,12 +48,8 @@ sim::codec!(Input, Answer, Ready);
 pub struct Settings {
     /// The first view.
     pub first: View,
-    /// How much the number of a view is greater than that of the previous view.
-    pub stride: u64,
     /// How long the view service needs to notice a crash, in milliseconds.
     pub notice_ms: u64,
-    /// From this time on no fault keeps a view from being stable, except for crashes. In milliseconds.
-    pub calm_ms: u64,
 }
 
 /// What happens to a server.
@@ -142,13 +138,13 @@ impl Known {
     }
 
     /// The view that a [`Wish::Change`] leads to, as soon as the contract allows it.
-    fn change(&self, node: NodeId, takeover: bool, backup: Option<NodeId>, stride: u64) -> Step<Replicating> {
+    fn change(&self, node: NodeId, takeover: bool, backup: Option<NodeId>) -> Step<Replicating> {
         let Some(latest) = self.service.latest() else { return Step::Wait };
         let Some(primary) = (if takeover { latest.backup } else { Some(latest.primary) }) else { return Step::Skip };
         if takeover && !self.service.is_ready {
             return Step::Wait;
         }
-        self.tell(node, Some(View { number: latest.number + stride, primary, backup }))
+        self.tell(node, Some(View { number: latest.number + 1, primary, backup }))
     }
 
     /// Tells the server of this view, if the contract allows that.
@@ -165,7 +161,7 @@ impl Known {
 
     /// The view that the service begins by itself: the first view, or a view without a server that has crashed.
     fn watch(&self, history: &History<Replicating>) -> Option<(u64, NodeId, View)> {
-        let (service, Settings { first, stride, notice_ms, .. }) = (&self.service, history.run.extra);
+        let (service, Settings { first, notice_ms }) = (&self.service, history.run.extra);
         let Some(latest) = service.latest() else { return Some((0, first.primary, first)) };
         let primary = if service.is_intact(latest.primary) {
             latest.backup.filter(|backup| !service.is_intact(*backup)).and(Some(latest.primary))?
@@ -173,7 +169,7 @@ impl Known {
             service.heir()?
         };
         let backup = history.nodes().find(|node| *node != primary && service.is_up(*node));
-        Some((self.crashed_ms + notice_ms, primary, View { number: latest.number + stride, primary, backup }))
+        Some((self.crashed_ms + notice_ms, primary, View { number: latest.number + 1, primary, backup }))
     }
 
     /// The step of an entry that lasts for the whole run, given when it wants to tell which server of which view.
@@ -187,10 +183,7 @@ impl Workload for Replicating {
     type Ask = Wish;
     type Extra = Settings;
 
-    const CLIENTS: &[&str] = &[
-        "c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "c10", "c11", "c12", "c13", "c14", "c15", "c16", "c17",
-        "c18", "c19", "c20",
-    ];
+    const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"];
 
     fn configs(schedule: &Schedule<Self>) -> Vec<()> {
         vec![(); schedule.setup.nodes]
@@ -216,7 +209,7 @@ impl Workload for Replicating {
             Wish::Ask(request) => known.ask(request, node, history),
             Wish::Late(request) if known.clients.is_answered(request.id) => Step::Ask(Input::Request(request.clone())),
             Wish::Late(_) | Wish::Behind(_) => Step::Skip,
-            Wish::Change { takeover, backup } => known.change(node, *takeover, *backup, history.run.extra.stride),
+            Wish::Change { takeover, backup } => known.change(node, *takeover, *backup),
             Wish::Remind(older) => known.tell(node, known.service.views.iter().rev().nth(*older).copied()),
             Wish::Hear(behind) => known.keep_telling(known.hear(node, behind, history.now_ms)),
             Wish::Watch => known.keep_telling(known.watch(history)),

@@ -5,10 +5,12 @@
 //! - `workload`: what clients and the view service do during a run.
 //! - `rules`: the rules that every run must obey.
 //! - `plan`: the parts of a schedule; `schedules`: the requests, the views and the faults of each run.
+//! - `extremes`: the longest outages and the oldest copies of requests.
 //! - `small`: small clusters, of which all runs are explored.
 //! - `promises`: which schedules test each promise, and how it is judged.
 
 pub mod contract;
+mod extremes;
 mod plan;
 mod playground;
 mod promises;

@@ -31,7 +31,7 @@ pub struct Habits {
     /// The share of requests that go to an earlier primary or to any server.
     pub astray: f64,
     /// The share of requests that are gets.
-    gets: f64,
+    pub gets: f64,
     /// The share of writes that are puts. A put hides what went wrong before it.
     puts: f64,
     /// The share of values that are empty or equal to others.

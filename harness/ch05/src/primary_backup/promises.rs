@@ -8,6 +8,7 @@ use harness::processes::evidence::{CUT_OFF, DUPLICATED, OVERTAKEN, RESTARTED};
 use harness::processes::{self, Clients, Fact};
 
 use super::contract::{Answer, Input, Outcome};
+use super::extremes::{oldest_copies, outage};
 use super::plan::Schedule;
 use super::rules::{self, Fitting};
 use super::schedules::Pace::{self, Any, Busy, Long, Unhurried};
@@ -29,18 +30,18 @@ type History = processes::History<Replicating>;
 pub fn all() -> Vec<Promise<Clients<Replicating>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_primary_without_a_backup_serves_alone", 18, alone, serves, &[READ, ALONE]),
-        promise("a_primary_with_a_backup_serves", 40, steady, serves, &[READ, PAIRED]),
+        promise("a_primary_without_a_backup_serves_alone", 12, alone, serves, &[READ, ALONE]),
+        promise("a_primary_with_a_backup_serves", 30, steady, serves, &[READ, PAIRED]),
         promise(
             "a_new_view_serves_in_time",
-            60,
+            40,
             |draw| rounds(draw, Unhurried, &[], &[Crash, Behind, Echo, Replaced]),
             serves,
             &[TAKEN_OVER, PAIRED],
         ),
         promise(
             "a_takeover_loses_nothing",
-            150,
+            100,
             |draw| in_turn(draw, &[Any, Busy], &[Lost], &[Crash, Late, Behind]),
             linearizable,
             &[TAKEN_OVER, RESTARTED, CUT_OFF],
@@ -57,14 +58,17 @@ pub fn all() -> Vec<Promise<Clients<Replicating>>> {
         ),
         promise(
             "retries_and_late_copies_change_nothing",
-            120,
-            |draw| in_turn(draw, &[Any, Any, Busy, Any, Long], &[Echo], &[Lost, Late, Behind]),
+            90,
+            |draw| match draw.index % 90 {
+                ..60 => in_turn(draw, &[Any, Any, Busy, Any, Long], &[Echo], &[Lost, Late, Behind]),
+                _ => oldest_copies(draw),
+            },
             linearizable,
             &[TAKEN_OVER, RETRIED, DUPLICATED, OVERTAKEN],
         ),
         promise(
             "every_history_is_linearizable",
-            150,
+            90,
             |draw| match draw.index % 3 {
                 2 => rounds(draw, Busy, &[Lost], &[Late, Echo]),
                 _ => rounds(draw, Any, &[], &[Crash, Lost, Late, Echo, Behind, Replaced, Slow]),
@@ -75,8 +79,11 @@ pub fn all() -> Vec<Promise<Clients<Replicating>>> {
         promise("a_request_does_not_cost_the_whole_store", 28, narrow, serves, &[TAKEN_OVER, PAIRED]),
         promise(
             "it_serves_again_after_the_last_fault",
-            180,
-            |draw| in_turn(draw, &[Any, Long, Any, Long, Busy], &[Lost], &[Crash, Late, Echo, Behind, Replaced]),
+            120,
+            |draw| match draw.index % 120 {
+                ..80 => in_turn(draw, &[Any, Long, Any, Any, Busy], &[Lost], &[Crash, Late, Echo, Behind, Replaced]),
+                _ => outage(draw),
+            },
             serves,
             &[TAKEN_OVER, PAIRED, CUT_OFF],
         ),

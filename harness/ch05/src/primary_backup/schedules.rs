@@ -165,7 +165,7 @@ fn onset_ms(plan: &mut Plan<'_>, from_ms: u64, until_ms: u64) -> u64 {
 }
 
 /// A random new view. Its backup has often just had a role, which shows what a server keeps from that role.
-fn any_change(plan: &mut Plan<'_>, at_ms: u64, takeover: bool) {
+pub fn any_change(plan: &mut Plan<'_>, at_ms: u64, takeover: bool) {
     let View { primary, backup, .. } = plan.latest();
     let other = plan.other(backup.filter(|_| takeover).unwrap_or(primary));
     let backup = (backup.is_none() || plan.maybe(0.85)).then_some(other);

@@ -5,20 +5,19 @@
 //! - `workload`: what clients and the view service do during a run.
 //! - `rules`: the rules that every run must obey.
 //! - `plan`: the parts of a schedule; `schedules`: the requests, the views and the faults of each run.
-//! - `sizes`: the schedules with much data; `storms`: the schedules that combine faults freely.
+//! - `extremes`: the longest outages and the oldest copies of requests.
 //! - `small`: small clusters, of which all runs are explored.
 //! - `promises`: which schedules test each promise, and how it is judged.
 
 pub mod contract;
+mod extremes;
 mod plan;
 mod playground;
 mod promises;
 mod rules;
 mod schedules;
 mod service;
-mod sizes;
 mod small;
-mod storms;
 mod workload;
 
 use harness::exercise::Exercise;

@@ -269,7 +269,7 @@ pub fn important(draw: &mut Draw) -> Schedule {
 
 /// Up to three clients ask for too much, some for 3/4 of their share, and the others for their share or for nothing.
 pub fn greedy(draw: &mut Draw) -> Schedule {
-    let mut script = of_gate(draw, 2);
+    let script = of_gate(draw, 2);
     let (clients, first, important) = (script.clients, script.victim, script.random.random());
     let greedy = script.random.pick(&[1, 1, 2, 3]).min(clients - 1);
     let modest = script.random.pick(&[1, clients - greedy, clients - greedy]);

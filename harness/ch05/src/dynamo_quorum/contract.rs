@@ -97,13 +97,13 @@ pub struct Config {
 
 /// A node of a store that takes writes on both sides of a partition, and loses none of them.
 ///
-/// There are 4 to 8 nodes and 1 to 8 keys. Any node may be asked about any key. A run has at most 300 requests, of
-/// which at most 100 are puts, and all of them may come at once. It lasts at most 30,000 ms.
+/// There are 4 or 5 nodes and 1 to 3 keys. Any node may be asked about any key. A run has at most 60 requests, of which
+/// at most 40 are puts, and all of them may come at once. It lasts at most 10,000 ms.
 ///
 /// A message takes 1 to 10 ms. These are the *faults*: messages are lost, duplicated, or delayed by up to 1,000 ms (so
-/// they may arrive after the last fault); the network is partitioned; nodes are paused; any number of nodes crash at
-/// any moment, and boot again from their disks. At most one node crashes and *never* returns. Its crash is a fault, but
-/// its absence afterwards is not. At any time, wall clocks may be wrong or jump, and timers may be off by 0.1 %.
+/// they may arrive after the last fault); the network is partitioned; any number of nodes crash at any moment, and boot
+/// again from their disks, each at most 40 times. At most one node crashes and *never* returns. Its crash is a fault,
+/// but its absence afterwards is not. Timers are exact. Wall clocks may differ by up to 20 years, but they don't jump.
 ///
 /// A put *replaces* the values that its get ([`after`](Operation::Put::after)) returned, and all values that those
 /// replace. It replaces nothing else. A get *covers* a put if it returns that put's value, or a value that replaces it.
@@ -129,8 +129,8 @@ pub struct Config {
 ///   3,000 ms. Take a node that is not a home of any key that was put. Its disk holds at most [`DISK_BYTES`] (64)
 ///   bytes, plus [`DISK_BYTES_PER_KEY`] (32) for each configured key. Names count. Writes and removals count
 ///   at once, even without a sync.
-/// - **Contexts stay small.** The context of a settled get has at most [`CONTEXT_BYTES_PER_NODE`] (16) bytes for each
-///   node of the cluster.
+/// - **Contexts stay small.** Suppose that all puts of a key so far were answered. Then the context of a settled get of
+///   that key has at most [`CONTEXT_BYTES_PER_NODE`] (16) bytes for each node of the cluster.
 ///
 /// Nothing else is required. In particular, other gets may miss any puts. You decide on messages, timers, the bytes of
 /// a context, and what is on the disk.

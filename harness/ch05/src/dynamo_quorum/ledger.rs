@@ -12,6 +12,7 @@ use super::contract::{
 };
 use super::plan::Storing;
 use super::rules::Known;
+use super::timeline;
 
 /// Evidence: a healthy store returns a value.
 pub const COVERED: &str = "a get of a healthy store covers an answered put";
@@ -48,6 +49,8 @@ struct Get<'a> {
 pub struct Ledger<'a> {
     seen: &'a History<Storing>,
     known: Known,
+    /// The times without any fault.
+    quiet: Vec<Span>,
     puts: Vec<Put<'a>>,
     gets: Vec<Get<'a>>,
 }
@@ -75,7 +78,7 @@ impl<'a> Ledger<'a> {
                 _ => {}
             }
         }
-        Ledger { seen, known, puts, gets }
+        Ledger { seen, known, quiet: timeline::quiet(seen), puts, gets }
     }
 
     /// A get of a healthy store covers all puts that were answered before its request.
@@ -96,7 +99,7 @@ impl<'a> Ledger<'a> {
     pub fn homes_have_all(&self, evidence: &mut Evidence) -> Verdict {
         let layout = &self.seen.run.extra;
         for get in self.gets.iter().filter(|get| layout.homes[get.key].contains(&get.answered.node)) {
-            for quiet in &layout.quiet {
+            for quiet in &self.quiet {
                 let until_us = get.asked_us.min(1_000 * quiet.until_ms);
                 let is_due = |_, answered_us: u64| answered_us.max(1_000 * quiet.from_ms) + REPAIR_US <= until_us;
                 let why = || {
@@ -132,11 +135,15 @@ impl<'a> Ledger<'a> {
         Ok(())
     }
 
-    /// The context of every settled get is small.
+    /// The context of a settled get is small, if all earlier puts of its key were answered.
     pub fn contexts_are_small(&self, evidence: &mut Evidence) -> Verdict {
         let nodes = self.seen.run.nodes;
         let most = CONTEXT_BYTES_PER_NODE * nodes;
         for get in self.gets.iter().filter(|get| self.settled(get).is_some()) {
+            let is_open = |put: &Put<'_>| put.answered.is_none_or(|(index, _)| index > get.index);
+            if self.puts.iter().any(|put| put.key == get.key && put.asked_us < get.asked_us && is_open(put)) {
+                continue;
+            }
             if get.context_bytes > most {
                 let bytes = plural(get.context_bytes as u64, "byte");
                 let breach = Breach::new(
@@ -181,7 +188,7 @@ impl<'a> Ledger<'a> {
 
     /// The time without faults that a get lies in, if the store is healthy from its request to its answer.
     fn healthy(&self, get: &Get<'_>) -> Option<Span> {
-        self.seen.run.extra.quiet.iter().copied().find(|quiet| {
+        self.quiet.iter().copied().find(|quiet| {
             let is_repaired = quiet.from_ms == 0 || 1_000 * quiet.from_ms + REPAIR_US <= get.asked_us;
             is_repaired && get.answered.at_ms() < quiet.until_ms
         })

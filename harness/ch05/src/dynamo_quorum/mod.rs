@@ -1,14 +1,15 @@
 //! **A store that always takes a write.** Any two nodes answer, and concurrent values are kept side by side.
 //!
 //! - [`contract`]: what you implement ([`DynamoQuorum`]), its requests ([`Request`]) and its answers ([`Answer`]).
-//! - `plan`: what a run can contain; `script`: the parts that schedules are made of.
-//! - `schedules`, `corners`: what clients ask and what goes wrong; `small`: clusters whose runs are all explored.
+//! - `plan`: what a run can contain; `script`: a schedule within the limits; `phases`: random faults and requests.
+//! - `schedules`: how the runs of each promise end; `small`: clusters whose runs are all explored.
+//! - `timeline`: when a run had no faults.
 //! - `rules`: what must hold whatever the faults are; `ledger`: what must hold depending on when the faults were.
 //! - `promises`: which schedules test each promise, and how it is checked.
 
 pub mod contract;
-mod corners;
 mod ledger;
+mod phases;
 mod plan;
 mod playground;
 mod promises;
@@ -16,6 +17,7 @@ mod rules;
 mod schedules;
 mod script;
 mod small;
+mod timeline;
 
 use harness::exercise::Exercise;
 use harness::processes::{self, Nodes};

@@ -4,7 +4,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{History, Schedule, Step, Workload};
-use sim::{Protocol, Span};
+use sim::Protocol;
 
 use super::contract::{Answer, Config, Key, Operation, Outcome, Request, RequestId, Value};
 
@@ -12,15 +12,11 @@ use super::contract::{Answer, Config, Key, Operation, Outcome, Request, RequestI
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Storing;
 
-/// What is fixed for a run. Shrinking only removes faults, so what it says about their absence stays true.
+/// What is fixed for a run.
 #[derive(Clone, Debug, Default)]
 pub struct Layout {
     /// The homes of each key.
     pub homes: Vec<[NodeId; 3]>,
-    /// The times without any fault.
-    pub quiet: Vec<Span>,
-    /// Groups of two or more nodes, each with a time in which no fault hits them or the messages between them.
-    pub linked: Vec<(Vec<NodeId>, Span)>,
 }
 
 /// A request as a schedule describes it. The context of a put is known only during the run.

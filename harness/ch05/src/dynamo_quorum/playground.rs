@@ -8,14 +8,13 @@ use super::plan::{Ask, Layout, Storing};
 use super::promises;
 
 /// The faults of the contract.
-const ALLOWED: &[Allow] =
-    &[Allow::Loss, Allow::DelayUpTo { most_ms: 1_000 }, Allow::Duplication, Allow::Crash, Allow::Pause];
+const ALLOWED: &[Allow] = &[Allow::Loss, Allow::DelayUpTo { most_ms: 1_000 }, Allow::Duplication, Allow::Crash];
 
 /// Five nodes, and one key whose homes are the first three.
 pub fn playground() -> Playground<Storing> {
     Playground {
         start: || {
-            let layout = Layout { homes: vec![[0, 1, 2].map(NodeId::new)], ..Layout::default() };
+            let layout = Layout { homes: vec![[0, 1, 2].map(NodeId::new)] };
             Schedule::<Storing> { setup: Run::with(5, 0, 0, layout), entries: Vec::new() }
         },
         menu,

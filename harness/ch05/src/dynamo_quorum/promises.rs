@@ -4,37 +4,37 @@ use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, Fact, evidence};
-use render::explain::{list_in_words, plural, thousands};
+use render::explain::{plural, thousands};
 
 use super::contract::{DISK_BYTES, DISK_BYTES_PER_KEY, Operation, Outcome, PROMPT_MS, REPAIR_MS};
 use super::ledger::{AT_HOME, COVERED, Ledger, SETTLED};
 use super::plan::Storing;
 use super::rules::{Concurrent, Fitting};
-use super::schedules;
+use super::{schedules, timeline};
 
 const SIBLINGS: &str = "a get returns two values side by side";
 const REPLACING: &str = "a put with a context is answered";
 const GONE: &str = "a node never returns";
 const AWAY: &str = "a put is answered by two nodes that are not its homes";
-const HANDED: &str = "a value that two stand-ins have taken is returned by a home";
+const HANDED: &str = "a stand-in answers a put, and a home returns a value";
 
 type History = processes::History<Storing>;
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Storing>>> {
     use evidence::{CUT_OFF, DELIVERED, DUPLICATED, RESTARTED};
-    use schedules::{any, fault_free, growth, handover, loss, pairs, probed};
+    use schedules::{any, fault_free, growth, handover, loss, pairs, probed, replacing};
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("answers_fit_their_requests", 20, any, fitting, &[SIBLINGS, DUPLICATED, RESTARTED]),
-        promise("without_faults_a_get_covers_every_put", 16, fault_free, kept, &[COVERED, DELIVERED]),
-        promise("replaced_values_do_not_return", 40, any, concurrent, &[SIBLINGS, REPLACING, CUT_OFF]),
-        promise("no_answered_put_is_lost", 76, any, kept, &[COVERED, CUT_OFF, RESTARTED]),
-        promise("a_put_outlives_any_one_node", 68, loss, kept, &[COVERED, GONE]),
-        promise("every_home_gets_every_put", 76, probed, at_home, &[AT_HOME, RESTARTED]),
-        promise("any_two_nodes_are_enough", 28, pairs, prompt, &[AWAY]),
-        promise("other_nodes_hand_everything_over", 15, handover, handed_over, &[HANDED]),
-        promise("contexts_stay_small", 6, growth, small_contexts, &[SETTLED, REPLACING]),
+        promise("answers_fit_their_requests", 30, any, fitting, &[SIBLINGS, DUPLICATED, RESTARTED]),
+        promise("without_faults_a_get_covers_every_put", 30, fault_free, kept, &[COVERED, DELIVERED]),
+        promise("replaced_values_do_not_return", 80, replacing, concurrent, &[SIBLINGS, REPLACING, CUT_OFF]),
+        promise("no_answered_put_is_lost", 160, any, kept, &[COVERED, CUT_OFF, RESTARTED]),
+        promise("a_put_outlives_any_one_node", 260, loss, kept, &[COVERED, GONE]),
+        promise("every_home_gets_every_put", 200, probed, at_home, &[AT_HOME, RESTARTED]),
+        promise("any_two_nodes_are_enough", 80, pairs, prompt, &[AWAY]),
+        promise("other_nodes_hand_everything_over", 50, handover, handed_over, &[HANDED]),
+        promise("contexts_stay_small", 24, growth, small_contexts, &[SETTLED, REPLACING]),
     ]
 }
 
@@ -77,40 +77,35 @@ fn small_contexts(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// A node answers in time whenever it can work with another node.
 fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let layout = &seen.run.extra;
-    let up: Vec<NodeId> = seen.nodes().filter(|node| seen.up[node.index()]).collect();
-    let linked = layout.linked.iter().map(|(group, span)| (group, span));
-    let linked: Vec<_> = linked.chain(layout.quiet.iter().map(|span| (&up, span))).collect();
+    let links = |node| {
+        let others = seen.nodes().filter(|other| *other != node);
+        others.flat_map(|other| timeline::linked(seen, [node, other]).into_iter().map(move |it| (other, it))).collect()
+    };
+    let links: Vec<Vec<_>> = seen.nodes().map(links).collect();
     for (place, asked, request) in seen.requests() {
         let (node, end) = (asked.node, seen.end_of(place, |answer| answer.id == request.id));
-        for (group, span) in linked.iter().filter(|(group, _)| group.contains(&node)) {
-            let from_ms = asked.at_ms().max(span.from_ms);
-            let due_ms = from_ms + PROMPT_MS;
-            if due_ms >= span.until_ms {
-                continue;
-            }
-            let is_answered = end.is_some_and(|end| matches!(end.fact, Fact::Told(_)));
-            if end.is_some_and(|end| end.at_ms() <= due_ms) {
-                let is_away = !group.iter().any(|node| layout.homes[request.key].contains(node));
-                evidence.count_many(AWAY, (is_answered && is_away && request.operation != Operation::Get).into());
-                continue;
-            }
-            let others: Vec<NodeId> = group.iter().copied().filter(|other| *other != node).collect();
-            let [asked_ms, from_ms, due_ms] = [asked.at_ms(), from_ms, due_ms].map(thousands);
-            let end = end.filter(|_| is_answered);
-            let breach = Breach::new(
-                format!("{node} {request} at {asked_ms} ms, and has not answered by {due_ms} ms"),
-                format!(
-                    "an answer within {PROMPT_MS} ms from {from_ms} ms: it can work with {}",
-                    list_in_words(&others)
-                ),
-                end.map_or("no answer".to_owned(), |end| format!("an answer at {} ms", thousands(end.at_ms()))),
-            );
-            return Err(match end {
-                Some(end) => breach.at(end.event).because(asked.event),
-                None => seen.missing(breach, node, format!("no answer to {:?}", request.id)).because(asked.event),
-            });
+        let is_home = |node: NodeId| seen.run.extra.homes[request.key].contains(&node);
+        // The first node that it can work with for long enough, and a home if there is a choice.
+        let chances = links[node.index()].iter().map(|(other, span)| (asked.at_ms().max(span.from_ms), *other, span));
+        let chances = chances.filter(|(from_ms, _, span)| from_ms + PROMPT_MS < span.until_ms);
+        let first = chances.min_by_key(|(from_ms, other, _)| (*from_ms, !is_home(*other)));
+        let Some((from_ms, other, _)) = first else { continue };
+        let (due_ms, answer) = (from_ms + PROMPT_MS, end.filter(|end| matches!(end.fact, Fact::Told(_))));
+        if end.is_some_and(|end| end.at_ms() <= due_ms) {
+            let is_away = !is_home(node) && !is_home(other) && request.operation != Operation::Get;
+            evidence.count_many(AWAY, (answer.is_some() && is_away).into());
+            continue;
         }
+        let [asked_ms, from_ms, due_ms] = [asked.at_ms(), from_ms, due_ms].map(thousands);
+        let breach = Breach::new(
+            format!("{node} {request} at {asked_ms} ms, and has not answered by {due_ms} ms"),
+            format!("an answer within {PROMPT_MS} ms from {from_ms} ms: it can work with {other}"),
+            answer.map_or("no answer".to_owned(), |end| format!("an answer at {} ms", thousands(end.at_ms()))),
+        );
+        return Err(match answer {
+            Some(end) => breach.at(end.event).because(asked.event),
+            None => seen.missing(breach, node, format!("no answer to {:?}", request.id)).because(asked.event),
+        });
     }
     Ok(())
 }
@@ -137,8 +132,7 @@ fn handed_over(seen: &History, evidence: &mut Evidence) -> Verdict {
     let at_homes = seen.answers().filter(|(noted, _)| is_home(&noted.node));
     let mut found = at_homes.map(|(_, answer)| &answer.outcome);
     let has_values = found.any(|outcome| matches!(outcome, Outcome::Found { values, .. } if !values.is_empty()));
-    let is_early = |at_ms: u64| seen.run.extra.linked.first().is_some_and(|(_, span)| at_ms < span.until_ms);
-    let is_taken = seen.answers().any(|(noted, answer)| answer.outcome == Outcome::Stored && is_early(noted.at_ms()));
+    let is_taken = seen.answers().any(|(noted, answer)| answer.outcome == Outcome::Stored && !is_home(&noted.node));
     evidence.count_many(HANDED, (has_values && is_taken).into());
     Ok(())
 }

@@ -1,0 +1,68 @@
+//! When a run had no faults. This is read from its history, so every rule can judge every schedule.
+
+use harness::NodeId;
+use harness::processes::{Fact, History};
+use sim::{Fault, Span, When};
+
+use super::plan::Storing;
+
+/// How long a node is down if its crash has no fixed time, in milliseconds.
+pub const RESTART_MS: u64 = 2;
+
+/// The times in which the run had no fault at all.
+pub fn quiet(seen: &History<Storing>) -> Vec<Span> {
+    // The crash of a node that never returns is a fault, but its absence is not.
+    let shorten = |span: Span| if span.until_ms == u64::MAX { Span::new(span.from_ms, span.from_ms + 1) } else { span };
+    gaps(seen, hits(seen, &seen.nodes().collect::<Vec<_>>()).into_iter().map(shorten).collect())
+}
+
+/// The times in which two nodes ran, and no fault hit the messages between them.
+pub fn linked(seen: &History<Storing>, pair: [NodeId; 2]) -> Vec<Span> {
+    gaps(seen, hits(seen, &pair))
+}
+
+/// The times in which a fault hit one of these nodes, or the messages between them.
+fn hits(seen: &History<Storing>, nodes: &[NodeId]) -> Vec<Span> {
+    let has = |node: &NodeId| nodes.contains(node);
+    let hit = |fault: &Fault| match fault {
+        Fault::Lossy { span, .. } | Fault::Duplicating { span, .. } | Fault::Jittery { span, .. } => Some(*span),
+        Fault::SlowLink { from, to, span, .. } => (has(from) && has(to)).then_some(*span),
+        Fault::OneWay { from, to, span } => (from.iter().any(has) && to.iter().any(has)).then_some(*span),
+        Fault::Partition { side, span } => {
+            (side.iter().any(has) && !nodes.iter().all(|node| side.contains(node))).then_some(*span)
+        }
+        Fault::Duplicate { from, to, nth, .. } if has(from) && has(to) => {
+            sent_ms(seen, (*from, *to), *nth).map(|at_ms| Span::new(at_ms, at_ms + 1))
+        }
+        Fault::Crash { node, when: When::At(at_ms), back_after_ms, .. } if has(node) => {
+            Some(Span::new(*at_ms, back_after_ms.map_or(u64::MAX, |after_ms| at_ms + after_ms + 1)))
+        }
+        Fault::Duplicate { .. } | Fault::Crash { .. } | Fault::Offset { .. } => None,
+        _ => unreachable!("no schedule has this fault: {fault}"),
+    };
+    let crashes = seen.facts.iter().filter(|noted| matches!(noted.fact, Fact::Crashed) && has(&noted.node));
+    let crashes = crashes.map(|noted| Span::new(noted.at_ms(), noted.at_ms() + RESTART_MS + 1));
+    seen.faults.iter().filter_map(hit).chain(crashes).collect()
+}
+
+/// When the `nth` message of a link was sent, in milliseconds, if that was before the faults ended.
+fn sent_ms(seen: &History<Storing>, link: (NodeId, NodeId), nth: u32) -> Option<u64> {
+    let mut count = 0;
+    let sends = seen.sends.iter().filter(|sends| (sends.from, sends.to) == link).find(|sends| {
+        count += sends.count;
+        count >= u64::from(nth)
+    })?;
+    Some(sends.at_us / 1_000).filter(|at_ms| *at_ms < seen.run.heal_ms)
+}
+
+/// The parts of the run that are outside all these spans.
+fn gaps(seen: &History<Storing>, mut spans: Vec<Span>) -> Vec<Span> {
+    spans.push(Span::new(seen.run.end_ms + 1, u64::MAX));
+    spans.sort_by_key(|span| span.from_ms);
+    let (mut gaps, mut from_ms) = (Vec::new(), 0);
+    for span in spans {
+        gaps.extend((from_ms < span.from_ms).then_some(Span::new(from_ms, span.from_ms)));
+        from_ms = from_ms.max(span.until_ms);
+    }
+    gaps
+}

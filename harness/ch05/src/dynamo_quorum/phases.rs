@@ -269,6 +269,36 @@ impl Script<'_> {
         self.fault(Fault::OneWay { from: side, to: others, span });
     }
 
+    /// The writer is alone, and gets as many requests at once as the limits allow. Timers tend to have round periods,
+    /// so the phase ends just after a round time: then the next retry is as far away as it can be.
+    pub fn backlog(&mut self) {
+        let for_ms = self.random.pick(&[100, 100, 200, 300]) + self.random.random_range(2..12);
+        let (span, puts) = (self.pass(for_ms), self.random.pick(&[0, PUTS, PUTS, PUTS]));
+        self.isolate(1, span);
+        for index in 0..REQUESTS {
+            let (node, key, at_ms) = (self.nodes[0], self.key(), span.from_ms + 1);
+            if index < puts {
+                self.put(node, key, None, at_ms);
+            } else {
+                self.get(node, key, at_ms);
+            }
+        }
+    }
+
+    /// The first two nodes have only each other, and one of them takes many puts. Their messages arrive again as late
+    /// as they may, when a handoff can already be over.
+    pub fn replayed_puts(&mut self) {
+        let (span, mut pair) = (self.pass(150), [self.nodes[0], self.nodes[1]]);
+        pair.shuffle(self.random);
+        self.isolate(2, span);
+        for nth in 1..=self.random.pick(&[16, 30]) {
+            self.put(pair[0], self.main, None, span.from_ms + 1);
+            for (from, to) in [(pair[0], pair[1]), (pair[1], pair[0])] {
+                self.fault(Fault::Duplicate { from, to, nth, after_ms: self.delay_ms });
+            }
+        }
+    }
+
     /// The first nodes crash between two effects of a handler, some of them several times.
     fn crashes_within_handlers(&mut self) {
         let size = self.random.pick(&[1, 2, 2, 4]);

@@ -75,7 +75,11 @@ pub fn probed(draw: &mut Draw) -> Schedule {
     if script.random.random_bool(0.25) {
         return healed(script);
     }
-    repair(&mut script);
+    if script.random.random_bool(0.2) {
+        poll(&mut script)
+    } else {
+        repair(&mut script)
+    }
     script.pass(SHORTEST_MS);
     if script.random.random_bool(0.7) {
         script.restart(&script.nodes.clone());
@@ -112,17 +116,13 @@ fn probe(script: &mut Script<'_>) {
 pub fn pairs(draw: &mut Draw) -> Schedule {
     let mut script = Script::new(draw, 2 * SHORTEST_MS + ANSWER_MS);
     script.reserved = 0;
-    script.trouble(2);
-    if script.random.random_bool(0.7) {
-        let span = script.any_span();
-        script.isolate(1, span);
-        // Requests of different ages, so that a retry that slows down is late for one of them.
-        for _ in 0..script.random.pick(&[0, 4]) {
-            let at_ms = script.random.random_range(span.from_ms..span.until_ms.min(span.from_ms + 400));
-            script.put(script.nodes[0], script.main, None, at_ms);
-            script.get(script.nodes[0], script.main, at_ms);
+    if !script.is_early && !script.is_long && script.random.random_bool(0.2) {
+        script.backlog();
+    } else {
+        script.trouble(2);
+        if script.random.random_bool(0.7) {
+            alone(&mut script);
         }
-        if script.random.random_bool(0.4) { script.burst(span) } else { script.traffic(span) }
     }
     script.nodes[1..].shuffle(script.random);
     script.limit_ms = RUN_MS;
@@ -133,12 +133,27 @@ pub fn pairs(draw: &mut Draw) -> Schedule {
     script.finish(span.until_ms)
 }
 
+/// A phase in which the writer is alone, so its requests have to wait.
+fn alone(script: &mut Script<'_>) {
+    let span = script.any_span();
+    script.isolate(1, span);
+    // Requests of different ages, so that a retry that slows down is late for one of them.
+    for _ in 0..script.random.pick(&[0, 4]) {
+        let at_ms = script.random.random_range(span.from_ms..span.until_ms.min(span.from_ms + 400));
+        script.put(script.nodes[0], script.main, None, at_ms);
+        script.get(script.nodes[0], script.main, at_ms);
+    }
+    if script.random.random_bool(0.25) { script.burst(span) } else { script.traffic(span) }
+}
+
 /// Stand-ins take more than fits on their disks afterwards, under any faults. Then nothing happens for a while.
 pub fn handover(draw: &mut Draw) -> Schedule {
-    let reads = draw.index.is_multiple_of(3);
+    let (reads, is_replayed) = (draw.index.is_multiple_of(3), draw.index % 6 == 5);
     let mut script = Script::new(draw, SHORTEST_MS + REPAIR_MS * if reads { 2 } else { 1 });
     script.nodes.sort_by_key(|node| script.homes[script.main].contains(node));
-    if script.random.random_bool(0.3) {
+    if is_replayed {
+        script.replayed_puts();
+    } else if script.random.random_bool(0.3) {
         script.rounds();
     } else {
         let span = if script.is_long { script.any_span() } else { script.pass(350) };
@@ -147,7 +162,7 @@ pub fn handover(draw: &mut Draw) -> Schedule {
         script.burst(span);
         script.mishap();
     }
-    if script.left_ms() > 2 * ANSWER_MS {
+    if !is_replayed && script.left_ms() > 2 * ANSWER_MS {
         script.trouble(2);
     }
     if script.random.random_bool(0.25) {
@@ -234,6 +249,18 @@ fn repair(script: &mut Script<'_>) {
     script.reserved = 0;
 }
 
+/// Lets the time for the repairs pass, while a client reads again and again: at the writer, or at a home that is
+/// likely to be behind.
+fn poll(script: &mut Script<'_>) {
+    let (span, homes) = (script.pass(REPAIR_MS), script.homes[script.main]);
+    let home = script.nodes.iter().copied().rfind(|node| homes.contains(node)).expect("a key has homes");
+    let (reader, every_ms) = (script.random.pick(&[script.nodes[0], home, home]), script.random.pick(&[90, 140]));
+    for at_ms in (span.from_ms..span.until_ms).step_by(every_ms) {
+        script.get(reader, script.main, at_ms);
+    }
+    script.reserved = 0;
+}
+
 /// Ends all faults, and reads everything as soon as the store is healthy. If there is time, one more value is put.
 fn healed(mut script: Script<'_>) -> Schedule {
     let heal_ms = script.now_ms;
@@ -251,6 +278,17 @@ fn healed(mut script: Script<'_>) -> Schedule {
 fn put_and_read(script: &mut Script<'_>) {
     let (writer, key, at_ms) = (script.node(), script.key(), script.pass(150).from_ms);
     let after = script.earlier_get(key, at_ms).filter(|_| script.random.random_bool(0.3));
+    if !script.is_early && script.random.random_bool(0.5) {
+        // Each reader is also asked before the put. What it learns then is too old for its second get.
+        let at_ms = at_ms + 50;
+        script.put(writer, key, after, at_ms);
+        for after_ms in [3, 3, script.random.pick(&[5, 12, 22])] {
+            let (reader, before_ms) = (script.node(), script.random.random_range(0..45));
+            script.get(reader, key, at_ms - before_ms);
+            script.get(reader, key, at_ms + after_ms);
+        }
+        return;
+    }
     script.put(writer, key, after, at_ms);
     for after_ms in [3, 5, 5, 12, 22, script.random.random_range(22..150)] {
         let reader = script.node();

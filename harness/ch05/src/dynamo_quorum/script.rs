@@ -43,6 +43,8 @@ pub struct Script<'a> {
     pub limit_ms: u64,
     /// The longest delay that a phase may add to a message, in milliseconds.
     pub delay_ms: u64,
+    /// Whether this is one of the first schedules. They are simple, so that their stories are easy to read.
+    pub is_early: bool,
     /// Whether the run has one long phase in place of several short ones.
     pub is_long: bool,
     /// How many requests are kept for the end of the run.
@@ -73,6 +75,7 @@ impl<'a> Script<'a> {
             wide: random.pick(&[None, Some(0), Some(u32::MAX)]).filter(|_| !is_early),
             is_long: !is_early && random.random_bool(0.2),
             restarts: vec![0; nodes.len()],
+            is_early,
             random,
             nodes,
             homes,

@@ -9,7 +9,8 @@ use sim::{Fault, Pick, Span, When};
 
 use super::contract::{PROMPT_MS, REPAIR_MS};
 use super::phases::SHORTEST_MS;
-use super::script::{RESTARTS, RUN_MS, Schedule, Script};
+use super::script::{PUTS, RESTARTS, RUN_MS, Schedule, Script};
+use super::timeline::LATENCY_MS;
 
 /// The time that is enough to see whether a request is answered, in milliseconds.
 const ANSWER_MS: u64 = PROMPT_MS + 2;
@@ -26,6 +27,9 @@ pub fn any(draw: &mut Draw) -> Schedule {
 
 /// Puts that replace each other, then any faults, and then a healthy store.
 pub fn replacing(draw: &mut Draw) -> Schedule {
+    if draw.index % 12 == 11 {
+        return crowded(draw);
+    }
     let mut script = Script::new(draw, ENDING_MS);
     script.chain();
     script.trouble(3);
@@ -34,6 +38,11 @@ pub fn replacing(draw: &mut Draw) -> Schedule {
 
 /// No faults. Gets follow a put so closely that it may not have reached every home.
 pub fn fault_free(draw: &mut Draw) -> Schedule {
+    match draw.index % 10 {
+        5 | 8 => return racing(draw),
+        9 => return crowded(draw),
+        _ => {}
+    }
     let mut script = Script::new(draw, 2 * ANSWER_MS);
     for _ in 0..4 {
         if script.left_ms() > 2 * ANSWER_MS {
@@ -47,6 +56,60 @@ pub fn fault_free(draw: &mut Draw) -> Schedule {
     script.read_all(script.now_ms);
     script.pass(ANSWER_MS);
     script.finish(0)
+}
+
+/// No faults. One node takes nearly all the puts that a run may have. Then a put replaces many of them, or all.
+fn crowded(draw: &mut Draw) -> Schedule {
+    let mut script = Script::new(draw, 0);
+    let (writer, reader, key) = (script.nodes[0], script.node(), script.main);
+    let unread = script.random.pick(&[0, 0, 1, 4]);
+    for _ in 0..PUTS - 1 - unread {
+        script.put(writer, key, None, script.now_ms);
+    }
+    script.pass(ANSWER_MS);
+    let after = script.get(reader, key, script.now_ms);
+    script.pass(ANSWER_MS);
+    for _ in 0..unread {
+        script.put(writer, key, None, script.now_ms);
+    }
+    let last = script.node();
+    script.put(last, key, after, script.now_ms + 1);
+    script.pass(ANSWER_MS);
+    script.get(reader, key, script.now_ms);
+    script.get(writer, key, script.now_ms);
+    script.pass(ANSWER_MS);
+    script.finish(0)
+}
+
+/// No faults, but links change between the least and the most latency. A get waits for slow links. Meanwhile a put is
+/// fast only between two nodes, so a second get can overtake it everywhere else.
+fn racing(draw: &mut Draw) -> Schedule {
+    let mut script = Script::new(draw, 0);
+    for _ in 0..10 {
+        script.nodes.shuffle(script.random);
+        let (nodes, key, at_ms) = (script.nodes.clone(), script.key(), script.pass(70).from_ms);
+        let (pair, others) = nodes.split_at(2);
+        let (reader, put_ms) = (others[0], at_ms + script.random.pick(&[3, 5]));
+        let mut slow = Vec::new();
+        for &from in nodes.iter().filter(|node| **node != reader && script.random.random_bool(0.4)) {
+            slow.push((from, reader, Span::new(at_ms, at_ms + 2)));
+        }
+        for &from in pair {
+            slow.extend(others.iter().map(|to| (from, *to, Span::new(put_ms, put_ms + 12))));
+        }
+        for (from, to, span) in slow {
+            script.fault(Fault::SlowLink { from, to, by_ms: LATENCY_MS - 1, span });
+        }
+        script.get(reader, key, at_ms);
+        script.put(pair[0], key, None, put_ms);
+        let after_ms = script.random.pick(&[3, 3, 5]);
+        script.get(reader, key, put_ms + after_ms);
+    }
+    let heal_ms = script.pass(ANSWER_MS).from_ms;
+    let mut schedule = script.finish(heal_ms);
+    schedule.setup.latency_us = (1_000, 1_000);
+    schedule.setup.longer_us.clear();
+    schedule
 }
 
 /// Any faults, after which a node never returns. Then the store is healthy.

@@ -9,6 +9,9 @@ use super::plan::Storing;
 /// How long a node is down if its crash has no fixed time, in milliseconds.
 pub const RESTART_MS: u64 = 2;
 
+/// The longest time that a message takes without a fault, in milliseconds.
+pub const LATENCY_MS: u64 = 10;
+
 /// The times in which the run had no fault at all.
 pub fn quiet(seen: &History<Storing>) -> Vec<Span> {
     // The crash of a node that never returns is a fault, but its absence is not.
@@ -24,7 +27,10 @@ pub fn linked(seen: &History<Storing>, pair: [NodeId; 2]) -> Vec<Span> {
 /// The times in which a fault hit one of these nodes, or the messages between them.
 fn hits(seen: &History<Storing>, nodes: &[NodeId]) -> Vec<Span> {
     let has = |node: &NodeId| nodes.contains(node);
+    let slowest_us = seen.run.latency_us.1 + seen.run.longer_us.iter().map(|link| link.2).max().unwrap_or(0);
     let hit = |fault: &Fault| match fault {
+        // A delay is no fault if the message still arrives in the usual time.
+        Fault::SlowLink { by_ms, .. } if slowest_us + 1_000 * by_ms <= 1_000 * LATENCY_MS => None,
         Fault::Lossy { span, .. } | Fault::Duplicating { span, .. } | Fault::Jittery { span, .. } => Some(*span),
         Fault::SlowLink { from, to, span, .. } => (has(from) && has(to)).then_some(*span),
         Fault::OneWay { from, to, span } => (from.iter().any(has) && to.iter().any(has)).then_some(*span),

@@ -30,7 +30,7 @@ pub fn all() -> Vec<Promise<Clients<Storing>>> {
         promise("without_faults_a_get_covers_every_put", 30, fault_free, kept, &[COVERED, DELIVERED]),
         promise("replaced_values_do_not_return", 80, replacing, concurrent, &[SIBLINGS, REPLACING, CUT_OFF]),
         promise("no_answered_put_is_lost", 160, any, kept, &[COVERED, CUT_OFF, RESTARTED]),
-        promise("a_put_outlives_any_one_node", 260, loss, kept, &[COVERED, GONE]),
+        promise("a_put_outlives_any_one_node", 300, loss, kept, &[COVERED, GONE]),
         promise("every_home_gets_every_put", 200, probed, at_home, &[AT_HOME, RESTARTED]),
         promise("any_two_nodes_are_enough", 80, pairs, prompt, &[AWAY]),
         promise("other_nodes_hand_everything_over", 50, handover, handed_over, &[HANDED]),

@@ -114,6 +114,9 @@ fn racing(draw: &mut Draw) -> Schedule {
 
 /// Any faults, after which a node never returns. Then the store is healthy.
 pub fn loss(draw: &mut Draw) -> Schedule {
+    if draw.index % 5 == 4 {
+        return brief_contact(draw);
+    }
     let mut script = Script::new(draw, ENDING_MS);
     script.trouble(1);
     lose_a_node(&mut script);
@@ -123,6 +126,37 @@ pub fn loss(draw: &mut Draw) -> Schedule {
         script.isolate(2, span);
         script.traffic(span);
     }
+    healed(script)
+}
+
+/// Puts wait at a writer that is alone. It reaches one partner for a moment, and then it never returns. A value may
+/// arrive first in a repair or a read, and only then in a retry. The partner restarts soon after it has acknowledged.
+fn brief_contact(draw: &mut Draw) -> Schedule {
+    let mut script = Script::new(draw, ENDING_MS);
+    let (writer, key) = (script.nodes[0], script.main);
+    if script.random.random_bool(0.8) {
+        script.nodes[1..].sort_by_key(|node| !script.homes[key].contains(node));
+    }
+    // Timers tend to have round periods, so a contact that begins just before a round time begins with a repair.
+    let any_ms = script.random.random_range(150..1_000);
+    let until_ms = script.random.pick(&[any_ms, any_ms, 395, 595, 995]);
+    let apart = script.pass(until_ms - script.now_ms);
+    script.fault(Fault::Partition { side: vec![writer], span: apart });
+    for _ in 0..script.random.pick(&[1, 3, 6]) {
+        let at_ms = script.random.random_range(apart.from_ms..apart.until_ms);
+        script.put(writer, key, None, at_ms);
+    }
+    let (partner, for_ms) = (script.nodes[1], script.random.pick(&[40, 80, 130, 130, 190, ANSWER_MS]));
+    let span = script.pass(for_ms);
+    script.fault(Fault::Partition { side: vec![writer, partner], span });
+    script.noise(span);
+    if script.random.random_bool(0.4) {
+        let reader = script.random.pick(&[writer, partner, partner]);
+        script.get(reader, key, span.from_ms);
+    }
+    script.restart(&[partner]);
+    script.crash(writer, When::At(script.now_ms - 3), None, Keep::Nothing);
+    script.pass(2);
     healed(script)
 }
 

@@ -64,12 +64,13 @@ pub enum Answer {
     },
 }
 
-/// One of 2 to 5 replicas of a table. A run has at most 2,000 keys and 400 writes, and lasts at most 80 s. Keys,
-/// versions and values are any numbers. Keys may follow a pattern, but they are not chosen against your hash function.
+/// One of 2 to 4 replicas of a table. A run has at most 1,000 keys and 100 writes, and lasts at most 30 s. Keys,
+/// versions and values are any numbers. Keys may be consecutive, be multiples of a power of two, or have halves that
+/// depend on each other. No run searches for collisions of a well-mixed hash, so the width of hashes is up to you.
 ///
 /// A replica promises:
 ///
-/// - **A replica answers alone.** Every request is answered once, before its handler ends.
+/// - **A replica answers alone.** Every request is answered once, and no time passes before the answer.
 /// - **A replica never goes back.** It shows only entries that are in some backup, or that some replica was asked to
 ///   write, under the same key. For each key, it shows nothing older than its own backup, the writes that it has
 ///   answered, and what it has shown since its last boot.
@@ -80,7 +81,8 @@ pub enum Answer {
 /// - **All agree in the end.** From 5 s after the last fault, every replica shows each entry of each backup, or a newer
 ///   one. From then on, the same holds for each write that was answered at least 5 s ago, even while other writes go
 ///   on. From 5 s after the last write and the last fault, all show the same table. A replica may stay down forever:
-///   then its crash is the fault, and its backup and writes may be lost. The others still show the same table.
+///   that fault is over when its last message has arrived, and its backup and writes may be lost. The others still show
+///   the same table.
 /// - **A repair costs what differs.** In the 5 s after the last write and the last fault, any two replicas send each
 ///   other at most 4,000 + 1,000 × *d* bytes, both directions together. *d* is the number of keys in which the backups
 ///   differ, plus the number of writes in the run. This holds in runs whose only faults are partitions, wrong wall
@@ -99,7 +101,16 @@ pub trait MerkleSync: Process<Config = Config, Input = Request, Output = Answer>
 // ANCHOR_END: contract
 
 /// The most keys that a run has.
-pub const MOST_KEYS: u64 = 2_000;
+pub const MOST_KEYS: u64 = 1_000;
+
+/// The most writes that a run has.
+pub const MOST_WRITES: u64 = 100;
+
+/// How long a run lasts at most, in milliseconds.
+pub const LONGEST_MS: u64 = 30_000;
+
+/// The longest delay of a message, in milliseconds.
+pub const LATE_MS: u64 = 2_000;
 
 /// How long replicas may take to agree, in milliseconds. Bytes are counted over periods of the same length.
 pub const AGREED_MS: u64 = 5_000;

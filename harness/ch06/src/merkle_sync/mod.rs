@@ -3,15 +3,19 @@
 //! - [`contract`]: what you implement ([`MerkleSync`]), its requests and its answers.
 //! - `workload`: the backups and the requests of a run.
 //! - `rules`: what must hold in every run.
+//! - `shape`: the dimensions of a run; `draft`: a random schedule of a shape; `twins`: entries that look alike.
 //! - `schedules`: the schedules that test each promise; `small`: small clusters whose runs are all explored.
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod draft;
 mod playground;
 mod promises;
 mod rules;
 mod schedules;
+mod shape;
 mod small;
+mod twins;
 mod workload;
 
 use harness::exercise::Exercise;

@@ -27,13 +27,13 @@ pub fn all() -> Vec<Promise<Clients<Syncing>>> {
     use evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_replica_answers_alone", 8, schedules::anything, answers_alone, &[ANSWERED]),
-        promise("a_replica_never_goes_back", 10, schedules::old_messages, safe, &[LEARNT, DUPLICATED]),
-        promise("a_removed_key_stays_removed", 4, schedules::removals, agree, &[REMOVED, CUT_OFF]),
-        promise("a_crash_loses_no_write", 16, schedules::crashes, agree, &[ANSWERED, RESTARTED]),
-        promise("all_agree_in_the_end", 72, schedules::differences, agree, &[REPAIRED, LOST, CUT_OFF]),
-        promise("a_repair_costs_what_differs", 13, schedules::repairs, cheap_repair, &[REPAIRED]),
-        promise("equal_replicas_say_little", 6, schedules::idle, say_little, &[REPAIRED]),
+        promise("a_replica_answers_alone", 12, schedules::anything, answers_alone, &[ANSWERED]),
+        promise("a_replica_never_goes_back", 16, schedules::old_messages, sound, &[LEARNT, DUPLICATED]),
+        promise("a_removed_key_stays_removed", 8, schedules::removals, agree, &[REMOVED, CUT_OFF]),
+        promise("a_crash_loses_no_write", 32, schedules::crashes, agree, &[ANSWERED, RESTARTED]),
+        promise("all_agree_in_the_end", 208, schedules::differences, agree, &[REPAIRED, LOST, CUT_OFF]),
+        promise("a_repair_costs_what_differs", 45, schedules::repairs, cheap_repair, &[REPAIRED]),
+        promise("equal_replicas_say_little", 12, schedules::idle, say_little, &[REPAIRED]),
     ]
 }
 
@@ -66,16 +66,12 @@ pub fn answers_alone(seen: &History, evidence: &mut Evidence) -> Verdict {
     for (place, asked, request) in seen.requests() {
         let end = seen.end_of(place, |answer| answer.number() == request.number());
         if end.is_none_or(|end| end.at_us > asked.at_us) {
-            let happened = format!("{} was asked `{request}` and gave no answer before its handler ended", asked.node);
+            let happened = format!("{} was asked `{request}` and did not answer at once", asked.node);
             return Err(Breach::new(happened, "one answer to each request, immediately", "none").at(asked.event));
         }
     }
-    count_answers(seen, evidence);
-    Ok(())
-}
-
-fn count_answers(seen: &History, evidence: &mut Evidence) {
     evidence.count_many(ANSWERED, seen.answers().any(|(_, answer)| matches!(answer, Answer::Done { .. })).into());
+    Ok(())
 }
 
 /// Counts what the last table shows that its replica can have only from other replicas.
@@ -103,10 +99,21 @@ pub fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
     seen.keeps(Tables::of(backups))
 }
 
-/// No replica goes back, and every replica learns everything in time.
+/// Every request is answered, and no replica goes back.
+fn sound(seen: &History, evidence: &mut Evidence) -> Verdict {
+    answers_alone(seen, evidence)?;
+    safe(seen, evidence)
+}
+
+/// Few bytes count only if they do the work. Replicas that send nothing at all get no verdict.
+fn works(seen: &History, evidence: &mut Evidence) -> Verdict {
+    if seen.sent() == 0 { Ok(()) } else { agree(seen, evidence) }
+}
+
+/// Every request is answered, no replica goes back, and every replica learns everything in time.
 fn agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     let backups = backups(seen);
-    count_answers(seen, evidence);
+    answers_alone(seen, evidence)?;
     count_learnt(seen, &backups, evidence);
     seen.keeps(Tables::of(backups.clone()))?;
     for (noted, table) in tables(seen).filter(|(noted, _)| noted.at_ms() > seen.run.heal_ms + AGREED_MS) {
@@ -176,7 +183,6 @@ fn differing(backups: &[Table]) -> u64 {
 /// The bytes between any two replicas fit the number of differences.
 fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
     let (backups, from_ms) = (backups(seen), quiet_ms(seen));
-    count_repair(seen, &backups, evidence);
     let mut pairs: BTreeMap<(NodeId, NodeId), (u64, u64)> = BTreeMap::new();
     for sends in seen.sends.iter().filter(|sends| (from_ms..from_ms + AGREED_MS).contains(&(sends.at_us / 1_000))) {
         let (bytes, count) = pairs.entry((sends.from.min(sends.to), sends.from.max(sends.to))).or_default();
@@ -186,7 +192,7 @@ fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
     let (keys, written) = (differing(&backups), writes(seen).count() as u64);
     let most = REPAIR_BYTES + DIFFERENCE_BYTES * (keys + written);
     let worst = pairs.into_iter().max_by_key(|(_, sent)| *sent).filter(|(_, (bytes, _))| *bytes > most);
-    let Some(((one, other), (bytes, count))) = worst else { return Ok(()) };
+    let Some(((one, other), (bytes, count))) = worst else { return works(seen, evidence) };
     let happened = format!(
         "{one} and {other} sent each other {bytes} bytes in {} in the {} s from {from_ms} ms on, for {} and backups \
          that differed in {keys} of about {} keys",
@@ -205,7 +211,6 @@ fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Once the replicas had to agree, no link carries many bytes in any period.
 fn say_little(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count_repair(seen, &backups(seen), evidence);
     let due_ms = quiet_ms(seen) + AGREED_MS;
     let mut links: BTreeMap<(NodeId, NodeId), VecDeque<&Sends>> = BTreeMap::new();
     for sends in seen.sends.iter().filter(|sends| sends.at_us / 1_000 > due_ms) {
@@ -227,5 +232,5 @@ fn say_little(seen: &History, evidence: &mut Evidence) -> Verdict {
             return Err(seen.missing(breach, from, format!("has sent {to} too much")));
         }
     }
-    Ok(())
+    works(seen, evidence)
 }

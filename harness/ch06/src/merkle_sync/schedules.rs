@@ -1,444 +1,162 @@
-//! The schedules that test each promise.
-
-mod single;
+//! The schedules that test each promise. Each fixes a few dimensions of a [`Shape`], and leaves the others random.
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{self, Act, Aimed, Run, Who};
+use harness::processes;
 use rand::RngExt;
-use rand::seq::IndexedRandom;
-use sim::disk::Keep;
-use sim::swarm::Kind;
-use sim::{Fault, Random, Span, Swarm, When};
+use sim::{Pick, Random};
 
-use super::contract::{AGREED_MS, Entry, MOST_KEYS, Syncing};
-use super::workload::{Ask, Backups};
+use super::contract::{AGREED_MS, MOST_KEYS, MOST_WRITES, Syncing};
+use super::shape::{LATEST_MS, Network, PATTERNS, Shape};
+use super::twins::{self, CROSSED_KINDS, KINDS};
+use super::workload::Backups;
 
 type Schedule = processes::Schedule<Syncing>;
 
-/// The time by which writes and faults are over in most runs.
-const BUSY_MS: u64 = 2_000;
+/// The size of the largest common part. It leaves room for the keys that only some replicas have.
+const LARGE: u64 = MOST_KEYS - 10;
 
-/// The end of the longest faults. It leaves time to agree before a run has to end.
-const LONG_MS: u64 = 70_000;
-
-/// The longest delay of a message.
-const LATE_MS: u64 = 2_000;
-
-/// A distance between keys that scatters them over all numbers.
-const SCATTERED: u64 = 0x9E37_79B9_7F4A_7C15;
-
-/// The first key and the distance to the next. Each pattern unbalances some tree that is built on the bits of keys.
-const PATTERNS: [(u64, u64); 5] = [(0, 1), (0, 1 << 32), (u64::MAX, SCATTERED), (u64::MAX, u64::MAX), (0, 1 << 53)];
-
-/// Distances between keys that consist of two 32-bit numbers. The XOR or the sum of the two is the same in all keys.
-const PAIRS: [u64; 2] = [(1 << 32) + 1, (1 << 32) - 1];
-
-/// Versions and values that are easy to confuse with each other, or with nothing.
-const NUMBERS: [u64; 10] = [0, 0, 1, 1, 2, 3, 1 << 32, (1 << 53) + 1, 1 << 63, u64::MAX];
-
-/// For each of a few keys: the entry of most replicas, and the entry of one replica.
-type Difference = &'static [(Option<Entry>, Option<Entry>)];
-
-/// Differences between backups that a careless hash does not see.
-const HIDDEN: [Difference; 10] = [
-    &[(of(1, Some(7)), of(2, Some(7)))],
-    &[(of(4, Some(7)), of(4, Some(8)))],
-    &[(of(4, None), of(4, Some(0)))],
-    &[(of(4, None), of(5, None))],
-    &[(None, of(0, None))],
-    &[(of(1, Some(1)), of(1 + (1 << 63), Some(1)))],
-    &[(of(1, Some(1)), of(1, Some(1 + (1 << 63))))],
-    &[(of(1, Some(2)), of(2, Some(1)))],
-    &[(of(1, Some(2)), of(2, Some(1))), (of(2, Some(1)), of(1, Some(2)))],
-    &[(None, of(1, Some(2))), (None, of(1, Some(2)))],
-];
-
-/// An entry that a backup has.
-const fn of(version: u64, value: Option<u64>) -> Option<Entry> {
-    Some(Entry { version, value })
-}
-
-/// A schedule while it is drawn.
-struct Draft<'a> {
-    random: &'a mut Random,
-    nodes: usize,
-    backups: Backups,
-    steps: Vec<processes::Entry<Ask>>,
-}
-
-impl<'a> Draft<'a> {
-    /// Replicas whose backups have `count` keys in common.
-    fn new(draw: &'a mut Draw, nodes: usize, count: u64) -> Self {
-        let (first, stride) = PATTERNS[draw.index as usize % PATTERNS.len()];
-        let backups = Backups { count, first, stride, ..Backups::default() };
-        Draft { random: &mut draw.random, nodes, backups, steps: Vec::new() }
-    }
-
-    /// Two to five replicas with few keys.
-    fn small(draw: &'a mut Draw) -> Self {
-        let (nodes, count) = (draw.random.random_range(2..=5), [0, 0, 3, 20][draw.random.random_range(0..4)]);
-        Draft::new(draw, nodes, count)
-    }
-
-    fn node(&mut self) -> NodeId {
-        NodeId::new(self.random.random_range(0..self.nodes))
-    }
-
-    fn entry(&mut self) -> Entry {
-        let mut number = || *NUMBERS.choose(self.random).expect("there are numbers");
-        let (version, value) = (number(), number());
-        Entry { version, value: self.random.random_bool(0.7).then_some(value) }
-    }
-
-    fn ask(&mut self, node: NodeId, ask: Ask, at_ms: u64) {
-        self.steps.push(processes::Entry::Ask { node, ask, at_ms });
-    }
-
-    fn fault(&mut self, fault: Fault) {
-        self.steps.push(fault.into());
-    }
-
-    fn read_all(&mut self, at_ms: u64, times: u64, every_ms: u64) {
-        let act = Act::Ask { ask: Ask::Read, times, every_ms };
-        self.steps.push(processes::Entry::Aimed(Aimed { at_ms, who: Who::Everybody, act }));
-    }
-
-    fn isolate(&mut self, node: NodeId, from_ms: u64, until_ms: u64) {
-        self.fault(Fault::Partition { side: vec![node], span: Span::new(from_ms, until_ms) });
-    }
-
-    /// A replica crashes, and is read before it can have heard from any other.
-    fn restart(&mut self, node: NodeId, at_ms: u64) {
-        self.fault(Fault::Crash { node, when: When::At(at_ms), back_after_ms: Some(1), keep: Keep::Nothing });
-        self.ask(node, Ask::Read, at_ms + 2);
-    }
-
-    /// Writes to five keys. Some come at one instant, and some come again, at any replica.
-    fn writes(&mut self, count: usize, until_ms: u64) {
-        let (mut node, mut at_ms) = (self.node(), 1);
-        for _ in 0..count {
-            let index = self.backups.count.saturating_sub(2) + self.random.random_range(0..5);
-            let write = Ask::Write(self.backups.key(index), self.entry());
-            if self.random.random_bool(0.7) {
-                (node, at_ms) = (self.node(), self.random.random_range(1..until_ms));
-            }
-            self.ask(node, write.clone(), at_ms);
-            if self.random.random_bool(0.2) {
-                let (node, at_ms) = (self.node(), self.random.random_range(at_ms..until_ms));
-                self.ask(node, write, at_ms);
-            }
-        }
-    }
-
-    /// Some of the differences between backups that a careless hash does not see.
-    fn hidden_differences(&mut self) {
-        let mut index = self.backups.count + 6;
-        for difference in HIDDEN {
-            if !self.random.random_bool(0.6) {
-                self.differ(difference, index);
-                index += difference.len() as u64;
-            }
-        }
-    }
-
-    /// The backup of one replica has this difference from the others, in the keys from index `first` on.
-    fn differ(&mut self, difference: Difference, first: u64) {
-        let special = self.node();
-        for (index, (usual, other)) in (first..).zip(difference) {
-            for node in (0..self.nodes).map(NodeId::new) {
-                if let Some(entry) = if node == special { other } else { usual } {
-                    self.ask(node, Ask::Backup(self.backups.key(index), *entry), 0);
-                }
-            }
-        }
-    }
-
-    /// A key of the common part or one of the next ten, with a newer entry than the common part has.
-    fn update(&mut self) -> (u64, Entry) {
-        let index = self.random.random_range(0..self.backups.count + 10);
-        let value = self.random.random_bool(0.8).then(|| self.random.random());
-        (self.backups.key(index), Entry { version: self.backups.entry(index).version + 1, value })
-    }
-
-    fn swarm(&mut self, kinds: &[Kind]) {
-        let faults = Swarm::of(self.nodes, kinds, BUSY_MS).draw(self.random);
-        self.steps.extend(faults.into_iter().map(Into::into));
-    }
-
-    /// Every wall clock jumps, most of them back.
-    fn wrong_clocks(&mut self, until_ms: u64) {
-        for node in (0..self.nodes).map(NodeId::new) {
-            let (at_ms, by_ms) = (self.random.random_range(0..until_ms), self.random.random_range(-600_000..=60_000));
-            self.fault(Fault::Jump { node, at_ms, by_ms });
-        }
-    }
-
-    /// The schedule whose faults end at `heal_ms`. All replicas are read as soon as they have to agree.
-    fn until(mut self, heal_ms: u64) -> Schedule {
-        self.read_all(heal_ms + AGREED_MS + 1, 1, 0);
-        Schedule { setup: Run::with(self.nodes, heal_ms, heal_ms + AGREED_MS + 2, self.backups), entries: self.steps }
-    }
-}
-
-/// Writes and reads during network faults and crashes.
-pub fn anything(draw: &mut Draw) -> Schedule {
-    let mut draft = Draft::small(draw);
-    draft.hidden_differences();
-    draft.writes(15, BUSY_MS);
-    draft.read_all(0, 12, 167);
-    draft.swarm(&Kind::NETWORK);
-    draft.swarm(&[Kind::Crash]);
-    draft.until(BUSY_MS)
+/// Any writes during any faults.
+pub fn anything(Draw { random, .. }: &mut Draw) -> Schedule {
+    Shape::any(random).schedule(random)
 }
 
 /// Keys are written again while messages about their earlier entries are in flight.
-pub fn old_messages(draw: &mut Draw) -> Schedule {
-    let (nodes, up_to_ms) = (2 + draw.index as usize % 2, [30, 300, LATE_MS - 20][draw.index as usize % 3]);
-    let mut draft = Draft::new(draw, nodes, 3);
-    let span = Span::new(0, 6 * BUSY_MS);
-    draft.writes(40, span.until_ms);
-    draft.read_all(0, 40, 299);
-    draft.read_all(span.until_ms, 10, 199);
-    draft.fault(Fault::Jittery { up_to_ms, span });
-    draft.fault(Fault::Duplicating { percent: 20, span });
-    draft.until(span.until_ms)
+pub fn old_messages(Draw { random, .. }: &mut Draw) -> Schedule {
+    let (heal_ms, nodes) = (random.pick(&[6_000, 12_000]), random.pick(&[2, 2, 3]));
+    let shape = Shape { nodes, heal_ms, written_ms: heal_ms, writes: 40, ..Shape::any(random) };
+    let shape = Shape { keys: random.pick(&[1, 2, 4]), confusing: random.pick(&[0.0, 0.0, 0.7]), focus: 0.0, ..shape };
+    Shape { network: Network::Late, isolates: false, crashing: 0.0, ..shape }.schedule(random)
 }
 
-/// Keys are removed while a replica is away, for up to a minute. Later a client writes their old entries again.
-pub fn removals(draw: &mut Draw) -> Schedule {
-    let (nodes, away_ms, keys) =
-        [(3, 1_000, 3), (2, 12_000, 150), (3, 65_000, 4), (4, 3_000, 8)][draw.index as usize % 4];
-    let mut draft = Draft::new(draw, nodes, keys.min(20));
-    let (away, heal_ms) = (draft.node(), away_ms + AGREED_MS + 500);
-    draft.isolate(away, 100, away_ms);
-    for index in 0..keys {
-        let (key, old, node) = (draft.backups.key(index), draft.backups.entry(index), draft.node());
-        draft.ask(node, Ask::Write(key, Entry { version: old.version + 1, value: None }), 200 + index);
-        if index % 8 == 0 {
-            let node = draft.node();
-            draft.ask(node, Ask::Write(key, old), heal_ms - 100);
+/// Keys are removed early, and a replica is away for up to the whole run.
+pub fn removals(Draw { random, .. }: &mut Draw) -> Schedule {
+    let shape = Shape { removing: random.pick(&[0.7, 1.0]), confusing: 0.0, isolates: true, ..Shape::any(random) };
+    let written_ms = random.pick(&[50, shape.written_ms]);
+    let shape = Shape { backups: Backups { count: 20, ..shape.backups }, ..shape };
+    Shape { writes: random.pick(&[5, 5, MOST_WRITES]), written_ms, lingers: true, ..shape }.schedule(random)
+}
+
+/// Crashes hit a long log, or most writes, or writes of what a replica has already learned from another.
+pub fn crashes(Draw { random, index }: &mut Draw) -> Schedule {
+    let any = Shape { nodes: random.pick(&[2, 2, 2, 3]), heal_ms: 1_000, written_ms: 980, ..Shape::any(random) };
+    let any = Shape { network: Network::Sound, is_watched: false, lingers: false, ..any };
+    let shape = match *index % 4 {
+        0 => {
+            let rising = Shape { writes: MOST_WRITES, focus: 1.0, repeating: 0.0, confusing: 0.0, ..any };
+            let alone = Shape { isolates: true, crashing: 0.0, surprises: 0, ..rising };
+            Shape { halfway: 4, restarting: 1.0, aim: Some(*index / 4), ..alone }
         }
-    }
-    let node = draft.node();
-    draft.restart(node, away_ms - 10);
-    draft.read_all(away_ms, 3, 2_700);
-    draft.until(heal_ms)
-}
-
-/// Replicas crash, also between any two effects, and then again with what the first crash left on the disk.
-pub fn crashes(draw: &mut Draw) -> Schedule {
-    match draw.index % 16 {
-        6 | 13 => return long_life(draw),
-        index @ 14.. => return single::similar_writes(draw, index == 15),
-        _ => {}
-    }
-    let nodes = draw.random.random_range(2..=3);
-    let mut draft = Draft::new(draw, nodes, 3);
-    draft.writes(12, BUSY_MS);
-    let victim = draft.node();
-    for _ in 0..3 {
-        let nth = draft.random.random_range(1..=6);
-        let when = [When::BeforeSync(nth), When::BeforeSync(nth), When::AfterSync(nth), When::BeforeOutput(nth)];
-        let when = when[draft.random.random_range(0..4)];
-        let keep = [Keep::Nothing, Keep::First(1), Keep::FirstThenTorn(0)][draft.random.random_range(0..3)];
-        draft.fault(Fault::Crash { node: victim, when, back_after_ms: Some(1), keep });
-    }
-    // The victim is asked to write what it may know already from another replica, or something older.
-    let (key, other) = (draft.backups.key(9), NodeId::new((victim.index() + 1) % nodes));
-    let version = draft.random.random_range(1..=2);
-    draft.ask(other, Ask::Write(key, Entry { version: 2, value: Some(1) }), BUSY_MS);
-    draft.ask(victim, Ask::Write(key, Entry { version, value: Some(1) }), 2 * BUSY_MS);
-    for node in (0..nodes).map(NodeId::new) {
-        draft.restart(node, 2 * BUSY_MS + 1);
-    }
-    draft.until(2 * BUSY_MS + 5)
-}
-
-/// An isolated replica gets hundreds of writes. It often crashes in the middle of one, also while it compacts its disk.
-fn long_life(draw: &mut Draw) -> Schedule {
-    let keys = if draw.index == 6 { 300 } else { 7 };
-    let mut draft = Draft::new(draw, 2, 3);
-    let node = draft.node();
-    draft.isolate(node, 0, BUSY_MS);
-    for nth in 0..400 {
-        let key = draft.backups.key(if nth < 3 { 500 + nth } else { nth % keys });
-        draft.ask(node, Ask::Write(key, Entry { version: nth, value: Some(nth) }), 10 + 4 * nth);
-        if nth % 30 == 29 {
-            let keep = [Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)][draft.random.random_range(0..3)];
-            draft.fault(Fault::Crash { node, when: When::Halfway(4 * nth), back_after_ms: Some(1), keep });
+        1 => {
+            let slow = Shape { heal_ms: LATEST_MS, written_ms: LATEST_MS - 20, is_steady: true, ..any };
+            Shape { writes: 24, keys: 24, repeating: 0.5, isolates: false, crashing: 0.8, aim: Some(0), ..slow }
         }
-    }
-    draft.restart(node, BUSY_MS - 10);
-    draft.until(BUSY_MS)
+        2 => Shape { writes: 60, keys: 60, confusing: 1.0, crashing: 0.3, restarting: 1.0, ..any },
+        _ => Shape { writes: random.pick(&[20, MOST_WRITES]), crashing: random.pick(&[0.05, 0.5]), ..any },
+    };
+    shape.schedule(random)
 }
 
 /// Replicas differ in few keys or in all, and something keeps them from comparing.
-pub fn differences(draw: &mut Draw) -> Schedule {
-    let index = draw.index % 72;
-    match index {
-        24..45 => return single::hidden_difference(draw, index as usize - 24),
-        45..64 => return single::last_pair(draw, index as usize - 45),
-        64.. => return single::late_write(draw, index as usize - 64),
-        5 | 11 | 17 => return all_keys_differ(draw),
-        3 | 15 => return endless_writes(draw),
-        7 | 13 | 19 => return survivors(draw),
-        _ => {}
-    }
-    // Just after a full second: a replica that compares rarely has just done so.
-    let heal_ms = 1 + match index % 12 {
-        2 | 4 | 8 => 12_000,
-        9 => LONG_MS,
-        _ => BUSY_MS,
+pub fn differences(Draw { random, index }: &mut Draw) -> Schedule {
+    let round = *index / 16;
+    let shape = match *index % 16 {
+        0 => many_differences(round, random),
+        1 => endless_writes(random),
+        2 => late_write(round, random),
+        3 | 4 => survivors(2 * round + *index % 2, random),
+        5 | 6 => Shape::any(random),
+        nth => one_difference(9 * round + nth - 7, random),
     };
-    let mut draft = if heal_ms > 20_000 { Draft::new(draw, 2, 3) } else { Draft::small(draw) };
-    draft.hidden_differences();
-    draft.writes(5, BUSY_MS);
-    // Delays are left out: together with the jitter below they could exceed the contract's limit.
-    draft.swarm(&[Kind::Loss, Kind::Duplication, Kind::Partition, Kind::OneWay, Kind::Flapping]);
-    draft.wrong_clocks(heal_ms);
-    let (node, from_ms) = (draft.node(), draft.random.random_range(0..BUSY_MS / 2));
-    match index {
-        // The replicas have been equal for a minute when the last write comes.
-        21 => {}
-        2 | 6 | 8 | 14 | 20 | 22 => {
-            let span = Span::new(0, heal_ms);
-            draft.fault(Fault::Lossy { percent: 40, span });
-            draft.fault(Fault::Jittery { up_to_ms: if index.is_multiple_of(4) { LATE_MS / 2 } else { 20 }, span });
-            let (when, back_after_ms) = (When::At(draft.random.random_range(0..heal_ms)), Some(from_ms + 1));
-            draft.fault(Fault::Crash { node, when, back_after_ms, keep: Keep::Nothing });
-        }
-        _ => draft.isolate(node, from_ms, heal_ms),
-    }
-    let (key, entry) = draft.update();
-    let at_ms = if index == 21 || draft.random.random_bool(0.5) { heal_ms - 1 } else { BUSY_MS - 1 };
-    draft.ask(node, Ask::Write(key, entry), at_ms);
-    draft.until(heal_ms)
+    shape.schedule(random)
 }
 
-/// One of two replicas has no keys at all, or a newer version of each of many equal entries.
-fn all_keys_differ(draw: &mut Draw) -> Schedule {
-    let index = draw.index % 24;
-    let mut draft = Draft::new(draw, 2, if index == 5 { MOST_KEYS } else { 300 });
-    match index {
-        5 => draft.backups.empty = Some(NodeId::new(1)),
-        11 => (draft.backups.ahead, draft.backups.uniform) = (Some(draft.node()), true),
-        _ => draft.backups.empty = Some(NodeId::new(0)),
-    }
-    draft.until(0)
-}
-
-/// Writes and reads never stop for long, and old differences must be repaired meanwhile.
-fn endless_writes(draw: &mut Draw) -> Schedule {
-    let (nodes, every_ms) = if draw.index == 3 { (2, 14) } else { (3, 60) };
-    let mut draft = Draft::new(draw, nodes, 20);
-    draft.hidden_differences();
-    let (key, entry) = draft.update();
-    draft.ask(NodeId::new(1), Ask::Backup(key, entry), 0);
-    for nth in 0..(AGREED_MS + 500) / every_ms {
-        let write = Ask::Write(draft.backups.key(100 + nth % 3), Entry { version: nth, value: Some(nth) });
-        draft.ask(NodeId::new(nth as usize % nodes), write, 1 + nth * every_ms);
-    }
-    draft.read_all(20, 27, 190);
-    draft.read_all(AGREED_MS + 500, 1, 0);
-    let mut schedule = draft.until(0);
-    schedule.setup.end_ms += 500;
-    schedule
-}
-
-/// Some replicas stay down: the first, the last, or all but two. One of the others was cut off while they lived, so it
-/// can get their entries only from a replica that has learned them.
-fn survivors(draw: &mut Draw) -> Schedule {
-    let (nodes, down, cut_off): (_, &[usize], _) = match draw.index % 24 {
-        7 => (3, &[0], 1),
-        13 => (4, &[3], 2),
-        _ => (5, &[0, 2, 4], 3),
+/// The backups have one difference that is easy to miss. Any other difference could start a repair that finds it.
+fn one_difference(nth: u64, random: &mut Random) -> Shape {
+    let shape = Shape::still(random);
+    let (key, kind) = (shape.backups.key(shape.backups.count), nth % (KINDS + 2 * CROSSED_KINDS));
+    let twins = if kind < KINDS {
+        vec![(key, twins::twins(kind, random))]
+    } else {
+        [key, key ^ random.pick(&[1, 1 << 63, 1 << 63])].into_iter().zip(twins::crossed(kind, random)).collect()
     };
-    let (mut draft, heal_ms) = (Draft::new(draw, nodes, 3), 3 * BUSY_MS);
-    draft.hidden_differences();
-    draft.isolate(NodeId::new(cut_off), 0, heal_ms);
-    for node in (0..nodes).map(NodeId::new) {
-        for (first, at_ms) in [(40, 1), (50, heal_ms - 1)] {
-            let (key, entry) = (draft.backups.key(first + node.index() as u64), draft.entry());
-            draft.ask(node, Ask::Write(key, entry), at_ms);
-        }
-        if down.contains(&node.index()) {
-            let when = When::At(draft.random.random_range(heal_ms - BUSY_MS..heal_ms));
-            draft.fault(Fault::Crash { node, when, back_after_ms: None, keep: Keep::Nothing });
-        }
-    }
-    draft.until(heal_ms)
+    Shape { twins, ..shape }
 }
 
-/// Large tables differ in few keys: from the start, or after a replica was away.
-pub fn repairs(draw: &mut Draw) -> Schedule {
-    let index = draw.index as usize % 13;
-    if index >= 10 {
-        return single::interrupted_write(draw, index - 10);
+/// Many keys have twins, or one replica lacks all keys, or has a newer version of each.
+fn many_differences(round: u64, random: &mut Random) -> Shape {
+    let mut shape = Shape::still(random);
+    let node = Some(NodeId::new(round as usize / 4 % 2));
+    let count = if round < 8 { MOST_KEYS } else { 100 };
+    match round % 4 {
+        0 => shape.backups = Backups { count, empty: node, ..shape.backups },
+        2 => shape.backups = Backups { count, ahead: node, uniform: random.random(), ..shape.backups },
+        _ => shape.twins = Shape::twins(&shape.backups, count / 5, random),
     }
-    let (nodes, keys, writes) = match index {
-        0..6 => [(2, 10, 0), (2, 1, 0), (2, 0, 3), (2, 25, 0), (2, 8, 0), (5, 1, 1)][index],
-        6 | 7 => (2, 2, 0),
-        _ => (2, 0, 1),
+    Shape { nodes: if round < 8 { 2 } else { 4 }, ..shape }
+}
+
+/// Writes do not pause for as long as a repair may take, and old differences must be repaired meanwhile.
+fn endless_writes(random: &mut Random) -> Shape {
+    let shape = Shape { nodes: random.pick(&[2, 2, 3]), updates: 4, is_steady: true, ..Shape::still(random) };
+    Shape { writes: MOST_WRITES, written_ms: AGREED_MS + random.pick(&[50, 2_000]), ..shape }
+}
+
+/// One write comes soon after the start, or after the replicas have been equal for a long time.
+fn late_write(round: u64, random: &mut Random) -> Shape {
+    let written_ms = if round.is_multiple_of(4) { 50 } else { LATEST_MS - random.random_range(0..6_000) };
+    Shape { writes: 1, written_ms, nodes: random.pick(&[2, 2, 3]), ..Shape::still(random) }
+}
+
+/// Some replicas stay down, and two or three are left. `nth` says which ones.
+fn survivors(nth: u64, random: &mut Random) -> Shape {
+    let sets = |nodes: usize| (1..1_u32 << nodes).map(move |set| (nodes, set));
+    let sets = (3..=4).flat_map(sets).filter(|(nodes, set)| set.count_ones() as usize + 2 <= *nodes);
+    let (nodes, set) = sets.cycle().nth(nth as usize).expect("a cycle has no end");
+    let down = (0..nodes).filter(|node| (set >> node) & 1 == 1).map(NodeId::new).collect();
+    let heal_ms = random.pick(&[2_100, 6_000]);
+    let shape = Shape { nodes, down, heal_ms, updates: 6, writes: 8, isolates: true, ..Shape::any(random) };
+    // The last write comes too late for a replica that is down, so the others must compare their tables.
+    Shape { written_ms: heal_ms + random.pick(&[0, 500]), is_steady: true, lingers: false, ..shape }
+}
+
+/// Large tables differ in few keys: from the start, or after faults that leave the bound on bytes in force.
+pub fn repairs(Draw { random, index }: &mut Draw) -> Schedule {
+    let (first, stride) = PATTERNS[*index as usize % PATTERNS.len()];
+    let shape = if *index < PATTERNS.len() as u64 {
+        let sizes = [(2, 8), (4, 1), (2, 25), (2, 2), (2, 8), (2, 2), (2, 2), (3, 2), (2, 1)];
+        let (nodes, updates) = sizes[*index as usize];
+        let backups = Backups { count: LARGE, uniform: random.random_bool(0.2), ..Backups::default() };
+        Shape { nodes, updates, backups, ..Shape::still(random) }
+    } else {
+        let shape = Shape::any(random);
+        Shape {
+            backups: Backups { count: 400, ..Backups::default() },
+            nodes: random.pick(&[2, 2, 2, shape.nodes]),
+            updates: random.pick(&[0, 1, 1]),
+            twins: Vec::new(),
+            writes: random.pick(&[0, 1, 1, 1, 1, 2, 2, 3]),
+            crashing: if index.is_multiple_of(3) { 0.0 } else { 1.0 },
+            aim: Some(*index),
+            isolates: random.random_bool(0.7),
+            network: random.pick(&[Network::Sound, Network::Sound, Network::Partitioned]),
+            written_ms: random.pick(&[shape.heal_ms - 1, shape.heal_ms / 2, shape.written_ms]),
+            lingers: false,
+            ..shape
+        }
     };
-    let mut draft = Draft::new(draw, nodes, if index < 5 { MOST_KEYS - 10 } else { 500 });
-    if let 6 | 7 = index {
-        (draft.backups.first, draft.backups.stride) = (0, PAIRS[index - 6]);
-    }
-    for _ in 0..keys {
-        let (node, (key, entry)) = (draft.node(), draft.update());
-        draft.ask(node, Ask::Backup(key, entry), 0);
-    }
-    // A key that one replica lacks shifts the positions of all later keys.
-    let (node, entry) = (draft.node(), draft.entry());
-    if keys == 1 {
-        draft.ask(node, Ask::Backup(draft.backups.key(1) ^ 1, entry), 0);
-    }
-    if writes == 0 {
-        return draft.until(0);
-    }
-    for nth in 0..writes {
-        let (key, entry) = draft.update();
-        draft.ask(node, Ask::Write(key, entry), 1_000 + nth);
-    }
-    let heal_ms = if index < 8 { 3 * BUSY_MS } else { LONG_MS };
-    draft.isolate(node, 500, heal_ms);
-    draft.wrong_clocks(heal_ms);
-    // In one long absence the replica stays up, and so it remembers how long it has heard nothing.
-    if index != 8 {
-        let down_ms = if index == 9 { heal_ms - BUSY_MS } else { 1 };
-        let when = When::At(heal_ms - down_ms);
-        draft.fault(Fault::Crash { node, when, back_after_ms: Some(down_ms), keep: Keep::Nothing });
-    }
-    draft.until(heal_ms)
+    Shape { backups: Backups { first, stride, ..shape.backups }, ..shape }.schedule(random)
 }
 
-/// Replicas reach the same table in different ways, and then nothing happens for up to 72 s.
-pub fn idle(draw: &mut Draw) -> Schedule {
-    let sizes = [
-        (2, 300, BUSY_MS, 6_000),
-        (5, 20, BUSY_MS, 6_000),
-        (2, 100, BUSY_MS, 72_000),
-        (3, 0, BUSY_MS, 12_000),
-        (2, MOST_KEYS - 30, BUSY_MS, 6_000),
-        (2, 100, LONG_MS - BUSY_MS, 6_000),
-    ];
-    let (nodes, count, heal_ms, idle_ms) = sizes[draw.index as usize % sizes.len()];
-    let mut draft = Draft::new(draw, nodes, count);
-    draft.hidden_differences();
-    draft.writes(12, BUSY_MS);
-    for _ in 0..30 {
-        let (node, (key, entry), at_ms) = (draft.node(), draft.update(), draft.random.random_range(1..BUSY_MS));
-        draft.ask(node, Ask::Write(key, entry), at_ms);
+/// Replicas reach the same table in different ways, and then nothing happens until the longest run is over.
+pub fn idle(Draw { random, index }: &mut Draw) -> Schedule {
+    let mut shape = Shape { lingers: true, is_watched: *index % 4 == 1, ..Shape::any(random) };
+    let latest_ms = LATEST_MS - AGREED_MS;
+    (shape.heal_ms, shape.written_ms) = (shape.heal_ms.min(latest_ms), shape.written_ms.min(latest_ms - 1));
+    (shape.backups.count, shape.updates) = ([100, 20, 0, 100, LARGE, 100, 3, 100][*index as usize % 8], 4);
+    if shape.backups.count == LARGE {
+        shape = Shape { nodes: 2, crashing: 0.0, surprises: 0, halfway: 0, ..shape };
     }
-    let node = draft.node();
-    draft.isolate(node, 0, heal_ms);
-    if count < 1_000 {
-        draft.restart(node, BUSY_MS / 2);
-        draft.swarm(&Kind::NETWORK);
-    }
-    draft.wrong_clocks(heal_ms);
-    let mut schedule = draft.until(heal_ms);
-    schedule.setup.end_ms += idle_ms;
-    schedule
+    shape.twins = Shape::twins(&shape.backups, 4, random);
+    shape.schedule(random)
 }

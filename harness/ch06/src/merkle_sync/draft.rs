@@ -127,8 +127,16 @@ impl Draft<'_> {
                 write
             } else if self.random.random_bool(self.shape.confusing) {
                 let (key, twins) = (self.shape.backups.key(index), twins::twins(self.random.random(), self.random));
-                twin = twins[0].and(twins[1]).map(|second| (node, (key, second)));
-                (key, twins[0].or(twins[1]).expect("one twin is an entry"))
+                match twins {
+                    [Some(first), Some(second)] if self.shape.confuses_backup => {
+                        self.ask(node, Ask::Backup(key, first), 0);
+                        (key, second)
+                    }
+                    [first, second] => {
+                        twin = first.and(second).map(|second| (node, (key, second)));
+                        (key, first.or(second).expect("one twin is an entry"))
+                    }
+                }
             } else {
                 self.update(index, nth + 1)
             };

@@ -16,6 +16,9 @@ type Schedule = processes::Schedule<Syncing>;
 /// The size of the largest common part. It leaves room for the keys that only some replicas have.
 const LARGE: u64 = MOST_KEYS - 10;
 
+/// How many of the [`repairs`] have three writes or fewer. They come first.
+const SHORT_REPAIRS: u64 = 36;
+
 /// Any writes during any faults.
 pub fn anything(Draw { random, .. }: &mut Draw) -> Schedule {
     Shape::any(random).schedule(random)
@@ -37,21 +40,30 @@ pub fn removals(Draw { random, .. }: &mut Draw) -> Schedule {
     Shape { writes: random.pick(&[5, 5, MOST_WRITES]), written_ms, lingers: true, ..shape }.schedule(random)
 }
 
-/// Crashes hit a long log, or most writes, or writes of what a replica has already learned from another.
+/// Crashes hit a long log, a long uptime, most writes, or writes that are like what a replica already has.
 pub fn crashes(Draw { random, index }: &mut Draw) -> Schedule {
     let any = Shape { nodes: random.pick(&[2, 2, 2, 3]), heal_ms: 1_000, written_ms: 980, ..Shape::any(random) };
     let any = Shape { network: Network::Sound, is_watched: false, lingers: false, ..any };
-    let shape = match *index % 4 {
-        0 => {
-            let rising = Shape { writes: MOST_WRITES, focus: 1.0, repeating: 0.0, confusing: 0.0, ..any };
-            let alone = Shape { isolates: true, crashing: 0.0, surprises: 0, ..rising };
-            Shape { halfway: 4, restarting: 1.0, aim: Some(*index / 4), ..alone }
+    let slow = |shape| Shape { heal_ms: LATEST_MS, written_ms: LATEST_MS - 20, is_steady: true, ..shape };
+    // No other replica can bring back what this one loses, and no earlier crash delays a compaction.
+    let alone = |shape| {
+        let rising = Shape { writes: MOST_WRITES, focus: 1.0, repeating: 0.0, confusing: 0.0, ..shape };
+        Shape {
+            isolates: true,
+            crashing: 0.0,
+            surprises: 0,
+            halfway: 4,
+            restarting: 1.0,
+            aim: Some(*index / 6),
+            ..rising
         }
-        1 => {
-            let slow = Shape { heal_ms: LATEST_MS, written_ms: LATEST_MS - 20, is_steady: true, ..any };
-            Shape { writes: 24, keys: 24, repeating: 0.5, isolates: false, crashing: 0.8, aim: Some(0), ..slow }
-        }
+    };
+    let shape = match *index % 6 {
+        0 => alone(any),
+        1 => Shape { writes: 24, keys: 24, repeating: 0.5, isolates: false, crashing: 0.8, aim: Some(0), ..slow(any) },
         2 => Shape { writes: 60, keys: 60, confusing: 1.0, crashing: 0.3, restarting: 1.0, ..any },
+        3 => Shape { nodes: 2, writes: 12, keys: 12, ..alone(slow(any)) },
+        4 => Shape { keys: MOST_WRITES, confusing: 1.0, confuses_backup: true, halfway: 0, ..alone(any) },
         _ => Shape { writes: random.pick(&[20, MOST_WRITES]), crashing: random.pick(&[0.05, 0.5]), ..any },
     };
     shape.schedule(random)
@@ -78,7 +90,8 @@ fn one_difference(nth: u64, random: &mut Random) -> Shape {
     let twins = if kind < KINDS {
         vec![(key, twins::twins(kind, random))]
     } else {
-        [key, key ^ random.pick(&[1, 1 << 63, 1 << 63])].into_iter().zip(twins::crossed(kind, random)).collect()
+        let keys = [key, key ^ random.pick(&[1, 1 << 63, 1 << 63])];
+        keys.into_iter().zip(twins::crossed(kind, keys, random)).collect()
     };
     Shape { twins, ..shape }
 }
@@ -120,7 +133,8 @@ fn survivors(nth: u64, random: &mut Random) -> Shape {
     Shape { written_ms: heal_ms + random.pick(&[0, 500]), is_steady: true, lingers: false, ..shape }
 }
 
-/// Large tables differ in few keys: from the start, or after faults that leave the bound on bytes in force.
+/// Large tables differ in few keys: from the start, after faults that leave the bound on bytes in force, or after a
+/// series of writes.
 pub fn repairs(Draw { random, index }: &mut Draw) -> Schedule {
     let (first, stride) = PATTERNS[*index as usize % PATTERNS.len()];
     let shape = if *index < PATTERNS.len() as u64 {
@@ -128,6 +142,8 @@ pub fn repairs(Draw { random, index }: &mut Draw) -> Schedule {
         let (nodes, updates) = sizes[*index as usize];
         let backups = Backups { count: LARGE, uniform: random.random_bool(0.2), ..Backups::default() };
         Shape { nodes, updates, backups, ..Shape::still(random) }
+    } else if let Some(nth) = index.checked_sub(SHORT_REPAIRS) {
+        series_of_writes(nth, random)
     } else {
         let shape = Shape::any(random);
         Shape {
@@ -146,6 +162,18 @@ pub fn repairs(Draw { random, index }: &mut Draw) -> Schedule {
         }
     };
     Shape { backups: Backups { first, stride, ..shape.backups }, ..shape }.schedule(random)
+}
+
+/// Each comparison finds a new difference, or the writes pile up behind a partition. The whole table still costs too
+/// much. Only the bytes after the last write count, so the series have many different lengths.
+fn series_of_writes(nth: u64, random: &mut Random) -> Shape {
+    let writes = 4 + 5 * nth % 12;
+    let written_ms = writes * if nth.is_multiple_of(2) { 240 } else { 480 };
+    let backups = Backups { count: MOST_KEYS - 20, ..Backups::default() };
+    let shape = Shape { backups, writes, keys: writes, written_ms, is_steady: true, ..Shape::still(random) };
+    let shape = Shape { repeating: 0.0, confusing: 0.0, is_watched: false, network: Network::Sound, ..shape };
+    let shape = Shape { crashing: 0.0, surprises: 0, halfway: 0, restarting: 0.0, isolates: true, ..shape };
+    Shape { heal_ms: if nth < 12 { 0 } else { written_ms + 1 }, ..shape }
 }
 
 /// Replicas reach the same table in different ways, and then nothing happens until the longest run is over.

@@ -57,6 +57,8 @@ pub struct Shape {
     pub repeating: f64,
     /// The share of writes that are twins. The others have rising versions.
     pub confusing: f64,
+    /// Whether the first of two such twins is in the replica's backup. If not, both are written.
+    pub confuses_backup: bool,
     /// The share of removals among the writes with rising versions.
     pub removing: f64,
     /// Whether the writes come at equal intervals from the start. If not, they come in bursts.
@@ -106,6 +108,7 @@ impl Shape {
             focus: random.pick(&[0.0, 0.7, 1.0]),
             repeating: random.pick(&[0.0, 0.1, 0.4]),
             confusing: random.pick(&[0.0, 0.5, 1.0]),
+            confuses_backup: false,
             removing: random.pick(&[0.0, 0.3, 1.0]),
             is_steady: random.random_bool(0.3),
             crashing: random.pick(&[0.0, 0.0, 0.05, 0.5]),

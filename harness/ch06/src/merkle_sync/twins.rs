@@ -12,7 +12,7 @@ pub type Twins = [Option<Entry>; 2];
 pub const KINDS: u64 = 20;
 
 /// How many kinds of [`crossed`] differences there are.
-pub const CROSSED_KINDS: u64 = 6;
+pub const CROSSED_KINDS: u64 = 8;
 
 /// A number that often is at the edge of some type.
 fn number(random: &mut Random) -> u64 {
@@ -62,8 +62,8 @@ pub fn twins(kind: u64, random: &mut Random) -> Twins {
     twins
 }
 
-/// Twins for two keys. Their differences cancel in a hash that does not bind key, version and value together.
-pub fn crossed(kind: u64, random: &mut Random) -> [Twins; 2] {
+/// Twins for these two keys. Their differences cancel in a hash that does not bind key, version and value together.
+pub fn crossed(kind: u64, [one, other]: [u64; 2], random: &mut Random) -> [Twins; 2] {
     let (low, high) = (random.random_range(1..4), random.random_range(4..7));
     match kind % CROSSED_KINDS {
         0 => [[value(low, 7), value(high, 8)], [value(high, 8), value(low, 7)]],
@@ -71,6 +71,9 @@ pub fn crossed(kind: u64, random: &mut Random) -> [Twins; 2] {
         2 => [[value(low, 7), value(low, 8)], [value(high, 8), value(high, 7)]],
         3 => [[value(low, 7), None], [None, value(low, 7)]],
         4 => [[value(low, 7), removal(low)], [removal(low), value(low, 7)]],
+        // A key and its complement always have the same sum, and the same XOR.
+        5 => [[value(low, !one), None], [None, value(low, !other)]],
+        6 => [[value(!one, 7), None], [None, value(!other, 7)]],
         _ => [twins(random.pick(&[0, 1, 17, 18]), random); 2],
     }
 }

@@ -194,7 +194,8 @@ impl Draft<'_> {
             self.fault(Fault::Crash { node: self.victim, when, back_after_ms: Some(1), keep });
         }
         // The first of these restarts may be hit by another crash. The second comes just when bytes begin to count.
-        for node in self.nodes() {
+        let nodes = if self.shape.restarts_alone { vec![self.victim] } else { self.nodes() };
+        for node in nodes {
             let down_ms = self.random.pick(&[1, 1, 1, heal_ms / 2, heal_ms - 1]);
             let down_ms = if self.shape.writes > 5 { 1 } else { down_ms };
             for (at_ms, down_ms) in [(heal_ms - 10, 1), (heal_ms - down_ms, down_ms)] {
@@ -210,7 +211,8 @@ impl Draft<'_> {
     fn network(&mut self) {
         let Shape { nodes, heal_ms, network, .. } = self.shape;
         if self.shape.isolates {
-            let span = Span::new(self.random.pick(&[0, 0, 0, heal_ms / 10, heal_ms / 2]), heal_ms);
+            let any_ms = self.random.pick(&[0, 0, 0, heal_ms / 10, heal_ms / 2]);
+            let span = Span::new(self.shape.isolated_ms.unwrap_or(any_ms), heal_ms);
             self.fault(Fault::Partition { side: vec![self.victim], span });
         }
         let (span, up_to_ms) = (Span::new(0, heal_ms), self.random.pick(&[30, 300, LATE_MS - 20]));

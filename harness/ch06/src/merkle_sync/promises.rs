@@ -27,13 +27,13 @@ pub fn all() -> Vec<Promise<Clients<Syncing>>> {
     use evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_replica_answers_alone", 12, schedules::anything, answers_alone, &[ANSWERED]),
+        promise("a_replica_answers_alone", 8, schedules::anything, answers_alone, &[ANSWERED]),
         promise("a_replica_never_goes_back", 16, schedules::old_messages, sound, &[LEARNT, DUPLICATED]),
         promise("a_removed_key_stays_removed", 8, schedules::removals, agree, &[REMOVED, CUT_OFF]),
         promise("a_crash_loses_no_write", 48, schedules::crashes, agree, &[ANSWERED, RESTARTED]),
         promise("all_agree_in_the_end", 176, schedules::differences, agree, &[REPAIRED, LOST, CUT_OFF]),
         promise("a_repair_costs_what_differs", 51, schedules::repairs, cheap_repair, &[REPAIRED]),
-        promise("equal_replicas_say_little", 10, schedules::idle, say_little, &[REPAIRED]),
+        promise("equal_replicas_say_little", 12, schedules::idle, say_little, &[REPAIRED]),
     ]
 }
 

@@ -19,6 +19,9 @@ const LARGE: u64 = MOST_KEYS - 10;
 /// How many of the [`repairs`] have three writes or fewer. They come first.
 const SHORT_REPAIRS: u64 = 36;
 
+/// How many of the [`idle`] schedules have any writes and faults. They come first.
+const MIXED_IDLE: u64 = 8;
+
 /// Any writes during any faults.
 pub fn anything(Draw { random, .. }: &mut Draw) -> Schedule {
     Shape::any(random).schedule(random)
@@ -77,7 +80,8 @@ pub fn differences(Draw { random, index }: &mut Draw) -> Schedule {
         1 => endless_writes(random),
         2 => late_write(round, random),
         3 | 4 => survivors(2 * round + *index % 2, random),
-        5 | 6 => Shape::any(random),
+        5 => Shape::any(random),
+        6 => long_partition(round, random),
         nth => one_difference(9 * round + nth - 7, random),
     };
     shape.schedule(random)
@@ -119,6 +123,20 @@ fn endless_writes(random: &mut Random) -> Shape {
 fn late_write(round: u64, random: &mut Random) -> Shape {
     let written_ms = if round.is_multiple_of(4) { 50 } else { LATEST_MS - random.random_range(0..6_000) };
     Shape { writes: 1, written_ms, nodes: random.pick(&[2, 2, 3]), ..Shape::still(random) }
+}
+
+/// A write waits behind a long partition. A backoff misses the deadline only if the partition ends just after a retry,
+/// so the lengths are spread evenly.
+fn long_partition(round: u64, random: &mut Random) -> Shape {
+    let heal_ms = LATEST_MS - 1_200 * (round % 11) - random.random_range(0..100);
+    let shape = Shape { heal_ms, writes: 1, written_ms: random.pick(&[50, heal_ms - 1]), ..without_faults(random) };
+    Shape { isolates: true, isolated_ms: Some(0), confusing: 0.0, ..shape }
+}
+
+/// Two equal replicas that get no faults, even if the caller sets a time for faults.
+fn without_faults(random: &mut Random) -> Shape {
+    let shape = Shape { crashing: 0.0, surprises: 0, halfway: 0, restarting: 0.0, ..Shape::still(random) };
+    Shape { network: Network::Sound, isolates: false, is_watched: false, ..shape }
 }
 
 /// Some replicas stay down, and two or three are left. `nth` says which ones.
@@ -170,14 +188,16 @@ fn series_of_writes(nth: u64, random: &mut Random) -> Shape {
     let writes = 4 + 5 * nth % 12;
     let written_ms = writes * if nth.is_multiple_of(2) { 240 } else { 480 };
     let backups = Backups { count: MOST_KEYS - 20, ..Backups::default() };
-    let shape = Shape { backups, writes, keys: writes, written_ms, is_steady: true, ..Shape::still(random) };
-    let shape = Shape { repeating: 0.0, confusing: 0.0, is_watched: false, network: Network::Sound, ..shape };
-    let shape = Shape { crashing: 0.0, surprises: 0, halfway: 0, restarting: 0.0, isolates: true, ..shape };
+    let shape = Shape { backups, writes, keys: writes, written_ms, is_steady: true, ..without_faults(random) };
+    let shape = Shape { repeating: 0.0, confusing: 0.0, isolates: true, ..shape };
     Shape { heal_ms: if nth < 12 { 0 } else { written_ms + 1 }, ..shape }
 }
 
 /// Replicas reach the same table in different ways, and then nothing happens until the longest run is over.
 pub fn idle(Draw { random, index }: &mut Draw) -> Schedule {
+    if let Some(nth) = index.checked_sub(MIXED_IDLE) {
+        return nothing_new(nth, random).schedule(random);
+    }
     let mut shape = Shape { lingers: true, is_watched: *index % 4 == 1, ..Shape::any(random) };
     let latest_ms = LATEST_MS - AGREED_MS;
     (shape.heal_ms, shape.written_ms) = (shape.heal_ms.min(latest_ms), shape.written_ms.min(latest_ms - 1));
@@ -187,4 +207,18 @@ pub fn idle(Draw { random, index }: &mut Draw) -> Schedule {
     }
     shape.twins = Shape::twins(&shape.backups, 4, random);
     shape.schedule(random)
+}
+
+/// A replica has reason to send entries that the other already has: after a restart, a lost acknowledgement, a repeated
+/// write, or a comparison that came first. There are enough of them that endless retries cost too much.
+fn nothing_new(nth: u64, random: &mut Random) -> Shape {
+    let shape = Shape { writes: 40, keys: 40, focus: 0.0, repeating: 0.0, confusing: 0.0, ..without_faults(random) };
+    let backups = Backups { count: 40, ..shape.backups };
+    let shape = Shape { backups, written_ms: 1_000, heal_ms: 1_001, lingers: true, ..shape };
+    match nth % 4 {
+        0 => Shape { heal_ms: 1_000 + AGREED_MS, restarting: 1.0, restarts_alone: true, ..shape },
+        1 => Shape { network: Network::Lossy, is_steady: true, ..shape },
+        2 => Shape { repeating: 0.6, written_ms: AGREED_MS, is_steady: true, ..shape },
+        _ => Shape { isolates: true, heal_ms: AGREED_MS, ..shape },
+    }
 }

@@ -73,8 +73,12 @@ pub struct Shape {
     pub halfway: u64,
     /// The share of replicas that restart at the end of the faults.
     pub restarting: f64,
+    /// Whether only the chosen replica may restart then, so that the others keep what they have learned.
+    pub restarts_alone: bool,
     /// Whether one replica is partitioned from the others until the last fault.
     pub isolates: bool,
+    /// When that partition begins. If `None`, it begins at the start or in the first half of the faults.
+    pub isolated_ms: Option<u64>,
     /// The other faults of the network.
     pub network: Network,
     /// The replicas that stay down.
@@ -116,7 +120,9 @@ impl Shape {
             surprises: random.pick(&[0, 0, 0, 3]),
             halfway: random.pick(&[0, 0, 0, 3]),
             restarting: random.pick(&[0.0, 0.0, 0.4, 1.0]),
+            restarts_alone: false,
             isolates: random.random_bool(0.5),
+            isolated_ms: None,
             network: random.pick(&[Network::Sound, Network::Partitioned, Network::Lossy, Network::Late]),
             down: Vec::new(),
             heal_ms,

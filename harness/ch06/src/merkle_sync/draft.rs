@@ -24,6 +24,7 @@ impl Shape {
         if draft.shape.heal_ms > 0 {
             draft.crashes_at(&writes);
             draft.other_crashes();
+            draft.recurring_faults();
             draft.network();
         }
         draft.clocks(&writes);
@@ -77,7 +78,9 @@ impl Draft<'_> {
         let count = self.shape.backups.count;
         for _ in 0..self.shape.updates {
             let index = self.random.random_range(0..=count);
-            let index = self.random.pick(&[0, count, index, index, index, index]);
+            let near_ends = self.random.pick(&[0, count, index, index, index, index]);
+            // Many updates would meet at the ends, and then fewer keys would differ.
+            let index = if self.shape.updates > 8 { index } else { near_ends };
             let (node, (key, entry)) = (self.node(), self.update(index, 1));
             // A key that one replica lacks shifts the positions of all later keys.
             let key = if self.shape.updates == 1 { key ^ self.random.pick(&[0, 1]) } else { key };
@@ -204,6 +207,25 @@ impl Draft<'_> {
                     self.crash(node, (When::At(at_ms), keep), at_ms + down_ms - 1, down_ms);
                 }
             }
+        }
+    }
+
+    /// The same fault hits one replica again and again. The last one ends just when bytes begin to count.
+    fn recurring_faults(&mut self) {
+        let Shape { heal_ms, crash_loop, flaps, .. } = self.shape;
+        for nth in 1..=crash_loop {
+            let at_ms = heal_ms * nth / crash_loop - 1;
+            self.fault(Fault::Crash {
+                node: self.victim,
+                when: When::At(at_ms),
+                back_after_ms: Some(1),
+                keep: Keep::Nothing,
+            });
+        }
+        for nth in 1..=flaps {
+            let until_ms = heal_ms * nth / flaps;
+            let span = Span::new(until_ms - heal_ms / flaps / 2, until_ms);
+            self.fault(Fault::Partition { side: vec![self.victim], span });
         }
     }
 

@@ -31,8 +31,14 @@ pub fn all() -> Vec<Promise<Clients<Syncing>>> {
         promise("a_replica_never_goes_back", 16, schedules::old_messages, sound, &[LEARNT, DUPLICATED]),
         promise("a_removed_key_stays_removed", 8, schedules::removals, agree, &[REMOVED, CUT_OFF]),
         promise("a_crash_loses_no_write", 48, schedules::crashes, agree, &[ANSWERED, RESTARTED]),
-        promise("all_agree_in_the_end", 176, schedules::differences, agree, &[REPAIRED, LOST, CUT_OFF]),
-        promise("a_repair_costs_what_differs", 51, schedules::repairs, cheap_repair, &[REPAIRED]),
+        promise(
+            "all_agree_in_the_end",
+            schedules::DIFFERENCES,
+            schedules::differences,
+            agree,
+            &[REPAIRED, LOST, CUT_OFF],
+        ),
+        promise("a_repair_costs_what_differs", schedules::REPAIRS, schedules::repairs, cheap_repair, &[REPAIRED]),
         promise("equal_replicas_say_little", 12, schedules::idle, say_little, &[REPAIRED]),
     ]
 }

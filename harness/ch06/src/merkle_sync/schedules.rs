@@ -8,7 +8,7 @@ use sim::{Pick, Random};
 
 use super::contract::{AGREED_MS, MOST_KEYS, MOST_WRITES, Syncing};
 use super::shape::{LATEST_MS, Network, PATTERNS, Shape};
-use super::twins::{self, CROSSED_KINDS, KINDS};
+use super::twins::{self, CROSSED_KINDS, EDGE_KINDS, KINDS};
 use super::workload::Backups;
 
 type Schedule = processes::Schedule<Syncing>;
@@ -16,8 +16,23 @@ type Schedule = processes::Schedule<Syncing>;
 /// The size of the largest common part. It leaves room for the keys that only some replicas have.
 const LARGE: u64 = MOST_KEYS - 10;
 
+/// How many of the [`differences`] take turns among several shapes. They come first.
+const MIXED_DIFFERENCES: u64 = 176;
+
+/// How many schedules of [`differences`] there are.
+pub const DIFFERENCES: u64 = MIXED_DIFFERENCES + EDGE_KINDS;
+
 /// How many of the [`repairs`] have three writes or fewer. They come first.
 const SHORT_REPAIRS: u64 = 36;
+
+/// How many of the [`repairs`] have a [`series_of_writes`]. They follow the short ones.
+const SERIES: u64 = 15;
+
+/// How many of the [`repairs`] come [`near_a_full_exchange`]. They follow the series.
+const NEAR_FULL: u64 = 8;
+
+/// How many schedules of [`repairs`] there are.
+pub const REPAIRS: u64 = SHORT_REPAIRS + SERIES + NEAR_FULL;
 
 /// How many of the [`idle`] schedules have any writes and faults. They come first.
 const MIXED_IDLE: u64 = 8;
@@ -74,6 +89,11 @@ pub fn crashes(Draw { random, index }: &mut Draw) -> Schedule {
 
 /// Replicas differ in few keys or in all, and something keeps them from comparing.
 pub fn differences(Draw { random, index }: &mut Draw) -> Schedule {
+    if let Some(kind) = index.checked_sub(MIXED_DIFFERENCES) {
+        let shape = Shape::still(random);
+        let twins = vec![(shape.backups.key(shape.backups.count), twins::at_edge(kind, random))];
+        return Shape { twins, ..shape }.schedule(random);
+    }
     let round = *index / 16;
     let shape = match *index % 16 {
         0 => many_differences(round, random),
@@ -154,6 +174,9 @@ fn survivors(nth: u64, random: &mut Random) -> Shape {
 /// Large tables differ in few keys: from the start, after faults that leave the bound on bytes in force, or after a
 /// series of writes.
 pub fn repairs(Draw { random, index }: &mut Draw) -> Schedule {
+    if let Some(nth) = index.checked_sub(SHORT_REPAIRS + SERIES) {
+        return near_a_full_exchange(nth, random).schedule(random);
+    }
     let (first, stride) = PATTERNS[*index as usize % PATTERNS.len()];
     let shape = if *index < PATTERNS.len() as u64 {
         let sizes = [(2, 8), (4, 1), (2, 25), (2, 2), (2, 8), (2, 2), (2, 2), (3, 2), (2, 1)];
@@ -191,6 +214,22 @@ fn series_of_writes(nth: u64, random: &mut Random) -> Shape {
     let shape = Shape { backups, writes, keys: writes, written_ms, is_steady: true, ..without_faults(random) };
     let shape = Shape { repeating: 0.0, confusing: 0.0, isolates: true, ..shape };
     Shape { heal_ms: if nth < 12 { 0 } else { written_ms + 1 }, ..shape }
+}
+
+/// A replica may be tempted to send its whole table, although that still costs too much: many keys differ, or the same
+/// fault has come many times. The keys are large, so that the table is expensive.
+fn near_a_full_exchange(nth: u64, random: &mut Random) -> Shape {
+    let backups = Backups { count: 200, first: u64::MAX, stride: u64::MAX, ..Backups::default() };
+    let shape = Shape { backups, ..without_faults(random) };
+    match nth % NEAR_FULL {
+        0 => Shape { crash_loop: 12, heal_ms: random.pick(&[600, 6_000]), ..shape },
+        1 => Shape { crash_loop: random.random_range(3..7), heal_ms: 8_000, ..shape },
+        2 => Shape { flaps: 8, heal_ms: LATEST_MS, ..shape },
+        nth => {
+            let updates = [12, 17, 21, 23, 24][nth as usize - 3];
+            Shape { updates, backups: Backups { count: LARGE, ..shape.backups }, ..shape }
+        }
+    }
 }
 
 /// Replicas reach the same table in different ways, and then nothing happens until the longest run is over.

@@ -75,6 +75,10 @@ pub struct Shape {
     pub restarting: f64,
     /// Whether only the chosen replica may restart then, so that the others keep what they have learned.
     pub restarts_alone: bool,
+    /// How many more times the chosen replica restarts, at equal intervals until the last fault.
+    pub crash_loop: u64,
+    /// How many short partitions isolate the chosen replica, at equal intervals until the last fault.
+    pub flaps: u64,
     /// Whether one replica is partitioned from the others until the last fault.
     pub isolates: bool,
     /// When that partition begins. If `None`, it begins at the start or in the first half of the faults.
@@ -121,6 +125,8 @@ impl Shape {
             halfway: random.pick(&[0, 0, 0, 3]),
             restarting: random.pick(&[0.0, 0.0, 0.4, 1.0]),
             restarts_alone: false,
+            crash_loop: 0,
+            flaps: 0,
             isolates: random.random_bool(0.5),
             isolated_ms: None,
             network: random.pick(&[Network::Sound, Network::Partitioned, Network::Lossy, Network::Late]),

@@ -14,6 +14,12 @@ pub const KINDS: u64 = 20;
 /// How many kinds of [`crossed`] differences there are.
 pub const CROSSED_KINDS: u64 = 8;
 
+/// Pairs of numbers that become equal if they are clamped, or if they lose their sign.
+const EDGES: [[u64; 2]; 4] = [[u64::MAX - 1, u64::MAX], [0, 1], [(1 << 63) - 1, 1 << 63], [1, u64::MAX]];
+
+/// How many kinds of twins [`at_edge`] there are.
+pub const EDGE_KINDS: u64 = 3 * EDGES.len() as u64;
+
 /// A number that often is at the edge of some type.
 fn number(random: &mut Random) -> u64 {
     let any = random.random();
@@ -60,6 +66,16 @@ pub fn twins(kind: u64, random: &mut Random) -> Twins {
     };
     twins.rotate_left(random.random_range(0..2));
     twins
+}
+
+/// Twins that differ in one number, at an edge of its range. The kinds combine each edge with each number of an entry.
+pub fn at_edge(kind: u64, random: &mut Random) -> Twins {
+    let other = number(random);
+    EDGES[kind as usize / 3 % EDGES.len()].map(|edge| match kind % 3 {
+        0 => value(other, edge),
+        1 => value(edge, other),
+        _ => removal(edge),
+    })
 }
 
 /// Twins for these two keys. Their differences cancel in a hash that does not bind key, version and value together.

@@ -17,7 +17,7 @@ impl Shape {
     pub fn schedule(self, random: &mut Random) -> Schedule<Syncing> {
         let quiet_ms = self.heal_ms.max(self.written_ms);
         let end_ms = if self.lingers { LONGEST_MS - 1 } else { quiet_ms + AGREED_MS + 1 };
-        let victim = NodeId::new(random.random_range(0..self.nodes));
+        let victim = self.victim.unwrap_or_else(|| NodeId::new(random.random_range(0..self.nodes)));
         let mut draft = Draft { shape: self, random, victim, steps: Vec::new() };
         draft.differences();
         let writes = draft.writes();

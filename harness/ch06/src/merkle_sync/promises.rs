@@ -39,7 +39,7 @@ pub fn all() -> Vec<Promise<Clients<Syncing>>> {
             &[REPAIRED, LOST, CUT_OFF],
         ),
         promise("a_repair_costs_what_differs", schedules::REPAIRS, schedules::repairs, cheap_repair, &[REPAIRED]),
-        promise("equal_replicas_say_little", 12, schedules::idle, say_little, &[REPAIRED]),
+        promise("equal_replicas_say_little", schedules::IDLE, schedules::idle, say_little, &[REPAIRED]),
     ]
 }
 

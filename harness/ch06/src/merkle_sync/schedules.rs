@@ -19,8 +19,11 @@ const LARGE: u64 = MOST_KEYS - 10;
 /// How many of the [`differences`] take turns among several shapes. They come first.
 const MIXED_DIFFERENCES: u64 = 176;
 
+/// How many kinds of [`recurring_faults`] there are.
+const RECURRING: u64 = 6;
+
 /// How many schedules of [`differences`] there are.
-pub const DIFFERENCES: u64 = MIXED_DIFFERENCES + EDGE_KINDS;
+pub const DIFFERENCES: u64 = MIXED_DIFFERENCES + EDGE_KINDS + RECURRING;
 
 /// How many of the [`repairs`] have three writes or fewer. They come first.
 const SHORT_REPAIRS: u64 = 36;
@@ -36,6 +39,12 @@ pub const REPAIRS: u64 = SHORT_REPAIRS + SERIES + NEAR_FULL;
 
 /// How many of the [`idle`] schedules have any writes and faults. They come first.
 const MIXED_IDLE: u64 = 8;
+
+/// How many of the [`idle`] schedules bring [`nothing_new`]. They follow the mixed ones.
+const NOTHING_NEW: u64 = 4;
+
+/// How many schedules of [`idle`] there are.
+pub const IDLE: u64 = MIXED_IDLE + NOTHING_NEW + RECURRING;
 
 /// Any writes during any faults.
 pub fn anything(Draw { random, .. }: &mut Draw) -> Schedule {
@@ -89,6 +98,9 @@ pub fn crashes(Draw { random, index }: &mut Draw) -> Schedule {
 
 /// Replicas differ in few keys or in all, and something keeps them from comparing.
 pub fn differences(Draw { random, index }: &mut Draw) -> Schedule {
+    if let Some(nth) = index.checked_sub(MIXED_DIFFERENCES + EDGE_KINDS) {
+        return recurring_faults(nth, random).schedule(random);
+    }
     if let Some(kind) = index.checked_sub(MIXED_DIFFERENCES) {
         let shape = Shape::still(random);
         let twins = vec![(shape.backups.key(shape.backups.count), twins::at_edge(kind, random))];
@@ -151,6 +163,17 @@ fn long_partition(round: u64, random: &mut Random) -> Shape {
     let heal_ms = LATEST_MS - 1_200 * (round % 11) - random.random_range(0..100);
     let shape = Shape { heal_ms, writes: 1, written_ms: random.pick(&[50, heal_ms - 1]), ..without_faults(random) };
     Shape { isolates: true, isolated_ms: Some(0), confusing: 0.0, ..shape }
+}
+
+/// The same fault hits one replica many times, while writes go on. The other replica stays up, so whatever each fault
+/// leaves behind there adds up: a timer, an open comparison, a longer backoff. The last write follows the last fault.
+fn recurring_faults(nth: u64, random: &mut Random) -> Shape {
+    let kinds: [_; RECURRING as usize] = [(40, 0), (40, 0), (12, 0), (12, 0), (0, 8), (0, 24)];
+    let (crash_loop, flaps) = kinds[(nth % RECURRING) as usize];
+    let heal_ms = LATEST_MS - AGREED_MS - random.random_range(100..2_000);
+    let victim = Some(NodeId::new(nth as usize % 2));
+    let shape = Shape { victim, crash_loop, flaps, heal_ms, written_ms: heal_ms + 50, ..without_faults(random) };
+    Shape { writes: 24, keys: 24, focus: 0.0, repeating: 0.0, confusing: 0.0, is_steady: true, ..shape }
 }
 
 /// Two equal replicas that get no faults, even if the caller sets a time for faults.
@@ -234,6 +257,9 @@ fn near_a_full_exchange(nth: u64, random: &mut Random) -> Shape {
 
 /// Replicas reach the same table in different ways, and then nothing happens until the longest run is over.
 pub fn idle(Draw { random, index }: &mut Draw) -> Schedule {
+    if let Some(nth) = index.checked_sub(MIXED_IDLE + NOTHING_NEW) {
+        return Shape { lingers: true, ..recurring_faults(nth, random) }.schedule(random);
+    }
     if let Some(nth) = index.checked_sub(MIXED_IDLE) {
         return nothing_new(nth, random).schedule(random);
     }
@@ -254,7 +280,7 @@ fn nothing_new(nth: u64, random: &mut Random) -> Shape {
     let shape = Shape { writes: 40, keys: 40, focus: 0.0, repeating: 0.0, confusing: 0.0, ..without_faults(random) };
     let backups = Backups { count: 40, ..shape.backups };
     let shape = Shape { backups, written_ms: 1_000, heal_ms: 1_001, lingers: true, ..shape };
-    match nth % 4 {
+    match nth % NOTHING_NEW {
         0 => Shape { heal_ms: 1_000 + AGREED_MS, restarting: 1.0, restarts_alone: true, ..shape },
         1 => Shape { network: Network::Lossy, is_steady: true, ..shape },
         2 => Shape { repeating: 0.6, written_ms: AGREED_MS, is_steady: true, ..shape },

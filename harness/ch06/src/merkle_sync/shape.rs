@@ -51,7 +51,9 @@ pub struct Shape {
     pub writes: u64,
     /// Over how many keys the writes are spread.
     pub keys: u64,
-    /// The share of writes that go to one chosen replica. The others go to any.
+    /// The chosen replica, which gets more than its share of writes and faults. If `None`, it is any replica.
+    pub victim: Option<NodeId>,
+    /// The share of writes that go to the chosen replica. The others go to any.
     pub focus: f64,
     /// The share of writes that repeat an earlier write.
     pub repeating: f64,
@@ -113,6 +115,7 @@ impl Shape {
             backups,
             writes: random.pick(&[1, 2, 5, 5, 20, MOST_WRITES]),
             keys: random.pick(&[1, 4, MOST_WRITES, MOST_WRITES]),
+            victim: None,
             focus: random.pick(&[0.0, 0.7, 1.0]),
             repeating: random.pick(&[0.0, 0.1, 0.4]),
             confusing: random.pick(&[0.0, 0.5, 1.0]),

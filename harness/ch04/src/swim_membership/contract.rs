@@ -10,7 +10,13 @@ use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
 /// The most nodes that a run has, including those that never boot.
-pub const MOST_NODES: usize = 20;
+pub const MOST_NODES: usize = 8;
+
+/// The longest run, in milliseconds.
+pub const RUN_MS: u64 = 45_000;
+
+/// The most restarts of one node in a run.
+pub const MOST_RESTARTS: usize = 5;
 
 /// The longest time that a message takes in a steady run, in milliseconds.
 pub const MESSAGE_MS: u64 = 25;
@@ -37,7 +43,7 @@ pub const AWAY_MS: u64 = 1_000;
 pub const BETWEEN_MS: u64 = 3_000;
 
 /// A message or a duplicate is late by at most this much, in milliseconds.
-pub const LATE_MS: u64 = 30_000;
+pub const LATE_MS: u64 = 15_000;
 
 /// All lists are right this long after the last fault, in milliseconds.
 pub const SETTLE_MS: u64 = 15_000;
@@ -67,10 +73,13 @@ pub struct Left;
 
 /// A node that keeps a list of the members of its group (Das, Gupta and Motivala 2002).
 ///
-/// A run has 2 to 20 nodes and lasts at most two minutes. Each node boots at some time, or never. A node is a *member*
-/// from each boot until it crashes or is asked to [`Leave`]. Two members are *linked* if one is the other's
-/// [`Contact`], or if each has listed the other since its own last boot. They are *connected* if a chain of linked
-/// members leads from one to the other. Wall clocks may be wrong and jump in any run.
+/// A run has 2 to 8 nodes and lasts at most 45,000 ms. Each node boots at some time, or never, and restarts at most
+/// five times. In any run, each wall clock may be wrong or jump once. Monotonic clocks and timers are exact.
+///
+/// A node is a *member* from each boot until it crashes or is asked to [`Leave`]. Two members are *linked* if one is
+/// the other's [`Contact`], or if each has listed the other since its own last boot. They are *connected* if a chain of
+/// linked members leads from one to the other. A group is *formed* if all its nodes have booted in the first 500 ms and
+/// have been connected for 5,000 ms, and no other node ever boots.
 ///
 /// In a *steady* run, every message arrives once, within 25 ms, and no node is paused. Nodes boot, crash, leave and
 /// restart, but at most three members crash or leave within any 10,000 ms. No crash interrupts a handler. In
@@ -89,21 +98,22 @@ pub struct Left;
 ///
 /// Other runs differ from steady runs as follows:
 ///
-/// - **A slow member is not removed.** All members have been connected for 5,000 ms, and then one of three things goes
-///   on for any time. (1) Each message is lost with a probability of up to 10 %, and nodes are paused. (2) Nodes crash
-///   and restart. (3) The link between two of at least three members is down, in one direction or both. A node is
-///   paused or down for at most 1,000 ms, and then all nodes run for at least 3,000 ms. No member removes any node.
+/// - **A slow member is not removed.** The group is formed, and then one of three things goes on for any time.
+///   (1) Each message is lost with a probability of 10 %, and nodes are paused. (2) Nodes crash and restart. (3) One
+///   link between two of at least three members is down, in one direction or both. A node is paused or down for at most
+///   1,000 ms, and then all nodes run for at least 3,000 ms. No member removes any node.
 /// - **A node that was removed by mistake comes back.** One node is paused, for any time, and no node stops. From
 ///   5,000 ms after it resumes, newcomers are listed as above, and so is this node.
-/// - **Old messages change nothing.** Any message may arrive a second time, up to 30,000 ms later. All nodes boot in
-///   the first 500 ms, and only one node ever crashes, leaves or restarts. Nodes are listed and removed as above.
-/// - **In the end all lists are right.** Messages are lost, duplicated, and delayed by up to 30,000 ms. The network is
+/// - **Old messages change nothing.** Any message may arrive a second time, up to 15,000 ms later. The group is
+///   formed, and then only one node ever crashes, leaves or restarts. The first four promises above hold.
+/// - **In the end all lists are right.** Messages are lost, duplicated, and delayed by up to 15,000 ms. The network is
 ///   partitioned. Any number of nodes pause, leave, crash at any moment and restart. From 15,000 ms after the last of
 ///   these faults, and after the last late message has arrived, members list only members. From then on, newcomers are
 ///   listed and few messages are enough, as above.
 ///
 /// In every run, **nothing is made up**. A member lists itself, and never lists a node that has not booted yet. A node
-/// outputs [`Left`] only if it was asked since its boot. After that handler, it sends nothing until it restarts.
+/// outputs [`Left`] only if it was asked since its boot. After that instant, it sends nothing to others until it
+/// restarts.
 ///
 /// The messages, their size, and what is on the disk are up to you. So is the list of a node that is not a member. You
 /// may send to any of `context.nodes()`. No run may take more than 50 messages per node and second on average. Don't

@@ -1,12 +1,14 @@
-//! The parts that schedules are made of: nodes with their contacts, and the ways in which they stop.
+//! The random generator behind all schedules: who joins through whom, and when nodes boot, stop and restart.
+//!
+//! Each choice is independent of the others, and often at an end of its range. Times are often near earlier events.
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{self, Entry, Run};
+use harness::processes::{self, Entry, Run, variety};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
-use sim::{Fault, When};
+use sim::{Fault, Pick, Random, When};
 
 use super::contract::*;
 
@@ -22,152 +24,215 @@ pub const BOOTED_MS: u64 = 500;
 /// The founders of a group have been connected for long enough by this time, in milliseconds.
 pub const FORMED_MS: u64 = BOOTED_MS + JOIN_MS + 1;
 
-/// A time late in the longest runs, in milliseconds. What begins then can still be judged within two minutes.
-pub const OLD_MS: u64 = 90_000;
+/// The last time at which something can happen and still be judged `due_ms` later, in milliseconds.
+pub const fn latest(due_ms: u64) -> u64 {
+    RUN_MS - due_ms - 1
+}
 
-/// How long a run continues after its last deadline, to see whether the result lasts, in milliseconds.
-pub const AFTERWARDS_MS: u64 = 2_000;
+/// How the members of a run stop.
+#[derive(Clone, Copy)]
+pub struct Churn {
+    /// How many stops there are, if there is time for all.
+    pub stops: usize,
+    /// The time of the first stop, or a little before it, in milliseconds.
+    pub from_ms: u64,
+    /// No node stops or restarts after this time, in milliseconds.
+    pub until_ms: u64,
+    /// The probability that a stop is a request to leave, and not a crash.
+    pub leaves: f64,
+    /// The probability that a node restarts.
+    pub returns: f64,
+    /// Whether the last stop is for good.
+    pub ends_down: bool,
+    /// The only node that stops, if there is only one.
+    pub victim: Option<NodeId>,
+    /// Whether members stop no faster than in a steady run.
+    pub is_steady: bool,
+}
 
 /// A schedule that is being drawn.
 pub struct Group<'a> {
-    pub draw: &'a mut Draw,
-    /// The nodes, in random order. The contact of each comes before it, except that of the first.
+    pub random: &'a mut Random,
+    /// The nodes that boot. In a formed group the contact of each comes before it, except that of the first.
     pub nodes: Vec<NodeId>,
     pub starts: Starts,
     pub entries: Vec<Entry<Leave>>,
-    /// When the last node boots or stops, in milliseconds.
+    /// When the last fault, stop or restart is over, in milliseconds.
     pub last_ms: u64,
+    /// For each node, the time of its latest boot, in milliseconds. It is [`NEVER`] if the node stops for good.
+    pub up_ms: Vec<u64>,
+    /// For each node, how often it restarts.
+    pub restarts: Vec<usize>,
+    /// The times at which something happens, in milliseconds.
+    moments_ms: Vec<u64>,
 }
 
 impl<'a> Group<'a> {
-    /// Nodes that boot at nearly the same time. Their contacts form a star, a chain or a random tree.
-    pub fn of(draw: &'a mut Draw, count: usize) -> Self {
-        let mut nodes: Vec<NodeId> = (0..count).map(NodeId::new).collect();
-        nodes.shuffle(&mut draw.random);
-        let starts = Starts { contacts: vec![nodes[1]; count], boots_ms: vec![0; count] };
-        let mut group = Group { draw, nodes, starts, entries: Vec::new(), last_ms: BOOTED_MS };
-        let (shape, within_ms) = (group.draw.index % 3, group.any(&[0, 50, BOOTED_MS]));
-        for place in 1..count {
-            let contact = [0, place - 1, group.draw.random.random_range(0..place)][shape as usize];
-            let (contact, at_ms) = (group.nodes[contact], group.ms(0, within_ms));
-            group.boot(group.nodes[place], contact, at_ms);
+    /// At least this many connected nodes that boot together. Their contacts form a star, a chain or a random tree.
+    pub fn formed(draw: &'a mut Draw, least: usize) -> Self {
+        let (index, random) = (draw.index as usize, &mut draw.random);
+        // Sizes and orders take turns, so that even a few schedules have all of them.
+        let count = [3, 4, 2, MOST_NODES, 3, MOST_NODES, random.random_range(5..MOST_NODES)][index % 7].max(least);
+        let all = if random.random_bool(0.2) { random.random_range(count..=MOST_NODES) } else { count };
+        let mut nodes: Vec<NodeId> = (0..all).map(NodeId::new).collect();
+        match index % 4 {
+            0 => {}
+            2 => nodes.reverse(),
+            _ => nodes.shuffle(random),
+        }
+        nodes.truncate(count);
+        let mut starts = Starts { contacts: vec![nodes[1]; all], boots_ms: vec![NEVER; all] };
+        let (shape, within_ms) = (random.random_range(0..3), random.pick(&[0, 50, BOOTED_MS]));
+        for (place, node) in nodes.iter().enumerate() {
+            starts.boots_ms[node.index()] = random.random_range(0..=within_ms);
+            if place > 0 {
+                starts.contacts[node.index()] = nodes[[0, place - 1, random.random_range(0..place)][shape]];
+            }
+        }
+        let (up_ms, restarts, moments_ms) = (starts.boots_ms.clone(), vec![0; all], vec![BOOTED_MS]);
+        Group { random, nodes, starts, entries: Vec::new(), last_ms: 0, up_ms, restarts, moments_ms }
+    }
+
+    /// A group in which some nodes may boot late or never, and contacts may form rings or separate groups.
+    pub fn loose(draw: &'a mut Draw, latecomers: &[usize]) -> Self {
+        let mut group = Group::formed(draw, 2);
+        let (mut nodes, all) = (group.nodes.clone(), group.up_ms.len());
+        if group.random.random_bool(0.25) {
+            for node in &nodes {
+                let other = (node.index() + group.random.random_range(1..all)) % all;
+                group.starts.contacts[node.index()] = NodeId::new(other);
+            }
+        }
+        // The first node is the contact that matters most, so it is often among the late nodes.
+        let fixed = usize::from(group.random.random_bool(0.3));
+        nodes[fixed..].shuffle(group.random);
+        nodes.truncate(group.random.pick(latecomers).min(nodes.len() - 1));
+        for node in nodes {
+            let at_ms = if group.random.random_bool(0.1) { NEVER } else { group.moment(0, latest(JOIN_MS)) };
+            (group.starts.boots_ms[node.index()], group.up_ms[node.index()]) = (at_ms, at_ms);
+            group.moments_ms.extend((at_ms != NEVER).then_some(at_ms));
         }
         group
     }
 
-    /// A random number in this range, both ends included.
-    pub fn ms(&mut self, least_ms: u64, most_ms: u64) -> u64 {
-        self.draw.random.random_range(least_ms..=most_ms)
+    /// The time between two related events, in milliseconds: from none to a little more than one of the deadlines.
+    pub fn gap(&mut self) -> u64 {
+        let ranges = [0..=0, 1..=60, 60..=1_000, 1_000..=JOIN_MS, JOIN_MS..=JOIN_MS + 500, CRASH_MS..=CRASH_MS + 1_000];
+        let range = self.random.pick(&ranges);
+        self.random.random_range(range)
     }
 
-    /// One of these items, at random.
-    pub fn any<T: Copy>(&mut self, items: &[T]) -> T {
-        items[self.draw.random.random_range(0..items.len())]
+    /// A time in this range, both ends included: at its end, anywhere, or near an event. In milliseconds.
+    pub fn moment(&mut self, from_ms: u64, until_ms: u64) -> u64 {
+        let (event_ms, gap_ms) = (self.random.pick(&self.moments_ms), self.gap());
+        let any_ms = self.random.random_range(from_ms..=until_ms);
+        let times_ms = [until_ms, any_ms, any_ms, event_ms + gap_ms, event_ms.abs_diff(gap_ms)];
+        self.random.pick(&times_ms).clamp(from_ms, until_ms)
     }
 
-    /// One of the nodes, at random.
-    pub fn any_node(&mut self) -> NodeId {
-        self.any(&self.nodes.clone())
-    }
-
-    /// The nodes in a new random order.
-    pub fn shuffled(&mut self) -> Vec<NodeId> {
-        let mut nodes = self.nodes.clone();
-        nodes.shuffle(&mut self.draw.random);
-        nodes
-    }
-
-    /// Sets a node's contact, and when it boots for the first time.
-    pub fn boot(&mut self, node: NodeId, contact: NodeId, at_ms: u64) {
-        (self.starts.contacts[node.index()], self.starts.boots_ms[node.index()]) = (contact, at_ms);
-        if at_ms != NEVER {
-            self.last_ms = self.last_ms.max(at_ms);
-        }
-    }
-
-    /// Changes when a node boots for the first time.
-    pub fn delay(&mut self, node: NodeId, at_ms: u64) {
-        self.boot(node, self.starts.contact(node), at_ms);
-    }
-
-    /// Adds a fault.
-    pub fn fault(&mut self, fault: Fault) {
+    /// Adds a fault that is over at this time.
+    pub fn fault(&mut self, fault: Fault, over_ms: u64) {
         self.entries.push(fault.into());
+        self.last_ms = self.last_ms.max(over_ms);
     }
 
-    /// A node crashes, and may restart.
-    pub fn crash(&mut self, node: NodeId, at_ms: u64, back_after_ms: Option<u64>) {
-        self.fault(Fault::Crash { node, when: When::At(at_ms), back_after_ms, keep: Keep::Nothing });
-        self.last_ms = self.last_ms.max(at_ms + back_after_ms.unwrap_or(0));
+    /// A node crashes, and may restart at a given time.
+    pub fn crash(&mut self, node: NodeId, at_ms: u64, back_ms: Option<u64>) {
+        let keep = self.random.pick(&[Keep::Nothing, Keep::Nothing, Keep::Everything, Keep::FirstThenTorn(0)]);
+        let back_after_ms = back_ms.map(|back_ms| back_ms - at_ms);
+        self.fault(Fault::Crash { node, when: When::At(at_ms), back_after_ms, keep }, back_ms.unwrap_or(at_ms));
+        self.up_ms[node.index()] = back_ms.unwrap_or(NEVER);
+        self.restarts[node.index()] += usize::from(back_ms.is_some());
+        self.moments_ms.extend([at_ms].into_iter().chain(back_ms));
     }
 
-    /// A node leaves. Then it is switched off, or keeps running.
-    pub fn leave(&mut self, node: NodeId, at_ms: u64, back_after_ms: Option<u64>) {
-        self.entries.push(Entry::Ask { node, ask: Leave, at_ms });
-        self.last_ms = self.last_ms.max(at_ms);
-        if back_after_ms.is_some() || self.any(&[false, true]) {
-            self.crash(node, at_ms + FAREWELL_MS + 1, back_after_ms);
+    /// A member crashes or leaves. A node that leaves crashes during its goodbye, crashes later, or keeps running.
+    pub fn stop(&mut self, node: NodeId, at_ms: u64, churn: Churn) {
+        let mut crash_ms = at_ms;
+        let returns = self.restarts[node.index()] < MOST_RESTARTS && self.random.random_bool(churn.returns);
+        if self.random.random_bool(churn.leaves) {
+            self.entries.push(Entry::Ask { node, ask: Leave, at_ms });
+            self.moments_ms.push(at_ms);
+            (self.up_ms[node.index()], self.last_ms) = (NEVER, self.last_ms.max(at_ms));
+            let (during_ms, after_ms) = (self.random.random_range(1..=FAREWELL_MS), FAREWELL_MS + 1);
+            let later_ms = if returns { after_ms + self.gap() } else { NEVER };
+            crash_ms += self.random.pick(&[1, during_ms, after_ms, after_ms, later_ms, later_ms, later_ms]);
+        }
+        if crash_ms > churn.until_ms {
+            return;
+        }
+        let is_long = !churn.ends_down && self.random.random_bool(0.15);
+        let back_ms = if is_long { churn.until_ms } else { crash_ms + self.gap().max(1) };
+        let back_ms = if churn.ends_down { back_ms } else { back_ms.min(churn.until_ms) };
+        self.crash(node, crash_ms, Some(back_ms).filter(|ms| returns && (crash_ms + 1..=churn.until_ms).contains(ms)));
+    }
+
+    /// Members stop: together, one after another, or the same one again and again.
+    pub fn churn(&mut self, churn: Churn) {
+        let (mut stops_ms, mut at_ms, mut last) = (Vec::new(), churn.from_ms, self.nodes[1]);
+        let most_gap_ms = self.random.pick(&[0, 500, RUN_MS, RUN_MS]);
+        for turn in 1..=churn.stops {
+            if churn.is_steady && stops_ms.len() >= MOST_STOPS {
+                at_ms = at_ms.max(stops_ms[stops_ms.len() - MOST_STOPS] + CRASH_MS + 1);
+            }
+            let mut nodes = churn.victim.map_or_else(|| self.nodes.clone(), |victim| vec![victim]);
+            let up_ms = nodes.iter().map(|node| self.up_ms[node.index()]).min().unwrap_or(NEVER);
+            if up_ms >= at_ms {
+                at_ms = up_ms + self.gap().max(1);
+            }
+            if at_ms > churn.until_ms {
+                return;
+            }
+            nodes.retain(|node| self.up_ms[node.index()] < at_ms);
+            // A node may rely on its contact, or on the first node of some order.
+            let favourite = self.random.pick(&[self.starts.contact(last), nodes[0]]);
+            let is_aimed = nodes.contains(&favourite) && self.random.random_bool(0.4);
+            last = if is_aimed { favourite } else { self.random.pick(&nodes) };
+            let returns = if churn.ends_down && turn == churn.stops { 0.0 } else { churn.returns };
+            self.stop(last, at_ms, Churn { returns, ..churn });
+            stops_ms.push(at_ms);
+            at_ms += self.gap().min(most_gap_ms);
         }
     }
 
-    /// A node crashes or leaves, and may restart.
-    pub fn stop(&mut self, way: Way, node: NodeId, at_ms: u64, back_after_ms: Option<u64>) {
-        match way {
-            Way::Crash => self.crash(node, at_ms, back_after_ms),
-            Way::Leave => self.leave(node, at_ms, back_after_ms),
+    /// Any churn that a steady run may have up to this time, in milliseconds.
+    pub fn any_churn(&mut self, until_ms: u64) -> Churn {
+        let stops = self.random.pick(&[1, 2, MOST_STOPS, MOST_STOPS, MOST_RESTARTS + 1, MOST_NODES]);
+        let (any_ms, formed_ms) = (self.moment(1, until_ms), FORMED_MS + self.random.random_range(0..1_500));
+        let from_ms = self.random.pick(&[any_ms, any_ms, formed_ms]);
+        let (leaves, returns) = (self.random.pick(&[0.0, 0.5, 1.0]), self.random.pick(&[0.0, 0.5, 1.0]));
+        let ends_down = self.random.random_bool(0.5);
+        let churn = Churn { stops, from_ms, until_ms, leaves, returns, ends_down, victim: None, is_steady: true };
+        if self.random.random_bool(0.7) {
+            return churn;
         }
+        let (victim, stops) = (Some(self.random.pick(&self.nodes)), self.random.pick(&[2, 4, MOST_RESTARTS + 1]));
+        let from_ms = if stops > 2 { from_ms.min(formed_ms) } else { from_ms };
+        Churn { stops, from_ms, returns: 1.0, victim, ..churn }
     }
 
-    /// Up to three of these nodes stop, together or one after another.
-    pub fn wave(&mut self, ways: &[Way], nodes: &[NodeId], from_ms: u64, return_percent: u64) {
-        let apart_ms = self.any(&[0, 0, 300, 2_500]);
-        for node in nodes.iter().take(MOST_STOPS) {
-            // The node is back before it is missed, while it is suspected, or after it was removed.
-            let (least_ms, most_ms) = self.any(&[(1, 500), (1_000, 6_000), (3_000, 9_000), (CRASH_MS, 13_000)]);
-            let back_after_ms = (self.ms(1, 100) <= return_percent).then(|| self.ms(least_ms, most_ms));
-            let (way, at_ms) = (self.any(ways), from_ms + self.ms(0, apart_ms));
-            self.stop(way, *node, at_ms, back_after_ms);
-        }
-    }
-
-    /// A run that is judged from the start, and ends after a deadline that counts from the last boot or stop.
+    /// A run that is judged from the start, and lasts at least this long after its last event, if there is time.
     pub fn steady(self, due_ms: u64) -> Schedule {
-        let end_ms = self.last_ms + due_ms + AFTERWARDS_MS;
-        self.finish(NEVER, end_ms)
+        self.finish(NEVER, due_ms)
     }
 
-    /// A run whose faults end at this time, or after the last boot or stop.
-    pub fn healed(self, heal_ms: u64, due_ms: u64) -> Schedule {
-        let heal_ms = heal_ms.max(self.last_ms + 1);
-        self.finish(heal_ms, heal_ms + due_ms + AFTERWARDS_MS)
+    /// A run that is judged from this long after its last fault.
+    pub fn healed(self, due_ms: u64) -> Schedule {
+        let heal_ms = self.last_ms + 1;
+        self.finish(heal_ms, due_ms)
     }
 
-    /// Adds what any run may have: slow messages, and wall clocks that jump.
-    fn finish(mut self, heal_ms: u64, end_ms: u64) -> Schedule {
-        for node in self.shuffled().into_iter().take(3) {
-            let (at_ms, by_ms) = (self.ms(0, self.last_ms + 3_000), self.any(&[-250_000, -20_000, 20_000, 3_600_000]));
-            self.fault(Fault::Jump { node, at_ms, by_ms });
+    /// Adds what any run may have: slow links and wrong wall clocks. Some runs go on to the longest length.
+    fn finish(mut self, heal_ms: u64, due_ms: u64) -> Schedule {
+        let boot_ms = self.starts.boots_ms.iter().filter(|ms| **ms != NEVER).max().unwrap_or(&0);
+        let end_ms = (self.last_ms + due_ms).max(boot_ms + JOIN_MS) + self.random.pick(&[1_000, 1_000, 3_000, RUN_MS]);
+        if self.random.random_bool(0.7) {
+            let moments_ms: Vec<u64> = self.moments_ms.iter().flat_map(|ms| [*ms, ms + 100, ms + 2_000]).collect();
+            let clocks = variety::wrong_clocks(&self.nodes, &moments_ms, self.random);
+            self.entries.extend(clocks.into_iter().map(Entry::from));
         }
-        // A timeout that is measured on the wall clock is running now.
-        if self.nodes.len() < 6 && self.any(&[false, true]) {
-            let (at_ms, by_ms) = (self.last_ms + self.ms(500, 2_500), -30_000);
-            self.shuffled().into_iter().for_each(|node| self.fault(Fault::Jump { node, at_ms, by_ms }));
-        }
-        let latency_us =
-            self.any(&[(1_000, 10_000), (1_000, 1_000 * MESSAGE_MS), (1_000 * MESSAGE_MS, 1_000 * MESSAGE_MS)]);
-        Schedule {
-            setup: Run { latency_us, ..Run::with(self.nodes.len(), heal_ms, end_ms, self.starts) },
-            entries: self.entries,
-        }
+        let run = Run::with(self.up_ms.len(), heal_ms, end_ms.min(RUN_MS), self.starts);
+        let setup = variety::any_network(Run { latency_us: (1_000, 1_000 * MESSAGE_MS), ..run }, self.random);
+        Schedule { setup, entries: self.entries }
     }
 }
-
-/// How a member stops.
-#[derive(Clone, Copy)]
-pub enum Way {
-    Crash,
-    Leave,
-}
-
-/// Both ways to stop.
-pub const BOTH: &[Way] = &[Way::Crash, Way::Leave];

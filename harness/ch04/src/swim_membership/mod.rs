@@ -3,14 +3,12 @@
 //! - [`contract`]: what you implement ([`Membership`]), the request ([`Leave`]) and your answer ([`Left`]).
 //! - `timeline`: who was a member, who was connected, and who listed whom, from when to when.
 //! - `rules`: what must hold for a run and its timeline.
-//! - `schedules`: the schedules that test each promise; `group`, `farewells` and `limits`: their parts.
+//! - `schedules`: the schedules that test each promise; `group`: the random generator behind them.
 //! - `small`: a small cluster whose runs are all explored.
 //! - `promises`: what is checked.
 
 pub mod contract;
-mod farewells;
 mod group;
-mod limits;
 mod playground;
 mod promises;
 mod rules;

@@ -13,7 +13,7 @@ pub fn playground() -> Playground<Listing> {
         allows: |_, _| {
             &[Allow::Loss, Allow::DelayUpTo { most_ms: LATE_MS }, Allow::Duplication, Allow::Crash, Allow::Pause]
         },
-        limits: "No timer fires early, and no message is more than 30 seconds late. A node that has left joins again \
+        limits: "No timer fires early, and no message is more than 15 seconds late. A node that has left joins again \
                  when it restarts.",
         promises: as_in_check(&promises::all(), &["nothing_is_made_up"]),
     }

@@ -10,7 +10,7 @@ use super::rules::{self, Grace};
 use super::schedules;
 use super::timeline::{History, Timeline};
 
-const ALL_LISTED: &str = "a node of a group of 20 lists all others";
+const ALL_LISTED: &str = "a node of a group of 8 lists all others";
 const CRASH_NOTICED: &str = "a member removes a node that has crashed";
 const LEAVE_NOTICED: &str = "a member removes a node that was asked to leave";
 const LISTED_AGAIN: &str = "a member lists a node again after removing it";
@@ -21,21 +21,21 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
     use evidence::{CUT_OFF, DUPLICATED, HELD_UP, LOST, RESTARTED};
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_newcomer_is_listed_by_all", 12, schedules::joins, is_listed, &[ALL_LISTED]),
-        promise("a_crashed_node_is_removed", 9, schedules::crashes, is_removed, &[CRASH_NOTICED]),
-        promise("leaving_is_faster_than_crashing", 14, schedules::leaves, has_left, &[LEAVE_NOTICED, LEFT]),
-        promise("a_slow_member_is_not_removed", 21, schedules::slowness, stays_listed, &[CRASH_NOTICED, LOST, HELD_UP]),
+        promise("a_newcomer_is_listed_by_all", 30, schedules::joins, is_listed, &[ALL_LISTED]),
+        promise("a_crashed_node_is_removed", 36, schedules::crashes, is_removed, &[CRASH_NOTICED]),
+        promise("leaving_is_faster_than_crashing", 36, schedules::leaves, has_left, &[LEAVE_NOTICED, LEFT]),
+        promise("a_slow_member_is_not_removed", 45, schedules::slowness, stays_listed, &[CRASH_NOTICED, LOST, HELD_UP]),
         promise(
             "a_node_that_comes_back_is_listed_again",
-            13,
+            36,
             schedules::returns,
             is_listed,
             &[LISTED_AGAIN, RESTARTED],
         ),
-        promise("old_messages_change_nothing", 9, schedules::echoes, is_unchanged, &[CRASH_NOTICED, DUPLICATED]),
-        promise("in_the_end_all_lists_are_right", 20, schedules::trouble, is_right, &[LISTED_AGAIN, CUT_OFF]),
-        promise("nothing_is_made_up", 15, schedules::anything, is_not_made_up, &[LEFT, LISTED_AGAIN]),
-        promise("few_messages_are_enough", 10, schedules::crowds, are_few, &[ALL_LISTED, CRASH_NOTICED]),
+        promise("old_messages_change_nothing", 18, schedules::echoes, is_unchanged, &[CRASH_NOTICED, DUPLICATED]),
+        promise("in_the_end_all_lists_are_right", 48, schedules::trouble, is_right, &[LISTED_AGAIN, CUT_OFF]),
+        promise("nothing_is_made_up", 30, schedules::anything, is_not_made_up, &[LEFT, LISTED_AGAIN]),
+        promise("few_messages_are_enough", 18, schedules::crowds, are_few, &[ALL_LISTED, CRASH_NOTICED]),
     ]
 }
 
@@ -74,7 +74,11 @@ fn grace(seen: &History, after_ms: u64) -> Grace {
 }
 
 fn is_listed(seen: &History, evidence: &mut Evidence) -> Verdict {
-    if_steady(seen, evidence, |line| rules::members_are_listed(line, grace(seen, JOIN_MS)))
+    if_steady(seen, evidence, |line| {
+        rules::members_are_listed(line, grace(seen, JOIN_MS))?;
+        // A paused node may be removed.
+        if seen.run.heal_ms == NEVER { rules::nobody_is_removed_by_mistake(line) } else { Ok(()) }
+    })
 }
 
 fn is_removed(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -98,7 +102,9 @@ fn is_unchanged(seen: &History, evidence: &mut Evidence) -> Verdict {
     if_steady(seen, evidence, |line| {
         rules::leavers_are_removed(line)?;
         rules::the_absent_are_removed(line, Grace::NONE)?;
-        rules::members_are_listed(line, Grace::NONE)
+        rules::members_are_listed(line, Grace::NONE)?;
+        rules::leavers_answer(seen)?;
+        rules::nobody_is_removed_by_mistake(line)
     })
 }
 
@@ -106,7 +112,8 @@ fn is_right(seen: &History, evidence: &mut Evidence) -> Verdict {
     seen.is_frugal()?;
     let (line, grace) = (timeline(seen, evidence), grace(seen, SETTLE_MS));
     rules::members_are_listed(&line, grace)?;
-    rules::the_absent_are_removed(&line, grace)
+    rules::the_absent_are_removed(&line, grace)?;
+    rules::messages_are_few(&line, grace)
 }
 
 fn is_not_made_up(seen: &History, evidence: &mut Evidence) -> Verdict {

@@ -5,10 +5,11 @@ use std::collections::VecDeque;
 use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Noted, Rule, Sends};
-use sim::Lane;
+use sim::{Fault, Lane};
 
 use super::contract::*;
-use super::timeline::{Absence, History, Timeline};
+use super::group::{BOOTED_MS, FORMED_MS, NEVER};
+use super::timeline::{Absence, History, OPEN, Timeline};
 
 /// The time before which a rule asks for nothing.
 #[derive(Clone, Copy)]
@@ -92,7 +93,7 @@ pub fn the_absent_are_removed(line: &Timeline<'_>, grace: Grace) -> Verdict {
         let since =
             if from_ms == absence.from_ms { "it stopped".to_owned() } else { format!("the boot at {from_ms} ms") };
         let due = grace.extend(from_ms + CRASH_MS, format!("{CRASH_MS} ms after {since}"));
-        line.seen.nodes().filter_map(move |by| ghost(line, by, absence, &due))
+        line.seen.nodes().filter_map(move |by| ghost(line, by, absence, &due, OPEN))
     }))
 }
 
@@ -103,19 +104,23 @@ pub fn leavers_are_removed(line: &Timeline<'_>) -> Verdict {
     };
     earliest(line.absences.iter().filter(|absence| absence.is_leave).filter(is_undisturbed).flat_map(|absence| {
         let due = (absence.from_ms + LEAVE_MS, format!("{LEAVE_MS} ms after the request"));
-        // A member that has restarted since the request is a newcomer.
-        let has_stayed = move |by: &&NodeId| {
-            !line.absences.iter().any(|other| {
-                other.node == **by && other.from_ms >= absence.from_ms && other.until_ms <= line.seen.run.end_ms
-            })
-        };
-        absence.close.iter().filter(has_stayed).filter_map(move |by| ghost(line, *by, absence, &due))
+        absence.close.iter().filter_map(move |by| {
+            // A member that has restarted since the request is a newcomer.
+            let next = line.absences.iter().find(|other| other.node == *by && other.from_ms >= absence.from_ms);
+            ghost(line, *by, absence, &due, next.map_or(OPEN, |next| next.from_ms))
+        })
     }))
 }
 
-/// The first time from a deadline on at which `by` listed an absent node.
-fn ghost(line: &Timeline<'_>, by: NodeId, absence: &Absence, (due_ms, why): &(u64, String)) -> Option<(u64, Breach)> {
-    let (of, due_ms, until_ms) = (absence.node, *due_ms, absence.until_ms.min(line.seen.run.end_ms));
+/// The first time from a deadline on, and before `until_ms`, at which `by` listed an absent node.
+fn ghost(
+    line: &Timeline<'_>,
+    by: NodeId,
+    absence: &Absence,
+    (due_ms, why): &(u64, String),
+    until_ms: u64,
+) -> Option<(u64, Breach)> {
+    let (of, due_ms, until_ms) = (absence.node, *due_ms, until_ms.min(absence.until_ms).min(line.seen.run.end_ms));
     let mut listed = line.pair(by, of).listed.iter();
     let listed = listed.find(|listed| due_ms < listed.until_ms.min(until_ms) && listed.from_ms < until_ms)?;
     let stopped = if absence.is_leave { "was asked to leave" } else { "crashed" };
@@ -131,21 +136,32 @@ fn ghost(line: &Timeline<'_>, by: NodeId, absence: &Absence, (due_ms, why): &(u6
     })
 }
 
-/// No member removes a node that has never left, and was never down for longer than [`AWAY_MS`].
+/// Whether the group was formed, and its nodes were then down only as briefly and as rarely as slow members may be.
+fn is_only_slow(line: &Timeline<'_>) -> bool {
+    let starts = &line.seen.run.extra;
+    let founders = || line.seen.nodes().filter(|node| starts.boot_ms(*node) != NEVER);
+    let is_early = |by, of| by == of || line.pair(by, of).connected.first().is_some_and(|first| first.0 <= BOOTED_MS);
+    let is_brief = |it: &Absence| !it.is_leave && it.from_ms >= FORMED_MS && it.until_ms - it.from_ms <= AWAY_MS;
+    let has_duplicates = line.seen.faults.iter().any(|fault| matches!(fault, Fault::Duplicate { .. }));
+    !has_duplicates
+        && founders().all(|by| founders().all(|of| is_early(by, of)))
+        && line.absences.iter().all(is_brief)
+        && line.absences.windows(2).all(|two| two[0].until_ms + BETWEEN_MS <= two[1].from_ms)
+}
+
+/// No member removes a node that has never stopped, or that was only slow.
 pub fn nobody_is_removed_by_mistake(line: &Timeline<'_>) -> Verdict {
+    let is_only_slow = is_only_slow(line);
     let periods = line.pairs().flat_map(|(by, of, pair)| pair.listed.iter().map(move |listed| (by, of, listed)));
     earliest(periods.filter_map(|(by, of, listed)| {
         let (event, at_ms) = (listed.removed?, listed.until_ms);
-        let mut last_ms = None;
-        for absence in line.absences.iter().filter(|absence| absence.node == of && absence.from_ms <= at_ms) {
-            if absence.is_leave || absence.until_ms - absence.from_ms > AWAY_MS {
-                return None;
-            }
-            last_ms = Some((absence.from_ms, absence.until_ms));
+        let last = line.absences.iter().rfind(|absence| absence.node == of && absence.from_ms <= at_ms);
+        if last.is_some() && !is_only_slow {
+            return None;
         }
-        let truth = last_ms.map_or_else(
+        let truth = last.map_or_else(
             || "had never crashed or left".to_owned(),
-            |(from_ms, until_ms)| format!("was down only briefly, last from {from_ms} ms to {until_ms} ms"),
+            |last| format!("was down only briefly, last from {} ms to {} ms", last.from_ms, last.until_ms),
         );
         let breach = Breach::new(
             format!("{by} removed {of} at {at_ms} ms, although {of} {truth}"),

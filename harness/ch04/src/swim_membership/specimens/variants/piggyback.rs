@@ -109,7 +109,8 @@ impl Node {
         let (Contact(contact), members) = (*context.config(), self.others(false));
         let mut targets = BTreeSet::from_iter((!members.contains(&contact)).then_some(contact));
         targets.extend(members.choose(context.random()));
-        targets.extend(self.others(true).choose(context.random()));
+        let gone = self.others(true);
+        targets.extend(gone.iter().cycle().nth((context.elapsed_ms() / SYNC_MS) as usize));
         targets.into_iter().for_each(|node| self.send(node, Kind::Pull, context));
         context.set_timer(Timer::Sync, SYNC_MS);
     }

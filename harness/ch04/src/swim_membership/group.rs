@@ -44,6 +44,8 @@ pub struct Churn {
     pub returns: f64,
     /// Whether the last stop is for good.
     pub ends_down: bool,
+    /// Whether the first node that stops stays down for long, so that it misses the other stops.
+    pub has_sleeper: bool,
     /// The only node that stops, if there is only one.
     pub victim: Option<NodeId>,
     /// Whether members stop no faster than in a steady run.
@@ -161,8 +163,11 @@ impl<'a> Group<'a> {
         if crash_ms > churn.until_ms {
             return;
         }
-        let is_long = !churn.ends_down && self.random.random_bool(0.15);
-        let back_ms = if is_long { churn.until_ms } else { crash_ms + self.gap().max(1) };
+        let back_ms = if churn.has_sleeper {
+            self.moment((crash_ms + CRASH_MS + JOIN_MS).min(churn.until_ms), churn.until_ms)
+        } else {
+            crash_ms + self.gap().max(1)
+        };
         let back_ms = if churn.ends_down { back_ms } else { back_ms.min(churn.until_ms) };
         self.crash(node, crash_ms, Some(back_ms).filter(|ms| returns && (crash_ms + 1..=churn.until_ms).contains(ms)));
     }
@@ -189,7 +194,8 @@ impl<'a> Group<'a> {
             let is_aimed = nodes.contains(&favourite) && self.random.random_bool(0.4);
             last = if is_aimed { favourite } else { self.random.pick(&nodes) };
             let returns = if churn.ends_down && turn == churn.stops { 0.0 } else { churn.returns };
-            self.stop(last, at_ms, Churn { returns, ..churn });
+            let has_sleeper = churn.has_sleeper && turn == 1 && churn.stops > 1 && churn.victim.is_none();
+            self.stop(last, at_ms, Churn { returns: if has_sleeper { 1.0 } else { returns }, has_sleeper, ..churn });
             stops_ms.push(at_ms);
             at_ms += self.gap().min(most_gap_ms);
         }
@@ -201,8 +207,9 @@ impl<'a> Group<'a> {
         let (any_ms, formed_ms) = (self.moment(1, until_ms), FORMED_MS + self.random.random_range(0..1_500));
         let from_ms = self.random.pick(&[any_ms, any_ms, formed_ms]);
         let (leaves, returns) = (self.random.pick(&[0.0, 0.5, 1.0]), self.random.pick(&[0.0, 0.5, 1.0]));
-        let ends_down = self.random.random_bool(0.5);
-        let churn = Churn { stops, from_ms, until_ms, leaves, returns, ends_down, victim: None, is_steady: true };
+        let (ends_down, has_sleeper) = (self.random.random_bool(0.5), self.random.random_bool(0.5));
+        let churn =
+            Churn { stops, from_ms, until_ms, leaves, returns, ends_down, has_sleeper, victim: None, is_steady: true };
         if self.random.random_bool(0.7) {
             return churn;
         }

@@ -37,7 +37,7 @@ pub fn leaves(draw: &mut Draw) -> Schedule {
     if after_crashes {
         let (from_ms, stops) = (churn.from_ms.clamp(FORMED_MS, latest(CRASH_MS)), MOST_STOPS - 1);
         let stops = stops.min(group.nodes.len() - 1);
-        let crashes = Churn { stops, from_ms, leaves: 0.0, returns: 0.0, victim: None, ..churn };
+        let crashes = Churn { stops, from_ms, leaves: 0.0, returns: 0.0, has_sleeper: false, victim: None, ..churn };
         group.churn(crashes);
         let from_ms = group.last_ms + group.gap().max(1);
         group.churn(Churn { stops: 1, from_ms, leaves: 1.0, ..crashes });
@@ -135,8 +135,8 @@ pub fn echoes(draw: &mut Draw) -> Schedule {
     let mut group = Group::formed(draw, 2);
     let (victim, nodes) = (group.random.pick(&group.nodes), group.nodes.clone());
     let (from_ms, until_ms) = (FORMED_MS + group.gap(), latest(LATE_MS));
-    let churn = Churn { stops, from_ms, until_ms, leaves, returns: 1.0, ends_down, victim: None, is_steady: true };
-    group.churn(Churn { victim: Some(victim), ..churn });
+    let churn = group.any_churn(until_ms);
+    group.churn(Churn { stops, from_ms, leaves, returns: 1.0, ends_down, victim: Some(victim), ..churn });
     // The checker can't know which messages matter. A node that spreads its messages evenly sends no more than this on
     // a link before the last stop or restart. All of them are repeated, on the links of the victim and one witness.
     let most = (MESSAGES_A_WINDOW * group.last_ms / WINDOW_MS) as u32 / (nodes.len() as u32 - 1) + 10;
@@ -179,7 +179,7 @@ fn estrange(group: &mut Group<'_>, churn: Churn) {
     group.fault(Fault::Partition { side, span: Span::new(from_ms, churn.until_ms) }, churn.until_ms);
     for node in gone {
         let at_ms = group.moment(from_ms, churn.until_ms - CRASH_MS);
-        group.stop(*node, at_ms, Churn { returns: 0.0, ..churn });
+        group.stop(*node, at_ms, Churn { returns: 0.0, has_sleeper: false, ..churn });
     }
 }
 
@@ -280,7 +280,7 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
             let from_ms = FORMED_MS + WINDOW_MS - group.random.pick(&[0, 0, JOIN_MS]) + group.gap().min(1_000);
             let (leaves, stops) = (if kind == 3 { 0.2 } else { 1.0 }, group.random.pick(&[MOST_STOPS, MOST_NODES - 1]));
             let churn = group.any_churn(latest(LEAVE_MS));
-            group.churn(Churn { stops, from_ms, leaves, returns: 0.0, victim: None, ..churn });
+            group.churn(Churn { stops, from_ms, leaves, returns: 0.0, has_sleeper: false, victim: None, ..churn });
             group.steady(WINDOW_MS)
         }
     }

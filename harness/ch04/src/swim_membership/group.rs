@@ -148,6 +148,18 @@ impl<'a> Group<'a> {
         self.moments_ms.extend([at_ms].into_iter().chain(back_ms));
     }
 
+    /// A node that has not stopped so far gets this contact and boots at this time: for the first time, or after a crash.
+    pub fn arrive(&mut self, node: NodeId, contact: NodeId, at_ms: u64) {
+        self.starts.contacts[node.index()] = contact;
+        // One of the stops that a steady run allows is left to the caller.
+        if self.restarts.iter().sum::<usize>() < MOST_STOPS - 1 && self.random.random_bool(0.3) {
+            let crash_ms = self.moment(BOOTED_MS + 1, at_ms - 1);
+            return self.crash(node, crash_ms, Some(at_ms));
+        }
+        (self.starts.boots_ms[node.index()], self.up_ms[node.index()]) = (at_ms, at_ms);
+        self.moments_ms.push(at_ms);
+    }
+
     /// A member crashes or leaves. A node that leaves crashes during its goodbye, crashes later, or keeps running.
     pub fn stop(&mut self, node: NodeId, at_ms: u64, churn: Churn) {
         let mut crash_ms = at_ms;

@@ -22,8 +22,8 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
         promise("a_newcomer_is_listed_by_all", 30, schedules::joins, is_listed, &[ALL_LISTED]),
-        promise("a_crashed_node_is_removed", 36, schedules::crashes, is_removed, &[CRASH_NOTICED]),
-        promise("leaving_is_faster_than_crashing", 36, schedules::leaves, has_left, &[LEAVE_NOTICED, LEFT]),
+        promise("a_crashed_node_is_removed", 44, schedules::crashes, is_removed, &[CRASH_NOTICED]),
+        promise("leaving_is_faster_than_crashing", 44, schedules::leaves, has_left, &[LEAVE_NOTICED, LEFT]),
         promise("a_slow_member_is_not_removed", 45, schedules::slowness, stays_listed, &[CRASH_NOTICED, LOST, HELD_UP]),
         promise(
             "a_node_that_comes_back_is_listed_again",
@@ -33,7 +33,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
             &[LISTED_AGAIN, RESTARTED],
         ),
         promise("old_messages_change_nothing", 18, schedules::echoes, is_unchanged, &[CRASH_NOTICED, DUPLICATED]),
-        promise("in_the_end_all_lists_are_right", 48, schedules::trouble, is_right, &[LISTED_AGAIN, CUT_OFF]),
+        promise("in_the_end_all_lists_are_right", 60, schedules::trouble, is_right, &[LISTED_AGAIN, CUT_OFF]),
         promise("nothing_is_made_up", 30, schedules::anything, is_not_made_up, &[LEFT, LISTED_AGAIN]),
         promise("few_messages_are_enough", 18, schedules::crowds, are_few, &[ALL_LISTED, CRASH_NOTICED]),
     ]

@@ -23,14 +23,51 @@ pub fn joins(draw: &mut Draw) -> Schedule {
 
 /// Steady runs in which members stop, mostly by a crash, and the last stop is for good.
 pub fn crashes(draw: &mut Draw) -> Schedule {
+    if draw.index % 44 >= 36 {
+        return long_gone(draw);
+    }
     let mut group = Group::loose(draw, &[0, 0, 1, 2]);
     let churn = group.any_churn(latest(CRASH_MS));
     group.churn(Churn { leaves: churn.leaves / 4.0, ends_down: true, ..churn });
     group.steady(CRASH_MS)
 }
 
-/// Steady runs in which members leave, often just after others have crashed.
+/// A member stops early and for good. Other nodes boot up to the end of the run, and hear ever older news of it.
+fn long_gone(draw: &mut Draw) -> Schedule {
+    let mut group = Group::formed(draw, 5);
+    let visitors = group.nodes.split_off(group.random.random_range(2..=3));
+    let (stop_ms, leaves) = (group.random.pick(&[1_500, FORMED_MS]), 0.25);
+    let churn = Churn { leaves, returns: 0.0, has_sleeper: false, ..group.any_churn(latest(CRASH_MS)) };
+    group.stop(group.nodes[1], stop_ms, churn);
+    let mut at_ms = latest(AWAY_MS);
+    for node in visitors {
+        group.arrive(node, group.nodes[0], at_ms);
+        at_ms -= group.random.random_range(2_000..=6_000);
+    }
+    group.steady(JOIN_MS)
+}
+
+/// Nodes boot while a member says goodbye, and most of them join through that member.
+fn busy_farewell(draw: &mut Draw) -> Schedule {
+    let mut group = Group::formed(draw, 5);
+    let visitors = group.nodes.split_off(group.random.random_range(1..=3));
+    let (leaver, asked_ms) = (group.random.pick(&group.nodes), FORMED_MS + group.gap());
+    // No crash follows the request, because the churn is over at that very time.
+    let churn = Churn { leaves: 1.0, ..group.any_churn(asked_ms) };
+    group.stop(leaver, asked_ms, churn);
+    for node in visitors {
+        let contact = group.random.pick(&[leaver, leaver, group.nodes[0]]);
+        let at_ms = asked_ms - MESSAGE_MS + group.random.random_range(0..=FAREWELL_MS);
+        group.arrive(node, contact, at_ms);
+    }
+    group.steady(CRASH_MS)
+}
+
+/// Steady runs in which members leave, often just after others have crashed or while others boot.
 pub fn leaves(draw: &mut Draw) -> Schedule {
+    if draw.index % 44 >= 36 {
+        return busy_farewell(draw);
+    }
     let after_crashes = draw.index % 3 == 2;
     let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
     let churn = Churn { leaves: 1.0, ..group.any_churn(latest(LEAVE_MS)) };
@@ -153,6 +190,9 @@ pub fn echoes(draw: &mut Draw) -> Schedule {
 
 /// Faults of all kinds, and then none.
 pub fn trouble(draw: &mut Draw) -> Schedule {
+    if draw.index % 60 >= 48 {
+        return relapses(draw);
+    }
     let until_ms = draw.random.pick(&[latest(SETTLE_MS + WINDOW_MS), latest(SETTLE_MS)]) - 1;
     let kind = draw.index % 3;
     let mut group = if kind == 0 { Group::formed(draw, 2) } else { Group::loose(draw, &[0, 0, 1, 2]) };
@@ -165,6 +205,29 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
             outage(&mut group, until_ms);
         }
         if kind == 1 { late_messages(&mut group, until_ms) } else { traps(&mut group, until_ms) }
+    }
+    group.healed(SETTLE_MS + WINDOW_MS)
+}
+
+/// The same nodes are silent for long, once or several times, and return each time. Then one of them may stop for good.
+/// What the others have learned from the silences must not keep a member out, or a stopped node in.
+fn relapses(draw: &mut Draw) -> Schedule {
+    let silences = [1, 3, 2, 4, 1, 3][draw.index as usize % 6];
+    let mut group = Group::formed(draw, 2);
+    let (from_ms, until_ms) = (1_500, latest(SETTLE_MS) - 1);
+    let (side, are_pauses) = (some(&mut group), group.random.random_bool(0.5));
+    let period_ms = (until_ms - from_ms) / silences;
+    for start_ms in (0..silences).map(|turn| from_ms + turn * period_ms) {
+        let span = Span::new(start_ms, start_ms + period_ms - group.random.random_range(700..=2_000));
+        if are_pauses {
+            side.iter().for_each(|&node| group.fault(Fault::Pause { node, span }, span.until_ms));
+        } else {
+            group.fault(Fault::Partition { side: side.clone(), span }, span.until_ms);
+        }
+    }
+    if silences <= 2 || group.random.random_bool(0.2) {
+        let (node, churn) = (group.random.pick(&side), group.any_churn(until_ms));
+        group.stop(node, until_ms, Churn { leaves: 0.1, returns: 0.0, ..churn });
     }
     group.healed(SETTLE_MS + WINDOW_MS)
 }

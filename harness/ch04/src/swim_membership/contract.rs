@@ -102,8 +102,9 @@ pub struct Left;
 ///   (1) Each message is lost with a probability of 10 %, and nodes are paused. (2) Nodes crash and restart. (3) One
 ///   link between two of at least three members is down, in one direction or both. A node is paused or down for at most
 ///   1,000 ms, and then all nodes run for at least 3,000 ms. No member removes any node.
-/// - **A node that was removed by mistake comes back.** One node is paused, for any time, and no node stops. From
-///   5,000 ms after it resumes, newcomers are listed as above, and so is this node.
+/// - **A node that was removed by mistake comes back.** One node is paused, once or several times, for any time. No
+///   node stops until 5,000 ms after it last resumes. From then on, the first three promises above hold, for this node
+///   too.
 /// - **Old messages change nothing.** Any message may arrive a second time, up to 15,000 ms later. The group is
 ///   formed, and then only one node ever crashes, leaves or restarts. The first four promises above hold.
 /// - **In the end all lists are right.** Messages are lost, duplicated, and delayed by up to 15,000 ms. The network is

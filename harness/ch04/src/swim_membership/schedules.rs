@@ -26,9 +26,25 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     if draw.index % 44 >= 36 {
         return long_gone(draw);
     }
+    if draw.index % 44 >= 31 {
+        return one_by_one(draw);
+    }
     let mut group = Group::loose(draw, &[0, 0, 1, 2]);
     let churn = group.any_churn(latest(CRASH_MS));
     group.churn(Churn { leaves: churn.leaves / 4.0, ends_down: true, ..churn });
+    group.steady(CRASH_MS)
+}
+
+/// Members crash at even intervals, each while the crash before it may still be in doubt. That must delay no removal.
+fn one_by_one(draw: &mut Draw) -> Schedule {
+    let gap_ms = [2_700, 3_200, 3_600, 4_200, 4_900][draw.index as usize % 5];
+    let mut group = Group::formed(draw, MOST_STOPS + 1);
+    let mut nodes = group.nodes.clone();
+    nodes.shuffle(group.random);
+    let from_ms = FORMED_MS + group.random.random_range(0..1_500);
+    for (turn, node) in (0..).zip(&nodes[..MOST_STOPS]) {
+        group.crash(*node, from_ms + turn * gap_ms, None);
+    }
     group.steady(CRASH_MS)
 }
 
@@ -63,10 +79,26 @@ fn busy_farewell(draw: &mut Draw) -> Schedule {
     group.steady(CRASH_MS)
 }
 
-/// Steady runs in which members leave, often just after others have crashed or while others boot.
+/// A node is paused, and later it leaves. Its goodbye must override all that was said about it because of the pause.
+fn farewell_after_pause(draw: &mut Draw) -> Schedule {
+    let pause_ms = [2 * AWAY_MS, CRASH_MS][draw.index as usize % 2];
+    let mut group = Group::formed(draw, 2);
+    let (node, span) = (group.random.pick(&group.nodes), Span::new(1_500, 1_500 + pause_ms));
+    group.fault(Fault::Pause { node, span }, span.until_ms);
+    let asked_ms = span.until_ms + JOIN_MS + group.random.random_range(1..=1_000);
+    // No crash follows the request, because the churn is over at that very time.
+    let churn = Churn { leaves: 1.0, ..group.any_churn(asked_ms) };
+    group.stop(node, asked_ms, churn);
+    group.steady(LEAVE_MS)
+}
+
+/// Members leave, often just after others have crashed, while others boot, or after a pause.
 pub fn leaves(draw: &mut Draw) -> Schedule {
     if draw.index % 44 >= 36 {
         return busy_farewell(draw);
+    }
+    if draw.index % 44 >= 33 {
+        return farewell_after_pause(draw);
     }
     let after_crashes = draw.index % 3 == 2;
     let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
@@ -141,8 +173,17 @@ fn absences(group: &mut Group<'_>, span: Span, are_crashes: bool) {
     group.last_ms = span.until_ms;
 }
 
-/// Nodes restart after a crash or after they left, or one node resumes after a pause.
+/// Nodes restart after a crash or after they left, or one node resumes after one pause or several.
 pub fn returns(draw: &mut Draw) -> Schedule {
+    if draw.index % 12 == 11 {
+        let times = [2, 3, 4][draw.index as usize / 12 % 3];
+        let mut group = Group::formed(draw, 2);
+        let node = group.random.pick(&group.nodes);
+        for span in silences(&mut group, times, latest(JOIN_MS) - 1) {
+            group.fault(Fault::Pause { node, span }, span.until_ms);
+        }
+        return group.healed(JOIN_MS);
+    }
     let is_pause = draw.index % 3 == 2;
     let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
     if is_pause {
@@ -165,11 +206,22 @@ fn any_span(group: &mut Group<'_>, least_ms: u64, most_ms: u64) -> Span {
     Span::new(from_ms, group.random.pick(&[any_ms, most_ms]))
 }
 
+/// This many long periods, with short breaks between them. They fill the run up to this time, in milliseconds.
+fn silences(group: &mut Group<'_>, times: u64, until_ms: u64) -> Vec<Span> {
+    let from_ms = 1_500;
+    let period_ms = (until_ms - from_ms) / times;
+    let starts_ms = (0..times).map(|turn| from_ms + turn * period_ms);
+    starts_ms.map(|ms| Span::new(ms, ms + period_ms - group.random.random_range(700..=2_000))).collect()
+}
+
 /// One node stops, and may return and stop again. Messages arrive a second time, much later.
 pub fn echoes(draw: &mut Draw) -> Schedule {
-    let stops = [1, 2, 1, 2, 4][draw.index as usize % 5];
-    let (leaves, ends_down) = [(0.0, true), (1.0, false), (0.5, draw.index % 2 == 1)][draw.index as usize % 3];
-    let mut group = Group::formed(draw, 2);
+    let ends = [(0.0, true), (1.0, false), (1.0, true), (0.0, true), (0.5, false), (1.0, true)];
+    let (leaves, ends_down) = ends[draw.index as usize % ends.len()];
+    // A goodbye for good is remembered for some time. Only the latest duplicates of a witness can outlast that.
+    let is_farewell = ends_down && leaves > 0.0;
+    let stops = if is_farewell { 1 } else { [1, 2, 1, 2, 4][draw.index as usize % 5] };
+    let mut group = Group::formed(draw, if is_farewell { 4 } else { 2 });
     let (victim, nodes) = (group.random.pick(&group.nodes), group.nodes.clone());
     let (from_ms, until_ms) = (FORMED_MS + group.gap(), latest(LATE_MS));
     let churn = group.any_churn(until_ms);
@@ -177,7 +229,9 @@ pub fn echoes(draw: &mut Draw) -> Schedule {
     // The checker can't know which messages matter. A node that spreads its messages evenly sends no more than this on
     // a link before the last stop or restart. All of them are repeated, on the links of the victim and one witness.
     let most = (MESSAGES_A_WINDOW * group.last_ms / WINDOW_MS) as u32 / (nodes.len() as u32 - 1) + 10;
-    let (witness, least_ms) = (group.random.pick(&nodes), group.random.pick(&[LATE_MS, LATE_MS, JOIN_MS, 1]));
+    let others: Vec<NodeId> = nodes.iter().copied().filter(|node| *node != victim).collect();
+    let witness = group.random.pick(&others);
+    let least_ms = if is_farewell { LATE_MS } else { group.random.pick(&[LATE_MS, LATE_MS, JOIN_MS, 1]) };
     let links = nodes.iter().flat_map(|from| nodes.iter().map(move |to| (*from, *to)));
     for (from, to) in links.filter(|(from, to)| from != to && [victim, witness].contains(from)) {
         for nth in 1..=most {
@@ -212,20 +266,18 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
 /// The same nodes are silent for long, once or several times, and return each time. Then one of them may stop for good.
 /// What the others have learned from the silences must not keep a member out, or a stopped node in.
 fn relapses(draw: &mut Draw) -> Schedule {
-    let silences = [1, 3, 2, 4, 1, 3][draw.index as usize % 6];
+    let times = [1, 3, 2, 4, 1, 3][draw.index as usize % 6];
     let mut group = Group::formed(draw, 2);
-    let (from_ms, until_ms) = (1_500, latest(SETTLE_MS) - 1);
+    let until_ms = latest(SETTLE_MS) - 1;
     let (side, are_pauses) = (some(&mut group), group.random.random_bool(0.5));
-    let period_ms = (until_ms - from_ms) / silences;
-    for start_ms in (0..silences).map(|turn| from_ms + turn * period_ms) {
-        let span = Span::new(start_ms, start_ms + period_ms - group.random.random_range(700..=2_000));
+    for span in silences(&mut group, times, until_ms) {
         if are_pauses {
             side.iter().for_each(|&node| group.fault(Fault::Pause { node, span }, span.until_ms));
         } else {
             group.fault(Fault::Partition { side: side.clone(), span }, span.until_ms);
         }
     }
-    if silences <= 2 || group.random.random_bool(0.2) {
+    if times <= 2 || group.random.random_bool(0.2) {
         let (node, churn) = (group.random.pick(&side), group.any_churn(until_ms));
         group.stop(node, until_ms, Churn { leaves: 0.1, returns: 0.0, ..churn });
     }

@@ -35,10 +35,11 @@ use sim::{Protocol, Tone};
 ///   [`PATIENCE_MS`] belongs to the same outage.
 /// - In a fault-free run (nothing fails, and messages take no longer than 10 ms), every request is answered within
 ///   [`PROMPT_MS`]. In such a run, at most [`MESSAGES_PER_REQUEST`] messages are sent for each request, plus
-///   [`MESSAGES_PER_CLIENT`] for each client. This budget does not grow with time, however long there are no requests.
+///   [`MESSAGES_PER_CLIENT`] for each client. This budget does not grow with time. It holds for runs of up to
+///   [`BUDGET_MS`], also if there are no requests for most of that time.
 /// - Whenever an answer is given, each node (server or client) has at most [`DISK_BYTES`] synced on its disk. This
-///   holds however many requests there were, and however often a client restarted. Only this promise is limited to at
-///   most four clients; all others hold for any number of clients.
+///   holds however many requests there were, and however often any node restarted. Only this promise is limited to at
+///   most four clients; all others hold for up to [`MOST_CLIENTS`].
 ///
 /// When a client crashes, the application that asked it is gone too. Requests that were open then are never answered,
 /// and take effect once or not at all.
@@ -73,6 +74,12 @@ pub const MESSAGES_PER_REQUEST: u64 = 4;
 
 /// The most extra messages that may be sent for each client in a fault-free run.
 pub const MESSAGES_PER_CLIENT: u64 = 8;
+
+/// The budget of messages holds for fault-free runs up to this length, in milliseconds.
+pub const BUDGET_MS: u64 = 600_000;
+
+/// The most clients that a server has.
+pub const MOST_CLIENTS: usize = 40;
 
 /// The most bytes that may be on a node's disk. Values and records count, and so do the names of values and logs.
 pub const DISK_BYTES: usize = 1_024;

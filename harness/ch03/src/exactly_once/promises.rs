@@ -5,9 +5,7 @@ use harness::Either;
 use harness::exercise::{Judge, Promise};
 use harness::processes::evidence::{DUPLICATED, LOST as MESSAGE_LOST, OVERTAKEN, RESTARTED};
 use harness::processes::{self, Clients, Fact, Noted, Sends};
-use sim::Lane;
-
-use sim::Fault;
+use sim::{Fault, Lane};
 
 use super::books::*;
 use super::contract::*;
@@ -25,21 +23,21 @@ pub fn all() -> Vec<Promise<Clients<Bank>>> {
         promise("every_request_is_answered", 16, troubles, in_time::<0>, &[ANSWERED, MESSAGE_LOST, RESTARTED]),
         promise("a_repeated_message_takes_effect_once", 10, repeats, fits::<TWICE>, &[ANSWERED, DUPLICATED]),
         promise("equal_requests_are_two_deposits", 10, equals, fits::<LOST>, &[ANSWERED]),
-        promise("clients_do_not_disturb_each_other", 10, several_clients, in_time::<LOST>, &[ANSWERED]),
+        promise("clients_do_not_disturb_each_other", 12, several_clients, in_time::<LOST>, &[ANSWERED]),
         promise("a_request_gets_its_own_receipt", 10, repeats, fits::<RECEIPT>, &[ANSWERED, OVERTAKEN]),
         promise("a_request_is_answered_once", 10, repeats, fits::<STRAY>, &[ANSWERED, DUPLICATED]),
         promise(
             "a_crash_of_the_server_repeats_nothing",
-            10,
+            12,
             server_crashes,
             repeats_nothing,
             &[ANSWERED, RESTARTED, ASKED_AGAIN],
         ),
-        promise("what_was_answered_survives_every_crash", 10, server_crashes, fits::<LOST>, &[ANSWERED, RESTARTED]),
-        promise("a_very_late_message_changes_nothing", 12, very_late, fits::<TWICE>, &[ANSWERED, DUPLICATED]),
+        promise("what_was_answered_survives_every_crash", 12, server_crashes, fits::<LOST>, &[ANSWERED, RESTARTED]),
+        promise("a_very_late_message_changes_nothing", 17, very_late, fits::<TWICE>, &[ANSWERED, DUPLICATED]),
         // Also checks the time, because a mistake here may mean that the client is never served again.
-        promise("a_restarted_client_asks_for_something_new", 16, new_lives, in_time::<SUM>, &[ANSWERED, RESTARTED]),
-        promise("what_is_kept_stays_small", 6, many, small_disks, &[ANSWERED, RESTARTED]),
+        promise("a_restarted_client_asks_for_something_new", 17, new_lives, in_time::<SUM>, &[ANSWERED, RESTARTED]),
+        promise("what_is_kept_stays_small", 7, many, small_disks, &[ANSWERED, RESTARTED]),
         promise("calm_weather_costs_few_messages", 12, calm, few_messages, &[ANSWERED]),
     ]
 }
@@ -120,7 +118,7 @@ fn small_disks(seen: &History, counts: &mut Evidence) -> Verdict {
     let answers = seen.answers().filter(|(noted, _)| noted.event <= event).count();
     let breach = Breach::new(
         format!("after {answers} answers there were {bytes} bytes on the disk of {node}"),
-        format!("at most {DISK_BYTES} bytes, however many requests there were"),
+        format!("at most {DISK_BYTES} bytes, however many requests and restarts there were"),
         format!("{bytes} bytes"),
     );
     let at_us = seen.facts.iter().rfind(|noted| noted.event <= event).map_or(0, |noted| noted.at_us);

@@ -10,7 +10,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm, When};
+use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::*;
 
@@ -20,6 +20,9 @@ type Asked = (u64, Range<u64>);
 
 /// Faults happen within this time, unless a schedule says otherwise.
 const STORM_MS: u64 = 600;
+
+/// An amount that needs eight bytes or more on a disk. The sum of a thousand such amounts fits into a `u64`.
+const LARGE: u64 = 10_000_000_000_000_000;
 
 /// A schedule in which every client gets the same requests. The run lasts until requests made soon after the last fault
 /// must have been answered.
@@ -105,10 +108,22 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
 /// The server crashes. At least one crash comes before further requests; otherwise nobody would notice that it lost its
 /// state.
 pub fn server_crashes(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 == 2 {
-        return crashes_at_syncs(draw);
+    match draw.index {
+        2 | 5 | 8 => crashes_at_syncs(draw),
+        9.. => crashes_halfway(draw),
+        _ => storm(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))]),
     }
-    storm(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))])
+}
+
+/// The server crashes when it syncs several writes, and the first one, two or three survive. There are so many large
+/// deposits that a server with a log must compact it.
+fn crashes_halfway(draw: &mut Draw) -> Schedule {
+    let keep = Keep::First(1 + draw.index as usize % 3);
+    let halfway = |at_ms| Fault::Crash { node: server(), when: When::Halfway(at_ms), back_after_ms: Some(5), keep };
+    let crashes = (0..4).map(|nth| halfway(nth * draw.random.random_range(300..=500))).collect();
+    let mut schedule = schedule(draw, 1, 15_000, &[(10, LARGE..LARGE + 120)], crashes);
+    schedule.setup.extra = 1;
+    schedule
 }
 
 /// The server crashes at every other sync, and some of the writes before the sync survive. A server that compacts its
@@ -132,8 +147,27 @@ pub fn equals(draw: &mut Draw) -> Schedule {
     schedule(draw, 1, STORM_MS, &[10, 10, 10, 300, 300].map(|at_ms| (at_ms, 100..101)), faults)
 }
 
-/// Two to six clients that do the same at the same time.
+/// Nothing fails, and the most clients are each asked for four deposits, one deposit every `every_ms`. So the server
+/// gets all of them at once, or a stream without a gap that lasts longer than a request may wait.
+fn crowd(draw: &mut Draw, every_ms: u64) -> Schedule {
+    let mut schedule = schedule(draw, MOST_CLIENTS, 0, &[], Vec::new());
+    for client in 1..=MOST_CLIENTS {
+        // Equal amounts keep it cheap to find out which of the many open deposits are in a balance.
+        let act = Act::Ask { ask: Deposits(Account::all()[client % ACCOUNTS], 1..2), times: 4, every_ms };
+        let at_ms = 10 + 4 * every_ms * (client as u64 - 1);
+        schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Node(NodeId::new(client)), act }));
+    }
+    let message_us = draw.random.pick(&[1_000, 10_000]);
+    schedule.setup.latency_us = (message_us, message_us);
+    schedule.setup.extra = 4;
+    schedule
+}
+
+/// Two to six clients that do the same at the same time, or a crowd of clients.
 pub fn several_clients(draw: &mut Draw) -> Schedule {
+    if draw.index >= 10 {
+        return crowd(draw, if draw.index.is_multiple_of(2) { 0 } else { 3 });
+    }
     let (clients, count) = (draw.random.random_range(2..=6), draw.random.random_range(1..=3));
     let faults = swarm(draw, clients, &[Kind::Duplication, Kind::Delay]);
     schedule(draw, clients, STORM_MS, &[(10, 100..100 + count)], faults)
@@ -147,6 +181,7 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => return many_lives(draw),
         1 => return round_lives(draw),
+        16 => return long_life(draw),
         _ => {}
     }
     let (node, mut back_ms) = (NodeId::new(1), 0);
@@ -211,21 +246,88 @@ fn round_lives(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// A client that crashes after more deposits than ten bits can count. It may have used up the numbers that it reserved
+/// at its boot.
+fn long_life(draw: &mut Draw) -> Schedule {
+    let count = draw.random.random_range(1_030..=1_100);
+    // The slowest correct client needs this long with four requests at a time.
+    let at_ms = count * (PROMPT_MS + 20) / 4;
+    let asked = [(10, 100..100 + count), (at_ms + 10, 1..4)];
+    let mut schedule = schedule(draw, 1, at_ms + 10, &asked, vec![crash(NodeId::new(1), When::At(at_ms))]);
+    schedule.setup.extra = 4;
+    schedule
+}
+
+/// Messages arrive much later than they were sent, when the server may have forgotten their requests.
+pub fn very_late(draw: &mut Draw) -> Schedule {
+    match draw.index {
+        12 => late_retries(draw),
+        13 => late_in_a_crowd(draw),
+        14.. => late_across_crashes(draw),
+        _ => late_duplicate(draw),
+    }
+}
+
+/// An answer is delayed for most of an outage. The client's retries are lost, but the last ones are delayed as long as
+/// possible. So the server hears nothing from the client for much longer than one message can take.
+fn late_retries(draw: &mut Draw) -> Schedule {
+    let (client, asked_ms) = (NodeId::new(1), 1_000);
+    let by_ms = OUTAGE_MS - draw.random.random_range(500..=1_000);
+    let (last_ms, until_ms) = (asked_ms + by_ms - PATIENCE_MS, asked_ms + by_ms + PROMPT_MS);
+    let faults = vec![
+        Fault::SlowLink { from: server(), to: client, by_ms, span: Span::new(asked_ms, until_ms) },
+        Fault::OneWay { from: vec![client], to: vec![server()], span: Span::new(asked_ms + 15, last_ms) },
+        Fault::SlowLink { from: client, to: server(), by_ms: LATEST_MS - 10, span: Span::new(last_ms, until_ms) },
+    ];
+    schedule(draw, 1, until_ms + LATEST_MS, &[(10, 1..2), (asked_ms, 10..11)], faults)
+}
+
+/// The most clients make a deposit each. Duplicates of their first messages arrive when all of them were served.
+fn late_in_a_crowd(draw: &mut Draw) -> Schedule {
+    let again = |client, nth| Fault::Duplicate { from: NodeId::new(client), to: server(), nth, after_ms: 1_000 };
+    let faults = (1..=MOST_CLIENTS).flat_map(|client| [again(client, 1), again(client, 2)]).collect();
+    schedule(draw, MOST_CLIENTS, 2_000, &[(10, 100..101)], faults)
+}
+
+/// A client has a longer life, a short one and one of either kind, and the server crashes too. Each of the client's
+/// first messages arrives again at a random time, so old numbers meet both higher and lower numbers of later lives.
+fn late_across_crashes(draw: &mut Draw) -> Schedule {
+    let (client, life_ms) = (NodeId::new(1), 1_000);
+    let counts = [draw.random.random_range(9..=12), draw.random.random_range(1..=2), draw.random.random_range(1..=12)];
+    let asked: Vec<Asked> =
+        (0..).zip(counts).map(|(life, count)| (life * life_ms + 10, 100 << life..(100 << life) + count)).collect();
+    let mut faults = vec![crash(client, When::At(life_ms)), crash(client, When::At(2 * life_ms))];
+    faults.push(crash(server(), When::At(draw.random.random_range(life_ms..3 * life_ms))));
+    for nth in 1..=30 {
+        let after_ms = draw.random.random_range(life_ms / 2..3 * life_ms);
+        faults.push(Fault::Duplicate { from: client, to: server(), nth, after_ms });
+    }
+    schedule(draw, 1, 6 * life_ms, &asked, faults)
+}
+
 /// A duplicate of one of the first messages arrives much later: after a few seconds or nearly a minute, and after
 /// dozens or hundreds of deposits of one client or many.
-pub fn very_late(draw: &mut Draw) -> Schedule {
+fn late_duplicate(draw: &mut Draw) -> Schedule {
     let after_ms = draw.random.random_range(if draw.index % 4 < 2 { 2_000..=6_000 } else { 50_000..=LATEST_MS });
     let (clients, count) = [(1, 50), (1, 300), (draw.random.random_range(5..=6), 10)][draw.index as usize % 3];
     let again = Fault::Duplicate { from: NodeId::new(1), to: server(), nth: draw.random.random_range(1..=6), after_ms };
     schedule(draw, clients, after_ms + 2_000, &[(10, 100..100 + count)], vec![again])
 }
 
-/// A client that restarts more often than there may be bytes on a disk, and then gets a request.
+/// Client and server restart more often than there may be bytes on a disk, and then there is a request.
 fn many_boots(draw: &mut Draw) -> Schedule {
     let (every_ms, boots) = (draw.random.random_range(6..=8), DISK_BYTES as u64 + 50);
     let heal_ms = 50 + boots * every_ms;
-    let crashes = crash(NodeId::new(1), When::Every(every_ms, Span::new(50, heal_ms)));
-    schedule(draw, 1, heal_ms, &[(10, 1..2), (heal_ms, 1..2)], vec![crashes])
+    let crashes = [NodeId::new(1), server()].map(|node| crash(node, When::Every(every_ms, Span::new(50, heal_ms))));
+    schedule(draw, 1, heal_ms, &[(10, 1..2), (heal_ms, 1..2)], crashes.into())
+}
+
+/// The server crashes after every few deposits. So it must also clean up what its earlier lives left on the disk.
+fn short_lives(draw: &mut Draw) -> Schedule {
+    let crashes = crash(server(), When::Every(draw.random.random_range(60..=90), Span::new(50, 15_000)));
+    let mut schedule = schedule(draw, 1, 15_000, &[(10, LARGE..LARGE + 200)], vec![crashes]);
+    schedule.setup.extra = 1;
+    schedule
 }
 
 /// Nothing fails, and clients ask for more as soon as they may. When half of their requests are answered, the other
@@ -238,11 +340,12 @@ fn steady(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Many requests, from up to the maximum number of clients, and a client that restarts many times.
+/// Many requests, from up to four clients and sometimes for large amounts, and nodes that restart many times.
 pub fn many(draw: &mut Draw) -> Schedule {
     match draw.index {
         2 => return steady(draw),
         5 => return many_boots(draw),
+        6 => return short_lives(draw),
         _ => {}
     }
     let clients = [1, 1, 4, 4, 2, 3][draw.index as usize % 6];
@@ -250,20 +353,26 @@ pub fn many(draw: &mut Draw) -> Schedule {
     if draw.index % 2 == 1 {
         faults.push(crash(NodeId::new(1), When::Every(draw.random.random_range(30..=40), Span::new(50, 5_000))));
     }
-    let mut schedule = schedule(draw, clients, 5_000, &[(10, 1_000..1_000 + 400 / clients as u64)], faults);
+    let least = if draw.index == 3 { LARGE } else { 1_000 };
+    let mut schedule = schedule(draw, clients, 5_000, &[(10, least..least + 400 / clients as u64)], faults);
     schedule.setup.extra = clients as u32;
     schedule
 }
 
-/// Nothing fails. In every third run there are few requests, and then none for one minute or for ten.
+/// Nothing fails. In every third run there are few requests, and then none for one minute or for ten. One run has
+/// a crowd of clients.
 pub fn calm(draw: &mut Draw) -> Schedule {
+    if draw.index == 11 {
+        return crowd(draw, 0);
+    }
     let clients = draw.random.random_range(1..=3);
     if draw.index % 3 != 1 {
         let count = draw.random.random_range(5..=15);
         return schedule(draw, clients, 0, &[(10, 100..100 + count)], Vec::new());
     }
-    let (count, later_ms) = if draw.index == 4 { (1, 600_000) } else { (draw.random.random_range(1..=5), 60_000) };
+    let (count, end_ms) = if draw.index == 4 { (1, BUDGET_MS) } else { (draw.random.random_range(1..=5), 63_000) };
+    let later_ms = end_ms - 3_000;
     let mut schedule = schedule(draw, clients, 0, &[(10, 100..100 + count), (later_ms, 100..101)], Vec::new());
-    schedule.setup.end_ms += later_ms;
+    schedule.setup.end_ms = end_ms;
     schedule
 }

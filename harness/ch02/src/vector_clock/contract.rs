@@ -74,9 +74,9 @@ pub enum Answer {
 /// - **What is smaller happened before.** A vector is smaller only in that case. If neither of two events could have
 ///   influenced the other, their vectors are [`Order::Concurrent`]. No two events have equal vectors.
 /// - **A vector names only the nodes it knows.** It has no entry for a node unless an event of that node has happened
-///   before. So a thousand nodes cost nothing to a node that has never heard of them. Nodes may join long after the
+///   before. So hundreds of nodes cost nothing to a node that has never heard of them. Nodes may join long after the
 ///   others have started.
-/// - **Comparing is right for all vectors**, with any number of entries, and with counts from zero to [`u64::MAX`].
+/// - **Comparing is right for all vectors**, with up to 1,100 entries, with any ids, and with counts from zero to [`u64::MAX`].
 /// - **Merging gives the least upper bound**: commutative, associative, idempotent.
 /// - **A crash forgets nothing.** After a crash and a restart, a node's next vector is greater than all vectors that it
 ///   has *answered* with before. This holds whenever the crash happens. The vector is also new: a count that was sent
@@ -87,6 +87,9 @@ pub enum Answer {
 /// Messages may be lost, delayed, duplicated and reordered. A message that arrives twice is received twice: each
 /// arrival is an event and gets a stamp. Causality travels only with the messages that you are told to send. You need
 /// no other messages. You decide what a message looks like and what is written to the disk.
+///
+/// A cluster has at most 259 nodes. A node has fewer than 2,000 events, and a run lasts at most two minutes. Wall
+/// clocks may be wrong by years.
 pub trait VectorClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 
@@ -109,9 +112,10 @@ impl Workload for Vectors {
     type Extra = Option<(Range<usize>, u64)>;
 
     /// A node may greet all others all the time, but with many nodes such a run is slow. So the run ends at this many
-    /// messages, and what happened until then is checked.
-    fn most_messages(_: &Run<Self::Extra>) -> u64 {
-        50_000
+    /// messages, and what happened until then is checked. In a large cluster, one round of greetings would exceed the
+    /// simulator's limit of 10,000 messages in flight, so the run ends before that.
+    fn most_messages(run: &Run<Self::Extra>) -> u64 {
+        if run.nodes > 64 { 9_000 } else { 50_000 }
     }
 
     fn configs(schedule: &Schedule<Vectors>) -> Vec<()> {

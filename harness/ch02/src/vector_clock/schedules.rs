@@ -3,34 +3,77 @@
 use std::collections::BTreeMap;
 
 use harness::exercise::Draw;
+use harness::processes::{Act, Aimed, Run, Who, variety};
 use harness::{NodeId, Random, processes};
 use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, Pick, Span, When};
 
 use super::contract::{Request, Vector, Vectors};
 use crate::traffic::{self, Ask, BUSY_MS, Entry, run};
 
 type Schedule = processes::Schedule<Vectors>;
 
+/// The schedules before this one are simple, so that a common mistake has a short story.
+const SIMPLE: u64 = 10;
+
+/// The size of the largest cluster. Neither its ids nor the length of a full vector fit into a byte.
+const MOST_NODES: usize = 259;
+
+/// The first three and the last three nodes of the largest cluster.
+const FAR_NAMES: [usize; 6] = [0, 1, 2, MOST_NODES - 3, MOST_NODES - 2, MOST_NODES - 1];
+
 fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(nodes, None), entries }
 }
 
+/// The ids of the first `count` nodes.
+fn first(count: usize) -> Vec<NodeId> {
+    (0..count).map(NodeId::new).collect()
+}
+
+/// A node is asked to send a message.
+fn tell(node: NodeId, to: NodeId, at_ms: u64) -> Entry<Request> {
+    Entry::Ask { node, ask: Ask::Tell(to), at_ms }
+}
+
+/// A node crashes, and restarts a millisecond later.
+fn crash(node: NodeId, when: When, keep: Keep) -> Entry<Request> {
+    Fault::Crash { node, when, back_after_ms: Some(1), keep }.into()
+}
+
 /// Nothing goes wrong, but messages may arrive twice.
-pub fn calm(draw: &mut Draw) -> Schedule {
+fn calm(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=4);
     nodes(count, traffic::calm_steps(draw, count, 12))
 }
 
-/// The only faults are duplicated messages or crashes.
+/// No message is lost by the network. Messages are duplicated or delayed, or nodes crash.
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 == 2 { crashes(draw) } else { calm(draw) }
+    match draw.index {
+        13 => overtaken(Ask::Happen, 1_100),
+        16 => overtaken(Ask::Tell(NodeId::new(1)), 300),
+        index if index % 3 == 2 => random_crashes(draw),
+        _ => calm(draw),
+    }
 }
 
-/// Messages are lost, delayed, duplicated and reordered.
+/// The first node sends a message that is delayed. It is then asked for `ask` this many times, and sends another
+/// message. The delayed message arrives last.
+fn overtaken(ask: Ask<Request>, times: u64) -> Schedule {
+    let (from, to) = (NodeId::new(0), NodeId::new(1));
+    let slow = Fault::SlowLink { from, to, by_ms: 1_500, span: Span::new(0, 5) };
+    let busy = Aimed { at_ms: 10, who: Who::Node(from), act: Act::Ask { ask, times, every_ms: 0 } };
+    nodes(2, vec![slow.into(), tell(from, to, 1), Entry::Aimed(busy), tell(from, to, 20)])
+}
+
+/// Messages are lost, delayed, duplicated and reordered. Later schedules also have restarts or wrong wall clocks.
 pub fn troubled(draw: &mut Draw) -> Schedule {
     match draw.index {
-        9 => return far_names(draw),
+        9 => return far_names(traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40)),
         21 => return crowd(draw),
+        24 => return silence(draw),
+        27 => return overtaken(Ask::Tell(NodeId::new(1)), 130),
         _ => {}
     }
     // Sometimes many nodes hear of many others.
@@ -42,32 +85,79 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
     if draw.index % 6 == 4 {
         steps.push(traffic::leap(draw, count));
     }
+    let all = first(count);
+    if draw.index >= SIMPLE && draw.index % 3 == 1 {
+        let clocks = variety::wrong_clocks(&all, &[BUSY_MS / 4, BUSY_MS / 2], &mut draw.random);
+        steps.extend(clocks.into_iter().map(Entry::Fault));
+    } else if draw.index >= SIMPLE {
+        // A crash between two handlers hides no event, so the causal relation is still known exactly.
+        let restart = |node| crash(node, When::At(draw.random.random_range(1..BUSY_MS)), Keep::Nothing);
+        steps.extend(all.into_iter().map(restart));
+    }
     nodes(count, steps)
 }
 
-/// More nodes than a machine word has bits each send a message to the same node.
+/// All nodes of the largest cluster send a message to the first node. It passes on what it knows, and restarts.
 fn crowd(draw: &mut Draw) -> Schedule {
-    let count = 66;
-    let mut times: Vec<u64> = (1..count).map(|_| draw.random.random_range(1..BUSY_MS)).collect();
+    let hub = NodeId::new(0);
+    let mut times: Vec<u64> = (1..MOST_NODES).map(|_| draw.random.random_range(1..BUSY_MS)).collect();
     times.sort_unstable();
-    let tell = |(node, at_ms)| Entry::Ask { node: NodeId::new(node), ask: Ask::Tell(NodeId::new(0)), at_ms };
-    nodes(count, (1..count).zip(times).map(tell).collect())
+    let mut steps: Vec<_> = (1..).zip(times).map(|(node, at_ms)| tell(NodeId::new(node), hub, at_ms)).collect();
+    steps.extend([
+        tell(hub, NodeId::new(1), BUSY_MS + 20),
+        crash(hub, When::At(BUSY_MS + 40), Keep::Nothing),
+        tell(hub, NodeId::new(2), BUSY_MS + 50),
+    ]);
+    nodes(MOST_NODES, steps)
 }
 
-/// The first few of hundreds of nodes, and the last few, whose ids don't fit into a byte. The others never join.
-fn far_names(draw: &mut Draw) -> Schedule {
-    let (few, all) = (3, 259);
-    let there: Vec<NodeId> = (0..few).chain(all - few..all).map(NodeId::new).collect();
-    let mut schedule = nodes(all, traffic::steps_among(draw, &there, 40));
-    schedule.setup.extra = Some((few..all - few, u64::MAX / 1_000));
-    schedule
+/// Nodes talk, are silent for almost two minutes, and talk again. An entry that has long been idle still matters.
+fn silence(draw: &mut Draw) -> Schedule {
+    let (count, end_ms) = (3, 120_000);
+    let mut steps = traffic::steps(draw, count, 20);
+    let ring = (0..count).map(|node| (NodeId::new(node), NodeId::new((node + 1) % count)));
+    steps.extend(ring.zip((end_ms - BUSY_MS..).step_by(20)).map(|((from, to), at_ms)| tell(from, to, at_ms)));
+    Schedule { setup: Run::with(count, end_ms - 20, end_ms, None), entries: steps }
 }
 
-/// Nodes crash. The wall clock is also set back, so that it can't replace the disk.
+/// The largest cluster, in which only the nodes of `FAR_NAMES` ever join.
+fn far_names(steps: Vec<Entry<Request>>) -> Schedule {
+    let absent = FAR_NAMES[2] + 1..FAR_NAMES[3];
+    Schedule { setup: run(MOST_NODES, Some((absent, u64::MAX / 1_000))), entries: steps }
+}
+
+/// Nodes crash: at random, or just when they have heard something new.
 pub fn crashes(draw: &mut Draw) -> Schedule {
+    match draw.index {
+        10 | 16 | 22 | 28 => nodes(4, relays(&first(4), &mut draw.random)),
+        18 | 24 => far_names(relays(&FAR_NAMES.map(NodeId::new), &mut draw.random)),
+        26 => crowd(draw),
+        _ => random_crashes(draw),
+    }
+}
+
+/// Nodes crash at random. The wall clock is also set back, so that it can't replace the disk.
+fn random_crashes(draw: &mut Draw) -> Schedule {
     let (count, mut steps) = traffic::crashing_steps(draw);
     steps.push(traffic::set_back(draw, count));
     nodes(count, steps)
+}
+
+/// In each round, news travels over two messages among these nodes. The last receiver crashes, between its writes or
+/// soon after its answer. Its next event shows what it has kept. Any of the messages may go to its own sender.
+fn relays(among: &[NodeId], random: &mut Random) -> Vec<Entry<Request>> {
+    let round = |round: u64| {
+        let at_ms = 1 + 30 * round;
+        let [source, relay, last] = [(); 3].map(|()| random.pick(among));
+        let crash = if random.random_bool(0.3) {
+            crash(last, When::Halfway(at_ms + 11), Keep::First(random.pick(&[1, 1, 2])))
+        } else {
+            crash(last, When::At(at_ms + 23), Keep::Nothing)
+        };
+        let event = Entry::Ask { node: last, ask: Ask::Happen, at_ms: at_ms + 27 };
+        [tell(source, relay, at_ms), tell(relay, last, at_ms + 11), crash, event]
+    };
+    (0..24).flat_map(round).collect()
 }
 
 /// Half of the nodes join long after the others have started. Questions name them before they have done anything.
@@ -97,7 +187,13 @@ pub fn merges(draw: &mut Draw) -> Schedule {
 /// An event follows the questions. Its stamp shows whether the node has learned from them. Sometimes a question has the
 /// same first vector as the one before, but a different answer.
 fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedule {
-    let mut pairs: Vec<(Vector, Vector)> = (0..8).map(|_| pair(&mut draw.random)).collect();
+    let next = |_| match draw.index {
+        14 => long_pair(70, &mut draw.random),
+        19 | 24 => long_pair(300, &mut draw.random),
+        29 => long_pair(1_100, &mut draw.random),
+        _ => pair(&mut draw.random),
+    };
+    let mut pairs: Vec<(Vector, Vector)> = (0..8).map(next).collect();
     for place in 1..pairs.len() {
         if draw.random.random_bool(0.25) {
             pairs[place].0 = pairs[place - 1].0.clone();
@@ -128,6 +224,23 @@ fn pair(random: &mut Random) -> (Vector, Vector) {
     if random.random_bool(0.5) { (one, other) } else { (other, one) }
 }
 
+/// Two vectors with up to this many entries. They differ in only one or two entries, often the first or the last.
+fn long_pair(size: usize, random: &mut Random) -> (Vector, Vector) {
+    let one = Vector(first(size).into_iter().map(|node| (node, random.random_range(1..=3))).collect());
+    let mut both = [one.clone(), one];
+    for _ in 0..random.random_range(1..=2) {
+        let any = random.random_range(0..size);
+        let node = NodeId::new(random.pick(&[0, any, size - 1, size - 1]));
+        let entries = &mut both[random.random_range(0..2)].0;
+        if random.random_bool(0.5) {
+            entries.remove(&node);
+        } else {
+            *entries.entry(node).or_default() += 1;
+        }
+    }
+    both.into()
+}
+
 fn vector(random: &mut Random) -> Vector {
     let mut entries = BTreeMap::new();
     let more = if random.random_bool(0.2) { 10..40 } else { 0..0 };
@@ -142,8 +255,8 @@ fn vector(random: &mut Random) -> Vector {
 
 /// The nodes that made-up vectors name. They need not be in the cluster, or known to any node in it. Some ids are equal
 /// in their low bits.
-const NODES: [usize; 6] = [0, 1, 2, 3, 64, 65_535];
+const NODES: [usize; 7] = [0, 1, 2, 3, 64, 32_768, 65_535];
 
 fn any_node(random: &mut Random) -> NodeId {
-    NodeId::new(NODES[random.random_range(0..NODES.len())])
+    NodeId::new(random.pick(&NODES))
 }

@@ -29,6 +29,7 @@ impl<X: Workload> Cluster for Clients<X> {
     fn setup(&self, schedule: &Schedule<X>, choice: Choice) -> sim::Setup {
         let Run { nodes, latency_us, ref longer_us, .. } = schedule.setup;
         let mut setup = sim::Setup::of(choice, nodes);
+        setup.limits.events = X::most_events(&schedule.setup);
         for (node, place) in setup.places.iter_mut().enumerate() {
             let node = NodeId::new(node);
             place.joins_ms = X::joins_ms(schedule, node);

@@ -112,6 +112,11 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
         u64::MAX
     }
 
+    /// A run counts as endless after this many events. Correct nodes never need that many.
+    fn most_events(_run: &Run<Self::Extra>) -> u64 {
+        sim::Limits::default().events
+    }
+
     /// The configuration of each node at boot.
     fn configs(schedule: &Schedule<Self>) -> Vec<Self::Config>
     where

@@ -16,6 +16,9 @@ pub const MOST_MESSAGES: u64 = 8_000;
 /// How many more messages the nodes may send for each further second of a run.
 pub const MORE_MESSAGES_A_SECOND: u64 = 1_000;
 
+/// The maximum length of a run, in milliseconds.
+pub const LONGEST_RUN_MS: u64 = 300_000;
+
 /// How soon there must be a decision after the last fault, in milliseconds.
 pub const DECISION_MS: u64 = 5_000;
 
@@ -58,7 +61,7 @@ pub struct Decided(pub Value);
 /// A node that crashes may forget its requests, and that it has decided, but no more than agreement allows. If it
 /// remembers a decision that it may not have output, it has to output it. Clocks are correct. The messages, the timers
 /// and what is written to the disk are up to you. So is the number of messages, up to 8,000 in a run of 7 seconds or
-/// less, plus 1,000 for each further second.
+/// less, plus 1,000 for each further second. A run lasts at most five minutes.
 pub trait Paxos: Process<Config = (), Input = Propose, Output = Decided> {}
 // ANCHOR_END: paxos
 
@@ -81,6 +84,11 @@ impl Workload for Deciding {
 
     fn most_messages(run: &Run) -> u64 {
         MOST_MESSAGES + MORE_MESSAGES_A_SECOND * run.end_ms.saturating_sub(7_000).div_ceil(1_000)
+    }
+
+    /// A long run needs room for all the messages that are allowed, and for their timers.
+    fn most_events(run: &Run) -> u64 {
+        Self::most_messages(run).saturating_mul(10).max(sim::Limits::default().events)
     }
 
     fn configs(schedule: &Schedule<Deciding>) -> Vec<()> {

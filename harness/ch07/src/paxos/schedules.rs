@@ -7,9 +7,9 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm, When};
+use sim::{Fault, Pick, Span, Swarm, When};
 
-use super::contract::{DECISION_MS, Deciding, MESSAGE_MS, Propose, Value};
+use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
 
 type Schedule = processes::Schedule<Deciding>;
 type Entries = Vec<Entry<Propose>>;
@@ -37,6 +37,16 @@ fn propose(node: NodeId, value: u32, at_ms: u64) -> Entry<Propose> {
     Entry::Ask { node, ask: Propose(Value(value)), at_ms }
 }
 
+/// A crash at this time that loses all unsynced writes.
+fn crash(node: NodeId, at_ms: u64, back_after_ms: Option<u64>) -> Entry<Propose> {
+    Fault::Crash { node, when: When::At(at_ms), back_after_ms, keep: Keep::Nothing }.into()
+}
+
+/// Partitions these nodes from all others.
+fn partition(side: &[NodeId], from_ms: u64, until_ms: u64) -> Entry<Propose> {
+    Fault::Partition { side: side.to_vec(), span: Span::new(from_ms, until_ms) }.into()
+}
+
 /// Three to five nodes, in random order.
 fn some_nodes(draw: &mut Draw) -> Vec<NodeId> {
     let mut nodes: Vec<NodeId> = (0..draw.random.random_range(3..=5)).map(NodeId::new).collect();
@@ -44,9 +54,10 @@ fn some_nodes(draw: &mut Draw) -> Vec<NodeId> {
     nodes
 }
 
-/// The first of the values to ask for. 0 is a value like any other.
+/// The first of the values to ask for. 0 is a value like any other, and so is one that needs all 32 bits.
 fn first_value(draw: &mut Draw) -> u32 {
-    if draw.random.random_bool(0.3) { 0 } else { 7 }
+    let nonzero = if draw.index % 4 == 3 && draw.index > 10 { 4_000_000_007 } else { 7 };
+    if draw.random.random_bool(0.3) { 0 } else { nonzero }
 }
 
 /// Asks these nodes one after another, each for a different value, at most `within_ms` apart.
@@ -139,22 +150,46 @@ pub fn minority(draw: &mut Draw) -> Schedule {
     short(schedule(nodes.len(), FAULTY_MS, entries))
 }
 
-/// A node is asked repeatedly, faster than it can decide. There are no faults, but messages take the maximum time.
-fn impatience(draw: &mut Draw) -> Schedule {
-    let nodes = some_nodes(draw);
+/// A node is asked repeatedly, faster than it can decide. Messages take the maximum time, and all are lost until
+/// `heal_ms`. Then the first of the other nodes is down forever. Code may treat n1 as special, so it is asked in every
+/// second schedule.
+fn impatience(draw: &mut Draw, heal_ms: u64) -> Schedule {
+    let mut nodes = some_nodes(draw);
+    nodes.sort();
+    nodes.swap(0, draw.index as usize % 2);
     let every_ms = draw.random.random_range(20..=45);
-    let entries =
-        (0..=DECISION_MS / every_ms).zip(7..).map(|(nth, value)| propose(nodes[0], value, 10 + nth * every_ms));
-    let mut schedule = schedule(nodes.len(), 0, entries.collect());
+    let times = (0..=(heal_ms + DECISION_MS) / every_ms).map(|nth| 10 + nth * every_ms);
+    let mut entries: Entries = times.zip(7..).map(|(at_ms, value)| propose(nodes[0], value, at_ms)).collect();
+    if heal_ms > 0 {
+        entries.extend([partition(&nodes[..1], 0, heal_ms), crash(nodes[1], heal_ms - 1, None)]);
+    }
+    let mut schedule = schedule(nodes.len(), heal_ms, entries);
     schedule.setup.latency_us = (1_000 * MESSAGE_MS, 1_000 * MESSAGE_MS);
     schedule
+}
+
+/// The only node that is asked can't reach a majority for minutes. Backoff and counters have time to grow. In every
+/// second schedule the others hear its ballots, and only their answers are lost.
+fn outage(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let heal_ms = LONGEST_RUN_MS - DECISION_MS - draw.random.random_range(0..=30_000);
+    let (side, others) = nodes.split_at(draw.random.random_range(1..=nodes.len() / 2));
+    let fault = if draw.index.is_multiple_of(2) {
+        Fault::OneWay { from: others.to_vec(), to: side.to_vec(), span: Span::new(0, heal_ms) }.into()
+    } else {
+        partition(side, 0, heal_ms)
+    };
+    schedule(nodes.len(), heal_ms, vec![propose(nodes[0], 7, 10), fault])
 }
 
 /// Messages are lost while nodes are asked, and then the losses stop. They may last long enough for a proposer with
 /// backoff to fail many times. In the end, a node that has already answered is asked once more.
 pub fn losses(draw: &mut Draw) -> Schedule {
-    if draw.index == 4 {
-        return impatience(draw);
+    match draw.index {
+        4 => return impatience(draw, 0),
+        5 | 6 => return impatience(draw, FAULTY_MS),
+        22.. => return outage(draw),
+        _ => {}
     }
     let nodes = some_nodes(draw);
     // At the end of most of these periods, a proposer with exponential backoff is in the middle of a wait.
@@ -177,10 +212,9 @@ pub fn losses(draw: &mut Draw) -> Schedule {
 /// Only one node is asked, and it crashes in the middle of its attempt. Then there are no requests for a while.
 pub fn orphans(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
-    let when = When::At(draw.random.random_range(10..=40));
+    let at_ms = draw.random.random_range(10..=40);
     let back_after_ms = draw.random.random_bool(0.5).then_some(500);
-    let crash = Fault::Crash { node: nodes[0], when, back_after_ms, keep: Keep::Nothing };
-    schedule(nodes.len(), FAULTY_MS, vec![propose(nodes[0], 7, 10), crash.into()])
+    schedule(nodes.len(), FAULTY_MS, vec![propose(nodes[0], 7, 10), crash(nodes[0], at_ms, back_after_ms)])
 }
 
 /// All nodes have been up for a long time when one is asked, and dies in the middle of its attempt. The next node to be
@@ -189,13 +223,22 @@ fn veterans(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
     let at_ms = draw.random.random_range(6_000..=12_000);
-    let crash = |node: &NodeId, when_ms, back_after_ms| {
-        Entry::Fault(Fault::Crash { node: *node, when: When::At(when_ms), back_after_ms, keep: Keep::Nothing })
-    };
     let mut entries = vec![propose(dead[0], 7, at_ms), propose(alive[0], 8, at_ms + 50)];
-    entries.extend(dead.iter().map(|node| crash(node, at_ms + draw.random.random_range(5..=20), None)));
-    entries.push(crash(&alive[0], at_ms + 30, Some(10)));
+    entries.extend(dead.iter().map(|node| crash(*node, at_ms + draw.random.random_range(5..=20), None)));
+    entries.push(crash(alive[0], at_ms + 30, Some(10)));
     schedule(nodes.len(), at_ms + 40, entries)
+}
+
+/// A partitioned node retries for a long time, so its ballots get far ahead. Then it crashes and forgets its request.
+/// The next node to be asked needs its promise, because as many nodes as allowed are down.
+fn far_ahead(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
+    let heal_ms = draw.random.random_range(20_000..=60_000);
+    let mut entries = vec![propose(alive[0], 7, 10), partition(&alive[..1], 0, heal_ms)];
+    entries.extend(dead.iter().map(|node| crash(*node, heal_ms - 20, None)));
+    entries.extend([crash(alive[0], heal_ms - 20, Some(10)), propose(alive[1], 8, heal_ms + 10)]);
+    schedule(nodes.len(), heal_ms, entries)
 }
 
 /// As many nodes as allowed are down permanently. One of them may have started a ballot before it died.
@@ -203,13 +246,15 @@ pub fn survivors(draw: &mut Draw) -> Schedule {
     if draw.index % 5 == 4 {
         return veterans(draw);
     }
+    if draw.index % 20 == 13 {
+        return far_ahead(draw);
+    }
     let nodes = some_nodes(draw);
     let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
     let asked = [alive[0], if draw.index.is_multiple_of(2) { dead[0] } else { alive[1] }];
     let mut entries = rivals(draw, &asked, 10);
     for node in dead {
-        let when = When::At(draw.random.random_range(12..=30));
-        entries.push(Fault::Crash { node: *node, when, back_after_ms: None, keep: Keep::Nothing }.into());
+        entries.push(crash(*node, draw.random.random_range(12..=30), None));
     }
     schedule(nodes.len(), FAULTY_MS, entries)
 }
@@ -234,9 +279,32 @@ pub fn duel(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// One node is partitioned or down, perhaps for minutes, while the others decide and answer more requests. When it is
+/// back, one more request comes. Another node may be down forever.
+fn absence(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let (absent, asked) = (nodes[0], nodes[draw.random.random_range(1..=2)]);
+    let longest_ms = [2_000, 30_000, LONGEST_RUN_MS - 2 * DECISION_MS][draw.index as usize % 3];
+    let heal_ms = draw.random.random_range(longest_ms / 2..=longest_ms);
+    let away =
+        if draw.index % 4 == 3 { crash(absent, 5, Some(heal_ms - 10)) } else { partition(&[absent], 0, heal_ms) };
+    let mut entries = vec![away, propose(nodes[1], 7, 10)];
+    for value in 8..8 + draw.random.pick(&[0, 2, 12]) {
+        entries.push(propose(asked, value, draw.random.random_range(heal_ms / 2..heal_ms)));
+    }
+    if nodes.len() > 3 && draw.random.random_bool(0.5) {
+        entries.push(crash(nodes[3], heal_ms - 20, None));
+    }
+    entries.push(propose(asked, 20, heal_ms + draw.random.random_range(1..=40)));
+    schedule(nodes.len(), heal_ms, entries)
+}
+
 /// Some nodes hear of the decision late or never. After the last fault, a node that may already know the decision is
 /// asked.
 pub fn stragglers(draw: &mut Draw) -> Schedule {
+    if draw.index >= 21 {
+        return absence(draw);
+    }
     let nodes = some_nodes(draw);
     let mut entries = rivals(draw, &nodes[..1], 0);
     let unaware = &nodes[1..=(nodes.len() - 1) / 2];
@@ -266,8 +334,31 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         // The checker can't know how long a proposer waits before it retries.
         1..=5 => old_acceptance([0, 120, 180, 240, 300][draw.index as usize - 1]),
         6..36 => turns(draw),
+        80.. => second_attempt(draw),
         _ => rivalry(draw, &[Kind::Delay, Kind::Duplication, Kind::Loss]),
     }
+}
+
+/// Among five nodes, an attempt gets too few answers. A rival gets its value chosen, and then the first node retries
+/// with one node of the rival's majority. The answers to its first attempt are out of date by then.
+fn second_attempt(draw: &mut Draw) -> Schedule {
+    let mut nodes = [0, 1, 2, 3, 4].map(NodeId::new);
+    nodes.shuffle(&mut draw.random);
+    let [first, unaware, early, other, rival] = nodes;
+    let (side, rival_ms) = if draw.random.random_bool(0.8) {
+        (vec![first, early], 40)
+    } else {
+        (vec![first, early, unaware], draw.random.random_range(15..=30))
+    };
+    let (retry_ms, heal_ms) = (rival_ms + 60, 1_500);
+    let entries = vec![
+        propose(first, 7, 10),
+        partition(&side, 0, rival_ms),
+        propose(rival, 8, rival_ms),
+        partition(&[early, other, rival], rival_ms, retry_ms),
+        partition(&[first, unaware, draw.random.pick(&[early, other])], retry_ms, heal_ms),
+    ];
+    short(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// Two nodes take turns at reaching the third, and never hear each other. A message from each node's first turn arrives
@@ -297,24 +388,45 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => {}
         1..=4 => return long_ago(draw),
+        80.. => return witnesses(draw),
         _ => return rivalry(draw, &[Kind::Crash]),
     }
     let (node, when) = (NodeId::new(2), When::At(33));
     late_accept(Some(Fault::Crash { node, when, back_after_ms: Some(2), keep: Keep::Nothing }))
 }
 
+/// A bare majority decides, and later a majority that overlaps it as little as possible is asked. In between, the nodes
+/// in both majorities hear ballots that they can't answer, and crash repeatedly. One crash comes between two writes,
+/// which may be during a restart. So the decision depends on what these nodes read from their disks.
+fn witnesses(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let majority = nodes.len() / 2 + 1;
+    let ((first, rest), second) = (nodes.split_at(majority), &nodes[nodes.len() - majority..]);
+    let (decided_ms, value) = (150, [0, u32::MAX, 7][draw.index as usize % 3]);
+    let change_ms = decided_ms + draw.random.pick(&[100, 100, 1_000, 20_000]);
+    let heal_ms = change_ms + 1_500;
+    let mut entries = vec![
+        propose(first[0], value, 10),
+        partition(first, 0, decided_ms),
+        propose(rest[0], 8, draw.random.pick(&[decided_ms, change_ms])),
+        Fault::OneWay { from: first.to_vec(), to: rest.to_vec(), span: Span::new(decided_ms, change_ms) }.into(),
+        partition(second, decided_ms, heal_ms),
+    ];
+    for &node in first.iter().filter(|node| second.contains(node)) {
+        let keep = draw.random.pick(&[Keep::First(1), Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)]);
+        entries.push(Fault::Crash { node, when: When::Halfway(decided_ms), back_after_ms: Some(5), keep }.into());
+        let crashes = draw.random.random_range(1..=3);
+        entries.extend((1..=crashes).map(|nth| crash(node, change_ms - 20 * nth, Some(5))));
+    }
+    short(schedule(nodes.len(), heal_ms, entries))
+}
+
 /// Long after a decision, with nothing to do in between, all nodes crash, and one is asked for another value.
 fn long_ago(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let at_ms = [1_000, 3_000, 10_000, 60_000][draw.index as usize % 4] + draw.random.random_range(0..=1_000);
-    let crash = |node: &NodeId| Fault::Crash {
-        node: *node,
-        when: When::At(at_ms),
-        back_after_ms: Some(10),
-        keep: Keep::Nothing,
-    };
     let asked = [propose(nodes[0], 7, 10), propose(nodes[1], 8, at_ms + 20)];
-    let entries = asked.into_iter().chain(nodes.iter().map(crash).map(Entry::Fault));
+    let entries = asked.into_iter().chain(nodes.iter().map(|node| crash(*node, at_ms, Some(10))));
     short(schedule(nodes.len(), at_ms + 20, entries.collect()))
 }
 

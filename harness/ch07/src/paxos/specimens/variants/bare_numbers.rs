@@ -1,5 +1,5 @@
 //! A ballot is a bare number, and two nodes may use the same one. That does no harm: an acceptor promises each number
-//! once, to one node, and ignores the other. So at most one of them gets a majority. A proposer first promises to
+//! once, to one node, and refuses the other. So at most one of them gets a majority. A proposer first promises to
 //! itself, so that it does not reuse a number after a crash. Only randomness keeps two nodes from choosing the same
 //! numbers forever.
 
@@ -16,6 +16,7 @@ pub enum Message {
     Promise(u64, Option<(u64, Value)>),
     Accept(u64, Value),
     Accepted(u64),
+    Refused(u64),
     Decided(Value),
 }
 
@@ -27,6 +28,7 @@ pub enum Timer {
 #[derive(Clone, Hash)]
 pub struct Node {
     ballot: u64,
+    highest: u64,
     promised: u64,
     accepted: Option<(u64, Value)>,
     value: Option<Value>,
@@ -44,7 +46,7 @@ impl Node {
     }
 
     fn start(&mut self, context: &mut Context<'_, Self>) {
-        self.ballot = self.ballot.max(self.promised) + 1;
+        self.ballot = self.highest.max(self.promised) + 1;
         self.promises.clear();
         self.accepts.clear();
         self.best = None;
@@ -64,6 +66,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         Node {
             ballot: 0,
+            highest: 0,
             promised: context.disk().read("promised").unwrap_or(0),
             accepted: context.disk().read("accepted").unwrap_or(None),
             value: None,
@@ -94,8 +97,11 @@ impl Process for Node {
                     context.disk().write("promised", &b);
                     context.disk().sync();
                     context.send(from, Message::Promise(b, self.accepted));
+                } else {
+                    context.send(from, Message::Refused(self.promised));
                 }
             }
+            Message::Refused(b) => self.highest = self.highest.max(b),
             Message::Promise(b, accepted) => {
                 if b != self.ballot {
                     return;

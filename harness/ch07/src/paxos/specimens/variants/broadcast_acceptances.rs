@@ -1,6 +1,6 @@
-//! Acceptors tell all nodes what they accept, and every node counts for itself; refusals are not sent. The ballot is a
-//! number, and its remainder modulo the number of nodes says whose it is. The disk is a log, which includes the
-//! decision. A node's backoff follows from its number and is not random.
+//! Acceptors tell all nodes what they accept, and every node counts for itself; only prepares are refused. The ballot
+//! is a number, and its remainder modulo the number of nodes says whose it is. The disk is a log, which includes
+//! the decision. A node's backoff follows from its number and is not random.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,6 +14,7 @@ pub enum Message {
     OneB(u64, u64, Option<Value>),
     TwoA(u64, Value),
     TwoB(u64, Value),
+    Higher(u64),
     WhoKnows,
     ItIs(Value),
 }
@@ -30,6 +31,7 @@ pub struct Node {
     promised: u64,
     voted: (u64, Option<Value>),
     mine: u64,
+    highest: u64,
     asked: Option<Value>,
     heard: BTreeMap<NodeId, (u64, Option<Value>)>,
     proposed: bool,
@@ -52,7 +54,7 @@ impl Node {
 
     fn start(&mut self, context: &mut Context<'_, Self>) {
         let (count, me) = (context.node_count() as u64, context.me().index() as u64);
-        let above = self.promised.max(self.mine);
+        let above = self.promised.max(self.highest);
         self.mine = (above / count + 1) * count + me;
         self.promised = self.mine;
         Self::log(&Record::Promised(self.mine), context);
@@ -88,6 +90,7 @@ impl Process for Node {
             promised: 0,
             voted: (0, None),
             mine: 0,
+            highest: 0,
             asked: None,
             heard: BTreeMap::new(),
             proposed: false,
@@ -134,6 +137,8 @@ impl Process for Node {
                 Self::log(&Record::Promised(ballot), context);
                 context.send(from, Message::OneB(ballot, self.voted.0, self.voted.1));
             }
+            (Message::OneA(_), _) => context.send(from, Message::Higher(self.promised)),
+            (Message::Higher(ballot), _) => self.highest = self.highest.max(ballot),
             (Message::OneB(ballot, at, value), None) if ballot == self.mine && !self.proposed => {
                 self.heard.insert(from, (at, value));
                 if self.heard.len() >= quorum {

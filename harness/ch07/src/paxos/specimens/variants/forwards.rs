@@ -117,7 +117,10 @@ impl Process for Node {
         if let Some(value) = self.decided {
             return context.output(Decided(value));
         }
-        self.wanted = self.wanted.or(Some(value));
+        if self.wanted.is_some() {
+            return;
+        }
+        self.wanted = Some(value);
         if context.me() == NodeId::new(0) {
             self.begin(context);
         } else {

@@ -21,6 +21,7 @@
 //! - [`replicas`]: convergence, and causal order.
 //! - [`agreement`]: consensus, broadcast, elections.
 //! - [`order`]: whether the orders in which nodes deliver messages fit into one order.
+//! - [`sequence`]: whether all lists that replicas have shown fit into one order of their elements.
 //! - [`log`]: log matching, and state-machine safety.
 //! - [`commitment`]: atomic commitment.
 //!
@@ -43,6 +44,7 @@ pub mod model;
 pub mod objects;
 pub mod order;
 pub mod replicas;
+pub mod sequence;
 pub mod sequential;
 pub mod siblings;
 pub mod transactions;

@@ -15,10 +15,13 @@ pub mod counters;
 pub mod merkle_sync;
 #[cfg(feature = "or_set")]
 pub mod or_set;
+#[cfg(feature = "sequence_crdt")]
+pub mod sequence_crdt;
 
 harness::chapter! { $crate;
     "counters": counters::<Growing, Both, Node>;
     "or_set": or_set::<Set, Node>;
     "merkle_sync": merkle_sync::<Node>;
+    "sequence_crdt": sequence_crdt::<Node>;
 }
 // exercises: end

@@ -12,6 +12,8 @@ pub mod counters;
 pub mod merkle_sync;
 #[cfg(feature = "or_set")]
 pub mod or_set;
+#[cfg(feature = "sequence_crdt")]
+pub mod sequence_crdt;
 // exercises: end
 
 // Cargo detects changes by file dates; `cargo xtask` makes it use the files' contents as well.

@@ -1,0 +1,169 @@
+//! What you implement, and the requests that your nodes get.
+
+use std::fmt;
+
+use harness::Process;
+use serde::{Deserialize, Serialize};
+use sim::{Protocol, Tone};
+
+// ANCHOR: contract
+/// A change of the text that the node shows when it handles the request. Positions count characters, from 0.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Edit {
+    /// Insert a character.
+    Insert {
+        /// The position that the character gets. Any position beyond the end of the text means the end.
+        position: usize,
+        /// Any `char`. No character is inserted twice in a run, so that the checks can tell them apart.
+        character: char,
+    },
+    /// Delete a character.
+    Delete {
+        /// The position of the character. If the text has no such position, nothing changes.
+        position: usize,
+    },
+}
+
+/// What a client asks of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Request {
+    /// The number of this request.
+    pub number: u32,
+    /// The change to make.
+    pub edit: Edit,
+}
+
+/// The answer to the request with this number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Done(pub u32);
+
+/// One of 2 to 5 nodes that share a text, which is empty at first. A run has at most 300 requests, and lasts at most
+/// 40 s. A node promises:
+///
+/// - **An edit shows at once.** Every request is answered once, before its handler ends. The node then shows its
+///   previous text with exactly this edit.
+/// - **No character is lost or comes back.** A text has only characters that were inserted, each at most once. A
+///   character disappears from a node's text only if some node was asked to delete it, and never returns to that text.
+/// - **Characters keep their order.** One order of all characters, deleted ones included, agrees with every text that
+///   any node ever shows. So if one text has `ax` and another has `xb`, no text has `ba`.
+/// - **Words are not mixed.** Suppose that a node inserts `a`, and its next insertion puts `b` directly after `a`. Then
+///   `x` stands between them in a text only if its node had *heard of* `a` when it inserted `x`. A node has heard of
+///   each character that it has shown, and of all that the character's node had heard of when it inserted it. This
+///   promise is only about characters that are inserted before the first deletion of the run is requested.
+/// - **A crash loses nothing.** All promises hold across restarts, also for what a node has learned from others. An
+///   answered edit counts as shown. An edit that a crash has left unanswered may or may not take effect, at its
+///   position in the text that the node showed then.
+/// - **All texts grow together.** If a character appears in one text, then 3 s later it has appeared in all texts, or
+///   has disappeared from one. If it disappears from one text, then from 3 s later on it is in none. During faults, the
+///   3 s count from the end of the last fault. From 3 s after the last request and the last fault, all texts are equal.
+///   Nodes may stay down forever: then their crash is the fault, and this promise is about the other nodes.
+/// - **An edit costs little**, however long the text is. In any period of 3 s, a node sends each other node at most
+///   1,000 + 64 × *k* bytes. *k* is the number of requests to all nodes in that period and in the 3 s before it. This
+///   holds in runs without faults, and from 6 s after the last fault if no node stays down. Messages are measured in
+///   the postcard encoding: a number takes 1 to 10 bytes, depending on its value, and a `char` takes 2 to 5.
+///
+/// Messages take 1 to 10 ms. Faults lose, duplicate and reorder them, and delay them by up to 2 s. A delay is a fault
+/// until the message arrives. There are partitions, and crashes at any moment. Wall clocks may be wrong, and may jump.
+/// A run fails if it has 10,000 messages in flight, or 100,000 events. What nodes send each other is up to you, and so
+/// is the order of characters that were inserted at the same place without knowing of each other.
+pub trait SharedText: Process<Config = (), Input = Request, Output = Done> {
+    /// The text that this node *shows*. It is looked at after every handler, `boot` included.
+    fn text(&self) -> String;
+}
+// ANCHOR_END: contract
+
+/// The most requests that a run has.
+pub const MOST_REQUESTS: u32 = 300;
+
+/// The longest run, in milliseconds.
+pub const LONGEST_MS: u64 = 40_000;
+
+/// How long an edit may take to reach all nodes, in milliseconds. Bytes are counted over periods of the same length.
+pub const AGREED_MS: u64 = 3_000;
+
+/// What a node may send to another in [`AGREED_MS`] if there are no requests, in bytes.
+pub const IDLE_BYTES: u64 = 1_000;
+
+/// What a node may send to another for each request, in bytes.
+pub const EDIT_BYTES: u64 = 64;
+
+/// The text that a node shows.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Text(pub String);
+
+/// The types of this contract.
+pub struct Editing;
+
+impl Protocol for Editing {
+    type Config = ();
+    type Input = Request;
+    type Output = Done;
+    type View = Text;
+    type Wire = ();
+
+    fn news(before: Option<&Text>, now: &Text) -> Vec<(Tone, String)> {
+        let (old, new) = (before.map(Text::characters).unwrap_or_default(), now.characters());
+        if old == new { Vec::new() } else { vec![(Tone::Plain, format!("shows {}", quote(&new, parting(&old, &new))))] }
+    }
+}
+
+sim::codec!(Request, Done, Text);
+
+impl Text {
+    /// The characters of the text.
+    pub(super) fn characters(&self) -> Vec<char> {
+        self.0.chars().collect()
+    }
+}
+
+impl Edit {
+    /// Makes this edit in a text. Returns the position and the character that it has inserted or deleted.
+    pub(super) fn apply(self, text: &mut Vec<char>) -> Option<(usize, char)> {
+        match self {
+            Edit::Insert { position, character } => {
+                let position = position.min(text.len());
+                text.insert(position, character);
+                Some((position, character))
+            }
+            Edit::Delete { position } => (position < text.len()).then(|| (position, text.remove(position))),
+        }
+    }
+}
+
+/// The first position at which two texts differ.
+pub(super) fn parting(one: &[char], other: &[char]) -> usize {
+    one.iter().zip(other).take_while(|(one, other)| one == other).count()
+}
+
+/// A text in quotes. Of a long text, only the part around this position is shown.
+pub(super) fn quote(text: &[char], position: usize) -> String {
+    const MOST: usize = 20;
+    let from = position.saturating_sub(MOST / 2).min(text.len().saturating_sub(MOST));
+    let until = text.len().min(from + MOST);
+    let dots = |is_cut: bool| is_cut.then_some(&'…');
+    format!(
+        "{:?}",
+        dots(from > 0).into_iter().chain(&text[from..until]).chain(dots(until < text.len())).collect::<String>()
+    )
+}
+
+impl fmt::Display for Edit {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Edit::Insert { position, character } => write!(out, "insert {character:?} at {position}"),
+            Edit::Delete { position } => write!(out, "delete at {position}"),
+        }
+    }
+}
+
+impl fmt::Display for Request {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "#{}: {}", self.number, self.edit)
+    }
+}
+
+impl fmt::Display for Done {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "#{} done", self.0)
+    }
+}

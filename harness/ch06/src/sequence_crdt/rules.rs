@@ -1,0 +1,323 @@
+//! What must hold for every text that a node shows.
+//!
+//! Each promise builds on those before it: the order of characters means nothing if one is shown twice. So there is one
+//! rule with four levels, and each level includes the lower ones.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use check::sequence::{Conflict, Sequence, changed};
+use explore::{Breach, Verdict};
+use harness::NodeId;
+use harness::processes::{Fact, Rule, Seen};
+
+use super::contract::{AGREED_MS, Done, Edit, Editing, Request, parting, quote};
+
+/// The level at which an edit shows at once.
+pub const EDITS: u8 = 0;
+/// The level at which no character is lost or comes back.
+pub const CHARACTERS: u8 = 1;
+/// The level at which characters keep their order.
+pub const ORDER: u8 = 2;
+/// The level at which words are not mixed.
+pub const WORDS: u8 = 3;
+
+/// A vector clock: for each node, how many of its insertions somebody has heard of.
+type Heard = BTreeMap<NodeId, u32>;
+
+/// A character that was inserted before the first deletion.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Typed {
+    node: NodeId,
+    /// What its node had heard of, the character itself included.
+    heard: Heard,
+    /// The node's previous character, if this one was put directly after it.
+    continues: Option<char>,
+}
+
+/// What is known of a node.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct Editor {
+    text: Vec<char>,
+    /// All characters that it has ever shown.
+    met: BTreeSet<char>,
+    /// Its requests without an answer, in order.
+    open: Vec<Request>,
+    /// The edit that it has answered in the current handler. `text` has it already.
+    answered: Option<Edit>,
+    heard: Heard,
+    last_typed: Option<char>,
+}
+
+/// A breach, and where to look for the earlier text that it contradicts.
+enum Flaw {
+    /// The breach needs no earlier text.
+    Plain(Box<Breach>),
+    /// The breach contradicts the last text in which the same node showed this character.
+    Showed(Box<Breach>, char),
+    /// Earlier texts had these characters in this order, and the new text has the last before the first.
+    Reversed(Box<Breach>, Vec<char>),
+}
+
+fn breach(happened: String, expected: impl Into<String>, actual: String) -> Box<Breach> {
+    Box::new(Breach::new(happened, expected.into(), actual))
+}
+
+/// A text in quotes, or its part around this character.
+fn around(text: &[char], character: char) -> String {
+    quote(text, text.iter().position(|it| *it == character).unwrap_or(0))
+}
+
+/// The texts of a run so far.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct Texts {
+    level: u8,
+    editors: BTreeMap<NodeId, Editor>,
+    inserted: BTreeSet<char>,
+    /// The characters that a node was asked to delete.
+    deleted: BTreeSet<char>,
+    order: Sequence<char>,
+    typed: BTreeMap<char, Typed>,
+    /// Whether a deletion has been requested.
+    are_words_over: bool,
+}
+
+impl Texts {
+    fn editor(&mut self, node: NodeId) -> &mut Editor {
+        self.editors.entry(node).or_default()
+    }
+
+    fn take(&mut self, node: NodeId, fact: &Fact<Editing>) -> Result<(), Flaw> {
+        match fact {
+            Fact::Asked(request) => {
+                self.are_words_over |= matches!(request.edit, Edit::Delete { .. });
+                self.editor(node).open.push(*request);
+            }
+            Fact::Told(done) => return self.answer(node, *done),
+            Fact::Shows(text) => {
+                let (text, editor) = (text.characters(), self.editor(node));
+                match editor.answered.take() {
+                    None => return self.show(node, text),
+                    Some(_) if text == editor.text => {}
+                    Some(edit) => {
+                        let position = parting(&text, &editor.text);
+                        let (shown, right) = (quote(&text, position), quote(&editor.text, position));
+                        let happened = format!("{node} answered `{edit}`, and then showed {shown} instead of {right}");
+                        return Err(Flaw::Plain(breach(happened, right, shown)));
+                    }
+                }
+            }
+            Fact::Crashed => {
+                self.editor(node).answered = None;
+                // Requests are handled in order, so only the first can have been interrupted.
+                if let Some(request) = std::mem::take(&mut self.editor(node).open).first() {
+                    self.edit(node, request.edit);
+                }
+            }
+            Fact::Interrupted | Fact::Heard { .. } => {}
+        }
+        Ok(())
+    }
+
+    fn answer(&mut self, node: NodeId, done: Done) -> Result<(), Flaw> {
+        let open = &mut self.editor(node).open;
+        let Some(index) = open.iter().position(|request| request.number == done.0) else {
+            let happened = format!("{node} answered `{done}`, and no such request was waiting there");
+            return Err(Flaw::Plain(breach(happened, "one answer to each request", done.to_string())));
+        };
+        let edit = open.remove(index).edit;
+        let text = self.edit(node, edit);
+        // A real node reports only texts that differ. So after an edit without effect, its next text has another cause.
+        self.editor(node).answered = (text != self.editor(node).text).then_some(edit);
+        self.show(node, text)
+    }
+
+    /// Takes note of an edit that may take effect, and returns the text that it makes.
+    fn edit(&mut self, node: NodeId, edit: Edit) -> Vec<char> {
+        let editor = self.editors.entry(node).or_default();
+        let mut text = editor.text.clone();
+        let Some((position, character)) = edit.apply(&mut text) else { return text };
+        if let Edit::Delete { .. } = edit {
+            self.deleted.insert(character);
+            return text;
+        }
+        self.inserted.insert(character);
+        if self.level >= ORDER {
+            // A new character fits between any two neighbours.
+            let _ = self.order.see(&text[position.saturating_sub(1)..text.len().min(position + 2)]);
+        }
+        if self.level >= WORDS && !self.are_words_over {
+            *editor.heard.entry(node).or_default() += 1;
+            let continues = editor.last_typed.replace(character).filter(|last| text[..position].last() == Some(last));
+            self.typed.insert(character, Typed { node, heard: editor.heard.clone(), continues });
+        }
+        text
+    }
+
+    fn show(&mut self, node: NodeId, text: Vec<char>) -> Result<(), Flaw> {
+        let before = std::mem::take(&mut self.editor(node).text);
+        if self.level >= CHARACTERS && text != before {
+            let (old, new) = changed(&before, &text);
+            self.none_is_lost(node, (&before, &text), (old, new))?;
+            for character in new.iter().filter(|character| !old.contains(character)) {
+                self.appear(node, *character, &text)?;
+            }
+            self.keeps_order(node, &text, new)?;
+            if self.level >= WORDS {
+                self.keeps_words(node, &text)?;
+            }
+        }
+        self.editor(node).text = text;
+        Ok(())
+    }
+
+    /// Checks a step from one text to the next, given their changed parts.
+    fn none_is_lost(
+        &self,
+        node: NodeId,
+        (before, text): (&[char], &[char]),
+        (old, new): (&[char], &[char]),
+    ) -> Result<(), Flaw> {
+        let mut distinct = BTreeSet::new();
+        if let Some(character) = new.iter().find(|character| !distinct.insert(**character)) {
+            return Err(twice(node, *character, text));
+        }
+        let Some(lost) = old.iter().find(|it| !distinct.contains(it) && !self.deleted.contains(it)) else {
+            return Ok(());
+        };
+        let position = before.iter().position(|it| it == lost).unwrap_or(0);
+        let (before, text) = (quote(before, position), quote(text, position));
+        let happened = format!("{node} went from {before} to {text}, although no node was asked to delete {lost:?}");
+        Err(Flaw::Showed(breach(happened, format!("a text with {lost:?}"), text), *lost))
+    }
+
+    fn appear(&mut self, node: NodeId, character: char, text: &[char]) -> Result<(), Flaw> {
+        let editor = self.editors.entry(node).or_default();
+        let wrong = |why: &str| {
+            let shown = around(text, character);
+            let happened = format!("{node} showed {shown}, although {character:?} {why}");
+            breach(happened, format!("a text without {character:?}"), shown)
+        };
+        if !self.inserted.contains(&character) {
+            return Err(Flaw::Plain(wrong("is from no insertion that was answered or interrupted by a crash")));
+        }
+        if !editor.met.insert(character) {
+            let is_twice = text.iter().filter(|it| **it == character).count() > 1;
+            let returned = || Flaw::Showed(wrong("had already been deleted from its text"), character);
+            return Err(if is_twice { twice(node, character, text) } else { returned() });
+        }
+        for (writer, count) in self.typed.get(&character).iter().flat_map(|typed| &typed.heard) {
+            let heard = editor.heard.entry(*writer).or_default();
+            *heard = (*heard).max(*count);
+        }
+        Ok(())
+    }
+
+    fn keeps_order(&mut self, node: NodeId, text: &[char], new: &[char]) -> Result<(), Flaw> {
+        if self.level < ORDER {
+            return Ok(());
+        }
+        let Err(Conflict::Reversed(chain)) = self.order.see(new) else { return Ok(()) };
+        let (first, last) = (chain[0], chain[chain.len() - 1]);
+        let shown = around(text, first);
+        let happened = format!("{node} showed {shown}, with {last:?} before {first:?}");
+        Err(Flaw::Reversed(breach(happened, format!("{first:?} before {last:?}"), shown), chain))
+    }
+
+    fn keeps_words(&self, node: NodeId, text: &[char]) -> Result<(), Flaw> {
+        for (end, second) in text.iter().enumerate() {
+            let Some(first) = self.typed.get(second).and_then(|typed| typed.continues) else { continue };
+            let Some(start) = text[..end].iter().rposition(|it| *it == first) else { continue };
+            for between in &text[start + 1..end] {
+                let (word, Some(other)) = (&self.typed[&first], self.typed.get(between)) else { continue };
+                if other.heard.get(&word.node) < word.heard.get(&word.node) {
+                    let (shown, writer, intruder) = (quote(text, end), word.node, other.node);
+                    let happened = format!(
+                        "{node} showed {shown}, although {writer} typed {second:?} directly after {first:?}, and \
+                         {intruder} had not heard of {first:?} when it typed {between:?}"
+                    );
+                    let expected = format!("{between:?} before {first:?} or after {second:?}");
+                    return Err(Flaw::Plain(breach(happened, expected, shown)));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn twice(node: NodeId, character: char, text: &[char]) -> Flaw {
+    let shown = around(text, character);
+    Flaw::Plain(breach(format!("{node} showed {shown}, with {character:?} twice"), "each character once", shown))
+}
+
+/// Checks that these nodes, which have had time to agree, show the same text.
+pub fn are_equal(texts: &[(NodeId, Vec<char>)]) -> Verdict {
+    let all: Vec<_> = texts.iter().map(|(_, text)| text).collect();
+    let Err(violation) = check::replicas::converged(&all) else { return Ok(()) };
+    let ((one, first), (other, second)) = (&texts[0], &texts[violation.at]);
+    let position = parting(first, second);
+    let (first, second, agreed_s) = (quote(first, position), quote(second, position), AGREED_MS / 1_000);
+    let happened = format!(
+        "{agreed_s} s after the last request and the last fault, {one} showed {first} and {other} showed {second}"
+    );
+    Err(Breach::new(happened, "the same text at all nodes", format!("{first} and {second}")))
+}
+
+/// The rule for texts, up to this level. It is settled when all texts are equal.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct UpTo<const LEVEL: u8>(Texts);
+
+impl<const LEVEL: u8> UpTo<LEVEL> {
+    /// The rule for this many nodes.
+    pub fn among(nodes: usize) -> Self {
+        let editors = (0..nodes).map(|node| (NodeId::new(node), Editor::default())).collect();
+        UpTo(Texts { level: LEVEL, editors, ..Texts::default() })
+    }
+}
+
+impl<const LEVEL: u8> Rule<Editing> for UpTo<LEVEL> {
+    fn see(&mut self, node: NodeId, fact: &Fact<Editing>) -> Verdict {
+        self.0.take(node, fact).map_err(|(Flaw::Plain(it) | Flaw::Showed(it, _) | Flaw::Reversed(it, _))| *it)
+    }
+
+    fn settled(&self) -> Verdict {
+        are_equal(&self.0.editors.iter().map(|(node, editor)| (*node, editor.text.clone())).collect::<Vec<_>>())
+    }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Editing>]) -> Breach {
+        explain(Self::among(0).0, breach, seen)
+    }
+}
+
+/// Adds the earlier texts that a breach contradicts.
+fn explain(mut texts: Texts, mut breach: Breach, seen: &[Seen<'_, Editing>]) -> Breach {
+    let flaw = |(index, seen): (usize, &Seen<'_, Editing>)| Some((index, texts.take(seen.node, seen.fact).err()?));
+    let Some((index, flaw)) = seen.iter().enumerate().find_map(flaw) else { return breach };
+    let shown = |seen: &Seen<'_, Editing>| match seen.fact {
+        Fact::Shows(text) => Some((seen.node, seen.event, text.characters())),
+        _ => None,
+    };
+    let earlier: Vec<_> = seen[..index].iter().filter_map(shown).collect();
+    let mut chain = match &flaw {
+        Flaw::Plain(_) => return breach,
+        Flaw::Showed(_, character) => {
+            let last = earlier.iter().rfind(|(node, _, text)| *node == seen[index].node && text.contains(character));
+            return last.into_iter().fold(breach, |breach, (_, event, _)| breach.because(*event));
+        }
+        Flaw::Reversed(_, chain) => &chain[..],
+    };
+    let mut reasons = Vec::new();
+    while let [first, next, ..] = *chain {
+        // One text often covers many links of the chain.
+        let with = |end: usize| earlier.iter().find(|(.., text)| text.contains(&first) && text.contains(&chain[end]));
+        let found = (1..chain.len()).rev().find_map(|end| Some((end, with(end)?)));
+        let Some((end, (node, event, text))) = found else {
+            reasons.push(format!("an edit had put {first:?} before {next:?}"));
+            chain = &chain[1..];
+            continue;
+        };
+        reasons.push(format!("{node} had shown {}", around(text, first)));
+        (breach, chain) = (breach.because(*event), &chain[end..]);
+    }
+    breach.happened += &format!(", although {}", reasons.join(" and "));
+    breach
+}

@@ -27,7 +27,7 @@ pub enum Edit {
 /// What a client asks of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Request {
-    /// The number of this request.
+    /// Any number that no other request of the run has. It says nothing about the order of requests.
     pub number: u32,
     /// The change to make.
     pub edit: Edit,
@@ -37,8 +37,8 @@ pub struct Request {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Done(pub u32);
 
-/// One of 2 to 5 nodes that share a text, which is empty at first. A run has at most 300 requests, and lasts at most
-/// 40 s. A node promises:
+/// One of 2 to 5 nodes that share a text, which is empty at first. A run has at most 300 requests and 100 crashes,
+/// and lasts at most 40 s. A node promises:
 ///
 /// - **An edit shows at once.** Every request is answered once, before its handler ends. The node then shows its
 ///   previous text with exactly this edit.
@@ -74,6 +74,9 @@ pub trait SharedText: Process<Config = (), Input = Request, Output = Done> {
 
 /// The most requests that a run has.
 pub const MOST_REQUESTS: u32 = 300;
+
+/// The most crashes that a run has.
+pub const MOST_CRASHES: u64 = 100;
 
 /// The longest run, in milliseconds.
 pub const LONGEST_MS: u64 = 40_000;

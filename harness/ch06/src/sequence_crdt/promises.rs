@@ -29,9 +29,9 @@ pub fn all() -> Vec<Promise<Clients<Editing>>> {
         ),
         promise("characters_keep_their_order", 40, schedules::crowded, keeps::<ORDER>, &[MERGED, CUT_OFF]),
         promise("words_are_not_mixed", 30, schedules::words, keeps::<WORDS>, &[MERGED, CUT_OFF]),
-        promise("a_crash_loses_nothing", 60, schedules::crashes, survives, &[MERGED, RESTARTED]),
-        promise("all_texts_grow_together", 120, schedules::anything, agrees::<ORDER>, &[MERGED, LOST, CUT_OFF]),
-        promise("an_edit_costs_little", 12, schedules::long_texts, is_cheap, &[MERGED]),
+        promise("a_crash_loses_nothing", 90, schedules::crashes, survives, &[MERGED, RESTARTED]),
+        promise("all_texts_grow_together", 156, schedules::anything, agrees::<ORDER>, &[MERGED, LOST, CUT_OFF]),
+        promise("an_edit_costs_little", 15, schedules::long_texts, is_cheap, &[MERGED]),
     ]
 }
 

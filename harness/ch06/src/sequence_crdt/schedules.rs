@@ -13,13 +13,16 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::contract::{AGREED_MS, Editing, LONGEST_MS, MOST_REQUESTS};
+use super::contract::{AGREED_MS, Editing, LONGEST_MS, MOST_CRASHES, MOST_REQUESTS};
 use super::workload::{Alphabet, Ask, LETTERS, Place};
 
 type Schedule = processes::Schedule<Editing>;
 
 /// Letters in both orders, and characters of 1 to 4 bytes, of which some look like "no character".
 const ALPHABETS: [Alphabet; 4] = [LETTERS, LETTERS, "zyxwvutsrqponmlkjihgfedcba", "é€𝑥\0 aA\n\u{10FFFF}𝑦,ßÿ"];
+
+/// Characters that code for ordinary text trims, escapes, normalizes, or counts as one with a neighbour.
+const SPECIAL: Alphabet = "\u{FEFF}\r\ne\u{301}🇩🇪👩\u{200D}💻\u{FFFD}\u{FFFF}\u{7F}\u{8}\\\"\0\t ";
 
 /// The time of the last request that leaves time to agree.
 const LAST_MS: u64 = LONGEST_MS - AGREED_MS - 2;
@@ -62,6 +65,16 @@ impl<'a> Draft<'a> {
         Draft { random, nodes, moments, deleting, is_large, heal_ms: 0, last_request_ms: 0, requests: 0, entries }
     }
 
+    /// A run of this many nodes in a random order, which make a few edits in the first 100 ms.
+    fn begun(draw: &'a mut Draw, sizes: &[usize]) -> Self {
+        let mut draft = Draft::new(draw, &[100], false);
+        draft.nodes = (0..draft.random.pick(sizes)).map(NodeId::new).collect();
+        draft.nodes.shuffle(draft.random);
+        draft.repeat(draft.nodes[0], Ask::Type(Place::End), 0, 3, 0);
+        draft.short_bursts(2);
+        draft
+    }
+
     fn node(&mut self) -> NodeId {
         self.random.pick(&self.nodes)
     }
@@ -83,6 +96,7 @@ impl<'a> Draft<'a> {
             4..7 => Place::End,
             7..9 => Place::Cursor,
             9 => Place::Backwards,
+            10 if within < 40 => Place::Far,
             10 => Place::Beyond(beyond),
             11..13 => Place::Percent(50),
             _ => Place::Percent(within),
@@ -258,11 +272,19 @@ impl<'a> Draft<'a> {
 
 /// Edits on a bad network.
 pub fn edits(draw: &mut Draw) -> Schedule {
+    let is_special = draw.index % 8 == 6;
     let mut draft = Draft::new(draw, &[100, 600, 2_000, 600, 8_000], draw.index % 16 == 11);
+    if is_special {
+        draft.repeat(draft.nodes[0], Ask::Type(Place::End), 0, SPECIAL.chars().count() as u64, 0);
+    }
     draft.edits();
     draft.short_bursts(25);
     draft.network();
-    draft.finish(0)
+    let mut schedule = draft.finish(0);
+    if is_special {
+        schedule.setup.extra = SPECIAL;
+    }
+    schedule
 }
 
 /// Many edits in a short text, so that most of them are next to each other and to deleted characters.
@@ -282,8 +304,105 @@ pub fn words(draw: &mut Draw) -> Schedule {
     draft.finish(0)
 }
 
+/// Edits pass along a chain of nodes. Each node reaches only the next one, and then stays down.
+///
+/// Nodes crash when they first leave a write unsynced, and often restart before they can pass an edit on.
+fn handovers(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::begun(draw, &[3, 4, 4, 5, 5]);
+    let (nodes, turn_ms) = (draft.nodes.clone(), draft.random.pick(&[800, 1_500, AGREED_MS]));
+    let (hops, mut at_ms) = ((nodes.len() - draft.random.pick(&[2, 2, 2, 3])).max(1), turn_ms);
+    for hop in 0..hops {
+        draft.fault(Fault::Partition { side: nodes[..hop + 2].to_vec(), span: Span::new(at_ms, at_ms + turn_ms) });
+        if hop == 0 || draft.random.random_bool(0.3) {
+            let (place, length) = (draft.random.pick(&[Place::Start, Place::End]), draft.random.pick(&[1, 1, 3]));
+            let deletes = draft.random.random_bool(0.5);
+            draft.burst(nodes[hop], place, at_ms + 1, (length, 1), deletes);
+        }
+        at_ms += turn_ms;
+        draft.crash(nodes[hop], When::At(at_ms - 30), None);
+        if draft.random.random_bool(0.5) {
+            draft.crash(nodes[hop + 1], When::At(at_ms - 10), Some(1));
+        }
+    }
+    // If the chain has brought nothing, the nodes that are left should still have something to repair.
+    let times = draft.random.pick(&[0, 1, 1]);
+    draft.repeat(nodes[hops], Ask::Type(Place::End), at_ms - 20, times, 0);
+    for &node in &nodes {
+        draft.fault(Fault::Crash { node, when: When::Unsynced(1), back_after_ms: Some(1), keep: Keep::Nothing });
+    }
+    // Often the last node stays partitioned, so that the others have long been silent when it has to catch up.
+    draft.heal_ms = at_ms + draft.random.pick(&[1, AGREED_MS, AGREED_MS]);
+    draft.fault(Fault::Partition { side: nodes[..=hops].to_vec(), span: Span::new(at_ms, draft.heal_ms) });
+    draft.finish(0)
+}
+
+/// After a long silence, the first messages about an edit are lost.
+fn silence(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::begun(draw, &[3, 5]);
+    // Restarts make the timers of the nodes fire at different times.
+    for node in draft.nodes.clone().split_off(2) {
+        let at_ms = draft.random.random_range(200..4_000);
+        draft.crash(node, When::At(at_ms), Some(1));
+    }
+    let (node, at_ms) = (draft.node(), LAST_MS - draft.random.random_range(100..5_000));
+    let ask = draft.random.pick(&[Ask::Type(Place::End), Ask::Delete(Place::End)]);
+    draft.repeat(node, ask, at_ms + 1, 1, 0);
+    draft.heal_ms = at_ms + draft.random.pick(&[5, 100]);
+    draft.fault(Fault::Partition { side: vec![node], span: Span::new(at_ms, draft.heal_ms) });
+    draft.finish(0)
+}
+
+/// Edits arrive one by one, so that several writes before one sync probably are a compaction. Each node crashes in it,
+/// and keeps a different number of those writes.
+fn compactions(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::begun(draw, &[3]);
+    let from_ms = draft.random.pick(&[1_000, 1_000, 2_800]);
+    draft.repeat(draft.nodes[0], Ask::Type(Place::End), 1_000, MOST_REQUESTS.into(), 12);
+    for (index, node) in draft.nodes.clone().into_iter().enumerate() {
+        for nth in 0..3 {
+            let keep = Keep::First(1 + (index + nth) % 3);
+            draft.fault(Fault::Crash { node, when: When::Halfway(from_ms), back_after_ms: Some(1), keep });
+        }
+    }
+    draft.heal_ms = draft.last_request_ms + 50;
+    draft.finish(0)
+}
+
+/// One node or all of them restart as often as a run allows, and type after each restart.
+fn restarts(draw: &mut Draw) -> Schedule {
+    // One node restarts quickly, or three do it slowly enough for their timers to fire.
+    let (victims, every_ms) = if draw.index % 2 == 1 { (1, 15) } else { (3, 900) };
+    let mut draft = Draft::begun(draw, &[3]);
+    let times = MOST_CRASHES / victims as u64;
+    for index in 0..victims {
+        // The nodes take turns, so that the others remember each boot.
+        let from_ms = 500 + 300 * index as u64;
+        let span = Span::new(from_ms, from_ms + times * every_ms);
+        draft.crash(draft.nodes[index], When::Every(every_ms, span), Some(1));
+        draft.repeat(draft.nodes[index], Ask::Type(Place::Cursor), from_ms + 3, times, every_ms);
+        draft.heal_ms = span.until_ms;
+    }
+    draft.afterwards(2 * AGREED_MS + 100);
+    draft.finish(AGREED_MS + 1_000)
+}
+
+/// A node deletes a character after each that it types, which leaves as many separate deletions as a run can have.
+fn churn(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::begun(draw, &[2, 3]);
+    let (node, times) = (draft.node(), (u64::from(MOST_REQUESTS) - draft.requests) / 2);
+    draft.repeat(node, Ask::Type(Place::End), 500, times, 12);
+    draft.repeat(node, Ask::Delete(Place::Start), 506, times, 12);
+    draft.finish(2 * AGREED_MS)
+}
+
 /// Nodes crash on a bad network, and go on editing.
 pub fn crashes(draw: &mut Draw) -> Schedule {
+    match draw.index % 90 {
+        60..63 => return compactions(draw),
+        63 => return restarts(draw),
+        64.. => return handovers(draw),
+        _ => {}
+    }
     let mut draft = Draft::new(draw, &[100, 600, 2_000, 600, 100, 2_000, 9_000], draw.index % 15 == 14);
     draft.deleting *= draft.random.pick(&[0.0, 1.0, 1.0, 1.0]);
     draft.edits();
@@ -295,9 +414,12 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
 
 /// Any faults or none, for a short time or for a whole run. Sometimes the typing never pauses after the last fault.
 pub fn anything(draw: &mut Draw) -> Schedule {
-    // Short runs are cheap, and the order of arrival goes wrong most often in them.
-    if draw.index % 120 >= 60 {
-        return crowded(draw);
+    match draw.index % 156 {
+        // Short runs are cheap, and the order of arrival goes wrong most often in them.
+        60..120 => return crowded(draw),
+        120..142 => return handovers(draw),
+        142.. => return silence(draw),
+        _ => {}
     }
     let kind = draw.index % 12;
     let mut draft = Draft::new(draw, &[100, 2_000, 600, 7_000, LONG_MS], matches!(kind, 7 | 11));
@@ -324,7 +446,12 @@ pub fn anything(draw: &mut Draw) -> Schedule {
 
 /// A long text is typed, with faults or without. Then come a few single edits, and a long silence.
 pub fn long_texts(draw: &mut Draw) -> Schedule {
-    let kind = draw.index % 12;
+    let kind = draw.index % 15;
+    match kind {
+        12 => return churn(draw),
+        13.. => return restarts(draw),
+        _ => {}
+    }
     let mut draft = Draft::new(draw, &[600, 2_000], kind % 4 != 1);
     if kind % 3 == 0 {
         draft.long_burst(1, &[0, 1, 10]);

@@ -8,6 +8,8 @@ use harness::processes::{Fact, History, Schedule, Step, Workload};
 use super::contract::{Edit, Editing, MOST_REQUESTS, Request};
 
 /// The characters for the first requests of a run, one for each. Later requests get characters from U+0100 on.
+///
+/// With [`LETTERS`], the numbers of requests count up from 1. With any other alphabet, they are large and count down.
 pub type Alphabet = &'static str;
 
 /// The alphabet of most runs.
@@ -28,6 +30,8 @@ pub enum Place {
     Percent(usize),
     /// This many positions beyond the last valid one.
     Beyond(usize),
+    /// Far beyond the end, at a position that becomes 0 in a smaller integer type, and negative in a signed one.
+    Far,
 }
 
 /// A step of the workload.
@@ -53,7 +57,7 @@ impl fmt::Display for Ask {
             Place::Cursor => write!(out, "{verb} before its cursor"),
             Place::Backwards => write!(out, "{verb} after its cursor"),
             Place::Percent(percent) => write!(out, "{verb} {percent} % into its text"),
-            Place::Beyond(_) => write!(out, "{verb} beyond the end"),
+            Place::Beyond(_) | Place::Far => write!(out, "{verb} beyond the end"),
         }
     }
 }
@@ -88,8 +92,10 @@ impl Workload for Editing {
     }
 
     fn step(ask: &Ask, node: NodeId, seen: &History<Self>) -> Step<Self> {
-        let number = seen.last_request(|request| Some(request.number)).unwrap_or(0) + 1;
-        if number > MOST_REQUESTS {
+        // This turns a count into the number of a request, and back.
+        let convert = |value: u32| if seen.run.extra == LETTERS { value } else { !value.rotate_left(16) };
+        let nth = seen.last_request(|request| Some(convert(request.number))).unwrap_or(0) + 1;
+        if nth > MOST_REQUESTS {
             return Step::Skip;
         }
         let (length, cursor) = length_and_cursor(node, seen);
@@ -103,10 +109,11 @@ impl Workload for Editing {
             Place::Backwards => cursor.saturating_sub(usize::from(is_typed)),
             Place::Percent(percent) => positions * percent / 100,
             Place::Beyond(by) => positions.saturating_add(by - 1),
+            Place::Far => 1 << (usize::BITS - 1),
         };
-        let character = seen.run.extra.chars().nth(number as usize - 1).or(char::from_u32(0x100 + number));
+        let character = seen.run.extra.chars().nth(nth as usize - 1).or(char::from_u32(0x100 + nth));
         let character = character.expect("these numbers are letters");
         let edit = if is_typed { Edit::Insert { position, character } } else { Edit::Delete { position } };
-        Step::Ask(Request { number, edit })
+        Step::Ask(Request { number: convert(nth), edit })
     }
 }

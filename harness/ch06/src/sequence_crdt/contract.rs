@@ -37,8 +37,8 @@ pub struct Request {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Done(pub u32);
 
-/// One of 2 to 5 nodes that share a text, which is empty at first. A run has at most 300 requests and 100 crashes,
-/// and lasts at most 40 s. A node promises:
+/// One of 2 to 5 nodes that share a text, which is empty at first. A run has at most 200 requests and 20 crashes,
+/// and lasts at most 20 s. A node promises:
 ///
 /// - **An edit shows at once.** Every request is answered once, before its handler ends. The node then shows its
 ///   previous text with exactly this edit.
@@ -73,13 +73,13 @@ pub trait SharedText: Process<Config = (), Input = Request, Output = Done> {
 // ANCHOR_END: contract
 
 /// The most requests that a run has.
-pub const MOST_REQUESTS: u32 = 300;
+pub const MOST_REQUESTS: u32 = 200;
 
 /// The most crashes that a run has.
-pub const MOST_CRASHES: u64 = 100;
+pub const MOST_CRASHES: u64 = 20;
 
 /// The longest run, in milliseconds.
-pub const LONGEST_MS: u64 = 40_000;
+pub const LONGEST_MS: u64 = 20_000;
 
 /// How long an edit may take to reach all nodes, in milliseconds. Bytes are counted over periods of the same length.
 pub const AGREED_MS: u64 = 3_000;

@@ -3,11 +3,12 @@
 //! - [`contract`]: what you implement ([`SharedText`]), its requests and its answers.
 //! - `workload`: the edits of a run.
 //! - `rules`: what must hold for every text; `timing`: how soon texts agree, and how many bytes that may take.
-//! - `schedules`: the random runs; `small`: small clusters whose runs are all explored.
+//! - `draft`: a generator of runs; `schedules`: the random runs; `small`: small clusters whose runs are all explored.
 //! - `promises`: what is checked.
 //! - `figure`: two texts that grow apart, and together again.
 
 pub mod contract;
+mod draft;
 mod figure;
 mod playground;
 mod promises;

@@ -31,7 +31,7 @@ pub fn all() -> Vec<Promise<Clients<Editing>>> {
         promise("words_are_not_mixed", 30, schedules::words, keeps::<WORDS>, &[MERGED, CUT_OFF]),
         promise("a_crash_loses_nothing", 90, schedules::crashes, survives, &[MERGED, RESTARTED]),
         promise("all_texts_grow_together", 156, schedules::anything, agrees::<ORDER>, &[MERGED, LOST, CUT_OFF]),
-        promise("an_edit_costs_little", 15, schedules::long_texts, is_cheap, &[MERGED]),
+        promise("an_edit_costs_little", 24, schedules::long_texts, is_cheap, &[MERGED]),
     ]
 }
 

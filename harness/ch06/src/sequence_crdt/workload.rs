@@ -7,13 +7,14 @@ use harness::processes::{Fact, History, Schedule, Step, Workload};
 
 use super::contract::{Edit, Editing, MOST_REQUESTS, Request};
 
-/// The characters for the first requests of a run, one for each. Later requests get characters from U+0100 on.
-///
-/// With [`LETTERS`], the numbers of requests count up from 1. With any other alphabet, they are large and count down.
+/// The characters for the first requests of a run, one for each. It also decides how requests are numbered.
 pub type Alphabet = &'static str;
 
 /// The alphabet of most runs.
 pub const LETTERS: Alphabet = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+
+/// An alphabet in which later characters are smaller.
+pub const REVERSED: Alphabet = "zyxwvutsrqponmlkjihgfedcba";
 
 /// A place in the text of a node.
 #[derive(Clone, Copy, Debug)]
@@ -92,9 +93,14 @@ impl Workload for Editing {
     }
 
     fn step(ask: &Ask, node: NodeId, seen: &History<Self>) -> Step<Self> {
-        // This turns a count into the number of a request, and back.
-        let convert = |value: u32| if seen.run.extra == LETTERS { value } else { !value.rotate_left(16) };
-        let nth = seen.last_request(|request| Some(convert(request.number))).unwrap_or(0) + 1;
+        // Numbers count up from 1, or go in steps of 65,536: up from 0, or down from the greatest number.
+        let (first, step) = match seen.run.extra {
+            LETTERS => (1, 1),
+            REVERSED => (0, 1 << 16),
+            _ => (i64::from(u32::MAX), -(1 << 16)),
+        };
+        let number = seen.last_request(|request| Some(i64::from(request.number) + step)).unwrap_or(first);
+        let nth = ((number - first) / step) as u32 + 1;
         if nth > MOST_REQUESTS {
             return Step::Skip;
         }
@@ -111,9 +117,11 @@ impl Workload for Editing {
             Place::Beyond(by) => positions.saturating_add(by - 1),
             Place::Far => 1 << (usize::BITS - 1),
         };
-        let character = seen.run.extra.chars().nth(nth as usize - 1).or(char::from_u32(0x100 + nth));
-        let character = character.expect("these numbers are letters");
+        // After the alphabet come characters of 2 bytes, or of 4.
+        let later = if step > 0 { 0x100 } else { 0x1_F500 };
+        let character = seen.run.extra.chars().nth(nth as usize - 1).or(char::from_u32(later + nth));
+        let character = character.expect("these numbers are characters");
         let edit = if is_typed { Edit::Insert { position, character } } else { Edit::Delete { position } };
-        Step::Ask(Request { number: convert(nth), edit })
+        Step::Ask(Request { number: number as u32, edit })
     }
 }

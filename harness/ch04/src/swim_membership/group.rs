@@ -160,14 +160,19 @@ impl<'a> Group<'a> {
         self.moments_ms.push(at_ms);
     }
 
+    /// A member is asked to leave, and keeps running.
+    pub fn leave(&mut self, node: NodeId, at_ms: u64) {
+        self.entries.push(Entry::Ask { node, ask: Leave, at_ms });
+        self.moments_ms.push(at_ms);
+        (self.up_ms[node.index()], self.last_ms) = (NEVER, self.last_ms.max(at_ms));
+    }
+
     /// A member crashes or leaves. A node that leaves crashes during its goodbye, crashes later, or keeps running.
     pub fn stop(&mut self, node: NodeId, at_ms: u64, churn: Churn) {
         let mut crash_ms = at_ms;
         let returns = self.restarts[node.index()] < MOST_RESTARTS && self.random.random_bool(churn.returns);
         if self.random.random_bool(churn.leaves) {
-            self.entries.push(Entry::Ask { node, ask: Leave, at_ms });
-            self.moments_ms.push(at_ms);
-            (self.up_ms[node.index()], self.last_ms) = (NEVER, self.last_ms.max(at_ms));
+            self.leave(node, at_ms);
             let (during_ms, after_ms) = (self.random.random_range(1..=FAREWELL_MS), FAREWELL_MS + 1);
             let later_ms = if returns { after_ms + self.gap() } else { NEVER };
             crash_ms += self.random.pick(&[1, during_ms, after_ms, after_ms, later_ms, later_ms, later_ms]);

@@ -23,7 +23,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
     vec![
         promise("a_newcomer_is_listed_by_all", 30, schedules::joins, is_listed, &[ALL_LISTED]),
         promise("a_crashed_node_is_removed", 44, schedules::crashes, is_removed, &[CRASH_NOTICED]),
-        promise("leaving_is_faster_than_crashing", 44, schedules::leaves, has_left, &[LEAVE_NOTICED, LEFT]),
+        promise("leaving_is_faster_than_crashing", 50, schedules::leaves, has_left, &[LEAVE_NOTICED, LEFT]),
         promise("a_slow_member_is_not_removed", 45, schedules::slowness, stays_listed, &[CRASH_NOTICED, LOST, HELD_UP]),
         promise(
             "a_node_that_comes_back_is_listed_again",

@@ -92,12 +92,37 @@ fn farewell_after_pause(draw: &mut Draw) -> Schedule {
     group.steady(LEAVE_MS)
 }
 
-/// Members leave, often just after others have crashed, while others boot, or after a pause.
+/// A node is away for so long that the others notice. Later it restarts so quickly that they may not, and then it
+/// leaves. Its goodbye must override what they still remember of its earlier lives.
+fn farewell_after_restarts(draw: &mut Draw) -> Schedule {
+    let (kind, away_ms) = (draw.index % 3, [3 * AWAY_MS, CRASH_MS][draw.index as usize % 2]);
+    let mut group = Group::formed(draw, 2);
+    let (node, away) = (group.random.pick(&group.nodes), Span::new(1_500, 1_500 + away_ms));
+    match kind {
+        0 => group.fault(Fault::Pause { node, span: away }, away.until_ms),
+        1 => group.crash(node, away.from_ms, Some(away.until_ms)),
+        _ => {
+            group.leave(node, away.from_ms);
+            group.crash(node, away.from_ms + FAREWELL_MS + 1, Some(away.until_ms));
+        }
+    }
+    let crash_ms = away.until_ms + JOIN_MS + group.random.random_range(1..=1_000);
+    let back_ms = crash_ms + group.random.pick(&[1, 1, MESSAGE_MS]);
+    group.crash(node, crash_ms, Some(back_ms));
+    let asked_ms = back_ms + JOIN_MS + group.random.random_range(1..=1_000);
+    group.leave(node, asked_ms);
+    group.steady(LEAVE_MS)
+}
+
+/// Members leave, often just after others have crashed, while others boot, or after a pause or restarts.
 pub fn leaves(draw: &mut Draw) -> Schedule {
-    if draw.index % 44 >= 36 {
+    if draw.index % 50 >= 44 {
+        return farewell_after_restarts(draw);
+    }
+    if draw.index % 50 >= 36 {
         return busy_farewell(draw);
     }
-    if draw.index % 44 >= 33 {
+    if draw.index % 50 >= 33 {
         return farewell_after_pause(draw);
     }
     let after_crashes = draw.index % 3 == 2;

@@ -45,7 +45,7 @@ pub fn all() -> Vec<Promise<Bank>> {
         promise("an_outage_costs_a_bounded_number_of_retries", 16, pressure, within_budget, &[BUDGET_USED]),
         promise("calls_succeed_again_after_an_outage", 4, outage, recovers, &[AFTER_OUTAGE, RETRIED]),
         promise("retry_after_is_honoured", 60, overload, comes_back_later, &[RETRIED_LATER]),
-        promise("a_dropped_call_stops_its_work", 30, departures, stops, &[DROPPED]),
+        promise("a_dropped_call_stops_its_work", 30, departures, stops, &[DROPPED, RETRIED]),
         promise("the_last_error_is_reported", 60, errors, last_error, &[TOLD]),
     ]
 }
@@ -503,7 +503,8 @@ fn comes_back_later(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn stops(seen: &Seen, _: &mut Evidence) -> Verdict {
+fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_retries(seen, counts);
     for call in seen.calls.iter().filter(|call| call.outcome == CallOutcome::Dropped) {
         let attempts = attempts_of(seen, call);
         let after = attempts.iter().filter(|attempt| attempt.at_ms > call.ended_ms).count();

@@ -1,7 +1,7 @@
 //! A client that makes one attempt for a call, so that no retry of it can be wrong.
 //!
-//! A promise about retries has no verdict until there was one. It earns what it does: a timeout, a key for each call, a look at
-//! the key of a reply, and the error that it met.
+//! A promise about retries has no verdict until there was one. It earns what it does: a timeout, a key for each call, and a look
+//! at the key of a reply.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -58,6 +58,8 @@ pub struct Draft<'a> {
     crashes: u64,
     /// Whether the run starts with the characters of [`SPECIAL`].
     is_special: bool,
+    /// Whether the run has letters and small request numbers. The first runs do, because most stories come from them.
+    is_plain: bool,
     entries: Vec<Entry<Ask>>,
 }
 
@@ -84,6 +86,7 @@ impl<'a> Draft<'a> {
             requests: 0,
             crashes: 0,
             is_special: false,
+            is_plain: draw.index < 3,
             entries: Vec::new(),
         }
     }
@@ -379,7 +382,7 @@ impl<'a> Draft<'a> {
         });
         let end_ms = LONGEST_MS.min(self.heal_ms.max(self.last_request_ms) + AGREED_MS + 2 + idle_ms);
         let alphabet = if self.is_special { SPECIAL } else { self.random.pick(&ALPHABETS) };
-        let run = Run::with(self.nodes.len(), self.heal_ms, end_ms, alphabet);
+        let run = Run::with(self.nodes.len(), self.heal_ms, end_ms, if self.is_plain { LETTERS } else { alphabet });
         Schedule { setup: any_network(run, self.random), entries: self.entries }
     }
 }

@@ -3,7 +3,8 @@
 //! - The crate adds its jitter on top: a wait of `d` becomes one of `d` to `2 d`. The contract's longest wait includes
 //!   the jitter, so the crate is given half of each time.
 //! - It draws from its own generator, which can be seeded.
-//! - It has no deadline and no budget that calls share; `adjust` makes the final decision about a retry.
+//! - It has no deadline and no budget that calls share; `adjust` keeps the deadline. The budget is asked after
+//!   the wait: retries that were paid for before their random waits could leave too close together.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -42,8 +43,12 @@ impl RpcClient for Client {
             .without_max_times()
             .with_jitter()
             .with_jitter_seed(seed);
-        let (mut last, mut late) = (None, false);
-        let answer = (|| self.attempt(&attempt, deadline))
+        let (mut last, mut is_retry) = (None, false);
+        let next = || {
+            let (may, attempt) = (!std::mem::replace(&mut is_retry, true) || self.may_retry(), &attempt);
+            async move { if may { self.attempt(attempt, deadline).await.map(Some) } else { Ok(None) } }
+        };
+        let answer = next
             .retry(backoff)
             .sleep(sleep)
             .when(|error| !matches!(error, Some(TransportError::Rejected { .. })))
@@ -54,15 +59,14 @@ impl RpcClient for Client {
                     _ => 0,
                 };
                 let wait = wait? + Duration::from_millis(told_ms);
-                late = Instant::now() + wait >= deadline;
-                (!late && self.may_retry()).then_some(wait)
+                (Instant::now() + wait < deadline).then_some(wait)
             })
             .await;
         match answer {
-            Ok(receipt) => Ok(receipt),
+            Ok(Some(receipt)) => Ok(receipt),
+            Ok(None) => Err(CallError::Unavailable { last }),
             Err(Some(TransportError::Rejected { reason })) => Err(CallError::Rejected { reason }),
-            Err(_) if late => Err(CallError::DeadlineExceeded { last }),
-            Err(_) => Err(CallError::Unavailable { last }),
+            Err(_) => Err(CallError::DeadlineExceeded { last }),
         }
     }
 }

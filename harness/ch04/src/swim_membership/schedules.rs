@@ -288,7 +288,7 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
     group.healed(SETTLE_MS + WINDOW_MS)
 }
 
-/// The same nodes are silent for long, once or several times, and return each time. Then one of them may stop for good.
+/// Some nodes are silent for long, once or several times, and return each time. Then one of them may stop for good.
 /// What the others have learned from the silences must not keep a member out, or a stopped node in.
 fn relapses(draw: &mut Draw) -> Schedule {
     let times = [1, 3, 2, 4, 1, 3][draw.index as usize % 6];

@@ -210,7 +210,7 @@ impl Draft<'_> {
         }
     }
 
-    /// The same fault hits one replica again and again. The last one ends just when bytes begin to count.
+    /// One kind of fault hits one replica again and again. The last one ends just when bytes begin to count.
     fn recurring_faults(&mut self) {
         let Shape { heal_ms, crash_loop, flaps, .. } = self.shape;
         for nth in 1..=crash_loop {

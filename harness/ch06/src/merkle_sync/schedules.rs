@@ -165,7 +165,7 @@ fn long_partition(round: u64, random: &mut Random) -> Shape {
     Shape { isolates: true, isolated_ms: Some(0), confusing: 0.0, ..shape }
 }
 
-/// The same fault hits one replica many times, while writes go on. The other replica stays up, so whatever each fault
+/// One kind of fault hits a replica many times, while writes go on. The other replica stays up, so whatever each fault
 /// leaves behind there adds up: a timer, an open comparison, a longer backoff. The last write follows the last fault.
 fn recurring_faults(nth: u64, random: &mut Random) -> Shape {
     let kinds: [_; RECURRING as usize] = [(40, 0), (40, 0), (12, 0), (12, 0), (0, 8), (0, 24)];

@@ -181,6 +181,12 @@ pub fn any(_: u64) -> BoxedStrategy<Load> {
     drawn.prop_map(|(replicas, fleet, keys)| load(fleet, keys, Extra::Replicas(replicas))).boxed()
 }
 
+/// Any fleet, for bugs that depend on chance. Shrinking would look for the fleet in which such a bug barely shows, and
+/// there it would show in one run and not in the next.
+pub fn unshrunk(index: u64) -> BoxedStrategy<Load> {
+    any(index).no_shrink().boxed()
+}
+
 /// Fleets of two or three, with enough keys that some lie in every gap. Also a light member that is easily missed
 /// beside heavy ones, and all members of a fleet with more members than a word has bits.
 pub fn small(index: u64) -> BoxedStrategy<Load> {

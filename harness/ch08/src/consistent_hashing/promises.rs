@@ -43,7 +43,7 @@ pub fn all(make: Make) -> Vec<Check> {
         judge: order_is_nothing,
     };
     vec![
-        loads("every_instance_computes_the_same", 6, fleets::any, instances_agree, &[PLACED]),
+        loads("every_instance_computes_the_same", 6, fleets::unshrunk, instances_agree, &[PLACED]),
         Check::law(make, order),
         loads("keys_spread_evenly", 10, fleets::equals, is_even, &[JUDGED, PLACED]),
         loads("weights_are_honoured", 10, fleets::weighted, is_even, &[JUDGED, PLACED]),
@@ -89,17 +89,19 @@ fn difference(
     None
 }
 
-/// Does not report what was seen: if a hasher has a random seed, that differs each time.
+/// Does not report what was seen: if a hasher has a random seed, that differs each time. It compares three
+/// instances, because two such instances may agree by chance.
 fn instances_agree(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
-    let (one, other) = (load.fleet.placement(*make), load.fleet.placement(*make));
-    if difference(&*one, &*other, load.keys, replicas_of(load), counts).is_some() {
+    let [one, others @ ..] = [(); 3].map(|()| load.fleet.placement(*make));
+    if others.iter().any(|other| difference(&*one, &**other, load.keys, replicas_of(load), counts).is_some()) {
         return Err(Breach::new(
             "two instances whose members joined in the same order place some keys on different members",
             "two instances with the same members and weights place every key in the same way",
             "the placement depends on something else: most often on a randomly seeded hasher, such as that of HashMap",
         ));
     }
-    if one.assign(load.keys, LITTLE_SLACK_PERCENT) != other.assign(load.keys, LITTLE_SLACK_PERCENT) {
+    let assigned = one.assign(load.keys, LITTLE_SLACK_PERCENT);
+    if others.iter().any(|other| other.assign(load.keys, LITTLE_SLACK_PERCENT) != assigned) {
         return Err(Breach::new(
             format!(
                 "two instances with the same members assign some keys differently, with {LITTLE_SLACK_PERCENT} % of slack"

@@ -181,7 +181,7 @@ fn requests_to_the_dead_come_back() {
     world.input_at_ms(20, n(0), 7, None);
     let mut refused = 0;
     while let Some(happening) = world.next(100) {
-        refused += u32::from(matches!(happening.what, What::Refused));
+        refused += u32::from(matches!(happening.what, What::Refused(0)));
     }
     assert_eq!((refused, world.counts().refused), (1, 1));
 }

@@ -4,6 +4,8 @@
 //! [next](World::next), one happening at a time. After each one it can look at the nodes as they are at that instant.
 //! There are no callbacks, so the script of an exercise reads from top to bottom, like the clients it plays.
 
+use std::collections::BTreeMap;
+
 use report::play::{Act, Cuts};
 
 use crate::choice::Choice;
@@ -91,8 +93,9 @@ pub enum What<X: Protocol> {
     Output(X::Output),
     /// The node has crashed.
     Crashed,
-    /// A request was not delivered, because the node is down. It is given back.
-    Refused,
+    /// A request was not delivered, because the node is down. It holds the request's number: the first one that was
+    /// [given to the world](World::input_at_ms) has 0.
+    Refused(usize),
     /// A message has reached a scripted node.
     Intercepted {
         /// The sender.
@@ -109,6 +112,10 @@ pub struct World<X: Protocol> {
     engine: Engine,
     host: Box<dyn Host<X>>,
     nodes: usize,
+    /// How many requests the world was given.
+    requests: usize,
+    /// The number of the request that each handle stands for, or stood for last.
+    numbers: BTreeMap<u32, usize>,
 }
 
 impl<X: Protocol> World<X> {
@@ -126,7 +133,7 @@ impl<X: Protocol> World<X> {
         for (node, place) in setup.places.iter().enumerate() {
             engine.boot_at(place.joins_ms * 1000, NodeId::new(node));
         }
-        World { engine, host, nodes: setup.places.len() }
+        World { engine, host, nodes: setup.places.len(), requests: 0, numbers: BTreeMap::new() }
     }
 
     /// All nodes, including those that have not started yet or are gone.
@@ -160,6 +167,8 @@ impl<X: Protocol> World<X> {
     pub fn input_at_ms(&mut self, at_ms: u64, node: NodeId, input: X::Input, client: Option<usize>) {
         let client = client.map(|client| u16::try_from(client).expect("a run has few clients"));
         let input = self.host.put_input(input);
+        self.numbers.insert(input.0, self.requests);
+        self.requests += 1;
         self.engine.input_at(at_ms * 1000, node, input, client);
     }
 
@@ -185,7 +194,7 @@ impl<X: Protocol> World<X> {
             Raw::Output(output) => What::Output(self.host.take_output(output)),
             Raw::Refused(input) => {
                 self.host.drop_input(input);
-                What::Refused
+                What::Refused(self.numbers[&input.0])
             }
             Raw::Intercepted { from, message } => What::Intercepted { from, message: self.host.intercept(message) },
         };

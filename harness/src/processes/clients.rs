@@ -59,6 +59,8 @@ pub(super) struct Recorder<X: Workload> {
     /// For each node, the index of the fact that holds its current view; `None` if it has produced an output or crashed
     /// since.
     shown: Vec<Option<usize>>,
+    /// For each request that the world was given, the index of its fact. Meaningless once the request was refused.
+    asked: Vec<usize>,
     /// The indices of the steps that wait.
     waiting: Vec<u64>,
     /// How many messages had arrived anywhere when the last handler ended.
@@ -96,7 +98,7 @@ impl<X: Workload> Recorder<X> {
         let history = History { faults, is_told: !world.is_quiet(), ..History::new(schedule.setup.clone()) };
         let shown = vec![None; schedule.setup.nodes];
         let sent = vec![(0, 0); shown.len() * shown.len()];
-        Recorder { history, shown, waiting: Vec::new(), delivered: 0, sent, sent_in_all: 0 }
+        Recorder { history, shown, asked: Vec::new(), waiting: Vec::new(), delivered: 0, sent, sent_in_all: 0 }
     }
 
     /// Records what happens up to that time. With `may_end`, the run of a check ends sooner if it is over or has too
@@ -108,7 +110,7 @@ impl<X: Workload> Recorder<X> {
             let is_within = matches!(happening.what, What::Output(_));
             match happening.what {
                 What::Woken(place) => self.step(place, schedule, event, world),
-                What::Refused => self.refused(node),
+                What::Refused(number) => self.refused(number),
                 What::Output(answer) => {
                     self.note(node, event, Fact::Told(answer), world);
                     if X::WEIGHS_DISKS {
@@ -231,6 +233,7 @@ impl<X: Workload> Recorder<X> {
             Step::Wait => return self.waiting.push(place),
             Step::Skip => return,
         };
+        self.asked.push(self.history.facts.len());
         self.note(node, event, Fact::Asked(request.clone()), world);
         let client = X::client(&request);
         world.input_at_ms(world.now_ms(), node, request, client);
@@ -259,11 +262,11 @@ impl<X: Workload> Recorder<X> {
         self.history.fullest = self.history.fullest.max(weights.max());
     }
 
-    /// Removes a request that reached a node that is down. A paused node may also crash before it handles a request.
-    /// Then it does not handle any later request either.
-    fn refused(&mut self, node: NodeId) {
-        let is_it = |noted: &Noted<X>| noted.node == node && matches!(noted.fact, Fact::Asked(_));
-        let place = self.history.facts.iter().rposition(is_it).expect("what was refused was asked for");
+    /// Removes the request with this number, which reached a node that is down. It need not be the node's latest: requests
+    /// wait for a node that is slow or paused.
+    fn refused(&mut self, number: usize) {
+        let place = self.asked[number];
+        self.asked[number + 1..].iter_mut().for_each(|later| *later = later.saturating_sub(1));
         self.history.facts.remove(place);
         self.history.tally.take();
         self.shown.iter_mut().flatten().filter(|shown| **shown > place).for_each(|shown| *shown -= 1);

@@ -220,6 +220,17 @@ fn a_tally_forgets_requests_that_were_never_made() {
 }
 
 #[test]
+fn the_request_that_is_forgotten_is_the_one_that_was_refused() {
+    let node = NodeId::new(0);
+    let slow = Fault::SlowNode { node, by_ms: 10, span: Span::new(1, 40) };
+    let crash = Fault::Crash { node, when: When::At(14), back_after_ms: Some(11), keep: Keep::Nothing };
+    // Both later requests wait until 20 ms. The first is refused then, and the second waits until the node is back.
+    let seen = facts(played(&[(1, 10), (2, 12), (4, 13)], vec![slow, crash]));
+    let asked: Vec<&String> = seen.iter().filter(|fact| fact.contains("asked")).collect();
+    assert_eq!(asked, ["10 ms: asked 1", "13 ms: asked 4"]);
+}
+
+#[test]
 fn disks_are_weighed_when_somebody_tells_something() {
     let seen = played(&[(5, 10), (2, 20), (1, 30)], Vec::new()).into_seen().expect("adders come to an end");
     let (bytes, event, node) = seen.fullest.expect("there were answers");

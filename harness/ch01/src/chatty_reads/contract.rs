@@ -23,6 +23,7 @@ use serde::{Deserialize, Serialize};
 /// - No read waits longer than one window for its batch to be sent, however many more reads follow it.
 /// - If a key is already waiting or in flight, a new read of that key joins the earlier read, and the key is fetched
 ///   only once. (The exception: a write of the key has returned in between. See below.)
+/// - A read returns as soon as its answer arrives. (If its key is being written meanwhile, it may await a newer one.)
 /// - A caller that gives up (drops the future of its read) does not harm the other callers. They get their answers, at
 ///   most one window and one round trip later than if that caller had stayed.
 /// - An error about a key reaches exactly the reads of that key. If the whole call failed, the error reaches all reads
@@ -39,15 +40,15 @@ use serde::{Deserialize, Serialize};
 /// - While there is room, nothing is evicted. When the cache is full, useful answers stay: a key is not evicted while
 ///   the cache keeps another key that was read both less often and less recently. (Least recently used and least
 ///   frequently used both comply. You may count a key's reads from the arrival of its answer or from its first read.
-///   You may take the beginning or the end of a read as its time. A write may count as a read of its key. The evicted
-///   answer may be the one that has just arrived.)
+///   The time of a read may be its beginning, its end, or the arrival of its answer. A write may count as a read of
+///   its key. The evicted answer may be the one that has just arrived.)
 ///
 /// Writes:
 ///
-/// - A write is sent at once, and returns the store's answer. Unless that is an error, the written value may then be
-///   cached, like an answer that arrived when the write returned. While a write of a key is in progress, an older
-///   answer for that key may be served from the cache, but need not be. The value that is being written must not be
-///   served from the cache: the store may refuse it.
+/// - A write is sent at once, in one [`Store::put`], and returns the store's answer as soon as that arrives.
+///   Unless that is an error, the written value may then be cached, like an answer that arrived when the write
+///   returned. While a write of a key is in progress, an older answer for that key may be served from the cache, but
+///   need not be. The value that is being written must not be served from the cache: the store may refuse it.
 /// - A read that begins after a write of its key has returned gets the written value or a newer one. It never gets a
 ///   value from before the write: not from the cache, and not from a fetch that was in flight. Writes of one key may
 ///   overlap. Their answers may arrive in a different order than the store applied the writes in.
@@ -55,6 +56,13 @@ use serde::{Deserialize, Serialize};
 ///   was never applied, no read may return its value.
 /// - If the caller of a write gives up, the write may or may not be applied. The write is over when the reader no
 ///   longer waits for the store. Answers that are requested after that are cached as usual.
+///
+/// # Limits
+///
+/// A run lasts at most 30 hours and uses at most 1,300 keys, which may be any `u32`. A value has 0 to 8 bytes. A key is
+/// read at most 400 times, with at most 300 reads waiting at once, and is written at most 20 times. At most 260 calls
+/// to the store need to be in progress at once. No batch stays open for more than 100 seconds, and at most 40 fetches of a
+/// key fail in a row. If a run uses more keys than the cache may hold, the capacity is at most 150.
 #[async_trait]
 pub trait Reader: Send + Sync + 'static {
     /// Creates a reader for this store, with an empty cache.

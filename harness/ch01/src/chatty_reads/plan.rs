@@ -25,6 +25,10 @@ pub enum Entry {
     GivenUp { at_ms: u64, key: u32, after_ms: u64 },
     /// A write through the reader.
     Write { at_ms: u64, key: u32 },
+    /// A write whose caller reads the key as soon as the write returns.
+    ReadBack { at_ms: u64, key: u32 },
+    /// A read whose caller reads again at once if it gets an error.
+    Retried { at_ms: u64, key: u32 },
     /// Writes of different keys, all at the same moment.
     Writes { at_ms: u64, first: u32, count: u32 },
     /// A write of the value that keys have initially.
@@ -86,6 +90,8 @@ impl fmt::Display for Entry {
                 write!(out, "key {key} is read at {at_ms} ms, and this caller gives up {after_ms} ms later")
             }
             Entry::Write { at_ms, key } => write!(out, "key {key} is written at {at_ms} ms"),
+            Entry::ReadBack { at_ms, key } => write!(out, "key {key} is written at {at_ms} ms, and then read at once"),
+            Entry::Retried { at_ms, key } => write!(out, "key {key} is read at {at_ms} ms, and again if that fails"),
             Entry::Writes { at_ms, first, count } => {
                 write!(out, "keys {first} to {} are written at {at_ms} ms", first + count - 1)
             }

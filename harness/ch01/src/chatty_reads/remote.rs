@@ -111,13 +111,14 @@ impl Remote {
     fn record(&self, ask: &Ask) -> (usize, Luck) {
         let sent_ms = self.stage.now_ms();
         let mut state = self.state();
-        state.calls.push(CallSeen { ask: ask.clone(), sent_ms, served_ms: None, answered: None });
         let mut luck = Luck::default();
         for key in ask.keys() {
             let count = state.counts.entry((ask.op(), *key)).or_default();
             *count += 1;
             luck.add(&self.plan.entries, ask.op(), *key, *count);
         }
+        let slow_ms = luck.there_ms + luck.back_ms;
+        state.calls.push(CallSeen { ask: ask.clone(), sent_ms, slow_ms, served_ms: None, answered: None });
         (state.calls.len() - 1, luck)
     }
 

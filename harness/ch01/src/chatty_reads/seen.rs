@@ -34,8 +34,19 @@ pub struct ReadSeen {
     pub began_ms: u64,
     pub ended_ms: u64,
     pub outcome: ReadOutcome,
+    /// What the same caller saw just before, in the same millisecond.
+    pub after: Option<After>,
     /// The read's event in the trace.
     pub event: EventId,
+}
+
+/// What a read follows without any pause.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum After {
+    /// The end of the write of its key that began at this time.
+    Write { began_ms: u64 },
+    /// A read of its key that failed.
+    Error,
 }
 
 /// How a read ended.
@@ -76,6 +87,8 @@ pub enum Ask {
 pub struct CallSeen {
     pub ask: Ask,
     pub sent_ms: u64,
+    /// How much longer than usual the round trip takes.
+    pub slow_ms: u64,
     /// When the store executed the call.
     pub served_ms: Option<u64>,
     /// The answer and when it arrived, if the reader still waited for it. The answer to a put has no keys.
@@ -174,7 +187,45 @@ impl Seen {
     /// beginning of the read as that moment, although the key then waits for its batch.
     pub fn requested_by(&self, key: Key, sent_ms: u64, by_ms: u64) -> bool {
         let waited_ms = sent_ms.saturating_sub(self.policy.window_ms).saturating_sub(GRAIN_MS)..=by_ms;
-        sent_ms <= by_ms || self.reads.iter().any(|read| read.key == key && waited_ms.contains(&read.began_ms))
+        sent_ms <= by_ms
+            || self.is_resent(key, sent_ms)
+            || self.reads.iter().any(|read| read.key == key && waited_ms.contains(&read.began_ms))
+    }
+
+    /// The reads that were given up from one window before `from_ms` until `to_ms`.
+    pub fn given_up(&self, from_ms: u64, to_ms: u64) -> impl Iterator<Item = &ReadSeen> {
+        let during_ms = from_ms.saturating_sub(self.policy.window_ms).saturating_sub(GRAIN_MS)..=to_ms;
+        self.reads.iter().filter(move |read| read.outcome == ReadOutcome::GivenUp && during_ms.contains(&read.ended_ms))
+    }
+
+    /// Whether a call may have been dropped together with a caller, even in the millisecond of its answer.
+    pub fn is_dropped(&self, call: &CallSeen) -> bool {
+        let by_then = |read: &ReadSeen| call.answered.as_ref().is_none_or(|(at_ms, _)| *at_ms == read.ended_ms);
+        self.reads.iter().any(|read| read.outcome == ReadOutcome::GivenUp && by_then(read))
+    }
+
+    /// Whether a fetch of this key, sent at `sent_ms`, may replace a fetch that was dropped.
+    pub fn is_resent(&self, key: Key, sent_ms: u64) -> bool {
+        self.given_up(sent_ms, sent_ms).next().is_some()
+            && self.fetches(key).any(|call| call.sent_ms <= sent_ms && self.is_dropped(call))
+    }
+
+    /// The writes of this key that are in progress at some time from `from_ms` to `to_ms`.
+    pub fn writes_during(&self, key: Key, from_ms: u64, to_ms: u64) -> impl Iterator<Item = &WriteSeen> {
+        let writes = self.writes.iter().filter(move |write| write.key == key && write.began_ms <= to_ms);
+        writes.filter(move |write| self.over_ms(write) >= from_ms)
+    }
+
+    /// The answers about this key and the values that were written with success, in the order in which they came back.
+    pub fn known(&self, key: Key) -> Vec<(u64, Option<Value>)> {
+        let answers = self.answers(key).into_iter().filter_map(|(at_ms, answer)| Some((at_ms, answer.ok()?)));
+        let succeeded =
+            |write: &&WriteSeen| self.put(write).is_some_and(|put| matches!(put.answered, Some((_, Ok(_)))));
+        let written = self.writes.iter().filter(|write| write.key == key).filter(succeeded);
+        let mut known: Vec<_> =
+            answers.chain(written.map(|write| (self.over_ms(write), Some(write.value.clone())))).collect();
+        known.sort_by_key(|(at_ms, _)| *at_ms);
+        known
     }
 
     /// When the call for a read that missed the cache was sent. That is the first call for its key since the read
@@ -196,6 +247,12 @@ impl ReadSeen {
     /// Whether the read returned at once, which is only possible from the cache.
     pub fn at_once(&self) -> bool {
         self.value().is_some() && self.ended_ms <= self.began_ms + GRAIN_MS
+    }
+
+    /// Whether the read began after this write of its key had returned.
+    pub fn follows(&self, write: &WriteSeen) -> bool {
+        let later = self.began_ms > write.ended_ms || self.after == Some(After::Write { began_ms: write.began_ms });
+        self.key == write.key && write.result.is_some() && later
     }
 
     /// The read's name in messages: `the read of key 3 at 40 ms`.

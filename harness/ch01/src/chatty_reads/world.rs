@@ -13,7 +13,7 @@ use tokio::task::JoinSet;
 use super::contract::*;
 use super::plan::{Entry, Setup, evidence};
 use super::remote::{Link, Remote};
-use super::seen::{ReadOutcome, ReadSeen, Seen, WriteSeen, shown};
+use super::seen::{After, ReadOutcome, ReadSeen, Seen, WriteSeen, shown};
 
 /// Creates the reader under test.
 pub type Make = fn(Arc<dyn Store>, Policy) -> Arc<dyn Reader>;
@@ -24,11 +24,13 @@ pub struct Callers {
     pub make: Make,
 }
 
-/// How long a caller waits for an answer before it counts as never coming. A slow call is always waited for.
-fn patience_ms(entries: &[Entry]) -> u64 {
+/// How long a caller waits for an answer before it counts as never coming. Slow calls and long windows are waited for.
+fn patience_ms(plan: &Plan<Setup, Entry>) -> u64 {
     let delay_ms =
         |entry: &Entry| if let Entry::Slow { there_ms, back_ms, .. } = entry { there_ms + back_ms } else { 0 };
-    1_500 + entries.iter().map(delay_ms).max().unwrap_or(0)
+    let Policy { window_ms, max_batch, .. } = plan.setup.policy;
+    let windows_ms = if max_batch == 1 || window_ms == u64::MAX { 0 } else { 20 * window_ms };
+    1_500 + windows_ms + plan.entries.iter().map(delay_ms).sum::<u64>()
 }
 
 /// Quiet time at the end of every play, for calls that are still in flight.
@@ -41,7 +43,7 @@ impl World for Callers {
 
     fn play(&self, choice: Choice, plan: &Plan<Setup, Entry>) -> Played<Seen> {
         let last_ms = steps(&plan.entries).iter().map(|(at_ms, _)| *at_ms).max().unwrap_or(0);
-        let limit_ms = last_ms + patience_ms(&plan.entries) + AFTERMATH_MS + 1_000;
+        let limit_ms = last_ms + 2 * patience_ms(plan) + AFTERMATH_MS + 1_000;
         let trace = Trace::new(["reader", "store"]);
         play(choice, limit_ms, trace, |stage| script(self.make, plan.clone(), stage))
     }
@@ -52,6 +54,8 @@ impl World for Callers {
 enum Step {
     Read { key: Key, give_up_after_ms: Option<u64> },
     Write { key: Key, first: bool, give_up_after_ms: Option<u64> },
+    ReadBack { key: Key },
+    Retried { key: Key },
     Elsewhere { key: Key },
 }
 
@@ -77,6 +81,8 @@ fn steps(entries: &[Entry]) -> Vec<(u64, Step)> {
             }
             Entry::WriteFirst { at_ms, key } => steps.push((at_ms, write(key, true, None))),
             Entry::WriteGivenUp { at_ms, key, after_ms } => steps.push((at_ms, write(key, false, Some(after_ms)))),
+            Entry::ReadBack { at_ms, key } => steps.push((at_ms, Step::ReadBack { key: Key(key) })),
+            Entry::Retried { at_ms, key } => steps.push((at_ms, Step::Retried { key: Key(key) })),
             Entry::Elsewhere { at_ms, key } => steps.push((at_ms, Step::Elsewhere { key: Key(key) })),
             Entry::Missing { .. }
             | Entry::Damaged { .. }
@@ -103,37 +109,24 @@ async fn script(make: Make, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
     stage.note(lane, Tone::Plain, policy_text);
     let remote = Arc::new(Remote::new(stage.clone(), plan.clone()));
     let reader = make(Arc::new(Link(remote.clone())), policy);
-    let mut reads = Vec::new();
-    let mut writes = Vec::new();
-    let patience_ms = patience_ms(&plan.entries);
+    let mut tasks = Vec::new();
+    let patience_ms = patience_ms(&plan);
     for (at_ms, step) in steps(&plan.entries) {
         let caller = Caller { stage: stage.clone(), lane, reader: reader.clone(), at_ms, patience_ms };
-        match step {
-            Step::Read { key, give_up_after_ms } => reads.push(tokio::spawn(caller.read(key, give_up_after_ms))),
-            Step::Write { key, first, give_up_after_ms } => {
-                let value = Value(if first { "v0".to_owned() } else { format!("w{at_ms}") });
-                writes.push(tokio::spawn(caller.write(key, value, give_up_after_ms)));
-            }
-            Step::Elsewhere { key } => {
-                let remote = remote.clone();
-                tokio::spawn(async move { remote.written_elsewhere(at_ms, key).await });
-            }
-        }
+        let blank = matches!(step, Step::Write { key, .. } if plan.entries.contains(&Entry::Blank { key: key.0 }));
+        tasks.push(tokio::spawn(caller.take(step, if blank { "" } else { "v0" }, remote.clone())));
     }
-    // The stage reports a task that panicked.
-    let reads = collect(reads).await;
-    let writes = collect(writes).await;
+    let (mut reads, mut writes) = (Vec::new(), Vec::new());
+    for task in tasks {
+        // The stage reports a task that panicked.
+        let (read, written) = task.await.unwrap_or_default();
+        reads.extend(read);
+        writes.extend(written);
+    }
+    reads.sort_by_key(|read| read.began_ms);
     sleep(Duration::from_millis(AFTERMATH_MS)).await;
     let (calls, history) = remote.books();
     Seen { policy, reads, writes, calls, history }
-}
-
-async fn collect<T>(tasks: Vec<tokio::task::JoinHandle<T>>) -> Vec<T> {
-    let mut results = Vec::new();
-    for task in tasks {
-        results.extend(task.await.ok());
-    }
-    results
 }
 
 /// Runs a read in its own task, which is aborted when this future is dropped. So callers that give up at the same
@@ -154,13 +147,41 @@ struct Caller {
 }
 
 impl Caller {
-    async fn read(self, key: Key, give_up_after_ms: Option<u64>) -> ReadSeen {
-        let Caller { stage, lane, reader, at_ms, patience_ms } = self;
-        stage.until_ms(at_ms).await;
+    /// Takes a step at its time. `initial` is the initial value of its key.
+    async fn take(self, step: Step, initial: &str, remote: Arc<Remote>) -> (Vec<ReadSeen>, Option<WriteSeen>) {
+        let value = Value(format!("w{}", self.at_ms));
+        if let Step::Elsewhere { key } = step {
+            remote.written_elsewhere(self.at_ms, key).await;
+        } else {
+            self.stage.until_ms(self.at_ms).await;
+        }
+        match step {
+            Step::Read { key, give_up_after_ms } => (vec![self.read(key, give_up_after_ms, None).await], None),
+            Step::Write { key, first, give_up_after_ms } => {
+                let value = if first { Value(initial.to_owned()) } else { value };
+                (Vec::new(), Some(self.write(key, value, give_up_after_ms).await))
+            }
+            Step::ReadBack { key } => {
+                let write = self.write(key, value, None).await;
+                (vec![self.read(key, None, Some(After::Write { began_ms: write.began_ms })).await], Some(write))
+            }
+            Step::Retried { key } => {
+                let mut reads = vec![self.read(key, None, None).await];
+                if matches!(reads[0].outcome, ReadOutcome::Returned(Err(_))) {
+                    reads.push(self.read(key, None, Some(After::Error)).await);
+                }
+                (reads, None)
+            }
+            Step::Elsewhere { .. } => (Vec::new(), None),
+        }
+    }
+
+    async fn read(&self, key: Key, give_up_after_ms: Option<u64>, after: Option<After>) -> ReadSeen {
+        let Caller { ref stage, lane, ref reader, patience_ms, .. } = *self;
         let began_ms = stage.now_ms();
         stage.note(lane, Tone::Plain, format!("read {key}"));
         let result = match give_up_after_ms {
-            Some(after_ms) => timeout(Duration::from_millis(after_ms), abortable(reader, key)).await,
+            Some(after_ms) => timeout(Duration::from_millis(after_ms), abortable(reader.clone(), key)).await,
             None => timeout(Duration::from_millis(patience_ms), reader.read(key)).await,
         };
         let (outcome, tone, text) = match result {
@@ -180,12 +201,11 @@ impl Caller {
         let ended_ms = stage.now_ms();
         let asked = if ended_ms > began_ms { format!(" (read at {began_ms} ms)") } else { String::new() };
         let event = stage.note(lane, tone, format!("key {key}: {text}{asked}"));
-        ReadSeen { key, began_ms, ended_ms, outcome, event }
+        ReadSeen { key, began_ms, ended_ms, outcome, after, event }
     }
 
-    async fn write(self, key: Key, value: Value, give_up_after_ms: Option<u64>) -> WriteSeen {
-        let Caller { stage, lane, reader, at_ms, patience_ms } = self;
-        stage.until_ms(at_ms).await;
+    async fn write(&self, key: Key, value: Value, give_up_after_ms: Option<u64>) -> WriteSeen {
+        let Caller { ref stage, lane, ref reader, patience_ms, .. } = *self;
         let began_ms = stage.now_ms();
         stage.note(lane, Tone::Plain, format!("write {key} = {value}"));
         let limit = Duration::from_millis(give_up_after_ms.unwrap_or(patience_ms));

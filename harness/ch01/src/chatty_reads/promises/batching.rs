@@ -1,13 +1,13 @@
 //! Promises about reads that miss the cache: how they are sent, and that each read gets its own answer.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
 use render::explain::plural;
 
-use super::super::contract::{Key, StoreError, Value};
+use super::super::contract::Key;
 use super::super::remote::ONE_WAY_MS;
-use super::super::seen::{Ask, CallSeen, GRAIN_MS, READER, ReadOutcome, ReadSeen, Seen, shown};
+use super::super::seen::{After, Answered, Ask, CallSeen, GRAIN_MS, READER, ReadOutcome, ReadSeen, Seen, shown};
 
 pub const TOGETHER: &str = "several reads that begin together are all answered";
 pub const LEFT_EARLY: &str = "a batch is sent before it is full";
@@ -25,81 +25,67 @@ fn times(at_ms: &[u64]) -> String {
     same.collect::<Vec<_>>().join(", ")
 }
 
+/// Every fetch is a batch that is full, or that was open for a whole window.
 pub fn share_round_trips(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    if seen.hangs() {
-        return Ok(());
-    }
-    let policy = &seen.policy;
-    if let Some(read) = seen.reads.iter().find(|read| matches!(read.outcome, ReadOutcome::Returned(Err(_)))) {
-        let breach = Breach::new(
-            format!("{} failed, although nothing is wrong with the store", read.name()),
-            format!("its value: a call to the store asks for at most {} keys", policy.max_batch),
-            read.told(),
-        );
-        return Err(breach.at(read.event));
-    }
-    if seen.reads.iter().all(|read| seen.has_answered(read)) {
+    if !seen.hangs() && seen.reads.iter().all(|read| seen.has_answered(read)) {
         counts.count(TOGETHER);
     }
-    let batches = batches(seen);
-    let waited = |call: &&CallSeen| matches!(&call.ask, Ask::Fetch(keys) if is_waited_for(seen, keys));
-    let calls: Vec<u64> = seen.calls.iter().filter(waited).map(|call| call.sent_ms).collect();
-    if let Some(last) = seen.reads.last().filter(|_| calls.len() > batches.len()) {
-        let told: Vec<String> =
-            batches.iter().map(|(from_ms, keys)| format!("{} keys from {from_ms} ms on", keys.len())).collect();
-        let keys: usize = batches.iter().map(|(_, keys)| keys.len()).sum();
-        let breach = Breach::new(
-            format!("reads of {keys} keys cost {} calls to the store", calls.len()),
-            format!(
-                "at most {}, with batches of {} and a window of {} ms: {}",
-                batches.len(),
-                policy.max_batch,
-                policy.window_ms,
-                told.join(", ")
-            ),
-            format!("{}, sent at {}", calls.len(), times(&calls)),
-        );
-        return Err(breach.at(last.event));
+    let (window_ms, max_batch) = (seen.policy.window_ms, seen.policy.max_batch);
+    let (mut last_ms, mut last_small_ms) = (None, None);
+    for call in &seen.calls {
+        let (Ask::Fetch(asked), sent_ms) = (&call.ask, call.sent_ms) else { continue };
+        let keys = BTreeSet::from_iter(asked);
+        // The keys of callers that gave up may have opened or filled the batch, and may have been taken out of it.
+        let gone: Vec<&ReadSeen> = seen.given_up(sent_ms, sent_ms).collect();
+        let waited = |from_ms: u64| from_ms.saturating_add(window_ms) <= sent_ms + GRAIN_MS;
+        let waits = |read: &&ReadSeen| {
+            let due_ms = read.began_ms.saturating_add(window_ms).saturating_add(GRAIN_MS);
+            keys.contains(&read.key) && !read.at_once() && sent_ms <= read.ended_ms.max(due_ms)
+        };
+        let opened = || seen.reads.iter().filter(waits).chain(gone.iter().copied()).any(|read| waited(read.began_ms));
+        // Only one batch is open at a time. A full batch may overtake another batch within a millisecond.
+        let before_ms = last_ms.filter(|ms| *ms < sent_ms).max(last_small_ms).filter(|_| gone.is_empty());
+        let full = keys.len() + gone.len() >= max_batch;
+        let due = full || (opened() && before_ms.is_none_or(waited));
+        if asked.len() > max_batch || !(due || asked.iter().any(|key| seen.is_resent(*key, sent_ms))) {
+            let size = plural(keys.len() as u64, "key");
+            let why = if full { "more than the store accepts" } else { "before its batch was full or its window over" };
+            return Err(Breach::new(
+                format!("the call at {sent_ms} ms asked for {size}, {why}"),
+                format!("one call for each batch: with {max_batch} keys, or {window_ms} ms after its first read"),
+                format!("{size} at {sent_ms} ms"),
+            )
+            .noted(sent_ms, READER, format!("sends a batch of {size}")));
+        }
+        if full {
+            last_ms = Some(sent_ms);
+        } else if gone.is_empty() {
+            last_small_ms = Some(sent_ms);
+        }
     }
     Ok(())
 }
 
-/// Whether some caller reads one of these keys and does not give up. A key whose callers have all given up may be
-/// fetched or not.
-fn is_waited_for<'a>(seen: &Seen, keys: impl IntoIterator<Item = &'a Key>) -> bool {
-    let waits = |key: &Key| seen.reads.iter().any(|read| read.key == *key && read.outcome != ReadOutcome::GivenUp);
-    keys.into_iter().any(waits)
+/// The reads that wait for a batch: they miss the cache, can't join a fetch, and no caller gives up near them.
+fn batched(seen: &Seen) -> Vec<&ReadSeen> {
+    let joins = |read: &ReadSeen, call: &CallSeen| {
+        let in_flight = call.sent_ms <= read.began_ms && call.answered.as_ref().is_some_and(|it| read.began_ms <= it.0);
+        in_flight && !seen.writes.iter().any(|write| read.follows(write) && call.sent_ms < write.ended_ms)
+    };
+    let waits = |read: &&ReadSeen| !read.at_once() && !seen.fetches(read.key).any(|call| joins(read, call));
+    seen.reads
+        .iter()
+        .filter(waits)
+        .filter(|read| seen.given_up(read.began_ms, read.ended_ms).next().is_none())
+        .collect()
 }
 
-/// The batches that the reads should form: when each batch was opened, and which keys it contains.
-fn batches(seen: &Seen) -> Vec<(u64, BTreeSet<Key>)> {
-    let mut batches: Vec<(u64, BTreeSet<Key>)> = Vec::new();
-    for read in &seen.reads {
-        match batches.last_mut() {
-            Some((from_ms, keys))
-                if keys.len() < seen.policy.max_batch
-                    && read.began_ms < from_ms.saturating_add(seen.policy.window_ms) =>
-            {
-                keys.insert(read.key);
-            }
-            _ => batches.push((read.began_ms, BTreeSet::from([read.key]))),
-        }
-    }
-    batches.retain(|(_, keys)| is_waited_for(seen, keys));
-    batches
-}
-
+/// No read waits longer than a window for its key to be sent.
 pub fn window_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let window_ms = seen.policy.window_ms;
-    // A key that is already in flight need not be sent again.
-    let joins = |read: &&ReadSeen| {
-        let under_way = |(sent_ms, came_ms): (u64, u64)| sent_ms <= read.began_ms && read.began_ms <= came_ms;
-        let times = |call: &CallSeen| Some((call.sent_ms, call.answered.as_ref()?.0));
-        seen.fetches(read.key).filter_map(times).any(under_way)
-    };
-    for read in seen.reads.iter().filter(|read| !read.at_once() && !joins(read)) {
-        let sent_ms = seen.sent_ms(read);
-        if sent_ms.is_none_or(|sent_ms| sent_ms > read.began_ms + window_ms + GRAIN_MS) {
+    for read in batched(seen) {
+        let (sent_ms, due_ms) = (seen.sent_ms(read), read.began_ms + window_ms + GRAIN_MS);
+        if read.ended_ms > due_ms && sent_ms.is_none_or(|sent_ms| sent_ms > due_ms) {
             let when = sent_ms.map_or("never asked for".to_owned(), |sent_ms| {
                 format!("asked for at {sent_ms} ms, {} ms later", sent_ms - read.began_ms)
             });
@@ -124,14 +110,14 @@ pub fn full_leaves(seen: &Seen, counts: &mut Evidence) -> Verdict {
             counts.count(FILLED);
         }
     }
-    for now_ms in seen.reads.iter().map(|read| read.began_ms) {
-        let held = |read: &&ReadSeen| {
-            let since_ms = read.began_ms;
-            since_ms <= now_ms && seen.sent_ms(read).is_none_or(|sent_ms| sent_ms > now_ms + GRAIN_MS)
-        };
-        let held: Vec<&ReadSeen> = seen.reads.iter().filter(held).collect();
+    let batched: Vec<_> = batched(seen).into_iter().map(|read| (read, seen.sent_ms(read))).collect();
+    for now_ms in batched.iter().map(|(read, _)| read.began_ms) {
+        let held = batched.iter().filter(|(read, sent_ms)| {
+            read.began_ms <= now_ms && sent_ms.unwrap_or(u64::MAX).min(read.ended_ms) > now_ms + GRAIN_MS
+        });
+        let held: BTreeMap<Key, Option<u64>> = held.map(|(read, sent_ms)| (read.key, *sent_ms)).collect();
         if held.len() >= max_batch {
-            let left_ms = held.iter().filter_map(|read| seen.sent_ms(read)).min();
+            let left_ms = held.values().flatten().min();
             let left =
                 left_ms.map_or("none of them was ever sent".to_owned(), |ms| format!("the next was sent at {ms} ms"));
             return Err(Breach::new(
@@ -151,8 +137,7 @@ pub fn full_leaves(seen: &Seen, counts: &mut Evidence) -> Verdict {
 pub fn travel_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     no_answer_withheld(seen)?;
     // A caller that gives up may cancel a call, which is then made again for the other callers.
-    let gave_up = seen.reads.iter().any(|read| read.outcome == ReadOutcome::GivenUp);
-    let travelled = |call: &&CallSeen| !gave_up || call.answered.is_some();
+    let travelled = |call: &&CallSeen| !seen.is_dropped(call);
     let keys: BTreeSet<Key> = seen.reads.iter().map(|read| read.key).collect();
     for key in keys {
         let reads: Vec<&ReadSeen> = seen.reads.iter().filter(|read| read.key == key).collect();
@@ -180,79 +165,95 @@ pub fn travel_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// Whether there is a reason to fetch a key at `again_ms`, after its `last` fetch: a read began after the answer to
-/// that fetch, or a write ended after that fetch was requested.
+/// that fetch, or a write ended after that fetch was requested, or a dropped fetch from before a write is sent again.
 fn may_fetch_again(seen: &Seen, key: Key, last: &CallSeen, again_ms: u64) -> bool {
     let since_ms = last.answered.as_ref().map_or(u64::MAX, |(at_ms, _)| *at_ms)..=again_ms;
     let mut writes = seen.writes.iter().filter(|write| write.key == key && write.ended_ms <= again_ms);
-    seen.reads.iter().any(|read| read.key == key && since_ms.contains(&read.began_ms))
+    (seen.is_resent(key, again_ms) && seen.writes_during(key, 0, again_ms).next().is_some())
+        || seen.reads.iter().any(|read| read.key == key && since_ms.contains(&read.began_ms))
         || writes.any(|write| seen.requested_by(key, last.sent_ms, seen.over_ms(write)))
 }
 
+/// Each caller that gives up delays another read by at most a window and a round trip. Then checks [`own_answers`].
 pub fn others_served(seen: &Seen, _: &mut Evidence) -> Verdict {
     if !seen.reads.iter().any(|read| read.outcome == ReadOutcome::GivenUp) {
         return Ok(());
     }
-    let limit_ms = 2 * (seen.policy.window_ms + 2 * ONE_WAY_MS) + GRAIN_MS;
-    let right = Ok(Some(Value("v0".to_owned())));
     for read in seen.reads.iter().filter(|read| read.outcome != ReadOutcome::GivenUp) {
-        let in_time = read.ended_ms <= read.began_ms + limit_ms;
-        if !in_time || read.outcome != ReadOutcome::Returned(right.clone()) {
-            let latest_ms = read.began_ms + limit_ms;
+        let gone = seen.given_up(read.began_ms, read.ended_ms).filter(|gone| gone.ended_ms >= read.began_ms);
+        let delays = BTreeSet::from_iter(gone.map(|gone| gone.ended_ms)).len().max(1) as u64;
+        let meets = |call: &&CallSeen| {
+            call.sent_ms <= read.ended_ms && read.began_ms <= call.sent_ms + 2 * ONE_WAY_MS + call.slow_ms
+        };
+        let slow_ms: u64 = seen.fetches(read.key).filter(meets).map(|call| call.slow_ms).sum();
+        let latest_ms = read.began_ms + (1 + delays) * (seen.policy.window_ms + 2 * ONE_WAY_MS) + slow_ms + GRAIN_MS;
+        let written = seen.writes_during(read.key, read.began_ms, read.ended_ms).next().is_some();
+        if read.outcome == ReadOutcome::Never || (read.ended_ms > latest_ms && !written) {
             let breach = Breach::new(
                 format!("another caller gave up, and {} did not get its answer", read.name()),
-                format!("v0 by {latest_ms} ms, whatever other callers do"),
+                format!("the store's answer by {latest_ms} ms, whatever other callers do"),
                 read.told(),
             );
             return Err(breach.at(read.event));
         }
     }
-    Ok(())
+    own_answers(seen)
 }
 
 pub fn fails_alone(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    no_answer_withheld(seen)?;
     for call in &seen.calls {
         let Some((_, Ok(answers))) = &call.answered else { continue };
         if answers.values().any(Result::is_ok) && answers.values().any(Result::is_err) {
             counts.count(MIXED);
         }
     }
-    // All reads of a key begin before its answer arrives.
+    own_answers(seen)
+}
+
+/// A read returns what the store said about its key, as soon as that arrives. An error is never an old one.
+pub fn own_answers(seen: &Seen) -> Verdict {
+    no_answer_withheld(seen)?;
     for read in &seen.reads {
         let ReadOutcome::Returned(result) = &read.outcome else { continue };
-        let answers = seen.answers(read.key);
-        let Some((said_ms, said)) = answers.first().filter(|(at_ms, _)| *at_ms <= read.ended_ms) else {
-            let breach = Breach::new(
-                format!("{} returned {} before the store had answered", read.name(), read.told()),
-                "the store's answer for this key, however long that takes",
-                read.told(),
-            );
-            return Err(breach.at(read.event));
+        let breach = |why: &str, expected: String| {
+            Err(Breach::new(format!("{} returned {}, {why}", read.name(), read.told()), expected, read.told())
+                .at(read.event))
         };
-        let why = match said {
-            Ok(_) => "its own record is intact",
-            Err(StoreError::Damaged { .. }) => "its own record is damaged",
-            Err(_) => "the whole call had failed",
-        };
-        if result != said {
-            let expected = ReadSeen { outcome: ReadOutcome::Returned(said.clone()), ..read.clone() }.told();
-            let breach = Breach::new(
-                format!("{} returned {}, but {why}", read.name(), read.told()),
-                format!("{expected}: the store's answer for this key"),
-                read.told(),
+        if let Some((at_ms, said)) = awaited(seen, read).filter(|it| it.1 != *result || read.ended_ms > it.0 + GRAIN_MS)
+        {
+            let said = ReadSeen { outcome: ReadOutcome::Returned(said), ended_ms: at_ms, ..read.clone() }.told();
+            return breach(
+                &format!("but the store's answer was {said}"),
+                format!("{said}: unchanged, without a retry"),
             );
-            return Err(breach.at(read.event));
         }
-        if let Some(again) = seen.fetches(read.key).find(|call| call.sent_ms >= *said_ms) {
-            let breach = Breach::new(
-                format!("key {} was asked for again at {} ms, although {why}", read.key, again.sent_ms),
-                "one call: an answer is passed on unchanged, without a retry",
-                read.told(),
-            );
-            return Err(breach.at(read.event));
+        let mut answers = seen.answers(read.key);
+        answers.retain(|(at_ms, said)| said.is_err() && (read.began_ms..=read.ended_ms).contains(at_ms));
+        // The error that this caller has just got is an old one.
+        let old = read.after == Some(After::Error) && answers.len() == 1 && answers[0].0 == read.began_ms;
+        match result {
+            Ok(value) if !seen.known(read.key).iter().any(|(ms, known)| *ms <= read.ended_ms && known == value) => {
+                return breach("which the store had not answered", "the store's answer for this key".to_owned());
+            }
+            Err(_) if old || !answers.iter().any(|(_, said)| said == result) => {
+                let expected = "the store's next answer for this key, however long that takes: errors are not cached";
+                return breach("but no such error came for its key while it waited", expected.to_owned());
+            }
+            _ => {}
         }
     }
     Ok(())
+}
+
+/// The first answer that arrives while a read waits, if no write of the key gives a reason to wait for another one.
+fn awaited(seen: &Seen, read: &ReadSeen) -> Option<Answered> {
+    let awaited = |call: &CallSeen| {
+        let (at_ms, answer) = call.answer(read.key).filter(|it| read.began_ms < it.0 && it.0 <= read.ended_ms)?;
+        let mut over_ms = seen.writes_during(read.key, 0, at_ms).map(|write| seen.over_ms(write));
+        let written = over_ms.any(|ms| ms >= read.began_ms || seen.requested_by(read.key, call.sent_ms, ms));
+        (!written && !seen.is_dropped(call)).then_some((at_ms, answer))
+    };
+    seen.fetches(read.key).filter_map(awaited).min_by_key(|(at_ms, _)| *at_ms)
 }
 
 /// Finds a read that keeps waiting although an answer for its key arrived after the read began. A fetch that was sent

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use explore::{Breach, Evidence, Verdict};
 
 use super::super::contract::Key;
-use super::super::seen::{CallSeen, GRAIN_MS, READER, ReadOutcome, ReadSeen, Seen, shown};
-use super::batching::no_answer_withheld;
+use super::super::seen::{CallSeen, GRAIN_MS, READER, ReadSeen, Seen, shown};
+use super::batching::own_answers;
 
 pub const RECOVERED: &str = "a read succeeds after a read of the same key has failed";
 pub const SERVED: &str = "a read is served from the cache";
@@ -16,41 +16,14 @@ pub const ABSENT_OUTLIVED: &str = "a missing key is read after that answer has e
 pub const OVERFULL: &str = "more keys are read at once than the cache may hold";
 pub const STAYED: &str = "a key that is read often is served from the cache while others are evicted";
 
+/// Checks [`own_answers`], in schedules in which the store recovers.
 pub fn failure_forgotten(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    no_answer_withheld(seen)?;
-    for read in &seen.reads {
-        let answers = seen.answers(read.key);
-        match &read.outcome {
-            ReadOutcome::Returned(Ok(value)) => {
-                if answers.iter().any(|(at_ms, answer)| *at_ms < read.began_ms && answer.is_err()) {
-                    counts.count(RECOVERED);
-                }
-                if !answers.iter().any(|(at_ms, answer)| *at_ms <= read.ended_ms && answer.as_ref() == Ok(value)) {
-                    let breach = Breach::new(
-                        format!("{} returned {}, which the store never answered", read.name(), shown(value)),
-                        "the error that the store answered with",
-                        read.told(),
-                    );
-                    return Err(breach.at(read.event));
-                }
-            }
-            ReadOutcome::Returned(Err(error)) => {
-                // Another promise checks for errors that the store never returned for this key.
-                let said = answers.iter().filter(|(_, answer)| answer.as_ref() == Err(error));
-                let last_ms = said.map(|(at_ms, _)| *at_ms).take_while(|at_ms| *at_ms <= read.ended_ms).last();
-                if let Some(said_ms) = last_ms.filter(|at_ms| *at_ms < read.began_ms) {
-                    let breach = Breach::new(
-                        format!("{} failed with an old error, from {said_ms} ms: {error}", read.name()),
-                        "a new call to the store: errors are not cached",
-                        read.told(),
-                    );
-                    return Err(breach.at(read.event));
-                }
-            }
-            _ => {}
+    for read in seen.reads.iter().filter(|read| read.value().is_some()) {
+        if seen.answers(read.key).iter().any(|(at_ms, answer)| *at_ms < read.began_ms && answer.is_err()) {
+            counts.count(RECOVERED);
         }
     }
-    Ok(())
+    own_answers(seen)
 }
 
 /// The cached answer that a read must be served from, unless it was evicted. Such an answer arrived before the read and
@@ -65,7 +38,11 @@ fn kept_answer(seen: &Seen, read: &ReadSeen) -> Option<(u64, String, bool)> {
     let over_ms = writes.map(|write| seen.over_ms(write)).max();
     let later = |call: &&CallSeen| over_ms.is_none_or(|over_ms| !seen.requested_by(read.key, call.sent_ms, over_ms));
     let fresh = |at_ms: u64| at_ms < read.began_ms && read.began_ms + GRAIN_MS < seen.until_ms(at_ms);
-    let answers = seen.fetches(read.key).filter(later).filter_map(|call| call.answer(read.key));
+    let answers = seen
+        .fetches(read.key)
+        .filter(later)
+        .filter(|call| !seen.is_dropped(call))
+        .filter_map(|call| call.answer(read.key));
     let kept = answers.filter(|(at_ms, answer)| fresh(*at_ms) && answer.is_ok()).max_by_key(|(at_ms, _)| *at_ms);
     let (at_ms, Ok(value)) = kept? else { return None };
     Some((at_ms, shown(&value), value.is_none()))
@@ -78,7 +55,7 @@ fn costs_nothing(seen: &Seen, read: &ReadSeen, at_ms: u64, value: &str) -> Verdi
     let next = || seen.reads.iter().find(|other| other.key == read.key && other.began_ms > read.began_ms);
     let latest_ms = read.began_ms + seen.policy.window_ms + GRAIN_MS;
     let sent_ms = seen.sent_ms(read).filter(|ms| *ms <= latest_ms && next().is_none_or(|next| *ms < next.began_ms));
-    let cost = match sent_ms {
+    let cost = match sent_ms.filter(|ms| !seen.is_resent(read.key, *ms)) {
         Some(sent_ms) => format!("the store was asked again at {sent_ms} ms"),
         None if !read.at_once() => read.told(),
         None => return Ok(()),
@@ -105,12 +82,8 @@ pub fn served_at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
 fn not_too_old(seen: &Seen, read: &ReadSeen) -> Verdict {
     let Some(value) = read.value() else { return Ok(()) };
     let ttl_ms = seen.policy.ttl_ms;
-    let mut answers = seen.answers(read.key);
-    let written = seen.writes.iter().filter(|write| write.key == read.key && write.result == Some(Ok(())));
-    answers.extend(written.map(|write| (write.ended_ms, Ok(Some(write.value.clone())))));
-    answers.sort_by_key(|(at_ms, _)| *at_ms);
-    let said = |at_ms: &u64, answer: &Result<_, _>| *at_ms <= read.ended_ms && answer.as_ref() == Ok(value);
-    let source_ms = answers.iter().rev().find(|(at_ms, answer)| said(at_ms, answer)).map(|(at_ms, _)| *at_ms);
+    let mut known = seen.known(read.key).into_iter();
+    let source_ms = known.rfind(|(at_ms, known)| *at_ms <= read.ended_ms && known == value).map(|(at_ms, _)| at_ms);
     if source_ms.is_some_and(|at_ms| seen.until_ms(at_ms).saturating_add(GRAIN_MS) >= read.began_ms) {
         return Ok(());
     }
@@ -157,37 +130,38 @@ pub fn absence_expires(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
+/// A read that is served from the cache shows that its answer was kept ever since it arrived. No more answers than the
+/// capacity are kept at the same time.
 pub fn bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    let capacity = seen.policy.capacity;
-    let mut bursts: BTreeMap<u64, Vec<&ReadSeen>> = BTreeMap::new();
-    for read in &seen.reads {
-        bursts.entry(read.began_ms).or_default().push(read);
-    }
-    for (began_ms, burst) in bursts {
-        let keys: BTreeSet<Key> = burst.iter().map(|read| read.key).collect();
-        let served: BTreeSet<Key> = burst.iter().filter(|read| read.at_once()).map(|read| read.key).collect();
-        if keys.len() > capacity && keys.iter().all(|key| seen.answers(*key).iter().any(|(ms, _)| *ms < began_ms)) {
+    let (capacity, arrivals) = (seen.policy.capacity, arrivals(seen));
+    let since_ms = |read: &ReadSeen| arrivals.iter().filter(|it| it.1 == read.key && it.0 <= read.ended_ms).max();
+    let hits = seen.reads.iter().filter(|read| read.at_once());
+    let kept: Vec<_> = hits.map(|read| (read.key, since_ms(read).map_or(0, |it| it.0), read.began_ms)).collect();
+    for burst in seen.reads.chunk_by(|one, other| one.began_ms == other.began_ms) {
+        let now_ms = burst[0].began_ms;
+        let again = burst.iter().filter(|read| arrivals.iter().any(|it| it.1 == read.key && it.0 < now_ms));
+        if BTreeSet::from_iter(again.map(|read| read.key)).len() > capacity {
             counts.count(OVERFULL);
         }
-        if served.len() > capacity {
-            let last_ms =
-                burst.iter().filter(|read| read.at_once()).map(|read| read.ended_ms).max().unwrap_or(began_ms);
+        let held = kept.iter().filter(|(_, from_ms, to_ms)| *from_ms < now_ms && now_ms <= *to_ms);
+        let held: BTreeSet<u32> = held.map(|(key, ..)| key.0).collect();
+        if held.len() > capacity {
             return Err(Breach::new(
-                format!("at {began_ms} ms, reads of {} keys were served from the cache", served.len()),
+                format!("at {now_ms} ms, the cache held answers for {} keys", held.len()),
                 format!("at most {capacity}: the cache keeps no more answers than that"),
-                format!("served at once: keys {:?}", served.iter().map(|key| key.0).collect::<Vec<_>>()),
+                format!("served from the cache then or later, without a new answer: keys {held:?}"),
             )
-            .noted(last_ms, READER, format!("{} keys came from the cache", served.len())));
+            .noted(now_ms, READER, format!("{} answers are cached", held.len())));
         }
     }
     Ok(())
 }
 
-/// When answers came back, and for which keys. A write counts as an answer, because its value may be cached.
+/// When answers came back, and for which keys. A successful write counts as an answer, because its value may be cached.
 fn arrivals(seen: &Seen) -> Vec<(u64, Key)> {
-    let keys: BTreeSet<Key> = seen.reads.iter().map(|read| read.key).collect();
-    let good = |key| seen.answers(key).into_iter().filter(|(_, answer)| answer.is_ok()).map(move |(ms, _)| (ms, key));
-    keys.into_iter().flat_map(good).chain(seen.writes.iter().map(|write| (seen.over_ms(write), write.key))).collect()
+    let keys = seen.reads.iter().map(|read| read.key).chain(seen.writes.iter().map(|write| write.key));
+    let arrivals = |key| seen.known(key).into_iter().map(move |(at_ms, _)| (at_ms, key));
+    BTreeSet::from_iter(keys).into_iter().flat_map(arrivals).collect()
 }
 
 /// The keys in whose favour `key` may have been evicted when an answer arrived at `at_ms`. Their own answers had not
@@ -212,6 +186,7 @@ fn rivals(seen: &Seen, arrivals: &[(u64, Key)], key: Key, since_ms: u64, at_ms: 
             rivals.insert(other);
         }
     }
+    rivals.extend(arrivals.iter().filter(|(ms, other)| *other != key && (last_ms..=at_ms).contains(ms)).map(|it| it.1));
     let fresh = |ms: u64| ms <= at_ms && at_ms <= seen.until_ms(ms).saturating_add(GRAIN_MS);
     rivals.retain(|rival| arrivals.iter().any(|(ms, key)| key == rival && fresh(*ms)));
     rivals

@@ -3,13 +3,13 @@
 use explore::{Breach, Evidence, Verdict};
 
 use super::super::contract::{Key, Value};
-use super::super::seen::{GRAIN_MS, ReadSeen, Seen, WriteSeen, shown};
+use super::super::seen::{Ask, GRAIN_MS, READER, ReadSeen, Seen, WriteSeen, shown};
 
 pub const READ_AFTER: &str = "a key is read after it was written";
 pub const READ_AFTER_FAILURE: &str = "a key is read after a write of it that failed but was applied";
 pub const OVERTAKEN: &str = "a fetch reaches the store before a write does, and returns after the write";
 
-/// A write is sent at once and returns the store's answer. Then checks [`nothing_older`].
+/// A write is sent once, without delay, and returns the store's answer. Then checks [`nothing_older`].
 pub fn sent_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for write in &seen.writes {
         let sent_ms = seen.put(write).map(|put| put.sent_ms);
@@ -28,16 +28,22 @@ pub fn sent_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
             return Err(breach.at(write.event));
         }
     }
+    let puts = seen.calls.iter().filter(|call| matches!(call.ask, Ask::Put(..)));
+    if let Some(put) = puts.clone().nth(seen.writes.len()) {
+        let actual = format!("{} puts for {} writes", puts.count(), seen.writes.len());
+        let breach = Breach::new("a write was sent more than once", "one put for each write", actual);
+        return Err(breach.noted(put.sent_ms, READER, "one put too many"));
+    }
     told_and_seen(seen, counts)
 }
 
-/// A write returns the store's answer, and not before that answer arrives. Then checks [`nothing_older`].
+/// A write returns the store's answer when that answer arrives. Then checks [`nothing_older`].
 pub fn told_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for write in seen.writes.iter().filter(|write| !write.given_up) {
         let said = seen.put(write).and_then(|put| put.answered.as_ref());
         let by_then = said.filter(|(at_ms, _)| *at_ms <= write.ended_ms);
         let expected = by_then.map(|(_, answer)| answer.as_ref().map(|_| ()).map_err(Clone::clone));
-        if write.result != expected || expected.is_none() {
+        if write.result != expected || by_then.is_none_or(|(at_ms, _)| write.ended_ms > at_ms + GRAIN_MS) {
             let told = write.result.as_ref().map_or("nothing".to_owned(), |result| format!("{result:?}"));
             let (had, expected) = match said {
                 Some((at_ms, answer)) => {
@@ -63,16 +69,20 @@ pub fn told_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
 /// schedules contain.
 pub fn nothing_older(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for write in &seen.writes {
-        let Some(result) = &write.result else { continue };
-        let applied = place(seen, write.key, |value| value.as_ref() == Some(&write.value));
-        let Some(applied) = applied else {
+        if place(seen, write.key, |value| value.as_ref() == Some(&write.value)).is_none() {
             never_held(seen, write)?;
+        }
+        // The same value may be written more than once, so the time tells which write this is.
+        let served_ms = seen.put(write).and_then(|put| put.served_ms);
+        let mine =
+            |(at_ms, value): &(u64, Option<Value>)| Some(*at_ms) == served_ms && value.as_ref() == Some(&write.value);
+        let (Some(result), Some(applied)) = (&write.result, seen.history.of(write.key).iter().position(mine)) else {
             continue;
         };
         if overtakes(seen, write) {
             counts.count(OVERTAKEN);
         }
-        for read in seen.reads.iter().filter(|read| read.key == write.key && read.began_ms > write.ended_ms) {
+        for read in seen.reads.iter().filter(|read| read.follows(write)) {
             sees(seen, write, applied, read)?;
             if read.value().is_some() {
                 counts.count(if result.is_ok() { READ_AFTER } else { READ_AFTER_FAILURE });
@@ -87,12 +97,7 @@ fn never_held(seen: &Seen, write: &WriteSeen) -> Verdict {
     let gets = |read: &&ReadSeen| read.key == write.key && read.value() == Some(&Some(write.value.clone()));
     let Some(read) = seen.reads.iter().find(gets) else { return Ok(()) };
     let breach = Breach::new(
-        format!(
-            "the write of {} failed and was not applied, but {} still got {}",
-            write.value,
-            read.name(),
-            write.value
-        ),
+        format!("the write of {} was not applied, but {} still got {}", write.value, read.name(), write.value),
         "the value in the store: a write that returned an error may or may not have been applied",
         read.told(),
     );

@@ -18,10 +18,8 @@ pub fn together(draw: &mut Draw) -> Schedule {
         let count = max_batch * draw.random.random_range(1..=3);
         return plan(policy, vec![Entry::Reads { from_ms: 0, first: 1, count, every_ms: 20 }]);
     }
-    if draw.index % 10 == 8 {
-        let max_batch = draw.random.random_range(150..=300u32);
-        let policy = Policy { max_batch: max_batch as usize, ..roomy(draw) };
-        return plan(policy, vec![reads(0, 1, max_batch + draw.random.random_range(0..=5))]);
+    if draw.index == 8 {
+        return plan(Policy { max_batch: 1_299, ..roomy(draw) }, vec![reads(0, 1, 1_300)]);
     }
     // Sometimes the window is longer than a round trip and than the time to live. Then the same keys are read again.
     let again = draw.index % 3 == 1;
@@ -76,9 +74,8 @@ fn after_a_full_one(from_ms: u64, window_ms: u64, first: u32, max_batch: u32, se
 /// limits its concurrent calls holds some of them back.
 pub fn trickle(draw: &mut Draw) -> Schedule {
     let window_ms = draw.random.random_range(6..=30);
-    if draw.index % 10 == 4 {
-        let policy = Policy { window_ms, max_batch: draw.random.random_range(1..=2), ..roomy(draw) };
-        return plan(policy, vec![reads(0, 1, draw.random.random_range(150..=260))]);
+    if draw.index == 4 {
+        return plan(Policy { window_ms, max_batch: 1, ..roomy(draw) }, vec![reads(0, 1, 260)]);
     }
     let policy = Policy { window_ms, max_batch: draw.random.random_range(10..=20), ..roomy(draw) };
     let mut entries = vec![read(0, 1)];
@@ -101,6 +98,9 @@ pub fn trickle(draw: &mut Draw) -> Schedule {
 
 /// Enough reads to fill batches, long before the window is over. One key may be enough.
 pub fn full(draw: &mut Draw) -> Schedule {
+    if draw.index == 28 {
+        return plan(Policy { max_batch: 300, ..roomy(draw) }, vec![reads(0, 1, 300)]);
+    }
     let max_batch = draw.random.random_range(1..=6u32);
     let window_ms = draw.random.random_range(40..=120);
     let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy(draw) };
@@ -115,10 +115,13 @@ pub fn full(draw: &mut Draw) -> Schedule {
 
 /// Reads of the same keys, all before the first answer can arrive, and some while the key is being written. Or the only
 /// caller for a key gives up, and then another caller comes. Some caches hold a single answer, so a read that joins
-/// can't find its answer there. Or a [`tangle`].
+/// can't find its answer there. Or a crowd reads one key, or a [`tangle`].
 pub fn identical(draw: &mut Draw) -> Schedule {
     if is_late(draw) {
         return tangle(draw, true);
+    }
+    if draw.index == 28 {
+        return plan(roomy(draw), vec![Entry::Repeat { from_ms: 0, key: 1, count: 300, every_ms: 0 }]);
     }
     let capacity = if draw.random.random_bool(0.7) { 1 } else { 64 };
     let policy = Policy { capacity, ..roomy(draw) };

@@ -15,8 +15,8 @@ use super::{Schedule, is_late, plan, read, reads, roomy, tangle};
 pub fn failures(draw: &mut Draw) -> Schedule {
     let policy = roomy(draw);
     if draw.index % 10 == 8 {
-        let down = Entry::Down { from_ms: 0, to_ms: draw.random.random_range(2_500..=4_000) };
-        return plan(policy, vec![down, Entry::Repeat { from_ms: 0, key: 1, count: 40, every_ms: 110 }]);
+        let down = Entry::Down { from_ms: 0, to_ms: 4_300 };
+        return plan(policy, vec![down, Entry::Repeat { from_ms: 0, key: 1, count: 42, every_ms: 110 }]);
     }
     let to_ms = draw.random.random_range(100..=400);
     let fault = match draw.index % 2 {
@@ -45,8 +45,8 @@ fn at_length(draw: &mut Draw) -> Schedule {
         let twice = |nth| Entry::Repeat { from_ms: 0, key: nth * apart, count: 2, every_ms: 500 };
         return plan(Policy { capacity: count as usize, ..roomy(draw) }, (0..count).map(twice).collect());
     }
-    if draw.index % 30 == 18 {
-        let count = draw.random.random_range(1_100..=1_300u32);
+    if draw.index == 14 {
+        let count = 1_300;
         let policy = Policy { max_batch: usize::MAX, capacity: count as usize, ..roomy(draw) };
         return plan(policy, vec![reads(0, 1, count), reads(500, 1, count)]);
     }
@@ -54,7 +54,7 @@ fn at_length(draw: &mut Draw) -> Schedule {
     // do.
     let ttl_ms = (1 << 32) + draw.random.random_range(0..=100);
     let policy = Policy { window_ms: 60_000, max_batch: 1, ttl_ms, ..roomy(draw) };
-    let days_ms = DAY_MS + draw.random.random_range(1_000..=DAY_MS / 4);
+    let days_ms = DAY_MS + DAY_MS / 4 - 2_000;
     let times_ms = [0, 1_000, days_ms];
     plan(policy, times_ms.map(|at_ms| reads(at_ms, 1, 2)).into_iter().chain([Entry::Missing { key: 2 }]).collect())
 }
@@ -66,7 +66,7 @@ pub fn repeated(draw: &mut Draw) -> Schedule {
     if is_late(draw) {
         return tangle(draw, true);
     }
-    if draw.index % 10 == 8 {
+    if matches!(draw.index, 8 | 14 | 28) {
         return at_length(draw);
     }
     let written = draw.index % 2 == 1;
@@ -204,6 +204,9 @@ pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
 /// Reads more keys than the cache may hold, and then all of them at the same moment. In some schedules all keys are
 /// missing, or every second key is. Some caches are large enough that exceeding the capacity by a tenth shows.
 pub fn bursts(draw: &mut Draw) -> Schedule {
+    if draw.index == 28 {
+        return plan(Policy { capacity: 150, ..roomy(draw) }, vec![reads(0, 1, 151), reads(400, 1, 151)]);
+    }
     let capacity = draw.random.random_range(if draw.index % 7 == 3 { 20..=60u32 } else { 1..=8 });
     let policy = Policy { capacity: capacity as usize, ..roomy(draw) };
     let count = capacity + draw.random.random_range(1..=2 * capacity);
@@ -253,10 +256,10 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
     if is_late(draw) {
         return expired_favourites(draw);
     }
-    if matches!(draw.index, 8 | 26) {
+    if matches!(draw.index, 8 | 28) {
         return an_old_favourite(draw);
     }
-    if draw.index % 9 == 3 {
+    if matches!(draw.index, 3 | 12 | 14) {
         let policy = Policy { ttl_ms: 60_000, capacity: 2, ..roomy(draw) };
         let (one, few, other, many, other_ms) = match draw.index {
             3 => (1, 5, 2, 256, 1_000),
@@ -286,12 +289,12 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
     }
     // Sometimes there are so many hot keys that a reader that samples a few entries sees only hot keys.
     let hot = if draw.index % 8 == 4 { 20 } else { draw.random.random_range(1..=3u32) };
-    let spare = draw.random.random_range(2..=4u32);
+    let spare = draw.random.random_range(if draw.index >= 6 { 3 } else { 2 }..=4u32);
     let policy = Policy { ttl_ms: 60_000, capacity: (hot + spare) as usize, ..roomy(draw) };
     let mut entries: Vec<Entry> =
         (1..=hot).filter(|_| draw.random.random_bool(0.3)).map(|key| Entry::Missing { key }).collect();
     let mut at_ms = 0;
-    if draw.random.random_bool(0.4) {
+    if draw.random.random_bool(0.4) || draw.index >= 6 {
         // The hot keys were also read long ago, and those answers have expired.
         entries.push(reads(0, 1, hot));
         at_ms = policy.ttl_ms + 500;
@@ -303,7 +306,7 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
     let twice = draw.random.random_bool(0.5);
     for _ in 0..draw.random.random_range(3..=6) {
         // Fewer than `spare`, so that neither the least recently nor the least frequently used key is a hot key.
-        let count = draw.random.random_range(1..spare);
+        let count = draw.random.random_range(if draw.index >= 6 { spare - 1 } else { 1 }..spare);
         entries.push(Entry::Reads { from_ms: at_ms, first: cold, count, every_ms: 130 });
         at_ms += u64::from(count) * 130 + 130;
         // To a reader that only tracks whether a key was read again, these keys look as useful as the hot keys.

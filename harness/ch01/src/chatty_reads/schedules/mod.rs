@@ -2,6 +2,7 @@
 
 mod batching;
 mod caching;
+mod mixed;
 mod writing;
 
 use explore::Plan;
@@ -14,9 +15,11 @@ use super::plan::{Entry, Op, Setup};
 
 pub use batching::{bad_key, full, given_up, identical, together, trickle};
 pub use caching::{bursts, expiring, failures, missing_or_empty, repeated, working_set};
+pub use mixed::{Focus, mixed};
 pub use writing::{failed_writes, races, writes};
 
-type Schedule = Plan<Setup, Entry>;
+/// A policy, a workload and faults.
+pub type Schedule = Plan<Setup, Entry>;
 
 fn plan(policy: Policy, entries: Vec<Entry>) -> Schedule {
     Plan { setup: Setup { policy }, entries }

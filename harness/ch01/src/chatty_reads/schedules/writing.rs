@@ -15,8 +15,7 @@ pub fn writes(draw: &mut Draw) -> Schedule {
     }
     let policy = roomy(draw);
     if draw.index % 10 == 8 {
-        let count = draw.random.random_range(150..=260);
-        return plan(policy, vec![Entry::Writes { at_ms: 0, first: 1, count }, reads(300, 1, 5)]);
+        return plan(policy, vec![Entry::Writes { at_ms: 0, first: 1, count: 260 }, reads(300, 1, 5)]);
     }
     let mut entries = vec![read(0, 1)];
     entries.extend(draw.random.random_bool(0.3).then_some(Entry::Missing { key: 1 }));

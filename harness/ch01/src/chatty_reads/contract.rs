@@ -36,7 +36,8 @@ use serde::{Deserialize, Serialize};
 ///   begins within that time returns at once, without a call to the store. A read that begins later asks the store
 ///   again and gets the store's answer, even if that is an error. (In the very last millisecond, both behaviours are
 ///   correct.) "There is no such key" is an answer like any other.
-/// - At most [`Policy::capacity`] answers are cached. An expired answer takes up no room.
+/// - At most [`Policy::capacity`] answers are cached. An answer takes up no room once it has expired, or once a
+///   write of its key has returned and it may no longer be served.
 /// - While there is room, nothing is evicted. When the cache is full, useful answers stay: a key is not evicted while
 ///   the cache keeps another key that was read both less often and less recently. (Least recently used and least
 ///   frequently used both comply. You may count a key's reads from the arrival of its answer or from its first read.
@@ -50,8 +51,9 @@ use serde::{Deserialize, Serialize};
 ///   returned. While a write of a key is in progress, an older answer for that key may be served from the cache, but
 ///   need not be. The value that is being written must not be served from the cache: the store may refuse it.
 /// - A read that begins after a write of its key has returned gets the written value or a newer one. It never gets a
-///   value from before the write: not from the cache, and not from a fetch that was in flight. Writes of one key may
-///   overlap. Their answers may arrive in a different order than the store applied the writes in.
+///   value from before the write: not from the cache, and not from a fetch that was in flight. It does not get the
+///   error of such a fetch either. Writes of one key may overlap. Their answers may arrive in a different order than
+///   the store applied the writes in.
 /// - A write that returned an error may still have been applied. If it was, the previous rule holds for it too. If it
 ///   was never applied, no read may return its value.
 /// - If the caller of a write gives up, the write may or may not be applied. The write is over when the reader no

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
 
-use super::super::contract::Key;
+use super::super::contract::{Key, Value};
 use super::super::seen::{CallSeen, GRAIN_MS, READER, ReadSeen, Seen, shown};
 use super::batching::own_answers;
 
@@ -38,11 +38,8 @@ fn kept_answer(seen: &Seen, read: &ReadSeen) -> Option<(u64, String, bool)> {
     let over_ms = writes.map(|write| seen.over_ms(write)).max();
     let later = |call: &&CallSeen| over_ms.is_none_or(|over_ms| !seen.requested_by(read.key, call.sent_ms, over_ms));
     let fresh = |at_ms: u64| at_ms < read.began_ms && read.began_ms + GRAIN_MS < seen.until_ms(at_ms);
-    let answers = seen
-        .fetches(read.key)
-        .filter(later)
-        .filter(|call| !seen.is_dropped(call))
-        .filter_map(|call| call.answer(read.key));
+    let calls = seen.fetches(read.key).filter(later).filter(|call| !seen.is_dropped(call));
+    let answers = calls.filter_map(|call| call.answer(read.key));
     let kept = answers.filter(|(at_ms, answer)| fresh(*at_ms) && answer.is_ok()).max_by_key(|(at_ms, _)| *at_ms);
     let (at_ms, Ok(value)) = kept? else { return None };
     Some((at_ms, shown(&value), value.is_none()))
@@ -164,8 +161,8 @@ fn arrivals(seen: &Seen) -> Vec<(u64, Key)> {
     BTreeSet::from_iter(keys).into_iter().flat_map(arrivals).collect()
 }
 
-/// The keys in whose favour `key` may have been evicted when an answer arrived at `at_ms`. Their own answers had not
-/// expired, and each was read more recently or at least as often.
+/// The keys in whose favour `key` may have been evicted when an answer arrived at `at_ms`. Their own answers could
+/// still be served, and each was read more recently or at least as often.
 ///
 /// The key may be evicted only if the cache is full of such keys. Otherwise there was room, or the cache kept a key
 /// that was read both less often and less recently. "As often" is counted in favour of the reader under test: for this
@@ -189,7 +186,19 @@ fn rivals(seen: &Seen, arrivals: &[(u64, Key)], key: Key, since_ms: u64, at_ms: 
     rivals.extend(arrivals.iter().filter(|(ms, other)| *other != key && (last_ms..=at_ms).contains(ms)).map(|it| it.1));
     let fresh = |ms: u64| ms <= at_ms && at_ms <= seen.until_ms(ms).saturating_add(GRAIN_MS);
     rivals.retain(|rival| arrivals.iter().any(|(ms, key)| key == rival && fresh(*ms)));
+    rivals.retain(|rival| outlasts_writes(seen, *rival, at_ms, fresh));
     rivals
+}
+
+/// Whether the writes of a key that returned before `at_ms` leave a `fresh` answer that may be served. Such an answer
+/// was requested after the last write, or has the value of that write or of one that overlaps or follows it.
+fn outlasts_writes(seen: &Seen, key: Key, at_ms: u64, fresh: impl Fn(u64) -> bool) -> bool {
+    let returned = seen.writes.iter().filter(|it| it.key == key && it.result.is_some() && it.ended_ms < at_ms);
+    let Some(last) = returned.max_by_key(|write| write.ended_ms) else { return true };
+    let newer = seen.fetches(key).filter(|call| call.sent_ms >= last.ended_ms);
+    let written = |value: &Value| seen.writes_during(key, last.began_ms, at_ms).any(|write| write.value == *value);
+    newer.filter_map(|call| call.answer(key)).any(|(ms, answer)| fresh(ms) && answer.is_ok())
+        || seen.known(key).iter().any(|(ms, value)| fresh(*ms) && value.as_ref().is_some_and(written))
 }
 
 pub fn useful_stays(seen: &Seen, counts: &mut Evidence) -> Verdict {

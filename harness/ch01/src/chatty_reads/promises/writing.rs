@@ -3,7 +3,7 @@
 use explore::{Breach, Evidence, Verdict};
 
 use super::super::contract::{Key, Value};
-use super::super::seen::{Ask, GRAIN_MS, READER, ReadSeen, Seen, WriteSeen, shown};
+use super::super::seen::{Answered, Ask, GRAIN_MS, READER, ReadOutcome, ReadSeen, Seen, WriteSeen, shown};
 
 pub const READ_AFTER: &str = "a key is read after it was written";
 pub const READ_AFTER_FAILURE: &str = "a key is read after a write of it that failed but was applied";
@@ -117,8 +117,22 @@ fn overtakes(seen: &Seen, write: &WriteSeen) -> bool {
     seen.fetches(write.key).any(|call| older(call.served_ms) && call.answer(write.key).is_some_and(|(ms, _)| later(ms)))
 }
 
+/// A read that follows a write fails only if a fetch that was sent after that write has failed.
+fn no_older_error(seen: &Seen, write: &WriteSeen, read: &ReadSeen) -> Verdict {
+    let mut newer = seen.fetches(read.key).filter(|call| call.sent_ms >= write.ended_ms);
+    let failed = |(at_ms, answer): Answered| answer.is_err() && (read.began_ms..=read.ended_ms).contains(&at_ms);
+    if !matches!(read.outcome, ReadOutcome::Returned(_)) || newer.any(|call| call.answer(read.key).is_some_and(failed))
+    {
+        return Ok(());
+    }
+    let happened = format!("{} got an error that did not come from a fetch sent after the write", read.name());
+    let expected = format!("a newer answer: the write of {} returned at {} ms", write.value, write.ended_ms);
+    Err(Breach::new(happened, expected, read.told()).at(read.event))
+}
+
+/// A read that follows a write gets the value at index `applied` in the history of its key, or a newer one.
 fn sees(seen: &Seen, write: &WriteSeen, applied: usize, read: &ReadSeen) -> Verdict {
-    let Some(value) = read.value() else { return Ok(()) };
+    let Some(value) = read.value() else { return no_older_error(seen, write, read) };
     if place(seen, read.key, |held| held == value).is_some_and(|place| place >= applied) {
         return Ok(());
     }

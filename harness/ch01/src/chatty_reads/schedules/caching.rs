@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::super::contract::Policy;
-use super::super::plan::Entry;
+use super::super::plan::{Entry, Op};
 use super::super::remote::ONE_WAY_MS;
 use super::{Schedule, is_late, plan, read, reads, roomy, tangle};
 
@@ -39,7 +39,6 @@ pub fn failures(draw: &mut Draw) -> Schedule {
 /// Answers that are valid for weeks, a cache of more than a thousand answers, or a cache full of keys that end in the
 /// same bits.
 fn at_length(draw: &mut Draw) -> Schedule {
-    const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
     if draw.index % 30 == 28 {
         let (count, apart) = (64, 1u32 << draw.random.random_range(4..=26));
         let twice = |nth| Entry::Repeat { from_ms: 0, key: nth * apart, count: 2, every_ms: 500 };
@@ -54,8 +53,7 @@ fn at_length(draw: &mut Draw) -> Schedule {
     // do.
     let ttl_ms = (1 << 32) + draw.random.random_range(0..=100);
     let policy = Policy { window_ms: 60_000, max_batch: 1, ttl_ms, ..roomy(draw) };
-    let days_ms = DAY_MS + DAY_MS / 4 - 2_000;
-    let times_ms = [0, 1_000, days_ms];
+    let times_ms = [0, 1_000, 30 * 60 * 60 * 1_000 - 2_000];
     plan(policy, times_ms.map(|at_ms| reads(at_ms, 1, 2)).into_iter().chain([Entry::Missing { key: 2 }]).collect())
 }
 
@@ -201,9 +199,44 @@ pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
+/// Rounds with new keys in a small cache. First comes a key that leaves nothing to cache, and other keys fill the cache
+/// exactly. Then the oldest of them is read again and a new key arrives, while writes or a fetch are in progress.
+fn crowded(draw: &mut Draw) -> Schedule {
+    let (count, mut entries) = (draw.random.random_range(3..=4), Vec::new());
+    for round in 0..5 {
+        let (at_ms, key) = (u64::from(round) * 3_000, 10 * round + 1);
+        let (first, other, begin_ms) = (key + 1, key + 9, at_ms + 650);
+        let all = |ms, count| Entry::Reads { from_ms: at_ms + ms, first, count, every_ms: 1 };
+        let damaged = |key, from_ms| Entry::Damaged { key, from_ms, to_ms: from_ms + 100 };
+        let late = Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms: 350 };
+        let unsure = Entry::Unsure { key, nth: 1, damaged: draw.random.random_bool(0.5) };
+        let failure = draw.random.pick(&[unsure, Entry::Refused { key, nth: 1 }]);
+        let write = Entry::Write { at_ms: at_ms + 120, key };
+        entries.extend(match round % 3 {
+            0 => vec![write, failure],
+            1 => vec![write, failure, late],
+            _ => vec![damaged(key, at_ms), late, Entry::Write { at_ms: at_ms + 415, key: first + 1 }],
+        });
+        entries.extend(match (u64::from(round) + draw.index) % 5 {
+            0 => vec![Entry::Writes { at_ms: begin_ms, first, count }],
+            1 => vec![Entry::Write { at_ms: begin_ms, key: first + 1 }],
+            2 => vec![Entry::Write { at_ms: begin_ms, key: other }],
+            3 => vec![Entry::WriteGivenUp { at_ms: begin_ms, key: other, after_ms: 1 }],
+            _ => vec![read(begin_ms, other), damaged(other, begin_ms)],
+        });
+        entries.extend([read(at_ms, key), all(300, count), all(520, count), read(at_ms + 600, first + count)]);
+        entries.extend([all(652, 1), all(653, 1), all(710, count + 1), all(900, count + 1)]);
+    }
+    plan(Policy { ttl_ms: 1_500, capacity: count as usize, ..roomy(draw) }, entries)
+}
+
 /// Reads more keys than the cache may hold, and then all of them at the same moment. In some schedules all keys are
-/// missing, or every second key is. Some caches are large enough that exceeding the capacity by a tenth shows.
+/// missing, or every second key is. Some caches are large enough that exceeding the capacity by a tenth shows. Or
+/// [`crowded`].
 pub fn bursts(draw: &mut Draw) -> Schedule {
+    if draw.index == 10 {
+        return crowded(draw);
+    }
     if draw.index == 28 {
         return plan(Policy { capacity: 150, ..roomy(draw) }, vec![reads(0, 1, 151), reads(400, 1, 151)]);
     }
@@ -251,10 +284,13 @@ fn expired_favourites(draw: &mut Draw) -> Schedule {
 /// A few keys are read often, and many keys are read once, one after another; some of the few are missing. Or a few
 /// keys are read at random, so some answers expire while others are fresh. Or one or both of two keys are read more
 /// often than a byte can count, and then a third key is read; either may have come first. Or [`an_old_favourite`].
-/// Or [`expired_favourites`].
+/// Or [`expired_favourites`], or [`crowded`].
 pub fn working_set(draw: &mut Draw) -> Schedule {
     if is_late(draw) {
         return expired_favourites(draw);
+    }
+    if matches!(draw.index, 11 | 13) {
+        return crowded(draw);
     }
     if matches!(draw.index, 8 | 28) {
         return an_old_favourite(draw);

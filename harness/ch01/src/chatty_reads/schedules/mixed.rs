@@ -55,15 +55,8 @@ pub fn mixed(draw: &mut Draw, focus: Focus) -> Option<Schedule> {
         entries.push(if fresh && random.random_bool(writing) {
             written.push((key, at_ms));
             let (first, back) = (Entry::WriteFirst { at_ms, key }, Entry::ReadBack { at_ms, key });
-            let given_up = Entry::WriteGivenUp { at_ms, key, after_ms };
-            random.pick(&[
-                Entry::Write { at_ms, key },
-                Entry::Write { at_ms, key },
-                back.clone(),
-                back,
-                first,
-                given_up,
-            ])
+            let (write, given_up) = (Entry::Write { at_ms, key }, Entry::WriteGivenUp { at_ms, key, after_ms });
+            random.pick(&[write.clone(), write, back.clone(), back, first, given_up])
         } else if random.random_bool(leaving) {
             Entry::GivenUp { at_ms, key, after_ms }
         } else {

@@ -59,7 +59,8 @@ fn long_wait(draw: &mut Draw, with_writes: bool) -> Schedule {
 }
 
 /// Keys that are read at random while up to three writes of each are in progress. Any call may be slow, and the caller
-/// of a write may give up. If `failing`, fetches and writes may fail as well. Or a [`long_wait`].
+/// of a write may give up. The early readers of the last key all give up, so its writes meet fetches that no caller
+/// waits for. If `failing`, fetches and writes may fail as well. Or a [`long_wait`].
 fn tangle(draw: &mut Draw, failing: bool) -> Schedule {
     if draw.index % 40 == 39 {
         return long_wait(draw, true);
@@ -67,8 +68,9 @@ fn tangle(draw: &mut Draw, failing: bool) -> Schedule {
     let (policy, random, mut entries) = (roomy(draw), &mut draw.random, Vec::new());
     for key in 1..=5 {
         let from_ms = u64::from(key - 1) * random.pick(&[0, 500, 700]);
-        entries.push(read(from_ms, key));
-        entries.extend((0..11).map(|nth| read(from_ms + nth * 65 + random.random_range(60..125), key)));
+        let leaves = |ms| (key == 5 && ms < 200).then_some(Entry::GivenUp { at_ms: from_ms + ms, key, after_ms: 15 });
+        let times_ms = [0].into_iter().chain((0..11).map(|nth| nth * 65 + random.random_range(60..125)));
+        entries.extend(times_ms.map(|ms| leaves(ms).unwrap_or(read(from_ms + ms, key))));
         entries.push(Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms: random.random_range(100..=550) });
         for nth in 1..=random.pick(&[1, 1, 2, 2, 3]) {
             let at_ms = from_ms + u64::from(nth - 1) * 30 + random.random_range(0..30);

@@ -8,7 +8,8 @@ use super::super::plan::{Entry, Op};
 use super::{Schedule, is_late, long_wait, plan, read, reads, roomy, tangle};
 
 /// Writes, sometimes two that overlap, with reads well before and after them. Another key may be written with its
-/// initial value, which it may still have. Or hundreds of keys are written at once. Or a [`long_wait`].
+/// initial value, which it may still have, and a write of another value may overtake that write. Or hundreds of keys
+/// are written at once. Or a [`long_wait`].
 pub fn writes(draw: &mut Draw) -> Schedule {
     if draw.index == 28 {
         return long_wait(draw, true);
@@ -25,6 +26,9 @@ pub fn writes(draw: &mut Draw) -> Schedule {
         if draw.random.random_bool(0.5) {
             // The same write again, while the first is in progress.
             entries.push(Entry::WriteFirst { at_ms: at_ms + draw.random.random_range(5..=70), key: 2 });
+        } else {
+            entries.push(Entry::Slow { op: Op::Write, key: 2, nth: 1, there_ms: 200, back_ms: 0 });
+            entries.push(Entry::ReadBack { at_ms: at_ms + 5, key: 2 });
         }
         entries.extend(draw.random.random_bool(0.5).then_some(Entry::Elsewhere { at_ms: 100, key: 2 }));
     }

@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::super::contract::Policy;
-use super::super::plan::Entry;
+use super::super::plan::{Entry, Op};
 use super::super::remote::ONE_WAY_MS;
 use super::{Schedule, is_late, plan, read, reads, roomy, tangle};
 
@@ -15,8 +15,8 @@ use super::{Schedule, is_late, plan, read, reads, roomy, tangle};
 pub fn failures(draw: &mut Draw) -> Schedule {
     let policy = roomy(draw);
     if draw.index % 10 == 8 {
-        let down = Entry::Down { from_ms: 0, to_ms: draw.random.random_range(2_500..=4_000) };
-        return plan(policy, vec![down, Entry::Repeat { from_ms: 0, key: 1, count: 40, every_ms: 110 }]);
+        let down = Entry::Down { from_ms: 0, to_ms: 4_300 };
+        return plan(policy, vec![down, Entry::Repeat { from_ms: 0, key: 1, count: 42, every_ms: 110 }]);
     }
     let to_ms = draw.random.random_range(100..=400);
     let fault = match draw.index % 2 {
@@ -39,14 +39,13 @@ pub fn failures(draw: &mut Draw) -> Schedule {
 /// Answers that are valid for weeks, a cache of more than a thousand answers, or a cache full of keys that end in the
 /// same bits.
 fn at_length(draw: &mut Draw) -> Schedule {
-    const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
     if draw.index % 30 == 28 {
         let (count, apart) = (64, 1u32 << draw.random.random_range(4..=26));
         let twice = |nth| Entry::Repeat { from_ms: 0, key: nth * apart, count: 2, every_ms: 500 };
         return plan(Policy { capacity: count as usize, ..roomy(draw) }, (0..count).map(twice).collect());
     }
-    if draw.index % 30 == 18 {
-        let count = draw.random.random_range(1_100..=1_300u32);
+    if draw.index == 14 {
+        let count = 1_300;
         let policy = Policy { max_batch: usize::MAX, capacity: count as usize, ..roomy(draw) };
         return plan(policy, vec![reads(0, 1, count), reads(500, 1, count)]);
     }
@@ -54,8 +53,7 @@ fn at_length(draw: &mut Draw) -> Schedule {
     // do.
     let ttl_ms = (1 << 32) + draw.random.random_range(0..=100);
     let policy = Policy { window_ms: 60_000, max_batch: 1, ttl_ms, ..roomy(draw) };
-    let days_ms = DAY_MS + draw.random.random_range(1_000..=DAY_MS / 4);
-    let times_ms = [0, 1_000, days_ms];
+    let times_ms = [0, 1_000, 30 * 60 * 60 * 1_000 - 2_000];
     plan(policy, times_ms.map(|at_ms| reads(at_ms, 1, 2)).into_iter().chain([Entry::Missing { key: 2 }]).collect())
 }
 
@@ -66,7 +64,7 @@ pub fn repeated(draw: &mut Draw) -> Schedule {
     if is_late(draw) {
         return tangle(draw, true);
     }
-    if draw.index % 10 == 8 {
+    if matches!(draw.index, 8 | 14 | 28) {
         return at_length(draw);
     }
     let written = draw.index % 2 == 1;
@@ -201,9 +199,47 @@ pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
+/// Rounds with new keys in a small cache. First comes a key that leaves nothing to cache, and other keys fill the cache
+/// exactly. Then the oldest of them is read again and a new key arrives, while writes or a fetch are in progress.
+fn crowded(draw: &mut Draw) -> Schedule {
+    let (count, mut entries) = (draw.random.random_range(3..=4), Vec::new());
+    for round in 0..5 {
+        let (at_ms, key) = (u64::from(round) * 3_000, 10 * round + 1);
+        let (first, other, begin_ms) = (key + 1, key + 9, at_ms + 650);
+        let all = |ms, count| Entry::Reads { from_ms: at_ms + ms, first, count, every_ms: 1 };
+        let damaged = |key, from_ms| Entry::Damaged { key, from_ms, to_ms: from_ms + 100 };
+        let late = Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms: 350 };
+        let unsure = Entry::Unsure { key, nth: 1, damaged: draw.random.random_bool(0.5) };
+        let failure = draw.random.pick(&[unsure, Entry::Refused { key, nth: 1 }]);
+        let write = Entry::Write { at_ms: at_ms + 120, key };
+        entries.extend(match round % 3 {
+            0 => vec![write, failure],
+            1 => vec![write, failure, late],
+            _ => vec![damaged(key, at_ms), late, Entry::Write { at_ms: at_ms + 415, key: first + 1 }],
+        });
+        entries.extend(match (u64::from(round) + draw.index) % 5 {
+            0 => vec![Entry::Writes { at_ms: begin_ms, first, count }],
+            1 => vec![Entry::Write { at_ms: begin_ms, key: first + 1 }],
+            2 => vec![Entry::Write { at_ms: begin_ms, key: other }],
+            3 => vec![Entry::WriteGivenUp { at_ms: begin_ms, key: other, after_ms: 1 }],
+            _ => vec![read(begin_ms, other), damaged(other, begin_ms)],
+        });
+        entries.extend([read(at_ms, key), all(300, count), all(520, count), read(at_ms + 600, first + count)]);
+        entries.extend([all(652, 1), all(653, 1), all(710, count + 1), all(900, count + 1)]);
+    }
+    plan(Policy { ttl_ms: 1_500, capacity: count as usize, ..roomy(draw) }, entries)
+}
+
 /// Reads more keys than the cache may hold, and then all of them at the same moment. In some schedules all keys are
-/// missing, or every second key is. Some caches are large enough that exceeding the capacity by a tenth shows.
+/// missing, or every second key is. Some caches are large enough that exceeding the capacity by a tenth shows. Or
+/// [`crowded`].
 pub fn bursts(draw: &mut Draw) -> Schedule {
+    if draw.index == 10 {
+        return crowded(draw);
+    }
+    if draw.index == 28 {
+        return plan(Policy { capacity: 150, ..roomy(draw) }, vec![reads(0, 1, 151), reads(400, 1, 151)]);
+    }
     let capacity = draw.random.random_range(if draw.index % 7 == 3 { 20..=60u32 } else { 1..=8 });
     let policy = Policy { capacity: capacity as usize, ..roomy(draw) };
     let count = capacity + draw.random.random_range(1..=2 * capacity);
@@ -248,15 +284,18 @@ fn expired_favourites(draw: &mut Draw) -> Schedule {
 /// A few keys are read often, and many keys are read once, one after another; some of the few are missing. Or a few
 /// keys are read at random, so some answers expire while others are fresh. Or one or both of two keys are read more
 /// often than a byte can count, and then a third key is read; either may have come first. Or [`an_old_favourite`].
-/// Or [`expired_favourites`].
+/// Or [`expired_favourites`], or [`crowded`].
 pub fn working_set(draw: &mut Draw) -> Schedule {
     if is_late(draw) {
         return expired_favourites(draw);
     }
-    if matches!(draw.index, 8 | 26) {
+    if matches!(draw.index, 11 | 13) {
+        return crowded(draw);
+    }
+    if matches!(draw.index, 8 | 28) {
         return an_old_favourite(draw);
     }
-    if draw.index % 9 == 3 {
+    if matches!(draw.index, 3 | 12 | 14) {
         let policy = Policy { ttl_ms: 60_000, capacity: 2, ..roomy(draw) };
         let (one, few, other, many, other_ms) = match draw.index {
             3 => (1, 5, 2, 256, 1_000),
@@ -286,12 +325,12 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
     }
     // Sometimes there are so many hot keys that a reader that samples a few entries sees only hot keys.
     let hot = if draw.index % 8 == 4 { 20 } else { draw.random.random_range(1..=3u32) };
-    let spare = draw.random.random_range(2..=4u32);
+    let spare = draw.random.random_range(if draw.index >= 6 { 3 } else { 2 }..=4u32);
     let policy = Policy { ttl_ms: 60_000, capacity: (hot + spare) as usize, ..roomy(draw) };
     let mut entries: Vec<Entry> =
         (1..=hot).filter(|_| draw.random.random_bool(0.3)).map(|key| Entry::Missing { key }).collect();
     let mut at_ms = 0;
-    if draw.random.random_bool(0.4) {
+    if draw.random.random_bool(0.4) || draw.index >= 6 {
         // The hot keys were also read long ago, and those answers have expired.
         entries.push(reads(0, 1, hot));
         at_ms = policy.ttl_ms + 500;
@@ -303,7 +342,7 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
     let twice = draw.random.random_bool(0.5);
     for _ in 0..draw.random.random_range(3..=6) {
         // Fewer than `spare`, so that neither the least recently nor the least frequently used key is a hot key.
-        let count = draw.random.random_range(1..spare);
+        let count = draw.random.random_range(if draw.index >= 6 { spare - 1 } else { 1 }..spare);
         entries.push(Entry::Reads { from_ms: at_ms, first: cold, count, every_ms: 130 });
         at_ms += u64::from(count) * 130 + 130;
         // To a reader that only tracks whether a key was read again, these keys look as useful as the hot keys.

@@ -45,7 +45,8 @@ impl Host {
     }
 
     fn cost(&self, usual_ms: f64) -> f64 {
-        self.average_ms.unwrap_or(usual_ms) * (self.under_way + 1) as f64
+        // Rounded, so that an error in the last bit does not decide between equal instances.
+        self.average_ms.unwrap_or(usual_ms).round() * (self.under_way + 1) as f64
     }
 }
 

@@ -21,7 +21,8 @@ use serde::{Deserialize, Serialize};
 ///   registry or the other instances are doing. Its result is returned within 10 ms of the end of its last attempt.
 /// - If a call's attempt fails, the call makes one more attempt within 10 ms, at *another* instance, if another
 ///   instance may get calls. There is no third attempt: the outcome of the second attempt is the result. (Requests are
-///   reads, so a retry does no harm.)
+///   reads, so a retry does no harm.) There is no second attempt before the first has failed. The balancer never drops
+///   an attempt whose caller still waits, even if the instance has departed.
 /// - A call whose future is dropped leaves no trace: the balancer does not consider its instance busier, worse or
 ///   better than it is. The attempt that was in flight counts neither as a failure nor as a success.
 ///
@@ -66,6 +67,14 @@ use serde::{Deserialize, Serialize};
 /// ejection (a success) or restarts it (a failure). Second, how failures count while all instances are ejected. Third,
 /// what happens when a higher version says that an instance is up (even if it was up before): the instance may start
 /// fresh, or keep its earlier failures and its ejection.
+///
+/// # Limits
+///
+/// A run lasts at most 5 minutes. It has at most 1,300 calls, with ids that count from 1, and at most 330 begin
+/// together. At most 12 instances are up at a time, and at most 26 are ever announced. Any `u32` may name an instance,
+/// and any `u64` may be a version. A reply takes 2 to 299 ms. An instance is ejected at most 100 times. `eject_after`
+/// is at most 200, `eject_ms` at most 65,000, and `registry_retry_ms` is even, from 20 to 60,000. The registry may be
+/// down several times, also at the start, each time for at most 200 s and at most 150 times `registry_retry_ms`.
 #[async_trait]
 pub trait LoadBalancer: Send + Sync + 'static {
     /// Creates a balancer that knows no instance yet. Called within a tokio runtime, so it may spawn tasks. `random` is

@@ -4,8 +4,10 @@
 //! have counted. An instance is certainly ejected once the lower count is high enough. It may be ejected once the upper
 //! count is high enough.
 
+use std::collections::BTreeMap;
+
 use super::contract::*;
-use super::seen::{AttemptEnd, AttemptSeen, Seen};
+use super::seen::{AttemptEnd, Seen};
 
 /// One ejection of an instance.
 #[derive(Clone, Copy, Debug)]
@@ -32,19 +34,36 @@ pub enum Ended {
     Recovered { at_ms: u64 },
     /// A probe failed.
     ProbeFailed { at_ms: u64 },
-    /// The instance got an attempt while it was ejected. Later events tell us nothing more.
+    /// The instance got an attempt while it was ejected.
     Broken { attempt: usize },
 }
 
 /// The effects of failures on an instance.
+#[derive(Default)]
 pub struct History {
     /// The ejections, in order.
     pub ejections: Vec<Ejection>,
     /// Failures that were too few to eject the instance: their time, and the highest possible count in a row.
     pub forgiven: Vec<(u64, u32)>,
-    /// The times at which a balancer may have ejected the instance, but did not have to.
-    pub doubts_ms: Vec<u64>,
+    /// The indexes of the attempts that were sent while it is possible that no instance might get calls.
+    pub last_resorts: Vec<usize>,
+    /// Each change of the standing, with its time. An ejection that has expired is not a change.
+    standings: Vec<(u64, Standing)>,
 }
+
+impl History {
+    /// The standing of the instance from the end of one millisecond to the end of another.
+    pub fn standing(&self, from_ms: u64, to_ms: u64) -> Standing {
+        let (past, later) = self.standings.split_at(self.standings.partition_point(|(at_ms, _)| *at_ms <= from_ms));
+        let standing = past.last().map_or(Standing::Free, |(_, standing)| *standing);
+        let ejection = self.ejections.iter().rfind(|ejection| ejection.began_ms <= from_ms);
+        let expires = standing == Standing::Ejected && ejection.is_some_and(|it| it.until_ms <= to_ms + 1);
+        if expires || later.first().is_some_and(|(at_ms, _)| *at_ms <= to_ms) { Standing::Unknown } else { standing }
+    }
+}
+
+/// The history of every instance that was announced.
+pub type Histories = BTreeMap<InstanceId, History>;
 
 /// Whether an instance may get calls, judging only by its failures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,69 +73,61 @@ pub enum Standing {
     Unknown,
 }
 
-/// Something that changes what a balancer thinks of an instance.
-enum Change {
-    /// These attempts ended, within one millisecond.
-    Ends(Vec<usize>),
-    /// News came that the instance is up. Every balancer must have read it by `settled_ms`.
-    Up { settled_ms: u64 },
+/// What happens in one millisecond. Attempts are given by their indexes.
+#[derive(Default)]
+struct Moment {
+    /// The instances that are announced as up, and the time by which every balancer must have read that.
+    ups: Vec<(InstanceId, u64)>,
+    ends: BTreeMap<InstanceId, Vec<usize>>,
+    sends: Vec<usize>,
 }
 
 impl Seen {
-    /// The effects of failures on an instance.
-    pub fn history(&self, instance: InstanceId) -> History {
-        let mut watch = Watch::new(self.setup.policy, instance);
-        for (at_ms, change) in self.changes(instance) {
-            match change {
-                Change::Up { settled_ms } => watch.up_again(at_ms, settled_ms),
-                Change::Ends(ends) => {
-                    // An attempt that was sent too early is noticed when it ends, or at the end of the play if it never
-                    // ends.
-                    if let Some(early) = ends.iter().find(|index| watch.is_too_early(&self.attempts[**index])) {
-                        watch.end(Ended::Broken { attempt: *early });
-                        break;
-                    }
-                    watch.ends(at_ms, &ends.iter().map(|index| &self.attempts[*index]).collect::<Vec<_>>());
+    /// The effects of failures on each instance. They are followed together, because an ejection only holds while
+    /// another instance may get calls.
+    pub fn histories(&self) -> Histories {
+        let watch = |instance| (instance, Watch::new(self.setup.policy, instance));
+        let mut watches: BTreeMap<InstanceId, Watch> = self.instances().into_iter().map(watch).collect();
+        for (at_ms, Moment { ups, ends, sends }) in self.moments() {
+            let is_free = |watch: &Watch| watch.standing() == Standing::Free;
+            let mut free: Vec<InstanceId> = watches.values().filter(|it| is_free(it)).map(|it| it.instance).collect();
+            free.retain(|instance| self.status(*instance, at_ms) == Some(Status::Up));
+            for (instance, watch) in &mut watches {
+                ups.iter().filter(|up| up.0 == *instance).for_each(|up| watch.up_again(at_ms, up.1));
+                if let Some(ends) = ends.get(instance) {
+                    watch.ends(self, at_ms, ends, free.is_empty());
+                }
+                if watch.history.standings.last().map_or(Standing::Free, |last| last.1) != watch.standing() {
+                    watch.history.standings.push((at_ms, watch.standing()));
+                }
+            }
+            // The order within a millisecond is unknown, so an instance has to be free both before and after it.
+            free.retain(|instance| is_free(&watches[instance]));
+            for index in sends {
+                let Some(watch) = watches.get_mut(&self.attempts[index].instance) else { continue };
+                if free.is_empty() {
+                    watch.history.last_resorts.push(index);
+                } else if watch.open().is_some_and(|it| at_ms > it.began_ms && at_ms + 1 < it.until_ms) {
+                    watch.end(Ended::Broken { attempt: index });
+                    watch.doubt(0, at_ms);
                 }
             }
         }
-        watch.history
+        watches.into_iter().map(|(instance, watch)| (instance, watch.history)).collect()
     }
 
-    fn changes(&self, instance: InstanceId) -> Vec<(u64, Change)> {
-        let mut ends: Vec<(u64, usize)> = (0..self.attempts.len())
-            .filter(|index| self.attempts[*index].instance == instance)
-            .map(|index| (self.attempts[index].ended_ms(), index))
-            .collect();
-        ends.sort_unstable();
-        let groups = ends.chunk_by(|one, other| one.0 == other.0);
-        let ends = groups.map(|ends| (ends[0].0, Change::Ends(ends.iter().map(|(_, index)| *index).collect())));
-        // Old news changes nothing.
-        let about: Vec<_> = self.news.iter().filter(|news| news.event.instance == instance).collect();
-        let known = |nth: usize| about[..nth].iter().any(|before| before.event.version >= about[nth].event.version);
-        let news = (0..about.len()).filter(|nth| !known(*nth)).map(|nth| about[nth]);
-        let news = news.filter(|news| news.event.status == Status::Up);
-        let ups = news.map(|news| (news.readable_ms, Change::Up { settled_ms: news.settled_ms }));
-        let mut changes: Vec<(u64, Change)> = ups.chain(ends).collect();
-        changes.sort_by_key(|(at_ms, _)| *at_ms);
-        changes
-    }
-
-    /// Whether an instance may get calls at that time, judging only by its failures.
-    pub fn standing(&self, instance: InstanceId, at_ms: u64) -> Standing {
-        let history = self.history(instance);
-        let before = history.ejections.iter().rfind(|ejection| ejection.began_ms <= at_ms);
-        let Some(ejection) = before else {
-            let doubtful = history.doubts_ms.iter().any(|doubt_ms| *doubt_ms <= at_ms);
-            return if doubtful { Standing::Unknown } else { Standing::Free };
-        };
-        let lasts = match ejection.ended {
-            None => true,
-            Some(Ended::Open { at_ms: ended_ms } | Ended::Recovered { at_ms: ended_ms }) => ended_ms > at_ms,
-            Some(Ended::ProbeFailed { at_ms: ended_ms }) => ended_ms > at_ms,
-            Some(Ended::Broken { attempt }) => self.attempts[attempt].at_ms >= at_ms,
-        };
-        if lasts && at_ms + 1 < ejection.until_ms { Standing::Ejected } else { Standing::Unknown }
+    fn moments(&self) -> BTreeMap<u64, Moment> {
+        let mut moments: BTreeMap<u64, Moment> = BTreeMap::new();
+        for news in self.fresh_news().filter(|news| news.event.status == Status::Up) {
+            moments.entry(news.readable_ms).or_default().ups.push((news.event.instance, news.settled_ms));
+        }
+        for (index, attempt) in self.attempts.iter().enumerate() {
+            moments.entry(attempt.at_ms).or_default().sends.push(index);
+            if let Some((at_ms, AttemptEnd::Answered | AttemptEnd::Failed(_))) = attempt.ended {
+                moments.entry(at_ms).or_default().ends.entry(attempt.instance).or_default().push(index);
+            }
+        }
+        moments
     }
 }
 
@@ -127,26 +138,28 @@ struct Watch {
     fewest: u32,
     /// Failures in a row that a balancer may have counted.
     most: u32,
-    /// Since when the instance is possibly, but not certainly, ejected.
-    doubt_ms: Option<u64>,
-    /// When the instance came back. Attempts that were sent earlier may belong to its previous life.
+    /// The earliest and the latest start of an ejection that is possible, but not certain.
+    doubt_ms: Option<(u64, u64)>,
+    /// When the instance came back, or its ejection ended. A balancer may ignore attempts that were sent earlier.
     back_ms: u64,
     history: History,
 }
 
 impl Watch {
     fn new(policy: Policy, instance: InstanceId) -> Self {
-        let history = History { ejections: Vec::new(), forgiven: Vec::new(), doubts_ms: Vec::new() };
-        Watch { policy, instance, fewest: 0, most: 0, doubt_ms: None, back_ms: 0, history }
+        Watch { policy, instance, fewest: 0, most: 0, doubt_ms: None, back_ms: 0, history: History::default() }
     }
 
     fn open(&mut self) -> Option<&mut Ejection> {
         self.history.ejections.last_mut().filter(|ejection| ejection.ended.is_none())
     }
 
-    fn is_too_early(&mut self, attempt: &AttemptSeen) -> bool {
-        let at_ms = attempt.at_ms;
-        self.open().is_some_and(|ejection| at_ms > ejection.began_ms && at_ms + 1 < ejection.until_ms)
+    fn standing(&self) -> Standing {
+        match self.history.ejections.last() {
+            Some(Ejection { ended: None, .. }) => Standing::Ejected,
+            _ if self.doubt_ms.is_some() => Standing::Unknown,
+            _ => Standing::Free,
+        }
     }
 
     fn end(&mut self, how: Ended) {
@@ -157,16 +170,16 @@ impl Watch {
 
     /// From now on it is up to the balancer whether an earlier ejection still holds.
     fn leave_open(&mut self, at_ms: u64) {
-        if let Some(began_ms) = self.open().map(|ejection| ejection.began_ms) {
+        if let Some(until_ms) = self.open().map(|ejection| ejection.until_ms) {
             self.end(Ended::Open { at_ms });
-            self.doubt(began_ms);
+            self.doubt(until_ms - self.policy.eject_ms, at_ms);
+            self.back_ms = self.back_ms.max(at_ms + 1);
         }
         self.fewest = 0;
     }
 
-    fn doubt(&mut self, since_ms: u64) {
-        self.doubt_ms.get_or_insert(since_ms);
-        self.history.doubts_ms.push(since_ms);
+    fn doubt(&mut self, earliest_ms: u64, latest_ms: u64) {
+        self.doubt_ms.get_or_insert((earliest_ms, latest_ms)).1 = latest_ms;
     }
 
     /// The instance is up again. A balancer may forget its failures and its ejection, or keep them.
@@ -175,33 +188,39 @@ impl Watch {
         self.back_ms = settled_ms;
     }
 
-    fn ends(&mut self, at_ms: u64, attempts: &[&AttemptSeen]) {
-        let answered = |attempt: &&&AttemptSeen| matches!(attempt.ended, Some((_, AttemptEnd::Answered)));
-        let failed = |attempt: &&&AttemptSeen| matches!(attempt.ended, Some((_, AttemptEnd::Failed(_))));
-        let failures = attempts.iter().filter(failed).count();
-        if failures > 0 && attempts.iter().any(|attempt| answered(&attempt)) {
-            // The order of these ends is unknown.
+    /// These attempts end. `none_free` says whether it is possible that no instance may get calls.
+    fn ends(&mut self, seen: &Seen, at_ms: u64, ends: &[usize], none_free: bool) {
+        let answered = |index: usize| matches!(seen.attempts[index].ended, Some((_, AttemptEnd::Answered)));
+        let dropped = |index: &usize| seen.call(seen.attempts[*index].call).is_some_and(|it| it.is_dropped_by(at_ms));
+        let failures = ends.iter().filter(|index| !answered(**index)).count();
+        if (1..ends.len()).contains(&failures) || ends.iter().any(dropped) {
+            // The order of these ends is unknown, or whether they came before a caller gave up.
             self.leave_open(at_ms);
             (0..failures).for_each(|_| self.suspect(at_ms));
             return;
         }
-        for attempt in attempts {
-            if answered(&attempt) {
-                self.success(attempt.at_ms, at_ms);
-            } else if failed(&attempt) {
-                self.failure(attempt.at_ms, at_ms);
+        for &index in ends {
+            let (sent_ms, last_resort) = (seen.attempts[index].at_ms, self.history.last_resorts.contains(&index));
+            if answered(index) {
+                self.success(sent_ms, at_ms, last_resort);
+            } else {
+                self.failure(sent_ms, at_ms, last_resort || none_free);
             }
         }
     }
 
-    fn success(&mut self, sent_ms: u64, at_ms: u64) {
+    fn success(&mut self, sent_ms: u64, at_ms: u64, last_resort: bool) {
         match self.open().map(|ejection| ejection.began_ms) {
-            Some(began_ms) if sent_ms <= began_ms => return self.leave_open(at_ms),
-            Some(_) => self.end(Ended::Recovered { at_ms }),
+            Some(began_ms) if sent_ms <= began_ms || last_resort => return self.leave_open(at_ms),
+            Some(_) => {
+                self.end(Ended::Recovered { at_ms });
+                self.back_ms = at_ms;
+            }
             None => {}
         }
         self.fewest = 0;
-        if sent_ms >= self.back_ms && self.doubt_ms.is_none_or(|since_ms| sent_ms > since_ms) {
+        let ends_doubt = self.doubt_ms.is_none_or(|(_, latest_ms)| sent_ms > latest_ms && !last_resort);
+        if sent_ms >= self.back_ms && ends_doubt {
             (self.most, self.doubt_ms) = (0, None);
         }
     }
@@ -209,23 +228,24 @@ impl Watch {
     /// Records a failure that a balancer may count.
     fn suspect(&mut self, at_ms: u64) {
         self.most += 1;
-        if self.most >= self.policy.eject_after {
-            self.doubt(at_ms);
+        if self.most >= self.policy.eject_after || self.doubt_ms.is_some() {
+            self.doubt(at_ms, at_ms);
         }
     }
 
-    fn failure(&mut self, sent_ms: u64, at_ms: u64) {
+    /// Records a failure. If `may_not_count`, all instances may have been ejected, so a balancer may ignore it.
+    fn failure(&mut self, sent_ms: u64, at_ms: u64, may_not_count: bool) {
         let eject_ms = self.policy.eject_ms;
         match self.open() {
-            Some(ejection) if sent_ms <= ejection.began_ms => ejection.probe_due_ms = at_ms + eject_ms,
+            Some(ejection) if sent_ms <= ejection.began_ms || may_not_count => ejection.probe_due_ms = at_ms + eject_ms,
             Some(_) => {
                 self.end(Ended::ProbeFailed { at_ms });
                 self.eject(at_ms, at_ms + eject_ms, true);
             }
             None => {
-                self.fewest += u32::from(sent_ms >= self.back_ms);
+                self.fewest += u32::from(sent_ms >= self.back_ms && !may_not_count);
                 if self.fewest >= self.policy.eject_after {
-                    let since_ms = self.doubt_ms.unwrap_or(at_ms);
+                    let since_ms = self.doubt_ms.map_or(at_ms, |(earliest_ms, _)| earliest_ms);
                     self.eject(at_ms, since_ms + eject_ms, false);
                 } else {
                     self.suspect(at_ms);

@@ -72,6 +72,13 @@ impl Site {
             let back_ms = self.outage(*at_ms).map_or(*at_ms, |(_, to_ms)| to_ms);
             NewsSeen::new(*event, back_ms, &self.outages, setup.policy.registry_retry_ms)
         });
+        // An attempt that the balancer lets run after its caller has gone counts as given up, however it ends.
+        for attempt in &mut state.attempts {
+            let Some(call) = calls.iter().find(|call| call.id == attempt.call) else { continue };
+            if call.is_dropped_by(attempt.ended_ms().saturating_sub(1)) {
+                attempt.ended = Some((call.ended_ms.max(attempt.at_ms), AttemptEnd::GivenUp));
+            }
+        }
         Seen {
             news: news.collect(),
             outages: self.outages.clone(),

@@ -3,6 +3,7 @@
 //! The contract leaves a few milliseconds, and some decisions, to the balancer. In those cases the value here is
 //! *unknown*, and no promise is judged by it.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::RangeInclusive;
 
@@ -57,9 +58,11 @@ pub struct NewsSeen {
 impl NewsSeen {
     /// News that could be read at that time. The balancer may still be waiting after an error then.
     pub fn new(event: Event, readable_ms: u64, outages: &[(u64, u64)], registry_retry_ms: u64) -> Self {
-        let asked = outages.iter().filter(|(_, to_ms)| *to_ms <= readable_ms);
-        let asked_ms = asked.map(|(_, to_ms)| to_ms + registry_retry_ms + ASK_MS).max().unwrap_or(0);
-        NewsSeen { event, readable_ms, settled_ms: readable_ms.max(asked_ms) + AT_ONCE_MS }
+        // An outage that begins before the balancer had to read the news delays it, too. Outages are in order.
+        let read_ms = outages.iter().fold(readable_ms, |read_ms, (from_ms, to_ms)| {
+            if *from_ms <= read_ms + AT_ONCE_MS { read_ms.max(to_ms + registry_retry_ms + ASK_MS) } else { read_ms }
+        });
+        NewsSeen { event, readable_ms, settled_ms: read_ms + AT_ONCE_MS }
     }
 }
 
@@ -73,6 +76,11 @@ pub struct CallSeen {
 }
 
 impl CallSeen {
+    /// Whether the caller gave up at that time or earlier.
+    pub fn is_dropped_by(&self, at_ms: u64) -> bool {
+        self.outcome == CallOutcome::Dropped && self.ended_ms <= at_ms
+    }
+
     /// Ends the story of a breach where this call ends.
     pub fn ends(&self, breach: Breach) -> Breach {
         breach.noted(self.ended_ms, BALANCER, format!("call {} ends with {}", self.id, self.outcome))
@@ -181,6 +189,29 @@ impl Seen {
         // The same news may have come twice.
         let settled = about().any(|news| news.event.version == newest.event.version && news.settled_ms <= at_ms);
         settled.then_some(newest.event.status)
+    }
+
+    /// Whether an instance is up from that time on, for as long as "at once" lasts. `None` if that is unknown.
+    pub fn stays_up(&self, instance: InstanceId, at_ms: u64) -> Option<bool> {
+        let to_ms = at_ms + AT_ONCE_MS;
+        if !self.news.iter().any(|news| news.event.instance == instance && news.readable_ms <= to_ms) {
+            return Some(false);
+        }
+        self.status(instance, at_ms).and(self.status(instance, to_ms)).map(|status| status == Status::Up)
+    }
+
+    /// The news whose version is higher than all earlier versions of its instance.
+    pub fn fresh_news(&self) -> impl Iterator<Item = &NewsSeen> {
+        let mut versions = BTreeMap::new();
+        self.news.iter().filter(move |news| {
+            let known = versions.entry(news.event.instance).or_insert(None);
+            std::mem::replace(known, Some(news.event.version).max(*known)) < Some(news.event.version)
+        })
+    }
+
+    /// The call with this id.
+    pub fn call(&self, id: u64) -> Option<&CallSeen> {
+        self.calls.binary_search_by_key(&id, |call| call.id).ok().map(|index| &self.calls[index])
     }
 
     /// Every instance that was ever announced.

@@ -3,7 +3,7 @@
 use explore::{Breach, Evidence, Verdict};
 
 use crate::moving_targets::contract::*;
-use crate::moving_targets::ejections::Standing;
+use crate::moving_targets::ejections::{Histories, Standing};
 use crate::moving_targets::seen::{
     AT_ONCE_MS, AttemptEnd, AttemptSeen, BALANCER, CallOutcome, CallSeen, Seen, names, several,
 };
@@ -16,25 +16,25 @@ pub const NOWHERE_ELSE: &str = "an attempt fails where there is only one instanc
 pub fn at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for call in &seen.calls {
         let attempts = seen.attempts_of(call.id);
-        let under_way = seen
-            .attempts
-            .iter()
-            .filter(|other| other.call != call.id && other.at_ms <= call.began_ms && other.ended_ms() > call.began_ms);
-        let under_way = under_way.count();
         let latest_ms = call.began_ms + AT_ONCE_MS;
-        let expected = format!("its first attempt before {latest_ms} ms");
-        let Some(first) = attempts.first() else {
-            return Err(call.unsent(Breach::new(
-                format!(
-                    "call {} sent nothing, although it could have gone to {}",
-                    call.id,
-                    names(&seen.up(call.began_ms))
-                ),
-                expected,
-                format!("{} at {} ms", call.outcome, call.ended_ms),
-            )));
+        let mut up = seen.instances();
+        up.retain(|instance| seen.stays_up(*instance, call.began_ms) == Some(true));
+        let is_due = !up.is_empty() && !call.is_dropped_by(latest_ms);
+        let expected = format!("its first attempt by {latest_ms} ms (up, ejected or not: {})", names(&up));
+        let actual = format!("{} at {} ms", call.outcome, call.ended_ms);
+        let (Some(first), Some(last)) = (attempts.first(), attempts.last()) else {
+            let happened = format!("call {} at {} ms was not sent to any instance", call.id, call.began_ms);
+            if is_due {
+                return Err(call.unsent(Breach::new(happened, expected, actual)));
+            }
+            if matches!(call.outcome, CallOutcome::Returned(result) if result != Err(CallError::NoInstances)) {
+                return Err(call.ends(Breach::new(happened, "the error NoInstances", actual)));
+            }
+            continue;
         };
-        if first.at_ms > latest_ms {
+        let is_under_way = |other: &&AttemptSeen| (other.at_ms..other.ended_ms()).contains(&call.began_ms);
+        let under_way = seen.attempts.iter().filter(is_under_way).filter(|other| other.call != call.id).count();
+        if is_due && first.at_ms > latest_ms {
             return Err(first.breach(
                 format!("call {} began at {} ms and was sent only at {} ms", call.id, call.began_ms, first.at_ms),
                 expected,
@@ -44,9 +44,7 @@ pub fn at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
         if under_way > 0 {
             counts.count(TOGETHER);
         }
-        if let Some(last) = attempts.last() {
-            returns_at_once(call, last)?;
-        }
+        returns_at_once(call, last)?;
     }
     Ok(())
 }
@@ -54,7 +52,9 @@ pub fn at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
 fn returns_at_once(call: &CallSeen, last: &AttemptSeen) -> Verdict {
     let Some((ended_ms, end)) = &last.ended else { return Ok(()) };
     let latest_ms = ended_ms + AT_ONCE_MS;
-    if call.ended_ms <= latest_ms && call.outcome == CallOutcome::Returned(result(call, last.instance, end)) {
+    let is_right =
+        call.ended_ms <= latest_ms && call.outcome == CallOutcome::Returned(result(call, last.instance, end));
+    if is_right || call.is_dropped_by(latest_ms) {
         return Ok(());
     }
     let breach = Breach::new(
@@ -79,45 +79,57 @@ fn result(call: &CallSeen, served_by: InstanceId, end: &AttemptEnd) -> Result<Re
 }
 
 /// Whether another instance may get calls when an attempt has just failed. `None` if that is up to the balancer.
-fn elsewhere(seen: &Seen, tried: InstanceId, failed_ms: u64) -> Option<bool> {
-    let mut others = seen.up(failed_ms);
-    others.retain(|instance| *instance != tried);
-    let standings: Vec<Standing> = others.iter().map(|instance| seen.standing(*instance, failed_ms)).collect();
-    if standings.is_empty() || standings.contains(&Standing::Free) {
-        return Some(!standings.is_empty());
+fn elsewhere(seen: &Seen, histories: &Histories, tried: InstanceId, failed_ms: u64) -> Option<bool> {
+    let state = |instance, from_ms| {
+        let standing = histories.get(&instance).map(|history| history.standing(from_ms, failed_ms + AT_ONCE_MS));
+        (seen.stays_up(instance, failed_ms), standing.unwrap_or(Standing::Unknown))
+    };
+    let others = histories.keys().filter(|other| **other != tried).map(|other| state(*other, failed_ms - 1));
+    let others: Vec<_> = others.filter(|(up, _)| *up != Some(false)).collect();
+    if others.is_empty() || others.contains(&(Some(true), Standing::Free)) {
+        return Some(!others.is_empty());
     }
-    // Did this failure eject the instance, or did it come before the failure that did?
-    let ended = seen.attempts_at(tried).filter(|attempt| attempt.ended_ms() == failed_ms).count();
-    if standings.contains(&Standing::Unknown) || ended > 1 {
-        return None;
-    }
-    match seen.standing(tried, failed_ms) {
-        Standing::Free => Some(false),
-        // Now no instance is left, so all that are up may get calls.
-        Standing::Ejected => Some(true),
-        Standing::Unknown => None,
+    // Of several failures in one millisecond, it is unknown which one ejected the instance.
+    let is_alone = seen.attempts_at(tried).filter(|attempt| attempt.ended_ms() == failed_ms).count() == 1;
+    match state(tried, failed_ms - u64::from(!is_alone)) {
+        (Some(true), Standing::Free) => others.iter().all(|other| other.1 == Standing::Ejected).then_some(false),
+        // Either another instance may get calls, or no instance is left, and then all that are up may get calls.
+        (Some(false), _) | (_, Standing::Ejected) => others.iter().any(|other| other.0 == Some(true)).then_some(true),
+        _ => None,
     }
 }
 
-/// A failed call makes one more attempt, at another instance, and no third.
+/// A call makes one more attempt only after its first has failed, at another instance, and no third.
 pub fn tried_once_more(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let histories = seen.histories();
     for call in &seen.calls {
         let attempts = seen.attempts_of(call.id);
         let Some((first, more)) = attempts.split_first() else { continue };
-        let Some((failed_ms, AttemptEnd::Failed(_))) = first.ended else { continue };
-        let Some(elsewhere) = elsewhere(seen, first.instance, failed_ms) else { continue };
-        let expected = if elsewhere {
-            format!(
-                "one more attempt, at an instance other than {}, before {} ms",
-                first.instance,
-                failed_ms + AT_ONCE_MS
-            )
-        } else {
+        let failed = matches!(first.ended, Some((_, AttemptEnd::Failed(_))));
+        let failed_ms = first.ended_ms();
+        if let Some(second) = more.first().filter(|second| !failed || second.at_ms < failed_ms) {
+            let happened = format!("call {} was sent again, though it had not failed at {}", call.id, first.instance);
+            let actual = format!("a second attempt at {} ms", second.at_ms);
+            return Err(second.breach(
+                happened,
+                "a second attempt only after a failure, while the caller waits",
+                actual,
+            ));
+        }
+        if !failed {
+            continue;
+        }
+        let latest_ms = failed_ms + AT_ONCE_MS;
+        let elsewhere = elsewhere(seen, &histories, first.instance, failed_ms);
+        let expected = if elsewhere == Some(false) {
             format!("no other attempt: no instance except {} may get calls", first.instance)
+        } else {
+            let most = if elsewhere.is_none() { "at most " } else { "" };
+            format!("{most}one more attempt, at an instance other than {}, before {latest_ms} ms", first.instance)
         };
         let right = match more {
-            [] => !elsewhere,
-            [second] => second.instance != first.instance && second.at_ms <= failed_ms + AT_ONCE_MS,
+            [] => elsewhere != Some(true) || call.is_dropped_by(latest_ms),
+            [second] => second.instance != first.instance && second.at_ms <= latest_ms && elsewhere != Some(false),
             _ => false,
         };
         if !right {
@@ -131,13 +143,18 @@ pub fn tried_once_more(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let happened = format!("call {} failed at {} at {failed_ms} ms and then {then}", call.id, first.instance);
             let actual = format!("its attempts: {}", all.join(", "));
             if more.is_empty() {
-                let (at_ms, words) =
-                    (call.ended_ms.min(failed_ms + AT_ONCE_MS), format!("call {} is not retried", call.id));
-                return Err(Breach::new(happened, expected, actual).noted(at_ms, BALANCER, words));
+                let words = format!("call {} is not retried", call.id);
+                return Err(Breach::new(happened, expected, actual).noted(
+                    call.ended_ms.min(latest_ms),
+                    BALANCER,
+                    words,
+                ));
             }
             return Err(last.breach(happened, expected, actual));
         }
-        counts.count(if elsewhere { TRIED_TWICE } else { NOWHERE_ELSE });
+        if let Some(elsewhere) = elsewhere {
+            counts.count(if elsewhere { TRIED_TWICE } else { NOWHERE_ELSE });
+        }
         returns_at_once(call, more.first().unwrap_or(first))?;
     }
     Ok(())

@@ -2,9 +2,11 @@
 
 use explore::{Breach, Evidence, Verdict};
 
-use crate::moving_targets::ejections::{Ejection, Ended};
+use super::calls;
+use crate::moving_targets::contract::*;
+use crate::moving_targets::ejections::{Ejection, Ended, Standing};
 use crate::moving_targets::plan::Entry;
-use crate::moving_targets::seen::{AT_ONCE_MS, CallOutcome, Seen, names, several, starved};
+use crate::moving_targets::seen::{AT_ONCE_MS, AttemptEnd, AttemptSeen, CallOutcome, Seen, several, starved};
 
 pub const EJECTED: &str = "calls go out while an instance is ejected";
 pub const FORGIVEN: &str = "an instance gets calls after a few failures";
@@ -17,12 +19,22 @@ pub const BACK: &str = "a call begins after all instances have failed";
 const PATIENCE_CALLS: usize = 20;
 
 fn ejections(seen: &Seen) -> Vec<Ejection> {
-    seen.instances().into_iter().flat_map(|instance| seen.history(instance).ejections).collect()
+    seen.histories().into_values().flat_map(|history| history.ejections).collect()
 }
 
-/// The time by which so many calls have begun after `from_ms` that an instance must have got one.
-fn patience_ms(seen: &Seen, from_ms: u64) -> Option<u64> {
-    seen.after_calls(from_ms, PATIENCE_CALLS * seen.up(from_ms).len())
+/// The time by which the instance must get an attempt that is due at `due_ms`, and whether it got one from `since_ms`
+/// on. `None` if too few calls follow, if the instance is not up, or if the set changes meanwhile.
+fn patience(seen: &Seen, instance: InstanceId, since_ms: u64, due_ms: u64) -> Option<(u64, bool)> {
+    // An instance that is still busy with earlier attempts may be passed over.
+    let earlier = seen.attempts_at(instance).filter(|attempt| attempt.at_ms < since_ms);
+    let from_ms = earlier.map(AttemptSeen::ended_ms).fold(due_ms, u64::max).checked_add(AT_ONCE_MS)?;
+    let up = seen.up(from_ms);
+    let last = seen.calls.iter().filter(|call| call.began_ms >= from_ms).nth(PATIENCE_CALLS * up.len())?;
+    let changes =
+        seen.fresh_news().any(|news| news.readable_ms <= last.began_ms + AT_ONCE_MS && news.settled_ms > from_ms);
+    let span = since_ms..=last.began_ms + AT_ONCE_MS;
+    let got = seen.attempts_at(instance).any(|attempt| span.contains(&attempt.at_ms) && attempt.call < last.id);
+    (up.contains(&instance) && !changes).then_some((last.began_ms, got))
 }
 
 pub fn ejected(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -60,75 +72,79 @@ fn nothing_while_ejected(
 
 /// After each run of failures that is too short to eject, the instance gets calls.
 pub fn forgiven(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    for instance in seen.instances() {
-        let history = seen.history(instance);
-        let ejected_ms = history.ejections.iter().map(|ejection| ejection.began_ms);
-        let ejected_ms: Vec<u64> = ejected_ms.chain(history.doubts_ms).collect();
-        for (at_ms, failures) in history.forgiven {
-            let Some(to_ms) = patience_ms(seen, at_ms + AT_ONCE_MS) else { continue };
-            // Attempts in flight may have failed, too, and ejected the instance after all.
-            if ejected_ms.iter().any(|ejected_ms| (at_ms..to_ms).contains(ejected_ms)) {
-                continue;
-            }
-            if !seen.attempts_at(instance).any(|attempt| (at_ms..to_ms).contains(&attempt.at_ms)) {
-                return Err(starved(
-                    Breach::new(
-                        format!(
-                            "{instance} got no more calls after {at_ms} ms, when it had failed at most {} in a row",
-                            several(failures as usize, "time")
-                        ),
-                        format!(
-                            "calls as before: fewer than {} failures in a row eject no instance",
-                            seen.setup.policy.eject_after
-                        ),
-                        format!("no attempt there from {at_ms} ms to {to_ms} ms"),
+    for (instance, history) in seen.histories() {
+        for &(at_ms, failures) in &history.forgiven {
+            let Some((to_ms, got)) = patience(seen, instance, at_ms, at_ms) else { continue };
+            if got {
+                counts.count(FORGIVEN);
+            } else if history.standing(at_ms, to_ms + AT_ONCE_MS) == Standing::Free {
+                let (times, enough) = (several(failures as usize, "time"), seen.setup.policy.eject_after);
+                let breach = Breach::new(
+                    format!(
+                        "{instance} got no more calls after {at_ms} ms, when it had failed at most {times} in a row"
                     ),
-                    instance,
-                    at_ms,
-                    to_ms,
-                ));
+                    format!("calls as before: fewer than {enough} failures in a row eject no instance"),
+                    format!("no attempt there from {at_ms} ms to {to_ms} ms"),
+                );
+                return Err(starved(breach, instance, at_ms, to_ms));
             }
-            counts.count(FORGIVEN);
         }
     }
     Ok(())
 }
 
+/// The attempts at an instance that are sent after its ejection may have expired, until that ejection has ended.
+fn probes<'a>(seen: &'a Seen, ejection: &Ejection) -> Vec<(usize, &'a AttemptSeen)> {
+    let over_ms = match ejection.ended {
+        Some(Ended::Recovered { at_ms } | Ended::ProbeFailed { at_ms } | Ended::Open { at_ms }) => at_ms,
+        Some(Ended::Broken { .. }) => 0,
+        None => u64::MAX,
+    };
+    let span = (ejection.until_ms - 1).max(ejection.began_ms + 1)..over_ms;
+    let attempts = seen.attempts.iter().enumerate();
+    attempts.filter(|(_, attempt)| attempt.instance == ejection.instance && span.contains(&attempt.at_ms)).collect()
+}
+
+/// A probe follows the end of each ejection, and each probe whose caller has gone away.
 pub fn probed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for ejection in ejections(seen) {
         let Ejection { instance, until_ms, probe_due_ms, .. } = ejection;
         if matches!(ejection.ended, Some(Ended::Open { .. } | Ended::Broken { .. })) {
             continue;
         }
-        let Some(to_ms) = patience_ms(seen, probe_due_ms + AT_ONCE_MS) else { continue };
-        if !seen.attempts_at(instance).any(|attempt| (until_ms.saturating_sub(1)..to_ms).contains(&attempt.at_ms)) {
-            return Err(starved(
-                Breach::new(
-                    format!("{instance} was ejected until {probe_due_ms} ms, and was not probed after that"),
-                    format!("an attempt there within the next {PATIENCE_CALLS} calls per instance"),
-                    format!("no attempt there from {until_ms} ms to {to_ms} ms"),
-                ),
-                instance,
-                until_ms,
-                to_ms,
-            ));
+        let mut due_ms = vec![until_ms - 1];
+        let probes = probes(seen, &ejection);
+        // A probe that was given up while another one was in flight needs no successor.
+        for (index, probe) in &probes {
+            let overlaps = |other: &AttemptSeen| other.at_ms < probe.ended_ms() && other.ended_ms() > probe.at_ms;
+            let is_alone = !probes.iter().any(|(other_index, other)| other_index != index && overlaps(other));
+            if is_alone && matches!(probe.ended, Some((_, AttemptEnd::GivenUp))) {
+                due_ms.push(probe.ended_ms());
+            }
         }
-        counts.count(PROBED);
+        for since_ms in due_ms {
+            let Some((to_ms, got)) = patience(seen, instance, since_ms, since_ms.max(probe_due_ms)) else { continue };
+            if !got {
+                let breach = Breach::new(
+                    format!("{instance} was ejected until {probe_due_ms} ms, and was not probed after {since_ms} ms"),
+                    format!("an attempt there within the next {PATIENCE_CALLS} calls per instance"),
+                    format!("no attempt there from {since_ms} ms to {to_ms} ms"),
+                );
+                return Err(starved(breach, instance, since_ms, to_ms));
+            }
+            counts.count(PROBED);
+        }
     }
     Ok(())
 }
 
 pub fn one_at_a_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    for ejection in ejections(seen) {
+    let histories = seen.histories();
+    for ejection in histories.values().flat_map(|history| &history.ejections) {
         let Ejection { instance, until_ms, .. } = ejection;
-        let over_ms = match ejection.ended {
-            Some(Ended::Recovered { at_ms } | Ended::ProbeFailed { at_ms }) => at_ms,
-            Some(Ended::Open { .. } | Ended::Broken { .. }) => continue,
-            None => u64::MAX,
-        };
         let mut probe: Option<(u64, u64)> = None;
-        let from_ms = until_ms.saturating_sub(1);
-        for attempt in seen.attempts_at(instance).filter(|attempt| (from_ms..over_ms).contains(&attempt.at_ms)) {
+        let last_resorts = &histories[instance].last_resorts;
+        for (_, attempt) in probes(seen, ejection).into_iter().filter(|(index, _)| !last_resorts.contains(index)) {
             counts.count(PROBED);
             if let Some((call, ended_ms)) = probe.filter(|(_, ended_ms)| *ended_ms > attempt.at_ms) {
                 let ended = if ended_ms == u64::MAX { "never".to_owned() } else { format!("at {ended_ms} ms") };
@@ -163,34 +179,11 @@ fn all_fail(seen: &Seen) -> Option<(u64, u64)> {
 
 pub fn still_tries(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some((from_ms, to_ms)) = all_fail(seen) else { return Ok(()) };
+    calls::at_once(seen, counts)?;
     for call in seen.calls.iter().filter(|call| call.began_ms >= from_ms) {
-        let attempts = seen.attempts_of(call.id);
-        let late = attempts.first().filter(|first| first.at_ms > call.began_ms + AT_ONCE_MS);
-        if let Some(first) = late {
-            return Err(first.breach(
-                format!("call {} began at {} ms and was sent only at {} ms", call.id, call.began_ms, first.at_ms),
-                format!(
-                    "an attempt within {AT_ONCE_MS} ms: if no instance may get calls, then all that are up may get \
-                     them"
-                ),
-                format!("an attempt at {} after {} ms", first.instance, first.at_ms - call.began_ms),
-            ));
-        }
-        let attempts = attempts.len();
+        let attempts = seen.attempts_of(call.id).len();
         if call.began_ms < to_ms && attempts > 0 {
             counts.count(EVERYBODY);
-        }
-        let up = seen.up(call.began_ms);
-        if attempts == 0 {
-            let expected = match up[..] {
-                [only] => format!("an attempt at {only}: it is up, even if it has failed before"),
-                _ => format!("an attempt at one of {}: they are up, even if they have failed before", names(&up)),
-            };
-            return Err(call.unsent(Breach::new(
-                format!("call {} at {} ms was not sent to any instance", call.id, call.began_ms),
-                expected,
-                format!("{}, without an attempt", call.outcome),
-            )));
         }
         if call.began_ms >= to_ms {
             counts.count(BACK);

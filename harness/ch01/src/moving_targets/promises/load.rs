@@ -44,11 +44,12 @@ fn within(shares: &Shares, instance: Option<InstanceId>, bounds: (f64, f64), whe
 }
 
 pub fn new_share(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let histories = seen.histories();
     for news in seen.news.iter().filter(|news| news.event.status == Status::Up && news.readable_ms > 0) {
         let Some(shares) = sample(seen, news.settled_ms) else { continue };
         let instance = news.event.instance;
         // Whether an ejection outlives a departure is up to the balancer.
-        if seen.standing(instance, news.settled_ms) != Standing::Free {
+        if histories[&instance].standing(news.settled_ms, news.settled_ms) != Standing::Free {
             continue;
         }
         let when = format!("in the calls after the news at {} ms that it is up", news.readable_ms);
@@ -58,9 +59,10 @@ pub fn new_share(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
+/// The last calls of a schedule are spread evenly, whatever happened before them.
 pub fn equal(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    let Some(first) = seen.calls.first() else { return Ok(()) };
-    let Some(shares) = sample(seen, first.began_ms) else { return Ok(()) };
+    let Some(&Entry::Calls { from_ms, .. }) = seen.entries.last() else { return Ok(()) };
+    let Some(shares) = sample(seen, from_ms) else { return Ok(()) };
     within(&shares, None, EVEN, &format!("though all answer after {} ms", seen.setup.answers_after_ms))?;
     if shares.mean() > 0.0 {
         counts.count(EQUAL);
@@ -93,8 +95,8 @@ pub fn slow(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 pub fn recovered(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    for instance in seen.instances() {
-        for ejection in seen.history(instance).ejections {
+    for (instance, history) in seen.histories() {
+        for ejection in history.ejections {
             let Some(Ended::Recovered { at_ms }) = ejection.ended else { continue };
             let Some(shares) = sample(seen, at_ms + AT_ONCE_MS) else { continue };
             let when = format!("in the calls after its probe succeeded at {at_ms} ms");

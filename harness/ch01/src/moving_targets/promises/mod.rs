@@ -7,110 +7,143 @@ mod news;
 
 use harness::exercise::{Judge, Promise};
 
-use super::schedules;
+use super::schedules::Aim::{Progress, Safety, Shares};
+use super::schedules::{self, endless, failing, nobody_left, or_mixed};
 use super::seen::Seen;
 use super::world::Fleet;
-
-/// How many schedules a promise gets if they have a few dozen calls.
-const SMALL: u64 = 10;
-
-/// How many schedules a promise gets if they have a few hundred calls.
-const LARGE: u64 = 4;
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Fleet>> {
     let promise = |name, schedules, draw, judge: Judge<Seen>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_call_goes_out_at_once", SMALL, schedules::crowds, calls::at_once, &[calls::TOGETHER]),
+        promise(
+            "a_call_goes_out_at_once",
+            16,
+            |draw| or_mixed(draw, 5, schedules::crowds, Safety),
+            calls::at_once,
+            &[calls::TOGETHER],
+        ),
         promise(
             "a_failed_call_is_tried_once_more_elsewhere",
-            SMALL,
-            |draw| schedules::far_apart(draw, schedules::single_failures),
+            22,
+            |draw| or_mixed(draw, 10, schedules::single_failures, Safety),
             calls::tried_once_more,
             &[calls::TRIED_TWICE, calls::NOWHERE_ELSE],
         ),
         promise(
             "a_departed_instance_gets_no_calls",
-            SMALL,
-            |draw| schedules::far_apart(draw, schedules::departures),
+            16,
+            |draw| if draw.index == 10 { nobody_left(draw) } else { or_mixed(draw, 10, schedules::departures, Safety) },
             news::departed,
             &[news::GONE],
         ),
         promise(
             "a_draining_instance_gets_no_new_calls",
-            SMALL,
-            |draw| schedules::far_apart(draw, schedules::drains),
+            11,
+            |draw| or_mixed(draw, 5, schedules::drains, Safety),
             news::draining,
             &[news::DRAINING],
         ),
         promise(
             "a_draining_instance_finishes_what_it_has",
-            SMALL,
-            |draw| schedules::far_apart(draw, schedules::drains),
+            7,
+            |draw| or_mixed(draw, 2, schedules::drains, Safety),
             news::finishes,
             &[news::FINISHES],
         ),
-        promise("a_new_instance_gets_its_share_soon", LARGE, schedules::arrivals, load::new_share, &[load::NEW]),
-        promise("equal_instances_get_equal_load", LARGE, schedules::even, load::equal, &[load::EQUAL]),
-        promise("a_slow_instance_gets_less", LARGE, schedules::slow, load::slow, &[load::SLOW]),
-        promise("calls_given_up_leave_no_trace", LARGE, schedules::given_up, load::no_trace, &[load::GIVEN_UP]),
+        promise("a_new_instance_gets_its_share_soon", 4, schedules::arrivals, load::new_share, &[load::NEW]),
+        promise(
+            "equal_instances_get_equal_load",
+            7,
+            |draw| or_mixed(draw, 4, schedules::even, Shares),
+            load::equal,
+            &[load::EQUAL],
+        ),
+        promise("a_slow_instance_gets_less", 4, schedules::slow, load::slow, &[load::SLOW]),
+        promise("calls_given_up_leave_no_trace", 4, schedules::given_up, load::no_trace, &[load::GIVEN_UP]),
         promise(
             "a_failing_instance_is_ejected",
-            SMALL,
-            |draw| schedules::far_apart(draw, schedules::failing),
+            19,
+            |draw| match draw.index {
+                8 => endless(draw, false),
+                9 => nobody_left(draw),
+                _ => or_mixed(draw, 8, failing, Safety),
+            },
             health::ejected,
             &[health::EJECTED],
         ),
-        promise("a_few_failures_eject_nobody", SMALL, schedules::few_failures, health::forgiven, &[health::FORGIVEN]),
+        promise(
+            "a_few_failures_eject_nobody",
+            11,
+            |draw| {
+                if draw.index == 8 {
+                    endless(draw, false)
+                } else {
+                    or_mixed(draw, 8, schedules::few_failures, Progress)
+                }
+            },
+            health::forgiven,
+            &[health::FORGIVEN],
+        ),
         promise(
             "an_ejected_instance_is_probed",
-            SMALL,
-            |draw| schedules::far_apart(draw, schedules::failing),
+            11,
+            |draw| match draw.index {
+                3 => endless(draw, true),
+                8 => failing(draw),
+                _ => or_mixed(draw, 3, failing, Progress),
+            },
             health::probed,
             &[health::PROBED],
         ),
-        promise("probes_go_one_at_a_time", SMALL, schedules::mending, health::one_at_a_time, &[health::PROBED]),
+        promise(
+            "probes_go_one_at_a_time",
+            14,
+            |draw| or_mixed(draw, 6, schedules::mending, Safety),
+            health::one_at_a_time,
+            &[health::PROBED],
+        ),
         promise(
             "a_failed_probe_ejects_again",
-            SMALL,
-            |draw| schedules::far_apart(draw, schedules::failing),
+            11,
+            |draw| if draw.index == 3 { endless(draw, true) } else { or_mixed(draw, 3, failing, Safety) },
             health::ejected_again,
             &[health::EJECTED_AGAIN],
         ),
         promise(
             "a_recovered_instance_gets_its_share_again",
-            LARGE,
+            4,
             schedules::recovering,
             load::recovered,
             &[load::RECOVERED],
         ),
         promise(
             "with_everybody_ejected_calls_still_go_out",
-            SMALL,
+            10,
             schedules::everybody,
             health::still_tries,
             &[health::EVERYBODY, health::BACK],
         ),
-        promise("old_news_does_not_bring_back_the_dead", SMALL, schedules::old_departures, news::dead, &[news::DEAD]),
-        promise("old_news_does_not_remove_the_living", SMALL, schedules::old_returns, news::living, &[news::LIVING]),
+        promise("old_news_does_not_bring_back_the_dead", 10, schedules::old_departures, news::dead, &[news::DEAD]),
+        promise("old_news_does_not_remove_the_living", 4, schedules::old_returns, news::living, &[news::LIVING]),
         promise(
             "the_last_known_set_serves_while_the_registry_is_down",
-            SMALL,
+            3,
             schedules::registry_down,
             news::last_known,
             &[news::BLIND],
         ),
         promise(
             "news_is_followed_again_once_the_registry_is_back",
-            SMALL,
+            4,
             schedules::registry_down,
             news::followed_again,
             &[news::BACK],
         ),
         promise(
             "a_registry_that_is_down_is_not_hammered",
-            SMALL,
-            schedules::registry_down,
+            11,
+            |draw| or_mixed(draw, 1, schedules::registry_down, Safety),
             news::not_hammered,
             &[news::ASKED],
         ),

@@ -5,7 +5,7 @@ use explore::{Breach, Evidence, Verdict};
 use crate::moving_targets::contract::*;
 use crate::moving_targets::plan::told;
 use crate::moving_targets::seen::{
-    AT_ONCE_MS, AskSeen, AttemptEnd, AttemptSeen, BALANCER, CallOutcome, NewsSeen, Seen, names, several, starved,
+    AT_ONCE_MS, AttemptEnd, AttemptSeen, BALANCER, CallOutcome, NewsSeen, Seen, names, several, starved,
 };
 
 pub const GONE: &str = "a call is sent after an instance has departed";
@@ -56,14 +56,18 @@ fn newest(seen: &Seen, instance: InstanceId, at_ms: u64) -> NewsSeen {
 }
 
 pub fn finishes(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    for news in seen.news.iter().filter(|news| news.event.status == Status::Draining) {
+    for news in seen.fresh_news().filter(|news| news.event.status == Status::Draining) {
         let instance = news.event.instance;
         let had = |attempt: &&AttemptSeen| {
             let cut_off = matches!(attempt.ended, Some((at_ms, AttemptEnd::GivenUp)) if at_ms == news.readable_ms);
             attempt.at_ms < news.readable_ms && (cut_off || attempt.ended_ms() > news.readable_ms)
         };
         for attempt in seen.attempts_at(instance).filter(had) {
-            let call = seen.calls.iter().find(|call| call.id == attempt.call);
+            let call = seen.call(attempt.call);
+            let is_dropped = call.is_some_and(|call| call.is_dropped_by(attempt.ended_ms().saturating_add(AT_ONCE_MS)));
+            if is_dropped || matches!(attempt.ended, Some((_, AttemptEnd::Failed(_)))) {
+                continue;
+            }
             let returned = call.map(|call| &call.outcome);
             let own = matches!(returned, Some(CallOutcome::Returned(Ok(reply))) if reply.served_by == instance);
             if !matches!(attempt.ended, Some((_, AttemptEnd::Answered))) || !own {
@@ -250,9 +254,8 @@ pub fn not_hammered(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let happened = format!("`next_event` returned an error at {failed_ms} ms");
         // A balancer that asks in the same millisecond may have dropped its request just before the error came, if
         // something else happened then.
-        let is_quiet = is_quiet(seen, failed_ms);
-        let counts_as_next = |next: &&AskSeen| next.at_ms > failed_ms || is_quiet && next.at_ms == failed_ms;
-        match seen.asks[nth + 1..].iter().find(counts_as_next) {
+        match seen.asks[nth + 1..].iter().find(|next| next.at_ms >= failed_ms) {
+            Some(next) if next.at_ms == failed_ms && !is_quiet(seen, failed_ms) => {}
             Some(next) if next.at_ms < from_ms => {
                 let errors = seen.asks.iter().filter(|ask| ask.failed_ms.is_some()).count();
                 return Err(Breach::new(
@@ -262,7 +265,8 @@ pub fn not_hammered(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 )
                 .noted(next.at_ms, BALANCER, "asks the registry again too early"));
             }
-            Some(next) if next.at_ms <= to_ms + AT_ONCE_MS => counts.count(ASKED),
+            // A timer may be rounded up to the next millisecond.
+            Some(next) if next.at_ms <= to_ms + 1 => counts.count(ASKED),
             next if over_ms > to_ms + AT_ONCE_MS => {
                 let asked = next.map_or("never".to_owned(), |next| format!("at {} ms", next.at_ms));
                 return Err(Breach::new(
@@ -270,7 +274,7 @@ pub fn not_hammered(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     expected,
                     format!("asked again: {asked}; the last call ended at {over_ms} ms"),
                 )
-                .noted(to_ms + AT_ONCE_MS, BALANCER, "has not asked the registry again"));
+                .noted(to_ms + 1, BALANCER, "has not asked the registry again"));
             }
             _ => {}
         }

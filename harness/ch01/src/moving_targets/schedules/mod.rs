@@ -1,9 +1,14 @@
 //! Which schedules test each promise.
 
+mod failures;
+mod mixed;
+
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 
+pub use self::failures::*;
+pub use self::mixed::{Aim, or_mixed};
 use super::contract::*;
 use super::plan::{Entry, FOR_EVER_MS, Setup};
 
@@ -11,6 +16,9 @@ type Schedule = Plan<Setup, Entry>;
 
 /// When calls begin: the first news has been read by then.
 const START_MS: u64 = 100;
+
+/// The highest `eject_after` that the contract allows.
+const MOST_FAILURES: u32 = 200;
 
 fn policy(draw: &mut Draw) -> Policy {
     Policy {
@@ -25,7 +33,7 @@ fn setup(draw: &mut Draw, instances: u32) -> Setup {
 }
 
 /// A schedule of this kind, in which the instance numbers may differ only in their upper bits.
-pub fn far_apart(draw: &mut Draw, kind: fn(&mut Draw) -> Schedule) -> Schedule {
+fn far_apart(draw: &mut Draw, kind: fn(&mut Draw) -> Schedule) -> Schedule {
     let mut schedule = kind(draw);
     schedule.setup.apart = [1, 1 << 8, 1 << 16][draw.index as usize % 3];
     for entry in &mut schedule.entries {
@@ -118,7 +126,7 @@ fn two_kinds_of_failure(draw: &mut Draw) -> Schedule {
 /// One of two instances refuses everything for a long time, and is never ejected for it.
 fn half_of_all(draw: &mut Draw) -> Schedule {
     let mut setup = setup(draw, 2);
-    setup.policy.eject_after = 1_000;
+    setup.policy.eject_after = MOST_FAILURES;
     let (instance, how) = (any_of(draw, 2), NetworkError::Refused);
     let fails = Entry::Fails { instance, from_ms: 0, to_ms: FOR_EVER_MS, how };
     Plan { setup, entries: vec![calls(START_MS, 200, 10), fails] }
@@ -259,12 +267,15 @@ pub fn even(draw: &mut Draw) -> Schedule {
     Plan { setup: setup(draw, instances), entries }
 }
 
-/// One instance becomes slow under heavy load: two to four calls in flight per instance, or twice as many.
+/// One instance becomes slow under heavy load: from two to ten calls in flight per instance.
 pub fn slow(draw: &mut Draw) -> Schedule {
-    let instances = draw.random.random_range(3..=4);
-    let setup = setup(draw, instances);
+    let instances = [draw.random.random_range(3..=4), 4, 3, 8][draw.index as usize % 4];
+    let mut setup = setup(draw, instances);
+    if draw.index % 4 >= 2 {
+        setup.answers_after_ms = 29;
+    }
     let answers_after_ms = setup.answers_after_ms * 10;
-    let every_ms = 1 + draw.index % 2;
+    let every_ms = 1 + u64::from(draw.index % 4 == 1);
     let from_ms = START_MS + every_ms * 60;
     let entries = vec![
         calls(START_MS, 61 + 100 * u64::from(instances), every_ms),
@@ -295,7 +306,7 @@ pub fn given_up(draw: &mut Draw) -> Schedule {
             let other = InstanceId(instance.0 % instances + 1);
             let how = NetworkError::Refused;
             entries.push(Entry::Fails { instance: other, from_ms: 0, to_ms: 600, how });
-            setup.policy.eject_after = 1_000;
+            setup.policy.eject_after = MOST_FAILURES;
         }
     } else {
         // The instance fails long enough to be ejected, and is then probed by callers who give up. If a balancer ejects
@@ -310,193 +321,6 @@ pub fn given_up(draw: &mut Draw) -> Schedule {
     }
     entries.push(calls(well_ms, 60, 20));
     entries.push(calls(well_ms + 60 * 20 + 1_000, 100 * u64::from(instances) + 1, 20));
-    Plan { setup, entries }
-}
-
-/// Out of two or more instances, one or several fail permanently. Sometimes the failing instance leaves, soon comes
-/// back, and still fails.
-pub fn failing(draw: &mut Draw) -> Schedule {
-    if draw.index.is_multiple_of(8) && draw.index > 0 {
-        return probed_together(draw);
-    }
-    let instances = if draw.index % 4 == 1 { 2 } else { some_instances(draw) };
-    let setup = setup(draw, instances);
-    let from_ms = START_MS + draw.random.random_range(0..=100);
-    let count = 200 + setup.policy.eject_ms / 5;
-    let instance = any_of(draw, instances);
-    let mut entries =
-        vec![calls(START_MS, count, 10), Entry::Fails { instance, from_ms, to_ms: FOR_EVER_MS, how: how(draw) }];
-    if draw.index % 4 == 1 {
-        // Sometimes an attempt also fails at another instance, when only the other instances are left.
-        let others = (1..=instances).map(InstanceId).filter(|other| *other != instance);
-        let fails = |instance| move |nth| Entry::FailsAttempts { instance, first: nth, last: nth };
-        entries.extend(others.flat_map(|instance| (40..=160).step_by(30).map(fails(instance))));
-    }
-    match draw.index % 8 {
-        // All instances but one fail.
-        2 => {
-            let others = (1..=instances).map(InstanceId).filter(|other| *other != instance).skip(1);
-            let how = how(draw);
-            entries.extend(others.map(|instance| Entry::Fails { instance, from_ms, to_ms: FOR_EVER_MS, how }));
-        }
-        // Some callers give up, which says nothing about the instance.
-        4 => {
-            entries.push(Entry::Calls { from_ms, count: 250, every_ms: 3, give_up_after_ms: Some(1) });
-        }
-        // Known news is duplicated, or there is news about another instance. Neither is a reason to start fresh.
-        6 => {
-            let other = InstanceId(instance.0 % instances + 1);
-            let told = |nth| [(instance, 1), (other, nth + 2)].map(|(who, version)| (nth, who, version));
-            let told = (0..10).flat_map(told);
-            entries.extend(told.map(|(nth, who, version)| news(from_ms + nth * 200, who, version, Status::Up)));
-        }
-        _ => {}
-    }
-    if draw.index % 4 == 3 {
-        let left_ms = from_ms + SEND_TIMEOUT_MS + draw.random.random_range(0..=setup.policy.eject_ms);
-        entries.push(news(left_ms, instance, 2, Status::Departed));
-        entries.push(news(left_ms + draw.random.random_range(10..=200), instance, 3, Status::Up));
-    }
-    Plan { setup, entries }
-}
-
-/// All instances but one time out. When their ejections end, so many calls come that each instance has to be probed
-/// before the first probe has ended.
-fn probed_together(draw: &mut Draw) -> Schedule {
-    let instances = some_instances(draw);
-    let setup = setup(draw, instances);
-    let well = any_of(draw, instances);
-    let hangs = |instance| Entry::Fails { instance, from_ms: 0, to_ms: FOR_EVER_MS, how: NetworkError::TimedOut };
-    // Second attempts may have begun when the first ones had failed.
-    let probed_ms = START_MS + 200 + 2 * SEND_TIMEOUT_MS + setup.policy.eject_ms + 20;
-    let mut entries = vec![calls(START_MS, 100, 2), calls(probed_ms, 250, 2)];
-    entries.extend((1..=instances).map(InstanceId).filter(|instance| *instance != well).map(hangs));
-    Plan { setup, entries }
-}
-
-/// Too few failures in a row to eject, once or repeatedly. Sometimes they come after an ejection, or among older calls
-/// that are answered.
-pub fn few_failures(draw: &mut Draw) -> Schedule {
-    let instances = some_instances(draw);
-    let mut setup = setup(draw, instances);
-    // A short ejection would look the same as no ejection.
-    setup.policy.eject_ms = 60_000;
-    let instance = any_of(draw, instances);
-    let eject_after = u64::from(setup.policy.eject_after);
-    let in_a_row = eject_after - 1;
-    let mut entries = vec![calls(START_MS, 240, 10)];
-    let mut first = draw.random.random_range(1..=4);
-    match draw.index % 4 {
-        1 => {
-            entries.push(Entry::FailsAttempts { instance, first: 1, last: eject_after });
-            let probed_ms = START_MS + 1_000 + setup.policy.eject_ms;
-            entries.push(calls(probed_ms, 240, 10));
-            // Right after the probe, before another answer can reset the balancer's count.
-            first = eject_after + 2;
-        }
-        2 | 3 => {
-            setup.policy.eject_after = 3;
-            return Plan { entries: refused_among_answers(draw, instances, instance), setup };
-        }
-        _ => {}
-    }
-    // One call at a time, so that a single answer comes between failures. Or the next failures come so late that the
-    // overlapping attempts have ended.
-    let one_by_one = draw.index % 8 == 4;
-    if one_by_one {
-        entries = vec![calls(START_MS, 240, 60)];
-    }
-    for _ in 0..3 {
-        entries.push(Entry::FailsAttempts { instance, first, last: first + in_a_row - 1 });
-        first += in_a_row + if one_by_one { 1 } else { draw.random.random_range(6..=8) };
-    }
-    Plan { setup, entries }
-}
-
-/// Bursts of one or two calls per instance. One instance refuses every second attempt. So answers to calls that are
-/// older than a refusal arrive before the next refusal.
-fn refused_among_answers(draw: &mut Draw, instances: u32, instance: InstanceId) -> Vec<Entry> {
-    const CROWDS: u64 = 32;
-    let mut crowd = |nth| {
-        let each = if draw.random.random_bool(0.6) { 2 } else { 1 };
-        calls(START_MS + nth * 50, each * u64::from(instances), 0)
-    };
-    let mut entries: Vec<Entry> = (0..CROWDS).map(&mut crowd).collect();
-    entries.extend((1..2 * CROWDS).step_by(2).map(|attempt| Entry::FailsAttempts {
-        instance,
-        first: attempt,
-        last: attempt,
-    }));
-    entries.push(calls(START_MS + CROWDS * 50, 30 * u64::from(instances), 10));
-    entries
-}
-
-/// One instance fails. When it comes back, it answers slowly, or not at all. Sometimes an attempt fails elsewhere.
-pub fn mending(draw: &mut Draw) -> Schedule {
-    let instances = some_instances(draw);
-    let mut setup = setup(draw, instances);
-    setup.policy.eject_after = 2;
-    let instance = any_of(draw, instances);
-    let fails_to_ms = START_MS + 200 + SEND_TIMEOUT_MS;
-    let probed_ms = fails_to_ms + SEND_TIMEOUT_MS + setup.policy.eject_ms;
-    let mut entries = vec![calls(START_MS, 100, 2), calls(probed_ms, 100, draw.random.random_range(1..=5))];
-    for other in (1..=instances).map(InstanceId).filter(|other| *other != instance) {
-        entries.extend((10..=100).step_by(10).map(|nth| Entry::FailsAttempts {
-            instance: other,
-            first: nth,
-            last: nth,
-        }));
-    }
-    entries.push(Entry::Fails { instance, from_ms: START_MS, to_ms: fails_to_ms, how: how(draw) });
-    let answers_after_ms = draw.random.random_range(100..=250);
-    entries.push(Entry::Slow { instance, from_ms: fails_to_ms, to_ms: FOR_EVER_MS, answers_after_ms });
-    Plan { setup, entries }
-}
-
-/// One instance fails, and has recovered when it is probed.
-pub fn recovering(draw: &mut Draw) -> Schedule {
-    let instances = 3;
-    let mut setup = setup(draw, instances);
-    setup.policy.eject_after = 2;
-    let fails_to_ms = START_MS + 200;
-    let every_ms = if draw.index % 4 < 2 { 2 } else { 30 };
-    // The others may have got many calls meanwhile. The instance must not catch up on those calls.
-    let missed = if draw.index % 4 == 3 { 200 } else { 0 };
-    setup.policy.eject_ms += missed * every_ms;
-    let probed_ms = fails_to_ms + SEND_TIMEOUT_MS + setup.policy.eject_ms + 20;
-    let instance = InstanceId(u32::try_from(draw.index % u64::from(instances)).expect("one of three") + 1);
-    let mut entries = vec![
-        calls(START_MS, 50, 4),
-        calls(probed_ms, 20 * u64::from(instances) + 20 + 100 * u64::from(instances), every_ms),
-        Entry::Fails { instance, from_ms: 0, to_ms: fails_to_ms, how: how(draw) },
-    ];
-    if missed > 0 {
-        entries.push(calls(fails_to_ms + SEND_TIMEOUT_MS, missed, every_ms));
-    }
-    Plan { setup, entries }
-}
-
-/// All instances fail, and later all answer again. Calls may come meanwhile, or only afterwards.
-pub fn everybody(draw: &mut Draw) -> Schedule {
-    let instances = draw.random.random_range(1..=4);
-    let setup = setup(draw, instances);
-    let from_ms = START_MS + draw.random.random_range(0..=100);
-    let to_ms = from_ms + draw.random.random_range(8..=14) * 100;
-    let how = how(draw);
-    let mut entries = vec![calls(START_MS, 100, 20)];
-    let fails = |instance| Entry::Fails { instance: InstanceId(instance), from_ms, to_ms, how };
-    // An instance that has left is not one of the failing instances.
-    let gone = instances > 1 && draw.random.random_bool(0.3);
-    if gone {
-        entries.push(news(START_MS - 20, InstanceId(1), 2, Status::Departed));
-    }
-    entries.extend((1 + u32::from(gone)..=instances).map(fails));
-    if draw.index % 4 >= 2 {
-        // No calls come until all ejections are over. Then more calls come at once than there can be probes.
-        entries[0] = calls(START_MS, (to_ms - START_MS) / 20, 20);
-        let over_ms = to_ms + 2 * SEND_TIMEOUT_MS + setup.policy.eject_ms;
-        entries.push(calls(over_ms, 2 * u64::from(instances), 1));
-    }
     Plan { setup, entries }
 }
 
@@ -515,7 +339,7 @@ pub fn old_departures(draw: &mut Draw) -> Schedule {
     // Many other instances may have come and gone in the meantime.
     let others = if draw.index % 4 == 1 { 20 } else { 0 };
     // Sometimes the departure was long ago.
-    let ago_ms = if draw.index % 4 == 3 { 100_000 } else { 0 };
+    let ago_ms = if draw.index % 4 == 3 { 295_000 } else { 0 };
     let departs = others > 0 || ago_ms > 0 || draw.random.random_bool(0.8);
     let status = if departs { Status::Departed } else { Status::Draining };
     let mut entries = vec![calls(START_MS + ago_ms, 80, 6), news(departed_ms, instance, version, status)];

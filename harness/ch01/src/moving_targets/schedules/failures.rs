@@ -1,0 +1,213 @@
+//! Scripted schedules in which instances are ejected and probed.
+
+use super::*;
+
+/// One of two instances always refuses: until the highest `eject_after` is reached, or through nearly 100 ejections.
+pub fn endless(draw: &mut Draw, many_ejections: bool) -> Schedule {
+    let mut setup = setup(draw, 2);
+    let (eject_after, eject_ms, every_ms) = if many_ejections { (2, 301, 310) } else { (MOST_FAILURES, 65_000, 30) };
+    setup.policy = Policy { eject_after, eject_ms, ..setup.policy };
+    let fails = Entry::Fails { instance: any_of(draw, 2), from_ms: 0, to_ms: FOR_EVER_MS, how: NetworkError::Refused };
+    let (early, late) = if many_ejections { (99, calls(40_000, 45, 3)) } else { (460, calls(70_000, 20, 300)) };
+    Plan { setup, entries: vec![calls(START_MS, early, every_ms), late, fails] }
+}
+
+/// All instances are ejected, and one call finds them so. Then a new instance joins, and finally all instances depart.
+pub fn nobody_left(draw: &mut Draw) -> Schedule {
+    let instances = some_instances(draw);
+    let mut setup = setup(draw, instances);
+    setup.policy.eject_ms = 65_000;
+    let mut entries = vec![calls(START_MS, 40, 0), calls(200, 1, 0), calls(320, 30, 10)];
+    let how = NetworkError::Refused;
+    entries.extend((1..=instances).map(|nth| Entry::Fails { instance: InstanceId(nth), from_ms: 0, to_ms: 300, how }));
+    entries.push(news(300, InstanceId(0), 1, Status::Up));
+    entries.extend((0..=instances).map(|nth| news(500, InstanceId(nth), 2, Status::Departed)));
+    Plan { setup, entries }
+}
+
+/// Out of two or more instances, one or several fail permanently. Sometimes the failing instance leaves, soon comes
+/// back, and still fails.
+pub fn failing(draw: &mut Draw) -> Schedule {
+    if draw.index.is_multiple_of(8) && draw.index > 0 {
+        return probed_together(draw);
+    }
+    let instances = if draw.index % 4 == 1 { 2 } else { some_instances(draw) };
+    let setup = setup(draw, instances);
+    let from_ms = START_MS + draw.random.random_range(0..=100);
+    let count = 200 + setup.policy.eject_ms / 5;
+    let instance = any_of(draw, instances);
+    let mut entries =
+        vec![calls(START_MS, count, 10), Entry::Fails { instance, from_ms, to_ms: FOR_EVER_MS, how: how(draw) }];
+    if draw.index % 4 == 1 {
+        // Sometimes an attempt also fails at another instance, when only the other instances are left.
+        let others = (1..=instances).map(InstanceId).filter(|other| *other != instance);
+        let fails = |instance| move |nth| Entry::FailsAttempts { instance, first: nth, last: nth };
+        entries.extend(others.flat_map(|instance| (40..=160).step_by(30).map(fails(instance))));
+    }
+    match draw.index % 8 {
+        // All instances but one fail.
+        2 => {
+            let others = (1..=instances).map(InstanceId).filter(|other| *other != instance).skip(1);
+            let how = how(draw);
+            entries.extend(others.map(|instance| Entry::Fails { instance, from_ms, to_ms: FOR_EVER_MS, how }));
+        }
+        // Some callers give up, which says nothing about the instance.
+        4 => {
+            entries.push(Entry::Calls { from_ms, count: 250, every_ms: 3, give_up_after_ms: Some(1) });
+        }
+        // Known news is duplicated, or there is news about another instance. Neither is a reason to start fresh.
+        6 => {
+            let other = InstanceId(instance.0 % instances + 1);
+            let told = |nth| [(instance, 1), (other, nth + 2)].map(|(who, version)| (nth, who, version));
+            let told = (0..10).flat_map(told);
+            entries.extend(told.map(|(nth, who, version)| news(from_ms + nth * 200, who, version, Status::Up)));
+        }
+        _ => {}
+    }
+    if draw.index % 4 == 3 {
+        let left_ms = from_ms + SEND_TIMEOUT_MS + draw.random.random_range(0..=setup.policy.eject_ms);
+        entries.push(news(left_ms, instance, 2, Status::Departed));
+        entries.push(news(left_ms + draw.random.random_range(10..=200), instance, 3, Status::Up));
+    }
+    Plan { setup, entries }
+}
+
+/// All instances but one time out. When their ejections end, so many calls come that each instance has to be probed
+/// before the first probe has ended.
+fn probed_together(draw: &mut Draw) -> Schedule {
+    let instances = some_instances(draw);
+    let setup = setup(draw, instances);
+    let well = any_of(draw, instances);
+    let hangs = |instance| Entry::Fails { instance, from_ms: 0, to_ms: FOR_EVER_MS, how: NetworkError::TimedOut };
+    // Second attempts may have begun when the first ones had failed.
+    let probed_ms = START_MS + 200 + 2 * SEND_TIMEOUT_MS + setup.policy.eject_ms + 20;
+    let mut entries = vec![calls(START_MS, 100, 2), calls(probed_ms, 250, 2)];
+    entries.extend((1..=instances).map(InstanceId).filter(|instance| *instance != well).map(hangs));
+    Plan { setup, entries }
+}
+
+/// Too few failures in a row to eject, once or repeatedly. Sometimes they come after an ejection, or among older calls
+/// that are answered.
+pub fn few_failures(draw: &mut Draw) -> Schedule {
+    let instances = some_instances(draw);
+    let mut setup = setup(draw, instances);
+    // A short ejection would look the same as no ejection.
+    setup.policy.eject_ms = 60_000;
+    let instance = any_of(draw, instances);
+    let eject_after = u64::from(setup.policy.eject_after);
+    let in_a_row = eject_after - 1;
+    let mut entries = vec![calls(START_MS, 240, 10)];
+    let mut first = draw.random.random_range(1..=4);
+    match draw.index % 4 {
+        1 => {
+            entries.push(Entry::FailsAttempts { instance, first: 1, last: eject_after });
+            let probed_ms = START_MS + 1_000 + setup.policy.eject_ms;
+            entries.push(calls(probed_ms, 240, 10));
+            // Right after the probe, before another answer can reset the balancer's count.
+            first = eject_after + 2;
+        }
+        2 | 3 => {
+            setup.policy.eject_after = 3;
+            return Plan { entries: refused_among_answers(draw, instances, instance), setup };
+        }
+        _ => {}
+    }
+    // One call at a time, so that a single answer comes between failures. Or the next failures come so late that the
+    // overlapping attempts have ended.
+    let one_by_one = draw.index % 8 == 4;
+    if one_by_one {
+        entries = vec![calls(START_MS, 240, 60)];
+    }
+    for _ in 0..3 {
+        entries.push(Entry::FailsAttempts { instance, first, last: first + in_a_row - 1 });
+        first += in_a_row + if one_by_one { 1 } else { draw.random.random_range(6..=8) };
+    }
+    Plan { setup, entries }
+}
+
+/// Bursts of one or two calls per instance. One instance refuses every second attempt. So answers to calls that are
+/// older than a refusal arrive before the next refusal.
+fn refused_among_answers(draw: &mut Draw, instances: u32, instance: InstanceId) -> Vec<Entry> {
+    const CROWDS: u64 = 32;
+    let mut crowd = |nth| {
+        let each = if draw.random.random_bool(0.6) { 2 } else { 1 };
+        calls(START_MS + nth * 50, each * u64::from(instances), 0)
+    };
+    let mut entries: Vec<Entry> = (0..CROWDS).map(&mut crowd).collect();
+    entries.extend((1..2 * CROWDS).step_by(2).map(|attempt| Entry::FailsAttempts {
+        instance,
+        first: attempt,
+        last: attempt,
+    }));
+    entries.push(calls(START_MS + CROWDS * 50, 30 * u64::from(instances), 10));
+    entries
+}
+
+/// One instance fails. When it comes back, it answers slowly, or not at all. Sometimes an attempt fails elsewhere.
+pub fn mending(draw: &mut Draw) -> Schedule {
+    let instances = some_instances(draw);
+    let mut setup = setup(draw, instances);
+    setup.policy.eject_after = 2;
+    let instance = any_of(draw, instances);
+    let fails_to_ms = START_MS + 200 + SEND_TIMEOUT_MS;
+    let probed_ms = fails_to_ms + SEND_TIMEOUT_MS + setup.policy.eject_ms;
+    let mut entries = vec![calls(START_MS, 100, 2), calls(probed_ms, 100, draw.random.random_range(1..=5))];
+    for other in (1..=instances).map(InstanceId).filter(|other| *other != instance) {
+        entries.extend((10..=100).step_by(10).map(|nth| Entry::FailsAttempts {
+            instance: other,
+            first: nth,
+            last: nth,
+        }));
+    }
+    entries.push(Entry::Fails { instance, from_ms: START_MS, to_ms: fails_to_ms, how: how(draw) });
+    let answers_after_ms = draw.random.random_range(100..=250);
+    entries.push(Entry::Slow { instance, from_ms: fails_to_ms, to_ms: FOR_EVER_MS, answers_after_ms });
+    Plan { setup, entries }
+}
+
+/// One instance fails, and has recovered when it is probed.
+pub fn recovering(draw: &mut Draw) -> Schedule {
+    let instances = 3;
+    let mut setup = setup(draw, instances);
+    setup.policy.eject_after = 2;
+    let fails_to_ms = START_MS + 200;
+    let every_ms = if draw.index % 4 < 2 { 2 } else { 30 };
+    // The others may have got many calls meanwhile. The instance must not catch up on those calls.
+    let missed = if draw.index % 4 == 3 { 200 } else { 0 };
+    setup.policy.eject_ms += missed * every_ms;
+    let probed_ms = fails_to_ms + SEND_TIMEOUT_MS + setup.policy.eject_ms + 20;
+    let instance = InstanceId(u32::try_from(draw.index % u64::from(instances)).expect("one of three") + 1);
+    let mut entries = vec![
+        calls(START_MS, 50, 4),
+        calls(probed_ms, 20 * u64::from(instances) + 20 + 100 * u64::from(instances), every_ms),
+        Entry::Fails { instance, from_ms: 0, to_ms: fails_to_ms, how: how(draw) },
+    ];
+    if missed > 0 {
+        entries.push(calls(fails_to_ms + SEND_TIMEOUT_MS, missed, every_ms));
+    }
+    Plan { setup, entries }
+}
+
+/// All instances fail, and later all answer again. Calls may come meanwhile, or only afterwards.
+pub fn everybody(draw: &mut Draw) -> Schedule {
+    let instances = draw.random.random_range(1..=4);
+    let setup = setup(draw, instances);
+    let from_ms = START_MS + draw.random.random_range(0..=100);
+    let to_ms = from_ms + draw.random.random_range(8..=14) * 100;
+    let how = how(draw);
+    let mut entries = vec![calls(START_MS, 100, 20)];
+    let fails = |instance| Entry::Fails { instance: InstanceId(instance), from_ms, to_ms, how };
+    // An instance that has left is not one of the failing instances.
+    let gone = instances > 1 && draw.random.random_bool(0.3);
+    if gone {
+        entries.push(news(START_MS - 20, InstanceId(1), 2, Status::Departed));
+    }
+    entries.extend((1 + u32::from(gone)..=instances).map(fails));
+    if draw.index % 4 >= 2 {
+        // No calls come until all ejections are over. Then more calls come at once than there can be probes.
+        entries[0] = calls(START_MS, (to_ms - START_MS) / 20, 20);
+        let over_ms = to_ms + 2 * SEND_TIMEOUT_MS + setup.policy.eject_ms;
+        entries.push(calls(over_ms, 2 * u64::from(instances), 1));
+    }
+    Plan { setup, entries }
+}

@@ -57,8 +57,9 @@ use serde::{Deserialize, Serialize};
 ///   instance keeps getting calls (at least one attempt in the next 20 calls per instance that is up).
 /// - After that time the instance is probed: of the next 20 calls per instance that is up, at least one goes there.
 ///   Until an attempt has succeeded, it gets one attempt at a time, unless no other instance may get a call (see the
-///   last point). A failed probe ejects it at once for another [`Policy::eject_ms`]. A probe whose caller goes away
-///   decides nothing: another probe follows, within the same number of calls.
+///   last point). While it has no attempt in flight, it may get calls, so a second attempt can be the probe. A failed
+///   probe ejects it at once for another [`Policy::eject_ms`]. A probe whose caller goes away decides nothing: another
+///   probe follows, within the same number of calls.
 /// - After a successful probe the instance gets between 0.5 and 1.5 times the mean again, counted as above.
 /// - If no instance that is up may get a call, because each is ejected or being probed, then all instances that are up
 ///   may get calls. A call fails without an attempt ([`CallError::NoInstances`]) only if no instance is up.
@@ -66,7 +67,8 @@ use serde::{Deserialize, Serialize};
 /// Three things are up to you. First, whether the end of an attempt that began before the ejection shortens the
 /// ejection (a success) or restarts it (a failure). Second, how failures count while all instances are ejected. Third,
 /// what happens when a higher version says that an instance is up (even if it was up before): the instance may start
-/// fresh, or keep its earlier failures and its ejection.
+/// fresh, or keep its earlier failures and its ejection. Whatever you choose, an instance that was ejected gets an
+/// attempt again, at the latest when a probe would be due.
 ///
 /// # Limits
 ///

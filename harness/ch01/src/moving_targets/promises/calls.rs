@@ -78,8 +78,22 @@ fn result(call: &CallSeen, served_by: InstanceId, end: &AttemptEnd) -> Result<Re
     }
 }
 
+/// Whether an instance is up and idle when an attempt has failed, and any ejection of that instance is over by then.
+fn is_rested(seen: &Seen, instance: InstanceId, failed: &AttemptSeen) -> bool {
+    let (at_ms, slack_ms) = (failed.ended_ms(), 2 * AT_ONCE_MS);
+    let is_in_the_way = |other: &AttemptSeen| {
+        let has_failed = matches!(other.ended, Some((_, AttemptEnd::Failed(_))));
+        let rest_ms = slack_ms + if has_failed { seen.setup.policy.eject_ms } else { 0 };
+        other.call != failed.call
+            && other.at_ms <= at_ms + slack_ms
+            && other.ended_ms().saturating_add(rest_ms) >= at_ms
+    };
+    seen.stays_up(instance, at_ms) == Some(true) && !seen.attempts_at(instance).any(is_in_the_way)
+}
+
 /// Whether another instance may get calls when an attempt has just failed. `None` if that is up to the balancer.
-fn elsewhere(seen: &Seen, histories: &Histories, tried: InstanceId, failed_ms: u64) -> Option<bool> {
+fn elsewhere(seen: &Seen, histories: &Histories, failed: &AttemptSeen) -> Option<bool> {
+    let (tried, failed_ms) = (failed.instance, failed.ended_ms());
     let state = |instance, from_ms| {
         let standing = histories.get(&instance).map(|history| history.standing(from_ms, failed_ms + AT_ONCE_MS));
         (seen.stays_up(instance, failed_ms), standing.unwrap_or(Standing::Unknown))
@@ -92,10 +106,10 @@ fn elsewhere(seen: &Seen, histories: &Histories, tried: InstanceId, failed_ms: u
     // Of several failures in one millisecond, it is unknown which one ejected the instance.
     let is_alone = seen.attempts_at(tried).filter(|attempt| attempt.ended_ms() == failed_ms).count() == 1;
     match state(tried, failed_ms - u64::from(!is_alone)) {
-        (Some(true), Standing::Free) => others.iter().all(|other| other.1 == Standing::Ejected).then_some(false),
+        (Some(true), Standing::Free) if others.iter().all(|other| other.1 == Standing::Ejected) => Some(false),
         // Either another instance may get calls, or no instance is left, and then all that are up may get calls.
         (Some(false), _) | (_, Standing::Ejected) => others.iter().any(|other| other.0 == Some(true)).then_some(true),
-        _ => None,
+        _ => histories.keys().any(|other| *other != tried && is_rested(seen, *other, failed)).then_some(true),
     }
 }
 
@@ -120,7 +134,7 @@ pub fn tried_once_more(seen: &Seen, counts: &mut Evidence) -> Verdict {
             continue;
         }
         let latest_ms = failed_ms + AT_ONCE_MS;
-        let elsewhere = elsewhere(seen, &histories, first.instance, failed_ms);
+        let elsewhere = elsewhere(seen, &histories, first);
         let expected = if elsewhere == Some(false) {
             format!("no other attempt: no instance except {} may get calls", first.instance)
         } else {

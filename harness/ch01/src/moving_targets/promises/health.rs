@@ -16,7 +16,7 @@ pub const EVERYBODY: &str = "an attempt is sent while all instances fail";
 pub const BACK: &str = "a call begins after all instances have failed";
 
 /// An instance must get an attempt within this many calls per instance.
-const PATIENCE_CALLS: usize = 20;
+pub const PATIENCE_CALLS: usize = 20;
 
 fn ejections(seen: &Seen) -> Vec<Ejection> {
     seen.histories().into_values().flat_map(|history| history.ejections).collect()
@@ -108,12 +108,20 @@ fn probes<'a>(seen: &'a Seen, ejection: &Ejection) -> Vec<(usize, &'a AttemptSee
 /// A probe follows the end of each ejection, and each probe whose caller has gone away.
 pub fn probed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for ejection in ejections(seen) {
-        let Ejection { instance, until_ms, probe_due_ms, .. } = ejection;
-        if matches!(ejection.ended, Some(Ended::Open { .. } | Ended::Broken { .. })) {
-            continue;
-        }
-        let mut due_ms = vec![until_ms - 1];
-        let probes = probes(seen, &ejection);
+        let Ejection { instance, until_ms, mut probe_due_ms, .. } = ejection;
+        let (mut due_ms, probes) = match ejection.ended {
+            Some(Ended::Broken { .. }) => continue,
+            // Whatever the balancer has chosen, the ejection is over some time after the last attempt without a reply.
+            Some(Ended::Open { at_ms }) => {
+                let unanswered =
+                    seen.attempts_at(instance).filter(|it| !matches!(it.ended, Some((_, AttemptEnd::Answered))));
+                let last_ms = unanswered.map(AttemptSeen::ended_ms).fold(at_ms, u64::max);
+                let over_ms = last_ms.saturating_add(seen.setup.policy.eject_ms);
+                probe_due_ms = seen.fresh_news().map(|news| news.settled_ms).fold(over_ms, u64::max);
+                (vec![last_ms], Vec::new())
+            }
+            _ => (vec![until_ms - 1], probes(seen, &ejection)),
+        };
         // A probe that was given up while another one was in flight needs no successor.
         for (index, probe) in &probes {
             let overlaps = |other: &AttemptSeen| other.at_ms < probe.ended_ms() && other.ended_ms() > probe.at_ms;
@@ -126,7 +134,9 @@ pub fn probed(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let Some((to_ms, got)) = patience(seen, instance, since_ms, since_ms.max(probe_due_ms)) else { continue };
             if !got {
                 let breach = Breach::new(
-                    format!("{instance} was ejected until {probe_due_ms} ms, and was not probed after {since_ms} ms"),
+                    format!(
+                        "{instance} was due for a probe at {probe_due_ms} ms, and got no attempt after {since_ms} ms"
+                    ),
                     format!("an attempt there within the next {PATIENCE_CALLS} calls per instance"),
                     format!("no attempt there from {since_ms} ms to {to_ms} ms"),
                 );

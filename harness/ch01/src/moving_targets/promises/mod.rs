@@ -8,7 +8,7 @@ mod news;
 use harness::exercise::{Judge, Promise};
 
 use super::schedules::Aim::{Progress, Safety, Shares};
-use super::schedules::{self, endless, failing, nobody_left, or_mixed};
+use super::schedules::{self, endless, failing, interrupted, nobody_left, or_mixed, restless};
 use super::seen::Seen;
 use super::world::Fleet;
 
@@ -26,7 +26,13 @@ pub fn all() -> Vec<Promise<Fleet>> {
         promise(
             "a_failed_call_is_tried_once_more_elsewhere",
             22,
-            |draw| or_mixed(draw, 10, schedules::single_failures, Safety),
+            |draw| {
+                if draw.index == 21 {
+                    restless(draw, true)
+                } else {
+                    or_mixed(draw, 10, schedules::single_failures, Safety)
+                }
+            },
             calls::tried_once_more,
             &[calls::TRIED_TWICE, calls::NOWHERE_ELSE],
         ),
@@ -55,7 +61,7 @@ pub fn all() -> Vec<Promise<Fleet>> {
         promise(
             "equal_instances_get_equal_load",
             7,
-            |draw| or_mixed(draw, 4, schedules::even, Shares),
+            |draw| if draw.index == 6 { restless(draw, false) } else { or_mixed(draw, 4, schedules::even, Shares) },
             load::equal,
             &[load::EQUAL],
         ),
@@ -67,6 +73,7 @@ pub fn all() -> Vec<Promise<Fleet>> {
             |draw| match draw.index {
                 8 => endless(draw, false),
                 9 => nobody_left(draw),
+                18 => interrupted(draw, false),
                 _ => or_mixed(draw, 8, failing, Safety),
             },
             health::ejected,
@@ -75,12 +82,9 @@ pub fn all() -> Vec<Promise<Fleet>> {
         promise(
             "a_few_failures_eject_nobody",
             11,
-            |draw| {
-                if draw.index == 8 {
-                    endless(draw, false)
-                } else {
-                    or_mixed(draw, 8, schedules::few_failures, Progress)
-                }
+            |draw| match draw.index {
+                8 => endless(draw, false),
+                _ => or_mixed(draw, 8, schedules::few_failures, Progress),
             },
             health::forgiven,
             &[health::FORGIVEN],
@@ -91,6 +95,7 @@ pub fn all() -> Vec<Promise<Fleet>> {
             |draw| match draw.index {
                 3 => endless(draw, true),
                 8 => failing(draw),
+                10 => restless(draw, true),
                 _ => or_mixed(draw, 3, failing, Progress),
             },
             health::probed,
@@ -99,7 +104,7 @@ pub fn all() -> Vec<Promise<Fleet>> {
         promise(
             "probes_go_one_at_a_time",
             14,
-            |draw| or_mixed(draw, 6, schedules::mending, Safety),
+            |draw| if draw.index == 13 { restless(draw, true) } else { or_mixed(draw, 6, schedules::mending, Safety) },
             health::one_at_a_time,
             &[health::PROBED],
         ),

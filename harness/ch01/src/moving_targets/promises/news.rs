@@ -2,6 +2,7 @@
 
 use explore::{Breach, Evidence, Verdict};
 
+use super::health::PATIENCE_CALLS;
 use crate::moving_targets::contract::*;
 use crate::moving_targets::plan::told;
 use crate::moving_targets::seen::{
@@ -16,9 +17,6 @@ pub const LIVING: &str = "a call is sent after old news about an instance that h
 pub const BLIND: &str = "a call is sent while the registry is down";
 pub const BACK: &str = "an instance that joined while the registry was down gets a call";
 pub const ASKED: &str = "the registry is asked again after an error";
-
-/// An instance must get an attempt within this many calls per instance.
-const PATIENCE_CALLS: usize = 20;
 
 pub fn departed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     none_while(seen, Status::Departed, counts, GONE)

@@ -1,5 +1,7 @@
 //! Scripted schedules in which instances are ejected and probed.
 
+use sim::Pick;
+
 use super::*;
 
 /// One of two instances always refuses: until the highest `eject_after` is reached, or through nearly 100 ejections.
@@ -22,6 +24,51 @@ pub fn nobody_left(draw: &mut Draw) -> Schedule {
     entries.extend((1..=instances).map(|nth| Entry::Fails { instance: InstanceId(nth), from_ms: 0, to_ms: 300, how }));
     entries.push(news(300, InstanceId(0), 1, Status::Up));
     entries.extend((0..=instances).map(|nth| news(500, InstanceId(nth), 2, Status::Departed)));
+    Plan { setup, entries }
+}
+
+/// Too few failures to eject the only instance, while an older attempt is in flight. After old news, a registry outage
+/// and a long pause, a second instance joins and the failures go on. They add up unless that attempt is `answered`.
+pub fn interrupted(draw: &mut Draw, answered: bool) -> Schedule {
+    let mut setup = Setup { answers_after_ms: 100, ..setup(draw, 1) };
+    setup.policy.eject_ms = 65_000;
+    let (instance, too_few) = (InstanceId(1), u64::from(setup.policy.eject_after) - 1);
+    let mut entries = vec![
+        Entry::Calls {
+            from_ms: START_MS,
+            count: 1 + too_few,
+            every_ms: 15,
+            give_up_after_ms: (!answered).then_some(80),
+        },
+        Entry::FailsAttempts { instance, first: 2, last: 1 + 2 * too_few },
+        Entry::RegistryDown { from_ms: 1_000, to_ms: 2_000 },
+        news(290_000, InstanceId(2), 1, Status::Up),
+        calls(290_020, 60, 10),
+    ];
+    let old = draw.random.pick(&[Status::Up, Status::Draining, Status::Departed]);
+    entries.extend([news(500, instance, 0, old), news(600, instance, 1, Status::Up)]);
+    Plan { setup, entries }
+}
+
+/// Waves of calls to two instances. News comes in the middle of each wave, in every combination: about either instance,
+/// which stays or is back early or late, while callers wait or give up. The first instance may hang during all waves.
+pub fn restless(draw: &mut Draw, hangs: bool) -> Schedule {
+    let mut setup = Setup { answers_after_ms: 100, ..setup(draw, 2) };
+    setup.policy = Policy { eject_after: 2, eject_ms: 301, ..setup.policy };
+    let hang = Entry::Fails { instance: InstanceId(1), from_ms: 0, to_ms: 16_000, how: NetworkError::TimedOut };
+    let mut entries = Vec::from_iter(hangs.then_some(hang));
+    let changes = [(Status::Up, 95), (Status::Draining, 95), (Status::Draining, 400), (Status::Departed, 400)];
+    for (wave, (status, back_ms)) in (0..16).zip(changes.into_iter().flat_map(|change| [change; 2]).cycle()) {
+        let (from_ms, instance) = (START_MS + wave * 1_000, InstanceId(if wave < 8 { 2 } else { 1 }));
+        entries.extend([
+            Entry::Calls { from_ms, count: 4, every_ms: 0, give_up_after_ms: (wave % 2 == 1).then_some(80) },
+            news(from_ms + 30, instance, 2 * wave + 2, status),
+            Entry::Calls { from_ms: from_ms + 50, count: 1, every_ms: 0, give_up_after_ms: Some(25) },
+            news(from_ms + back_ms, instance, 2 * wave + 3, Status::Up),
+            calls(from_ms + 120, 3, 0),
+        ]);
+    }
+    entries.push(calls(18_000, if hangs { 41 } else { 200 }, 125));
     Plan { setup, entries }
 }
 
@@ -89,6 +136,9 @@ fn probed_together(draw: &mut Draw) -> Schedule {
 /// Too few failures in a row to eject, once or repeatedly. Sometimes they come after an ejection, or among older calls
 /// that are answered.
 pub fn few_failures(draw: &mut Draw) -> Schedule {
+    if draw.index % 4 >= 2 {
+        return interrupted(draw, true);
+    }
     let instances = some_instances(draw);
     let mut setup = setup(draw, instances);
     // A short ejection would look the same as no ejection.
@@ -98,19 +148,12 @@ pub fn few_failures(draw: &mut Draw) -> Schedule {
     let in_a_row = eject_after - 1;
     let mut entries = vec![calls(START_MS, 240, 10)];
     let mut first = draw.random.random_range(1..=4);
-    match draw.index % 4 {
-        1 => {
-            entries.push(Entry::FailsAttempts { instance, first: 1, last: eject_after });
-            let probed_ms = START_MS + 1_000 + setup.policy.eject_ms;
-            entries.push(calls(probed_ms, 240, 10));
-            // Right after the probe, before another answer can reset the balancer's count.
-            first = eject_after + 2;
-        }
-        2 | 3 => {
-            setup.policy.eject_after = 3;
-            return Plan { entries: refused_among_answers(draw, instances, instance), setup };
-        }
-        _ => {}
+    if draw.index % 4 == 1 {
+        entries.push(Entry::FailsAttempts { instance, first: 1, last: eject_after });
+        let probed_ms = START_MS + 1_000 + setup.policy.eject_ms;
+        entries.push(calls(probed_ms, 240, 10));
+        // Right after the probe, before another answer can reset the balancer's count.
+        first = eject_after + 2;
     }
     // One call at a time, so that a single answer comes between failures. Or the next failures come so late that the
     // overlapping attempts have ended.
@@ -123,24 +166,6 @@ pub fn few_failures(draw: &mut Draw) -> Schedule {
         first += in_a_row + if one_by_one { 1 } else { draw.random.random_range(6..=8) };
     }
     Plan { setup, entries }
-}
-
-/// Bursts of one or two calls per instance. One instance refuses every second attempt. So answers to calls that are
-/// older than a refusal arrive before the next refusal.
-fn refused_among_answers(draw: &mut Draw, instances: u32, instance: InstanceId) -> Vec<Entry> {
-    const CROWDS: u64 = 32;
-    let mut crowd = |nth| {
-        let each = if draw.random.random_bool(0.6) { 2 } else { 1 };
-        calls(START_MS + nth * 50, each * u64::from(instances), 0)
-    };
-    let mut entries: Vec<Entry> = (0..CROWDS).map(&mut crowd).collect();
-    entries.extend((1..2 * CROWDS).step_by(2).map(|attempt| Entry::FailsAttempts {
-        instance,
-        first: attempt,
-        last: attempt,
-    }));
-    entries.push(calls(START_MS + CROWDS * 50, 30 * u64::from(instances), 10));
-    entries
 }
 
 /// One instance fails. When it comes back, it answers slowly, or not at all. Sometimes an attempt fails elsewhere.

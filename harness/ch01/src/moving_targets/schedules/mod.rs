@@ -138,7 +138,8 @@ fn one_by_one(draw: &mut Draw) -> Schedule {
     let mut setup = setup(draw, instances);
     // The first instance is still ejected when the last one is ejected.
     setup.policy.eject_ms = 2_000;
-    let mut entries = vec![calls(START_MS, 100, 10)];
+    // The last calls find that each instance is due for a probe.
+    let mut entries = vec![calls(START_MS, 96, 10), calls(4_000, 4, 2_500)];
     for nth in 0..instances {
         let from_ms = START_MS + u64::from(nth) * 300;
         let (instance, how) = (InstanceId(nth + 1), NetworkError::Refused);
@@ -343,6 +344,11 @@ pub fn old_departures(draw: &mut Draw) -> Schedule {
     let departs = others > 0 || ago_ms > 0 || draw.random.random_bool(0.8);
     let status = if departs { Status::Departed } else { Status::Draining };
     let mut entries = vec![calls(START_MS + ago_ms, 80, 6), news(departed_ms, instance, version, status)];
+    if draw.index.is_multiple_of(2) && instance.0 <= instances {
+        // The instance had left before, and the news of its return in between is delayed.
+        let left = if draw.index.is_multiple_of(4) { Status::Departed } else { Status::Draining };
+        entries.extend([news(START_MS, instance, 2, left), news(departed_ms + 60, instance, version - 1, Status::Up)]);
+    }
     // The attempts in flight at its departure have ended by then, so only the instance's version is left.
     for other in (100..100 + others).map(InstanceId) {
         entries.push(news(departed_ms + 40, other, 1, Status::Up));

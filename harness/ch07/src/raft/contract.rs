@@ -66,6 +66,14 @@ pub type Index = u64;
 ///   carry 4,000 bytes a second, every node applies a new command within 1,000 ms.
 /// - 3,000 ms after the last fault, of whatever kind, every node applies new commands.
 ///
+/// # Limits
+///
+/// This section is for this exercise only. A command is any `u32`, in any order. A log holds at most 350 commands. Up
+/// to 300 come at once; with more than 20 at once, each latency is random. A run lasts at most 90 seconds, and a
+/// majority can communicate for at most 16 of them. A node crashes at most 25 times. A message is delayed by at most
+/// 3,000 ms. Links are narrow, or a clock runs twice as fast, only in clusters of 3. While a minority is down, the
+/// deadlines still hold for the other nodes.
+///
 /// # What is left free
 ///
 /// You choose the messages, the timers and the format on the disk. You also choose the number of messages: up to 8,000

@@ -5,6 +5,7 @@
 //! - `workload`: what is seen of a node, and what clients ask for.
 //! - `laws`: the invariants, checked one fact after another; `voters`: which nodes count towards a majority.
 //! - `small`: what is checked in all runs of small clusters; `schedules`: the other runs that test the promises.
+//! - `mixed`: random runs that combine the contract's limits, and their judges.
 //! - `reigns`: who led when, read from the history of a run; `judges`: how a run is judged; `promises`: what is
 //!   checked.
 //!
@@ -17,6 +18,7 @@
 pub mod contract;
 pub(crate) mod judges;
 pub(crate) mod laws;
+mod mixed;
 mod playground;
 mod promises;
 pub(crate) mod reigns;

@@ -10,6 +10,7 @@ use super::judges::{
     takes_or_names_the_leader,
 };
 use super::laws::Law;
+use super::mixed::{goes_on, is_sound, outage, turmoil};
 use super::schedules::{
     NARROW_FROM_MS, anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all,
     everybody_asked, long_conflict, lost_leaders, narrow_links, nearly_calm, old_entries, returning_leaders,
@@ -28,6 +29,14 @@ macro_rules! laws {
     ($($law:ident),+) => { |seen, counts| keeps(seen, counts, &[$(Law::$law),+]) };
 }
 
+/// The given judge, followed by everything that holds under any faults. Only later promises use it, so that a
+/// half-built Raft passes the earlier ones.
+macro_rules! soundly {
+    ($judge:ident $(, $more:expr)*) => {
+        |seen, counts| $judge(seen, counts $(, $more)*).and_then(|()| is_sound(seen, counts))
+    };
+}
+
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Consensus>>> {
     const STRAYED: &[&str] = &[APPLIED, PARTED, CUT_OFF, DUPLICATED, OVERTAKEN];
@@ -39,9 +48,6 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         judge,
     };
     let applied_soon = |seen: &_, counts: &mut _| applied_in_time(seen, counts, 0, APPLY_MS);
-    let applied_late = |seen: &_, counts: &mut _| applied_in_time(seen, counts, NARROW_FROM_MS, NARROW_APPLY_MS);
-    let survives = |seen: &_, counts: &mut _| recovers(seen, counts, &[Law::Memory, Law::Complete, Law::OneCommand]);
-    let recovers = |seen: &_, counts: &mut _| recovers(seen, counts, &[]);
     let reliable: Judge<History<Consensus>> = laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching);
     vec![
         promise("a_leader_is_elected_and_stays", 12, calm, elected_and_stays, &[ELECTED]),
@@ -54,7 +60,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise("commands_are_applied_in_order_and_once", 4, strays, laws!(Order), STRAYED),
         promise("logs_that_agree_in_an_entry_agree_before_it", 4, strays, laws!(Matching), STRAYED),
         promise("nothing_is_applied_before_a_majority_holds_it", 8, second_reigns, laws!(Majority), STRAYED),
-        promise("an_index_has_one_command", 16, strays, laws!(OneCommand), STRAYED),
+        promise("an_index_has_one_command", 6, strays, laws!(OneCommand), STRAYED),
         promise(
             "a_crash_changes_neither_term_nor_vote_nor_log",
             7,
@@ -70,18 +76,42 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             &[APPLIED, RESTARTED, SECOND_LEADER],
         ),
         promise("after_a_crash_the_log_is_applied_from_the_beginning", 6, crashes, laws!(Order), &[APPLIED_AGAIN]),
-        promise("commands_survive_a_crash_of_every_node", 24, crashes_of_all, survives, &[APPLIED_AGAIN, WRITE_LOST]),
+        promise(
+            "commands_survive_a_crash_of_every_node",
+            24,
+            crashes_of_all,
+            soundly!(recovers, &[]),
+            &[APPLIED_AGAIN, WRITE_LOST],
+        ),
         promise("an_entry_of_an_old_term_is_not_committed_by_counting", 8, old_entries, laws!(Committed), &[PARTED]),
         promise("a_leader_holds_everything_that_was_applied", 4, strays, laws!(Complete), STRAYED),
         promise("what_comes_late_takes_nothing_back", 8, second_reigns, laws!(Kept), STRAYED),
-        promise("a_node_that_cannot_win_keeps_nobody_from_winning", 8, troublemaker, another_leads, &[CRASHED]),
-        promise("a_long_conflict_is_mended_in_time", 2, long_conflict, mended, &[MENDED]),
-        promise("what_has_arrived_is_not_sent_again", 2, narrow_links, applied_late, &[APPLIED]),
+        promise(
+            "a_node_that_cannot_win_keeps_nobody_from_winning",
+            8,
+            troublemaker,
+            soundly!(another_leads),
+            &[CRASHED],
+        ),
+        promise(
+            "a_long_conflict_is_mended_in_time",
+            11,
+            |draw| if draw.index < 2 { long_conflict(draw) } else { outage(draw) },
+            goes_on,
+            &[MENDED],
+        ),
+        promise(
+            "what_has_arrived_is_not_sent_again",
+            2,
+            narrow_links,
+            soundly!(applied_in_time, NARROW_FROM_MS, NARROW_APPLY_MS),
+            &[APPLIED],
+        ),
         promise(
             "commands_are_applied_again_after_the_last_fault",
-            24,
-            anything,
-            recovers,
+            20,
+            |draw| if draw.index < 5 { anything(draw) } else { turmoil(draw) },
+            soundly!(recovers, &[]),
             &[RECOVERED, RESTARTED, SECOND_LEADER],
         ),
     ]

@@ -34,7 +34,8 @@ pub fn healed(nodes: usize, heal_ms: u64, mut entries: Vec<Entry>) -> Schedule {
     Schedule { setup: Run::of(nodes, heal_ms, heal_ms + ELECTION_MS + 500), entries }
 }
 
-fn ask(at_ms: u64, who: Who, times: u64, every_ms: u64) -> Entry {
+/// Asks these nodes for commands, one after another or all at once.
+pub fn ask(at_ms: u64, who: Who, times: u64, every_ms: u64) -> Entry {
     Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask: Next, times, every_ms } })
 }
 

@@ -19,6 +19,11 @@ pub trait Elected: Workload {
     /// The command in a request, if it has one.
     fn command(asked: &Self::Input) -> Option<Command>;
 
+    /// A number that grows with each command that clients ask for.
+    fn rank(command: Command) -> u32 {
+        command.0
+    }
+
     /// The results of the accessors that all these exercises share.
     fn raft(view: &Self::View) -> &View;
 
@@ -153,6 +158,9 @@ impl fmt::Display for Log {
     }
 }
 
+/// With five nodes, every other command from this rank on is a very large number. Short stories keep small numbers.
+const FIRST_LARGE: u32 = 33;
+
 /// The types of the contract.
 pub struct Consensus;
 
@@ -175,6 +183,10 @@ impl Protocol for Consensus {
 impl Elected for Consensus {
     fn command(asked: &Command) -> Option<Command> {
         Some(*asked)
+    }
+
+    fn rank(Command(number): Command) -> u32 {
+        if number > u32::MAX / 2 { u32::MAX - number + FIRST_LARGE } else { number }
     }
 
     fn raft(view: &View) -> &View {
@@ -217,7 +229,9 @@ impl Workload for Consensus {
     }
 
     fn step(_: &Next, _: NodeId, history: &History<Consensus>) -> Step<Consensus> {
-        Step::Ask(next(history))
+        let rank = history.last_request(Self::command).map_or(0, |last| Self::rank(last) + 1);
+        let is_large = history.run.nodes == 5 && rank >= FIRST_LARGE && rank % 2 == 1;
+        Step::Ask(Command(if is_large { u32::MAX - (rank - FIRST_LARGE) } else { rank }))
     }
 
     fn client(_: &Command) -> Option<usize> {
@@ -275,7 +289,7 @@ pub fn recoveries<X: Elected>(seen: &History<X>) -> Vec<(NodeId, Option<u64>)> {
     let first = calm.iter().find_map(asked);
     let is_new = |fact: &Fact<X>| {
         let Fact::Told(output) = fact else { return false };
-        X::applied(output).is_some_and(|(_, command)| first.is_some_and(|first| command >= first))
+        X::applied(output).is_some_and(|(_, command)| first.is_some_and(|first| X::rank(command) >= X::rank(first)))
     };
     let applied = |node| calm.iter().find(|noted| noted.node == node && is_new(&noted.fact)).map(Noted::at_ms);
     keepers(seen, seen.facts.len()).into_iter().map(|node| (node, applied(node))).collect()

@@ -1,0 +1,124 @@
+//! Runs that draw each of the contract's limits independently, and their judges. Other exercises don't use them.
+
+use explore::{Breach, Evidence, Verdict};
+use harness::exercise::Draw;
+use harness::processes::variety::{any_network, wrong_clocks};
+use harness::processes::{Fact, History, Loss, Schedule, Who};
+use sim::disk::Keep;
+use sim::swarm::Kind;
+use sim::{Fault, NodeId, Pick, Span, Swarm, When};
+
+use super::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, takes_or_names_the_leader};
+use super::laws::only;
+use super::reigns::{Answer, answers, reigns};
+use super::schedules::{FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, healed, lose, schedule, three_or_five};
+use super::workload::{Consensus, commands};
+
+/// Adds wrong wall clocks. With few commands, any network is allowed as well.
+fn varied(draw: &mut Draw, mut plan: Schedule<Consensus>, commands: u64, jumps_ms: &[u64]) -> Schedule<Consensus> {
+    let nodes: Vec<NodeId> = (0..plan.setup.nodes).map(NodeId::new).collect();
+    plan.entries.extend(wrong_clocks(&nodes, jumps_ms, &mut draw.random).into_iter().map(Into::into));
+    if commands <= 20 {
+        plan.setup = any_network(plan.setup, &mut draw.random);
+    }
+    plan
+}
+
+/// A minority is lost while the others go on. One node may come back, soon or late. Nothing else fails.
+pub fn outage(draw: &mut Draw) -> Schedule<Consensus> {
+    let (nodes, for_ms) = (three_or_five(draw), [FOR_GOOD_MS, 1_800, 12_000][draw.index as usize % 3]);
+    let (back_ms, most) = if for_ms == FOR_GOOD_MS { (2_200, 300) } else { (1_000 + for_ms, 150) };
+    let one = Who::Node(NodeId::new(about(draw, 0, nodes as u64) as usize));
+    let is_down = for_ms == FOR_GOOD_MS || draw.index % 4 < 2;
+    let loss = if is_down { Loss::Crash(Keep::Nothing) } else { draw.random.pick(&[Loss::CutOff(0), Loss::Pause]) };
+    let (who, missed) = (draw.random.pick(&[Who::Leader, one]), draw.random.pick(&[1, 9, most, most]));
+    let is_stray = who == Who::Leader && loss == Loss::CutOff(0) && most == 150;
+    let stale = if is_stray { draw.random.pick(&[1, 9, 150]) } else { 0 };
+    let early = draw.random.pick(&[0, 2, (340 - stale - missed).min(300)]);
+    let mut entries = vec![asks(600, early, 0), lose(1_000, who, loss, for_ms), asks(1_020, stale, 0)];
+    entries.extend((nodes == 5).then(|| crash(1_100, Who::Follower, FOR_GOOD_MS)));
+    // A node that was only down must catch up without the help of a new command.
+    entries.extend((!is_down).then(|| asks(back_ms, 2, 700)));
+    entries.extend([asks(2_200, missed, 0), ask(back_ms + 1_800, Who::Everybody, 2, 40)]);
+    varied(draw, schedule(nodes, back_ms + 2_400, entries), early + stale + missed, &[1_060, back_ms])
+}
+
+/// Faults of all kinds: at leaders, at any step of a disk, and in the network. They may follow a minute of elections.
+pub fn turmoil(draw: &mut Draw) -> Schedule<Consensus> {
+    let (nodes, start_ms) = (three_or_five(draw), if draw.index % 7 == 6 { 80_000 } else { 600 });
+    let span = Span::new(start_ms, start_ms + draw.random.pick(&[1_200, 2_000, 3_500]));
+    let moment = |draw: &mut Draw| about(draw, span.from_ms, span.until_ms);
+    let (burst, burst_ms) = (draw.random.pick(&[0, 3, 20, 70, 260]), moment(draw));
+    let mut entries = vec![ask(start_ms, Who::Everybody, 30, (span.until_ms - start_ms) / 30)];
+    entries.push(asks(draw.random.pick(&[start_ms, burst_ms]), burst, 0));
+    let away = (1..nodes).filter(|_| start_ms > 600).map(|node| crash(0, Who::Node(NodeId::new(node)), start_ms));
+    entries.extend(away.chain([crash(moment(draw), Who::Everybody, 40)]));
+    for _ in 0..draw.random.pick(&[1, 3, 6]) {
+        let ways = [Loss::CutOff(0), Loss::CutOff(nodes / 2 - 1), Loss::Mute, Loss::Pause, Loss::Behind(400)];
+        entries.push(lose(moment(draw), Who::Leader, draw.random.pick(&ways), about(draw, 300, 900)));
+    }
+    for _ in 0..draw.random.pick(&[2, 8, 20]) {
+        let (node, nth) = (NodeId::new(about(draw, 0, nodes as u64) as usize), about(draw, 1, 25) as u32);
+        let (halfway, send) = (When::Halfway(moment(draw)), When::BeforeSend(3 * nth));
+        let when =
+            draw.random.pick(&[When::BeforeSync(nth), When::AfterSync(nth), When::BeforeOutput(nth), halfway, send]);
+        let kept = draw.random.pick(&[0, 1, 2, 40]);
+        let keep = draw.random.pick(&[Keep::Nothing, Keep::First(kept), Keep::FirstThenTorn(kept)]);
+        entries.push(Fault::Crash { node, when, back_after_ms: Some(draw.random.pick(&[1, 20, 200])), keep }.into());
+    }
+    let others = Swarm::of(nodes, &Kind::ANY, span.until_ms - start_ms + 600).draw(&mut draw.random);
+    entries.extend(others.into_iter().map(Into::into));
+    varied(draw, healed(nodes, span.until_ms, entries), burst, &[burst_ms, span.until_ms])
+}
+
+/// Checks everything that holds under any faults: all laws, and the answers to commands.
+pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+    type Check = fn(&History<Consensus>, ()) -> Verdict;
+    let laws: Check = only!(Memory, Votes, OneLeader, Complete, Kept, Matching, Order, Majority, Committed, OneCommand);
+    laws(seen, ())?;
+    // A candidate may ask for votes before it saves its term, and then crash.
+    if !seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted)) {
+        (only!(OneVote) as Check)(seen, ())?;
+    }
+    let reigns = reigns(seen);
+    // A run may end between a request and its handler.
+    for (place, asked, command) in commands(seen).filter(|(_, asked, _)| asked.at_ms() < seen.run.end_ms) {
+        let (node, at_ms) = (asked.node, asked.at_ms());
+        let delays =
+            |it: &Fault| matches!(it, Fault::Pause { node: at, .. } | Fault::SlowNode { node: at, .. } if *at == node);
+        let mut now = seen.since(at_ms).iter().take_while(|noted| noted.at_ms() == at_ms);
+        if seen.faults.iter().any(delays) || now.any(|noted| matches!(noted.fact, Fact::Crashed)) {
+            continue;
+        }
+        let leads = reigns.iter().any(|it| it.node == node && it.from_ms < at_ms && it.lasts_at(at_ms + 1));
+        let happened = match answers(seen, place, command)[..] {
+            [Answer::Refused(_)] if leads => "refused it, although it led",
+            [_] => continue,
+            [] => "neither appended nor refused it",
+            _ => "answered more than once",
+        };
+        let asked_for = format!("{node} was asked for {command} at {at_ms} ms, and {happened}");
+        return Err(Breach::new(asked_for, "a leader appends it, any other node refuses it", happened).at(asked.event));
+    }
+    refusals_stand(seen, evidence)
+}
+
+/// Checks every deadline that applies to an [`outage`].
+pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+    let (losses, reigns, end_ms) = (seen.losses(), reigns(seen), seen.run.end_ms);
+    let Some(&(first, span)) = losses.first() else { return is_sound(seen, evidence) };
+    let is_back = losses.iter().all(|(node, span)| *node != first || span.until_ms < end_ms);
+    if is_back && !reigns.iter().any(|reign| reign.node == first && reign.from_ms > span.from_ms) {
+        mended(seen, evidence)?;
+        steps_down(seen, evidence)?;
+    }
+    let last_ms = losses.iter().map(|(_, span)| span.from_ms).max().unwrap_or(0);
+    let back_ms = losses.iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms).max().unwrap_or(0);
+    applied_in_time(seen, evidence, last_ms.max(back_ms) + MEND_MS, 500)?;
+    if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. } | Fault::Partition { .. })) {
+        takes_or_names_the_leader(seen, evidence)?;
+        let next = reigns.iter().find(|reign| reign.until_ms.is_none_or(|until_ms| until_ms > last_ms));
+        next.map_or(Ok(()), |reign| stays(seen, reign, 0))?;
+    }
+    is_sound(seen, evidence)
+}

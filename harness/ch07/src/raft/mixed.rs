@@ -11,7 +11,10 @@ use sim::{Fault, NodeId, Pick, Span, Swarm, When};
 use super::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, takes_or_names_the_leader};
 use super::laws::only;
 use super::reigns::{Answer, answers, reigns};
-use super::schedules::{FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, healed, lose, schedule, three_or_five};
+use super::schedules::{
+    ELECTION_MS, FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, healed, lose, returning_leaders, schedule,
+    three_or_five,
+};
 use super::workload::{Consensus, commands};
 
 /// Adds wrong wall clocks. With few commands, any network is allowed as well.
@@ -26,12 +29,16 @@ fn varied(draw: &mut Draw, mut plan: Schedule<Consensus>, commands: u64, jumps_m
 
 /// A minority is lost while the others go on. One node may come back, soon or late. Nothing else fails.
 pub fn outage(draw: &mut Draw) -> Schedule<Consensus> {
-    let (nodes, for_ms) = (three_or_five(draw), [FOR_GOOD_MS, 1_800, 12_000][draw.index as usize % 3]);
+    // After a round number of seconds, the node would be back just in time for a leader's rare retries.
+    let long_ms = 12_000 - 130 * (draw.index % 16);
+    let (nodes, for_ms) = (three_or_five(draw), [FOR_GOOD_MS, 1_800, long_ms][draw.index as usize % 3]);
     let (back_ms, most) = if for_ms == FOR_GOOD_MS { (2_200, 300) } else { (1_000 + for_ms, 150) };
     let one = Who::Node(NodeId::new(about(draw, 0, nodes as u64) as usize));
     let is_down = for_ms == FOR_GOOD_MS || draw.index % 4 < 2;
     let loss = if is_down { Loss::Crash(Keep::Nothing) } else { draw.random.pick(&[Loss::CutOff(0), Loss::Pause]) };
     let (who, missed) = (draw.random.pick(&[Who::Leader, one]), draw.random.pick(&[1, 9, most, most]));
+    // A former leader comes back in an earlier term, so its first needless election would not show as a new term.
+    let who = if for_ms == long_ms && nodes == 5 { Who::Follower } else { who };
     let is_stray = who == Who::Leader && loss == Loss::CutOff(0) && most == 150;
     let stale = if is_stray { draw.random.pick(&[1, 9, 150]) } else { 0 };
     let early = draw.random.pick(&[0, 2, (340 - stale - missed).min(300)]);
@@ -41,6 +48,47 @@ pub fn outage(draw: &mut Draw) -> Schedule<Consensus> {
     entries.extend((!is_down).then(|| asks(back_ms, 2, 700)));
     entries.extend([asks(2_200, missed, 0), ask(back_ms + 1_800, Who::Everybody, 2, 40)]);
     varied(draw, schedule(nodes, back_ms + 2_400, entries), early + stale + missed, &[1_060, back_ms])
+}
+
+/// A leader is cut off for long enough to step down by itself. Every node is asked for a command after its return.
+pub fn asked_after_a_return(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut plan = returning_leaders(draw);
+    plan.entries.push(ask(plan.setup.end_ms - 100, Who::Everybody, 1, 0));
+    plan
+}
+
+/// One node is alone for most of the longest run. Then it must win: the only node that comes back lacks a command.
+pub fn lonely_heir(draw: &mut Draw) -> Schedule<Consensus> {
+    let back_ms = about(draw, 80_000, 86_000);
+    let entries = vec![
+        crash(600, Who::Follower, back_ms - 600),
+        asks(700, 1, 0),
+        crash(800, Who::Leader, FOR_GOOD_MS),
+        // The deadline for an election counts from the end of this fault.
+        Fault::Lossy { percent: 100, span: Span::new(800, back_ms) }.into(),
+    ];
+    schedule(3, back_ms + ELECTION_MS + 100, entries)
+}
+
+/// A leader's log diverges late in a long term, and a restart makes it forget what is committed. So its repair may take
+/// many messages, and begin far before the first stale entry. In three runs of four, these messages are
+/// duplicated and reordered.
+pub fn long_repair(draw: &mut Draw) -> Schedule<Consensus> {
+    let (missed, span) = (draw.random.pick(&[20, 80, 150]), Span::new(2_800, 4_000));
+    let mut entries = vec![
+        asks(600, 290 - missed, 0),
+        lose(1_000, Who::Leader, Loss::CutOff(0), span.from_ms - 1_000),
+        asks(1_020, about(draw, 1, missed), 0),
+        crash(1_040, Who::Leader, 20),
+        asks(1_900, missed, 0),
+        // The next leader does not know where the logs agree.
+        crash(2_300, Who::Leader, 40),
+    ];
+    if !draw.index.is_multiple_of(4) {
+        entries.push(Fault::Jittery { up_to_ms: about(draw, 40, 140), span }.into());
+        entries.push(Fault::Duplicating { percent: 100, span }.into());
+    }
+    healed(3, span.until_ms, entries)
 }
 
 /// Faults of all kinds: at leaders, at any step of a disk, and in the network. They may follow a minute of elections.
@@ -115,8 +163,10 @@ pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let last_ms = losses.iter().map(|(_, span)| span.from_ms).max().unwrap_or(0);
     let back_ms = losses.iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms).max().unwrap_or(0);
     applied_in_time(seen, evidence, last_ms.max(back_ms) + MEND_MS, 500)?;
-    if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. } | Fault::Partition { .. })) {
+    if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. })) {
         takes_or_names_the_leader(seen, evidence)?;
+    }
+    if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. } | Fault::Partition { .. })) {
         let next = reigns.iter().find(|reign| reign.until_ms.is_none_or(|until_ms| until_ms > last_ms));
         next.map_or(Ok(()), |reign| stays(seen, reign, 0))?;
     }

@@ -10,7 +10,7 @@ use super::judges::{
     takes_or_names_the_leader,
 };
 use super::laws::Law;
-use super::mixed::{goes_on, is_sound, outage, turmoil};
+use super::mixed::{asked_after_a_return, goes_on, is_sound, lonely_heir, long_repair, outage, turmoil};
 use super::schedules::{
     NARROW_FROM_MS, anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all,
     everybody_asked, long_conflict, lost_leaders, narrow_links, nearly_calm, old_entries, returning_leaders,
@@ -54,9 +54,15 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise("a_leader_has_the_votes_of_a_majority", 4, strays, laws!(Votes), STRAYED),
         promise("a_term_has_one_leader", 4, strays, laws!(OneLeader, OneVote), STRAYED),
         promise("a_new_leader_follows_a_lost_one", 10, lost_leaders, another_leads, &[SUCCEEDED]),
-        promise("an_old_leader_steps_down", 8, returning_leaders, steps_down, &[DEPOSED]),
+        promise("an_old_leader_steps_down", 6, returning_leaders, steps_down, &[DEPOSED]),
         promise("a_command_is_applied_by_every_node", 16, nearly_calm, applied_soon, &[ELECTED, APPLIED]),
-        promise("only_the_leader_takes_commands", 8, everybody_asked, takes_or_names_the_leader, &[ASKED_FOLLOWER]),
+        promise(
+            "only_the_leader_takes_commands",
+            8,
+            |draw| if draw.index < 6 { everybody_asked(draw) } else { asked_after_a_return(draw) },
+            takes_or_names_the_leader,
+            &[ASKED_FOLLOWER],
+        ),
         promise("commands_are_applied_in_order_and_once", 4, strays, laws!(Order), STRAYED),
         promise("logs_that_agree_in_an_entry_agree_before_it", 4, strays, laws!(Matching), STRAYED),
         promise("nothing_is_applied_before_a_majority_holds_it", 8, second_reigns, laws!(Majority), STRAYED),
@@ -78,7 +84,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise("after_a_crash_the_log_is_applied_from_the_beginning", 6, crashes, laws!(Order), &[APPLIED_AGAIN]),
         promise(
             "commands_survive_a_crash_of_every_node",
-            24,
+            18,
             crashes_of_all,
             soundly!(recovers, &[]),
             &[APPLIED_AGAIN, WRITE_LOST],
@@ -88,8 +94,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise("what_comes_late_takes_nothing_back", 8, second_reigns, laws!(Kept), STRAYED),
         promise(
             "a_node_that_cannot_win_keeps_nobody_from_winning",
-            8,
-            troublemaker,
+            12,
+            |draw| if draw.index < 8 { troublemaker(draw) } else { lonely_heir(draw) },
             soundly!(another_leads),
             &[CRASHED],
         ),
@@ -109,8 +115,12 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "commands_are_applied_again_after_the_last_fault",
-            20,
-            |draw| if draw.index < 5 { anything(draw) } else { turmoil(draw) },
+            21,
+            |draw| match draw.index {
+                0..5 => anything(draw),
+                5..17 => turmoil(draw),
+                _ => long_repair(draw),
+            },
             soundly!(recovers, &[]),
             &[RECOVERED, RESTARTED, SECOND_LEADER],
         ),

@@ -19,6 +19,12 @@ pub const MORE_MESSAGES_A_SECOND: u64 = 1_000;
 /// The maximum length of a run, in milliseconds.
 pub const LONGEST_RUN_MS: u64 = 300_000;
 
+/// The maximum number of requests in a run.
+pub const MOST_REQUESTS: u64 = 300;
+
+/// How often one node crashes in a run, at most.
+pub const MOST_CRASHES: u64 = 300;
+
 /// How soon there must be a decision after the last fault, in milliseconds.
 pub const DECISION_MS: u64 = 5_000;
 
@@ -47,21 +53,24 @@ pub struct Decided(pub Value);
 ///   decides nothing if it has been cut off since the beginning in a group that is smaller than a majority. As long as
 ///   that holds, it is up to you how many nodes have to promise and how many have to accept.
 ///
-/// The system is *stable* when every message that is sent takes at most 25 ms and arrives once, no node crashes, and a
-/// majority is up. The other nodes may be down forever, and messages from before may still arrive. While the system is
-/// stable, there is progress:
+/// The system is *stable* when every message that is sent takes at most 25 ms and arrives once, no node crashes or is
+/// paused, and a majority is up. The other nodes may be down forever, and messages from before may still arrive. While
+/// the system is stable, there is progress:
 ///
 /// - **A request is answered.** A node that was asked to [`Propose`], and has not crashed since, outputs [`Decided`]
 ///   within 5,000 ms of the request or of the start of the stable period, whichever is later. That also holds for a
 ///   node that decided long ago, and however many nodes are asked at once. A node may be asked again before it has
-///   decided, as often as clients like. Then one [`Decided`] answers all requests that it has received until then.
+///   decided, at any rate. Then one [`Decided`] answers all requests that it has received until then.
 /// - **Everybody learns.** Suppose any node gets a request while the system is stable. Within 5,000 ms, every node that
 ///   was up at the time of the request has output [`Decided`]. An output from before a crash counts too.
 ///
 /// A node that crashes may forget its requests, and that it has decided, but no more than agreement allows. If it
 /// remembers a decision that it may not have output, it has to output it. Clocks are correct. The messages, the timers
 /// and what is written to the disk are up to you. So is the number of messages, up to 8,000 in a run of 7 seconds or
-/// less, plus 1,000 for each further second. A run lasts at most five minutes.
+/// less, plus 1,000 for each further second.
+///
+/// **Limits.** A run lasts at most five minutes, and a fault or the delay of a message may last nearly as long. A run
+/// has at most 300 requests, for any values of a `u32`. Each node crashes at most 300 times, also between two writes.
 pub trait Paxos: Process<Config = (), Input = Propose, Output = Decided> {}
 // ANCHOR_END: paxos
 

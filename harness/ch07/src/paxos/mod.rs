@@ -2,10 +2,11 @@
 //!
 //! - [`contract`]: what you implement ([`Paxos`]), the request ([`Propose`]) and your answer ([`Decided`]).
 //! - `rules`: what must hold in every run.
-//! - `schedules`: the schedules that test each promise; `small`: small clusters whose runs are all explored.
+//! - `schedules`: the schedules of each promise; `general`: their generators; `small`: fully explored clusters.
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod general;
 mod playground;
 mod promises;
 mod rules;

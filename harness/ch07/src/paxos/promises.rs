@@ -6,11 +6,12 @@ use harness::exercise::{Judge, Promise};
 use harness::processes::evidence;
 use harness::processes::{self, Clients, Fact};
 use render::explain::list_in_words;
-use sim::Fault;
 use sim::swarm::Kind;
+use sim::{Fault, Span};
 
 use super::contract::{DECISION_MS, Decided, Deciding, Propose};
-use super::rules::{Agreement, Everybody, Validity};
+use super::general::anything;
+use super::rules::{Agreement, Validity};
 use super::schedules;
 
 const DECIDED: &str = "a node outputs a decision";
@@ -19,7 +20,11 @@ const AFTER_CRASH: &str = "a node outputs a decision after a crash, when there h
 const ANSWERED_LATE: &str = "a request from before the last fault is answered after it";
 const LEARNT: &str = "a node learns after the last fault what others have decided before";
 
+/// Kinds of faults that leave the clocks correct.
+const NO_CLOCKS: [Kind; 6] = [Kind::Loss, Kind::Duplication, Kind::Delay, Kind::Crash, Kind::Pause, Kind::SlowNode];
+
 type History = processes::History<Deciding>;
+
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Deciding>>> {
     use evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
@@ -30,35 +35,35 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
             "rivals_decide_the_same",
             100,
             |draw| rivalry(draw, &[Kind::Partition, Kind::OneWay, Kind::Flapping, Kind::Loss]),
-            agreement,
+            safe,
             &[RIVALS, CUT_OFF],
         ),
         promise(
             "late_and_repeated_messages_change_nothing",
             100,
             schedules::lateness,
-            agreement,
+            safe,
             &[RIVALS, OVERTAKEN, DUPLICATED],
         ),
-        promise("a_decision_outlives_every_crash", 100, schedules::lives, agreement, &[AFTER_CRASH, RESTARTED]),
-        promise("a_minority_decides_nothing", 20, schedules::minority, majority_needed, &[CUT_OFF, DECIDED]),
+        promise("a_decision_outlives_every_crash", 100, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
+        promise("a_minority_decides_nothing", 20, |draw| anything(draw, true), safe, &[CUT_OFF, DECIDED]),
         promise(
             "only_a_proposed_value_is_decided",
             20,
-            |draw| if draw.index.is_multiple_of(4) { schedules::orphans(draw) } else { rivalry(draw, &Kind::ANY) },
-            validity,
+            |draw| if draw.index.is_multiple_of(4) { schedules::orphans(draw) } else { rivalry(draw, &NO_CLOCKS) },
+            safe,
             &[DECIDED],
         ),
         promise(
             "a_request_is_answered_once_messages_get_through",
-            30,
+            36,
             schedules::losses,
             answered,
             &[ANSWERED_LATE, LOST, CUT_OFF],
         ),
         promise("a_majority_is_enough", 40, schedules::survivors, answered, &[DECIDED, CRASHED]),
         promise("rivals_come_to_an_end", 12, schedules::duel, answered, &[RIVALS]),
-        promise("everybody_learns_the_decision", 30, schedules::stragglers, learnt, &[LEARNT]),
+        promise("everybody_learns_the_decision", 40, schedules::stragglers, learnt, &[LEARNT]),
     ]
 }
 
@@ -75,22 +80,19 @@ fn count(seen: &History, evidence: &mut Evidence) {
     evidence.count_many(AFTER_CRASH, again.into());
 }
 
-fn agreement(seen: &History, evidence: &mut Evidence) -> Verdict {
+/// Nothing happens that must never happen. Every run is judged by this: a wrong decision is not progress either.
+fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
-    seen.keeps(Agreement::default())
-}
-
-fn validity(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    seen.keeps(Validity::default())
+    seen.keeps(Agreement::default())?;
+    seen.keeps(Validity::default())?;
+    majority_needed(seen)
 }
 
 /// A node that could never reach a majority decides nothing.
-fn majority_needed(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+fn majority_needed(seen: &History) -> Verdict {
     let nodes = seen.run.nodes;
     for fault in &seen.faults {
-        let Fault::Partition { side, span } = fault else { continue };
+        let Fault::Partition { side, span: span @ Span { from_ms: 0, .. } } = fault else { continue };
         let (inside, outside): (Vec<NodeId>, Vec<NodeId>) = seen.nodes().partition(|node| side.contains(node));
         for half in [inside, outside].iter().filter(|half| half.len() <= nodes / 2) {
             let early =
@@ -110,11 +112,7 @@ fn majority_needed(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Every node that was asked answers in time.
 fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    // Without agreement it is unclear which decision would be the answer.
-    if seen.keeps(Agreement::default()).is_err() {
-        return Ok(());
-    }
+    safe(seen, evidence)?;
     seen.is_frugal()?;
     for (place, asked, Propose(value)) in seen.requests() {
         let (node, due_ms) = (asked.node, seen.due_ms(asked.at_ms(), DECISION_MS));
@@ -142,25 +140,22 @@ fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// After a request in the stable period, every node that is up knows the decision.
 fn learnt(seen: &History, evidence: &mut Evidence) -> Verdict {
     let heal_ms = seen.run.heal_ms;
-    if seen.keeps(Agreement::default()).is_err() {
-        return Ok(());
-    }
-    seen.is_frugal()?;
-    if !seen.requests().any(|(_, asked, _)| asked.at_ms() >= heal_ms) {
-        return Ok(());
-    }
+    answered(seen, evidence)?;
+    let Some((_, asked, _)) = seen.requests().find(|(_, asked, _)| asked.at_ms() >= heal_ms) else { return Ok(()) };
     let mut told = seen.answers().map(|(noted, _)| noted.at_ms());
     evidence.count_many(
         LEARNT,
         u64::from(told.next().is_some_and(|at_ms| at_ms < heal_ms) && told.any(|at_ms| at_ms >= heal_ms)),
     );
-    let up: Vec<NodeId> = seen.nodes().filter(|node| seen.up[node.index()]).collect();
-    let silent = up.iter().find(|node| seen.answers().all(|(noted, _)| noted.node != **node));
-    let settled = seen.settles(Everybody::of(up.iter().copied()));
-    settled.map_err(|breach| match silent {
-        Some(node) => seen.missing(breach, *node, "has output no decision"),
-        None => breach,
-    })
+    let (asked_ms, due_ms) = (asked.at_ms(), asked.at_ms() + DECISION_MS);
+    let has_told = |node| seen.answers().any(|(noted, _)| noted.node == node && noted.at_ms() <= due_ms);
+    let Some(node) = seen.nodes().find(|node| seen.up[node.index()] && !has_told(*node)) else { return Ok(()) };
+    let breach = Breach::new(
+        format!("{node} had output no decision by {due_ms} ms, although {} was asked at {asked_ms} ms", asked.node),
+        format!("every node that is up outputs the decision within {DECISION_MS} ms of a request after the last fault"),
+        decisions(seen),
+    );
+    Err(seen.missing(breach, node, "has output no decision in time"))
 }
 
 /// All decisions, in order.

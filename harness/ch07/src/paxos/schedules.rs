@@ -7,12 +7,16 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Pick, Span, Swarm, When};
+use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
+use super::general::{anything, ballots};
 
-type Schedule = processes::Schedule<Deciding>;
-type Entries = Vec<Entry<Propose>>;
+/// A schedule of this exercise.
+pub type Schedule = processes::Schedule<Deciding>;
+
+/// The requests and faults of a schedule.
+pub type Entries = Vec<Entry<Propose>>;
 
 /// The time by which all faults are over, in milliseconds.
 const FAULTY_MS: u64 = 600;
@@ -21,7 +25,7 @@ const FAULTY_MS: u64 = 600;
 const FAULTY: Span = Span { from_ms: 0, until_ms: FAULTY_MS };
 
 /// A schedule that runs until every request must have been answered.
-fn schedule(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
+pub fn schedule(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
     let asked_ms = entries.iter().map(|entry| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 });
     let end_ms = asked_ms.fold(heal_ms, u64::max) + DECISION_MS;
     Schedule { setup: Run::of(nodes, heal_ms, end_ms), entries }
@@ -33,22 +37,29 @@ fn short(schedule: Schedule) -> Schedule {
     Schedule { setup, ..schedule }
 }
 
-fn propose(node: NodeId, value: u32, at_ms: u64) -> Entry<Propose> {
+/// A request for this value.
+pub fn propose(node: NodeId, value: u32, at_ms: u64) -> Entry<Propose> {
     Entry::Ask { node, ask: Propose(Value(value)), at_ms }
 }
 
 /// A crash at this time that loses all unsynced writes.
-fn crash(node: NodeId, at_ms: u64, back_after_ms: Option<u64>) -> Entry<Propose> {
+pub fn crash(node: NodeId, at_ms: u64, back_after_ms: Option<u64>) -> Entry<Propose> {
     Fault::Crash { node, when: When::At(at_ms), back_after_ms, keep: Keep::Nothing }.into()
 }
 
+/// A crash between two writes, the first time from `from_ms` on that the node makes several.
+pub fn halfway(node: NodeId, from_ms: u64, random: &mut Random) -> Entry<Propose> {
+    let keep = random.pick(&[Keep::First(1), Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)]);
+    Fault::Crash { node, when: When::Halfway(from_ms), back_after_ms: Some(5), keep }.into()
+}
+
 /// Partitions these nodes from all others.
-fn partition(side: &[NodeId], from_ms: u64, until_ms: u64) -> Entry<Propose> {
+pub fn partition(side: &[NodeId], from_ms: u64, until_ms: u64) -> Entry<Propose> {
     Fault::Partition { side: side.to_vec(), span: Span::new(from_ms, until_ms) }.into()
 }
 
 /// Three to five nodes, in random order.
-fn some_nodes(draw: &mut Draw) -> Vec<NodeId> {
+pub fn some_nodes(draw: &mut Draw) -> Vec<NodeId> {
     let mut nodes: Vec<NodeId> = (0..draw.random.random_range(3..=5)).map(NodeId::new).collect();
     nodes.shuffle(&mut draw.random);
     nodes
@@ -71,20 +82,18 @@ fn rivals(draw: &mut Draw, nodes: &[NodeId], within_ms: u64) -> Entries {
     nodes.iter().zip(first..).map(&mut ask).collect()
 }
 
-/// Two or more of these nodes.
-fn several<'a>(draw: &mut Draw, nodes: &'a [NodeId]) -> &'a [NodeId] {
-    &nodes[..draw.random.random_range(2..=nodes.len())]
-}
-
 /// Nodes are asked together, or one after another, during faults of these kinds.
 pub fn rivalry(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     match draw.index % 10 {
-        odd if odd % 2 == 1 => return moving_majorities(draw, kinds),
         4 | 8 => return strangers(draw),
+        _ if draw.index >= 20 && !draw.index.is_multiple_of(5) && !kinds.contains(&Kind::Duplication) => {
+            return short(ballots(draw));
+        }
+        odd if odd % 2 == 1 => return moving_majorities(draw, kinds),
         _ => {}
     }
     let nodes = some_nodes(draw);
-    let asked = several(draw, &nodes);
+    let asked = &nodes[..draw.random.random_range(2..=nodes.len())];
     let mut entries = rivals(draw, asked, 60);
     let faults = Swarm::of(nodes.len(), kinds, FAULTY_MS / 2).draw(&mut draw.random);
     entries.extend(faults.into_iter().map(Entry::Fault));
@@ -138,18 +147,6 @@ fn moving_majorities(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     short(schedule(nodes.len(), at_ms, entries))
 }
 
-/// Nodes that can't reach a majority are asked. Sometimes messages are duplicated.
-pub fn minority(draw: &mut Draw) -> Schedule {
-    let nodes = some_nodes(draw);
-    let side = nodes[..nodes.len() / 2].to_vec();
-    let mut entries = vec![propose(side[0], 7, 10), propose(nodes[side.len()], 9, draw.random.random_range(10..300))];
-    entries.push(Fault::Partition { side, span: FAULTY }.into());
-    if draw.index.is_multiple_of(2) {
-        entries.push(Fault::Duplicating { percent: draw.random.random_range(50..=99), span: FAULTY }.into());
-    }
-    short(schedule(nodes.len(), FAULTY_MS, entries))
-}
-
 /// A node is asked repeatedly, faster than it can decide. Messages take the maximum time, and all are lost until
 /// `heal_ms`. Then the first of the other nodes is down forever. Code may treat n1 as special, so it is asked in every
 /// second schedule.
@@ -168,45 +165,33 @@ fn impatience(draw: &mut Draw, heal_ms: u64) -> Schedule {
     schedule
 }
 
-/// The only node that is asked can't reach a majority for minutes. Backoff and counters have time to grow. In every
-/// second schedule the others hear its ballots, and only their answers are lost.
-fn outage(draw: &mut Draw) -> Schedule {
+/// The only proposer gets no answers until `heal_ms`, so backoff and ballots have time to grow. In every second
+/// schedule the others hear its ballots. Then as many nodes as allowed die. With `restarts`, the node forgets its
+/// request, and the next request has to overcome its ballots.
+fn outage(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
     let nodes = some_nodes(draw);
-    let heal_ms = LONGEST_RUN_MS - DECISION_MS - draw.random.random_range(0..=30_000);
-    let (side, others) = nodes.split_at(draw.random.random_range(1..=nodes.len() / 2));
-    let fault = if draw.index.is_multiple_of(2) {
-        Fault::OneWay { from: others.to_vec(), to: side.to_vec(), span: Span::new(0, heal_ms) }.into()
-    } else {
-        partition(side, 0, heal_ms)
-    };
-    schedule(nodes.len(), heal_ms, vec![propose(nodes[0], 7, 10), fault])
+    let (lonely, is_heard) = (nodes[0], draw.index.is_multiple_of(2));
+    let deaf = Fault::OneWay { from: nodes[1..].to_vec(), to: vec![lonely], span: Span::new(0, heal_ms) };
+    let mut entries =
+        vec![propose(lonely, 7, 10), if is_heard { deaf.into() } else { partition(&[lonely], 0, heal_ms) }];
+    entries.extend(nodes[nodes.len() / 2 + 1..].iter().map(|node| crash(*node, heal_ms - 20, None)));
+    if restarts {
+        let next = if is_heard { lonely } else { nodes[1] };
+        entries.extend([crash(lonely, heal_ms - 20, Some(10)), propose(next, 8, heal_ms + 10)]);
+    }
+    schedule(nodes.len(), heal_ms, entries)
 }
 
-/// Messages are lost while nodes are asked, and then the losses stop. They may last long enough for a proposer with
-/// backoff to fail many times. In the end, a node that has already answered is asked once more.
+/// Messages are lost while nodes are asked, and then the losses stop.
 pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
-        4 => return impatience(draw, 0),
-        5 | 6 => return impatience(draw, FAULTY_MS),
-        22.. => return outage(draw),
-        _ => {}
+        4 => impatience(draw, 0),
+        5 | 6 => impatience(draw, FAULTY_MS),
+        // These outages end at all moments of a long backoff.
+        0..16 => outage(draw, 14_000 + 500 * draw.index, false),
+        22 | 23 | 26 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 700 * (draw.index - 22), false),
+        _ => anything(draw, false),
     }
-    let nodes = some_nodes(draw);
-    // At the end of most of these periods, a proposer with exponential backoff is in the middle of a wait.
-    let (least_ms, more_ms) = if draw.index < 4 { (20_000 + 5_000 * draw.index, 5_000) } else { (1_000, 1_000) };
-    let faulty = Span::new(0, least_ms + draw.random.random_range(0..=more_ms));
-    let asked = if draw.index.is_multiple_of(2) { &nodes[..1] } else { several(draw, &nodes) };
-    let mut entries = rivals(draw, asked, 200);
-    entries.push(propose(nodes[0], 20, faulty.until_ms + draw.random.random_range(500..=1_500)));
-    match draw.index {
-        0 | 2 => entries.push(Fault::Lossy { percent: 100, span: faulty }.into()),
-        1 | 3 => entries.push(Fault::Partition { side: nodes[..nodes.len() / 2].to_vec(), span: faulty }.into()),
-        _ => {
-            let faults = Swarm::of(nodes.len(), &Kind::NETWORK, faulty.until_ms).draw(&mut draw.random);
-            entries.extend(faults.into_iter().map(Entry::Fault));
-        }
-    }
-    schedule(nodes.len(), faulty.until_ms, entries)
 }
 
 /// Only one node is asked, and it crashes in the middle of its attempt. Then there are no requests for a while.
@@ -217,46 +202,13 @@ pub fn orphans(draw: &mut Draw) -> Schedule {
     schedule(nodes.len(), FAULTY_MS, vec![propose(nodes[0], 7, 10), crash(nodes[0], at_ms, back_after_ms)])
 }
 
-/// All nodes have been up for a long time when one is asked, and dies in the middle of its attempt. The next node to be
-/// asked has just restarted, and needs the nodes that have been up all the time.
-fn veterans(draw: &mut Draw) -> Schedule {
-    let nodes = some_nodes(draw);
-    let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
-    let at_ms = draw.random.random_range(6_000..=12_000);
-    let mut entries = vec![propose(dead[0], 7, at_ms), propose(alive[0], 8, at_ms + 50)];
-    entries.extend(dead.iter().map(|node| crash(*node, at_ms + draw.random.random_range(5..=20), None)));
-    entries.push(crash(alive[0], at_ms + 30, Some(10)));
-    schedule(nodes.len(), at_ms + 40, entries)
-}
-
-/// A partitioned node retries for a long time, so its ballots get far ahead. Then it crashes and forgets its request.
-/// The next node to be asked needs its promise, because as many nodes as allowed are down.
-fn far_ahead(draw: &mut Draw) -> Schedule {
-    let nodes = some_nodes(draw);
-    let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
-    let heal_ms = draw.random.random_range(20_000..=60_000);
-    let mut entries = vec![propose(alive[0], 7, 10), partition(&alive[..1], 0, heal_ms)];
-    entries.extend(dead.iter().map(|node| crash(*node, heal_ms - 20, None)));
-    entries.extend([crash(alive[0], heal_ms - 20, Some(10)), propose(alive[1], 8, heal_ms + 10)]);
-    schedule(nodes.len(), heal_ms, entries)
-}
-
-/// As many nodes as allowed are down permanently. One of them may have started a ballot before it died.
+/// Nodes die forever, often as many as allowed, and often after they have started a ballot.
 pub fn survivors(draw: &mut Draw) -> Schedule {
-    if draw.index % 5 == 4 {
-        return veterans(draw);
+    match draw.index {
+        0..16 => ballots(draw),
+        16..20 => outage(draw, 15_000 * (draw.index - 15), true),
+        _ => anything(draw, false),
     }
-    if draw.index % 20 == 13 {
-        return far_ahead(draw);
-    }
-    let nodes = some_nodes(draw);
-    let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
-    let asked = [alive[0], if draw.index.is_multiple_of(2) { dead[0] } else { alive[1] }];
-    let mut entries = rivals(draw, &asked, 10);
-    for node in dead {
-        entries.push(crash(*node, draw.random.random_range(12..=30), None));
-    }
-    schedule(nodes.len(), FAULTY_MS, entries)
 }
 
 /// Nodes are asked at nearly the same time, without faults. Messages take the maximum time, or two nodes are so close
@@ -279,51 +231,16 @@ pub fn duel(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// One node is partitioned or down, perhaps for minutes, while the others decide and answer more requests. When it is
-/// back, one more request comes. Another node may be down forever.
-fn absence(draw: &mut Draw) -> Schedule {
-    let nodes = some_nodes(draw);
-    let (absent, asked) = (nodes[0], nodes[draw.random.random_range(1..=2)]);
-    let longest_ms = [2_000, 30_000, LONGEST_RUN_MS - 2 * DECISION_MS][draw.index as usize % 3];
-    let heal_ms = draw.random.random_range(longest_ms / 2..=longest_ms);
-    let away =
-        if draw.index % 4 == 3 { crash(absent, 5, Some(heal_ms - 10)) } else { partition(&[absent], 0, heal_ms) };
-    let mut entries = vec![away, propose(nodes[1], 7, 10)];
-    for value in 8..8 + draw.random.pick(&[0, 2, 12]) {
-        entries.push(propose(asked, value, draw.random.random_range(heal_ms / 2..heal_ms)));
-    }
-    if nodes.len() > 3 && draw.random.random_bool(0.5) {
-        entries.push(crash(nodes[3], heal_ms - 20, None));
-    }
-    entries.push(propose(asked, 20, heal_ms + draw.random.random_range(1..=40)));
-    schedule(nodes.len(), heal_ms, entries)
-}
-
-/// Some nodes hear of the decision late or never. After the last fault, a node that may already know the decision is
-/// asked.
+/// Some nodes hear of the decision late or never. In the first schedules, the node that is asked after the last fault
+/// gets the decision in a message from before.
 pub fn stragglers(draw: &mut Draw) -> Schedule {
-    if draw.index >= 21 {
-        return absence(draw);
+    if draw.index >= 4 {
+        return anything(draw, draw.index % 4 == 1);
     }
-    let nodes = some_nodes(draw);
-    let mut entries = rivals(draw, &nodes[..1], 0);
-    let unaware = &nodes[1..=(nodes.len() - 1) / 2];
-    match draw.index % 3 {
-        0 => entries.push(Fault::Partition { side: unaware.to_vec(), span: FAULTY }.into()),
-        1 => {
-            let kinds = [Kind::Loss, Kind::Partition, Kind::OneWay, Kind::Crash, Kind::Pause];
-            let faults = Swarm::of(nodes.len(), &kinds, FAULTY_MS).draw(&mut draw.random);
-            entries.extend(faults.into_iter().map(Entry::Fault));
-        }
-        _ => {
-            let (from, to) = (nodes[0], nodes[nodes.len() - 1]);
-            entries.push(Fault::SlowLink { from, to, by_ms: FAULTY_MS - 10, span: FAULTY }.into());
-            entries.push(Fault::Partition { side: unaware[..1].to_vec(), span: FAULTY }.into());
-        }
-    }
-    let asked = if draw.index % 3 == 2 || draw.random.random_bool(0.5) { nodes[nodes.len() - 1] } else { nodes[0] };
-    entries.push(propose(asked, 20, FAULTY_MS + draw.random.random_range(1..=40)));
-    schedule(nodes.len(), FAULTY_MS, entries)
+    let [from, unaware, to] = [0, 1, 2].map(|nth| NodeId::new((nth + draw.index as usize) % 5));
+    let slow = Fault::SlowLink { from, to, by_ms: FAULTY_MS - 10, span: FAULTY };
+    let (first, second) = (propose(from, 7, 10), propose(to, 8, FAULTY_MS + 1));
+    schedule(5, FAULTY_MS, vec![first, slow.into(), partition(&[unaware], 0, FAULTY_MS), second])
 }
 
 /// Messages are delayed and duplicated. The first schedules are scripted: they are hardly ever drawn at random, and a
@@ -334,6 +251,7 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         // The checker can't know how long a proposer waits before it retries.
         1..=5 => old_acceptance([0, 120, 180, 240, 300][draw.index as usize - 1]),
         6..36 => turns(draw),
+        65..80 => short(ballots(draw)),
         80.. => second_attempt(draw),
         _ => rivalry(draw, &[Kind::Delay, Kind::Duplication, Kind::Loss]),
     }
@@ -403,18 +321,19 @@ fn witnesses(draw: &mut Draw) -> Schedule {
     let majority = nodes.len() / 2 + 1;
     let ((first, rest), second) = (nodes.split_at(majority), &nodes[nodes.len() - majority..]);
     let (decided_ms, value) = (150, [0, u32::MAX, 7][draw.index as usize % 3]);
-    let change_ms = decided_ms + draw.random.pick(&[100, 100, 1_000, 20_000]);
+    let wait_ms = draw.random.pick(&[100, 100, 1_000, 20_000]);
+    // A log may be compacted only after hundreds of ballots.
+    let change_ms = decided_ms + if draw.index == 99 { LONGEST_RUN_MS - DECISION_MS } else { wait_ms };
     let heal_ms = change_ms + 1_500;
     let mut entries = vec![
         propose(first[0], value, 10),
         partition(first, 0, decided_ms),
-        propose(rest[0], 8, draw.random.pick(&[decided_ms, change_ms])),
+        propose(rest[0], 8, if wait_ms > 100 || draw.index % 2 == 1 { decided_ms } else { change_ms }),
         Fault::OneWay { from: first.to_vec(), to: rest.to_vec(), span: Span::new(decided_ms, change_ms) }.into(),
         partition(second, decided_ms, heal_ms),
     ];
     for &node in first.iter().filter(|node| second.contains(node)) {
-        let keep = draw.random.pick(&[Keep::First(1), Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)]);
-        entries.push(Fault::Crash { node, when: When::Halfway(decided_ms), back_after_ms: Some(5), keep }.into());
+        entries.push(halfway(node, decided_ms, &mut draw.random));
         let crashes = draw.random.random_range(1..=3);
         entries.extend((1..=crashes).map(|nth| crash(node, change_ms - 20 * nth, Some(5))));
     }

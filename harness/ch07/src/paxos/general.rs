@@ -1,4 +1,4 @@
-//! The two general generators. Each draws every dimension of a run by itself, and often at the contract's limit.
+//! The general generators. They combine the dimensions of a run, often at the contract's limits.
 
 use harness::NodeId;
 use harness::exercise::Draw;
@@ -12,7 +12,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
 use super::schedules::{Entries, Schedule, crash, halfway, partition, propose, schedule, some_nodes};
 
-/// The latency in a run of [`ballots`], in milliseconds.
+/// The latency in a run of [`ballots`] or [`close_calls`], in milliseconds.
 const HOP_MS: u64 = 5;
 
 /// Makes a request at each time and node. Values rise, fall or differ only in their high bits, often from an extreme.
@@ -65,6 +65,45 @@ pub fn ballots(draw: &mut Draw) -> Schedule {
         .extend(random.random_bool(0.2).then(|| Fault::Duplicating { percent: 50, span: Span::new(0, at_ms) }.into()));
     entries.extend(with_values(asks, random));
     let mut schedule = schedule(nodes.len(), at_ms, entries);
+    schedule.setup.latency_us = (1_000 * HOP_MS, 1_000 * HOP_MS);
+    schedule
+}
+
+/// Three nodes take turns, each with one partner. Only the last ballot can succeed, and its proposer then dies. So one
+/// fact that an acceptor must remember settles the outcome. The roles rotate, because node names often order ballots.
+pub fn close_calls(nth: usize, random: &mut Random) -> Schedule {
+    let [a, b, c] = [[0, 1, 2], [2, 1, 0], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1]][nth % 6].map(NodeId::new);
+    // A turn is a proposer, its partner, and how many ballots the proposer uses up alone before the turn.
+    let (turns, silence_ms) = match nth {
+        // The fact is a new ballot for an old value, a promise after a promise, or a promise after an acceptance.
+        0..6 => (vec![(a, c, 0), (b, c, 0), (c, a, 0)], 0),
+        6..12 => (vec![(c, c, 0), (b, c, 0), (a, c, 0)], 0),
+        12..18 => (vec![(c, a, 0), (b, a, 0), (b, c, 0), (a, c, 0)], 0),
+        // The fact is a very old promise, or a very high ballot.
+        18 | 19 => (vec![(b, c, 0), (a, c, 0)], LONGEST_RUN_MS - 2 * DECISION_MS),
+        _ => (vec![(b, c, 25), (a, c, MOST_REQUESTS - 30)], 0),
+    };
+    let (mut entries, mut asks, mut at_ms) = (Entries::new(), Vec::new(), 10);
+    for (turn, &(node, partner, alone)) in turns.iter().enumerate() {
+        let is_last = turn + 1 == turns.len();
+        at_ms += if is_last { silence_ms } else { 0 };
+        if alone > 0 {
+            let when = When::Every(3, Span::new(at_ms + 1, at_ms + 3 * alone));
+            entries.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing }.into());
+            entries.push(partition(&[node], at_ms, at_ms + 3 * alone - 1));
+        }
+        asks.extend((0..=alone).map(|nth| (at_ms + 3 * nth, node)));
+        at_ms += 3 * alone;
+        let (cut_ms, until_ms) = (at_ms + if is_last { 3 } else { 1 } * HOP_MS + 2, at_ms + 6 * HOP_MS);
+        let side = if node == partner { vec![node] } else { vec![node, partner] };
+        entries.extend([partition(&side, at_ms, until_ms), partition(&[node], cut_ms, until_ms)]);
+        entries.push(crash(node, until_ms - 4, (!is_last).then_some(1)));
+        entries.extend((node != partner && silence_ms == 0).then(|| crash(partner, until_ms - 4, Some(1))));
+        at_ms = until_ms;
+    }
+    asks.push((at_ms + 1, b));
+    entries.extend(with_values(asks, random));
+    let mut schedule = schedule(3, at_ms, entries);
     schedule.setup.latency_us = (1_000 * HOP_MS, 1_000 * HOP_MS);
     schedule
 }

@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
-use super::general::{anything, ballots};
+use super::general::{anything, ballots, close_calls};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -86,6 +86,7 @@ fn rivals(draw: &mut Draw, nodes: &[NodeId], within_ms: u64) -> Entries {
 pub fn rivalry(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     match draw.index % 10 {
         4 | 8 => return strangers(draw),
+        _ if draw.index == 16 => return lasting(draw, 0),
         _ if draw.index >= 20 && !draw.index.is_multiple_of(5) && !kinds.contains(&Kind::Duplication) => {
             return short(ballots(draw));
         }
@@ -98,6 +99,21 @@ pub fn rivalry(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     let faults = Swarm::of(nodes.len(), kinds, FAULTY_MS / 2).draw(&mut draw.random);
     entries.extend(faults.into_iter().map(Entry::Fault));
     short(schedule(nodes.len(), FAULTY_MS, entries))
+}
+
+/// Two nodes are asked. One is cut off, and messages to the other are `late_ms` late. Some are also lost, duplicated
+/// and reordered. The faults outlast any wait before a first attempt, and an adaptive timeout has time to grow.
+fn lasting(draw: &mut Draw, late_ms: u64) -> Schedule {
+    let nodes = some_nodes(draw);
+    let span = Span::new(0, DECISION_MS + 5 * late_ms / 2);
+    let mut entries = rivals(draw, &nodes[..2], 60);
+    let mut faults = vec![Fault::Lossy { percent: 20, span }, Fault::Duplicating { percent: 90, span }];
+    faults.push(Fault::Jittery { up_to_ms: MESSAGE_MS, span });
+    faults.extend(nodes[2..].iter().map(|&from| Fault::SlowLink { from, to: nodes[1], by_ms: late_ms, span }));
+    entries.extend(faults.into_iter().map(Entry::Fault));
+    // The first node dies, or it would find the decision for the second.
+    entries.extend([partition(&nodes[..1], 0, span.until_ms), crash(nodes[0], span.until_ms - 1, None)]);
+    schedule(nodes.len(), span.until_ms, entries)
 }
 
 /// The first and the last node never hear each other, and propose at the same time on a slow network. One of them may
@@ -190,6 +206,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         // These outages end at all moments of a long backoff.
         0..16 => outage(draw, 14_000 + 500 * draw.index, false),
         22 | 23 | 26 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 700 * (draw.index - 22), false),
+        27..30 => lasting(draw, [3_000, 7_000, 20_000][draw.index as usize - 27]),
         _ => anything(draw, false),
     }
 }
@@ -251,6 +268,7 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         // The checker can't know how long a proposer waits before it retries.
         1..=5 => old_acceptance([0, 120, 180, 240, 300][draw.index as usize - 1]),
         6..36 => turns(draw),
+        64 => lasting(draw, 0),
         65..80 => short(ballots(draw)),
         80.. => second_attempt(draw),
         _ => rivalry(draw, &[Kind::Delay, Kind::Duplication, Kind::Loss]),
@@ -306,6 +324,7 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => {}
         1..=4 => return long_ago(draw),
+        100..121 => return short(close_calls(draw.index as usize - 100, &mut draw.random)),
         80.. => return witnesses(draw),
         _ => return rivalry(draw, &[Kind::Crash]),
     }

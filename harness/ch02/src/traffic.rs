@@ -3,23 +3,27 @@
 //! A protocol whose nodes stamp events is a [`Stamping`]. The true causal relation between the [`Given`] stamps follows
 //! from the history of the run, not from any clock.
 
+mod mixed;
 mod schedules;
+mod stamped;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::hash::Hash;
 
 use check::HappensBefore;
 use check::causality;
-use explore::{Breach, Verdict};
+use explore::Breach;
 use harness::NodeId;
 use harness::processes::{Fact, History, Menu, Noted, Step, Workload};
 use rand::SeedableRng;
 use rand::seq::SliceRandom;
 use serde::{Deserialize, Serialize};
-use sim::{EventId, Fault, Protocol, Random};
+use sim::{EventId, Protocol, Random};
 
+pub(crate) use mixed::*;
 pub(crate) use schedules::*;
+pub(crate) use stamped::*;
 
 // ANCHOR: event
 /// Something that happens at a node. The number is the harness's name for it and says nothing about order.
@@ -88,9 +92,11 @@ const LATEST: usize = 16;
 pub enum Ask<R> {
     /// The next event happens.
     Happen,
+    /// An event with one of the [`ODD_NUMBERS`] happens.
+    HappenAs(u32),
     /// The next message goes to that node.
     Tell(NodeId),
-    /// A message with one of the [`FAR_NUMBERS`] goes to that node.
+    /// A message with one of the [`FAR_NUMBERS`] or [`ODD_NUMBERS`] goes to that node.
     TellAs(u32, NodeId),
     /// The node answers a question about stamps.
     Question(R),
@@ -102,10 +108,14 @@ pub enum Ask<R> {
 /// Large message numbers, each used at most once in a run. They show that a number is only a name, not a counter.
 const FAR_NUMBERS: [u32; 2] = [1 << 16, u32::MAX];
 
+/// More numbers that are used at most once in a run, for messages and for local events.
+const ODD_NUMBERS: [u32; 2] = [0, u32::MAX - 1];
+
 impl<R: fmt::Display> fmt::Display for Ask<R> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Ask::Happen => out.write_str("has an event"),
+            Ask::HappenAs(number) => write!(out, "has an event with number {number}"),
             Ask::Tell(to) => write!(out, "must send a message to {to}"),
             Ask::TellAs(number, to) => write!(out, "must send {to} a message with number {number}"),
             Ask::Question(question) => question.fmt(out),
@@ -116,11 +126,12 @@ impl<R: fmt::Display> fmt::Display for Ask<R> {
 
 /// Events are numbered in the order of their requests, except events that already have a number.
 pub(crate) fn step<X: Stamping>(ask: &Ask<X::Input>, seen: &History<X>) -> Step<X> {
-    let counted = |number: &u32| !FAR_NUMBERS.contains(number);
+    let counted = |number: &u32| !FAR_NUMBERS.contains(number) && !ODD_NUMBERS.contains(number);
     let last = || seen.last_request(|request| X::wanted(request).map(|(event, _)| event.number()).filter(counted));
     let next = || last().unwrap_or(0) + 1;
     Step::Ask(match ask {
         Ask::Happen => X::happen(next()),
+        Ask::HappenAs(number) => X::happen(*number),
         Ask::Tell(to) => X::tell(next(), *to),
         Ask::TellAs(number, to) => X::tell(*number, *to),
         Ask::Question(question) => question.clone(),
@@ -160,6 +171,22 @@ pub struct Given<S> {
     /// Whether a message handler gave the stamp.
     pub on_arrival: bool,
     pub at: EventId,
+}
+
+/// A stamp, and the stamps of the direct causes of its event. All other causes happened before one of these.
+pub(crate) struct Caused<'a, S> {
+    pub given: &'a Given<S>,
+    /// The previous stamp of the same node.
+    pub previous: Option<&'a Given<S>>,
+    /// For a receipt, the stamp of the send event, unless a crash came before that answer.
+    pub sending: Option<&'a Given<S>>,
+}
+
+impl<'a, S> Caused<'a, S> {
+    /// The stamps of the direct causes.
+    pub(crate) fn causes(&self) -> impl Iterator<Item = &'a Given<S>> + use<'a, S> {
+        self.sending.into_iter().chain(self.previous)
+    }
 }
 
 /// A message that a node has refused.
@@ -203,12 +230,15 @@ pub struct Traffic<S> {
     asked: Vec<Asked>,
     /// How often each node has crashed.
     crashes: Vec<usize>,
+    /// Whether it is known that no crash has hidden an event.
+    is_complete: bool,
 }
 
 impl<S: Clone + fmt::Display> Traffic<S> {
     /// The empty traffic of this many nodes.
     pub(crate) fn new(nodes: usize) -> Self {
-        Traffic { given: Vec::new(), judged: 0, refused: Vec::new(), asked: Vec::new(), crashes: vec![0; nodes] }
+        let crashes = vec![0; nodes];
+        Traffic { given: Vec::new(), judged: 0, refused: Vec::new(), asked: Vec::new(), crashes, is_complete: false }
     }
 
     /// The stamps of a run.
@@ -221,10 +251,11 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         traffic
     }
 
-    /// The stamps of a run, up to the first fact that matches `is_it`.
-    pub(crate) fn before<X: Stamping<Stamp = S>>(seen: &History<X>, is_it: fn(&Fact<X>) -> bool) -> Self {
-        let mut traffic = Traffic::of(seen);
-        let earlier = seen.facts.iter().take_while(|noted| !is_it(&noted.fact));
+    /// The stamps of a run, up to the first crash in the middle of a handler. Such a crash hides an event, which may
+    /// still be a cause.
+    pub(crate) fn complete<X: Stamping<Stamp = S>>(seen: &History<X>) -> Self {
+        let mut traffic = Traffic { is_complete: true, ..Traffic::of(seen) };
+        let earlier = seen.facts.iter().take_while(|noted| !matches!(noted.fact, Fact::Interrupted));
         let last = earlier.filter(|noted| matches!(noted.fact, Fact::Told(_))).last().map(|noted| noted.event);
         traffic.given.retain(|given| Some(given.at) <= last);
         traffic
@@ -254,7 +285,7 @@ impl<S: Clone + fmt::Display> Traffic<S> {
 
     /// Whether the event is the receipt of a message whose send event has no stamp.
     pub(crate) fn is_from_unanswered(&self, event: Event) -> bool {
-        matches!(event, Event::Received(number) if self.stamps_of(Event::Sent(number)).is_empty())
+        matches!(event, Event::Received(number) if self.stamp_of(Event::Sent(number)).is_none())
     }
 
     /// Which of the stamped events happened before which, by their indices in [`Traffic::given`].
@@ -272,12 +303,21 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         HappensBefore::of(&events.collect::<Vec<_>>())
     }
 
-    /// The send stamp and the receipt stamp of every message that has arrived.
-    pub(crate) fn deliveries(&self) -> impl Iterator<Item = (&Given<S>, &Given<S>)> {
-        self.given.iter().filter_map(|received| {
-            let Event::Received(number) = received.event else { return None };
-            Some((*self.stamps_of(Event::Sent(number)).first()?, received))
+    /// Every stamp with its direct causes, in the order of [`Traffic::given`].
+    pub(crate) fn caused(&self) -> impl Iterator<Item = Caused<'_, S>> {
+        let (mut last, mut sent) = (BTreeMap::new(), BTreeMap::new());
+        self.given.iter().map(move |given| {
+            if let Event::Sent(number) = given.event {
+                sent.entry(number).or_insert(given);
+            }
+            let sending = if let Event::Received(number) = given.event { sent.get(&number).copied() } else { None };
+            Caused { given, previous: last.insert(given.node, given), sending }
         })
+    }
+
+    /// All pairs of a direct cause and its effect. If stamps grow in each pair, they grow along every chain of events.
+    pub(crate) fn links(&self) -> impl Iterator<Item = (&Given<S>, &Given<S>)> {
+        self.caused().flat_map(|caused| caused.causes().map(move |cause| (cause, caused.given)))
     }
 
     /// All pairs of stamped events where the first happened before the second, and the second is not checked yet.
@@ -317,7 +357,7 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         let event = self.given[place].event;
         let asked = self.asked.iter().take_while(|asked| asked.after <= place);
         let mut hidden = asked.filter(|asked| asked.node == node || asked.to == Some(node) && asked.event != event);
-        self.crashes.iter().any(|crashes| *crashes > 0) && hidden.next().is_some()
+        !self.is_complete && self.crashes.iter().any(|crashes| *crashes > 0) && hidden.next().is_some()
     }
 
     /// The stamps of all messages to a node that were sent before the stamp at this index. `None` if a message has no
@@ -328,52 +368,10 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         sendings.map(|asked| self.given[..place].iter().find(|given| given.event == asked.event)).collect()
     }
 
-    fn stamps_of(&self, event: Event) -> Vec<&Given<S>> {
-        self.given.iter().filter(|given| given.event == event).collect()
+    /// The first stamp of an event.
+    pub(crate) fn stamp_of(&self, event: Event) -> Option<&Given<S>> {
+        self.given.iter().find(|given| given.event == event)
     }
-}
-
-/// Each requested event, and each arrival of a message, has exactly one stamp, given at once by the right node. Only a
-/// crash excuses a missing stamp.
-pub(crate) fn all_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
-    let traffic = Traffic::of(seen);
-    let crashed = traffic.crashes.iter().any(|crashes| *crashes > 0);
-    for (place, asked, request) in seen.requests() {
-        let Some((event, to)) = X::wanted(request) else { continue };
-        is_stamped(seen, &traffic, place, event)?;
-        let Some(to) = to else { continue };
-        let receipt = Event::Received(event.number());
-        let given = traffic.stamps_of(receipt);
-        let (copies, is_there) = (copies(seen, asked.node, to), to == asked.node);
-        let is_amiss = |given: &&Given<X::Stamp>| given.node != to || !(given.on_arrival || is_there);
-        if given.len() > copies || given.len() < copies && !crashed || given.iter().any(is_amiss) {
-            let expected = match copies {
-                1 => format!("one stamp for it, from {to}, when the message arrives"),
-                _ => format!("two stamps for it, from {to}: one each time the message arrives"),
-            };
-            return Err(not_stamped(receipt, copies, &given, expected));
-        }
-    }
-    Ok(())
-}
-
-/// Each requested event has exactly one stamp, whatever happens to messages.
-pub(crate) fn requests_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
-    let traffic = Traffic::of(seen);
-    let mut events = seen.requests().filter_map(|(place, _, request)| Some((place, X::wanted(request)?.0)));
-    events.try_for_each(|(place, event)| is_stamped(seen, &traffic, place, event))
-}
-
-/// The event that was requested at this index of the facts has one stamp, given at once by the right node.
-fn is_stamped<X: Stamping>(seen: &History<X>, traffic: &Traffic<X::Stamp>, place: usize, event: Event) -> Verdict {
-    let (asked, given) = (&seen.facts[place], traffic.stamps_of(event));
-    let is_it = |answer: &X::Output| matches!(X::read(answer.clone()), Some(Said::Stamped(of, _)) if of == event);
-    let is_cut_short = matches!(seen.end_of(place, is_it), Some(Noted { fact: Fact::Crashed, .. }));
-    if !is_cut_short && (given.len() != 1 || given[0].node != asked.node || given[0].at_ms != asked.at_ms()) {
-        let expected = format!("one stamp for it, from {}, at {} ms", asked.node, asked.at_ms());
-        return Err(not_stamped(event, 1, &given, expected));
-    }
-    Ok(())
 }
 
 /// What a player can ask a node for.
@@ -381,13 +379,6 @@ pub(crate) fn menu<X: Stamping>(menu: &Menu<'_, X>) -> Vec<(&'static str, Ask<X:
     let names = ["tell n1", "tell n2", "tell n3", "tell n4", "tell n5"].into_iter().take(menu.start.setup.nodes);
     let messages = names.zip(0..).map(|(name, to)| (name, Ask::Tell(n(to))));
     [("an event", Ask::Happen)].into_iter().chain(messages).collect()
-}
-
-/// How often a message arrives, in a run without message loss.
-pub(crate) fn copies<X: Stamping>(seen: &History<X>, from: NodeId, to: NodeId) -> usize {
-    let doubled = |fault: &Fault| matches!(fault, Fault::Duplicating { percent: 100, .. });
-    // A message from a node to itself does not cross the network.
-    if from != to && seen.faults.iter().any(doubled) { 2 } else { 1 }
 }
 
 /// What a node answered to the question at this index of the facts, and when.
@@ -417,20 +408,5 @@ pub(crate) fn answered<X: Stamping<Input: fmt::Display>, T>(
                 .at(late.event))
         }
         None => Err(seen.missing(breach("none".to_owned()), *node, "has not answered")),
-    }
-}
-
-fn not_stamped<S: fmt::Display>(event: Event, copies: usize, given: &[&Given<S>], expected: String) -> Breach {
-    let told = |given: &&Given<S>| format!("{} from {} at {} ms", given.stamp, given.node, given.at_ms);
-    let (happened, actual) = match given {
-        [] => (format!("nobody gave a stamp for the {event}"), "none".to_owned()),
-        [one] if copies > 1 => (format!("the {event} got one stamp, and the message arrived twice"), told(one)),
-        [one] => (format!("the stamp for the {event} came from the wrong node or too late"), told(one)),
-        _ => (format!("the {event} got {} stamps", given.len()), given.iter().map(told).collect::<Vec<_>>().join("; ")),
-    };
-    let breach = Breach::new(happened, expected, actual);
-    match given.last() {
-        Some(last) => breach.at(last.at),
-        None => breach,
     }
 }

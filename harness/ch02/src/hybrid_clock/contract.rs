@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use harness::processes::{History, Schedule, Step, Workload};
+use harness::processes::{History, Run, Schedule, Step, Workload};
 use harness::{NodeId, Process, Random};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
@@ -14,8 +14,8 @@ use crate::traffic::{self, Ask, Said, Stamping};
 /// A hybrid logical time (Kulkarni et al. 2014).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Stamp {
-    /// Roughly when the event happened, in milliseconds of wall clock time. It fits into 48 bits, because no clock is
-    /// wrong by thousands of years.
+    /// Roughly when the event happened, in milliseconds of wall clock time. It fits into 48 bits, and so does
+    /// every reading of a clock.
     pub wall_ms: u64,
     /// Distinguishes events with the same `wall_ms`. It has eight bits, to keep stamps short.
     pub count: u8,
@@ -36,9 +36,9 @@ pub struct Config {
 pub enum Request {
     /// The `Event::Local` with this number happens. Answer with its stamp.
     Happen(u32),
-    /// Send a message with this number to the given node, which may be this node. Send it once, and not again after a
-    /// crash. Answer with the stamp of `Event::Sent`. When the message arrives, the receiver answers with the stamp of
-    /// `Event::Received`, or refuses the message.
+    /// Send a message with this number to the given node, which may be this node. Send it once, within a second, and
+    /// not again after a crash. Answer with the stamp of `Event::Sent`. When the message arrives, the receiver answers
+    /// with the stamp of `Event::Received`, or refuses the message.
     Tell(u32, NodeId),
     /// Sort these stamps. They may belong to events at any node, and no two of them are equal. Answer before the
     /// handler ends.
@@ -69,9 +69,10 @@ pub enum Answer {
 /// - **A clock that misbehaves does not turn time back.** All of this holds while clocks stand still, jump ahead and jump back.
 /// - **The time is about right.** `wall_ms` is never below the node's own clock. It is never above the greatest time
 ///   that any clock has shown at this event, or at an event that happened before it. (There are two exceptions. The
-///   first is a full count, see below. The second is after a crash: a node may jump ahead by any amount when it boots.)
+///   first is a full count, see below. The second is a node's first stamp after a crash, which may be ahead by any
+///   amount. For later events, such a `wall_ms` counts as a time that a clock has shown.)
 /// - **The count stays small.** It is at most the number of events with the same `wall_ms` that happened before this one.
-///   (After a crash it need not begin at zero.)
+///   (This does not hold for the `wall_ms` of a node's first stamp after a crash.)
 /// - **A full count does not wrap round.** If `count` would have to go beyond 255, `wall_ms` goes up by one instead,
 ///   and the count begins at zero, even though no clock has shown that time yet. This holds for the node's own events,
 ///   and when a message with a full count arrives.
@@ -85,6 +86,10 @@ pub enum Answer {
 /// Messages may be lost, delayed, duplicated and reordered. A message that arrives twice is received twice: each
 /// arrival is an event and gets a stamp. Causality travels only with the messages that you are told to send. You need
 /// no other messages. You decide what a message looks like and what is written to the disk.
+///
+/// **Limits.** A cluster has at most 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
+/// be down, for nearly all of it. Nodes are told to send at most 350 messages in all. A node has at most 1,600 events
+/// and 50 crashes. The numbers of requests are any `u32`, and all different. A list to sort has at most 300 stamps.
 pub trait HybridClock: Process<Config = Config, Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 
@@ -111,6 +116,14 @@ sim::codec!(Config, Request, Answer);
 impl Workload for Hybrid {
     type Ask = Ask<Request>;
     type Extra = Config;
+
+    fn most_messages(_: &Run<Self::Extra>) -> u64 {
+        traffic::MOST_MESSAGES
+    }
+
+    fn most_events(run: &Run<Self::Extra>) -> u64 {
+        traffic::most_events(run)
+    }
 
     fn configs(schedule: &Schedule<Hybrid>) -> Vec<Config> {
         vec![schedule.setup.extra; schedule.setup.nodes]

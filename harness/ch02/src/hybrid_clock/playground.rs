@@ -1,10 +1,10 @@
 //! What a player may do, and what is checked during a play.
 
 use harness::NodeId;
-use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule, as_in_check};
+use harness::processes::{Allow, NO_PAUSES, Playground, Run, Schedule, as_in_check};
 use sim::Fault;
 
-use super::contract::{Config, Hybrid, Stamp};
+use super::contract::{Config, Hybrid};
 use super::promises::{self, believes_rightly, count_is_small, is_about_right};
 use crate::traffic::{self, Traffic};
 
@@ -17,8 +17,8 @@ pub fn playground() -> Playground<Hybrid> {
     ];
     let mut promises = as_in_check(&promises::all(), &names);
     promises.push(("every_event_gets_its_stamp", |seen, _| traffic::requests_are_stamped(seen)));
-    promises.push(("the_time_is_about_right", |seen, counts| is_about_right(&plain(seen), counts)));
-    promises.push(("the_count_stays_small", |seen, counts| count_is_small(&plain(seen), counts)));
+    promises.push(("the_time_is_about_right", |seen, counts| is_about_right(&Traffic::of(seen), counts)));
+    promises.push(("the_count_stays_small", |seen, counts| count_is_small(&Traffic::of(seen), counts)));
     promises.push(("the_far_future_is_refused", believes_rightly));
     Playground {
         start: || {
@@ -32,11 +32,4 @@ pub fn playground() -> Playground<Hybrid> {
         limits: NO_PAUSES,
         promises,
     }
-}
-
-/// The stamps up to the first crash or the first full count. After either, time may jump ahead.
-fn plain(seen: &History<Hybrid>) -> Traffic<Stamp> {
-    let mut traffic = Traffic::before(seen, |fact| matches!(fact, Fact::Crashed));
-    traffic.given.truncate(traffic.given.iter().take_while(|given| given.stamp.count < u8::MAX).count());
-    traffic
 }

@@ -6,14 +6,14 @@ use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, evidence};
-use render::explain::plural;
 
 use super::contract::{Answer, Hybrid, Request, Stamp, told};
 use super::schedules;
-use crate::traffic::{self, Event, all_are_stamped, answered};
+use crate::traffic::{self, Crashes, Event, all_are_stamped, answered};
 
 type History = processes::History<Hybrid>;
 type Given = traffic::Given<Stamp>;
+type Caused<'a> = traffic::Caused<'a, Stamp>;
 type Traffic = traffic::Traffic<Stamp>;
 
 const CAUSE: &str = "an event and its cause at another node both get a stamp";
@@ -33,37 +33,46 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
     vec![
         promise(
             "every_event_gets_its_stamp",
-            schedules::calm_or_worse,
-            |seen, _| all_are_stamped(seen),
+            |draw| schedules::or_mixed(schedules::calm_or_worse, Crashes::Anywhere, draw),
+            |seen, evidence| all_are_stamped(seen).and_then(|()| refuses_only_the_future(seen, evidence)),
             &[evidence::DUPLICATED],
         ),
         promise(
             "a_cause_comes_before_its_effect",
-            schedules::troubled,
+            |draw| schedules::or_mixed(schedules::troubled, Crashes::Anywhere, draw),
             causes_come_first,
             &[CAUSE, evidence::LOST, evidence::OVERTAKEN, evidence::DUPLICATED],
         ),
         promise("stamps_are_sorted_by_time_and_count", schedules::to_be_sorted, are_sorted, &[ASKED]),
         promise(
             "a_clock_that_misbehaves_does_not_turn_time_back",
-            schedules::bad_clocks,
+            |draw| schedules::or_mixed(schedules::bad_clocks, Crashes::Never, draw),
             goes_on,
             &[WENT_BACK, evidence::CLOCK],
         ),
         promise(
             "the_time_is_about_right",
-            schedules::troubled_or_leaping,
+            |draw| schedules::or_mixed(schedules::troubled_or_leaping, Crashes::Anywhere, draw),
             |seen, counts| is_about_right(&Traffic::of(seen), counts),
             &[BEHIND, evidence::CLOCK],
         ),
         promise(
             "the_count_stays_small",
-            schedules::troubled,
+            |draw| schedules::or_mixed(schedules::troubled, Crashes::Anywhere, draw),
             |seen, counts| count_is_small(&Traffic::of(seen), counts),
             &[COUNTED],
         ),
-        promise("a_full_count_does_not_wrap_round", schedules::bursts, does_not_wrap, &[FULL]),
-        promise("the_far_future_is_refused", schedules::from_the_future, future_is_refused, &[FUTURE, NEAR, BESIDE]),
+        // Each of these schedules has hundreds of events.
+        Promise {
+            schedules: 18,
+            ..promise("a_full_count_does_not_wrap_round", schedules::bursts, does_not_wrap, &[FULL])
+        },
+        promise(
+            "the_far_future_is_refused",
+            |draw| schedules::or_mixed(schedules::from_the_future, Crashes::Anywhere, draw),
+            future_is_refused,
+            &[FUTURE, NEAR, BESIDE],
+        ),
         promise(
             "a_crash_does_not_turn_time_back",
             schedules::crashes_of_doubters,
@@ -85,27 +94,19 @@ fn causes_come_first(seen: &History, evidence: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-/// Stamps grow from event to event at each node.
+/// Stamps grow from event to event at each node, and along each message.
 fn goes_on(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
-    for (before, after) in successive(&traffic) {
-        if after.clock_ms < before.stamp.wall_ms {
-            evidence.count(WENT_BACK);
-        }
-        if after.stamp.key() <= before.stamp.key() {
-            return Err(out_of_order(before, after));
-        }
-    }
-    Ok(())
+    let links = traffic.links().inspect(|(before, after)| {
+        evidence.count_many(WENT_BACK, (before.node == after.node && after.clock_ms < before.stamp.wall_ms).into());
+    });
+    grow(links)
 }
 
-/// Every event, paired with the previous event of the same node.
-fn successive(traffic: &Traffic) -> impl Iterator<Item = (&Given, &Given)> {
-    let given = &traffic.given;
-    given.iter().enumerate().filter_map(|(place, after)| {
-        let before = given[..place].iter().rev().find(|before| before.node == after.node)?;
-        Some((before, after))
-    })
+/// In each of these pairs of a cause and its effect, the effect has the greater stamp.
+fn grow<'a>(mut links: impl Iterator<Item = (&'a Given, &'a Given)>) -> Verdict {
+    let wrong = links.find(|(before, after)| after.stamp.key() <= before.stamp.key());
+    wrong.map_or(Ok(()), |(before, after)| Err(out_of_order(before, after)))
 }
 
 fn out_of_order(before: &Given, after: &Given) -> Breach {
@@ -138,129 +139,108 @@ fn are_sorted(seen: &History, evidence: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-/// The greatest time that any clock has shown at the event, or at an event that happened before it.
-fn greatest_clock_ms(traffic: &Traffic, place: usize, relation: &check::HappensBefore) -> u64 {
-    let given = &traffic.given;
-    let causes = (0..place).filter(|cause| relation.before(*cause, place));
-    causes.map(|cause| given[cause].clock_ms).max().unwrap_or(0).max(given[place].clock_ms)
+/// Whether a crash may have hidden a cause of the event, or allows a jump: it is the first event of its node after a
+/// crash, or the receipt of a message whose sender crashed before it answered.
+fn may_jump(caused: &Caused<'_>) -> bool {
+    caused.given.crashes > caused.previous.map_or(0, |previous| previous.crashes)
+        || matches!(caused.given.event, Event::Received(_)) && caused.sending.is_none()
 }
 
-/// How many events have the same `wall_ms` and happened before that event.
-fn same_before(traffic: &Traffic, place: usize, relation: &check::HappensBefore) -> usize {
-    let given = &traffic.given;
-    let same =
-        |cause: &usize| given[*cause].stamp.wall_ms == given[place].stamp.wall_ms && relation.before(*cause, place);
-    (0..place).filter(same).count()
+/// The direct cause with the greatest stamp, unless the node's clock has passed that stamp.
+fn ahead<'a>(caused: &Caused<'a>) -> Option<&'a Given> {
+    let greatest = caused.causes().max_by_key(|cause| cause.stamp.key());
+    greatest.filter(|cause| cause.stamp.wall_ms >= caused.given.clock_ms)
 }
 
-/// Checks that `wall_ms` is about right. Only for runs in which no node crashes and no count is full.
+/// Checks that `wall_ms` is about right. The stamps of the direct causes were checked before, so they stand for all
+/// earlier clock readings.
 pub fn is_about_right(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
-    let relation = traffic.relation();
-    for (place, given) in traffic.given.iter().enumerate() {
-        let greatest_ms = greatest_clock_ms(traffic, place, &relation);
-        if greatest_ms > given.clock_ms {
-            evidence.count(BEHIND);
-        }
-        let wall_ms = given.stamp.wall_ms;
-        if wall_ms < given.clock_ms || wall_ms > greatest_ms {
-            let far = if wall_ms < given.clock_ms { "below its clock" } else { "above all clocks it has heard of" };
-            return Err(Breach::new(
-                format!("the {} at {} got {}, which is {far}", given.event, given.node, given.stamp),
-                format!(
-                    "between {} ms, its own clock, and {greatest_ms} ms, the greatest clock reading before it",
-                    given.clock_ms
-                ),
-                format!("{wall_ms} ms"),
-            )
-            .at(given.at));
-        }
+    for caused in traffic.caused() {
+        let Given { event, node, stamp, clock_ms, at, .. } = *caused.given;
+        let next_ms = |cause: &Given| cause.stamp.wall_ms.saturating_add((cause.stamp.count == u8::MAX).into());
+        let most_ms = ahead(&caused).map_or(clock_ms, next_ms);
+        evidence.count_many(BEHIND, (most_ms > clock_ms).into());
+        let (far, expected) = if stamp.wall_ms < clock_ms {
+            ("below its clock", format!("at least {clock_ms} ms, its own clock"))
+        } else if stamp.wall_ms > most_ms && !may_jump(&caused) {
+            ("above all clocks it has heard of", format!("at most {most_ms} ms, the greatest time before it"))
+        } else {
+            continue;
+        };
+        let happened = format!("the {event} at {node} got {stamp}, which is {far}");
+        return Err(Breach::new(happened, expected, format!("{} ms", stamp.wall_ms)).at(at));
     }
     Ok(())
 }
 
-/// Checks that counts stay small. Only for runs in which no node crashes.
+/// Checks that counts stay small, except in a millisecond that a node may have jumped to after a crash.
 pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
-    let given = &traffic.given;
     let relation = traffic.relation();
-    for (place, stamped) in given.iter().enumerate() {
-        if stamped.stamp.count > 0 {
-            evidence.count(COUNTED);
+    let mut jumped_to = BTreeSet::new();
+    for (place, caused) in traffic.caused().enumerate() {
+        let Given { event, node, stamp, at, .. } = *caused.given;
+        evidence.count_many(COUNTED, (stamp.count > 0).into());
+        jumped_to.extend(may_jump(&caused).then_some(stamp.wall_ms));
+        // One more than a count that was small enough is small enough too.
+        let follows = |cause: &Given| cause.stamp.key() == (stamp.wall_ms, stamp.count - 1);
+        if stamp.count == 0 || jumped_to.contains(&stamp.wall_ms) || caused.causes().any(follows) {
+            continue;
         }
-        let before = same_before(traffic, place, &relation);
-        if usize::from(stamped.stamp.count) > before {
-            return Err(Breach::new(
-                format!(
-                    "the {} at {} got {}, after {before} events of that millisecond",
-                    stamped.event, stamped.node, stamped.stamp
-                ),
-                format!("a count of at most {before}"),
-                stamped.stamp.count.to_string(),
-            )
-            .at(stamped.at));
+        let same =
+            |cause: &usize| traffic.given[*cause].stamp.wall_ms == stamp.wall_ms && relation.before(*cause, place);
+        let before = (0..place).filter(same).count();
+        if usize::from(stamp.count) > before {
+            let happened = format!("the {event} at {node} got {stamp}, after {before} events of that millisecond");
+            return Err(Breach::new(happened, format!("a count of at most {before}"), stamp.count.to_string()).at(at));
         }
     }
     Ok(())
 }
 
-/// Checks events at one node within one instant, because that is where counts get full. Also checks the arrival of a
-/// full count.
+/// Stamps grow, and go on to a millisecond that no clock has shown exactly when a count is full.
 fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
-    for (sent, received) in traffic.deliveries().filter(|(sent, _)| sent.stamp.count == u8::MAX) {
-        // The receiver may already be in the next millisecond.
-        let earlier = traffic.given.iter().take_while(|given| given.at != received.at);
-        let before = earlier.filter(|given| given.node == received.node).last();
-        if let Some(before) =
-            [Some(sent), before].into_iter().flatten().find(|given| received.stamp.key() <= given.stamp.key())
-        {
-            return Err(out_of_order(before, received));
-        }
-    }
-    let own = |given: &Given| !matches!(given.event, Event::Received(_));
-    let at_once = |before: &Given, after: &Given| before.at_ms == after.at_ms && own(before) && own(after);
-    for (before, after) in successive(&traffic).filter(|(before, after)| at_once(before, after)) {
-        if after.stamp.wall_ms > before.stamp.wall_ms {
-            evidence.count(FULL);
-        }
-        let (least, most) = ((before.stamp.wall_ms, before.stamp.count), (before.stamp.wall_ms + 1, 0));
-        if after.stamp.key() <= least {
-            return Err(out_of_order(before, after));
-        }
-        if after.stamp.wall_ms > after.clock_ms.max(before.stamp.wall_ms) && before.stamp.count < u8::MAX {
-            return Err(Breach::new(
-                format!("the {} at {} got {}, right after {}", after.event, after.node, after.stamp, before.stamp),
-                format!("{} ms + {}: a count is full at 255", before.stamp.wall_ms, before.stamp.count + 1),
-                format!("{}, while the clock of {} showed {} ms", after.stamp, after.node, after.clock_ms),
-            )
-            .at(after.at));
-        }
-        if after.stamp.key() > most {
-            return Err(Breach::new(
-                format!("the {} at {} got {}, right after {}", after.event, after.node, after.stamp, before.stamp),
-                format!("at most {} ms + 0: after a full count, a millisecond more and a count of zero", most.0),
-                after.stamp.to_string(),
-            )
-            .at(after.at));
-        }
+    grow(traffic.links())?;
+    for caused in traffic.caused().filter(|caused| !may_jump(caused)) {
+        let Some(Given { stamp: before, .. }) = ahead(&caused) else { continue };
+        let Given { event, node, stamp, clock_ms, at, .. } = *caused.given;
+        evidence.count_many(FULL, (before.count == u8::MAX).into());
+        let next_ms = before.wall_ms.saturating_add(1);
+        let expected = match before.count {
+            u8::MAX if stamp.key() != (next_ms, 0) => {
+                format!("{next_ms} ms + 0: after a full count, a millisecond more and a count of zero")
+            }
+            ..u8::MAX if stamp.wall_ms != before.wall_ms => {
+                format!("{} ms + {}: a count is full at 255", before.wall_ms, before.count + 1)
+            }
+            _ => continue,
+        };
+        let happened = format!("the {event} at {node} got {stamp}, right after {before}");
+        let actual = format!("{stamp}, while the clock of {node} showed {clock_ms} ms");
+        return Err(Breach::new(happened, expected, actual).at(at));
     }
     Ok(())
 }
 
+/// The right messages are refused, once for each arrival, and they leave no trace in later stamps.
 fn future_is_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
     believes_rightly(seen, evidence)?;
     let traffic = Traffic::of(seen);
     not_moved_by_refusals(&traffic, evidence)?;
-    all_are_answered(seen, &traffic)
+    all_are_stamped(seen)?;
+    if traffic.refused.is_empty() {
+        return Ok(());
+    }
+    is_about_right(&traffic, evidence)?;
+    count_is_small(&traffic, evidence)
 }
 
 /// Messages that are too far ahead are refused, and no others.
 pub fn believes_rightly(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
     let limit_ms = seen.run.extra.max_ahead_ms;
-    let sending = |number| traffic.given.iter().find(|given| given.event == Event::Sent(number));
-    for given in &traffic.given {
-        let Event::Received(number) = given.event else { continue };
-        let Some(sent) = sending(number) else { continue };
+    for Caused { given, sending, .. } in traffic.caused() {
+        let (Event::Received(number), Some(sent)) = (given.event, sending) else { continue };
         let ahead_ms = sent.stamp.wall_ms.saturating_sub(given.clock_ms);
         if ahead_ms > limit_ms {
             return Err(Breach::new(
@@ -277,8 +257,15 @@ pub fn believes_rightly(seen: &History, evidence: &mut Evidence) -> Verdict {
             evidence.count(NEAR);
         }
     }
+    refuses_only_the_future(seen, evidence)
+}
+
+/// A message is refused only if it is too far ahead.
+fn refuses_only_the_future(seen: &History, evidence: &mut Evidence) -> Verdict {
+    let traffic = Traffic::of(seen);
+    let limit_ms = seen.run.extra.max_ahead_ms;
     for refused in &traffic.refused {
-        let Some(sent) = sending(refused.number) else { continue };
+        let Some(sent) = traffic.stamp_of(Event::Sent(refused.number)) else { continue };
         let ahead_ms = sent.stamp.wall_ms.saturating_sub(refused.clock_ms);
         evidence.count(FUTURE);
         if ahead_ms <= limit_ms {
@@ -292,32 +279,6 @@ pub fn believes_rightly(seen: &History, evidence: &mut Evidence) -> Verdict {
             )
             .at(refused.at));
         }
-    }
-    Ok(())
-}
-
-/// Each message is answered each time it arrives, and not again later: with a stamp or a refusal.
-fn all_are_answered(seen: &History, traffic: &Traffic) -> Verdict {
-    for (_, asked, request) in seen.requests() {
-        let Request::Tell(number, to) = request else { continue };
-        let copies = traffic::copies(seen, asked.node, *to);
-        let stamps = traffic.given.iter().filter(|given| given.event == Event::Received(*number)).map(|given| given.at);
-        let refusals = traffic.refused.iter().filter(|refused| refused.number == *number).map(|refused| refused.at);
-        let (stamped, refused) = (stamps.clone().count(), refusals.clone().count());
-        if stamped + refused == copies {
-            continue;
-        }
-        let arrived = if copies == 1 { "once" } else { "twice" };
-        let answers = format!("{} and {}", plural(stamped as u64, "stamp"), plural(refused as u64, "refusal"));
-        let breach = Breach::new(
-            format!("message {number} arrived {arrived}, and {to} answered with {answers}"),
-            "one answer each time a message arrives: a stamp or a refusal",
-            answers,
-        );
-        return Err(match stamps.chain(refusals).max() {
-            Some(last) => breach.at(last),
-            None => breach,
-        });
     }
     Ok(())
 }
@@ -349,9 +310,9 @@ fn not_moved_by_refusals(traffic: &Traffic, evidence: &mut Evidence) -> Verdict 
     Ok(())
 }
 
-/// Whether neither event is a receipt, and both happen at the same time by all clocks.
+/// Whether neither event is a receipt or follows a crash, and both happen at the same time by all clocks.
 fn are_alike(one: &Given, other: &Given) -> bool {
-    let own = |given: &Given| !matches!(given.event, Event::Received(_));
+    let own = |given: &Given| !matches!(given.event, Event::Received(_)) && given.crashes == 0;
     own(one) && own(other) && (one.at_ms, one.clock_ms) == (other.at_ms, other.clock_ms)
 }
 
@@ -368,28 +329,22 @@ fn moved(given: &Given, beside: &Given, refused: u32) -> Breach {
     .at(given.at)
 }
 
-/// A node's stamps after a crash are greater than all stamps that it answered with before.
+/// A node's stamps after a crash are greater than all stamps that it answered with before, and go on growing.
 fn not_back(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
-    let all = &traffic.given;
-    for (place, given) in all.iter().enumerate() {
-        let before_crash =
-            all[..place].iter().filter(|earlier| earlier.node == given.node && earlier.crashes < given.crashes);
-        let Some(highest) = before_crash.max_by_key(|earlier| earlier.stamp.key()) else { continue };
-        if given.clock_ms <= highest.stamp.wall_ms {
-            evidence.count(AFTER_CRASH);
-        }
-        if given.stamp.key() <= highest.stamp.key() {
+    for (before, after) in traffic.across_crashes().filter(|(before, after)| before.node == after.node) {
+        evidence.count_many(AFTER_CRASH, (after.clock_ms <= before.stamp.wall_ms).into());
+        if after.stamp.key() <= before.stamp.key() {
             return Err(Breach::new(
                 format!(
                     "{} answered with {} before its crash and with {} after it",
-                    given.node, highest.stamp, given.stamp
+                    after.node, before.stamp, after.stamp
                 ),
-                format!("a stamp greater than {}", highest.stamp),
-                format!("{}, while its clock showed {} ms", given.stamp, given.clock_ms),
+                format!("a stamp greater than {}", before.stamp),
+                format!("{}, while its clock showed {} ms", after.stamp, after.clock_ms),
             )
-            .at(given.at));
+            .at(after.at));
         }
     }
-    Ok(())
+    grow(traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0))
 }

@@ -1,15 +1,15 @@
 //! Which schedules test each promise.
 
 use harness::exercise::Draw;
-use harness::{NodeId, Random, processes};
+use harness::{Random, processes};
 use rand::RngExt;
-use rand::seq::IndexedRandom;
+use rand::seq::index;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm, When};
+use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Config, Hybrid, Request, Stamp};
-use crate::traffic::{self, Ask, BUSY_MS, burst, run};
+use crate::traffic::{self, Ask, BUSY_MS, Crashes, MIXED, SIMPLE, burst, n, run};
 
 type Schedule = processes::Schedule<Hybrid>;
 type Entry = traffic::Entry<Request>;
@@ -20,14 +20,48 @@ const HONEST_MS: i64 = 200;
 /// A thousand years.
 const FAR_MS: i64 = 1 << 45;
 
+/// The greatest time that fits into 48 bits.
+const LAST_MS: u64 = (1 << 48) - 1;
+
 const CONFIG: Config = Config { max_ahead_ms: 500 };
 
 fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
     Schedule { setup: run(nodes, CONFIG), entries }
 }
 
-fn n(index: usize) -> NodeId {
-    NodeId::new(index)
+/// The first schedules are those of `early`. In the later ones all kinds of faults meet, and most have these crashes.
+pub fn or_mixed(early: fn(&mut Draw) -> Schedule, crashes: Crashes, draw: &mut Draw) -> Schedule {
+    match draw.index {
+        ..MIXED => early(draw),
+        index => mixed(draw, if index.is_multiple_of(4) { Crashes::Never } else { crashes }),
+    }
+}
+
+/// All kinds of faults meet, with any limit for messages. A node sorts the greatest stamp that there is.
+fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
+    let max_ahead_ms = draw.random.pick(&[0, 30, 500, 500, 120_000, 1 << 32, LAST_MS, LAST_MS]);
+    let (setup, mut entries) = traffic::mixed(draw, 5, crashes, Config { max_ahead_ms });
+    let random = &mut draw.random;
+    // In some runs all clocks need all 48 bits.
+    let base_ms = random.pick(&[0, 0, 1 << 41, 3 << 46]);
+    for node in (0..setup.nodes).map(n) {
+        let near_ms = max_ahead_ms.min(FAR_MS.unsigned_abs()).cast_signed() + random.random_range(-5..=10);
+        let by_ms = base_ms + random.pick(&[0, 0, 1, -HONEST_MS, HONEST_MS, -60_000, near_ms]);
+        entries.push(Fault::Offset { node, by_ms }.into());
+        let at_ms = random.random_range(1..BUSY_MS);
+        if random.random_bool(0.4) {
+            let span = Span::new(at_ms / 8, random.pick(&[at_ms + 1, setup.heal_ms]));
+            entries.push(Fault::Freeze { node, span }.into());
+        }
+        if random.random_bool(0.5) {
+            let by_ms = random.pick(&[-1, -HONEST_MS, -2_000, -480_000, 700, FAR_MS / 2]);
+            entries.push(Fault::Jump { node, at_ms, by_ms }.into());
+        }
+    }
+    let stamps = vec![Stamp { wall_ms: LAST_MS, count: u8::MAX }, Stamp { wall_ms: 0, count: 0 }];
+    let ask = Ask::Question(Request::Sort(stamps));
+    entries.push(Entry::Ask { node: n(0), ask, at_ms: random.random_range(1..BUSY_MS) });
+    Schedule { setup, entries }
 }
 
 /// Clocks that each have a different offset, and run evenly.
@@ -103,8 +137,10 @@ pub fn troubled_or_leaping(draw: &mut Draw) -> Schedule {
 
 /// More events within one millisecond than fit into a count, while the clock stands still.
 pub fn bursts(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 == 1 {
-        return about_full(draw);
+    match draw.index % 3 {
+        1 => return about_full(draw),
+        2 => return full_receiver(draw),
+        _ => {}
     }
     let count = draw.random.random_range(2..=3);
     let mut steps = traffic::steps(draw, count, 6);
@@ -129,6 +165,21 @@ fn about_full(draw: &mut Draw) -> Schedule {
     steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(at_ms / 2, BUSY_MS) })));
     let by_ms = [-HONEST_MS, -1, 0][draw.random.random_range(0..3)];
     steps.push(Entry::Fault(Fault::Offset { node: n(1), by_ms }));
+    nodes(2, steps)
+}
+
+/// Messages arrive when the receiver's own count is full or nearly full. They are of an earlier millisecond, of the same
+/// one, or of the next. The receiver's clock may have gone back.
+fn full_receiver(draw: &mut Draw) -> Schedule {
+    let by_ms = [0, -1, 0, 1, -HONEST_MS, 0][draw.index as usize / 3 % 6];
+    let sent = if draw.index % 15 == 2 { 255 } else { draw.random.random_range(1..5) };
+    let mut steps = vec![burst(0, draw.random.pick(&[255, 256, 256]), 10), burst(1, sent, 10)];
+    steps.extend([20, 40, 60].map(|at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms }));
+    steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(5, BUSY_MS) })));
+    steps.push(Fault::Offset { node: n(1), by_ms }.into());
+    if draw.index % 2 == 1 {
+        steps.push(Fault::Jump { node: n(0), at_ms: 15, by_ms: -HONEST_MS }.into());
+    }
     nodes(2, steps)
 }
 
@@ -170,7 +221,7 @@ pub fn from_the_future(draw: &mut Draw) -> Schedule {
 
 /// A limit for how far ahead a message may be: the smallest, the greatest, or one in between.
 fn any_limit_ms(draw: &mut Draw) -> i64 {
-    *[0, 1, 500, 1 << 32, FAR_MS].choose(&mut draw.random).expect("there are some")
+    draw.random.pick(&[0, 1, 500, 1 << 32, FAR_MS])
 }
 
 /// All clocks stand still. Messages are exactly at the limit, or a millisecond beyond it, with counts up to the
@@ -209,7 +260,15 @@ fn side_by_side(draw: &mut Draw) -> Schedule {
 /// Nodes crash, and clocks go back by more than the limit for messages. That limit does not apply to a node's own
 /// stamps.
 pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
-    let mut schedule = crashes(draw);
+    let mut schedule = match draw.index {
+        12..=14 => {
+            // A clock that goes on would hide what the node has lost.
+            let still = Fault::Freeze { node: n(0), span: Span::new(0, BUSY_MS) };
+            nodes(2, traffic::round_lives(0, draw.index).into_iter().chain([still.into()]).collect())
+        }
+        MIXED.. => return mixed(draw, Crashes::Anywhere),
+        _ => crashes(draw),
+    };
     if draw.index % 3 != 1 {
         schedule.setup.extra.max_ahead_ms = any_limit_ms(draw).unsigned_abs();
     }
@@ -246,10 +305,16 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
 /// Nodes that have had a few events sort stamps.
 pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     let stamp = |wall_ms, random: &mut Random| {
-        let count = *[0, 1, 2, 127, 128, 255].choose(random).expect("there are some");
+        let count = random.pick(&[0, 1, 2, 127, 128, 255]);
         Stamp { wall_ms, count }
     };
     let mut steps = traffic::steps(draw, 2, 6);
-    steps.extend(traffic::sorting(draw, 2, &[0, 0, 1 << 32, 2 << 32, 1 << 47], stamp, Request::Sort));
+    steps.extend(traffic::sorting(draw, 2, &[0, 0, 1 << 32, 2 << 32, 1 << 47, LAST_MS - 2], stamp, Request::Sort));
+    if draw.index >= SIMPLE && draw.index % 10 == 4 {
+        // A sort may treat a long list differently.
+        let stamp = |number: usize| Stamp { wall_ms: number as u64 % 3, count: (number / 3) as u8 };
+        let stamps = index::sample(&mut draw.random, 3 * 256, 300).into_iter().map(stamp).collect();
+        steps.push(Entry::Ask { node: n(0), ask: Ask::Question(Request::Sort(stamps)), at_ms: BUSY_MS / 2 });
+    }
     nodes(2, steps)
 }

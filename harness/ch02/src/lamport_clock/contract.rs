@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use harness::processes::{History, Schedule, Step, Workload};
+use harness::processes::{History, Run, Schedule, Step, Workload};
 use harness::{NodeId, Process, Random};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
@@ -27,9 +27,9 @@ pub struct Stamp {
 pub enum Request {
     /// The `Event::Local` with this number happens. Answer with its stamp.
     Happen(u32),
-    /// Send a message with this number to the given node, which may be this node. Send it once, and not again after a
-    /// crash. Answer with the stamp of `Event::Sent`. When the message arrives, the receiver answers with the stamp of
-    /// `Event::Received`.
+    /// Send a message with this number to the given node, which may be this node. Send it once, within a second, and
+    /// not again after a crash. Answer with the stamp of `Event::Sent`. When the message arrives, the receiver answers
+    /// with the stamp of `Event::Received`.
     Tell(u32, NodeId),
     /// Sort these stamps into the one order on which all nodes agree. They may belong to events at any node, and no two
     /// of them are equal. Answer before the handler ends.
@@ -64,8 +64,13 @@ pub enum Answer {
 ///
 /// Messages may be lost, delayed, duplicated and reordered. A message that arrives twice is received twice: each
 /// arrival is an event and gets a stamp. Causality travels with the messages that you are told to send. You need no
-/// other messages. You decide what a message looks like and what is written to the disk, and times may skip ahead. Wall
-/// clocks may be wrong by any amount, and nodes need not start at the same time.
+/// other messages. You decide what a message looks like and what is written to the disk, and times may skip ahead. Nodes
+/// need not start at the same time.
+///
+/// **Limits.** A cluster has at most 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
+/// be down, for nearly all of it. Nodes are told to send at most 350 messages in all. A node has at most 1,600 events
+/// and 50 crashes. The numbers of requests are any `u32`, and all different. A list to sort has at most 300 stamps, with
+/// any times and ids. Wall clocks may be wrong by up to 20 years, and may jump.
 pub trait LamportClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 
@@ -85,6 +90,14 @@ sim::codec!(Request, Answer);
 impl Workload for Lamport {
     type Ask = Ask<Request>;
     type Extra = ();
+
+    fn most_messages(_: &Run<Self::Extra>) -> u64 {
+        traffic::MOST_MESSAGES
+    }
+
+    fn most_events(run: &Run<Self::Extra>) -> u64 {
+        traffic::most_events(run)
+    }
 
     fn configs(schedule: &Schedule<Lamport>) -> Vec<()> {
         vec![(); schedule.setup.nodes]

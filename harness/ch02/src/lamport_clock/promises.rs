@@ -1,9 +1,6 @@
 //! The promises, and how each one is checked against the history of a run.
 
-use std::collections::BTreeMap;
-
 use explore::{Breach, Evidence, Verdict};
-use harness::NodeId;
 use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, evidence};
 
@@ -31,7 +28,7 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
         ),
         promise(
             "time_goes_on_at_every_node",
-            schedules::calm,
+            schedules::without_crashes,
             |seen, evidence| time_goes_on(&Traffic::of(seen), evidence),
             &[LOCAL, evidence::DELIVERED],
         ),
@@ -44,7 +41,7 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
         promise(
             "a_crash_does_not_turn_time_back",
             schedules::crashes,
-            |seen, evidence| not_back(&Traffic::of(seen), evidence),
+            goes_on_after_crashes,
             &[AFTER_CRASH, evidence::RESTARTED],
         ),
         promise("all_nodes_sort_events_into_one_order", schedules::to_be_sorted, one_order, &[TIED]),
@@ -67,13 +64,10 @@ fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
 
 /// Times grow from event to event at each node.
 pub fn time_goes_on(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
-    let mut last: BTreeMap<NodeId, &Given> = BTreeMap::new();
-    for given in &traffic.given {
-        if let Some(before) = last.insert(given.node, given) {
-            evidence.count(LOCAL);
-            if given.stamp.time <= before.stamp.time {
-                return Err(breach_of_order(before, given, "a later event of the same node"));
-            }
+    for (before, after) in traffic.links().filter(|(before, after)| before.node == after.node) {
+        evidence.count(LOCAL);
+        if after.stamp.time <= before.stamp.time {
+            return Err(breach_of_order(before, after, "a later event of the same node"));
         }
     }
     Ok(())
@@ -103,6 +97,17 @@ fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
         format!("{}, for the {}", after.stamp.time, after.event),
     )
     .at(after.at)
+}
+
+/// A crash does not turn time back, at once or at a later event.
+fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
+    let traffic = Traffic::of(seen);
+    not_back(&traffic, evidence)?;
+    let mut links = traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0);
+    match links.find(|(before, after)| after.stamp.time <= before.stamp.time) {
+        Some((before, after)) => Err(breach_of_order(before, after, "an event that it could have influenced")),
+        None => Ok(()),
+    }
 }
 
 /// A node's times after a crash are greater than all times that it answered with before.

@@ -1,7 +1,6 @@
 //! Which schedules test each promise.
 
 use harness::exercise::Draw;
-use harness::processes::variety;
 use harness::{NodeId, Random, processes};
 use rand::RngExt;
 use rand::seq::index;
@@ -9,22 +8,16 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, When};
 
 use super::contract::{Lamport, Request, Stamp};
-use crate::traffic::{self, Ask, BUSY_MS, Entry, run};
+use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, n, restart, run, wrong_clocks};
 
 type Schedule = processes::Schedule<Lamport>;
-
-/// The schedules before this one are simple, so that a common mistake has a short story.
-const SIMPLE: u64 = 10;
-
-/// Numbers of events at which a node is likely to do something rare, like compacting a log.
-const ROUND: [u64; 16] = [8, 10, 16, 20, 32, 50, 64, 100, 128, 200, 250, 256, 500, 512, 1_000, 1_024];
 
 fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(nodes, ()), entries }
 }
 
 /// No message is lost and no node crashes. Messages may arrive twice, and in later schedules wall clocks are wrong.
-pub fn calm(draw: &mut Draw) -> Schedule {
+fn calm(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=4);
     let mut steps = traffic::calm_steps(draw, count, 12);
     if draw.index >= SIMPLE {
@@ -36,25 +29,38 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     nodes(count, steps)
 }
 
-/// The wall clocks of `count` nodes are wrong or jump, by up to years.
-fn wrong_clocks(draw: &mut Draw, count: usize) -> impl Iterator<Item = Entry<Request>> + use<> {
-    let all: Vec<NodeId> = (0..count).map(NodeId::new).collect();
-    variety::wrong_clocks(&all, &[BUSY_MS / 4, BUSY_MS / 2], &mut draw.random).into_iter().map(Entry::Fault)
+/// All kinds of faults meet, wall clocks are often wrong, and a node sorts the greatest time that there is.
+fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
+    let (setup, mut entries) = traffic::mixed(draw, 5, crashes, ());
+    if draw.random.random_bool(0.7) {
+        entries.extend(wrong_clocks(draw, setup.nodes));
+    }
+    let ask = Ask::Question(Request::Sort(vec![Stamp { time: u64::MAX, node: n(1) }, Stamp { time: 0, node: n(0) }]));
+    entries.push(Entry::Ask { node: n(0), ask, at_ms: draw.random.random_range(1..BUSY_MS) });
+    Schedule { setup, entries }
 }
 
-/// A node crashes, loses its unsynced writes, and restarts a millisecond later.
-fn restart(node: usize, at_ms: u64) -> Entry<Request> {
-    Fault::Crash { node: NodeId::new(node), when: When::At(at_ms), back_after_ms: Some(1), keep: Keep::Nothing }.into()
+/// No node crashes. In the last schedules, everything else may go wrong.
+pub fn without_crashes(draw: &mut Draw) -> Schedule {
+    // The other promises have the floods, which are expensive.
+    if draw.index >= MIXED && !draw.index.is_multiple_of(4) { mixed(draw, Crashes::Never) } else { calm(draw) }
 }
 
-/// The only faults are duplicated messages, wrong clocks and crashes.
+/// At first, the only faults are duplicated messages, wrong clocks and crashes.
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 == 2 { random_crashes(draw) } else { calm(draw) }
+    match draw.index {
+        MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
+        index if index % 3 == 2 => random_crashes(draw),
+        _ => calm(draw),
+    }
 }
 
 /// Messages are lost, delayed, duplicated and reordered. In every third schedule the clocks disagree as well. Later
 /// schedules also have clocks that are years apart, or restarts.
 pub fn troubled(draw: &mut Draw) -> Schedule {
+    if draw.index >= MIXED {
+        return mixed(draw, if draw.index.is_multiple_of(3) { Crashes::Never } else { Crashes::Anywhere });
+    }
     let count = draw.random.random_range(2..=5);
     let mut steps = traffic::troubled_steps(draw, count, 20);
     if draw.index % 6 == 4 {
@@ -65,7 +71,7 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
     } else if draw.index >= SIMPLE && draw.index % 3 == 1 {
         steps.extend(wrong_clocks(draw, count));
     } else if draw.index >= SIMPLE {
-        steps.extend((0..count).map(|node| restart(node, draw.random.random_range(1..BUSY_MS))));
+        steps.extend((0..count).map(|node| restart(n(node), draw.random.random_range(1..BUSY_MS))));
     }
     nodes(count, steps)
 }
@@ -79,33 +85,14 @@ fn out_of_step(node: NodeId) -> [Entry<Request>; 2] {
 
 /// Nodes crash: at random, or just when they are likely to do something rare with their disks.
 pub fn crashes(draw: &mut Draw) -> Schedule {
-    let steps = match draw.index {
-        // A node may count its events over all its lives, for example as the length of a log.
-        16 => lives(ROUND.into_iter().flat_map(|events| [events, events + 1])),
-        // Or it counts from its last boot. Most round numbers divide 1,000 or 1,024.
-        18 => lives([1_000]),
-        21 => lives([1_001]),
-        22 => lives([1_024]),
-        26 => lives([1_025]),
-        28 => {
-            let (node, keep) = (NodeId::new(0), Keep::First(1));
-            let crash = Fault::Crash { node, when: When::Halfway(2), back_after_ms: Some(1), keep };
-            vec![traffic::burst(0, 1_100, 3), crash.into(), traffic::burst(0, 1, 10)]
-        }
-        _ => return random_crashes(draw),
-    };
-    nodes(2, steps)
-}
-
-/// The first node restarts each time that it has had one of these total numbers of events. Then it has one more event.
-fn lives(totals: impl IntoIterator<Item = u64>) -> Vec<Entry<Request>> {
-    let (mut steps, mut before, mut at_ms) = (Vec::new(), 0, 1);
-    for total in totals {
-        steps.extend([traffic::burst(0, total - before, at_ms), restart(0, at_ms + 1)]);
-        (before, at_ms) = (total, at_ms + 4);
+    match draw.index {
+        12..=14 => nodes(2, traffic::round_lives(0, draw.index)),
+        // The round numbers that don't divide 1,024 divide 1,000.
+        17 => nodes(2, traffic::lives(0, [1_000])),
+        18 => nodes(2, traffic::lives(0, [1_001])),
+        19.. => mixed(draw, Crashes::Anywhere),
+        _ => random_crashes(draw),
     }
-    steps.push(traffic::burst(0, 1, at_ms));
-    steps
 }
 
 /// Nodes crash at random. The wall clock is also set back, so that it can't replace the disk.

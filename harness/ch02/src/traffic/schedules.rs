@@ -2,12 +2,11 @@
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{self, Act, Aimed, Run, Who};
+use harness::processes::{self, Act, Aimed, Run, Who, variety};
 use rand::RngExt;
-use rand::seq::IndexedRandom;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Random, Span, Swarm, When};
+use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::{Ask, FAR_NUMBERS};
 
@@ -17,6 +16,16 @@ pub(crate) const BUSY_MS: u64 = 200;
 /// How long after `BUSY_MS` all messages in flight have arrived, in milliseconds.
 pub(crate) const QUIET_MS: u64 = 2_000;
 
+/// The schedules before this one are simple, so that a common mistake has a short story.
+pub(crate) const SIMPLE: u64 = 10;
+
+/// A run ends at this many messages, and what happened until then is checked. A node may greet all others all the
+/// time, but that makes a long run slow.
+pub(crate) const MOST_MESSAGES: u64 = 50_000;
+
+/// Numbers of events at which a node is likely to do something rare, like compacting a log.
+const ROUND: [u64; 16] = [8, 10, 16, 20, 32, 50, 64, 100, 128, 200, 250, 256, 500, 512, 1_000, 1_024];
+
 /// A request to a node, or a fault.
 pub(crate) type Entry<R> = processes::Entry<Ask<R>>;
 
@@ -24,6 +33,11 @@ pub(crate) type Entry<R> = processes::Entry<Ask<R>>;
 pub(crate) fn run<E>(nodes: usize, extra: E) -> Run<E> {
     let heal_ms = BUSY_MS + QUIET_MS;
     Run::with(nodes, heal_ms, heal_ms + 20, extra)
+}
+
+/// A run counts as endless after this many events. Even in a long run, every node may have a timer each millisecond.
+pub(crate) fn most_events<E>(run: &Run<E>) -> u64 {
+    sim::Limits::default().events + run.end_ms.min(120_000) * run.nodes as u64
 }
 
 /// Asks nodes these questions, one after another, after all messages have arrived.
@@ -40,7 +54,8 @@ fn events<R>(node: usize, times: u64, at_ms: u64, every_ms: u64) -> Entry<R> {
     Entry::Aimed(Aimed { at_ms, who: Who::Node(n(node)), act: Act::Ask { ask: Ask::Happen, times, every_ms } })
 }
 
-pub(super) fn n(index: usize) -> NodeId {
+/// The node with this index.
+pub(crate) fn n(index: usize) -> NodeId {
     NodeId::new(index)
 }
 
@@ -178,7 +193,7 @@ pub(crate) fn sorting<R, S: PartialEq>(
     let question = |size| {
         let mut stamps: Vec<S> = Vec::new();
         while stamps.len() < size {
-            let time = high.choose(&mut draw.random).expect("there are some") + draw.random.random_range(0..=2);
+            let time = draw.random.pick(high) + draw.random.random_range(0..=2);
             let new = stamp(time, &mut draw.random);
             if !stamps.contains(&new) {
                 stamps.push(new);
@@ -195,4 +210,43 @@ pub(crate) fn sorting<R, S: PartialEq>(
 pub(crate) fn set_back<R>(draw: &mut Draw, count: usize) -> Entry<R> {
     let node = n(if draw.index.is_multiple_of(2) { 0 } else { draw.random.random_range(0..count) });
     Fault::Jump { node, at_ms: draw.random.random_range(25..60), by_ms: -60_000 }.into()
+}
+
+/// The wall clocks of `count` nodes are wrong or jump, by up to years.
+pub(crate) fn wrong_clocks<R>(draw: &mut Draw, count: usize) -> impl Iterator<Item = Entry<R>> + use<R> {
+    let all: Vec<NodeId> = (0..count).map(n).collect();
+    variety::wrong_clocks(&all, &[BUSY_MS / 4, BUSY_MS / 2], &mut draw.random).into_iter().map(Entry::Fault)
+}
+
+/// A node crashes, and restarts a millisecond later.
+pub(crate) fn crash<R>(node: NodeId, when: When, keep: Keep) -> Entry<R> {
+    Fault::Crash { node, when, back_after_ms: Some(1), keep }.into()
+}
+
+/// A node crashes between two handlers, loses its unsynced writes, and restarts a millisecond later.
+pub(crate) fn restart<R>(node: NodeId, at_ms: u64) -> Entry<R> {
+    crash(node, When::At(at_ms), Keep::Nothing)
+}
+
+/// The first node restarts each time that it has had one of these total numbers of events. Then it has one more event.
+/// It has `had` some events in the first 30 ms already.
+pub(crate) fn lives<R>(had: u64, totals: impl IntoIterator<Item = u64>) -> Vec<Entry<R>> {
+    let (mut steps, mut before, mut at_ms) = (Vec::new(), had, 30);
+    for total in totals {
+        steps.extend([burst(0, total - before, at_ms), restart(n(0), at_ms + 1)]);
+        (before, at_ms) = (total, at_ms + 4);
+    }
+    steps.push(burst(0, 1, at_ms));
+    steps
+}
+
+/// One of three kinds of [`lives`] that end just when a node is likely to do something rare with its disk.
+pub(crate) fn round_lives<R>(had: u64, kind: u64) -> Vec<Entry<R>> {
+    match kind % 3 {
+        // A node may count its events over all its lives, for example as the length of a log.
+        0 => lives(had, ROUND.into_iter().flat_map(|events| [events, events + 1])),
+        // Or it counts from its last boot. Many round numbers divide 1,024.
+        1 => lives(had, [1_024]),
+        _ => lives(had, [1_025]).into_iter().chain([crash(n(0), When::Halfway(29), Keep::First(1))]).collect(),
+    }
 }

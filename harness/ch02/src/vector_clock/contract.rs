@@ -40,9 +40,9 @@ pub enum Order {
 pub enum Request {
     /// The `Event::Local` with this number happens. Answer with its stamp.
     Happen(u32),
-    /// Send a message with this number to the given node, which may be this node. Send it once, and not again after a
-    /// crash. Answer with the stamp of `Event::Sent`. When the message arrives, the receiver answers with the stamp of
-    /// `Event::Received`.
+    /// Send a message with this number to the given node, which may be this node. Send it once, within a second, and
+    /// not again after a crash. Answer with the stamp of `Event::Sent`. When the message arrives, the receiver answers
+    /// with the stamp of `Event::Received`.
     Tell(u32, NodeId),
     /// How does the first vector relate to the second? You may never have seen either of them. Answer before the
     /// handler ends.
@@ -88,8 +88,10 @@ pub enum Answer {
 /// arrival is an event and gets a stamp. Causality travels only with the messages that you are told to send. You need
 /// no other messages. You decide what a message looks like and what is written to the disk.
 ///
-/// A cluster has at most 259 nodes. A node has fewer than 2,000 events, and a run lasts at most two minutes. Wall
-/// clocks may be wrong by years.
+/// **Limits.** A cluster has at most 259 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
+/// be down, for nearly all of it. Nodes are told to send at most 400 messages in all. A node has at most 1,600 events
+/// and 50 crashes. The numbers of requests are any `u32`, and all different. Wall clocks may be wrong by up to 20 years,
+/// and may jump.
 pub trait VectorClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 
@@ -111,11 +113,14 @@ impl Workload for Vectors {
     /// The indices of the nodes that join late, counted from zero, and when they join, in milliseconds.
     type Extra = Option<(Range<usize>, u64)>;
 
-    /// A node may greet all others all the time, but with many nodes such a run is slow. So the run ends at this many
-    /// messages, and what happened until then is checked. In a large cluster, one round of greetings would exceed the
-    /// simulator's limit of 10,000 messages in flight, so the run ends before that.
+    /// In a large cluster, one round of greetings would exceed the simulator's limit of 10,000 messages in flight, so
+    /// the run ends before that.
     fn most_messages(run: &Run<Self::Extra>) -> u64 {
-        if run.nodes > 64 { 9_000 } else { 50_000 }
+        if run.nodes > 64 { 9_000 } else { traffic::MOST_MESSAGES }
+    }
+
+    fn most_events(run: &Run<Self::Extra>) -> u64 {
+        traffic::most_events(run)
     }
 
     fn configs(schedule: &Schedule<Vectors>) -> Vec<()> {

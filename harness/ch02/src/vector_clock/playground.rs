@@ -1,6 +1,6 @@
 //! What a player may do, and what is checked during a play.
 
-use harness::processes::{Allow, Fact, NO_PAUSES, Playground, Run, Schedule};
+use harness::processes::{Allow, NO_PAUSES, Playground, Run, Schedule};
 
 use super::contract::Vectors;
 use super::promises::{causes_are_smaller, names_only_known, not_forgotten, smaller_are_causes};
@@ -16,10 +16,7 @@ pub fn playground() -> Playground<Vectors> {
         promises: vec![
             ("every_event_gets_its_stamp", |seen, _| traffic::requests_are_stamped(seen)),
             ("what_happened_before_is_smaller", |seen, counts| causes_are_smaller(&Traffic::of(seen), counts)),
-            // A crash in the middle of a handler hides an event, which may still be a cause.
-            ("what_is_smaller_happened_before", |seen, counts| {
-                smaller_are_causes(&Traffic::before(seen, |fact| matches!(fact, Fact::Interrupted)), counts)
-            }),
+            ("what_is_smaller_happened_before", |seen, counts| smaller_are_causes(&Traffic::complete(seen), counts)),
             ("a_vector_names_only_those_it_knows", |seen, counts| names_only_known(&Traffic::of(seen), None, counts)),
             ("a_crash_forgets_nothing", |seen, counts| not_forgotten(&Traffic::of(seen), counts)),
         ],

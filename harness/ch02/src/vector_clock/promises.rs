@@ -51,7 +51,7 @@ pub fn all() -> Vec<Promise<Clients<Vectors>>> {
             schedules::newcomers,
             |seen, evidence| {
                 let late = seen.run.extra.as_ref().map(|(late, _)| NodeId::new(late.start));
-                names_only_known(&Traffic::of(seen), late, evidence)
+                names_only_known(&Traffic::complete(seen), late, evidence)
             },
             &[NEWCOMER],
         ),
@@ -60,7 +60,7 @@ pub fn all() -> Vec<Promise<Clients<Vectors>>> {
         promise(
             "a_crash_forgets_nothing",
             schedules::crashes,
-            |seen, evidence| not_forgotten(&Traffic::of(seen), evidence),
+            goes_on_after_crashes,
             &[AFTER_CRASH, evidence::RESTARTED],
         ),
     ]
@@ -226,6 +226,19 @@ fn merges(seen: &History, evidence: &mut Evidence) -> Verdict {
     nothing_is_learned(seen)
 }
 
+/// A crash forgets nothing, at once or at a later event.
+fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
+    let traffic = Traffic::of(seen);
+    not_forgotten(&traffic, evidence)?;
+    for (before, after) in traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0) {
+        let order = order(&before.stamp, &after.stamp);
+        if order != Order::Before {
+            return Err(breach(before, after, "could have influenced", order, Order::Before));
+        }
+    }
+    Ok(())
+}
+
 /// A node's vector after a crash is greater than all its earlier answers, and no other node has seen it yet. The node
 /// knows all or nothing of a message that was arriving during the crash.
 pub fn not_forgotten(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
@@ -239,14 +252,14 @@ fn heard_whole(traffic: &Traffic<Vector>) -> Verdict {
     let relation = traffic.relation();
     let later = traffic.given.iter().enumerate().skip(traffic.judged).filter(|(_, after)| after.crashes > 0);
     for (place, after) in later {
-        let Some(sendings) = traffic.sent_to(after.node, place) else { continue };
         let is_in =
             |one: &Given, other: &Given| matches!(order(&one.stamp, &other.stamp), Order::Before | Order::Equal);
         for (cause, known) in traffic.given[..place].iter().enumerate() {
             if known.node == after.node || relation.before(cause, place) || !is_in(known, after) {
                 continue;
             }
-            let told: Vec<&Given> = sendings.iter().copied().filter(|sent| is_in(known, sent)).collect();
+            let Some(sendings) = traffic.sent_to(after.node, place) else { break };
+            let told: Vec<&Given> = sendings.into_iter().filter(|sent| is_in(known, sent)).collect();
             let count = |given: &Given| given.stamp.0.get(&known.node).copied();
             let half = told.iter().find(|sent| count(sent) == count(after));
             if let Some(sent) = half.filter(|_| told.iter().all(|sent| !is_in(sent, after))) {
@@ -269,8 +282,10 @@ fn heard_whole(traffic: &Traffic<Vector>) -> Verdict {
 /// An event after a crash does not get a count that others already know from a message whose sender crashed before it
 /// answered.
 fn news_to_the_others(traffic: &Traffic<Vector>) -> Verdict {
-    for (place, after) in traffic.given.iter().enumerate().filter(|(_, after)| after.crashes > 0) {
-        for other in traffic.given[..place].iter().filter(|other| traffic.is_from_unanswered(other.event)) {
+    let stamps = || traffic.given.iter().enumerate();
+    let receipts: Vec<_> = stamps().filter(|(_, other)| traffic.is_from_unanswered(other.event)).collect();
+    for (place, after) in stamps().filter(|(_, after)| after.crashes > 0) {
+        for (_, other) in receipts.iter().take_while(|(earlier, _)| *earlier < place) {
             if matches!(order(&after.stamp, &other.stamp), Order::Before | Order::Equal) {
                 return Err(Breach::new(
                     format!(

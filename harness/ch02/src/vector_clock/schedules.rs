@@ -3,19 +3,16 @@
 use std::collections::BTreeMap;
 
 use harness::exercise::Draw;
-use harness::processes::{Act, Aimed, Run, Who, variety};
+use harness::processes::{Act, Aimed, Who};
 use harness::{NodeId, Random, processes};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::{Request, Vector, Vectors};
-use crate::traffic::{self, Ask, BUSY_MS, Entry, run};
+use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, crash, restart, run, wrong_clocks};
 
 type Schedule = processes::Schedule<Vectors>;
-
-/// The schedules before this one are simple, so that a common mistake has a short story.
-const SIMPLE: u64 = 10;
 
 /// The size of the largest cluster. Neither its ids nor the length of a full vector fit into a byte.
 const MOST_NODES: usize = 259;
@@ -37,9 +34,22 @@ fn tell(node: NodeId, to: NodeId, at_ms: u64) -> Entry<Request> {
     Entry::Ask { node, ask: Ask::Tell(to), at_ms }
 }
 
-/// A node crashes, and restarts a millisecond later.
-fn crash(node: NodeId, when: When, keep: Keep) -> Entry<Request> {
-    Fault::Crash { node, when, back_after_ms: Some(1), keep }.into()
+/// All kinds of faults meet, wall clocks are often wrong, and a node is asked about made-up vectors.
+fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
+    let (setup, mut entries) = traffic::mixed(draw, 12, crashes, None);
+    if draw.random.random_bool(0.7) {
+        entries.extend(wrong_clocks(draw, setup.nodes));
+    }
+    entries.push(any_question(setup.nodes, &mut draw.random));
+    Schedule { setup, entries }
+}
+
+/// One of the first `count` nodes compares or merges made-up vectors, while events happen.
+fn any_question(count: usize, random: &mut Random) -> Entry<Request> {
+    let (one, other) = pair(random);
+    let question = if random.random_bool(0.5) { Request::Compare } else { Request::Merge };
+    let node = NodeId::new(random.random_range(0..count));
+    Entry::Ask { node, ask: Ask::Question(question(one, other)), at_ms: random.random_range(1..BUSY_MS) }
 }
 
 /// Nothing goes wrong, but messages may arrive twice.
@@ -48,11 +58,12 @@ fn calm(draw: &mut Draw) -> Schedule {
     nodes(count, traffic::calm_steps(draw, count, 12))
 }
 
-/// No message is lost by the network. Messages are duplicated or delayed, or nodes crash.
+/// At first, messages are duplicated or delayed, or nodes crash. Later, all kinds of faults meet.
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         13 => overtaken(Ask::Happen, 1_100),
         16 => overtaken(Ask::Tell(NodeId::new(1)), 300),
+        MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
         index if index % 3 == 2 => random_crashes(draw),
         _ => calm(draw),
     }
@@ -71,9 +82,10 @@ fn overtaken(ask: Ask<Request>, times: u64) -> Schedule {
 pub fn troubled(draw: &mut Draw) -> Schedule {
     match draw.index {
         9 => return far_names(traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40)),
-        21 => return crowd(draw),
-        24 => return silence(draw),
-        27 => return overtaken(Ask::Tell(NodeId::new(1)), 130),
+        16 => return crowd(draw),
+        18 => return overtaken(Ask::Tell(NodeId::new(1)), 130),
+        MIXED.. if draw.index.is_multiple_of(4) => return mixed(draw, Crashes::Never),
+        MIXED.. => return mixed(draw, Crashes::BetweenHandlers),
         _ => {}
     }
     // Sometimes many nodes hear of many others.
@@ -85,14 +97,11 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
     if draw.index % 6 == 4 {
         steps.push(traffic::leap(draw, count));
     }
-    let all = first(count);
     if draw.index >= SIMPLE && draw.index % 3 == 1 {
-        let clocks = variety::wrong_clocks(&all, &[BUSY_MS / 4, BUSY_MS / 2], &mut draw.random);
-        steps.extend(clocks.into_iter().map(Entry::Fault));
+        steps.extend(wrong_clocks(draw, count));
     } else if draw.index >= SIMPLE {
         // A crash between two handlers hides no event, so the causal relation is still known exactly.
-        let restart = |node| crash(node, When::At(draw.random.random_range(1..BUSY_MS)), Keep::Nothing);
-        steps.extend(all.into_iter().map(restart));
+        steps.extend(first(count).into_iter().map(|node| restart(node, draw.random.random_range(1..BUSY_MS))));
     }
     nodes(count, steps)
 }
@@ -105,19 +114,10 @@ fn crowd(draw: &mut Draw) -> Schedule {
     let mut steps: Vec<_> = (1..).zip(times).map(|(node, at_ms)| tell(NodeId::new(node), hub, at_ms)).collect();
     steps.extend([
         tell(hub, NodeId::new(1), BUSY_MS + 20),
-        crash(hub, When::At(BUSY_MS + 40), Keep::Nothing),
+        restart(hub, BUSY_MS + 40),
         tell(hub, NodeId::new(2), BUSY_MS + 50),
     ]);
     nodes(MOST_NODES, steps)
-}
-
-/// Nodes talk, are silent for almost two minutes, and talk again. An entry that has long been idle still matters.
-fn silence(draw: &mut Draw) -> Schedule {
-    let (count, end_ms) = (3, 120_000);
-    let mut steps = traffic::steps(draw, count, 20);
-    let ring = (0..count).map(|node| (NodeId::new(node), NodeId::new((node + 1) % count)));
-    steps.extend(ring.zip((end_ms - BUSY_MS..).step_by(20)).map(|((from, to), at_ms)| tell(from, to, at_ms)));
-    Schedule { setup: Run::with(count, end_ms - 20, end_ms, None), entries: steps }
 }
 
 /// The largest cluster, in which only the nodes of `FAR_NAMES` ever join.
@@ -126,12 +126,17 @@ fn far_names(steps: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(MOST_NODES, Some((absent, u64::MAX / 1_000))), entries: steps }
 }
 
-/// Nodes crash: at random, or just when they have heard something new.
+/// Nodes crash: at random, just when they have heard something new, or after a round number of events.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        10 | 16 | 22 | 28 => nodes(4, relays(&first(4), &mut draw.random)),
-        18 | 24 => far_names(relays(&FAR_NAMES.map(NodeId::new), &mut draw.random)),
-        26 => crowd(draw),
+        6 | 8 | 10 | 16 => nodes(4, relays(&first(4), &mut draw.random)),
+        17 | 18 => far_names(relays(&FAR_NAMES.map(NodeId::new), &mut draw.random)),
+        12..=14 => {
+            // The node has something to lose besides its own count.
+            let news = tell(NodeId::new(1), NodeId::new(0), 1);
+            nodes(2, [news].into_iter().chain(traffic::round_lives(1, draw.index)).collect())
+        }
+        MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
 }
@@ -152,7 +157,7 @@ fn relays(among: &[NodeId], random: &mut Random) -> Vec<Entry<Request>> {
         let crash = if random.random_bool(0.3) {
             crash(last, When::Halfway(at_ms + 11), Keep::First(random.pick(&[1, 1, 2])))
         } else {
-            crash(last, When::At(at_ms + 23), Keep::Nothing)
+            restart(last, at_ms + 23)
         };
         let event = Entry::Ask { node: last, ask: Ask::Happen, at_ms: at_ms + 27 };
         [tell(source, relay, at_ms), tell(relay, last, at_ms + 11), crash, event]
@@ -161,15 +166,14 @@ fn relays(among: &[NodeId], random: &mut Random) -> Vec<Entry<Request>> {
 }
 
 /// Half of the nodes join long after the others have started. Questions name them before they have done anything.
+/// The last schedules have faults and restarts instead.
 pub fn newcomers(draw: &mut Draw) -> Schedule {
+    if draw.index >= MIXED && !draw.index.is_multiple_of(4) {
+        return mixed(draw, Crashes::BetweenHandlers);
+    }
     let count = draw.random.random_range(4..=8);
     let mut schedule = nodes(count, traffic::steps(draw, count, 24));
-    schedule.entries.extend((0..3).map(|_| {
-        let (one, other) = pair(&mut draw.random);
-        let question = if draw.random.random_bool(0.5) { Request::Compare } else { Request::Merge };
-        let node = NodeId::new(draw.random.random_range(0..count / 2));
-        Entry::Ask { node, ask: Ask::Question(question(one, other)), at_ms: draw.random.random_range(1..BUSY_MS) }
-    }));
+    schedule.entries.extend((0..3).map(|_| any_question(count / 2, &mut draw.random)));
     schedule.setup.extra = Some((count / 2..count, BUSY_MS / 2));
     schedule
 }

@@ -1,0 +1,185 @@
+//! The promise that every event gets its stamp, which all three clocks make.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+use explore::{Breach, Verdict};
+use harness::NodeId;
+use harness::processes::{Fact, History, Noted};
+use render::explain::plural;
+use sim::{Fault, Span};
+
+use super::{Event, Said, Stamping};
+
+/// How long a message may wait at its sender, in milliseconds.
+const SEND_MS: u64 = 1_000;
+
+/// What nodes said about one event, and when. A refusal has no stamp.
+type Answers<'a, X> = Vec<(&'a Noted<X>, Option<<X as Stamping>::Stamp>)>;
+
+/// Each requested event, and each arrival of a message, has exactly one answer, given at once by the right node. There
+/// are no other stamps. Only a fault that can have hit the event excuses a missing answer.
+pub(crate) fn all_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
+    let mut answers = answers(seen);
+    let crashes: Vec<&Noted<X>> = seen.facts.iter().filter(|noted| matches!(noted.fact, Fact::Crashed)).collect();
+    for (_, asked, request) in seen.requests() {
+        let Some((event, to)) = X::wanted(request) else { continue };
+        let given = answers.remove(&event).unwrap_or_default();
+        // A run with too many messages may end in the middle of a handler.
+        let is_cut_short = asked.at_ms() >= seen.run.end_ms
+            || crashes.iter().any(|crash| (crash.node, crash.at_us) == (asked.node, asked.at_us));
+        if !given.is_empty() || !is_cut_short {
+            is_stamped(asked, event, &given)?;
+        }
+        let Some(to) = to else { continue };
+        let receipt = Event::Received(event.number());
+        let trip = Trip::of(seen, asked, to);
+        let copies = trip.copies(seen, &crashes);
+        trip.is_answered(receipt, copies, &answers.remove(&receipt).unwrap_or_default())?;
+    }
+    let Some((event, given)) = answers.first_key_value() else { return Ok(()) };
+    let happened = format!("{} answered for the {event}, and no request had that number", given[0].0.node);
+    Err(breach(happened, "stamps only for requests and for arrivals of their messages", given))
+}
+
+/// Each requested event has exactly one stamp, whatever happens to messages.
+pub(crate) fn requests_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
+    let mut answers = answers(seen);
+    for (place, asked, request) in seen.requests() {
+        let Some((event, _)) = X::wanted(request) else { continue };
+        let is_it = |answer: &X::Output| matches!(X::read(answer.clone()), Some(Said::Stamped(of, _)) if of == event);
+        if !matches!(seen.end_of(place, is_it), Some(Noted { fact: Fact::Crashed, .. })) {
+            is_stamped(asked, event, &answers.remove(&event).unwrap_or_default())?;
+        }
+    }
+    Ok(())
+}
+
+/// The answers of a run, by their events.
+fn answers<X: Stamping>(seen: &History<X>) -> BTreeMap<Event, Answers<'_, X>> {
+    let mut answers: BTreeMap<Event, Answers<'_, X>> = BTreeMap::new();
+    for (noted, answer) in seen.answers() {
+        match X::read(answer.clone()) {
+            Some(Said::Stamped(event, stamp)) => answers.entry(event).or_default().push((noted, Some(stamp))),
+            Some(Said::Refused(number)) => answers.entry(Event::Received(number)).or_default().push((noted, None)),
+            None => {}
+        }
+    }
+    answers
+}
+
+/// A requested event has one stamp, given at once by the node that was asked.
+fn is_stamped<X: Stamping>(asked: &Noted<X>, event: Event, given: &Answers<'_, X>) -> Verdict {
+    let happened = match given[..] {
+        [(one, _)] if one.node == asked.node && one.at_ms() == asked.at_ms() => return Ok(()),
+        [] => format!("nobody gave a stamp for the {event}"),
+        [_] => format!("the stamp for the {event} came from the wrong node or too late"),
+        _ => format!("the {event} got {} stamps", given.len()),
+    };
+    Err(breach(happened, format!("one stamp for it, from {}, at {} ms", asked.node, asked.at_ms()), given))
+}
+
+/// The way of one message. The checks can't look into messages, so they don't know exactly when it leaves or arrives.
+struct Trip {
+    from: NodeId,
+    to: NodeId,
+    asked_ms: u64,
+    /// When every copy that is not lost has arrived.
+    due_ms: u64,
+}
+
+impl Trip {
+    /// The trip of the message that this request asks for.
+    fn of<X: Stamping>(seen: &History<X>, asked: &Noted<X>, to: NodeId) -> Trip {
+        let link = (asked.node, to);
+        let delay_ms = |fault: &Fault| match *fault {
+            Fault::Delay { from, to, by_ms, .. } | Fault::Duplicate { from, to, after_ms: by_ms, .. } => {
+                if (from, to) == link { by_ms } else { 0 }
+            }
+            Fault::SlowLink { from, to, by_ms, span } if (from, to) == link && asked.at_ms() <= span.until_ms => by_ms,
+            Fault::Jittery { up_to_ms, .. } => up_to_ms,
+            _ => 0,
+        };
+        // A duplicate may take twice as long as the original.
+        let way_ms = 2 * seen.run.latency_us.1.div_ceil(1_000) + seen.faults.iter().map(delay_ms).sum::<u64>();
+        Trip { from: asked.node, to, asked_ms: asked.at_ms(), due_ms: asked.at_ms() + SEND_MS + way_ms + 1 }
+    }
+
+    /// How often the message can have arrived at a running node.
+    fn copies<X: Stamping>(&self, seen: &History<X>, crashes: &[&Noted<X>]) -> RangeInclusive<usize> {
+        // A message from a node to itself does not cross the network.
+        let network = if self.from == self.to { &[] } else { &seen.faults[..] };
+        let doubles = |fault: &&Fault| matches!(fault, Fault::Duplicate { .. } | Fault::Duplicating { .. });
+        let (least, most) = match network.iter().filter(doubles).collect::<Vec<_>>()[..] {
+            [] => (1, 1),
+            [Fault::Duplicating { percent: 100, span }] if span.from_ms == 0 && self.due_ms < span.until_ms => (2, 2),
+            _ => (1, 2),
+        };
+        let may_be_lost = self.due_ms > seen.run.end_ms
+            || network.iter().any(|fault| self.may_be_lost_by(fault))
+            || crashes.iter().any(|crash| self.may_be_lost_in(crash, &seen.faults));
+        (if may_be_lost { 0 } else { least })..=most
+    }
+
+    /// Whether this fault of the network can have dropped the message.
+    fn may_be_lost_by(&self, fault: &Fault) -> bool {
+        let meets = |span: &Span| self.asked_ms <= span.until_ms && span.from_ms <= self.asked_ms + SEND_MS;
+        match fault {
+            Fault::Lose { from, to, .. } => (*from, *to) == (self.from, self.to),
+            Fault::Lossy { span, .. } | Fault::Partition { span, .. } | Fault::Flapping { span, .. } => meets(span),
+            Fault::OneWay { from, to, span } => from.contains(&self.from) && to.contains(&self.to) && meets(span),
+            _ => false,
+        }
+    }
+
+    /// Whether the sender can have crashed before the message left, or the receiver can have been down at its arrival.
+    fn may_be_lost_in<X: Stamping>(&self, crash: &Noted<X>, faults: &[Fault]) -> bool {
+        let down_ms = |fault: &Fault| match *fault {
+            Fault::Crash { node, back_after_ms, .. } if node == self.to => back_after_ms.unwrap_or(u64::MAX),
+            _ => 0,
+        };
+        let back_ms = || crash.at_ms().saturating_add(faults.iter().map(down_ms).max().unwrap_or(0));
+        crash.node == self.from && (self.asked_ms..=self.asked_ms + SEND_MS).contains(&crash.at_ms())
+            || crash.node == self.to && crash.at_ms() <= self.due_ms && self.asked_ms <= back_ms()
+    }
+
+    /// The receiver has answered once for each copy, when that copy arrived.
+    fn is_answered<X: Stamping>(
+        &self,
+        receipt: Event,
+        copies: RangeInclusive<usize>,
+        given: &Answers<'_, X>,
+    ) -> Verdict {
+        let Trip { from, to, asked_ms, due_ms } = *self;
+        let (least, most) = (*copies.start(), *copies.end());
+        let happened = if given.is_empty() && least > 0 {
+            format!("nobody gave a stamp for the {receipt}")
+        } else if !copies.contains(&given.len()) {
+            let arrived = if most == 1 { "once" } else { "twice" };
+            let at_most = if least < most { "at most " } else { "" };
+            format!(
+                "the {receipt} got {}, and the message arrived {at_most}{arrived}",
+                plural(given.len() as u64, "answer")
+            )
+        } else if given.iter().any(|(noted, _)| noted.node != to || !(noted.on_arrival || from == to)) {
+            format!("the answer for the {receipt} came from the wrong node or too late")
+        } else if least > 0 && given.iter().any(|(noted, _)| noted.at_ms() > due_ms) {
+            format!(
+                "the {receipt} came too late: {from} had to send it within {SEND_MS} ms of the request at {asked_ms} ms"
+            )
+        } else {
+            return Ok(());
+        };
+        Err(breach(happened, format!("one answer from {to} each time the message arrives"), given))
+    }
+}
+
+/// A breach that lists these answers, and is shown at the last of them.
+fn breach<X: Stamping>(happened: String, expected: impl Into<String>, given: &Answers<'_, X>) -> Breach {
+    let Some((last, _)) = given.last() else { return Breach::new(happened, expected.into(), "none") };
+    let told = |(noted, stamp): &(&Noted<X>, Option<X::Stamp>)| {
+        let said = stamp.as_ref().map_or_else(|| "a refusal".to_owned(), ToString::to_string);
+        format!("{said} from {} at {} ms", noted.node, noted.at_ms())
+    };
+    Breach::new(happened, expected.into(), given.iter().map(told).collect::<Vec<_>>().join("; ")).at(last.event)
+}

@@ -90,7 +90,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         // The round numbers that don't divide 1,024 divide 1,000.
         17 => nodes(2, traffic::lives(0, [1_000])),
         18 => nodes(2, traffic::lives(0, [1_001])),
-        19.. => mixed(draw, Crashes::Anywhere),
+        19 => nodes(2, traffic::block_lives()),
+        MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
 }

@@ -250,3 +250,13 @@ pub(crate) fn round_lives<R>(had: u64, kind: u64) -> Vec<Entry<R>> {
         _ => lives(had, [1_025]).into_iter().chain([crash(n(0), When::Halfway(29), Keep::First(1))]).collect(),
     }
 }
+
+/// Short [`lives`] that each end just when a block of reserved counts is likely to be used up, or one event later.
+pub(crate) fn block_lives<R>() -> Vec<Entry<R>> {
+    let lengths = [10, 16, 32, 64, 100, 128, 256].into_iter().flat_map(|events| [events, events + 1]);
+    let totals = lengths.scan(0, |total, events| {
+        *total += events;
+        Some(*total)
+    });
+    lives(0, totals)
+}

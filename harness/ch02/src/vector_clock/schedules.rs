@@ -136,6 +136,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
             let news = tell(NodeId::new(1), NodeId::new(0), 1);
             nodes(2, [news].into_iter().chain(traffic::round_lives(1, draw.index)).collect())
         }
+        15 => nodes(2, traffic::lives(0, [1_001])),
+        19 => nodes(2, traffic::block_lives()),
         MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }

@@ -69,15 +69,16 @@ pub enum Answer {
 ///
 /// - **Every event gets its stamp.** Each `Happen` or `Tell` request is one event. So is the arrival of a message that
 ///   you were told to send. The node answers each event with one [`Answer::Stamped`] before the handler ends.
-/// - **What happened before is smaller.** If an event could have influenced another, at the same node or through messages, its
-///   vector is [`Order::Before`] the other's.
+/// - **What happened before is smaller.** If an event could have influenced another, at the same node or through
+///   messages, its vector is [`Order::Before`] the other's.
 /// - **What is smaller happened before.** A vector is smaller only in that case. If neither of two events could have
 ///   influenced the other, their vectors are [`Order::Concurrent`]. No two events have equal vectors.
 /// - **A vector names only the nodes it knows.** It has no entry for a node unless an event of that node has happened
 ///   before. So hundreds of nodes cost nothing to a node that has never heard of them. Nodes may join long after the
 ///   others have started.
-/// - **Comparing is right for all vectors**, with up to 1,100 entries, with any ids, and with counts from zero to [`u64::MAX`].
-/// - **Merging gives the least upper bound**: commutative, associative, idempotent.
+/// - **Comparing is right for all vectors**, with up to 1,100 entries, with any ids, and with counts from zero to
+///   [`u64::MAX`].
+/// - **Merging gives the least upper bound** of any two such vectors: commutative, associative, idempotent.
 /// - **A crash forgets nothing.** After a crash and a restart, a node's next vector is greater than all vectors that it
 ///   has *answered* with before. This holds whenever the crash happens. The vector is also new: a count that was sent
 ///   in a message is never given to another event. A node's own entry may jump by any amount, at a restart or for an

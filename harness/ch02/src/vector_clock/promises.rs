@@ -36,7 +36,7 @@ pub fn all() -> Vec<Promise<Clients<Vectors>>> {
         ),
         promise(
             "what_happened_before_is_smaller",
-            schedules::troubled,
+            schedules::troubled_or_crowd,
             |seen, evidence| causes_are_smaller(&Traffic::of(seen), evidence),
             &[CAUSE, evidence::LOST, evidence::OVERTAKEN, evidence::DUPLICATED],
         ),

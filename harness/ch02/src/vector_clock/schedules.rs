@@ -10,7 +10,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::{Request, Vector, Vectors};
-use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, crash, restart, run, wrong_clocks};
+use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, burst, crash, restart, run, wrong_clocks};
 
 type Schedule = processes::Schedule<Vectors>;
 
@@ -61,29 +61,56 @@ fn calm(draw: &mut Draw) -> Schedule {
 /// At first, messages are duplicated or delayed, or nodes crash. Later, all kinds of faults meet.
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        13 => overtaken(Ask::Happen, 1_100),
-        16 => overtaken(Ask::Tell(NodeId::new(1)), 300),
+        13 => overtaken(Ask::Happen, 1_100, 0),
+        16 => overtaken(Ask::Tell(NodeId::new(1)), 300, 0),
+        17 => crashing_sender(&mut draw.random),
+        // A sender that waits for a pause between requests is late.
+        24 => overtaken(Ask::Tell(NodeId::new(1)), 300, 4),
         MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
         index if index % 3 == 2 => random_crashes(draw),
         _ => calm(draw),
     }
 }
 
-/// The first node sends a message that is delayed. It is then asked for `ask` this many times, and sends another
-/// message. The delayed message arrives last.
-fn overtaken(ask: Ask<Request>, times: u64) -> Schedule {
+/// The first node sends a message that is delayed. It is then asked for `ask` this many times, at this
+/// interval, and for another message. The delayed message arrives last.
+fn overtaken(ask: Ask<Request>, times: u64, every_ms: u64) -> Schedule {
     let (from, to) = (NodeId::new(0), NodeId::new(1));
     let slow = Fault::SlowLink { from, to, by_ms: 1_500, span: Span::new(0, 5) };
-    let busy = Aimed { at_ms: 10, who: Who::Node(from), act: Act::Ask { ask, times, every_ms: 0 } };
+    let busy = Aimed { at_ms: 10, who: Who::Node(from), act: Act::Ask { ask, times, every_ms } };
     nodes(2, vec![slow.into(), tell(from, to, 1), Entry::Aimed(busy), tell(from, to, 20)])
+}
+
+/// The first node sends messages, and crashes at all points of its handlers. The network has no faults, so a message
+/// that arrives twice was sent twice.
+fn crashing_sender(random: &mut Random) -> Schedule {
+    let from = NodeId::new(0);
+    let to = |nth: u64| NodeId::new(usize::from(!nth.is_multiple_of(7)));
+    let mut steps: Vec<_> = (1..=32).map(|nth| tell(from, to(nth), 6 * nth)).collect();
+    // A handler may sync several times, so the lives have from one to five syncs.
+    steps.extend([1, 3, 6, 10, 15, 16, 18, 21, 25, 30].map(|nth| crash(from, When::BeforeSync(nth), Keep::Nothing)));
+    for nth in (16..32).step_by(2) {
+        let idle = When::At(6 * u64::from(nth) + 3);
+        let when = random.pick(&[When::AfterSync(2 * nth), When::BeforeOutput(nth), idle, idle]);
+        steps.push(crash(from, when, random.pick(&[Keep::Nothing, Keep::Nothing, Keep::Everything])));
+    }
+    nodes(2, steps)
+}
+
+/// The [`troubled`] schedules, and one in which a node passes on the longest vector, before and after a restart.
+pub fn troubled_or_crowd(draw: &mut Draw) -> Schedule {
+    if draw.index != 16 {
+        return troubled(draw);
+    }
+    let [hub, one, other] = [0, 1, 2].map(NodeId::new);
+    crowd(draw, [tell(hub, one, BUSY_MS + 20), restart(hub, BUSY_MS + 40), tell(hub, other, BUSY_MS + 50)])
 }
 
 /// Messages are lost, delayed, duplicated and reordered. Later schedules also have restarts or wrong wall clocks.
 pub fn troubled(draw: &mut Draw) -> Schedule {
     match draw.index {
         9 => return far_names(traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40)),
-        16 => return crowd(draw),
-        18 => return overtaken(Ask::Tell(NodeId::new(1)), 130),
+        18 => return overtaken(Ask::Tell(NodeId::new(1)), 130, 0),
         MIXED.. if draw.index.is_multiple_of(4) => return mixed(draw, Crashes::Never),
         MIXED.. => return mixed(draw, Crashes::BetweenHandlers),
         _ => {}
@@ -106,18 +133,32 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
     nodes(count, steps)
 }
 
-/// All nodes of the largest cluster send a message to the first node. It passes on what it knows, and restarts.
-fn crowd(draw: &mut Draw) -> Schedule {
-    let hub = NodeId::new(0);
+/// All other nodes of the largest cluster send a message to the first node. The given steps follow.
+fn crowd(draw: &mut Draw, then: impl IntoIterator<Item = Entry<Request>>) -> Schedule {
     let mut times: Vec<u64> = (1..MOST_NODES).map(|_| draw.random.random_range(1..BUSY_MS)).collect();
     times.sort_unstable();
-    let mut steps: Vec<_> = (1..).zip(times).map(|(node, at_ms)| tell(NodeId::new(node), hub, at_ms)).collect();
-    steps.extend([
-        tell(hub, NodeId::new(1), BUSY_MS + 20),
-        restart(hub, BUSY_MS + 40),
-        tell(hub, NodeId::new(2), BUSY_MS + 50),
-    ]);
-    nodes(MOST_NODES, steps)
+    let steps = (1..).zip(times).map(|(node, at_ms)| tell(NodeId::new(node), NodeId::new(0), at_ms));
+    nodes(MOST_NODES, steps.chain(then).collect())
+}
+
+/// The first node passes on the longest vector to nodes that crash while they write it. Then it crashes itself, after
+/// enough events to compact its disk.
+fn crashing_crowd(draw: &mut Draw) -> Schedule {
+    let keeps = [Keep::Nothing, Keep::First(1), Keep::FirstThenTorn(1)];
+    let receivers = [1, 130, MOST_NODES - 1].map(NodeId::new).into_iter().zip(keeps).flat_map(|(node, keep)| {
+        let event = Entry::Ask { node, ask: Ask::Happen, at_ms: BUSY_MS + 50 };
+        let halfway = crash(node, When::Halfway(BUSY_MS + 20), keep);
+        [tell(NodeId::new(0), node, BUSY_MS + 20), halfway, restart(node, BUSY_MS + 40), event]
+    });
+    crowd(draw, receivers.chain(torn_end(MOST_NODES as u32 + 2, 130, BUSY_MS + 60)))
+}
+
+/// The first node, which `had` some events, has `more` of them. A crash tears one of the last writes. An event shows
+/// what the node has recovered, and another event shows whether that survives the next restart.
+fn torn_end(had: u32, more: u32, at_ms: u64) -> [Entry<Request>; 5] {
+    let node = NodeId::new(0);
+    let torn = crash(node, When::BeforeSync(had + more), Keep::FirstThenTorn(0));
+    [burst(0, more.into(), at_ms), torn, burst(0, 1, at_ms + 4), restart(node, at_ms + 6), burst(0, 1, at_ms + 10)]
 }
 
 /// The largest cluster, in which only the nodes of `FAR_NAMES` ever join.
@@ -134,10 +175,12 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         12..=14 => {
             // The node has something to lose besides its own count.
             let news = tell(NodeId::new(1), NodeId::new(0), 1);
-            nodes(2, [news].into_iter().chain(traffic::round_lives(1, draw.index)).collect())
+            let end = (draw.index == 13).then(|| torn_end(1_025, 30, BUSY_MS)).into_iter().flatten();
+            nodes(2, [news].into_iter().chain(traffic::round_lives(1, draw.index)).chain(end).collect())
         }
         15 => nodes(2, traffic::lives(0, [1_001])),
         19 => nodes(2, traffic::block_lives()),
+        27 => crashing_crowd(draw),
         MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
@@ -180,12 +223,12 @@ pub fn newcomers(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Eight comparisons of made-up vectors.
+/// Comparisons of made-up vectors.
 pub fn comparisons(draw: &mut Draw) -> Schedule {
     questions(draw, Request::Compare)
 }
 
-/// Eight merges of made-up vectors.
+/// Merges of made-up vectors.
 pub fn merges(draw: &mut Draw) -> Schedule {
     questions(draw, Request::Merge)
 }
@@ -193,11 +236,16 @@ pub fn merges(draw: &mut Draw) -> Schedule {
 /// An event follows the questions. Its stamp shows whether the node has learned from them. Sometimes a question has the
 /// same first vector as the one before, but a different answer.
 fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedule {
-    let next = |_| match draw.index {
-        14 => long_pair(70, &mut draw.random),
-        19 | 24 => long_pair(300, &mut draw.random),
-        29 => long_pair(1_100, &mut draw.random),
-        _ => pair(&mut draw.random),
+    let size = match draw.index {
+        9 => Some(3),
+        14 => Some(70),
+        19 | 24 => Some(300),
+        29 => Some(1_100),
+        _ => None,
+    };
+    let next = |_| match size {
+        Some(size) => long_pair(size, &mut draw.random),
+        None => pair(&mut draw.random),
     };
     let mut pairs: Vec<(Vector, Vector)> = (0..8).map(next).collect();
     for place in 1..pairs.len() {
@@ -205,6 +253,7 @@ fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedu
             pairs[place].0 = pairs[place - 1].0.clone();
         }
     }
+    pairs.extend(size.into_iter().flat_map(|size| distant_pairs(size, &mut draw.random)));
     let questions = pairs.into_iter().map(|(one, other)| Ask::Question(question(one, other)));
     let asked = questions.chain([Ask::Happen]).map(|ask| (0, ask));
     nodes(2, traffic::questions(asked).collect())
@@ -247,12 +296,29 @@ fn long_pair(size: usize, random: &mut Random) -> (Vector, Vector) {
     both.into()
 }
 
+/// Pairs of vectors with up to this many entries that differ in many of them. The number of differences is a power of
+/// two, or their sum is 2^64, so a counter that overflows sees no difference. The last pair has no id in common.
+fn distant_pairs(size: usize, random: &mut Random) -> [(Vector, Vector); 4] {
+    let many: usize = 1 << size.ilog2();
+    let counts: Vec<u64> = (0..size).map(|_| random.random_range(1..=3)).collect();
+    let spread = |from: usize| Vector((from..).step_by(2).map(NodeId::new).zip(counts.iter().copied()).collect());
+    let raised = |by: u64| {
+        let mut vector = spread(0);
+        vector.0.values_mut().rev().take(many).for_each(|count| *count += by);
+        vector
+    };
+    let shorter = Vector(spread(0).0.into_iter().skip(many).collect());
+    [raised(1), raised(u64::MAX / many as u64 + 1), shorter, spread(1)]
+        .map(|other| if random.random_bool(0.5) { (spread(0), other) } else { (other, spread(0)) })
+}
+
+/// A short vector. Its counts are small, or near the limit of an integer type.
 fn vector(random: &mut Random) -> Vector {
     let mut entries = BTreeMap::new();
     let more = if random.random_bool(0.2) { 10..40 } else { 0..0 };
     for node in NODES.into_iter().chain(more) {
         if random.random_bool(0.5) {
-            let high = [0, 0, 0, 0, 0, 0, 0, 1 << 40, u64::MAX - 3, u64::MAX - 3][random.random_range(0..10)];
+            let high = random.pick(&[0, 0, 0, 0, 0, 0, (1 << 32) - 2, (1 << 63) - 2, u64::MAX - 3, u64::MAX - 3]);
             entries.insert(NodeId::new(node), high + random.random_range(0..=3));
         }
     }
@@ -263,6 +329,7 @@ fn vector(random: &mut Random) -> Vector {
 /// in their low bits.
 const NODES: [usize; 7] = [0, 1, 2, 3, 64, 32_768, 65_535];
 
+/// One of the [`NODES`].
 fn any_node(random: &mut Random) -> NodeId {
     NodeId::new(random.pick(&NODES))
 }

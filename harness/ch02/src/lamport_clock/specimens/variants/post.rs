@@ -52,8 +52,10 @@ impl Process for Node {
             Request::Happen(number) => drop(self.stamp(0, Event::Local(number), context)),
             Request::Tell(number, to) => {
                 let time = self.stamp(0, Event::Sent(number), context);
+                if self.post.is_empty() {
+                    context.set_timer(Timer::PostGoes, 7);
+                }
                 self.post.entry(to).or_default().push((number, time));
-                context.set_timer(Timer::PostGoes, 7);
             }
             Request::Sort(mut stamps) => {
                 stamps.sort_unstable_by(|one, other| (one.time, one.node).cmp(&(other.time, other.node)));

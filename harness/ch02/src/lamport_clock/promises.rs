@@ -106,7 +106,8 @@ fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
     let mut links = traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0);
     match links.find(|(before, after)| after.stamp.time <= before.stamp.time) {
         Some((before, after)) => Err(breach_of_order(before, after, "an event that it could have influenced")),
-        None => Ok(()),
+        // Only these runs have very long lives, and a missing stamp could hide a time that went back.
+        None => traffic::requests_are_stamped(seen),
     }
 }
 

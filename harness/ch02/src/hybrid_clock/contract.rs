@@ -15,7 +15,7 @@ use crate::traffic::{self, Ask, Said, Stamping};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Stamp {
     /// Roughly when the event happened, in milliseconds of wall clock time. It fits into 48 bits, and so does
-    /// every reading of a clock.
+    /// every reading of a clock. A clock never shows zero.
     pub wall_ms: u64,
     /// Distinguishes events with the same `wall_ms`. It has eight bits, to keep stamps short.
     pub count: u8,

@@ -65,7 +65,7 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
         // Each of these schedules has hundreds of events.
         Promise {
             schedules: 18,
-            ..promise("a_full_count_does_not_wrap_round", schedules::bursts, does_not_wrap, &[FULL])
+            ..promise("a_full_count_does_not_wrap_round", schedules::bursts_at_any_time, does_not_wrap, &[FULL])
         },
         promise(
             "the_far_future_is_refused",

@@ -23,15 +23,23 @@ const FAR_MS: i64 = 1 << 45;
 /// The greatest time that fits into 48 bits.
 const LAST_MS: u64 = (1 << 48) - 1;
 
+/// What a correct clock shows when a run begins.
+const START_MS: i64 = sim::WALL_START_US.cast_signed() / 1_000;
+
+/// A time that is round in every unit: a multiple of a minute, and of 2 to the power of 32.
+const ROUND_MS: i64 = 1_875 << 32;
+
 const CONFIG: Config = Config { max_ahead_ms: 500 };
 
 fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
     Schedule { setup: run(nodes, CONFIG), entries }
 }
 
-/// The first schedules are those of `early`. In the later ones all kinds of faults meet, and most have these crashes.
+/// Most of the first schedules are those of `early`. In the later ones all kinds of faults meet, and most have these
+/// crashes.
 pub fn or_mixed(early: fn(&mut Draw) -> Schedule, crashes: Crashes, draw: &mut Draw) -> Schedule {
     match draw.index {
+        15..=17 => restless(draw),
         ..MIXED => early(draw),
         index => mixed(draw, if index.is_multiple_of(4) { Crashes::Never } else { crashes }),
     }
@@ -62,6 +70,25 @@ fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
     let ask = Ask::Question(Request::Sort(stamps));
     entries.push(Entry::Ask { node: n(0), ask, at_ms: random.random_range(1..BUSY_MS) });
     Schedule { setup, entries }
+}
+
+/// Clocks jump ahead and back all the time: between the two arrivals of a message, and after a refusal or a sort. They
+/// begin at the usual time, at the smallest time, or near the greatest time.
+fn restless(draw: &mut Draw) -> Schedule {
+    let mut steps = traffic::steps(draw, 2, 16);
+    steps.extend([traffic::all_arrives_twice(), Fault::Jittery { up_to_ms: 40, span: Span::new(0, BUSY_MS) }.into()]);
+    let first_ms = [START_MS, 1, LAST_MS.cast_signed() - 10_000][draw.index as usize % 3];
+    for node in [n(0), n(1)] {
+        steps.push(Fault::Offset { node, by_ms: first_ms - START_MS }.into());
+        for from_ms in (1..BUSY_MS).step_by(40) {
+            let [up_ms, down_ms] = [0..10, 20..40].map(|after_ms| from_ms + draw.random.random_range(after_ms));
+            let by_ms = draw.random.random_range(600..700);
+            steps.push(Fault::Jump { node, at_ms: up_ms, by_ms }.into());
+            steps.push(Entry::Ask { node, ask: Ask::AboutNews(from_ms), at_ms: down_ms - 1 });
+            steps.push(Fault::Jump { node, at_ms: down_ms, by_ms: -by_ms }.into());
+        }
+    }
+    nodes(2, steps)
 }
 
 /// Clocks that each have a different offset, and run evenly.
@@ -135,8 +162,22 @@ pub fn troubled_or_leaping(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// Counts get full. In the later schedules, the first node's clock stops in the last millisecond before a round time.
+pub fn bursts_at_any_time(draw: &mut Draw) -> Schedule {
+    let mut schedule = bursts(draw);
+    let stop_ms = schedule.entries.iter().find_map(|entry| match entry {
+        Entry::Fault(Fault::Freeze { span, .. }) if draw.index >= SIMPLE => Some(span.from_ms.cast_signed()),
+        _ => None,
+    });
+    if let Some(stop_ms) = stop_ms {
+        let by_ms = [ROUND_MS, 1 << 47][draw.index as usize % 2] - 1 - START_MS - stop_ms;
+        schedule.entries.extend((0..schedule.setup.nodes).map(|node| Fault::Offset { node: n(node), by_ms }.into()));
+    }
+    schedule
+}
+
 /// More events within one millisecond than fit into a count, while the clock stands still.
-pub fn bursts(draw: &mut Draw) -> Schedule {
+fn bursts(draw: &mut Draw) -> Schedule {
     match draw.index % 3 {
         1 => return about_full(draw),
         2 => return full_receiver(draw),
@@ -244,15 +285,20 @@ fn at_the_limit(draw: &mut Draw) -> Schedule {
 /// them.
 fn side_by_side(draw: &mut Draw) -> Schedule {
     let mut at_ms: Vec<u64> = (0..8).map(|_| draw.random.random_range(1..BUSY_MS)).collect();
+    // The last event comes after all refusals, even if the sender waits for as long as it may.
+    at_ms.push(1_500);
     at_ms.sort_unstable();
     let alike = |at_ms| [0, 1].map(|node| Entry::Ask { node: n(node), ask: Ask::Happen, at_ms });
     let mut steps: Vec<Entry> = at_ms.into_iter().flat_map(alike).collect();
     let tell = |_| Entry::Ask { node: n(2), ask: Ask::Tell(n(0)), at_ms: draw.random.random_range(1..BUSY_MS) };
-    steps.extend((0..4).map(tell));
-    steps.push(Entry::Fault(Fault::Offset { node: n(2), by_ms: draw.random.random_range(1_000..100_000) }));
+    steps.extend((0..3).map(tell));
+    // The clocks go back between the last refusal and the last event, so a reading that a refusal has kept shows.
+    steps.push(Entry::Ask { node: n(2), ask: Ask::Tell(n(0)), at_ms: BUSY_MS });
+    steps.extend([0, 1].map(|node| Entry::Fault(Fault::Jump { node: n(node), at_ms: 1_400, by_ms: -2_000 })));
+    steps.push(Entry::Fault(Fault::Offset { node: n(2), by_ms: draw.random.random_range(2_000..100_000) }));
     // When clocks stand still, a refusal that wrongly counts as an event becomes visible.
     if !draw.index.is_multiple_of(2) {
-        steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) })));
+        steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, 1_600) })));
     }
     nodes(3, steps)
 }
@@ -266,6 +312,7 @@ pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
             let still = Fault::Freeze { node: n(0), span: Span::new(0, BUSY_MS) };
             nodes(2, traffic::round_lives(0, draw.index).into_iter().chain([still.into()]).collect())
         }
+        15 => return full_before_a_crash(),
         MIXED.. => return mixed(draw, Crashes::Anywhere),
         _ => crashes(draw),
     };
@@ -273,6 +320,31 @@ pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
         schedule.setup.extra.max_ahead_ms = any_limit_ms(draw).unsigned_abs();
     }
     schedule
+}
+
+/// A full count takes nodes to a round time, and then they crash. Each node's previous millisecond is a round distance
+/// before that time, or one more. So a block of time that the node has reserved on its disk is likely to end there.
+fn full_before_a_crash() -> Schedule {
+    let mut steps: Vec<Entry> =
+        (0..5).map(|node| Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) }.into()).collect();
+    let mut clocks_ms = [START_MS; 5];
+    for (round, [short, long]) in (1..).zip([[50, 100], [500, 1_000], [5_000, 10_000]]) {
+        let at_ms = 60 * round - 50;
+        // The first node fills one count for all the others, which saves events.
+        steps.push(burst(0, 252, at_ms + 1));
+        for (index, before_ms) in [1, short, short + 1, long + 1, long].into_iter().enumerate() {
+            let (node, clock_ms) = (n(index), round.cast_signed() * ROUND_MS - before_ms);
+            steps.push(Fault::Jump { node, at_ms, by_ms: clock_ms - clocks_ms[index] }.into());
+            clocks_ms[index] = clock_ms;
+            if index > 0 {
+                steps.push(Entry::Ask { node: n(0), ask: Ask::Tell(node), at_ms: at_ms + 2 + index as u64 });
+                let events = [1, 50].into_iter().chain(40 + index as u64..44);
+                steps.extend(events.map(|after_ms| Entry::Ask { node, ask: Ask::Happen, at_ms: at_ms + after_ms }));
+                steps.push(traffic::restart(node, at_ms + 45));
+            }
+        }
+    }
+    Schedule { setup: run(5, Config { max_ahead_ms: 120_000 }), entries: steps }
 }
 
 /// Nodes crash, and clocks go back.

@@ -27,6 +27,7 @@ pub enum Message {
     Claim {
         token: Token,
         at_ms: u64,
+        is_held: bool,
     },
     /// To a client: you have the lock for one lease from `at_ms` on.
     Lease {
@@ -132,8 +133,9 @@ impl Process for LockServer {
                     self.queue.push_back((from, wish));
                 }
             },
-            Message::Claim { token, at_ms } => {
-                if now_ms < self.closed_until_ms && self.grant.is_none_or(|grant| grant.token < token) {
+            Message::Claim { token, at_ms, is_held } => {
+                // An offer from before this boot may have expired, and another client may have the lock.
+                if is_held && now_ms < self.closed_until_ms && self.grant.is_none_or(|grant| grant.token < token) {
                     // The claim is from before this boot. Its wish is unknown, and no client asks for it again.
                     self.grant = Some(Grant { client: from, wish: u64::MAX, token, until_ms: now_ms });
                 }
@@ -192,7 +194,7 @@ impl LockClient {
         let Some(wish) = self.wish else { return };
         let lease_ms = context.config().lease_ms;
         if let Some(token) = self.token {
-            context.send(service, Message::Claim { token, at_ms });
+            context.send(service, Message::Claim { token, at_ms, is_held: self.until_ms.is_some() });
         }
         // A service that has crashed knows neither the claim nor the wish.
         if self.until_ms.is_none() {

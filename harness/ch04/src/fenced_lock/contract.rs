@@ -30,6 +30,12 @@ use sim::{NodeId, Process};
 ///   If nothing failed and no clock was wrong in that time, the client has the lock by then. After a
 ///   [`Request::Release`], a client that waits for the lock, or asks for it then, has it within [`HANDOVER_MS`],
 ///   whichever client had it before. This holds if the only fault is that messages are up to 80 ms late.
+///
+/// **Limits.** There are at most 13 clients, and at most 6 if one of them crashes. A run lasts at most 80 leases, and
+/// at most 7 minutes. It has at most 280 acquisitions, 33 writes of clients and 300 input writes. The service crashes
+/// at most 500 times, the storage 22 times and a client 6 times. A fault delays a message by at most 4 seconds. No
+/// fault and no living holder keeps a client waiting for more than 70 seconds. Values and the tokens of inputs are any
+/// `u64`.
 pub trait LockService: Process<Config = Config, Input = Infallible, Output = Infallible> {}
 // ANCHOR_END: service
 
@@ -43,14 +49,14 @@ pub trait LockService: Process<Config = Config, Input = Infallible, Output = Inf
 /// - When its lease is over by its own clock, the client no longer considers itself the holder. It answers
 ///   [`Answer::Lost`] once, within [`NOTICE_MS`] on that clock (or as soon as it resumes, if it was paused). It does
 ///   not answer this after a release, unless the release came when the lease was already over. In that case the client
-///   may choose.
+///   may choose. A renewal that arrives after the end of the lease does not bring the lock back.
 /// - If a [`Request::Write`] comes when the client is not the holder by its own clock, it is answered with
 ///   [`Answer::Failed`] and never sent.
 /// - Each [`Request::Write`] has one answer. If the client holds the lock and nothing fails from the request on, the
 ///   answer is [`Answer::Written`], within [`WRITE_MS`]. Otherwise it may be [`Answer::Failed`], and then the write may
 ///   or may not have been taken. While the client holds the lock, the answer comes within `2 * WRITE_MS` of the last
 ///   fault. At the latest, it comes when the client says that it is no longer the holder (within [`NOTICE_MS`] of the
-///   end of its lease).
+///   end of its lease). As an exception, a holder answers [`Answer::Failed`] if the storage refuses its write.
 /// - A write belongs to the acquisition under which it was requested. It is never taken with the token of a later
 ///   acquisition.
 pub trait Client: Process<Config = Config, Input = Request, Output = Answer> {
@@ -64,8 +70,8 @@ pub trait Client: Process<Config = Config, Input = Request, Output = Answer> {
 /// A node with one value that clients overwrite.
 ///
 /// Clients write by sending messages. Other writers use [inputs](Process::Input), which carry what a client's messages
-/// have to carry. Each input is answered by an output within [`STORAGE_MS`]. For both kinds of writes, the storage
-/// promises:
+/// have to carry. Each input is answered by an output within [`STORAGE_MS`], and the next input comes after that
+/// time. Both kinds of writes meet the same fence, and the storage promises:
 ///
 /// - A write is refused if its token is smaller than that of a write that was taken before.
 /// - A write with an equal token is also refused, if it is from another holder.
@@ -74,7 +80,7 @@ pub trait Client: Process<Config = Config, Input = Request, Output = Answer> {
 /// - After a crash, the storage remembers what it has answered: the value, the token and the token's holder. A write
 ///   that was not answered by then may or may not have been taken. If it was not taken, its token may still count.
 pub trait Storage: Process<Config = Config, Input = Write, Output = Verdict> {
-    /// The value that was taken last.
+    /// The value that was taken last. The checks call this after each handler, and must see each value that is taken.
     fn value(&self) -> Option<u64>;
 }
 // ANCHOR_END: storage
@@ -99,7 +105,7 @@ pub struct Config {
     pub service: NodeId,
     /// The storage. All other nodes are clients.
     pub storage: NodeId,
-    /// For how long the lock is granted, in milliseconds; at least 1,000.
+    /// For how long the lock is granted, in milliseconds; from 1,000 to 400,000.
     pub lease_ms: u64,
     /// The maximum clock drift, in parts per million. In a time `t`, a node may measure anything between
     /// `t * (1 - drift)` and `t * (1 + drift)`. At most 100,000.

@@ -3,6 +3,8 @@
 //! A client says until when it considers itself the holder, by its own clock. The faults of the run tell how wrong that
 //! clock is.
 
+use std::ops::RangeInclusive;
+
 use harness::NodeId;
 use harness::processes::{Fact, Noted};
 use sim::Either::{First, Second};
@@ -76,6 +78,28 @@ pub fn awake_us(seen: &History, node: NodeId, at_us: u64) -> u64 {
     goes_on_us.fold(at_us, u64::max)
 }
 
+/// When a client handled a release, if that is its last step among this many facts and its lease was over by then.
+pub fn late_release_us(seen: &History, client: NodeId, facts: usize) -> Option<u64> {
+    let place = seen.facts[..facts].iter().rposition(|noted| Stage::begun(client, noted).is_some())?;
+    let Fact::Asked(Second(First(Request::Release))) = seen.facts[place].fact else { return None };
+    let at_us = awake_us(seen, client, seen.facts[place].at_us);
+    let Some(View::Client { holds_until_ms: Some(until_ms) }) = seen.view(client, place) else { return Some(at_us) };
+    let life = seen.facts[..place].iter().rev().filter(|noted| noted.node == client);
+    let booted_us = life.take_while(|noted| !matches!(noted.fact, Fact::Crashed)).last()?.at_us;
+    (booted_us.saturating_add(true_us(seen, client, *until_ms)) <= at_us + ROUNDING_US).then_some(at_us)
+}
+
+/// By how much rounding may shift the end of a lease, in microseconds.
+pub const ROUNDING_US: u64 = 10;
+
+/// Whether a node crashes in this period, in microseconds.
+pub fn crashes(seen: &History, node: NodeId, during_us: RangeInclusive<u64>) -> bool {
+    let later = seen.since(during_us.start() / 1_000).iter().take_while(|noted| noted.at_us <= *during_us.end());
+    later
+        .filter(|noted| during_us.contains(&noted.at_us))
+        .any(|noted| noted.node == node && matches!(noted.fact, Fact::Crashed))
+}
+
 /// A period in which an application waits for the lock, or has it as far as it knows.
 pub struct Period<'a> {
     pub client: NodeId,
@@ -128,7 +152,9 @@ pub fn writes(seen: &History) -> Vec<Asked> {
             Fact::Told(Second(First(answer))) => Some(answer),
             _ => None,
         });
-        let held_until_us = held_until_us(&holds, client, awake_us(seen, client, at_us));
+        // A crash in the handler of the request ends the hold, but the write may be sent by then.
+        let handled_us = awake_us(seen, client, at_us) - u64::from(crashes(seen, client, at_us..=at_us));
+        let held_until_us = held_until_us(&holds, client, handled_us);
         let answered_us = end.map_or(seen.run.end_ms * 1_000, |end| end.at_us);
         Some(Asked { client, value, token, at_us, held_until_us, answered_us, answer })
     });

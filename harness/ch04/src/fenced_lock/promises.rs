@@ -1,10 +1,10 @@
 //! The promises, and how each one is checked against the history of a run.
 //!
 //! Several promises ask the same question: do two clients consider themselves the holder at once? Each uses schedules
-//! that provoke this in a different way, which its name tells. Other promises cover whatever else is wrong in a run.
+//! that provoke this in a different way, which its name tells. Some promises also apply other safety rules.
 
 use explore::Evidence;
-use harness::exercise::{Judge, Promise};
+use harness::exercise::Promise;
 use harness::processes::evidence::{CLOCK, CUT_OFF, DUPLICATED, HELD_UP, OVERTAKEN, RESTARTED};
 use harness::processes::{Clients, Fact};
 use sim::Either::Second;
@@ -23,54 +23,59 @@ const WRITTEN: &str = "the storage takes a value from a client";
 const TOO_LATE: &str = "a client is asked to write when its lease is over";
 const REFUSED: &str = "the storage refuses a write that comes as an input";
 
-/// Checks a run by these rules, and counts its evidence.
-macro_rules! by {
-    ($($rule:ident),+) => {
-        |seen, counts| {
-            count(seen, counts);
-            $($rule(seen)?;)+
-            Ok(())
-        }
+/// A table of promises. Each has a name, its schedules, its rules and the evidence that it needs.
+macro_rules! promises {
+    ($($name:literal: $draw:expr, [$($rule:ident),+], $needs:expr;)+) => {
+        vec![$(Promise {
+            name: $name,
+            schedules: 40,
+            needs: &$needs,
+            draw: $draw,
+            judge: |seen, counts| {
+                count(seen, counts);
+                $($rule(seen)?;)+
+                Ok(())
+            },
+        }),+]
+    };
+}
+
+/// Draws this many schedules that aim at one promise, and all others from the general generator.
+macro_rules! first {
+    ($count:literal, $aimed:ident, $clocks:ident) => {
+        |draw| if draw.index < $count { $aimed(draw) } else { anything(draw, Clocks::$clocks) }
     };
 }
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Locks>>> {
     use schedules::*;
-    let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 40, needs, draw, judge };
-    vec![
-        promise("two_clients_never_hold_the_lock_at_once", storms, by!(one_holder), &[PASSED_ON, CUT_OFF, HELD_UP]),
-        promise("a_slow_answer_lengthens_no_lease", slow_answers, by!(one_holder), &[PASSED_ON, OVERTAKEN]),
-        promise("a_drifting_clock_lengthens_no_lease", drifts, by!(one_holder), &[PASSED_ON]),
-        promise("a_jumping_clock_lengthens_no_lease", jumps, by!(one_holder), &[PASSED_ON, CLOCK]),
-        promise("a_restart_of_the_service_frees_no_lock", restarts, by!(one_holder), &[PASSED_ON, CRASHED]),
-        promise("tokens_only_grow", many_acquisitions, by!(tokens_grow), &[PASSED_ON, RESTARTED]),
-        promise("a_living_holder_keeps_the_lock", long_holds, by!(kept), &[KEPT]),
-        promise(
-            "a_late_message_takes_the_lock_from_nobody",
-            late_messages,
-            by!(one_holder, kept),
-            &[PASSED_ON, DUPLICATED],
-        ),
-        promise("the_lock_is_free_again_when_its_holder_dies", deaths, by!(free_again), &[PASSED_ON, CRASHED]),
-        promise("a_released_lock_is_handed_over", calm, by!(handed_over), &[PASSED_ON, RELEASED]),
-        promise(
-            "clients_know_when_the_lock_is_lost",
-            cuts,
-            by!(true_answers, losses_told, answered),
-            &[WRITTEN, HELD_UP],
-        ),
-        promise(
-            "no_write_begins_when_the_lease_is_over",
-            cuts,
-            by!(only_holders_write, answered),
-            &[WRITTEN, TOO_LATE],
-        ),
-        promise("a_holder_can_write", lost_writes, by!(written), &[WRITTEN]),
-        promise("writes_of_two_holders_never_interleave", late_writes, by!(in_order), &[WRITTEN, PASSED_ON]),
-        promise("the_storage_takes_newer_tokens_and_refuses_older_ones", tokens, by!(fenced, remembered), &[REFUSED]),
-        promise("an_equal_token_of_another_holder_is_refused", equal_tokens, by!(fenced), &[REFUSED]),
-    ]
+    promises! {
+        "two_clients_never_hold_the_lock_at_once":
+            storms, [one_holder, tokens_grow, true_answers], [PASSED_ON, CUT_OFF, HELD_UP];
+        "a_slow_answer_lengthens_no_lease": slow_answers, [one_holder], [PASSED_ON, OVERTAKEN];
+        "a_drifting_clock_lengthens_no_lease": first!(12, drifts, Drifting), [one_holder], [PASSED_ON];
+        "a_jumping_clock_lengthens_no_lease": first!(12, jumps, Jumping), [one_holder], [PASSED_ON, CLOCK];
+        "a_restart_of_the_service_frees_no_lock": first!(28, restarts, Any), [one_holder], [PASSED_ON, CRASHED];
+        "tokens_only_grow": first!(28, many_acquisitions, Any), [tokens_grow], [PASSED_ON, RESTARTED];
+        "a_living_holder_keeps_the_lock": long_holds, [kept, true_answers], [KEPT];
+        "a_late_message_takes_the_lock_from_nobody":
+            late_messages, [one_holder, kept, tokens_grow, true_answers], [PASSED_ON, DUPLICATED];
+        "the_lock_is_free_again_when_its_holder_dies":
+            first!(24, deaths, Right), [free_again, true_answers], [PASSED_ON, CRASHED];
+        "a_released_lock_is_handed_over":
+            calm, [handed_over, one_holder, kept, tokens_grow, true_answers], [PASSED_ON, RELEASED];
+        "clients_know_when_the_lock_is_lost":
+            first!(24, cuts, Any), [true_answers, losses_told, answered], [WRITTEN, HELD_UP];
+        "no_write_begins_when_the_lease_is_over":
+            first!(24, cuts, Any), [only_holders_write, answered], [WRITTEN, TOO_LATE];
+        "a_holder_can_write":
+            first!(24, lost_writes, Right), [truly_written, written, true_answers, stays_written], [WRITTEN];
+        "writes_of_two_holders_never_interleave":
+            first!(20, late_writes, Any), [in_order, truly_written, stays_written], [WRITTEN, PASSED_ON];
+        "the_storage_takes_newer_tokens_and_refuses_older_ones": tokens, [fenced, remembered, truly_written], [REFUSED];
+        "an_equal_token_of_another_holder_is_refused": equal_tokens, [fenced, remembered], [REFUSED];
+    }
 }
 
 /// Counts the evidence in a run.

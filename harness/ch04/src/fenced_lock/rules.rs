@@ -2,11 +2,15 @@
 
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::{Fact, Noted};
+use harness::processes::Fact;
 use sim::Either::{First, Second};
+use sim::{Fault, When};
 
 use super::contract::{self, Answer, HANDOVER_MS, NOTICE_MS, Request, STORAGE_MS, WRITE_MS, Write};
-use super::holders::{Asked, Hold, Period, awake_us, held_until_us, holds, periods, taken, true_us, writes};
+use super::holders::{
+    Asked, Hold, Period, ROUNDING_US, awake_us, crashes, held_until_us, holds, late_release_us, periods, taken,
+    true_us, writes,
+};
 use super::workload::{History, Locks, Stage, View, open_write, storage};
 
 /// At no moment do two clients consider themselves the holder.
@@ -128,15 +132,6 @@ fn unserved(seen: &History, client: NodeId, why: &str, due_ms: u64) -> Breach {
     seen.missing(breach, client, "still waits for the lock")
 }
 
-/// Whether a client was asked to release the lock when its lease was over, and had not yet answered `Lost`.
-fn may_still_say_so(seen: &History, holds: &[Hold], client: NodeId, before: &[Noted<Locks>]) -> bool {
-    let last = before.iter().rfind(|noted| Stage::begun(client, noted).is_some());
-    last.is_some_and(|last| {
-        let is_release = matches!(last.fact, Fact::Asked(Second(First(Request::Release))));
-        is_release && held_until_us(holds, client, awake_us(seen, client, last.at_us)).is_none()
-    })
-}
-
 /// A client's answers are true: it says that it has the lock or has lost it only when that is so, and it answers a
 /// write once.
 pub fn true_answers(seen: &History) -> Verdict {
@@ -145,11 +140,15 @@ pub fn true_answers(seen: &History) -> Verdict {
         let (client, before) = (noted.node, &seen.facts[..place]);
         let Fact::Told(Second(First(answer))) = noted.fact else { continue };
         let why = match (answer, Stage::of(client, before)) {
+            (Answer::Acquired(_), Stage::Waiting) if crashes(seen, client, noted.at_us..=noted.at_us) => continue,
+            (Answer::Lost, _) if held_until_us(&holds, client, noted.at_us + ROUNDING_US).is_some() => {
+                "`holds_until_ms` says that it is the holder"
+            }
             (Answer::Acquired(_), Stage::Waiting) if held_until_us(&holds, client, noted.at_us).is_none() => {
                 "`holds_until_ms` does not say so"
             }
             (Answer::Acquired(_), Stage::Waiting) | (Answer::Lost, Stage::Holding(_)) => continue,
-            (Answer::Lost, Stage::Idle) if may_still_say_so(seen, &holds, client, before) => continue,
+            (Answer::Lost, Stage::Idle) if late_release_us(seen, client, place).is_some() => continue,
             (Answer::Acquired(_), _) => "it was not asked for the lock, or has it already",
             (Answer::Lost, _) => "it did not have the lock, or had released it",
             (Answer::Written(value) | Answer::Failed(value), _) if open_write(client, before) == Some(value) => {
@@ -168,9 +167,9 @@ pub fn true_answers(seen: &History) -> Verdict {
 /// A client that has lost the lock says so.
 pub fn losses_told(seen: &History) -> Verdict {
     let holds = holds(seen);
-    for Period { client, until_us, .. } in periods(seen).filter(|period| period.stage != Stage::Waiting) {
-        if let Some(last) = holds.iter().rfind(|hold| hold.client == client && hold.from_us < until_us) {
-            told_in_time(seen, client, last.until_us, until_us, "that it has lost the lock")?;
+    for Period { client, began, until_us, .. } in periods(seen).filter(|period| period.stage != Stage::Waiting) {
+        if let Some(over_us) = held_until_us(&holds, client, began.at_us) {
+            told_in_time(seen, client, over_us, until_us, "that it has lost the lock")?;
         }
     }
     Ok(())
@@ -215,18 +214,26 @@ pub fn too_late(Asked { client, value, token, .. }: &Asked) -> Breach {
     )
 }
 
-/// A holder's write is written if nothing fails, and a write from before the last fault gets an answer. No write is
-/// answered as written unless the storage has taken it.
-pub fn written(seen: &History) -> Verdict {
+/// No write is answered as written unless the storage has taken it.
+pub fn truly_written(seen: &History) -> Verdict {
     let taken = taken(seen);
-    for Asked { client, value, token, at_us, held_until_us, answered_us, answer } in writes(seen) {
-        let (at_ms, answered_ms) = (at_us / 1_000, answered_us / 1_000);
+    for Asked { client, value, at_us, answered_us, answer, .. } in writes(seen) {
         let is_written = matches!(answer, Some(Answer::Written(_)));
-        if is_written && !taken.iter().any(|(noted, taken)| taken.value == value && noted.at_us <= answered_us) {
+        // A storage that crashes in the handler in which it answers shows the value only after its restart.
+        let is_in_time = |shown_us| shown_us <= answered_us || crashes(seen, storage(), at_us..=answered_us);
+        if is_written && !taken.iter().any(|(noted, taken)| taken.value == value && is_in_time(noted.at_us)) {
             let happened = format!("{client} answers that {value} is written, and the storage has not taken it");
             let breach = Breach::new(happened, "`Written` when the storage has taken the value", "it has not");
             return Err(seen.missing(breach, storage(), format!("has not taken {value}")));
         }
+    }
+    Ok(())
+}
+
+/// A holder's write is written if nothing fails, and a write from before the last fault gets an answer.
+pub fn written(seen: &History) -> Verdict {
+    for Asked { client, value, token, at_us, held_until_us, answered_us, answer } in writes(seen) {
+        let (at_ms, answered_ms) = (at_us / 1_000, answered_us / 1_000);
         // A client that has met a fault may give up, but it must say so.
         let is_calm = at_ms >= seen.run.heal_ms;
         let due_ms = if is_calm { at_ms + WRITE_MS } else { seen.run.heal_ms + 2 * WRITE_MS };
@@ -251,7 +258,12 @@ pub fn written(seen: &History) -> Verdict {
 pub fn in_order(seen: &History) -> Verdict {
     let taken = taken(seen);
     for (place, (noted, late)) in taken.iter().enumerate() {
-        let Some((_, newer)) = taken[..place].iter().find(|(_, newer)| newer.token > late.token) else { continue };
+        // A crash may undo a write that was not answered.
+        let newer = taken[..place].iter().filter(|(_, newer)| newer.token > late.token).find(|(shown, newer)| {
+            let is_answered = matches!(newer.answer, Some(Answer::Written(_))) && newer.answered_us <= noted.at_us;
+            is_answered || !crashes(seen, storage(), shown.at_us..=noted.at_us)
+        });
+        let Some((_, newer)) = newer else { continue };
         return Err(out_of_order(late, newer).at(noted.event));
     }
     Ok(())
@@ -272,13 +284,22 @@ pub fn fenced(seen: &History) -> Verdict {
     let mut before: Option<Write> = None;
     // The writes that a crash lost since then. Their tokens may or may not have reached the disk.
     let mut forgotten: Vec<Write> = Vec::new();
+    let from_clients = taken(seen);
     for (place, asked, request) in seen.requests() {
         let Second(Second(write)) = *request else { continue };
+        if let Some((_, last)) = from_clients.iter().rfind(|(shown, _)| shown.at_us < asked.at_us) {
+            before = before.or(Some(Write { holder: last.client, token: last.token, value: last.value }));
+        }
         let end = seen.end_of(place, |_| true);
         let (told, is_taken) = match end.map(|end| (&end.fact, end.at_us)) {
             None => ("not answered", false),
-            Some((Fact::Told(Second(Second(contract::Verdict::Taken(_)))), _)) => ("taken", true),
-            Some((Fact::Told(_), _)) => ("refused", false),
+            Some((Fact::Told(told), _)) if *told == Second(Second(contract::Verdict::Taken(write.value))) => {
+                ("taken", true)
+            }
+            Some((Fact::Told(told), _)) if *told == Second(Second(contract::Verdict::Refused(write.value))) => {
+                ("refused", false)
+            }
+            Some((Fact::Told(_), _)) => ("answered with another value", false),
             // The value after the restart shows what happened to the write, unless that value was there before.
             Some((_, crashed_us)) => {
                 let is_new = before.is_none_or(|before| before.value != write.value);
@@ -291,7 +312,7 @@ pub fn fenced(seen: &History) -> Verdict {
         let is_behind = before.as_ref().is_some_and(is_after);
         let may_be_behind = is_behind || forgotten.iter().any(is_after);
         let is_late = end.is_none_or(|end| end.at_ms() > asked.at_ms() + STORAGE_MS);
-        if is_late || (is_behind && is_taken) || (!may_be_behind && told == "refused") {
+        if is_late || told.starts_with("answered") || (is_behind && is_taken) || (!may_be_behind && told == "refused") {
             let before = before
                 .map_or("nothing".to_owned(), |before| format!("a write of {} with {}", before.holder, before.token));
             let breach = Breach::new(
@@ -314,9 +335,11 @@ pub fn fenced(seen: &History) -> Verdict {
     Ok(())
 }
 
-/// After a crash, the storage remembers what it has answered.
+/// The value of the storage is that of the last input that it has taken, also after a crash. Only for runs in which no
+/// client may write after an input was taken.
 pub fn remembered(seen: &History) -> Verdict {
     let (mut taken, mut open, mut is_back) = (None, None, false);
+    let from_clients: Vec<_> = writes(seen).iter().map(|write| Some(write.value)).collect();
     for noted in seen.facts.iter().filter(|noted| noted.node == storage()) {
         match noted.fact {
             Fact::Asked(Second(Second(write))) => open = Some(write.value),
@@ -327,20 +350,53 @@ pub fn remembered(seen: &History) -> Verdict {
                 }
             }
             Fact::Crashed => is_back = true,
-            Fact::Shows(View::Storage { value }) if std::mem::take(&mut is_back) => {
-                // A write that was unanswered at the crash may or may not have been taken.
+            Fact::Shows(View::Storage { value }) if taken.is_some() || !from_clients.contains(&value) => {
+                // A write that is not answered may or may not have been taken.
                 if value != taken && (open.is_none() || value != open) {
-                    let words = |value: Option<u64>| value.map_or("nothing".to_owned(), |value| value.to_string());
-                    let (taken, value) = (words(taken), words(value));
-                    let happened = format!("the storage had taken {taken}, and after a crash its value is {value}");
-                    return Err(Breach::new(happened, format!("its value is {taken}"), value).at(noted.event));
+                    return Err(wrong_value(taken, value, is_back).at(noted.event));
                 }
-                (taken, open) = (value, None);
+                if std::mem::take(&mut is_back) {
+                    (taken, open) = (value, None);
+                }
             }
             _ => {}
         }
     }
     Ok(())
+}
+
+/// A crash of the storage undoes no write that a client has answered as written.
+pub fn stays_written(seen: &History) -> Verdict {
+    let is_timed = |at_ms| {
+        let is_it = |node: &NodeId, when: &When| *node == storage() && *when == When::At(at_ms);
+        seen.faults.iter().any(|fault| matches!(fault, Fault::Crash { node, when, .. } if is_it(node, when)))
+    };
+    let (mut shown, mut written, mut crashed_ms) = (Vec::new(), None, None);
+    for noted in &seen.facts {
+        match noted.fact {
+            Fact::Told(Second(First(Answer::Written(value)))) => written = Some(value),
+            Fact::Crashed if noted.node == storage() => crashed_ms = crashed_ms.or(Some(noted.at_ms())),
+            Fact::Shows(View::Storage { value }) => {
+                // A handler that a crash interrupts may have taken one more value, which was never shown.
+                let is_between_handlers = crashed_ms.take().is_some_and(is_timed);
+                let since = shown.iter().position(|shown| *shown == written);
+                if is_between_handlers && since.is_some_and(|since| !shown[since..].contains(&value)) {
+                    return Err(wrong_value(written, value, true).at(noted.event));
+                }
+                shown.push(value);
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// The breach when the storage shows another value than it has taken.
+fn wrong_value(taken: Option<u64>, value: Option<u64>, is_after_crash: bool) -> Breach {
+    let [taken, value] = [taken, value].map(|value| value.map_or("nothing".to_owned(), |value| value.to_string()));
+    let when = if is_after_crash { "after a crash" } else { "now" };
+    let happened = format!("the storage had taken {taken}, and {when} its value is {value}");
+    Breach::new(happened, format!("its value is {taken}"), value)
 }
 
 fn value_after(seen: &History, crashed_us: u64) -> Option<u64> {

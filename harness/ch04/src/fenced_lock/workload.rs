@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use sim::Either::{First, Second};
 use sim::{Either, Protocol, Tone};
 
-use super::contract::{Answer, Config, Request, Token, Verdict, Write};
+use super::contract::{Answer, Config, NOTICE_MS, Request, Token, Verdict, Write};
+use super::holders::late_release_us;
 
 /// The types of the contract.
 pub struct Locks;
@@ -86,6 +87,11 @@ impl Workload for Locks {
             (Request::Acquire, Stage::Waiting | Stage::Holding(_)) | (_, Stage::Waiting) => Step::Wait,
             (Request::Write(_) | Request::Release, Stage::Idle) => Step::Skip,
             _ if open_write(node, &history.facts).is_some() => Step::Wait,
+            // After a late release, `Lost` may still come. It must not be taken for an answer to the next request.
+            (Request::Acquire, _) => match late_release_us(history, node, history.facts.len()) {
+                Some(at_us) => Step::At(at_us / 1_000 + 2 * NOTICE_MS, ask.clone()),
+                None => Step::Ask(ask.clone()),
+            },
             (Request::Write(_), _) if history.run.extra.is_to_the_last => {
                 match history.view(node, history.facts.len()) {
                     Some(View::Client { holds_until_ms: Some(until_ms) }) => Step::At(*until_ms, ask.clone()),

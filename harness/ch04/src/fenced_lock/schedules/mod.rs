@@ -1,20 +1,24 @@
 //! Which schedules test each promise.
 
+mod mixed;
+mod progress;
 mod storage;
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::variety::{self, any_network};
 use harness::processes::{self, Entry, Run, Workload};
 use rand::RngExt;
-use rand::seq::IndexedRandom;
 use sim::Either::{First, Second};
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm, When};
+use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Request, Token, WRITE_MS, Write};
 use super::workload::{Lease, Locks, client, service, storage};
 
+pub use mixed::{Clocks, anything};
+pub use progress::{calm, deaths, late_messages, long_holds};
 pub use storage::{equal_tokens, late_writes, lost_writes, tokens};
 
 type Schedule = processes::Schedule<Locks>;
@@ -24,14 +28,17 @@ type Entries = Vec<Entry<<Locks as Workload>::Ask>>;
 const LEASE: Lease = Lease { lease_ms: LEASE_MS, drift_ppm: 1_000, is_to_the_last: false };
 const LEASE_MS: u64 = 1_000;
 
+/// The longest time for which a fault or a holder keeps a client waiting.
+const LONG_MS: u64 = 70_000;
+
 /// A schedule whose faults end at `heal_ms`, and whose run ends at `end_ms`. Writes are numbered.
 fn schedule(clients: usize, heal_ms: u64, end_ms: u64, entries: impl IntoIterator<Item = Entries>) -> Schedule {
     let setup = Run::with(clients + 2, heal_ms, end_ms, LEASE);
-    let (mut entries, mut last): (Entries, _) = (entries.into_iter().flatten().collect(), 0);
+    let (mut entries, mut next): (Entries, _) = (entries.into_iter().flatten().collect(), 0);
     for entry in &mut entries {
         if let Entry::Ask { ask: Second(First(Request::Write(value))), .. } = entry {
-            last += 1;
-            *value = last;
+            *value = next;
+            next += 1;
         }
     }
     Schedule { setup, entries }
@@ -84,30 +91,17 @@ fn some_crash(draw: &mut Draw, node: NodeId, within_ms: u64, most_away_ms: u64) 
 }
 
 fn crash_with(draw: &mut Draw, node: NodeId, when: When, most_away_ms: u64) -> Entries {
-    let keep = [Keep::Nothing, Keep::Everything, Keep::First(1), Keep::FirstThenTorn(0)];
-    let keep = *keep.choose(&mut draw.random).expect("there are some");
+    let keep = draw.random.pick(&[Keep::Nothing, Keep::Everything, Keep::First(1), Keep::FirstThenTorn(0)]);
     fault(Fault::Crash { node, when, back_after_ms: Some(draw.random.random_range(1..=most_away_ms)), keep })
 }
 
-/// Two or three clients that want the lock repeatedly, with all kinds of client and network faults.
+/// The holder is partitioned while others wait, or anything else happens that the contract allows.
 pub fn storms(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0 => return cut_off(draw, LEASE, []),
-        index if index % 10 == 5 => return crowd(draw),
-        _ => {}
+        0 => cut_off(draw, LEASE, []),
+        index if index % 10 == 5 => crowd(draw),
+        _ => anything(draw, Clocks::Any),
     }
-    let clients = draw.random.random_range(2..=3);
-    let mut entries = Vec::new();
-    for (nth, round) in (1..=clients).flat_map(|nth| [(nth, 0), (nth, 1)]) {
-        let at_ms = 10 + round * 1_500 + draw.random.random_range(0..500);
-        entries.push(session(nth, at_ms, at_ms + draw.random.random_range(50..=2_000), 0));
-    }
-    let kinds = [&Kind::NETWORK[..], &[Kind::Pause, Kind::Crash, Kind::SlowNode]].concat();
-    let mortal: Vec<NodeId> = (1..=clients).map(client).collect();
-    let nodes = [&[service()], &mortal[..]].concat();
-    let swarm = Swarm { nodes, mortal, ..Swarm::of(0, &kinds, 3_000) };
-    entries.extend(swarm.draw(&mut draw.random).into_iter().map(fault));
-    schedule(clients, 3_000, 4_000, entries)
 }
 
 /// The holder is partitioned, and so many clients wait that one of them asks at any moment. Clocks are right and
@@ -175,7 +169,7 @@ fn answers_to_the_dead(draw: &mut Draw) -> Schedule {
 /// Clocks drift as much as allowed.
 pub fn drifts(draw: &mut Draw) -> Schedule {
     if draw.index == 3 {
-        return small_drift(draw);
+        return longest_lease(draw, Vec::new());
     }
     let (lease, clocks) = wrong_clocks(draw);
     cut_off(draw, lease, clocks)
@@ -188,14 +182,14 @@ fn wrong_clocks(draw: &mut Draw) -> (Lease, [Fault; 2]) {
     (lease, [Fault::Drift { node: client(1), ppm: -ppm }, Fault::Drift { node: service(), ppm }])
 }
 
-/// The drift is small, but leases are so long that it matters.
-fn small_drift(draw: &mut Draw) -> Schedule {
+/// The lease is so long that even a small drift matters. The entries of `more` happen as well.
+fn longest_lease(draw: &mut Draw, more: Entries) -> Schedule {
     let ppm = draw.random.random_range(700..1_000);
     let lease = Lease { lease_ms: 400_000, drift_ppm: ppm as u64, ..LEASE };
     let drift = [(client(1), -ppm), (service(), ppm)].map(|(node, ppm)| fault(Fault::Drift { node, ppm }));
     let end_ms = lease.lease_ms + 2_000;
     // A waiting client keeps retrying, so the second client begins only when the lease is nearly over.
-    let entries = [acquire(1, 10), acquire(2, lease.lease_ms - 1_500), cut(1, 100, end_ms)];
+    let entries = [acquire(1, 10), acquire(2, lease.lease_ms - 1_500), cut(1, 100, end_ms), more];
     let mut schedule = schedule(2, end_ms, end_ms, entries.into_iter().chain(drift));
     schedule.setup.extra = lease;
     schedule
@@ -216,6 +210,9 @@ pub fn jumps(draw: &mut Draw) -> Schedule {
 /// The service crashes while one client holds the lock and another waits. A time that it wrote to its disk may be wrong
 /// after the restart. Or its clock is fast and the holder's is slow.
 pub fn restarts(draw: &mut Draw) -> Schedule {
+    if draw.index == 6 {
+        return longest_lease(draw, crash(service(), When::At(100), Some(1)));
+    }
     if draw.index.is_multiple_of(4) {
         let (from_ms, back_after_ms) =
             (draw.random.random_range(30..=LEASE_MS), Some(draw.random.random_range(1..=50)));
@@ -321,190 +318,6 @@ fn wanted_still(draw: &mut Draw) -> Schedule {
     schedule(2, until_ms, until_ms + 2 * LEASE_MS + 1_100, entries)
 }
 
-/// Clocks drift, and a lock is held for many leases. In every other run the service is down for a moment; nothing else
-/// fails.
-pub fn long_holds(draw: &mut Draw) -> Schedule {
-    let hold_ms = draw.random.random_range(3..=6) * LEASE_MS;
-    let most_ppm = if draw.index % 4 < 2 { 20_000 } else { 100_000 };
-    let mut drift = |node| fault(Fault::Drift { node, ppm: draw.random.random_range(-most_ppm..=most_ppm) });
-    let mut entries = vec![session(1, 10, hold_ms, 1), acquire(2, 300), drift(client(1)), drift(service())];
-    if draw.index % 2 == 1 {
-        let at_ms = draw.random.random_range(100..hold_ms);
-        let away_ms = if draw.index % 4 == 1 { LEASE_MS / 10 } else { draw.random.random_range(1..=LEASE_MS / 10) };
-        entries.push(crash(service(), When::At(at_ms), Some(away_ms)));
-    }
-    let mut schedule = schedule(2, hold_ms + LEASE_MS, hold_ms + LEASE_MS, entries);
-    schedule.setup.extra.drift_ppm = most_ppm as u64;
-    schedule
-}
-
-/// Duplicates of messages of a client and of the service arrive much later, also when their lease is nearly over. The
-/// service may be down for a moment; nothing else happens.
-pub fn late_messages(draw: &mut Draw) -> Schedule {
-    let mut again = |from, to| {
-        let after_ms = match draw.random.random_bool(0.5) {
-            true => draw.random.random_range(LEASE_MS * 3 / 4..=LEASE_MS),
-            false => draw.random.random_range(300..=4_000),
-        };
-        let nth = draw.random.random_range(1..=8);
-        fault(Fault::Duplicate { from, to, nth, after_ms })
-    };
-    let late = [again(client(1), service()), again(service(), client(1)), again(service(), client(1))];
-    let holder = if draw.index.is_multiple_of(2) { 1 } else { 2 };
-    let mut entries = vec![session(1, 10, 700, 0), session(holder, 750, 4_700, 0), acquire(3, 800)];
-    entries.extend(late.into_iter().take(if draw.index > 4 { 3 } else { 1 }));
-    if draw.index % 4 > 1 {
-        let (at_ms, away_ms) = (draw.random.random_range(800..=1_500), draw.random.random_range(1..=LEASE_MS / 10));
-        entries.push(crash(service(), When::At(at_ms), Some(away_ms)));
-        // Messages that the first client sent as the holder arrive around the service's restart, before any other
-        // message.
-        let by_ms = at_ms + away_ms + draw.random.random_range(0..=100) - draw.random.random_range(250..=650);
-        let (from, to, span) = (client(1), service(), Span::new(50, 690));
-        entries.push(fault(Fault::SlowLink { from, to, by_ms, span }));
-    }
-    schedule(3, 5_000, 5_000, entries)
-}
-
-/// The holder crashes, and stays down or restarts with an empty state. Or it receives no more messages, although its
-/// own still arrive.
-pub fn deaths(draw: &mut Draw) -> Schedule {
-    match draw.index % 8 {
-        5 => return next_lives(draw),
-        6 => return dead_in_the_queue(draw),
-        _ => {}
-    }
-    // All nodes may have been up for a long time.
-    let begin_ms = if draw.index % 5 == 4 { 70_000 } else { 0 };
-    let (at_ms, heal_ms) = (begin_ms + draw.random.random_range(60..=2_000), begin_ms + 3_500);
-    let mut entries = vec![acquire(1, begin_ms + 10), acquire(2, begin_ms + 40)];
-    entries.push(match draw.index % 4 {
-        3 => one_way(service(), client(1), at_ms, heal_ms),
-        nth => crash(client(1), When::At(at_ms), (nth == 1).then_some(50)),
-    });
-    if draw.index % 8 == 1 {
-        // The client is back for a moment, and may have the lock again or be about to get it, when it crashes
-        // permanently.
-        let again_ms = at_ms + 50 + draw.random.random_range(1..=20);
-        let last = crash(client(1), When::At(again_ms + draw.random.random_range(1..=60)), None);
-        entries.extend([acquire(1, again_ms), last]);
-    }
-    if draw.index > 3 {
-        // Around the time when the lease ends and the lock goes to another client.
-        let at_ms = at_ms + draw.random.random_range(LEASE_MS * 3 / 4..=LEASE_MS * 5 / 4);
-        entries.push(crash(service(), When::At(at_ms), Some(100)));
-    }
-    schedule(2, heal_ms, heal_ms + 2 * LEASE_MS + 1_100, entries)
-}
-
-/// A client has had the lock a few times when it crashes. It wants the lock again, as long after its boot as the first
-/// time.
-fn next_lives(draw: &mut Draw) -> Schedule {
-    let (wants_ms, rounds) = (draw.random.random_range(10..=100), draw.random.random_range(1..=3));
-    let mut entries: Vec<_> =
-        (0..rounds).map(|nth| wants_ms + 200 * nth).map(|at_ms| session(1, at_ms, at_ms + 80, 0)).collect();
-    let back_ms = wants_ms + 200 * rounds + draw.random.random_range(0..=100);
-    entries.extend([crash(client(1), When::At(back_ms - 5), Some(5)), acquire(1, back_ms + wants_ms)]);
-    schedule(1, back_ms, back_ms + wants_ms + 2 * LEASE_MS + 1_100, entries)
-}
-
-/// The holder crashes, and so do all waiting clients except the last.
-fn dead_in_the_queue(draw: &mut Draw) -> Schedule {
-    let (lease_ms, clients) = (draw.random.random_range(2_000..=4_000), draw.random.random_range(4..=6));
-    let mut at_ms = draw.random.random_range(200..=1_000);
-    let mut entries: Vec<_> = (1..=clients).map(|nth| acquire(nth, 20 * nth as u64)).collect();
-    for nth in 1..clients {
-        at_ms += draw.random.random_range(0..=20);
-        entries.push(crash(client(nth), When::At(at_ms), None));
-    }
-    let mut schedule = schedule(clients, at_ms + 1, at_ms + 2 * lease_ms + 1_100, entries);
-    schedule.setup.extra.lease_ms = lease_ms;
-    schedule
-}
-
-/// Clients take turns with the lock. The only fault is that messages are a little late.
-pub fn calm(draw: &mut Draw) -> Schedule {
-    if draw.index % 8 == 3 {
-        // The waiting client has waited for a long time.
-        let release_ms = draw.random.random_range(15_000..=25_000);
-        return schedule(2, release_ms, release_ms + 1_000, [session(1, 10, release_ms, 0), acquire(2, 500)]);
-    }
-    if draw.index % 8 == 5 {
-        return to_and_fro(draw);
-    }
-    if draw.index % 16 == 6 {
-        return again_and_again(draw);
-    }
-    if draw.index % 8 == 1 {
-        return late_and_then_quick(draw);
-    }
-    let clients = draw.random.random_range(2..=4);
-    let mut entries = Vec::new();
-    for round in 0..2 {
-        for nth in 1..=clients {
-            let at_ms = 10 + 1_500 * round + draw.random.random_range(0..100);
-            // Half of the releases come soon after a renewal, for a client that renews four times per lease.
-            let hold_ms = match draw.random.random_range(0..4) {
-                0 | 1 => draw.random.random_range(1..=4) * LEASE_MS / 4 + draw.random.random_range(0..50),
-                2 => draw.random.random_range(150..=1_200),
-                _ => draw.random.random_range(0..50),
-            };
-            entries.push(session(nth, at_ms, at_ms + hold_ms, draw.random.random_range(0..=2)));
-        }
-    }
-    if draw.index > 1 {
-        let up_to_ms = if draw.index.is_multiple_of(4) { draw.random.random_range(20..80) } else { 80 };
-        entries.push(fault(Fault::Jittery { up_to_ms, span: Span::new(0, 4_500) }));
-    }
-    schedule(clients, 4_500, 4_500, entries)
-}
-
-/// A single client asks for the lock as soon as it has released it, sometimes more often than a byte can count.
-fn again_and_again(draw: &mut Draw) -> Schedule {
-    let rounds = if draw.index == 6 { draw.random.random_range(260..=280) } else { draw.random.random_range(2..=5) };
-    let every_ms = draw.random.random_range(20..=40);
-    // A message may overtake the one before, and then a retry is needed.
-    let end_ms = rounds * 120 + 1_500;
-    let round = |nth| session(1, 10 + nth * every_ms, 10 + nth * every_ms, 0);
-    schedule(1, end_ms, end_ms, (0..rounds).map(round))
-}
-
-/// Messages are slow at first and then fast. So an old request of a client may arrive after it has had the lock and
-/// released it, perhaps twice. Then another client wants the lock.
-fn late_and_then_quick(draw: &mut Draw) -> Schedule {
-    const TURN_MS: u64 = 2_000;
-    const TURNS: u64 = 3;
-    let mut entries = Vec::new();
-    for from_ms in (0..TURNS).map(|turn| turn * TURN_MS) {
-        let span = Span::new(from_ms, from_ms + draw.random.random_range(100..=150));
-        let late = [(client(1), service(), 60..=80), (service(), client(1), 40..=80)];
-        entries.extend(late.map(|(from, to, by_ms)| {
-            fault(Fault::SlowLink { from, to, by_ms: draw.random.random_range(by_ms), span })
-        }));
-        let times = draw.random.random_range(1..=2);
-        entries.extend((0..times).map(|_| session(1, from_ms + 10, from_ms + 10, 0)));
-        entries.push(session(2, from_ms + 400, from_ms + 500, 0));
-    }
-    let mut schedule = schedule(2, TURNS * TURN_MS, TURNS * TURN_MS, entries);
-    schedule.setup.latency_us = (1_000, 1_000);
-    schedule
-}
-
-/// Two clients hand the lock to each other repeatedly, and all messages are delayed about as much as allowed.
-fn to_and_fro(draw: &mut Draw) -> Schedule {
-    let rounds = 10;
-    let sessions = (0..rounds).flat_map(|nth| {
-        let at_ms = 10 + 700 * nth;
-        let mut hold_ms = || draw.random.random_range(250..=400);
-        [session(1, at_ms, at_ms + hold_ms(), 0), session(2, at_ms + 100, at_ms + 350 + hold_ms(), 0)]
-    });
-    let mut entries: Vec<Entries> = sessions.collect();
-    let (by_ms, end_ms) = (draw.random.random_range(70..=80), 700 * rounds + 1_500);
-    for (from, to) in [1, 2].map(client).into_iter().flat_map(|client| [(client, service()), (service(), client)]) {
-        entries.push(fault(Fault::SlowLink { from, to, by_ms, span: Span::new(0, end_ms) }));
-    }
-    schedule(2, end_ms, end_ms, entries)
-}
-
 /// The holder is partitioned from the service, or paused, for longer than its lease. It is asked to write all the time.
 pub fn cuts(draw: &mut Draw) -> Schedule {
     if draw.index % 6 == 3 {
@@ -535,10 +348,11 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
 /// and a large drift shortens their usable part. Each time, a different part of the lease is over when the grant
 /// arrives.
 fn lapses(draw: &mut Draw) -> Schedule {
-    let drift_ppm = *[1_000, 100_000, 100_000].choose(&mut draw.random).expect("there are some");
-    let lease = Lease { lease_ms: draw.random.random_range(LEASE_MS..=4 * LEASE_MS), drift_ppm, ..LEASE };
+    let drift_ppm = draw.random.pick(&[1_000, 100_000, 100_000]);
+    let (most_ms, rounds) = if draw.index % 12 == 9 { (200_000, 1) } else { (4_000, 5) };
+    let lease = Lease { lease_ms: draw.random.random_range(most_ms / 4..=most_ms), drift_ppm, ..LEASE };
     let (mut entries, mut at_ms) = (Vec::new(), 10);
-    for _ in 0..5 {
+    for _ in 0..rounds {
         let from_ms = at_ms + draw.random.random_range(100..=lease.lease_ms);
         let until_ms = from_ms + lease.lease_ms + 300;
         let (from, to, by_ms) = (service(), client(1), draw.random.random_range(0..=250));

@@ -30,7 +30,7 @@ pub fn lost_writes(draw: &mut Draw) -> Schedule {
 /// The holder keeps the lock, but messages to or from the storage are lost, for seconds or for a minute.
 fn storage_out_of_reach(draw: &mut Draw) -> Schedule {
     let from_ms = draw.random.random_range(60..=500);
-    let heal_ms = from_ms + if draw.index % 16 == 4 { 60_000 } else { draw.random.random_range(1_000..=8_000) };
+    let heal_ms = from_ms + if draw.index % 16 == 4 { LONG_MS } else { draw.random.random_range(1_000..=8_000) };
     let [from, to] = if draw.random.random_bool(0.5) { [client(1), storage()] } else { [storage(), client(1)] };
     let entries = [acquire(1, 10), ask(1, from_ms + 10, Request::Write(0)), one_way(from, to, from_ms, heal_ms)];
     let mut schedule = schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries);
@@ -71,50 +71,64 @@ fn had_again(draw: &mut Draw) -> Schedule {
     schedule(1, heal_ms, heal_ms + 2_500, entries.into_iter().chain(next))
 }
 
-/// An input write to the storage, on behalf of one of the clients and with this token.
-fn direct(nth: u64, holder: usize, token: u64) -> Entries {
-    direct_value(nth, holder, token, nth)
-}
-
-fn direct_value(nth: u64, holder: usize, token: u64, value: u64) -> Entries {
-    let write = Write { holder: client(holder), token: Token(token), value: 1_000 + value };
-    vec![Entry::Ask { node: storage(), ask: Second(Second(write)), at_ms: 10 + nth * 50 }]
+/// An input write to the storage, on behalf of one of the clients.
+fn direct(at_ms: u64, holder: usize, token: u64, value: u64) -> Entries {
+    let write = Write { holder: client(holder), token: Token(token), value };
+    vec![Entry::Ask { node: storage(), ask: Second(Second(write)), at_ms }]
 }
 
 /// Tokens from the whole range: any number is a valid token.
 const TOKENS: [u64; 12] =
     [0, 1, 2, 3, 255, 256, u32::MAX as u64, 1 << 32, i64::MAX as u64, 1 << 63, u64::MAX - 1, u64::MAX];
 
-/// Writes with rising and falling tokens, and crashes of the storage between writes and in the middle of a write.
+/// Writes with rising and falling tokens. Each token has one holder.
 pub fn tokens(draw: &mut Draw) -> Schedule {
-    let least = draw.index as usize % (TOKENS.len() - 3);
-    let mut write = |nth| {
-        let place = if nth == 0 && draw.index < 9 { least } else { draw.random.random_range(least..least + 4) };
-        // It does not matter here which holder a token belongs to: each has its own tokens. After a crash, the value
-        // must show which write was taken. Without a crash, a write may repeat the current value.
-        let value = if draw.index.is_multiple_of(3) { (nth + 1) * 2 / 3 } else { nth };
-        direct_value(nth, 1 + place % 2, TOKENS[place], value)
-    };
-    let mut entries: Vec<Entries> = (0..8).map(&mut write).collect();
-    for _ in 0..draw.index % 3 {
-        let nth = draw.random.random_range(1..=10);
-        let when = match draw.random.random_range(0..4) {
-            0 => When::At(draw.random.random_range(30..=400)),
-            1 => When::AfterSync(nth),
-            _ => When::BeforeSync(nth),
-        };
-        entries.push(crash_with(draw, storage(), when, 5));
-    }
-    schedule(2, 600, 600, entries)
+    if draw.index % 10 == 9 { two_kinds_of_writers(draw) } else { inputs(draw, 1) }
 }
 
 /// Writes with the same token, of the same holder and of others.
 pub fn equal_tokens(draw: &mut Draw) -> Schedule {
-    let mut entries = vec![direct(0, 1, 5), direct(1, 2, 5)];
-    entries.extend((2..2 + draw.index.min(5)).map(|nth| direct(nth, draw.random.random_range(1..=2), 5 + nth / 3)));
-    if draw.index % 2 == 1 {
-        // Between two writes.
-        entries.push(crash(storage(), When::At(50 * draw.random.random_range(1..=2)), Some(5)));
+    inputs(draw, 2)
+}
+
+/// Few or many input writes, with this many `holders` for each token. The storage crashes between writes and in the
+/// middle of a write.
+fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
+    let (count, crashes) = if draw.index % 16 == 14 { (300, 20) } else { (8, draw.index % 3) };
+    let (least, apart) = (draw.index as usize % (TOKENS.len() - 3), draw.random.pick(&[1, 1, 8]));
+    let (mut entries, mut moments_ms, mut at_ms) = (Vec::new(), Vec::new(), 10);
+    for nth in 0..count {
+        let place = least + if nth == 0 { 0 } else { draw.random.random_range(0..4) };
+        // In a long run the tokens keep rising, so that many writes are taken.
+        let token = if count > 8 { nth / 3 + (place % 2) as u64 } else { TOKENS[place] };
+        let holder = 1 + (token % 5) as usize + apart * draw.random.random_range(0..holders);
+        // After a crash, the value must show which write was taken. Without a crash, a write may repeat the value.
+        let value = if crashes == 0 { (nth + 1) * 2 / 3 } else { nth };
+        entries.push(direct(at_ms, holder, token, if draw.index % 4 == 1 { u64::MAX - value } else { value }));
+        moments_ms.push(at_ms);
+        at_ms += if draw.index % 20 == 11 && nth == 4 { LONG_MS } else { 30 };
     }
-    schedule(2, 600, 600, entries)
+    for _ in 0..crashes {
+        let (nth, moment_ms) = (draw.random.random_range(1..=count as u32), draw.random.pick(&moments_ms));
+        let between = When::At(moment_ms + draw.random.pick(&[1, 22]));
+        let whens =
+            [between, When::Halfway(moment_ms), When::AfterSync(nth), When::BeforeSync(nth), When::BeforeSync(nth)];
+        let when = draw.random.pick(&whens);
+        entries.push(crash_with(draw, storage(), when, 5));
+    }
+    // What the last boot reads is checked, and so is what the boot before it left on the disk.
+    entries.extend([at_ms, at_ms + 10].map(|at_ms| crash(storage(), When::At(at_ms), Some(1))));
+    let clients = if holders == 1 { 5 } else { 5 + apart };
+    schedule(clients, at_ms + 20, at_ms + 50, entries)
+}
+
+/// A client and another writer meet the same fence. The other writer has the smallest token, then the greatest.
+fn two_kinds_of_writers(draw: &mut Draw) -> Schedule {
+    let write = |at_ms| ask(1, at_ms, Request::Write(0));
+    let mut entries =
+        vec![acquire(1, 10), write(20), direct(4_200, 2, 0, 100), direct(4_300, 2, u64::MAX, 101), write(4_400)];
+    if draw.index % 20 == 19 {
+        entries.extend([4_150, 4_350].map(|at_ms| crash(storage(), When::At(at_ms), Some(5))));
+    }
+    schedule(2, 5_500, 5_500, entries)
 }

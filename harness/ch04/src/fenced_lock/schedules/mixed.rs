@@ -1,0 +1,85 @@
+//! The general generator. It draws the lease, the clients, the clocks and the faults independently of each other.
+
+use super::*;
+
+/// What may be wrong with the clocks of a run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Clocks {
+    /// Nothing. Also, no message is late after the last fault, so every deadline of the contract applies.
+    Right,
+    /// Clocks drift.
+    Drifting,
+    /// Wall clocks are wrong or jump.
+    Jumping,
+    /// Clocks drift, and wall clocks are wrong or jump.
+    Any,
+}
+
+/// Clients acquire, write and release, and faults of all kinds begin around their requests.
+pub fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
+    let lease_ms = if draw.random.random_bool(0.7) { LEASE_MS } else { draw.random.random_range(1_001..=2_000) };
+    let (clients, until_ms) = (draw.random.pick(&[1, 2, 2, 2, 3, 4]), 3 * lease_ms);
+    let (mut entries, mut moments) = (Vec::new(), Vec::new());
+    for nth in (1..=clients).flat_map(|nth| [nth, nth]) {
+        let at_ms = draw.random.random_range(10..2 * lease_ms);
+        let over_ms = at_ms + draw.random.pick(&[0, 50, lease_ms / 2, 2 * lease_ms]);
+        entries.push(session(nth, at_ms, over_ms, draw.random.random_range(0..=4)));
+        moments.extend([(nth, at_ms), (nth, over_ms.min(until_ms - 100))]);
+    }
+    let (mut may_pause, mut heal_ms) = (true, until_ms);
+    for _ in 0..draw.random.random_range(2..=6) {
+        let (nth, moment_ms) = draw.random.pick(&moments);
+        let within_ms = draw.random.pick(&[0, 25, lease_ms / 2]);
+        let from_ms = (moment_ms + draw.random.random_range(0..=within_ms)).min(until_ms - 50);
+        let most_ms = draw.random.pick(&[20, lease_ms, lease_ms, 2 * lease_ms]);
+        let for_ms = draw.random.random_range(most_ms / 2..=most_ms);
+        let span = Span::new(from_ms, until_ms.min(from_ms + for_ms));
+        let (server, node) = (draw.random.pick(&[service(), service(), storage()]), client(nth));
+        let (from, to) = draw.random.pick(&[(node, server), (server, node)]);
+        entries.push(match draw.random.random_range(0..10) {
+            0 => cut(nth, from_ms, span.until_ms),
+            1 => one_way(from, to, from_ms, span.until_ms),
+            2 | 3 => {
+                heal_ms = heal_ms.max(span.until_ms + for_ms);
+                fault(Fault::SlowLink { from, to, by_ms: for_ms, span })
+            }
+            4 => fault(Fault::Pause { node: server, span }),
+            5 => some_crash(draw, server, until_ms, for_ms),
+            6 => crash_with(draw, server, When::At(from_ms), for_ms),
+            // The rules can tell when a client handles a request only if it is paused once and never crashes.
+            _ if nth == 1 && std::mem::take(&mut may_pause) => fault(Fault::Pause { node, span }),
+            _ if nth == 1 => cut(nth, from_ms, span.until_ms),
+            7 => some_crash(draw, node, until_ms, for_ms),
+            _ => crash_with(draw, node, When::At(from_ms), 10),
+        });
+        entries.push(acquire(nth, from_ms + 15));
+    }
+    entries.extend([acquire(1, heal_ms), ask(1, heal_ms + 1, Request::Write(0))]);
+    let drift_ppm = draw.random.pick(&[0, 1_000, 100_000, 100_000]);
+    let lease = Lease { lease_ms, drift_ppm, ..LEASE };
+    let moments_ms: Vec<u64> = moments.iter().map(|(_, at_ms)| at_ms + lease_ms / 4).collect();
+    entries.extend(background(draw, clients + 2, lease, clocks, &moments_ms).into_iter().map(fault));
+    let (heal_ms, after_ms) = if clocks == Clocks::Right { (heal_ms, 2 * lease_ms + 1_100) } else { (until_ms, 1_000) };
+    let mut schedule = schedule(clients, heal_ms, heal_ms + after_ms, entries);
+    schedule.setup.extra = lease;
+    schedule.setup = any_network(schedule.setup, &mut draw.random);
+    schedule
+}
+
+/// Faults of the clocks, and faults of the network that are not aimed at a request.
+fn background(draw: &mut Draw, nodes: usize, lease: Lease, clocks: Clocks, moments_ms: &[u64]) -> Vec<Fault> {
+    let kinds = if clocks == Clocks::Right { &[Kind::Loss, Kind::Flapping][..] } else { &Kind::NETWORK[..] };
+    let swarm = Swarm { most: 3, ..Swarm::of(nodes, kinds, 3 * lease.lease_ms) };
+    let mut faults = swarm.draw(&mut draw.random);
+    if matches!(clocks, Clocks::Drifting | Clocks::Any) {
+        for &node in &swarm.nodes {
+            // Mostly in the dangerous direction: the service is fast, and the clients are slow.
+            let is_fast = (node == service()) == draw.random.random_bool(0.75);
+            faults.push(Fault::Drift { node, ppm: lease.drift_ppm as i32 * if is_fast { 1 } else { -1 } });
+        }
+    }
+    if matches!(clocks, Clocks::Jumping | Clocks::Any) {
+        faults.extend(variety::wrong_clocks(&swarm.nodes, moments_ms, &mut draw.random));
+    }
+    faults
+}

@@ -1,0 +1,220 @@
+//! Schedules in which a holder must keep the lock, or a waiting client must get it.
+
+use super::*;
+
+/// A lock is held for many leases while clocks drift and jump. In every other run the service is down for a moment,
+/// perhaps several times. The other client may crash.
+pub fn long_holds(draw: &mut Draw) -> Schedule {
+    let (lease_ms, leases) = match draw.index % 20 {
+        _ if draw.index == 7 => (LEASE_MS, LONG_MS / LEASE_MS),
+        5 => (draw.random.random_range(70_000..=100_000), 3),
+        nth => (if nth % 3 == 2 { draw.random.random_range(1_001..=2_500) } else { LEASE_MS }, 3 + nth % 4),
+    };
+    let (hold_ms, most_ppm) = (leases * lease_ms, draw.random.pick(&[20_000, 100_000, 100_000]));
+    let wants_ms = if hold_ms < 7_000 && draw.random.random_bool(0.6) { 300 } else { hold_ms - 1_000 };
+    let mut entries = vec![session(1, 10, hold_ms, 1), acquire(2, wants_ms)];
+    let nodes = [service(), client(1), client(2)];
+    let drift = |node| fault(Fault::Drift { node, ppm: draw.random.pick(&[-most_ppm, 0, most_ppm]) });
+    entries.extend(nodes.map(drift));
+    let moment_ms = draw.random.random_range(wants_ms..hold_ms);
+    entries.extend(variety::wrong_clocks(&nodes, &[moment_ms], &mut draw.random).into_iter().map(fault));
+    if draw.index % 2 == 1 {
+        for from_ms in (100..hold_ms).step_by(3 * lease_ms as usize) {
+            let at_ms = from_ms + draw.random.random_range(0..lease_ms);
+            let away_ms = draw.random.pick(&[1, lease_ms / 20, lease_ms / 10, lease_ms / 10]);
+            entries.push(crash(service(), When::At(at_ms), Some(away_ms)));
+        }
+    }
+    if draw.random.random_bool(0.3) {
+        entries.extend([crash(client(2), When::At(moment_ms), Some(5)), acquire(2, moment_ms + 10)]);
+    }
+    let mut schedule = schedule(2, hold_ms + LEASE_MS, hold_ms + LEASE_MS, entries);
+    schedule.setup.extra = Lease { lease_ms, drift_ppm: most_ppm as u64, ..LEASE };
+    schedule.setup = any_network(schedule.setup, &mut draw.random);
+    schedule
+}
+
+/// Duplicates of messages of a client and of the service arrive much later, also when their lease is nearly over. The
+/// service may be down for a moment; nothing else happens.
+pub fn late_messages(draw: &mut Draw) -> Schedule {
+    let mut again = |from, to| {
+        let after_ms = match draw.random.random_bool(0.5) {
+            true => draw.random.random_range(LEASE_MS * 3 / 4..=LEASE_MS),
+            false => draw.random.random_range(300..=4_000),
+        };
+        let nth = draw.random.random_range(1..=8);
+        fault(Fault::Duplicate { from, to, nth, after_ms })
+    };
+    let late = [again(client(1), service()), again(service(), client(1)), again(service(), client(1))];
+    let holder = if draw.index.is_multiple_of(2) { 1 } else { 2 };
+    let mut entries = vec![session(1, 10, 700, 0), session(holder, 750, 4_700, 0), acquire(3, 800)];
+    entries.extend(late.into_iter().take(if draw.index > 4 { 3 } else { 1 }));
+    if draw.index % 4 > 1 {
+        let (at_ms, away_ms) = (draw.random.random_range(800..=1_500), draw.random.random_range(1..=LEASE_MS / 10));
+        entries.push(crash(service(), When::At(at_ms), Some(away_ms)));
+        // Messages that the first client sent as the holder arrive around the service's restart, before any other
+        // message.
+        let by_ms = at_ms + away_ms + draw.random.random_range(0..=100) - draw.random.random_range(250..=650);
+        let (from, to, span) = (client(1), service(), Span::new(50, 690));
+        entries.push(fault(Fault::SlowLink { from, to, by_ms, span }));
+    }
+    schedule(3, 5_000, 5_000, entries)
+}
+
+/// The holder crashes, and stays down or restarts with an empty state. Or it receives no more messages, although its
+/// own still arrive.
+pub fn deaths(draw: &mut Draw) -> Schedule {
+    match draw.index % 8 {
+        2 if draw.index > 8 => return long_outage(draw),
+        5 => return next_lives(draw),
+        6 => return dead_in_the_queue(draw),
+        _ => {}
+    }
+    // All nodes may have been up for a long time.
+    let begin_ms = if draw.index % 5 == 4 { 70_000 } else { 0 };
+    let (at_ms, heal_ms) = (begin_ms + draw.random.random_range(60..=2_000), begin_ms + 3_500);
+    let mut entries = vec![acquire(1, begin_ms + 10), acquire(2, begin_ms + 40)];
+    entries.push(match draw.index % 4 {
+        3 => one_way(service(), client(1), at_ms, heal_ms),
+        nth => crash(client(1), When::At(at_ms), (nth == 1).then_some(50)),
+    });
+    if draw.index % 8 == 1 {
+        // The client is back for a moment, and may have the lock again or be about to get it, when it crashes
+        // permanently.
+        let again_ms = at_ms + 50 + draw.random.random_range(1..=20);
+        let last = crash(client(1), When::At(again_ms + draw.random.random_range(1..=60)), None);
+        entries.extend([acquire(1, again_ms), last]);
+    }
+    if draw.index > 3 {
+        // Around the time when the lease ends and the lock goes to another client.
+        let at_ms = at_ms + draw.random.random_range(LEASE_MS * 3 / 4..=LEASE_MS * 5 / 4);
+        entries.push(crash(service(), When::At(at_ms), Some(100)));
+    }
+    schedule(2, heal_ms, heal_ms + 2 * LEASE_MS + 1_100, entries)
+}
+
+/// A waiting client gets no answer for as long as the contract allows.
+fn long_outage(draw: &mut Draw) -> Schedule {
+    let outage = match draw.index {
+        10 => cut(1, 0, LONG_MS),
+        _ => crash(service(), When::At(5), Some(LONG_MS - 5)),
+    };
+    schedule(1, LONG_MS, LONG_MS + 2 * LEASE_MS + 1_100, [acquire(1, 10), outage])
+}
+
+/// A client has had the lock a few times when it crashes. It wants the lock again, as long after its boot as the first
+/// time.
+fn next_lives(draw: &mut Draw) -> Schedule {
+    let (wants_ms, rounds) = (draw.random.random_range(10..=100), 1 + draw.index / 8 % 3);
+    let mut entries: Vec<_> =
+        (0..rounds).map(|nth| wants_ms + 200 * nth).map(|at_ms| session(1, at_ms, at_ms + 80, 0)).collect();
+    let back_ms = wants_ms + 200 * rounds + draw.random.random_range(0..=100);
+    entries.extend([crash(client(1), When::At(back_ms - 5), Some(5)), acquire(1, back_ms + wants_ms)]);
+    schedule(1, back_ms, back_ms + wants_ms + 2 * LEASE_MS + 1_100, entries)
+}
+
+/// The holder crashes, and so do all waiting clients except the last.
+fn dead_in_the_queue(draw: &mut Draw) -> Schedule {
+    let lease_ms = if draw.index == 14 { 30_000 } else { draw.random.random_range(2_000..=4_000) };
+    let clients = draw.random.random_range(4..=6);
+    let mut at_ms = draw.random.random_range(200..=1_000);
+    let mut entries: Vec<_> = (1..=clients).map(|nth| acquire(nth, 20 * nth as u64)).collect();
+    for nth in 1..clients {
+        at_ms += draw.random.random_range(0..=20);
+        entries.push(crash(client(nth), When::At(at_ms), None));
+    }
+    let mut schedule = schedule(clients, at_ms + 1, at_ms + 2 * lease_ms + 1_100, entries);
+    schedule.setup.extra.lease_ms = lease_ms;
+    schedule
+}
+
+/// Clients take turns with the lock. The only fault is that messages are a little late.
+pub fn calm(draw: &mut Draw) -> Schedule {
+    let mut schedule = match draw.index % 8 {
+        3 if draw.index == 3 => {
+            return schedule(2, LONG_MS, LONG_MS + 1_000, [session(1, 10, LONG_MS, 0), acquire(2, 500)]);
+        }
+        1 => return late_and_then_quick(draw),
+        3 if draw.index % 16 == 11 => schedule(13, 0, 3_000, (1..=13).map(|nth| session(nth, 10, 300, 0))),
+        3 | 5 => to_and_fro(draw),
+        6 if draw.index % 16 == 6 => again_and_again(draw),
+        7 => turns(draw),
+        _ => return turns(draw),
+    };
+    // A handover is just as quick with a long lease.
+    schedule.setup.extra.lease_ms = draw.random.pick(&[LEASE_MS, 10_000, 400_000]);
+    schedule
+}
+
+/// A few clients want the lock at about the same time, and hold it for random times.
+fn turns(draw: &mut Draw) -> Schedule {
+    let clients = draw.random.random_range(2..=4);
+    let mut entries = Vec::new();
+    for round in 0..2 {
+        for nth in 1..=clients {
+            let at_ms = 10 + 1_500 * round + draw.random.random_range(0..100);
+            // Half of the releases come soon after a renewal, for a client that renews four times per lease.
+            let hold_ms = match draw.random.random_range(0..4) {
+                0 | 1 => draw.random.random_range(1..=4) * LEASE_MS / 4 + draw.random.random_range(0..50),
+                2 => draw.random.random_range(150..=1_200),
+                _ => draw.random.random_range(0..50),
+            };
+            entries.push(session(nth, at_ms, at_ms + hold_ms, draw.random.random_range(0..=2)));
+        }
+    }
+    if draw.index > 1 {
+        let up_to_ms = if draw.index.is_multiple_of(4) { draw.random.random_range(20..80) } else { 80 };
+        entries.push(fault(Fault::Jittery { up_to_ms, span: Span::new(0, 4_500) }));
+    }
+    schedule(clients, 4_500, 4_500, entries)
+}
+
+/// A single client asks for the lock as soon as it has released it, sometimes more often than a byte can count.
+fn again_and_again(draw: &mut Draw) -> Schedule {
+    let rounds = if draw.index == 6 { draw.random.random_range(260..=280) } else { draw.random.random_range(2..=5) };
+    let every_ms = draw.random.random_range(20..=40);
+    // A message may overtake the one before, and then a retry is needed.
+    let end_ms = rounds * 120 + 1_500;
+    let round = |nth| session(1, 10 + nth * every_ms, 10 + nth * every_ms, 0);
+    schedule(1, end_ms, end_ms, (0..rounds).map(round))
+}
+
+/// Messages are slow at first and then fast. So an old request of a client may arrive after it has had the lock and
+/// released it, perhaps twice. Then another client wants the lock.
+fn late_and_then_quick(draw: &mut Draw) -> Schedule {
+    const TURN_MS: u64 = 2_000;
+    const TURNS: u64 = 3;
+    let mut entries = Vec::new();
+    for from_ms in (0..TURNS).map(|turn| turn * TURN_MS) {
+        let span = Span::new(from_ms, from_ms + draw.random.random_range(100..=150));
+        let late = [(client(1), service(), 60..=80), (service(), client(1), 40..=80)];
+        entries.extend(late.map(|(from, to, by_ms)| {
+            fault(Fault::SlowLink { from, to, by_ms: draw.random.random_range(by_ms), span })
+        }));
+        let times = draw.random.random_range(1..=2);
+        entries.extend((0..times).map(|_| session(1, from_ms + 10, from_ms + 10, 0)));
+        entries.push(session(2, from_ms + 400, from_ms + 500, 0));
+    }
+    let mut schedule = schedule(2, TURNS * TURN_MS, TURNS * TURN_MS, entries);
+    schedule.setup.latency_us = (1_000, 1_000);
+    schedule
+}
+
+/// Two clients hand the lock to each other repeatedly, in the worst case for a client that polls. Each message is as
+/// late as allowed, except for the requests that can overtake the release and so come too early.
+fn to_and_fro(draw: &mut Draw) -> Schedule {
+    const TURN_MS: u64 = 700;
+    const TURNS: u64 = 16;
+    let end_ms = TURNS * TURN_MS + 100;
+    let slow = |from, to, span| fault(Fault::SlowLink { from, to, by_ms: 80, span });
+    let mut entries = Vec::from([1, 2].map(|nth| slow(service(), client(nth), Span::new(0, end_ms))));
+    for turn in 0..TURNS {
+        let (nth, free_ms) = (1 + turn as usize % 2, turn * TURN_MS);
+        let wants_ms = free_ms.saturating_sub(draw.random.random_range(0..=400)).max(10);
+        entries.push(session(nth, wants_ms, free_ms + TURN_MS, 0));
+        entries.push(slow(client(nth), service(), Span::new(free_ms + 80, free_ms + TURN_MS + 10)));
+    }
+    let mut schedule = schedule(2, end_ms, end_ms, entries);
+    schedule.setup.latency_us = (10_000, 10_000);
+    schedule
+}

@@ -56,7 +56,8 @@ pub trait LockService: Process<Config = Config, Input = Infallible, Output = Inf
 ///   answer is [`Answer::Written`], within [`WRITE_MS`]. Otherwise it may be [`Answer::Failed`], and then the write may
 ///   or may not have been taken. While the client holds the lock, the answer comes within `2 * WRITE_MS` of the last
 ///   fault. At the latest, it comes when the client says that it is no longer the holder (within [`NOTICE_MS`] of the
-///   end of its lease). As an exception, a holder answers [`Answer::Failed`] if the storage refuses its write.
+///   end of its lease). As an exception, a holder answers [`Answer::Failed`] if the storage refuses its write. It
+///   still keeps the lock.
 /// - A write belongs to the acquisition under which it was requested. It is never taken with the token of a later
 ///   acquisition.
 pub trait Client: Process<Config = Config, Input = Request, Output = Answer> {

@@ -8,11 +8,11 @@ use super::contract::{self, Request, Token, Write};
 use super::holders::{holds, taken, writes};
 use super::promises;
 use super::rules::{out_of_order, too_late};
-use super::workload::{History, Lease, Locks, View, client, storage};
+use super::schedules::LEASE;
+use super::workload::{History, Locks, View, client, storage};
 
 /// The service, the storage, and two clients.
 pub fn playground() -> Playground<Locks> {
-    const LEASE: Lease = Lease { lease_ms: 1_000, drift_ppm: 1_000, is_to_the_last: false };
     let mut promises = as_in_check(&promises::all(), &["two_clients_never_hold_the_lock_at_once", "tokens_only_grow"]);
     promises.push(("no_write_begins_when_the_lease_is_over", |seen, _| only_holders_write(seen)));
     promises.push(("writes_of_two_holders_never_interleave", |seen, _| in_order(seen)));

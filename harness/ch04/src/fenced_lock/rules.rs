@@ -335,22 +335,23 @@ pub fn fenced(seen: &History) -> Verdict {
     Ok(())
 }
 
-/// The value of the storage is that of the last input that it has taken, also after a crash. Only for runs in which no
-/// client may write after an input was taken.
+/// The value of the storage is that of the last input that it has taken, also after a crash. It may also be the value of
+/// a client's write that the fence of this input lets through.
 pub fn remembered(seen: &History) -> Verdict {
     let (mut taken, mut open, mut is_back) = (None, None, false);
-    let from_clients: Vec<_> = writes(seen).iter().map(|write| Some(write.value)).collect();
+    let (mut from_clients, mut input) = (writes(seen), None);
     for noted in seen.facts.iter().filter(|noted| noted.node == storage()) {
         match noted.fact {
-            Fact::Asked(Second(Second(write))) => open = Some(write.value),
+            Fact::Asked(Second(Second(write))) => (open, input) = (Some(write.value), Some(write)),
             Fact::Told(Second(Second(verdict))) => {
                 open = None;
-                if let contract::Verdict::Taken(value) = verdict {
+                if let (contract::Verdict::Taken(value), Some(Write { holder, token, .. })) = (verdict, input) {
                     taken = Some(value);
+                    from_clients.retain(|write| write.token > token || (write.token, write.client) == (token, holder));
                 }
             }
             Fact::Crashed => is_back = true,
-            Fact::Shows(View::Storage { value }) if taken.is_some() || !from_clients.contains(&value) => {
+            Fact::Shows(View::Storage { value }) if from_clients.iter().all(|write| Some(write.value) != value) => {
                 // A write that is not answered may or may not have been taken.
                 if value != taken && (open.is_none() || value != open) {
                     return Err(wrong_value(taken, value, is_back).at(noted.event));

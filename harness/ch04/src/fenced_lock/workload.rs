@@ -67,6 +67,8 @@ pub struct Lease {
     /// Whether clients are asked to write in the very millisecond in which their lease ends by their own clock. Only
     /// for runs in which no client crashes and the clients' clocks do not drift.
     pub is_to_the_last: bool,
+    /// Whether input writes carry the token of the first client. A schedule can't know that token in advance.
+    pub is_token_shared: bool,
 }
 
 impl Workload for Locks {
@@ -82,6 +84,10 @@ impl Workload for Locks {
 
     /// An application asks for one thing after another. It writes and releases while it thinks that it has the lock.
     fn step(ask: &Self::Ask, node: NodeId, history: &History) -> Step<Locks> {
+        if let (Second(Second(write)), true) = (ask, history.run.extra.is_token_shared) {
+            let Stage::Holding(token) = Stage::of(client(1), &history.facts) else { return Step::Skip };
+            return Step::Ask(Second(Second(Write { token, ..*write })));
+        }
         let Second(First(request)) = ask else { return Step::Ask(ask.clone()) };
         match (request, Stage::of(node, &history.facts)) {
             (Request::Acquire, Stage::Waiting | Stage::Holding(_)) | (_, Stage::Waiting) => Step::Wait,

@@ -41,7 +41,7 @@ pub fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
             1 => one_way(from, to, from_ms, span.until_ms),
             2 | 3 => {
                 heal_ms = heal_ms.max(span.until_ms + for_ms);
-                fault(Fault::SlowLink { from, to, by_ms: for_ms, span })
+                slow(from, to, for_ms, span)
             }
             4 => fault(Fault::Pause { node: server, span }),
             5 => some_crash(draw, server, until_ms, for_ms),

@@ -25,7 +25,7 @@ type Schedule = processes::Schedule<Locks>;
 type Entries = Vec<Entry<<Locks as Workload>::Ask>>;
 
 /// The configuration of the nodes, unless a schedule says otherwise.
-const LEASE: Lease = Lease { lease_ms: LEASE_MS, drift_ppm: 1_000, is_to_the_last: false };
+pub const LEASE: Lease = Lease { lease_ms: LEASE_MS, drift_ppm: 1_000, is_to_the_last: false, is_token_shared: false };
 const LEASE_MS: u64 = 1_000;
 
 /// The longest time for which a fault or a holder keeps a client waiting.
@@ -75,6 +75,10 @@ fn cut(nth: usize, from_ms: u64, until_ms: u64) -> Entries {
 
 fn one_way(from: NodeId, to: NodeId, from_ms: u64, until_ms: u64) -> Entries {
     fault(Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(from_ms, until_ms) })
+}
+
+fn slow(from: NodeId, to: NodeId, by_ms: u64, span: Span) -> Entries {
+    fault(Fault::SlowLink { from, to, by_ms, span })
 }
 
 /// A crash somewhere in the first `within_ms`, or between two effects of a handler. The disk may keep any part of what
@@ -306,8 +310,8 @@ fn wanted_still(draw: &mut Draw) -> Schedule {
     let until_ms = cut_ms + draw.random.random_range(1_300..=2_500);
     let mut entries = vec![acquire(1, 10), acquire(1, 400)];
     let unheard = if is_late {
-        let (from, to, by_ms) = (service(), client(1), draw.random.random_range(LEASE_MS..=5 * LEASE_MS / 2));
-        fault(Fault::SlowLink { from, to, by_ms, span: Span::new(unheard_ms, until_ms) })
+        let by_ms = draw.random.random_range(LEASE_MS..=5 * LEASE_MS / 2);
+        slow(service(), client(1), by_ms, Span::new(unheard_ms, until_ms))
     } else {
         one_way(service(), client(1), unheard_ms, until_ms)
     };
@@ -320,8 +324,10 @@ fn wanted_still(draw: &mut Draw) -> Schedule {
 
 /// The holder is partitioned from the service, or paused, for longer than its lease. It is asked to write all the time.
 pub fn cuts(draw: &mut Draw) -> Schedule {
-    if draw.index % 6 == 3 {
-        return lapses(draw);
+    match draw.index {
+        24.. => return late_renewals(draw),
+        index if index % 6 == 3 => return lapses(draw),
+        _ => {}
     }
     let from_ms = draw.random.random_range(60..=900);
     let until_ms = from_ms + draw.random.random_range(1_300..=2_500);
@@ -344,6 +350,19 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// The holder sees a renewal only around the end of its lease: the answer is slow, or the holder is paused meanwhile.
+fn late_renewals(draw: &mut Draw) -> Schedule {
+    let (mut entries, end_ms) = (Vec::new(), 8_800);
+    for at_ms in (10..end_ms).step_by(2_200) {
+        let (from_ms, late_ms) = (at_ms + draw.random.random_range(100..=400), draw.random.random_range(500..LEASE_MS));
+        let late = |by_ms| slow(service(), client(1), by_ms, Span::new(from_ms, from_ms + LEASE_MS));
+        let pause = fault(Fault::Pause { node: client(1), span: Span::new(from_ms + 500, from_ms + 500 + late_ms) });
+        entries.push(acquire(1, at_ms));
+        entries.extend(if draw.index.is_multiple_of(2) { vec![late(late_ms)] } else { vec![late(170), pause] });
+    }
+    schedule(1, end_ms, end_ms, entries)
+}
+
 /// A client with nothing to write loses one lease after another, because it is partitioned. Leases have random lengths,
 /// and a large drift shortens their usable part. Each time, a different part of the lease is over when the grant
 /// arrives.
@@ -355,8 +374,7 @@ fn lapses(draw: &mut Draw) -> Schedule {
     for _ in 0..rounds {
         let from_ms = at_ms + draw.random.random_range(100..=lease.lease_ms);
         let until_ms = from_ms + lease.lease_ms + 300;
-        let (from, to, by_ms) = (service(), client(1), draw.random.random_range(0..=250));
-        let late = fault(Fault::SlowLink { from, to, by_ms, span: Span::new(at_ms, until_ms) });
+        let late = slow(service(), client(1), draw.random.random_range(0..=250), Span::new(at_ms, until_ms));
         entries.extend([acquire(1, at_ms), late, cut(1, from_ms, until_ms)]);
         at_ms = until_ms + 10;
     }

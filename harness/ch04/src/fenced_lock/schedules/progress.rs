@@ -35,13 +35,14 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
 }
 
 /// Duplicates of messages of a client and of the service arrive much later, also when their lease is nearly over. The
-/// service may be down for a moment; nothing else happens.
+/// service may be down for a moment, or a client may restart; nothing else happens.
 pub fn late_messages(draw: &mut Draw) -> Schedule {
+    if draw.index > 8 && matches!(draw.index % 8, 0 | 1 | 5) {
+        return from_before_a_restart(draw);
+    }
     let mut again = |from, to| {
-        let after_ms = match draw.random.random_bool(0.5) {
-            true => draw.random.random_range(LEASE_MS * 3 / 4..=LEASE_MS),
-            false => draw.random.random_range(300..=4_000),
-        };
+        let range_ms = if draw.random.random_bool(0.5) { LEASE_MS * 3 / 4..=LEASE_MS } else { 300..=4_000 };
+        let after_ms = draw.random.random_range(range_ms);
         let nth = draw.random.random_range(1..=8);
         fault(Fault::Duplicate { from, to, nth, after_ms })
     };
@@ -55,10 +56,30 @@ pub fn late_messages(draw: &mut Draw) -> Schedule {
         // Messages that the first client sent as the holder arrive around the service's restart, before any other
         // message.
         let by_ms = at_ms + away_ms + draw.random.random_range(0..=100) - draw.random.random_range(250..=650);
-        let (from, to, span) = (client(1), service(), Span::new(50, 690));
-        entries.push(fault(Fault::SlowLink { from, to, by_ms, span }));
+        entries.push(slow(client(1), service(), by_ms, Span::new(50, 690)));
     }
     schedule(3, 5_000, 5_000, entries)
+}
+
+/// A client releases the lock, restarts, and asks again as long after its boot as the first time. Duplicates of all
+/// earlier messages arrive while it has the lock again, or while it waits for another holder.
+fn from_before_a_restart(draw: &mut Draw) -> Schedule {
+    // A service may wait for a lease after its first boot.
+    let wants_ms = draw.random.pick(&[10, 1_500]);
+    let again_ms = 2 * wants_ms + 100;
+    let mut entries = vec![
+        session(1, wants_ms, wants_ms + 50, 0),
+        crash(client(1), When::At(wants_ms + 95), Some(5)),
+        acquire(1, again_ms),
+        acquire(2, if draw.index % 8 == 1 { wants_ms + 60 } else { again_ms + 30 }),
+    ];
+    for (from, to) in [(client(1), service()), (service(), client(1))] {
+        for nth in 1..=4 {
+            let after_ms = wants_ms + draw.random.pick(&[100, 200, 300, 800]) + draw.random.random_range(0..100);
+            entries.push(fault(Fault::Duplicate { from, to, nth, after_ms }));
+        }
+    }
+    schedule(2, again_ms + 2 * LEASE_MS, again_ms + 2 * LEASE_MS, entries)
 }
 
 /// The holder crashes, and stays down or restarts with an empty state. Or it receives no more messages, although its
@@ -131,12 +152,11 @@ fn dead_in_the_queue(draw: &mut Draw) -> Schedule {
 /// Clients take turns with the lock. The only fault is that messages are a little late.
 pub fn calm(draw: &mut Draw) -> Schedule {
     let mut schedule = match draw.index % 8 {
-        3 if draw.index == 3 => {
-            return schedule(2, LONG_MS, LONG_MS + 1_000, [session(1, 10, LONG_MS, 0), acquire(2, 500)]);
-        }
+        3 if draw.index == 3 => return long_wait(draw),
         1 => return late_and_then_quick(draw),
-        3 if draw.index % 16 == 11 => schedule(13, 0, 3_000, (1..=13).map(|nth| session(nth, 10, 300, 0))),
-        3 | 5 => to_and_fro(draw),
+        3 if draw.index == 11 => schedule(13, 0, 3_000, (1..=13).map(|nth| session(nth, 10, 300, 0))),
+        3 => long_wait(draw),
+        5 => to_and_fro(draw),
         6 if draw.index % 16 == 6 => again_and_again(draw),
         7 => turns(draw),
         _ => return turns(draw),
@@ -144,6 +164,14 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     // A handover is just as quick with a long lease.
     schedule.setup.extra.lease_ms = draw.random.pick(&[LEASE_MS, 10_000, 400_000]);
     schedule
+}
+
+/// A client waits for about as long as the contract allows. The handover is then as slow as in [`to_and_fro`].
+fn long_wait(draw: &mut Draw) -> Schedule {
+    let (free_ms, end_ms) = (LONG_MS - draw.random.random_range(0..=1_000), LONG_MS + 1_000);
+    let links = [(client(1), service(), 0), (service(), client(2), 0), (client(2), service(), 70)];
+    let late = links.map(|(from, to, after_ms)| slow(from, to, 80, Span::new(free_ms + after_ms, end_ms)));
+    schedule(2, end_ms, end_ms, [session(1, 10, free_ms, 0), acquire(2, 500)].into_iter().chain(late))
 }
 
 /// A few clients want the lock at about the same time, and hold it for random times.
@@ -188,9 +216,7 @@ fn late_and_then_quick(draw: &mut Draw) -> Schedule {
     for from_ms in (0..TURNS).map(|turn| turn * TURN_MS) {
         let span = Span::new(from_ms, from_ms + draw.random.random_range(100..=150));
         let late = [(client(1), service(), 60..=80), (service(), client(1), 40..=80)];
-        entries.extend(late.map(|(from, to, by_ms)| {
-            fault(Fault::SlowLink { from, to, by_ms: draw.random.random_range(by_ms), span })
-        }));
+        entries.extend(late.map(|(from, to, by_ms)| slow(from, to, draw.random.random_range(by_ms), span)));
         let times = draw.random.random_range(1..=2);
         entries.extend((0..times).map(|_| session(1, from_ms + 10, from_ms + 10, 0)));
         entries.push(session(2, from_ms + 400, from_ms + 500, 0));
@@ -206,13 +232,12 @@ fn to_and_fro(draw: &mut Draw) -> Schedule {
     const TURN_MS: u64 = 700;
     const TURNS: u64 = 16;
     let end_ms = TURNS * TURN_MS + 100;
-    let slow = |from, to, span| fault(Fault::SlowLink { from, to, by_ms: 80, span });
-    let mut entries = Vec::from([1, 2].map(|nth| slow(service(), client(nth), Span::new(0, end_ms))));
+    let mut entries = Vec::from([1, 2].map(|nth| slow(service(), client(nth), 80, Span::new(0, end_ms))));
     for turn in 0..TURNS {
         let (nth, free_ms) = (1 + turn as usize % 2, turn * TURN_MS);
         let wants_ms = free_ms.saturating_sub(draw.random.random_range(0..=400)).max(10);
         entries.push(session(nth, wants_ms, free_ms + TURN_MS, 0));
-        entries.push(slow(client(nth), service(), Span::new(free_ms + 80, free_ms + TURN_MS + 10)));
+        entries.push(slow(client(nth), service(), 80, Span::new(free_ms + 80, free_ms + TURN_MS + 10)));
     }
     let mut schedule = schedule(2, end_ms, end_ms, entries);
     schedule.setup.latency_us = (10_000, 10_000);

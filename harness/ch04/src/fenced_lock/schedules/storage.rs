@@ -30,7 +30,7 @@ pub fn lost_writes(draw: &mut Draw) -> Schedule {
 /// The holder keeps the lock, but messages to or from the storage are lost, for seconds or for a minute.
 fn storage_out_of_reach(draw: &mut Draw) -> Schedule {
     let from_ms = draw.random.random_range(60..=500);
-    let heal_ms = from_ms + if draw.index % 16 == 4 { LONG_MS } else { draw.random.random_range(1_000..=8_000) };
+    let heal_ms = from_ms + if draw.index == 4 { LONG_MS } else { draw.random.random_range(1_000..=8_000) };
     let [from, to] = if draw.random.random_bool(0.5) { [client(1), storage()] } else { [storage(), client(1)] };
     let entries = [acquire(1, 10), ask(1, from_ms + 10, Request::Write(0)), one_way(from, to, from_ms, heal_ms)];
     let mut schedule = schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries);
@@ -83,12 +83,12 @@ const TOKENS: [u64; 12] =
 
 /// Writes with rising and falling tokens. Each token has one holder.
 pub fn tokens(draw: &mut Draw) -> Schedule {
-    if draw.index % 10 == 9 { two_kinds_of_writers(draw) } else { inputs(draw, 1) }
+    if draw.index % 10 == 9 { two_kinds_of_writers(draw, false) } else { inputs(draw, 1) }
 }
 
 /// Writes with the same token, of the same holder and of others.
 pub fn equal_tokens(draw: &mut Draw) -> Schedule {
-    inputs(draw, 2)
+    if draw.index % 10 == 9 { two_kinds_of_writers(draw, true) } else { inputs(draw, 2) }
 }
 
 /// Few or many input writes, with this many `holders` for each token. The storage crashes between writes and in the
@@ -122,13 +122,19 @@ fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
     schedule(clients, at_ms + 20, at_ms + 50, entries)
 }
 
-/// A client and another writer meet the same fence. The other writer has the smallest token, then the greatest.
-fn two_kinds_of_writers(draw: &mut Draw) -> Schedule {
+/// A client and another writer meet the same fence. The other writer has the smallest token, then the greatest. With
+/// `is_token_shared` it has the client's token, and writes first in half of the runs.
+fn two_kinds_of_writers(draw: &mut Draw, is_token_shared: bool) -> Schedule {
     let write = |at_ms| ask(1, at_ms, Request::Write(0));
-    let mut entries =
-        vec![acquire(1, 10), write(20), direct(4_200, 2, 0, 100), direct(4_300, 2, u64::MAX, 101), write(4_400)];
+    let last = direct(4_300, if is_token_shared { 1 } else { 2 }, u64::MAX, 101);
+    let mut entries = vec![acquire(1, 10), direct(4_200, 2, 0, 100), last];
+    entries.extend((!is_token_shared || draw.index >= 20).then(|| write(20)));
+    entries.extend((!is_token_shared || draw.index < 20).then(|| write(4_400)));
     if draw.index % 20 == 19 {
         entries.extend([4_150, 4_350].map(|at_ms| crash(storage(), When::At(at_ms), Some(5))));
     }
-    schedule(2, 5_500, 5_500, entries)
+    // The last write is refused, so it must come before the time from which every write has to succeed.
+    let mut schedule = schedule(2, 4_450, 4_550 + 2 * WRITE_MS, entries);
+    schedule.setup.extra.is_token_shared = is_token_shared;
+    schedule
 }

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use sim::Either::{First, Second};
 use sim::{Either, Protocol, Tone};
 
-use super::contract::{Answer, Config, Request, Token, Verdict, Write};
+use super::contract::{Answer, Config, NOTICE_MS, Request, Token, Verdict, Write};
+use super::holders::late_release_us;
 
 /// The types of the contract.
 pub struct Locks;
@@ -66,6 +67,8 @@ pub struct Lease {
     /// Whether clients are asked to write in the very millisecond in which their lease ends by their own clock. Only
     /// for runs in which no client crashes and the clients' clocks do not drift.
     pub is_to_the_last: bool,
+    /// Whether input writes carry the token of the first client. A schedule can't know that token in advance.
+    pub is_token_shared: bool,
 }
 
 impl Workload for Locks {
@@ -81,11 +84,20 @@ impl Workload for Locks {
 
     /// An application asks for one thing after another. It writes and releases while it thinks that it has the lock.
     fn step(ask: &Self::Ask, node: NodeId, history: &History) -> Step<Locks> {
+        if let (Second(Second(write)), true) = (ask, history.run.extra.is_token_shared) {
+            let Stage::Holding(token) = Stage::of(client(1), &history.facts) else { return Step::Skip };
+            return Step::Ask(Second(Second(Write { token, ..*write })));
+        }
         let Second(First(request)) = ask else { return Step::Ask(ask.clone()) };
         match (request, Stage::of(node, &history.facts)) {
             (Request::Acquire, Stage::Waiting | Stage::Holding(_)) | (_, Stage::Waiting) => Step::Wait,
             (Request::Write(_) | Request::Release, Stage::Idle) => Step::Skip,
             _ if open_write(node, &history.facts).is_some() => Step::Wait,
+            // After a late release, `Lost` may still come. It must not be taken for an answer to the next request.
+            (Request::Acquire, _) => match late_release_us(history, node, history.facts.len()) {
+                Some(at_us) => Step::At(at_us / 1_000 + 2 * NOTICE_MS, ask.clone()),
+                None => Step::Ask(ask.clone()),
+            },
             (Request::Write(_), _) if history.run.extra.is_to_the_last => {
                 match history.view(node, history.facts.len()) {
                     Some(View::Client { holds_until_ms: Some(until_ms) }) => Step::At(*until_ms, ask.clone()),

@@ -38,10 +38,52 @@ pub struct Books {
     pub repeated: Vec<Repeated>,
     /// When the latest result arrived; the start of the job if there is no result yet.
     pub last_result_ms: u64,
+    /// The intervals without a result that lasted almost `give_up_ms` or longer, and then ended with a result.
+    pub silences_ms: Vec<(u64, u64)>,
     /// The first task that failed on enough workers to count as poisoned.
     pub poisoned: Option<Poisoned>,
     /// The peak memory use in bytes, during the first half and during the second half of the tasks.
     pub peak_bytes: [usize; 2],
+}
+
+/// A task that was taken and has no result yet.
+#[derive(Default)]
+pub struct Open {
+    first_on: Option<u32>,
+    /// Until when an execution of this task may still return a result.
+    pub hopeful_until_ms: u64,
+    pub failed_on: Vec<u32>,
+    /// When the latest failure happened, and the reasons given at that time.
+    pub said: (u64, Vec<String>),
+}
+
+impl Open {
+    /// Records that the task is sent to a worker, and may return a result until `until_ms`.
+    pub fn begin(&mut self, worker: u32, now_ms: u64, until_ms: u64) -> Kind {
+        let kind = Kind {
+            again: self.first_on.is_some(),
+            elsewhere: self.first_on.is_some_and(|first| first != worker),
+            extra: self.hopeful_until_ms > now_ms,
+        };
+        self.first_on.get_or_insert(worker);
+        self.hopeful_until_ms = self.hopeful_until_ms.max(until_ms);
+        kind
+    }
+}
+
+/// How an execution relates to earlier executions of the same task.
+#[derive(Clone, Copy)]
+pub struct Kind {
+    /// There are earlier executions.
+    pub again: bool,
+    /// The first execution was given to another worker.
+    pub elsewhere: bool,
+    /// An earlier execution has returned a result, or may still return one.
+    pub extra: bool,
+}
+
+impl Kind {
+    pub const AFTER_THE_RESULT: Kind = Kind { again: true, elsewhere: true, extra: true };
 }
 
 /// One execution, recorded when it was sent.
@@ -91,9 +133,9 @@ pub fn extra_allowed(policy: &Policy, tasks: u64) -> u64 {
 const IN_VAIN_AT_ONCE: u64 = 3;
 
 /// The worst interval, ending at the latest execution, in which a dead or broken worker was given more tasks than
-/// allowed.
+/// allowed. Earlier outages of the worker do not count.
 pub fn overfed(executions: &[Execution], worker: u32, policy: &Policy) -> Option<Overfed> {
-    let mine = executions.iter().rev().filter(|execution| execution.worker == worker && execution.in_vain);
+    let mine = executions.iter().rev().filter(|it| it.worker == worker).take_while(|it| it.in_vain);
     let to_ms = mine.clone().next()?.at_ms;
     let windows = mine.zip(1..).map(|(execution, given)| {
         let allowed = IN_VAIN_AT_ONCE + (to_ms - execution.at_ms) / policy.rest_ms;

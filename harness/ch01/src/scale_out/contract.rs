@@ -26,8 +26,11 @@ use serde::{Deserialize, Serialize};
 ///   `timeout_ms`. A job has at most one extra execution per worker, plus `hedge_percent` for every 100 tasks.
 /// - An execution that has returned nothing after `timeout_ms` is lost, and the task is executed again. As long as one
 ///   worker stays healthy, the job takes at most 1.25 × `W / healthy` plus 5 × `timeout_ms` plus 3 × `usual_ms`.
-/// - A worker that is dead or fails every task is given at most `3 + t / rest_ms` tasks within any `t` ms.
-/// - A worker that comes back is used like any other, no later than `timeout_ms + 2 * rest_ms` after its return.
+/// - A worker that is dead or fails every task is given at most `3 + t / rest_ms` tasks within any `t` ms of one
+///   outage.
+/// - A worker that comes back is used like any other, no later than `timeout_ms + 2 * rest_ms` after its return. It
+///   is given a task by then (plus `usual_ms`). While a healthy worker gets the next `k` tasks, for `k` of 10 or more,
+///   it gets at least 0.75 × `k` - 1.
 /// - A task that failed ([`WorkerError::Failed`]) on one worker is retried on another worker. When it has failed on
 ///   `poison_after` different workers, the job ends with [`JobError::Poisoned`] within `usual_ms`, and no worker is
 ///   given that task any more. [`WorkerError::Unreachable`] says nothing about the task. While there are fewer than
@@ -38,7 +41,20 @@ use serde::{Deserialize, Serialize};
 ///   are not results.
 /// - There are never more than `max_open` open tasks. A task is open if it was taken from the source and has no result
 ///   yet. Apart from the open tasks, the coordinator keeps nothing that grows with the job.
-/// - A job whose future is dropped takes no more tasks and sends nothing more.
+/// - A job whose future is dropped takes no more tasks and sends nothing more, even if the coordinator lives on.
+///
+/// # Limits
+///
+/// A job has 1 to 80 workers and up to 3,000 tasks. The second half of the largest job may use 8 KiB more memory than
+/// the first. An id is any `u64`. A tally has 0 to 2⁵⁰ lines, and a reason has 0 to 2,000 bytes. A worker may be up to
+/// 40 times as slow as the others. It may die or start to fail at any time, and come back within 70 s, several times.
+///
+/// `usual_ms` is 130 to 650, `timeout_ms` 600 to 15,000, `rest_ms` 25 to 60,000, `give_up_ms` 1,000 to 300,000,
+/// `max_open` 1 to 1,000, `hedge_percent` 0 to 100, and `poison_after` 1 to 6.
+///
+/// The bounds on the duration of a job apply if no task is poisoned, `give_up_ms` is at least 10 × `timeout_ms`, and
+/// `max_open` is at least 4 × `workers`. With a lower `max_open`, the job must still succeed if one worker stays
+/// healthy and at most one dies or is slower than `timeout_ms`.
 #[async_trait]
 pub trait Coordinator: Send + Sync + 'static {
     /// Creates a coordinator for the tasks of one source.

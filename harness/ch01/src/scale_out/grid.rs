@@ -15,14 +15,15 @@ use harness::stage::Stage;
 use rand::RngExt;
 use sim::{Choice, EventId, Lane, MessageId, Random, Tone};
 
-use super::books::{Books, Execution, Overfed, Poisoned, Repeated, extra_allowed, overfed};
+use super::books::{Books, Execution, Kind, Open, Overfed, Poisoned, Repeated, extra_allowed, overfed};
 use super::contract::*;
 use super::plan::{Detail, Entry, Setup, evidence, id, tasks, worker_name};
+use super::schedules::USUAL_MS;
 
 /// One-way delays, in milliseconds.
 const LATENCY_MS: std::ops::RangeInclusive<u64> = 2..=4;
 
-/// How long a task takes on a healthy worker, in milliseconds.
+/// How long a task takes on a healthy worker, in milliseconds, if `usual_ms` is [`USUAL_MS`].
 const WORK_MS: std::ops::RangeInclusive<u64> = 80..=120;
 
 /// How long it takes to read a task, in milliseconds.
@@ -30,6 +31,9 @@ const READ_MS: u64 = 2;
 
 /// How soon a broken worker reports its failure, in milliseconds.
 const BROKEN_MS: u64 = 1;
+
+/// A result that arrives this shortly before the job gives up may be noticed too late, in milliseconds.
+const SLACK_MS: u64 = 2;
 
 /// The source and the workers.
 pub struct Grid {
@@ -52,10 +56,16 @@ struct Chunk {
 }
 
 impl Chunk {
-    fn draw(random: &mut Random) -> Self {
+    fn draw(random: &mut Random, plan: &Plan<Setup, Entry>) -> Self {
         let lines = random.random_range(1_000..1_000_000);
         let errors = random.random_range(0..lines / 10);
-        Chunk { work_ms: random.random_range(WORK_MS), tally: Tally { chunks: 1, lines, errors } }
+        let same = plan.entries.iter().find_map(|entry| match *entry {
+            Entry::SameTallies { lines } => Some((lines, lines)),
+            _ => None,
+        });
+        let (lines, errors) = same.unwrap_or((lines, errors));
+        let work_ms = random.random_range(WORK_MS) * plan.setup.policy.usual_ms / USUAL_MS;
+        Chunk { work_ms, tally: Tally { chunks: 1, lines, errors } }
     }
 }
 
@@ -76,46 +86,6 @@ fn most_bytes(watch: &MemoryWatch) -> usize {
     watch.before_bytes().saturating_add(watch.peak_bytes())
 }
 
-/// A task that was taken and has no result yet.
-#[derive(Default)]
-struct Open {
-    first_on: Option<u32>,
-    /// Until when an execution of this task may still return a result.
-    hopeful_until_ms: u64,
-    failed_on: Vec<u32>,
-    /// When the latest failure happened, and the reasons given at that time.
-    said: (u64, Vec<String>),
-}
-
-impl Open {
-    /// Records that the task is sent to a worker, and may return a result until `until_ms`.
-    fn begin(&mut self, worker: u32, now_ms: u64, until_ms: u64) -> Kind {
-        let kind = Kind {
-            again: self.first_on.is_some(),
-            elsewhere: self.first_on.is_some_and(|first| first != worker),
-            extra: self.hopeful_until_ms > now_ms,
-        };
-        self.first_on.get_or_insert(worker);
-        self.hopeful_until_ms = self.hopeful_until_ms.max(until_ms);
-        kind
-    }
-}
-
-/// How an execution relates to earlier executions of the same task.
-#[derive(Clone, Copy)]
-struct Kind {
-    /// There are earlier executions.
-    again: bool,
-    /// The first execution was given to another worker.
-    elsewhere: bool,
-    /// An earlier execution has returned a result, or may still return one.
-    extra: bool,
-}
-
-impl Kind {
-    const AFTER_THE_RESULT: Kind = Kind { again: true, elsewhere: true, extra: true };
-}
-
 /// What will happen to an execution.
 struct Course {
     arrives_ms: u64,
@@ -130,7 +100,7 @@ impl Grid {
     pub fn new(stage: Stage, plan: Plan<Setup, Entry>, choice: Choice) -> Self {
         let tasks = tasks(&plan.entries);
         let mut random = choice.stream("chunks");
-        let chunks = (0..tasks).map(|_| Chunk::draw(&mut random)).collect();
+        let chunks = (0..tasks).map(|_| Chunk::draw(&mut random, &plan)).collect();
         let large = plan.entries.iter().any(|entry| matches!(entry, Entry::LargeIds { .. }));
         let large_ids = (0..if large { tasks } else { 0 }).zip(0..).map(|(nth, chunk)| (id(&plan.entries, nth), chunk));
         let large_ids = large_ids.collect();
@@ -161,10 +131,9 @@ impl Grid {
         state.books.clone()
     }
 
-    /// The number of calls after the grid was closed, and the first such call.
-    pub fn late_calls(&self) -> (u64, Option<EventId>) {
-        let state = self.state();
-        (state.books.late_calls, state.books.late_at)
+    /// The records up to now, including what happened after the grid was closed.
+    pub fn books(&self) -> Books {
+        self.state().books.clone()
     }
 
     /// The job begins, and so does its first wait for a result.
@@ -242,22 +211,28 @@ impl Grid {
         slow.unwrap_or(1)
     }
 
-    /// Whether a worker fails every task, and if so, whether it stutters.
-    fn broken(&self, worker: u32) -> Option<bool> {
+    /// Whether a worker fails every task at this time, and if so, whether it stutters.
+    fn broken(&self, worker: u32, now_ms: u64) -> Option<bool> {
         self.plan.entries.iter().find_map(|entry| match *entry {
-            Entry::Broken { worker: whose, stutters } if whose == worker => Some(stutters),
+            Entry::Broken { worker: whose, at_ms, back_ms, stutters } if whose == worker => {
+                (at_ms..back_ms.unwrap_or(u64::MAX)).contains(&now_ms).then_some(stutters)
+            }
             _ => None,
         })
     }
 
     fn outcome(&self, worker: u32, task: u64, at_ms: u64) -> (u64, Result<Tally, WorkerError>) {
-        let failed = |reason: String| Err(WorkerError::Failed { reason });
+        let resize = |reason: String, entry: &Entry| match *entry {
+            Entry::Reasons { bytes } => format!("{reason:.<bytes$.bytes$}"),
+            _ => reason,
+        };
+        let failed = |reason| Err(WorkerError::Failed { reason: self.plan.entries.iter().fold(reason, resize) });
         let place =
             if self.large_ids.is_empty() { usize::try_from(task).ok() } else { self.large_ids.get(&task).copied() };
         let Some(chunk) = place.and_then(|place| self.chunks.get(place)) else {
             return (BROKEN_MS, failed(format!("there is no task {task} in this job")));
         };
-        if let Some(stutters) = self.broken(worker) {
+        if let Some(stutters) = self.broken(worker, at_ms) {
             let breaks = stutters && at_ms.is_multiple_of(2);
             let error = if breaks {
                 Err(WorkerError::Unreachable)
@@ -290,7 +265,8 @@ impl Grid {
                     Some((at_ms, back_ms, silent)) => (broken(at_ms, back_ms, silent), false, true),
                     None => {
                         *free_ms = done_ms;
-                        let in_vain = self.broken(worker).is_some();
+                        let in_vain =
+                            self.broken(worker, begins_ms).is_some() && self.broken(worker, arrives_ms).is_some();
                         (Some((done_ms, result)), in_vain, false)
                     }
                 }
@@ -359,7 +335,10 @@ impl Grid {
         let state = &mut *guard;
         match result {
             Ok(_) => {
-                state.books.last_result_ms = now_ms;
+                let since_ms = std::mem::replace(&mut state.books.last_result_ms, now_ms);
+                if now_ms + SLACK_MS >= since_ms + self.plan.setup.policy.give_up_ms {
+                    state.books.silences_ms.push((since_ms, now_ms));
+                }
                 if state.open.remove(&task).is_some() {
                     state.books.done += 1;
                 } else if self.plan.setup.detail != Detail::Numbers {
@@ -400,7 +379,7 @@ impl Grid {
         let _wait = self.events().then(|| stage.waiting(format!("worker {worker} to answer about task {task}")));
         if let Some(message) = message {
             stage.until_ms_unheard(arrives_ms, answer.as_ref().map(|(_, heard_ms, _)| *heard_ms)).await;
-            if in_vain && self.broken(worker).is_none() {
+            if in_vain && self.death(worker, arrives_ms, arrives_ms).is_some() {
                 stage.lost(stage.lane("coordinator"), message, "worker is dead");
             } else {
                 stage.receive(self.lane(worker), message);
@@ -449,8 +428,7 @@ impl Grid {
         state.open.insert(id, Open::default());
         let open = state.open.len() as u64;
         state.books.most_open = state.books.most_open.max(open);
-        if self.events() && open == u64::from(self.plan.setup.policy.max_open) + 1 && state.books.most_open_at.is_none()
-        {
+        if open == u64::from(self.plan.setup.policy.max_open) + 1 && state.books.most_open_at.is_none() {
             let lane = self.stage.lane("coordinator");
             state.books.most_open_at =
                 Some(self.stage.note(lane, Tone::Bad, format!("takes task {id}: {open} tasks are open")));

@@ -7,6 +7,7 @@
 //! - `grid`: the source and the workers, with their faults.
 //! - `books`: what is recorded during a play.
 //! - `schedules`: which schedules test each promise.
+//! - `mixed`: the general generator of schedules.
 //! - `promises`: what is checked.
 //! - `figure`: throughput against the number of workers, from the same world.
 //! - `proxy`: the coordinator in another process.
@@ -15,6 +16,7 @@ mod books;
 pub mod contract;
 mod figure;
 mod grid;
+mod mixed;
 mod plan;
 mod promises;
 mod proxy;

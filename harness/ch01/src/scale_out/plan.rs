@@ -38,6 +38,10 @@ pub enum Entry {
     /// Tasks have large, unordered ids, and neither half of an id is unique by itself. Without this entry they are
     /// numbered from 0.
     LargeIds { mask: u64 },
+    /// Every task has the same tally, with this many lines.
+    SameTallies { lines: u64 },
+    /// The reason of every failure is cut or padded to this length.
+    Reasons { bytes: usize },
     /// The job begins only at this time, long after its coordinator was created.
     Begins { at_ms: u64 },
     /// The caller goes away.
@@ -46,10 +50,20 @@ pub enum Entry {
     Slow { worker: u32, times: u64 },
     /// A worker dies and loses its tasks. If it dies silently, it never answers. Otherwise connections to it break.
     Dies { worker: u32, at_ms: u64, back_ms: Option<u64>, silent: bool },
-    /// A worker fails every task, at once. If it stutters, its connection sometimes breaks instead.
-    Broken { worker: u32, stutters: bool },
+    /// A worker fails every task, at once, until it is back. If it stutters, its connection sometimes breaks instead.
+    Broken { worker: u32, at_ms: u64, back_ms: Option<u64>, stutters: bool },
     /// A task that fails wherever it is executed.
     Poison { task: u64 },
+}
+
+impl Entry {
+    /// The worker that this entry makes dead or broken, when that begins, and when the worker is back.
+    pub fn outage(&self) -> Option<(u32, u64, Option<u64>)> {
+        let (Entry::Dies { worker, at_ms, back_ms, .. } | Entry::Broken { worker, at_ms, back_ms, .. }) = *self else {
+            return None;
+        };
+        Some((worker, at_ms, back_ms))
+    }
 }
 
 impl fmt::Display for Entry {
@@ -74,10 +88,13 @@ impl fmt::Display for Entry {
                 write!(out, "worker {worker} dies at {at_ms} ms, {how}")?;
                 back_ms.map_or(Ok(()), |back_ms| write!(out, "; it is back at {back_ms} ms"))
             }
-            Entry::Broken { worker, stutters: false } => write!(out, "worker {worker} fails every task"),
-            Entry::Broken { worker, stutters: true } => {
-                write!(out, "worker {worker} fails every task, or the connection to it breaks")
+            Entry::Broken { worker, at_ms, back_ms, stutters } => {
+                let or = if *stutters { ", or the connection to it breaks" } else { "" };
+                write!(out, "from {at_ms} ms on, worker {worker} fails every task{or}")?;
+                back_ms.map_or(Ok(()), |back_ms| write!(out, "; it is back at {back_ms} ms"))
             }
+            Entry::SameTallies { lines } => write!(out, "every task has the same tally, with {lines} lines"),
+            Entry::Reasons { bytes } => write!(out, "the reason of every failure has {bytes} bytes"),
             Entry::Poison { task } => write!(out, "task {task} fails on every worker"),
         }
     }

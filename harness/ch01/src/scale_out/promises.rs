@@ -37,24 +37,24 @@ pub fn all() -> Vec<Promise<Yard>> {
         promise("an_empty_job_is_done_at_once", 4, schedules::nothing, empty_job, &[evidence::DRY]),
         promise("a_small_job_takes_as_long_as_one_task", 20, schedules::small, small_job, &[DONE]),
         promise("throughput_grows_with_the_workers", 6, schedules::healthy, throughput, &[DONE]),
-        promise("tasks_of_a_dead_worker_are_done_again", 20, schedules::deaths, done_again, &[evidence::DIED_BUSY]),
-        promise("every_task_is_counted_exactly_once", 30, schedules::trouble, counted_once, &[evidence::TWICE]),
+        promise("tasks_of_a_dead_worker_are_done_again", 36, schedules::deaths, done_again, &[evidence::DIED_BUSY]),
+        promise("every_task_is_counted_exactly_once", 38, schedules::trouble, counted_once, &[evidence::TWICE]),
         promise("one_slow_worker_does_not_set_the_pace", 20, schedules::one_slow, pace, &[evidence::SLOW_USED]),
-        promise("extra_executions_stay_a_small_share", 8, schedules::many_slow, few_extra, &[evidence::EXTRA]),
-        promise("a_dead_worker_is_not_fed_for_ever", 6, schedules::long_death, not_fed, &[evidence::FED_IN_VAIN]),
-        promise("a_worker_that_comes_back_is_used_again", 6, schedules::come_back, used_again, &[USED_AGAIN]),
+        promise("extra_executions_stay_a_small_share", 24, schedules::many_slow, few_extra, &[evidence::EXTRA]),
+        promise("a_dead_worker_is_not_fed_for_ever", 24, schedules::long_death, not_fed, &[evidence::FED_IN_VAIN]),
+        promise("a_worker_that_comes_back_is_used_again", 8, schedules::come_back, used_again, &[USED_AGAIN]),
         promise(
             "a_task_that_fails_on_one_worker_is_tried_on_another",
-            20,
+            30,
             schedules::broken,
-            succeeds,
+            done_again,
             &[evidence::FAILED],
         ),
-        promise("a_poisoned_task_is_named", 20, schedules::poison, poison_named, &[POISONED]),
-        promise("a_job_without_workers_ends_when_patience_does", 16, schedules::blackout, patience, &[WITHOUT_WORKERS]),
-        promise("open_tasks_stay_within_their_bound", 12, schedules::crowd, few_open, &[DONE]),
+        promise("a_poisoned_task_is_named", 40, schedules::poison, poison_named, &[POISONED]),
+        promise("a_job_without_workers_ends_when_patience_does", 40, schedules::blackout, patience, &[WITHOUT_WORKERS]),
+        promise("open_tasks_stay_within_their_bound", 24, schedules::crowd, few_open, &[DONE]),
         promise("memory_does_not_grow_with_the_job", 1, schedules::huge, memory_bounded, &[DONE]),
-        promise("a_dropped_job_stops_its_work", 12, schedules::departure, stops, &[DROPPED]),
+        promise("a_dropped_job_stops_its_work", 24, schedules::departure, stops, &[DROPPED]),
     ]
 }
 
@@ -206,39 +206,32 @@ fn few_extra(seen: &Seen, _: &mut Evidence) -> Verdict {
     .at(event))
 }
 
-/// How many workers neither die nor fail every task.
-fn lasting(seen: &Seen) -> u64 {
-    without(seen, |entry| match *entry {
-        Entry::Dies { worker, .. } | Entry::Broken { worker, .. } => Some(worker),
-        _ => None,
-    })
+/// The workers that have no fault and are not slow.
+fn healthy(seen: &Seen) -> BTreeSet<u32> {
+    let faulty = |entry: &Entry| match *entry {
+        Entry::Slow { worker, .. } => Some(worker),
+        _ => entry.outage().map(|(worker, ..)| worker),
+    };
+    (0..seen.policy.workers).filter(|worker| !seen.entries.iter().any(|entry| faulty(entry) == Some(*worker))).collect()
 }
 
-/// How many workers have no fault and are not slow.
-fn healthy(seen: &Seen) -> u64 {
-    without(seen, |entry| match *entry {
-        Entry::Dies { worker, .. } | Entry::Broken { worker, .. } | Entry::Slow { worker, .. } => Some(worker),
-        _ => None,
-    })
+/// Whether enough tasks may be open for the bounds on time to apply.
+fn has_room(seen: &Seen) -> bool {
+    seen.policy.max_open >= 4 * seen.policy.workers
 }
 
-fn without(seen: &Seen, faulty: fn(&Entry) -> Option<u32>) -> u64 {
-    let faulty: BTreeSet<u32> = seen.entries.iter().filter_map(faulty).collect();
-    u64::from(seen.policy.workers) - faulty.len() as u64
-}
-
-fn done_again(seen: &Seen, _: &mut Evidence) -> Verdict {
-    // Shrinking removes deaths, so there may be only slow workers. Then nothing is promised here.
-    let healthy = healthy(seen);
-    if healthy == 0 {
+fn done_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    succeeds(seen, counts)?;
+    let healthy = healthy(seen).len() as u64;
+    if healthy == 0 || !has_room(seen) {
         return Ok(());
     }
     let ideal_ms = seen.work_ms / healthy;
     let limit_ms = ideal_ms * HEALTHY_PERCENT / 100 + 5 * seen.policy.timeout_ms + 3 * seen.policy.usual_ms;
     let happened = || format!("the job took {} ms", seen.ended_ms);
     let why = format!(
-        "1.25 times the {ideal_ms} ms that the {healthy} healthy workers need, plus five timeouts and three times 130 \
-         ms to notice the dead workers and redo their tasks"
+        "1.25 times the {ideal_ms} ms that the {healthy} healthy workers need, plus five timeouts and three times \
+         `usual_ms` to notice the dead workers and redo their tasks"
     );
     within(seen, limit_ms, happened, &why)
 }
@@ -266,25 +259,33 @@ const MIN_SAMPLE: u64 = 10;
 const MAX_SAMPLE: usize = 20;
 
 fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let healthy = healthy(seen);
     for entry in &seen.entries {
-        let &Entry::Dies { worker, back_ms: Some(back_ms), .. } = entry else { continue };
+        let Some((worker, _, Some(back_ms))) = entry.outage() else { continue };
         let from_ms = back_ms + seen.policy.timeout_ms + 2 * seen.policy.rest_ms;
         let later = seen.books.executions.iter().filter(|execution| execution.at_ms >= from_ms);
         let later = later.take(MAX_SAMPLE * seen.policy.workers as usize);
         let mine = later.clone().filter(|execution| execution.worker == worker).count() as u64;
-        let (all, last_ms) = (later.clone().count() as u64, later.last().map_or(from_ms, |last| last.at_ms));
-        let others = (all - mine) / (u64::from(seen.policy.workers) - 1);
+        let (all, last_ms) = (later.clone().count() as u64, later.clone().last().map_or(from_ms, |last| last.at_ms));
+        let others = later.filter(|it| healthy.contains(&it.worker)).count() as u64 / healthy.len().max(1) as u64;
         if others < MIN_SAMPLE {
             continue;
         }
         counts.count(USED_AGAIN);
-        if mine * 2 < others {
+        let due_ms = from_ms + seen.policy.usual_ms;
+        if !seen.books.executions.iter().any(|it| it.worker == worker && (back_ms..=due_ms).contains(&it.at_ms)) {
+            let happened = format!("worker {worker} was back at {back_ms} ms, but it was left alone for too long");
+            let breach = Breach::new(happened, format!("a task for it by {due_ms} ms"), "no task by then");
+            return Err(breach.noted(due_ms, COORDINATOR, format!("worker {worker} still has no task")));
+        }
+        // One task more or less depends only on where the sample begins and ends.
+        if (mine + 1) * 4 < others * 3 {
             return Err(Breach::new(
                 format!(
                     "worker {worker} was back at {back_ms} ms, but it was given {mine} of the next {all} executions \
                      from {from_ms} ms on"
                 ),
-                format!("about as many as the others, which were given {others} each"),
+                format!("about as many as the healthy workers, which were given {others} each"),
                 format!("{mine} tasks; {}", ended(seen)),
             )
             .noted(last_ms, COORDINATOR, format!("worker {worker} got {mine} of {all} executions")));
@@ -293,9 +294,9 @@ fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn succeeds(seen: &Seen, _: &mut Evidence) -> Verdict {
+fn succeeds(seen: &Seen, counts: &mut Evidence) -> Verdict {
     if matches!(seen.outcome, Outcome::Returned(Ok(_))) {
-        return Ok(());
+        return counted_once(seen, counts);
     }
     Err(Breach::new(
         failure(seen),
@@ -305,12 +306,14 @@ fn succeeds(seen: &Seen, _: &mut Evidence) -> Verdict {
     .at(seen.ended))
 }
 
+/// The task of the job that fails on every worker, if there is one.
+fn poison(seen: &Seen) -> Option<u64> {
+    (0..seen.tasks).map(|nth| id(&seen.entries, nth)).find(|&task| seen.entries.contains(&Entry::Poison { task }))
+}
+
 fn poison_named(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(poisoned) = &seen.books.poisoned else {
-        return seen.entries.iter().try_for_each(|entry| match entry {
-            Entry::Poison { task } if *task < seen.tasks => Err(too_few_tries(seen, *task)),
-            _ => Ok(()),
-        });
+        return poison(seen).map_or(Ok(()), |task| Err(too_few_tries(seen, task)));
     };
     counts.count(POISONED);
     let task = Task { id: poisoned.task };
@@ -356,45 +359,39 @@ fn too_few_tries(seen: &Seen, task: u64) -> Breach {
     .at(seen.ended)
 }
 
-/// An end that is off by at most this much counts as correct: timeouts and answers may be noticed a millisecond late.
-const SLACK_MS: u64 = 2;
+/// Whether the only faults are deaths, and all workers must be in use again before the job may give up.
+fn all_are_back_in_time(seen: &Seen) -> bool {
+    let policy = &seen.policy;
+    let needed_ms = policy.timeout_ms + 2 * policy.rest_ms + 2 * policy.usual_ms;
+    let harmless = |entry: &Entry| match *entry {
+        Entry::Dies { back_ms, .. } => back_ms.is_some_and(|back_ms| back_ms + needed_ms < policy.give_up_ms),
+        _ => matches!(entry, Entry::Job { .. }),
+    };
+    has_room(seen) && seen.entries.iter().all(harmless)
+}
 
 fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    let impossible = seen.entries.iter().any(|entry| matches!(entry, Entry::Poison { task } if *task < seen.tasks));
-    // A task that no worker can do also stops the results, if there are too few workers to call it poisoned.
-    let enough = if impossible { u64::from(seen.policy.poison_after) } else { 1 };
-    if lasting(seen) >= enough || seen.tasks == 0 {
-        return Ok(());
-    }
-    let since_ms = seen.books.last_result_ms;
-    let due_ms = since_ms + seen.policy.give_up_ms;
-    let latest_ms = due_ms + seen.policy.usual_ms;
-    let comes_back = seen.entries.iter().any(|entry| matches!(entry, Entry::Dies { back_ms: Some(_), .. }));
-    let expected = if comes_back {
-        "a result: workers are back in time".to_owned()
-    } else {
-        format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms: the last result came at {since_ms} ms")
-    };
-    let in_time = (due_ms.saturating_sub(SLACK_MS)..=latest_ms).contains(&seen.ended_ms);
-    let kept = match &seen.outcome {
-        // Another promise checks results that can't be right. Such a result proves nothing here.
-        Outcome::Returned(Ok(_)) if seen.books.done < seen.tasks => return Ok(()),
-        Outcome::Returned(Ok(_)) => comes_back,
-        Outcome::Returned(Err(JobError::NoWorkers)) => !comes_back && in_time,
-        _ => false,
-    };
-    if kept {
-        counts.count(WITHOUT_WORKERS);
-        return Ok(());
-    }
-    let happened = match (&seen.outcome, comes_back) {
-        (Outcome::Never, _) => "no worker returned a result any more, and the job waited forever",
-        (Outcome::Returned(Err(JobError::Poisoned { .. })), _) if seen.books.poisoned.is_none() => {
+    let (books, policy) = (&seen.books, &seen.policy);
+    let window = |since_ms: u64| since_ms + policy.give_up_ms..=since_ms + policy.give_up_ms + policy.usual_ms;
+    let mut silences = books.silences_ms.iter().copied().chain([(books.last_result_ms, seen.ended_ms)]);
+    let overdue = silences.clone().find(|(since_ms, until_ms)| until_ms > window(*since_ms).end());
+    let happened = match &seen.outcome {
+        Outcome::Returned(Err(JobError::Poisoned { .. })) if books.poisoned.is_none() => {
             "a task was reported as poisoned, but it had not failed on enough workers"
         }
-        (_, true) => "all workers died and came back, and the job did not succeed",
-        (_, false) => "no worker returned a result any more, and the job did not report that at the right time",
+        _ if overdue.is_some() => "no worker returned a result for too long, and the job went on waiting",
+        Outcome::Returned(Err(JobError::NoWorkers)) => {
+            if silences.any(|(since_ms, _)| window(since_ms).contains(&seen.ended_ms)) {
+                counts.count(WITHOUT_WORKERS);
+                return if all_are_back_in_time(seen) { succeeds(seen, counts) } else { Ok(()) };
+            }
+            "the job gave up too early"
+        }
+        _ => return Ok(()),
     };
+    let since_ms = overdue.map_or(books.last_result_ms, |(since_ms, _)| since_ms);
+    let (due_ms, latest_ms) = window(since_ms).into_inner();
+    let expected = format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms, if no result follows {since_ms} ms");
     Err(Breach::new(happened, expected, ended(seen)).at(seen.ended))
 }
 
@@ -418,7 +415,8 @@ fn memory_bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let [first, second] = seen.books.peak_bytes;
     let growth = second.saturating_sub(first);
     if growth <= GROWTH_BYTES {
-        return Ok(());
+        // No other job is long enough to show a count that overflows, or a coordinator that slows down.
+        return done_again(seen, counts);
     }
     Err(Breach::new(
         format!(

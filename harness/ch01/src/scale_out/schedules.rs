@@ -3,17 +3,23 @@
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
+use sim::Pick;
 
 use super::contract::Policy;
+use super::mixed::{End, mixed, stretched};
 use super::plan::{Detail, Entry, Setup};
 
-type Schedule = Plan<Setup, Entry>;
+/// A job with its policy and its faults.
+pub type Schedule = Plan<Setup, Entry>;
+
+/// The `usual_ms` of a schedule that is not stretched.
+pub const USUAL_MS: u64 = 130;
 
 /// The policy for this many workers.
 pub fn policy(workers: u32) -> Policy {
     Policy {
         workers,
-        usual_ms: 130,
+        usual_ms: USUAL_MS,
         timeout_ms: 1_500,
         rest_ms: 4_000,
         give_up_ms: 15_000,
@@ -33,14 +39,21 @@ fn dies(worker: u32, at_ms: u64, silent: bool) -> Entry {
     Entry::Dies { worker, at_ms, back_ms: None, silent }
 }
 
+fn fails(worker: u32) -> Entry {
+    Entry::Broken { worker, at_ms: 0, back_ms: None, stutters: false }
+}
+
 /// Picks `count` different workers at random.
-fn some_workers(draw: &mut Draw, workers: u32, count: u32) -> Vec<u32> {
+pub fn some_workers(draw: &mut Draw, workers: u32, count: u32) -> Vec<u32> {
     let mut all: Vec<u32> = (0..workers).collect();
     (0..count).map(|_| all.swap_remove(draw.random.random_range(0..all.len()))).collect()
 }
 
 /// Faults that cause a task to be executed twice, and its result to arrive twice. Ids may be any numbers.
 pub fn trouble(draw: &mut Draw) -> Schedule {
+    if draw.index >= 18 {
+        return mixed(draw, End::Result);
+    }
     let mut plan = executed_twice(draw);
     if draw.random.random_bool(0.5) {
         plan.entries.push(Entry::LargeIds { mask: draw.random.random() });
@@ -77,7 +90,7 @@ fn executed_twice(draw: &mut Draw) -> Schedule {
     if draw.random.random_bool(0.5) {
         let worker = chosen[0];
         faults.push(match draw.random.random_range(0..3) {
-            0 => Entry::Broken { worker, stutters: false },
+            0 => fails(worker),
             1 => dies(worker, draw.random.random_range(10..=900), false),
             _ => Entry::Slow { worker, times: draw.random.random_range(2..=15) },
         });
@@ -92,12 +105,15 @@ pub fn nothing(draw: &mut Draw) -> Schedule {
 
 /// A job with at most as many tasks as workers.
 pub fn small(draw: &mut Draw) -> Schedule {
-    let workers = draw.random.random_range(3..=6);
-    job(workers, draw.random.random_range(3..=u64::from(workers)), Vec::new())
+    let workers = if draw.index % 10 == 9 { 80 } else { draw.random.pick(&[3, 4, 6, 1, 2]) };
+    let tasks = draw.random.random_range(1..=2 * workers).min(workers);
+    let mut plan = job(workers, if workers == 80 { 80 } else { tasks.into() }, Vec::new());
+    plan.setup.detail = if workers == 80 { Detail::Executions } else { Detail::Events };
+    plan
 }
 
 /// The numbers of workers at which throughput is measured.
-pub const SIZES: [u32; 6] = [1, 2, 4, 8, 16, 32];
+pub const SIZES: [u32; 6] = [1, 2, 3, 7, 19, 32];
 
 /// Tasks per worker when throughput is measured.
 pub const TASKS_PER_WORKER: u64 = 20;
@@ -113,7 +129,7 @@ pub fn healthy(draw: &mut Draw) -> Schedule {
 /// One worker is slow. In half of the jobs there are hardly more tasks than workers, or fewer.
 pub fn one_slow(draw: &mut Draw) -> Schedule {
     let is_small = draw.random.random_bool(0.5);
-    let workers = draw.random.random_range(2..=if is_small { 8 } else { 4 });
+    let workers = if is_small { draw.random.pick(&[2, 3, 4, 6, 8, 32]) } else { draw.random.random_range(2..=4) };
     let times = if draw.random.random_bool(0.5) { 10 } else { draw.random.random_range(6..=10) };
     let slow = Entry::Slow { worker: draw.random.random_range(0..workers), times };
     let each = u64::from(workers);
@@ -127,23 +143,34 @@ pub fn one_slow(draw: &mut Draw) -> Schedule {
         // One copy per worker is still allowed.
         plan.setup.policy.hedge_percent = 0;
     }
+    plan.setup.policy.timeout_ms = draw.random.pick(&[1_500, 15_000]);
+    plan.setup.policy.give_up_ms = 10 * plan.setup.policy.timeout_ms;
     plan
 }
 
 /// So many workers are slow that executing all their tasks twice would add a large part to the total work.
 pub fn many_slow(draw: &mut Draw) -> Schedule {
-    let workers = draw.random.random_range(4..=6);
-    let chosen = some_workers(draw, workers, workers / 2);
-    let slow = chosen.into_iter().map(|worker| Entry::Slow { worker, times: draw.random.random_range(3..=5) });
-    let faults = slow.collect();
-    let mut plan = job(workers, u64::from(workers) * if draw.index.is_multiple_of(2) { 30 } else { 5 }, faults);
-    plan.setup.policy.hedge_percent = [0, 5, 20][draw.random.random_range(0..3)];
+    if draw.index % 3 == 2 {
+        return mixed(draw, End::Any);
+    }
+    let is_long = draw.index.is_multiple_of(9);
+    let workers = draw.random.random_range(4..=8);
+    // In a short job even the copies are slow, so there is always a reason for one more copy.
+    let chosen = some_workers(draw, workers, if is_long { workers / 2 } else { workers - 1 });
+    let times: &[u64] = if is_long { &[3, 5] } else { &[2, 6, 11, 20, 20] };
+    let faults = chosen.into_iter().map(|worker| Entry::Slow { worker, times: draw.random.pick(times) }).collect();
+    let mut plan = job(workers, if is_long { 120 } else { draw.random.random_range(4..=19) }, faults);
+    plan.setup.policy.hedge_percent = draw.random.pick(&[0, 1, 5, 20]);
+    plan.setup.policy.timeout_ms = draw.random.pick(&[1_500, 3_000]);
     plan
 }
 
 /// Workers die permanently, but at least one survives. Sometimes there are many workers, and most of them die and are
 /// retried again and again.
 pub fn deaths(draw: &mut Draw) -> Schedule {
+    if draw.index >= 20 {
+        return mixed(draw, End::Result);
+    }
     let most = draw.index % 4 == 3;
     let workers = if most { draw.random.random_range(5..=8) } else { draw.random.random_range(2..=4) };
     let count = if most { workers - 1 } else { draw.random.random_range(1..workers) };
@@ -162,47 +189,46 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
     plan
 }
 
-/// A worker returns no results for a long time, while the others have enough to do.
+/// Workers return no results for a long time, while the others have enough to do or have faults, too.
 pub fn long_death(draw: &mut Draw) -> Schedule {
-    let workers = draw.random.random_range(2..=3);
-    let worker = draw.random.random_range(0..workers);
-    let fault = match draw.index % 3 {
-        0 => dies(worker, draw.random.random_range(0..=500), true),
-        1 => dies(worker, draw.random.random_range(0..=500), false),
-        _ => Entry::Broken { worker, stutters: draw.index.is_multiple_of(2) },
-    };
-    job(workers, u64::from(workers) * 130, vec![fault])
-}
-
-/// A worker dies and comes back while much work is left. It may have been retried many times meanwhile.
-pub fn come_back(draw: &mut Draw) -> Schedule {
-    let workers = draw.random.random_range(2..=4);
-    let at_ms = draw.random.random_range(0..=500);
-    let many = !draw.index.is_multiple_of(3);
-    let away_ms = if many { 8_000..=12_000 } else { 500..=3_000 };
-    let back_ms = Some(at_ms + draw.random.random_range(away_ms));
-    let silent = draw.index.is_multiple_of(2);
-    let fault = Entry::Dies { worker: draw.random.random_range(0..workers), at_ms, back_ms, silent };
-    let mut plan = job(workers, u64::from(workers) * 150, vec![fault]);
-    if many {
-        plan.setup.policy.rest_ms = 500;
+    match draw.index % 12 {
+        2 => come_back(draw),
+        // The job waits so long that it outlasts the longest rest twice.
+        5 => {
+            let mut plan = job(2, 9, vec![fails(0), dies(1, 200, draw.random.random_bool(0.5))]);
+            plan.setup.policy = Policy { rest_ms: 60_000, give_up_ms: 130_000, ..policy(2) };
+            plan
+        }
+        _ => mixed(draw, End::Any),
     }
-    plan
 }
 
-/// One or two workers fail every task, and seem idle all the time. Sometimes there are more workers than an integer has
-/// bits.
+/// Workers die or fail, and come back while much work is left. They may have been retried hundreds of times meanwhile.
+pub fn come_back(draw: &mut Draw) -> Schedule {
+    let (rest_ms, away_ms) = [(500, 10_000), (2_000, 2_000), (25, 12_000), (1_000, 4_000)][draw.index as usize % 4];
+    let count = if rest_ms == 25 { 1 } else { draw.random.random_range(1..=2) };
+    let (timeout_ms, back_ms) = (draw.random.pick(&[600, 1_500]), away_ms + draw.random.random_range(0..=2_000));
+    let mut faults = Vec::new();
+    for worker in some_workers(draw, count + 1, count) {
+        let (at_ms, back_ms) = (draw.random.random_range(0..=500), Some(back_ms));
+        faults.push(match (draw.index + draw.index / 4) % 3 {
+            1 => Entry::Broken { worker, at_ms, back_ms, stutters: draw.random.random_bool(0.5) },
+            kind => Entry::Dies { worker, at_ms, back_ms, silent: kind == 0 },
+        });
+    }
+    // There is work for one worker during the outage, and for all workers until their shares have been counted.
+    let work_ms = back_ms + u64::from(count + 1) * (timeout_ms + 2 * rest_ms + 1_400);
+    let mut plan = job(count + 1, work_ms / 105, faults);
+    plan.setup.policy = Policy { timeout_ms, rest_ms, ..plan.setup.policy };
+    stretched(plan, &mut draw.random)
+}
+
+/// Workers fail every task, and seem idle all the time.
 pub fn broken(draw: &mut Draw) -> Schedule {
-    let crowd = draw.index % 10 == 9;
-    let workers = if crowd { draw.random.random_range(65..=80) } else { draw.random.random_range(3..=4) };
-    let count = draw.random.random_range(1..=2);
-    let faults = some_workers(draw, workers, count)
-        .into_iter()
-        .map(|worker| Entry::Broken { worker, stutters: false })
-        .collect();
-    let mut plan = job(workers, draw.random.random_range(5..=60) + if crowd { 60 } else { 0 }, faults);
-    plan.setup.detail = if crowd { Detail::Executions } else { Detail::Events };
-    plan
+    if draw.index >= 4 {
+        return mixed(draw, End::Result);
+    }
+    job(3, draw.random.random_range(5..=30), some_workers(draw, 3, 2).into_iter().map(fails).collect())
 }
 
 /// Most workers are slow, and each has a task. One of these tasks is poisoned. It is likely to fail on the other
@@ -216,6 +242,9 @@ fn poison_in_slow_hands(draw: &mut Draw) -> Schedule {
 
 /// A task that no worker can do, among many that can be done. Some of its executions may be lost.
 pub fn poison(draw: &mut Draw) -> Schedule {
+    if draw.index >= 16 {
+        return mixed(draw, End::Poisoned);
+    }
     if draw.index % 4 == 3 {
         return poison_in_slow_hands(draw);
     }
@@ -247,7 +276,11 @@ pub fn poison(draw: &mut Draw) -> Schedule {
 /// All workers die, permanently or for a while. Some may stay alive and fail every task instead, but too few to make a
 /// task count as poisoned.
 pub fn blackout(draw: &mut Draw) -> Schedule {
-    if draw.index % 4 == 2 { stuck(draw) } else { one_after_another(draw) }
+    match draw.index {
+        16.. => mixed(draw, End::Any),
+        index if index % 4 == 2 => stuck(draw),
+        _ => one_after_another(draw),
+    }
 }
 
 /// Only two workers exist or are left, and one task fails on both. That is too few to call it poisoned. One worker is
@@ -275,7 +308,7 @@ fn one_after_another(draw: &mut Draw) -> Schedule {
     let broken = if outage_ms.is_none() { draw.random.random_range(0..=workers.min(2)) } else { 0 };
     for worker in 0..workers {
         if worker < broken {
-            faults.push(Entry::Broken { worker, stutters: false });
+            faults.push(fails(worker));
             continue;
         }
         let at_ms = draw.random.random_range(20..=400);
@@ -292,27 +325,16 @@ fn one_after_another(draw: &mut Draw) -> Schedule {
 
 /// More tasks than may be open. The limit may be lower than the number of workers.
 pub fn crowd(draw: &mut Draw) -> Schedule {
-    let workers = draw.random.random_range(1..=4);
-    let slow = Entry::Slow { worker: draw.random.random_range(0..workers), times: draw.random.random_range(2..=10) };
-    let mut faults = if draw.random.random_bool(0.5) { vec![slow] } else { Vec::new() };
-    let broken = workers > 1 && draw.index.is_multiple_of(2);
-    if broken {
-        faults.push(Entry::Broken { worker: draw.random.random_range(0..workers), stutters: false });
-    }
-    let mut plan = job(workers, u64::from(4 * workers) * draw.random.random_range(3..=6), faults);
-    if broken {
-        // A failed task is still open, so there is no room for a new task in its place.
-        plan.setup.policy.max_open = workers;
-    } else {
-        plan.setup.policy.max_open = draw.random.random_range(1..=workers);
-    }
+    // A failed task is still open, so there is no room for a new task in its place.
+    let mut plan = if draw.index < 4 { broken(draw) } else { mixed(draw, End::Any) };
+    plan.setup.policy.max_open = plan.setup.policy.max_open.min(plan.setup.policy.workers + draw.index as u32 % 2);
     plan
 }
 
 /// A job so large that any memory kept per task, or per failure, shows up. The task ids are far apart, so that one bit
 /// per id takes room, too.
 pub fn huge(draw: &mut Draw) -> Schedule {
-    let mut plan = job(32, 3_000, [3, 14].map(|worker| Entry::Broken { worker, stutters: false }).to_vec());
+    let mut plan = job(32, 3_000, vec![fails(3), fails(14), dies(20, 0, false), dies(9, 0, true)]);
     plan.entries.push(Entry::LargeIds { mask: draw.random.random() });
     plan.setup.policy.rest_ms = 25;
     plan.setup.detail = Detail::Numbers;
@@ -321,17 +343,9 @@ pub fn huge(draw: &mut Draw) -> Schedule {
 
 /// The caller goes away in the middle of the job.
 pub fn departure(draw: &mut Draw) -> Schedule {
-    let workers = draw.random.random_range(1..=5);
+    let mut plan = mixed(draw, End::Any);
     // At the start, tasks are read one after the other, 2 ms each. So the job can be stopped in the middle of a read.
-    let reading = draw.random.random_bool(0.5);
-    let at_ms = if reading {
-        2 * u64::from(draw.random.random_range(0..workers)) + 1
-    } else {
-        draw.random.random_range(20..=900)
-    };
-    let mut faults = vec![Entry::Dropped { at_ms }];
-    if workers > 1 && draw.random.random_bool(0.5) {
-        faults.push(dies(0, draw.random.random_range(10..=300), true));
-    }
-    job(workers, u64::from(workers) * 20, faults)
+    let latest_ms = draw.random.pick(&[4, 500, 2 * plan.setup.policy.timeout_ms]);
+    plan.entries.push(Entry::Dropped { at_ms: draw.random.random_range(0..latest_ms) | 1 });
+    plan
 }

@@ -22,7 +22,7 @@ pub struct Yard {
     pub make: Make,
 }
 
-/// Quiet time at the end of every play, for work that nobody waits for any more.
+/// Quiet time at the end of every play, for work that nobody waits for any more. A rest and a timeout are added.
 const AFTERMATH_MS: u64 = 5_000;
 
 /// How long the checker still waits for a job, beyond the most that it could ever need.
@@ -37,14 +37,20 @@ impl World for Yard {
         let plan = plan.clone();
         let workers = if plan.setup.detail == Detail::Events { plan.setup.policy.workers } else { 0 };
         let trace = Trace::new(["coordinator".to_owned()].into_iter().chain((0..workers).map(worker_name)));
-        let limit_ms = limit_ms(&plan) + AFTERMATH_MS + 1_000;
+        let limit_ms = limit_ms(&plan) + aftermath_ms(&plan.setup.policy) + 1_000;
         play(choice, limit_ms, trace, |stage| script(self.make, choice, plan, stage))
     }
 }
 
 fn limit_ms(plan: &Plan<Setup, Entry>) -> u64 {
     let policy = &plan.setup.policy;
-    begins_ms(plan) + policy.give_up_ms + 2 * tasks(&plan.entries) * policy.usual_ms + PATIENCE_MS
+    // If few tasks may be open, each task may wait for timeouts while nothing else is done.
+    let task_ms = if policy.max_open < 4 * policy.workers { 4 * policy.timeout_ms } else { 2 * policy.usual_ms };
+    begins_ms(plan) + policy.give_up_ms + tasks(&plan.entries) * task_ms + PATIENCE_MS
+}
+
+fn aftermath_ms(policy: &Policy) -> u64 {
+    AFTERMATH_MS + policy.rest_ms + policy.timeout_ms
 }
 
 fn begins_ms(plan: &Plan<Setup, Entry>) -> u64 {
@@ -79,9 +85,9 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let ended = stage.note(lane, tone, text);
     let ended_ms = stage.now_ms();
     let dropped_ms = dropped_ms.filter(|_| outcome == Outcome::Dropped);
-    drop(coordinator);
-    sleep(Duration::from_millis(AFTERMATH_MS)).await;
-    let (late_calls, late_at) = grid.late_calls();
+    // The coordinator lives on, so its `Drop` can't do what dropping the job should have done.
+    sleep(Duration::from_millis(aftermath_ms(&plan.setup.policy))).await;
+    let Books { late_calls, late_at, executions, .. } = grid.books();
     let tasks = tasks(&plan.entries);
     Seen {
         policy: plan.setup.policy,
@@ -92,7 +98,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         dropped_ms,
         work_ms: grid.work_ms(),
         tallies: grid.tallies(),
-        books: Books { late_calls, late_at, ..books },
+        books: Books { late_calls, late_at, executions, ..books },
         entries: plan.entries,
     }
 }

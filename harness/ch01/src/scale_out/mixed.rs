@@ -1,0 +1,100 @@
+//! The general generator of schedules. It reaches the limits of the contract, together with every kind of fault.
+
+use harness::exercise::Draw;
+use rand::RngExt;
+use sim::{Pick, Random};
+
+use super::contract::Policy;
+use super::plan::{Detail, Entry, Setup, id};
+use super::schedules::{Schedule, job, policy, some_workers};
+
+/// Sometimes makes everything in a small cluster take five times as long, so that no fixed time fits every schedule.
+pub fn stretched(mut plan: Schedule, random: &mut Random) -> Schedule {
+    let times = if plan.setup.policy.workers <= 4 { random.pick(&[1, 1, 5]) } else { 1 };
+    let Policy { usual_ms, timeout_ms, rest_ms, give_up_ms, .. } = &mut plan.setup.policy;
+    let mut all = vec![usual_ms, timeout_ms, rest_ms, give_up_ms];
+    for entry in &mut plan.entries {
+        if let Entry::Dies { at_ms, back_ms, .. } | Entry::Broken { at_ms, back_ms, .. } = entry {
+            all.extend([at_ms].into_iter().chain(back_ms));
+        }
+    }
+    all.into_iter().for_each(|ms| *ms *= times);
+    plan
+}
+
+/// How a job of [`mixed`] has to end.
+#[derive(Clone, Copy, PartialEq)]
+pub enum End {
+    /// In any way: all workers may have faults, and a task may be poisoned.
+    Any,
+    /// With a result: one worker stays healthy, and at most one loses tasks.
+    Result,
+    /// With a poisoned task: `poison_after` workers stay healthy, and at most one loses tasks.
+    Poisoned,
+}
+
+/// A job whose size, policy, values and faults are drawn independently, often at their limits.
+pub fn mixed(draw: &mut Draw, end: End) -> Schedule {
+    let is_large = draw.index % 10 == 9;
+    let random = &mut draw.random;
+    let workers: u32 =
+        if is_large { random.pick(&[33, 65, 80, 80]) } else { random.pick(&[1, 2, 2, 3, 3, 4, 4, 6, 8]) };
+    let timeout_ms = if is_large { 600 } else { random.pick(&[600, 1_500, 3_000]) };
+    let rooms = [workers, workers + 1, 4 * workers, 4 * workers, 1_000, 1, workers.div_ceil(2)];
+    let policy = Policy {
+        timeout_ms,
+        rest_ms: random.pick(&[500, 4_000, 12_000]),
+        give_up_ms: if end == End::Any { random.pick(&[1_000, 6_000, 15_000]) } else { 20 * timeout_ms },
+        max_open: random.pick(&rooms[..if is_large { 5 } else { 7 }]),
+        hedge_percent: random.pick(&[0, 0, 1, 5, 20, 100]),
+        poison_after: random.random_range(1..=if end == End::Poisoned { workers.min(6) } else { 6 }),
+        ..policy(workers)
+    };
+    let tasks = random.random_range(1..=24) + if is_large { u64::from(workers) } else { 0 };
+    let mut plan = job(workers, tasks, Vec::new());
+    plan.setup = Setup { policy, detail: if is_large { Detail::Executions } else { Detail::Events } };
+    let mask = [random.random(), u64::MAX];
+    let values = [
+        Entry::LargeIds { mask: random.pick(&mask) },
+        Entry::SameTallies { lines: random.pick(&[0, (1 << 50) - 1]) },
+        Entry::Reasons { bytes: random.pick(&[0, 2_000]) },
+    ];
+    plan.entries.extend(values.into_iter().filter(|_| random.random_bool(0.4)));
+    if end == End::Poisoned || (end == End::Any && random.random_bool(0.25)) {
+        plan.entries.push(Entry::Poison { task: id(&plan.entries, random.random_range(0..tasks)) });
+    }
+    let spared = match end {
+        End::Any => 0,
+        End::Result => 1,
+        End::Poisoned => policy.poison_after,
+    };
+    let count = random.random_range(1..=2 * workers).min(workers - spared).min(8);
+    for (nth, worker) in (1..).zip(some_workers(draw, workers, count)) {
+        // Fewer than `poison_after` workers fail, so they can't make a good task count as poisoned.
+        let (may_fail, may_lose) = (nth < policy.poison_after, end == End::Any || nth == count);
+        plan.entries.extend(faults(&mut draw.random, worker, may_fail, may_lose));
+    }
+    stretched(plan, &mut draw.random)
+}
+
+/// The faults of one worker: it is slow, or has up to three outages of any kind that is allowed.
+fn faults(random: &mut Random, worker: u32, may_fail: bool, may_lose: bool) -> Vec<Entry> {
+    if !(may_fail || may_lose) || random.random_bool(0.25) {
+        return vec![Entry::Slow {
+            worker,
+            times: random.pick(if may_lose { &[3, 10, 20, 40] } else { &[2, 3, 4, 4] }),
+        }];
+    }
+    let mut next_ms = Some(if random.random_bool(0.3) { 0 } else { random.random_range(0..=600) });
+    let outage = |_| {
+        let at_ms = next_ms?;
+        let back_ms = random.pick(&[None, None, Some(3), Some(300), Some(3_000)]).map(|away_ms| at_ms + away_ms);
+        next_ms = back_ms.map(|back_ms| back_ms + random.random_range(1..=500));
+        Some(if may_fail && (!may_lose || random.random_bool(0.5)) {
+            Entry::Broken { worker, at_ms, back_ms, stutters: may_lose && random.random_bool(0.6) }
+        } else {
+            Entry::Dies { worker, at_ms, back_ms, silent: random.random_bool(0.5) }
+        })
+    };
+    (0..3).map_while(outage).collect()
+}

@@ -47,7 +47,7 @@ use serde::{Deserialize, Serialize};
 ///
 /// A job has 1 to 80 workers and up to 3,000 tasks. The second half of the largest job may use 8 KiB more memory than
 /// the first. An id is any `u64`. A tally has 0 to 2⁵⁰ lines, and a reason has 0 to 2,000 bytes. A worker may be up to
-/// 40 times as slow as the others. It may die or start to fail at any time, and come back within 70 s, several times.
+/// 40 times as slow as the others. It may die or start to fail at any time, and come back within 70 s, up to 12 times.
 ///
 /// `usual_ms` is 130 to 650, `timeout_ms` 600 to 15,000, `rest_ms` 25 to 60,000, `give_up_ms` 1,000 to 300,000,
 /// `max_open` 1 to 1,000, `hedge_percent` 0 to 100, and `poison_after` 1 to 6.

@@ -223,7 +223,7 @@ impl Grid {
 
     fn outcome(&self, worker: u32, task: u64, at_ms: u64) -> (u64, Result<Tally, WorkerError>) {
         let resize = |reason: String, entry: &Entry| match *entry {
-            Entry::Reasons { bytes } => format!("{reason:.<bytes$.bytes$}"),
+            Entry::Reasons { bytes } if worker.is_multiple_of(2) => format!("{reason:.<bytes$.bytes$}"),
             _ => reason,
         };
         let failed = |reason| Err(WorkerError::Failed { reason: self.plan.entries.iter().fold(reason, resize) });

@@ -6,7 +6,7 @@ use sim::{Pick, Random};
 
 use super::contract::Policy;
 use super::plan::{Detail, Entry, Setup, id};
-use super::schedules::{Schedule, job, policy, some_workers};
+use super::schedules::{Schedule, job, outage, policy, some_workers};
 
 /// Sometimes makes everything in a small cluster take five times as long, so that no fixed time fits every schedule.
 pub fn stretched(mut plan: Schedule, random: &mut Random) -> Schedule {
@@ -75,6 +75,32 @@ pub fn mixed(draw: &mut Draw, end: End) -> Schedule {
         plan.entries.extend(faults(&mut draw.random, worker, may_fail, may_lose));
     }
     stretched(plan, &mut draw.random)
+}
+
+/// A small job with a poisoned task. Between its failures, executions are lost or copied, and workers go and return.
+pub fn scattered_failures(draw: &mut Draw) -> Schedule {
+    let workers = draw.random.random_range(3..=4);
+    let (order, take_turns) = (some_workers(draw, workers, workers), draw.index.is_multiple_of(4));
+    let random = &mut draw.random;
+    let tasks = if take_turns { 1 } else { random.pick(&[1, 12]) };
+    let mut entries = vec![Entry::Poison { task: 0 }, Entry::Reasons { bytes: random.pick(&[0, 0, 2_000]) }];
+    for (nth, worker) in (0..).zip(order) {
+        if take_turns {
+            // Each worker is alive only once, so a failure that was forgotten does not happen again.
+            let (from_ms, silent) = (nth * 3_000, random.random_bool(0.7));
+            entries.extend((nth > 0).then_some(Entry::Dies { worker, at_ms: 0, back_ms: Some(from_ms), silent }));
+            entries.push(Entry::Dies { worker, at_ms: from_ms + 3_000, back_ms: None, silent });
+        } else if nth == 0 {
+            entries.push(outage(worker, 0, random.random_range(30..=300), true));
+        } else if random.random_bool(0.6) {
+            entries.push(Entry::Slow { worker, times: random.pick(&[3, 10]) });
+        }
+    }
+    let mut plan = job(workers, tasks, entries);
+    let (timeout_ms, rest_ms) = if take_turns { (600, 500) } else { (1_500, 100) };
+    let poison_after = random.random_range(2..=3);
+    plan.setup.policy = Policy { timeout_ms, rest_ms, poison_after, give_up_ms: 30_000, ..policy(workers) };
+    plan
 }
 
 /// The faults of one worker: it is slow, or has up to three outages of any kind that is allowed.

@@ -40,7 +40,7 @@ pub enum Entry {
     LargeIds { mask: u64 },
     /// Every task has the same tally, with this many lines.
     SameTallies { lines: u64 },
-    /// The reason of every failure is cut or padded to this length.
+    /// The reasons of workers with an even id are cut or padded to this length.
     Reasons { bytes: usize },
     /// The job begins only at this time, long after its coordinator was created.
     Begins { at_ms: u64 },
@@ -94,7 +94,7 @@ impl fmt::Display for Entry {
                 back_ms.map_or(Ok(()), |back_ms| write!(out, "; it is back at {back_ms} ms"))
             }
             Entry::SameTallies { lines } => write!(out, "every task has the same tally, with {lines} lines"),
-            Entry::Reasons { bytes } => write!(out, "the reason of every failure has {bytes} bytes"),
+            Entry::Reasons { bytes } => write!(out, "workers with an even id give reasons of {bytes} bytes"),
             Entry::Poison { task } => write!(out, "task {task} fails on every worker"),
         }
     }

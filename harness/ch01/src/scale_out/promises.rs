@@ -50,7 +50,7 @@ pub fn all() -> Vec<Promise<Yard>> {
             done_again,
             &[evidence::FAILED],
         ),
-        promise("a_poisoned_task_is_named", 40, schedules::poison, poison_named, &[POISONED]),
+        promise("a_poisoned_task_is_named", 64, schedules::poison, poison_named, &[POISONED]),
         promise("a_job_without_workers_ends_when_patience_does", 40, schedules::blackout, patience, &[WITHOUT_WORKERS]),
         promise("open_tasks_stay_within_their_bound", 24, schedules::crowd, few_open, &[DONE]),
         promise("memory_does_not_grow_with_the_job", 1, schedules::huge, memory_bounded, &[DONE]),
@@ -263,23 +263,26 @@ fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for entry in &seen.entries {
         let Some((worker, _, Some(back_ms))) = entry.outage() else { continue };
         let from_ms = back_ms + seen.policy.timeout_ms + 2 * seen.policy.rest_ms;
+        let due_ms = from_ms + seen.policy.usual_ms;
+        let outages = seen.entries.iter().filter_map(Entry::outage).filter(|it| it.0 == worker && it.1 >= back_ms);
+        let until_ms = outages.map(|(_, at_ms, _)| at_ms).min().unwrap_or(u64::MAX);
         let later = seen.books.executions.iter().filter(|execution| execution.at_ms >= from_ms);
-        let later = later.take(MAX_SAMPLE * seen.policy.workers as usize);
-        let mine = later.clone().filter(|execution| execution.worker == worker).count() as u64;
-        let (all, last_ms) = (later.clone().count() as u64, later.clone().last().map_or(from_ms, |last| last.at_ms));
-        let others = later.filter(|it| healthy.contains(&it.worker)).count() as u64 / healthy.len().max(1) as u64;
-        if others < MIN_SAMPLE {
+        let each = |executions: usize| (executions / healthy.len().max(1)) as u64;
+        if until_ms <= due_ms || each(later.clone().filter(|it| healthy.contains(&it.worker)).count()) < MIN_SAMPLE {
             continue;
         }
+        let later = later.take_while(|it| it.at_ms < until_ms).take(MAX_SAMPLE * seen.policy.workers as usize);
+        let mine = later.clone().filter(|execution| execution.worker == worker).count() as u64;
+        let (all, last_ms) = (later.clone().count() as u64, later.clone().last().map_or(from_ms, |last| last.at_ms));
+        let others = each(later.filter(|it| healthy.contains(&it.worker)).count());
         counts.count(USED_AGAIN);
-        let due_ms = from_ms + seen.policy.usual_ms;
         if !seen.books.executions.iter().any(|it| it.worker == worker && (back_ms..=due_ms).contains(&it.at_ms)) {
             let happened = format!("worker {worker} was back at {back_ms} ms, but it was left alone for too long");
             let breach = Breach::new(happened, format!("a task for it by {due_ms} ms"), "no task by then");
             return Err(breach.noted(due_ms, COORDINATOR, format!("worker {worker} still has no task")));
         }
         // One task more or less depends only on where the sample begins and ends.
-        if (mine + 1) * 4 < others * 3 {
+        if others >= MIN_SAMPLE && (mine + 1) * 4 < others * 3 {
             return Err(Breach::new(
                 format!(
                     "worker {worker} was back at {back_ms} ms, but it was given {mine} of the next {all} executions \
@@ -313,7 +316,9 @@ fn poison(seen: &Seen) -> Option<u64> {
 
 fn poison_named(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(poisoned) = &seen.books.poisoned else {
-        return poison(seen).map_or(Ok(()), |task| Err(too_few_tries(seen, task)));
+        let gone = seen.entries.iter().filter(|entry| matches!(entry.outage(), Some((_, _, None)))).count();
+        let enough_stay = seen.policy.workers as usize >= gone + seen.policy.poison_after as usize;
+        return poison(seen).filter(|_| enough_stay).map_or(Ok(()), |task| Err(too_few_tries(seen, task)));
     };
     counts.count(POISONED);
     let task = Task { id: poisoned.task };

@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::contract::Policy;
-use super::mixed::{End, mixed, stretched};
+use super::mixed::{End, mixed, scattered_failures, stretched};
 use super::plan::{Detail, Entry, Setup};
 
 /// A job with its policy and its faults.
@@ -43,6 +43,16 @@ fn fails(worker: u32) -> Entry {
     Entry::Broken { worker, at_ms: 0, back_ms: None, stutters: false }
 }
 
+/// For a while, a worker fails every task or can't be reached.
+pub fn outage(worker: u32, at_ms: u64, back_ms: u64, fails: bool) -> Entry {
+    let back_ms = Some(back_ms);
+    if fails {
+        Entry::Broken { worker, at_ms, back_ms, stutters: false }
+    } else {
+        Entry::Dies { worker, at_ms, back_ms, silent: false }
+    }
+}
+
 /// Picks `count` different workers at random.
 pub fn some_workers(draw: &mut Draw, workers: u32, count: u32) -> Vec<u32> {
     let mut all: Vec<u32> = (0..workers).collect();
@@ -51,7 +61,7 @@ pub fn some_workers(draw: &mut Draw, workers: u32, count: u32) -> Vec<u32> {
 
 /// Faults that cause a task to be executed twice, and its result to arrive twice. Ids may be any numbers.
 pub fn trouble(draw: &mut Draw) -> Schedule {
-    if draw.index >= 18 {
+    if draw.index >= 17 {
         return mixed(draw, End::Result);
     }
     let mut plan = executed_twice(draw);
@@ -66,7 +76,7 @@ fn executed_twice(draw: &mut Draw) -> Schedule {
         // Copies may be made at any time of a long job. So a slow worker's results arrive long after the first results:
         // when dozens of other tasks are done, and also when nobody needs to wait for them any more.
         let workers = draw.random.random_range(6..=8);
-        let times = if draw.index % 12 == 5 { 7..=11 } else { 30..=40 };
+        let times = if draw.index == 5 { 7..=11 } else { 30..=40 };
         let slow = Entry::Slow { worker: draw.random.random_range(0..workers), times: draw.random.random_range(times) };
         let mut plan = job(workers, u64::from(workers) * 45, vec![slow]);
         plan.setup.policy.hedge_percent = 100;
@@ -153,6 +163,9 @@ pub fn many_slow(draw: &mut Draw) -> Schedule {
     if draw.index % 3 == 2 {
         return mixed(draw, End::Any);
     }
+    if draw.index % 6 == 1 {
+        return copies_end_with_errors(draw);
+    }
     let is_long = draw.index.is_multiple_of(9);
     let workers = draw.random.random_range(4..=8);
     // In a short job even the copies are slow, so there is always a reason for one more copy.
@@ -162,6 +175,20 @@ pub fn many_slow(draw: &mut Draw) -> Schedule {
     let mut plan = job(workers, if is_long { 120 } else { draw.random.random_range(4..=19) }, faults);
     plan.setup.policy.hedge_percent = draw.random.pick(&[0, 1, 5, 20]);
     plan.setup.policy.timeout_ms = draw.random.pick(&[1_500, 3_000]);
+    plan
+}
+
+/// All workers are slow, and executions end with an error while others of the same task may still return a result.
+fn copies_end_with_errors(draw: &mut Draw) -> Schedule {
+    let mut faults: Vec<Entry> = (0..8).map(|worker| Entry::Slow { worker, times: 8 }).collect();
+    let is_poisoned = draw.index < 18;
+    faults.extend(is_poisoned.then_some(Entry::Poison { task: draw.random.random_range(0..2) }));
+    for worker in some_workers(draw, 8, if is_poisoned { 0 } else { 7 }) {
+        let at_ms = draw.random.random_range(300..=600);
+        faults.push(outage(worker, at_ms, at_ms + 150, false));
+    }
+    let mut plan = job(8, 2, faults);
+    plan.setup.policy.poison_after = 6;
     plan
 }
 
@@ -205,6 +232,9 @@ pub fn long_death(draw: &mut Draw) -> Schedule {
 
 /// Workers die or fail, and come back while much work is left. They may have been retried hundreds of times meanwhile.
 pub fn come_back(draw: &mut Draw) -> Schedule {
+    if matches!(draw.index, 5 | 7) {
+        return flapping(draw);
+    }
     let (rest_ms, away_ms) = [(500, 10_000), (2_000, 2_000), (25, 12_000), (1_000, 4_000)][draw.index as usize % 4];
     let count = if rest_ms == 25 { 1 } else { draw.random.random_range(1..=2) };
     let (timeout_ms, back_ms) = (draw.random.pick(&[600, 1_500]), away_ms + draw.random.random_range(0..=2_000));
@@ -223,30 +253,38 @@ pub fn come_back(draw: &mut Draw) -> Schedule {
     stretched(plan, &mut draw.random)
 }
 
+/// A worker has many short outages. After each, it has just enough time to be used again.
+fn flapping(draw: &mut Draw) -> Schedule {
+    let (rest_ms, outages) = if draw.index == 5 { (500, 6) } else { (25, 12) };
+    let policy = Policy { timeout_ms: 600, rest_ms, ..policy(2) };
+    let period_ms = policy.timeout_ms + 2 * rest_ms + 3 * USUAL_MS;
+    let worker = draw.random.random_range(0..2);
+    let nth_outage = |nth| outage(worker, nth * period_ms, nth * period_ms + 150, draw.random.random_bool(0.5));
+    let mut plan = job(2, 2 * (outages * period_ms + 1_400) / 105, (0..outages).map(nth_outage).collect());
+    plan.setup = Setup { policy, detail: Detail::Executions };
+    plan
+}
+
 /// Workers fail every task, and seem idle all the time.
 pub fn broken(draw: &mut Draw) -> Schedule {
-    if draw.index >= 4 {
+    if draw.index == 4 {
+        // Only the last worker of a large cluster is healthy, so no worker may be overlooked or taken for another.
+        let mut plan = job(65, 6, (1..64).map(|worker| dies(worker, 0, false)).chain([fails(0)]).collect());
+        plan.setup.detail = Detail::Executions;
+        return plan;
+    }
+    if draw.index > 4 {
         return mixed(draw, End::Result);
     }
     job(3, draw.random.random_range(5..=30), some_workers(draw, 3, 2).into_iter().map(fails).collect())
 }
 
-/// Most workers are slow, and each has a task. One of these tasks is poisoned. It is likely to fail on the other
-/// workers while its first execution is still running.
-fn poison_in_slow_hands(draw: &mut Draw) -> Schedule {
-    let workers = draw.random.random_range(8..=10);
-    let slow = some_workers(draw, workers, workers - 3).into_iter().map(|worker| Entry::Slow { worker, times: 12 });
-    let poison = Entry::Poison { task: draw.random.random_range(0..u64::from(workers)) };
-    job(workers, u64::from(workers), slow.chain([poison]).collect())
-}
-
 /// A task that no worker can do, among many that can be done. Some of its executions may be lost.
 pub fn poison(draw: &mut Draw) -> Schedule {
-    if draw.index >= 16 {
-        return mixed(draw, End::Poisoned);
-    }
-    if draw.index % 4 == 3 {
-        return poison_in_slow_hands(draw);
+    match draw.index {
+        3 | 7 | 11 | 15 | 40.. => return scattered_failures(draw),
+        16.. => return mixed(draw, End::Poisoned),
+        _ => {}
     }
     let lossy = draw.index.is_multiple_of(2);
     let workers = if lossy { draw.random.random_range(5..=6) } else { draw.random.random_range(3..=4) };
@@ -319,6 +357,9 @@ fn one_after_another(draw: &mut Draw) -> Schedule {
     if outage_ms.is_none() {
         // Shorter than the timeout of an execution, or much longer.
         plan.setup.policy.give_up_ms = [1_000, 15_000, 90_000][draw.index as usize / 4 % 3];
+    } else if draw.index < 8 {
+        // The same task may be lost dozens of times before a worker is back.
+        plan.setup.policy.rest_ms = 25;
     }
     plan
 }
@@ -331,13 +372,13 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
     plan
 }
 
-/// A job so large that any memory kept per task, or per failure, shows up. The task ids are far apart, so that one bit
-/// per id takes room, too.
+/// A job so large that any memory kept per task, failure or timeout shows up. The task ids are far apart, so that one
+/// bit per id takes room, too.
 pub fn huge(draw: &mut Draw) -> Schedule {
-    let mut plan = job(32, 3_000, vec![fails(3), fails(14), dies(20, 0, false), dies(9, 0, true)]);
+    let mut plan = job(66, 3_000, vec![fails(3), fails(14), dies(20, 0, false)]);
+    plan.entries.extend((31..66).map(|worker| dies(worker, 0, true)));
     plan.entries.push(Entry::LargeIds { mask: draw.random.random() });
-    plan.setup.policy.rest_ms = 25;
-    plan.setup.detail = Detail::Numbers;
+    plan.setup = Setup { policy: Policy { timeout_ms: 600, rest_ms: 25, ..policy(66) }, detail: Detail::Numbers };
     plan
 }
 

@@ -77,7 +77,7 @@ pub struct Config {
 /// A node of a cluster that looks to its clients like one register, which is empty at first.
 ///
 /// Any client may ask any node, several clients may ask one node at once, and all nodes are alike. A client may make
-/// another request, at the same node or another one, before it has an answer. There are 3 to 5 nodes. A *majority* is
+/// another request, at the same node or another one, before it has an answer. A *majority* is
 /// more than half of all [nodes](harness::Context::nodes), including those that are down.
 ///
 /// It promises:
@@ -90,9 +90,10 @@ pub struct Config {
 ///   nodes are paused. Any number of nodes crash at any moment, even all at once, and boot again from their disks.
 ///   Clocks are wrong.
 /// - **A majority is enough.** Suppose that from some moment on, a node and enough others to make a majority with it
-///   are up, and lose none of each other's messages. Then the node answers within [`PROMPT_MS`] (2,000 ms). This holds
-///   whichever other nodes are down or partitioned, and whether it was asked before that moment or after it. If a
-///   request was still unanswered at the node's last crash, the node may forget it or still answer it.
+///   are up and not paused, and their messages to each other are neither lost nor delayed. Then the node answers within
+///   [`PROMPT_MS`] (2,000 ms) of that moment, or of the request if that comes later. This holds whichever other nodes
+///   are down or partitioned. If a request was still unanswered at the node's last crash, the node may forget it or
+///   still answer it.
 /// - **One request, one answer.** Every answer carries the [`RequestId`] of a request to this node, and is of that
 ///   request's kind. No request is answered twice.
 /// - **It costs little.** With `n` nodes, count the messages of all nodes from the beginning of a run to the end of any
@@ -100,6 +101,11 @@ pub struct Config {
 ///   messages for each request. The second is [`MESSAGES_PER_WAITING_S`] (200) times `n - 1` for each second that a
 ///   request waits, until it is answered or its node crashes. The third is [`MESSAGES_PER_S`] (10) times `n * (n - 1)`
 ///   per second, for whatever you like to do in the background. A node's messages to itself are free.
+///
+/// **Limits.** There are 3 to 5 nodes, and clients 1 to 9. Values and request numbers use all of `u32`. A run lasts at
+/// most 64 s and has at most 710 requests, of which at most 210 wait at once. A node crashes at most 100 times, and a
+/// pause lasts at most 3 s. A majority can work together again after 61 s at the latest. Wall clocks may show any time,
+/// stop and jump. Monotonic clocks and timers drift by at most 0.1 %.
 ///
 /// Nothing else is required. You decide on messages, timers and what is on the disk.
 pub trait QuorumRegister: Process<Config = Config, Input = Request, Output = Answer> {}
@@ -125,13 +131,15 @@ sim::codec!(Config, Request, Answer);
 
 impl Workload for Registering {
     type Ask = Request;
-    type Extra = ();
+    /// If some faults never end: from when on, in milliseconds, which majority is free of faults.
+    type Extra = Option<(u64, Vec<NodeId>)>;
 
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 
     fn configs(schedule: &Schedule<Registering>) -> Vec<Config> {
-        let Run { nodes, latency_us: (_, slowest_us), .. } = schedule.setup;
-        vec![Config { round_trip_ms: 2 * slowest_us / 1_000 }; nodes]
+        let Run { nodes, latency_us: (_, slowest_us), ref longer_us, .. } = schedule.setup;
+        let slowest_us = slowest_us + longer_us.iter().map(|link| link.2).max().unwrap_or(0);
+        vec![Config { round_trip_ms: (2 * slowest_us / 1_000).max(10) }; nodes]
     }
 
     fn step(ask: &Request, _: NodeId, _: &History<Registering>) -> Step<Registering> {

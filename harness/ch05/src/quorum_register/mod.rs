@@ -3,10 +3,11 @@
 //!
 //! - [`contract`]: what you implement ([`QuorumRegister`]), its requests ([`Request`]) and its answers ([`Answer`]).
 //! - `rules`: what must hold in every history.
-//! - `schedules`: what the clients ask and what goes wrong; `small`: clusters whose runs are all explored.
+//! - `general`, `schedules`: what the clients ask and what goes wrong; `small`: clusters whose runs are all explored.
 //! - `promises`: which schedules test each promise, and how it is checked.
 
 pub mod contract;
+mod general;
 mod playground;
 mod promises;
 mod rules;

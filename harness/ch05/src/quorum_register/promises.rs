@@ -13,7 +13,8 @@ use sim::swarm::Kind;
 use super::contract::{
     Answer, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S, Outcome, PROMPT_MS, Registering,
 };
-use super::rules::{Answered, AnsweredOnce};
+use super::general::{anything, sized};
+use super::rules::AnsweredOnce;
 use super::schedules;
 
 const READ: &str = "a read returns what was written";
@@ -23,6 +24,12 @@ const IN_VAIN: &str = "a request has to wait for a majority";
 /// A request that waits longer than this is waiting for a majority, in microseconds.
 const LONG_US: u64 = 100_000;
 
+/// The most writes in a general schedule whose linearizability is checked.
+const WRITES: usize = 11;
+
+/// The turns of a long run with crashes: about 640 requests.
+const TURNS: u64 = 230;
+
 type History = processes::History<Registering>;
 
 /// Every promise of the contract.
@@ -30,8 +37,8 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
     use Kind::{Clock, Crash, Delay, Duplication, Loss, OneWay, Partition};
     use evidence::{AT_THE_DEAD, CUT_OFF, DELIVERED, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
     use schedules::{
-        back_with_news, calm, costs, down_in_the_midst, half_done, left_behind, long, long_cut, missing,
-        moving_majorities, trouble, two_lives, two_writers,
+        back_with_news, calm, costs, down_in_the_midst, half_done, left_behind, long, moving_majorities, trouble,
+        two_lives, two_writers, waits,
     };
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     let order = |name, draw, needs| promise(name, 12, draw, linearizable, needs);
@@ -59,7 +66,8 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
             |draw| match draw.index % 3 {
                 0 => trouble(draw, &[Partition]),
                 1 => two_writers(draw),
-                _ => long_cut(draw),
+                _ if draw.index > 18 => sized(draw, 6, 61_000, WRITES),
+                _ => sized(draw, 16, 12_000, WRITES),
             },
             linearizable,
             &[READ, CUT_OFF, IN_VAIN],
@@ -72,8 +80,12 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
         ),
         promise(
             "what_was_acknowledged_survives_crashes",
-            36,
-            |draw| if draw.index < 12 { trouble(draw, &[Crash]) } else { moving_majorities(draw) },
+            39,
+            |draw| match draw.index {
+                ..12 => trouble(draw, &[Crash]),
+                12..36 => moving_majorities(draw, 25),
+                _ => moving_majorities(draw, TURNS),
+            },
             linearizable,
             &[READ, RESTARTED],
         ),
@@ -90,12 +102,13 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
         ),
         promise(
             "every_history_is_linearizable",
-            100,
+            80,
             |draw| match draw.index {
                 // Its story is long, so it comes after all other schedules.
-                99 => long(draw),
+                79 => long(draw),
                 index if index % 3 == 2 => left_behind(draw),
-                _ => trouble(draw, &Kind::ANY),
+                ..24 => trouble(draw, &Kind::ANY),
+                _ => anything(draw, WRITES),
             },
             linearizable,
             &[READ, OVERLAPPING, LOST, DUPLICATED, CUT_OFF, RESTARTED],
@@ -103,12 +116,18 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
         promise(
             "a_request_is_answered_once",
             20,
-            |draw| trouble(draw, &[Duplication, Delay, Loss, Crash]),
+            |draw| {
+                if draw.index < 6 {
+                    trouble(draw, &[Duplication, Delay, Loss, Crash])
+                } else {
+                    anything(draw, usize::MAX)
+                }
+            },
             answered_once,
             &[READ, DUPLICATED, LOST],
         ),
-        promise("a_majority_is_enough", 30, missing, prompt, &[IN_VAIN, CUT_OFF, AT_THE_DEAD]),
-        promise("the_number_of_messages_stays_small", 12, costs, cheap, &[READ]),
+        promise("a_majority_is_enough", 41, waits, prompt, &[IN_VAIN, CUT_OFF, AT_THE_DEAD]),
+        promise("the_number_of_messages_stays_small", 14, costs, cheap, &[READ]),
     ]
 }
 
@@ -124,23 +143,22 @@ fn answered_once(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
-    seen.settles(Answered::default())?;
-    for (place, asked, request) in seen.requests() {
-        let Some(end) = seen.end_of(place, |answer| answer.id == request.id) else { continue };
-        let due_ms = seen.due_ms(asked.at_ms(), PROMPT_MS);
-        if end.at_ms() > due_ms && matches!(end.fact, Fact::Told(_)) {
-            let (node, asked_ms, end_ms) = (asked.node, thousands(asked.at_ms()), thousands(end.at_ms()));
-            return Err(Breach::new(
-                format!("{node} {request} at {asked_ms} ms, and answers at {end_ms} ms"),
-                format!(
-                    "an answer by {} ms: from {} ms on it can work with a majority",
-                    thousands(due_ms),
-                    thousands(due_ms - PROMPT_MS)
-                ),
-                format!("an answer at {end_ms} ms"),
-            )
-            .at(end.event));
+    let (calm_ms, steady) = seen.run.extra.clone().unwrap_or_else(|| (seen.run.heal_ms, seen.nodes().collect()));
+    for (place, asked, request) in seen.requests().filter(|(_, asked, _)| steady.contains(&asked.node)) {
+        let (node, from_ms) = (asked.node, asked.at_ms().max(calm_ms));
+        let (due_ms, end) = (from_ms + PROMPT_MS, seen.end_of(place, |answer| answer.id == request.id));
+        if end.is_some_and(|end| end.at_ms() <= due_ms) {
+            continue;
         }
+        let actual = end.map_or("no answer".to_owned(), |end| format!("no answer until {} ms", thousands(end.at_ms())));
+        let (asked_ms, from_ms, due_ms) = (thousands(asked.at_ms()), thousands(from_ms), thousands(due_ms));
+        let breach = Breach::new(
+            format!("{node} {request} at {asked_ms} ms, and does not answer in time"),
+            format!("an answer by {due_ms} ms: from {from_ms} ms on it can work with a majority"),
+            actual,
+        );
+        let breach = breach.because(asked.event);
+        return Err(if let Some(end) = end { breach.at(end.event) } else { seen.missing(breach, node, "no answer") });
     }
     Ok(())
 }

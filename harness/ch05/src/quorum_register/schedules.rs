@@ -7,9 +7,10 @@ use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm, When};
+use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Operation, PROMPT_MS, Registering, Request, RequestId};
+use super::general::anything;
 
 type Schedule = processes::Schedule<Registering>;
 
@@ -117,54 +118,6 @@ pub fn trouble(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     schedule(draw, nodes, 24, HEAL_MS, HEAL_MS, faults)
 }
 
-/// A minority is partitioned for so long that a node that waits for the others may give up. Requests come at the
-/// beginning and at the end of that time. Or one node's messages are lost from the middle of a write on, and almost all
-/// later requests are reads.
-pub fn long_cut(draw: &mut Draw) -> Schedule {
-    const SOON_MS: u64 = 1_500;
-    let nodes = size(draw);
-    // Every request that waits this long keeps retrying.
-    let (count, heal_ms) = if draw.random.random_bool(0.7) { (24, 12_000) } else { (12, 31_000) };
-    let mut schedule = schedule(draw, nodes, count, 2 * SOON_MS, heal_ms, Vec::new());
-    let mut others: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
-    others.shuffle(&mut draw.random);
-    if draw.index.is_multiple_of(2) {
-        others.truncate((nodes - 1) / 2);
-        for entry in &mut schedule.entries {
-            // A partitioned node is asked to read what the others have written since.
-            if let Entry::Ask { node, ask, at_ms } = entry
-                && (SOON_MS / 2..SOON_MS).contains(at_ms)
-                && draw.random.random_bool(0.5)
-            {
-                (*node, ask.operation) = (others[0], Operation::Read);
-            }
-        }
-        let span = Span::new(draw.random.random_range(0..SOON_MS / 10), heal_ms);
-        schedule.entries.push(Fault::Partition { side: others, span }.into());
-    } else {
-        schedule = mostly_reads(schedule, draw);
-        let last = schedule.entries.iter().rev().find_map(|entry| match entry {
-            Entry::Ask { node, ask: Request { operation: Operation::Write(_), .. }, at_ms } if *at_ms < SOON_MS => {
-                Some((*node, *at_ms))
-            }
-            _ => None,
-        });
-        let (writer, asked_ms) = last.unwrap_or((others[0], 0));
-        others.retain(|node| *node != writer);
-        let span = Span::new(asked_ms + draw.random.random_range(1..12), heal_ms);
-        schedule.entries.push(Fault::OneWay { from: vec![writer], to: others, span }.into());
-    }
-    for entry in &mut schedule.entries {
-        if let Entry::Ask { at_ms, .. } = entry
-            && *at_ms > SOON_MS
-        {
-            *at_ms += heal_ms - 2 * SOON_MS;
-        }
-    }
-    schedule.setup.end_ms = heal_ms + 2 * PROMPT_MS;
-    schedule
-}
-
 /// Repeatedly, a node boots, reads, crashes, and reads again after another node has written. The answers to its first
 /// read arrive late, and its wall clock shows the same time in both lives.
 pub fn two_lives(draw: &mut Draw) -> Schedule {
@@ -198,24 +151,19 @@ pub fn two_lives(draw: &mut Draw) -> Schedule {
     Schedule { setup: Run::of(3, heal_ms, heal_ms + PROMPT_MS), entries }
 }
 
-/// Replaces some of the writes with reads, so that most values of the register are read.
-fn mostly_reads(mut schedule: Schedule, draw: &mut Draw) -> Schedule {
-    for entry in &mut schedule.entries {
-        if let Entry::Ask { ask: Request { operation, .. }, .. } = entry
-            && draw.random.random_bool(0.6)
-        {
-            *operation = Operation::Read;
-        }
-    }
-    schedule
-}
-
 /// In the middle of a write, a node is partitioned or stops receiving messages. The others continue, and so does the
 /// node when it is back.
 pub fn half_done(draw: &mut Draw) -> Schedule {
     let (nodes, heal_ms) = (size(draw), if draw.random.random_bool(0.7) { 1_000 } else { 3_000 });
-    let schedule = schedule(draw, nodes, 40, heal_ms + 300, heal_ms, Vec::new());
-    let mut schedule = mostly_reads(schedule, draw);
+    let mut schedule = schedule(draw, nodes, 40, heal_ms + 300, heal_ms, Vec::new());
+    // Most values of the register should be read.
+    for entry in &mut schedule.entries {
+        if let Entry::Ask { ask, .. } = entry
+            && draw.random.random_bool(0.6)
+        {
+            ask.operation = Operation::Read;
+        }
+    }
     let writes = schedule.entries.iter().filter_map(|entry| match entry {
         Entry::Ask { node, ask: Request { operation: Operation::Write(_), .. }, at_ms } => Some((*node, *at_ms)),
         _ => None,
@@ -342,16 +290,15 @@ pub fn left_behind(draw: &mut Draw) -> Schedule {
 
 /// Repeatedly, a node crashes in the middle of writing. Then it forms a majority with a node that has missed the last
 /// writes. So it matters at once what the crashed node still has.
-pub fn moving_majorities(draw: &mut Draw) -> Schedule {
+pub fn moving_majorities(draw: &mut Draw, turns: u64) -> Schedule {
     const TURN_MS: u64 = 120;
-    const TURNS: u64 = 25;
     let random = &mut draw.random;
     let mut nodes = [0, 1, 2].map(NodeId::new);
     nodes.shuffle(random);
     let [writer, crashing, away] = nodes;
     let keep = [Keep::First(1), Keep::FirstThenTorn(0)][random.random_range(0..2)];
     let mut entries = Vec::new();
-    for turn in 0..TURNS {
+    for turn in 0..turns {
         let from_ms = turn * TURN_MS;
         let mut ask = |client, node, operation, after_ms| {
             let ask = Request { id: RequestId { client, number: turn as u32 + 1 }, operation };
@@ -369,13 +316,20 @@ pub fn moving_majorities(draw: &mut Draw) -> Schedule {
             entries.push(Fault::Partition { side: vec![node], span }.into());
         }
     }
+    let crash = |when| Entry::Fault(Fault::Crash { node: crashing, when, back_after_ms: Some(5), keep });
     // At irregular intervals, for the same reason.
     let (mut nth, most) = (0, [3, 5, 8][random.random_range(0..3)]);
     entries.extend((0..30).map(|_| {
         nth += random.random_range(1..=most);
-        Fault::Crash { node: crashing, when: When::BeforeSync(nth), back_after_ms: Some(5), keep }.into()
+        crash(When::BeforeSync(nth))
     }));
-    let heal_ms = TURNS * TURN_MS;
+    // A long run also crashes in the middle of rare work, such as a compaction, and restarts from a well-used disk.
+    entries.extend(
+        (25..turns)
+            .step_by(3)
+            .map(|turn| crash(random.pick(&[When::Halfway(turn * TURN_MS), When::At(turn * TURN_MS + 68)]))),
+    );
+    let heal_ms = turns * TURN_MS;
     Schedule { setup: Run::of(3, heal_ms, heal_ms + PROMPT_MS), entries }
 }
 
@@ -384,9 +338,18 @@ pub fn long(draw: &mut Draw) -> Schedule {
     calm(draw, 700, 20_000)
 }
 
+/// Requests wait for a majority, or come for a long time.
+pub fn waits(draw: &mut Draw) -> Schedule {
+    match draw.index {
+        ..16 => missing(draw),
+        16..40 => anything(draw, usize::MAX),
+        _ => long(draw),
+    }
+}
+
 /// Some nodes crash permanently, at once or in the middle of a request. One is partitioned, perhaps for long, and the
 /// others suffer further faults. In the end a majority is available.
-pub fn missing(draw: &mut Draw) -> Schedule {
+fn missing(draw: &mut Draw) -> Schedule {
     let nodes = size(draw);
     // With long waits there are few requests, because each one keeps retrying.
     let (count, heal_ms) = match draw.index % 10 {
@@ -465,6 +428,12 @@ pub fn missing(draw: &mut Draw) -> Schedule {
 /// A busy time, long partitions, or a long time with almost nothing to do, perhaps with a node that is down
 /// permanently.
 pub fn costs(draw: &mut Draw) -> Schedule {
+    if draw.index > 8 {
+        let mut schedule = anything(draw, usize::MAX);
+        // A request that is resumed after a crash has no budget for a long wait.
+        schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { .. })));
+        return schedule;
+    }
     let schedule = match draw.index % 4 {
         // The largest cluster first, because all-to-all messages cost most there.
         0 => {

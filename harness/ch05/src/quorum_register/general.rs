@@ -93,6 +93,40 @@ pub fn sized(draw: &mut Draw, count: usize, calm_ms: u64, most_writes: usize) ->
     Schedule::<Registering> { setup: run, entries: entries.chain(faults.into_iter().map(Entry::Fault)).collect() }
 }
 
+/// One node gets most of `count` requests, and crashes after every `life` of them. All that a second node sends to it
+/// is delayed to the end. It arrives while the node reads a value that it has missed, and hears nothing else. So if the
+/// name of a question is ever used again, an old answer fits.
+pub fn echoes(draw: &mut Draw, count: u64, life: u64) -> Schedule<Registering> {
+    const TURN_MS: u64 = 30;
+    let random = &mut draw.random;
+    let mut nodes = [0, 1, 2].map(NodeId::new);
+    nodes.shuffle(random);
+    let ([to, late, other], busy_ms) = (nodes, count * TURN_MS);
+    let (mut asked, mut faults): (Vec<Asked>, _) = (Vec::new(), Vec::new());
+    for turn in 1..=count {
+        let operation = if random.random_bool(0.5) { Operation::Write(random.random()) } else { Operation::Read };
+        asked.push((if turn % 8 == 0 { random.pick(&[late, other]) } else { to }, operation, (turn - 1) * TURN_MS));
+        let when = When::At(turn * TURN_MS - 5);
+        let crash = Fault::Crash { node: to, when, back_after_ms: Some(2), keep: Keep::Nothing };
+        faults.extend(turn.is_multiple_of(life).then_some(crash));
+    }
+    asked.push((other, Operation::Write(random.random()), busy_ms + 1));
+    asked.extend([(to, Operation::Read, busy_ms + 100); 3]);
+    // Earlier messages are delayed for longer, so that the last reads need not wait and retry for long.
+    faults.extend((0..busy_ms).step_by(500).map(|from_ms| {
+        let span = Span::new(from_ms, busy_ms.min(from_ms + 500) - 1);
+        Fault::SlowLink { from: late, to, by_ms: busy_ms + 150 - from_ms, span }
+    }));
+    let (span, heal_ms) = (Span::new(busy_ms, busy_ms + 700), busy_ms + 1_400);
+    faults.extend([late, other].map(|from| Fault::SlowLink { from, to, by_ms: 700, span }));
+    let entries = (0..).zip(asked).map(|(index, (node, operation, at_ms))| {
+        let id = RequestId { client: 1 + (index % 9) as u16, number: 1 + index / 9 };
+        Entry::Ask { node, ask: Request { id, operation }, at_ms }
+    });
+    let setup = Run { latency_us: (1_000, 5_000), ..Run::of(3, heal_ms, heal_ms + PROMPT_MS) };
+    Schedule::<Registering> { setup, entries: entries.chain(faults.into_iter().map(Entry::Fault)).collect() }
+}
+
 /// Requests in the order of their times: most at the beginning, and the others just before `calm_ms`.
 fn requests(random: &mut Random, nodes: &[NodeId], count: usize, calm_ms: u64, mut writes: usize) -> Vec<Asked> {
     let (grain_ms, share, repeats) =

@@ -13,7 +13,7 @@ use sim::swarm::Kind;
 use super::contract::{
     Answer, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S, Outcome, PROMPT_MS, Registering,
 };
-use super::general::{anything, sized};
+use super::general::{anything, echoes, sized};
 use super::rules::AnsweredOnce;
 use super::schedules;
 
@@ -37,8 +37,8 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
     use Kind::{Clock, Crash, Delay, Duplication, Loss, OneWay, Partition};
     use evidence::{AT_THE_DEAD, CUT_OFF, DELIVERED, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
     use schedules::{
-        back_with_news, calm, costs, down_in_the_midst, half_done, left_behind, long, moving_majorities, trouble,
-        two_lives, two_writers, waits,
+        back_with_news, calm, costs, down_in_the_midst, half_done, left_behind, moving_majorities, trouble, two_lives,
+        two_writers, waits,
     };
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     let order = |name, draw, needs| promise(name, 12, draw, linearizable, needs);
@@ -75,7 +75,12 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
         order("a_replica_counts_once", |draw| trouble(draw, &[Duplication, Partition]), &[READ, CUT_OFF, DUPLICATED]),
         order(
             "an_answer_counts_for_its_own_question_only",
-            |draw| if draw.index % 2 == 0 { trouble(draw, &[Delay, Duplication, Crash]) } else { two_lives(draw) },
+            |draw| match draw.index {
+                10 => echoes(draw, 100, 1),
+                11 => echoes(draw, 300, 300),
+                index if index % 2 == 0 => trouble(draw, &[Delay, Duplication, Crash]),
+                _ => two_lives(draw),
+            },
             &[READ, OVERTAKEN, RESTARTED],
         ),
         promise(
@@ -105,7 +110,7 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
             80,
             |draw| match draw.index {
                 // Its story is long, so it comes after all other schedules.
-                79 => long(draw),
+                79 => echoes(draw, 700, u64::MAX),
                 index if index % 3 == 2 => left_behind(draw),
                 ..24 => trouble(draw, &Kind::ANY),
                 _ => anything(draw, WRITES),

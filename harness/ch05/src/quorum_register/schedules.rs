@@ -333,9 +333,19 @@ pub fn moving_majorities(draw: &mut Draw, turns: u64) -> Schedule {
     Schedule { setup: Run::of(3, heal_ms, heal_ms + PROMPT_MS), entries }
 }
 
-/// A long run without faults, in which counters outgrow a byte.
-pub fn long(draw: &mut Draw) -> Schedule {
-    calm(draw, 700, 20_000)
+/// A long run in which counters outgrow a byte. One of three nodes is down, so work that is kept for it piles up.
+fn long(draw: &mut Draw, until_ms: u64) -> Schedule {
+    let node = NodeId::new(draw.random.random_range(0..3));
+    let dies = Fault::Crash { node, when: When::At(0), back_after_ms: None, keep: Keep::Nothing };
+    let mut schedule = schedule(draw, 3, 700, until_ms, 1, vec![dies]);
+    for entry in &mut schedule.entries {
+        if let Entry::Ask { node: asked, .. } = entry
+            && *asked == node
+        {
+            *asked = NodeId::new((node.index() + 1) % 3);
+        }
+    }
+    schedule
 }
 
 /// Requests wait for a majority, or come for a long time.
@@ -343,14 +353,17 @@ pub fn waits(draw: &mut Draw) -> Schedule {
     match draw.index {
         ..16 => missing(draw),
         16..40 => anything(draw, usize::MAX),
-        _ => long(draw),
+        _ => long(draw, 60_000),
     }
 }
 
 /// Some nodes crash permanently, at once or in the middle of a request. One is partitioned, perhaps for long, and the
 /// others suffer further faults. In the end a majority is available.
 fn missing(draw: &mut Draw) -> Schedule {
-    let nodes = size(draw);
+    // In some runs the network is as slow as it may be, and only one node is asked, so no other node speaks first. That
+    // node still reaches a second one, and no further fault makes it forget its requests.
+    let is_lonely = (10..=12).contains(&draw.index);
+    let nodes = if is_lonely { 5 } else { size(draw) };
     // With long waits there are few requests, because each one keeps retrying.
     let (count, heal_ms) = match draw.index % 10 {
         0 | 6 => (200, HEAL_MS),
@@ -371,6 +384,8 @@ fn missing(draw: &mut Draw) -> Schedule {
     if draw.index % 10 == 5 {
         // On a slow network there is less time to spare.
         schedule.setup.latency_us = (30_000, 50_000);
+    } else if is_lonely {
+        schedule.setup.latency_us = (50_000, 50_000);
     }
     let random = &mut draw.random;
     let mut alive: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
@@ -382,7 +397,7 @@ fn missing(draw: &mut Draw) -> Schedule {
     let mut asked_ms = Vec::new();
     for (place, entry) in (0..).zip(&mut schedule.entries) {
         let Entry::Ask { node, at_ms, .. } = entry else { continue };
-        if count > 20 {
+        if count > 20 || is_lonely {
             // All requests go to the partitioned node.
             *node = cut_off;
         }
@@ -403,12 +418,11 @@ fn missing(draw: &mut Draw) -> Schedule {
             .push(Fault::Crash { node, when: When::At(at_ms), back_after_ms: None, keep: Keep::Nothing }.into());
     }
     // The partitioned node may still send but not receive, and its wall clock may be set back.
+    let side = alive[..=usize::from(is_lonely)].to_vec();
+    let from = (0..nodes).map(NodeId::new).filter(|node| !side.contains(node)).collect();
     schedule.entries.push(match random.random_bool(0.3) {
-        true => {
-            let from = (0..nodes).map(NodeId::new).filter(|node| *node != cut_off).collect();
-            Fault::OneWay { from, to: vec![cut_off], span: away }.into()
-        }
-        false => Fault::Partition { side: vec![cut_off], span: away }.into(),
+        true => Fault::OneWay { from, to: side, span: away }.into(),
+        false => Fault::Partition { side, span: away }.into(),
     });
     let (at_ms, by_ms) = (random.random_range(away.from_ms..HEAL_MS), -random.random_range(0..60_000));
     schedule.entries.push(Fault::Jump { node: cut_off, at_ms, by_ms }.into());
@@ -421,7 +435,7 @@ fn missing(draw: &mut Draw) -> Schedule {
         }));
     }
     let trouble = Swarm { nodes: alive, ..Swarm::of(nodes, &Kind::ANY, HEAL_MS) }.draw(random);
-    schedule.entries.extend(trouble.into_iter().map(Entry::Fault));
+    schedule.entries.extend(trouble.into_iter().filter(|_| !is_lonely).map(Entry::Fault));
     schedule
 }
 
@@ -442,6 +456,7 @@ pub fn costs(draw: &mut Draw) -> Schedule {
         }
         1 => missing(draw),
         2 => calm(draw, 2, 500),
+        _ if draw.index == 7 => long(draw, 5_000),
         _ => {
             let (nodes, dead) = (size(draw), NodeId::new(draw.random.random_range(0..3)));
             let dies = Fault::Crash { node: dead, when: When::At(0), back_after_ms: None, keep: Keep::Nothing };
@@ -450,7 +465,8 @@ pub fn costs(draw: &mut Draw) -> Schedule {
     };
     // On a fast network there is time for many messages while a request waits.
     let latency_us = if draw.index % 8 < 4 { (1_000, 5_000) } else { schedule.setup.latency_us };
-    // Slightly too many background messages show only when nothing else is sent for a long time.
-    let end_ms = if draw.index % 4 == 2 { 60_000 } else { 10_000 };
+    // Slightly too many background messages show only when nothing else is sent for a long time. So do slow retries
+    // to a node that is down.
+    let end_ms = if draw.index % 4 == 2 || draw.index == 7 { 60_000 } else { 10_000 };
     Schedule { setup: Run { end_ms: schedule.setup.end_ms.max(end_ms), latency_us, ..schedule.setup }, ..schedule }
 }

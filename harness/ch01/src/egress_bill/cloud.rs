@@ -11,7 +11,7 @@ use async_trait::async_trait;
 use harness::stage::{Stage, sleep, sleep_unheard};
 use rand::RngExt;
 use rand::seq::SliceRandom;
-use sim::{Choice, Lane, MessageId, Tone};
+use sim::{Choice, Lane, MessageId, Pick, Tone};
 use tokio::sync::oneshot;
 
 use super::contract::*;
@@ -29,10 +29,12 @@ pub struct Machines {
 pub enum Fault {
     /// The region returns errors.
     Refuses,
+    /// The region returns errors at the last moment, so that they don't overtake its earlier answer.
+    RefusesLate,
     /// The region never answers.
     Silent,
-    /// The region answers the first subquery, and is silent from then on.
-    Fades,
+    /// The region answers the first subquery, and is down from then on.
+    Fades { silent: bool },
 }
 
 impl Fault {
@@ -45,6 +47,8 @@ impl Fault {
 struct Shared {
     stage: Stage,
     choice: Choice,
+    /// Whether regions may answer much sooner than the catalog says.
+    uneven: bool,
     catalog: Catalog,
     table: BTreeMap<PartitionId, Vec<Stored>>,
     faults: Mutex<BTreeMap<Region, Fault>>,
@@ -58,9 +62,15 @@ struct Arrived {
 
 impl Machines {
     /// Machines that hold what the catalog says.
-    pub fn new(stage: Stage, choice: Choice, catalog: Catalog, table: BTreeMap<PartitionId, Vec<Stored>>) -> Self {
+    pub fn new(
+        stage: Stage,
+        choice: Choice,
+        uneven: bool,
+        catalog: Catalog,
+        table: BTreeMap<PartitionId, Vec<Stored>>,
+    ) -> Self {
         let (faults, books) = Default::default();
-        Machines { shared: Arc::new(Shared { stage, choice, catalog, table, faults, books }) }
+        Machines { shared: Arc::new(Shared { stage, choice, uneven, catalog, table, faults, books }) }
     }
 
     /// From now on these regions are down, and no others.
@@ -93,15 +103,13 @@ impl Shared {
         self.faults.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The fault of a region at the moment when it is asked. A fading region is silent only for later subqueries. So
-    /// all its answers arrive before anybody can consider it failed.
+    /// The fault of a region at the moment when it is asked. A fading region is down only for later subqueries.
     fn fault(&self, region: Region) -> Option<Fault> {
-        let fault = self.faults().get(&region).copied()?;
-        let asked_before = self.books().iter().any(|sub| sub.region == region);
-        match fault {
-            Fault::Fades => asked_before.then_some(Fault::Silent),
-            fault => Some(fault),
-        }
+        let mut faults = self.faults();
+        let fault = faults.get_mut(&region)?;
+        let Fault::Fades { silent } = *fault else { return Some(*fault) };
+        *fault = if silent { Fault::Silent } else { Fault::RefusesLate };
+        None
     }
 
     fn compute(&self, nth: usize, region: Region, subquery: &Subquery) -> Result<Vec<Row>, RegionError> {
@@ -116,10 +124,15 @@ impl Shared {
     }
 
     /// How long the region takes, there and back. The total is always less than the catalog says.
-    fn takes_ms(&self, region: Region, nth: usize) -> (u64, u64) {
+    fn takes_ms(&self, region: Region, nth: usize, fault: Option<Fault>) -> (u64, u64) {
         let within_ms = self.catalog.answers_within_ms[&region];
         let mut drawn = self.choice.part("takes", nth as u64).stream("ms");
         let takes_ms = drawn.random_range(within_ms * 4 / 5..within_ms);
+        let takes_ms = match fault {
+            Some(Fault::RefusesLate) => within_ms - 1,
+            _ if self.uneven => drawn.pick(&[2, within_ms / 2, takes_ms, within_ms - 1]),
+            _ => takes_ms,
+        };
         (takes_ms / 2, takes_ms - takes_ms / 2)
     }
 
@@ -127,7 +140,7 @@ impl Shared {
     async fn carry(self: Arc<Self>, flight: Flight, to: oneshot::Sender<Arrived>) {
         let Flight { nth, lane, message, region, subquery, fault } = flight;
         let stage = &self.stage;
-        let (there_ms, back_ms) = self.takes_ms(region, nth);
+        let (there_ms, back_ms) = self.takes_ms(region, nth, fault);
         if fault == Some(Fault::Silent) {
             stage.lost(lane, message, "no answer");
             stage.count(evidence::SILENT);

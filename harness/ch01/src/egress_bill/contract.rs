@@ -30,14 +30,23 @@ use serde::{Deserialize, Serialize};
 ///   asked. All other regions do answer within that time. A failed region sends nothing more, not even the answer to an
 ///   earlier subquery, and costs nothing more. The answers that it sent before are valid. As soon as a region has
 ///   failed, the planner asks elsewhere for all partitions that this region still owes, including those of later
-///   subqueries. It does not wait until all other regions have answered. It asks a region that holds a replica, has not
-///   failed in this query and answers within the time that is left.
+///   subqueries. It does not wait until all other regions have answered.
+/// - **Only a region that can help is asked**, at the start and after a failure. It holds a replica, has not failed in
+///   this query and answers within the time that is left. A region that failed in one query may be up for the next.
 /// - **No partial answers.** If no region is left to ask for a partition, the query fails ([`QueryError`]).
 /// - **The deadline holds**, to the millisecond, whatever happens. A query has its answer or its error no later than
 ///   [`Query::deadline_ms`] after it began. Subqueries that have nothing to wait for are sent at the same time.
+///
+/// # Limits
+///
+/// A table has 0 to 300 partitions with any numbers, and at most 1,400 rows with any values. A partition has 0 to 300
+/// rows. A query has 0 to 10 conditions, and 0 to 10 columns or aggregates. A planner gets at most 80 queries, at any
+/// times. A byte costs at most 10,000,000,000 p$. [`Catalog::answers_within_ms`] is 5 to 60,000, and home may be the
+/// slowest region. Any number of regions may fail. A deadline is any `u64`, but every query must end within 200
+/// seconds. A subquery that is due at the start or after a failure may be sent 1 ms later.
 #[async_trait]
 pub trait QueryPlanner: Send + Sync + 'static {
-    /// Creates a planner in the region [`Catalog::home`]. The catalog does not change.
+    /// Creates a planner in the region [`Catalog::home`]. The catalog and the table do not change.
     fn new(regions: Arc<dyn Regions>, catalog: Catalog) -> Self
     where
         Self: Sized;

@@ -9,6 +9,7 @@
 //! - `optimum`: the lowest possible cost of a query.
 //! - `schedules`: which schedules test each promise.
 //! - `promises`: what is checked.
+//! - `together`: all promises, checked in one run.
 //! - `proxy`: the planner in another process.
 
 mod cloud;
@@ -19,6 +20,7 @@ mod promises;
 mod proxy;
 mod schedules;
 mod table;
+mod together;
 mod world;
 
 use std::sync::Arc;

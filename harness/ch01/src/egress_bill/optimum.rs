@@ -25,13 +25,16 @@ pub fn best(seen: &Seen, query: &Query, usable: impl Fn(Region) -> bool) -> Opti
     let mut bundles: Vec<(Vec<PartitionId>, Vec<Region>)> = Vec::new();
     for (id, held) in &seen.catalog.replicas {
         let held: Vec<Region> = held.iter().copied().filter(|region| usable(*region)).collect();
-        match bundles.iter_mut().find(|(_, other)| held.len() == 1 && *other == held) {
+        if held.is_empty() {
+            return None;
+        }
+        // Home is free. In a large table, partitions with equal replicas stay together, which can only raise the bound.
+        let held = if held.contains(&seen.catalog.home) { vec![seen.catalog.home] } else { held };
+        let together = held.len() < 2 || bundles.len() >= 6;
+        match bundles.iter_mut().find(|(_, other)| together && *other == held) {
             Some((ids, _)) => ids.push(*id),
             None => bundles.push((vec![*id], held)),
         }
-    }
-    if bundles.iter().any(|(_, held)| held.is_empty()) {
-        return None;
     }
     let bytes = bytes_of_sets(seen, query, &bundles.iter().map(|(ids, _)| &ids[..]).collect::<Vec<_>>());
     let mut choice = vec![0; bundles.len()];
@@ -114,6 +117,8 @@ mod tests {
             },
             table: ids().map(|(id, (_, of))| (id, of.iter().enumerate().map(row).collect())).collect(),
             dead: BTreeSet::new(),
+            others: Vec::new(),
+            starts_ms: Vec::new(),
             query: None,
             subqueries: Vec::new(),
         }

@@ -28,13 +28,17 @@ pub enum Entry {
     /// A partition, with its rows and replicas.
     Partition { id: PartitionId, rows: Vec<Stored>, replicas: Vec<Replica> },
     /// `count` partitions, numbered from `first`, that differ only in their order numbers.
-    Alike { first: PartitionId, count: u32, rows: Vec<Stored>, replica: Replica },
+    Alike { first: PartitionId, count: u32, rows: Vec<Stored>, replicas: Vec<Replica> },
     /// The query.
     Ask { home: Region, query: Query },
     /// A region is down for the whole run.
     Dead { region: Region, silent: bool },
-    /// A region answers the first subquery, and is silent from then on.
-    Fading { region: Region },
+    /// A region answers the first subquery, and is down from then on.
+    Fading { region: Region, silent: bool },
+    /// Regions may answer much sooner than the catalog says.
+    Uneven,
+    /// Another caller asks a query, this long after the main query began.
+    Beside { query: Query, after_ms: u64 },
     /// The planner had an earlier query, sometimes many times. A region may have been down then.
     Earlier { query: Query, times: u32, down: Option<(Region, bool)> },
     /// This many other callers ask the same query at the same time.
@@ -68,9 +72,10 @@ impl fmt::Display for Entry {
                 write!(out, "partition {} has {} in ", id.0, plural(rows.len() as u64, "row"))?;
                 out.write_str(&replicas.join(" and "))
             }
-            Entry::Alike { first, count, rows, replica } => {
+            Entry::Alike { first, count, rows, replicas } => {
+                let replicas: Vec<String> = replicas.iter().map(ToString::to_string).collect();
                 let rows = plural(rows.len() as u64, "row");
-                write!(out, "{count} partitions, from {} on, have {rows} each in {replica}", first.0)
+                write!(out, "{count} partitions, from {} on, have {rows} each in {}", first.0, replicas.join(" and "))
             }
             Entry::Ask { home, query } => {
                 let words = Words(&query.select, &query.filter);
@@ -78,7 +83,18 @@ impl fmt::Display for Entry {
             }
             Entry::Dead { region, silent: true } => write!(out, "{region} is down and does not answer at all"),
             Entry::Dead { region, silent: false } => write!(out, "{region} is down and answers with an error"),
-            Entry::Fading { region } => write!(out, "{region} answers one subquery, and is silent after that"),
+            Entry::Fading { region, silent } => {
+                write!(
+                    out,
+                    "{region} answers one subquery, and is {} after that",
+                    if *silent { "silent" } else { "down" }
+                )
+            }
+            Entry::Uneven => out.write_str("regions sometimes answer much sooner than the catalog says"),
+            Entry::Beside { query, after_ms } => {
+                let words = Words(&query.select, &query.filter);
+                write!(out, "at {after_ms} ms, another caller asks for {words}, {}", Within(query.deadline_ms))
+            }
             Entry::Earlier { query, times, down } => {
                 let (words, times) = (Words(&query.select, &query.filter), plural(u64::from(*times), "time"));
                 write!(out, "before that, the planner was asked for {words}, {times}, {}", Within(query.deadline_ms))?;
@@ -112,8 +128,12 @@ pub struct Seen {
     pub table: BTreeMap<PartitionId, Vec<Stored>>,
     /// Regions that are down, or will be.
     pub dead: BTreeSet<Region>,
-    /// The query, or `None` if no query was asked. If several ran at the same time, this is the slowest one.
+    /// The query, or `None` if no query was asked. If several callers asked it, this is the slowest call.
     pub query: Option<QuerySeen>,
+    /// All other queries, each with the regions that were down while it ran.
+    pub others: Vec<(QuerySeen, BTreeSet<Region>)>,
+    /// When this query and the queries beside it began.
+    pub starts_ms: Vec<u64>,
     /// The subqueries since this query began. All times are counted from that moment.
     pub subqueries: Vec<SubquerySeen>,
 }
@@ -185,7 +205,7 @@ pub const PATIENCE_MS: u64 = 2_000;
 
 /// When a query is due: at its deadline, or when all regions have had time to fail, one after the other.
 pub fn due_ms(query: &Query) -> u64 {
-    query.deadline_ms.min(2_000)
+    query.deadline_ms.min(200_000)
 }
 
 impl Entry {

@@ -10,9 +10,10 @@ use render::explain::plural;
 use super::cloud::show;
 use super::contract::*;
 use super::optimum::{self, Best};
-use super::plan::{Outcome, QuerySeen, Seen, SubquerySeen, evidence};
+use super::plan::{Outcome, QuerySeen, Seen, SubquerySeen, due_ms, evidence};
 use super::schedules;
 use super::table::{self, Words};
+use super::together::routed;
 use super::world::Cloud;
 
 /// A query may cost this many times the optimum: one factor while no region fails, and one after a failure.
@@ -20,7 +21,7 @@ const FACTOR: u64 = 2;
 const FACTOR_AFTER_FAILURE: u64 = 4;
 
 /// tokio rounds every wait up to whole milliseconds.
-const GRAIN_MS: u64 = 1;
+pub const GRAIN_MS: u64 = 1;
 
 const DETOUR: &str = "a partition is asked for elsewhere after a region has failed";
 const REFUSED: &str = "a query fails";
@@ -30,34 +31,36 @@ const READ_AT_HOME: &str = "a partition is read at home";
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Cloud>> {
-    let promise = |name, draw, judge: Judge<Seen>, needs| Promise { name, schedules: 30, needs, draw, judge };
+    let promise = |name, schedules, draw, judge: Judge<Seen>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_replica_at_home_is_read_at_home", schedules::at_home, at_home, &[READ_AT_HOME]),
-        promise("filters_run_where_the_data_is", schedules::rows_from_afar, results_only, &[evidence::CROSSED]),
-        promise("aggregates_run_where_the_data_is", schedules::groups_from_afar, results_only, &[evidence::CROSSED]),
-        promise("the_bill_is_at_most_twice_the_optimum", schedules::cheap_and_dear, bill, &[evidence::CROSSED]),
-        promise("the_answer_is_that_of_a_single_machine", schedules::scattered, merged, &[evidence::CAME]),
-        promise("an_average_is_that_of_all_rows", schedules::averages, values, &[evidence::CAME, ANSWERED]),
-        promise("what_is_missing_somewhere_spoils_no_answer", schedules::gaps, answer, &[evidence::CAME]),
-        promise("a_sum_may_outgrow_64_bits", schedules::large_sums, values, &[evidence::CAME, ANSWERED]),
-        promise("every_row_counts_once", schedules::replicated, once, &[evidence::CAME, ANSWERED]),
-        promise("regions_are_asked_at_the_same_time", schedules::everywhere, at_once, &[evidence::CROSSED]),
+        promise("a_replica_at_home_is_read_at_home", 12, schedules::at_home, at_home, &[READ_AT_HOME]),
+        promise("filters_run_where_the_data_is", 6, schedules::rows_from_afar, results_only, &[evidence::CROSSED]),
+        promise("aggregates_run_where_the_data_is", 6, schedules::groups_from_afar, results_only, &[evidence::CROSSED]),
+        promise("the_bill_is_at_most_twice_the_optimum", 44, schedules::cheap_and_dear, bill, &[evidence::CROSSED]),
+        promise("the_answer_is_that_of_a_single_machine", 30, schedules::scattered, merged, &[evidence::CAME]),
+        promise("an_average_is_that_of_all_rows", 16, schedules::averages, values, &[evidence::CAME, ANSWERED]),
+        promise("what_is_missing_somewhere_spoils_no_answer", 20, schedules::gaps, answer, &[evidence::CAME]),
+        promise("a_sum_may_outgrow_64_bits", 20, schedules::large_sums, values, &[evidence::CAME, ANSWERED]),
+        promise("every_row_counts_once", 30, schedules::replicated, once, &[evidence::CAME, ANSWERED]),
+        promise("regions_are_asked_at_the_same_time", 14, schedules::everywhere, at_once, &[evidence::CROSSED]),
         promise(
             "a_region_too_slow_for_the_deadline_is_avoided",
+            16,
             schedules::in_a_hurry,
             in_time,
             &[HURRIED, evidence::CAME],
         ),
         promise(
             "a_dead_region_is_routed_around",
-            schedules::one_dead,
+            176,
+            schedules::anything,
             routed,
             &[evidence::DOWN, evidence::SILENT, evidence::CAME],
         ),
-        promise("the_detour_begins_at_once", schedules::early_failure, detours, &[DETOUR]),
-        promise("the_detour_is_cheap_too", schedules::home_dead, detour_bill, &[DETOUR]),
-        promise("the_deadline_holds_to_the_millisecond", schedules::short_of_time, deadline, &[evidence::SILENT]),
-        promise("no_answer_is_better_than_part_of_one", schedules::hopeless, refused, &[REFUSED, evidence::CAME]),
+        promise("the_detour_begins_at_once", 18, schedules::early_failure, detours, &[DETOUR]),
+        promise("the_detour_is_cheap_too", 16, schedules::alone, detour_bill, &[DETOUR]),
+        promise("the_deadline_holds_to_the_millisecond", 16, schedules::short_of_time, deadline, &[evidence::SILENT]),
+        promise("no_answer_is_better_than_part_of_one", 36, schedules::alone, refused, &[REFUSED, evidence::CAME]),
     ]
 }
 
@@ -71,12 +74,17 @@ fn query(seen: &Seen) -> Option<&QuerySeen> {
     seen.query.as_ref().filter(|_| !seen.table.is_empty())
 }
 
-fn at_home(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// Checks that a partition is read at home, unless home has failed or is too slow.
+pub fn at_home(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let home = seen.catalog.home;
     let Some(query) = query(seen) else { return Ok(()) };
     for sub in &seen.subqueries {
         if sub.region == home && sub.reply.is_some() {
             counts.count(READ_AT_HOME);
+        }
+        let gone = failed_ms(seen, home).is_some_and(|ms| ms <= sub.at_ms);
+        if gone || !in_reach(seen, home, query.query.deadline_ms.saturating_sub(sub.at_ms)) {
+            continue;
         }
         let held = |id: &&PartitionId| seen.catalog.replicas.get(id).is_some_and(|held| held.contains(&home));
         let Some(partition) = sub.subquery.partitions.iter().find(held).filter(|_| sub.region != home) else {
@@ -97,7 +105,8 @@ fn came(sub: &SubquerySeen) -> Option<sim::EventId> {
     sub.reply.and_then(|reply| reply.came)
 }
 
-fn results_only(seen: &Seen, _: &mut Evidence) -> Verdict {
+/// Checks that no reply from another region holds more than the result.
+pub fn results_only(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
     let select = &query.query.select;
     for sub in seen.subqueries.iter().filter(|sub| sub.region != seen.catalog.home) {
@@ -174,13 +183,15 @@ fn in_reach(seen: &Seen, region: Region, deadline_ms: u64) -> bool {
     seen.catalog.answers_within_ms[&region] <= deadline_ms
 }
 
-fn bill(seen: &Seen, _: &mut Evidence) -> Verdict {
+/// Checks that the bill of a query in which no region failed is within its bound.
+pub fn bill(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
     let usable = |region| in_reach(seen, region, query.query.deadline_ms);
     optimum::best(seen, &query.query, usable).map_or(Ok(()), |best| within_budget(seen, &best, FACTOR))
 }
 
-fn detour_bill(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// Checks that the bill of a query in which regions failed is within its bound.
+pub fn detour_bill(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
     count_detours(seen, counts);
     // The failures up to the end of the query, and the time of the last one.
@@ -210,14 +221,14 @@ fn expected(seen: &Seen, query: &QuerySeen) -> Vec<Row> {
 
 /// Checks the answer, even for a table without partitions: a single machine has an answer for that, too.
 fn answer(seen: &Seen, _: &mut Evidence) -> Verdict {
-    let Some(query) = &seen.query else { return Ok(()) };
+    seen.query.as_ref().map_or(Ok(()), |query| answered(seen, query))
+}
+
+/// Checks that a query got the answer of a single machine.
+pub fn answered(seen: &Seen, query: &QuerySeen) -> Verdict {
     let expected = expected(seen, query);
     let got = &query.outcome;
     if matches!(got, Outcome::Returned(Ok(rows)) if table::same(rows, &expected)) {
-        return Ok(());
-    }
-    // A query without a deadline may take as long as it likes.
-    if *got == Outcome::Never && query.took_ms < query.query.deadline_ms {
         return Ok(());
     }
     let happened = match got {
@@ -283,31 +294,16 @@ fn came_in(seen: &Seen, id: PartitionId) -> bool {
     seen.subqueries.iter().any(|sub| came(sub).is_some() && sub.subquery.partitions.contains(&id))
 }
 
-/// Checks that every partition arrived from some region. This promise does not judge how the groups were then merged.
-fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// Checks that every subquery is sent when a query begins or when a region fails.
+pub fn at_once(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
-    let grouped = matches!(query.query.select, Select::Groups { .. });
-    if grouped && matches!(query.outcome, Outcome::Returned(Ok(_))) && seen.table.keys().all(|id| came_in(seen, *id)) {
-        return Ok(());
-    }
-    // A planner that sends a region more subqueries than other planners do may not get all answers before the region
-    // fails.
-    if let Outcome::Returned(Err(QueryError::Unavailable(id) | QueryError::TooLate(id))) = query.outcome
-        && !came_in(seen, id)
-        && error_fits(seen, query)
-    {
-        return Ok(());
-    }
-    answer(seen, counts)
-}
-
-fn at_once(seen: &Seen, _: &mut Evidence) -> Verdict {
-    let Some(query) = query(seen) else { return Ok(()) };
-    let Some(late) = seen.subqueries.iter().find(|sub| sub.at_ms > GRAIN_MS) else { return Ok(()) };
+    let causes = || seen.subqueries.iter().filter_map(|sub| sub.failed_ms).chain(seen.starts_ms.iter().copied());
+    let prompt = |sub: &&SubquerySeen| causes().any(|ms| (ms..=ms + GRAIN_MS).contains(&sub.at_ms));
+    let Some(late) = seen.subqueries.iter().find(|sub| !prompt(sub)) else { return Ok(()) };
     let first = &seen.subqueries[0];
     let breach = Breach::new(
         format!(
-            "{} was asked {} ms after the query began, although there was nothing to wait for",
+            "{} was asked {} ms after the query began, although no region had just failed",
             late.region, late.at_ms
         ),
         "all regions are asked when the query begins; it then takes as long as the slowest region, not the sum of all",
@@ -338,10 +334,11 @@ fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Err(breach.at(query.overdue.unwrap_or(query.ended)))
 }
 
-fn detours(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// Checks that all that a failed region owed is asked for elsewhere at once.
+pub fn detours(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
     count_detours(seen, counts);
-    for sub in &seen.subqueries {
+    for sub in seen.subqueries.iter().filter(|sub| sub.reply.is_none()) {
         let Some(failed_ms) = failed_ms(seen, sub.region).filter(|ms| sub.at_ms <= *ms) else { continue };
         // A planner that has its answer, or a correct error, does not ask any more regions.
         if query.took_ms < failed_ms || error_fits(seen, query) && query.took_ms <= failed_ms + GRAIN_MS {
@@ -385,11 +382,17 @@ fn detour(seen: &Seen, query: &QuerySeen, sub: &SubquerySeen, failed_ms: u64, id
     Err(breach.at(again.and_then(came).unwrap_or(query.ended)))
 }
 
+/// Whether a partition has arrived in full. A planner may ask for it in several subqueries at the same time.
+fn delivered(seen: &Seen, id: PartitionId) -> bool {
+    let subs = || seen.subqueries.iter().filter(|sub| sub.subquery.partitions.contains(&id));
+    subs().filter(|sub| came(sub).is_some()).any(|one| subs().all(|sub| sub.at_ms != one.at_ms || came(sub).is_some()))
+}
+
 /// Whether the query ended with an error that was true at that time.
 fn error_fits(seen: &Seen, query: &QuerySeen) -> bool {
     let Outcome::Returned(Err(error)) = query.outcome else { return false };
     let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;
-    let Some(held) = seen.catalog.replicas.get(&id) else { return false };
+    let Some(held) = seen.catalog.replicas.get(&id).filter(|_| !delivered(seen, id)) else { return false };
     let failed = |region: &Region, by_ms: u64| failed_ms(seen, *region).is_some_and(|ms| ms <= by_ms);
     match error {
         QueryError::Unavailable(_) => held.iter().all(|region| failed(region, query.took_ms + GRAIN_MS)),
@@ -407,8 +410,12 @@ fn error_fits(seen: &Seen, query: &QuerySeen) -> bool {
 }
 
 fn deadline(seen: &Seen, _: &mut Evidence) -> Verdict {
-    let Some(query) = query(seen) else { return Ok(()) };
-    let deadline_ms = query.query.deadline_ms;
+    query(seen).map_or(Ok(()), punctual)
+}
+
+/// Checks that a query ended by its deadline.
+pub fn punctual(query: &QuerySeen) -> Verdict {
+    let deadline_ms = due_ms(&query.query);
     if query.took_ms <= deadline_ms {
         return Ok(());
     }
@@ -420,7 +427,8 @@ fn deadline(seen: &Seen, _: &mut Evidence) -> Verdict {
     Err(breach.at(query.overdue.unwrap_or(query.ended)))
 }
 
-fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// Checks that a query has a complete answer, or an error that is true.
+pub fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
     let deadline_ms = query.query.deadline_ms;
     if error_fits(seen, query) {
@@ -437,6 +445,8 @@ fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;
             (*id, format!("{} ended with {error:?}, which is not true", asked(&query.query)))
         }
+        // A planner need not ask for what it can know, for example that no row can pass the filter.
+        (Outcome::Returned(Ok(rows)), _) if table::same(rows, &expected(seen, query)) => return Ok(()),
         (_, Some(id)) => (id, format!("{} was answered without partition {}", asked(&query.query), id.0)),
         // Another promise checks answers that are wrong although all partitions arrived.
         _ => return Ok(()),

@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 use super::cloud::{Fault, Machines};
 use super::contract::*;
 use super::plan::{Entry, Outcome, PATIENCE_MS, QuerySeen, Seen, Setup, due_ms};
-use super::table::{self, Words};
+use super::table::{self, Stored, Words};
 
 /// Creates the planner under test.
 pub type Make = fn(Arc<dyn Regions>, Catalog) -> Arc<dyn QueryPlanner>;
@@ -25,8 +25,8 @@ pub struct Cloud {
     pub make: Make,
 }
 
-/// Quiet time at the end of every play, for replies that nobody waits for any more.
-const AFTERMATH_MS: u64 = 2_000;
+/// The longest quiet time after a query, for replies that nobody waits for any more.
+const AFTERMATH_MS: u64 = 60_001;
 
 impl World for Cloud {
     type Setup = Setup;
@@ -40,6 +40,7 @@ impl World for Cloud {
         let lasts_ms = |entry: &Entry| match entry {
             Entry::Ask { query, .. } => due_ms(query) + PATIENCE_MS,
             Entry::Earlier { query, times, .. } => (due_ms(query) + PATIENCE_MS) * u64::from(*times) + AFTERMATH_MS,
+            Entry::Beside { query, after_ms } => after_ms + due_ms(query) + PATIENCE_MS,
             _ => 0,
         };
         let limit_ms = plan.entries.iter().map(lasts_ms).sum::<u64>() + AFTERMATH_MS + 1_000;
@@ -48,59 +49,72 @@ impl World for Cloud {
 }
 
 async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
-    let query = plan.entries.iter().find_map(Entry::query).cloned();
-    let mut replicas: BTreeMap<PartitionId, BTreeSet<Region>> = BTreeMap::new();
-    let mut table = BTreeMap::new();
-    let mut faults = BTreeMap::new();
-    let mut earlier = Vec::new();
-    let mut callers = 1;
-    for entry in plan.entries {
-        match entry {
-            Entry::Partition { id, rows, replicas: held } => {
-                replicas.insert(id, held.iter().map(|replica| replica.region).collect());
-                table.insert(id, rows);
-            }
-            Entry::Alike { first, count, rows, replica } => {
-                for nth in 0..count {
-                    let id = PartitionId(first.0 + nth);
-                    let mut rows = rows.clone();
-                    rows.iter_mut().for_each(|row| row[Column::Order as usize] += i64::from(nth) * 1_000);
-                    replicas.insert(id, BTreeSet::from([replica.region]));
-                    table.insert(id, rows);
+    let (catalog, table) = stored(&plan);
+    let uneven = plan.entries.contains(&Entry::Uneven);
+    let machines = Arc::new(Machines::new(stage.clone(), choice, uneven, catalog.clone(), table.clone()));
+    let planner = make(machines.clone(), catalog.clone());
+    let aftermath = Duration::from_millis(catalog.answers_within_ms.values().max().map_or(0, |ms| ms + 1));
+    let (mut faults, mut others, mut beside, mut callers) = (BTreeMap::new(), Vec::new(), Vec::new(), 1);
+    for entry in &plan.entries {
+        match *entry {
+            Entry::Dead { region, silent } => drop(faults.insert(region, Fault::down(silent))),
+            Entry::Fading { region, silent } => drop(faults.insert(region, Fault::Fades { silent })),
+            Entry::Beside { ref query, after_ms } => beside.push((query.clone(), after_ms)),
+            Entry::Crowd { others } => callers += others,
+            Entry::Earlier { ref query, times, down } => {
+                machines.set_faults(down.into_iter().map(|(region, silent)| (region, Fault::down(silent))).collect());
+                for _ in 0..times {
+                    let seen = ask(stage.clone(), planner.clone(), query.clone(), 0).await;
+                    others.push((seen, down.iter().map(|(region, _)| *region).collect()));
+                }
+                // A region recovers only when no subquery can fail any more.
+                if machines.books(0, 0).iter().any(|sub| sub.reply.is_none() && sub.failed_ms.is_none()) {
+                    sleep(aftermath).await;
                 }
             }
-            Entry::Dead { region, silent } => drop(faults.insert(region, Fault::down(silent))),
-            Entry::Fading { region } => drop(faults.insert(region, Fault::Fades)),
-            Entry::Earlier { query, times, down } => earlier.push((query, times, down)),
-            Entry::Crowd { others } => callers += others,
-            Entry::Ask { .. } => {}
+            _ => {}
         }
     }
-    let Setup { home, prices, answers_within_ms } = plan.setup;
-    let catalog = Catalog { home, replicas, answers_within_ms, prices };
-    let machines = Arc::new(Machines::new(stage.clone(), choice, catalog.clone(), table.clone()));
-    let planner = make(machines.clone(), catalog.clone());
-    for (query, times, down) in earlier {
-        machines.set_faults(down.into_iter().map(|(region, silent)| (region, Fault::down(silent))).collect());
-        for _ in 0..times {
-            ask(stage.clone(), planner.clone(), query.clone()).await;
-        }
-        sleep(Duration::from_millis(AFTERMATH_MS)).await;
-    }
-    let dead = faults.keys().copied().collect();
+    let dead: BTreeSet<Region> = faults.keys().copied().collect();
     machines.set_faults(faults);
     let (before, began_ms) = (machines.asked(), stage.now_ms());
-    let mut asked = None;
-    if let Some(query) = query {
-        let all: JoinSet<QuerySeen> =
-            (0..callers).map(|_| ask(stage.clone(), planner.clone(), query.clone())).collect();
-        asked = all.join_all().await.into_iter().max_by_key(|seen| seen.took_ms);
-    }
-    sleep(Duration::from_millis(AFTERMATH_MS)).await;
-    Seen { catalog, table, dead, query: asked, subqueries: machines.books(before, began_ms) }
+    let starts_ms = std::iter::once(0).chain(beside.iter().map(|(_, after_ms)| *after_ms)).collect();
+    let call = |(query, after_ms)| ask(stage.clone(), planner.clone(), query, after_ms);
+    let main = plan.entries.iter().filter_map(Entry::query).flat_map(|query| (0..callers).map(|_| (query.clone(), 0)));
+    let main: JoinSet<QuerySeen> = main.map(call).collect();
+    let beside: JoinSet<QuerySeen> = beside.into_iter().map(call).collect();
+    let mut calls = main.join_all().await;
+    calls.sort_by_key(|seen| seen.took_ms);
+    let query = calls.pop();
+    others.extend(calls.into_iter().chain(beside.join_all().await).map(|seen| (seen, dead.clone())));
+    sleep(aftermath).await;
+    Seen { catalog, table, dead, query, others, starts_ms, subqueries: machines.books(before, began_ms) }
 }
 
-async fn ask(stage: Stage, planner: Arc<dyn QueryPlanner>, query: Query) -> QuerySeen {
+/// The catalog and the rows of a schedule.
+fn stored(plan: &Plan<Setup, Entry>) -> (Catalog, BTreeMap<PartitionId, Vec<Stored>>) {
+    let (mut replicas, mut table) = (BTreeMap::new(), BTreeMap::new());
+    for entry in &plan.entries {
+        let (first, count, rows, held) = match entry {
+            Entry::Partition { id, rows, replicas } => (id, 1, rows, replicas),
+            Entry::Alike { first, count, rows, replicas } => (first, *count, rows, replicas),
+            _ => continue,
+        };
+        for nth in 0..count {
+            let (id, mut rows) = (PartitionId(first.0 + nth), rows.clone());
+            rows.iter_mut().for_each(|row| row[Column::Order as usize] += i64::from(nth) * 1_000);
+            replicas.insert(id, held.iter().map(|replica| replica.region).collect());
+            table.insert(id, rows);
+        }
+    }
+    let Setup { home, prices, answers_within_ms } = plan.setup.clone();
+    (Catalog { home, replicas, answers_within_ms, prices }, table)
+}
+
+async fn ask(stage: Stage, planner: Arc<dyn QueryPlanner>, query: Query, after_ms: u64) -> QuerySeen {
+    if after_ms > 0 {
+        sleep(Duration::from_millis(after_ms)).await;
+    }
     let lane = stage.lane("planner");
     let began_ms = stage.now_ms();
     let words = Words(&query.select, &query.filter).to_string();

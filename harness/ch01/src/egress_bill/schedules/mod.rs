@@ -1,16 +1,18 @@
 //! Which schedules test each promise.
 
+mod general;
 mod regions;
 
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
-use rand::seq::IndexedRandom;
+use sim::Pick;
 
 use super::contract::*;
 use super::plan::{Entry, Setup};
 use super::table::Stored;
 
+pub use general::{alone, anything};
 use regions::*;
 
 type Schedule = Plan<Setup, Entry>;
@@ -32,7 +34,7 @@ pub fn at_home(draw: &mut Draw) -> Schedule {
         world.partition(held, full);
     }
     world.partition(&[home, cheap], full);
-    if world.random.random_bool(0.25) {
+    if world.random.random_bool(0.6) {
         world.earlier.push((PATIENT_MS, Some(home)));
     }
     world.ask_anything(PATIENT_MS)
@@ -67,8 +69,11 @@ fn afar(world: &mut World<'_>) {
 }
 
 /// Partitions with replicas in both the cheap region and the expensive region. Sometimes many other partitions have
-/// only one replica, or an earlier query had a tight deadline.
+/// only one replica, or an earlier query had a tight deadline. Later schedules come from the general generator.
 pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
+    if draw.index >= 14 {
+        return general::shopping(draw);
+    }
     let many = draw.index % 15 == 7;
     let mut world = World::new(draw);
     let (cheap, dear) = (world.cheap, world.dear);
@@ -83,13 +88,13 @@ pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
     }
     if many {
         let (first, rows) = (PartitionId(world.first + 100), full(world.random, 100_000));
-        let (count, replica) = (world.random.random_range(130..=150), world.replica(cheap));
-        world.entries.push(Entry::Alike { first, count, rows: rows[..3].to_vec(), replica });
+        let (count, replicas) = (world.random.random_range(130..=150), vec![world.replica(cheap)]);
+        world.entries.push(Entry::Alike { first, count, rows: rows[..3].to_vec(), replicas });
         let select = groups(world.random, &PLAIN);
         return world.ask(Vec::new(), select, PATIENT_MS);
     }
     // Some deadlines leave just enough time for the cheap region, and some leave a millisecond less.
-    let deadline_ms = *[PATIENT_MS, within_ms, within_ms - 1].choose(world.random).expect("three deadlines");
+    let deadline_ms = world.random.pick(&[PATIENT_MS, within_ms, within_ms - 1]);
     world.ask_anything(deadline_ms)
 }
 
@@ -188,7 +193,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
         let empty = all_empty || nth % 2 == 0;
         world.partition(&[held], |random, from| {
             let mut rows = full(random, from);
-            let missing = *COUNTRIES.choose(random).expect("three countries");
+            let missing = random.pick(&COUNTRIES);
             for row in &mut rows {
                 row[Column::Cents as usize] = amount(row[Column::Cents as usize]);
                 if empty || row[Column::Country as usize] == missing {
@@ -254,7 +259,7 @@ pub fn replicated(draw: &mut Draw) -> Schedule {
         let silent = world.random.random_bool(0.5);
         world.dead(all[0], silent);
         if world.random.random_bool(0.6) {
-            world.entries.push(Entry::Fading { region: all[1] });
+            world.entries.push(Entry::Fading { region: all[1], silent: true });
         }
     } else {
         for _ in 0..world.random.random_range(2..=4) {
@@ -271,54 +276,6 @@ pub fn replicated(draw: &mut Draw) -> Schedule {
     };
     let filter = filter(world.random);
     world.ask(filter, select, PATIENT_MS)
-}
-
-/// One region is down, and all its partitions have replicas elsewhere. Sometimes there is less time than it seems, or a
-/// second region fails after it has answered once.
-pub fn one_dead(draw: &mut Draw) -> Schedule {
-    let (short, fading) = (draw.index % 5 == 3, draw.index % 5 == 4);
-    let mut world = World::new(draw);
-    if short || fading {
-        let all = [world.home, world.cheap, world.dear];
-        let mut deadline_ms = PATIENT_MS;
-        if short {
-            // After home has timed out, only the expensive region is fast enough. At the start, the cheap region was
-            // fast enough, too.
-            let both_ms = 100 + world.within_ms(all[2]);
-            world.setup.answers_within_ms.extend([(all[0], 100), (all[1], both_ms)]);
-            deadline_ms = both_ms + 2;
-        }
-        world.partition(&all, full);
-        world.dead(all[0], true);
-        if fading {
-            world.partition(&all[1..2], full);
-            world.entries.push(Entry::Fading { region: all[1] });
-        }
-        return world.ask_anything(deadline_ms);
-    }
-    // The expensive region is never asked while a cheaper one is up, so its failure alone would go unnoticed.
-    let (dead, other) =
-        if world.random.random_bool(0.5) { (world.home, world.cheap) } else { (world.cheap, world.home) };
-    let silent = world.random.random_bool(0.5);
-    let dear = world.dear;
-    world.partitions(1..=3, &[dead, dear]);
-    if world.random.random_bool(0.5) {
-        world.partition(&[other], full);
-    }
-    world.dead(dead, silent);
-    world.ask_anything(PATIENT_MS)
-}
-
-/// The home region is down, and the other regions have everything. After the failure, some queries leave the cheap
-/// region just enough time, or not quite enough.
-pub fn home_dead(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
-    let all = [world.home, world.cheap, world.dear];
-    world.partitions(2..=6, &all);
-    world.dead(all[0], false);
-    let short_ms = world.within_ms(all[1]) + world.random.random_range(0..=12);
-    let deadline_ms = if world.random.random_bool(0.3) { short_ms } else { PATIENT_MS };
-    world.ask_anything(deadline_ms)
 }
 
 /// A region fails early, while others are slow to answer. Or a region fails after it was asked a second time, for
@@ -400,44 +357,4 @@ pub fn short_of_time(draw: &mut Draw) -> Schedule {
     let slack_ms = if world.random.random_bool(0.3) { 0 } else { world.random.random_range(1..=120) };
     let deadline_ms = world.within_ms(cheap) + slack_ms;
     world.ask_anything(deadline_ms)
-}
-
-/// All regions with a replica of some partition are down. Or none of them is fast enough, either from the start or
-/// after another region has failed.
-pub fn hopeless(draw: &mut Draw) -> Schedule {
-    let slow = draw.index.is_multiple_of(3);
-    let mut world = World::new(draw);
-    let (home, cheap, dear) = (world.home, world.cheap, world.dear);
-    if slow && world.random.random_bool(0.4) {
-        // When home has failed, it is too late for the cheap region. The expensive region is still busy with another
-        // subquery.
-        world.partition(&[home, cheap], full);
-        world.partition(&[dear], full);
-        world.dead(home, true);
-        let missing_ms = world.random.random_range(1..=4);
-        let deadline_ms = world.within_ms(home) + world.within_ms(cheap) - missing_ms;
-        return world.ask_anything(deadline_ms);
-    }
-    world.partitions(1..=2, &[home]);
-    if slow {
-        let (cheap_ms, dear_ms) = (world.within_ms(cheap), world.within_ms(dear));
-        if world.random.random_bool(0.4) {
-            world.partition(&[cheap, dear], full);
-            world.dead(cheap, true);
-            let missing_ms = world.random.random_range(2..=40);
-            return world.ask_anything(cheap_ms + dear_ms - missing_ms);
-        }
-        world.partition(&[cheap], full);
-        let deadline_ms =
-            if world.random.random_bool(0.3) { cheap_ms - 1 } else { world.random.random_range(70..=118) };
-        return world.ask_anything(deadline_ms);
-    }
-    if world.random.random_bool(0.5) {
-        world.partition(&[cheap, dear], full);
-        world.down(cheap);
-    } else {
-        world.partition(&[dear], full);
-    }
-    world.down(dear);
-    world.ask_anything(PATIENT_MS)
 }

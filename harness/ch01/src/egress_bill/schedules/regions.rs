@@ -12,7 +12,7 @@ use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
-use sim::Random;
+use sim::{Pick, Random};
 
 use super::super::contract::*;
 use super::super::plan::{Entry, Replica, Setup};
@@ -42,7 +42,7 @@ impl<'a> World<'a> {
         let second = first + random.random_range(1..=2);
         let [home, cheap, dear] = [first, second, 3 - first % 3 - second % 3].map(|place| Region::ALL[place % 3]);
         let scales = [(1..=1, 6..=9), (5..=20, 100..=180), (5..=20, 1 << 32..=(1 << 32) + 4)];
-        let (low, high) = scales.choose(random).expect("three scales").clone();
+        let (low, high) = random.pick(&scales);
         let mut drawn = |prices: &RangeInclusive<u64>| random.random_range(prices.clone());
         let (to_home, to_dear, from_dear, to_cheap) = (drawn(&low), drawn(&low), drawn(&high), drawn(&high));
         let between = random.random_range(5..=180);
@@ -75,7 +75,7 @@ impl<'a> World<'a> {
         let mut replicas: Vec<Replica> = held.iter().map(|region| self.replica(*region)).collect();
         replicas.sort_by_key(|replica| replica.region);
         let rows = rows(self.random, i64::from(nth) * 1_000);
-        self.entries.push(Entry::Partition { id: PartitionId(self.first + nth), rows, replicas });
+        self.entries.push(Entry::Partition { id: PartitionId(self.first.wrapping_add(nth)), rows, replicas });
     }
 
     /// Adds a random number of partitions, all with these replicas.
@@ -90,7 +90,7 @@ impl<'a> World<'a> {
 
     /// A random region; all three are equally likely.
     pub fn any(&mut self) -> Region {
-        *[self.home, self.cheap, self.dear].choose(self.random).expect("three regions")
+        self.random.pick(&[self.home, self.cheap, self.dear])
     }
 
     pub fn dead(&mut self, region: Region, silent: bool) {
@@ -105,7 +105,7 @@ impl<'a> World<'a> {
 
     /// Adds a random number of other callers that ask the same query.
     pub fn crowd(&mut self) {
-        let others = *[1, 1, 10, 20, 70].choose(self.random).expect("some numbers");
+        let others = self.random.pick(&[1, 1, 10, 20, 79]);
         self.entries.push(Entry::Crowd { others });
     }
 
@@ -119,7 +119,7 @@ impl<'a> World<'a> {
         let query = Query { filter, select, deadline_ms };
         for (deadline_ms, down) in earlier {
             let filter = if random.random_bool(0.5) { query.filter.clone() } else { Vec::new() };
-            let times = *[1, 1, 3, 10].choose(random).expect("some numbers");
+            let times = random.pick(&[1, 1, 3, 10]);
             let down = down.map(|region| (region, random.random_bool(0.5)));
             entries.push(Entry::Earlier { query: Query { filter, deadline_ms, ..query.clone() }, times, down });
         }
@@ -158,7 +158,7 @@ pub(super) fn filter(random: &mut Random) -> Vec<Condition> {
         is(Column::Country, Comparison::AtMost, COUNTRIES[1]),
         is(Column::Country, Comparison::AtLeast, COUNTRIES[0]),
     ];
-    let count = *[0, 0, 1, 1, 2, 3].choose(random).expect("some numbers");
+    let count = random.pick(&[0, 0, 1, 1, 2, 3]);
     let mut filter: Vec<Condition> = more.sample(random, count).copied().collect();
     filter.push(is(Column::Items, Comparison::AtLeast, random.random_range(3..=8)));
     filter.shuffle(random);
@@ -167,10 +167,10 @@ pub(super) fn filter(random: &mut Random) -> Vec<Condition> {
 
 /// Conditions on one column, at and next to a value that the column has. Sometimes no row can meet all of them.
 pub(super) fn pinpoint(random: &mut Random, rows: &[Stored]) -> Vec<Condition> {
-    let column = *[Column::Items, Column::Country, Column::Cents].choose(random).expect("three columns");
+    let column = random.pick(&[Column::Items, Column::Country, Column::Cents]);
     let value = rows.choose(random).map_or(0, |row| row[column as usize]);
     let any = [Comparison::AtLeast, Comparison::AtMost, Comparison::Equal];
-    let mut drawn = |value| Condition { column, is: *any.choose(random).expect("three of them"), value };
+    let mut drawn = |value| Condition { column, is: random.pick(&any), value };
     let beside = [value.saturating_sub(1), value.saturating_add(1)].map(&mut drawn);
     let at = if random.random_bool(0.5) { Comparison::Equal } else { Comparison::AtLeast };
     let mut filter = vec![Condition { column, is: at, value }];

@@ -25,7 +25,7 @@ struct Coordinator<'a> {
     query: &'a Query,
     select: Select,
     deadline: Instant,
-    /// Regions not tried yet, the cheapest last.
+    /// Regions that have not failed, the cheapest last.
     ranked: BTreeMap<PartitionId, Vec<Region>>,
     reports: mpsc::UnboundedSender<Report>,
     /// The region from which each partition is still expected.
@@ -60,11 +60,11 @@ impl Coordinator<'_> {
         Ok(())
     }
 
-    fn next(&mut self, id: PartitionId) -> Result<Region, QueryError> {
+    fn next(&self, id: PartitionId) -> Result<Region, QueryError> {
         let left = self.deadline - Instant::now();
-        let ranked = self.ranked.get_mut(&id).expect("every partition has its list");
+        let ranked = self.ranked.get(&id).expect("every partition has its list");
         let mut error = QueryError::Unavailable(id);
-        while let Some(region) = ranked.pop() {
+        for &region in ranked.iter().rev() {
             if self.planner.within(region) <= left {
                 return Ok(region);
             }

@@ -70,7 +70,7 @@ impl Job<'_> {
 
     fn plan(&self, partitions: &[PartitionId]) -> Result<Plan, QueryError> {
         let left = self.deadline - Instant::now();
-        let mut plans = vec![Plan::new()];
+        let mut alike: BTreeMap<BTreeSet<Region>, Vec<PartitionId>> = BTreeMap::new();
         for id in partitions {
             let mut alive = self.planner.catalog.replicas[id].clone();
             alive.retain(|region| !self.failed.borrow().contains(region));
@@ -84,11 +84,15 @@ impl Job<'_> {
             if alive.contains(&self.planner.catalog.home) {
                 alive.retain(|region| *region == self.planner.catalog.home);
             }
+            alike.entry(alive).or_default().push(*id);
+        }
+        let mut plans = vec![Plan::new()];
+        for (alive, ids) in &alike {
             let more = |plan: &Plan| {
                 let plan = plan.clone();
                 let with = move |region: &Region| {
                     let mut plan = plan.clone();
-                    plan.entry(*region).or_default().push(*id);
+                    plan.entry(*region).or_default().extend(ids);
                     plan
                 };
                 alive.iter().map(with).collect::<Vec<_>>()
@@ -98,12 +102,13 @@ impl Job<'_> {
         Ok(plans.into_iter().min_by_key(|plan| self.estimate(plan)).expect("no partitions make one empty plan"))
     }
 
-    /// Estimates the cost of a plan. Rows add up. Groups are assumed to be the same everywhere, so a reply costs the
-    /// same for one partition or ten.
+    /// Estimates the cost of a plan. Rows add up, and so may groups with a key. A reply with the single group costs
+    /// the same for one partition or ten.
     fn estimate(&self, plan: &Plan) -> u64 {
         let home = self.planner.catalog.home;
+        let single = matches!(self.query.select, Select::Groups { by: None, .. });
         let cost = |(region, partitions): (&Region, &Vec<PartitionId>)| {
-            let size = if matches!(self.query.select, Select::Rows(_)) { partitions.len() as u64 } else { 1 };
+            let size = if single { 1 } else { partitions.len() as u64 };
             size * self.planner.catalog.price(*region, home)
         };
         plan.iter().map(cost).sum()

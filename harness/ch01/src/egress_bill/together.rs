@@ -1,0 +1,73 @@
+//! The rule that judges a run by all promises together.
+
+use std::collections::BTreeSet;
+
+use explore::{Breach, Evidence, Verdict};
+
+use super::cloud::show;
+use super::contract::*;
+use super::plan::{Outcome, QuerySeen, Seen};
+use super::promises::*;
+
+/// Checks that a planner keeps every promise, whichever regions are down.
+pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    for (query, dead) in &seen.others {
+        from_outside(seen, query, dead)?;
+    }
+    let Some(query) = &seen.query else { return Ok(()) };
+    from_outside(seen, query, &seen.dead)?;
+    at_once(seen, counts)?;
+    // With several queries at the same time, a subquery could belong to any of them.
+    if seen.starts_ms.len() > 1 {
+        return Ok(());
+    }
+    if matches!(query.outcome, Outcome::Returned(Err(_))) {
+        refused(seen, counts)?;
+    }
+    let bill = if seen.subqueries.iter().any(|sub| sub.failed_ms.is_some()) { detour_bill } else { bill };
+    [eligible, at_home, results_only, detours, bill].iter().try_for_each(|rule| rule(seen, counts))
+}
+
+/// Checks what a caller can see: the time, the answer, and an error that the regions in `dead` cannot explain.
+fn from_outside(seen: &Seen, query: &QuerySeen, dead: &BTreeSet<Region>) -> Verdict {
+    let explained = |error| {
+        let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;
+        let Some(held) = seen.catalog.replicas.get(&id) else { return false };
+        let within_ms = |region| seen.catalog.answers_within_ms[region];
+        let lost_ms: u64 = held.intersection(dead).map(|region| within_ms(region) + GRAIN_MS).sum();
+        let too_slow = |region| lost_ms + within_ms(region) > query.query.deadline_ms;
+        held.is_subset(dead) || error == QueryError::TooLate(id) && held.difference(dead).all(too_slow)
+    };
+    if !matches!(query.outcome, Outcome::Returned(Err(error)) if explained(error)) {
+        answered(seen, query)?;
+    }
+    punctual(query)
+}
+
+/// Checks that each subquery goes to a region that holds the partitions, has not failed, and answers in time.
+fn eligible(seen: &Seen, _: &mut Evidence) -> Verdict {
+    let Some(query) = &seen.query else { return Ok(()) };
+    for sub in &seen.subqueries {
+        let (region, ids) = (sub.region, &sub.subquery.partitions);
+        let within_ms = seen.catalog.answers_within_ms[&region];
+        // A planner may not have noticed a failure of this very moment, unless it reacts to that failure.
+        let failed = seen.subqueries.iter().filter(|other| other.region == region).find_map(|other| {
+            let retry = other.subquery.partitions.iter().any(|id| ids.contains(id));
+            other.failed_ms.filter(|ms| *ms + GRAIN_MS < sub.at_ms || retry && *ms <= sub.at_ms)
+        });
+        let missing = ids.iter().find(|id| !seen.catalog.replicas.get(id).is_some_and(|held| held.contains(&region)));
+        let why = match (failed, missing) {
+            (Some(ms), _) => format!("it had failed at {ms} ms"),
+            (_, Some(id)) => format!("it has no replica of partition {}", id.0),
+            _ if sub.at_ms + within_ms > query.query.deadline_ms => format!("it may take {within_ms} ms"),
+            _ => continue,
+        };
+        let breach = Breach::new(
+            format!("{region} was asked at {} ms, although {why}", sub.at_ms),
+            "a region that holds a replica, has not failed in this query and answers within the time that is left",
+            format!("{region} was asked for {}; the deadline was at {} ms", show(ids), query.query.deadline_ms),
+        );
+        return Err(breach.at(query.ended));
+    }
+    Ok(())
+}

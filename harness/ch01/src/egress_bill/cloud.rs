@@ -18,23 +18,32 @@ use super::contract::*;
 use super::plan::{ReplySeen, SubquerySeen, evidence};
 use super::table::{self, Stored, Words};
 
+/// The shortest time that a region takes, there and back.
+pub const QUICK_MS: u64 = 2;
+
 /// All machines in all regions.
 #[derive(Clone)]
 pub struct Machines {
     shared: Arc<Shared>,
 }
 
-/// How a region is down.
+/// How a region departs from its usual behavior.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// The region returns errors.
     Refuses,
-    /// The region returns errors at the last moment, so that they don't overtake its earlier answer.
-    RefusesLate,
+    /// The region returns errors after this many milliseconds, which decides whether they overtake an earlier subquery.
+    RefusesAfter(u64),
     /// The region never answers.
     Silent,
     /// The region answers the first subquery, and is down from then on.
     Fades { silent: bool },
+    /// The region never answers the first subquery. It refuses later subqueries, or answers them until it has failed.
+    Stalls { refuses: bool },
+    /// The region answers at once, if the reply arrives before this time. Otherwise it is silent.
+    QuickUntil(u64),
+    /// The region is down for the subqueries that are sent before this time of the run.
+    DownUntil { ms: u64, silent: bool },
 }
 
 impl Fault {
@@ -73,14 +82,9 @@ impl Machines {
         Machines { shared: Arc::new(Shared { stage, choice, uneven, catalog, table, faults, books }) }
     }
 
-    /// From now on these regions are down, and no others.
+    /// From now on these regions have faults, and no others.
     pub fn set_faults(&self, faults: BTreeMap<Region, Fault>) {
         *self.shared.faults() = faults;
-    }
-
-    /// How many subqueries there were.
-    pub fn asked(&self) -> usize {
-        self.shared.books().len()
     }
 
     /// All subqueries except the first `before`, with times counted from `began_ms`.
@@ -107,9 +111,20 @@ impl Shared {
     fn fault(&self, region: Region) -> Option<Fault> {
         let mut faults = self.faults();
         let fault = faults.get_mut(&region)?;
-        let Fault::Fades { silent } = *fault else { return Some(*fault) };
-        *fault = if silent { Fault::Silent } else { Fault::RefusesLate };
-        None
+        let (now_ms, within_ms) = (self.stage.now_ms(), self.catalog.answers_within_ms[&region]);
+        match *fault {
+            Fault::Fades { silent } => {
+                *fault = if silent { Fault::Silent } else { Fault::RefusesAfter(within_ms - 1) };
+                None
+            }
+            Fault::Stalls { refuses } => {
+                *fault = if refuses { Fault::RefusesAfter(QUICK_MS) } else { Fault::QuickUntil(now_ms + within_ms) };
+                Some(Fault::Silent)
+            }
+            Fault::QuickUntil(ms) if now_ms + QUICK_MS >= ms => Some(Fault::Silent),
+            Fault::DownUntil { ms, silent } => (now_ms < ms).then_some(Fault::down(silent)),
+            lasting => Some(lasting),
+        }
     }
 
     fn compute(&self, nth: usize, region: Region, subquery: &Subquery) -> Result<Vec<Row>, RegionError> {
@@ -129,8 +144,9 @@ impl Shared {
         let mut drawn = self.choice.part("takes", nth as u64).stream("ms");
         let takes_ms = drawn.random_range(within_ms * 4 / 5..within_ms);
         let takes_ms = match fault {
-            Some(Fault::RefusesLate) => within_ms - 1,
-            _ if self.uneven => drawn.pick(&[2, within_ms / 2, takes_ms, within_ms - 1]),
+            Some(Fault::RefusesAfter(ms)) => ms,
+            Some(Fault::QuickUntil(_)) => QUICK_MS,
+            _ if self.uneven => drawn.pick(&[QUICK_MS, within_ms / 2, takes_ms, within_ms - 1]),
             _ => takes_ms,
         };
         (takes_ms / 2, takes_ms - takes_ms / 2)
@@ -152,7 +168,7 @@ impl Shared {
             std::future::pending::<()>().await;
         }
         sleep_unheard(Duration::from_millis(there_ms), Duration::from_millis(there_ms + back_ms)).await;
-        if fault.is_some() {
+        if matches!(fault, Some(Fault::Refuses | Fault::RefusesAfter(_))) {
             stage.lost(lane, message, "down");
             sleep(Duration::from_millis(back_ms)).await;
             self.books()[nth].failed_ms = Some(stage.now_ms());

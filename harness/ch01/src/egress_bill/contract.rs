@@ -29,10 +29,11 @@ use serde::{Deserialize, Serialize};
 /// - **A region has failed** if it returns an error, or has not answered [`Catalog::answers_within_ms`] after it was
 ///   asked. All other regions do answer within that time. A failed region sends nothing more, not even the answer to an
 ///   earlier subquery, and costs nothing more. The answers that it sent before are valid. As soon as a region has
-///   failed, the planner asks elsewhere for all partitions that this region still owes, including those of later
-///   subqueries. It does not wait until all other regions have answered.
+///   failed, the planner asks elsewhere for all partitions that this region still owes, whichever subquery asked for
+///   them. It does not wait until all other regions have answered.
 /// - **Only a region that can help is asked**, at the start and after a failure. It holds a replica, has not failed in
-///   this query and answers within the time that is left. A region that failed in one query may be up for the next.
+///   this query and answers within the time that is left. A failure counts only for its own query: the region may be
+///   up for another query, even for one that runs at the same time.
 /// - **No partial answers.** If no region is left to ask for a partition, the query fails ([`QueryError`]).
 /// - **The deadline holds**, to the millisecond, whatever happens. A query has its answer or its error no later than
 ///   [`Query::deadline_ms`] after it began. Subqueries that have nothing to wait for are sent at the same time.

@@ -10,6 +10,7 @@ use std::fmt;
 use render::explain::plural;
 use sim::EventId;
 
+use super::cloud::Fault;
 use super::contract::*;
 use super::table::{self, Stored, Words};
 
@@ -31,16 +32,15 @@ pub enum Entry {
     Alike { first: PartitionId, count: u32, rows: Vec<Stored>, replicas: Vec<Replica> },
     /// The query.
     Ask { home: Region, query: Query },
-    /// A region is down for the whole run.
-    Dead { region: Region, silent: bool },
-    /// A region answers the first subquery, and is down from then on.
-    Fading { region: Region, silent: bool },
+    /// A region has this fault from the beginning of the main query.
+    Faulty(Region, Fault),
     /// Regions may answer much sooner than the catalog says.
     Uneven,
     /// Another caller asks a query, this long after the main query began.
     Beside { query: Query, after_ms: u64 },
-    /// The planner had an earlier query, sometimes many times. A region may have been down then.
-    Earlier { query: Query, times: u32, down: Option<(Region, bool)> },
+    /// The planner had an earlier query, sometimes many times. A region may have been down then. With `quick`,
+    /// the other regions answered at once.
+    Earlier { query: Query, times: u32, down: Option<(Region, bool)>, quick: bool },
     /// This many other callers ask the same query at the same time.
     Crowd { others: u32 },
 }
@@ -66,6 +66,7 @@ impl fmt::Display for Replica {
 
 impl fmt::Display for Entry {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let how = |silent: &bool| if *silent { "silent" } else { "down" };
         match self {
             Entry::Partition { id, rows, replicas } => {
                 let replicas: Vec<String> = replicas.iter().map(ToString::to_string).collect();
@@ -81,30 +82,26 @@ impl fmt::Display for Entry {
                 let words = Words(&query.select, &query.filter);
                 write!(out, "{home} asks for {words}, {}", Within(query.deadline_ms))
             }
-            Entry::Dead { region, silent: true } => write!(out, "{region} is down and does not answer at all"),
-            Entry::Dead { region, silent: false } => write!(out, "{region} is down and answers with an error"),
-            Entry::Fading { region, silent } => {
-                write!(
-                    out,
-                    "{region} answers one subquery, and is {} after that",
-                    if *silent { "silent" } else { "down" }
-                )
-            }
+            Entry::Faulty(region, fault) => match fault {
+                Fault::Silent => write!(out, "{region} is down and does not answer at all"),
+                Fault::Refuses | Fault::RefusesAfter(_) => write!(out, "{region} is down and answers with an error"),
+                Fault::Fades { silent } => write!(out, "{region} answers one subquery, and is then {}", how(silent)),
+                Fault::Stalls { refuses: true } => write!(out, "{region} ignores one subquery, and refuses the others"),
+                Fault::Stalls { refuses: false } => write!(out, "{region} ignores one subquery, and answers the next"),
+                Fault::QuickUntil(ms) => write!(out, "{region} answers at once until {ms} ms"),
+                Fault::DownUntil { ms, silent } => write!(out, "{region} is {} until {ms} ms", how(silent)),
+            },
             Entry::Uneven => out.write_str("regions sometimes answer much sooner than the catalog says"),
             Entry::Beside { query, after_ms } => {
                 let words = Words(&query.select, &query.filter);
                 write!(out, "at {after_ms} ms, another caller asks for {words}, {}", Within(query.deadline_ms))
             }
-            Entry::Earlier { query, times, down } => {
+            Entry::Earlier { query, times, down, quick } => {
                 let (words, times) = (Words(&query.select, &query.filter), plural(u64::from(*times), "time"));
                 write!(out, "before that, the planner was asked for {words}, {times}, {}", Within(query.deadline_ms))?;
-                match down {
-                    Some((region, silent)) => {
-                        let how = if *silent { "silent" } else { "down" };
-                        write!(out, ", when {region} was {how}; it has recovered since")
-                    }
-                    None => Ok(()),
-                }
+                out.write_str(if *quick { ", with quick replies" } else { "" })?;
+                let Some((region, silent)) = down else { return Ok(()) };
+                write!(out, ", when {region} was {}; it has recovered since", how(silent))
             }
             Entry::Crowd { others } => {
                 write!(out, "{} ask the same query at the same time", plural(u64::from(*others), "other caller"))
@@ -206,11 +203,4 @@ pub const PATIENCE_MS: u64 = 2_000;
 /// When a query is due: at its deadline, or when all regions have had time to fail, one after the other.
 pub fn due_ms(query: &Query) -> u64 {
     query.deadline_ms.min(200_000)
-}
-
-impl Entry {
-    /// The query, if this entry is a query.
-    pub fn query(&self) -> Option<&Query> {
-        if let Entry::Ask { query, .. } = self { Some(query) } else { None }
-    }
 }

@@ -52,13 +52,13 @@ pub fn all() -> Vec<Promise<Cloud>> {
         ),
         promise(
             "a_dead_region_is_routed_around",
-            176,
+            168,
             schedules::anything,
             routed,
             &[evidence::DOWN, evidence::SILENT, evidence::CAME],
         ),
         promise("the_detour_begins_at_once", 18, schedules::early_failure, detours, &[DETOUR]),
-        promise("the_detour_is_cheap_too", 16, schedules::alone, detour_bill, &[DETOUR]),
+        promise("the_detour_is_cheap_too", 16, schedules::detour_prices, detour_bill, &[DETOUR]),
         promise("the_deadline_holds_to_the_millisecond", 16, schedules::short_of_time, deadline, &[evidence::SILENT]),
         promise("no_answer_is_better_than_part_of_one", 36, schedules::alone, refused, &[REFUSED, evidence::CAME]),
     ]
@@ -377,7 +377,7 @@ fn detour(seen: &Seen, query: &QuerySeen, sub: &SubquerySeen, failed_ms: u64, id
              {within_ms} ms",
             left.iter().map(ToString::to_string).collect::<Vec<_>>().join(" or ")
         ),
-        format!("asked for elsewhere {when}; the query ended at {} ms with {}", query.took_ms, short(&query.outcome)),
+        format!("asked for elsewhere {when}; the query ended at {} ms", query.took_ms),
     );
     Err(breach.at(again.and_then(came).unwrap_or(query.ended)))
 }
@@ -463,12 +463,5 @@ fn state(seen: &Seen, query: &QuerySeen, region: Region) -> String {
     match failed_ms(seen, region).filter(|ms| *ms <= query.took_ms) {
         Some(ms) => format!("{region} had failed at {ms} ms"),
         None => format!("{region} had not failed and answers within {within_ms} ms"),
-    }
-}
-
-fn short(outcome: &Outcome) -> String {
-    match outcome {
-        Outcome::Returned(Ok(_)) => "an answer".to_owned(),
-        other => other.to_string(),
     }
 }

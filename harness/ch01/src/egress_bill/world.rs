@@ -55,14 +55,16 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let planner = make(machines.clone(), catalog.clone());
     let aftermath = Duration::from_millis(catalog.answers_within_ms.values().max().map_or(0, |ms| ms + 1));
     let (mut faults, mut others, mut beside, mut callers) = (BTreeMap::new(), Vec::new(), Vec::new(), 1);
+    let mut main = None;
     for entry in &plan.entries {
         match *entry {
-            Entry::Dead { region, silent } => drop(faults.insert(region, Fault::down(silent))),
-            Entry::Fading { region, silent } => drop(faults.insert(region, Fault::Fades { silent })),
+            Entry::Ask { ref query, .. } => main = Some(query),
+            Entry::Faulty(region, fault) => drop(faults.insert(region, fault)),
             Entry::Beside { ref query, after_ms } => beside.push((query.clone(), after_ms)),
             Entry::Crowd { others } => callers += others,
-            Entry::Earlier { ref query, times, down } => {
-                machines.set_faults(down.into_iter().map(|(region, silent)| (region, Fault::down(silent))).collect());
+            Entry::Earlier { ref query, times, down, quick } => {
+                let up = Region::ALL.into_iter().filter(|_| quick).map(|region| (region, Fault::QuickUntil(u64::MAX)));
+                machines.set_faults(up.chain(down.map(|(region, silent)| (region, Fault::down(silent)))).collect());
                 for _ in 0..times {
                     let seen = ask(stage.clone(), planner.clone(), query.clone(), 0).await;
                     others.push((seen, down.iter().map(|(region, _)| *region).collect()));
@@ -76,17 +78,18 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         }
     }
     let dead: BTreeSet<Region> = faults.keys().copied().collect();
+    let mut still_dead = dead.clone();
+    still_dead.retain(|region| !matches!(faults[region], Fault::DownUntil { .. }));
     machines.set_faults(faults);
-    let (before, began_ms) = (machines.asked(), stage.now_ms());
+    let (before, began_ms) = (machines.books(0, 0).len(), stage.now_ms());
     let starts_ms = std::iter::once(0).chain(beside.iter().map(|(_, after_ms)| *after_ms)).collect();
     let call = |(query, after_ms)| ask(stage.clone(), planner.clone(), query, after_ms);
-    let main = plan.entries.iter().filter_map(Entry::query).flat_map(|query| (0..callers).map(|_| (query.clone(), 0)));
-    let main: JoinSet<QuerySeen> = main.map(call).collect();
+    let main: JoinSet<QuerySeen> = (0..callers).filter_map(|_| Some(call((main?.clone(), 0)))).collect();
     let beside: JoinSet<QuerySeen> = beside.into_iter().map(call).collect();
     let mut calls = main.join_all().await;
     calls.sort_by_key(|seen| seen.took_ms);
     let query = calls.pop();
-    others.extend(calls.into_iter().chain(beside.join_all().await).map(|seen| (seen, dead.clone())));
+    others.extend(calls.into_iter().chain(beside.join_all().await).map(|seen| (seen, still_dead.clone())));
     sleep(aftermath).await;
     Seen { catalog, table, dead, query, others, starts_ms, subqueries: machines.books(before, began_ms) }
 }

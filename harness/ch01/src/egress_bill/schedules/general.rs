@@ -4,6 +4,7 @@ use harness::exercise::Draw;
 use rand::RngExt;
 use sim::{Pick, Random};
 
+use super::super::cloud::{Fault, QUICK_MS};
 use super::super::contract::*;
 use super::super::plan::Entry;
 use super::super::table::Stored;
@@ -14,10 +15,15 @@ const COLUMNS: [Column; 5] = [Column::Order, Column::Customer, Column::Country, 
 
 /// Any run within the limits. The expensive extremes come by index, so that every seed has the same number of them.
 pub fn anything(draw: &mut Draw) -> Schedule {
+    if draw.index % 18 == 4 {
+        return blip(draw);
+    }
+    let (empty, quick) = (draw.index % 18 == 15, draw.index.is_multiple_of(4));
     let (large, queries) = (draw.index % 11 == 5, if draw.index % 43 == 20 { 79 } else { 0 });
     let earlier = draw.index.is_multiple_of(2);
     let mut world = single(draw, large);
     let mut asked = query(&mut world);
+    world.entries.retain(|entry| !(empty && matches!(entry, Entry::Partition { .. })));
     if large && world.random.random_bool(0.6) {
         // The longest answers have a row or a group for each order.
         asked.filter.clear();
@@ -35,8 +41,12 @@ pub fn anything(draw: &mut Draw) -> Schedule {
     if before > 0 {
         let down = (world.any(), world.random.random_bool(0.5));
         let down = world.random.random_bool(0.7).then_some(down);
-        let query = similar(&mut world, &asked);
-        world.entries.push(Entry::Earlier { query, times: before, down });
+        let mut query = similar(&mut world, &asked);
+        if quick {
+            // A planner can learn from quick replies only if there is time to ask.
+            (query.deadline_ms, asked.deadline_ms) = (200_000, 200_000);
+        }
+        world.entries.push(Entry::Earlier { query, times: before, down, quick });
     }
     for _ in 0..beside {
         let region = world.any();
@@ -46,6 +56,22 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         world.entries.push(Entry::Beside { query, after_ms });
     }
     world.ask(asked.filter, asked.select, asked.deadline_ms)
+}
+
+/// A region fails in one query, and is up for the queries that begin during it. They need it when home fails, too.
+fn blip(draw: &mut Draw) -> Schedule {
+    let mut world = regions(draw);
+    let (home, region) = (world.home, world.random.pick(&[world.cheap, world.dear]));
+    let within_ms = world.within_ms(region);
+    world.setup.answers_within_ms.insert(home, world.random.pick(&[within_ms, (2 * within_ms).min(60_000)]));
+    table(&mut world, &[&[home, region], &[home, region], &[region]], false);
+    world.down(home);
+    world.entries.push(Entry::Faulty(region, Fault::DownUntil { ms: QUICK_MS, silent: world.random.random_bool(0.5) }));
+    let asked = query(&mut world);
+    let query = Query { deadline_ms: 200_000, ..similar(&mut world, &asked) };
+    world.entries.push(Entry::Beside { query, after_ms: world.random.pick(&[QUICK_MS, within_ms / 2]) });
+    // The first query has no time to ask the region again, so it never hears from a region that has failed.
+    world.ask(asked.filter, asked.select, within_ms)
 }
 
 /// Any small table and any faults, with a single query.
@@ -88,7 +114,7 @@ fn regions(draw: &mut Draw) -> World<'_> {
 
 /// Regions, a table and faults. In most tables every partition has several replicas, so that detours are possible.
 fn single(draw: &mut Draw, large: bool) -> World<'_> {
-    let cascade = draw.index % 6 == 1;
+    let (cascade, stalls) = (draw.index % 6 == 1, draw.index.is_multiple_of(3));
     let mut world = regions(draw);
     let (home, one, other) = (world.home, world.cheap, world.dear);
     let (all, abroad) = ([home, one, other], [one, other]);
@@ -103,7 +129,8 @@ fn single(draw: &mut Draw, large: bool) -> World<'_> {
         let silent = world.random.random_bool(0.5);
         if world.random.random_bool(often) {
             let fades = region != home && world.random.random_bool(fading);
-            world.entries.push(if fades { Entry::Fading { region, silent } } else { Entry::Dead { region, silent } });
+            let down = if stalls && region != home { Fault::Stalls { refuses: !silent } } else { Fault::down(silent) };
+            world.entries.push(Entry::Faulty(region, if fades { Fault::Fades { silent } } else { down }));
         }
     }
     if world.random.random_bool(0.6) {

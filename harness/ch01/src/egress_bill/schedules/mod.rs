@@ -6,8 +6,9 @@ mod regions;
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
-use sim::Pick;
+use sim::{Pick, Random};
 
+use super::cloud::Fault;
 use super::contract::*;
 use super::plan::{Entry, Setup};
 use super::table::Stored;
@@ -42,30 +43,23 @@ pub fn at_home(draw: &mut Draw) -> Schedule {
 
 /// Rows from other regions, of which a filter leaves a few.
 pub fn rows_from_afar(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
-    afar(&mut world);
-    let select = columns(world.random);
-    let filter = filter(world.random);
-    world.ask(filter, select, PATIENT_MS)
+    afar(draw, columns)
 }
 
 /// Groups from other regions, including averages.
 pub fn groups_from_afar(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
-    afar(&mut world);
-    let mut of = PLAIN.to_vec();
-    of.push(Aggregate::Average(Column::Cents));
-    let select = groups(world.random, &of);
-    let filter = filter(world.random);
-    world.ask(filter, select, PATIENT_MS)
+    afar(draw, |random| groups(random, &[&PLAIN[..], &[Aggregate::Average(Column::Cents)]].concat()))
 }
 
-fn afar(world: &mut World<'_>) {
-    let (cheap, dear) = (world.cheap, world.dear);
+/// Partitions with a single replica, which is not at home.
+fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
+    let mut world = World::new(draw);
     for _ in 0..world.random.random_range(2..=4) {
-        let held = if world.random.random_bool(0.5) { cheap } else { dear };
+        let held = if world.random.random_bool(0.5) { world.cheap } else { world.dear };
         world.partition(&[held], full);
     }
+    let (select, filter) = (select(world.random), filter(world.random));
+    world.ask(filter, select, PATIENT_MS)
 }
 
 /// Partitions with replicas in both the cheap region and the expensive region. Sometimes many other partitions have
@@ -179,7 +173,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
     let all_empty = draw.index.is_multiple_of(4);
     let partitions = if draw.index % 8 == 4 { 0 } else { draw.random.random_range(2..=4) };
     let extreme = draw.index % 4 == 2;
-    let kind = draw.index % 8;
+    let (kind, equalities) = (draw.index % 8, (draw.index / 8 % 3) as usize);
     let mut world = World::new(draw);
     let amount: fn(i64) -> i64 = match kind {
         1 | 5 => |_| 0,
@@ -221,8 +215,11 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
         // With this condition, not even the large orders pass the filter.
         let place = world.random.random_range(0..=filter.len());
         filter.insert(place, Condition { column: Column::Items, is: Comparison::AtMost, value: 1 });
+        let equal = [1, 9].map(|value| Condition { column: Column::Items, is: Comparison::Equal, value });
+        filter.extend(&equal[..equalities]);
     }
-    world.ask(filter, select, PATIENT_MS)
+    // A table without partitions needs no time.
+    world.ask(filter, select, if partitions == 0 { 0 } else { PATIENT_MS })
 }
 
 /// Amounts so large that the sum of two does not fit into 64 bits. Sometimes refunds cancel nearly all of the sum.
@@ -256,10 +253,9 @@ pub fn replicated(draw: &mut Draw) -> Schedule {
     if home_dead {
         world.partition(&all[1..], full);
         world.partition(&all, full);
-        let silent = world.random.random_bool(0.5);
-        world.dead(all[0], silent);
+        world.down(all[0]);
         if world.random.random_bool(0.6) {
-            world.entries.push(Entry::Fading { region: all[1], silent: true });
+            world.entries.push(Entry::Faulty(all[1], Fault::Fades { silent: true }));
         }
     } else {
         for _ in 0..world.random.random_range(2..=4) {
@@ -279,18 +275,19 @@ pub fn replicated(draw: &mut Draw) -> Schedule {
 }
 
 /// A region fails early, while others are slow to answer. Or a region fails after it was asked a second time, for
-/// partitions that another region could not deliver.
+/// partitions that another region could not deliver. The second subquery may end before the first.
 pub fn early_failure(draw: &mut Draw) -> Schedule {
+    let (stalls, refuses) = (draw.index % 4 == 3, draw.index % 8 == 3);
     let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let silent = world.random.random_bool(0.5);
     let kind = world.random.random_range(0..10);
-    if kind < 3 {
+    if kind < 3 || stalls {
         world.partition(&[cheap, dear], full);
         world.partition(&[home, cheap, dear], full);
         world.dead(home, silent);
         let silent = world.random.random_bool(0.7);
-        world.dead(cheap, silent);
+        world.entries.push(Entry::Faulty(cheap, if stalls { Fault::Stalls { refuses } } else { Fault::down(silent) }));
     } else if kind < 8 {
         // The home region fails within milliseconds; the cheap one is slow.
         world.partition(&[cheap], full);
@@ -303,6 +300,24 @@ pub fn early_failure(draw: &mut Draw) -> Schedule {
         world.dead(cheap, silent);
     }
     world.ask_anything(PATIENT_MS)
+}
+
+/// Any single query with faults. In every third schedule, home fails before or after the expensive region has sent a
+/// small reply, and the cheap region could send much more.
+pub fn detour_prices(draw: &mut Draw) -> Schedule {
+    if draw.index % 3 != 2 {
+        return alone(draw);
+    }
+    let home_ms = if draw.index % 9 == 5 { 8 } else { 300 };
+    let mut world = World::new(draw);
+    let (home, cheap, dear) = (world.home, world.cheap, world.dear);
+    world.setup.answers_within_ms.insert(home, home_ms);
+    world.partition(&[dear], |random, from| full(random, from)[..1].to_vec());
+    world.partitions(4..=5, &[home, cheap, dear]);
+    world.down(home);
+    let by_order = Select::Groups { by: Some(Column::Order), of: PLAIN.to_vec() };
+    let select = if world.random.random_bool(0.5) { columns(world.random) } else { by_order };
+    world.ask(Vec::new(), select, PATIENT_MS)
 }
 
 /// Every region holds a partition that no other region has. Some queries are asked by many callers at the same time.

@@ -14,6 +14,7 @@ use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use sim::{Pick, Random};
 
+use super::super::cloud::Fault;
 use super::super::contract::*;
 use super::super::plan::{Entry, Replica, Setup};
 use super::super::table::Stored;
@@ -94,7 +95,7 @@ impl<'a> World<'a> {
     }
 
     pub fn dead(&mut self, region: Region, silent: bool) {
-        self.entries.push(Entry::Dead { region, silent });
+        self.entries.push(Entry::Faulty(region, Fault::down(silent)));
     }
 
     /// Takes a region down. Whether it is silent is chosen at random.
@@ -121,7 +122,8 @@ impl<'a> World<'a> {
             let filter = if random.random_bool(0.5) { query.filter.clone() } else { Vec::new() };
             let times = random.pick(&[1, 1, 3, 10]);
             let down = down.map(|region| (region, random.random_bool(0.5)));
-            entries.push(Entry::Earlier { query: Query { filter, deadline_ms, ..query.clone() }, times, down });
+            let query = Query { filter, deadline_ms, ..query.clone() };
+            entries.push(Entry::Earlier { query, times, down, quick: random.random_bool(0.8) });
         }
         entries.push(Entry::Ask { home, query });
         Plan { setup, entries }

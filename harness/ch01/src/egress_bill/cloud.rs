@@ -11,12 +11,15 @@ use async_trait::async_trait;
 use harness::stage::{Stage, sleep, sleep_unheard};
 use rand::RngExt;
 use rand::seq::SliceRandom;
-use sim::{Choice, Lane, MessageId, Tone};
+use sim::{Choice, Lane, MessageId, Pick, Tone};
 use tokio::sync::oneshot;
 
 use super::contract::*;
 use super::plan::{ReplySeen, SubquerySeen, evidence};
 use super::table::{self, Stored, Words};
+
+/// The shortest time that a region takes, there and back.
+pub const QUICK_MS: u64 = 2;
 
 /// All machines in all regions.
 #[derive(Clone)]
@@ -24,15 +27,23 @@ pub struct Machines {
     shared: Arc<Shared>,
 }
 
-/// How a region is down.
+/// How a region departs from its usual behavior.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// The region returns errors.
     Refuses,
+    /// The region returns errors after this many milliseconds, which decides whether they overtake an earlier subquery.
+    RefusesAfter(u64),
     /// The region never answers.
     Silent,
-    /// The region answers the first subquery, and is silent from then on.
-    Fades,
+    /// The region answers the first subquery, and is down from then on.
+    Fades { silent: bool },
+    /// The region never answers the first subquery. It refuses later subqueries, or answers them until it has failed.
+    Stalls { refuses: bool },
+    /// The region answers at once, if the reply arrives before this time. Otherwise it is silent.
+    QuickUntil(u64),
+    /// The region is down for the subqueries that are sent before this time of the run.
+    DownUntil { ms: u64, silent: bool },
 }
 
 impl Fault {
@@ -45,6 +56,8 @@ impl Fault {
 struct Shared {
     stage: Stage,
     choice: Choice,
+    /// Whether regions may answer much sooner than the catalog says.
+    uneven: bool,
     catalog: Catalog,
     table: BTreeMap<PartitionId, Vec<Stored>>,
     faults: Mutex<BTreeMap<Region, Fault>>,
@@ -58,19 +71,20 @@ struct Arrived {
 
 impl Machines {
     /// Machines that hold what the catalog says.
-    pub fn new(stage: Stage, choice: Choice, catalog: Catalog, table: BTreeMap<PartitionId, Vec<Stored>>) -> Self {
+    pub fn new(
+        stage: Stage,
+        choice: Choice,
+        uneven: bool,
+        catalog: Catalog,
+        table: BTreeMap<PartitionId, Vec<Stored>>,
+    ) -> Self {
         let (faults, books) = Default::default();
-        Machines { shared: Arc::new(Shared { stage, choice, catalog, table, faults, books }) }
+        Machines { shared: Arc::new(Shared { stage, choice, uneven, catalog, table, faults, books }) }
     }
 
-    /// From now on these regions are down, and no others.
+    /// From now on these regions have faults, and no others.
     pub fn set_faults(&self, faults: BTreeMap<Region, Fault>) {
         *self.shared.faults() = faults;
-    }
-
-    /// How many subqueries there were.
-    pub fn asked(&self) -> usize {
-        self.shared.books().len()
     }
 
     /// All subqueries except the first `before`, with times counted from `began_ms`.
@@ -93,14 +107,23 @@ impl Shared {
         self.faults.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The fault of a region at the moment when it is asked. A fading region is silent only for later subqueries. So
-    /// all its answers arrive before anybody can consider it failed.
+    /// The fault of a region at the moment when it is asked. A fading region is down only for later subqueries.
     fn fault(&self, region: Region) -> Option<Fault> {
-        let fault = self.faults().get(&region).copied()?;
-        let asked_before = self.books().iter().any(|sub| sub.region == region);
-        match fault {
-            Fault::Fades => asked_before.then_some(Fault::Silent),
-            fault => Some(fault),
+        let mut faults = self.faults();
+        let fault = faults.get_mut(&region)?;
+        let (now_ms, within_ms) = (self.stage.now_ms(), self.catalog.answers_within_ms[&region]);
+        match *fault {
+            Fault::Fades { silent } => {
+                *fault = if silent { Fault::Silent } else { Fault::RefusesAfter(within_ms - 1) };
+                None
+            }
+            Fault::Stalls { refuses } => {
+                *fault = if refuses { Fault::RefusesAfter(QUICK_MS) } else { Fault::QuickUntil(now_ms + within_ms) };
+                Some(Fault::Silent)
+            }
+            Fault::QuickUntil(ms) if now_ms + QUICK_MS >= ms => Some(Fault::Silent),
+            Fault::DownUntil { ms, silent } => (now_ms < ms).then_some(Fault::down(silent)),
+            lasting => Some(lasting),
         }
     }
 
@@ -116,10 +139,16 @@ impl Shared {
     }
 
     /// How long the region takes, there and back. The total is always less than the catalog says.
-    fn takes_ms(&self, region: Region, nth: usize) -> (u64, u64) {
+    fn takes_ms(&self, region: Region, nth: usize, fault: Option<Fault>) -> (u64, u64) {
         let within_ms = self.catalog.answers_within_ms[&region];
         let mut drawn = self.choice.part("takes", nth as u64).stream("ms");
         let takes_ms = drawn.random_range(within_ms * 4 / 5..within_ms);
+        let takes_ms = match fault {
+            Some(Fault::RefusesAfter(ms)) => ms,
+            Some(Fault::QuickUntil(_)) => QUICK_MS,
+            _ if self.uneven => drawn.pick(&[QUICK_MS, within_ms / 2, takes_ms, within_ms - 1]),
+            _ => takes_ms,
+        };
         (takes_ms / 2, takes_ms - takes_ms / 2)
     }
 
@@ -127,7 +156,7 @@ impl Shared {
     async fn carry(self: Arc<Self>, flight: Flight, to: oneshot::Sender<Arrived>) {
         let Flight { nth, lane, message, region, subquery, fault } = flight;
         let stage = &self.stage;
-        let (there_ms, back_ms) = self.takes_ms(region, nth);
+        let (there_ms, back_ms) = self.takes_ms(region, nth, fault);
         if fault == Some(Fault::Silent) {
             stage.lost(lane, message, "no answer");
             stage.count(evidence::SILENT);
@@ -139,7 +168,7 @@ impl Shared {
             std::future::pending::<()>().await;
         }
         sleep_unheard(Duration::from_millis(there_ms), Duration::from_millis(there_ms + back_ms)).await;
-        if fault.is_some() {
+        if matches!(fault, Some(Fault::Refuses | Fault::RefusesAfter(_))) {
             stage.lost(lane, message, "down");
             sleep(Duration::from_millis(back_ms)).await;
             self.books()[nth].failed_ms = Some(stage.now_ms());

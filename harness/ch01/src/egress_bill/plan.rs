@@ -10,6 +10,7 @@ use std::fmt;
 use render::explain::plural;
 use sim::EventId;
 
+use super::cloud::Fault;
 use super::contract::*;
 use super::table::{self, Stored, Words};
 
@@ -28,15 +29,18 @@ pub enum Entry {
     /// A partition, with its rows and replicas.
     Partition { id: PartitionId, rows: Vec<Stored>, replicas: Vec<Replica> },
     /// `count` partitions, numbered from `first`, that differ only in their order numbers.
-    Alike { first: PartitionId, count: u32, rows: Vec<Stored>, replica: Replica },
+    Alike { first: PartitionId, count: u32, rows: Vec<Stored>, replicas: Vec<Replica> },
     /// The query.
     Ask { home: Region, query: Query },
-    /// A region is down for the whole run.
-    Dead { region: Region, silent: bool },
-    /// A region answers the first subquery, and is silent from then on.
-    Fading { region: Region },
-    /// The planner had an earlier query, sometimes many times. A region may have been down then.
-    Earlier { query: Query, times: u32, down: Option<(Region, bool)> },
+    /// A region has this fault from the beginning of the main query.
+    Faulty(Region, Fault),
+    /// Regions may answer much sooner than the catalog says.
+    Uneven,
+    /// Another caller asks a query, this long after the main query began.
+    Beside { query: Query, after_ms: u64 },
+    /// The planner had an earlier query, sometimes many times. A region may have been down then. With `quick`,
+    /// the other regions answered at once.
+    Earlier { query: Query, times: u32, down: Option<(Region, bool)>, quick: bool },
     /// This many other callers ask the same query at the same time.
     Crowd { others: u32 },
 }
@@ -62,33 +66,42 @@ impl fmt::Display for Replica {
 
 impl fmt::Display for Entry {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let how = |silent: &bool| if *silent { "silent" } else { "down" };
         match self {
             Entry::Partition { id, rows, replicas } => {
                 let replicas: Vec<String> = replicas.iter().map(ToString::to_string).collect();
                 write!(out, "partition {} has {} in ", id.0, plural(rows.len() as u64, "row"))?;
                 out.write_str(&replicas.join(" and "))
             }
-            Entry::Alike { first, count, rows, replica } => {
+            Entry::Alike { first, count, rows, replicas } => {
+                let replicas: Vec<String> = replicas.iter().map(ToString::to_string).collect();
                 let rows = plural(rows.len() as u64, "row");
-                write!(out, "{count} partitions, from {} on, have {rows} each in {replica}", first.0)
+                write!(out, "{count} partitions, from {} on, have {rows} each in {}", first.0, replicas.join(" and "))
             }
             Entry::Ask { home, query } => {
                 let words = Words(&query.select, &query.filter);
                 write!(out, "{home} asks for {words}, {}", Within(query.deadline_ms))
             }
-            Entry::Dead { region, silent: true } => write!(out, "{region} is down and does not answer at all"),
-            Entry::Dead { region, silent: false } => write!(out, "{region} is down and answers with an error"),
-            Entry::Fading { region } => write!(out, "{region} answers one subquery, and is silent after that"),
-            Entry::Earlier { query, times, down } => {
+            Entry::Faulty(region, fault) => match fault {
+                Fault::Silent => write!(out, "{region} is down and does not answer at all"),
+                Fault::Refuses | Fault::RefusesAfter(_) => write!(out, "{region} is down and answers with an error"),
+                Fault::Fades { silent } => write!(out, "{region} answers one subquery, and is then {}", how(silent)),
+                Fault::Stalls { refuses: true } => write!(out, "{region} ignores one subquery, and refuses the others"),
+                Fault::Stalls { refuses: false } => write!(out, "{region} ignores one subquery, and answers the next"),
+                Fault::QuickUntil(ms) => write!(out, "{region} answers at once until {ms} ms"),
+                Fault::DownUntil { ms, silent } => write!(out, "{region} is {} until {ms} ms", how(silent)),
+            },
+            Entry::Uneven => out.write_str("regions sometimes answer much sooner than the catalog says"),
+            Entry::Beside { query, after_ms } => {
+                let words = Words(&query.select, &query.filter);
+                write!(out, "at {after_ms} ms, another caller asks for {words}, {}", Within(query.deadline_ms))
+            }
+            Entry::Earlier { query, times, down, quick } => {
                 let (words, times) = (Words(&query.select, &query.filter), plural(u64::from(*times), "time"));
                 write!(out, "before that, the planner was asked for {words}, {times}, {}", Within(query.deadline_ms))?;
-                match down {
-                    Some((region, silent)) => {
-                        let how = if *silent { "silent" } else { "down" };
-                        write!(out, ", when {region} was {how}; it has recovered since")
-                    }
-                    None => Ok(()),
-                }
+                out.write_str(if *quick { ", with quick replies" } else { "" })?;
+                let Some((region, silent)) = down else { return Ok(()) };
+                write!(out, ", when {region} was {}; it has recovered since", how(silent))
             }
             Entry::Crowd { others } => {
                 write!(out, "{} ask the same query at the same time", plural(u64::from(*others), "other caller"))
@@ -112,8 +125,12 @@ pub struct Seen {
     pub table: BTreeMap<PartitionId, Vec<Stored>>,
     /// Regions that are down, or will be.
     pub dead: BTreeSet<Region>,
-    /// The query, or `None` if no query was asked. If several ran at the same time, this is the slowest one.
+    /// The query, or `None` if no query was asked. If several callers asked it, this is the slowest call.
     pub query: Option<QuerySeen>,
+    /// All other queries, each with the regions that were down while it ran.
+    pub others: Vec<(QuerySeen, BTreeSet<Region>)>,
+    /// When this query and the queries beside it began.
+    pub starts_ms: Vec<u64>,
     /// The subqueries since this query began. All times are counted from that moment.
     pub subqueries: Vec<SubquerySeen>,
 }
@@ -185,12 +202,5 @@ pub const PATIENCE_MS: u64 = 2_000;
 
 /// When a query is due: at its deadline, or when all regions have had time to fail, one after the other.
 pub fn due_ms(query: &Query) -> u64 {
-    query.deadline_ms.min(2_000)
-}
-
-impl Entry {
-    /// The query, if this entry is a query.
-    pub fn query(&self) -> Option<&Query> {
-        if let Entry::Ask { query, .. } = self { Some(query) } else { None }
-    }
+    query.deadline_ms.min(200_000)
 }

@@ -1,16 +1,19 @@
 //! Which schedules test each promise.
 
+mod general;
 mod regions;
 
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
-use rand::seq::IndexedRandom;
+use sim::{Pick, Random};
 
+use super::cloud::Fault;
 use super::contract::*;
 use super::plan::{Entry, Setup};
 use super::table::Stored;
 
+pub use general::{alone, anything};
 use regions::*;
 
 type Schedule = Plan<Setup, Entry>;
@@ -32,7 +35,7 @@ pub fn at_home(draw: &mut Draw) -> Schedule {
         world.partition(held, full);
     }
     world.partition(&[home, cheap], full);
-    if world.random.random_bool(0.25) {
+    if world.random.random_bool(0.6) {
         world.earlier.push((PATIENT_MS, Some(home)));
     }
     world.ask_anything(PATIENT_MS)
@@ -40,35 +43,31 @@ pub fn at_home(draw: &mut Draw) -> Schedule {
 
 /// Rows from other regions, of which a filter leaves a few.
 pub fn rows_from_afar(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
-    afar(&mut world);
-    let select = columns(world.random);
-    let filter = filter(world.random);
-    world.ask(filter, select, PATIENT_MS)
+    afar(draw, columns)
 }
 
 /// Groups from other regions, including averages.
 pub fn groups_from_afar(draw: &mut Draw) -> Schedule {
+    afar(draw, |random| groups(random, &[&PLAIN[..], &[Aggregate::Average(Column::Cents)]].concat()))
+}
+
+/// Partitions with a single replica, which is not at home.
+fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
     let mut world = World::new(draw);
-    afar(&mut world);
-    let mut of = PLAIN.to_vec();
-    of.push(Aggregate::Average(Column::Cents));
-    let select = groups(world.random, &of);
-    let filter = filter(world.random);
+    for _ in 0..world.random.random_range(2..=4) {
+        let held = if world.random.random_bool(0.5) { world.cheap } else { world.dear };
+        world.partition(&[held], full);
+    }
+    let (select, filter) = (select(world.random), filter(world.random));
     world.ask(filter, select, PATIENT_MS)
 }
 
-fn afar(world: &mut World<'_>) {
-    let (cheap, dear) = (world.cheap, world.dear);
-    for _ in 0..world.random.random_range(2..=4) {
-        let held = if world.random.random_bool(0.5) { cheap } else { dear };
-        world.partition(&[held], full);
-    }
-}
-
 /// Partitions with replicas in both the cheap region and the expensive region. Sometimes many other partitions have
-/// only one replica, or an earlier query had a tight deadline.
+/// only one replica, or an earlier query had a tight deadline. Later schedules come from the general generator.
 pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
+    if draw.index >= 14 {
+        return general::shopping(draw);
+    }
     let many = draw.index % 15 == 7;
     let mut world = World::new(draw);
     let (cheap, dear) = (world.cheap, world.dear);
@@ -83,13 +82,13 @@ pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
     }
     if many {
         let (first, rows) = (PartitionId(world.first + 100), full(world.random, 100_000));
-        let (count, replica) = (world.random.random_range(130..=150), world.replica(cheap));
-        world.entries.push(Entry::Alike { first, count, rows: rows[..3].to_vec(), replica });
+        let (count, replicas) = (world.random.random_range(130..=150), vec![world.replica(cheap)]);
+        world.entries.push(Entry::Alike { first, count, rows: rows[..3].to_vec(), replicas });
         let select = groups(world.random, &PLAIN);
         return world.ask(Vec::new(), select, PATIENT_MS);
     }
     // Some deadlines leave just enough time for the cheap region, and some leave a millisecond less.
-    let deadline_ms = *[PATIENT_MS, within_ms, within_ms - 1].choose(world.random).expect("three deadlines");
+    let deadline_ms = world.random.pick(&[PATIENT_MS, within_ms, within_ms - 1]);
     world.ask_anything(deadline_ms)
 }
 
@@ -174,7 +173,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
     let all_empty = draw.index.is_multiple_of(4);
     let partitions = if draw.index % 8 == 4 { 0 } else { draw.random.random_range(2..=4) };
     let extreme = draw.index % 4 == 2;
-    let kind = draw.index % 8;
+    let (kind, equalities) = (draw.index % 8, (draw.index / 8 % 3) as usize);
     let mut world = World::new(draw);
     let amount: fn(i64) -> i64 = match kind {
         1 | 5 => |_| 0,
@@ -188,7 +187,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
         let empty = all_empty || nth % 2 == 0;
         world.partition(&[held], |random, from| {
             let mut rows = full(random, from);
-            let missing = *COUNTRIES.choose(random).expect("three countries");
+            let missing = random.pick(&COUNTRIES);
             for row in &mut rows {
                 row[Column::Cents as usize] = amount(row[Column::Cents as usize]);
                 if empty || row[Column::Country as usize] == missing {
@@ -216,8 +215,11 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
         // With this condition, not even the large orders pass the filter.
         let place = world.random.random_range(0..=filter.len());
         filter.insert(place, Condition { column: Column::Items, is: Comparison::AtMost, value: 1 });
+        let equal = [1, 9].map(|value| Condition { column: Column::Items, is: Comparison::Equal, value });
+        filter.extend(&equal[..equalities]);
     }
-    world.ask(filter, select, PATIENT_MS)
+    // A table without partitions needs no time.
+    world.ask(filter, select, if partitions == 0 { 0 } else { PATIENT_MS })
 }
 
 /// Amounts so large that the sum of two does not fit into 64 bits. Sometimes refunds cancel nearly all of the sum.
@@ -251,10 +253,9 @@ pub fn replicated(draw: &mut Draw) -> Schedule {
     if home_dead {
         world.partition(&all[1..], full);
         world.partition(&all, full);
-        let silent = world.random.random_bool(0.5);
-        world.dead(all[0], silent);
+        world.down(all[0]);
         if world.random.random_bool(0.6) {
-            world.entries.push(Entry::Fading { region: all[1] });
+            world.entries.push(Entry::Faulty(all[1], Fault::Fades { silent: true }));
         }
     } else {
         for _ in 0..world.random.random_range(2..=4) {
@@ -273,67 +274,20 @@ pub fn replicated(draw: &mut Draw) -> Schedule {
     world.ask(filter, select, PATIENT_MS)
 }
 
-/// One region is down, and all its partitions have replicas elsewhere. Sometimes there is less time than it seems, or a
-/// second region fails after it has answered once.
-pub fn one_dead(draw: &mut Draw) -> Schedule {
-    let (short, fading) = (draw.index % 5 == 3, draw.index % 5 == 4);
-    let mut world = World::new(draw);
-    if short || fading {
-        let all = [world.home, world.cheap, world.dear];
-        let mut deadline_ms = PATIENT_MS;
-        if short {
-            // After home has timed out, only the expensive region is fast enough. At the start, the cheap region was
-            // fast enough, too.
-            let both_ms = 100 + world.within_ms(all[2]);
-            world.setup.answers_within_ms.extend([(all[0], 100), (all[1], both_ms)]);
-            deadline_ms = both_ms + 2;
-        }
-        world.partition(&all, full);
-        world.dead(all[0], true);
-        if fading {
-            world.partition(&all[1..2], full);
-            world.entries.push(Entry::Fading { region: all[1] });
-        }
-        return world.ask_anything(deadline_ms);
-    }
-    // The expensive region is never asked while a cheaper one is up, so its failure alone would go unnoticed.
-    let (dead, other) =
-        if world.random.random_bool(0.5) { (world.home, world.cheap) } else { (world.cheap, world.home) };
-    let silent = world.random.random_bool(0.5);
-    let dear = world.dear;
-    world.partitions(1..=3, &[dead, dear]);
-    if world.random.random_bool(0.5) {
-        world.partition(&[other], full);
-    }
-    world.dead(dead, silent);
-    world.ask_anything(PATIENT_MS)
-}
-
-/// The home region is down, and the other regions have everything. After the failure, some queries leave the cheap
-/// region just enough time, or not quite enough.
-pub fn home_dead(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
-    let all = [world.home, world.cheap, world.dear];
-    world.partitions(2..=6, &all);
-    world.dead(all[0], false);
-    let short_ms = world.within_ms(all[1]) + world.random.random_range(0..=12);
-    let deadline_ms = if world.random.random_bool(0.3) { short_ms } else { PATIENT_MS };
-    world.ask_anything(deadline_ms)
-}
-
 /// A region fails early, while others are slow to answer. Or a region fails after it was asked a second time, for
-/// partitions that another region could not deliver.
+/// partitions that another region could not deliver. The second subquery may end before the first.
 pub fn early_failure(draw: &mut Draw) -> Schedule {
+    let (stalls, refuses) = (draw.index % 4 == 3, draw.index % 8 == 3);
     let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let silent = world.random.random_bool(0.5);
     let kind = world.random.random_range(0..10);
-    if kind < 3 {
+    if kind < 3 || stalls {
         world.partition(&[cheap, dear], full);
         world.partition(&[home, cheap, dear], full);
         world.dead(home, silent);
         let silent = world.random.random_bool(0.7);
-        world.dead(cheap, silent);
+        world.entries.push(Entry::Faulty(cheap, if stalls { Fault::Stalls { refuses } } else { Fault::down(silent) }));
     } else if kind < 8 {
         // The home region fails within milliseconds; the cheap one is slow.
         world.partition(&[cheap], full);
@@ -346,6 +300,24 @@ pub fn early_failure(draw: &mut Draw) -> Schedule {
         world.dead(cheap, silent);
     }
     world.ask_anything(PATIENT_MS)
+}
+
+/// Any single query with faults. In every third schedule, home fails before or after the expensive region has sent a
+/// small reply, and the cheap region could send much more.
+pub fn detour_prices(draw: &mut Draw) -> Schedule {
+    if draw.index % 3 != 2 {
+        return alone(draw);
+    }
+    let home_ms = if draw.index % 9 == 5 { 8 } else { 300 };
+    let mut world = World::new(draw);
+    let (home, cheap, dear) = (world.home, world.cheap, world.dear);
+    world.setup.answers_within_ms.insert(home, home_ms);
+    world.partition(&[dear], |random, from| full(random, from)[..1].to_vec());
+    world.partitions(4..=5, &[home, cheap, dear]);
+    world.down(home);
+    let by_order = Select::Groups { by: Some(Column::Order), of: PLAIN.to_vec() };
+    let select = if world.random.random_bool(0.5) { columns(world.random) } else { by_order };
+    world.ask(Vec::new(), select, PATIENT_MS)
 }
 
 /// Every region holds a partition that no other region has. Some queries are asked by many callers at the same time.
@@ -400,44 +372,4 @@ pub fn short_of_time(draw: &mut Draw) -> Schedule {
     let slack_ms = if world.random.random_bool(0.3) { 0 } else { world.random.random_range(1..=120) };
     let deadline_ms = world.within_ms(cheap) + slack_ms;
     world.ask_anything(deadline_ms)
-}
-
-/// All regions with a replica of some partition are down. Or none of them is fast enough, either from the start or
-/// after another region has failed.
-pub fn hopeless(draw: &mut Draw) -> Schedule {
-    let slow = draw.index.is_multiple_of(3);
-    let mut world = World::new(draw);
-    let (home, cheap, dear) = (world.home, world.cheap, world.dear);
-    if slow && world.random.random_bool(0.4) {
-        // When home has failed, it is too late for the cheap region. The expensive region is still busy with another
-        // subquery.
-        world.partition(&[home, cheap], full);
-        world.partition(&[dear], full);
-        world.dead(home, true);
-        let missing_ms = world.random.random_range(1..=4);
-        let deadline_ms = world.within_ms(home) + world.within_ms(cheap) - missing_ms;
-        return world.ask_anything(deadline_ms);
-    }
-    world.partitions(1..=2, &[home]);
-    if slow {
-        let (cheap_ms, dear_ms) = (world.within_ms(cheap), world.within_ms(dear));
-        if world.random.random_bool(0.4) {
-            world.partition(&[cheap, dear], full);
-            world.dead(cheap, true);
-            let missing_ms = world.random.random_range(2..=40);
-            return world.ask_anything(cheap_ms + dear_ms - missing_ms);
-        }
-        world.partition(&[cheap], full);
-        let deadline_ms =
-            if world.random.random_bool(0.3) { cheap_ms - 1 } else { world.random.random_range(70..=118) };
-        return world.ask_anything(deadline_ms);
-    }
-    if world.random.random_bool(0.5) {
-        world.partition(&[cheap, dear], full);
-        world.down(cheap);
-    } else {
-        world.partition(&[dear], full);
-    }
-    world.down(dear);
-    world.ask_anything(PATIENT_MS)
 }

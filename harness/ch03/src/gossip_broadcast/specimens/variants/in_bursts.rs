@@ -96,9 +96,10 @@ impl Process for Node {
             Message::Items(items) => items.into_iter().for_each(|item| self.take(item, context)),
             Message::Vector { counts, answer } => {
                 let theirs = |node: &NodeId| counts.get(node).copied().unwrap_or(0);
-                let missing = self.items.iter().filter(|((node, number), _)| *number >= theirs(node));
-                let missing: Vec<Item> = missing.map(|((node, number), value)| (*node, *number, *value)).collect();
+                // A node that is gone may leave a gap. What comes after the gap would be sent again forever.
                 let mine = self.counts();
+                let missing = self.items.iter().filter(|((node, number), _)| (theirs(node)..mine[node]).contains(number));
+                let missing: Vec<Item> = missing.map(|((node, number), value)| (*node, *number, *value)).collect();
                 let lacking = counts.iter().any(|(node, count)| mine.get(node).copied().unwrap_or(0) < *count);
                 if !missing.is_empty() {
                     context.send(from, Message::Items(missing));

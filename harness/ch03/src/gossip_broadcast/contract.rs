@@ -52,7 +52,7 @@ pub enum Answer {
 ///
 /// - **At once locally.** The node that is handed a value delivers it before the handler ends. A read request is
 ///   answered once, before the handler ends. The answer has all values that this node has delivered since its boot, and
-///   possibly others that it got earlier.
+///   possibly others that it got before its last crash.
 /// - **Everywhere.** In a fault-free network (1 to 10 ms per message), every node delivers every value soon after it
 ///   was handed in: within 700 ms if the aim is [`Aim::Fast`], and within 2,000 ms if it is [`Aim::Frugal`]. This holds
 ///   early and late in a run, and however many values there are.
@@ -60,12 +60,13 @@ pub enum Answer {
 ///   nobody has handed in. After a restart it may deliver again what it delivered before, but it need not.
 /// - **Repair.** Values may be missing while there are partitions, and messages are lost, duplicated and delayed. 5,000
 ///   ms after the last fault, every node has every value, even if nothing more is handed in. A node that is asked then
-///   answers with all values.
+///   answers with all values. It has also delivered them, except perhaps those handed in before its last crash. For a
+///   value that is handed in after the last fault, the 5,000 ms count from then.
 /// - **No single node is needed.** Any one node may be down permanently. The others still have every value that was
 ///   handed in at one of them, within 5,000 ms. If there were other faults, this time counts from the last of them.
 /// - **A crash takes nothing back.** Once the node that was handed a value has delivered it, the value survives every
 ///   crash of that node, at any moment. 5,000 ms after the node is back, all nodes have the value, and the node has all
-///   that the others have.
+///   that the others have. If the node crashed before it delivered a value, then all nodes have that value, or none.
 /// - **Silence when all is said.** The nodes become quiet 5,000 ms after the last value and the last fault. From then
 ///   on, all nodes together send at most 50 messages for each node that is up, in any 10,000 ms (one every 200 ms is
 ///   just few enough). This also holds if one node is down permanently.
@@ -75,9 +76,14 @@ pub enum Answer {
 ///   delivers it. Messages per value are all messages that nodes send to others within 4,000 ms from the start,
 ///   whatever they are for, divided by the number of values. A node's messages to itself do not count.
 ///
-/// Every node may send to every node. You decide who sends what to whom, up to 20,000 messages in a run. A run lasts at
-/// most 31 seconds and has up to 300 values. A wall clock may be wrong and may jump, even in a fault-free network. That
-/// does not count as a fault, and excuses nothing.
+/// Every node may send to every node. You decide who sends what to whom, up to 20,000 messages in a run.
+///
+/// **Limits.** A run lasts at most 31 seconds. It has up to 300 values, and nodes times values is at most 2,500. A
+/// value is any `u64`, and all values may come at once. Faults of all kinds may come together, and last up to 26
+/// seconds. A node may be paused, and may crash up to 100 times. All nodes may crash at once. A message may be up to
+/// 1,000 ms late even when the last fault is over; a longer delay is a fault until the message arrives. A wall clock
+/// may be wrong and may jump by years, even in a fault-free network. That does not count as a fault, and excuses
+/// nothing.
 pub trait Gossip: Process<Config = Config, Input = Request, Output = Answer> {}
 // ANCHOR_END: gossip
 
@@ -92,6 +98,15 @@ pub const IDLE_MS: u64 = 10_000;
 
 /// How many values there may be in a run.
 pub const MOST_VALUES: u64 = 300;
+
+/// The maximum of the number of nodes times the number of values.
+pub const MOST_DELIVERIES: u64 = 2_500;
+
+/// How long a run may last, in milliseconds.
+pub const LONGEST_MS: u64 = 31_000;
+
+/// How late a message may be without postponing any deadline, in milliseconds.
+pub const LATE_MS: u64 = 1_000;
 
 impl Aim {
     /// How soon every node has a value in a fault-free network, in milliseconds.
@@ -132,6 +147,8 @@ pub enum Ask {
     Broadcast(u64),
     /// Hand in the next value: 0 first, and then each of the other values below [`MOST_VALUES`], out of order.
     Next,
+    /// Hand in 0 first, and then the last value plus this number, with wraparound.
+    Plus(u64),
     /// Ask which values the node has.
     Read,
 }
@@ -154,6 +171,7 @@ impl Workload for Gossiping {
         Step::Ask(match ask {
             Ask::Broadcast(value) => Request::Broadcast(*value),
             Ask::Next => Request::Broadcast(last.map_or(0, |last| (last + MOST_VALUES - 37) % MOST_VALUES)),
+            Ask::Plus(step) => Request::Broadcast(last.map_or(0, |last| last.wrapping_add(*step))),
             Ask::Read => Request::Read,
         })
     }
@@ -163,7 +181,7 @@ impl fmt::Display for Ask {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Ask::Broadcast(value) => write!(out, "is handed {value}"),
-            Ask::Next => out.write_str("is handed a new value"),
+            Ask::Next | Ask::Plus(_) => out.write_str("is handed a new value"),
             Ask::Read => out.write_str("is asked what it has"),
         }
     }

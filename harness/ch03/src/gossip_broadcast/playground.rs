@@ -10,8 +10,8 @@ pub fn playground() -> Playground<Gossiping> {
     Playground {
         start: || Schedule::<Gossiping> { setup: Run::with(5, 0, 0, Aim::Fast), entries: Vec::new() },
         menu: |menu| {
-            // Such a schedule already hands in the maximum number of values.
-            let is_full = menu.scheduled().any(|ask| matches!(ask, Ask::Next));
+            // Such a schedule may already hand in the maximum number of values.
+            let is_full = menu.scheduled().any(|ask| matches!(ask, Ask::Next | Ask::Plus(_)));
             let value = ("hand in a value", Ask::Broadcast(menu.fresh().into()));
             (!is_full).then_some(value).into_iter().chain([("what have you got?", Ask::Read)]).collect()
         },

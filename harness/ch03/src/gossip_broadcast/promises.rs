@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Judge, Promise};
-use harness::processes::{self, Clients, Fact, evidence};
+use harness::processes::{self, Clients, Fact, Noted, evidence};
 use render::explain::plural;
-use sim::EventId;
+use sim::{EventId, Fault};
 
 use super::contract::{Aim, Answer, Gossiping, IDLE_MESSAGES, IDLE_MS, REPAIR_MS, Request};
 use super::rules::{Everywhere, Once};
@@ -21,12 +21,12 @@ pub fn all() -> Vec<Promise<Clients<Gossiping>>> {
     use evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, RESTARTED};
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("every_value_reaches_every_node", 48, schedules::calm, reaches_all, &[REACHED]),
-        promise("a_value_is_delivered_once", 16, schedules::repetition, once, &[REACHED, DUPLICATED, RESTARTED]),
-        promise("what_was_lost_is_repaired", 16, schedules::losses, repaired, &[REACHED, LOST, CUT_OFF]),
-        promise("no_single_node_is_needed", 12, schedules::one_is_gone, repaired, &[REACHED, CRASHED]),
-        promise("a_crash_takes_no_value_back", 16, schedules::crashes, repaired, &[REACHED, RESTARTED]),
-        promise("there_is_silence_when_all_is_said", 8, schedules::all_is_said, falls_silent, &[REACHED]),
+        promise("every_value_reaches_every_node", 56, schedules::calm, reaches_all, &[REACHED]),
+        promise("a_value_is_delivered_once", 10, schedules::repetition, once, &[REACHED, DUPLICATED, RESTARTED]),
+        promise("what_was_lost_is_repaired", 18, schedules::losses, repaired, &[REACHED, LOST, CUT_OFF]),
+        promise("no_single_node_is_needed", 16, schedules::one_is_gone, repaired, &[REACHED, CRASHED]),
+        promise("a_crash_takes_no_value_back", 22, schedules::crashes, repaired, &[REACHED, RESTARTED]),
+        promise("there_is_silence_when_all_is_said", 10, schedules::all_is_said, falls_silent, &[REACHED]),
         promise("fast_and_not_too_many_messages", 1, |draw| schedules::flow(draw, Aim::Fast), keeps_bounds, &[REACHED]),
         promise(
             "few_messages_and_not_too_slow",
@@ -49,37 +49,102 @@ fn count(seen: &History, evidence: &mut Evidence) {
 
 fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
-    for (place, asked, _) in seen.requests().filter(|(_, _, request)| **request == Request::Read) {
-        let answer = seen.end_of(place, |answer| matches!(answer, Answer::Values(_)));
-        // A crash also ends the wait, and a missing answer is reported below.
-        let Some(late) = answer.filter(|end| end.at_us > asked.at_us && matches!(end.fact, Fact::Told(_))) else {
+    seen.is_frugal()?;
+    is_safe(seen)
+}
+
+/// What must hold in every run, whatever its faults: each request is handled at once, and each value is delivered once.
+fn is_safe(seen: &History) -> Verdict {
+    seen.settles(Once::default())?;
+    let is_paused = |at| seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { node, .. } if *node == at));
+    for (place, asked, request) in seen.requests().filter(|(_, asked, _)| !is_paused(asked.node)) {
+        let end = seen.end_of(place, |answer| match request {
+            Request::Broadcast(value) => *answer == Answer::Delivered(*value),
+            Request::Read => matches!(answer, Answer::Values(_)),
+        });
+        if end.is_some_and(|end| end.at_us == asked.at_us) {
             continue;
+        }
+        let (was, done) = match request {
+            Request::Broadcast(value) => (format!("handed {value}"), "a delivery"),
+            Request::Read => ("asked what it has".to_owned(), "an answer"),
         };
-        let (node, asked_ms, late_ms) = (asked.node, asked.at_ms(), late.at_ms());
+        let late = end.filter(|end| matches!(end.fact, Fact::Told(_)));
         return Err(Breach::new(
-            format!("{node} was asked what it has at {asked_ms} ms, and answered at {late_ms} ms"),
-            "an answer before the handler ends",
-            format!("an answer {} ms later", late_ms - asked_ms),
+            format!("{} was {was} at {} ms, and the handler ended without {done}", asked.node, asked.at_ms()),
+            format!("{done} before the handler ends"),
+            late.map_or("none".to_owned(), |late| format!("{done} {} ms later", late.at_ms() - asked.at_ms())),
         )
-        .at(late.event));
+        .at(late.unwrap_or(asked).event));
     }
-    seen.settles(Once::default())
+    Ok(())
+}
+
+/// Each value that was handed in, with the index of the request among the facts, and that fact.
+fn handed_in(seen: &History) -> impl Iterator<Item = (usize, &Noted<Gossiping>, u64)> {
+    seen.requests().filter_map(|(place, asked, request)| match request {
+        Request::Broadcast(value) => Some((place, asked, *value)),
+        Request::Read => None,
+    })
+}
+
+/// When all values must be everywhere, and the nodes must be quiet, in milliseconds.
+fn settled_ms(seen: &History) -> u64 {
+    seen.due_ms(handed_in(seen).last().map_or(0, |(_, asked, _)| asked.at_ms()), REPAIR_MS)
 }
 
 fn repaired(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.is_frugal()?;
     // A value that was missing before this time is not a breach.
-    let due_ms = seen.due_ms(0, REPAIR_MS);
-    let is_asked = seen.answers().any(|(told, answer)| told.at_ms() >= due_ms && matches!(answer, Answer::Values(_)));
-    if is_asked { seen.settles(Everywhere::within(REPAIR_MS)) } else { Ok(()) }
+    if seen.since(settled_ms(seen)).iter().any(|noted| matches!(noted.fact, Fact::Told(Answer::Values(_)))) {
+        let mut rule = Everywhere::within(REPAIR_MS);
+        rule.orphans.extend(handed_in(seen).filter(|(_, asked, _)| !seen.up[asked.node.index()]).map(|it| it.2));
+        seen.settles(rule)?;
+    }
+    repaired_in_time(seen)?;
+    is_safe(seen)
+}
+
+/// Checks the deadline of each value, also while newer values come. A node must deliver the value by then. If the node
+/// has crashed since the value was handed in, it is enough that its next answer has the value.
+fn repaired_in_time(seen: &History) -> Verdict {
+    let (mut first, mut crashed, mut reads) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
+    for (place, noted) in seen.facts.iter().enumerate() {
+        match &noted.fact {
+            Fact::Told(Answer::Delivered(value)) => drop(first.entry((noted.node, *value)).or_insert(noted.at_ms())),
+            Fact::Told(Answer::Values(values)) if noted.at_ms() > seen.run.heal_ms => reads.push((noted, values)),
+            Fact::Crashed => drop(crashed.insert(noted.node, place)),
+            _ => {}
+        }
+    }
+    for (place, asked, value) in handed_in(seen) {
+        let (home, at_ms, due_ms) = (asked.node, asked.at_ms(), seen.due_ms(asked.at_ms(), REPAIR_MS));
+        if !seen.up[home.index()] || first.get(&(home, value)) != Some(&at_ms) {
+            continue;
+        }
+        let breach = |node, actual: String| {
+            let happened = format!("{home} was handed {value} at {at_ms} ms, and {node} lacked it at {due_ms} ms");
+            Breach::new(happened, format!("every node has it {REPAIR_MS} ms after that and the last fault"), actual)
+        };
+        if let Some((read, _)) = reads.iter().find(|(read, has)| read.at_ms() > due_ms && !has.contains(&value)) {
+            return Err(breach(read.node, format!("its answer at {} ms left it out", read.at_ms())).at(read.event));
+        }
+        let mut awake = seen.nodes().filter(|node| seen.up[node.index()] && crashed.get(node) < Some(&place));
+        if let Some(node) = awake.find(|node| first.get(&(*node, value)).is_none_or(|first_ms| *first_ms > due_ms)) {
+            let breach = breach(node, format!("{node} had not delivered it"));
+            return Err(seen.missing(breach, node, format!("did not deliver {value} in time")));
+        }
+    }
+    Ok(())
 }
 
 fn reaches_all(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.is_frugal()?;
     let (aim, reach_ms) = (seen.run.extra, seen.run.extra.reach_ms());
-    deliveries(seen, reach_ms, &format!("within {reach_ms} ms, in a fault-free network (the aim is {aim:?})")).map(drop)
+    deliveries(seen, reach_ms, &format!("within {reach_ms} ms, in a fault-free network (the aim is {aim:?})"))?;
+    is_safe(seen)
 }
 
 /// How long each value took to reach each other node, in milliseconds, with the delivery event. The shortest comes
@@ -94,12 +159,11 @@ fn deliveries(seen: &History, within_ms: u64, in_time: &str) -> Result<Vec<(u64,
         }
     }
     let mut deliveries = Vec::new();
-    for (_, asked, request) in seen.requests() {
-        let Request::Broadcast(value) = request else { continue };
+    for (_, asked, value) in handed_in(seen) {
         for node in seen.nodes() {
             let is_home = node == asked.node;
             let (within_ms, in_time) = if is_home { (0, "before the handler ends") } else { (within_ms, in_time) };
-            let delivery = first.get(&(node, *value));
+            let delivery = first.get(&(node, value));
             let took_ms = delivery.map(|told| told.at_ms().saturating_sub(asked.at_ms()));
             if let (Some(told), Some(took_ms)) = (delivery, took_ms.filter(|took_ms| *took_ms <= within_ms)) {
                 deliveries.extend((!is_home).then_some((took_ms, told.event)));
@@ -126,11 +190,22 @@ fn deliveries(seen: &History, within_ms: u64, in_time: &str) -> Result<Vec<(u64,
 fn falls_silent(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.is_frugal()?;
-    let since_us = (seen.run.end_ms - IDLE_MS) * 1_000;
-    let idle: u64 = seen.sends.iter().filter(|sends| sends.at_us > since_us).map(|sends| sends.count).sum();
+    let settled_ms = settled_ms(seen);
+    let sends = &seen.sends[seen.sends.partition_point(|sends| sends.at_us / 1_000 <= settled_ms)..];
+    // The most messages in any interval of that length.
+    let (mut idle, mut within, mut oldest) = (0, 0, 0);
+    for newest in sends {
+        within += newest.count;
+        while sends[oldest].at_us + IDLE_MS * 1_000 <= newest.at_us {
+            within -= sends[oldest].count;
+            oldest += 1;
+        }
+        idle = within.max(idle);
+    }
     let up = seen.up.iter().filter(|up| **up).count() as u64;
     if idle <= IDLE_MESSAGES * up {
-        return Ok(());
+        // Nodes that are silent because they have given up don't keep this promise.
+        return repaired(seen, &mut Evidence::default());
     }
     let (nodes, messages) = (plural(up, "node"), plural(idle, "message"));
     Err(Breach::new(

@@ -95,7 +95,7 @@ impl Rule<Gossiping> for Once {
 }
 
 /// After a while without faults, every node that is asked has every value. A value is exempt if the node that it was
-/// handed to crashed before delivering it.
+/// handed to crashed before delivering it, and no node has it.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Everywhere {
     within_ms: u64,
@@ -103,12 +103,14 @@ pub struct Everywhere {
     handed_in: BTreeMap<u64, Option<NodeId>>,
     /// The values of each node, if it was asked since its last boot.
     has: BTreeMap<NodeId, BTreeSet<u64>>,
+    /// The values that were handed to a node that is down permanently. No node needs to have them.
+    pub orphans: BTreeSet<u64>,
 }
 
 impl Everywhere {
     /// The rule, for this long a time after the last fault.
     pub fn within(within_ms: u64) -> Self {
-        Everywhere { within_ms, handed_in: BTreeMap::new(), has: BTreeMap::new() }
+        Everywhere { within_ms, handed_in: BTreeMap::new(), has: BTreeMap::new(), orphans: BTreeSet::new() }
     }
 }
 
@@ -131,8 +133,10 @@ impl Rule<Gossiping> for Everywhere {
     }
 
     fn settled(&self) -> Verdict {
+        let all = self.handed_in.keys().chain(self.has.values().flatten());
+        let all: BTreeSet<u64> = all.filter(|value| !self.orphans.contains(value)).copied().collect();
         for (node, has) in &self.has {
-            let missing: Vec<u64> = self.handed_in.keys().filter(|value| !has.contains(value)).copied().collect();
+            let missing: Vec<u64> = all.difference(has).copied().collect();
             let Some(first) = missing.first() else { continue };
             let holders = self.has.iter().filter(|(_, has)| has.contains(first)).map(|(node, _)| *node);
             let holders = match list_in_words(&holders.collect::<Vec<_>>()) {

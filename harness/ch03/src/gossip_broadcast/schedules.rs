@@ -1,19 +1,22 @@
 //! Which schedules test each promise.
 
+use std::collections::BTreeSet;
+
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{self, Act, Aimed, Entry, Loss, Run, Who};
+use harness::processes::variety::{any_network, wrong_clocks};
+use harness::processes::{self, Act, Aimed, Entry, Run, Who};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm, When};
+use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::contract::{Aim, Ask, Gossiping, IDLE_MS, MOST_VALUES, REPAIR_MS};
+use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
 
 type Schedule = processes::Schedule<Gossiping>;
 
-/// In most schedules, the values and the faults are over by this time.
+/// In short schedules, the values and the faults are over by this time.
 const BUSY_MS: u64 = 2_000;
 
 /// The maximum number of nodes.
@@ -23,17 +26,21 @@ const MOST: usize = 25;
 fn schedule(draw: &Draw, nodes: usize, heal_ms: u64, calm_ms: u64, mut entries: Vec<Entry<Ask>>) -> Schedule {
     let extra = if draw.index.is_multiple_of(2) { Aim::Fast } else { Aim::Frugal };
     let end_ms = heal_ms + calm_ms + 1;
-    entries.push(ask(end_ms, Who::Everybody, Ask::Read, 1));
+    entries.push(ask(end_ms, Who::Everybody, Ask::Read, 1, 20));
     Schedule { setup: Run::with(nodes, heal_ms, end_ms, extra), entries }
 }
 
-/// Makes a request `times` times, every 20 ms from `at_ms` on.
-fn ask(at_ms: u64, who: Who, ask: Ask, times: u64) -> Entry<Ask> {
-    Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask, times, every_ms: 20 } })
+/// Makes a request `times` times, from `at_ms` on.
+fn ask(at_ms: u64, who: Who, ask: Ask, times: u64, every_ms: u64) -> Entry<Ask> {
+    Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask, times, every_ms } })
 }
 
 fn broadcast(node: usize, value: u64, at_ms: u64) -> Entry<Ask> {
     Entry::Ask { node: NodeId::new(node), ask: Ask::Broadcast(value), at_ms }
+}
+
+fn crash(node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) -> Fault {
+    Fault::Crash { node, when, back_after_ms, keep }
 }
 
 /// This many values, in random order.
@@ -49,63 +56,207 @@ fn values(draw: &mut Draw, count: u64) -> Vec<u64> {
     values
 }
 
-/// Eight values, handed in at random nodes within `busy_ms`. Sometimes one node gets two at once, or gets one and is
-/// asked what it has at the same moment.
-fn eight(draw: &mut Draw, nodes: usize, busy_ms: u64) -> Vec<Entry<Ask>> {
-    let (values, every_ms) = (values(draw, 8), busy_ms / 8);
-    let (mut node, mut at_ms, mut entries) = (0, 0, Vec::new());
-    for (value, place) in values.into_iter().zip(0..) {
-        let is_elsewhere = place == 0 || draw.random.random_bool(0.8);
-        if is_elsewhere {
-            node = draw.random.random_range(0..nodes);
-            at_ms = place * every_ms + draw.random.random_range(1..every_ms);
+/// The values of a random run, which faults are then aimed at.
+struct Load {
+    /// The node that is handed most values.
+    busy: NodeId,
+    /// The request that hands in each value.
+    next: Ask,
+    /// When each series of values begins and ends.
+    moments_ms: Vec<u64>,
+    entries: Vec<Entry<Ask>>,
+}
+
+impl Load {
+    /// Up to `count` values before `until_ms`, in a few series: all at once, in quick succession, or spread out.
+    fn draw(random: &mut Random, nodes: usize, count: u64, until_ms: u64) -> Self {
+        let busy = NodeId::new(random.random_range(0..nodes));
+        let step = random.pick(&[1, u64::MAX, 1 << 32, 1 << 55, 0x9e37_79b9_7f4a_7c15]);
+        let next = random.pick(&[Ask::Next, Ask::Plus(step), Ask::Plus(step)]);
+        let (mut moments_ms, mut entries) = (Vec::new(), Vec::new());
+        let few = count.div_ceil(30);
+        let series = [vec![count], vec![few, count - 2 * few, few], vec![count / 2; 2], vec![count / 4; 4]];
+        for times in random.pick(&series) {
+            let widest_ms = (until_ms - 2) / times;
+            let every_ms = random.pick(&[0, 0, 1, 20, 40, 250, widest_ms]).min(widest_ms);
+            let latest_ms = until_ms - 1 - every_ms * (times - 1);
+            let any_ms = random.random_range(1..=latest_ms);
+            let at_ms = random.pick(&[1, any_ms, any_ms, latest_ms]);
+            let (anybody, other) = (Who::Anybody(random.random()), NodeId::new(random.random_range(0..nodes)));
+            let who = random.pick(&[Who::Node(busy), Who::Node(busy), Who::Node(other), anybody]);
+            entries.push(ask(at_ms, who, next, times, every_ms));
+            moments_ms.extend([at_ms, at_ms + every_ms * (times - 1)]);
         }
-        entries.push(broadcast(node, value, at_ms));
-        if is_elsewhere && draw.random.random_bool(0.2) {
-            entries.push(Entry::Ask { node: NodeId::new(node), ask: Ask::Read, at_ms });
-        }
+        Load { busy, next, moments_ms, entries }
     }
-    entries
+
+    /// A time before `until_ms` at which values are probably on their way.
+    fn moment_ms(&self, random: &mut Random, until_ms: u64) -> u64 {
+        (random.pick(&self.moments_ms) + random.pick(&[0, 1, 30, 60, 320, 1_000])).min(until_ms - 1)
+    }
 }
 
-/// One of two nodes is handed the maximum number of values.
-fn many(draw: &Draw) -> Schedule {
-    let all = ask(1, Who::Node(NodeId::new(0)), Ask::Next, MOST_VALUES);
-    schedule(draw, 2, 20 * MOST_VALUES, Aim::Frugal.reach_ms(), vec![all])
+/// The maximum number of values in a cluster of this size.
+fn most_values(nodes: usize) -> u64 {
+    MOST_VALUES.min(MOST_DELIVERIES / nodes as u64)
 }
 
-/// No faults, with every number of nodes and either aim. Most runs are long: a node that a message misses may soon hear
-/// from another node, but not every time. Sometimes a node is handed dozens of values at once, or wall clocks are set
-/// back whenever there is something to send.
+/// No faults, with every number of nodes and either aim. A run with few values spreads them out: a node that a message
+/// misses may soon hear from another node, but not every time. Wall clocks may jump while there is something to send.
 pub fn calm(draw: &mut Draw) -> Schedule {
-    if draw.index == 40 {
-        return many(draw);
+    let place = draw.index as usize % 64;
+    let nodes = if place < 48 { MOST - place / 2 } else { draw.random.random_range(2..=4) };
+    let longest_ms = LONGEST_MS - Aim::Frugal.reach_ms() - 1;
+    let busy_ms = match (nodes, place) {
+        (2..=4, _) => draw.random.pick(&[BUSY_MS, longest_ms]),
+        (_, 0 | 33) => longest_ms,
+        // With the aim `Fast` there is the least time to make up for a message that is not sent.
+        _ if place.is_multiple_of(2) => 6 * BUSY_MS,
+        _ => BUSY_MS,
+    };
+    let (mut entries, moments_ms) = if nodes <= 4 || matches!(place, 1 | 2 | 19 | 34 | 35) {
+        let count = if nodes <= 4 && place % 4 < 2 { 40 } else { most_values(nodes) };
+        let load = Load::draw(&mut draw.random, nodes, count, busy_ms);
+        (load.entries, load.moments_ms)
+    } else {
+        let every_ms = draw.random.random_range(busy_ms / 14..busy_ms / 12);
+        let values = ask(every_ms, Who::Anybody(draw.random.random()), Ask::Next, 12, every_ms);
+        (vec![values], (1..=12).map(|nth| nth * every_ms).collect())
+    };
+    if draw.random.random_bool(0.6) {
+        let soon_ms: Vec<u64> = moments_ms.iter().map(|at_ms| at_ms + 1).collect();
+        let all: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
+        entries.extend(wrong_clocks(&all, &soon_ms, &mut draw.random).into_iter().map(Entry::Fault));
     }
-    let nodes = MOST - (draw.index / 2) as usize % (MOST - 1);
-    let busy_ms = if draw.random.random_bool(0.75) { 7 * BUSY_MS } else { BUSY_MS };
-    let mut entries = eight(draw, nodes, busy_ms);
-    if draw.index % 8 < 2 {
-        let (node, at_ms) = (draw.random.random_range(0..nodes), draw.random.random_range(1..busy_ms));
-        entries.extend((100..draw.random.random_range(110..140)).map(|value| broadcast(node, value, at_ms)));
-    }
-    if draw.random.random_bool(0.5) {
-        let set_back = |entry: &Entry<Ask>| {
-            let Entry::Ask { node, at_ms, .. } = entry else { return None };
-            let at_ms = at_ms + draw.random.random_range(1..50);
-            Some(Fault::Jump { node: *node, at_ms, by_ms: -60_000 }.into())
-        };
-        let jumps: Vec<Entry<Ask>> = entries.iter().take(8).filter_map(set_back).collect();
-        entries.extend(jumps);
-    }
-    schedule(draw, nodes, busy_ms, Aim::Frugal.reach_ms(), entries)
+    let schedule = schedule(draw, nodes, busy_ms, Aim::Frugal.reach_ms(), entries);
+    Schedule { setup: any_network(schedule.setup, &mut draw.random), ..schedule }
 }
 
-/// Faults of these kinds, mostly in a small cluster, followed by `calm_ms` without faults.
-pub fn trouble(draw: &mut Draw, kinds: &[Kind], calm_ms: u64) -> Schedule {
-    let nodes = draw.random.random_range(3..=if draw.index % 4 == 3 { MOST } else { 8 });
-    let mut entries = eight(draw, nodes, BUSY_MS);
-    entries.extend(Swarm::of(nodes, kinds, BUSY_MS).draw(&mut draw.random).into_iter().map(Entry::Fault));
-    schedule(draw, nodes, BUSY_MS, calm_ms, entries)
+/// What a random run with faults contains, besides faults of the network, pauses and wrong clocks.
+#[derive(Clone, Copy)]
+struct Trouble {
+    /// Whether nodes crash and restart.
+    restarts: bool,
+    /// Whether one node goes down permanently.
+    loses_one: bool,
+    /// How long the run goes on after the last value and the last fault.
+    calm_ms: u64,
+    /// How late a delayed or duplicated message may be.
+    late_ms: u64,
+}
+
+impl Trouble {
+    /// A run in which no node crashes.
+    const NETWORK: Trouble = Trouble { restarts: false, loses_one: false, calm_ms: REPAIR_MS, late_ms: LATE_MS };
+
+    /// A run whose sizes, times and faults are drawn independently of each other, often at their limits.
+    fn draw(self, draw: &mut Draw) -> Schedule {
+        let random = &mut draw.random;
+        let any = random.random_range(5..MOST);
+        let nodes = if draw.index % 8 == 3 { random.pick(&[any, MOST]) } else { random.pick(&[2, 2, 3, 3, 4, 6]) };
+        let count = [8, most_values(nodes), 4, most_values(nodes), 40][draw.index as usize % 5];
+        // New values after the last fault must not postpone the repair of older ones.
+        let (later, every_ms) = if count >= 40 && random.random_bool(0.4) { (26, 200) } else { (0, 0) };
+        let longest_ms = LONGEST_MS - self.calm_ms - later * every_ms - 1;
+        let heal_ms = random.pick(&[BUSY_MS, BUSY_MS, 7_000, longest_ms]).min(longest_ms);
+        let until_ms = random.pick(&[BUSY_MS, heal_ms]);
+        let load = Load::draw(random, nodes, count - later, until_ms);
+
+        let all: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
+        let any = random.pick(&all);
+        let gone = self.loses_one.then(|| random.pick(&[all[0], all[nodes - 1], load.busy, any]));
+        let mut faults = self.network(random, &all, &load, heal_ms);
+        if self.restarts {
+            let mortal: Vec<NodeId> = all.iter().copied().filter(|node| Some(*node) != gone).collect();
+            faults.extend(restarts(random, &mortal, &load, heal_ms));
+        }
+        let gone_ms = load.moment_ms(random, heal_ms);
+        let gone_ms = random.pick(&[1, gone_ms, gone_ms, heal_ms - 1]);
+        faults.extend(gone.map(|node| crash(node, When::At(gone_ms), None, Keep::Nothing)));
+        if random.random_bool(0.5) {
+            faults.extend(wrong_clocks(&all, &[load.moment_ms(random, heal_ms), heal_ms - 1], random));
+        }
+
+        let reads = reads(&load, &faults, heal_ms);
+        let mut entries: Vec<_> = load.entries.into_iter().chain(reads).collect();
+        if later > 0 {
+            entries.push(ask(heal_ms + every_ms, Who::Node(random.pick(&all)), load.next, later, every_ms));
+        }
+        let end_ms = heal_ms + later * every_ms + self.calm_ms + 1;
+        let last_ms = BTreeSet::from([heal_ms + REPAIR_MS + 1, end_ms]);
+        entries.extend(last_ms.into_iter().map(|at_ms| ask(at_ms, Who::Everybody, Ask::Read, 1, 0)));
+        entries.extend(faults.into_iter().map(Entry::Fault));
+        let run = Run::with(nodes, heal_ms, end_ms, random.pick(&[Aim::Fast, Aim::Frugal]));
+        Schedule { setup: any_network(run, random), entries }
+    }
+
+    /// Small faults anywhere, duplicates of the first messages of the busy node, and mostly one long outage.
+    fn network(self, random: &mut Random, all: &[NodeId], load: &Load, heal_ms: u64) -> Vec<Fault> {
+        let kinds = [&Kind::NETWORK[..], &[Kind::Pause]].concat();
+        let mut faults = Swarm::of(all.len(), &kinds, heal_ms).draw(random);
+        let others: Vec<NodeId> = all.iter().copied().filter(|node| *node != load.busy).collect();
+        for nth in 1..=if self.late_ms > LATE_MS { 8 } else { random.pick(&[0, 8]) } {
+            let (to, after_ms) = (random.pick(&others), random.random_range(1..=self.late_ms.min(heal_ms)));
+            faults.push(Fault::Duplicate { from: load.busy, to, nth, after_ms });
+        }
+        for fault in &mut faults {
+            if let Fault::Delay { by_ms: late_ms, .. } | Fault::Duplicate { after_ms: late_ms, .. } = fault {
+                *late_ms = self.late_ms.min(*late_ms);
+            }
+        }
+        let from_ms = load.moment_ms(random, heal_ms);
+        let (span, busy) = (Span::new(random.pick(&[0, from_ms]), heal_ms), vec![load.busy]);
+        match random.random_range(0..9) {
+            0 | 1 => faults.push(Fault::Partition { side: busy, span }),
+            2 => faults.push(Fault::Partition { side: vec![random.pick(&others)], span }),
+            3 => faults.push(Fault::Partition { side: all[..all.len() / 2].to_vec(), span }),
+            4 => faults.push(Fault::OneWay { from: busy, to: others, span }),
+            5 => faults.push(Fault::OneWay { from: others, to: busy, span }),
+            6 | 7 => faults.push(Fault::Lossy { percent: random.pick(&[30, 70, 100]), span }),
+            _ => {}
+        }
+        faults
+    }
+}
+
+/// Crashes of the `mortal` nodes: in the middle of handlers, of one node repeatedly or for long, and of all at once.
+fn restarts(random: &mut Random, mortal: &[NodeId], load: &Load, heal_ms: u64) -> Vec<Fault> {
+    let swarm = Swarm { nodes: mortal.to_vec(), most: 3, ..Swarm::of(0, &[Kind::Crash], BUSY_MS) };
+    let mut faults = swarm.draw(random);
+    let busy = if mortal.contains(&load.busy) { load.busy } else { mortal[0] };
+    for whole in 0..random.pick(&[0, 4]) {
+        let keep = random.pick(&[Keep::First(whole + 1), Keep::FirstThenTorn(whole)]);
+        faults.push(crash(busy, When::Halfway(load.moment_ms(random, heal_ms)), Some(5), keep));
+    }
+    for _ in 0..random.random_range(1..=3) {
+        let (any, soon_ms) = (random.pick(mortal), load.moment_ms(random, heal_ms));
+        let (node, at_ms) = (random.pick(&[busy, any]), random.pick(&[soon_ms, soon_ms, heal_ms - 1]));
+        let back_after_ms = Some(random.pick(&[1, 100, heal_ms]).min(heal_ms - at_ms));
+        let nodes = if random.random_bool(0.3) { mortal } else { &[node] };
+        faults.extend(nodes.iter().map(|node| crash(*node, When::At(at_ms), back_after_ms, Keep::Nothing)));
+    }
+    if mortal.len() <= 4 && random.random_bool(0.2) {
+        let every_ms = random.pick(&[20, heal_ms / 90]);
+        let span = Span::new(heal_ms - 89 * every_ms, heal_ms);
+        faults.push(crash(random.pick(mortal), When::Every(every_ms, span), Some(5), Keep::Nothing));
+    }
+    faults
+}
+
+/// Asks all nodes what they have, right after values and right after restarts. Nobody is asked in a run with a pause,
+/// because a paused node can't answer at once.
+fn reads(load: &Load, faults: &[Fault], heal_ms: u64) -> Vec<Entry<Ask>> {
+    let mut times_ms: BTreeSet<u64> = load.moments_ms.iter().copied().take(2).collect();
+    for fault in faults {
+        match fault {
+            Fault::Pause { .. } => return Vec::new(),
+            Fault::Crash { when: When::At(at_ms), back_after_ms: Some(after_ms), .. } => {
+                times_ms.insert(heal_ms.min(at_ms + after_ms) + 1);
+            }
+            _ => {}
+        }
+    }
+    times_ms.into_iter().map(|at_ms| ask(at_ms, Who::Everybody, Ask::Read, 1, 0)).collect()
 }
 
 /// A partition, mostly in a small cluster, so long that a node with a retry limit has given up. Both sides are handed
@@ -125,7 +276,7 @@ fn long_cut(draw: &mut Draw) -> Schedule {
         let node = at[draw.random.random_range(0..at.len())];
         entries.push(broadcast(node, value, draw.random.random_range(span.from_ms..1_000)));
     }
-    entries.push(ask(draw.random.random_range(span.from_ms..span.until_ms), Who::Everybody, Ask::Read, 1));
+    entries.push(ask(draw.random.random_range(span.from_ms..span.until_ms), Who::Everybody, Ask::Read, 1, 20));
     entries.push(Fault::Partition { side: side.iter().copied().map(NodeId::new).collect(), span }.into());
     if nodes < MOST {
         let by_ms = if draw.random.random_bool(0.7) { -60_000 } else { 60_000 };
@@ -135,164 +286,89 @@ fn long_cut(draw: &mut Draw) -> Schedule {
     schedule(draw, nodes, span.until_ms, REPAIR_MS, entries)
 }
 
-/// One of two nodes is handed the maximum number of values. The other gets duplicates of some, after dozens or hundreds
-/// of newer values.
-fn many_again(draw: &mut Draw) -> Schedule {
-    let mut schedule = many(draw);
-    for (from, to) in [(0, 1), (0, 1), (0, 1), (1, 0)].map(|(from, to)| (NodeId::new(from), NodeId::new(to))) {
-        let (nth, after_ms) = (draw.random.random_range(1..=10), draw.random.random_range(500..5_000));
-        schedule.entries.push(Fault::Duplicate { from, to, nth, after_ms }.into());
-    }
-    schedule
-}
-
-/// A node is partitioned or down while another is handed the maximum number of values.
-fn many_missed(draw: &mut Draw, is_down: bool) -> Schedule {
-    let (nodes, node, from_ms) = (draw.random.random_range(2..=4), NodeId::new(1), 1_000);
-    let for_ms = 20 * MOST_VALUES;
-    let missing = if is_down {
-        Fault::Crash { node, when: When::At(from_ms), back_after_ms: Some(for_ms), keep: Keep::Nothing }
-    } else {
-        Fault::Partition { side: vec![node], span: Span::new(from_ms, from_ms + for_ms) }
-    };
-    let values = ask(from_ms, Who::Node(NodeId::new(0)), Ask::Next, MOST_VALUES);
-    schedule(draw, nodes, from_ms + for_ms, REPAIR_MS, vec![values, missing.into()])
-}
-
-/// Nodes hear of values repeatedly, also after they have forgotten them. Or they hear of them late, and are asked
-/// before and after that.
+/// Nodes hear of values repeatedly, also much later, and after they have forgotten them in a crash.
 pub fn repetition(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        6 | 10 => many_again(draw),
+    if draw.index == 2 {
         // The restarted node has the same values as before, and the others have heard of them.
-        2 | 14 => {
-            let mut schedule = alone(draw, 80, REPAIR_MS);
-            schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Partition { .. })));
-            schedule.entries.push(ask(11_000, Who::Node(NodeId::new(0)), Ask::Read, 180));
-            schedule
-        }
-        index if index % 4 == 1 => long_cut(draw),
-        index => {
-            let mut schedule = trouble(draw, &[Kind::Duplication, Kind::Loss, Kind::Crash], REPAIR_MS);
-            // Also ask when all nodes have just restarted, and have not heard from any other node yet.
-            if index % 4 == 0 {
-                schedule.entries.extend([all_crash(draw), ask(1, Who::Everybody, Ask::Read, BUSY_MS / 20)]);
-            }
-            schedule
-        }
+        let mut schedule = alone(draw, 80, REPAIR_MS);
+        schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Partition { .. })));
+        schedule.entries.push(ask(11_000, Who::Node(NodeId::new(0)), Ask::Read, 180, 20));
+        return schedule;
     }
+    let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.1));
+    Trouble { restarts, loses_one, late_ms: LONGEST_MS, ..Trouble::NETWORK }.draw(draw)
 }
 
 /// Messages are lost in one way or another.
 pub fn losses(draw: &mut Draw) -> Schedule {
-    if draw.index == 7 {
-        return many_missed(draw, false);
-    }
-    if draw.index.is_multiple_of(3) {
-        return long_cut(draw);
-    }
-    let mut schedule = trouble(draw, &[&Kind::NETWORK[..], &[Kind::Pause]].concat(), REPAIR_MS);
-    if draw.index == 1 {
-        schedule.entries.push(Fault::Lossy { percent: 30, span: Span::new(0, BUSY_MS) }.into());
-    }
-    schedule
+    if matches!(draw.index, 0 | 9 | 12) { long_cut(draw) } else { Trouble::NETWORK.draw(draw) }
 }
 
-/// All nodes crash at once, and are back soon.
-fn all_crash(draw: &mut Draw) -> Entry<Ask> {
-    let act = Act::Lose { loss: Loss::Crash(Keep::Nothing), for_ms: 100 };
-    Entry::Aimed(Aimed { at_ms: draw.random.random_range(500..BUSY_MS), who: Who::Everybody, act })
-}
-
-/// Nodes crash, sometimes all at once. Or one of two nodes crashes during a partition, so the other can hear of its
-/// values only after the restart.
+/// Nodes crash, along with any other fault.
 pub fn crashes(draw: &mut Draw) -> Schedule {
-    if draw.index == 7 {
-        return many_missed(draw, true);
+    match draw.index {
+        1 => alone(draw, 1, REPAIR_MS),
+        5 => alone(draw, 80, REPAIR_MS),
+        9..=11 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
+        _ => Trouble { restarts: true, loses_one: draw.random.random_bool(0.2), ..Trouble::NETWORK }.draw(draw),
     }
-    if draw.index % 4 != 1 {
-        let mut schedule = trouble(draw, &[Kind::Crash], REPAIR_MS);
-        if draw.index % 4 == 2 {
-            schedule.entries.push(all_crash(draw));
-        }
-        return schedule;
-    }
-    alone(draw, if draw.index % 8 == 1 { 1 } else { 80 }, REPAIR_MS)
 }
 
 /// One of two nodes has run for a long time and is partitioned. It was handed a few values earlier, and is handed
 /// `times` more now. Then it crashes, and is back for `calm_ms`.
 ///
-/// With many values it also crashes at every other sync, and some of the writes before the sync survive. A node that
-/// compacts its disk does so occasionally, in several writes, and a crash may come between any two.
+/// With many values it also crashes at many syncs, and some of the writes before the sync survive. A node that
+/// compacts its disk does so occasionally, in several writes, and a crash may come between any two. With hundreds of
+/// values it crashes only there, so that its log gets long.
 fn alone(draw: &mut Draw, times: u64, calm_ms: u64) -> Schedule {
     let node = NodeId::new(0);
     let from_ms = draw.random.random_range(11_000..13_000);
     let crash_ms = from_ms + 20 * times + draw.random.random_range(0..20);
     let back_after_ms = draw.random.random_range(1..500);
     let span = Span::new(from_ms, crash_ms + back_after_ms);
-    let crash = |when, back_after_ms, keep| Fault::Crash { node, when, back_after_ms: Some(back_after_ms), keep };
+    let crash = |when, back_after_ms, keep| crash(node, when, Some(back_after_ms), keep);
     let mut entries = vec![
-        ask(1_000, Who::Node(node), Ask::Next, 3),
-        ask(from_ms, Who::Node(node), Ask::Next, times),
+        ask(1_000, Who::Node(node), Ask::Next, 3, 20),
+        ask(from_ms, Who::Node(node), Ask::Next, times, 20),
         Fault::Partition { side: vec![node], span }.into(),
         crash(When::At(crash_ms), back_after_ms, Keep::Nothing).into(),
     ];
-    for nth in 2..times as u32 {
+    for nth in 2..times {
         let whole = draw.random.random_range(0..=2);
-        match draw.random.random_range(0..4) {
-            0 => entries.push(crash(When::BeforeSync(nth), 5, Keep::First(whole)).into()),
-            1 => entries.push(crash(When::BeforeSync(nth), 5, Keep::FirstThenTorn(whole)).into()),
-            _ => {}
-        }
+        let (when, keep) = if times > 80 {
+            (When::Halfway(from_ms + 20 * nth), Keep::First(draw.index as usize % 3))
+        } else {
+            (When::BeforeSync(nth as u32), draw.random.pick(&[Keep::First(whole), Keep::FirstThenTorn(whole)]))
+        };
+        entries.extend(draw.random.random_ratio(40, times.max(80) as u32).then(|| crash(when, 5, keep).into()));
     }
     schedule(draw, 2, span.until_ms, calm_ms, entries)
 }
 
-fn gone(node: usize, at_ms: u64) -> Entry<Ask> {
-    let (node, when) = (NodeId::new(node), When::At(at_ms));
-    Fault::Crash { node, when, back_after_ms: None, keep: Keep::Nothing }.into()
-}
-
-/// One node crashes permanently, and then the others are handed values. With eight nodes, each one crashes in a
-/// different schedule.
+/// One node crashes permanently. In the first schedules that is the only fault, and each of eight nodes has its turn.
 pub fn one_is_gone(draw: &mut Draw) -> Schedule {
-    let nodes = if draw.index < 8 { 8 } else { draw.random.random_range(3..=MOST) };
-    let dead = draw.index as usize % nodes;
-    let value = |place| broadcast((dead + 1 + place % (nodes - 1)) % nodes, place as u64, 700 + 150 * place as u64);
-    let entries = (0..7).map(value).chain([gone(dead, draw.random.random_range(200..600))]).collect();
-    schedule(draw, nodes, BUSY_MS, REPAIR_MS, entries)
+    let (nodes, dead) = (8, draw.index as usize);
+    if dead >= nodes {
+        return Trouble { loses_one: true, ..Trouble::NETWORK }.draw(draw);
+    }
+    let value = |place| broadcast((dead + 1 + place) % nodes, place as u64, 700 + 150 * place as u64);
+    let gone = crash(NodeId::new(dead), When::At(draw.random.random_range(200..600)), None, Keep::Nothing);
+    schedule(draw, nodes, 600, 1_000 + REPAIR_MS, (0..7).map(value).chain([gone.into()]).collect())
 }
 
-/// Messages are lost, one node may be down permanently at the end, and then all nodes are idle. Or a node crashed in
-/// the middle of its writes, and the values that it lost forever must cause no traffic. Or every node has the same
-/// hundreds of values.
+/// All nodes are idle for long after any faults. Values that were lost forever must cause no traffic.
 pub fn all_is_said(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        4 => return alone(draw, 80, REPAIR_MS + IDLE_MS),
-        2 | 5 => return all_is_said_of_many(draw),
-        _ => {}
+    let calm_ms = REPAIR_MS + IDLE_MS;
+    if draw.index == 4 {
+        return alone(draw, 80, calm_ms);
     }
-    let mut schedule = trouble(draw, &[Kind::Loss, Kind::Partition], REPAIR_MS + IDLE_MS);
-    if draw.index.is_multiple_of(3) {
-        schedule.entries.push(gone(draw.random.random_range(0..schedule.setup.nodes), BUSY_MS - 300));
-    }
-    schedule
-}
-
-/// A few nodes are handed values for several seconds. One of them may be down permanently at the end.
-fn all_is_said_of_many(draw: &mut Draw) -> Schedule {
-    let (nodes, times) = (draw.random.random_range(3..=5), 240);
-    let values = ask(1, Who::Anybody(draw.random.random()), Ask::Next, times);
-    let mut entries = vec![values];
-    if draw.index == 5 {
-        entries.push(gone(draw.random.random_range(0..nodes), 20 * times - 300));
-    }
-    schedule(draw, nodes, 20 * times, REPAIR_MS + IDLE_MS, entries)
+    let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.5));
+    let calm_ms = draw.random.pick(&[calm_ms, calm_ms, calm_ms + 8_000]);
+    Trouble { restarts, loses_one, calm_ms, ..Trouble::NETWORK }.draw(draw)
 }
 
 /// The maximum number of nodes is handed 100 values, and nothing goes wrong.
 pub fn flow(draw: &mut Draw, aim: Aim) -> Schedule {
-    let entries = vec![ask(1, Who::Anybody(draw.random.random()), Ask::Next, 100)];
+    let entries = vec![ask(1, Who::Anybody(draw.random.random()), Ask::Next, 100, 20)];
     Schedule { setup: Run { latency_us: (100_000, 100_000), ..Run::with(MOST, 0, 4_000, aim) }, entries }
 }

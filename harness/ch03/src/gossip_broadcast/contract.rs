@@ -69,7 +69,7 @@ pub enum Answer {
 ///   that the others have. If the node crashed before it delivered a value, then all nodes have that value, or none.
 /// - **Silence when all is said.** The nodes become quiet 5,000 ms after the last value and the last fault. From then
 ///   on, all nodes together send at most 50 messages for each node that is up, in any 10,000 ms (one every 200 ms is
-///   just few enough). This also holds if one node is down permanently.
+///   just few enough). This also holds if one node is down permanently, and if no value was ever handed in.
 /// - **In time, with few messages.** There are 25 nodes, each message takes 100 ms, and nothing goes wrong. For 2,000
 ///   ms a value is handed in every 20 ms, at a random node. There are no requests before or after that. With either
 ///   [`Aim`], both of its bounds hold. A delivery is timed from when the value was handed in to when another node
@@ -80,10 +80,10 @@ pub enum Answer {
 ///
 /// **Limits.** A run lasts at most 31 seconds. It has up to 300 values, and nodes times values is at most 2,500. A
 /// value is any `u64`, and all values may come at once. Faults of all kinds may come together, and last up to 26
-/// seconds. A node may be paused, and may crash up to 100 times. All nodes may crash at once. A message may be up to
-/// 1,000 ms late even when the last fault is over; a longer delay is a fault until the message arrives. A wall clock
-/// may be wrong and may jump by years, even in a fault-free network. That does not count as a fault, and excuses
-/// nothing.
+/// seconds. A node may be paused, and may crash up to 100 times. All nodes may crash at once. A message that is sent
+/// before the last fault is over may still be up to 1,000 ms late; a longer delay is a fault until the message arrives.
+/// Messages that are sent later take 1 to 10 ms. A wall clock may be wrong and may jump by years, even in a fault-free
+/// network. That does not count as a fault, and excuses nothing.
 pub trait Gossip: Process<Config = Config, Input = Request, Output = Answer> {}
 // ANCHOR_END: gossip
 

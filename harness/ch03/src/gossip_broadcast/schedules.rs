@@ -22,12 +22,16 @@ const BUSY_MS: u64 = 2_000;
 /// The maximum number of nodes.
 const MOST: usize = 25;
 
+/// The aim of this schedule: the two aims take turns.
+fn aim(draw: &Draw) -> Aim {
+    if draw.index.is_multiple_of(2) { Aim::Fast } else { Aim::Frugal }
+}
+
 /// A schedule in which all nodes are asked what they have, `calm_ms` after the last value and the last fault.
 fn schedule(draw: &Draw, nodes: usize, heal_ms: u64, calm_ms: u64, mut entries: Vec<Entry<Ask>>) -> Schedule {
-    let extra = if draw.index.is_multiple_of(2) { Aim::Fast } else { Aim::Frugal };
     let end_ms = heal_ms + calm_ms + 1;
     entries.push(ask(end_ms, Who::Everybody, Ask::Read, 1, 20));
-    Schedule { setup: Run::with(nodes, heal_ms, end_ms, extra), entries }
+    Schedule { setup: Run::with(nodes, heal_ms, end_ms, aim(draw)), entries }
 }
 
 /// Makes a request `times` times, from `at_ms` on.
@@ -105,13 +109,16 @@ fn most_values(nodes: usize) -> u64 {
 /// misses may soon hear from another node, but not every time. Wall clocks may jump while there is something to send.
 pub fn calm(draw: &mut Draw) -> Schedule {
     let place = draw.index as usize % 64;
+    if matches!(place, 52 | 53) {
+        return steady(draw);
+    }
     let nodes = if place < 48 { MOST - place / 2 } else { draw.random.random_range(2..=4) };
     let longest_ms = LONGEST_MS - Aim::Frugal.reach_ms() - 1;
     let busy_ms = match (nodes, place) {
         (2..=4, _) => draw.random.pick(&[BUSY_MS, longest_ms]),
-        (_, 0 | 33) => longest_ms,
+        (_, 0) => longest_ms,
         // With the aim `Fast` there is the least time to make up for a message that is not sent.
-        _ if place.is_multiple_of(2) => 6 * BUSY_MS,
+        _ if place.is_multiple_of(2) => 5 * BUSY_MS,
         _ => BUSY_MS,
     };
     let (mut entries, moments_ms) = if nodes <= 4 || matches!(place, 1 | 2 | 19 | 34 | 35) {
@@ -130,6 +137,15 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     }
     let schedule = schedule(draw, nodes, busy_ms, Aim::Frugal.reach_ms(), entries);
     Schedule { setup: any_network(schedule.setup, &mut draw.random), ..schedule }
+}
+
+/// Series of values at one node, each at its own rate and just longer than a value may take. A batch that waits for a
+/// gap between values, or for enough values, is too late in one of them.
+fn steady(draw: &mut Draw) -> Schedule {
+    let (reach_ms, who) = (aim(draw).reach_ms(), Who::Node(NodeId::new(draw.random.random_range(0..3))));
+    let (sizes, apart_ms) = ([4, 8, 10, 16, 20, 32, 50, 64, 96], reach_ms * 3 / 2);
+    let series = |(nth, times): (u64, u64)| ask(1 + nth * apart_ms, who, Ask::Next, times, reach_ms / (times - 1) + 1);
+    schedule(draw, 3, sizes.len() as u64 * apart_ms, reach_ms, (0..).zip(sizes).map(series).collect())
 }
 
 /// What a random run with faults contains, besides faults of the network, pauses and wrong clocks.
@@ -190,7 +206,7 @@ impl Trouble {
         Schedule { setup: any_network(run, random), entries }
     }
 
-    /// Small faults anywhere, duplicates of the first messages of the busy node, and mostly one long outage.
+    /// Small faults anywhere, duplicates of the first messages of the busy node, and one long fault.
     fn network(self, random: &mut Random, all: &[NodeId], load: &Load, heal_ms: u64) -> Vec<Fault> {
         let kinds = [&Kind::NETWORK[..], &[Kind::Pause]].concat();
         let mut faults = Swarm::of(all.len(), &kinds, heal_ms).draw(random);
@@ -213,7 +229,7 @@ impl Trouble {
             4 => faults.push(Fault::OneWay { from: busy, to: others, span }),
             5 => faults.push(Fault::OneWay { from: others, to: busy, span }),
             6 | 7 => faults.push(Fault::Lossy { percent: random.pick(&[30, 70, 100]), span }),
-            _ => {}
+            _ => faults.push(Fault::Jittery { up_to_ms: LATE_MS, span }),
         }
         faults
     }
@@ -290,8 +306,7 @@ fn long_cut(draw: &mut Draw) -> Schedule {
 pub fn repetition(draw: &mut Draw) -> Schedule {
     if draw.index == 2 {
         // The restarted node has the same values as before, and the others have heard of them.
-        let mut schedule = alone(draw, 80, REPAIR_MS);
-        schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Partition { .. })));
+        let mut schedule = overheard(draw);
         schedule.entries.push(ask(11_000, Who::Node(NodeId::new(0)), Ask::Read, 180, 20));
         return schedule;
     }
@@ -301,7 +316,23 @@ pub fn repetition(draw: &mut Draw) -> Schedule {
 
 /// Messages are lost in one way or another.
 pub fn losses(draw: &mut Draw) -> Schedule {
-    if matches!(draw.index, 0 | 9 | 12) { long_cut(draw) } else { Trouble::NETWORK.draw(draw) }
+    match draw.index {
+        0 | 9 | 12 => long_cut(draw),
+        16 | 17 => interrupted(draw),
+        _ => Trouble::NETWORK.draw(draw),
+    }
+}
+
+/// All nodes are paused, so that their timers fire late. Then one node is handed the maximum number of values. Another
+/// node gets the first part of them, and is then partitioned while the network loses messages.
+fn interrupted(draw: &mut Draw) -> Schedule {
+    let (from, to, first_values) = if draw.index.is_multiple_of(2) { (0, 2, 130) } else { (2, 0, 270) };
+    let (pause, span) = (Span::new(100, 4_000), Span::new(4_000 + 10 * first_values, 9_000));
+    let mut entries: Vec<_> = (0..3).map(|node| Fault::Pause { node: NodeId::new(node), span: pause }.into()).collect();
+    entries.push(ask(pause.until_ms + 1, Who::Node(NodeId::new(from)), Ask::Next, MOST_VALUES, 10));
+    let faults = [Fault::Partition { side: vec![NodeId::new(to)], span }, Fault::Lossy { percent: 30, span }];
+    entries.extend(faults.map(Entry::Fault));
+    schedule(draw, 3, span.until_ms, REPAIR_MS, entries)
 }
 
 /// Nodes crash, along with any other fault.
@@ -309,6 +340,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         1 => alone(draw, 1, REPAIR_MS),
         5 => alone(draw, 80, REPAIR_MS),
+        20 | 21 => overheard(draw),
         9..=11 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
         _ => Trouble { restarts: true, loses_one: draw.random.random_bool(0.2), ..Trouble::NETWORK }.draw(draw),
     }
@@ -321,7 +353,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
 /// compacts its disk does so occasionally, in several writes, and a crash may come between any two. With hundreds of
 /// values it crashes only there, so that its log gets long.
 fn alone(draw: &mut Draw, times: u64, calm_ms: u64) -> Schedule {
-    let node = NodeId::new(0);
+    let node = NodeId::new(draw.index as usize % 2);
     let from_ms = draw.random.random_range(11_000..13_000);
     let crash_ms = from_ms + 20 * times + draw.random.random_range(0..20);
     let back_after_ms = draw.random.random_range(1..500);
@@ -345,22 +377,50 @@ fn alone(draw: &mut Draw, times: u64, calm_ms: u64) -> Schedule {
     schedule(draw, 2, span.until_ms, calm_ms, entries)
 }
 
-/// One node crashes permanently. In the first schedules that is the only fault, and each of eight nodes has its turn.
+/// The crashes of [`alone`] without the partition: the other node hears what is sent before a sync.
+fn overheard(draw: &mut Draw) -> Schedule {
+    let mut schedule = alone(draw, 80, REPAIR_MS);
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Partition { .. })));
+    schedule
+}
+
+/// One node crashes permanently: each of eight nodes in turn, then any node among random faults, and then the first
+/// node of a cluster of each size. One of the others hears nothing at first, so the repair is needed too.
 pub fn one_is_gone(draw: &mut Draw) -> Schedule {
-    let (nodes, dead) = (8, draw.index as usize);
-    if dead >= nodes {
-        return Trouble { loses_one: true, ..Trouble::NETWORK }.draw(draw);
+    let (nodes, dead, values) = match draw.index as usize {
+        index @ 0..8 => (8, index, 7),
+        index @ 14..37 => (index - 11, 0, 2),
+        _ => return Trouble { loses_one: true, ..Trouble::NETWORK }.draw(draw),
+    };
+    let others: Vec<usize> = (1..nodes).map(|nth| (dead + nth) % nodes).collect();
+    let mut entries: Vec<_> = (0..values).map(|nth| broadcast(others[nth], nth as u64, 20 + nth as u64)).collect();
+    entries.push(crash(NodeId::new(dead), When::At(10), None, Keep::Nothing).into());
+    let (to, span) = (vec![NodeId::new(draw.random.pick(&others))], Span::new(0, 400));
+    entries.push(
+        Fault::OneWay { from: (0..nodes).map(NodeId::new).filter(|node| *node != to[0]).collect(), to, span }.into(),
+    );
+    schedule(draw, nodes, span.until_ms, REPAIR_MS, entries)
+}
+
+/// One value or none. One node may go down permanently, in a cluster so small that it matters. The others restart.
+fn deserted(draw: &mut Draw) -> Schedule {
+    let (nodes, values, dead) =
+        [(2, 1, Some(0)), (3, 1, Some(2)), (3, 0, Some(0)), (8, 0, None)][draw.index as usize % 4];
+    let mut entries: Vec<_> = (0..values).map(|value| broadcast(1, value, 1)).collect();
+    for node in 0..nodes {
+        let (at_ms, back_after_ms) = if Some(node) == dead { (100, None) } else { (200, Some(5)) };
+        entries.push(crash(NodeId::new(node), When::At(at_ms), back_after_ms, Keep::Nothing).into());
     }
-    let value = |place| broadcast((dead + 1 + place) % nodes, place as u64, 700 + 150 * place as u64);
-    let gone = crash(NodeId::new(dead), When::At(draw.random.random_range(200..600)), None, Keep::Nothing);
-    schedule(draw, nodes, 600, 1_000 + REPAIR_MS, (0..7).map(value).chain([gone.into()]).collect())
+    schedule(draw, nodes, 300, REPAIR_MS + IDLE_MS, entries)
 }
 
 /// All nodes are idle for long after any faults. Values that were lost forever must cause no traffic.
 pub fn all_is_said(draw: &mut Draw) -> Schedule {
     let calm_ms = REPAIR_MS + IDLE_MS;
-    if draw.index == 4 {
-        return alone(draw, 80, calm_ms);
+    match draw.index {
+        4 => return alone(draw, 80, calm_ms),
+        10..14 => return deserted(draw),
+        _ => {}
     }
     let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.5));
     let calm_ms = draw.random.pick(&[calm_ms, calm_ms, calm_ms + 8_000]);

@@ -146,6 +146,8 @@ impl Process for Node {
                 }
             }
         }
+        // The sender is alive, so probes that were lost in a partition must not count against it later.
+        self.open.retain(|_, target| *target != from);
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {

@@ -46,36 +46,41 @@ pub const WINDOW_MS: u64 = 10_000;
 ///
 /// From outside, a crashed node looks the same as a node that is slow, paused or partitioned. So suspicions may be
 /// wrong. The promises say how soon and for how long nodes are suspected. There are 3 to 7 nodes, unless stated
-/// otherwise, and all boot within the first 500 ms. Wall clocks may be wrong and jump at any time. That does not count
-/// as a fault, and excuses nothing.
+/// otherwise, and all boot within the first 500 ms. Wall clocks may be wrong, stop and jump at any time. That does not
+/// count as a fault, and excuses nothing. Every promise holds in every run that meets its conditions, until the next
+/// fault begins. Earlier faults that are over excuse nothing, if they came one at a time and at least 5,000 ms apart.
 ///
 /// - **A crash is noticed.** One or two of 3 to 30 nodes crash permanently, soon after the start or late, together or
 ///   some time apart. Nothing else goes wrong, and messages take 1 to 10 ms. From 3,500 ms after a crash on, every node
 ///   that is up suspects the crashed node, and keeps suspecting it.
-/// - **Slow is not dead.** Suppose that each message takes up to 500 ms, and nothing else is wrong. Then from 30,000 ms
-///   after the start on, no node suspects any node. Or suppose that up to 30 nodes are all up, and messages take 1 to
-///   10 ms. Then from 6,000 ms after the start on, no node is suspected for longer than 1,000 ms at a time. A short
-///   mistake that randomness explains is forgiven; a lasting one is not.
-/// - **A node that stutters gets more time.** A node is paused for up to 4,500 ms, runs for 500 ms, and so on. That is
-///   longer than a crash may go unnoticed, so at first the others suspect it. From 30,000 ms after the first pause on,
-///   they no longer do.
+/// - **Slow is not dead.** Suppose that messages take up to 500 ms, each link in the same way from the start, and
+///   nothing else is wrong. Then from 30,000 ms after the start on, no node suspects any node. Or suppose that 3 to 30
+///   nodes are all up, and messages take 1 to 10 ms. Then from 6,000 ms after the start on, no node is suspected for
+///   longer than 1,000 ms at a time. A short mistake that randomness explains is forgiven; a lasting one is not.
+/// - **A node that stutters gets more time.** A node is paused for a fixed time of 4,000 to 4,500 ms, runs for 500 ms,
+///   and so on. Nothing else is wrong. That is longer than a crash may go unnoticed, so at first the others suspect it.
+///   From 30,000 ms after the first pause on, they no longer do.
 /// - **A node that comes back is trusted again.** From 5,000 ms after the end of a pause, a crash or a partition on, no
 ///   node suspects the affected node, if it is up and nothing else is wrong. A partition affects all nodes, on both
 ///   sides. The promise holds for a node that has crashed and knows only what is on its disk, however briefly, long or
 ///   often it was down. It also holds for a node that was never suspected while it was away.
 /// - **Its own pause tells a node nothing about the others.** A node may be paused for a moment or for half a minute,
-///   right after its boot or later. It suspects no node because of that, neither when it resumes nor later. If nothing
-///   else is wrong, it suspects no node at all for the next 5,000 ms. When it resumes, it handles the messages and
-///   timers of the pause in the order in which they arrived or came due. So the first may be a message, or a late
-///   timer.
+///   once or repeatedly, right after any boot or later. If nothing else is wrong, it suspects no node at all, neither
+///   when it resumes nor later. When it resumes, it handles the messages and timers of the pause in the order in which
+///   they arrived or came due. So the first may be a message, or a late timer.
 /// - **When all trouble is over, all is known.** Messages are lost, duplicated and delayed, and the network is
 ///   partitioned. Nodes pause, crash and come back, to stay or for a moment. From 15,000 ms after the last of these
 ///   faults on, every node that is up suspects exactly the nodes that are down. What a node has learned meanwhile may
 ///   make it patient, but not for longer than that.
 /// - **No node suspects itself**, at any time.
-/// - **Few messages are enough.** Suppose that a node crashes in an otherwise fault-free network. Then no node sends
-///   more than 80 messages within 10,000 ms, whether there are 30 nodes or 4. All kinds of messages count, including
-///   answers.
+/// - **Few messages are enough.** Suppose that at most one of 3 to 30 nodes crashes, permanently, in an otherwise
+///   fault-free network. Then no node sends more than 80 messages in a window of 10,000 ms. All kinds of messages
+///   count, including answers. In other runs, all nodes together may send ten times as many as this allows them.
+///
+/// **Limits.** A run lasts at most 12 minutes, and at most 3 minutes after its last fault. A run with more than 7 nodes
+/// lasts at most 30 s. A pause lasts at most 32 s, a partition or the wait for a restart at most 140 s, and a message
+/// takes at most 11 s. A node restarts at most 300 times. A crash may come between any two steps of the disk. Wall
+/// clocks are wrong by up to 20 years, but monotonic clocks and timers are exact.
 ///
 /// A node gets no requests: the harness looks at it after each of its handlers. You decide which messages it sends to
 /// which nodes, and what it keeps on its disk. You also decide which nodes it suspects at times and in circumstances

@@ -19,32 +19,43 @@ const LIVES: &str = "a node is suspected while it is up";
 const RETURNED: &str = "a node comes back while others suspect it";
 const ALL_NOTICED: &str = "in a cluster of 30 nodes, all others suspect a node that has crashed";
 
+/// A promise that is judged by its own rule, and then by other rules that hold in the same runs. Only its own rule
+/// collects evidence.
+macro_rules! promise {
+    ($name:literal: $count:literal $draw:ident, $own:ident $(and $more:ident)?, $needs:expr) => {{
+        let judge: Judge<History> = |seen, evidence| {
+            $own(seen, evidence)$(.and_then(|()| $more(seen, &mut Evidence::default())))?
+        };
+        Promise { name: $name, schedules: $count, needs: &$needs, draw: schedules::$draw, judge }
+    }};
+}
+
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Detection>>> {
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
+    use evidence::{CLOCK, CUT_OFF, DELIVERED, HELD_UP, RESTARTED};
     vec![
-        promise("a_crash_is_noticed_by_all", 8, schedules::crashes, is_noticed, &[NOTICED]),
-        promise("slow_is_not_dead", 4, schedules::slow_network, is_not_dead, &[evidence::DELIVERED, evidence::CLOCK]),
-        promise("who_stutters_gets_more_time", 3, schedules::stutter, gets_more_time, &[evidence::HELD_UP]),
-        promise("who_goes_on_after_a_pause_is_trusted_again", 6, schedules::pauses, goes_on, &[ALIVE]),
-        promise("its_own_pause_makes_nobody_suspicious", 6, schedules::pauses, is_not_suspicious, &[evidence::HELD_UP]),
-        promise(
-            "who_comes_back_after_a_crash_is_trusted_again",
-            6,
-            schedules::restarts,
-            is_back,
-            &[RETURNED, evidence::RESTARTED],
-        ),
-        promise(
-            "when_all_trouble_is_over_all_is_known",
-            32,
-            schedules::trouble,
-            all_is_known,
-            &[LIVES, NOTICED, evidence::CUT_OFF],
-        ),
-        promise("nobody_suspects_itself", 6, schedules::mistaken, not_itself, &[LIVES]),
-        promise("few_messages_are_enough", 12, schedules::many, are_few, &[ALL_NOTICED]),
+        promise!("a_crash_is_noticed_by_all": 8 crashes, is_noticed and are_few, [NOTICED]),
+        promise!("slow_is_not_dead": 5 slow_network, is_not_dead and not_itself, [DELIVERED, CLOCK]),
+        promise!("who_stutters_gets_more_time": 3 stutter, gets_more_time and every_rule, [HELD_UP]),
+        promise!("who_goes_on_after_a_pause_is_trusted_again": 4 pauses_among_faults, goes_on and every_rule, [ALIVE]),
+        promise!("its_own_pause_makes_nobody_suspicious": 6 pauses, is_not_suspicious and every_rule, [HELD_UP]),
+        promise!("who_comes_back_after_a_crash_is_trusted_again": 6 restarts, is_back and every_rule,
+            [RETURNED, RESTARTED]),
+        promise!("when_all_trouble_is_over_all_is_known": 32 trouble, all_is_known and every_rule,
+            [LIVES, NOTICED, CUT_OFF]),
+        promise!("nobody_suspects_itself": 6 mistaken, not_itself, [LIVES]),
+        promise!("few_messages_are_enough": 14 many, are_few and is_noticed, [ALL_NOTICED]),
     ]
+}
+
+/// The rules that hold in every run with few nodes. A run with a time at which all faults are over may have several
+/// faults at once, and then less is promised.
+fn every_rule(seen: &History, evidence: &mut Evidence) -> Verdict {
+    if seen.run.heal_ms == schedules::NEVER {
+        let rules = [is_not_dead, goes_on, is_not_suspicious, is_back, all_is_known];
+        rules.iter().try_for_each(|rule| rule(seen, evidence))?;
+    }
+    not_itself(seen, evidence)
 }
 
 fn is_noticed(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -55,23 +66,23 @@ fn is_noticed(seen: &History, evidence: &mut Evidence) -> Verdict {
     })
 }
 
+/// Until the first pause, crash or partition, suspicions are short, and with few nodes they stop in the end.
 fn is_not_dead(seen: &History, _: &mut Evidence) -> Verdict {
-    // With many nodes, news may take a long random path.
-    let is_many = seen.run.nodes == schedules::MANY;
-    let (from_ms, most_ms) = if is_many { (START_MS, SLIP_MS) } else { (LEARN_MS, 0) };
     let watch = Watch::of(seen);
-    let length_ms = |suspicion: &Suspicion<'_>| suspicion.until_ms.saturating_sub(suspicion.from_ms.max(from_ms));
-    let Some(wrong) = watch.of_others().find(|suspicion| length_ms(suspicion) > most_ms) else { return Ok(()) };
-    let expected = if is_many {
-        format!(
-            "all {} nodes are up and messages are fast, so from {from_ms} ms on nobody is suspected for longer than \
-             {most_ms} ms at a time",
-            seen.run.nodes
-        )
-    } else {
-        format!("nobody suspects anybody from {from_ms} ms on: all are up, however long messages take")
-    };
-    Err(watch.mistake(wrong, from_ms, expected))
+    let until_ms = watch.calm_until_ms(0);
+    if let Some(wrong) = watch.during(LEARN_MS..until_ms, |_| seen.run.nodes <= schedules::MOST) {
+        let expected = format!("nobody suspects anybody from {LEARN_MS} ms on: all are up, however long messages take");
+        return Err(watch.mistake(wrong, LEARN_MS, expected));
+    }
+    let is_fast = !seen.faults.iter().any(|fault| matches!(fault, Fault::Jittery { .. } | Fault::SlowLink { .. }));
+    let is_long = |it: &Suspicion<'_>| it.until_ms.min(until_ms) > it.from_ms.max(START_MS) + SLIP_MS;
+    let Some(wrong) = watch.of_others().find(|it| is_fast && is_long(it)) else { return Ok(()) };
+    let expected = format!(
+        "all {} nodes are up and messages are fast, so from {START_MS} ms on nobody is suspected for longer than \
+         {SLIP_MS} ms at a time",
+        seen.run.nodes
+    );
+    Err(watch.mistake(wrong, START_MS, expected))
 }
 
 fn gets_more_time(seen: &History, _: &mut Evidence) -> Verdict {
@@ -79,8 +90,7 @@ fn gets_more_time(seen: &History, _: &mut Evidence) -> Verdict {
     for fault in &seen.faults {
         let Fault::Stutter { node, still_ms, span, .. } = fault else { continue };
         let learned_ms = span.from_ms + LEARN_MS;
-        let late = |suspicion: &&Suspicion<'_>| suspicion.of == *node && suspicion.until_ms > learned_ms;
-        if let Some(wrong) = watch.of_others().find(late) {
+        if let Some(wrong) = watch.during(learned_ms..seen.run.end_ms, |it| it.of == *node) {
             let expected = format!(
                 "from {learned_ms} ms on nobody suspects {node}: it is alive, and for {LEARN_MS} ms it has been \
                  pausing for {still_ms} ms at a time"
@@ -91,52 +101,27 @@ fn gets_more_time(seen: &History, _: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-/// No node suspects a node that has been back for long enough, until the next fault. `counts` selects whose suspicions
-/// count.
-fn is_trusted(watch: &Watch<'_>, node: NodeId, back_ms: u64, counts: impl Fn(NodeId) -> bool) -> Verdict {
-    let (trusted_ms, calm_until_ms) = (back_ms + TRUST_MS, watch.calm_until_ms(back_ms));
-    if calm_until_ms <= trusted_ms {
-        return Ok(());
-    }
-    let late = |suspicion: &&Suspicion<'_>| {
-        let is_late = suspicion.from_ms < calm_until_ms && trusted_ms < suspicion.until_ms;
-        suspicion.of == node && counts(suspicion.by) && is_late
-    };
-    let Some(wrong) = watch.of_others().find(late) else { return Ok(()) };
+/// No node suspects a node that has been back for long enough, until the next fault.
+fn is_trusted(watch: &Watch<'_>, node: NodeId, back_ms: u64) -> Verdict {
+    let trusted_ms = back_ms + TRUST_MS;
+    let Some(wrong) = watch.during(trusted_ms..watch.calm_until_ms(back_ms), |it| it.of == node) else { return Ok(()) };
     let expected = format!("{node} is back at {back_ms} ms, so from {trusted_ms} ms on nobody suspects it");
     Err(watch.mistake(wrong, trusted_ms, expected))
 }
 
-/// A node is trusted again by the others after a pause. The next promise covers the suspicions of a node that was
-/// itself paused.
 fn goes_on(seen: &History, evidence: &mut Evidence) -> Verdict {
     let watch = Watch::of(seen);
-    for (node, from_ms, until_ms) in watch.pauses() {
-        let meanwhile = |suspicion: &&Suspicion<'_>| (from_ms..until_ms).contains(&suspicion.from_ms);
-        let of_node = watch.of_others().filter(|suspicion| suspicion.of == node);
-        evidence.count_many(ALIVE, of_node.filter(meanwhile).count() as u64);
-        let has_paused = |by| watch.pauses().any(|pause| pause.0 == by && pause.1 < until_ms + TRUST_MS);
-        is_trusted(&watch, node, until_ms, |by| !has_paused(by))?;
-    }
-    Ok(())
+    watch.pauses().try_for_each(|(node, from_ms, until_ms)| {
+        let meanwhile = |it: &&Suspicion<'_>| it.of == node && (from_ms..until_ms).contains(&it.from_ms);
+        evidence.count_many(ALIVE, watch.of_others().filter(meanwhile).count() as u64);
+        is_trusted(&watch, node, until_ms)
+    })
 }
 
 fn is_not_suspicious(seen: &History, _: &mut Evidence) -> Verdict {
     let watch = Watch::of(seen);
-    for (node, from_ms, until_ms) in watch.pauses() {
-        let just_awake = from_ms..until_ms + TRUST_MS;
-        let of_somebody_awake = |suspicion: &&Suspicion<'_>| {
-            let is_asleep = |(of, from_ms, until_ms): (NodeId, u64, u64)| {
-                of == suspicion.of && (from_ms..until_ms + TRUST_MS).contains(&suspicion.from_ms)
-            };
-            // It may be an older suspicion that still lasts.
-            let then = just_awake.contains(&suspicion.from_ms)
-                || suspicion.from_ms < from_ms
-                    && until_ms < suspicion.until_ms
-                    && !watch.is_away(suspicion.of, until_ms);
-            suspicion.by == node && then && !watch.pauses().any(is_asleep)
-        };
-        if let Some(wrong) = watch.of_others().find(of_somebody_awake) {
+    for (node, _, until_ms) in watch.pauses() {
+        if let Some(wrong) = watch.during(until_ms..watch.calm_until_ms(until_ms), |it| it.by == node) {
             let expected = format!(
                 "{node} suspects nobody: it was {node} itself that was paused until {until_ms} ms, not {}",
                 wrong.of
@@ -154,28 +139,35 @@ fn is_back(seen: &History, evidence: &mut Evidence) -> Verdict {
         let then = |suspicion: &&Suspicion<'_>| (suspicion.from_ms..=suspicion.until_ms).contains(&back_ms);
         let of_node = watch.of_others().filter(|suspicion| suspicion.of == absence.node);
         evidence.count_many(RETURNED, of_node.filter(then).count() as u64);
-        is_trusted(&watch, absence.node, back_ms, |_| true)?;
+        is_trusted(&watch, absence.node, back_ms)?;
     }
     Ok(())
 }
 
+/// Checks the time after the last fault. If faults come one at a time, checks the time after each of them.
 fn all_is_known(seen: &History, evidence: &mut Evidence) -> Verdict {
-    // After a partition alone, nodes are trusted sooner.
-    let within_ms = if let [Fault::Partition { .. }] = seen.faults[..] { TRUST_MS } else { SETTLE_MS };
-    let (watch, settled_ms) = (Watch::of(seen), seen.run.heal_ms + within_ms);
+    let watch = Watch::of(seen);
     for suspicion in watch.of_others() {
-        let of = suspicion.of;
-        evidence.count(if watch.is_away(of, suspicion.from_ms) { NOTICED } else { LIVES });
-        if suspicion.until_ms > settled_ms && seen.up.get(of.index()) == Some(&true) {
-            let expected = format!(
-                "{of} is up, so nobody suspects it from {settled_ms} ms on, {within_ms} ms after the last fault"
-            );
-            return Err(watch.mistake(suspicion, settled_ms, expected));
-        }
+        evidence.count(if watch.is_away(suspicion.of, suspicion.from_ms) { NOTICED } else { LIVES });
     }
-    let why = format!("{within_ms} ms after the last fault");
-    let mut gone = watch.absences.iter().filter(|absence| absence.until_ms.is_none());
-    gone.try_for_each(|dead| watch.is_sure_of(dead, settled_ms, &why))
+    if seen.run.heal_ms != schedules::NEVER {
+        return is_settled(&watch, seen.run.heal_ms + SETTLE_MS, seen.run.end_ms);
+    }
+    for (_, until_ms) in watch.partitions() {
+        seen.nodes().try_for_each(|node| is_trusted(&watch, node, until_ms))?;
+    }
+    watch.faults().try_for_each(|(_, over_ms)| is_settled(&watch, over_ms + SETTLE_MS, watch.calm_until_ms(over_ms)))
+}
+
+/// From `from_ms` to `until_ms`, every node that is up suspects exactly the nodes that are down.
+fn is_settled(watch: &Watch<'_>, from_ms: u64, until_ms: u64) -> Verdict {
+    let why = format!("{SETTLE_MS} ms after the last fault");
+    if let Some(wrong) = watch.during(from_ms..until_ms, |it| !watch.is_away(it.of, from_ms)) {
+        let expected = format!("{} is not down, so nobody suspects it from {from_ms} ms on, {why}", wrong.of);
+        return Err(watch.mistake(wrong, from_ms, expected));
+    }
+    let mut down = watch.absences.iter().filter(|absence| from_ms < until_ms && absence.from_ms <= from_ms);
+    down.try_for_each(|dead| watch.is_sure_of(dead, from_ms, &why))
 }
 
 fn not_itself(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -197,7 +189,7 @@ fn are_few(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     let mut sent = BTreeMap::new();
-    for Sends { at_us, from: node, count, .. } in &seen.sends {
+    for Sends { at_us, from: node, count, .. } in seen.sends.iter().filter(|_| watch.absences.len() <= 1) {
         let at_ms = at_us / 1_000;
         let from_ms = at_ms / WINDOW_MS * WINDOW_MS;
         let sent = sent.entry((from_ms, *node)).or_insert(0);

@@ -2,12 +2,13 @@
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{self, Run};
+use harness::processes::variety::{any_network, wrong_clocks};
+use harness::processes::{self, Entry, Run};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm, When};
+use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::*;
 
@@ -20,12 +21,13 @@ const AFTERWARDS_MS: u64 = 3_000;
 pub const MANY: usize = 30;
 
 /// The maximum number of nodes, unless the contract says otherwise.
-const MOST: usize = 7;
+pub const MOST: usize = 7;
 
 /// All nodes have booted by this time.
 const BOOTED_MS: u64 = 500;
 
-const NEVER: u64 = u64::MAX / 1_000_000;
+/// In place of the time at which all faults are over, in a run whose faults come one at a time.
+pub const NEVER: u64 = u64::MAX / 1_000_000;
 
 fn nodes(nodes: usize, heal_ms: u64, end_ms: u64, faults: Vec<Fault>) -> Schedule {
     Schedule { setup: Run::of(nodes, heal_ms, end_ms), entries: faults.into_iter().map(Into::into).collect() }
@@ -50,13 +52,32 @@ fn pause(node: NodeId, from_ms: u64, until_ms: u64) -> Fault {
     Fault::Pause { node, span: Span::new(from_ms, until_ms) }
 }
 
+/// Adds what excuses nothing: any fast network, and wall clocks that are wrong or jump around the faults.
+fn varied(draw: &mut Draw, mut schedule: Schedule) -> Schedule {
+    let around = |entry: &Entry<_>| match *entry {
+        Entry::Fault(Fault::Crash { when: When::At(at_ms), .. }) => vec![at_ms, at_ms + 500],
+        Entry::Fault(Fault::Pause { span, .. } | Fault::Partition { span, .. }) => vec![span.from_ms, span.until_ms],
+        _ => vec![draw.random.random_range(0..schedule.setup.end_ms)],
+    };
+    let moments_ms: Vec<u64> = schedule.entries.iter().flat_map(around).collect();
+    let all: Vec<NodeId> = (0..schedule.setup.nodes).map(n).collect();
+    schedule.entries.extend(wrong_clocks(&all, &moments_ms, &mut draw.random).into_iter().map(Into::into));
+    Schedule { setup: any_network(schedule.setup, &mut draw.random), ..schedule }
+}
+
+/// A run with nodes that boot one after another, on any fast network and with wrong clocks.
+fn any_run(draw: &mut Draw, count: usize, heal_ms: u64, end_ms: u64, faults: Vec<Fault>) -> Schedule {
+    let schedule = spread(draw, nodes(count, heal_ms, end_ms, faults));
+    varied(draw, schedule)
+}
+
 /// One or two nodes crash permanently. They may be neighbours.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     let count = match draw.index {
         3 => MANY,
         6 => draw.random.random_range(8..MANY),
-        // The surviving node has no other node to ask.
-        7 => 3,
+        // A long run is cheaper with few nodes, and after two crashes the survivor has no other node to ask.
+        4 | 7 => 3,
         _ => draw.random.random_range(3..=MOST),
     };
     // The crash comes early, perhaps before any node has heard of this one, or late, after time to learn something
@@ -65,6 +86,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         2 => draw.random.random_range(1..100),
         4 => draw.random.random_range(160_000..170_000),
         5 => draw.random.random_range(30_000..31_000),
+        6 => draw.random.random_range(2_000..12_000),
         _ => draw.random.random_range(2_000..3_000),
     };
     // Only the first node has booted this early.
@@ -82,44 +104,46 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         };
         faults.push(crash(n(second), last_ms, None));
     }
-    spread(draw, calm(count, last_ms + DETECT_MS + AFTERWARDS_MS, faults))
+    let schedule = spread(draw, calm(count, last_ms + DETECT_MS + AFTERWARDS_MS, faults));
+    varied(draw, schedule)
 }
 
 /// How long a run continues with nothing new to learn. A node that forgets what it has learned does so within this
 /// time.
 const LATER_MS: u64 = 150_000;
 
-/// Messages have long, varying delays, and wall clocks jump; one such run lasts for minutes. Or messages are fast, and
+/// Messages have long delays, varying or fixed for each link; one such run lasts for minutes. Or messages are fast, and
 /// there are many nodes.
 pub fn slow_network(draw: &mut Draw) -> Schedule {
-    let many = draw.index == 1;
-    let (count, (learned_ms, end_ms)) = match draw.index {
-        1 => (MANY, (START_MS, START_MS + AFTERWARDS_MS)),
-        2 => (3, (LEARN_MS, LEARN_MS + LATER_MS)),
-        _ => (draw.random.random_range(3..=MOST), (LEARN_MS, LEARN_MS + 10_000)),
+    let (count, end_ms) = match draw.index {
+        1 => (MANY, 20_000),
+        2 => (3, LEARN_MS + LATER_MS),
+        4 => (draw.random.random_range(MOST + 1..MANY), 12_000),
+        _ => (draw.random.random_range(3..=MOST), LEARN_MS + 10_000),
     };
-    let mut faults = Vec::new();
-    if !many {
-        faults.push(Fault::Jittery { up_to_ms: SLOW_MS - 10, span: Span::new(0, end_ms + 1) });
+    let (by_ms, span) = (SLOW_MS - 10, Span::new(0, end_ms + 1));
+    let mut faults = vec![Fault::Jump { node: n(0), at_ms: end_ms - 3_000, by_ms: 60_000 }];
+    if draw.index == 3 {
+        let links = (0..count).flat_map(|from| (0..count).map(move |to| (n(from), n(to))));
+        let slow = links.filter(|(from, to)| from != to && draw.random.random_bool(0.8));
+        faults.extend(slow.map(|(from, to)| Fault::SlowLink { from, to, by_ms, span }));
+    } else if count <= MOST {
+        faults.push(Fault::Jittery { up_to_ms: by_ms, span });
     }
-    for _ in 0..2 {
-        let by_ms = draw.random.random_range(-20_000..=60_000);
-        let at_ms = draw.random.random_range(learned_ms..end_ms);
-        faults.push(Fault::Jump { node: n(draw.random.random_range(0..count)), at_ms, by_ms });
-    }
-    spread(draw, nodes(count, NEVER, end_ms, faults))
+    any_run(draw, count, NEVER, end_ms, faults)
 }
 
 /// A node is paused repeatedly, for longer than a crash may go unnoticed. One such run lasts for minutes.
 pub fn stutter(draw: &mut Draw) -> Schedule {
     let (count, later_ms) = if draw.index == 2 { (3, LATER_MS) } else { (draw.random.random_range(3..=MOST), 15_000) };
     let node = n(draw.random.random_range(0..count));
-    let from_ms = draw.random.random_range(1_000..2_000);
+    let from_ms = draw.random.random_range(1_000..2_000) + if draw.index == 0 { LEARN_MS } else { 0 };
     // Mostly the longest allowed pause, because only that shows how long the timeout must be.
     let still_ms = if draw.index == 0 { draw.random.random_range(DETECT_MS + 500..=STILL_MS) } else { STILL_MS };
     let end_ms = from_ms + LEARN_MS + later_ms;
     let span = Span::new(from_ms, end_ms);
-    nodes(count, NEVER, end_ms, vec![Fault::Stutter { node, still_ms, going_ms: 500, span }])
+    let faults = vec![Fault::Stutter { node, still_ms, going_ms: 500, span }];
+    if draw.index == 1 { nodes(count, NEVER, end_ms, faults) } else { any_run(draw, count, NEVER, end_ms, faults) }
 }
 
 /// Boots the nodes at different times, so that their periodic work is out of phase. After a pause, a node may then see
@@ -177,6 +201,44 @@ pub fn pauses(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// Pauses alone, and then pauses among other faults.
+pub fn pauses_among_faults(draw: &mut Draw) -> Schedule {
+    use Kind::{Crash, Pause};
+    if draw.index < 3 { pauses(draw) } else { one_at_a_time(draw, &[Pause, Crash, Pause, Pause]) }
+}
+
+/// Faults of these kinds and of any length, one at a time and mostly on the same node. A node that restarts is often
+/// paused at once.
+fn one_at_a_time(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
+    let is_long = draw.index == 6;
+    let random = &mut draw.random;
+    let count = if is_long { 3 } else { random.pick(&[3, 4, 5, 6, MOST, MOST]) };
+    let (mut faults, mut at_ms, usual) = (Vec::new(), random.random_range(500..3_000), random.random_range(0..count));
+    for kind in kinds {
+        let node = if random.random_bool(0.7) { usual } else { random.random_range(0..count) };
+        let lengths_ms = random.pick(&[1..1_000, 1_000..DETECT_MS, DETECT_MS..9_000, 9_000..25_000]);
+        let for_ms = match faults.is_empty() {
+            true if is_long => 140_000,
+            true => random.random_range(8_000..20_000),
+            false => random.random_range(lengths_ms),
+        };
+        let side = (node..node + random.random_range(1..=count / 2)).map(|node| n(node % count)).collect();
+        faults.push(match kind {
+            Kind::Partition => Fault::Partition { side, span: Span::new(at_ms, at_ms + for_ms) },
+            Kind::Crash => crash(n(node), at_ms, Some(for_ms)),
+            _ => pause(n(node), at_ms, at_ms + for_ms),
+        });
+        at_ms += for_ms;
+        if *kind == Kind::Crash && random.random_bool(0.7) {
+            let from_ms = at_ms + random.random_range(1..100);
+            at_ms = from_ms + random.pick(&[200, 2_000, 5_000]);
+            faults.push(pause(n(node), from_ms, at_ms));
+        }
+        at_ms += TRUST_MS + AFTERWARDS_MS;
+    }
+    any_run(draw, count, NEVER, at_ms, faults)
+}
+
 /// Nodes crash and restart: at once, or after all others have suspected them for a long time. The others may have
 /// learned before to be patient with them.
 pub fn restarts(draw: &mut Draw) -> Schedule {
@@ -217,9 +279,13 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
         // A crash while the node records its restart, if it does.
         let keep = Keep::FirstThenTorn(0);
         faults.push(Fault::Crash { node, when: When::BeforeSync(2), back_after_ms: Some(20), keep });
+    } else if !is_known_to_pause {
+        let when = draw.random.pick(&[When::AfterSync(2), When::AfterSync(3), When::Unsynced(2), When::Halfway(1_000)]);
+        faults.push(Fault::Crash { node, when, back_after_ms: Some(20), keep: Keep::First(1) });
     }
     // A patient node suspects late.
-    nodes(count, NEVER, if is_known_to_pause { end_ms + SETTLE_MS } else { end_ms }, faults)
+    let end_ms = if is_known_to_pause { end_ms + SETTLE_MS } else { end_ms };
+    varied(draw, nodes(count, NEVER, end_ms, faults))
 }
 
 /// A node crashes repeatedly, more often than a byte can count. Then it runs for some time, crashes, and is down for so
@@ -234,20 +300,30 @@ fn many_lives(draw: &mut Draw) -> Schedule {
     nodes(3, NEVER, last_ms + away_ms + TRUST_MS + AFTERWARDS_MS, vec![crashes, last])
 }
 
-/// Half of the nodes can't reach the others for a while, and nothing else is wrong.
-fn cut(draw: &mut Draw) -> Schedule {
-    let count = draw.random.random_range(4..=MOST);
-    // Long enough for each side to give up on the other, and in one run long enough to forget it.
-    let until_ms = if draw.index == 6 { 140_000 } else { draw.random.random_range(8_000..30_000) };
-    let side = (0..count / 2).map(n).collect();
-    let faults = vec![Fault::Partition { side, span: Span::new(2_000, until_ms) }];
-    nodes(count, until_ms, until_ms + TRUST_MS + AFTERWARDS_MS, faults)
-}
-
-/// One node crashes. Then nothing happens for so long that a ten-bit counter wraps round.
-fn long_peace(draw: &mut Draw) -> Schedule {
-    let dead = crash(n(draw.random.random_range(0..3)), 3_000, None);
-    nodes(3, 3_001, 170_000, vec![dead])
+/// Random faults of all kinds at once, and one severe fault that lasts all the time. Then some nodes crash permanently.
+fn storm(draw: &mut Draw) -> Schedule {
+    let random = &mut draw.random;
+    let (count, until_ms) = (random.random_range(3..=MOST), random.pick(&[12_000, 20_000, 30_000]));
+    let (node, span) = (n(random.random_range(0..count)), Span::new(random.pick(&[0, 2_000]), until_ms));
+    let others: Vec<NodeId> = (0..count).map(n).filter(|other| *other != node).collect();
+    let kinds = [&Kind::NETWORK[..], &[Kind::Crash, Kind::Pause, Kind::Clock, Kind::SlowNode]].concat();
+    let mut faults = Swarm::of(count, &kinds, 12_000).draw(random);
+    // Taken in turn, so that every check has each of them.
+    faults.push(match draw.index % 6 {
+        0 => Fault::Lossy { percent: random.pick(&[80, 100]), span },
+        1 => Fault::Jittery { up_to_ms: 4_000, span },
+        2 => Fault::Stutter { node, still_ms: random.pick(&[700, STILL_MS]), going_ms: 200, span },
+        3 => Fault::OneWay { from: vec![node], to: others, span },
+        4 => Fault::OneWay { from: others, to: vec![node], span },
+        _ => Fault::Crash { node, when: When::Every(700, span), back_after_ms: Some(5), keep: Keep::Nothing },
+    });
+    // The last delayed message has arrived by then.
+    let heal_ms = until_ms + 4_001;
+    let first = node.index() + random.random_range(0..2);
+    for dead in first..first + random.pick(&[1, 1, count - 2, count - 1]) {
+        faults.push(crash(n(dead % count), heal_ms - random.pick(&[1, 1, 3_000, until_ms]), None));
+    }
+    any_run(draw, count, heal_ms, heal_ms + SETTLE_MS + AFTERWARDS_MS, faults)
 }
 
 /// All nodes but one are paused for long, or repeatedly, in case they learn from that. The remaining node crashes as
@@ -327,63 +403,50 @@ fn two_lives(draw: &mut Draw) -> Schedule {
     nodes(MOST, last_ms + 1, last_ms + 1 + SETTLE_MS + AFTERWARDS_MS, faults)
 }
 
+/// All nodes learn to be ever more patient with a node, and then it crashes permanently. Before that it always came
+/// back, from a pause or from a crash together with two others. In the second case, the restarted nodes may first hear
+/// of lives that are over. The last news of a node takes longest to spread in the largest cluster.
+fn ever_longer(is_paused: bool) -> Schedule {
+    let away = [(2_000, 6_500), (7_500, 14_500), (15_500, 26_500), (27_500, 41_500)];
+    let crashes = |node| away.map(|(from_ms, until_ms)| crash(n(node), from_ms, Some(until_ms - from_ms)));
+    let pauses = away.map(|(from_ms, until_ms)| pause(n(0), from_ms, until_ms));
+    let mut faults: Vec<Fault> = if is_paused { pauses.into() } else { (0..3).flat_map(crashes).collect() };
+    faults.push(crash(n(0), 46_000, None));
+    nodes(MOST, 46_001, 46_001 + SETTLE_MS + AFTERWARDS_MS, faults)
+}
+
+/// A node crashes, and the wall clocks of the others are set back by a minute. One of these nodes restarts.
+fn set_back(draw: &mut Draw) -> Schedule {
+    let count = draw.random.random_range(3..=MOST);
+    let mut faults = vec![crash(n(0), 3_000, None), crash(n(1), 5_000, Some(draw.random.random_range(1..1_000)))];
+    faults.extend((1..count).map(|node| Fault::Jump { node: n(node), at_ms: 3_500, by_ms: -60_000 }));
+    nodes(count, 6_000, 6_000 + SETTLE_MS + AFTERWARDS_MS, faults)
+}
+
+/// All nodes crash, and only two of them restart. These two never hear of the others again.
+fn two_are_left() -> Schedule {
+    nodes(MOST, 4_000, 22_000, (0..MOST).map(|at| crash(n(at), 3_000, [0, 3].contains(&at).then_some(500))).collect())
+}
+
 /// Faults of all kinds, and then a time without faults.
 pub fn trouble(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0 | 6 | 18 => return cut(draw),
-        4 | 10 | 16 => return just_awake(draw),
-        8 => return long_peace(draw),
-        5 | 7 | 9 | 11 | 13 | 15 | 17 | 19 | 21 | 23 => return worn(draw),
-        12 | 25 | 27 => return back_for_a_moment(draw),
-        28.. => return two_lives(draw),
-        _ => {}
+        0 | 6 => one_at_a_time(draw, &[Kind::Partition; 3]),
+        18 => one_at_a_time(draw, &[Kind::Crash, Kind::Partition, Kind::Pause]),
+        1 | 26 => ever_longer(draw.index == 1),
+        2 => two_are_left(),
+        3 => set_back(draw),
+        4 | 10 => just_awake(draw),
+        // One node crashes. Then nothing happens for so long that a ten-bit counter wraps round.
+        8 => nodes(3, 3_001, 180_000, vec![crash(n(draw.random.random_range(0..3)), 3_000, None)]),
+        5 | 7 | 9 | 11 | 13 | 15 | 17 => worn(draw),
+        12 | 25 | 27 => back_for_a_moment(draw),
+        28.. => two_lives(draw),
+        _ => storm(draw),
     }
-    // The last news of a node takes longest to spread in the largest cluster.
-    let count = if [1, 26].contains(&draw.index) { MOST } else { draw.random.random_range(3..=MOST) };
-    let heal_ms = 12_000;
-    let mut faults = match draw.index {
-        // All nodes learn to be ever more patient with a node, and then it crashes permanently. Before that it always
-        // came back, from a pause or from a crash together with two others. In the second case, the restarted nodes may
-        // first hear of lives that are over.
-        1 | 26 => {
-            let away = [(2_000, 6_500), (7_500, 14_500), (15_500, 26_500), (27_500, 41_500)];
-            let mut faults: Vec<Fault> = match draw.index {
-                1 => away.map(|(from_ms, until_ms)| pause(n(0), from_ms, until_ms)).into(),
-                _ => {
-                    let crashes =
-                        |node| away.map(|(from_ms, until_ms)| crash(n(node), from_ms, Some(until_ms - from_ms)));
-                    (0..3).flat_map(crashes).collect()
-                }
-            };
-            faults.push(crash(n(0), 46_000, None));
-            return nodes(count, 46_001, 46_001 + SETTLE_MS + AFTERWARDS_MS, faults);
-        }
-        // All other nodes crash permanently.
-        2 => (1..count).map(|node| crash(n(node), 3_000 + 10 * node as u64, None)).collect(),
-        // A node that measures silence with the wall clock now waits for a minute.
-        3 => {
-            let back = Fault::Jump { node: n(0), at_ms: 3_500, by_ms: -60_000 };
-            return nodes(count, 3_501, 3_501 + SETTLE_MS + AFTERWARDS_MS, vec![crash(n(1), 3_000, None), back]);
-        }
-        _ => {
-            let kinds = [&Kind::NETWORK[..], &[Kind::Crash, Kind::Pause, Kind::Clock, Kind::SlowNode]].concat();
-            let swarm = Swarm { clock_error_ms: 20_000, ..Swarm::of(count, &kinds, heal_ms) };
-            swarm.draw(&mut draw.random)
-        }
-    };
-    if draw.index > 3 && draw.random.random_bool(0.5) {
-        faults.push(crash(n(draw.random.random_range(0..count)), draw.random.random_range(1_000..heal_ms), None));
-    }
-    if draw.index > 3 && draw.index.is_multiple_of(2) {
-        // A node that restarts with its clock set back must not look older than before.
-        let (node, at_ms) = (n(draw.random.random_range(0..count)), draw.random.random_range(5_000..heal_ms - 1_000));
-        faults.push(Fault::Jump { node, at_ms: at_ms - 1, by_ms: -draw.random.random_range(20_000..60_000) });
-        faults.push(crash(node, at_ms, Some(draw.random.random_range(1..1_000))));
-    }
-    nodes(count, heal_ms, heal_ms + SETTLE_MS + AFTERWARDS_MS, faults)
 }
 
-/// A live node is suspected: its messages are lost, and later it may be paused. Or each node in turn is paused, runs
+/// A live node is suspected: its messages are lost, and later it is paused. Or each node in turn is paused, runs
 /// for a moment in which hardly any node hears of it, and is paused again. Then the first thing it hears may be that it
 /// is dead.
 pub fn mistaken(draw: &mut Draw) -> Schedule {
@@ -406,20 +469,23 @@ pub fn mistaken(draw: &mut Draw) -> Schedule {
     let from_ms = draw.random.random_range(2_000..3_000);
     let until_ms = from_ms + draw.random.random_range(DETECT_MS + 500..8_000);
     let unheard = Fault::OneWay { from: vec![node], to: others, span: Span::new(from_ms, until_ms) };
-    let mut faults = vec![unheard];
-    if draw.index > 0 {
-        faults.push(pause(node, until_ms + 1_000, until_ms + 6_000));
-    }
+    let faults = vec![unheard, pause(node, until_ms + 1_000, until_ms + 6_000)];
     nodes(count, NEVER, until_ms + 10_000, faults)
 }
 
-/// A fault-free network in which one node crashes. The cluster has the maximum size, or is small and grows by one in
-/// each schedule. A node that sends to all others in small clusters sends most at the size just before it stops doing
-/// so.
+/// A fault-free network in which one node crashes. The cluster has the maximum size, a medium size, or is small and
+/// grows by one in each schedule. A node that sends to all others in small clusters sends most at the size just before
+/// it stops doing so.
 pub fn many(draw: &mut Draw) -> Schedule {
-    let (count, windows) = if draw.index == 0 { (MANY, 3) } else { (draw.index as usize + 2, 2) };
+    let (count, windows) = match draw.index as usize {
+        0 => (MANY, 3),
+        1 => (3, 10),
+        index @ (2 | 5 | 8) => (index + 2, 2),
+        index @ ..12 => (index + 2, 1),
+        _ => (draw.random.random_range(14..MANY), 1),
+    };
     let at_ms = draw.random.random_range(2_000..2_500);
     let node = n(draw.random.random_range(0..count));
     // Several windows, to catch traffic that grows slowly or comes only now and then.
-    calm(count, windows * WINDOW_MS - 1, vec![crash(node, at_ms, None)])
+    varied(draw, calm(count, windows * WINDOW_MS - 1, vec![crash(node, at_ms, None)]))
 }

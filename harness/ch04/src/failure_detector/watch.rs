@@ -1,6 +1,7 @@
 //! Who suspected whom, and who was down, from when to when: read from the history of a run.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use explore::{Breach, Verdict};
 use harness::NodeId;
@@ -83,19 +84,43 @@ impl<'a> Watch<'a> {
         self.suspicions.iter().filter(|suspicion| suspicion.by != suspicion.of)
     }
 
-    /// Which node was paused, from when to when.
+    /// Which node was paused, from when to when. Each pause of a node that stutters is listed.
     pub fn pauses(&self) -> impl Iterator<Item = (NodeId, u64, u64)> {
+        self.seen.faults.iter().flat_map(|fault| match *fault {
+            Fault::Pause { node, span } => vec![(node, span.from_ms, span.until_ms)],
+            Fault::Stutter { node, still_ms, going_ms, span } => (span.from_ms..span.until_ms)
+                .step_by((still_ms + going_ms) as usize)
+                .map(|from_ms| (node, from_ms, span.until_ms.min(from_ms + still_ms)))
+                .collect(),
+            _ => Vec::new(),
+        })
+    }
+
+    /// From when to when the network was partitioned.
+    pub fn partitions(&self) -> impl Iterator<Item = (u64, u64)> {
         self.seen.faults.iter().filter_map(|fault| match fault {
-            Fault::Pause { node, span } => Some((*node, span.from_ms, span.until_ms)),
+            Fault::Partition { span, .. } => Some((span.from_ms, span.until_ms)),
             _ => None,
         })
     }
 
-    /// The time of the next fault after `after_ms`, or the end of the run.
+    /// From when to when each pause and each partition lasted. A crash and a restart are moments without a length.
+    pub fn faults(&self) -> impl Iterator<Item = (u64, u64)> {
+        let moments = self.absences.iter().flat_map(|absence| [Some(absence.from_ms), absence.until_ms]).flatten();
+        let pauses = self.pauses().map(|(_, from_ms, until_ms)| (from_ms, until_ms));
+        pauses.chain(self.partitions()).chain(moments.map(|at_ms| (at_ms, at_ms)))
+    }
+
+    /// The start of the first fault that is not over at `after_ms`, or the end of the run.
     pub fn calm_until_ms(&self, after_ms: u64) -> u64 {
-        let pauses = self.pauses().map(|(_, from_ms, _)| from_ms);
-        let next = pauses.chain(self.absences.iter().map(|absence| absence.from_ms));
-        next.filter(|from_ms| *from_ms >= after_ms).min().unwrap_or(self.seen.run.end_ms)
+        let later = self.faults().filter(|(_, until_ms)| *until_ms > after_ms);
+        later.map(|(from_ms, _)| from_ms).fold(self.seen.run.end_ms, u64::min)
+    }
+
+    /// The first suspicion of another node that `is_wrong` selects, and that holds at some time in a period.
+    pub fn during(&self, ms: Range<u64>, is_wrong: impl Fn(&Suspicion<'_>) -> bool) -> Option<&Suspicion<'a>> {
+        let holds = |it: &Suspicion<'_>| ms.contains(&it.from_ms) || (it.from_ms..it.until_ms).contains(&ms.start);
+        self.of_others().find(|it| !ms.is_empty() && holds(it) && is_wrong(it))
     }
 
     pub fn is_away(&self, node: NodeId, at_ms: u64) -> bool {
@@ -104,17 +129,15 @@ impl<'a> Watch<'a> {
         self.absences.iter().any(|absence| absence.node == node && covers(absence))
     }
 
-    /// Checks that from `from_ms` on, every node that is up suspects a node that is down permanently.
+    /// Checks that from `from_ms` on, every node that is up suspects a node for as long as that node is down.
     pub fn is_sure_of(&self, dead: &Absence, from_ms: u64, why: &str) -> Verdict {
         let of = dead.node;
-        // A run with too many messages ends early.
-        if self.seen.run.end_ms <= from_ms {
-            return Ok(());
-        }
-        for by in self.seen.nodes().filter(|by| self.seen.up[by.index()]) {
-            let last = self.suspicions.iter().rfind(|suspicion| (suspicion.by, suspicion.of) == (by, of));
-            let last = last.filter(|last| last.ended.is_none());
-            if last.is_some_and(|last| last.from_ms <= from_ms) {
+        for by in self.seen.nodes().filter(|by| !self.is_away(*by, from_ms)) {
+            let crashes = self.absences.iter().filter(|absence| absence.node == by && absence.from_ms > from_ms);
+            let until_ms =
+                crashes.map(|absence| absence.from_ms).chain(dead.until_ms).fold(self.seen.run.end_ms, u64::min);
+            let last = self.suspicions.iter().find(|it| (it.by, it.of) == (by, of) && it.until_ms >= until_ms);
+            if until_ms <= from_ms || last.is_some_and(|last| last.from_ms <= from_ms) {
                 continue;
             }
             let breach = Breach::new(

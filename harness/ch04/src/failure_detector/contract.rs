@@ -48,11 +48,12 @@ pub const WINDOW_MS: u64 = 10_000;
 /// wrong. The promises say how soon and for how long nodes are suspected. There are 3 to 7 nodes, unless stated
 /// otherwise, and all boot within the first 500 ms. Wall clocks may be wrong, stop and jump at any time. That does not
 /// count as a fault, and excuses nothing. Every promise holds in every run that meets its conditions, until the next
-/// fault begins. Earlier faults that are over excuse nothing, if they came one at a time and at least 5,000 ms apart.
+/// fault begins. Up to 12 earlier crashes, pauses and partitions that are over excuse nothing, if they came one at a
+/// time and at least 5,000 ms apart. A pause right after a restart counts as part of that crash.
 ///
 /// - **A crash is noticed.** One or two of 3 to 30 nodes crash permanently, soon after the start or late, together or
 ///   some time apart. Nothing else goes wrong, and messages take 1 to 10 ms. From 3,500 ms after a crash on, every node
-///   that is up suspects the crashed node, and keeps suspecting it.
+///   that is up suspects the crashed node, and keeps suspecting it. After other faults, it may take 15,000 ms.
 /// - **Slow is not dead.** Suppose that messages take up to 500 ms, each link in the same way from the start, and
 ///   nothing else is wrong. Then from 30,000 ms after the start on, no node suspects any node. Or suppose that 3 to 30
 ///   nodes are all up, and messages take 1 to 10 ms. Then from 6,000 ms after the start on, no node is suspected for

@@ -2,13 +2,14 @@
 //!
 //! - [`contract`]: what you implement ([`FailureDetector`]), and the bounds.
 //! - `watch`: who suspected whom when, and who was down.
-//! - `schedules`: which schedules test each promise.
+//! - `schedules`: which schedules test each promise. Those with one fault at a time are in `sequences`.
 //! - `promises`: what is checked.
 
 pub mod contract;
 mod playground;
 mod promises;
 mod schedules;
+mod sequences;
 mod watch;
 
 use harness::exercise::Exercise;

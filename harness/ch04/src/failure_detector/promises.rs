@@ -37,7 +37,7 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
         promise!("a_crash_is_noticed_by_all": 8 crashes, is_noticed and are_few, [NOTICED]),
         promise!("slow_is_not_dead": 5 slow_network, is_not_dead and not_itself, [DELIVERED, CLOCK]),
         promise!("who_stutters_gets_more_time": 3 stutter, gets_more_time and every_rule, [HELD_UP]),
-        promise!("who_goes_on_after_a_pause_is_trusted_again": 4 pauses_among_faults, goes_on and every_rule, [ALIVE]),
+        promise!("who_goes_on_after_a_pause_is_trusted_again": 3 pauses_among_faults, goes_on and every_rule, [ALIVE]),
         promise!("its_own_pause_makes_nobody_suspicious": 6 pauses, is_not_suspicious and every_rule, [HELD_UP]),
         promise!("who_comes_back_after_a_crash_is_trusted_again": 6 restarts, is_back and every_rule,
             [RETURNED, RESTARTED]),
@@ -121,7 +121,8 @@ fn goes_on(seen: &History, evidence: &mut Evidence) -> Verdict {
 fn is_not_suspicious(seen: &History, _: &mut Evidence) -> Verdict {
     let watch = Watch::of(seen);
     for (node, _, until_ms) in watch.pauses() {
-        if let Some(wrong) = watch.during(until_ms..watch.calm_until_ms(until_ms), |it| it.by == node) {
+        // A suspicion also counts if the node resumes with it, and the waiting messages end it at once.
+        if let Some(wrong) = watch.during(until_ms - 1..watch.calm_until_ms(until_ms), |it| it.by == node) {
             let expected = format!(
                 "{node} suspects nobody: it was {node} itself that was paused until {until_ms} ms, not {}",
                 wrong.of

@@ -11,11 +11,13 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::*;
+use super::sequences::{MOST_FAULTS, again_and_again, noticeable, one_at_a_time};
 
-type Schedule = processes::Schedule<Detection>;
+/// A schedule of this exercise.
+pub type Schedule = processes::Schedule<Detection>;
 
 /// How long a run continues after the last deadline, to see whether the result lasts.
-const AFTERWARDS_MS: u64 = 3_000;
+pub const AFTERWARDS_MS: u64 = 3_000;
 
 /// A number of nodes that is too large for all-to-all heartbeats.
 pub const MANY: usize = 30;
@@ -40,15 +42,18 @@ fn calm(nodes: usize, end_ms: u64, crashes: Vec<Fault>) -> Schedule {
     schedule
 }
 
-fn n(index: usize) -> NodeId {
+/// The node with this index.
+pub fn n(index: usize) -> NodeId {
     NodeId::new(index)
 }
 
-fn crash(node: NodeId, at_ms: u64, back_after_ms: Option<u64>) -> Fault {
+/// A crash that loses all unsynced writes.
+pub fn crash(node: NodeId, at_ms: u64, back_after_ms: Option<u64>) -> Fault {
     Fault::Crash { node, when: When::At(at_ms), back_after_ms, keep: Keep::Nothing }
 }
 
-fn pause(node: NodeId, from_ms: u64, until_ms: u64) -> Fault {
+/// One pause of a node.
+pub fn pause(node: NodeId, from_ms: u64, until_ms: u64) -> Fault {
     Fault::Pause { node, span: Span::new(from_ms, until_ms) }
 }
 
@@ -66,7 +71,7 @@ fn varied(draw: &mut Draw, mut schedule: Schedule) -> Schedule {
 }
 
 /// A run with nodes that boot one after another, on any fast network and with wrong clocks.
-fn any_run(draw: &mut Draw, count: usize, heal_ms: u64, end_ms: u64, faults: Vec<Fault>) -> Schedule {
+pub fn any_run(draw: &mut Draw, count: usize, heal_ms: u64, end_ms: u64, faults: Vec<Fault>) -> Schedule {
     let schedule = spread(draw, nodes(count, heal_ms, end_ms, faults));
     varied(draw, schedule)
 }
@@ -133,16 +138,18 @@ pub fn slow_network(draw: &mut Draw) -> Schedule {
     any_run(draw, count, NEVER, end_ms, faults)
 }
 
-/// A node is paused repeatedly, for longer than a crash may go unnoticed. One such run lasts for minutes.
+/// A node is paused repeatedly, for longer than a crash may go unnoticed: after other faults, or for minutes.
 pub fn stutter(draw: &mut Draw) -> Schedule {
-    let (count, later_ms) = if draw.index == 2 { (3, LATER_MS) } else { (draw.random.random_range(3..=MOST), 15_000) };
-    let node = n(draw.random.random_range(0..count));
-    let from_ms = draw.random.random_range(1_000..2_000) + if draw.index == 0 { LEARN_MS } else { 0 };
+    use Kind::{Crash, Partition, Pause};
+    let count = if draw.index == 1 { draw.random.random_range(4..=MOST) } else { 3 };
+    let node = draw.random.random_range(0..count);
+    let other = (node + draw.random.random_range(1..count)) % count;
+    let earlier = [(Pause, other), (Crash, node), (Pause, node), (Crash, other), (Partition, node)];
+    let (mut faults, from_ms) = noticeable(draw, count, if draw.index == 0 { &earlier } else { &[] });
     // Mostly the longest allowed pause, because only that shows how long the timeout must be.
     let still_ms = if draw.index == 0 { draw.random.random_range(DETECT_MS + 500..=STILL_MS) } else { STILL_MS };
-    let end_ms = from_ms + LEARN_MS + later_ms;
-    let span = Span::new(from_ms, end_ms);
-    let faults = vec![Fault::Stutter { node, still_ms, going_ms: 500, span }];
+    let end_ms = from_ms + LEARN_MS + if draw.index == 2 { LATER_MS } else { 15_000 };
+    faults.push(Fault::Stutter { node: n(node), still_ms, going_ms: 500, span: Span::new(from_ms, end_ms) });
     if draw.index == 1 { nodes(count, NEVER, end_ms, faults) } else { any_run(draw, count, NEVER, end_ms, faults) }
 }
 
@@ -201,42 +208,13 @@ pub fn pauses(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Pauses alone, and then pauses among other faults.
+/// Pauses of several nodes, many pauses of one node, and pauses among other faults.
 pub fn pauses_among_faults(draw: &mut Draw) -> Schedule {
-    use Kind::{Crash, Pause};
-    if draw.index < 3 { pauses(draw) } else { one_at_a_time(draw, &[Pause, Crash, Pause, Pause]) }
-}
-
-/// Faults of these kinds and of any length, one at a time and mostly on the same node. A node that restarts is often
-/// paused at once.
-fn one_at_a_time(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
-    let is_long = draw.index == 6;
-    let random = &mut draw.random;
-    let count = if is_long { 3 } else { random.pick(&[3, 4, 5, 6, MOST, MOST]) };
-    let (mut faults, mut at_ms, usual) = (Vec::new(), random.random_range(500..3_000), random.random_range(0..count));
-    for kind in kinds {
-        let node = if random.random_bool(0.7) { usual } else { random.random_range(0..count) };
-        let lengths_ms = random.pick(&[1..1_000, 1_000..DETECT_MS, DETECT_MS..9_000, 9_000..25_000]);
-        let for_ms = match faults.is_empty() {
-            true if is_long => 140_000,
-            true => random.random_range(8_000..20_000),
-            false => random.random_range(lengths_ms),
-        };
-        let side = (node..node + random.random_range(1..=count / 2)).map(|node| n(node % count)).collect();
-        faults.push(match kind {
-            Kind::Partition => Fault::Partition { side, span: Span::new(at_ms, at_ms + for_ms) },
-            Kind::Crash => crash(n(node), at_ms, Some(for_ms)),
-            _ => pause(n(node), at_ms, at_ms + for_ms),
-        });
-        at_ms += for_ms;
-        if *kind == Kind::Crash && random.random_bool(0.7) {
-            let from_ms = at_ms + random.random_range(1..100);
-            at_ms = from_ms + random.pick(&[200, 2_000, 5_000]);
-            faults.push(pause(n(node), from_ms, at_ms));
-        }
-        at_ms += TRUST_MS + AFTERWARDS_MS;
+    match draw.index {
+        0 => pauses(draw),
+        1 => again_and_again(draw, Kind::Pause),
+        _ => one_at_a_time(draw, &[Kind::Pause, Kind::Crash, Kind::Pause, Kind::Pause]),
     }
-    any_run(draw, count, NEVER, at_ms, faults)
 }
 
 /// Nodes crash and restart: at once, or after all others have suspected them for a long time. The others may have
@@ -256,6 +234,10 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(3..=most);
     let node = n(draw.random.random_range(0..count));
     let mut faults = Vec::new();
+    if draw.index == 0 {
+        // The long wait leaves time for many crashes of another node.
+        faults = noticeable(draw, count, &[(Kind::Crash, (node.index() + 1) % count); MOST_FAULTS]).0;
+    }
     let is_known_to_pause = draw.index == 2;
     if is_known_to_pause {
         faults.extend([(2_000, 6_500), (7_500, 15_500)].map(|(from_ms, until_ms)| pause(node, from_ms, until_ms)));
@@ -330,7 +312,7 @@ fn storm(draw: &mut Draw) -> Schedule {
 /// soon as they resume.
 fn just_awake(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(3..=MOST);
-    let until_ms = draw.random.random_range(20_000..25_000);
+    let until_ms = draw.random.random_range(30_000..34_000);
     let times = if draw.index == 10 { 5 } else { 1 };
     let mut faults = Vec::new();
     for node in 1..count {
@@ -415,6 +397,15 @@ fn ever_longer(is_paused: bool) -> Schedule {
     nodes(MOST, 46_001, 46_001 + SETTLE_MS + AFTERWARDS_MS, faults)
 }
 
+/// Two nodes are away for minutes, and come back for a moment. They crash while that long silence is still remembered.
+fn long_away(draw: &mut Draw) -> Schedule {
+    let span = Span::new(2_000, 142_000);
+    let last_ms = span.until_ms + draw.random.random_range(1_000..2_000);
+    let away = [crash(n(1), span.from_ms, Some(140_000)), Fault::Partition { side: vec![n(2)], span }];
+    let faults = [away, [1, 2].map(|node| crash(n(node), last_ms, None))].concat();
+    any_run(draw, 3, last_ms + 1, last_ms + 1 + SETTLE_MS + AFTERWARDS_MS, faults)
+}
+
 /// A node crashes, and the wall clocks of the others are set back by a minute. One of these nodes restarts.
 fn set_back(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(3..=MOST);
@@ -433,6 +424,8 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 | 6 => one_at_a_time(draw, &[Kind::Partition; 3]),
         18 => one_at_a_time(draw, &[Kind::Crash, Kind::Partition, Kind::Pause]),
+        14 => long_away(draw),
+        16 => again_and_again(draw, Kind::Partition),
         1 | 26 => ever_longer(draw.index == 1),
         2 => two_are_left(),
         3 => set_back(draw),

@@ -111,7 +111,12 @@ pub const BYTES_PER_INPUT_BYTE: usize = 128;
 ///   once: the receiver does not wait for the bytes that the length claims.
 /// - If a frame's checksum is right but its payload is not a valid reading, only that frame is lost.
 /// - Whenever [`next`](Self::next) has returned `None`, the receiving half holds at most [`MAX_PAYLOAD_BYTES`] `+`
-///   [`SLACK_BYTES`]. This is true however long the stream is, and however much of it came at once.
+///   [`SLACK_BYTES`]. This is true however much of the stream has passed, and however much of it came at once.
+///
+/// # Limits
+///
+/// An encoded reading, an input of `decode` and a whole stream each have at most 100,000 bytes. A single text or list
+/// may fill all of them. A stream has at most 1,000 frames. Every value of a field's type may occur.
 pub trait WireFormat: Send + 'static {
     /// Creates a new connection that has received nothing yet.
     fn new() -> Self
@@ -131,7 +136,8 @@ pub trait WireFormat: Send + 'static {
     /// Encodes a reading as a frame. The reading's bytes fit into a payload.
     fn frame(&self, reading: &Reading) -> Vec<u8>;
 
-    /// Takes more bytes that have arrived. They may contain a piece of a frame, several frames, or no frame.
+    /// Takes more bytes that have arrived. They may contain a piece of a frame, several frames, or no frame. The
+    /// piece may be empty, and it may come before [`next`](Self::next) has returned all earlier readings.
     fn push(&mut self, bytes: &[u8]);
 
     /// Returns the next reading that has arrived completely, or `None` until more bytes arrive.
@@ -176,7 +182,7 @@ pub enum DecodeFault {
     UnsupportedWireType,
     /// A field of the schema that has the wrong wire type.
     WrongWireType,
-    /// Readings are nested more than [`MAX_DEPTH`] deep.
+    /// Readings are nested more than [`MAX_DEPTH`] deep. The faulty field is a `corrects` beyond that depth.
     TooDeep,
     /// Text that is not UTF-8.
     InvalidUtf8,

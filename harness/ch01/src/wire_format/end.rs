@@ -27,8 +27,8 @@ pub trait End {
     fn decode_watched(&self, bytes: &[u8]) -> (usize, Result<Reading, DecodeError>);
 
     /// Feeds in the pieces one after another, until [it is over](is_over). Returns what comes out after each piece, up
-    /// to the first final error. It asks at most `most + 2` times after each piece, since a receiver may go on forever.
-    fn receive(&mut self, pieces: &[&[u8]], most: usize) -> Vec<Vec<Next>>;
+    /// to the first final error. After each piece it calls `next` at most as often as `calls` says for that piece.
+    fn receive(&mut self, pieces: &[&[u8]], calls: &[usize], most: usize) -> Vec<Vec<Next>>;
 }
 
 impl<C: WireFormat> End for C {
@@ -60,12 +60,15 @@ impl<C: WireFormat> End for C {
         memory::peak_bytes(|| WireFormat::decode(self, bytes))
     }
 
-    fn receive(&mut self, pieces: &[&[u8]], most: usize) -> Vec<Vec<Next>> {
-        let mut out = Vec::new();
-        for piece in pieces {
+    fn receive(&mut self, pieces: &[&[u8]], calls: &[usize], most: usize) -> Vec<Vec<Next>> {
+        let (mut out, mut count) = (Vec::new(), 0);
+        for (piece, calls) in pieces.iter().zip(calls) {
             WireFormat::push(self, piece);
-            out.push(drain(self, most + 2));
-            if is_over(&out, most) {
+            let results = drain(self, *calls);
+            count += results.len();
+            let over = count > most || broken_by(&results).is_some();
+            out.push(results);
+            if over {
                 break;
             }
         }

@@ -8,8 +8,8 @@ use proptest::strategy::{BoxedStrategy, Strategy};
 use super::contract::{DecodeFault, MAX_DEPTH, Reading};
 use super::craft::{field, nested, padded, planted, tag, value, varint, wire};
 use super::show::{Expected, Input};
-use super::values::ordinary;
-use super::{inputs, peer};
+use super::values::{MOST_BYTES, ordinary};
+use super::{inputs, mixed, peer};
 
 /// One faulty field.
 #[derive(Clone, Debug)]
@@ -25,77 +25,79 @@ fn odd(number: u64, what: impl Into<String>, bytes: Vec<u8>, any_of: &[DecodeFau
     Odd { number, what: what.into(), bytes, any_of: any_of.to_vec() }
 }
 
-/// The faulty field among valid ones, in a reading that is nested inside `levels` others.
-fn input(odd: &Odd, reading: &Reading, levels: usize) -> Input {
-    let (bytes, from) = planted(reading, odd.number, &odd.bytes, levels);
-    let expected = Expected::Fault { any_of: odd.any_of.clone(), from, to: from + odd.bytes.len() };
-    Input { what: format!("with {}", odd.what), bytes, mark: Some(from), expected }
+impl Odd {
+    /// This field after a `signature` of `len` bytes. At the very beginning, an offset could hardly be wrong.
+    fn after(&self, len: usize) -> Input {
+        let before = field(10, wire::LEN, &vec![b'.'; len]);
+        self.at(([&before[..], &self.bytes].concat(), before.len()))
+    }
+
+    /// The input of these bytes, in which this field begins at `from`.
+    fn at(&self, (bytes, from): (Vec<u8>, usize)) -> Input {
+        let expected = Expected::Fault { any_of: self.any_of.clone(), from, to: from + self.bytes.len() };
+        Input { what: format!("with {}", self.what), bytes, mark: Some(from), expected }
+    }
 }
 
-/// First each faulty field alone, then random ones among other fields.
+/// From this index on, the fields around a fault use all freedoms of the contract.
+const MIXED: u64 = 1 << 32;
+
+/// First each faulty field in turn, then random ones among other fields.
 fn planted_anywhere(index: u64, odds: Vec<Odd>) -> BoxedStrategy<Input> {
-    let alone = odds.iter().map(|odd| input(odd, &Reading::default(), 0)).collect();
-    let drawn = || {
-        (select(odds), ordinary(1), 0usize..3).prop_map(|(odd, reading, levels)| input(&odd, &reading, levels)).boxed()
-    };
-    chosen_first(index, alone, drawn)
+    if index >= MIXED {
+        let drawn = (select(odds), mixed::setting(MAX_DEPTH - 1));
+        return drawn.prop_map(|(odd, setting)| odd.at(setting.around(&odd.bytes))).boxed();
+    }
+    if let Some(odd) = odds.get(index as usize) {
+        return inputs::only(odd.after(20));
+    }
+    (select(odds), ordinary(1), 0usize..3)
+        .prop_map(|(odd, reading, levels)| odd.at(planted(&reading, odd.number, &odd.bytes, levels)))
+        .boxed()
 }
 
 /// Varints of more than ten bytes or 64 bits, wherever a varint may occur, even where it is only skipped.
 pub fn long_varint(index: u64) -> BoxedStrategy<Input> {
     use DecodeFault::{InvalidTag, VarintTooLong};
-    let bit_65 = || [&[0xff; 9][..], &[0x02]].concat();
-    let sizes = [
-        ("eleven bytes", padded(1, 11), padded(8, 11), &[VarintTooLong][..]),
-        ("65 bits", bit_65(), bit_65(), &[VarintTooLong, InvalidTag]),
-    ];
+    let sizes = [("eleven bytes", &[0x80, 0][..]), ("65 bits", &[0x02]), ("70 bits", &[0x40])];
     let mut odds = Vec::new();
-    for (size, long, long_tag, of_tag) in sizes {
-        let places = [
-            (1, "varint in field 1", [tag(1, wire::VARINT), long.clone()].concat()),
-            (15, "varint in the unknown field 15", [tag(15, wire::VARINT), long.clone()].concat()),
-            (9, "length in field 9", [&tag(9, wire::LEN), &long[..], b"a"].concat()),
-            (15, "length in the unknown field 15", [&tag(15, wire::LEN), &long[..], b"a"].concat()),
-            (11, "packed varint in field 11", field(11, wire::LEN, &long)),
-        ];
-        let too_long = |(number, what, bytes)| odd(number, format!("a {what} of {size}"), bytes, &[VarintTooLong]);
-        odds.extend(places.map(too_long));
-        odds.push(odd(1, format!("a tag of {size}"), [long_tag, vec![1]].concat(), of_tag));
+    for (size, end) in sizes {
+        let long = |low: u8| [&[0x80 | low][..], &[0x80; 8], end].concat();
+        let values = [1, 2, 3, 4, 11, 13, 15].map(|n| (n, "varint", [tag(n, wire::VARINT), long(1)].concat()));
+        let lengths = CLAIMANTS.map(|n| (n, "length", [tag(n, wire::LEN), long(2), vec![8, 1]].concat()));
+        let packed = (11, "packed varint", field(11, wire::LEN, &[vec![1], long(1)].concat()));
+        for (number, what, bytes) in values.into_iter().chain(lengths).chain([packed]) {
+            odds.push(odd(number, format!("a {what} of {size} in field {number}"), bytes, &[VarintTooLong]));
+        }
+        let of_tag = if end.len() == 1 { &[VarintTooLong, InvalidTag][..] } else { &[VarintTooLong] };
+        odds.push(odd(1, format!("a tag of {size}"), [long(8), vec![1]].concat(), of_tag));
     }
     planted_anywhere(index, odds)
 }
 
-/// Field numbers that do not exist.
+/// Field numbers that do not exist. Some become field 1 if the tag or the number is truncated to 32 bits.
 pub fn invalid_tag(index: u64) -> BoxedStrategy<Input> {
-    let number = |number, wire_type| {
-        let bytes = field(number, wire_type, &value(wire_type, 1));
-        odd(number, format!("the field number {number}"), bytes, &[DecodeFault::InvalidTag])
-    };
-    let odds = vec![
-        number(0, wire::VARINT),
-        number(0, wire::LEN),
-        number(1 << 29, wire::VARINT),
-        // Truncated to 32 bits, this is the tag of field 1.
-        number((1 << 29) + 1, wire::VARINT),
-        number((1 << 61) - 1, wire::I32),
-    ];
+    let invalid = |number, bytes| odd(number, format!("the field number {number}"), bytes, &[DecodeFault::InvalidTag]);
+    let mut odds = vec![invalid(0, [padded(0, 2), vec![1]].concat())];
+    for number in [0, 1 << 29, (1 << 29) + 1, (1 << 32) + 1, (1 << 61) - 1] {
+        odds.extend(wire::SKIPPED.map(|wire_type| invalid(number, field(number, wire_type, &value(wire_type, 0)))));
+    }
     planted_anywhere(index, odds)
 }
 
 /// Groups, and wire types that mean nothing.
 pub fn unsupported(index: u64) -> BoxedStrategy<Input> {
-    use DecodeFault::{UnsupportedWireType, WrongWireType};
-    let known = [UnsupportedWireType, WrongWireType];
-    let inside = field(1, wire::VARINT, &[1]);
-    let group = |number| [tag(number, wire::GROUP_START), inside.clone(), tag(number, wire::GROUP_END)].concat();
-    let odds = vec![
-        odd(15, "a group in the unknown field 15", group(15), &known[..1]),
-        odd(15, "the end of a group that never began, in field 15", tag(15, wire::GROUP_END), &known[..1]),
-        odd(15, "wire type 6 in the unknown field 15", [tag(15, 6), vec![8, 1]].concat(), &known[..1]),
-        odd(15, "wire type 7 in the unknown field 15", [tag(15, 7), vec![8, 1]].concat(), &known[..1]),
-        odd(1, "a group in field 1", group(1), &known),
-        odd(9, "wire type 7 in field 9", [tag(9, 7), vec![8, 1]].concat(), &known),
-    ];
+    let known = [DecodeFault::UnsupportedWireType, DecodeFault::WrongWireType];
+    let mut odds = Vec::new();
+    for number in [15, 14, 17, (1 << 29) - 1, 1, 9, 11, 16] {
+        let any_of = if matches!(number, 1..=13 | 16) { &known[..] } else { &known[..1] };
+        let group = [tag(number, wire::GROUP_START), vec![8, 1], tag(number, wire::GROUP_END)].concat();
+        odds.push(odd(number, format!("a group in field {number}"), group, any_of));
+        for wire_type in [wire::GROUP_END, 6, 7] {
+            let bytes = [tag(number, wire_type), vec![8, 1]].concat();
+            odds.push(odd(number, format!("wire type {wire_type} in field {number}"), bytes, any_of));
+        }
+    }
     planted_anywhere(index, odds)
 }
 
@@ -130,12 +132,18 @@ pub fn wrong_type(index: u64) -> BoxedStrategy<Input> {
 
 /// Text that is not UTF-8.
 pub fn not_utf8(index: u64) -> BoxedStrategy<Input> {
-    let texts: [(&str, &[u8]); 5] = [
+    let late = [&[b'a'; 300][..], b"\x80"].concat();
+    let texts: [(&str, &[u8]); 10] = [
         ("a byte that never occurs in UTF-8", b"a\xff"),
         ("a truncated last character", b"a\xe2\x82"),
         ("an overlong, two-byte encoding of a slash", b"\xc0\xaf"),
         ("half of a UTF-16 surrogate pair", b"\xed\xa0\x80"),
         ("a code point beyond the Unicode range", b"\xf5\x80\x80\x80"),
+        ("the first code point after the Unicode range", b"\xf4\x90\x80\x80"),
+        ("an overlong, three-byte encoding of a zero", b"\xe0\x80\x80"),
+        ("a first byte of a character without a second", b"\xc3a"),
+        ("an invalid byte after a zero", b"\0\xff"),
+        ("a stray byte at the end of a long text", &late),
     ];
     let mut odds = Vec::new();
     for (number, name) in [(9, "`place`"), (12, "`tags`")] {
@@ -167,35 +175,59 @@ pub fn too_deep(index: u64) -> BoxedStrategy<Input> {
     // its stack.
     let depths = [MAX_DEPTH + 1, MAX_DEPTH + 2, MAX_DEPTH + 50, MAX_DEPTH + 900, DEEPEST];
     let depth = depths[index as usize % depths.len()];
-    let bytes = nested(depth);
-    let any_of = vec![DecodeFault::TooDeep];
-    let expected = Expected::Fault { any_of, from: 0, to: bytes.len() };
-    inputs::only(Input { what: format!("of {depth} nested readings"), bytes, mark: None, expected })
+    let bytes = nested(depth - MAX_DEPTH);
+    let odd = odd(16, format!("{depth} nested readings"), bytes, &[DecodeFault::TooDeep]);
+    if index < depths.len() as u64 {
+        let bytes = nested(depth);
+        let from = bytes.len() - odd.bytes.len();
+        return inputs::only(odd.at((bytes, from)));
+    }
+    let odd = Odd { what: format!("{} nested readings", MAX_DEPTH + 1), bytes: nested(1), ..odd };
+    // The readings may exist already when the field comes that is too deep.
+    let build = move |(setting, merged): (mixed::Setting, bool)| {
+        let first = nested(if merged { MAX_DEPTH } else { 0 });
+        let (bytes, from) = mixed::Setting { levels: MAX_DEPTH, ..setting }.around(&odd.bytes);
+        odd.at(([&first[..], &bytes].concat(), first.len() + from))
+    };
+    (mixed::setting(0), any::<bool>()).prop_map(build).boxed()
 }
 
 /// Input that ends before its last field does, and fields that reach past the end of their parent.
 pub fn truncated(index: u64) -> BoxedStrategy<Input> {
     let truncated = [DecodeFault::Truncated];
+    if index >= MIXED {
+        return (mixed::field(), any::<Index>(), mixed::setting(MAX_DEPTH)).prop_map(cut_inside).boxed();
+    }
     // The bytes after the early end are a field again, so nothing else is wrong.
-    let past = |what: &str, bytes, end| {
-        let input = input(&odd(0, what, bytes, &truncated), &Reading::default(), 0);
-        Input { mark: Some(end), ..input }
+    let past = |what: &str, bytes: Vec<u8>, end| Input {
+        mark: Some(end),
+        ..odd(0, what, bytes.clone(), &truncated).at((bytes, 0))
     };
+    let last = |what: &str, bytes: &[u8], len| odd(0, what, bytes.to_vec(), &truncated).after(len);
     let overlong = [tag(16, wire::LEN), vec![4], field(9, wire::LEN, b"\x0a\x00\x08\x01")].concat();
     let straddling = [tag(16, wire::LEN), vec![2], tag(5, wire::I32), vec![0x0d], vec![8, 1, 8, 1, 8, 1]].concat();
     let pieces = vec![
         past("a text that reaches past the end of the `corrects` it is in", overlong, 7),
         past("a fixed32 that reaches past the end of the `corrects` it is in", straddling, 5),
-        past(
-            "a packed varint that reaches past the end of field 11",
-            [tag(11, wire::LEN), vec![1, 0x80], vec![8, 1]].concat(),
-            3,
-        ),
+        last("a packed varint that reaches past the end of field 11", &[0x5a, 1, 0x80, 8, 1], 20),
+        last("half of a tag", &[0x82], 20),
+        last("half of a length", &[0x4a, 0x80], MOST_BYTES - 6),
+        past("a `corrects` that lacks its last field", vec![0x82, 1, 4, 8, 1], 5),
     ];
     // Every fourth time it is a field that the schema does not know, of each wire type in turn.
     let unknown = (index % 4 == 3).then(|| wire::SKIPPED[(index / 4) as usize % wire::SKIPPED.len()]);
     let drawn = (ordinary(2), any::<Index>(), any::<Index>());
     chosen_first(index, pieces, || drawn.prop_map(move |drawn| cut_short(unknown, drawn)).boxed())
+}
+
+/// A field that is cut off by the end of its reading. Fields of the outer readings may follow.
+fn cut_inside((field, at, mut setting): (Vec<u8>, Index, mixed::Setting)) -> Input {
+    setting.beside[1].clear();
+    // A reader that is one byte off fails only if exactly one byte is missing.
+    let kept = (1 + at.index(field.len() * 3 / 2)).min(field.len() - 1);
+    let (bytes, from) = setting.around(&field[..kept]);
+    let expected = Expected::Fault { any_of: vec![DecodeFault::Truncated], from, to: bytes.len() };
+    Input { what: "in which a reading ends inside a field".into(), mark: Some(from + kept), bytes, expected }
 }
 
 fn cut_short(unknown: Option<u8>, (reading, which, at): (Reading, Index, Index)) -> Input {
@@ -224,12 +256,13 @@ const CLAIMANTS: [u64; 6] = [9, 10, 11, 12, 15, 16];
 pub const HOSTILE_PIECES: usize = CLAIMS.len() * CLAIMANTS.len() + inputs::COSTLY;
 
 /// Lengths that claim bytes that are not there, from large to absurd; then input that is expensive to read; then random
-/// bytes.
+/// bytes and faults among unusual fields.
 pub fn hostile(index: u64) -> BoxedStrategy<Input> {
     let index = index as usize;
     match CLAIMS.get(index / CLAIMANTS.len()) {
         Some(claim) => inputs::only(claiming(CLAIMANTS[index % CLAIMANTS.len()], *claim)),
         None if index < HOSTILE_PIECES => inputs::only(inputs::costly(index % inputs::COSTLY)),
+        None if index.is_multiple_of(3) => any_fault(index as u64 / 3),
         None => inputs::random_bytes(),
     }
 }
@@ -240,19 +273,16 @@ fn claiming(number: u64, claim: u64) -> Input {
     Input { what: format!("in which field {number} claims to be {claim} bytes long"), bytes, mark: Some(2), expected }
 }
 
-/// Every kind of fault, after other fields and inside other readings.
+/// A fault far from the beginning of the input, in a nested reading.
+pub fn sample() -> Input {
+    let odd = odd(9, "a `place` that is not UTF-8", field(9, wire::LEN, b"\xff"), &[DecodeFault::InvalidUtf8]);
+    odd.at(planted(&Reading::default(), 9, &odd.bytes, 2))
+}
+
+/// Every kind of fault, among unusual fields and inside other readings.
 pub fn any_fault(index: u64) -> BoxedStrategy<Input> {
-    // Skips the scripted schedules. Their faults are at the beginning of the input, where an offset can hardly be
-    // wrong.
-    let later = 1_000 + index;
-    match index % 6 {
-        0 => long_varint(later),
-        1 => invalid_tag(later),
-        2 => unsupported(later),
-        3 => wrong_type(later),
-        4 => not_utf8(later),
-        _ => truncated(later),
-    }
+    let kinds = [long_varint, truncated, invalid_tag, unsupported, truncated, wrong_type, not_utf8, too_deep];
+    chosen_first(index, vec![sample()], || kinds[index as usize % kinds.len()](MIXED))
 }
 
 #[cfg(test)]
@@ -267,8 +297,7 @@ mod tests {
 
     #[test]
     fn prost_refuses_what_has_to_be_refused() {
-        // Not groups, which prost skips, as older versions of the format ask for.
-        for draw in [long_varint, invalid_tag, wrong_type, not_utf8, too_deep, truncated] {
+        for draw in [long_varint, invalid_tag, unsupported, wrong_type, not_utf8, too_deep, truncated, any_fault] {
             for input in bytes_of(draw, 100) {
                 assert!(peer::decode(&input.bytes).is_err(), "{input}");
             }

@@ -10,9 +10,9 @@ use proptest::strategy::{BoxedStrategy, Strategy};
 
 use super::contract::{MAX_DEPTH, Reading};
 use super::craft::{field, nested, padded, planted, tag, value, varint, wire};
-use super::peer;
-use super::show::{Expected, Input};
-use super::values::ordinary;
+use super::show::{Expected, Input, Value};
+use super::values::{MOST_BYTES, any_value, ordinary};
+use super::{mixed, peer};
 
 /// Bytes that have to be read as prost reads them.
 fn good(what: impl Into<String>, bytes: Vec<u8>, mark: Option<usize>) -> Input {
@@ -20,9 +20,20 @@ fn good(what: impl Into<String>, bytes: Vec<u8>, mark: Option<usize>) -> Input {
     Input { what: what.into(), bytes, mark, expected: Expected::Reading(Box::new(reading)) }
 }
 
+/// A reading with an ordinary value in every field.
+pub fn sample() -> Input {
+    let varints = [1, 2, 3, 4, 11, 13].map(|number| field(number, wire::VARINT, &[1]));
+    let fixed = [(5, wire::I32), (6, wire::I64), (7, wire::I32), (8, wire::I64)];
+    let fixed = fixed.map(|(number, wire_type)| field(number, wire_type, &value(wire_type, 0x3f80_0001)));
+    let texts = [9, 10, 12, 16].map(|number| field(number, wire::LEN, b"\x08\x01"));
+    let reading = peer::decode(&[&varints[..], &fixed, &texts].concat().concat()).expect("the fields are valid");
+    good("that prost wrote", peer::encode(&reading), None)
+}
+
 /// Bytes that prost wrote.
-pub fn of_prost(_: u64) -> BoxedStrategy<Input> {
-    ordinary(2).prop_map(|reading| good("that prost wrote", peer::encode(&reading), None)).boxed()
+pub fn of_prost(index: u64) -> BoxedStrategy<Input> {
+    let written = |Value(reading)| good("that prost wrote", peer::encode(&reading), None);
+    chosen_first(index, vec![sample()], || any_value(index).prop_map(written).boxed())
 }
 
 /// The fields of a reading in random order. Elements of a list keep their order.
@@ -136,9 +147,10 @@ pub fn packed_or_not(index: u64) -> BoxedStrategy<Input> {
     chosen_first(index, pieces, || vec((any::<bool>(), vec(-3_000..3_000, 0..4)), 1..4).prop_map(build).boxed())
 }
 
-/// Field numbers that the schema does not know. Some become known numbers if they are truncated to 8, 16 or 28 bits.
+/// Field numbers that the schema does not know. Some become known numbers if they are truncated to fewer bits.
 /// Schemas must not use the numbers from 19,000 to 19,999, but readers don't care.
-const UNKNOWN: [u64; 9] = [14, 15, 17, 19_000, 19_999, (1 << 29) - 1, (1 << 8) + 1, (1 << 16) + 1, (1 << 28) + 1];
+pub const UNKNOWN: [u64; 11] =
+    [14, 15, 17, 33, 65, 19_000, 19_999, (1 << 29) - 1, (1 << 8) + 1, (1 << 16) + 1, (1 << 28) + 1];
 
 /// Fields that the schema does not know: first each alone, then random ones among other fields.
 pub fn unknown(index: u64) -> BoxedStrategy<Input> {
@@ -187,11 +199,13 @@ pub fn long_varints(index: u64) -> BoxedStrategy<Input> {
     chosen_first(index, pieces, || drawn.prop_map(build).boxed())
 }
 
-/// Random bytes, and readings with a few bytes changed.
+/// Any valid bytes, often with a few bytes overwritten, or random bytes. prost decides whether they are a reading.
 pub fn random_bytes() -> BoxedStrategy<Input> {
-    let input = |what: &str, bytes| Input { what: what.to_owned(), bytes, mark: None, expected: Expected::Anything };
-    let damaged = move |(reading, changes): (Reading, Vec<(usize, u8)>)| {
-        let mut bytes = peer::encode(&reading);
+    let input = |what: &str, bytes: Vec<u8>| {
+        let expected = peer::decode(&bytes).map_or(Expected::Refusal, |reading| Expected::Reading(reading.into()));
+        Input { what: what.to_owned(), bytes, mark: None, expected }
+    };
+    let damaged = move |(mut bytes, changes): (Vec<u8>, Vec<(usize, u8)>)| {
         for (place, byte) in changes {
             let len = bytes.len().max(1);
             if let Some(changed) = bytes.get_mut(place % len) {
@@ -201,24 +215,32 @@ pub fn random_bytes() -> BoxedStrategy<Input> {
         input("of a reading, some of them overwritten", bytes)
     };
     prop_oneof![
-        2 => (ordinary(2), vec((any::<usize>(), any::<u8>()), 1..4)).prop_map(damaged),
-        1 => vec(any::<u8>(), 0..40).prop_map(move |bytes| input("drawn at random", bytes)),
+        6 => mixed::valid().prop_map(|bytes| good("that are valid, but unusual in several ways", bytes, None)),
+        2 => (mixed::valid(), vec((any::<usize>(), any::<u8>()), 1..3)).prop_map(damaged),
+        1 => vec(any::<u8>(), 0..12).prop_map(move |bytes| input("drawn at random", bytes)),
     ]
     .boxed()
 }
 
 /// How many inputs [`costly`] knows.
-pub const COSTLY: usize = 6;
+pub const COSTLY: usize = 10;
 
 /// Long, valid input in which every byte costs memory.
 pub fn costly(which: usize) -> Input {
+    // The last field shows that the reader has not stopped early.
+    let full = |field: Vec<u8>| [field.repeat((MOST_BYTES - 2) / field.len()), vec![8, 7]].concat();
     let (what, bytes) = match which {
-        0 => ("of 2,000 empty tags", field(12, wire::LEN, b"").repeat(2_000)),
-        1 => ("of 4,000 gusts in one field", field(11, wire::LEN, &[1; 4_000])),
-        2 => ("of 2,000 gusts, not packed", field(11, wire::VARINT, &[1]).repeat(2_000)),
+        // Just over a power of two, where a growing list wastes the most room.
+        0 => ("of 2,049 empty tags", field(12, wire::LEN, b"").repeat(2_049)),
+        1 => ("of 4,097 gusts in one field", field(11, wire::LEN, &[1; 4_097])),
+        2 => ("of gusts, not packed", full(field(11, wire::VARINT, &[1]))),
         3 => ("of nested readings", nested(MAX_DEPTH)),
         4 => ("of nested readings, with a little of everything in each and a long text in the last", crowded()),
-        _ => ("of 2,000 unknown fields", field(15, wire::VARINT, &[1]).repeat(2_000)),
+        5 => ("of unknown fields", full(field(15, wire::VARINT, &[1]))),
+        6 => ("of one long unknown field", full(field(15, wire::LEN, &vec![0xff; MOST_BYTES - 6]))),
+        7 => ("in which `corrects` comes again and again", full(field(16, wire::LEN, &[8, 1]))),
+        8 => ("of gusts, each packed alone", full(field(11, wire::LEN, &[1]))),
+        _ => ("in which field 1 comes again and again", full(vec![8, 1])),
     };
     good(what, bytes, None)
 }
@@ -228,7 +250,7 @@ pub fn costly(which: usize) -> Input {
 fn crowded() -> Vec<u8> {
     let little =
         [field(9, wire::LEN, b"a"), field(10, wire::LEN, b"a"), field(11, wire::LEN, &[1]), field(12, wire::LEN, b"")];
-    let innermost = field(9, wire::LEN, &[b'a'; 10_000]);
+    let innermost = [little.concat(), field(15, wire::LEN, b""), field(9, wire::LEN, &[b'a'; 10_000])].concat();
     (0..MAX_DEPTH).fold(innermost, |inner, _| [little.concat(), field(16, wire::LEN, &inner)].concat())
 }
 

@@ -5,7 +5,7 @@
 //! - `peer`: an independent implementation of the same schema, made with prost.
 //! - `craft`: bytes that no honest writer writes, and valid bytes that few writers write.
 //! - `show`: how readings and inputs are shown to a learner.
-//! - `values`, `inputs`, `faults`, `streams`: the test data for each promise.
+//! - `values`, `inputs`, `mixed`, `faults`, `streams`: the test data for each promise.
 //! - `promises`, `receiving`: what is checked.
 //! - `end`, `remote`: the learner's code as the promises use it, in this process and in others.
 
@@ -14,6 +14,7 @@ mod craft;
 mod end;
 mod faults;
 mod inputs;
+mod mixed;
 mod peer;
 mod promises;
 mod receiving;

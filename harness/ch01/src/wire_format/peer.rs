@@ -115,7 +115,10 @@ impl Message for Reading {
                 let corrects = self.corrects.get_or_insert_default();
                 encoding::message::merge(wire_type, corrects.as_mut(), input, context)
             }
-            _ => encoding::skip_field(wire_type, number, input, context),
+            // prost would skip a group, and would count an unknown field as a level of nesting. The contract does
+            // neither.
+            _ if wire_type == WireType::StartGroup => encoding::check_wire_type(WireType::LengthDelimited, wire_type),
+            _ => encoding::skip_field(wire_type, number, input, DecodeContext::default()),
         }
     }
 

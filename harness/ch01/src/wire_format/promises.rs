@@ -1,8 +1,8 @@
 //! Promises about readings, and how each is judged. The promises about streams are in `receiving`.
 //!
 //! A codec is written once and used in two directions, so one mistake easily breaks ten promises. A check therefore
-//! skips cases in which another promise is already broken. The check for the fewest bytes ignores bytes that prost
-//! reads as something else. The check for offsets ignores cases without an error.
+//! skips a case if another check is sure to fail for the same reason. The check for the fewest bytes ignores bytes that
+//! prost reads as something else. The check for hostile bytes is the exception: it mixes everything and skips nothing.
 
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Check, Law};
@@ -20,41 +20,40 @@ const REFUSED: &str = "bad bytes are refused by code that does read valid bytes"
 
 /// Every promise of the contract.
 pub fn all(make: Make, hold: Hold) -> Vec<Check> {
-    let writes = |name, draw, judge, needs| Check::law(make, Law { name, cases: 40, needs, draw, judge });
-    let reads = |name, draw| Check::law(make, Law { name, cases: 40, needs: &[READ_TOO], draw, judge: is_read_too });
-    let refuses = |name, draw| Check::law(make, Law { name, cases: 40, needs: &[REFUSED], draw, judge: is_refused });
+    let writes = |name, cases, draw, judge, needs| Check::law(make, Law { name, cases, needs, draw, judge });
+    let reads = |name, draw| Check::law(make, Law { name, cases: 24, needs: &[READ_TOO], draw, judge: is_read_too });
+    let refuses = |name, cases, draw| Check::law(make, Law { name, cases, needs: &[REFUSED], draw, judge: is_refused });
     let hostile = Law {
         name: "hostile_bytes_cost_no_panic_and_no_memory",
-        cases: faults::HOSTILE_PIECES as u64 + 60,
+        cases: faults::HOSTILE_PIECES as u64 + 150,
         needs: &[READ, REFUSED],
         draw: faults::hostile,
         judge: is_harmless,
     };
-    let depth = Law {
-        name: "nesting_that_is_too_deep_is_refused",
-        cases: 5,
-        needs: &[REFUSED],
-        draw: faults::too_deep,
-        judge: is_refused,
-    };
     let offsets = Law {
         name: "an_error_says_where_it_is",
-        cases: 60,
+        cases: 48,
         needs: &[REFUSED],
         draw: faults::any_fault,
         judge: is_located,
     };
     let plain = Law {
         name: "you_read_what_another_implementation_writes",
-        cases: 40,
+        cases: values::ORDINARY + 40,
         needs: &[READ],
         draw: inputs::of_prost,
         judge: is_read,
     };
     let mut checks = vec![
-        writes("every_value_survives_the_round_trip", values::extreme_value, survives, &[READ]),
-        writes("another_implementation_reads_what_you_write", values::ordinary_value, peer_reads, &[WRITTEN]),
-        writes("every_value_has_one_encoding", values::extreme_value, is_canonical, &[WRITTEN]),
+        writes("every_value_survives_the_round_trip", 36, values::extreme_value, survives, &[READ]),
+        writes(
+            "another_implementation_reads_what_you_write",
+            values::ORDINARY + 40,
+            values::any_value,
+            peer_reads,
+            &[WRITTEN],
+        ),
+        writes("every_value_has_one_encoding", 36, values::extreme_value, is_canonical, &[WRITTEN]),
         Check::law(make, plain),
         reads("fields_may_come_in_any_order", inputs::any_order),
         reads("the_last_one_of_a_field_wins", inputs::twice),
@@ -62,13 +61,13 @@ pub fn all(make: Make, hold: Hold) -> Vec<Check> {
         reads("numbers_of_a_list_may_be_packed_or_not", inputs::packed_or_not),
         reads("unknown_fields_are_skipped", inputs::unknown),
         reads("varints_may_be_longer_than_they_have_to_be", inputs::long_varints),
-        refuses("varints_that_are_too_long_are_refused", faults::long_varint),
-        refuses("field_numbers_that_do_not_exist_are_refused", faults::invalid_tag),
-        refuses("groups_and_unknown_wire_types_are_refused", faults::unsupported),
-        refuses("a_field_of_another_type_is_refused", faults::wrong_type),
-        refuses("text_that_is_not_utf8_is_refused", faults::not_utf8),
-        refuses("truncated_input_is_refused", faults::truncated),
-        Check::law(make, depth),
+        refuses("varints_that_are_too_long_are_refused", 50, faults::long_varint),
+        refuses("field_numbers_that_do_not_exist_are_refused", 24, faults::invalid_tag),
+        refuses("groups_and_unknown_wire_types_are_refused", 36, faults::unsupported),
+        refuses("a_field_of_another_type_is_refused", 45, faults::wrong_type),
+        refuses("text_that_is_not_utf8_is_refused", 25, faults::not_utf8),
+        refuses("truncated_input_is_refused", 40, faults::truncated),
+        refuses("nesting_that_is_too_deep_is_refused", 8, faults::too_deep),
         Check::law(make, hostile),
         Check::law(make, offsets),
     ];
@@ -103,7 +102,10 @@ fn survives(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Ver
 }
 
 fn peer_reads(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
-    let bytes = make().encode(reading);
+    let codec = make();
+    // Nothing of an earlier, similar reading may be left over.
+    codec.encode(&Reading { sequence: reading.sequence, place: "earlier".into(), ..Reading::default() });
+    let bytes = codec.encode(reading);
     let read = peer::decode(&bytes);
     if !read.as_ref().is_ok_and(|read| peer::same(read, reading)) {
         let actual = match &read {
@@ -165,12 +167,11 @@ fn is_read_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Verdic
     Ok(())
 }
 
-/// The code reads an unusual encoding, unless it cannot read the plain encoding either.
+/// The code reads an unusual encoding, unless it cannot read an ordinary reading either.
 fn is_read_too(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     let Expected::Reading(reading) = &input.expected else { unreachable!("these inputs are good") };
     let codec = make();
-    let plain = codec.decode(&peer::encode(reading));
-    if !plain.is_ok_and(|plain| peer::same(&plain, reading)) {
+    if is_read_by(&*codec, &inputs::sample(), &mut Evidence::default()).is_err() {
         return Ok(());
     }
     if !is_empty(reading) {
@@ -202,11 +203,16 @@ fn is_refused_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Ver
     if reads(codec) {
         evidence.count(REFUSED);
     }
-    Ok(())
+    // Code whose offsets are wrong in general fails only the check for offsets.
+    let sample = faults::sample();
+    located(&read, input)
+        .or_else(|breach| located(&codec.decode(&sample.bytes), &sample).map_or(Ok(()), |()| Err(breach)))
 }
 
 fn is_harmless(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     let codec = make();
+    // An earlier error must leave nothing behind.
+    let _ = codec.decode(&faults::sample().bytes);
     let (peak_bytes, read) = codec.decode_watched(&input.bytes);
     let allowed_bytes = input.bytes.len() * BYTES_PER_INPUT_BYTE + SLACK_BYTES;
     if peak_bytes > allowed_bytes {
@@ -221,33 +227,34 @@ fn is_harmless(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
             format!("{peak_kib} KiB, and then {}", if read.is_ok() { "a reading".to_owned() } else { told(&read) }),
         ));
     }
-    if let Expected::Fault { .. } = &input.expected {
-        is_refused_by(&*codec, input, evidence)?;
+    match (&input.expected, read) {
+        (Expected::Reading(_), _) => is_read_by(&*codec, input, evidence),
+        (Expected::Fault { .. }, _) => is_refused_by(&*codec, input, evidence),
+        (Expected::Refusal, Ok(read)) => {
+            Err(Breach::new("bad bytes were accepted as a reading", "an error", read.to_string()))
+        }
+        (Expected::Refusal, Err(_)) => Ok(()),
     }
-    match read {
-        Ok(reading) if !is_empty(&reading) => evidence.count(READ),
-        Ok(_) => {}
-        Err(_) => evidence.count(REFUSED),
-    }
-    Ok(())
 }
 
 fn is_located(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
-    let Expected::Fault { any_of, from, to } = &input.expected else { unreachable!("these inputs are bad") };
     let codec = make();
-    let Err(error) = codec.decode(&input.bytes) else { return Ok(()) };
-    if !any_of.contains(&error.fault) {
-        return Ok(());
+    let read = codec.decode(&input.bytes);
+    if read.is_err() && reads(&*codec) {
+        evidence.count(REFUSED);
     }
-    if !(*from..=*to).contains(&error.offset) {
-        return Err(Breach::new(
+    located(&read, input)
+}
+
+/// If the result is the expected fault, its offset is at the faulty field.
+fn located(read: &Result<Reading, DecodeError>, input: &Input) -> Verdict {
+    let Expected::Fault { any_of, from, to } = &input.expected else { unreachable!("these inputs are bad") };
+    match read {
+        Err(error) if any_of.contains(&error.fault) && !(*from..=*to).contains(&error.offset) => Err(Breach::new(
             format!("the error {error} has the wrong offset"),
             format!("an offset from {from} to {to}, where the faulty field is, counted from the start of the input"),
             format!("offset {}", error.offset),
-        ));
+        )),
+        _ => Ok(()),
     }
-    if reads(&*codec) {
-        evidence.count(REFUSED);
-    }
-    Ok(())
 }

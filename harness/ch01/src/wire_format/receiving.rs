@@ -3,6 +3,8 @@
 //! Other promises check what a payload means. Here, a reading that comes out of a stream is compared with what the same
 //! code decodes from the payload.
 
+use std::collections::BTreeMap;
+
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Check, Law};
 use harness::hex;
@@ -10,8 +12,8 @@ use render::explain::plural;
 
 use super::contract::{FrameError, MAX_PAYLOAD_BYTES, SLACK_BYTES};
 use super::end::{End, Hold, Make, Next, broken_by};
-use super::show::Value;
-use super::streams::{self, Stream};
+use super::show::{Expected, Value};
+use super::streams::{self, ALL, Frame, Stream};
 use super::{craft, peer, values};
 
 const FRAMED: &str = "a reading that is not empty is framed";
@@ -21,7 +23,7 @@ const CLEAN: &str = "a stream ends between two frames";
 
 /// The promises about frames.
 pub fn all(make: Make, hold: Hold) -> Vec<Check> {
-    let stream = |name, draw, judge, needs| Check::law(make, Law { name, cases: 30, needs, draw, judge });
+    let stream = |name, draw, judge, needs| Check::law(make, Law { name, cases: 24, needs, draw, judge });
     let framed = Law {
         name: "frames_have_length_payload_and_checksum",
         cases: 20,
@@ -39,10 +41,10 @@ pub fn all(make: Make, hold: Hold) -> Vec<Check> {
     vec![
         Check::law(make, framed),
         stream("bytes_may_arrive_one_by_one", streams::calm, arrives, &[RECEIVED]),
-        stream("a_bad_checksum_is_an_error", streams::damaged, notices_damage, &[BAD]),
+        stream("a_bad_checksum_is_an_error", streams::damaged, notices, &[BAD]),
         stream("nothing_comes_out_after_a_broken_frame", streams::broken, stays_broken, &[BAD]),
         stream("a_payload_that_is_no_reading_costs_only_itself", streams::unreadable, goes_on, &[BAD, RECEIVED]),
-        stream("a_length_beyond_the_limit_is_refused_at_once", streams::too_long, refuses_length, &[BAD]),
+        stream("a_length_beyond_the_limit_is_refused_at_once", streams::too_long, notices, &[BAD]),
         stream("a_cut_stream_is_not_a_clean_end", streams::cut, notices_the_end, &[BAD, CLEAN]),
         Check::law(hold, bounded),
     ]
@@ -67,11 +69,17 @@ fn is_framed(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Ve
 
 /// Whether a result matches the expected result for a payload. For a faulty field, `decode` may report a different
 /// offset.
-fn same(is: &Next, should: &Next, payload: &[u8]) -> bool {
+fn same(is: &Next, should: &Next, frame: &Frame) -> bool {
     match (is, should) {
         (Ok(left), Ok(right)) => peer::same(left, right),
         (Err(FrameError::Payload(left)), Err(FrameError::Payload(right))) => {
-            left.fault == right.fault && left.offset <= payload.len()
+            left == right
+                || match &frame.fault {
+                    Some(Expected::Fault { any_of, from, to }) => {
+                        any_of.contains(&left.fault) && (*from..=*to).contains(&left.offset)
+                    }
+                    _ => left.fault == right.fault && left.offset <= frame.payload.len(),
+                }
         }
         (Err(left), Err(right)) => left == right,
         _ => false,
@@ -86,43 +94,51 @@ fn told(next: Option<&Next>) -> String {
     }
 }
 
-/// The expected result of each frame of a stream. Each is due when `at` bytes have arrived.
-fn expected(codec: &dyn End, stream: &Stream) -> Vec<(Next, usize)> {
-    let next = |payload: &[u8]| codec.decode(payload).map_err(FrameError::Payload);
-    stream.whole.iter().map(|(payload, end)| (next(payload), *end)).collect()
-}
-
 /// Feeds in a stream until it breaks. Returns what came out, and the first result that was too late, too early or
 /// wrong.
 fn receive(make: &Make, stream: &Stream) -> (Box<dyn End>, Vec<Next>, Verdict) {
     let mut codec = make();
-    let expected = expected(&*codec, stream);
+    let mut decoded = BTreeMap::new();
+    for (Frame { payload, .. }, _) in &stream.whole {
+        decoded.entry(&payload[..]).or_insert_with(|| codec.decode(payload).map_err(FrameError::Payload));
+    }
     let pieces: Vec<&[u8]> = stream.arrivals().collect();
+    let between = stream.calls.iter().copied().cycle().take(pieces.len().saturating_sub(1));
+    let calls: Vec<usize> = between.chain([ALL]).collect();
     let (mut out, mut arrived, mut verdict) = (Vec::new(), 0, Ok(()));
-    for (piece, next) in pieces.iter().zip(codec.receive(&pieces, expected.len())) {
+    for ((piece, calls), results) in pieces.iter().zip(&calls).zip(codec.receive(&pieces, &calls, stream.whole.len())) {
         arrived += piece.len();
-        out.extend(next);
-        if verdict.is_ok() {
-            verdict = compare(&out, &expected, stream, arrived);
+        // If there were calls to spare, the last call has returned `None`.
+        let none = (results.len() < *calls && broken_by(&results).is_none()).then_some(None);
+        for (nth, is) in results.iter().map(Some).chain(none).enumerate() {
+            verdict = verdict.and_then(|()| compare(is, out.len() + nth, &decoded, stream, arrived));
         }
+        out.extend(results);
     }
     (codec, out, verdict)
 }
 
-fn compare(out: &[Next], expected: &[(Next, usize)], stream: &Stream, arrived: usize) -> Verdict {
-    let due: Vec<&Next> = expected.iter().filter(|(_, end)| *end <= arrived).map(|(next, _)| next).collect();
-    let count = due.len().max(out.len());
-    for nth in 0..count {
-        let (is, should) = (out.get(nth), due.get(nth).copied());
-        if !matches!((is, should), (Some(is), Some(should)) if same(is, should, &stream.whole[nth].0)) {
-            return Err(Breach::new(
-                format!("after {arrived} of the bytes had arrived, {} came out as result number {}", told(is), nth + 1),
-                told(should),
-                told(is),
-            ));
+/// Judges what `next` returns after `nth` earlier results, when `arrived` bytes have arrived.
+fn compare(is: Option<&Next>, nth: usize, decoded: &BTreeMap<&[u8], Next>, stream: &Stream, arrived: usize) -> Verdict {
+    let (right, should) = match (stream.whole.get(nth), stream.error) {
+        (Some((frame, end)), _) if *end <= arrived => {
+            let should = &decoded[&frame.payload[..]];
+            (is.is_some_and(|is| same(is, should, frame)), Some(should))
         }
+        (None, Some((error, due))) if arrived > stream.whole.last().map_or(0, |(_, end)| *end) => {
+            // A receiver may notice the fault before all of the bad frame has arrived.
+            (is.map_or(arrived < due, |is| *is == Err(error)), Some(&Err(error)))
+        }
+        _ => (is.is_none(), None),
+    };
+    if right {
+        return Ok(());
     }
-    Ok(())
+    Err(Breach::new(
+        format!("after {arrived} of the bytes had arrived, {} came out as result number {}", told(is), nth + 1),
+        told(should),
+        told(is),
+    ))
 }
 
 fn arrives(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
@@ -144,33 +160,9 @@ fn takes(make: &Make) -> bool {
     matches!(codec.next(), Ok(Some(_)))
 }
 
-fn notices_damage(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
-    notices(make, stream, FrameError::BadChecksum, evidence)
-}
-
-fn refuses_length(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
-    notices(make, stream, FrameError::BadLength, evidence)
-}
-
 /// The complete frames before the bad one come out, and then the error.
-fn notices(make: &Make, stream: &Stream, error: FrameError, evidence: &mut Evidence) -> Verdict {
-    let (_, out, _) = receive(make, stream);
-    let next = out.get(stream.whole.len());
-    let before = stream.whole.len();
-    if let Some(early) = out.iter().take(before).position(|next| *next == Err(error)) {
-        return Err(Breach::new(
-            format!("the error {error} came after {early} of the {before} good frames that come before the bad one"),
-            format!("{}, and then the error {error}", plural(before as u64, "reading")),
-            format!("{}, and then the error {error}", plural(early as u64, "reading")),
-        ));
-    }
-    if next != Some(&Err(error)) {
-        return Err(Breach::new(
-            format!("{} came out of the bad frame, after {before} good ones", told(next)),
-            format!("the error {error}"),
-            told(next),
-        ));
-    }
+fn notices(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+    receive(make, stream).2?;
     if takes(make) {
         evidence.count(BAD);
     }
@@ -183,8 +175,12 @@ fn stays_broken(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdic
     if takes(make) {
         evidence.count(BAD);
     }
-    codec.push(&craft::frame(&GOOD));
-    for _ in 0..3 {
+    // Neither a good frame nor another fault may replace the error.
+    let good = craft::frame(&GOOD);
+    for piece in [&[][..], &good, &[0; 5], &[0xff; 11], &[], &good] {
+        if !piece.is_empty() {
+            codec.push(piece);
+        }
         let next = codec.next();
         if next != Err(error) {
             let next = next.map(|reading| reading.map_or("nothing".to_owned(), |reading| reading.to_string()));
@@ -218,10 +214,8 @@ fn goes_on(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
 }
 
 fn notices_the_end(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
-    let (codec, out, _) = receive(make, stream);
-    if broken_by(&out).is_some() {
-        return Ok(());
-    }
+    let (codec, _, verdict) = receive(make, stream);
+    verdict?;
     let end = codec.finish();
     if end != Err(FrameError::Unfinished) {
         return Err(Breach::new(

@@ -15,7 +15,7 @@ use super::contract::{DecodeError, FrameError, MAX_DEPTH, Reading, WireFormat};
 use super::end::{self, End, Held, Next};
 use super::{faults, peer};
 
-/// The maximum length of an answer, in bytes. The largest inputs have a few tens of thousands of bytes.
+/// The maximum length of an answer, in bytes. The largest inputs have 100,000 bytes.
 const MOST_BYTES: usize = 1 << 20;
 
 /// How deeply readings may be nested in an answer: as deeply as in the deepest input.
@@ -34,7 +34,7 @@ enum Order {
     Push(Blob),
     Next,
     Finish,
-    Receive { pieces: Vec<Blob>, most: usize },
+    Receive { pieces: Vec<Blob>, calls: Vec<usize>, most: usize },
     Hold { pieces: Vec<Blob>, most: usize, most_bytes: usize },
 }
 
@@ -132,11 +132,12 @@ impl End for Remote {
         (peak_bytes, read.map(reading))
     }
 
-    fn receive(&mut self, pieces: &[&[u8]], most: usize) -> Vec<Vec<Next>> {
-        let out: Vec<Vec<Result<Row, FrameError>>> = self.ask(&Order::Receive { pieces: blobs(pieces), most });
+    fn receive(&mut self, pieces: &[&[u8]], calls: &[usize], most: usize) -> Vec<Vec<Next>> {
+        let out: Vec<Vec<Result<Row, FrameError>>> =
+            self.ask(&Order::Receive { pieces: blobs(pieces), calls: calls.to_vec(), most });
         let out: Vec<Vec<Next>> = out.into_iter().map(|out| out.into_iter().map(next).collect()).collect();
         let whole = out.len() == pieces.len() || out.len() < pieces.len() && end::is_over(&out, most);
-        if !whole || out.iter().any(|out| out.len() > most + 2) {
+        if !whole || out.iter().zip(calls).any(|(out, calls)| out.len() > *calls) {
             refuse("results that do not match the stream that was sent");
         }
         out
@@ -200,8 +201,8 @@ fn obey(end: &mut dyn End, order: Order) -> Vec<u8> {
         Order::Push(bytes) => serve::answer(&end.push(&bytes.0)),
         Order::Next => serve::answer(&end.next().map(|next| next.map(Row::of))),
         Order::Finish => serve::answer(&end.finish()),
-        Order::Receive { pieces, most } => {
-            let out = end.receive(&slices(&pieces), most).into_iter();
+        Order::Receive { pieces, calls, most } => {
+            let out = end.receive(&slices(&pieces), &calls, most).into_iter();
             let rows = out.map(|out| out.into_iter().map(|next| next.map(Row::of)).collect());
             serve::answer(&rows.collect::<Vec<Vec<_>>>())
         }

@@ -36,14 +36,21 @@ fn own_parts(reading: &Reading) -> Vec<String> {
     part(humidity.1 != 0, "humidity", float(humidity.0.into(), format!("{:#010x}", humidity.1)));
     let temperature = (reading.temperature_c, reading.temperature_c.to_bits());
     part(temperature.1 != 0, "temperature_c", float(temperature.0, format!("{:#018x}", temperature.1)));
-    part(!reading.place.is_empty(), "place", format!("{:?}", reading.place));
+    part(!reading.place.is_empty(), "place", text(&reading.place));
     part(!reading.signature.is_empty(), "signature", list(&reading.signature, |bytes| format!("{bytes:02x?}")));
     part(!reading.gusts.is_empty(), "gusts", list(&reading.gusts, |gusts| format!("{gusts:?}")));
-    part(!reading.tags.is_empty(), "tags", format!("{:?}", reading.tags));
+    let texts = |tags: &[String]| format!("[{}]", tags.iter().map(|tag| text(tag)).collect::<Vec<_>>().join(", "));
+    part(!reading.tags.is_empty(), "tags", list(&reading.tags, texts));
     if let Some(percent) = &reading.battery_percent {
         part(true, "battery_percent", format!("Some({percent})"));
     }
     parts
+}
+
+/// A text in quotes; only its beginning if it is long.
+fn text(text: &str) -> String {
+    let first: String = text.chars().take(200).collect();
+    if first == text { format!("{text:?}") } else { format!("{first:?} and so on, {} bytes in all", text.len()) }
 }
 
 /// A list in words; only the first few values if it is long.
@@ -103,8 +110,8 @@ pub enum Expected {
     Reading(Box<Reading>),
     /// One of these faults. `from..=to` covers the bytes of the faulty field and the byte after it.
     Fault { any_of: Vec<DecodeFault>, from: usize, to: usize },
-    /// Anything but a panic.
-    Anything,
+    /// Any error, because several things may be wrong.
+    Refusal,
 }
 
 impl fmt::Display for Input {

@@ -10,207 +10,250 @@ use proptest::sample::{Index, select};
 use proptest::strategy::{BoxedStrategy, Strategy};
 use proptest::{arbitrary::any, prop_oneof};
 
-use super::contract::MAX_PAYLOAD_BYTES;
+use super::contract::{FrameError, MAX_PAYLOAD_BYTES, crc32c};
 use super::craft::{field, frame, frame_with, padded, varint, wire};
-use super::peer;
-use super::values::ordinary;
+use super::show::Expected;
+use super::values::{MOST_BYTES, bits};
+use super::{faults, mixed};
+
+/// The most frames of a stream, as in the contract's limits.
+const MOST_FRAMES: usize = 1_000;
+
+/// As many calls of `next` as it takes to get every result.
+pub const ALL: usize = MOST_FRAMES + 2;
+
+/// A frame with a correct length and checksum.
+#[derive(Clone, Debug)]
+pub struct Frame {
+    /// The payload.
+    pub payload: Vec<u8>,
+    /// The fault of a payload that is not a valid reading.
+    pub fault: Option<Expected>,
+    /// The least number of bytes that the length takes.
+    least: usize,
+}
+
+impl Frame {
+    fn of(payload: Vec<u8>) -> Self {
+        Frame { payload, fault: None, least: 1 }
+    }
+
+    fn bytes(&self) -> Vec<u8> {
+        frame_with(&padded(self.payload.len() as u64, self.least), &self.payload)
+    }
+}
 
 const CHECKSUM_BYTES: usize = 4;
 
 /// What arrives on a connection.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Stream {
     /// What is special about the stream, as the end of a sentence that begins with "a stream ".
     pub what: String,
-    /// The payloads that have to be returned, each with the position in `bytes` where its frame ends.
-    pub whole: Vec<(Vec<u8>, usize)>,
+    /// The frames that have a result, each with the position in `bytes` where it ends.
+    pub whole: Vec<(Frame, usize)>,
+    /// The final error after those frames, and the number of bytes after which it is due.
+    pub error: Option<(FrameError, usize)>,
     /// All bytes of the stream.
     pub bytes: Vec<u8>,
     /// The offset at which the stream goes wrong.
     pub mark: Option<usize>,
     /// The sizes of the pieces in which the stream arrives. The list is repeated as often as needed.
     pub pieces: Vec<usize>,
+    /// How often `next` is called after each piece but the last. The list is repeated as often as needed.
+    pub calls: Vec<usize>,
 }
 
 impl fmt::Display for Stream {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let dump = hex::dump(&self.bytes, self.mark);
-        write!(
-            out,
-            "a stream of {} bytes {}, in pieces of {:?} bytes\n{dump}",
-            self.bytes.len(),
-            self.what,
-            self.pieces
-        )
+        write!(out, "a stream of {} bytes {}, in pieces of {:?} bytes", self.bytes.len(), self.what, self.pieces)?;
+        if self.calls != [ALL] {
+            write!(out, ", with at most {:?} calls of `next` between pieces", self.calls)?;
+        }
+        write!(out, "\n{dump}")
     }
 }
 
 impl Stream {
-    /// One frame after the other, each in one piece.
-    fn of(what: impl Into<String>, payloads: Vec<Vec<u8>>) -> Self {
-        Stream::with_lengths(what, payloads, 1)
-    }
-
-    /// A stream of these payloads, with each length padded to at least `least` bytes.
-    fn with_lengths(what: impl Into<String>, payloads: Vec<Vec<u8>>, least: usize) -> Self {
-        let (whole, bytes, pieces) = (Vec::new(), Vec::new(), Vec::new());
-        let mut stream = Stream { what: what.into(), whole, bytes, mark: None, pieces };
-        for payload in payloads {
-            stream = stream.followed_by(&frame_with(&padded(payload.len() as u64, least), &payload));
-            stream.whole.push((payload, stream.bytes.len()));
+    /// As many of these frames as fit into `room` bytes, all in one piece.
+    fn of(what: &str, frames: impl IntoIterator<Item = Frame>, room: usize) -> Self {
+        let mut stream = Stream { what: what.into(), pieces: vec![MOST_BYTES], calls: vec![ALL], ..Stream::default() };
+        for frame in frames {
+            let bytes = frame.bytes();
+            if stream.bytes.len() + bytes.len() > room {
+                break;
+            }
+            stream.bytes.extend(bytes);
+            stream.whole.push((frame, stream.bytes.len()));
         }
         stream
     }
 
-    /// If `at_once` is true, the whole stream arrives in one piece.
-    fn at_once(self, at_once: bool) -> Self {
-        if at_once { Stream { pieces: vec![self.bytes.len()], ..self } } else { self }
-    }
-
-    fn followed_by(mut self, piece: &[u8]) -> Self {
-        self.bytes.extend(piece);
-        self.pieces.push(piece.len());
+    /// Appends a frame that causes a final error, marked at its byte `mark`. If `more` is true, a good frame follows.
+    fn broken_by(mut self, error: FrameError, bad: &[u8], mark: usize, more: bool) -> Self {
+        self.mark = Some(self.bytes.len() + mark);
+        self.bytes.extend(bad);
+        self.error = Some((error, self.bytes.len()));
+        self.bytes.extend(frame(&[8, 1]).repeat(usize::from(more)));
         self
     }
 
     /// The pieces in which the stream arrives.
     pub fn arrivals(&self) -> impl Iterator<Item = &[u8]> {
-        let mut sizes = self.pieces.iter().copied().cycle();
         let mut rest = &self.bytes[..];
-        std::iter::from_fn(move || {
-            let size = sizes.next()?.clamp(1, rest.len().max(1));
-            let (piece, after) = rest.split_at(size.min(rest.len()));
-            rest = after;
-            (!piece.is_empty()).then_some(piece)
+        self.pieces.iter().cycle().map_while(move |size| {
+            let (piece, after) = rest.split_at(rest.len().min(*size));
+            (!std::mem::replace(&mut rest, after).is_empty()).then_some(piece)
         })
     }
 }
 
-fn payloads(min: usize) -> BoxedStrategy<Vec<Vec<u8>>> {
-    vec(ordinary(1).prop_map(|reading| peer::encode(&reading)), min..4).boxed()
-}
-
-/// Payloads, where one draw in four is a reading that is all zero and takes no bytes.
-fn payloads_or_nothing() -> BoxedStrategy<Vec<Vec<u8>>> {
-    let payload = prop_oneof![3 => payloads(1), 1 => Just(vec![Vec::new()])];
-    vec(payload, 1..4).prop_map(|payloads| payloads.concat()).boxed()
-}
-
-/// A reading that takes `len` bytes, where `len` is at least 131.
+/// A reading that takes `len` bytes, where `len` is from 3 to 16,386.
 fn payload_of(len: usize) -> Vec<u8> {
-    // A byte for the tag and two for the length.
-    field(10, wire::LEN, &vec![len as u8; len - 3])
+    [&[0x52][..], &padded(len as u64 - 3, 2), &vec![len as u8; len - 3]].concat()
 }
 
-/// A fault-free stream, in pieces of any size. Lengths may be padded. The first case has the longest allowed payload.
+/// Any frame. Its payload is valid, or has the kind of fault that the index chooses.
+fn any_frame(fault: Option<u64>) -> BoxedStrategy<Frame> {
+    let len = prop_oneof![select(&[127, 128, 256, MAX_PAYLOAD_BYTES][..]), 3..MAX_PAYLOAD_BYTES];
+    let small = select(vec![vec![], vec![8, 1], vec![8, 2], field(10, wire::LEN, &frame(&[]))]);
+    let valid = prop_oneof![3 => small, 2 => len.prop_map(payload_of), 1 => mixed::valid()].prop_map(Frame::of).boxed();
+    let faulty = |index| {
+        faults::any_fault(index).prop_map(|input| Frame { fault: Some(input.expected), ..Frame::of(input.bytes) })
+    };
+    let frame = fault.map_or(valid.clone(), |index| prop_oneof![valid, faulty(index)].boxed());
+    let fits = frame.prop_filter("it fits a frame", |frame| frame.payload.len() <= MAX_PAYLOAD_BYTES);
+    (fits, mixed::padding()).prop_map(|(frame, least)| Frame { least, ..frame }).boxed()
+}
+
+/// Correct frames, with any pieces and any calls of `next`. There is room for a few more frames. In every sixth case the
+/// frames are repeated up to a limit: in turn that of the frames and that of the bytes.
+fn any_stream(index: u64, what: &'static str, faulty: bool) -> BoxedStrategy<Stream> {
+    let long = prop_oneof![1 => Just(false), 99 => Just(index % 6 == 5)];
+    let size = prop_oneof![3 => Just(1), 3 => 1usize..60, 1 => 60usize..40_000, 2 => Just(MOST_BYTES)];
+    let calls = prop_oneof![Just(vec![ALL]), vec(select(&[0, 1, 2, ALL][..]), 1..4)];
+    let build = move |(long, mut frames, mut pieces, empty, calls): (bool, Vec<Frame>, Vec<usize>, bool, _)| {
+        if long && index % 12 == 5 {
+            frames.retain(|frame| frame.payload.len() < 80);
+            frames.push(Frame::of(vec![8, 3]));
+        } else if long {
+            frames.push(Frame::of(payload_of(MAX_PAYLOAD_BYTES)));
+        }
+        let count = if long { MOST_FRAMES - 5 } else { frames.len() };
+        let stream = Stream::of(what, frames.into_iter().cycle().take(count), MOST_BYTES - MAX_PAYLOAD_BYTES - 60);
+        // Small pieces alone would make a long stream slow.
+        pieces.extend((stream.bytes.len() > 1_000).then_some(stream.bytes.len() / 40));
+        pieces.extend(empty.then_some(0));
+        Stream { pieces, calls, ..stream }
+    };
+    let frames = vec(any_frame(faulty.then_some(index)), 0..5);
+    (long, frames, vec(size, 1..3), any::<bool>(), calls).prop_map(build).boxed()
+}
+
+/// Correct frames that come before a fault. In some cases, payloads are not valid readings.
+fn before(index: u64, what: &'static str) -> BoxedStrategy<Stream> {
+    any_stream(index, what, index % 5 == 4)
+}
+
+/// A fault-free stream. The first cases are at the limits.
 pub fn calm(index: u64) -> BoxedStrategy<Stream> {
-    let pieces = prop_oneof![Just(vec![1]), vec(1usize..60, 1..4)];
-    let least = prop_oneof![3 => Just(1usize), 1 => 2usize..=10];
-    let build = |(payloads, pieces, least)| {
-        let what =
-            if least > 1 { format!("whose lengths take {least} bytes") } else { "with nothing wrong".to_owned() };
-        Stream { pieces, ..Stream::with_lengths(what, payloads, least) }
+    let longest = |least| Frame { least, ..Frame::of(payload_of(MAX_PAYLOAD_BYTES)) };
+    let stream = match index {
+        0 => Stream { pieces: vec![1], ..Stream::of("with the longest frame", [longest(10)], MOST_BYTES) },
+        1 => Stream::of("of long frames", vec![Frame::of(payload_of(3_994)); 25], MOST_BYTES),
+        2 => Stream::of("of 1,000 frames", (0..MOST_FRAMES).map(|nth| Frame::of(payload_of(3 + nth % 9))), MOST_BYTES),
+        _ => return any_stream(index, "with nothing wrong", false),
     };
-    let longest = |least| {
-        let what = format!("with a payload of {MAX_PAYLOAD_BYTES} bytes, whose length takes {least} bytes");
-        Stream::with_lengths(what, vec![payload_of(MAX_PAYLOAD_BYTES)], least)
-    };
-    chosen_first(index, vec![longest(2), longest(10)], || {
-        (payloads_or_nothing(), pieces, least).prop_map(build).boxed()
-    })
+    Just(stream).boxed()
 }
 
-/// A stream with one flipped bit in a payload or checksum, and a good frame after it.
-pub fn damaged(_: u64) -> BoxedStrategy<Stream> {
-    let build = |(payloads, which, at, bit, at_once): (Vec<Vec<u8>>, Index, Index, u8, bool)| {
-        let which = which.index(payloads.len());
-        let mut stream = Stream::of("with one bit flipped", payloads).followed_by(&frame(&[8, 1]));
-        let (payload, end) = &stream.whole[which];
-        let covered = payload.len() + CHECKSUM_BYTES;
-        let place = end - covered + at.index(covered);
-        stream.bytes[place] ^= 1 << bit;
-        stream.mark = Some(place);
-        stream.whole.truncate(which);
-        stream.at_once(at_once)
+/// A stream with a frame that has one flipped bit, or a checksum that was computed in another way.
+pub fn damaged(index: u64) -> BoxedStrategy<Stream> {
+    let build = move |(stream, frame, at, bit, more): (Stream, Frame, Index, u8, bool)| {
+        let right = frame.bytes();
+        let (mut bad, checksum) = (right.clone(), right.len() - CHECKSUM_BYTES);
+        let crc = crc32c(&right[..checksum]);
+        let mut forged = [0, u32::MAX, !crc, crc.swap_bytes(), crc32c(&frame.payload)].to_vec();
+        forged.extend([0, 8, 16, 24].map(|shift| crc ^ (1 << (shift + bit))));
+        if let Some(forged) = forged.get(index as usize % 18) {
+            bad[checksum..].copy_from_slice(&forged.to_le_bytes());
+        }
+        let mut mark = checksum;
+        if bad == right {
+            mark = right.len() - 1 - at.index(frame.payload.len() + CHECKSUM_BYTES);
+            bad[mark] ^= 1 << bit;
+        }
+        stream.broken_by(FrameError::BadChecksum, &bad, mark, more)
     };
-    (payloads(1), any::<Index>(), any::<Index>(), 0u8..8, any::<bool>()).prop_map(build).boxed()
+    let frame = any_frame(index.is_multiple_of(4).then_some(index / 4));
+    (before(index, "with a wrong checksum"), frame, any::<Index>(), 0u8..8, any::<bool>()).prop_map(build).boxed()
 }
 
-/// A stream that ends in the middle of a frame. It often ends after the frame's first byte, which may be only a part of
-/// the length.
-pub fn cut(_: u64) -> BoxedStrategy<Stream> {
-    let build = |(payloads, at, first, least): (Vec<Vec<u8>>, Index, bool, usize)| {
-        let mut stream = Stream::with_lengths("that is cut off", payloads, least);
-        let (_, end) = stream.whole.pop().expect("there is one at least");
-        let begin = stream.whole.last().map_or(0, |(_, end)| *end);
-        let kept = begin + 1 + if first { 0 } else { at.index(end - begin - 1) };
-        stream.bytes.truncate(kept);
-        stream.mark = Some(kept);
-        stream
+/// A stream that ends in the middle of a frame, often where a part of the frame begins or ends.
+pub fn cut(index: u64) -> BoxedStrategy<Stream> {
+    let build = move |(mut stream, frame, at): (Stream, Frame, Index)| {
+        let bytes = frame.bytes();
+        let checksum = bytes.len() - CHECKSUM_BYTES;
+        let ends = [1, checksum - frame.payload.len(), checksum, bytes.len() - 1, 1 + at.index(bytes.len() - 1)];
+        stream.bytes.extend(&bytes[..ends[index as usize % ends.len()]]);
+        Stream { mark: Some(stream.bytes.len()), ..stream }
     };
-    (payloads(1), any::<Index>(), any::<bool>(), 1usize..4).prop_map(build).boxed()
+    let frames = [Frame { least: 2, ..Frame::of(vec![]) }, Frame::of(vec![])];
+    let frame = frames.get(index as usize).map_or_else(|| any_frame(None), |frame| Just(frame.clone()).boxed());
+    (before(index, "that is cut off"), frame, any::<Index>()).prop_map(build).boxed()
 }
 
 /// A stream with a length that no frame may have, and without the bytes that the length claims.
-pub fn too_long(_: u64) -> BoxedStrategy<Stream> {
+pub fn too_long(index: u64) -> BoxedStrategy<Stream> {
     let limit = MAX_PAYLOAD_BYTES as u64;
-    let claim =
-        prop_oneof![limit + 1..limit + 3, 1u64 << 20..1 << 22, 1u64 << 32..(1 << 32) + 9, 1u64 << 63..=u64::MAX];
-    let build = |what: String, (payloads, at_once), length: &[u8]| {
-        let stream = Stream::of(what, payloads);
-        Stream { mark: Some(stream.bytes.len()), ..stream.followed_by(length).at_once(at_once) }
+    // Without the excess bytes or bits, most of these lengths are small.
+    let mut lengths = [limit + 1, 1 << 16, 1 << 21, 1 << 32, 1 << 63, u64::MAX].map(varint).to_vec();
+    lengths.extend([0x80, 0x02, 0x40].map(|last| [&[0x80; 9][..], &[last]].concat()));
+    lengths.push(padded(limit + 1, 10));
+    let drawn = || (bits(), mixed::padding()).prop_map(move |(claim, len)| padded(claim.max(limit + 1), len)).boxed();
+    let build = move |(stream, length): (Stream, Vec<u8>)| {
+        stream.broken_by(FrameError::BadLength, &length, 0, index > 10 && index.is_multiple_of(2))
     };
-    let payloads = || (payloads(0), any::<bool>());
-    let claims = move |(payloads, claim)| {
-        let what = format!("in which a frame claims {claim} bytes, but only {MAX_PAYLOAD_BYTES} are allowed");
-        build(what, payloads, &varint(claim))
-    };
-    // Without the excess bytes or bits, each of these lengths is 0.
-    let endless = move |payloads| build("in which a length does not end after ten bytes".into(), payloads, &[0x80; 10]);
-    let bit_65 = [&[0x80; 9][..], &[0x02]].concat();
-    let wide = move |payloads| build("in which a length has a 65th bit".into(), payloads, &bit_65);
-    prop_oneof![
-        4 => (payloads(), claim).prop_map(claims),
-        1 => payloads().prop_map(endless),
-        1 => payloads().prop_map(wide),
-    ]
-    .boxed()
+    let stream = before(index, "with a length that is too large or is not a valid varint");
+    (stream, chosen_first(index, lengths, drawn)).prop_map(build).boxed()
 }
 
 /// A stream with either of the two faults after which nobody knows where a frame begins.
 pub fn broken(index: u64) -> BoxedStrategy<Stream> {
-    if index.is_multiple_of(2) { damaged(index) } else { too_long(index) }
+    if index.is_multiple_of(2) { damaged(index / 2) } else { too_long(index / 2) }
 }
 
-/// A stream with a correct frame in the middle whose payload is not a valid reading.
-pub fn unreadable(_: u64) -> BoxedStrategy<Stream> {
-    let bad = select(vec![field(9, wire::LEN, b"\xff"), field(9, wire::LEN, b"abc")[..4].to_vec(), vec![0, 0]]);
-    let build = |(mut payloads, bad, which, at_once): (Vec<Vec<u8>>, Vec<u8>, Index, bool)| {
-        let which = which.index(payloads.len() + 1);
-        payloads.insert(which, bad);
-        let stream = Stream::of("in which one payload is not a valid reading", payloads);
-        let begin = which.checked_sub(1).map_or(0, |before| stream.whole[before].1);
-        Stream { mark: Some(begin), ..stream.at_once(at_once) }
-    };
-    (payloads(1), bad, any::<Index>(), any::<bool>()).prop_map(build).boxed()
+/// A stream of correct frames in which some payloads are not valid readings. In the first case, nearly all are not.
+pub fn unreadable(index: u64) -> BoxedStrategy<Stream> {
+    let what = "in which some payloads are not valid readings";
+    if index > 0 {
+        return any_stream(index, what, true);
+    }
+    let frames = (1..=MOST_FRAMES).map(|nth| Frame::of(vec![if nth < MOST_FRAMES { 0 } else { 8 }, 1]));
+    Just(Stream::of(what, frames, MOST_BYTES)).boxed()
 }
 
 /// How many cases [`long`] has.
-pub const LONG: u64 = 6;
+pub const LONG: u64 = 10;
 
-/// A long stream with frames of every size up to the largest. It arrives in small pieces in the first cases, then all
-/// but one byte at once. The last cases have readings that take much more memory than their bytes, and a thousand small
-/// readings.
+/// Long streams. The first have frames of every size, in small and then ever larger pieces. The last have readings
+/// that take much more memory than their bytes, a thousand small readings, and payloads that are not valid.
 pub fn long(index: u64) -> BoxedStrategy<Stream> {
+    let of = |what, payload| Stream::of(what, vec![Frame::of(payload); MOST_FRAMES], MOST_BYTES);
     let payload = |nth: usize| payload_of(if nth.is_multiple_of(4) { MAX_PAYLOAD_BYTES } else { 131 + nth % 50 });
-    let stream = Stream::of("of 40 frames", (0..40).map(payload).collect());
+    let sizes = |room| Stream::of("of small and large frames", (0..).map(payload).map(Frame::of), room);
     Just(match index % LONG {
-        0 => Stream { pieces: vec![1], ..stream },
-        1 => Stream { pieces: vec![700, 1, 3_000], ..stream },
-        2 => Stream { pieces: vec![MAX_PAYLOAD_BYTES], ..stream },
-        3 => Stream { pieces: vec![stream.bytes.len() - 1], ..stream },
-        4 => Stream::of("of 4 frames, each with 2,000 empty tags", vec![field(12, wire::LEN, b"").repeat(2_000); 4]),
-        _ => Stream::of("of 1,000 frames", vec![vec![8, 1]; 1_000]).at_once(true),
+        0 => Stream { pieces: vec![1], ..sizes(25_000) },
+        1 => Stream { pieces: vec![700, 1, 3_000], ..sizes(MOST_BYTES) },
+        2 => Stream { pieces: vec![MAX_PAYLOAD_BYTES], ..sizes(MOST_BYTES) },
+        3 => Stream { pieces: vec![11_000, 16_000, 20_481, 50_000], ..sizes(MOST_BYTES) },
+        4 => Stream { pieces: vec![20_481], ..of("of the longest frames", payload_of(MAX_PAYLOAD_BYTES)) },
+        5 => Stream { pieces: vec![MOST_BYTES - 1], ..of("of 1,000 frames", payload_of(95)) },
+        6 => Stream::of("with 2,048 empty tags", [Frame::of(field(12, wire::LEN, b"").repeat(2_048))], MOST_BYTES),
+        7 => of("of 1,000 frames", vec![8, 1]),
+        8 => Stream { pieces: vec![100], ..of("of 1,000 frames", payload_of(95)) },
+        _ => of("of 1,000 frames whose payloads are not valid readings", vec![0; 95]),
     })
     .boxed()
 }

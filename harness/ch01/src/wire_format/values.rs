@@ -1,10 +1,10 @@
 //! Readings for testing the promises.
 //!
-//! Random draws hardly ever hit the numbers at which codecs break, so the extremes are listed explicitly. All other
-//! promises use ordinary readings. So a codec that is wrong at an extreme fails that check, and not all of them.
+//! Random draws hardly ever hit the numbers at which codecs break, so the extremes are drawn on purpose. Most other
+//! promises use ordinary readings. So a codec that is wrong at an extreme does not fail all checks.
 
 use explore::property::chosen_first;
-use proptest::arbitrary::{Arbitrary, any};
+use proptest::arbitrary::any;
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::Just;
@@ -13,7 +13,11 @@ use proptest::sample::select;
 use proptest::strategy::{BoxedStrategy, Strategy};
 
 use super::contract::{MAX_DEPTH, MAX_PAYLOAD_BYTES, Reading};
+use super::peer;
 use super::show::Value;
+
+/// The most bytes of an encoded reading, an input or a stream, as in the contract's limits.
+pub const MOST_BYTES: usize = 100_000;
 
 /// A reading with ordinary numbers, and at most `depth` readings inside it.
 pub fn ordinary(depth: usize) -> BoxedStrategy<Reading> {
@@ -27,33 +31,41 @@ pub fn ordinary(depth: usize) -> BoxedStrategy<Reading> {
         some(0.01f32..1.0),
         some(-50.0f64..50.0),
     );
-    reading(numbers.boxed(), some(-3_000i32..3_000), option::of(0u32..=100).boxed(), depth)
+    reading(numbers.boxed(), some(-3_000i32..3_000), option::of(0u32..=100).boxed(), text(), depth)
 }
 
-/// A reading with numbers at the limits of their types, and numbers that take one byte more than their neighbours.
-fn extreme(depth: usize) -> BoxedStrategy<Reading> {
-    const I32: &[i32] = &[-1, 63, -64, 64, -65, i32::MAX, i32::MIN];
-    let numbers = (
-        edge::<u64>(&[127, 128, 16_383, 16_384, 1 << 63, u64::MAX]),
-        edge(I32),
-        edge::<i64>(&[-1, 127, 128, 1 << 53, i64::MAX, i64::MIN]),
-        any::<bool>(),
-        edge::<u32>(&[1, 0x0102_0304, u32::MAX]),
-        edge::<u64>(&[1, 0x0102_0304_0506_0708, u64::MAX]),
-        edge::<f32>(&[-0.0, 1.5, f32::MIN_POSITIVE, f32::INFINITY]),
-        edge::<f64>(&[-0.0, 1.5, f64::MIN_POSITIVE, f64::NEG_INFINITY]),
-    );
-    let percent = prop_oneof![Just(None), Just(Some(0)), Just(Some(u32::MAX)), any::<u32>().prop_map(Some)];
-    reading(numbers.boxed(), edge(I32), percent.boxed(), depth)
+/// 64 bits. Often they are at the limit of a type, or take one byte more or less than their neighbours.
+pub fn bits() -> BoxedStrategy<u64> {
+    let power = prop_oneof![(1u32..10).prop_map(|groups| 7 * groups), select(&[0, 6, 13, 20, 27, 31, 32, 63][..])];
+    let edge = (power, 0u64..2, 0u8..4).prop_map(|(power, less, sign)| {
+        let bits = (1 << power) - less;
+        if sign == 3 { !bits } else { bits }
+    });
+    let any_size = (any::<u64>(), 0u32..64).prop_map(|(bits, shift)| bits >> shift);
+    prop_oneof![1 => Just(0), 4 => edge, 1 => any_size, 1 => any::<u64>()].boxed()
+}
+
+/// Readings inside one another, with extreme numbers, odd texts and lengths around the sizes of varints.
+fn extreme() -> BoxedStrategy<Reading> {
+    let low = || bits().prop_map(|bits| bits as u32);
+    let signed = || bits().prop_map(|bits| bits as i32);
+    let special = || select(&[-0.0, 1.0, f64::INFINITY, f64::NEG_INFINITY, f64::NAN, -f64::NAN, f64::MAX][..]);
+    let single = prop_oneof![low().prop_map(f32::from_bits), special().prop_map(|value| value as f32)];
+    let double = prop_oneof![bits().prop_map(f64::from_bits), special()];
+    let numbers = (bits(), signed(), bits().prop_map(|bits| bits as i64), any::<bool>(), low(), bits(), single, double);
+    let flat = reading(numbers.boxed(), signed().boxed(), option::of(low()).boxed(), odd_text(), 0);
+    let len = select(&[0, 0, 0, 0, 124, 125, 127, 128, 255, 256, 16_380, 16_381, 16_383, 16_384][..]);
+    let build = |(len, readings): (usize, Vec<Reading>)| {
+        let innermost = Reading { signature: vec![0; len], ..Reading::default() };
+        let chain = |inner: Option<Reading>, outer| Some(Reading { corrects: inner.map(Box::new), ..outer });
+        readings.into_iter().fold((len > 0).then_some(innermost), chain).unwrap_or_default()
+    };
+    (len, vec(flat, 1..10)).prop_map(build).boxed()
 }
 
 /// A value that is zero half of the time.
 fn some<T: Default + Clone + std::fmt::Debug + 'static>(range: impl Strategy<Value = T> + 'static) -> BoxedStrategy<T> {
     prop_oneof![Just(T::default()), range].boxed()
-}
-
-fn edge<T: Arbitrary + Default + Clone + 'static>(edges: &'static [T]) -> BoxedStrategy<T> {
-    prop_oneof![Just(T::default()), select(edges), any::<T>()].boxed()
 }
 
 type Numbers = (u64, i32, i64, bool, u32, u64, f32, f64);
@@ -62,13 +74,17 @@ fn reading(
     numbers: BoxedStrategy<Numbers>,
     gust: BoxedStrategy<i32>,
     percent: BoxedStrategy<Option<u32>>,
+    text: BoxedStrategy<String>,
     depth: usize,
 ) -> BoxedStrategy<Reading> {
     let inner = match depth {
         0 => Just(None).boxed(),
-        _ => option::of(reading(numbers.clone(), gust.clone(), percent.clone(), depth - 1).prop_map(Box::new)).boxed(),
+        _ => option::of(
+            reading(numbers.clone(), gust.clone(), percent.clone(), text.clone(), depth - 1).prop_map(Box::new),
+        )
+        .boxed(),
     };
-    let rest = (text(), vec(any::<u8>(), 0..5), vec(gust, 0..5), vec(text(), 0..4), percent, inner);
+    let rest = (text.clone(), vec(any::<u8>(), 0..5), vec(gust, 0..5), vec(text, 0..4), percent, inner);
     let build = |(numbers, rest)| {
         let (sequence, altitude_m, taken_at_ms, indoors, station, key, humidity, temperature_c): Numbers = numbers;
         let (place, signature, gusts, tags, battery_percent, corrects) = rest;
@@ -86,21 +102,52 @@ fn text() -> BoxedStrategy<String> {
     prop_oneof![4 => word(0..6), 1 => word(130..132)].boxed()
 }
 
-/// Some ordinary reading to be written.
-pub fn ordinary_value(_: u64) -> BoxedStrategy<Value> {
-    ordinary(2).prop_map(Value).boxed()
+/// Text with characters that careless code trims, replaces or refuses.
+pub fn odd_text() -> BoxedStrategy<String> {
+    const LETTERS: &[char] = &['a', 'A', ' ', '\0', '\r', '\n', '\u{feff}', '\u{fffd}', '\u{ffff}', char::MAX];
+    let letters = vec(prop_oneof![3 => select(LETTERS), 1 => any::<char>()], 0..4);
+    let times = prop_oneof![15 => Just(1), 1 => Just(64), 1 => Just(128)];
+    (letters, times).prop_map(|(letters, times)| String::from_iter(letters).repeat(times)).boxed()
 }
 
-/// An empty reading, then the longest reading that fits into a frame, then ordinary readings.
+/// How many ordinary readings [`any_value`] begins with.
+pub const ORDINARY: u64 = 8;
+
+/// Ordinary readings first, then extreme readings.
+pub fn any_value(index: u64) -> BoxedStrategy<Value> {
+    index.checked_sub(ORDINARY).map_or_else(|| ordinary(2).prop_map(Value).boxed(), extreme_value)
+}
+
+/// Readings of chosen sizes up to the longest that fits into a frame, then random readings that fit.
 pub fn framed_value(index: u64) -> BoxedStrategy<Value> {
-    // A byte for the tag and two for the length.
-    let longest = Reading { signature: vec![1; MAX_PAYLOAD_BYTES - 3], ..Reading::default() };
-    chosen_first(index, vec![Value(Reading::default()), Value(longest)], || ordinary_value(index))
+    // A byte for the tag, and one or two for the length.
+    let sized = [0, MAX_PAYLOAD_BYTES - 3, 125, 126, 252, 253]
+        .map(|len| Value(Reading { signature: vec![1; len], ..Reading::default() }));
+    let fits = |reading: &Reading| peer::encode(reading).len() <= MAX_PAYLOAD_BYTES;
+    chosen_first(index, sized.into(), || extreme().prop_filter("it fits a frame", fits).prop_map(Value).boxed())
 }
 
-/// Scripted edge cases first, then random extremes.
+/// Scripted edge cases first, then the largest readings, then random extremes.
 pub fn extreme_value(index: u64) -> BoxedStrategy<Value> {
-    chosen_first(index, pieces().into_iter().map(Value).collect(), || extreme(1).prop_map(Value).boxed())
+    let pieces: Vec<Value> = pieces().into_iter().map(Value).collect();
+    let nth = index.wrapping_sub(pieces.len() as u64);
+    chosen_first(index, pieces, || {
+        largest(nth).map_or_else(extreme, |large| Just(large).boxed()).prop_map(Value).boxed()
+    })
+}
+
+/// One of the readings that a single text or list fills up to the limit.
+fn largest(nth: u64) -> Option<Reading> {
+    // A byte for the tag and three for the length.
+    let (len, empty) = (MOST_BYTES - 4, Reading::default());
+    Some(match nth {
+        0 => Reading { place: format!("a{}", "中".repeat(len / 3 - 1)) + "ß", ..empty },
+        1 => within(Reading { signature: (0..len - 5).map(|nth| (nth % 251) as u8).collect(), ..empty }, 1),
+        2 => Reading { gusts: (0..len).map(|nth| (nth % 61) as i32 - 30).collect(), ..empty },
+        3 => Reading { tags: vec![String::new(); MOST_BYTES / 2], ..empty },
+        4 => Reading { tags: vec!["a".repeat(len)], ..empty },
+        _ => return None,
+    })
 }
 
 fn pieces() -> Vec<Reading> {
@@ -122,9 +169,8 @@ fn pieces() -> Vec<Reading> {
         Reading { tags: vec![String::new(), "a".into(), String::new()], ..empty() },
         Reading { gusts: vec![1, -1], ..empty() },
         Reading { gusts: vec![0, i32::MIN, 0, i32::MAX], ..empty() },
-        // So long that each length takes three bytes.
-        Reading { gusts: vec![-1; 20_000], signature: vec![1; 20_000], ..empty() },
-        within(Reading { sequence: 7, ..empty() }, MAX_DEPTH),
+        Reading { gusts: [6, 13, 20, 27].iter().flat_map(|k| [(1 << k) - 1, -(1 << k), 1 << k]).collect(), ..empty() },
+        within(Reading { gusts: vec![1], tags: vec!["a".into()], sequence: 7, ..empty() }, MAX_DEPTH),
     ]
 }
 

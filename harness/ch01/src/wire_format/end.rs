@@ -9,7 +9,7 @@ use super::contract::{DecodeError, FrameError, Reading, WireFormat};
 pub type Make = fn() -> Box<dyn End>;
 
 /// Measures what a new end holds; see [`hold`].
-pub type Hold = fn(&[&[u8]], usize, usize) -> Vec<Held>;
+pub type Hold = fn(&[&[u8]], &[usize], usize, usize) -> Vec<Held>;
 
 /// The next reading or error that a connection returns.
 pub type Next = Result<Reading, FrameError>;
@@ -86,6 +86,11 @@ pub fn broken_by(out: &[Next]) -> Option<FrameError> {
     out.last()?.as_ref().err().copied().filter(|error| !matches!(error, FrameError::Payload(_)))
 }
 
+/// Whether `next` has returned `None`, if at most `calls` calls had these results.
+pub fn ended_with_none(results: &[Next], calls: usize) -> bool {
+    results.len() < calls && broken_by(results).is_none()
+}
+
 fn drain(codec: &mut impl WireFormat, most: usize) -> Vec<Next> {
     let mut out = Vec::new();
     while out.len() < most && broken_by(&out).is_none() {
@@ -102,7 +107,8 @@ fn drain(codec: &mut impl WireFormat, most: usize) -> Vec<Next> {
 pub struct Held {
     /// How many readings have come out by then.
     pub received: usize,
-    /// The bytes held, in addition to what was held before the connection began.
+    /// The bytes held, in addition to what was held before the connection began. It is 0 if `next` has not returned
+    /// `None`, because the contract sets no limit then.
     pub held_bytes: usize,
 }
 
@@ -113,17 +119,21 @@ impl Held {
     }
 }
 
-/// Feeds the pieces to a new end. Returns what the end holds after each piece, once it has nothing left to return.
+/// Feeds the pieces to a new end. Returns what the end holds after each piece and at most `calls` calls of `next`.
 /// Stops when that is more than `most_bytes`, or when more than `most` readings have come out.
-pub fn hold<C: WireFormat>(pieces: &[&[u8]], most: usize, most_bytes: usize) -> Vec<Held> {
+pub fn hold<C: WireFormat>(pieces: &[&[u8]], calls: &[usize], most: usize, most_bytes: usize) -> Vec<Held> {
     let mut all = Vec::with_capacity(pieces.len());
     let before_bytes = memory::in_use_bytes();
     let mut codec = C::new();
     let mut received = 0;
-    for piece in pieces {
+    for (piece, calls) in pieces.iter().zip(calls) {
         codec.push(piece);
-        received += drain(&mut codec, most + 1).iter().filter(|next| next.is_ok()).count();
-        let held = Held { received, held_bytes: memory::in_use_bytes().saturating_sub(before_bytes) };
+        let results = drain(&mut codec, *calls);
+        received += results.iter().filter(|next| next.is_ok()).count();
+        let idle = ended_with_none(&results, *calls);
+        drop(results);
+        let held_bytes = if idle { memory::in_use_bytes().saturating_sub(before_bytes) } else { 0 };
+        let held = Held { received, held_bytes };
         all.push(held);
         if held.is_over(most, most_bytes) {
             break;

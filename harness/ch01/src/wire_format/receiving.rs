@@ -11,9 +11,9 @@ use harness::hex;
 use render::explain::plural;
 
 use super::contract::{FrameError, MAX_PAYLOAD_BYTES, SLACK_BYTES};
-use super::end::{End, Hold, Make, Next, broken_by};
+use super::end::{End, Hold, Make, Next, broken_by, ended_with_none};
 use super::show::{Expected, Value};
-use super::streams::{self, ALL, Frame, Stream};
+use super::streams::{self, Frame, Stream};
 use super::{craft, peer, values};
 
 const FRAMED: &str = "a reading that is not empty is framed";
@@ -103,13 +103,11 @@ fn receive(make: &Make, stream: &Stream) -> (Box<dyn End>, Vec<Next>, Verdict) {
         decoded.entry(&payload[..]).or_insert_with(|| codec.decode(payload).map_err(FrameError::Payload));
     }
     let pieces: Vec<&[u8]> = stream.arrivals().collect();
-    let between = stream.calls.iter().copied().cycle().take(pieces.len().saturating_sub(1));
-    let calls: Vec<usize> = between.chain([ALL]).collect();
+    let calls = stream.calls_after_pieces();
     let (mut out, mut arrived, mut verdict) = (Vec::new(), 0, Ok(()));
     for ((piece, calls), results) in pieces.iter().zip(&calls).zip(codec.receive(&pieces, &calls, stream.whole.len())) {
         arrived += piece.len();
-        // If there were calls to spare, the last call has returned `None`.
-        let none = (results.len() < *calls && broken_by(&results).is_none()).then_some(None);
+        let none = ended_with_none(&results, *calls).then_some(None);
         for (nth, is) in results.iter().map(Some).chain(none).enumerate() {
             verdict = verdict.and_then(|()| compare(is, out.len() + nth, &decoded, stream, arrived));
         }
@@ -219,7 +217,7 @@ fn notices_the_end(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Ver
     let end = codec.finish();
     if end != Err(FrameError::Unfinished) {
         return Err(Breach::new(
-            "the connection ended in the middle of a frame, but that was treated as a clean end",
+            "the connection ended in the middle of a frame, but `finish` did not return `Unfinished`",
             format!("{:?}", Err::<(), _>(FrameError::Unfinished)),
             format!("{end:?}"),
         ));
@@ -246,7 +244,7 @@ fn holds_little(hold: &Hold, stream: &Stream, evidence: &mut Evidence) -> Verdic
     let pieces: Vec<&[u8]> = stream.arrivals().collect();
     let frames = stream.whole.len();
     let (mut arrived, mut received) = (0, 0);
-    for (piece, held) in pieces.iter().zip(hold(&pieces, frames, HELD_BYTES)) {
+    for (piece, held) in pieces.iter().zip(hold(&pieces, &stream.calls_after_pieces(), frames, HELD_BYTES)) {
         arrived += piece.len();
         received = held.received;
         if received > frames {

@@ -35,7 +35,7 @@ enum Order {
     Next,
     Finish,
     Receive { pieces: Vec<Blob>, calls: Vec<usize>, most: usize },
-    Hold { pieces: Vec<Blob>, most: usize, most_bytes: usize },
+    Hold { pieces: Vec<Blob>, calls: Vec<usize>, most: usize, most_bytes: usize },
 }
 
 /// A reading as a flat list, from the outermost to the innermost.
@@ -145,9 +145,9 @@ impl End for Remote {
 }
 
 /// The memory that a new end holds in a process of its own; see [`end::hold`].
-pub fn hold(pieces: &[&[u8]], most: usize, most_bytes: usize) -> Vec<Held> {
+pub fn hold(pieces: &[&[u8]], calls: &[usize], most: usize, most_bytes: usize) -> Vec<Held> {
     let held: Vec<(usize, usize)> =
-        spawn().ask_for(&Order::Hold { pieces: blobs(pieces), most, most_bytes }, MOST_BYTES);
+        spawn().ask_for(&Order::Hold { pieces: blobs(pieces), calls: calls.to_vec(), most, most_bytes }, MOST_BYTES);
     let held: Vec<Held> = held.into_iter().map(|(received, held_bytes)| Held { received, held_bytes }).collect();
     let over = held.last().is_some_and(|last| last.is_over(most, most_bytes));
     if held.len() != pieces.len() && !(held.len() < pieces.len() && over) {
@@ -174,16 +174,16 @@ fn row(read: Result<Reading, DecodeError>) -> Result<Row, DecodeError> {
     read.map(Row::of)
 }
 
-fn held<C: WireFormat>(pieces: &[Blob], most: usize, most_bytes: usize) -> Vec<u8> {
-    let held = end::hold::<C>(&slices(pieces), most, most_bytes);
+fn held<C: WireFormat>(pieces: &[Blob], calls: &[usize], most: usize, most_bytes: usize) -> Vec<u8> {
+    let held = end::hold::<C>(&slices(pieces), calls, most, most_bytes);
     serve::answer(&held.iter().map(|held| (held.received, held.held_bytes)).collect::<Vec<_>>())
 }
 
 impl<C: WireFormat> Service for Served<C> {
     fn serve(&mut self, order: &[u8]) -> Vec<u8> {
         let order = serve::order(order);
-        if let Order::Hold { pieces, most, most_bytes } = order {
-            return held::<C>(&pieces, most, most_bytes);
+        if let Order::Hold { pieces, calls, most, most_bytes } = order {
+            return held::<C>(&pieces, &calls, most, most_bytes);
         }
         obey(self.0.get_or_insert_with(C::new), order)
     }

@@ -20,7 +20,7 @@ use super::{faults, mixed};
 const MOST_FRAMES: usize = 1_000;
 
 /// As many calls of `next` as it takes to get every result.
-pub const ALL: usize = MOST_FRAMES + 2;
+const ALL: usize = MOST_FRAMES + 2;
 
 /// A frame with a correct length and checksum.
 #[derive(Clone, Debug)]
@@ -97,6 +97,12 @@ impl Stream {
         self.error = Some((error, self.bytes.len()));
         self.bytes.extend(frame(&[8, 1]).repeat(usize::from(more)));
         self
+    }
+
+    /// How often `next` may be called after each piece. After the last piece, every result is requested.
+    pub fn calls_after_pieces(&self) -> Vec<usize> {
+        let between = self.calls.iter().copied().cycle().take(self.arrivals().count().saturating_sub(1));
+        between.chain([ALL]).collect()
     }
 
     /// The pieces in which the stream arrives.
@@ -234,24 +240,42 @@ pub fn unreadable(index: u64) -> BoxedStrategy<Stream> {
     Just(Stream::of(what, frames, MOST_BYTES)).boxed()
 }
 
+/// The longest frames, in four pieces that are each more than a receiver may hold. A receiver may have a separate path
+/// for each part of a frame that it waits for, and each path must free memory. So the pieces end in different parts.
+fn bursts(index: u64) -> Stream {
+    const LENGTH_BYTES: usize = 3;
+    const FRAMES_PER_PIECE: usize = 6;
+    let checksum = LENGTH_BYTES + MAX_PAYLOAD_BYTES;
+    let cuts = [0, 1, LENGTH_BYTES, checksum - 1, checksum, checksum + CHECKSUM_BYTES - 1];
+    let frames = (0..4 * FRAMES_PER_PIECE).map(|nth| {
+        // Each cut comes once after a reading, and once after a payload that is not valid.
+        let valid = (index as usize * 4 + nth / FRAMES_PER_PIECE) < cuts.len();
+        let payload = if valid { payload_of(MAX_PAYLOAD_BYTES) } else { vec![0; MAX_PAYLOAD_BYTES] };
+        Frame { least: LENGTH_BYTES, ..Frame::of(payload) }
+    });
+    let stream = Stream::of("of the longest frames", frames, MOST_BYTES);
+    let begins = stream.whole.chunks(FRAMES_PER_PIECE).map(|frames| frames[FRAMES_PER_PIECE - 2].1);
+    let ends = begins.zip(cuts.iter().cycle().skip(index as usize * 4)).map(|(begin, cut)| begin + cut);
+    let pieces = ends.scan(0, |arrived, end| Some(end - std::mem::replace(arrived, end))).collect();
+    Stream { pieces, ..stream }
+}
+
 /// How many cases [`long`] has.
 pub const LONG: u64 = 10;
 
 /// Long streams. The first have frames of every size, in small and then ever larger pieces. The last have readings
-/// that take much more memory than their bytes, a thousand small readings, and payloads that are not valid.
+/// that take much more memory than their bytes, many pieces before the first `next`, and invalid payloads.
 pub fn long(index: u64) -> BoxedStrategy<Stream> {
     let of = |what, payload| Stream::of(what, vec![Frame::of(payload); MOST_FRAMES], MOST_BYTES);
     let payload = |nth: usize| payload_of(if nth.is_multiple_of(4) { MAX_PAYLOAD_BYTES } else { 131 + nth % 50 });
     let sizes = |room| Stream::of("of small and large frames", (0..).map(payload).map(Frame::of), room);
     Just(match index % LONG {
         0 => Stream { pieces: vec![1], ..sizes(25_000) },
-        1 => Stream { pieces: vec![700, 1, 3_000], ..sizes(MOST_BYTES) },
-        2 => Stream { pieces: vec![MAX_PAYLOAD_BYTES], ..sizes(MOST_BYTES) },
-        3 => Stream { pieces: vec![11_000, 16_000, 20_481, 50_000], ..sizes(MOST_BYTES) },
-        4 => Stream { pieces: vec![20_481], ..of("of the longest frames", payload_of(MAX_PAYLOAD_BYTES)) },
-        5 => Stream { pieces: vec![MOST_BYTES - 1], ..of("of 1,000 frames", payload_of(95)) },
+        1 => Stream { pieces: vec![700, 1, 3_000, MAX_PAYLOAD_BYTES], ..sizes(MOST_BYTES) },
+        2 => Stream { pieces: vec![11_000, 16_000, 20_481, 50_000], ..sizes(MOST_BYTES) },
+        nth @ 3..=5 => bursts(nth - 3),
         6 => Stream::of("with 2,048 empty tags", [Frame::of(field(12, wire::LEN, b"").repeat(2_048))], MOST_BYTES),
-        7 => of("of 1,000 frames", vec![8, 1]),
+        7 => Stream { pieces: vec![5], calls: vec![0], ..of("of 1,000 frames", vec![8, 1]) },
         8 => Stream { pieces: vec![100], ..of("of 1,000 frames", payload_of(95)) },
         _ => of("of 1,000 frames whose payloads are not valid readings", vec![0; 95]),
     })

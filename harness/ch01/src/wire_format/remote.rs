@@ -15,7 +15,7 @@ use super::contract::{DecodeError, FrameError, MAX_DEPTH, Reading, WireFormat};
 use super::end::{self, End, Held, Next};
 use super::{faults, peer};
 
-/// The maximum length of an answer, in bytes. The largest inputs have a few tens of thousands of bytes.
+/// The maximum length of an answer, in bytes. The largest inputs have 100,000 bytes.
 const MOST_BYTES: usize = 1 << 20;
 
 /// How deeply readings may be nested in an answer: as deeply as in the deepest input.
@@ -34,8 +34,8 @@ enum Order {
     Push(Blob),
     Next,
     Finish,
-    Receive { pieces: Vec<Blob>, most: usize },
-    Hold { pieces: Vec<Blob>, most: usize, most_bytes: usize },
+    Receive { pieces: Vec<Blob>, calls: Vec<usize>, most: usize },
+    Hold { pieces: Vec<Blob>, calls: Vec<usize>, most: usize, most_bytes: usize },
 }
 
 /// A reading as a flat list, from the outermost to the innermost.
@@ -132,11 +132,12 @@ impl End for Remote {
         (peak_bytes, read.map(reading))
     }
 
-    fn receive(&mut self, pieces: &[&[u8]], most: usize) -> Vec<Vec<Next>> {
-        let out: Vec<Vec<Result<Row, FrameError>>> = self.ask(&Order::Receive { pieces: blobs(pieces), most });
+    fn receive(&mut self, pieces: &[&[u8]], calls: &[usize], most: usize) -> Vec<Vec<Next>> {
+        let out: Vec<Vec<Result<Row, FrameError>>> =
+            self.ask(&Order::Receive { pieces: blobs(pieces), calls: calls.to_vec(), most });
         let out: Vec<Vec<Next>> = out.into_iter().map(|out| out.into_iter().map(next).collect()).collect();
         let whole = out.len() == pieces.len() || out.len() < pieces.len() && end::is_over(&out, most);
-        if !whole || out.iter().any(|out| out.len() > most + 2) {
+        if !whole || out.iter().zip(calls).any(|(out, calls)| out.len() > *calls) {
             refuse("results that do not match the stream that was sent");
         }
         out
@@ -144,9 +145,9 @@ impl End for Remote {
 }
 
 /// The memory that a new end holds in a process of its own; see [`end::hold`].
-pub fn hold(pieces: &[&[u8]], most: usize, most_bytes: usize) -> Vec<Held> {
+pub fn hold(pieces: &[&[u8]], calls: &[usize], most: usize, most_bytes: usize) -> Vec<Held> {
     let held: Vec<(usize, usize)> =
-        spawn().ask_for(&Order::Hold { pieces: blobs(pieces), most, most_bytes }, MOST_BYTES);
+        spawn().ask_for(&Order::Hold { pieces: blobs(pieces), calls: calls.to_vec(), most, most_bytes }, MOST_BYTES);
     let held: Vec<Held> = held.into_iter().map(|(received, held_bytes)| Held { received, held_bytes }).collect();
     let over = held.last().is_some_and(|last| last.is_over(most, most_bytes));
     if held.len() != pieces.len() && !(held.len() < pieces.len() && over) {
@@ -173,16 +174,16 @@ fn row(read: Result<Reading, DecodeError>) -> Result<Row, DecodeError> {
     read.map(Row::of)
 }
 
-fn held<C: WireFormat>(pieces: &[Blob], most: usize, most_bytes: usize) -> Vec<u8> {
-    let held = end::hold::<C>(&slices(pieces), most, most_bytes);
+fn held<C: WireFormat>(pieces: &[Blob], calls: &[usize], most: usize, most_bytes: usize) -> Vec<u8> {
+    let held = end::hold::<C>(&slices(pieces), calls, most, most_bytes);
     serve::answer(&held.iter().map(|held| (held.received, held.held_bytes)).collect::<Vec<_>>())
 }
 
 impl<C: WireFormat> Service for Served<C> {
     fn serve(&mut self, order: &[u8]) -> Vec<u8> {
         let order = serve::order(order);
-        if let Order::Hold { pieces, most, most_bytes } = order {
-            return held::<C>(&pieces, most, most_bytes);
+        if let Order::Hold { pieces, calls, most, most_bytes } = order {
+            return held::<C>(&pieces, &calls, most, most_bytes);
         }
         obey(self.0.get_or_insert_with(C::new), order)
     }
@@ -200,8 +201,8 @@ fn obey(end: &mut dyn End, order: Order) -> Vec<u8> {
         Order::Push(bytes) => serve::answer(&end.push(&bytes.0)),
         Order::Next => serve::answer(&end.next().map(|next| next.map(Row::of))),
         Order::Finish => serve::answer(&end.finish()),
-        Order::Receive { pieces, most } => {
-            let out = end.receive(&slices(&pieces), most).into_iter();
+        Order::Receive { pieces, calls, most } => {
+            let out = end.receive(&slices(&pieces), &calls, most).into_iter();
             let rows = out.map(|out| out.into_iter().map(|next| next.map(Row::of)).collect());
             serve::answer(&rows.collect::<Vec<Vec<_>>>())
         }

@@ -68,7 +68,7 @@ pub struct Config {
 ///
 /// A *correct* node is one that runs your code. It does not crash. Up to f of the 3f + 1 nodes are *liars*. They may
 /// send anything to any node, at any time and as often as they like, or nothing at all. They may tell you one thing and
-/// your neighbour another, in the name of any node.
+/// your neighbour another, in the name of any node, even one that does not exist.
 ///
 /// Links are reliable and honest. A message from a correct node arrives, once or several times, after any delay and in
 /// any order. `from` is always the real sender. But what the message *says* is only the sender's claim.
@@ -76,18 +76,25 @@ pub struct Config {
 /// It promises, for each broadcast:
 ///
 /// - **Validity.** If a correct node is asked to broadcast, every correct node delivers.
-/// - **No forgery.** If the origin is correct, a correct node delivers only the value that the origin was asked to
-///   broadcast, and not before the origin was asked.
-/// - **Agreement.** No two correct nodes deliver different values, whichever node is the origin.
+/// - **No forgery.** Unless the origin is a liar, a correct node delivers only the value that the origin was asked to
+///   broadcast, and not before the origin was asked. The same holds for the `Echo` and `Ready` that it sends.
+/// - **Agreement.** No two correct nodes deliver different values, or send `Ready` for different values, whichever node
+///   is the origin.
 /// - **Totality.** If one correct node delivers, all do.
 /// - **Once.** A correct node delivers a broadcast at most once.
 /// - **One vote.** A correct node sends each node at most one `Init`, one `Echo` and one `Ready` for a broadcast,
 ///   whatever it receives and however often.
 ///
-/// The network is *stable* when every message takes at most 10 ms and all earlier messages have arrived. A broadcast
-/// that must be delivered is delivered within 1,000 ms of the latest of these: the request, the first delivery, and the
-/// moment the network became stable. A node needs no disk and no timer for that. A node has enough memory for all that
-/// it is told. If it forgets some of that, the liars decide what it forgets.
+/// The network is *stable* when no node is slow or paused, every message takes at most 10 ms and all earlier messages
+/// have arrived. Every correct node delivers within 1,000 ms of the request, and within 1,000 ms of the first delivery.
+/// If the network becomes stable later, the time counts from then. A node needs no disk and no timer for that. A node
+/// has enough memory for all that it is told. If it forgets some of that, the liars decide what it forgets.
+///
+/// **Limits.** f is 0 to 4, and any nodes may be the liars. Numbers and values are any `u32`, in any order. Four nodes
+/// get up to 110 requests, even at once; other clusters get up to 5. Liars mention up to 1,300 broadcasts and 1,300
+/// values of one broadcast, and send `Init` for up to 330 broadcasts. A message, a duplicate or a lie may come about 15
+/// minutes late, and the run ends 3 s after that. A node is slow or paused for up to 400 ms. Wall clocks may be wrong
+/// and may jump. A run fails after 100,000 events, so don't keep a timer running while a node has nothing to do.
 pub trait ByzantineBroadcast: Process<Config = Config, Message = Message, Input = Ask, Output = Deliver> {}
 // ANCHOR_END: node
 
@@ -115,19 +122,21 @@ pub enum Action {
     Babble {
         /// The receiver of the messages.
         to: NodeId,
-        /// The number of messages.
+        /// The broadcast for which the liar makes up values. It also makes up broadcasts of its own.
+        about: Broadcast,
+        /// The number of values, and of broadcasts.
         times: u32,
     },
 }
 
 impl Workload for Broadcasting {
     type Ask = Action;
-    /// How many nodes lie: the last ones.
-    type Extra = usize;
+    /// The nodes that lie.
+    type Extra = Vec<NodeId>;
 
     /// More messages than nodes that vote once can send in any run, whatever liars tell them.
-    fn most_messages(_: &Run<usize>) -> u64 {
-        5_000
+    fn most_messages(_: &Run<Vec<NodeId>>) -> u64 {
+        8_000
     }
 
     fn configs(schedule: &Schedule<Broadcasting>) -> Vec<Config> {
@@ -135,24 +144,26 @@ impl Workload for Broadcasting {
         vec![Config { faults: (nodes - 1) / 3 }; nodes]
     }
 
-    fn step(action: &Action, node: NodeId, _: &History<Broadcasting>) -> Step<Broadcasting> {
+    fn step(action: &Action, node: NodeId, seen: &History<Broadcasting>) -> Step<Broadcasting> {
         match action {
             Action::Ask(ask) => Step::Ask(*ask),
             Action::Lie(to, messages) => Step::Lie(messages.iter().map(|message| (node, *to, *message)).collect()),
-            Action::Babble { to, times } => {
-                Step::Lie((0..*times).map(|time| (node, *to, Message::babble(node, *to, time))).collect())
+            Action::Babble { to, about, times } => {
+                let messages = (0..*times).flat_map(|time| Message::babble(node, *about, seen.lies.len(), time));
+                Step::Lie(messages.map(|message| (node, *to, message)).collect())
             }
         }
     }
 
     fn is_liar(schedule: &Schedule<Broadcasting>, node: NodeId) -> bool {
-        correct(&schedule.setup).all(|correct| correct != node)
+        schedule.setup.extra.contains(&node)
     }
 }
 
 /// The nodes that do not lie.
-pub fn correct(run: &Run<usize>) -> impl Iterator<Item = NodeId> + Clone + use<> {
-    (0..run.nodes - run.extra).map(NodeId::new)
+pub fn correct(run: &Run<Vec<NodeId>>) -> impl Iterator<Item = NodeId> + Clone + use<> {
+    let liars = run.extra.clone();
+    (0..run.nodes).map(NodeId::new).filter(move |node| !liars.contains(node))
 }
 
 impl Ask {
@@ -168,19 +179,13 @@ impl Message {
         [Message::Init(broadcast, value), Message::Echo(broadcast, value), Message::Ready(broadcast, value)]
     }
 
-    /// One of many different messages that no other node gets. They are about other values of n1's first broadcast, and
-    /// about broadcasts of the liar, some of which it even begins.
-    fn babble(liar: NodeId, to: NodeId, time: u32) -> Message {
-        let number = 1_000 * (1 + time) + to.index() as u32;
-        let (first, own) = (Broadcast { origin: NodeId::new(0), number: 1 }, Broadcast { origin: liar, number });
-        let value = Value(number);
-        match time % 8 {
-            0 => Message::Init(own, value),
-            1 | 2 => Message::Echo(first, value),
-            3 | 4 => Message::Ready(first, value),
-            5 | 6 => Message::Echo(own, value),
-            _ => Message::Ready(own, value),
-        }
+    /// Votes that are new after `earlier` lies: for another value of `about`, and for another broadcast of the liar.
+    /// The liar begins every fourth of its broadcasts with an `Init`.
+    fn babble(liar: NodeId, about: Broadcast, earlier: usize, time: u32) -> impl Iterator<Item = Message> {
+        let number = 5_000 + earlier as u32 + time;
+        let own = Message::all(Broadcast { origin: liar, number }, Value(number));
+        let own = own.into_iter().skip(usize::from(!time.is_multiple_of(4)));
+        own.chain(Message::all(about, Value(number)).into_iter().skip(1))
     }
 
     /// The name of the message's kind.
@@ -238,8 +243,8 @@ impl fmt::Display for Action {
                 let (broadcast, value) = messages[0].claim();
                 write!(out, "sends {to} {} {broadcast} = {value}", list_in_words(&kinds))
             }
-            Action::Babble { to, times } => {
-                write!(out, "sends {to} {times} messages about values that it mentions to no other node")
+            Action::Babble { to, about, times } => {
+                write!(out, "sends {to} votes for made-up values of {about} and made-up broadcasts ({times} of each)")
             }
         }
     }

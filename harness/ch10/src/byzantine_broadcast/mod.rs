@@ -16,6 +16,7 @@ mod rules;
 mod schedules;
 mod small;
 
+use harness::NodeId;
 use harness::exercise::Exercise;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
@@ -47,7 +48,7 @@ fn nodes<N: ByzantineBroadcast>(configs: Vec<Config>) -> Local<contract::Broadca
 
 fn with(nodes: Nodes<contract::Broadcasting>) -> Exercise {
     let delivery = || Delivery::among(CORRECT);
-    let no_forgery = || NoForgery::among(CORRECT);
+    let no_forgery = || NoForgery::despite(&[NodeId::new(CORRECT)]);
     Exercise::of_nodes("ch10", "byzantine_broadcast", nodes, promises::all(), playground::playground())
         .also("what_a_correct_node_broadcasts_is_delivered", look(nodes, small::false_names, delivery))
         .also("no_two_correct_nodes_deliver_different_values", look(nodes, small::late, Agreement::default))

@@ -22,7 +22,7 @@ pub fn playground() -> Playground<Broadcasting> {
         if seen.faults.iter().any(copies) { no_verdict(counts) } else { seen.keeps(OneVote::default()) }
     }));
     Playground {
-        start: || Schedule::<Broadcasting> { setup: Run::with(4, 0, 0, 1), entries: Vec::new() },
+        start: || Schedule::<Broadcasting> { setup: Run::with(4, 0, 0, vec![NodeId::new(3)]), entries: Vec::new() },
         menu,
         allows: |start, node| match Broadcasting::is_liar(start, node) {
             true => &[Allow::Delay],
@@ -47,5 +47,6 @@ fn menu(menu: &Menu<'_, Broadcasting>) -> Vec<(&'static str, Action)> {
         ["tell n3 it is 7", "tell n3 it is 8", "tell n3 that n1 said 9"],
     ];
     let lies = |to| [lie(to, menu.node, 7), lie(to, menu.node, 8), lie(to, NodeId::new(0), 9)];
-    words.into_iter().zip(0..).flat_map(|(words, to)| words.into_iter().zip(lies(to))).collect()
+    let words = words.into_iter().zip(0..).filter(|(_, to)| !Broadcasting::is_liar(menu.start, NodeId::new(*to)));
+    words.flat_map(|(words, to)| words.into_iter().zip(lies(to))).collect()
 }

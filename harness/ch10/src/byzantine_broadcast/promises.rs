@@ -8,7 +8,7 @@ use harness::processes::{self, Clients, Noted, Rule};
 use render::explain::list_in_words;
 
 use super::contract::{Broadcast, Broadcasting, SOON_MS, correct};
-use super::rules::{Agreement, NoForgery, Once, OneVote};
+use super::rules::{Agreement, NoForgery, Once, OneReady, OneVote};
 use super::schedules;
 
 const DELIVERED: &str = "a correct node delivers";
@@ -18,7 +18,7 @@ type History = processes::History<Broadcasting>;
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Broadcasting>>> {
-    let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 100, needs, draw, judge };
+    let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 90, needs, draw, judge };
     vec![
         promise(
             "what_a_correct_node_broadcasts_is_delivered",
@@ -27,11 +27,11 @@ pub fn all() -> Vec<Promise<Clients<Broadcasting>>> {
             &[DELIVERED, OVERTAKEN, DUPLICATED, HELD_UP],
         ),
         promise("silent_nodes_stop_nothing", schedules::silence, validity, &[DELIVERED]),
-        promise("no_two_correct_nodes_deliver_different_values", schedules::lying, keeps::<Agreement>, &[CONTRADICTED]),
+        promise("no_two_correct_nodes_deliver_different_values", schedules::lying, agreement, &[CONTRADICTED]),
         promise("if_one_correct_node_delivers_all_do", schedules::lying, totality, &[CONTRADICTED]),
         promise("nothing_is_delivered_in_a_false_name", schedules::lying, no_forgery, &[CONTRADICTED]),
         promise("nothing_is_delivered_twice", schedules::repetition, keeps::<Once>, &[DELIVERED, DUPLICATED]),
-        promise("a_correct_node_votes_once", schedules::rumours, keeps::<OneVote>, &[CONTRADICTED]),
+        promise("a_correct_node_votes_once", schedules::watched, keeps::<OneVote>, &[CONTRADICTED]),
     ]
 }
 
@@ -50,9 +50,14 @@ fn keeps<R: Rule<Broadcasting> + Default>(seen: &History, evidence: &mut Evidenc
     seen.keeps(R::default())
 }
 
+fn agreement(seen: &History, evidence: &mut Evidence) -> Verdict {
+    keeps::<Agreement>(seen, evidence)?;
+    seen.keeps(OneReady::default())
+}
+
 fn no_forgery(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
-    seen.keeps(NoForgery::among(correct(&seen.run).count()))
+    seen.keeps(NoForgery::despite(&seen.run.extra))
 }
 
 /// Messages that multiply would go on forever.

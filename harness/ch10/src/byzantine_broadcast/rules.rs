@@ -31,38 +31,64 @@ impl Rule<Broadcasting> for Agreement {
     }
 }
 
-/// In the name of a correct node, only a value that it was asked to broadcast is delivered.
+/// No two correct nodes tell a liar that they are ready for different values.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub struct OneReady {
+    first: BTreeMap<Broadcast, (NodeId, Value)>,
+}
+
+impl Rule<Broadcasting> for OneReady {
+    fn see(&mut self, _: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
+        let Fact::Heard { from, message: Message::Ready(broadcast, value) } = fact else { return Ok(()) };
+        let (other, first) = *self.first.entry(*broadcast).or_insert((*from, *value));
+        if first == *value {
+            return Ok(());
+        }
+        Err(Breach::new(
+            format!("{other} sent Ready {broadcast} = {first}, and {from} sent Ready {broadcast} = {value}"),
+            format!("Ready for one value of {broadcast}, so that liars can't get two values delivered"),
+            format!("{other}: {first}; {from}: {value}"),
+        ))
+    }
+}
+
+/// Unless an origin is a liar, nodes deliver and vote for only the value that it was asked to broadcast.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct NoForgery {
-    /// How many nodes are correct: the first ones.
-    correct: usize,
+    liars: Vec<NodeId>,
     asked: BTreeMap<Broadcast, Value>,
 }
 
 impl NoForgery {
-    pub fn among(correct: usize) -> Self {
-        NoForgery { correct, asked: BTreeMap::new() }
+    /// The rule for a cluster with these liars.
+    pub fn despite(liars: &[NodeId]) -> Self {
+        NoForgery { liars: liars.to_vec(), asked: BTreeMap::new() }
     }
 }
 
 impl Rule<Broadcasting> for NoForgery {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
-        let (broadcast, value) = match fact {
+        let (node, did, broadcast, value) = match fact {
             Fact::Asked(ask) => {
                 self.asked.insert(ask.broadcast(node), ask.value);
                 return Ok(());
             }
-            Fact::Told(Deliver { broadcast, value }) if broadcast.origin.index() < self.correct => (broadcast, value),
+            Fact::Told(Deliver { broadcast, value }) => (node, "delivered", broadcast, value),
+            Fact::Heard { from, message: Message::Echo(broadcast, value) } => (*from, "echoed", broadcast, value),
+            Fact::Heard { from, message: Message::Ready(broadcast, value) } => {
+                (*from, "was ready for", broadcast, value)
+            }
             _ => return Ok(()),
         };
+        let origin = broadcast.origin;
         let (why, expected) = match self.asked.get(broadcast) {
+            _ if self.liars.contains(&origin) => return Ok(()),
             Some(wanted) if wanted == value => return Ok(()),
             Some(wanted) => (format!("been asked for {wanted}"), format!("{broadcast} = {wanted}")),
-            None => ("not been asked for anything".to_owned(), format!("no delivery of {broadcast}")),
+            None => (format!("not been asked for {broadcast}"), format!("no vote for {broadcast}, and no delivery")),
         };
-        let origin = broadcast.origin;
         Err(Breach::new(
-            format!("{node} delivered {value} in the name of {origin}, which is correct, but it had {why}"),
+            format!("{node} {did} {value} in the name of {origin}, which is not a liar and had {why}"),
             expected,
             format!("{broadcast} = {value}"),
         ))

@@ -4,15 +4,17 @@ use std::ops::Range;
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{self, Entry, Run};
+use harness::processes::variety::{any_network, wrong_clocks};
+use harness::processes::{self, Act, Aimed, Entry, Who};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm};
+use sim::{Fault, Pick, Random, Span, Swarm};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, SOON_MS, Value, correct};
 
 type Schedule = processes::Schedule<Broadcasting>;
+type Run = processes::Run<Vec<NodeId>>;
 type Entries = Vec<Entry<Action>>;
 
 /// The time when all faults are over, in milliseconds.
@@ -22,20 +24,18 @@ const FAULTY_MS: u64 = 400;
 /// a duplicate comes at most that much later again.
 const CALM_MS: u64 = 2 * FAULTY_MS + 50;
 
-/// A run with 3f + 1 nodes and the given number of liars. There is time for a first delivery, and then for all others.
-pub fn among(faults: usize, liars: usize) -> Run<usize> {
-    Run { extra: liars, ..Run::of(3 * faults + 1, 0, CALM_MS + 2 * SOON_MS) }
+/// The longest time by which a message, a duplicate or a lie is late, in milliseconds.
+const LATEST_MS: u64 = 900_000;
+
+/// A run with 3f + 1 nodes, of which the last ones lie. There is time for a first delivery, and then for all others.
+pub fn among(faults: usize, liars: usize) -> Run {
+    let nodes = 3 * faults + 1;
+    Run::with(nodes, 0, CALM_MS + 2 * SOON_MS, (nodes - liars..nodes).map(NodeId::new).collect())
 }
 
-/// Now and then a run is long, with many broadcasts, most of them at once. Bugs that a single liar can trigger are
-/// found in earlier runs, with shorter stories.
+/// Whether a run has many broadcasts at once. Such runs come late, because their stories are long.
 fn is_long(draw: &Draw) -> bool {
-    draw.index > 32 && draw.index % 32 == 2
-}
-
-/// Four nodes at first, because a bug found among few nodes has a short story. Later, now and then, seven or thirteen.
-fn size(draw: &mut Draw) -> usize {
-    if draw.index < 20 || is_long(draw) { 1 } else { [1, 1, 1, 1, 1, 1, 1, 2, 2, 4][draw.random.random_range(0..10)] }
+    matches!(draw.index, 34 | 82)
 }
 
 /// If code packs a broadcast's origin and number into one number, a broadcast of n1 may look like the first one of n2:
@@ -43,7 +43,7 @@ fn size(draw: &mut Draw) -> usize {
 const APART: [u32; 8] = [1 << 8, 1 << 16, 1 << 24, 100, 1_000, 10_000, 100_000, 1_000_000];
 
 /// Correct nodes are asked, one of them perhaps more than once, and perhaps for the same value.
-fn requests(draw: &mut Draw, run: &Run<usize>) -> Entries {
+fn requests(draw: &mut Draw, run: &Run) -> Entries {
     let mut nodes: Vec<NodeId> = correct(run).collect();
     nodes.shuffle(&mut draw.random);
     nodes.truncate(draw.random.random_range(1..=2));
@@ -70,28 +70,24 @@ fn requests(draw: &mut Draw, run: &Run<usize>) -> Entries {
 
 /// All liars say the same about a node's first broadcast. They tell each correct node the given value, in the given
 /// range of the three kinds of messages.
-pub fn lies(run: &Run<usize>, origin: NodeId, told: &[(u32, Range<usize>)], at_ms: u64) -> Entries {
+pub fn lies(run: &Run, origin: NodeId, told: &[(u32, Range<usize>)], at_ms: u64) -> Entries {
     lies_about(run, Broadcast { origin, number: 1 }, told, at_ms)
 }
 
-fn lies_about(run: &Run<usize>, broadcast: Broadcast, told: &[(u32, Range<usize>)], at_ms: u64) -> Entries {
+fn lies_about(run: &Run, broadcast: Broadcast, told: &[(u32, Range<usize>)], at_ms: u64) -> Entries {
     let lie = |node, to, (value, which): (u32, Range<usize>)| {
         let messages = Message::all(broadcast, Value(value))[which].to_vec();
         Entry::Ask { node, ask: Action::Lie(to, messages), at_ms }
     };
     let told = correct(run).zip(told).filter(|(_, (_, which))| !which.is_empty());
-    liars(run).flat_map(|liar| told.clone().map(move |(to, words)| lie(liar, to, words.clone()))).collect()
+    run.extra.iter().flat_map(|&liar| told.clone().map(move |(to, words)| lie(liar, to, words.clone()))).collect()
 }
 
 /// Liars send messages about a broadcast once or more, and tell each node what they like. Now and then they tell all
-/// nodes the same about the next broadcast. In a long run they begin like honest nodes, and repeat it all in the end.
-fn gossip(draw: &mut Draw, run: &Run<usize>, origin: NodeId) -> Entries {
+/// nodes the same about the next broadcast.
+fn gossip(draw: &mut Draw, run: &Run, origin: NodeId) -> Entries {
     let mut entries = Vec::new();
     let values = [[7, 8], [7, 8], [0, 8]][draw.random.random_range(0..3)];
-    if is_long(draw) {
-        let told = vec![(values[0], 0..3); correct(run).count()];
-        return [10, FAULTY_MS].into_iter().flat_map(|at_ms| lies(run, origin, &told, at_ms)).collect();
-    }
     for _ in 0..draw.random.random_range(1..=3) {
         let told = correct(run).map(|_| (values[draw.random.random_range(0..2)], 0..draw.random.random_range(0..=3)));
         let told: Vec<_> = told.collect();
@@ -103,11 +99,6 @@ fn gossip(draw: &mut Draw, run: &Run<usize>, origin: NodeId) -> Entries {
         entries.extend(lies_about(run, another, &told, draw.random.random_range(10..40)));
     }
     entries
-}
-
-/// The nodes that lie.
-fn liars(run: &Run<usize>) -> impl Iterator<Item = NodeId> + use<> {
-    (correct(run).count()..run.nodes).map(NodeId::new)
 }
 
 /// Two liars support a correct node's broadcast, but only towards some nodes, whose votes are not enough for the
@@ -134,89 +125,199 @@ fn slowly(draw: &mut Draw, mut schedule: Schedule) -> Schedule {
     let kinds = [Kind::Delay, Kind::Duplication, Kind::Pause, Kind::SlowNode];
     let faults = Swarm::of(schedule.setup.nodes, &kinds, FAULTY_MS).draw(&mut draw.random);
     schedule.entries.extend(faults.into_iter().map(Entry::Fault));
-    schedule.setup.heal_ms = CALM_MS;
+    schedule.setup.heal_ms = schedule.setup.heal_ms.max(CALM_MS);
     schedule
 }
 
-/// Correct nodes broadcast on slow links. Liars do not interfere: there are no liars, or they talk of other things all
-/// the time, or they even help.
-pub fn honesty(draw: &mut Draw) -> Schedule {
-    if draw.index > 20 && draw.index.is_multiple_of(4) {
-        return half_hearted(draw);
-    }
-    let is_noisy = draw.index > 2 && draw.index % 4 == 1;
-    let is_flooded = draw.index % 32 == 1;
-    // A cluster of 3 × 0 + 1 has only one node.
-    let setup = if is_noisy { among(1, 1) } else { among(if draw.index == 2 { 0 } else { size(draw) }, 0) };
-    let mut entries = requests(draw, &setup);
-    if is_noisy {
-        let most = if is_flooded { draw.random.random_range(0..3) } else { 3 };
-        let noise = |to: NodeId| {
-            let times = if to.index() == most { 2_500 } else { draw.random.random_range(50..500) };
-            Entry::Ask {
-                node: NodeId::new(3),
-                ask: Action::Babble { to, times },
-                at_ms: draw.random.random_range(10..120),
+/// A moment of a run: mostly at its start, sometimes during its faults, and sometimes `late_ms` after them.
+fn moment(random: &mut Random, late_ms: u64) -> u64 {
+    let (early_ms, any_ms) = (random.random_range(5..40), random.random_range(5..FAULTY_MS));
+    random.pick(&[early_ms, early_ms, early_ms, early_ms, any_ms, FAULTY_MS + late_ms])
+}
+
+/// Liars send each kind of message for a value to some nodes, so that the votes end just above or below a threshold.
+/// The other nodes, or all nodes, may get messages for a value that differs in one bit.
+fn attack(random: &mut Random, run: &Run, (broadcast, value): (Broadcast, Value), late_ms: u64) -> Entries {
+    let (mut nodes, faults): (Vec<NodeId>, _) = (correct(run).collect(), run.nodes / 3);
+    let (all, more, other) = (nodes.len(), faults + 1, Value(value.0 ^ random.pick(&[1, 1 << 8, 1 << 16, 1 << 31])));
+    let counts =
+        [[faults, more, more, more, 2 * faults, all], [0, 1, faults, faults, more, all], [0, 1, 1, faults, more, all]];
+    let (is_two_faced, mut entries) = (random.random_bool(0.5), Vec::new());
+    for (kind, counts) in counts.iter().enumerate() {
+        if kind == 0 || random.random_bool(0.15) {
+            nodes.shuffle(random);
+        }
+        let count = random.pick(counts);
+        let rest = if is_two_faced { random.pick(&[count, count, count, 0, all]) } else { all };
+        for (value, receivers) in [(value, &nodes[..count]), (other, &nodes[rest..])] {
+            let (message, at_ms) = (Message::all(broadcast, value)[kind], moment(random, late_ms));
+            let liars = run.extra.iter().skip(usize::from(random.random_bool(0.1)));
+            for &node in liars.filter(|liar| kind > 0 || **liar == broadcast.origin || **liar == run.extra[0]) {
+                entries.extend(receivers.iter().map(|to| Entry::Ask {
+                    node,
+                    ask: Action::Lie(*to, vec![message]),
+                    at_ms,
+                }));
             }
-        };
-        entries.extend(correct(&setup).map(noise));
+        }
     }
-    let schedule = Schedule { entries, setup };
-    if draw.index > 2 { slowly(draw, schedule) } else { schedule }
+    entries
 }
 
-/// As many nodes are silent as are allowed to lie.
-fn silent(draw: &mut Draw) -> Schedule {
-    let faults = size(draw);
-    let setup = among(faults, faults);
-    Schedule { entries: requests(draw, &setup), setup }
+/// Liars attack up to two broadcasts: their own, requested ones, or made-up ones. They may repeat it all much later.
+fn attacks(random: &mut Random, run: &Run, asked: (Broadcast, Value), late_ms: u64) -> Entries {
+    let (liar, mut entries) = (random.pick(&run.extra), Vec::new());
+    for _ in 0..random.pick(&[0, 1, 1, 1, 2, 2]) {
+        let (number, any) = (random.pick(&[1, 1, 2, 2, 0, 257, 65_537, u32::MAX]), random.random());
+        let value = Value(random.pick(&[0, u32::MAX, asked.1.0, any]));
+        let names = [asked.0.origin.index(), run.nodes, 256 + liar.index()];
+        let made_up = (Broadcast { origin: NodeId::new(random.pick(&names)), number }, value);
+        let own = (Broadcast { origin: liar, number }, value);
+        let target = random.pick(&[own, own, own, own, own, asked, asked, made_up]);
+        entries.extend(attack(random, run, target, late_ms));
+    }
+    if random.random_bool(0.3) {
+        for entry in entries.clone() {
+            let Entry::Ask { node, ask, .. } = entry else { continue };
+            entries.push(Entry::Ask { node, ask, at_ms: FAULTY_MS + late_ms });
+        }
+    }
+    entries
 }
 
-/// As many nodes are silent as are allowed to lie, and messages between two of the others may take minutes.
+/// The general schedule. It draws the cluster, the liars, the requests, the lies and the faults independently. The two
+/// expensive limits, many requests and a flood of lies, have fixed runs, in which everything else is at its worst.
+fn general(draw: &mut Draw) -> Schedule {
+    let is_flood = draw.index == 66;
+    let is_worst = is_flood || is_long(draw);
+    let faults = if is_worst { 1 } else { draw.random.pick(&[0, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 4]) };
+    let mut run = any_network(among(faults, 0), &mut draw.random);
+    run.extra = correct(&run).collect();
+    run.extra.shuffle(&mut draw.random);
+    run.extra.truncate(if is_worst || draw.random.random_bool(0.85) { faults } else { faults / 2 });
+    let mut entries = requests(draw, &run);
+    entries.truncate(if faults > 1 { usize::from(draw.random.random_bool(0.3)) } else { entries.len() });
+    let (random, nodes) = (&mut draw.random, correct(&run).collect::<Vec<_>>());
+    let late_ms = if is_worst { LATEST_MS } else { random.pick(&[0, 0, 100, 2_000, 70_000, LATEST_MS]) };
+    let (origin, to) = (random.pick(&nodes), random.pick(&nodes));
+    let ask = Ask { number: random.random_range(1 << 31..u32::MAX - 1), value: Value(random.random()) };
+    let (about, at_ms) = (ask.broadcast(origin), if is_flood { 140 } else { moment(random, late_ms) });
+    entries.push(Entry::Ask { node: origin, ask: Action::Ask(ask), at_ms });
+    if is_worst {
+        let (again, told) = (Action::Ask(Ask { number: ask.number + 1, ..ask }), vec![(7, 0..3); nodes.len()]);
+        entries.push(Entry::Ask { node: origin, ask: again, at_ms: FAULTY_MS + late_ms });
+        entries.extend([5, FAULTY_MS + late_ms].into_iter().flat_map(|at_ms| lies(&run, run.extra[0], &told, at_ms)));
+    } else if !run.extra.is_empty() {
+        entries.extend(attacks(random, &run, (about, ask.value), late_ms));
+    }
+    if let Some(&node) = run.extra.first().filter(|_| is_flood || random.random_bool(0.06)) {
+        let (times, after_ms) = if is_flood { (1_250, 50) } else { (40, random.random_range(0..20)) };
+        entries.push(Entry::Ask { node, ask: Action::Babble { to, about, times }, at_ms: at_ms + after_ms });
+    }
+    // An honest broadcast of a liar must not suffer from what the liar has left unfinished.
+    if let Some(&origin) = run.extra.first().filter(|_| is_flood || faults == 1 && random.random_bool(0.4)) {
+        let (last, told) = (Broadcast { origin, number: u32::MAX - 1 }, vec![(8, 0..3); nodes.len()]);
+        entries.extend(lies_about(&run, last, &told, FAULTY_MS));
+    }
+    let faults = lateness(random, &nodes, to, late_ms, is_worst);
+    let is_slow = random.random_bool(0.4);
+    run.heal_ms = if is_slow || !faults.is_empty() { CALM_MS + late_ms } else { 0 };
+    run.end_ms += late_ms;
+    entries.extend(faults.into_iter().map(Entry::Fault));
+    let schedule = Schedule { setup: run, entries };
+    if is_slow { slowly(draw, schedule) } else { schedule }
+}
+
+/// Faults that make one node hear things `late_ms` late: some of its messages, or duplicates of its first messages.
+/// Wall clocks may be wrong too. In the worst case all of these happen, and the node's first broadcasts are not delayed.
+fn lateness(random: &mut Random, nodes: &[NodeId], to: NodeId, late_ms: u64, is_worst: bool) -> Vec<Fault> {
+    let mut others: Vec<NodeId> = nodes.iter().copied().filter(|node| *node != to).collect();
+    let mut faults = Vec::new();
+    others.shuffle(random);
+    if is_worst || random.random_bool(0.2) {
+        let again = |from| (1..=5).map(move |nth| Fault::Duplicate { from, to, nth, after_ms: late_ms });
+        faults.extend(others.iter().copied().flat_map(again));
+    }
+    if late_ms > 0 && (is_worst || random.random_bool(0.5)) {
+        let (count, from_ms) =
+            if is_worst { (1, 140) } else { (random.pick(&[1, 1, 2, nodes.len()]), random.pick(&[0, 0, 25])) };
+        let span = Span::new(from_ms, FAULTY_MS);
+        faults.extend(others.iter().take(count).map(|&from| Fault::SlowLink { from, to, by_ms: late_ms, span }));
+    }
+    if is_worst || random.random_bool(0.2) {
+        faults.extend(wrong_clocks(nodes, &[20, 35, 150, FAULTY_MS], random));
+    }
+    faults
+}
+
+/// Four nodes without faults. Liars send messages about their own broadcast or about one of n1, which may have been
+/// asked for another value, or not at all. These runs come first, because their stories are short.
+fn rumours(draw: &mut Draw) -> Schedule {
+    let setup = among(1, 1);
+    let mut entries = requests(draw, &setup);
+    entries.extend(gossip(draw, &setup, NodeId::new(if draw.index.is_multiple_of(2) { 3 } else { 0 })));
+    Schedule { setup, entries }
+}
+
+/// Correct nodes broadcast, first without liars. In some runs a liar gives one node no rest until the time is up.
+pub fn honesty(draw: &mut Draw) -> Schedule {
+    let setup = match draw.index {
+        0..3 => among(usize::from(draw.index < 2), 0),
+        5 | 37 => among(1, 1),
+        index if index > 20 && index.is_multiple_of(4) => return half_hearted(draw),
+        _ => return general(draw),
+    };
+    let mut entries = requests(draw, &setup);
+    for &liar in &setup.extra {
+        let to = NodeId::new(draw.random.random_range(0..3));
+        let ask = Action::Babble { to, about: Broadcast { origin: to, number: 1 }, times: 1 };
+        let act = Act::Ask { ask, times: 140, every_ms: 8 };
+        entries.push(Entry::Aimed(Aimed { at_ms: 0, who: Who::Node(liar), act }));
+    }
+    Schedule { setup, entries }
+}
+
+/// The liars say nothing.
 pub fn silence(draw: &mut Draw) -> Schedule {
-    let mut schedule = silent(draw);
-    if draw.index % 8 == 7 {
-        let mut nodes: Vec<NodeId> = correct(&schedule.setup).collect();
-        nodes.shuffle(&mut draw.random);
-        let by_ms = 1_000 * if draw.random.random_bool(0.5) { 900 } else { draw.random.random_range(1..=60) };
-        let span = Span::new(0, FAULTY_MS);
-        schedule.entries.push(Fault::SlowLink { from: nodes[0], to: nodes[1], by_ms, span }.into());
-        schedule.setup.heal_ms = CALM_MS + by_ms;
-        schedule.setup.end_ms += by_ms;
-    }
-    schedule
-}
-
-/// Liars send messages about their own broadcast or about one of n1. n1 may have been asked for another value, or not
-/// at all.
-pub fn rumours(draw: &mut Draw) -> Schedule {
-    let mut schedule = silent(draw);
-    let origin = if draw.index.is_multiple_of(2) { schedule.setup.nodes - 1 } else { 0 };
-    schedule.entries.extend(gossip(draw, &schedule.setup, NodeId::new(origin)));
+    let mut schedule = if draw.index < 4 { rumours(draw) } else { general(draw) };
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: Action::Lie(..) | Action::Babble { .. }, .. }));
     schedule
 }
 
 /// Liars tell different nodes different things, convince some and leave others in the dark.
 pub fn lying(draw: &mut Draw) -> Schedule {
-    // Cases that are hardly ever drawn at random: seven nodes, some of which hear just enough for a wrong quorum.
+    // Seven nodes, some of which hear just enough for a wrong quorum. Random runs reach each case only now and then.
     let told = match draw.index {
+        index @ 0..20 => {
+            let schedule = rumours(draw);
+            return if index % 3 == 2 { slowly(draw, schedule) } else { schedule };
+        }
         20 => [(7, 0..3), (7, 0..3), (8, 0..3), (8, 0..3), (8, 0..3)],
         21 => [(7, 0..2), (7, 0..1), (8, 0..3), (8, 0..2), (8, 0..2)],
         22 => [(7, 0..3), (7, 0..2), (7, 0..1), (7, 0..0), (7, 0..0)],
         23 => [(7, 0..3), (7, 0..2), (7, 0..2), (7, 0..0), (7, 0..0)],
-        index => {
-            let schedule = rumours(draw);
-            return if index % 3 == 2 { slowly(draw, schedule) } else { schedule };
-        }
+        _ => return general(draw),
     };
     let setup = Run { latency_us: (5_000, 5_000), ..among(2, 2) };
     Schedule { entries: lies(&setup, NodeId::new(6), &told, 10), setup }
 }
 
-/// Every message is duplicated.
+/// In many runs every message is duplicated.
 pub fn repetition(draw: &mut Draw) -> Schedule {
-    let mut schedule = rumours(draw);
-    schedule.entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, FAULTY_MS) }.into());
-    schedule.setup.heal_ms = CALM_MS;
+    let mut schedule = if draw.index < 8 { rumours(draw) } else { general(draw) };
+    if draw.index < 8 || draw.index % 2 == 1 {
+        schedule.entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, FAULTY_MS) }.into());
+        schedule.setup.heal_ms = schedule.setup.heal_ms.max(CALM_MS);
+    }
     schedule
+}
+
+/// No message to a liar is duplicated. Votes are counted there, and a duplicate would look like a second vote.
+pub fn watched(draw: &mut Draw) -> Schedule {
+    let Schedule { setup, mut entries } = if draw.index < 12 { rumours(draw) } else { general(draw) };
+    entries.retain(|entry| match entry {
+        Entry::Fault(Fault::Duplicate { to, .. }) => !setup.extra.contains(to),
+        _ => !matches!(entry, Entry::Fault(Fault::Duplicating { .. })),
+    });
+    Schedule { setup, entries }
 }

@@ -9,26 +9,20 @@ use harness::{Context, NodeId, Process};
 #[derive(Clone, Hash)]
 pub struct Node {
     told: BTreeSet<(Message, NodeId)>,
-    said: BTreeSet<Message>,
+    said: BTreeSet<(Broadcast, &'static str)>,
     delivered: BTreeSet<Broadcast>,
 }
 
 impl Node {
     fn who_says(&self, message: Message) -> usize {
-        self.told.iter().filter(|(said, _)| *said == message).count()
+        self.told.range((message, NodeId::new(0))..).take_while(|(said, _)| *said == message).count()
     }
 
     /// Queues a message for all nodes, unless one of the same kind was already queued for this broadcast.
-    fn say(&mut self, message: Message, context: &mut Context<'_, Self>) -> bool {
-        let kind = std::mem::discriminant(&message);
-        let about = message.claim().0;
-        let same = |said: &Message| std::mem::discriminant(said) == kind && said.claim().0 == about;
-        if self.said.iter().any(same) {
-            return false;
+    fn say(&mut self, message: Message, context: &mut Context<'_, Self>) {
+        if self.said.insert((message.claim().0, message.kind())) {
+            context.set_timer(message, 100);
         }
-        self.said.insert(message);
-        context.set_timer(message, 100);
-        true
     }
 
     fn rules(&mut self, broadcast: Broadcast, value: Value, context: &mut Context<'_, Self>) {

@@ -51,7 +51,7 @@ fn requests(draw: &mut Draw, run: &Run) -> Entries {
     let distance = (nodes[nodes.len() - 1].index() - nodes[0].index()).max(1) as u32;
     let alike = APART.map(|apart| 1 + distance * apart);
     let again = match draw.random.random_range(0..16) {
-        _ if is_long(draw) => (2..100).chain(alike).collect(),
+        _ if is_long(draw) => (2..97).chain(alike).chain([1 << 16, 1 << 24, (1 << 31) + 1]).collect(),
         0..8 => Vec::new(),
         8..10 => vec![2],
         10 => vec![0],
@@ -284,22 +284,66 @@ pub fn silence(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// The votes end exactly at a threshold, or one vote below it. Random runs of large clusters rarely do that.
+fn threshold(faults: usize, case: usize) -> Schedule {
+    let (liar, first) = (NodeId::new(3 * faults), NodeId::new(0));
+    let (origin, words) = match case {
+        // One value gets 2f echoes, and the other gets 2f + 1.
+        0 => (liar, [(7, 0..3), (7, 0..3), (8, 0..3), (8, 0..3)]),
+        1 => (liar, [(7, 0..2), (7, 0..1), (8, 0..3), (8, 0..2)]),
+        // One node gets 2f readies, or 2f + 1. The others get f fewer.
+        2 => (liar, [(7, 0..3), (7, 0..2), (7, 0..1), (7, 0..0)]),
+        3 => (liar, [(7, 0..3), (7, 0..2), (7, 0..2), (7, 0..0)]),
+        // Only the f liars vote.
+        _ => (first, [(7, 0..3), (7, 0..3), (7, 0..3), (7, 0..0)]),
+    };
+    let groups = words.into_iter().zip([1, faults - 1, 1, faults]);
+    let told: Vec<_> = groups.flat_map(|(words, nodes)| vec![words; nodes]).collect();
+    let setup = Run { latency_us: (5_000, 5_000), ..among(faults, faults) };
+    Schedule { entries: lies(&setup, origin, &told, 10), setup }
+}
+
+/// Other values that code may mistake for this value if it keeps only a part or a checksum.
+fn look_alikes(value: u32) -> Vec<u32> {
+    let flipped = (0..32).map(|bit| value ^ (1 << bit));
+    let added = [1_000, 1_000_000, 1_000_000_000].map(|step| value.wrapping_add(step));
+    let mixed = [value.rotate_left(8), value.rotate_left(16), value.swap_bytes(), value.wrapping_neg(), !value];
+    flipped.chain(added).chain(mixed).filter(|other| *other != value).collect()
+}
+
+/// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names
+/// similar to its own, and perhaps one forged vote many times. n2 must still deliver the liar's next broadcast.
+fn siege(draw: &mut Draw, repeats: bool) -> Schedule {
+    let (setup, liar, to, value) = (among(1, 1), NodeId::new(3), NodeId::new(1), draw.random.random());
+    let mut entries = lies(&setup, liar, &[(value, 0..2), (value, 0..1)], 10);
+    let mut claims: Vec<_> = look_alikes(value).into_iter().map(|other| (liar.index(), other)).collect();
+    claims.shuffle(&mut draw.random);
+    claims.extend([setup.nodes, 1 << 8, 1 << 15].map(|apart| (liar.index() + apart, value)));
+    claims.extend([0, to.index(), setup.nodes, u16::MAX.into()].map(|name| (name, value)));
+    for (name, value) in claims {
+        entries.extend(lies(&setup, NodeId::new(name), &[(value, 0..0), (value, 0..3)], 50));
+    }
+    if repeats {
+        let votes = Message::all(Broadcast { origin: NodeId::new(2), number: 1 }, Value(7))[1..].to_vec();
+        let act = Act::Ask { ask: Action::Lie(to, votes), times: 300, every_ms: 1 };
+        entries.push(Entry::Aimed(Aimed { at_ms: 60, who: Who::Node(liar), act }));
+    }
+    let next = Broadcast { origin: liar, number: 2 };
+    entries.extend(lies_about(&setup, next, &[(8, 0..3), (8, 0..3), (8, 0..3)], FAULTY_MS));
+    Schedule { setup, entries }
+}
+
 /// Liars tell different nodes different things, convince some and leave others in the dark.
 pub fn lying(draw: &mut Draw) -> Schedule {
-    // Seven nodes, some of which hear just enough for a wrong quorum. Random runs reach each case only now and then.
-    let told = match draw.index {
-        index @ 0..20 => {
+    match draw.index as usize {
+        index @ 0..19 => {
             let schedule = rumours(draw);
-            return if index % 3 == 2 { slowly(draw, schedule) } else { schedule };
+            if index % 3 == 2 { slowly(draw, schedule) } else { schedule }
         }
-        20 => [(7, 0..3), (7, 0..3), (8, 0..3), (8, 0..3), (8, 0..3)],
-        21 => [(7, 0..2), (7, 0..1), (8, 0..3), (8, 0..2), (8, 0..2)],
-        22 => [(7, 0..3), (7, 0..2), (7, 0..1), (7, 0..0), (7, 0..0)],
-        23 => [(7, 0..3), (7, 0..2), (7, 0..2), (7, 0..0), (7, 0..0)],
-        _ => return general(draw),
-    };
-    let setup = Run { latency_us: (5_000, 5_000), ..among(2, 2) };
-    Schedule { entries: lies(&setup, NodeId::new(6), &told, 10), setup }
+        index @ 19..34 => threshold(2 + (index - 19) / 5, (index - 19) % 5),
+        index @ (35 | 36) => siege(draw, index == 36),
+        _ => general(draw),
+    }
 }
 
 /// In many runs every message is duplicated.

@@ -11,8 +11,11 @@ use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
 use serde::{Deserialize, Serialize};
 
-/// The number of replicas in a script. Each has its own copy.
-pub const REPLICAS: usize = 3;
+/// The greatest number of replicas in a script. Each has its own copy.
+pub const REPLICAS: usize = 5;
+
+/// The number of replicas in most scripts. With fewer replicas, each hears more of the others.
+const FEW: usize = 3;
 
 /// A step of a script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,9 +36,9 @@ impl<C: fmt::Display> fmt::Display for Step<C> {
     }
 }
 
-/// The name of a replica. The names are three of the five possible ones, and deliberately not consecutive.
+/// The name of a replica. The first three names are deliberately not consecutive.
 pub fn name(replica: usize) -> NodeId {
-    NodeId::new([0, 1, 4][replica])
+    NodeId::new([0, 1, 4, 2, 3][replica])
 }
 
 /// A list of steps, starting from copies that nobody has changed.
@@ -45,7 +48,11 @@ pub struct Script<C>(pub Vec<Step<C>>);
 impl<C: fmt::Display> fmt::Display for Script<C> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let steps: Vec<String> = (1..).zip(&self.0).map(|(place, step)| format!("({place}) {step}")).collect();
-        write!(out, "three copies, and then: {}", steps.join("; "))
+        let are_few = self.0.iter().all(|step| match *step {
+            Step::Change { replica, .. } => replica < FEW,
+            Step::Join { into, from } => into.max(from) < FEW,
+        });
+        write!(out, "{} copies, and then: {}", if are_few { "three" } else { "five" }, steps.join("; "))
     }
 }
 
@@ -64,11 +71,22 @@ pub fn scripts<C: Clone + fmt::Debug + 'static>(
     index: u64,
     change: impl Strategy<Value = (C, u64)> + 'static,
 ) -> BoxedStrategy<Script<C>> {
-    let change = (0..REPLICAS, change);
-    let change = change.prop_map(|(replica, (change, times))| Step::Change { replica, change, times });
-    let join = (0..REPLICAS, 1..REPLICAS).prop_map(|(into, way)| Step::Join { into, from: (into + way) % REPLICAS });
-    let steps = 4 + (index as usize).min(16);
-    proptest::collection::vec(prop_oneof![3 => change, 2 => join], 2..=steps).prop_map(Script).boxed()
+    let replicas = if index >= 20 && index.is_multiple_of(5) { REPLICAS } else { FEW };
+    let step = |(replica, (change, times))| Step::Change { replica, change, times };
+    let change = change.boxed();
+    let join =
+        (0..replicas, 1..replicas).prop_map(move |(into, way)| Step::Join { into, from: (into + way) % replicas });
+    let any = prop_oneof![3 => (0..replicas, change.clone()).prop_map(step), 2 => join];
+    let steps = proptest::collection::vec(any, 2..=4 + (index as usize).min(16));
+    if replicas == FEW {
+        return steps.prop_map(Script).boxed();
+    }
+    // All five replicas make a change, and the first one hears of them all.
+    let gather = move |(first, rest): (Vec<(C, u64)>, Vec<Step<C>>)| {
+        let joins = (1..REPLICAS).map(|from| Step::Join { into: 0, from });
+        Script(first.into_iter().enumerate().map(step).chain(joins).chain(rest).collect())
+    };
+    (proptest::collection::vec(change, REPLICAS), steps).prop_map(gather).boxed()
 }
 
 /// What the replicas know after a script. Changes are identified by their position in the script.
@@ -180,7 +198,7 @@ pub fn play<T: Clone + Default + PartialEq, C, V>(
         join(&mut one, other);
         one
     };
-    let [a, b, c] = &copies[..] else { unreachable!("there are three replicas") };
+    let [a, b, c, ..] = &copies[..] else { unreachable!("there are at least three replicas") };
     let ab = joined(a, b);
     let sides = [
         (LawOfJoins::Commutative, ab.clone(), joined(b, a)),
@@ -237,7 +255,7 @@ mod tests {
     #[test]
     fn a_join_that_takes_over_everything_keeps_every_law() {
         let outcome = played(|one, other| one.extend(other));
-        assert_eq!(outcome.values, [1, 1, 1]);
+        assert_eq!(outcome.values, [1, 1, 1, 0, 0]);
         assert!(outcome.apart && outcome.is_whole());
         assert!(outcome.laws.iter().all(|(_, equal, [one, other])| *equal && one == other), "{outcome:?}");
     }

@@ -35,21 +35,46 @@ pub fn checks(growing: Play, both: Play) -> Vec<Check> {
     vec![
         law("a_growing_counter_counts_what_it_knows", growing, upwards, counts_what_it_knows, &[CHANGED]),
         law("a_counter_counts_what_it_knows_up_and_down", both, both_ways, counts_what_it_knows, &[CHANGED]),
-        law("joining_keeps_its_three_laws", both, both_ways_or_alike, joins_and_equality, &[joins::DIFFERENT]),
+        Check::law(
+            [growing, both],
+            Law {
+                name: "joining_keeps_its_three_laws",
+                cases: 60,
+                needs: &[joins::DIFFERENT],
+                draw: both_ways_or_alike,
+                judge: laws_of_both_types,
+            },
+        ),
     ]
 }
 
 type Judge = fn(&Play, &Script, &mut Evidence) -> Verdict;
 
-/// A large change. A script has at most twenty steps, and twenty such changes fit in 63 bits, with room left for small
-/// changes.
+/// A large change. A script has at most 25 steps that count, and 25 such changes fit in 63 bits, with room left for
+/// small changes.
 const LARGE: i64 = 1 << 58;
 
+/// The number of the case that is a [long script](long).
+const LONG: u64 = 30;
+
+/// A replica is heard just before and just after a count of its changes would wrap around, at any width up to twelve
+/// bits.
+fn long(by: i64) -> BoxedStrategy<Script> {
+    let (count, join) = (|times| Step::Change { replica: 0, change: By(by), times }, Step::Join { into: 1, from: 0 });
+    Just(joins::Script(vec![count((1 << 12) - 1), join.clone(), count(1), join])).boxed()
+}
+
 fn upwards(index: u64) -> BoxedStrategy<Script> {
+    if index == LONG {
+        return long(1);
+    }
     joins::scripts(index, prop_oneof![8 => joins::often(index, (1..=9_i64).prop_map(By)), 1 => Just((By(LARGE), 1))])
 }
 
 fn both_ways(index: u64) -> BoxedStrategy<Script> {
+    if index == LONG {
+        return long(-1);
+    }
     let large = prop_oneof![Just(LARGE), Just(-LARGE)].prop_map(|by| (By(by), 1));
     joins::scripts(index, prop_oneof![4 => joins::often(index, (-9..=9_i64).prop_map(By)), 1 => large])
 }
@@ -63,8 +88,19 @@ fn both_ways_or_alike(index: u64) -> BoxedStrategy<Script> {
     match index % 8 {
         0 => (1..=9_i64).prop_map(alike).boxed(),
         4 => (1..=9_i64).prop_map(taken_back).boxed(),
+        2 | 7 => upwards(index),
         _ => both_ways(index),
     }
+}
+
+/// Judges the counter that goes up and down. If the script never counts down, it also judges the growing counter.
+fn laws_of_both_types([growing, both]: &[Play; 2], script: &Script, evidence: &mut Evidence) -> Verdict {
+    joins_and_equality(both, script, evidence)?;
+    if script.0.iter().any(|step| matches!(step, Step::Change { change: By(..0), .. })) {
+        return Ok(());
+    }
+    joins_and_equality(growing, script, &mut Evidence::default())
+        .map_err(|breach| Breach { happened: format!("in the growing counter, {}", breach.happened), ..breach })
 }
 
 /// Copies are equal only if they know of the same changes. The laws cover the converse: copies that know the same are

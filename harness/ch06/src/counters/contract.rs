@@ -14,7 +14,7 @@ use crate::replicas::{self, Ask, Replicated};
 ///
 /// `Default` is the counter that nobody has changed. Two counters are equal if and only if they know of the same
 /// changes; the same value is not enough. (It is up to you whether counting by 0 is a change, and you may decide
-/// differently each time.) Sums stay within 63 bits.
+/// differently each time.) Sums stay within 63 bits, and a replica makes at most 5,000 changes.
 pub trait GrowOnly: Clone + fmt::Debug + Default + PartialEq {
     /// `replica` counts up by `by`. Nobody else changes a counter in that replica's name, and this counter knows of
     /// everything that `replica` has counted before.
@@ -102,9 +102,15 @@ pub enum Answer {
 /// - **A crash loses nothing.** A change that was answered as done survives every crash of the node, at any moment. (A
 ///   change that was requested but not answered may or may not count, as long as all nodes agree.)
 /// - **Silence when there is nothing to say.** Starting two seconds after the last change and the last fault, a node
-///   sends at most 20 messages a second to each other node.
+///   sends at most 20 messages in any second to each other node, however often it is read.
 ///
 /// Wall clocks may be wrong all the time, and may jump. How nodes inform each other is up to you.
+///
+/// **Limits.** The last change and the last fault come within 66 s, and any fault may last that long. Without faults a
+/// message takes 1 to 10 ms. Clients ask for at most 1,100 changes, perhaps all at one node, a thousand a second. An
+/// amount is below 2^54, and all amounts together are below 2^63. A node crashes at most 500 times, and all nodes may
+/// be down at once. A wall clock is off by at most 20 years. A run fails if it has more than 100,000 events or 10,000
+/// messages in flight, so don't retry each change in a message of its own.
 pub trait Counters: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: node
 

@@ -1,11 +1,10 @@
 //! What a player may do, and which promises are then checked.
 
-use explore::{Evidence, Verdict};
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, no_verdict};
+use harness::processes::{Allow, NO_PAUSES, Playground, Run, Schedule};
 
 use super::contract::{By, Counting};
 use super::promises::Possible;
-use crate::replicas::promises::{answers_at_once, judged};
+use crate::replicas::promises::{is_answered, judged};
 use crate::replicas::{Ask, Seen};
 
 /// A playground with three nodes.
@@ -15,15 +14,9 @@ pub fn playground() -> Playground<Counting> {
         menu: |_| vec![("1 up", Ask::Change(By(1))), ("10 down", Ask::Change(By(-10))), ("how many?", Ask::Read)],
         allows: |_, _| Allow::ALL_BUT_PAUSES,
         limits: NO_PAUSES,
-        promises: vec![("a_node_answers_alone", answers_at_once), ("a_value_is_possible", is_possible)],
+        promises: vec![
+            ("a_node_answers_alone", |seen, _| is_answered(seen)),
+            ("a_value_is_possible", |seen, _| judged::<_, Possible>(&Seen::of(seen))),
+        ],
     }
-}
-
-/// Tries every sum of the changes. The changes on the menu have few sums, but some schedules have too many other
-/// changes to try them all.
-fn is_possible(seen: &History<Counting>, counts: &mut Evidence) -> Verdict {
-    const MOST_OTHERS: usize = 20;
-    let seen = Seen::of(seen);
-    let others = seen.known.changes.values().filter(|change| !matches!(change.what, By(0 | 1 | -10)));
-    if others.count() > MOST_OTHERS { no_verdict(counts) } else { judged::<_, Possible>(&seen) }
 }

@@ -8,7 +8,9 @@ use harness::processes::{self, Clients, evidence};
 
 use super::contract::{By, Counting};
 use super::schedules;
-use crate::replicas::promises::{ALONE, IDLE, Judged, all_show_the_same, answers_alone, falls_silent, judged};
+use crate::replicas::promises::{
+    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, falls_silent,
+};
 use crate::replicas::{self, AGREED_MS, Change};
 
 type History = processes::History<Counting>;
@@ -22,29 +24,47 @@ const SURVIVED: &str = "a node that has answered a change as done crashes";
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Counting>>> {
-    let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 12, needs, draw, judge };
-    let few = |promise| Promise { schedules: 5, ..promise };
+    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_node_answers_alone", schedules::cut_in_two, answers_alone, &[ALONE]),
-        promise("a_value_is_possible", schedules::bad_network, is_possible, &[READ, evidence::DUPLICATED]),
+        promise("a_node_answers_alone", 6, schedules::any_faults, answers_alone, &[ALONE]),
+        promise("a_value_is_possible", 6, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
         promise(
             "all_nodes_agree_in_the_end",
+            16,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::OVERTAKEN, evidence::CUT_OFF],
         ),
-        promise("a_crash_loses_nothing", schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
-        few(promise("there_is_silence_when_there_is_nothing_to_say", schedules::calm, falls_silent, &[IDLE])),
+        promise("a_crash_loses_nothing", 21, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 7, schedules::idle, falls_silent, &[IDLE]),
     ]
 }
 
-/// All possible values that certainly include `own`, and may or may not include each of the rest.
-fn sums(own: i64, rest: &[i64]) -> BTreeSet<i64> {
-    rest.iter().fold(BTreeSet::from([own]), |sums, by| sums.iter().flat_map(|sum| [*sum, sum + by]).collect())
+/// Whether `value` is the sum of `own` and some of the `rest`, each at most once.
+///
+/// Takes equal amounts together, the largest first, and drops every remainder that the smaller amounts can't make up.
+/// So few remainders are left, even with a thousand changes.
+fn is_a_sum(value: i64, own: i64, rest: &[i64]) -> bool {
+    let mut rest: Vec<i128> = rest.iter().map(|by| i128::from(*by)).collect();
+    rest.sort_unstable_by_key(|by| (-by.abs(), *by));
+    let (mut least, mut most) = rest.iter().fold((0, 0), |(down, up), by| (down + by.min(&0), up + by.max(&0)));
+    let mut remainders = BTreeSet::from([i128::from(value) - i128::from(own)]);
+    for equal in rest.chunk_by(|one, other| one == other) {
+        let (by, count) = (equal[0], equal.len() as i128);
+        (least, most) = (least - by.min(0) * count, most - by.max(0) * count);
+        let next = remainders.iter().flat_map(|left| (0..=count).map(move |times| left - by * times));
+        remainders = next.filter(|left| (least..=most).contains(left)).collect();
+        if remainders.contains(&0) {
+            return true;
+        }
+    }
+    remainders.contains(&0)
 }
 
 fn told(changes: &[i64]) -> String {
-    changes.iter().map(|by| format!("{by:+}")).collect::<Vec<_>>().join(", ")
+    const MOST: usize = 20;
+    let first = changes.iter().take(MOST).map(|by| format!("{by:+}")).collect::<Vec<_>>().join(", ");
+    if changes.len() > MOST { format!("{first} and {} more", changes.len() - MOST) } else { first }
 }
 
 /// A value includes every change that this node has done, and possibly some of the other changes.
@@ -55,7 +75,7 @@ impl Judged<Counting> for Possible {
     fn now(past: &Past<'_>, read: &Read) -> Verdict {
         let own: i64 = read.done.iter().map(|number| past.changes[number].what.0).sum();
         let rest = others(past, read);
-        if sums(own, &rest).contains(&read.value) {
+        if is_a_sum(read.value, own, &rest) {
             return Ok(());
         }
         let expected = if rest.is_empty() {
@@ -95,7 +115,7 @@ impl Judged<Counting> for Agreed {
     }
 }
 
-/// Checks both `Possible` and `Agreed`, because a crash must not undo a change even for a while.
+/// Checks both `Possible` and `Agreed`, because no fault may undo a change even for a while.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Kept;
 
@@ -114,7 +134,7 @@ fn is_exact(past: &Past<'_>, read: &Read) -> Verdict {
     let done: i64 = past.changes.values().filter(|change| change.done).map(|change| change.what.0).sum();
     let open = past.changes.values().filter(|change| !change.done && change.what.0 != 0);
     let open: Vec<i64> = open.map(|change| change.what.0).collect();
-    if sums(done, &open).contains(&read.value) {
+    if is_a_sum(read.value, done, &open) {
         return Ok(());
     }
     let maybe = match open.len() {
@@ -136,7 +156,7 @@ fn all_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     if changers.len() > 1 && seen.last_reads.len() == seen.run.run.nodes {
         evidence.count(AGREED);
     }
-    judged::<_, Agreed>(&seen)
+    answered_and_judged::<_, Kept>(&seen)
 }
 
 fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -145,5 +165,5 @@ fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
     if seen.known.changes.values().any(|change| change.done) && seen.last_reads.len() == seen.run.run.nodes {
         evidence.count(SURVIVED);
     }
-    judged::<_, Kept>(&seen)
+    answered_and_judged::<_, Kept>(&seen)
 }

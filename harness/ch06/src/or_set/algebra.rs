@@ -51,13 +51,14 @@ fn scripts(index: u64) -> BoxedStrategy<Script> {
     chosen_first(index, set_pieces(), || joins::scripts(index, joins::often(index, change)))
 }
 
-/// The shortest scripts in which two replicas know different things.
+/// The shortest scripts in which two replicas know different things, and two that reach the limits.
 fn set_pieces() -> Vec<Script> {
     let step = |replica, change| Step::Change { replica, change, times: 1 };
     let ann = |replica| step(replica, Change::add("ann"));
     let no_ann = |replica| step(replica, Change::remove("ann"));
     let join = |into, from| Step::Join { into, from };
     let often = Step::Change { replica: 0, change: Change::add("ann"), times: (1 << 12) - 1 };
+    let crowd = (1..=140).map(|guest| step(0, Change::add(format!("guest {guest}"))));
     vec![
         // Removed here while it is added again there.
         joins::Script(vec![ann(0), join(1, 0), no_ann(0), ann(1), join(0, 1)]),
@@ -69,6 +70,8 @@ fn set_pieces() -> Vec<Script> {
         joins::Script(vec![ann(0), join(1, 0), no_ann(0), join(1, 0), ann(0), join(1, 0)]),
         // Added again after enough additions to wrap a byte around, or a counter of any width up to twelve bits.
         joins::Script(vec![often, join(1, 0), no_ann(0), join(1, 0), ann(0), join(1, 0)]),
+        // Removed from a large set, while it is added again elsewhere.
+        joins::Script(crowd.chain([ann(0), join(1, 0), no_ann(1), ann(2), join(0, 1), join(1, 2)]).collect()),
     ]
 }
 

@@ -21,6 +21,9 @@ use crate::replicas::{self, Ask, Replicated};
 /// element. A *removal* covers the additions of the element that the set knows of at that moment, and nothing else. An
 /// element is in the set if the set knows of an addition of it that is not covered by any removal that the set knows
 /// of. So an addition wins over a removal that did not know of it.
+///
+/// There are at most five replicas, and each makes at most 5,000 changes. A set has at most 150 elements at a time,
+/// with names of 1 to 20 bytes.
 pub trait ObservedRemove: Clone + fmt::Debug + Default + PartialEq {
     /// `replica` adds an element, which may be there already. Nobody else changes a set in that replica's name, and
     /// this set knows of everything that `replica` has added before.
@@ -104,10 +107,16 @@ pub enum Answer {
 ///   records as they are encoded there, and their names. An element's name has 1 to 20 bytes and may contain any
 ///   characters.
 /// - **Silence when there is nothing to say.** Starting two seconds after the last change and the last fault, a node
-///   sends at most 20 messages a second to each other node.
+///   sends at most 20 messages in any second to each other node, however often it is read.
 ///
 /// Wall clocks may be wrong all the time, and may jump. How nodes inform each other is up to you, and so is how they
 /// remember what was removed.
+///
+/// **Limits.** The last change and the last fault come within 66 s, and any fault may last that long. Without faults a
+/// message takes 1 to 10 ms. Clients ask for at most 1,100 changes, perhaps all at one node, a thousand a second. The
+/// set has at most 150 elements at a time. A node crashes at most 500 times, and all nodes may be down at once. A wall
+/// clock is off by at most 20 years. A run fails if it has more than 100,000 events or 10,000 messages in flight, so
+/// don't retry each change in a message of its own.
 pub trait GuestList: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: node
 
@@ -118,9 +127,9 @@ pub const DISK_PER_NODE_BYTES: usize = 100;
 pub const DISK_PER_ELEMENT_BYTES: usize = 100;
 
 /// Names that are easy to confuse with another name: of maximum length and different only at the end; with a leading
-/// space; with a capital letter; and followed by every character that could separate names in a text.
-pub const ODD_NAMES: [&str; 5] =
-    ["Zoë number 1 of 100", "Zoë number 1 of 101", " ann", "Ann", "ann,;:|/@#=-_.\n\t\0\"'\\"];
+/// space; with a capital letter; a single digit; and followed by every character that could separate names in a text.
+pub const ODD_NAMES: [&str; 6] =
+    ["Zoë number 1 of 100", "Zoë number 1 of 101", " ann", "Ann", "7", "ann,;:|/@#=-_.\n\t\0\"'\\"];
 
 /// The types of this contract.
 pub struct Listing;

@@ -5,7 +5,7 @@ use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Sched
 
 use super::contract::{Change, Listing};
 use super::promises::{NobodyComesBack, Right};
-use crate::replicas::promises::{Judged, answers_at_once};
+use crate::replicas::promises::{Judged, is_answered};
 use crate::replicas::{Ask, Past, Seen};
 
 /// A playground with three nodes.
@@ -20,7 +20,7 @@ pub fn playground() -> Playground<Listing> {
         allows: |_, _| Allow::ALL_BUT_PAUSES,
         limits: NO_PAUSES,
         promises: vec![
-            ("a_node_answers_alone", answers_at_once),
+            ("a_node_answers_alone", |seen, _| is_answered(seen)),
             ("an_old_message_brings_nothing_back", |seen, _| shown::<NobodyComesBack>(seen, 0)),
             ("a_crash_loses_nothing", |seen, _| {
                 let crash = seen.facts.iter().find(|noted| matches!(noted.fact, Fact::Crashed));

@@ -11,7 +11,9 @@ use super::contract::{DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, Elements, Lis
 use super::reckoning::{Past, Reckoning};
 use super::schedules;
 use crate::replicas::AGREED_MS;
-use crate::replicas::promises::{ALONE, IDLE, Judged, all_show_the_same, answers_alone, falls_silent, judged};
+use crate::replicas::promises::{
+    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, falls_silent, judged,
+};
 
 type History = processes::History<Listing>;
 type Seen<'a> = crate::replicas::Seen<'a, Listing>;
@@ -26,30 +28,30 @@ const MANY: &str = "a hundred elements are added and removed, and one that was a
 pub fn all() -> Vec<Promise<Clients<Listing>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_node_answers_alone", 12, schedules::cut_in_two, answers_alone, &[ALONE]),
+        promise("a_node_answers_alone", 5, schedules::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
-            18,
+            22,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::OVERTAKEN, evidence::CUT_OFF],
         ),
         promise(
             "an_old_message_brings_nothing_back",
-            12,
+            10,
             schedules::old_messages,
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED, evidence::OVERTAKEN],
         ),
-        promise("a_crash_loses_nothing", 12, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 17, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            6,
+            9,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],
         ),
-        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::calm, falls_silent, &[IDLE]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, falls_silent, &[IDLE]),
     ]
 }
 
@@ -158,7 +160,7 @@ fn all_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     if changers.len() > 1 && something_is_there(&seen) {
         evidence.count(AGREED);
     }
-    judged::<_, Right>(&seen)
+    answered_and_judged::<_, Right>(&seen)
 }
 
 fn nothing_comes_back(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -178,7 +180,7 @@ fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
     if something_is_there(&seen) {
         evidence.count(SURVIVED);
     }
-    judged::<_, Right>(&seen)
+    answered_and_judged::<_, Right>(&seen)
 }
 
 fn leaves_nothing_behind(seen: &History, evidence: &mut Evidence) -> Verdict {

@@ -5,6 +5,8 @@
 //! everything that was done. Two things are impossible: to know of a change that has not been requested yet, and to
 //! know of a change on the other side of a partition.
 
+use std::collections::BTreeMap;
+
 use harness::NodeId;
 use sim::Fault;
 
@@ -21,27 +23,30 @@ pub struct Reckoning<'a> {
     moment: Option<(NodeId, u64)>,
     /// The start of each period of two seconds without changes or faults.
     calm_since_ms: Vec<u64>,
+    /// The additions (`true`) and the removals of each element.
+    by_element: BTreeMap<(&'a str, bool), Vec<&'a Change>>,
 }
 
 impl<'a> Reckoning<'a> {
     /// What a node must show at that time.
     pub fn at(past: &'a Past<'a>, node: NodeId, at_ms: u64) -> Self {
-        Reckoning { past, moment: Some((node, at_ms)), calm_since_ms: calms_ms(past) }
+        Reckoning { moment: Some((node, at_ms)), ..Self::in_the_end(past) }
     }
 
     /// What all nodes must show once they have had time to agree.
     pub fn in_the_end(past: &'a Past<'a>) -> Self {
-        Reckoning { past, moment: None, calm_since_ms: calms_ms(past) }
+        let mut by_element: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for change in past.changes.values() {
+            by_element.entry((change.what.element(), change.what.adds())).or_default().push(change);
+        }
+        Reckoning { past, moment: None, calm_since_ms: calms_ms(past), by_element }
     }
 
-    /// All additions (or removals) of this element that may have happened by now, with their numbers.
-    fn changes(&self, element: &'a str, adds: bool) -> impl Iterator<Item = (u32, &'a Change)> {
+    /// All additions (or removals) of this element that may have happened by now.
+    fn changes(&self, element: &'a str, adds: bool) -> impl Iterator<Item = &'a Change> {
         let until_ms = self.moment.map_or(u64::MAX, |(_, at_ms)| at_ms);
-        let all = self.past.changes.iter().map(|(number, change)| (*number, change));
-        all.filter(move |(_, change)| {
-            let about = change.what.element() == element && change.what.adds() == adds;
-            about && change.at_ms <= until_ms
-        })
+        let all = self.by_element.get(&(element, adds)).into_iter().flatten().copied();
+        all.filter(move |change| change.at_ms <= until_ms)
     }
 
     /// Whether the node certainly knows of the change.
@@ -52,17 +57,17 @@ impl<'a> Reckoning<'a> {
     /// An addition that is known here and that no removal can have known of: the element must be there.
     pub fn must_be_there(&self, element: &'a str) -> Option<&'a Change> {
         let may_be_removed =
-            |addition: &Change| self.changes(element, false).any(|(_, removal)| self.may_have_known(removal, addition));
-        let mut additions = self.changes(element, true).map(|(_, addition)| addition);
+            |addition: &Change| self.changes(element, false).any(|removal| self.may_have_known(removal, addition));
+        let mut additions = self.changes(element, true);
         additions.find(|addition| self.is_known(addition) && !may_be_removed(addition))
     }
 
     /// The last removal, if every possible addition was certainly removed: then the element must be gone.
     pub fn must_be_gone(&self, element: &'a str) -> Option<&'a Change> {
-        let removals = || self.changes(element, false).filter(|(_, removal)| self.is_known(removal));
-        let removed = |addition: &Change| removals().any(|(_, removal)| self.surely_knew(removal, addition));
-        let last = removals().map(|(_, removal)| removal).max_by_key(|removal| removal.at_ms)?;
-        self.changes(element, true).all(|(_, addition)| removed(addition)).then_some(last)
+        let removals = || self.changes(element, false).filter(|removal| self.is_known(removal));
+        let removed = |addition: &'a Change| removals().any(|removal| self.surely_knew(removal, addition));
+        let last = removals().max_by_key(|removal| removal.at_ms)?;
+        self.changes(element, true).all(removed).then_some(last)
     }
 
     /// Whether any client has asked to add the element so far.
@@ -72,11 +77,10 @@ impl<'a> Reckoning<'a> {
 
     /// A node knows what it has answered itself. And if it shows an element that was added only once, it knows of that
     /// addition.
-    fn surely_knew(&self, later: &Change, earlier: &Change) -> bool {
+    fn surely_knew(&self, later: &Change, earlier: &'a Change) -> bool {
         let element = earlier.what.element();
-        let mut others = self.past.changes.values().filter(|change| {
-            change.what.adds() && change.what.element() == element && change.at_ms < later.at_ms && *change != earlier
-        });
+        let mut others =
+            self.changes(element, true).filter(|it| it.at_ms <= later.at_ms && !std::ptr::eq(*it, earlier));
         let is_own = earlier.done && later.node == earlier.node;
         let is_seen = later.saw.as_ref().is_some_and(|saw| saw.0.contains(element)) && others.next().is_none();
         earlier.at_ms < later.at_ms && (is_own || is_seen || earlier.done && self.all_knew(later, earlier))
@@ -103,7 +107,12 @@ impl<'a> Reckoning<'a> {
 fn calms_ms(past: &Past<'_>) -> Vec<u64> {
     let Some(faults) = past.faults else { return Vec::new() };
     let trouble = faults.iter().map(|fault| match fault {
-        Fault::Partition { span, .. } | Fault::Lossy { span, .. } => (span.from_ms, span.until_ms),
+        Fault::Partition { span, .. }
+        | Fault::Lossy { span, .. }
+        | Fault::OneWay { span, .. }
+        | Fault::Flapping { span, .. } => (span.from_ms, span.until_ms),
+        Fault::Jump { at_ms, .. } => (*at_ms, *at_ms),
+        Fault::Offset { .. } => (0, 0),
         // Any other fault may do harm at any time.
         _ => (0, u64::MAX),
     });

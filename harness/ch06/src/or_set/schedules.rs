@@ -5,21 +5,24 @@ use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Who};
 use rand::RngExt;
 use sim::disk::Keep;
-use sim::{Fault, Random, Span, When};
+use sim::{Fault, Pick, Random, Span, When};
 
 use super::contract::{Change, ODD_NAMES};
+use crate::replicas::mixed::{self, Changes};
 use crate::replicas::schedules::{self, BUSY_MS, n, nodes, until};
 use crate::replicas::{AGREED_MS, Ask};
 
 type Schedule = schedules::Schedule<Change>;
 type Entry = schedules::Entry<Change>;
 
+const CHANGES: Changes<Change> = Changes { single: change, series: any_series };
+
 fn guest(random: &mut Random) -> &'static str {
     match random.random_range(0..13) {
         0..5 => "ann",
         5..7 => "bob",
         7 => "anna",
-        other => ODD_NAMES[other - 8],
+        _ => random.pick(&ODD_NAMES),
     }
 }
 
@@ -32,24 +35,45 @@ fn add(node: usize, guest: &str, at_ms: u64) -> Entry {
     schedules::change(node, Change::add(guest), at_ms)
 }
 
-pub fn cut_in_two(draw: &mut Draw) -> Schedule {
-    schedules::cut_in_two(draw, change)
+/// Many guests come, or come and leave again in waves, or one guest comes and leaves all the time.
+fn any_series(random: &mut Random) -> Ask<Change> {
+    fn in_waves<const WAVE: usize>(_: NodeId, earlier: usize) -> Change {
+        let guest = guest_by_number(earlier / (2 * WAVE) * WAVE + earlier % WAVE);
+        if (earlier / WAVE).is_multiple_of(2) { Change::add(guest) } else { Change::remove(guest) }
+    }
+    random.pick(&[
+        Ask::Next("must add another guest", |_, earlier| Change::add(guest_by_number(earlier))),
+        Ask::Next("must add or remove a guest, in waves of 10", in_waves::<10>),
+        Ask::Next("must add or remove a guest, in waves of 130", in_waves::<GUESTS>),
+        Ask::Next("must add or remove cleo", |_, earlier| {
+            if earlier % 3 == 2 { Change::remove("cleo") } else { Change::add("cleo") }
+        }),
+    ])
+}
+
+pub fn any_faults(draw: &mut Draw) -> Schedule {
+    mixed::with_crashes(draw, &CHANGES)
 }
 
 pub fn bad_network(draw: &mut Draw) -> Schedule {
     match draw.index {
-        12.. => return last_word(draw),
-        index if index % 6 == 3 => return known_to_all(draw),
-        _ => {}
+        0 => crowded(draw),
+        1..12 => mixed::without_crashes(draw, &CHANGES),
+        12..15 => schedules::long_partition(draw, change),
+        15 => schedules::slow_trouble(draw, change),
+        16 | 17 => known_to_all(draw),
+        _ => last_word(draw),
     }
-    let mut schedule = schedules::bad_network(draw, change);
-    if draw.index.is_multiple_of(6) {
-        // More changes between two crashes than a byte can count.
-        let times = if draw.index == 0 { 300 } else { 8 };
-        let what = "must add another guest, or remove the first if the house is full";
-        schedule.entries.push(series(Who::Node(n(0)), 10, times, what, full_house));
-    }
-    schedule
+}
+
+/// A node makes more changes than a byte can count, in a large set, and most of its last messages are lost.
+fn crowded(draw: &mut Draw) -> Schedule {
+    let what = "must add another guest, or remove the first if the house is full";
+    let lossy = Fault::Lossy { percent: 80, span: Span::new(BUSY_MS / 2, BUSY_MS) };
+    nodes(
+        draw.random.random_range(2..=3),
+        vec![series(Who::Node(n(0)), 10, 300, what, full_house), Entry::Fault(lossy)],
+    )
 }
 
 /// There are no faults, but one node makes a late change, and it has to reach the largest possible cluster.
@@ -107,22 +131,14 @@ pub fn old_messages(draw: &mut Draw) -> Schedule {
 
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        2 | 8 => {
-            let first = ODD_NAMES[draw.random.random_range(0..ODD_NAMES.len())];
-            schedules::one_crash_after_another(draw, Change::add(first), Change::add("bob"))
+        0..12 => any_faults(draw),
+        12 => {
+            let first = Change::add(draw.random.pick(&ODD_NAMES));
+            schedules::one_crash_after_another(draw, first, Change::add("bob"))
         }
-        5 => late_crash(draw),
-        index if index % 3 == 1 => removed_by_others(draw),
-        _ => schedules::crashes(draw, change),
+        13 => schedules::late_crash(draw, Change::add("ann"), Change::add("bob")),
+        _ => removed_by_others(draw),
     }
-}
-
-/// A node has sent many messages before it crashes, and has a new change as soon as it restarts.
-fn late_crash(draw: &mut Draw) -> Schedule {
-    let (at_ms, count) = (draw.random.random_range(4_000..=8_000), draw.random.random_range(2..=3));
-    let when = When::At(at_ms);
-    let crash = Fault::Crash { node: n(0), when, back_after_ms: Some(1), keep: Keep::Nothing };
-    until(at_ms + 50, count, vec![add(0, "ann", 10), Entry::Fault(crash), add(0, "bob", at_ms + 10)])
 }
 
 /// Repeatedly, a node removes a guest that another node has added, and crashes soon after. The other node crashes
@@ -157,8 +173,8 @@ fn series(who: Who, at_ms: u64, times: u64, what: &'static str, change: fn(NodeI
     Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask: Ask::Next(what, change), times, every_ms: 1 } })
 }
 
-/// The maximum number of guests at one time.
-const GUESTS: usize = 120;
+/// The maximum number of numbered guests at one time.
+const GUESTS: usize = 130;
 
 /// The guest with this number. Its name has the maximum length.
 fn guest_by_number(number: usize) -> String {
@@ -181,14 +197,17 @@ fn visit(node: NodeId, earlier: usize) -> Change {
 }
 
 /// Many guests come and go at every node, which may boot dozens of times meanwhile. Or one guest is added repeatedly.
-/// Or many guests come and some of them leave.
+/// Or many guests come and some of them leave. Or there are any requests and faults.
 pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
-    if draw.index >= 4 {
-        return some_leave(draw);
+    match draw.index {
+        0..3 => {}
+        3 | 4 => return some_leave(draw),
+        7 => return removed_by_others(draw),
+        _ => return any_faults(draw),
     }
     let count = draw.random.random_range(2..=3);
     let changes = match draw.index {
-        1 | 3 => series(Who::Everybody, 10, 200, "must add ann", |_, _| Change::add("ann")),
+        1 => series(Who::Everybody, 10, 200, "must add ann", |_, _| Change::add("ann")),
         _ => series(Who::Everybody, 10, 350, "must add a guest or remove the last", visit),
     };
     let mut entries = vec![changes, add(0, "cleo", 400)];
@@ -198,7 +217,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
             Entry::Fault(Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep: Keep::Nothing })
         }));
     }
-    if draw.index >= 2 {
+    if draw.index >= 1 {
         entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(100, BUSY_MS) }));
     }
     nodes(count, entries)
@@ -209,7 +228,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
 /// leave.
 fn some_leave(draw: &mut Draw) -> Schedule {
     let (who, count, guests, leave) = match draw.index {
-        4 => (Who::Node(n(0)), draw.random.random_range(2..=3), 30, 30),
+        3 => (Who::Node(n(0)), draw.random.random_range(2..=3), 30, 30),
         _ => (Who::Everybody, 5, 65, draw.random.random_range(0..=5)),
     };
     let (come, go) = ("must add another guest", "must remove a guest");
@@ -221,12 +240,12 @@ fn some_leave(draw: &mut Draw) -> Schedule {
     nodes(count, entries)
 }
 
-/// A fault-free run that ends with few guests, or with many.
-pub fn calm(draw: &mut Draw) -> Schedule {
-    let mut schedule = schedules::calm(draw, change);
-    if draw.index == 3 {
+/// Any run, followed by an idle period. One of the runs surely ends with many guests.
+pub fn idle(draw: &mut Draw) -> Schedule {
+    let mut schedule = mixed::then_idle(draw, &CHANGES);
+    if draw.index == 2 {
         let guests = |_, earlier| Change::add(guest_by_number(earlier));
-        schedule.entries.push(series(Who::Node(n(0)), 10, 40, "must add another guest", guests));
+        schedule.entries.push(series(Who::Everybody, 10, 40, "must add another guest", guests));
     }
     schedule
 }

@@ -6,7 +6,7 @@ use std::hash::Hash;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::processes::{Fact, History, Rule, Sends};
+use harness::processes::{Fact, History, Noted, Rule, Sends};
 use sim::Fault;
 
 use super::{AGREED_MS, IDLE_PER_S, Past, Read, Replicated, Seen, WATCH_MS};
@@ -55,37 +55,55 @@ pub fn all_show_the_same<V: PartialEq + Display>(reads: &[Read<V>]) -> Verdict {
     }
 }
 
+/// Judges every value that was seen, in a run in which all requests were answered. A missing answer could hide a wrong
+/// value.
+pub fn answered_and_judged<X: Replicated, J: Judged<X>>(seen: &Seen<'_, X>) -> Verdict {
+    judged::<X, J>(seen)?;
+    is_answered(seen.run)
+}
+
 /// Every request is answered once, and immediately.
 pub fn answers_alone<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
-    seen.settles(AnswersAlone::default())?;
-    for (place, asked, request) in seen.requests() {
-        let number = X::wanted(request).0;
-        let Some(end) = seen.end_of(place, |answer| X::said(answer).0 == number) else { continue };
-        if end.at_us > asked.at_us && matches!(end.fact, Fact::Told(_)) {
-            let (asked_ms, end_ms) = (asked.at_ms(), end.at_ms());
-            let happened = format!("{} was asked `{request}` at {asked_ms} ms and answered at {end_ms} ms", asked.node);
-            return Err(Breach::new(happened, "one answer to each request, immediately", "a late one").at(end.event));
-        }
+    for (_, asked, _) in seen.requests() {
         let cut_off = |fault: &Fault| match fault {
             Fault::Partition { span, .. } => (span.from_ms..span.until_ms).contains(&asked.at_ms()),
             _ => false,
         };
         evidence.count_many(ALONE, seen.faults.iter().any(cut_off).into());
     }
-    Ok(())
+    is_answered(seen)
 }
 
-/// Each request is answered at the instant at which it is made, unless a crash comes first. Several requests may come
-/// at one instant.
-pub fn answers_at_once<X: Replicated>(seen: &History<X>, _: &mut Evidence) -> Verdict {
-    for (place, asked, request) in seen.requests() {
-        let end = seen.end_of(place, |answer| X::said(answer).0 == X::wanted(request).0);
-        if end.is_none_or(|end| end.at_us > asked.at_us) {
-            let happened = format!("{} was asked `{request}` and gave no answer before its handler ended", asked.node);
-            return Err(Breach::new(happened, "one answer to each request, immediately", "none").at(asked.event));
+/// Each request is answered once, at the instant at which it is made, unless a crash comes first. Several requests may
+/// come at one instant.
+pub fn is_answered<X: Replicated>(seen: &History<X>) -> Verdict {
+    const EXPECTED: &str = "one answer to each request, immediately";
+    let mut open: Vec<(&Noted<X>, &X::Input)> = Vec::new();
+    for noted in &seen.facts {
+        if open.first().is_some_and(|(asked, _)| asked.at_us < noted.at_us) {
+            break;
+        }
+        match &noted.fact {
+            Fact::Asked(request) => open.push((noted, request)),
+            Fact::Told(answer) => {
+                let (node, (number, value)) = (noted.node, X::said(answer));
+                let Some(index) = open.iter().position(|(asked, request)| {
+                    let (wanted, change) = X::wanted(request);
+                    asked.node == node && wanted == number && change.is_none() == value.is_some()
+                }) else {
+                    let happened =
+                        format!("{node} answered `{answer}`, which matches no request that it had just received");
+                    return Err(Breach::new(happened, EXPECTED, answer.to_string()).at(noted.event));
+                };
+                open.remove(index);
+            }
+            Fact::Crashed => open.retain(|(asked, _)| asked.node != noted.node),
+            Fact::Shows(_) | Fact::Interrupted | Fact::Heard { .. } => {}
         }
     }
-    Ok(())
+    let Some((asked, request)) = open.first() else { return Ok(()) };
+    let happened = format!("{} was asked `{request}` and gave no answer before its handler ended", asked.node);
+    Err(Breach::new(happened, EXPECTED, "none").at(asked.event))
 }
 
 /// The request that each node must answer before it gets another: the request's number, and whether it is a read.
@@ -135,17 +153,26 @@ impl<X: Replicated> Rule<X> for AnswersAlone {
 pub fn falls_silent<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
     evidence.count_many(IDLE, Seen::of(seen).known.changes.values().any(|change| change.done).into());
     let since_ms = seen.run.end_ms - WATCH_MS;
-    let mut idle = BTreeMap::new();
-    for Sends { from, to, count, .. } in seen.sends.iter().filter(|sends| sends.at_us > since_ms * 1_000) {
-        *idle.entry((from, to)).or_insert(0) += count;
+    let mut idle: BTreeMap<_, Vec<u64>> = BTreeMap::new();
+    for Sends { at_us, from, to, count, .. } in seen.sends.iter().filter(|sends| sends.at_us > since_ms * 1_000) {
+        idle.entry((from, to)).or_default().extend((0..*count).map(|_| *at_us));
     }
-    let busiest = idle.into_iter().max_by_key(|(_, messages)| *messages);
-    let (watched_s, most) = (WATCH_MS / 1_000, WATCH_MS / 1_000 * IDLE_PER_S);
-    // Allow two extra messages: one of the node's own and one reply may slip into the watched period.
-    let Some(((from, to), messages)) = busiest.filter(|(_, messages)| *messages > most + 2) else { return Ok(()) };
-    Err(Breach::new(
-        format!("{from} sent {to} {messages} messages in {watched_s} s while there was nothing to say"),
-        format!("at most {IDLE_PER_S} a second from each node to each other node, so {most} in all"),
-        messages.to_string(),
-    ))
+    // The whole period shows a rate that is slightly too high, and single seconds show bursts.
+    for seconds in [WATCH_MS / 1_000, 1] {
+        let most = seconds * IDLE_PER_S;
+        for ((from, to), times_us) in &idle {
+            let within =
+                |(index, at_us): (usize, u64)| times_us.partition_point(|it| *it < at_us + seconds * 1_000_000) - index;
+            let messages = times_us.iter().copied().enumerate().map(within).max().unwrap_or(0) as u64;
+            // Allow two extra messages: one of the node's own and one reply may slip into the watched period.
+            if messages > most + 2 {
+                return Err(Breach::new(
+                    format!("{from} sent {to} {messages} messages in {seconds} s while there was nothing to say"),
+                    format!("at most {IDLE_PER_S} a second from each node to each other node, so {most} in all"),
+                    messages.to_string(),
+                ));
+            }
+        }
+    }
+    Ok(())
 }

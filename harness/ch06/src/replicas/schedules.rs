@@ -1,4 +1,4 @@
-//! Schedules for any data type: requests, and the faults that happen meanwhile.
+//! Scripted schedules for any data type, for situations that [random ones](super::mixed) rarely reach.
 
 use explore::Plan;
 use harness::NodeId;
@@ -6,10 +6,9 @@ use harness::exercise::Draw;
 use harness::processes::{self, Act, Aimed, Run, Who};
 use rand::RngExt;
 use sim::disk::Keep;
-use sim::swarm::Kind;
-use sim::{Fault, Random, Span, Swarm, When};
+use sim::{Fault, Random, Span, When};
 
-use super::{AGREED_MS, Ask, WATCH_MS};
+use super::{AGREED_MS, Ask};
 
 /// A schedule.
 pub type Schedule<C> = Plan<Run, Entry<C>>;
@@ -80,64 +79,20 @@ fn work_until<C>(busy_ms: u64, draw: &mut Draw, count: usize, steps: usize, chan
     (0..steps).map(step).collect()
 }
 
-/// Half of the nodes are cut off from the others most of the time. Sometimes a node crashes, and is read before it can
-/// have heard from any other node.
-pub fn cut_in_two<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
-    let count = draw.random.random_range(2..=5);
-    let mut entries = work(draw, count, 14, change);
-    let side = (0..count / 2).map(n).collect();
-    entries.push(Entry::Fault(Fault::Partition { side, span: Span::new(20, draw.random.random_range(300..BUSY_MS)) }));
-    if draw.index % 3 == 2 {
-        let (node, at_ms) = (n(draw.random.random_range(0..count)), draw.random.random_range(200..BUSY_MS));
-        let when = When::At(at_ms);
-        entries.push(Entry::Fault(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing }));
-        entries.push(Entry::Ask { node, ask: Ask::Read, at_ms: at_ms + 2 });
-    }
-    nodes(count, entries)
-}
-
-/// All kinds of network faults, for half a second or for several seconds.
-pub fn bad_network<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
-    match draw.index % 6 {
-        1 | 5 => return long_partition(draw, change),
-        4 => return slow_trouble(draw, change),
-        _ => {}
-    }
-    let count = draw.random.random_range(2..=5);
-    let mut entries = work(draw, count, 14, change);
-    let swarm = Swarm::of(count, &Kind::NETWORK, BUSY_MS);
-    entries.extend(swarm.draw(&mut draw.random).into_iter().map(Entry::Fault));
-    match draw.index % 6 {
-        // A node's last messages are lost.
-        0 => entries.push(Entry::Fault(Fault::Lossy { percent: 80, span: Span::new(BUSY_MS / 3, BUSY_MS) })),
-        // Messages are out of date when they arrive.
-        2 => entries.push(Entry::Fault(Fault::Jittery { up_to_ms: 300, span: Span::new(0, BUSY_MS) })),
-        _ => {}
-    }
-    // Code that relies on the wall clock mistakes new data for old, and for a long time.
-    entries.extend((0..count).map(|node| {
-        let by_ms = draw.random.random_range(-600_000..=60_000);
-        Entry::Fault(Fault::Jump { node: n(node), at_ms: draw.random.random_range(0..BUSY_MS), by_ms })
-    }));
-    nodes(count, entries)
-}
-
 /// The last changes come at the beginning of a partition. This catches a node that spreads its changes only for a
 /// while, only when a client asks, or only when no client asks.
 pub fn long_partition<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
+    let (seconds, reads, much) = match draw.index % 3 {
+        0 => (1..=8, 51, false),
+        1 => (11..=15, 1, false),
+        _ => (5..=10, 51, true),
+    };
     let count = draw.random.random_range(2..=5);
-    let much = draw.index % 12 == 7;
     let steps = if much { 2 } else { draw.random.random_range(2..=8) };
     let mut entries = work(draw, count, steps, change);
     let side = (0..draw.random.random_range(1..count)).map(n).collect();
     // Just after a full second: a node that gossips only once a second has just done so.
-    let heal_ms = 1 + 1_000
-        * match draw.index % 12 {
-            5 => draw.random.random_range(11..=15),
-            11 => draw.random.random_range(61..=65),
-            1 => draw.random.random_range(1..=8),
-            _ => draw.random.random_range(5..=10),
-        };
+    let heal_ms = 1 + 1_000 * draw.random.random_range(seconds);
     let span = Span::new(draw.random.random_range(0..250), heal_ms);
     if much {
         // However many changes there are to spread, the limit is two seconds.
@@ -146,7 +101,7 @@ pub fn long_partition<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
         entries.push(Entry::Aimed(Aimed { at_ms: 300, who: Who::Node(n(0)), act }));
     }
     entries.push(Entry::Fault(Fault::Partition { side, span }));
-    read_until(heal_ms, count, entries, if draw.index % 6 == 5 { 1 } else { 51 })
+    read_until(heal_ms, count, entries, reads)
 }
 
 /// Faults of all kinds that last long enough to affect nodes that gossip only every second or two.
@@ -162,36 +117,6 @@ pub fn slow_trouble<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
     ];
     entries.extend(faults.map(Entry::Fault));
     until(SLOW_MS, count, entries)
-}
-
-/// Nodes crash, also between an answer and a sync that should have come before it. Sometimes the node has been up for
-/// seconds.
-pub fn crashes<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
-    let count = draw.random.random_range(2..=3);
-    if draw.index % 6 == 5 {
-        return late_crash(draw, count, change);
-    }
-    let mut entries = work(draw, count, 12, change);
-    // What one crash leaves on a disk may matter only at the next one.
-    let victim = n(draw.random.random_range(0..count));
-    for _ in 0..draw.random.random_range(1..=3) {
-        let when = match draw.random.random_range(0..4) {
-            0 => When::BeforeSync(draw.random.random_range(1..=6)),
-            1 => When::AfterSync(draw.random.random_range(1..=6)),
-            2 => When::BeforeOutput(draw.random.random_range(1..=5)),
-            _ => When::At(draw.random.random_range(50..BUSY_MS)),
-        };
-        let keep =
-            [Keep::Nothing, Keep::Nothing, Keep::First(1), Keep::FirstThenTorn(0)][draw.random.random_range(0..4)];
-        let back_after_ms = Some(draw.random.random_range(1..=100));
-        entries.push(Entry::Fault(Fault::Crash {
-            node: if draw.random.random_bool(0.5) { victim } else { n(draw.random.random_range(0..count)) },
-            when,
-            back_after_ms,
-            keep,
-        }));
-    }
-    nodes(count, entries)
 }
 
 /// A node makes one change, and then hundreds of times another change that does not undo the first. During most of
@@ -213,20 +138,8 @@ pub fn one_crash_after_another<C>(draw: &mut Draw, first: C, then: C) -> Schedul
 }
 
 /// A node has sent many messages before it crashes, and has a new change as soon as it restarts.
-fn late_crash<C>(draw: &mut Draw, count: usize, change: Draws<C>) -> Schedule<C> {
-    let mut entries = work_until(SLOW_MS, draw, count, 10, change);
-    let (node, at_ms) = (draw.random.random_range(0..count), SLOW_MS - 50);
-    let when = When::At(at_ms);
-    entries.push(Entry::Fault(Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep: Keep::Nothing }));
-    entries.extend((10..13).map(|after_ms| self::change(node, change(&mut draw.random), at_ms + after_ms)));
-    until(SLOW_MS, count, entries)
-}
-
-/// A light or heavy workload without faults, followed by an idle period.
-pub fn calm<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
-    let count = draw.random.random_range(2..=5);
-    let entries = work(draw, count, if draw.index == 1 { 400 } else { 10 }, change);
-    let mut schedule = nodes(count, entries);
-    schedule.setup.end_ms += WATCH_MS;
-    schedule
+pub fn late_crash<C>(draw: &mut Draw, first: C, then: C) -> Schedule<C> {
+    let (at_ms, count) = (draw.random.random_range(4_000..=8_000), draw.random.random_range(2..=3));
+    let crash = Fault::Crash { node: n(0), when: When::At(at_ms), back_after_ms: Some(1), keep: Keep::Nothing };
+    until(at_ms + 50, count, vec![change(0, first, 10), Entry::Fault(crash), change(0, then, at_ms + 10)])
 }

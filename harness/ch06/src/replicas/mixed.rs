@@ -1,0 +1,250 @@
+//! The general generator: any workload together with any faults, up to the limits of the contracts.
+//!
+//! Requests come in up to three busy periods, and faults are placed where the requests are. The size of a run follows
+//! from its number, so that every seed reaches the limits at about the same cost. Everything else is drawn
+//! independently.
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::{Act, Aimed, Who, variety};
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::swarm::Kind;
+use sim::{Fault, Pick, Random, Span, Swarm, When};
+
+use super::schedules::{BUSY_MS, Draws, Entry, Schedule, n, until};
+use super::{Ask, WATCH_MS};
+
+/// The time of the last fault in the longest runs, in milliseconds.
+const LONGEST_MS: u64 = 65_001;
+
+/// For each run: when its faults end, in milliseconds, and how many changes its burst has. Long runs end just after a
+/// full second, when a node that gossips once a second has just done so.
+const SIZES: [(u64, u64); 12] = [
+    (BUSY_MS, 0),
+    (BUSY_MS, 70),
+    (4_001, 0),
+    (BUSY_MS, 300),
+    (BUSY_MS, 0),
+    (BUSY_MS, 20),
+    (8_001, 140),
+    (1_200, 1_030),
+    (BUSY_MS, 0),
+    (2_001, 140),
+    (BUSY_MS, 0),
+    (LONGEST_MS, 20),
+];
+
+/// The changes that clients ask for.
+pub struct Changes<C> {
+    /// Draws a single change.
+    pub single: Draws<C>,
+    /// Draws the series of changes for a burst.
+    pub series: fn(&mut Random) -> Ask<C>,
+}
+
+/// Any requests, network faults and wrong clocks.
+pub fn without_crashes<C: Clone>(draw: &mut Draw, changes: &Changes<C>) -> Schedule<C> {
+    let is_even = draw.index.is_multiple_of(2);
+    let mut draft = Draft::with_work(draw, changes);
+    draft.outage(is_even);
+    draft.finish()
+}
+
+/// Any requests, network faults, wrong clocks and crashes.
+pub fn with_crashes<C: Clone>(draw: &mut Draw, changes: &Changes<C>) -> Schedule<C> {
+    let is_even = draw.index.is_multiple_of(2);
+    let mut draft = Draft::with_work(draw, changes);
+    let is_longest = draft.heal_ms == LONGEST_MS;
+    if is_even || !is_longest && draft.random.random_bool(0.5) {
+        draft.outage(is_even);
+    }
+    if is_longest || draft.random.random_bool(0.15) {
+        draft.many_restarts();
+    }
+    draft.crashes_within_handlers();
+    (0..draft.random.random_range(1..=3)).for_each(|_| draft.crash_after_a_change(changes));
+    draft.finish()
+}
+
+/// A run with any faults, followed by an idle period. Clients may read in that period, which is no reason to send more.
+pub fn then_idle<C: Clone>(draw: &mut Draw, changes: &Changes<C>) -> Schedule<C> {
+    let mut schedule = with_crashes(draw, changes);
+    let act = Act::Ask { ask: Ask::Read, times: draw.random.pick(&[1, 40]), every_ms: 10 };
+    schedule.entries.push(Entry::Aimed(Aimed { at_ms: schedule.setup.end_ms + 1, who: Who::Node(n(0)), act }));
+    schedule.setup.end_ms += WATCH_MS;
+    schedule
+}
+
+/// A schedule that is being drawn.
+struct Draft<'a, C> {
+    random: &'a mut Random,
+    nodes: Vec<NodeId>,
+    heal_ms: u64,
+    /// Where and when clients ask for changes. The first of these is in the first busy period.
+    moments: Vec<(NodeId, u64)>,
+    entries: Vec<Entry<C>>,
+}
+
+impl<'a, C: Clone> Draft<'a, C> {
+    /// A draft with the requests of its busy periods.
+    fn with_work(draw: &'a mut Draw, changes: &Changes<C>) -> Self {
+        let ((heal_ms, burst), random) = (SIZES[draw.index as usize % SIZES.len()], &mut draw.random);
+        let is_expensive = heal_ms > 4_001 || burst >= 300;
+        let count = if is_expensive { random.pick(&[2, 2, 3]) } else { random.pick(&[2, 3, 4, 5, 5]) };
+        let nodes = (0..count).map(n).collect();
+        let mut draft = Draft { random, nodes, heal_ms, moments: Vec::new(), entries: Vec::new() };
+        draft.busy_period(0, changes);
+        let last_ms = heal_ms - BUSY_MS;
+        for from_ms in [draft.random.random_range(0..=last_ms), last_ms] {
+            if from_ms >= BUSY_MS && draft.random.random_bool(0.6) {
+                draft.busy_period(from_ms, changes);
+            }
+        }
+        if burst > 0 {
+            draft.burst(burst, changes);
+        }
+        draft
+    }
+
+    fn node(&mut self) -> NodeId {
+        self.random.pick(&self.nodes)
+    }
+
+    fn fault(&mut self, fault: Fault) {
+        self.entries.push(Entry::Fault(fault));
+    }
+
+    /// Asks for a change, and often reads just before it: the value shows what the node knew when it made the change.
+    fn change(&mut self, node: NodeId, at_ms: u64, change: C) {
+        if self.random.random_bool(0.6) {
+            self.entries.push(Entry::Ask { node, ask: Ask::Read, at_ms: at_ms - 1 });
+        }
+        self.entries.push(Entry::Ask { node, ask: Ask::Change(change), at_ms });
+        self.moments.push((node, at_ms));
+    }
+
+    /// A few changes or many. Now and then all nodes make the same change at once.
+    fn busy_period(&mut self, from_ms: u64, changes: &Changes<C>) {
+        let steps = self.random.pick(&[3, 8, 12]);
+        let together = self.random.random_range(0..2 * steps);
+        for step in 0..steps {
+            let (at_ms, change) = (from_ms + 3 + step * (BUSY_MS - 5) / (steps - 1), (changes.single)(self.random));
+            let nodes = if step == together { self.nodes.clone() } else { vec![self.node()] };
+            nodes.into_iter().for_each(|node| self.change(node, at_ms, change.clone()));
+        }
+    }
+
+    /// A change every millisecond, at one node or shared among all. In the largest burst one node makes them all.
+    fn burst(&mut self, size: u64, changes: &Changes<C>) {
+        let (node, is_shared) = (self.node(), size <= 300 && self.random.random_bool(0.3));
+        let (who, times) =
+            if is_shared { (Who::Everybody, size / self.nodes.len() as u64) } else { (Who::Node(node), size) };
+        let at_ms = self.random.pick(&self.moments).1.min(self.heal_ms - times - 2);
+        let act = Act::Ask { ask: (changes.series)(self.random), times, every_ms: 1 };
+        self.entries.push(Entry::Aimed(Aimed { at_ms, who, act }));
+        self.moments.extend([1, times / 2, times - 1].map(|after_ms| (node, at_ms + after_ms)));
+    }
+
+    /// Some nodes or all can't be heard, often until the end, so that all the work of spreading is left for the last
+    /// two seconds.
+    fn outage(&mut self, is_partition: bool) {
+        let early_ms = self.random.random_range(0..BUSY_MS / 2);
+        let (from_ms, sooner_ms) =
+            (self.random.pick(&[0, early_ms]), self.random.random_range(BUSY_MS / 2 + 100..=self.heal_ms));
+        let is_long = self.heal_ms == LONGEST_MS || self.random.random_bool(0.7);
+        let span = Span::new(from_ms, if is_long { self.heal_ms } else { sooner_ms });
+        let mut side = self.nodes.clone();
+        side.rotate_left(self.random.random_range(0..self.nodes.len()));
+        let others = side.split_off(self.random.random_range(1..self.nodes.len()));
+        let fault = match self.random.random_range(0..3) {
+            0 if !is_partition => Fault::OneWay { from: side, to: others, span },
+            1 if !is_partition => Fault::Lossy { percent: 100, span },
+            _ => Fault::Partition { side, span },
+        };
+        self.fault(fault);
+    }
+
+    /// Losses, duplicates and delays. Every delayed message arrives before the faults end.
+    fn bad_links(&mut self) {
+        let kinds = [Kind::Loss, Kind::OneWay, Kind::Flapping, Kind::Partition];
+        if self.random.random_bool(0.5) {
+            let faults = Swarm { most: 3, ..Swarm::of(self.nodes.len(), &kinds, self.heal_ms) }.draw(self.random);
+            self.entries.extend(faults.into_iter().map(Entry::Fault));
+        }
+        let span = Span::new(0, self.heal_ms - 300);
+        for fault in [Fault::Duplicating { percent: 50, span }, Fault::Jittery { up_to_ms: 280, span }] {
+            if self.random.random_bool(0.4) {
+                self.fault(fault);
+            }
+        }
+        if self.random.random_bool(0.6) {
+            // The first messages of a link arrive when everything else has happened.
+            let from = self.moments[0].0;
+            let to = n((from.index() + self.random.random_range(1..self.nodes.len())) % self.nodes.len());
+            let span = Span::new(0, (self.heal_ms / 4).min(1_500));
+            self.fault(Fault::SlowLink { from, to, by_ms: self.heal_ms - span.until_ms - 300, span });
+        }
+    }
+
+    fn keep(&mut self) -> Keep {
+        let writes = self.random.pick(&[1, 1, 2, 3]);
+        let (first, torn) = (Keep::First(writes), Keep::FirstThenTorn(writes - 1));
+        self.random.pick(&[Keep::Nothing, Keep::Nothing, first, first, torn, Keep::Everything])
+    }
+
+    /// Just after a change, its node crashes, or another node, or all of them. The downtime may last to the end. After
+    /// a short downtime, clients ask again at once.
+    fn crash_after_a_change(&mut self, changes: &Changes<C>) {
+        let (changer, changed_ms) = self.random.pick(&self.moments);
+        let at_ms = (changed_ms + self.random.pick(&[1, 1, 12, 120])).min(self.heal_ms - 1);
+        let victims = match self.random.random_range(0..4) {
+            0 => self.nodes.clone(),
+            1 => vec![self.node()],
+            _ => vec![changer],
+        };
+        for node in victims {
+            let (down_ms, keep) = (self.random.pick(&[1, 1, 1, 150, self.heal_ms - at_ms]), self.keep());
+            self.fault(Fault::Crash { node, when: When::At(at_ms), back_after_ms: Some(down_ms), keep });
+            let again_ms = at_ms + down_ms + 2;
+            if again_ms < self.heal_ms && self.random.random_bool(0.7) {
+                let change = (changes.single)(self.random);
+                self.change(node, again_ms, change);
+            }
+        }
+    }
+
+    /// Nodes crash between two effects. What one crash leaves on a disk may matter only at the next one, so crashes
+    /// tend to hit the same node.
+    fn crashes_within_handlers(&mut self) {
+        let (victim, _) = self.moments[self.moments.len() - 1];
+        for _ in 0..self.random.pick(&[2, 5, 10]) {
+            let (nth, (other, at_ms)) = (self.random.random_range(1..=8), self.random.pick(&self.moments));
+            let counted = [When::BeforeSync, When::AfterSync, When::BeforeOutput, When::BeforeSend, When::Unsynced];
+            let when =
+                if self.random.random_bool(0.4) { When::Halfway(at_ms) } else { self.random.pick(&counted)(nth) };
+            let (node, keep) = (self.random.pick(&[victim, victim, other]), self.keep());
+            let back_after_ms = Some(self.random.pick(&[1, 1, 20]));
+            self.fault(Fault::Crash { node, when, back_after_ms, keep });
+        }
+    }
+
+    /// A node restarts more often than a byte can count. In a long run it has time to send something in each life.
+    fn many_restarts(&mut self) {
+        let (node, keep) = (self.random.pick(&self.moments).0, self.keep());
+        let when = When::Every(self.heal_ms / 400 + 1, Span::new(BUSY_MS / 10, self.heal_ms - 20));
+        self.fault(Fault::Crash { node, when, back_after_ms: Some(1), keep });
+    }
+
+    /// Adds what any run may have: bad links, wrong clocks and extreme latencies.
+    fn finish(mut self) -> Schedule<C> {
+        self.bad_links();
+        if self.random.random_bool(0.7) {
+            let moments_ms: Vec<u64> = self.moments.iter().map(|(_, at_ms)| *at_ms).collect();
+            let faults = variety::wrong_clocks(&self.nodes, &moments_ms, self.random);
+            self.entries.extend(faults.into_iter().map(Entry::Fault));
+        }
+        let Schedule { setup, entries } = until(self.heal_ms, self.nodes.len(), self.entries);
+        Schedule { setup: variety::any_network(setup, self.random), entries }
+    }
+}

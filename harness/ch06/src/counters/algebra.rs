@@ -86,6 +86,7 @@ fn both_ways_or_alike(index: u64) -> BoxedStrategy<Script> {
     let taken_back =
         |by: i64| joins::Script([by, -by].map(|by| Step::Change { replica: 0, change: By(by), times: 1 }).to_vec());
     match index % 8 {
+        0 if index % 16 == 8 => (-9..=-1_i64).prop_map(alike).boxed(),
         0 => (1..=9_i64).prop_map(alike).boxed(),
         4 => (1..=9_i64).prop_map(taken_back).boxed(),
         2 | 7 => upwards(index),

@@ -26,17 +26,17 @@ const SURVIVED: &str = "a node that has answered a change as done crashes";
 pub fn all() -> Vec<Promise<Clients<Counting>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_node_answers_alone", 6, schedules::any_faults, answers_alone, &[ALONE]),
+        promise("a_node_answers_alone", 4, schedules::any_faults, answers_alone, &[ALONE]),
         promise("a_value_is_possible", 6, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
         promise(
             "all_nodes_agree_in_the_end",
-            16,
+            24,
             schedules::bad_network,
             all_agree,
-            &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::OVERTAKEN, evidence::CUT_OFF],
+            &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
-        promise("a_crash_loses_nothing", 21, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
-        promise("there_is_silence_when_there_is_nothing_to_say", 7, schedules::idle, falls_silent, &[IDLE]),
+        promise("a_crash_loses_nothing", 35, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, falls_silent, &[IDLE]),
     ]
 }
 

@@ -38,7 +38,7 @@ pub fn until<C>(heal_ms: u64, nodes: usize, entries: Vec<Entry<C>>) -> Schedule<
 
 /// A schedule whose faults end at `heal_ms`. After that, all nodes are read `times` times until they have had time to
 /// agree.
-fn read_until<C>(heal_ms: u64, nodes: usize, mut entries: Vec<Entry<C>>, times: u64) -> Schedule<C> {
+pub fn read_until<C>(heal_ms: u64, nodes: usize, mut entries: Vec<Entry<C>>, times: u64) -> Schedule<C> {
     let every_ms = AGREED_MS / (times - 1).max(1);
     let at_ms = heal_ms + 1 + AGREED_MS - every_ms * (times - 1);
     let read = Act::Ask { ask: Ask::Read, times, every_ms };

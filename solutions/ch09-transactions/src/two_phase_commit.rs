@@ -346,6 +346,7 @@ impl Process for Participant {
         // learner: | todo!("read the log: what is done, and what is in doubt?")
         let Branch { coordinator, frozen } = context.config().clone();
         let log = context.disk().log(LOG);
+        let uncut = log.iter().skip(1).any(|record| matches!(record, Ok(Record::Checkpoint(_))));
         let (records, torn) = (log.len(), log.iter().any(Result::is_err));
         let mut state = State::default();
         log.into_iter().flatten().for_each(|record| state.replay(record));
@@ -356,8 +357,8 @@ impl Process for Participant {
             context.set_timer(Alarm::Over(*id), MESSAGE_LIFE_MS);
         }
         let mut participant = Participant { coordinator, frozen, state, records };
-        if torn {
-            // Otherwise a branch that keeps crashing while it writes would keep one torn record for each crash.
+        if torn || uncut {
+            // Otherwise a branch that keeps crashing while it writes would keep one more record for each crash.
             participant.checkpoint(context);
         }
         participant

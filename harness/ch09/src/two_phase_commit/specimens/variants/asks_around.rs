@@ -17,13 +17,12 @@ type Name = u128;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Deal {
     branches: Vec<NodeId>,
-    account: u32,
-    cents: Vec<i64>,
+    parts: Vec<(u32, i64)>,
 }
 
 impl Deal {
-    fn cents_at(&self, branch: NodeId) -> i64 {
-        self.cents[self.branches.iter().position(|other| *other == branch).unwrap()]
+    fn part_of(&self, branch: NodeId) -> (u32, i64) {
+        self.parts[self.branches.iter().position(|other| *other == branch).unwrap()]
     }
 }
 
@@ -157,8 +156,7 @@ impl Process for Coordinator {
         let Transfer { client, reference, postings } = transfer;
         let deal = Deal {
             branches: postings.iter().map(|posting| posting.branch).collect(),
-            account: postings[0].account,
-            cents: postings.iter().map(|Posting { cents, .. }| *cents).collect(),
+            parts: postings.iter().map(|Posting { account, cents, .. }| (*account, *cents)).collect(),
         };
         for branch in &deal.branches {
             context.send(*branch, Message::CanYou(name, deal.clone()));
@@ -195,8 +193,9 @@ impl Participant {
 
     fn clean(&mut self, context: &mut Context<'_, Self>) {
         context.set_timer(Timer::Clean, 400);
+        let has_log = |context: &mut Context<'_, Self>| !context.disk().log::<(Name, Deal)>("yes").is_empty();
         let quiet = context.elapsed_ms() >= self.last_ms + MESSAGE_LIFE_MS;
-        if self.doubts.is_empty() && quiet && !self.ledger.known.is_empty() {
+        if self.doubts.is_empty() && quiet && (!self.ledger.known.is_empty() || has_log(context)) {
             // Remove the log first, and then the value that says which of its records are finished.
             context.disk().remove("yes");
             self.ledger.known.clear();
@@ -239,7 +238,7 @@ impl Process for Participant {
                 if self.ledger.known.contains_key(&name) {
                     return;
                 }
-                if context.config().frozen.contains(&deal.account) {
+                if context.config().frozen.contains(&deal.part_of(context.me()).0) {
                     context.send(from, Message::ICannot(name));
                     return;
                 }
@@ -254,7 +253,8 @@ impl Process for Participant {
             Message::It(name, commit) => {
                 if let Some(deal) = self.doubts.remove(&name) {
                     if commit {
-                        *self.ledger.balances.entry(deal.account).or_default() += deal.cents_at(context.me());
+                        let (account, cents) = deal.part_of(context.me());
+                        *self.ledger.balances.entry(account).or_default() += cents;
                     }
                     self.ledger.known.insert(name, commit);
                     self.last_ms = context.elapsed_ms();

@@ -1,11 +1,12 @@
 //! Presumed nothing: the coordinator records the start of a transfer as well as its end. It resends commits and aborts
 //! until they are acknowledged, and no branch ever asks it. All state of a node is one value on its disk. Every Prepare
-//! carries the lowest number that is still open, which tells a branch what it may forget.
+//! carries the lowest number that is still open, which tells a branch what it may forget. A branch forgets the rest
+//! when no Prepare can be in flight any more.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
-use ch09::two_phase_commit::{Answer, Branch, CommitCoordinator, CommitParticipant, Outcome, Transfer};
+use ch09::two_phase_commit::{Answer, Branch, CommitCoordinator, CommitParticipant, MESSAGE_LIFE_MS, Outcome, Transfer};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
@@ -176,7 +177,11 @@ impl Process for Participant {
     type Output = Infallible;
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
-        context.disk().read("branch").unwrap_or_default()
+        let branch: Self = context.disk().read("branch").unwrap_or_default();
+        if !branch.decided.is_empty() {
+            context.set_timer((), MESSAGE_LIFE_MS);
+        }
+        branch
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
@@ -204,13 +209,17 @@ impl Process for Participant {
                     self.decided.insert(id);
                     self.save(context);
                 }
+                context.set_timer((), MESSAGE_LIFE_MS);
                 context.send(from, Message::Seen(id));
             }
             _ => {}
         }
     }
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+    fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
+        self.decided.clear();
+        self.save(context);
+    }
 
     fn on_input(&mut self, input: Infallible, _: &mut Context<'_, Self>) {
         match input {}

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt;
 
-use harness::processes::{Entry, Fact, History, Schedule, Step, Workload};
+use harness::processes::{Entry, Fact, History, Run, Schedule, Step, Workload};
 use harness::{Either, NodeId, Process};
 use render::explain::list_in_words;
 use serde::{Deserialize, Serialize};
@@ -32,7 +32,7 @@ pub const SETTLED_RECORDS: usize = 8;
 /// How many bytes a settled disk may hold, in addition to [`SETTLED_BYTES_AN_ACCOUNT`].
 pub const SETTLED_BYTES: usize = 512;
 
-/// How many more bytes a settled disk may hold for every account that a transfer has changed there.
+/// How many more bytes a settled disk may hold for every account there that was in a committed transfer.
 pub const SETTLED_BYTES_AN_ACCOUNT: usize = 32;
 // ANCHOR_END: numbers
 
@@ -40,7 +40,7 @@ pub const SETTLED_BYTES_AN_ACCOUNT: usize = 32;
 /// The coordinator of a bank with 2 to 20 branches. It makes sure that a transfer happens at all the branches involved,
 /// or at none of them.
 ///
-/// It runs on `n1`. Clients ask it for transfers, up to 150 a second and perhaps dozens at once; it answers each of them.
+/// It runs on `n1`. Clients ask it for transfers, and it answers each of them.
 ///
 /// # What is promised
 ///
@@ -55,6 +55,13 @@ pub const SETTLED_BYTES_AN_ACCOUNT: usize = 32;
 ///   [references](Transfer::reference) begin at 1 again.
 /// - None of this depends on when, where or how often nodes crash. Messages may be lost, delayed, duplicated and
 ///   reordered. No message is in flight for longer than [`MESSAGE_LIFE_MS`]. Clocks are correct.
+///
+/// # Limits
+///
+/// Two clients ask for up to 300 transfers in a run: up to 150 a second, and up to 70 at once. A branch has up to three
+/// frozen accounts. A node crashes up to 25 times. Outages end in the first 61 seconds of a run, and requests in
+/// the first 64. A delayed message is a fault until it arrives. Every balance fits an `i64`. Transfers may be equal,
+/// amounts may be 0, and each posting has its own account number.
 pub trait CommitCoordinator: Process<Config = (), Input = Transfer, Output = Answer> {}
 // ANCHOR_END: coordinator
 
@@ -67,9 +74,10 @@ pub trait CommitCoordinator: Process<Config = (), Input = Transfer, Output = Ans
 ///   are no locks: an account may be part of several transfers at once, and a branch votes yes on each of them.
 /// - After it has voted yes, a branch is in doubt until it hears the decision, even across its own crashes. It never
 ///   decides alone. While no node that is up knows the outcome, it waits, however long that takes.
-/// - Its part of a committed transfer is added to the account's balance exactly once, and stays there.
+/// - Its part of a committed transfer is added to the account's balance exactly once, and stays there. A crash may
+///   undo that only if the branch is then in doubt about the transfer again.
 /// - If a crash tears a log record, no other record is lost because of that.
-/// - [`SETTLE_MS`] after the last fault and the last answer, no branch is in doubt any more, and the
+/// - [`SETTLE_MS`] after the last fault is over and the last answer was due, no branch is in doubt any more, and the
 ///   [`Disk`](harness::Disk) of every node (coordinator or branch) is small again. It holds at most [`SETTLED_RECORDS`]
 ///   records in all its logs together, including torn ones. And it holds at most [`SETTLED_BYTES`] +
 ///   [`SETTLED_BYTES_AN_ACCOUNT`] × accounts bytes, whatever their balance. Only synced data counts, including the
@@ -175,7 +183,7 @@ impl BranchView {
     /// How many times a part of a transfer has been applied. Each transfer on an account moves ten times as much as the
     /// one before it.
     pub(super) fn times(&self, posting: &Posting) -> i64 {
-        self.balances.get(&posting.account).map_or(0, |balance| balance / posting.cents % 10)
+        self.balances.get(&posting.account).and_then(|balance| balance.checked_div(posting.cents)).unwrap_or(0) % 10
     }
 }
 
@@ -193,9 +201,9 @@ pub fn configs(nodes: usize, are_frozen: bool) -> Vec<Either<(), Branch>> {
     std::iter::once(Either::First(())).chain((1..nodes).map(branch)).collect()
 }
 
-/// The accounts that are frozen at a branch: 22, 2 and 12 at `n2`, 23, 3 and 13 at `n3`, and so on.
+/// The frozen accounts of a branch: a very large number, 2 and 12 at `n2`, each plus one at `n3`, and so on.
 pub fn frozen(branch: NodeId) -> [u32; 3] {
-    [20, 0, 10].map(|more| more + branch.index() as u32 + 1)
+    [u32::MAX - 21, 0, 10].map(|more| more + branch.index() as u32 + 1)
 }
 
 impl Transfer {
@@ -223,9 +231,8 @@ pub struct Ask(pub Transfer);
 impl fmt::Display for Ask {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Ask(Transfer { client, postings, .. }) = self;
-        let branches: Vec<NodeId> = postings.iter().map(|posting| posting.branch).collect();
-        let (client, account, branches) = (client + 1, postings[0].account, list_in_words(&branches));
-        write!(out, "is asked by client {client} for a transfer over account {account} of {branches}")
+        let accounts: Vec<_> = postings.iter().map(|it| format!("{} of {}", it.account, it.branch)).collect();
+        write!(out, "is asked by client {} for a transfer over accounts {}", client + 1, list_in_words(&accounts))
     }
 }
 
@@ -234,6 +241,11 @@ impl Workload for Banking {
     type Extra = ();
 
     const CLIENTS: &[&str] = &["client 1", "client 2"];
+
+    /// Correct nodes may retry often for each of hundreds of transfers.
+    fn most_events(_: &Run) -> u64 {
+        1_000_000
+    }
 
     fn configs(schedule: &Schedule<Banking>) -> Vec<Either<(), Branch>> {
         let is_refused = |Ask(transfer): &Ask| transfer.postings.iter().any(Posting::is_refused);
@@ -269,6 +281,9 @@ impl fmt::Display for Transfer {
         for (place, posting) in self.postings.iter().enumerate() {
             let sign = if place == 0 { "," } else { ";" };
             write!(out, "{sign} {} {:+}", posting.branch, posting.cents)?;
+            if posting.account != self.postings[0].account {
+                write!(out, " on account {}", posting.account)?;
+            }
         }
         Ok(())
     }

@@ -1,13 +1,11 @@
 //! The playground: what a player may do, and which promises are judged.
 
-use std::collections::BTreeSet;
-
 use explore::{Evidence, Verdict};
+use harness::NodeId;
 use harness::processes::{Allow, Entry, History, Menu, Playground, Run, Schedule, no_verdict};
-use harness::{Either, NodeId};
 
 use super::contract::{ANSWER_MS, Ask, Banking, MESSAGE_LIFE_MS, Posting, SETTLE_MS, Transfer, coordinator};
-use super::rules::{Books, Property};
+use super::rules::{Books, Property, is_legible};
 
 /// The coordinator and two branches. Accounts are frozen only in a run that begins with a transfer that is refused.
 pub fn playground() -> Playground<Banking> {
@@ -48,12 +46,7 @@ fn menu(menu: &Menu<'_, Banking>) -> Vec<(&'static str, Ask)> {
 
 /// Until everything has had time to settle, a branch may still apply a missing part.
 fn judged(seen: &History<Banking>, counts: &mut Evidence, property: Property) -> Verdict {
-    // Some schedules ask for the same transfer again and again. Then the balances don't show which one was applied.
-    let transfers =
-        seen.requests().filter_map(|(.., asked)| if let Either::First(one) = asked { Some(one) } else { None });
-    let transfers = transfers.filter(|transfer| !transfer.postings.iter().any(Posting::is_refused));
-    let mut known = BTreeSet::new();
-    if !transfers.flat_map(|one| &one.postings).all(|one| known.insert((one.branch, one.account, one.cents))) {
+    if !is_legible(seen) {
         return no_verdict(counts);
     }
     let asked_ms = seen.requests().last().map_or(0, |(_, asked, _)| asked.at_ms());

@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Judge, Promise};
 use harness::processes::evidence::{AT_THE_DEAD, DUPLICATED, RESTARTED, SYNCED, WRITE_LOST};
-use harness::processes::{self, Clients, Fact};
+use harness::processes::{self, Clients, Fact, Noted};
 use harness::{Either, NodeId};
 use render::explain::{plural, thousands};
 
 use super::contract::*;
-use super::rules::{Books, Property};
+use super::rules::{Books, Property, is_legible};
 use super::schedules::*;
 
 const COMMITTED: &str = "a transfer is committed";
@@ -28,49 +28,31 @@ type History = processes::History<Banking>;
 pub fn all() -> Vec<Promise<Clients<Banking>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise(
-            "a_transfer_that_nobody_refuses_is_committed",
-            12,
-            |draw| if draw.index < 4 { crowds(draw) } else { calm(draw) },
-            all_commit,
-            &[COMMITTED],
-        ),
-        promise("one_refusal_aborts_it_everywhere", 12, calm, refused_abort, &[ABORTED, COMMITTED]),
+        promise("a_transfer_that_nobody_refuses_is_committed", 12, calm, all_commit, &[COMMITTED]),
+        promise("one_refusal_aborts_it_everywhere", 11, calm, unanimity, &[ABORTED, COMMITTED]),
         promise("a_missing_vote_aborts_it_in_time", 12, missing_votes, abort_in_time, &[ABORTED]),
         promise("a_vote_counts_once", 8, missing_votes, unanimity, &[DUPLICATED, AT_THE_DEAD]),
-        promise("a_yes_survives_the_crash_of_its_voter", 12, anything, atomicity, &[COMMITTED, RESTARTED]),
+        promise("a_yes_survives_the_crash_of_its_voter", 4, anything, atomicity, &[COMMITTED, RESTARTED]),
         promise("a_decision_survives_the_crash_of_the_coordinator", 12, new_lives, atomicity, &[AFTER_CRASH]),
         promise("in_doubt_nobody_guesses", 12, long_absences, nobody_guesses, &[ALL_IN_DOUBT]),
-        promise("doubt_ends_once_everyone_is_back", 12, anything, termination, &[COMMITTED, RESTARTED]),
+        promise("doubt_ends_once_everyone_is_back", 11, anything, termination, &[COMMITTED, RESTARTED]),
         promise(
             "a_commit_is_applied_exactly_once",
             48,
-            |draw| if draw.index.is_multiple_of(4) { anything(draw) } else { old_copies(draw) },
-            exactly_once,
+            |draw| if draw.index < 11 { anything(draw) } else { old_copies(draw) },
+            safety,
             &[COMMITTED, DUPLICATED],
         ),
-        promise("a_torn_record_costs_no_other", 48, torn_records, later_ones_are_safe, &[AFTER_CRASH, WRITE_LOST]),
-        promise(
-            "the_log_is_kept_until_all_have_acknowledged",
-            24,
-            |draw| if draw.index.is_multiple_of(2) { anything(draw) } else { long_outages(draw) },
-            atomicity,
-            &[COMMITTED, RESTARTED],
-        ),
-        promise("the_log_is_cut_when_all_have_acknowledged", 14, many, logs_are_cut, &[MANY, SYNCED]),
-        promise(
-            "a_transfer_after_a_restart_is_a_new_one",
-            12,
-            |draw| if draw.index == 11 { long_life(draw) } else { new_lives(draw) },
-            later_ones_commit,
-            &[AFTER_CRASH],
-        ),
-        promise("clients_are_told_the_truth_and_once", 12, new_lives, truth, &[COMMITTED]),
-        promise("everywhere_or_nowhere_whatever_fails", 40, anything, atomicity, &[COMMITTED, RESTARTED]),
+        promise("a_torn_record_costs_no_other", 48, torn_records, safety, &[AFTER_CRASH, WRITE_LOST]),
+        promise("the_log_is_kept_until_all_have_acknowledged", 16, anything, safety, &[COMMITTED, RESTARTED]),
+        promise("the_log_is_cut_when_all_have_acknowledged", 29, many, logs_are_cut, &[MANY, SYNCED]),
+        promise("a_transfer_after_a_restart_is_a_new_one", 12, new_lives, later_ones_commit, &[AFTER_CRASH]),
+        promise("clients_are_told_the_truth_and_once", 12, new_lives, safety, &[COMMITTED]),
+        promise("everywhere_or_nowhere_whatever_fails", 35, anything, everything, &[COMMITTED, RESTARTED]),
     ]
 }
 
-/// Judges the transfers from the given index on by a property, and counts what clients were told.
+/// Judges the transfers from the given index on by a property, checks the final balances, and counts the answers.
 fn judge(seen: &History, counts: &mut Evidence, property: Property, from: usize) -> Verdict {
     let crash = seen.facts.iter().find(|noted| matches!(noted.fact, Fact::Crashed));
     for (noted, answer) in seen.answers() {
@@ -79,19 +61,31 @@ fn judge(seen: &History, counts: &mut Evidence, property: Property, from: usize)
         let is_later = crash.is_some_and(|crash| crash.at_us < noted.at_us);
         counts.count_many(AFTER_CRASH, (is_committed && is_later).into());
     }
-    seen.settles(Books::new(property, from))
+    if property == Property::Termination || is_legible(seen) {
+        seen.settles(Books::new(property, from))?;
+    }
+    let calm_ms = calm_ms(&seen.faults, seen.run.heal_ms);
+    let calm = seen.facts.iter().position(|noted| noted.at_ms() >= calm_ms);
+    seen.settles(Books::new(Property::Sums, asked_before(seen, calm)))
 }
 
 fn atomicity(seen: &History, counts: &mut Evidence) -> Verdict {
     judge(seen, counts, Property::Atomicity, 0)
 }
 
-fn exactly_once(seen: &History, counts: &mut Evidence) -> Verdict {
-    judge(seen, counts, Property::ExactlyOnce, 0)
+/// Each transfer is applied once or never, at all of its branches alike, and as its client was told.
+fn safety(seen: &History, counts: &mut Evidence) -> Verdict {
+    if is_legible(seen) {
+        seen.keeps(Books::new(Property::ExactlyOnce, 0))?;
+    }
+    atomicity(seen, counts)
 }
 
-fn truth(seen: &History, counts: &mut Evidence) -> Verdict {
-    judge(seen, counts, Property::Truth, 0)
+/// Everything that is promised of any run, except for the size of the disks.
+fn everything(seen: &History, counts: &mut Evidence) -> Verdict {
+    safety(seen, counts)?;
+    in_time(seen)?;
+    seen.settles(Books::new(Property::Termination, 0))
 }
 
 fn unanimity(seen: &History, counts: &mut Evidence) -> Verdict {
@@ -100,11 +94,6 @@ fn unanimity(seen: &History, counts: &mut Evidence) -> Verdict {
 
 fn termination(seen: &History, counts: &mut Evidence) -> Verdict {
     judge(seen, counts, Property::Termination, 0)
-}
-
-fn refused_abort(seen: &History, counts: &mut Evidence) -> Verdict {
-    unanimity(seen, counts)?;
-    seen.settles(Books::new(Property::Progress, 0))
 }
 
 fn all_commit(seen: &History, counts: &mut Evidence) -> Verdict {
@@ -129,19 +118,17 @@ fn later_ones_commit(seen: &History, counts: &mut Evidence) -> Verdict {
     judge(seen, counts, Property::Progress, asked_before(seen, crash))
 }
 
-/// The torn record may hit a transfer in progress. Later transfers must not be affected.
-fn later_ones_are_safe(seen: &History, counts: &mut Evidence) -> Verdict {
-    let crash = seen.facts.iter().position(|noted| matches!(noted.fact, Fact::Crashed));
-    judge(seen, counts, Property::Atomicity, asked_before(seen, crash))
+/// The answer to the transfer at this index of the facts, or the crash that came before an answer.
+fn end_of<'a>(seen: &'a History, place: usize, transfer: &Transfer) -> Option<&'a Noted<Banking>> {
+    let name = (transfer.client, transfer.reference);
+    seen.end_of(place, |told| matches!(told, Either::First(answer) if (answer.client, answer.reference) == name))
 }
 
 /// Every transfer is answered soon, unless the coordinator crashes.
 fn in_time(seen: &History) -> Verdict {
     for (place, asked, request) in seen.requests() {
-        let Either::First(Transfer { client, reference, .. }) = request else { continue };
-        let names_it = |answer: &Answer| (answer.client, answer.reference) == (*client, *reference);
-        let is_answer = |told: &Either<Answer, _>| matches!(told, Either::First(answer) if names_it(answer));
-        let end = seen.end_of(place, is_answer).map(|end| end.at_ms() - asked.at_ms());
+        let Either::First(transfer @ Transfer { client, reference, .. }) = request else { continue };
+        let end = end_of(seen, place, transfer).map(|end| end.at_ms() - asked.at_ms());
         if end.is_none_or(|after_ms| after_ms > ANSWER_MS) {
             return Err(Breach::new(
                 format!("transfer {reference} of client {} was not answered in time", client + 1),
@@ -183,12 +170,15 @@ fn nobody_guesses(seen: &History, counts: &mut Evidence) -> Verdict {
 
 /// How many accounts of a node transfers may have changed.
 fn changed_accounts(seen: &History, node: NodeId) -> usize {
-    let postings = seen.requests().flat_map(|(_, _, request)| match request {
-        Either::First(transfer) => &transfer.postings[..],
-        Either::Second(nothing) => match *nothing {},
-    });
-    let postings = postings.filter(|posting| posting.branch == node);
-    postings.map(|posting| posting.account).collect::<BTreeSet<_>>().len()
+    let mut postings: Vec<&Posting> = Vec::new();
+    for (place, _, request) in seen.requests() {
+        let Either::First(transfer) = request else { continue };
+        let end = end_of(seen, place, transfer).map(|end| &end.fact);
+        if !matches!(end, Some(Fact::Told(Either::First(Answer { outcome: Outcome::Aborted, .. })))) {
+            postings.extend(transfer.postings.iter().filter(|posting| posting.branch == node));
+        }
+    }
+    postings.iter().map(|posting| posting.account).collect::<BTreeSet<_>>().len()
 }
 
 fn logs_are_cut(seen: &History, counts: &mut Evidence) -> Verdict {
@@ -206,5 +196,5 @@ fn logs_are_cut(seen: &History, counts: &mut Evidence) -> Verdict {
             ));
         }
     }
-    Ok(())
+    everything(seen, counts)
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, Rule};
+use harness::processes::{Fact, History, Rule};
 use harness::{Either, NodeId};
 use render::explain::{list_in_words, plural, thousands};
 
@@ -24,6 +24,26 @@ pub enum Property {
     Termination,
     /// A transfer that no branch refuses is committed. Only for transfers in which nothing goes wrong.
     Progress,
+    /// Answers come once, and each balance is the sum of the transfers that were committed. Transfers from the given
+    /// index on are committed unless they are refused. This works with any amounts.
+    Sums,
+}
+
+/// Whether the balances of a run show which transfers were applied. Properties about single transfers need that.
+pub fn is_legible(seen: &History<Banking>) -> bool {
+    let mut accounts: BTreeMap<_, (bool, Vec<i64>)> = BTreeMap::new();
+    for (.., request) in seen.requests() {
+        let Either::First(Transfer { postings, .. }) = request else { continue };
+        for posting in postings {
+            let (may_change, amounts) = accounts.entry((posting.branch, posting.account)).or_default();
+            *may_change |= !postings.iter().any(Posting::is_refused);
+            amounts.push(posting.cents);
+        }
+    }
+    accounts.into_values().filter(|(may_change, _)| *may_change).all(|(_, mut amounts)| {
+        amounts.sort_by_key(|cents| cents.abs());
+        amounts[0] != 0 && amounts.windows(2).all(|pair| pair[1] / pair[0] >= 10)
+    })
 }
 
 /// A transfer, as its client knows it.
@@ -86,6 +106,7 @@ impl Rule<Banking> for Books {
     fn overdue(&self) -> Verdict {
         match self.property {
             Property::Termination => self.nobody_in_doubt(),
+            Property::Sums => self.add_up(),
             _ => (self.from..self.transfers.len()).try_for_each(|place| self.is_sound(place)),
         }
     }
@@ -107,7 +128,7 @@ impl Books {
                 *told = Some(*outcome);
                 return Ok(());
             }
-            _ if self.property != Property::Truth => return Ok(()),
+            _ if !matches!(self.property, Property::Truth | Property::Sums) => return Ok(()),
             Some(_) => "was already answered",
             None => "was not asked for over this connection",
         };
@@ -120,9 +141,11 @@ impl Books {
 
     /// Whether a branch has applied nothing twice, and still has what it had.
     fn is_applied_once(&self, branch: NodeId, before: &BranchView, now: &BranchView) -> Verdict {
+        let mut sums: BTreeMap<u32, i128> = BTreeMap::new();
         for (place, known) in self.transfers.iter().enumerate() {
             for posting in known.transfer.postings.iter().filter(|posting| posting.branch == branch) {
                 let (before, times) = (before.times(posting), now.times(posting));
+                *sums.entry(posting.account).or_default() += i128::from(times) * i128::from(posting.cents);
                 if !(0..=1).contains(&times) {
                     let happened = format!("was applied {times} times at {branch}");
                     return Err(self.breach(place, &happened, "applied at most once at each branch"));
@@ -134,7 +157,7 @@ impl Books {
             }
         }
         let mut balances = now.balances.iter();
-        match balances.find(|(account, balance)| self.applied_cents(branch, **account, now) != **balance) {
+        match balances.find(|(account, balance)| *sums.get(account).unwrap_or(&0) != i128::from(**balance)) {
             None => Ok(()),
             Some((account, balance)) => Err(Breach::new(
                 format!("account {account} of {branch} holds {balance}, and no transfers add up to that"),
@@ -144,11 +167,41 @@ impl Books {
         }
     }
 
-    /// The sum of the transfers that seem to be applied to an account.
-    fn applied_cents(&self, branch: NodeId, account: u32, now: &BranchView) -> i64 {
-        let postings = self.transfers.iter().flat_map(|known| &known.transfer.postings);
-        let its = postings.filter(|posting| (posting.branch, posting.account) == (branch, account));
-        its.map(|posting| now.times(posting) * posting.cents).sum()
+    /// Whether the balances match the answers. A transfer without an answer may have been applied or not.
+    fn add_up(&self) -> Verdict {
+        let balances = self.views.iter().flat_map(|(branch, view)| view.balances.keys().map(|key| (*branch, *key)));
+        let mut ranges: BTreeMap<_, (i64, i64)> = balances.map(|account| (account, (0, 0))).collect();
+        for (place, Known { transfer, told, .. }) in self.transfers.iter().enumerate() {
+            match (transfer.postings.iter().any(Posting::is_refused), *told == Some(Outcome::Committed)) {
+                (true, true) => return Err(self.breach(place, "was committed with a frozen account", "aborted")),
+                (false, false) if place >= self.from => {
+                    return Err(self.breach(place, "was not committed, although nothing went wrong", "committed"));
+                }
+                (false, is_sure) if *told != Some(Outcome::Aborted) => {
+                    for &Posting { branch, account, cents } in &transfer.postings {
+                        let (least, most) = ranges.entry((branch, account)).or_default();
+                        *least += if is_sure { cents } else { cents.min(0) };
+                        *most += if is_sure { cents } else { cents.max(0) };
+                    }
+                }
+                _ => {}
+            }
+        }
+        for ((branch, account), (least, most)) in ranges {
+            let Some(view) = self.views.get(&branch).filter(|view| view.in_doubt == 0) else { continue };
+            let balance = view.balances.get(&account).unwrap_or(&0);
+            if !(least..=most).contains(balance) {
+                let sum = if least == most { least.to_string() } else { format!("from {least} to {most}") };
+                let happened =
+                    format!("account {account} of {branch} ends at {balance}, which does not match the answers");
+                return Err(Breach::new(
+                    happened,
+                    format!("the sum of the committed transfers: {sum}"),
+                    balance.to_string(),
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// Whether a transfer is correct if nothing more happens.

@@ -1,15 +1,13 @@
 //! The schedules that test each promise, in banks that are larger or live longer than the small ones.
 
-use std::collections::BTreeMap;
-
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{self, Entry, Run};
+use harness::processes::{self, Entry, Run, variety};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, Swarm, When};
+use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{ANSWER_MS, Ask, Banking, MESSAGE_LIFE_MS, SETTLE_MS, Transfer, coordinator, frozen};
 
@@ -18,6 +16,9 @@ type Entries = Vec<Entry<Ask>>;
 
 /// When faults end, in milliseconds, unless a schedule says otherwise.
 const HEAL_MS: u64 = 3_000;
+
+/// When faults end at the latest, in milliseconds.
+const LAST_HEAL_MS: u64 = 61_000;
 
 /// How many branches there are at most.
 const MOST_BRANCHES: usize = 20;
@@ -54,86 +55,140 @@ fn crash(node: NodeId, when: When, back_after_ms: u64, keep: Keep) -> Entry<Ask>
     Fault::Crash { node, when, back_after_ms: Some(back_after_ms), keep }.into()
 }
 
-/// The given number of transfers over both branches, more than one account can tell apart. One byte is too small to
-/// name each of 300.
-fn crowd(count: u32, every_ms: u64) -> impl Iterator<Item = Entry<Ask>> {
-    (0..count).map(move |nth| {
-        let ask = Ask(Transfer::over(0, 101 + nth / 12, 10_i64.pow(nth % 12), &first(2)));
-        Entry::Ask { node: coordinator(), ask, at_ms: 50 + every_ms * u64::from(nth) }
-    })
-}
-
 /// Nothing goes wrong, and some transfers are refused.
 pub fn calm(draw: &mut Draw) -> Schedule {
-    let branches = if draw.random.random_bool(0.2) { MOST_BRANCHES } else { draw.random.random_range(2..=4) };
-    workload(draw, branches, 0.2)
-}
-
-/// Nothing goes wrong, and there are so many transfers that some overtake others by far, or that many must be
-/// remembered.
-pub fn crowds(draw: &mut Draw) -> Schedule {
-    let crowd: Entries = if draw.index == 0 { crowd(300, 7).collect() } else { crowd(40, 0).collect() };
-    schedule(2, 0, crowd)
-}
-
-/// Some transfers by each of two clients, over some or all of the branches. The given share of them is refused.
-///
-/// In some runs all transfers come nearly at once, and in some they all use one account. In some there is more money
-/// than 32 bits can hold, or accounts have numbers beyond 16 bits.
-fn workload(draw: &mut Draw, branches: usize, refused: f64) -> Schedule {
-    let random = &mut draw.random;
-    let pause_ms = if random.random_bool(0.5) { 5 } else { 150 };
-    let first_account = [0, 70_000, u32::MAX - 1_000][random.random_range(0..3)];
-    let (is_shared, least) = (random.random_bool(0.5), if random.random_bool(0.3) { 5_000_000_000 } else { 100 });
-    let (mut entries, mut asked, mut concerned) = (Vec::new(), BTreeMap::new(), Vec::new());
-    for client in 0..2 {
-        if client == 0 || !is_shared {
-            concerned = first(branches).sample(random, 2 + draw.index as usize % (branches - 1)).copied().collect();
-        }
-        let mut at_ms = 50;
-        for number in 1..=random.random_range(1..=4) {
-            at_ms += random.random_range(0..=pause_ms);
-            let account = match random.random_bool(refused) {
-                true => frozen(concerned[0])[random.random_range(0..3)],
-                false if is_shared => first_account,
-                false => first_account + 100 * (u32::from(client) + 1) + number,
-            };
-            // Ten times as much as the previous transfer on this account, so a balance shows which transfers it
-            // consists of.
-            let cents: &mut i64 = asked.entry(account).or_insert(least);
-            let ask = Ask(Transfer::over(client, account, *cents, &concerned));
-            entries.push(Entry::Ask { node: coordinator(), ask, at_ms });
-            *cents *= 10;
-        }
-    }
-    schedule(branches, HEAL_MS, entries)
+    bank(draw, 0)
 }
 
 /// Any kind of fault may happen.
 pub fn anything(draw: &mut Draw) -> Schedule {
-    let branches = draw.random.random_range(2..=4);
-    let mut schedule = workload(draw, branches, 0.0);
-    let kinds = [&Kind::NETWORK[..], &[Kind::Crash; 4]].concat();
-    let faults = Swarm::of(schedule.setup.nodes, &kinds, 1_500).draw(&mut draw.random);
-    schedule.entries.extend(faults.into_iter().map(Entry::Fault));
-    schedule
+    let faults = draw.random.random_range(1..=5);
+    bank(draw, faults)
 }
 
-/// A branch is down or partitioned from some moment of a transfer on, perhaps for a very long time.
-pub fn long_outages(draw: &mut Draw) -> Schedule {
-    let branches = draw.random.random_range(2..=4);
-    let Schedule { mut entries, .. } = workload(draw, branches, 0.0);
-    let asked_ms = entries.iter().map(|entry| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 });
-    let asked_ms = asked_ms.collect::<Vec<_>>().choose(&mut draw.random).copied().unwrap_or_default();
-    let (from_ms, away_ms) = (asked_ms + draw.random.random_range(4..=20), long_ms(draw));
-    let branch = one_of(draw, branches);
-    entries.push(away(draw, branch, from_ms, away_ms));
-    schedule(branches, from_ms + away_ms, entries)
+/// A bank of any size, with any transfers and this many faults. Some transfers may come after the last fault. The run
+/// ends exactly when everything must be settled.
+fn bank(Draw { index, random }: &mut Draw, faults: usize) -> Schedule {
+    let count = [2, 4, 1, 8, 70, 3, 20, 4, 8, 2, 40, 300][*index as usize % 12];
+    let branches = random.pick(&[2, 2, 3, 4, 9, MOST_BRANCHES]);
+    let mut run = variety::any_network(Run::of(branches + 1, 0, 0), random);
+    if random.random_bool(0.2) {
+        (run.latency_us, run.longer_us) = ((1_000, 1_000), Vec::new());
+    }
+    let later = if faults == 0 { 0 } else { random.pick(&[0, 0, 1, 3]) };
+    let transfers = workload(random, branches, (count + later).min(300));
+    let early = transfers.len() - later;
+    let every_ms = if count > 70 { 7 } else { random.pick(&[0, 0, 7, 40, 400, 2_100]).min(20_000 / count as u64) };
+    let first_ms = random.pick(&[5, 50, 50, 10_000]);
+    let mut asked: Vec<_> = (0..).map(|nth| first_ms + nth * every_ms).zip(transfers).collect();
+    let faults = troubles(random, &mut run, &asked[..early], faults);
+    let calm_ms = calm_ms(&faults, run.heal_ms);
+    let later_ms = calm_ms.max(asked[early - 1].0 + 500);
+    asked[early..].iter_mut().for_each(|(at_ms, _)| *at_ms = later_ms);
+    run.end_ms = calm_ms.max(asked[asked.len() - 1].0 + ANSWER_MS) + SETTLE_MS;
+    let asks = asked.into_iter().map(|(at_ms, transfer)| Entry::Ask { node: coordinator(), ask: Ask(transfer), at_ms });
+    Schedule { setup: run, entries: asks.chain(faults.into_iter().map(Entry::Fault)).collect() }
 }
 
-/// An outage long enough that code with a retry limit or a time limit gives up too soon.
-fn long_ms(draw: &mut Draw) -> u64 {
-    if draw.random.random_bool(0.5) { 60_000 } else { 3_000 }
+/// The time at which all faults are over and every delayed message has arrived, in milliseconds.
+pub fn calm_ms(faults: &[Fault], heal_ms: u64) -> u64 {
+    let late_ms = |fault: &Fault| match *fault {
+        Fault::Delay { by_ms, .. } | Fault::SlowLink { by_ms, .. } => by_ms,
+        Fault::Duplicate { after_ms: by_ms, .. } | Fault::Jittery { up_to_ms: by_ms, .. } => by_ms,
+        _ => 0,
+    };
+    faults.iter().map(|fault| heal_ms + late_ms(fault) + 31).max().unwrap_or(0)
+}
+
+/// Transfers in groups that share their accounts. Mostly each moves ten times as much as the previous one of its group,
+/// so that a balance shows which were applied. In other runs, amounts are equal, opposite or 0.
+fn workload(random: &mut Random, branches: usize, count: usize) -> Vec<Transfer> {
+    let unit: i64 = random.pick(&[1, 100, 5_000_000_000, (1 << 57) + 1]);
+    let equal = random.pick::<&[i64]>(&[&[], &[], &[], &[], &[], &[], &[100], &[100, -100, 0]]);
+    let fitting = 1 + ((1 << 58) / unit).ilog10() as usize;
+    let group = if equal.is_empty() { random.pick(&[1, 12, 12]).min(fitting) } else { random.pick(&[4, count]) };
+    let (base, apart) = (random.pick(&[0, 100, 65_536, u32::MAX - 9_000]), random.pick(&[0, 400]));
+    let (refused, clients) = (random.pick(&[0.0, 0.0, 0.2, 0.6]), random.pick(&[1, 2, 2]));
+    let (widest, mut involved) = ((160 / count).clamp(2, branches), Vec::new());
+    let transfer = |nth: usize| {
+        if nth.is_multiple_of(group) {
+            let width = random.random_range(2..=2 * widest).min(widest);
+            involved = first(branches).sample(random, width).copied().collect();
+        }
+        let cents = if equal.is_empty() { unit * 10_i64.pow((nth % group) as u32) } else { random.pick(equal) };
+        let mut transfer =
+            Transfer::over(random.random_range(0..clients), base + (nth / group) as u32, cents, &involved);
+        (0..).zip(&mut transfer.postings).for_each(|(place, posting)| posting.account += place * apart);
+        if random.random_bool(refused) {
+            let posting = &mut transfer.postings[random.random_range(0..involved.len())];
+            posting.account = random.pick(&frozen(posting.branch));
+        }
+        transfer
+    };
+    (0..count).map(transfer).collect()
+}
+
+/// Faults that hit the nodes of a transfer while they vote, decide or clean up. Sets the time at which they are over.
+fn troubles(random: &mut Random, run: &mut Run, asked: &[(u64, Transfer)], count: usize) -> Vec<Fault> {
+    // Every open posting causes retries while a fault lasts, so long faults are only for small runs.
+    let postings: usize = asked.iter().map(|(_, transfer)| transfer.postings.len()).sum();
+    let longest_ms = if postings <= 16 { 60_000 } else { 600_000 / postings.max(100) as u64 };
+    let (focus, mut faults) = (random.pick(asked), Vec::new());
+    let (mut may_delay, mut may_loop) = (true, true);
+    if count > 0 && random.random_bool(0.4) {
+        // A branch hears the request to vote and then nothing. So the other faults find it in doubt.
+        let span = Span::new(focus.0 + 1, focus.0 + longest_ms);
+        faults.push(Fault::OneWay { from: vec![coordinator()], to: vec![random.pick(&focus.1.postings).branch], span });
+        run.heal_ms = span.until_ms.min(LAST_HEAL_MS);
+    }
+    for _ in 0..count {
+        let (asked_ms, transfer) = if random.random_bool(0.7) { focus.clone() } else { random.pick(asked) };
+        let after_ms = random.pick(&[0..4, 0..25, 8..22, 8..22, 25..2_000, 2_000..2_500]);
+        let at_ms = asked_ms + random.random_range(after_ms);
+        let for_ms = random.pick(&[1, 30, 300, 900, 2_500, 6_000, 60_000, 60_000]).min(longest_ms);
+        let (mut span, branch) = (Span::new(at_ms, at_ms + for_ms), random.pick(&transfer.postings).branch);
+        let (node, to) = random.pick(&[(coordinator(), branch), (branch, coordinator())]);
+        let keep = random.pick(&[Keep::Nothing, Keep::First(1), Keep::FirstThenTorn(0), Keep::FirstThenTorn(1)]);
+        let keep = random.pick(&[keep, keep, keep, Keep::Everything]);
+        let crash = |node, when, for_ms| Fault::Crash { node, when, back_after_ms: Some(for_ms), keep };
+        match random.random_range(0..14) {
+            0 => faults.extend((0..run.nodes).map(|node| crash(NodeId::new(node), When::At(at_ms), for_ms))),
+            1..3 => faults.push(crash(node, When::At(at_ms), for_ms)),
+            3..6 => {
+                let nth = random.random_range(1..=2 * asked.len() as u32 + 2);
+                let step = random.pick::<fn(u32) -> When>(&[When::BeforeSync, When::AfterSync, When::BeforeSend]);
+                let when = random.pick(&[step(nth), step(nth), When::Halfway(at_ms), When::Halfway(at_ms + 100)]);
+                faults.push(crash(node, when, for_ms));
+                span.until_ms += 2_600;
+            }
+            6 if std::mem::take(&mut may_loop) => {
+                let period_ms = random.pick(&[10, 150, 1_500]).min(longest_ms / 20);
+                span.until_ms = at_ms + period_ms * random.pick(&[2, 4, 20]);
+                faults.push(crash(node, When::Every(period_ms, span), 1));
+            }
+            7..10 if std::mem::take(&mut may_delay) => faults.extend(delays(random, run, (node, to), span, postings)),
+            6..9 => faults.push(Fault::Partition { side: vec![node], span }),
+            9..13 => faults.push(Fault::OneWay { from: vec![node], to: vec![to], span }),
+            _ => faults.push(Fault::Lossy { percent: random.pick(&[10, 50, 90]), span }),
+        }
+        run.heal_ms = run.heal_ms.max(span.until_ms).min(LAST_HEAL_MS);
+    }
+    faults
+}
+
+/// Messages are delayed or duplicated, often until the end of their life. Delays add up, so call this once for a run.
+fn delays(random: &mut Random, run: &Run, (from, to): (NodeId, NodeId), span: Span, postings: usize) -> Vec<Fault> {
+    let most_ms = MESSAGE_LIFE_MS - 1 - if run.longer_us.is_empty() { run.latency_us.1 / 1_000 } else { 10 };
+    let by_ms = random.pick(&[30, 250, 950, most_ms - 20]).min(if postings <= 16 { most_ms } else { 250 });
+    let (kind, twice) = (random.random_range(0..6), Fault::Duplicating { percent: 100, span });
+    let mut late_ms = || random.random_range(0..2 * most_ms).min(most_ms);
+    let early = 1..=postings.min(70) as u32;
+    match kind {
+        0 => vec![Fault::SlowLink { from, to, by_ms, span }, twice],
+        1 => vec![Fault::Jittery { up_to_ms: by_ms, span }, twice],
+        2 => early.step_by(3).map(|nth| Fault::Delay { from, to, nth, by_ms: late_ms() }).collect(),
+        _ => early.map(|nth| Fault::Duplicate { from, to, nth, after_ms: late_ms() }).collect(),
+    }
 }
 
 /// A branch is down, or partitioned.
@@ -162,7 +217,9 @@ pub fn old_copies(draw: &mut Draw) -> Schedule {
     }
     let last_ms = 100 + every_ms * u64::from(count - 1);
     if random.random_bool(0.8) {
-        let when = When::At(last_ms + random.random_range(50..=1_900));
+        // Half of the crashes come just after the branch may forget the first transfer.
+        let at_ms = last_ms + random.random_range(50..=1_900);
+        let when = When::At(random.pick(&[at_ms, 140 + MESSAGE_LIFE_MS]));
         entries.push(crash(others[0], when, 10, Keep::Nothing));
     }
     let silent_ms = last_ms + random.random_range(4..=20);
@@ -178,10 +235,6 @@ pub fn missing_votes(draw: &mut Draw) -> Schedule {
     let mut others = first(branches);
     others.shuffle(random);
     let span = Span::new(0, 2_500);
-    let away = match draw.index.is_multiple_of(2) {
-        true => crash(others[0], When::At(50), 2_500, Keep::Nothing),
-        false => Fault::Partition { side: vec![others[0]], span: Span::new(50, 2_500) }.into(),
-    };
     let slowest_ms = if random.random_bool(0.5) { ANSWER_MS } else { 200 };
     let (count, every_ms) = match random.random_bool(0.5) {
         true => (random.random_range(1..=4), 0),
@@ -189,17 +242,22 @@ pub fn missing_votes(draw: &mut Draw) -> Schedule {
     };
     let mut entries: Entries =
         (0..count).map(|nth| transfer(0, 101 + nth, 100 + every_ms * u64::from(nth), &first(branches))).collect();
-    entries.extend([away, Fault::Duplicating { percent: 100, span }.into()]);
+    entries.push(Fault::Duplicating { percent: 100, span }.into());
     for branch in &others[1..] {
         let by_ms = random.random_range(0..slowest_ms);
         entries.push(Fault::SlowLink { from: *branch, to: coordinator(), by_ms, span }.into());
     }
+    entries.push(away(draw, others[0], 50, 2_450));
     schedule(branches, HEAL_MS, entries)
 }
 
 /// The coordinator crashes early, at any step. There are more transfers when it is back, and it may crash again after
-/// the first of them.
+/// the first of them. In one schedule it crashes after 130 transfers, which the branches still remember.
 pub fn new_lives(draw: &mut Draw) -> Schedule {
+    if draw.index == 11 {
+        let asks = (0..130).chain(160..163).map(|nth| transfer(0, 101 + nth, 50 + 7 * u64::from(nth), &first(2)));
+        return schedule(2, HEAL_MS, asks.chain([crash(coordinator(), When::At(1_000), 10, Keep::Nothing)]).collect());
+    }
     let branches = draw.random.random_range(2..=4);
     let mortal = Swarm { mortal: vec![coordinator()], ..Swarm::of(branches + 1, &[Kind::Crash], 300) };
     let crash = mortal.one(Kind::Crash, &mut draw.random).into();
@@ -210,19 +268,14 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
     schedule(branches, HEAL_MS, transfers.chain([crash]).chain(again).collect())
 }
 
-/// The coordinator crashes after more than a hundred transfers, which the branches still remember.
-pub fn long_life(draw: &mut Draw) -> Schedule {
-    let crash = crash(coordinator(), When::At(draw.random.random_range(1_050..=1_080)), 10, Keep::Nothing);
-    let later = (0..3).map(|nth| transfer(1, 201 + nth, 1_200, &first(2)));
-    schedule(2, HEAL_MS, crowd(130, 8).chain(later).chain([crash]).collect())
-}
-
-/// The coordinator crashes after it has asked for votes, and stays down for a long time.
+/// The coordinator crashes after it has asked for votes, and stays down for a long time. A branch may restart, too.
 pub fn long_absences(draw: &mut Draw) -> Schedule {
-    let (branches, away_ms) = (draw.random.random_range(2..=3), long_ms(draw));
+    let (branches, away_ms) = (draw.random.random_range(2..=3), draw.random.pick(&[3_000, 60_000]));
     let when = When::At(draw.random.random_range(102..=112));
-    let crash = crash(coordinator(), when, 2 * away_ms, Keep::Nothing);
-    schedule(branches, away_ms, vec![transfer(0, 101, 100, &first(branches)), crash])
+    let mut entries = vec![transfer(0, 101, 100, &first(branches)), crash(coordinator(), when, away_ms, Keep::Nothing)];
+    let restart = crash(one_of(draw, branches), When::At(1_500), 10, Keep::Nothing);
+    entries.extend(draw.random.random_bool(0.5).then_some(restart));
+    schedule(branches, away_ms, entries)
 }
 
 /// A crash tears a record. When all is quiet again there is another transfer. Then the same node crashes again, and has
@@ -268,44 +321,30 @@ fn torn_behind_another(draw: &mut Draw) -> Schedule {
     schedule(4, 4_000, entries)
 }
 
-/// Many transfers, most of them with nodes that crash.
+/// Many transfers, and faults that get in the way of cleaning up the disks. Later schedules are random.
 pub fn many(draw: &mut Draw) -> Schedule {
     let branch = one_of(draw, 2);
     match draw.index {
-        // All transfers use one account, so only the transfers themselves can fill the disk. In the end no new transfer
-        // comes that would clean it up as a side effect.
+        // All transfers use one account, or all are refused. No later transfer cleans up the disk as a side effect.
         0 => schedule(2, 0, (0..300).map(|nth| transfer(0, 101, 50 + 7 * nth, &first(2))).collect()),
-        // A few messages are lost.
-        1 => {
-            let lossy = Fault::Lossy { percent: 10, span: Span::new(0, 2_000) };
-            let transfers = transfers(0, 30, 50, 60).chain(transfers(1, 30, 50, 60));
-            schedule(2, HEAL_MS, transfers.chain([lossy.into()]).collect())
-        }
-        // All transfers are refused at one of the branches.
-        2 => schedule(2, HEAL_MS, (1..=12).map(|nth| transfer(0, 3, 100 * nth, &first(2))).collect()),
-        // All transfers come at once, to nodes that have been up for long. A branch crashes while it remembers them,
-        // perhaps with no new transfer to follow.
-        3 => {
-            let crash = crash(branch, When::At(10_000 + draw.random.random_range(100..=1_900)), 100, Keep::Nothing);
-            schedule(2, 12_000, transfers(0, 60, 10_000, 0).chain([crash]).collect())
+        2 => schedule(2, 0, (1..=12).map(|nth| transfer(0, 3, 100 * nth, &first(2))).collect()),
+        // All transfers come at once. A branch crashes while it remembers them, or is in doubt about all of them.
+        3..5 => {
+            let restart = crash(branch, When::At(10_000 + draw.random.random_range(100..=1_900)), 100, Keep::Nothing);
+            let absence = (draw.index == 4).then(|| crash(coordinator(), When::At(10_001), 2_000, Keep::Nothing));
+            schedule(2, 12_000, transfers(0, 60, 10_000, 0).chain([restart]).chain(absence).collect())
         }
         // A branch does its part of some commits, and can't acknowledge them until no message about them is in flight.
         // More transfers follow.
-        4 => {
+        1 => {
             let from_ms = 50 + draw.random.random_range(10..=12);
             let span = Span::new(from_ms, from_ms + MESSAGE_LIFE_MS + 500);
             let mute = Fault::OneWay { from: vec![branch], to: vec![coordinator()], span };
             let transfers = transfers(0, 4, 50, 0).chain(transfers(1, 40, 100, 120));
             schedule(2, 6_000, transfers.chain([mute.into()]).collect())
         }
-        // A branch has just written something, and can't report that for a while.
-        5..8 => {
-            let when = When::AfterSync(draw.random.random_range(1..=6));
-            let crash = crash(branch, when, draw.random.random_range(1_000..=3_000), Keep::Nothing);
-            schedule(2, 6_000, transfers(0, 12, 50, 400).chain([crash]).collect())
-        }
         // A node crashes again and again in the middle of writing, each time or every few times.
-        _ => {
+        5..11 => {
             // A coordinator decides as soon as it is back. A branch is not asked again until the wait for the last vote
             // is over.
             let (node, heal_ms) = if draw.index.is_multiple_of(2) { (branch, 6_000) } else { (coordinator(), 600) };
@@ -313,5 +352,6 @@ pub fn many(draw: &mut Draw) -> Schedule {
             let torn = |nth| crash(node, When::BeforeSync(nth * every), 10, Keep::FirstThenTorn(0));
             schedule(2, heal_ms, transfers(0, 12, 50, heal_ms / 15).chain((1..=12).map(torn)).collect())
         }
+        _ => anything(draw),
     }
 }

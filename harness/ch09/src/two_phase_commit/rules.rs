@@ -41,7 +41,7 @@ pub fn is_legible(seen: &History<Banking>) -> bool {
         }
     }
     accounts.into_values().filter(|(may_change, _)| *may_change).all(|(_, mut amounts)| {
-        amounts.sort_by_key(|cents| cents.abs());
+        amounts.sort_by_key(|cents| cents.unsigned_abs());
         amounts[0] != 0 && amounts.windows(2).all(|pair| pair[1] / pair[0] >= 10)
     })
 }

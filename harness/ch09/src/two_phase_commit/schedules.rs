@@ -23,9 +23,11 @@ const LAST_HEAL_MS: u64 = 61_000;
 /// How many branches there are at most.
 const MOST_BRANCHES: usize = 20;
 
-/// No client asks for anything after the last fault.
+/// A schedule that has time to settle after its last fault and its last request.
 fn schedule(branches: usize, heal_ms: u64, entries: Entries) -> Schedule {
-    Schedule { setup: Run::of(branches + 1, heal_ms, heal_ms + ANSWER_MS + SETTLE_MS), entries }
+    let asked_ms = entries.iter().map(|entry| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 });
+    let end_ms = asked_ms.fold(heal_ms, u64::max) + ANSWER_MS + SETTLE_MS;
+    Schedule { setup: Run::of(branches + 1, heal_ms, end_ms), entries }
 }
 
 /// All branches of a bank of this size.
@@ -101,7 +103,7 @@ pub fn calm_ms(faults: &[Fault], heal_ms: u64) -> u64 {
 }
 
 /// Transfers in groups that share their accounts. Mostly each moves ten times as much as the previous one of its group,
-/// so that a balance shows which were applied. In other runs, amounts are equal, opposite or 0.
+/// so that a balance shows which were applied. In other runs, amounts are equal, opposite, 0 or extreme.
 fn workload(random: &mut Random, branches: usize, count: usize) -> Vec<Transfer> {
     let unit: i64 = random.pick(&[1, 100, 5_000_000_000, (1 << 57) + 1]);
     let equal = random.pick::<&[i64]>(&[&[], &[], &[], &[], &[], &[], &[100], &[100, -100, 0]]);
@@ -119,6 +121,12 @@ fn workload(random: &mut Random, branches: usize, count: usize) -> Vec<Transfer>
         let mut transfer =
             Transfer::over(random.random_range(0..clients), base + (nth / group) as u32, cents, &involved);
         (0..).zip(&mut transfer.postings).for_each(|(place, posting)| posting.account += place * apart);
+        if fitting == 1 && equal.is_empty() {
+            // No other transfer uses these accounts, so any amount fits.
+            for (turn, posting) in (nth..).zip(&mut transfer.postings) {
+                posting.cents = [posting.cents, i64::MIN, i64::MAX][turn % 3];
+            }
+        }
         if random.random_bool(refused) {
             let posting = &mut transfer.postings[random.random_range(0..involved.len())];
             posting.account = random.pick(&frozen(posting.branch));
@@ -199,9 +207,50 @@ fn away(draw: &mut Draw, branch: NodeId, from_ms: u64, for_ms: u64) -> Entry<Ask
     }
 }
 
+/// Schedules in which a branch may hear of a transfer again after it has applied it.
+pub fn duplicates(draw: &mut Draw) -> Schedule {
+    match draw.index {
+        0..11 => anything(draw),
+        11..40 => old_copies(draw),
+        _ => replayed(draw),
+    }
+}
+
+/// The first messages to a branch all arrive again at the end of their life, in the same order.
+fn with_replay(mut schedule: Schedule, to: NodeId) -> Schedule {
+    let replay = |nth| Fault::Duplicate { from: coordinator(), to, nth, after_ms: MESSAGE_LIFE_MS - 20 }.into();
+    schedule.entries.extend((1..=8).map(replay));
+    schedule.setup.end_ms = schedule.setup.heal_ms + MESSAGE_LIFE_MS + SETTLE_MS;
+    schedule
+}
+
+/// A transfer is replayed to a branch. Its first vote may be lost, so that it is asked again. Before the replay, either
+/// node may restart, and there is a newer transfer.
+fn replayed(draw: &mut Draw) -> Schedule {
+    let (branch, at_ms) = (one_of(draw, 2), draw.random.random_range(1_100..1_900));
+    let mut entries = vec![transfer(0, 101, 100, &first(2)), transfer(0, 102, at_ms + 50, &first(2))];
+    entries.extend((draw.index & 1 != 0).then(|| Fault::Lose { from: branch, to: coordinator(), nth: 1 }.into()));
+    for (bit, node) in [(2, coordinator()), (4, branch)] {
+        entries.extend((draw.index & bit != 0).then(|| crash(node, When::At(at_ms), 10, Keep::Nothing)));
+    }
+    with_replay(schedule(2, 2_000, entries), branch)
+}
+
+/// One of many branches votes and then hears nothing, up to the longest outage. Meanwhile the coordinator restarts up
+/// to twice. Earlier schedules are random.
+pub fn unheard_commits(draw: &mut Draw) -> Schedule {
+    let Some(turn) = (draw.index as usize).checked_sub(11) else { return anything(draw) };
+    let branch = if turn < 3 { NodeId::new(MOST_BRANCHES) } else { one_of(draw, MOST_BRANCHES) };
+    let span = Span::new(6, [LAST_HEAL_MS, HEAL_MS][turn % 2]);
+    let deaf = Fault::OneWay { from: vec![coordinator()], to: vec![branch], span };
+    let restarts = [1_100, 2_900].map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
+    let entries = [transfer(0, 101, 5, &first(MOST_BRANCHES)), deaf.into()].into_iter();
+    schedule(MOST_BRANCHES, span.until_ms, entries.chain(restarts.into_iter().take(turn % 3)).collect())
+}
+
 /// A branch has done its part of some transfers, and may have crashed since. Then duplicates of old messages about them
 /// arrive. Another branch has not heard of the last commit, or can't acknowledge it.
-pub fn old_copies(draw: &mut Draw) -> Schedule {
+fn old_copies(draw: &mut Draw) -> Schedule {
     let random = &mut draw.random;
     let (branches, count) = (random.random_range(2..=3), random.random_range(1..=4));
     let every_ms = if random.random_bool(0.5) { 0 } else { random.random_range(100..=500) };
@@ -252,8 +301,14 @@ pub fn missing_votes(draw: &mut Draw) -> Schedule {
 }
 
 /// The coordinator crashes early, at any step. There are more transfers when it is back, and it may crash again after
-/// the first of them. In one schedule it crashes after 130 transfers, which the branches still remember.
+/// the first of them. In one schedule it crashes after 130 transfers, which the branches still remember. In another it
+/// crashes 25 times, with a transfer in each life.
 pub fn new_lives(draw: &mut Draw) -> Schedule {
+    if draw.index == 10 {
+        let asks = (0..26).map(|nth| transfer(0, 101 + nth, 50 + 60 * u64::from(nth), &first(2)));
+        let crashes = (0..25).map(|nth| crash(coordinator(), When::At(90 + 60 * nth), 10, Keep::Nothing));
+        return schedule(2, HEAL_MS, asks.chain(crashes).collect());
+    }
     if draw.index == 11 {
         let asks = (0..130).chain(160..163).map(|nth| transfer(0, 101 + nth, 50 + 7 * u64::from(nth), &first(2)));
         return schedule(2, HEAL_MS, asks.chain([crash(coordinator(), When::At(1_000), 10, Keep::Nothing)]).collect());
@@ -281,7 +336,7 @@ pub fn long_absences(draw: &mut Draw) -> Schedule {
 /// A crash tears a record. When all is quiet again there is another transfer. Then the same node crashes again, and has
 /// to read past the torn record. If that node is the coordinator, a branch may not have heard of the commit.
 pub fn torn_records(draw: &mut Draw) -> Schedule {
-    if draw.index >= 40 {
+    if draw.index >= 24 {
         return torn_behind_another(draw);
     }
     let branch = one_of(draw, 2);
@@ -298,18 +353,25 @@ pub fn torn_records(draw: &mut Draw) -> Schedule {
         let span = Span::new(draw.random.random_range(3_208..=3_216), 5_000);
         entries.push(Fault::OneWay { from: vec![torn], to: vec![branch], span }.into());
     }
+    entries.extend((draw.index >= 8).then(|| crash_in_repair(torn, nth + 1, draw.index / 8)));
     schedule(2, 5_500, entries)
 }
 
+/// A node crashes before this sync, in which it may repair a torn log. One or two of the writes survive, in turn.
+fn crash_in_repair(node: NodeId, nth: u32, turn: u64) -> Entry<Ask> {
+    crash(node, When::BeforeSync(nth), 10, if turn.is_multiple_of(2) { Keep::First(1) } else { Keep::First(2) })
+}
+
 /// The coordinator tears a record while it still needs an older one: a branch has voted on the first transfer, and
-/// can't acknowledge the commit. Of the last transfer, a branch hears only the request to vote.
+/// can't hear or can't acknowledge the commit. Of the last transfer, a branch hears only the request to vote.
 fn torn_behind_another(draw: &mut Draw) -> Schedule {
     let all = first(4);
-    let mute = Fault::OneWay { from: vec![all[0]], to: vec![coordinator()], span: Span::new(111, 4_000) };
+    let (from, to, from_ms) = if draw.index < 40 { (coordinator(), all[0], 101) } else { (all[0], coordinator(), 111) };
+    let mute = Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(from_ms, 4_000) };
     let unheard = Fault::OneWay { from: vec![coordinator()], to: vec![all[2]], span: Span::new(1_601, 4_000) };
     let nth = 2 + (draw.index % 4) as u32;
     let again = When::At(draw.random.random_range(1_640..=1_900));
-    let entries = vec![
+    let mut entries = vec![
         transfer(0, 101, 100, &all[..2]),
         mute.into(),
         transfer(0, 102, 1_000, &all[2..]),
@@ -318,15 +380,38 @@ fn torn_behind_another(draw: &mut Draw) -> Schedule {
         unheard.into(),
         crash(coordinator(), again, 10, Keep::Nothing),
     ];
+    let repair = nth + 1 + (draw.index / 8 % 2) as u32;
+    entries.extend((draw.index < 40).then(|| crash_in_repair(coordinator(), repair, draw.index / 4)));
     schedule(4, 4_000, entries)
+}
+
+/// The coordinator crashes after each of three bursts, and a branch can't ask about them. A fourth burst comes just
+/// after the last fault, while that branch is still in doubt.
+fn piled_doubts(branch: NodeId) -> Schedule {
+    let asks = (0..280).map(|nth| transfer(0, 101, 50 + 550 * (nth / 70), &first(2)));
+    let restarts = [51, 601, 1_151].map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
+    let mute = Fault::OneWay { from: vec![branch], to: vec![coordinator()], span: Span::new(0, 1_660) };
+    schedule(2, 1_660, asks.chain(restarts).chain([mute.into()]).collect())
 }
 
 /// Many transfers, and faults that get in the way of cleaning up the disks. Later schedules are random.
 pub fn many(draw: &mut Draw) -> Schedule {
     let branch = one_of(draw, 2);
     match draw.index {
-        // All transfers use one account, or all are refused. No later transfer cleans up the disk as a side effect.
-        0 => schedule(2, 0, (0..300).map(|nth| transfer(0, 101, 50 + 7 * nth, &first(2))).collect()),
+        // All transfers use one account. A branch hears the first ones again, and restarts after the last one.
+        0 => {
+            let asks = (0..300).map(|nth| transfer(0, 101, 10_000 + 7 * nth, &first(2)));
+            let restart = crash(branch, When::At(12_200), 10, Keep::Nothing);
+            with_replay(schedule(2, 12_300, asks.chain([restart]).collect()), branch)
+        }
+        11 => piled_doubts(branch),
+        // A branch's votes are lost while transfers keep coming. Many accounts see only an abort.
+        23 => {
+            let ask = |nth: u32| transfer(0, (1 << 31) + nth.min(140), 50 + 7 * u64::from(nth), &first(2));
+            let mute = Fault::OneWay { from: vec![branch], to: vec![coordinator()], span: Span::new(0, 2_050) };
+            schedule(2, 2_050, (0..300).map(ask).chain([mute.into()]).collect())
+        }
+        // All transfers are refused. No later transfer cleans up the disk as a side effect.
         2 => schedule(2, 0, (1..=12).map(|nth| transfer(0, 3, 100 * nth, &first(2))).collect()),
         // All transfers come at once. A branch crashes while it remembers them, or is in doubt about all of them.
         3..5 => {

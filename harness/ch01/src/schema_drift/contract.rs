@@ -138,6 +138,13 @@ pub enum Presence<T> {
 /// # Agreeing
 ///
 /// Two programs that meet use the newest version that both know.
+///
+/// # Limits
+///
+/// In the arguments of a call, a list has at most 150 values, and a text or a name has at most 300 characters of any
+/// kind. A record has at most 150 fields that the program does not know. Such a field has at most 20 levels of lists
+/// and records. Numbers have any value of their type. So a range can hold billions of versions: too many to try one by
+/// one.
 pub trait OrderSchema: Send + Sync + 'static {
     /// Creates the programs. They keep no state.
     fn new() -> Self

@@ -1,120 +1,199 @@
-//! Documents that are not valid orders, each for one reason.
+//! Documents that are not valid orders: any valid document, with a fault in any field that the reader knows.
 
-use proptest::sample::Index;
+use sim::Pick;
 
-use super::contract::{SchemaError, Version};
+use super::batch::Source;
+use super::contract::{Delivery, MAX_EXACT, Order, Presence, SchemaError, Version};
 use super::document::{Record, Value};
-use super::paths::Path;
+use super::mixing;
+use super::paths::{Path, Place, place};
 use super::peer::{BUYER, PRODUCT};
-use super::values::Written;
+use super::reading::Read;
+use super::rewriting::Unreadable;
+use super::values::{Given, Wish};
 
-/// Edits that break a valid document, and the error that a reader returns for it.
-#[derive(Clone, Debug)]
-pub struct Fault {
-    edits: Vec<(String, Option<Value>)>,
-    pub error: SchemaError,
+/// The paths of the required fields, under their old names. `#` stands for an index.
+const REQUIRED: [&str; 7] = ["id", "customer", "state", "items", "items[#].sku", "items[#].quantity", "delivery.city"];
+/// The other paths at which null is of the wrong type.
+const NEVER_NULL: [&str; 4] = ["", "items[#]", "currency", "tags[#]"];
+/// The paths of the fields of type `Presence`.
+const OPTIONAL: [&str; 5] = ["note", "items[#].unit_price_cents", "delivery", "delivery.instructions", "tags"];
+
+/// A valid document in which a fault can be placed.
+struct Target {
+    version: Version,
+    document: Value,
+    order: Order,
+    /// The index of the item that has the fault, if an item has it.
+    item: usize,
+    /// Where the fault goes, under the old name of a renamed field.
+    path: String,
 }
 
-impl Fault {
-    /// The document with this fault in it.
-    pub fn in_document(&self, written: &Written) -> Value {
-        let mut document = written.document();
-        for (path, value) in &self.edits {
-            Path::of(path).put(&mut document, value.clone());
+impl Target {
+    fn new(source: &mut Source, pattern: &str) -> Self {
+        let knows = |version: &Version| place(*version, &Path::of(&pattern.replace('#', "0"))) == Place::Known;
+        let version = source.random.pick(&Version::ALL.into_iter().filter(knows).collect::<Vec<_>>());
+        let writer = if pattern.starts_with(['d', 't']) { Version::V3 } else { source.random.pick(&Version::ALL) };
+        let mut order = mixing::order(source);
+        if pattern.starts_with("items[") && order.items.is_empty() {
+            order.items = vec![mixing::item(source)];
         }
-        document
+        if pattern.starts_with("delivery.") && !matches!(order.delivery, Presence::Value(_)) {
+            order.delivery = Presence::Value(Delivery { city: "Bern".to_owned(), instructions: Presence::Absent });
+        }
+        let item = source.index(order.items.len().max(1));
+        let index = match &order.tags {
+            _ if pattern != "tags[#]" => item,
+            Presence::Value(tags) if !tags.is_empty() => source.index(tags.len()),
+            _ => {
+                order.tags = Presence::Value(vec!["gift".to_owned(); 2]);
+                1
+            }
+        };
+        let (document, order) = mixing::document(source, version, writer, &order, false);
+        source.begin("fault");
+        Target { version, document, order, item, path: pattern.replace('#', &index.to_string()) }
     }
 
-    /// The fault in words, as the end of a sentence that begins with "a document ".
-    pub fn told(&self, written: &Written) -> String {
-        let edit = |(path, value): &(String, Option<Value>)| match value {
+    /// The target document with a value at this path, or without a value.
+    fn with(&self, path: &str, value: Option<Value>, error: SchemaError) -> Read {
+        let what = match &value {
             None => format!("without `{path}`"),
-            Some(_) if path.is_empty() => "that is not a record".to_owned(),
+            Some(_) if path.is_empty() => "that is not an order".to_owned(),
             Some(value) => format!("with {value} as `{path}`"),
         };
-        let edits: Vec<String> = self.edits.iter().map(edit).collect();
-        format!("of {} {}", written.by, edits.join(" and "))
+        let mut document = self.document.clone();
+        Path::of(path).put(&mut document, value);
+        Given { version: self.version, what, document, then: Err(error) }
     }
 }
 
-/// One fault for each required field that a reader of this version needs: the field is removed from a document that the
-/// newest version wrote.
-pub fn missing(reader: Version, written: &Written, which: Index) -> Vec<Fault> {
-    let item = format!("items[{}]", which.index(written.order.items.len()));
-    let without = |paths: &[&str], path: &str| Fault {
-        edits: paths.iter().map(|path| ((*path).to_owned(), None)).collect(),
-        error: SchemaError::Missing { path: path.to_owned() },
-    };
-    let (sku, product) = (format!("{item}.sku"), format!("{item}.product"));
-    let quantity = format!("{item}.quantity");
-    let mut faults = vec![
-        without(&["id"], "id"),
-        without(&["state"], "state"),
-        without(&["items"], "items"),
-        without(&[&quantity], &quantity),
-    ];
-    faults.push(match reader {
-        // Only the new name is left, and this reader does not know it.
-        Version::V1 => without(&["customer"], "customer"),
-        Version::V2 | Version::V3 => without(&["customer", "buyer"], "buyer"),
-    });
-    faults.push(match reader {
-        Version::V1 | Version::V2 => without(&[&sku], &sku),
-        Version::V3 => without(&[&sku, &product], &product),
-    });
-    if reader == Version::V3 {
-        faults.push(without(&["delivery.city"], "delivery.city"));
-    }
-    faults
+/// The path under the newest name that this version knows.
+fn newest(version: Version, path: &str) -> String {
+    let known = [BUYER, PRODUCT].into_iter().filter(|rename| version >= rename.since);
+    known.fold(path.to_owned(), |path, rename| path.replace(rename.old, rename.new))
 }
 
-/// Faults that give a field a value of the wrong type, for every field that a reader of this version knows. The
-/// document was written by the newest version and has a delivery.
-pub fn wrong_type(reader: Version, written: &Written, which: Index) -> Vec<Fault> {
-    let item = format!("items[{}]", which.index(written.order.items.len()));
-    let with = |path: &str, value| Fault {
-        edits: vec![(path.to_owned(), Some(value))],
-        error: SchemaError::WrongType { path: path.to_owned() },
+fn without_field(source: &mut Source) -> (Target, Read) {
+    let target = Target::new(source, REQUIRED[source.turn % REQUIRED.len()]);
+    let path = newest(target.version, &target.path);
+    let error = SchemaError::Missing { path: path.clone() };
+    if !["items", "state"].contains(&path.as_str()) && source.random.pick(&[true, false, false, false, false]) {
+        // The whole record is empty.
+        let record = path.rsplit_once('.').map_or("", |(record, _)| record);
+        let read = target.with(record, Some(Value::Record(Record::new())), error);
+        return (target, read);
+    }
+    let mut read = target.with(&path, None, error);
+    Path::of(&target.path).put(&mut read.document, None);
+    (target, read)
+}
+
+/// The values of the wrong type for a field. Many could be converted to the right type by a reader that is too lenient.
+fn wrong_values(source: &mut Source, pattern: &str, right: Value) -> Vec<Value> {
+    let text = |text: &str| Value::Text(text.to_owned());
+    let limit = (MAX_EXACT + 1) as f64;
+    let numbers = vec![Value::Integer(0), Value::Integer(1), Value::Float(2.0)];
+    let floats = [2.5, 1e-300, limit, -limit, f64::NAN].map(Value::Float).into();
+    let texts = vec![text(""), text("7"), text(source.random.pick(&["null", "gift"]))];
+    let lists = vec![Value::List(Vec::new()), Value::List(vec![right.clone()])];
+    let records = vec![Value::Record(Record::new()), Value::Record([("0".to_owned(), right)].into())];
+    let mut wrong = match pattern {
+        "id" | "items[#].quantity" | "items[#].unit_price_cents" => [floats, texts, lists, records].concat(),
+        "items" | "tags" => [numbers, texts, records].concat(),
+        "" | "items[#]" | "delivery" => [numbers, texts, lists].concat(),
+        _ => [numbers, lists, records].concat(),
     };
-    let text = || Value::Text("7".to_owned());
-    let mut faults = vec![
-        with("", Value::List(Vec::new())),
-        with("id", text()),
-        with("id", Value::Null),
-        with("state", Value::Integer(7)),
-        with("state", Value::Null),
-        with("items", Value::Record(Record::new())),
-        with("items", Value::Null),
-        with(&item, text()),
-        with(&item, Value::Null),
-        with(&format!("{item}.quantity"), text()),
-        with(&format!("{item}.quantity"), Value::Null),
-        with("note", Value::Integer(7)),
-        // The new names are there as well, and do not count.
-        with(BUYER.old, Value::Integer(7)),
-        with(BUYER.old, Value::Null),
-        with(&format!("{item}.{}", PRODUCT.old), Value::Bool(true)),
-        with(&format!("{item}.{}", PRODUCT.old), Value::Null),
-    ];
-    if reader >= Version::V2 {
-        faults.extend([
-            with("currency", Value::Null),
-            with("currency", Value::Integer(7)),
-            with(&format!("{item}.unit_price_cents"), text()),
-        ]);
+    wrong.extend([Value::Bool(false), Value::Bool(true)]);
+    if !OPTIONAL.contains(&pattern) {
+        wrong.insert(0, Value::Null);
     }
-    if reader >= Version::V3 {
-        faults.extend([
-            with("delivery", text()),
-            with("delivery.city", Value::Null),
-            with("delivery.instructions", Value::Bool(false)),
-            with("tags", text()),
-        ]);
-        let in_a_list = |value| Fault {
-            error: SchemaError::WrongType { path: "tags[1]".to_owned() },
-            ..with("tags", Value::List(vec![text(), value]))
-        };
-        faults.extend([Value::Integer(7), Value::Null].map(in_a_list));
+    wrong
+}
+
+fn with_wrong_value(source: &mut Source) -> (Target, Read) {
+    let patterns = [&REQUIRED[..], &NEVER_NULL, &OPTIONAL].concat();
+    let pattern = patterns[source.turn % patterns.len()];
+    let target = Target::new(source, pattern);
+    // If a renamed field has only its new name, that name counts.
+    let has_old = Path::of(&target.path).get(&target.document).is_some();
+    let path = if has_old { target.path.clone() } else { newest(target.version, &target.path) };
+    let is_simple = |value: &&Value| !matches!(value, Value::List(_) | Value::Record(_));
+    let right = Path::of(&path).get(&target.document).filter(is_simple).cloned();
+    let wrong = wrong_values(source, pattern, right.unwrap_or(Value::Text("gift".to_owned())));
+    let value = wrong[source.turn / patterns.len() % wrong.len()].clone();
+    let read = target.with(&path, Some(value), SchemaError::WrongType { path: path.clone() });
+    (target, read)
+}
+
+/// A document without a required field.
+pub fn missing(source: &mut Source) -> Read {
+    without_field(source).1
+}
+
+/// A document with a value of the wrong type. Every field gets every kind of wrong value in turn.
+pub fn wrong_type(source: &mut Source) -> Read {
+    with_wrong_value(source).1
+}
+
+/// A document with a float: a whole number, a float that is not whole, or a float too large to be exact.
+pub fn floats(source: &mut Source) -> Read {
+    let limit = MAX_EXACT as f64;
+    let exact = [0.0, -0.0, 3.0, -7.0, 16_777_217.0, limit, -limit];
+    let inexact = [2.5, -0.5, 1e-300, 1.0 + f64::EPSILON, 3.0 - 1e-12, limit / 2.0];
+    let large = [limit + 1.0, -limit - 1.0, i64::MAX as f64, i64::MIN as f64, -1e300, f64::INFINITY, f64::NAN];
+    let floats = [&exact[..], &inexact, &large].concat();
+    let float = floats[source.turn % floats.len()];
+    let mut target = Target::new(source, ["id", "items[#].quantity", "items[#].unit_price_cents"][source.turn % 3]);
+    match target.path.rsplit_once('.') {
+        None => target.order.id = float as i64,
+        Some((_, "quantity")) => target.order.items[target.item].quantity = float as i64,
+        Some(_) => target.order.items[target.item].unit_price_cents = Presence::Value(float as i64),
     }
-    faults
+    let read =
+        target.with(&target.path, Some(Value::Float(float)), SchemaError::WrongType { path: target.path.clone() });
+    if exact.contains(&float) { read.map(|_, _| Ok(target.order)) } else { read }
+}
+
+/// A document with a fault, and a change. Often the change would repair the fault or remove it.
+pub fn unreadable(source: &mut Source) -> Unreadable {
+    let is_missing = source.random.pick(&[true, false, false]);
+    let (target, Given { version, what, document, .. }) =
+        if is_missing { without_field } else { with_wrong_value }(source);
+    let repair = match target.path.as_str() {
+        "customer" => Wish::Buyer,
+        "state" => Wish::State,
+        "note" => Wish::Note,
+        "items" => Wish::AddItem,
+        path if path.ends_with("quantity") => Wish::Quantity,
+        _ => Wish::RemoveItem,
+    };
+    let any = source.random.pick(&Wish::ALL);
+    let wish = source.random.pick(&[repair, any]);
+    // The contract guarantees that the document has an item at the index of a change.
+    let has_items = Path::of("items[0]").get(&document).is_some();
+    let at = if has_items { source.random.pick(&[target.item, target.item, 0]) } else { usize::MAX };
+    let then = mixing::change(source, version, wish, &target.order, &document, at);
+    Unreadable { bad: Given { version, what, document, then }, good: target.document }
+}
+
+/// Whether a reader may return this error although another result is expected. An empty record lacks several fields,
+/// and a reader may refuse a value of the wrong type under a new name that does not count.
+pub fn is_allowed(version: Version, document: &Value, error: &SchemaError) -> bool {
+    let get = |path: &str| Path::of(path).get(document);
+    let items = if let Some(Value::List(items)) = get("items") { items.len() } else { 0 };
+    let paths = (0..items.max(1)).flat_map(|at| REQUIRED.map(|pattern| pattern.replace('#', &at.to_string())));
+    paths.filter(|old| place(version, &Path::of(old)) == Place::Known).any(|old| {
+        let new = newest(version, &old);
+        match error {
+            SchemaError::Missing { path } => {
+                let record = old.rsplit_once('.').map_or("", |(record, _)| record);
+                *path == new && get(record) == Some(&Value::Record(Record::new()))
+            }
+            SchemaError::WrongType { path } => {
+                new != old && [&old, &new].contains(&path) && !matches!(get(&new), None | Some(Value::Text(_)))
+            }
+        }
+    })
 }

@@ -2,11 +2,12 @@
 
 use std::fmt;
 
-use explore::property::chosen_first;
 use explore::{Breach, Evidence, Verdict};
-use proptest::strategy::{BoxedStrategy, Strategy};
+use rand::RngExt;
+use sim::Pick;
 
-use super::contract::{Make, NoSharedVersion, Versions};
+use super::batch::{Oddity, Source};
+use super::contract::{NoSharedVersion, OrderSchema, Versions};
 use super::reading::REFUSED;
 
 pub const AGREED: &str = "two programs agree on a version";
@@ -32,34 +33,38 @@ fn meeting(ours: Versions, theirs: Versions) -> Meeting {
     Meeting { ours, theirs }
 }
 
-/// Ranges that share one or more versions.
-pub fn overlapping(index: u64) -> BoxedStrategy<Meeting> {
-    let pieces = vec![
-        meeting(versions(1, 3), versions(1, 3)),
-        meeting(versions(1, 2), versions(2, 3)),
-        meeting(versions(2, 3), versions(1, 2)),
-        meeting(versions(1, 9), versions(4, 5)),
-        meeting(versions(4, 5), versions(1, 9)),
-        meeting(versions(0, u32::MAX), versions(u32::MAX, u32::MAX)),
-    ];
-    let drawn = (0u32..6, 0u32..6, 0u32..6, 0u32..6).prop_map(|(shared, below, above, more)| {
-        let (one, other) = (versions(6 + shared - below, 6 + shared + above), versions(6 + shared, 6 + shared + more));
-        if (below + above) % 2 == 0 { meeting(one, other) } else { meeting(other, one) }
+/// Four versions in ascending order. They are often equal, close together, or at the limit of a number type.
+fn four(source: &mut Source) -> [u32; 4] {
+    let mut four = [0; 4].map(|_| {
+        let any = source.random.random::<u32>() >> source.random.random_range(0..32);
+        let base = source.either(Oddity::Numbers, &[0, 0, 4], &[0, 254, 65_534, (1 << 31) - 2, u32::MAX - 1, any, any]);
+        base.saturating_add(source.random.random_range(0..4))
     });
-    chosen_first(index, pieces, || drawn.boxed())
+    four.sort_unstable();
+    four
 }
 
-/// Ranges that share no version.
-pub fn apart(index: u64) -> BoxedStrategy<Meeting> {
-    // A program that searches downwards, one version at a time, must not go below 0.
-    let pairs = [(versions(1, 1), versions(2, 3)), (versions(0, 1), versions(2, 3))];
-    let pieces = pairs.into_iter().flat_map(|(low, high)| [meeting(low, high), meeting(high, low)]).collect();
-    let drawn = (1u32..9, 0u32..5, 1u32..5, 0u32..5).prop_map(|(oldest, more, gap, theirs)| {
-        let (low, above) = (versions(oldest, oldest + more), oldest + more + gap);
-        let high = versions(above, above + theirs);
-        if (oldest + theirs) % 2 == 0 { meeting(low, high) } else { meeting(high, low) }
-    });
-    chosen_first(index, pieces, || drawn.boxed())
+fn either_way(source: &mut Source, one: Versions, other: Versions) -> Meeting {
+    source.random.pick(&[meeting(one, other), meeting(other, one)])
+}
+
+/// Any two ranges that share a version.
+pub fn overlapping(source: &mut Source) -> Meeting {
+    let [a, b, c, d] = four(source);
+    let (c, d) = source.random.pick(&[(c, d), (d, c), (b, d), (d, b)]);
+    either_way(source, versions(a, c), versions(b, d))
+}
+
+/// Any two ranges that share no version.
+pub fn apart(source: &mut Source) -> Meeting {
+    if source.turn == 0 {
+        // A program that searches downwards, one version at a time, must not go below 0.
+        return meeting(versions(0, 1), versions(2, 3));
+    }
+    let [a, b, c, d] = four(source);
+    let b = b.min(u32::MAX - 1);
+    let c = source.random.pick(&[b + 1, c.max(b + 1)]);
+    either_way(source, versions(a.min(b), b), versions(c, d.max(c)))
 }
 
 fn shared(meeting: &Meeting) -> Result<u32, NoSharedVersion> {
@@ -76,9 +81,9 @@ fn told(outcome: Result<u32, NoSharedVersion>) -> String {
 }
 
 /// The programs agree on the right version, or the error says which side knows which versions.
-pub fn agrees(make: &Make, meeting: &Meeting, evidence: &mut Evidence) -> Verdict {
+pub fn agrees(schema: &dyn OrderSchema, meeting: &Meeting, evidence: &mut Evidence) -> Verdict {
     let expected = shared(meeting);
-    let actual = make().negotiate(meeting.ours, meeting.theirs);
+    let actual = schema.negotiate(meeting.ours, meeting.theirs);
     if actual != expected {
         let happened = match (expected, actual) {
             (Ok(best), Ok(version)) if version < best => {

@@ -6,16 +6,19 @@
 //! - [`document`]: what is sent and stored ([`Value`]).
 //! - `peer`: the simplest model of what programs of every version do.
 //! - `paths`: where two documents differ, and which versions know that field.
-//! - `faults`: documents that are not valid orders, each for one reason.
-//! - `values`: orders and documents for testing the promises.
+//! - `values`: what the programs are given, and ordinary orders.
+//! - `mixing`, `faults`: any valid and any invalid document, up to the contract's limits.
+//! - `batch`: many values in one test case.
 //! - `reading`, `rewriting`, `meeting`: what is checked.
 //! - `promises`: the list of all promises.
 //! - `remote`: the learner's code in processes of its own.
 
+mod batch;
 pub mod contract;
 pub mod document;
 mod faults;
 mod meeting;
+mod mixing;
 mod paths;
 mod peer;
 mod promises;

@@ -113,13 +113,6 @@ pub struct Difference {
     pub actual: Option<Value>,
 }
 
-impl Difference {
-    /// Whether a value is null where it should be absent. A separate promise checks that.
-    pub fn is_null_for_absent(&self) -> bool {
-        self.expected.is_none() && self.actual == Some(Value::Null)
-    }
-}
-
 impl fmt::Display for Difference {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let shown = |value: &Option<Value>| value.as_ref().map_or("absent".to_owned(), Value::to_string);
@@ -137,6 +130,8 @@ pub fn differences(expected: &Value, actual: &Value) -> Vec<Difference> {
 
 fn compare(path: &Path, expected: Option<&Value>, actual: Option<&Value>, found: &mut Vec<Difference>) {
     match (expected, actual) {
+        (expected, actual) if expected == actual => {}
+        (Some(Value::Float(expected)), Some(Value::Float(actual))) if expected.is_nan() && actual.is_nan() => {}
         (Some(Value::Record(expected)), Some(Value::Record(actual))) => {
             let names: BTreeSet<&String> = expected.keys().chain(actual.keys()).collect();
             for name in names {
@@ -148,7 +143,6 @@ fn compare(path: &Path, expected: Option<&Value>, actual: Option<&Value>, found:
                 compare(&path.then(Step::Index(index)), Some(expected), Some(actual), found);
             }
         }
-        (expected, actual) if expected == actual => {}
         (expected, actual) => {
             found.push(Difference { path: path.clone(), expected: expected.cloned(), actual: actual.cloned() })
         }
@@ -194,18 +188,14 @@ pub fn place(version: Version, path: &Path) -> Place {
 pub enum Role {
     /// The change names the field that differs.
     Named,
-    /// The change names the field, and the difference is that the name for older readers is missing.
-    OldName,
     /// The change does not name the field that differs.
     Aside,
 }
 
-/// How a difference relates to a change by this version. `items` is the number of items after the change.
-pub fn role(version: Version, change: &Change, items: usize, difference: &Difference) -> Role {
+/// How a difference relates to a change. `items` is the number of items after the change.
+pub fn role(change: &Change, items: usize, difference: &Difference) -> Role {
     let path = &difference.path;
     let names = path.names();
-    let last = names.last().copied().unwrap_or_default();
-    let old = |rename: Rename| last == rename.old && version >= rename.since;
     let named = match change {
         Change::Buyer(_) => names == [BUYER.old] || names == [BUYER.new],
         Change::State(_) => names == ["state"],
@@ -215,17 +205,7 @@ pub fn role(version: Version, change: &Change, items: usize, difference: &Differ
         // Removing the wrong item changes all items. But a field that was added to an item is not part of the removal.
         Change::RemoveItem { .. } => names.first() == Some(&"items") && difference.expected.is_some(),
     };
-    let adds_old_name = match change {
-        Change::Buyer(_) => old(BUYER),
-        Change::AddItem(_) => old(PRODUCT),
-        _ => false,
-    };
-    match (named, adds_old_name) {
-        (false, _) => Role::Aside,
-        (true, true) if difference.actual.is_none() => Role::OldName,
-        // The value under the old name counts for every version.
-        (true, _) => Role::Named,
-    }
+    if named { Role::Named } else { Role::Aside }
 }
 
 #[cfg(test)]

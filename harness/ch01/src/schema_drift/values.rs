@@ -1,8 +1,6 @@
-//! Orders and documents for testing the promises.
+//! What the programs are given, and ordinary orders with fields from the future.
 //!
-//! The values for one promise contain nothing that another promise is about. They have no null, nothing empty, no large
-//! number and no state that some version does not know, unless the promise is about that. So a program with one bug
-//! fails one check, and not all of them.
+//! These orders have nothing empty and no large number, so the first report about a lost field is easy to read.
 
 use std::fmt;
 
@@ -15,7 +13,6 @@ use proptest::{arbitrary::any, collection::btree_map};
 
 use super::contract::{Change, Delivery, Item, Order, Presence, State, Version};
 use super::document::{Record, Value};
-use super::paths::{Path, Place, place};
 use super::peer;
 
 /// The states that every version knows.
@@ -44,6 +41,13 @@ pub struct Given<T> {
     pub document: Value,
     /// The change that the program makes, or the expected result of reading.
     pub then: T,
+}
+
+impl<T> Given<T> {
+    /// The same document, with something else to do or to expect.
+    pub fn map<U>(self, then: impl FnOnce(T, &Value) -> U) -> Given<U> {
+        Given { version: self.version, what: self.what, then: then(self.then, &self.document), document: self.document }
+    }
 }
 
 impl fmt::Display for Given<Change> {
@@ -104,22 +108,6 @@ pub fn order() -> BoxedStrategy<Order> {
         .boxed()
 }
 
-/// The smallest order that still has something to change. It has three items: with fewer, the items left after a
-/// removal could not be in the wrong order.
-pub fn small() -> Order {
-    let item = |product: &str| Item { product: product.to_owned(), quantity: 1, unit_price_cents: Presence::Absent };
-    Order {
-        id: 1,
-        buyer: "ada".to_owned(),
-        state: State::New,
-        items: vec![item("tea"), item("cup"), item("spoon")],
-        note: Presence::Value("call first".to_owned()),
-        currency: "EUR".to_owned(),
-        delivery: Presence::Absent,
-        tags: Presence::Absent,
-    }
-}
-
 /// An order with a delivery, to which fields can be added.
 pub fn delivered_order() -> BoxedStrategy<Order> {
     (order(), delivery()).prop_map(|(order, delivery)| Order { delivery: Presence::Value(delivery), ..order }).boxed()
@@ -154,26 +142,6 @@ pub fn extras() -> BoxedStrategy<Record> {
     let record = btree_map(select(&["points", "until"][..]).prop_map(str::to_owned), leaf(), 1..3);
     let names = select(&["loyalty", "x-trace", "größe"][..]).prop_map(str::to_owned);
     btree_map(names, prop_oneof![leaf(), record.prop_map(Value::Record)], 1..3).boxed()
-}
-
-/// A value for every field that a reader does not know, or `None` to keep what today's schema says.
-pub fn anything() -> BoxedStrategy<Option<Value>> {
-    prop_oneof![Just(None), leaf().prop_map(Some)].boxed()
-}
-
-/// Puts this value into every field that this version does not know, including fields of items.
-pub fn with_anything(version: Version, mut document: Value, value: &Value) -> Value {
-    let put = |fields: &mut Record, inside: &str| {
-        for (name, old) in fields.iter_mut() {
-            if place(version, &Path::of(&format!("{inside}{name}"))) != Place::Known {
-                *old = value.clone();
-            }
-        }
-    };
-    let fields = peer::fields_of(&mut document);
-    peer::items_of(fields).iter_mut().for_each(|item| put(peer::fields_of(item), "items[0]."));
-    put(fields, "");
-    document
 }
 
 /// Adds future fields everywhere: to the document, to each of its items (with different values), and to its delivery.
@@ -238,18 +206,6 @@ pub fn details() -> BoxedStrategy<Details> {
         .boxed()
 }
 
-impl Details {
-    /// These details, but an added item has this price.
-    pub fn at_price(&self, unit_price_cents: Presence<i64>) -> Details {
-        Details { item: Item { unit_price_cents, ..self.item.clone() }, ..self.clone() }
-    }
-
-    /// These details, but for another item.
-    pub fn of_item(&self, which: Index) -> Details {
-        Details { which, ..self.clone() }
-    }
-}
-
 impl Wish {
     /// Turns the wish into a change of this order by that version.
     pub fn change(self, version: Version, order: &Order, details: &Details) -> Change {
@@ -274,7 +230,8 @@ impl Wish {
     }
 }
 
-fn known_states(version: Version) -> Vec<State> {
+/// The states that this version knows.
+pub fn known_states(version: Version) -> Vec<State> {
     let later = [(Version::V2, State::Cancelled), (Version::V3, State::Returned)];
     let later = later.into_iter().filter(|(since, _)| version >= *since).map(|(_, state)| state);
     STATES.into_iter().chain(later).collect()

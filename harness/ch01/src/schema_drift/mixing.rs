@@ -1,0 +1,277 @@
+//! The general generator: valid documents and changes that mix everything the contract allows, up to its limits.
+
+use rand::RngExt;
+use sim::Pick;
+
+use super::batch::{Oddity, Source};
+use super::contract::{Change, Delivery, Item, MAX_EXACT, Order, Presence, State, Version};
+use super::document::{Record, Value};
+use super::paths::{Path, Place, place};
+use super::peer::{self, BUYER, PRODUCT, Rename, fields_of, items_of};
+use super::reading::Read;
+use super::rewriting::Both;
+use super::values::{Given, Wish, Written, known_states, written_by};
+
+/// The contract's limit for the values in a list, and for the unknown fields in a record.
+const MOST: usize = 150;
+/// The contract's limit for the characters in a text.
+const LONGEST: usize = 300;
+/// The contract's limit for the levels of an unknown field.
+const DEEPEST: usize = 20;
+
+/// Texts that a program might tidy, or take for something else. `|` separates them.
+const TEXTS: &str = "||||ada|ada|Ada| ada |ada\n| |null|none|0|7|1.0|true|\
+    EUR|eur|e\u{308}ß🦀|a,b;c|\"a\\b\"|\t\0\r\n";
+/// Names of states that no version knows.
+const STATES: &str =
+    "|Paid|NEW|Shipped|Cancelled|RETURNED| new|paid |canceled|ship|paid_in_part|unknown|refunded|2|größe";
+/// Names of fields: those of the schema, which are unknown in other records and to older versions, and similar ones.
+const NAMES: &str = "id|customer|buyer|buyer|state|items|note|currency|delivery|tags|sku|product|product|quantity|city|\
+    unit_price_cents|instructions||ID|Note|Customer|SKU|note |notes|_meta|$type|x-trace|version|größe|0|\
+    delivery.city|items[0]";
+
+fn one_of(source: &mut Source, texts: &str) -> String {
+    let texts: Vec<&str> = texts.split('|').collect();
+    let text = source.random.pick(&texts);
+    if source.random.random_bool(0.08) { "aë".repeat(LONGEST / 2) } else { text.to_owned() }
+}
+
+fn text(source: &mut Source) -> String {
+    let odd = one_of(source, TEXTS);
+    source.either(Oddity::Texts, &["ada", "grace", "linus"], &[&odd]).to_owned()
+}
+
+fn number(source: &mut Source) -> i64 {
+    let any = source.random.random::<i64>() >> source.random.random_range(0..64);
+    let odd = [0, 0, 1, -1, any, any, any, MAX_EXACT, -MAX_EXACT, MAX_EXACT + 1, MAX_EXACT + 2, i64::MAX, i64::MIN];
+    source.either(Oddity::Numbers, &[1, 2, 3], &odd)
+}
+
+fn presence<T>(source: &mut Source, draw: impl Fn(&mut Source) -> T) -> Presence<T> {
+    match source.random.random_range(0..4) {
+        0 => Presence::Absent,
+        1 => Presence::Null,
+        _ => Presence::Value(draw(source)),
+    }
+}
+
+/// A list of any length. Sometimes its values are all equal.
+fn list<T: Clone>(source: &mut Source, oddity: Oddity, draw: fn(&mut Source) -> T) -> Vec<T> {
+    let length = source.either(oddity, &[2], &[0, 1, 1, 3, 3, 4, 12, MOST]);
+    if source.random.random_bool(0.15) {
+        vec![draw(source); length]
+    } else {
+        (0..length).map(|_| draw(source)).collect()
+    }
+}
+
+/// Any item, as the newest version sees it.
+pub fn item(source: &mut Source) -> Item {
+    Item { product: text(source), quantity: number(source), unit_price_cents: presence(source, number) }
+}
+
+/// Any order, as the newest version sees it.
+pub fn order(source: &mut Source) -> Order {
+    source.begin("order");
+    let unknown = State::Unknown(one_of(source, STATES));
+    let odd = [State::Cancelled, State::Returned, unknown.clone(), unknown];
+    let state = source.either(Oddity::States, &known_states(Version::V1), &odd);
+    let (id, buyer, note, currency) = (number(source), text(source), presence(source, text), text(source));
+    let currency = source.random.pick(&["EUR", "CHF", &currency, &currency]).to_owned();
+    let delivery = presence(source, |source| Delivery { city: text(source), instructions: presence(source, text) });
+    let tags = presence(source, |source| list(source, Oddity::Tags, text));
+    source.begin("items");
+    Order { id, buyer, state, items: list(source, Oddity::Items, item), note, currency, delivery, tags }
+}
+
+/// Any value that has at most this many levels of lists and records.
+fn anything(source: &mut Source, levels: usize) -> Value {
+    let inner = |source: &mut Source| anything(source, levels - 1);
+    match source.random.random_range(0..if levels == 0 { 5 } else { 8 }) {
+        0 => Value::Null,
+        1 => Value::Bool(source.random.random()),
+        2 => Value::Integer(number(source)),
+        3 => Value::Float(source.random.pick(&[0.0, 2.0, 0.1, -2.5, 1e18, 1e300, f64::INFINITY, f64::NAN])),
+        4 => Value::Text(text(source)),
+        5 => Value::List((0..source.random.pick(&[0, 1, 3])).map(|_| inner(source)).collect()),
+        _ => {
+            Value::Record((0..source.random.pick(&[0, 1, 3])).map(|_| (one_of(source, NAMES), inner(source))).collect())
+        }
+    }
+}
+
+/// Adds fields that this version does not know to a record. The record's path is `inside`.
+fn add_unknown(source: &mut Source, version: Version, inside: &str, fields: &mut Record) {
+    let is_unknown = |name: &str| {
+        name.is_empty()
+            || name.contains(['.', '['])
+            || place(version, &Path::of(&format!("{inside}{name}"))) != Place::Known
+    };
+    for _ in 0..source.random.pick(&[0, 1, 3, 8]) {
+        let name = one_of(source, NAMES);
+        if is_unknown(&name) {
+            fields.insert(name, anything(source, 2));
+        }
+    }
+    let nest = |value, level| match level % 3 {
+        0 => Value::List(vec![value]),
+        _ => Value::Record([("more".to_owned(), value)].into()),
+    };
+    let unknown = fields.keys().filter(|name| is_unknown(name)).count();
+    match source.random.random_range(0..24) {
+        0 => fields.extend((unknown..MOST).map(|at| (format!("field{at}"), Value::Bool(true)))),
+        1 => drop(fields.insert("deep".to_owned(), (0..DEEPEST).fold(anything(source, 0), nest))),
+        2 => drop(fields.insert("long".to_owned(), Value::List((0..MOST).map(|_| anything(source, 0)).collect()))),
+        _ => {}
+    }
+}
+
+/// Removes a name of a renamed field, or puts something else under the new name. This version still reads the same
+/// value, but it may refuse the document if `may_spoil` is true.
+fn vary_names(source: &mut Source, version: Version, rename: Rename, fields: &mut Record, may_spoil: bool) {
+    let (one, differ) = (source.has(Oddity::OneName), source.has(Oddity::NamesThatDiffer));
+    match source.random.random_range(0..7) {
+        0 if one => drop(fields.remove(rename.new)),
+        1 | 2 if one && version >= rename.since => {
+            let value = fields.remove(rename.old);
+            fields.extend(value.map(|value| (rename.new.to_owned(), value)));
+        }
+        3 if differ && may_spoil => drop(fields.insert(rename.new.to_owned(), anything(source, 1))),
+        3..6 if differ => drop(fields.insert(rename.new.to_owned(), Value::Text(text(source)))),
+        _ => {}
+    }
+}
+
+/// Turns some whole numbers of a record into floats that are exact.
+fn add_floats(source: &mut Source, fields: &mut Record) {
+    for value in fields.values_mut() {
+        if let Value::Integer(number) = *value
+            && (-MAX_EXACT..=MAX_EXACT).contains(&number)
+            && source.random.random_bool(0.7)
+        {
+            *value = Value::Float(number as f64);
+        }
+    }
+}
+
+/// A document of this order after several programs have worked on it, and the order that `version` reads from it.
+pub fn document(
+    source: &mut Source,
+    version: Version,
+    writer: Version,
+    order: &Order,
+    may_spoil: bool,
+) -> (Value, Order) {
+    source.begin("document");
+    let mut order = Order { state: order.state.clone(), ..peer::seen_by(writer, order) };
+    let mut document = peer::write(writer, &order);
+    let fields = fields_of(&mut document);
+    if source.random.random_bool(0.2) {
+        fields.remove("currency");
+        "EUR".clone_into(&mut order.currency);
+    }
+    // One record is enough to be refused by a strict reader, so most documents have no such record.
+    let may_spoil = source.random.random_bool(0.3) && may_spoil;
+    let vary = |source: &mut Source, inside: &str, rename, fields: &mut Record| {
+        source.begin(&format!("floats of {inside}"));
+        if source.has(Oddity::Floats) {
+            add_floats(source, fields);
+        }
+        source.begin(&format!("names of {inside}"));
+        if let Some(rename) = rename {
+            vary_names(source, version, rename, fields, may_spoil);
+        }
+        source.begin(&format!("unknown fields of {inside}"));
+        if source.has(Oddity::UnknownFields) {
+            add_unknown(source, version, inside, fields);
+        }
+    };
+    // In a long list, most items stay plain, to keep the check fast.
+    let is_varied = |at: &usize| *at < 4 || at % 32 == 1 || at + 2 >= order.items.len();
+    for at in (0..order.items.len()).filter(is_varied) {
+        vary(source, &format!("items[{at}]."), Some(PRODUCT), fields_of(&mut items_of(fields)[at]));
+    }
+    if let Some(Value::Record(delivery)) = fields.get_mut("delivery") {
+        vary(source, "delivery.", None, delivery);
+    }
+    vary(source, "", Some(BUYER), fields);
+    (document, peer::seen_by(version, &order))
+}
+
+/// Any change of this order that the version can make. It often repeats a value that the document already has.
+pub fn change(source: &mut Source, version: Version, wish: Wish, order: &Order, document: &Value, at: usize) -> Change {
+    source.begin("change");
+    let new = item(source);
+    let Some(old) = order.items.get(at).or(matches!(wish, Wish::Buyer | Wish::State | Wish::AddItem).then_some(&new))
+    else {
+        return Change::Note(presence(source, text));
+    };
+    match wish {
+        Wish::Buyer => {
+            let other =
+                if let Some(Value::Text(other)) = Path::of(BUYER.new).get(document) { other } else { &new.product };
+            Change::Buyer(source.random.pick(&[&new.product, &new.product, &order.buyer, other]).clone())
+        }
+        Wish::State => Change::State(source.random.pick(&known_states(version))),
+        Wish::Note => Change::Note(presence(source, text)),
+        Wish::Quantity => {
+            let near = old.quantity ^ 1;
+            Change::Quantity {
+                item: at,
+                quantity: source.random.pick(&[new.quantity, new.quantity, old.quantity, near, 0]),
+            }
+        }
+        Wish::AddItem => {
+            let item = source.random.pick(&[&new, &new, old]).clone();
+            let price = if version >= Version::V2 { item.unit_price_cents } else { Presence::Absent };
+            Change::AddItem(Item { unit_price_cents: price, ..item })
+        }
+        Wish::RemoveItem => Change::RemoveItem { item: at },
+    }
+}
+
+/// A valid document that a version up to `newest` has created, and the order that `version` reads from it.
+fn valid(source: &mut Source, version: Version, newest: Version, may_spoil: bool) -> Given<Order> {
+    let writer = source.random.pick(&[Version::V1, Version::V2, Version::V3, Version::V3]).min(newest);
+    let order = order(source);
+    let (document, then) = document(source, version, writer, &order, may_spoil);
+    Given { version, what: format!("that {writer} created and other programs may have changed"), document, then }
+}
+
+/// Any valid document, to be read.
+pub fn read(source: &mut Source) -> Read {
+    valid(source, Version::ALL[source.turn % 3], Version::V3, true).map(|order, _| Ok(order))
+}
+
+/// A document of the reader's version or an older version.
+pub fn old_data(source: &mut Source) -> Read {
+    let version = Version::ALL[source.turn % 3];
+    valid(source, version, version, false).map(|order, _| Ok(order))
+}
+
+/// A document without `currency`, which version 1 does not have.
+pub fn no_currency(source: &mut Source) -> Read {
+    valid(source, Version::ALL[1 + source.turn % 2], Version::V1, false).map(|order, _| Ok(order))
+}
+
+/// Any order, to be written.
+pub fn written(source: &mut Source) -> Written {
+    written_by(Version::ALL[source.turn % 3], &order(source))
+}
+
+/// Any valid document, and any change.
+pub fn rewrite(source: &mut Source) -> Given<Change> {
+    let (version, wish) = (Version::ALL[source.turn / 6 % 3], Wish::ALL[source.turn % 6]);
+    valid(source, version, Version::V3, true).map(|order, document| {
+        let at = source.index(order.items.len().max(1));
+        change(source, version, wish, &order, document, at)
+    })
+}
+
+/// An order to be read and written, and a change of one of two kinds.
+pub fn both(source: &mut Source, wishes: [Wish; 2]) -> Both {
+    let (version, wish) = (Version::ALL[source.turn % 3], wishes[source.turn % 2]);
+    let given = valid(source, version, Version::V3, false);
+    let order = given.then.clone();
+    Both { given: given.map(|order, document| change(source, version, wish, &order, document, 1)), order }
+}

@@ -30,9 +30,10 @@ pub enum Oddity {
     OneName,
     NamesThatDiffer,
     UnknownFields,
+    LookAlikes,
 }
 
-const ODDITIES: usize = Oddity::UnknownFields as usize + 1;
+const ODDITIES: usize = Oddity::LookAlikes as usize + 1;
 
 /// The random source of one value.
 pub struct Source {

@@ -117,7 +117,8 @@ pub enum Presence<T> {
 ///
 /// # Reading
 ///
-/// - Fields that the reader's version does not know are ignored, whatever is in them, at every depth.
+/// - Fields that the reader's version does not know are ignored, whatever is in them, at every depth. A name is known
+///   only in its own record, and only with its exact spelling.
 /// - A state name that the version does not know is read as [`State::Unknown`]. It is not an error.
 /// - Versions that know both names of a renamed field read it under either name. If both are there, the **old** name
 ///   counts. A program that knows both names writes the same value under both. So if they differ, a program that knows
@@ -167,7 +168,7 @@ pub trait OrderSchema: Send + Sync + 'static {
     /// Afterwards, the fields that the [`Change`] names have the values that it gives, written as described above. If
     /// the program already reads those values from them, the fields may stay as they are. Everything else is unchanged,
     /// at every depth, whether the version knows it or not. A field that was absent is still absent. A field that was
-    /// there under one name is not added under the other name.
+    /// there under one name is not added under the other name. A float stays the same float: -0.0 does not become 0.0.
     ///
     /// # Errors
     ///

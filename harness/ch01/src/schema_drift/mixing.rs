@@ -25,10 +25,23 @@ const TEXTS: &str = "||||ada|ada|Ada| ada |ada\n| |null|none|0|7|1.0|true|\
 /// Names of states that no version knows.
 const STATES: &str =
     "|Paid|NEW|Shipped|Cancelled|RETURNED| new|paid |canceled|ship|paid_in_part|unknown|refunded|2|größe";
-/// Names of fields: those of the schema, which are unknown in other records and to older versions, and similar ones.
-const NAMES: &str = "id|customer|buyer|buyer|state|items|note|currency|delivery|tags|sku|product|product|quantity|city|\
-    unit_price_cents|instructions||ID|Note|Customer|SKU|note |notes|_meta|$type|x-trace|version|größe|0|\
-    delivery.city|items[0]";
+/// The names of the schema's fields. They are unknown in other records and to older versions.
+const FIELDS: &str =
+    "id|customer|buyer|state|items|note|currency|delivery|tags|sku|product|quantity|unit_price_cents|city|instructions";
+/// Names of fields that a program might drop, or take for something else.
+const NAMES: &str =
+    "id|customer|buyer|state|note|sku|product|quantity||_meta|$type|x-trace|version|größe|0|delivery.city|items[0]";
+
+/// Texts that a careless comparison takes for this text. They are all within the contract's limit.
+fn similar(text: &str) -> [String; 6] {
+    let start: String = text.chars().take(text.chars().count().saturating_sub(1)).collect();
+    let upper = |it: &str| it.chars().take(1).flat_map(char::to_uppercase).chain(it.chars().skip(1)).collect();
+    let capitals: Vec<String> = text.split('_').map(upper).collect();
+    let camel = text.split('_').take(1).chain(capitals[1..].iter().map(String::as_str)).collect();
+    let other = if capitals.len() > 1 { camel } else { format!("{start}x") };
+    let all = [text.to_ascii_uppercase(), capitals.concat(), other, format!("{text} "), format!("{text}s"), start];
+    all.map(|text| text.chars().take(LONGEST).collect())
+}
 
 fn one_of(source: &mut Source, texts: &str) -> String {
     let texts: Vec<&str> = texts.split('|').collect();
@@ -91,7 +104,7 @@ fn anything(source: &mut Source, levels: usize) -> Value {
         0 => Value::Null,
         1 => Value::Bool(source.random.random()),
         2 => Value::Integer(number(source)),
-        3 => Value::Float(source.random.pick(&[0.0, 2.0, 0.1, -2.5, 1e18, 1e300, f64::INFINITY, f64::NAN])),
+        3 => Value::Float(source.random.pick(&[0.0, -0.0, 2.0, 0.1, -2.5, 1e18, 1e300, f64::INFINITY, f64::NAN])),
         4 => Value::Text(text(source)),
         5 => Value::List((0..source.random.pick(&[0, 1, 3])).map(|_| inner(source)).collect()),
         _ => {
@@ -100,14 +113,35 @@ fn anything(source: &mut Source, levels: usize) -> Value {
     }
 }
 
+/// Whether this version does not know a name in the record whose path is `inside`.
+fn is_unknown(version: Version, inside: &str, name: &str) -> bool {
+    name.is_empty()
+        || name.contains(['.', '['])
+        || place(version, &Path::of(&format!("{inside}{name}"))) != Place::Known
+}
+
+/// Adds unknown fields that look like known ones: names from other records, other spellings, and copies of values.
+fn add_look_alikes(source: &mut Source, version: Version, inside: &str, fields: &mut Record) {
+    let copies: Vec<Value> =
+        fields.values().filter(|it| !matches!(it, Value::List(_) | Value::Record(_))).cloned().collect();
+    for field in FIELDS.split('|') {
+        let names = match (is_unknown(version, inside, field), fields.contains_key(field)) {
+            (true, _) => vec![field.to_owned()],
+            (false, true) => vec![source.random.pick(&similar(field))],
+            // A reader is most likely to try other spellings when a field is absent.
+            (false, false) => similar(field).into(),
+        };
+        for name in names.into_iter().filter(|name| is_unknown(version, inside, name)) {
+            let value = if source.random.random_bool(0.5) { source.random.pick(&copies) } else { anything(source, 0) };
+            fields.entry(name).or_insert(value);
+        }
+    }
+}
+
 /// Adds fields that this version does not know to a record. The record's path is `inside`.
 fn add_unknown(source: &mut Source, version: Version, inside: &str, fields: &mut Record) {
-    let is_unknown = |name: &str| {
-        name.is_empty()
-            || name.contains(['.', '['])
-            || place(version, &Path::of(&format!("{inside}{name}"))) != Place::Known
-    };
-    for _ in 0..source.random.pick(&[0, 1, 3, 8]) {
+    let is_unknown = |name: &str| is_unknown(version, inside, name);
+    for _ in 0..source.random.pick(&[0, 1, 2, 4]) {
         let name = one_of(source, NAMES);
         if is_unknown(&name) {
             fields.insert(name, anything(source, 2));
@@ -181,6 +215,10 @@ pub fn document(
         if let Some(rename) = rename {
             vary_names(source, version, rename, fields, may_spoil);
         }
+        source.begin(&format!("look-alikes of {inside}"));
+        if source.has(Oddity::LookAlikes) && (!inside.starts_with("items") || source.random.random_bool(0.25)) {
+            add_look_alikes(source, version, inside, fields);
+        }
         source.begin(&format!("unknown fields of {inside}"));
         if source.has(Oddity::UnknownFields) {
             add_unknown(source, version, inside, fields);
@@ -198,7 +236,7 @@ pub fn document(
     (document, peer::seen_by(version, &order))
 }
 
-/// Any change of this order that the version can make. It often repeats a value that the document already has.
+/// Any change of this order that the version can make. Its value is often equal or similar to the old value.
 pub fn change(source: &mut Source, version: Version, wish: Wish, order: &Order, document: &Value, at: usize) -> Change {
     source.begin("change");
     let new = item(source);
@@ -210,16 +248,25 @@ pub fn change(source: &mut Source, version: Version, wish: Wish, order: &Order, 
         Wish::Buyer => {
             let other =
                 if let Some(Value::Text(other)) = Path::of(BUYER.new).get(document) { other } else { &new.product };
-            Change::Buyer(source.random.pick(&[&new.product, &new.product, &order.buyer, other]).clone())
+            let near = source.random.pick(&similar(&order.buyer));
+            Change::Buyer(source.random.pick(&[&new.product, &near, &near, &near, &order.buyer, other]).clone())
         }
-        Wish::State => Change::State(source.random.pick(&known_states(version))),
-        Wish::Note => Change::Note(presence(source, text)),
-        Wish::Quantity => {
-            let near = old.quantity ^ 1;
-            Change::Quantity {
-                item: at,
-                quantity: source.random.pick(&[new.quantity, new.quantity, old.quantity, near, 0]),
+        Wish::State => {
+            let (known, stored) = (known_states(version), peer::name(&order.state).to_lowercase());
+            let any = source.random.pick(&known);
+            let near = known.into_iter().find(|it| *it != order.state && stored.contains(&peer::name(it)[..3]));
+            Change::State(near.unwrap_or(any))
+        }
+        Wish::Note => Change::Note(match &order.note {
+            Presence::Value(note) if source.random.random_bool(0.5) => {
+                Presence::Value(source.random.pick(&similar(note)))
             }
+            _ => presence(source, text),
+        }),
+        Wish::Quantity => {
+            let near = source.random.pick(&[old.quantity ^ 1, old.quantity ^ (1 << 32), old.quantity.wrapping_neg()]);
+            let quantity = source.random.pick(&[new.quantity, old.quantity ^ 1, near, near, old.quantity, 0]);
+            Change::Quantity { item: at, quantity }
         }
         Wish::AddItem => {
             let item = source.random.pick(&[&new, &new, old]).clone();

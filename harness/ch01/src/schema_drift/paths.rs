@@ -128,10 +128,21 @@ pub fn differences(expected: &Value, actual: &Value) -> Vec<Difference> {
     found
 }
 
+/// Whether two values are the same. Unlike with `==`, NaN is the same as NaN, and -0.0 is not the same as 0.0.
+fn is_identical(one: &Value, other: &Value) -> bool {
+    match (one, other) {
+        (Value::Float(a), Value::Float(b)) => a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan(),
+        (Value::List(a), Value::List(b)) => a.len() == b.len() && a.iter().zip(b).all(|(a, b)| is_identical(a, b)),
+        (Value::Record(a), Value::Record(b)) => {
+            a.keys().eq(b.keys()) && a.values().zip(b.values()).all(|(a, b)| is_identical(a, b))
+        }
+        _ => one == other,
+    }
+}
+
 fn compare(path: &Path, expected: Option<&Value>, actual: Option<&Value>, found: &mut Vec<Difference>) {
     match (expected, actual) {
-        (expected, actual) if expected == actual => {}
-        (Some(Value::Float(expected)), Some(Value::Float(actual))) if expected.is_nan() && actual.is_nan() => {}
+        (Some(expected), Some(actual)) if is_identical(expected, actual) => {}
         (Some(Value::Record(expected)), Some(Value::Record(actual))) => {
             let names: BTreeSet<&String> = expected.keys().chain(actual.keys()).collect();
             for name in names {

@@ -117,7 +117,8 @@ pub enum Presence<T> {
 ///
 /// # Reading
 ///
-/// - Fields that the reader's version does not know are ignored, whatever is in them, at every depth.
+/// - Fields that the reader's version does not know are ignored, whatever is in them, at every depth. A name is known
+///   only in its own record, and only with its exact spelling.
 /// - A state name that the version does not know is read as [`State::Unknown`]. It is not an error.
 /// - Versions that know both names of a renamed field read it under either name. If both are there, the **old** name
 ///   counts. A program that knows both names writes the same value under both. So if they differ, a program that knows
@@ -138,6 +139,13 @@ pub enum Presence<T> {
 /// # Agreeing
 ///
 /// Two programs that meet use the newest version that both know.
+///
+/// # Limits
+///
+/// In the arguments of a call, a list has at most 150 values, and a text or a name has at most 300 characters of any
+/// kind. A record has at most 150 fields that the program does not know. Such a field has at most 20 levels of lists
+/// and records. Numbers have any value of their type. So a range can hold billions of versions: too many to try one by
+/// one.
 pub trait OrderSchema: Send + Sync + 'static {
     /// Creates the programs. They keep no state.
     fn new() -> Self
@@ -160,7 +168,7 @@ pub trait OrderSchema: Send + Sync + 'static {
     /// Afterwards, the fields that the [`Change`] names have the values that it gives, written as described above. If
     /// the program already reads those values from them, the fields may stay as they are. Everything else is unchanged,
     /// at every depth, whether the version knows it or not. A field that was absent is still absent. A field that was
-    /// there under one name is not added under the other name.
+    /// there under one name is not added under the other name. A float stays the same float: -0.0 does not become 0.0.
     ///
     /// # Errors
     ///

@@ -3,11 +3,12 @@
 //! The balances are the evidence. Every deposit adds to an account. A deposit that took effect twice leaves too much
 //! there, and one that was answered but never took effect leaves too little. The checks never look at a message.
 
+use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
 use std::{fmt, iter};
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, Rule};
+use harness::processes::{Fact, History, Rule};
 use harness::{Either, NodeId};
 use render::explain::ordinal;
 
@@ -23,6 +24,8 @@ pub const SUM: u8 = TWICE | LOST;
 pub const RECEIPT: u8 = 4;
 /// An answer that nobody waits for.
 pub const STRAY: u8 = 8;
+/// Every kind of mistake.
+pub const ALL: u8 = SUM | RECEIPT | STRAY;
 
 /// How many requests are open at once in a small cluster.
 pub const WINDOW: usize = 2;
@@ -160,8 +163,10 @@ impl Page {
         let place = self.answered.partition_point(|(left, _)| *left <= balance);
         let (below, above) = self.answered.split_at(place);
         let below = below.last().map_or(0, |(left, _)| *left);
-        let fits = may_lead(below + asked.deposit.amount, balance, &self.unanswered)
-            && above.first().is_none_or(|(left, one)| may_lead(balance, left - one.deposit.amount, &self.unanswered));
+        let fits = may_lead(below.saturating_add(asked.deposit.amount), balance, &self.unanswered)
+            && above
+                .first()
+                .is_none_or(|(left, one)| may_lead(balance, left.saturating_sub(one.deposit.amount), &self.unanswered));
         self.answered.insert(place, (balance, asked));
         // A deposit that was never made can't have its own receipt.
         self.compare()?;
@@ -182,7 +187,9 @@ impl Page {
         let answered = || self.answered.iter().map(|(_, one)| one);
         let due: u64 = answered().map(|one| one.deposit.amount).sum();
         let Some(holds) = self.holds.filter(|holds| !may_lead(due, *holds, &self.unanswered)) else { return Ok(()) };
-        let is_twice = |one: &&Asked| may_lead(due + one.deposit.amount, holds, &self.unanswered);
+        let is_twice = |one: &&Asked| {
+            due.checked_add(one.deposit.amount).is_some_and(|due| may_lead(due, holds, &self.unanswered))
+        };
         let is_missing = |one: &&Asked| may_lead(due - one.deposit.amount, holds, &self.unanswered);
         let (wrong, how) = if let Some(one) = answered().chain(&self.unanswered).find(is_twice) {
             (TWICE, format!("as if {one} had taken effect twice"))
@@ -209,21 +216,30 @@ impl fmt::Display for Asked {
     }
 }
 
-/// Whether some of these deposits lead from one balance to another, each made once or not at all.
-fn may_lead(from: u64, to: u64, deposits: &[Asked]) -> bool {
-    from <= to && may_sum(to - from, deposits.iter().map(|one| one.deposit.amount).sum(), deposits)
+/// Whether a run leaves too many deposits unanswered to check its books. Each may double the number of sums to try.
+pub fn is_too_open(seen: &History<Bank>) -> bool {
+    seen.requests().count() > seen.answers().count() + 12
 }
 
-/// Whether some of these deposits add up to `due`. Together they add up to `all`.
-fn may_sum(due: u64, all: u64, deposits: &[Asked]) -> bool {
+/// Whether some of these deposits lead from one balance to another, each made once or not at all.
+fn may_lead(from: u64, to: u64, deposits: &[Asked]) -> bool {
+    let mut amounts: Vec<u64> = deposits.iter().map(|one| one.deposit.amount).collect();
+    amounts.sort_unstable_by(|one, other| other.cmp(one));
+    from <= to && may_sum(to - from, amounts.iter().sum(), &amounts, &mut BTreeSet::new())
+}
+
+/// Whether some of these amounts add up to `due`. Together they add up to `all`. The largest amounts come first.
+/// `tried` holds the sums that have failed, each with the number of amounts that were left.
+fn may_sum(due: u64, all: u64, amounts: &[u64], tried: &mut BTreeSet<(u64, usize)>) -> bool {
     if due == 0 || due >= all {
         return due == 0 || due == all;
     }
-    let amount = deposits[0].deposit.amount;
+    let amount = amounts[0];
     // Equal deposits are interchangeable: if the first one leads to no solution, neither does the next.
-    let equal = deposits.iter().take_while(|one| one.deposit.amount == amount).count();
-    let without = || may_sum(due, all - amount * equal as u64, &deposits[equal..]);
-    amount <= due && may_sum(due - amount, all - amount, &deposits[1..]) || without()
+    let equal = amounts.iter().take_while(|other| **other == amount).count();
+    tried.insert((due, amounts.len()))
+        && (amount <= due && may_sum(due - amount, all - amount, &amounts[1..], tried)
+            || may_sum(due, all - amount * equal as u64, &amounts[equal..], tried))
 }
 
 #[cfg(test)]

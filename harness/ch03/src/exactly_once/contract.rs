@@ -7,7 +7,7 @@ use std::fmt;
 use std::iter;
 use std::ops::Range;
 
-use harness::processes::{Fact, History, Schedule, Step, Workload};
+use harness::processes::{Fact, History, Run, Schedule, Step, Workload};
 use harness::{Either, NodeId, Process};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
@@ -43,6 +43,12 @@ use sim::{Protocol, Tone};
 ///
 /// When a client crashes, the application that asked it is gone too. Requests that were open then are never answered,
 /// and take effect once or not at all.
+///
+/// # Limits
+///
+/// A run lasts at most [`BUDGET_MS`] and has at most [`MOST_REQUESTS`] requests. Each node restarts at most
+/// [`MOST_RESTARTS`] times. A node may be down, paused or slow during an outage. Timers and the monotonic clock do not
+/// drift. Any client may be asked for any account, under any free tag.
 pub trait CommandServer: Process<Config = Config, Input = Infallible, Output = Infallible> {
     /// The balance of an account, as far as the server knows now. It includes every deposit that took effect.
     fn balance(&self, account: Account) -> u64;
@@ -75,11 +81,17 @@ pub const MESSAGES_PER_REQUEST: u64 = 4;
 /// The most extra messages that may be sent for each client in a fault-free run.
 pub const MESSAGES_PER_CLIENT: u64 = 8;
 
-/// The budget of messages holds for fault-free runs up to this length, in milliseconds.
+/// The length of the longest run, in milliseconds. The budget of messages holds for that long.
 pub const BUDGET_MS: u64 = 600_000;
 
 /// The most clients that a server has.
 pub const MOST_CLIENTS: usize = 40;
+
+/// The most requests in a run, of all clients together.
+pub const MOST_REQUESTS: u64 = 4_100;
+
+/// The most restarts of one node in a run.
+pub const MOST_RESTARTS: u64 = 1_100;
 
 /// The most bytes that may be on a node's disk. Values and records count, and so do the names of values and logs.
 pub const DISK_BYTES: usize = 1_024;
@@ -153,7 +165,7 @@ impl Ledger {
     #[track_caller]
     pub fn apply(&mut self, deposit: Deposit) -> Receipt {
         let balance = &mut self.balances[deposit.account.index()];
-        *balance += deposit.amount;
+        *balance = balance.saturating_add(deposit.amount);
         Receipt { balance: *balance }
     }
 
@@ -221,27 +233,38 @@ impl Workload for Bank {
 
     const WEIGHS_DISKS: bool = true;
 
+    /// Enough for eager retries in every outage, and for a timer that fires every 10 ms on each node.
+    fn most_events(run: &Run<u32>) -> u64 {
+        100_000 + run.nodes as u64 * (25_000 + run.end_ms / 10)
+    }
+
     fn configs(schedule: &Schedule<Bank>) -> Vec<Either<Config, Config>> {
         configs(schedule.setup.nodes, schedule.setup.extra)
     }
 
-    /// Tags are used in rotation, so a tag is free when the request one window earlier is answered.
+    /// A request waits for the answer to the request one window earlier. An odd amount gets the lowest free tag, and an
+    /// even amount gets the next free tag in rotation.
     fn step(Deposits(account, amounts): &Deposits, node: NodeId, history: &History<Bank>) -> Step<Bank> {
         let latest = || history.facts.iter().rev().filter(|noted| noted.node == node).map(|noted| &noted.fact);
-        let life = || latest().take_while(|fact| !matches!(fact, Fact::Crashed));
         let asked =
             |fact: &Fact<Bank>| if let Fact::Asked(Either::Second(request)) = fact { Some(*request) } else { None };
-        let tag = life().find_map(asked).map_or(0, |last| (last.tag + 1) % history.run.extra as u8);
-        let has_tag = |fact: &&Fact<Bank>| match fact {
-            Fact::Asked(Either::Second(request)) => request.tag == tag,
-            Fact::Told(Either::Second(answer)) => answer.tag == tag,
-            _ => false,
+        let (window, mut told) = (history.run.extra as u8, [false; 256]);
+        let tag_and_is_open = |fact: &Fact<Bank>| {
+            if let Fact::Told(Either::Second(answer)) = fact {
+                told[usize::from(answer.tag)] = true;
+            }
+            asked(fact).map(|Request { tag, .. }| (tag, !std::mem::take(&mut told[usize::from(tag)])))
         };
-        if let Some(Fact::Asked(_)) = life().find(has_tag) {
+        let life = latest().take_while(|fact| !matches!(fact, Fact::Crashed));
+        let recent: Vec<(u8, bool)> = life.filter_map(tag_and_is_open).take(window.into()).collect();
+        if let Some((_, true)) = recent.get(usize::from(window) - 1) {
             return Step::Wait;
         }
         let last = latest().filter_map(asked).map(|request| request.deposit.amount).find(|last| amounts.contains(last));
         let amount = last.map(|last| last + 1).filter(|next| amounts.contains(next)).unwrap_or(amounts.start);
+        let first = recent.first().filter(|_| amount.is_multiple_of(2)).map_or(0, |(tag, _)| tag + 1);
+        let mut tags = (first..first + window).map(|tag| tag % window);
+        let Some(tag) = tags.find(|tag| !recent.contains(&(*tag, true))) else { return Step::Wait };
         let request = Either::Second(Request { tag, deposit: Deposit { account: *account, amount } });
         if amount + 1 == amounts.end { Step::Ask(request) } else { Step::Repeat { at_ms: 0, node, request } }
     }

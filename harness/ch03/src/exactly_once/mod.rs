@@ -4,13 +4,15 @@
 //!
 //! - [`contract`]: what you implement ([`CommandServer`], [`CommandClient`]) and what you are given ([`Ledger`]).
 //! - `books`: what the applications know, and whether the ledger and the answers agree.
-//! - `schedules`: which schedules test each promise; `small`: clusters whose runs are all explored.
+//! - `schedules`: which schedules test each promise; `rounds`: the general random schedule.
+//! - `small`: clusters whose runs are all explored.
 //! - `promises`: what is checked.
 
 mod books;
 pub mod contract;
 mod playground;
 mod promises;
+mod rounds;
 mod schedules;
 mod small;
 

@@ -3,7 +3,7 @@
 use explore::{Evidence, Verdict};
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, no_verdict};
 
-use super::books::{Books, LOST, RECEIPT, STRAY, TWICE};
+use super::books::{Books, LOST, RECEIPT, STRAY, TWICE, is_too_open};
 use super::contract::{Account, Bank, Deposits, server};
 
 /// The server, and two clients that each have at most two requests open.
@@ -32,9 +32,7 @@ fn menu(menu: &Menu<'_, Bank>) -> Vec<(&'static str, Deposits)> {
     items.into_iter().filter(|(_, deposit)| menu.node != server() && !is_in_a_series(deposit.1.start)).collect()
 }
 
-/// Checks the books. Each unanswered deposit may or may not have taken effect, and doubles the number of sums to try.
+/// Checks the books, unless that would take too long.
 fn fits<const WRONG: u8>(seen: &History<Bank>, counts: &mut Evidence) -> Verdict {
-    const MOST_UNANSWERED: usize = 12;
-    let is_too_much = seen.requests().count() > seen.answers().count() + MOST_UNANSWERED;
-    if is_too_much { no_verdict(counts) } else { seen.keeps(Books::about::<WRONG>()) }
+    if is_too_open(seen) { no_verdict(counts) } else { seen.keeps(Books::about::<WRONG>()) }
 }

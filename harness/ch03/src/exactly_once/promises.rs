@@ -16,14 +16,14 @@ const ASKED_AGAIN: &str = "a client retries a request that a crash of the server
 
 type History = processes::History<Bank>;
 
-/// Every promise of the contract.
+/// Every promise of the contract. The later promises check all rules, because their schedules combine all faults.
 pub fn all() -> Vec<Promise<Clients<Bank>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("every_request_is_answered", 16, troubles, in_time::<0>, &[ANSWERED, MESSAGE_LOST, RESTARTED]),
+        promise("every_request_is_answered", 20, troubles, in_time::<0>, &[ANSWERED, MESSAGE_LOST, RESTARTED]),
         promise("a_repeated_message_takes_effect_once", 10, repeats, fits::<TWICE>, &[ANSWERED, DUPLICATED]),
         promise("equal_requests_are_two_deposits", 10, equals, fits::<LOST>, &[ANSWERED]),
-        promise("clients_do_not_disturb_each_other", 12, several_clients, in_time::<LOST>, &[ANSWERED]),
+        promise("clients_do_not_disturb_each_other", 16, several_clients, in_time::<ALL>, &[ANSWERED]),
         promise("a_request_gets_its_own_receipt", 10, repeats, fits::<RECEIPT>, &[ANSWERED, OVERTAKEN]),
         promise("a_request_is_answered_once", 10, repeats, fits::<STRAY>, &[ANSWERED, DUPLICATED]),
         promise(
@@ -33,11 +33,16 @@ pub fn all() -> Vec<Promise<Clients<Bank>>> {
             repeats_nothing,
             &[ANSWERED, RESTARTED, ASKED_AGAIN],
         ),
-        promise("what_was_answered_survives_every_crash", 12, server_crashes, fits::<LOST>, &[ANSWERED, RESTARTED]),
-        promise("a_very_late_message_changes_nothing", 17, very_late, fits::<TWICE>, &[ANSWERED, DUPLICATED]),
-        // Also checks the time, because a mistake here may mean that the client is never served again.
-        promise("a_restarted_client_asks_for_something_new", 17, new_lives, in_time::<SUM>, &[ANSWERED, RESTARTED]),
-        promise("what_is_kept_stays_small", 7, many, small_disks, &[ANSWERED, RESTARTED]),
+        promise(
+            "what_was_answered_survives_every_crash",
+            28,
+            server_crashes,
+            in_time::<{ ALL & !TWICE }>,
+            &[ANSWERED, RESTARTED],
+        ),
+        promise("a_very_late_message_changes_nothing", 36, very_late, in_time::<ALL>, &[ANSWERED, DUPLICATED]),
+        promise("a_restarted_client_asks_for_something_new", 48, new_lives, in_time::<ALL>, &[ANSWERED, RESTARTED]),
+        promise("what_is_kept_stays_small", 12, many, small_disks, &[ANSWERED, RESTARTED]),
         promise("calm_weather_costs_few_messages", 12, calm, few_messages, &[ANSWERED]),
     ]
 }
@@ -113,8 +118,10 @@ fn last_loss_ms(seen: &History) -> Option<u64> {
 }
 
 fn small_disks(seen: &History, counts: &mut Evidence) -> Verdict {
-    fits::<0>(seen, counts)?;
-    let Some((bytes, event, node)) = seen.fullest.filter(|(bytes, ..)| *bytes > DISK_BYTES) else { return Ok(()) };
+    let Some((bytes, event, node)) = seen.fullest.filter(|(bytes, ..)| *bytes > DISK_BYTES) else {
+        // A node must not stay small by forgetting what it needs.
+        return if is_too_open(seen) { in_time::<0>(seen, counts) } else { in_time::<ALL>(seen, counts) };
+    };
     let answers = seen.answers().filter(|(noted, _)| noted.event <= event).count();
     let breach = Breach::new(
         format!("after {answers} answers there were {bytes} bytes on the disk of {node}"),
@@ -126,11 +133,10 @@ fn small_disks(seen: &History, counts: &mut Evidence) -> Verdict {
 }
 
 fn few_messages(seen: &History, counts: &mut Evidence) -> Verdict {
-    fits::<0>(seen, counts)?;
     let (sent, requests, clients) = (seen.sent(), seen.requests().count() as u64, seen.run.nodes as u64 - 1);
     let most = requests * MESSAGES_PER_REQUEST + clients * MESSAGES_PER_CLIENT;
     if sent <= most {
-        return Ok(());
+        return in_time::<ALL>(seen, counts);
     }
     Err(Breach::new(
         format!("{sent} messages were sent for {requests} requests, and nothing had failed"),

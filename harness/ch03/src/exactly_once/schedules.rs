@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::variety::any_network;
 use harness::processes::{self, Act, Aimed, Entry, Run, Who};
 use rand::RngExt;
 use rand::seq::SliceRandom;
@@ -13,6 +14,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::*;
+use super::rounds::rounds;
 
 type Schedule = processes::Schedule<Bank>;
 /// When to ask for deposits, and of which amounts.
@@ -57,17 +59,12 @@ fn storm(draw: &mut Draw, kinds: &[Kind], mut faults: Vec<Fault>) -> Schedule {
     schedule(draw, 1, STORM_MS, &asked.map(|(at_ms, amount)| (at_ms, amount..amount + 1)), faults)
 }
 
-/// One of: faults of everything except the client; a long outage; no faults; more requests than twelve bits can count.
+/// One of: faults of everything except the client; a long outage; no faults; lost messages; rounds.
 pub fn troubles(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => outage(draw),
         1 => calm(draw),
-        2 => {
-            let lost = Fault::Lose { from: server(), to: NodeId::new(1), nth: 7 };
-            let mut schedule = schedule(draw, 1, 20_000, &[(10, 100..4_200)], vec![lost]);
-            schedule.setup.extra = 4;
-            schedule
-        }
+        2 | 16.. => rounds(draw, 4, 1),
         3 | 4 => losses(draw),
         _ => storm(draw, &[&Kind::NETWORK[..], &[Kind::Crash, Kind::Pause, Kind::SlowNode]].concat(), Vec::new()),
     }
@@ -110,7 +107,8 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
 pub fn server_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         2 | 5 | 8 => crashes_at_syncs(draw),
-        9.. => crashes_halfway(draw),
+        9..12 => crashes_halfway(draw),
+        12.. => rounds(draw, MOST_CLIENTS, 1),
         _ => storm(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))]),
     }
 }
@@ -163,14 +161,9 @@ fn crowd(draw: &mut Draw, every_ms: u64) -> Schedule {
     schedule
 }
 
-/// Two to six clients that do the same at the same time, or a crowd of clients.
+/// A crowd of clients without faults, or rounds without crashes.
 pub fn several_clients(draw: &mut Draw) -> Schedule {
-    if draw.index >= 10 {
-        return crowd(draw, if draw.index.is_multiple_of(2) { 0 } else { 3 });
-    }
-    let (clients, count) = (draw.random.random_range(2..=6), draw.random.random_range(1..=3));
-    let faults = swarm(draw, clients, &[Kind::Duplication, Kind::Delay]);
-    schedule(draw, clients, STORM_MS, &[(10, 100..100 + count)], faults)
+    if draw.index < 14 { rounds(draw, MOST_CLIENTS, 0) } else { crowd(draw, if draw.index == 14 { 0 } else { 3 }) }
 }
 
 /// A client crashes once or several times, and is asked for a deposit in each life, often for the same amount.
@@ -182,6 +175,7 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
         0 => return many_lives(draw),
         1 => return round_lives(draw),
         16 => return long_life(draw),
+        17.. => return rounds(draw, MOST_CLIENTS, 2),
         _ => {}
     }
     let (node, mut back_ms) = (NodeId::new(1), 0);
@@ -246,10 +240,9 @@ fn round_lives(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// A client that crashes after more deposits than ten bits can count. It may have used up the numbers that it reserved
-/// at its boot.
+/// A client that crashes after more deposits than ten bits can count. It may have used up its reserved numbers.
 fn long_life(draw: &mut Draw) -> Schedule {
-    let count = draw.random.random_range(1_030..=1_100);
+    let count = 1_025;
     // The slowest correct client needs this long with four requests at a time.
     let at_ms = count * (PROMPT_MS + 20) / 4;
     let asked = [(10, 100..100 + count), (at_ms + 10, 1..4)];
@@ -262,9 +255,7 @@ fn long_life(draw: &mut Draw) -> Schedule {
 pub fn very_late(draw: &mut Draw) -> Schedule {
     match draw.index {
         12 => late_retries(draw),
-        13 => late_in_a_crowd(draw),
-        14.. => late_across_crashes(draw),
-        _ => late_duplicate(draw),
+        _ => rounds(draw, MOST_CLIENTS, if draw.index < 12 { draw.index as usize % 2 } else { 2 }),
     }
 }
 
@@ -282,41 +273,9 @@ fn late_retries(draw: &mut Draw) -> Schedule {
     schedule(draw, 1, until_ms + LATEST_MS, &[(10, 1..2), (asked_ms, 10..11)], faults)
 }
 
-/// The most clients make a deposit each. Duplicates of their first messages arrive when all of them were served.
-fn late_in_a_crowd(draw: &mut Draw) -> Schedule {
-    let again = |client, nth| Fault::Duplicate { from: NodeId::new(client), to: server(), nth, after_ms: 1_000 };
-    let faults = (1..=MOST_CLIENTS).flat_map(|client| [again(client, 1), again(client, 2)]).collect();
-    schedule(draw, MOST_CLIENTS, 2_000, &[(10, 100..101)], faults)
-}
-
-/// A client has a longer life, a short one and one of either kind, and the server crashes too. Each of the client's
-/// first messages arrives again at a random time, so old numbers meet both higher and lower numbers of later lives.
-fn late_across_crashes(draw: &mut Draw) -> Schedule {
-    let (client, life_ms) = (NodeId::new(1), 1_000);
-    let counts = [draw.random.random_range(9..=12), draw.random.random_range(1..=2), draw.random.random_range(1..=12)];
-    let asked: Vec<Asked> =
-        (0..).zip(counts).map(|(life, count)| (life * life_ms + 10, 100 << life..(100 << life) + count)).collect();
-    let mut faults = vec![crash(client, When::At(life_ms)), crash(client, When::At(2 * life_ms))];
-    faults.push(crash(server(), When::At(draw.random.random_range(life_ms..3 * life_ms))));
-    for nth in 1..=30 {
-        let after_ms = draw.random.random_range(life_ms / 2..3 * life_ms);
-        faults.push(Fault::Duplicate { from: client, to: server(), nth, after_ms });
-    }
-    schedule(draw, 1, 6 * life_ms, &asked, faults)
-}
-
-/// A duplicate of one of the first messages arrives much later: after a few seconds or nearly a minute, and after
-/// dozens or hundreds of deposits of one client or many.
-fn late_duplicate(draw: &mut Draw) -> Schedule {
-    let after_ms = draw.random.random_range(if draw.index % 4 < 2 { 2_000..=6_000 } else { 50_000..=LATEST_MS });
-    let (clients, count) = [(1, 50), (1, 300), (draw.random.random_range(5..=6), 10)][draw.index as usize % 3];
-    let again = Fault::Duplicate { from: NodeId::new(1), to: server(), nth: draw.random.random_range(1..=6), after_ms };
-    schedule(draw, clients, after_ms + 2_000, &[(10, 100..100 + count)], vec![again])
-}
-
 /// Client and server restart more often than there may be bytes on a disk, and then there is a request.
 fn many_boots(draw: &mut Draw) -> Schedule {
-    let (every_ms, boots) = (draw.random.random_range(6..=8), DISK_BYTES as u64 + 50);
+    let (every_ms, boots) = (draw.random.random_range(6..=8), MOST_RESTARTS);
     let heal_ms = 50 + boots * every_ms;
     let crashes = [NodeId::new(1), server()].map(|node| crash(node, When::Every(every_ms, Span::new(50, heal_ms))));
     schedule(draw, 1, heal_ms, &[(10, 1..2), (heal_ms, 1..2)], crashes.into())
@@ -332,9 +291,10 @@ fn short_lives(draw: &mut Draw) -> Schedule {
 
 /// Nothing fails, and clients ask for more as soon as they may. When half of their requests are answered, the other
 /// half is in flight, so some request is always open.
-fn steady(draw: &mut Draw) -> Schedule {
+fn steady(draw: &mut Draw, clients: usize, count: u64) -> Schedule {
     let message_ms = draw.random.random_range(6..=10);
-    let mut schedule = schedule(draw, 4, 0, &[(10, 1..3), (10 + message_ms, 1_000..1_300)], Vec::new());
+    let mut schedule = schedule(draw, clients, 0, &[(10, 1..3), (10 + message_ms, 1_000..1_000 + count)], Vec::new());
+    schedule.setup.end_ms += count * (PROMPT_MS + 20) / 4;
     schedule.setup.latency_us = (1_000 * message_ms, 1_000 * message_ms);
     schedule.setup.extra = 4;
     schedule
@@ -342,18 +302,18 @@ fn steady(draw: &mut Draw) -> Schedule {
 
 /// Many requests, from up to four clients and sometimes for large amounts, and nodes that restart many times.
 pub fn many(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        2 => return steady(draw),
-        5 => return many_boots(draw),
-        6 => return short_lives(draw),
-        _ => {}
-    }
-    let clients = [1, 1, 4, 4, 2, 3][draw.index as usize % 6];
+    let (clients, least) = match draw.index {
+        0 => return steady(draw, 4, 300),
+        1 => (1, 1_000),
+        2 => (4, LARGE),
+        3 => return many_boots(draw),
+        4 => return short_lives(draw),
+        5 => return steady(draw, 1, MOST_REQUESTS - 2),
+        6 => return crashes_at_syncs(draw),
+        _ => return rounds(draw, 4, 2),
+    };
     let mut faults = swarm(draw, clients, &[Kind::Loss, Kind::Delay, Kind::Duplication]);
-    if draw.index % 2 == 1 {
-        faults.push(crash(NodeId::new(1), When::Every(draw.random.random_range(30..=40), Span::new(50, 5_000))));
-    }
-    let least = if draw.index == 3 { LARGE } else { 1_000 };
+    faults.push(crash(NodeId::new(1), When::Every(draw.random.random_range(30..=40), Span::new(50, 5_000))));
     let mut schedule = schedule(draw, clients, 5_000, &[(10, least..least + 400 / clients as u64)], faults);
     schedule.setup.extra = clients as u32;
     schedule
@@ -367,8 +327,9 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     }
     let clients = draw.random.random_range(1..=3);
     if draw.index % 3 != 1 {
-        let count = draw.random.random_range(5..=15);
-        return schedule(draw, clients, 0, &[(10, 100..100 + count)], Vec::new());
+        let count = draw.random.pick(&[1, 5, 15, 60]);
+        let Schedule { setup, entries } = schedule(draw, clients, 0, &[(1, 100..100 + count)], Vec::new());
+        return Schedule { setup: any_network(setup, &mut draw.random), entries };
     }
     let (count, end_ms) = if draw.index == 4 { (1, BUDGET_MS) } else { (draw.random.random_range(1..=5), 63_000) };
     let later_ms = end_ms - 3_000;

@@ -10,12 +10,11 @@ use super::contract::*;
 type Search = (&'static str, fn() -> Small<Bank>, fn() -> Books);
 
 /// Which cluster is searched for which check.
-pub const SEARCHES: [Search; 9] = [
+pub const SEARCHES: [Search; 8] = [
     ("every_request_is_answered", calm, Books::about::<0>),
     ("a_repeated_message_takes_effect_once", || small(1, 4, About::Late, 0), Books::about::<TWICE>),
     ("clients_do_not_disturb_each_other", || small(2, 4, About::Partitions, 0), Books::about::<LOST>),
-    ("a_request_gets_its_own_receipt", anything, Books::about::<RECEIPT>),
-    ("a_request_is_answered_once", anything, Books::about::<STRAY>),
+    ("a_request_gets_its_own_receipt", anything, Books::about::<{ RECEIPT | STRAY }>),
     ("a_crash_of_the_server_repeats_nothing", server_crashes, Books::about::<TWICE>),
     ("what_was_answered_survives_every_crash", server_crashes, Books::about::<LOST>),
     ("a_very_late_message_changes_nothing", anything, Books::about::<TWICE>),

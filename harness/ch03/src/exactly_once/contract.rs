@@ -36,7 +36,7 @@ use sim::{Protocol, Tone};
 /// - In a fault-free run (nothing fails, and messages take no longer than 10 ms), every request is answered within
 ///   [`PROMPT_MS`]. In such a run, at most [`MESSAGES_PER_REQUEST`] messages are sent for each request, plus
 ///   [`MESSAGES_PER_CLIENT`] for each client. This budget does not grow with time. It holds for runs of up to
-///   [`BUDGET_MS`], also if there are no requests for most of that time.
+///   [`BUDGET_MS`], also if there are no requests for most or all of that time.
 /// - Whenever an answer is given, each node (server or client) has at most [`DISK_BYTES`] synced on its disk. This
 ///   holds however many requests there were, and however often any node restarted. Only this promise is limited to at
 ///   most four clients; all others hold for up to [`MOST_CLIENTS`].

@@ -5,7 +5,7 @@ use harness::Either;
 use harness::exercise::{Judge, Promise};
 use harness::processes::evidence::{DUPLICATED, LOST as MESSAGE_LOST, OVERTAKEN, RESTARTED};
 use harness::processes::{self, Clients, Fact, Noted, Sends};
-use sim::{Fault, Lane};
+use sim::{Fault, Lane, When};
 
 use super::books::*;
 use super::contract::*;
@@ -85,7 +85,9 @@ fn in_time<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
     for (place, asked, request) in seen.requests() {
         let Either::Second(Request { tag, deposit }) = request else { continue };
         let (node, asked_ms) = (asked.node, asked.at_ms());
-        let (due_ms, calm) = match seen.faults.is_empty() {
+        // Until the first crash, no node can tell the run from a fault-free one.
+        let is_later = |fault: &Fault| matches!(*fault, Fault::Crash { when: When::At(at_ms), .. } if at_ms > asked_ms + PROMPT_MS);
+        let (due_ms, calm) = match seen.faults.iter().all(is_later) {
             true => (asked_ms + PROMPT_MS, "nothing had failed".to_owned()),
             false => (asked_ms.max(heal_ms) + PATIENCE_MS, format!("nothing had failed since {heal_ms} ms")),
         };

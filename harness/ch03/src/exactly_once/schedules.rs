@@ -107,10 +107,26 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
 pub fn server_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         2 | 5 | 8 => crashes_at_syncs(draw),
+        7 => old_age(draw),
         9..12 => crashes_halfway(draw),
         12.. => rounds(draw, MOST_CLIENTS, 1),
         _ => storm(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))]),
     }
+}
+
+/// The server crashes after most of the longest run, so its monotonic clock starts again far behind. Its last answers
+/// are lost. Retries arrive after a long outage, and duplicates arrive later still.
+fn old_age(draw: &mut Draw) -> Schedule {
+    let (client, heal_ms) = (NodeId::new(1), BUDGET_MS - PATIENCE_MS - 1_000);
+    let asked_ms = heal_ms - LATEST_MS;
+    let (crash_ms, until_ms) = (asked_ms + PROMPT_MS, asked_ms + OUTAGE_MS - 1_000);
+    let mut faults = vec![
+        Fault::OneWay { from: vec![server()], to: vec![client], span: Span::new(asked_ms, crash_ms) },
+        crash(server(), When::At(crash_ms)),
+        Fault::Partition { side: vec![server()], span: Span::new(crash_ms, until_ms) },
+    ];
+    faults.extend((1..=5).map(|nth| Fault::Duplicate { from: client, to: server(), nth, after_ms: LATEST_MS - 1_000 }));
+    schedule(draw, 1, heal_ms, &[(10, 1..2), (asked_ms, 10..12), (heal_ms, 100..101)], faults)
 }
 
 /// The server crashes when it syncs several writes, and the first one, two or three survive. There are so many large
@@ -300,6 +316,18 @@ fn steady(draw: &mut Draw, clients: usize, count: u64) -> Schedule {
     schedule
 }
 
+/// One client gets almost all requests that a run may have, without faults. Then it restarts, and so does the server.
+/// Both must go on from the largest numbers that they can reach.
+fn longest_life(draw: &mut Draw) -> Schedule {
+    let mut schedule = steady(draw, 1, MOST_REQUESTS - 5);
+    let (node, at_ms) = (NodeId::new(1), schedule.setup.end_ms);
+    schedule.entries.extend([node, server()].map(|node| Entry::Fault(crash(node, When::At(at_ms)))));
+    schedule.entries.push(Entry::Ask { node, ask: Deposits(Account(1), 10..13), at_ms: at_ms + 10 });
+    schedule.setup.heal_ms = at_ms + 10;
+    schedule.setup.end_ms += PATIENCE_MS + 1_000;
+    schedule
+}
+
 /// Many requests, from up to four clients and sometimes for large amounts, and nodes that restart many times.
 pub fn many(draw: &mut Draw) -> Schedule {
     let (clients, least) = match draw.index {
@@ -308,7 +336,7 @@ pub fn many(draw: &mut Draw) -> Schedule {
         2 => (4, LARGE),
         3 => return many_boots(draw),
         4 => return short_lives(draw),
-        5 => return steady(draw, 1, MOST_REQUESTS - 2),
+        5 => return longest_life(draw),
         6 => return crashes_at_syncs(draw),
         _ => return rounds(draw, 4, 2),
     };
@@ -319,21 +347,28 @@ pub fn many(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Nothing fails. In every third run there are few requests, and then none for one minute or for ten. One run has
-/// a crowd of clients.
+/// Nothing fails. Requests come all at once, from a crowd of clients, far apart, or never. The fewer requests a long
+/// run has, the less of the budget is left for messages that depend on time.
 pub fn calm(draw: &mut Draw) -> Schedule {
-    if draw.index == 11 {
-        return crowd(draw, 0);
+    match draw.index {
+        1 => quiet(draw, 2, &[10, 10, 60_000], 63_000),
+        4 => quiet(draw, 1, &[10, BUDGET_MS - 3_000], BUDGET_MS),
+        7 => quiet(draw, 1, &[], BUDGET_MS),
+        9 => quiet(draw, 1, &(1..=12).map(|nth| nth * 11_000).collect::<Vec<_>>(), 135_000),
+        10 => quiet(draw, 1, &[10], BUDGET_MS),
+        11 => crowd(draw, 0),
+        _ => {
+            let (clients, count) = (draw.random.random_range(1..=3), draw.random.pick(&[1, 5, 15, 60]));
+            let Schedule { setup, entries } = schedule(draw, clients, 0, &[(1, 100..100 + count)], Vec::new());
+            Schedule { setup: any_network(setup, &mut draw.random), entries }
+        }
     }
-    let clients = draw.random.random_range(1..=3);
-    if draw.index % 3 != 1 {
-        let count = draw.random.pick(&[1, 5, 15, 60]);
-        let Schedule { setup, entries } = schedule(draw, clients, 0, &[(1, 100..100 + count)], Vec::new());
-        return Schedule { setup: any_network(setup, &mut draw.random), entries };
-    }
-    let (count, end_ms) = if draw.index == 4 { (1, BUDGET_MS) } else { (draw.random.random_range(1..=5), 63_000) };
-    let later_ms = end_ms - 3_000;
-    let mut schedule = schedule(draw, clients, 0, &[(10, 100..100 + count), (later_ms, 100..101)], Vec::new());
+}
+
+/// A fault-free run that lasts until `end_ms`. Each client is asked for one deposit at each of these moments.
+fn quiet(draw: &mut Draw, clients: usize, moments_ms: &[u64], end_ms: u64) -> Schedule {
+    let asked: Vec<Asked> = moments_ms.iter().map(|at_ms| (*at_ms, 100..101)).collect();
+    let mut schedule = schedule(draw, clients, 0, &asked, Vec::new());
     schedule.setup.end_ms = end_ms;
     schedule
 }

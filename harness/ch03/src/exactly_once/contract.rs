@@ -22,8 +22,8 @@ use sim::{Protocol, Tone};
 /// # What server and clients promise together
 ///
 /// - A deposit that a client was asked for takes effect at most once, however often its messages are sent, duplicated
-///   or delayed. This also holds for a message that arrives [`LATEST_MS`] and hundreds of deposits late, and whatever
-///   the server forgot in a crash.
+///   or delayed. This also holds for a message that arrives [`LATEST_MS`] late, after any number of deposits and
+///   restarts, and whatever the server forgot in a crash.
 /// - Two requests are two deposits, even if they look the same. They may come from one client, from two clients, or
 ///   from one client before and after a crash.
 /// - An answer is the receipt of the request's own deposit: the balance right after that deposit took effect. All
@@ -47,8 +47,9 @@ use sim::{Protocol, Tone};
 /// # Limits
 ///
 /// A run lasts at most [`BUDGET_MS`] and has at most [`MOST_REQUESTS`] requests. Each node restarts at most
-/// [`MOST_RESTARTS`] times. A node may be down, paused or slow during an outage. Timers and the monotonic clock do not
-/// drift. Any client may be asked for any account, under any free tag.
+/// [`MOST_RESTARTS`] times. A node may be down, paused or slow during an outage. All outages of a run together last at
+/// most [`ALL_OUTAGES_MS`]. Timers and the monotonic clock do not drift. Any client may be asked for any account, under
+/// any free tag.
 pub trait CommandServer: Process<Config = Config, Input = Infallible, Output = Infallible> {
     /// The balance of an account, as far as the server knows now. It includes every deposit that took effect.
     fn balance(&self, account: Account) -> u64;
@@ -68,6 +69,9 @@ pub const PATIENCE_MS: u64 = 2_000;
 
 /// No outage lasts longer than this, in milliseconds.
 pub const OUTAGE_MS: u64 = 20_000;
+
+/// All outages of a run together last no longer than this, in milliseconds.
+pub const ALL_OUTAGES_MS: u64 = 120_000;
 
 /// A message may be delayed by this much, in milliseconds.
 pub const LATEST_MS: u64 = 60_000;

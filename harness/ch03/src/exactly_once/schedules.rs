@@ -59,12 +59,13 @@ fn storm(draw: &mut Draw, kinds: &[Kind], mut faults: Vec<Fault>) -> Schedule {
     schedule(draw, 1, STORM_MS, &asked.map(|(at_ms, amount)| (at_ms, amount..amount + 1)), faults)
 }
 
-/// One of: faults of everything except the client; a long outage; no faults; lost messages; rounds.
+/// One of: faults of everything except the client; one long outage or many; no faults; lost messages; rounds.
 pub fn troubles(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => outage(draw),
         1 => calm(draw),
-        2 | 16.. => rounds(draw, 4, 1),
+        2 | 16 | 17 => rounds(draw, 4, 1),
+        18.. => many_outages(draw),
         3 | 4 => losses(draw),
         _ => storm(draw, &[&Kind::NETWORK[..], &[Kind::Crash, Kind::Pause, Kind::SlowNode]].concat(), Vec::new()),
     }
@@ -86,6 +87,22 @@ fn outage(draw: &mut Draw) -> Schedule {
     let spans = [Span::new(5, pause_ms), Span::new(pause_ms + back_ms, until_ms)];
     let outage = spans.map(|span| Fault::Partition { side: vec![server()], span });
     schedule(draw, 1, until_ms, &[(10, 100..101)], outage.into())
+}
+
+/// No answers arrive during a few long outages or many short ones, each with a full window of requests. Nobody
+/// restarts, so whatever a node counts or uses up in an outage adds up.
+fn many_outages(draw: &mut Draw) -> Schedule {
+    let for_ms = if draw.index.is_multiple_of(2) { OUTAGE_MS } else { draw.random.random_range(1_000..=2_000) };
+    let (mut asked, mut faults, mut heal_ms) = (Vec::new(), Vec::new(), 0);
+    for nth in 1..=ALL_OUTAGES_MS / for_ms {
+        let at_ms = heal_ms + PATIENCE_MS + draw.random.random_range(100..=500);
+        heal_ms = at_ms + for_ms;
+        asked.push((at_ms, 100 * nth..100 * nth + 4));
+        faults.push(Fault::OneWay { from: vec![server()], to: vec![NodeId::new(1)], span: Span::new(at_ms, heal_ms) });
+    }
+    let mut schedule = schedule(draw, 1, heal_ms, &asked, faults);
+    schedule.setup.extra = 4;
+    schedule
 }
 
 /// Messages are reordered, duplicated, delayed and lost. In every other run no answer arrives for a while, so the
@@ -289,12 +306,22 @@ fn late_retries(draw: &mut Draw) -> Schedule {
     schedule(draw, 1, until_ms + LATEST_MS, &[(10, 1..2), (asked_ms, 10..11)], faults)
 }
 
-/// Client and server restart more often than there may be bytes on a disk, and then there is a request.
+/// Duplicates of these messages of the first client, and of these messages to it.
+fn duplicates(numbers: impl Iterator<Item = u32>, after_ms: u64) -> impl Iterator<Item = Fault> {
+    let links = [(NodeId::new(1), server()), (server(), NodeId::new(1))];
+    numbers.flat_map(move |nth| links.map(|(from, to)| Fault::Duplicate { from, to, nth, after_ms }))
+}
+
+/// Client and server restart more often than there may be bytes on a disk, and then there is a request. After three
+/// quarters of the restarts there is a request too, followed by duplicates of the very first messages.
 fn many_boots(draw: &mut Draw) -> Schedule {
-    let (every_ms, boots) = (draw.random.random_range(6..=8), MOST_RESTARTS);
-    let heal_ms = 50 + boots * every_ms;
-    let crashes = [NodeId::new(1), server()].map(|node| crash(node, When::Every(every_ms, Span::new(50, heal_ms))));
-    schedule(draw, 1, heal_ms, &[(10, 1..2), (heal_ms, 1..2)], crashes.into())
+    let every_ms = draw.random.random_range(6..=8);
+    let (rest_ms, heal_ms) = (50 + MOST_RESTARTS * 3 / 4 * every_ms, 1_050 + MOST_RESTARTS * every_ms);
+    let mut faults: Vec<Fault> = duplicates(1..=2, rest_ms + 500).collect();
+    for span in [Span::new(50, rest_ms), Span::new(rest_ms + 1_000, heal_ms)] {
+        faults.extend([NodeId::new(1), server()].map(|node| crash(node, When::Every(every_ms, span))));
+    }
+    schedule(draw, 1, heal_ms, &[(10, 1..2), (rest_ms + 10, 10..11), (heal_ms, 1..2)], faults)
 }
 
 /// The server crashes after every few deposits. So it must also clean up what its earlier lives left on the disk.
@@ -316,11 +343,14 @@ fn steady(draw: &mut Draw, clients: usize, count: u64) -> Schedule {
     schedule
 }
 
-/// One client gets almost all requests that a run may have, without faults. Then it restarts, and so does the server.
-/// Both must go on from the largest numbers that they can reach.
+/// One client gets almost all requests that a run may have. Duplicates arrive from a few to thousands of deposits late.
+/// Then the client restarts, and so does the server. Both must go on from the largest numbers that they can reach.
 fn longest_life(draw: &mut Draw) -> Schedule {
     let mut schedule = steady(draw, 1, MOST_REQUESTS - 5);
     let (node, at_ms) = (NodeId::new(1), schedule.setup.end_ms);
+    // There is one distance between each two powers of two, where a comparison of numbers that wrap around goes wrong.
+    let numbers = (0..=10).map(|power| MOST_REQUESTS as u32 - 3 - (3 << power));
+    schedule.entries.extend(duplicates(numbers, LATEST_MS - 1_000).map(Entry::Fault));
     schedule.entries.extend([node, server()].map(|node| Entry::Fault(crash(node, When::At(at_ms)))));
     schedule.entries.push(Entry::Ask { node, ask: Deposits(Account(1), 10..13), at_ms: at_ms + 10 });
     schedule.setup.heal_ms = at_ms + 10;
@@ -331,7 +361,7 @@ fn longest_life(draw: &mut Draw) -> Schedule {
 /// Many requests, from up to four clients and sometimes for large amounts, and nodes that restart many times.
 pub fn many(draw: &mut Draw) -> Schedule {
     let (clients, least) = match draw.index {
-        0 => return steady(draw, 4, 300),
+        0 => return steady(draw, 4, 150),
         1 => (1, 1_000),
         2 => (4, LARGE),
         3 => return many_boots(draw),

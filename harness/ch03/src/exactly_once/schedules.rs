@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::variety::any_network;
 use harness::processes::{self, Act, Aimed, Entry, Run, Who};
 use rand::RngExt;
 use rand::seq::SliceRandom;
@@ -13,6 +14,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::*;
+use super::rounds::rounds;
 
 type Schedule = processes::Schedule<Bank>;
 /// When to ask for deposits, and of which amounts.
@@ -57,17 +59,13 @@ fn storm(draw: &mut Draw, kinds: &[Kind], mut faults: Vec<Fault>) -> Schedule {
     schedule(draw, 1, STORM_MS, &asked.map(|(at_ms, amount)| (at_ms, amount..amount + 1)), faults)
 }
 
-/// One of: faults of everything except the client; a long outage; no faults; more requests than twelve bits can count.
+/// One of: faults of everything except the client; one long outage or many; no faults; lost messages; rounds.
 pub fn troubles(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => outage(draw),
         1 => calm(draw),
-        2 => {
-            let lost = Fault::Lose { from: server(), to: NodeId::new(1), nth: 7 };
-            let mut schedule = schedule(draw, 1, 20_000, &[(10, 100..4_200)], vec![lost]);
-            schedule.setup.extra = 4;
-            schedule
-        }
+        2 | 16 | 17 => rounds(draw, 4, 1),
+        18.. => many_outages(draw),
         3 | 4 => losses(draw),
         _ => storm(draw, &[&Kind::NETWORK[..], &[Kind::Crash, Kind::Pause, Kind::SlowNode]].concat(), Vec::new()),
     }
@@ -91,6 +89,22 @@ fn outage(draw: &mut Draw) -> Schedule {
     schedule(draw, 1, until_ms, &[(10, 100..101)], outage.into())
 }
 
+/// No answers arrive during a few long outages or many short ones, each with a full window of requests. Nobody
+/// restarts, so whatever a node counts or uses up in an outage adds up.
+fn many_outages(draw: &mut Draw) -> Schedule {
+    let for_ms = if draw.index.is_multiple_of(2) { OUTAGE_MS } else { draw.random.random_range(1_000..=2_000) };
+    let (mut asked, mut faults, mut heal_ms) = (Vec::new(), Vec::new(), 0);
+    for nth in 1..=ALL_OUTAGES_MS / for_ms {
+        let at_ms = heal_ms + PATIENCE_MS + draw.random.random_range(100..=500);
+        heal_ms = at_ms + for_ms;
+        asked.push((at_ms, 100 * nth..100 * nth + 4));
+        faults.push(Fault::OneWay { from: vec![server()], to: vec![NodeId::new(1)], span: Span::new(at_ms, heal_ms) });
+    }
+    let mut schedule = schedule(draw, 1, heal_ms, &asked, faults);
+    schedule.setup.extra = 4;
+    schedule
+}
+
 /// Messages are reordered, duplicated, delayed and lost. In every other run no answer arrives for a while, so the
 /// client retries. A duplicate of the very first message arrives at about that time.
 pub fn repeats(draw: &mut Draw) -> Schedule {
@@ -110,9 +124,26 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
 pub fn server_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         2 | 5 | 8 => crashes_at_syncs(draw),
-        9.. => crashes_halfway(draw),
+        7 => old_age(draw),
+        9..12 => crashes_halfway(draw),
+        12.. => rounds(draw, MOST_CLIENTS, 1),
         _ => storm(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))]),
     }
+}
+
+/// The server crashes after most of the longest run, so its monotonic clock starts again far behind. Its last answers
+/// are lost. Retries arrive after a long outage, and duplicates arrive later still.
+fn old_age(draw: &mut Draw) -> Schedule {
+    let (client, heal_ms) = (NodeId::new(1), BUDGET_MS - PATIENCE_MS - 1_000);
+    let asked_ms = heal_ms - LATEST_MS;
+    let (crash_ms, until_ms) = (asked_ms + PROMPT_MS, asked_ms + OUTAGE_MS - 1_000);
+    let mut faults = vec![
+        Fault::OneWay { from: vec![server()], to: vec![client], span: Span::new(asked_ms, crash_ms) },
+        crash(server(), When::At(crash_ms)),
+        Fault::Partition { side: vec![server()], span: Span::new(crash_ms, until_ms) },
+    ];
+    faults.extend((1..=5).map(|nth| Fault::Duplicate { from: client, to: server(), nth, after_ms: LATEST_MS - 1_000 }));
+    schedule(draw, 1, heal_ms, &[(10, 1..2), (asked_ms, 10..12), (heal_ms, 100..101)], faults)
 }
 
 /// The server crashes when it syncs several writes, and the first one, two or three survive. There are so many large
@@ -163,14 +194,9 @@ fn crowd(draw: &mut Draw, every_ms: u64) -> Schedule {
     schedule
 }
 
-/// Two to six clients that do the same at the same time, or a crowd of clients.
+/// A crowd of clients without faults, or rounds without crashes.
 pub fn several_clients(draw: &mut Draw) -> Schedule {
-    if draw.index >= 10 {
-        return crowd(draw, if draw.index.is_multiple_of(2) { 0 } else { 3 });
-    }
-    let (clients, count) = (draw.random.random_range(2..=6), draw.random.random_range(1..=3));
-    let faults = swarm(draw, clients, &[Kind::Duplication, Kind::Delay]);
-    schedule(draw, clients, STORM_MS, &[(10, 100..100 + count)], faults)
+    if draw.index < 14 { rounds(draw, MOST_CLIENTS, 0) } else { crowd(draw, if draw.index == 14 { 0 } else { 3 }) }
 }
 
 /// A client crashes once or several times, and is asked for a deposit in each life, often for the same amount.
@@ -182,6 +208,7 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
         0 => return many_lives(draw),
         1 => return round_lives(draw),
         16 => return long_life(draw),
+        17.. => return rounds(draw, MOST_CLIENTS, 2),
         _ => {}
     }
     let (node, mut back_ms) = (NodeId::new(1), 0);
@@ -246,10 +273,9 @@ fn round_lives(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// A client that crashes after more deposits than ten bits can count. It may have used up the numbers that it reserved
-/// at its boot.
+/// A client that crashes after more deposits than ten bits can count. It may have used up its reserved numbers.
 fn long_life(draw: &mut Draw) -> Schedule {
-    let count = draw.random.random_range(1_030..=1_100);
+    let count = 1_025;
     // The slowest correct client needs this long with four requests at a time.
     let at_ms = count * (PROMPT_MS + 20) / 4;
     let asked = [(10, 100..100 + count), (at_ms + 10, 1..4)];
@@ -262,9 +288,7 @@ fn long_life(draw: &mut Draw) -> Schedule {
 pub fn very_late(draw: &mut Draw) -> Schedule {
     match draw.index {
         12 => late_retries(draw),
-        13 => late_in_a_crowd(draw),
-        14.. => late_across_crashes(draw),
-        _ => late_duplicate(draw),
+        _ => rounds(draw, MOST_CLIENTS, if draw.index < 12 { draw.index as usize % 2 } else { 2 }),
     }
 }
 
@@ -282,44 +306,22 @@ fn late_retries(draw: &mut Draw) -> Schedule {
     schedule(draw, 1, until_ms + LATEST_MS, &[(10, 1..2), (asked_ms, 10..11)], faults)
 }
 
-/// The most clients make a deposit each. Duplicates of their first messages arrive when all of them were served.
-fn late_in_a_crowd(draw: &mut Draw) -> Schedule {
-    let again = |client, nth| Fault::Duplicate { from: NodeId::new(client), to: server(), nth, after_ms: 1_000 };
-    let faults = (1..=MOST_CLIENTS).flat_map(|client| [again(client, 1), again(client, 2)]).collect();
-    schedule(draw, MOST_CLIENTS, 2_000, &[(10, 100..101)], faults)
+/// Duplicates of these messages of the first client, and of these messages to it.
+fn duplicates(numbers: impl Iterator<Item = u32>, after_ms: u64) -> impl Iterator<Item = Fault> {
+    let links = [(NodeId::new(1), server()), (server(), NodeId::new(1))];
+    numbers.flat_map(move |nth| links.map(|(from, to)| Fault::Duplicate { from, to, nth, after_ms }))
 }
 
-/// A client has a longer life, a short one and one of either kind, and the server crashes too. Each of the client's
-/// first messages arrives again at a random time, so old numbers meet both higher and lower numbers of later lives.
-fn late_across_crashes(draw: &mut Draw) -> Schedule {
-    let (client, life_ms) = (NodeId::new(1), 1_000);
-    let counts = [draw.random.random_range(9..=12), draw.random.random_range(1..=2), draw.random.random_range(1..=12)];
-    let asked: Vec<Asked> =
-        (0..).zip(counts).map(|(life, count)| (life * life_ms + 10, 100 << life..(100 << life) + count)).collect();
-    let mut faults = vec![crash(client, When::At(life_ms)), crash(client, When::At(2 * life_ms))];
-    faults.push(crash(server(), When::At(draw.random.random_range(life_ms..3 * life_ms))));
-    for nth in 1..=30 {
-        let after_ms = draw.random.random_range(life_ms / 2..3 * life_ms);
-        faults.push(Fault::Duplicate { from: client, to: server(), nth, after_ms });
-    }
-    schedule(draw, 1, 6 * life_ms, &asked, faults)
-}
-
-/// A duplicate of one of the first messages arrives much later: after a few seconds or nearly a minute, and after
-/// dozens or hundreds of deposits of one client or many.
-fn late_duplicate(draw: &mut Draw) -> Schedule {
-    let after_ms = draw.random.random_range(if draw.index % 4 < 2 { 2_000..=6_000 } else { 50_000..=LATEST_MS });
-    let (clients, count) = [(1, 50), (1, 300), (draw.random.random_range(5..=6), 10)][draw.index as usize % 3];
-    let again = Fault::Duplicate { from: NodeId::new(1), to: server(), nth: draw.random.random_range(1..=6), after_ms };
-    schedule(draw, clients, after_ms + 2_000, &[(10, 100..100 + count)], vec![again])
-}
-
-/// Client and server restart more often than there may be bytes on a disk, and then there is a request.
+/// Client and server restart more often than there may be bytes on a disk, and then there is a request. After three
+/// quarters of the restarts there is a request too, followed by duplicates of the very first messages.
 fn many_boots(draw: &mut Draw) -> Schedule {
-    let (every_ms, boots) = (draw.random.random_range(6..=8), DISK_BYTES as u64 + 50);
-    let heal_ms = 50 + boots * every_ms;
-    let crashes = [NodeId::new(1), server()].map(|node| crash(node, When::Every(every_ms, Span::new(50, heal_ms))));
-    schedule(draw, 1, heal_ms, &[(10, 1..2), (heal_ms, 1..2)], crashes.into())
+    let every_ms = draw.random.random_range(6..=8);
+    let (rest_ms, heal_ms) = (50 + MOST_RESTARTS * 3 / 4 * every_ms, 1_050 + MOST_RESTARTS * every_ms);
+    let mut faults: Vec<Fault> = duplicates(1..=2, rest_ms + 500).collect();
+    for span in [Span::new(50, rest_ms), Span::new(rest_ms + 1_000, heal_ms)] {
+        faults.extend([NodeId::new(1), server()].map(|node| crash(node, When::Every(every_ms, span))));
+    }
+    schedule(draw, 1, heal_ms, &[(10, 1..2), (rest_ms + 10, 10..11), (heal_ms, 1..2)], faults)
 }
 
 /// The server crashes after every few deposits. So it must also clean up what its earlier lives left on the disk.
@@ -332,47 +334,71 @@ fn short_lives(draw: &mut Draw) -> Schedule {
 
 /// Nothing fails, and clients ask for more as soon as they may. When half of their requests are answered, the other
 /// half is in flight, so some request is always open.
-fn steady(draw: &mut Draw) -> Schedule {
+fn steady(draw: &mut Draw, clients: usize, count: u64) -> Schedule {
     let message_ms = draw.random.random_range(6..=10);
-    let mut schedule = schedule(draw, 4, 0, &[(10, 1..3), (10 + message_ms, 1_000..1_300)], Vec::new());
+    let mut schedule = schedule(draw, clients, 0, &[(10, 1..3), (10 + message_ms, 1_000..1_000 + count)], Vec::new());
+    schedule.setup.end_ms += count * (PROMPT_MS + 20) / 4;
     schedule.setup.latency_us = (1_000 * message_ms, 1_000 * message_ms);
     schedule.setup.extra = 4;
     schedule
 }
 
+/// One client gets almost all requests that a run may have. Duplicates arrive from a few to thousands of deposits late.
+/// Then the client restarts, and so does the server. Both must go on from the largest numbers that they can reach.
+fn longest_life(draw: &mut Draw) -> Schedule {
+    let mut schedule = steady(draw, 1, MOST_REQUESTS - 5);
+    let (node, at_ms) = (NodeId::new(1), schedule.setup.end_ms);
+    // There is one distance between each two powers of two, where a comparison of numbers that wrap around goes wrong.
+    let numbers = (0..=10).map(|power| MOST_REQUESTS as u32 - 3 - (3 << power));
+    schedule.entries.extend(duplicates(numbers, LATEST_MS - 1_000).map(Entry::Fault));
+    schedule.entries.extend([node, server()].map(|node| Entry::Fault(crash(node, When::At(at_ms)))));
+    schedule.entries.push(Entry::Ask { node, ask: Deposits(Account(1), 10..13), at_ms: at_ms + 10 });
+    schedule.setup.heal_ms = at_ms + 10;
+    schedule.setup.end_ms += PATIENCE_MS + 1_000;
+    schedule
+}
+
 /// Many requests, from up to four clients and sometimes for large amounts, and nodes that restart many times.
 pub fn many(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        2 => return steady(draw),
-        5 => return many_boots(draw),
-        6 => return short_lives(draw),
-        _ => {}
-    }
-    let clients = [1, 1, 4, 4, 2, 3][draw.index as usize % 6];
+    let (clients, least) = match draw.index {
+        0 => return steady(draw, 4, 150),
+        1 => (1, 1_000),
+        2 => (4, LARGE),
+        3 => return many_boots(draw),
+        4 => return short_lives(draw),
+        5 => return longest_life(draw),
+        6 => return crashes_at_syncs(draw),
+        _ => return rounds(draw, 4, 2),
+    };
     let mut faults = swarm(draw, clients, &[Kind::Loss, Kind::Delay, Kind::Duplication]);
-    if draw.index % 2 == 1 {
-        faults.push(crash(NodeId::new(1), When::Every(draw.random.random_range(30..=40), Span::new(50, 5_000))));
-    }
-    let least = if draw.index == 3 { LARGE } else { 1_000 };
+    faults.push(crash(NodeId::new(1), When::Every(draw.random.random_range(30..=40), Span::new(50, 5_000))));
     let mut schedule = schedule(draw, clients, 5_000, &[(10, least..least + 400 / clients as u64)], faults);
     schedule.setup.extra = clients as u32;
     schedule
 }
 
-/// Nothing fails. In every third run there are few requests, and then none for one minute or for ten. One run has
-/// a crowd of clients.
+/// Nothing fails. Requests come all at once, from a crowd of clients, far apart, or never. The fewer requests a long
+/// run has, the less of the budget is left for messages that depend on time.
 pub fn calm(draw: &mut Draw) -> Schedule {
-    if draw.index == 11 {
-        return crowd(draw, 0);
+    match draw.index {
+        1 => quiet(draw, 2, &[10, 10, 60_000], 63_000),
+        4 => quiet(draw, 1, &[10, BUDGET_MS - 3_000], BUDGET_MS),
+        7 => quiet(draw, 1, &[], BUDGET_MS),
+        9 => quiet(draw, 1, &(1..=12).map(|nth| nth * 11_000).collect::<Vec<_>>(), 135_000),
+        10 => quiet(draw, 1, &[10], BUDGET_MS),
+        11 => crowd(draw, 0),
+        _ => {
+            let (clients, count) = (draw.random.random_range(1..=3), draw.random.pick(&[1, 5, 15, 60]));
+            let Schedule { setup, entries } = schedule(draw, clients, 0, &[(1, 100..100 + count)], Vec::new());
+            Schedule { setup: any_network(setup, &mut draw.random), entries }
+        }
     }
-    let clients = draw.random.random_range(1..=3);
-    if draw.index % 3 != 1 {
-        let count = draw.random.random_range(5..=15);
-        return schedule(draw, clients, 0, &[(10, 100..100 + count)], Vec::new());
-    }
-    let (count, end_ms) = if draw.index == 4 { (1, BUDGET_MS) } else { (draw.random.random_range(1..=5), 63_000) };
-    let later_ms = end_ms - 3_000;
-    let mut schedule = schedule(draw, clients, 0, &[(10, 100..100 + count), (later_ms, 100..101)], Vec::new());
+}
+
+/// A fault-free run that lasts until `end_ms`. Each client is asked for one deposit at each of these moments.
+fn quiet(draw: &mut Draw, clients: usize, moments_ms: &[u64], end_ms: u64) -> Schedule {
+    let asked: Vec<Asked> = moments_ms.iter().map(|at_ms| (*at_ms, 100..101)).collect();
+    let mut schedule = schedule(draw, clients, 0, &asked, Vec::new());
     schedule.setup.end_ms = end_ms;
     schedule
 }

@@ -70,7 +70,7 @@ pub enum Answer {
 /// **Limits.** A cluster has at most 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
 /// be down, for nearly all of it. Nodes are told to send at most 350 messages in all. A node has at most 1,200 events
 /// and 50 crashes. The numbers of requests are any `u32`, and all different. A list to sort has at most 300 stamps, with
-/// any times and ids. Wall clocks may be wrong by up to 20 years, and may jump.
+/// any times and ids. Wall clocks may be up to 8 minutes behind or 20 years ahead, and may jump.
 pub trait LamportClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 

@@ -3,8 +3,9 @@
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, evidence};
+use sim::Fault;
 
-use super::contract::{Answer, Lamport, Request, Stamp, told};
+use super::contract::{Answer, Event, Lamport, Request, Stamp, told};
 use super::schedules;
 use crate::traffic::{self, Traffic, all_are_stamped, answered};
 
@@ -51,6 +52,7 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
 /// Each event has one stamp, given at once, with the id of its node.
 fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
     all_are_stamped(seen)?;
+    no_fault_is_an_excuse(seen)?;
     match Traffic::of(seen).given.iter().find(|given| given.stamp.node != given.node) {
         None => Ok(()),
         Some(given) => Err(Breach::new(
@@ -60,6 +62,34 @@ fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
         )
         .at(given.at)),
     }
+}
+
+/// A crash gives a sender no more time, and a late copy is still an event. Other kinds of faults would hide both.
+fn no_fault_is_an_excuse(seen: &History) -> Verdict {
+    // A message may wait for a second, and a duplicate has its own latency.
+    let (mut way_ms, mut twice_until_ms, mut may_be_lost) = (1_001 + 3 * seen.run.latency_us.1 / 1_000, 0, false);
+    for fault in &seen.faults {
+        match *fault {
+            Fault::Duplicating { percent: 100, span } if span.from_ms == 0 => twice_until_ms = span.until_ms,
+            Fault::Duplicate { after_ms, .. } => way_ms += after_ms,
+            Fault::Crash { .. } => may_be_lost = true,
+            _ => return Ok(()),
+        }
+    }
+    let given = Traffic::of(seen).given;
+    for (_, asked, request) in seen.requests() {
+        let Request::Tell(number, to) = *request else { continue };
+        let (event, due_ms) = (Event::Received(number), asked.at_ms() + way_ms);
+        let is_doubled = !may_be_lost && to != asked.node && due_ms < twice_until_ms.min(seen.run.end_ms);
+        let (what, expected, last) = match given.iter().filter(|it| it.event == event).collect::<Vec<_>>()[..] {
+            [.., last] if last.at_ms > due_ms => ("was sent too late", format!("no receipt after {due_ms} ms"), last),
+            [one] if is_doubled => ("arrived twice and got one stamp", "a stamp for each arrival".to_owned(), one),
+            _ => continue,
+        };
+        let happened = format!("message {number} from {} {what}", asked.node);
+        return Err(Breach::new(happened, expected, format!("a receipt at {} ms", last.at_ms)).at(last.at));
+    }
+    Ok(())
 }
 
 /// Times grow from event to event at each node.
@@ -142,8 +172,9 @@ fn one_order(seen: &History, evidence: &mut Evidence) -> Verdict {
             evidence.count(TIED);
         }
         if answer != expected {
-            let place = first_difference(&answer, &expected);
-            let (wrong, right) = (at(&answer, place), at(&expected, place));
+            let place = answer.iter().zip(&expected).take_while(|(one, other)| one == other).count();
+            let at = |all: &[Stamp]| all.get(place).map_or("nothing".to_owned(), |it| format!("the stamp \"{it}\""));
+            let (wrong, right) = (at(&answer), at(&expected));
             let is_foreign = stamps.iter().any(|stamp| stamp.node.index() >= seen.run.nodes);
             let foreign = if is_foreign { "\n(stamps may come from any node, also from outside this run)" } else { "" };
             return Err(Breach::new(
@@ -155,13 +186,4 @@ fn one_order(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     Ok(())
-}
-
-fn first_difference(answer: &[Stamp], expected: &[Stamp]) -> usize {
-    let same = answer.iter().zip(expected).take_while(|(one, other)| one == other);
-    same.count()
-}
-
-fn at(stamps: &[Stamp], place: usize) -> String {
-    stamps.get(place).map_or_else(|| "nothing".to_owned(), |stamp| format!("the stamp \"{stamp}\""))
 }

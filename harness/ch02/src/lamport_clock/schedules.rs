@@ -17,9 +17,9 @@ fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(nodes, ()), entries }
 }
 
-/// The first node gets this request many times, at regular intervals from 4 ms on.
-fn steady(ask: Ask<Request>, times: u64, every_ms: u64) -> Entry<Request> {
-    Entry::Aimed(Aimed { at_ms: 4, who: Who::Node(n(0)), act: Act::Ask { ask, times, every_ms } })
+/// A node gets this request many times, at regular intervals from `at_ms` on.
+fn steady(node: usize, at_ms: u64, ask: Ask<Request>, times: u64, every_ms: u64) -> Entry<Request> {
+    Entry::Aimed(Aimed { at_ms, who: Who::Node(n(node)), act: Act::Ask { ask, times, every_ms } })
 }
 
 /// No message is lost and no node crashes. Messages may arrive twice, and in later schedules wall clocks are wrong.
@@ -56,13 +56,31 @@ pub fn without_crashes(draw: &mut Draw) -> Schedule {
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         // Requests keep coming for longer than a message may wait at its sender.
-        SIMPLE => nodes(2, vec![steady(Ask::Tell(n(1)), 280, 4)]),
+        SIMPLE => nodes(2, vec![steady(0, 4, Ask::Tell(n(1)), 280, 4)]),
+        13 => copies_far_apart(),
+        14 => senders_stay_down(),
         // The mixed run with this number has an expensive flood of local events. `crashes` has such floods.
         28 => calm(draw),
         MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
         index if index % 3 == 2 => random_crashes(draw),
         _ => calm(draw),
     }
+}
+
+/// Every message arrives twice. The two copies of some messages are seconds or almost a whole run apart.
+fn copies_far_apart() -> Schedule {
+    let late = |nth, after_ms| Fault::Duplicate { from: n(0), to: n(1), nth, after_ms }.into();
+    let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 119_000) }.into();
+    let entries = vec![steady(0, 0, Ask::Tell(n(1)), 8, 1), twice, late(1, 110_000), late(3, 5_000)];
+    Schedule { setup: Run::of(2, 119_000, 119_020), entries }
+}
+
+/// Nodes crash while or just after they send to the first node. When they restart, it is too late for that message.
+fn senders_stay_down() -> Schedule {
+    let down = |node, when| Fault::Crash { node: n(node), when, back_after_ms: Some(1_200), keep: Keep::Everything };
+    let whens = [When::At(11), When::BeforeSend(1), When::BeforeOutput(1), When::AfterSync(1)];
+    let sender = |(node, when)| [steady(node, 10, Ask::Tell(n(0)), 2, 1_300), down(node, when).into()];
+    nodes(5, (1..).zip(whens).flat_map(sender).collect())
 }
 
 /// Messages are lost, delayed, duplicated and reordered. In every third schedule the clocks disagree as well. Later
@@ -103,13 +121,16 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
             schedule.entries.extend([3, 6].map(|nth| crash(n(0), When::BeforeSync(nth), Keep::Nothing)));
             schedule
         }
+        10 => crashes_in_a_row(draw, Keep::FirstThenTorn(0)),
         12 | 13 => nodes(2, traffic::round_lives(0, draw.index)),
         14 => interrupted(1_025, [Keep::First(1), Keep::Nothing, Keep::First(2)]),
         15 => relay(),
+        16 => crashes_in_a_row(draw, Keep::FirstThenTorn(1)),
         // The round numbers that don't divide 1,024 divide 1,000.
-        17 => nodes(2, traffic::lives(0, [1_000])),
+        17 => every_kind_passes(1_000),
         18 => nodes(2, traffic::lives(0, [1_001])),
         19 => nodes(2, traffic::block_lives()),
+        24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
         MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
@@ -119,10 +140,30 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
 /// first times that it syncs several writes at once. Those crashes keep these parts of the writes, and then all.
 fn interrupted(events: u64, keeps: [Keep; 3]) -> Schedule {
     let end_ms = 2 * events + 10;
-    let mut entries = vec![steady(Ask::Happen, events, 2), restart(n(0), end_ms), traffic::burst(0, 1, end_ms + 2)];
+    let mut entries =
+        vec![steady(0, 4, Ask::Happen, events, 2), restart(n(0), end_ms), traffic::burst(0, 1, end_ms + 2)];
     entries.extend(keeps.into_iter().chain([Keep::Everything]).map(|keep| crash(n(0), When::Halfway(10), keep)));
     entries.push(crash(n(0), When::Unsynced(1), Keep::Nothing));
     Schedule { setup: Run::of(2, end_ms + 10, end_ms + 20), entries }
+}
+
+/// A node crashes before several syncs in a row, with the same damage. So it meets damage that it has not repaired.
+fn crashes_in_a_row(draw: &mut Draw, keep: Keep) -> Schedule {
+    let crashes = (3..draw.random.random_range(6..=10)).map(|nth| crash(n(0), When::BeforeSync(nth), keep));
+    nodes(2, crashes.chain([steady(0, 4, Ask::Happen, 12, 4)]).collect())
+}
+
+/// The first node has this many events and restarts. Its messages bring the others close to the same time. They pass
+/// that time by sending, by receiving, or by messages to themselves, and crash when they would reserve more times.
+fn every_kind_passes(events: u64) -> Schedule {
+    let mut entries = vec![traffic::burst(0, events - 10, 2), traffic::burst(0, 6, 6), restart(n(0), 8)];
+    for node in 1..5 {
+        entries.extend([traffic::burst(node, 1, 1), steady(0, 4, Ask::Tell(n(node)), 1, 0), restart(n(node), 100)]);
+        entries.extend([crash(n(node), When::BeforeSync(2), Keep::Nothing), traffic::burst(node, 1, 110)]);
+    }
+    // The last two nodes are one tick apart, so one passes the time by a sending and the other by a receipt.
+    entries.extend([(1, 2), (3, 3), (4, 4)].map(|(from, to)| steady(from, 20, Ask::Tell(n(to)), 40, 1)));
+    nodes(5, entries.into_iter().chain([traffic::burst(0, 1, 110)]).collect())
 }
 
 /// Five nodes take turns: each restarts 50 times and then tells the others. So the jumps of all restarts add up.
@@ -130,8 +171,7 @@ fn relay() -> Schedule {
     let turn = |index: usize| {
         let (node, at_ms) = (n(index), 10 + 400 * index as u64);
         let restarts = crash(node, When::Every(4, Span::new(at_ms, at_ms + 200)), Keep::Nothing);
-        let act = Act::Ask { ask: Ask::Happen, times: 50, every_ms: 4 };
-        let events = Entry::Aimed(Aimed { at_ms: at_ms + 2, who: Who::Node(node), act });
+        let events = steady(index, at_ms + 2, Ask::Happen, 50, 4);
         let tell = move |to| Entry::Ask { node, ask: Ask::Tell(n(to)), at_ms: at_ms + 200 };
         [restarts, events].into_iter().chain((0..5).map(tell))
     };
@@ -148,11 +188,9 @@ fn random_crashes(draw: &mut Draw) -> Schedule {
 /// Nodes that have had a few events sort stamps. The stamps have small and large node ids, and some ids are equal in
 /// their low bits.
 pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
-    const NODES: [usize; 7] = [0, 1, 9, 64, 65, 256, 65_535];
     // Many times are equal. Some don't fit into 32 bits or into a float, or leave no spare bits for a node id.
     let high = [0, 0, 0, 1 << 32, 2 << 32, 1 << 53, 1 << 63, u64::MAX - 2];
-    let stamp =
-        |time, random: &mut Random| Stamp { time, node: NodeId::new(NODES[random.random_range(0..NODES.len())]) };
+    let stamp = |time, random: &mut Random| Stamp { time, node: n(random.pick(&[0, 1, 9, 64, 65, 256, 65_535])) };
     let mut steps = traffic::steps(draw, 3, 6);
     // In later schedules, longer lists replace some of the pairs.
     let lists = if draw.index < SIMPLE { 0 } else { 4 };

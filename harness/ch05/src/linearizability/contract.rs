@@ -78,8 +78,12 @@ pub enum Verdict {
 ///   register that is empty at first. A pending operation may return anything.
 ///
 /// A history is linearizable if there is such an order (Herlihy and Wing 1990).
+///
+/// **Limits.** A history has up to 600 operations, and up to 7 of them are in progress at once. An operation may last
+/// for the whole history. Values, times and client ids may be any numbers of their types, and values may repeat. One
+/// checker is asked about up to 4 histories.
 pub trait Checker: Send + Sync + 'static {
-    /// One checker may be asked about many histories. It keeps no state between them.
+    /// One checker may be asked about several histories. It keeps no state between them.
     fn new() -> Self
     where
         Self: Sized;
@@ -89,12 +93,13 @@ pub trait Checker: Send + Sync + 'static {
     /// [Take](Steps::take) a step each time before you try whether an operation can come next, with some value in the
     /// register. You get `2 * n * c * 2^c` steps, and at least 100,000. Here `n` is the number of operations in the
     /// history, and `c` is the greatest number of them that are in progress at once (pending ones are in progress for
-    /// ever). Histories have up to 600 operations, with `c` up to 7. A checker that never looks at the same situation
-    /// twice needs only a fraction of these steps.
+    /// ever). A checker that never looks at the same situation twice needs only a fraction of these steps. An order
+    /// that you show must have cost at least one step for each operation that returned.
     ///
     /// # Errors
     ///
-    /// The steps ran out, so there is no verdict.
+    /// The steps ran out, so there is no verdict. To test this, some calls get fewer steps than promised above. Such a
+    /// call may return this error, but never a wrong verdict.
     fn check(&self, history: Vec<Operation>, steps: &mut Steps) -> Result<Verdict, OutOfSteps>;
 }
 // ANCHOR_END: checker

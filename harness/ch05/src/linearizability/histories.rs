@@ -9,17 +9,14 @@ use std::fmt;
 use proptest::arbitrary::any;
 use proptest::collection::vec;
 use proptest::prop_oneof;
-use proptest::sample::{Index, select};
+use proptest::sample::Index;
 use proptest::strategy::{BoxedStrategy, Just, Strategy};
-use rand::seq::SliceRandom;
-use rand::{RngExt, SeedableRng};
-use sim::Random;
 
 use super::contract::{Action, Operation, Outcome, Return};
 use super::drawing;
 
 /// The most operations that may be in progress at once, according to the contract.
-const MOST_AT_ONCE: usize = 7;
+pub const MOST_AT_ONCE: usize = 7;
 
 /// A history, in the order of its calls.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,9 +48,10 @@ impl History {
         History(operations)
     }
 
-    /// Changes one answer. A read gets the value `by` positions further on, among `values` values and nil. A
-    /// compare-and-set gets the opposite result.
-    fn with_another_answer(mut self, index: Index, by: u32, values: u32) -> Self {
+    /// Changes one answer, if there is a `change`. A read gets the value `by` positions further on, among `values`
+    /// values and nil. A compare-and-set gets the opposite result.
+    fn with_another_answer(mut self, change: Option<(Index, u32)>, values: u32) -> Self {
+        let Some((index, by)) = change else { return self };
         let returns = self.0.iter_mut().filter_map(|operation| operation.returned.as_mut());
         let mut answers: Vec<&mut Outcome> = returns.map(|returned| &mut returned.outcome).collect();
         answers.retain(|outcome| **outcome != Outcome::Written);
@@ -82,7 +80,8 @@ impl History {
     }
 }
 
-fn operation(action: Action, called: u64, returned: Option<Return>) -> Operation {
+/// An operation that has no client yet.
+pub fn operation(action: Action, called: u64, returned: Option<Return>) -> Operation {
     Operation { client: 0, action, called, returned }
 }
 
@@ -180,11 +179,7 @@ pub fn drawn(kind: Kind) -> BoxedStrategy<History> {
     let change = proptest::option::of((any::<Index>(), 1..=kind.values));
     (plans, change)
         .prop_map(move |(plans, change)| {
-            let history = History::of(played(&plans, kind.touch));
-            match change {
-                Some((index, by)) => history.with_another_answer(index, by, kind.values),
-                None => history,
-            }
+            History::of(played(&plans, kind.touch)).with_another_answer(change, kind.values)
         })
         .prop_filter("too many operations at once", |history| history.width() <= MOST_AT_ONCE)
         .boxed()
@@ -208,11 +203,7 @@ pub fn at_once() -> BoxedStrategy<History> {
                 let at = 100 + returned[place];
                 operation.returned = operation.returned.map(|returned| Return { at, ..returned });
             }
-            let history = History::of(operations);
-            match change {
-                Some((index, by)) => history.with_another_answer(index, by, kind.values),
-                None => history,
-            }
+            History::of(operations).with_another_answer(change, kind.values)
         })
         .boxed()
 }
@@ -233,11 +224,7 @@ pub fn unheard() -> BoxedStrategy<History> {
             for operation in operations.iter_mut().filter(|operation| operation.returned.is_none()) {
                 operation.called = 0;
             }
-            let history = History::of(operations);
-            match change {
-                Some((index, by)) => history.with_another_answer(index, by, kind.values),
-                None => history,
-            }
+            History::of(operations).with_another_answer(change, kind.values)
         })
         .boxed()
 }
@@ -281,7 +268,8 @@ fn played(plans: &[Planned], touch: bool) -> Vec<Operation> {
     operations
 }
 
-fn outcome(action: Action, value: Option<u32>) -> Outcome {
+/// What an action returns while the register holds `value`.
+pub fn outcome(action: Action, value: Option<u32>) -> Outcome {
     match action {
         Action::Read => Outcome::Value(value),
         Action::Write(_) => Outcome::Written,
@@ -289,7 +277,8 @@ fn outcome(action: Action, value: Option<u32>) -> Outcome {
     }
 }
 
-fn after_effect(action: Action, value: Option<u32>) -> Option<u32> {
+/// What the register holds after an action, if it held `value` before.
+pub fn after_effect(action: Action, value: Option<u32>) -> Option<u32> {
     match action {
         Action::Write(written) => Some(written),
         Action::Cas { from, to } if value == Some(from) => Some(to),
@@ -297,171 +286,13 @@ fn after_effect(action: Action, value: Option<u32>) -> Option<u32> {
     }
 }
 
-/// Changes to a history's numbers that don't affect its verdict: values, times, and client ids.
-#[derive(Clone, Copy, Debug)]
-struct Numbers {
-    /// Whether the values are the smallest, the greatest, and one whose low half is 0.
-    values: bool,
-    /// The time at which one of the operations is called. It is lowered if the last operation would otherwise end after
-    /// the greatest possible time.
-    time: Option<(u64, Index)>,
-    /// Whether client ids are far apart, counting down from the greatest.
-    clients: bool,
-    /// Whether each operation has its own client.
-    strangers: bool,
-}
-
-impl Numbers {
-    fn drawn() -> impl Strategy<Value = Numbers> {
-        let bounds = select(vec![1 << 32, 1 << 63, u64::MAX, u64::MAX]);
-        (any::<bool>(), proptest::option::of((bounds, any::<Index>())), any::<bool>(), any::<bool>())
-            .prop_map(|(values, time, clients, strangers)| Numbers { values, time, clients, strangers })
-    }
-
-    fn given_to(self, History(mut operations): History) -> History {
-        const ODD: [u32; 3] = [0, u32::MAX, 1 << 16];
-        let value = |value: &mut u32| *value = if self.values { ODD[*value as usize - 1] } else { *value };
-        let ends =
-            operations.iter().map(|operation| operation.returned.map_or(operation.called, |returned| returned.at));
-        let latest = u64::MAX - ends.max().unwrap_or(0);
-        let later = self.time.map_or(0, |(bound, index)| latest.min(bound - index.get(&operations).called));
-        for (place, operation) in (1..).zip(&mut operations) {
-            match &mut operation.action {
-                Action::Read => {}
-                Action::Write(written) => value(written),
-                Action::Cas { from, to } => [from, to].into_iter().for_each(value),
-            }
-            if let Some(returned) = &mut operation.returned {
-                returned.at += later;
-                if let Outcome::Value(Some(seen)) = &mut returned.outcome {
-                    value(seen);
-                }
-            }
-            operation.called += later;
-            operation.client = if self.strangers { place } else { operation.client };
-            operation.client = if self.clients { u16::MAX - 4096 * (operation.client - 1) } else { operation.client };
-        }
-        History(operations)
-    }
-}
-
-/// A history, and perhaps another one that the same checker is asked about first.
-#[derive(Clone, Debug)]
-pub struct Again {
-    pub history: History,
-    pub before: Option<History>,
-}
-
-impl fmt::Display for Again {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.history.fmt(out)?;
-        let Some(before) = &self.before else { return Ok(()) };
-        write!(out, "\nand before that, the same checker was asked about {before}")
-    }
-}
-
-/// Small histories with unusual numbers. Sometimes the checker has just judged a history with the same calls at the
-/// same times, but a different result.
-pub fn again(histories: BoxedStrategy<History>, values: u32) -> BoxedStrategy<Again> {
-    let change = proptest::option::weighted(0.2, (any::<Index>(), 1..=values));
-    (histories, change, Numbers::drawn())
-        .prop_map(move |(history, change, numbers)| {
-            let before = change.map(|(index, by)| history.clone().with_another_answer(index, by, values));
-            Again { history: numbers.given_to(history), before: before.map(|before| numbers.given_to(before)) }
-        })
-        .boxed()
-}
-
-/// Histories of a few dozen operations of all kinds. They are not shrunk: if one fails, a small one fails too, and
-/// checking a thousand of them again takes a minute.
-pub fn busy(touch: bool) -> BoxedStrategy<History> {
-    drawn(Kind { operations: (20, 40), spread: 18, cas: 3, pending: 2, touch, ..Kind::PLAIN }).no_shrink().boxed()
-}
-
-/// A single client with hundreds of operations, in which values repeat.
-pub fn alone() -> BoxedStrategy<History> {
-    drawn(Kind { operations: (280, 300), spread: 4, cas: 3, values: 2, ..Kind::PLAIN }).no_shrink().boxed()
-}
-
-/// One client writes this many different values, one after another, and then reads the value that is 256 before the
-/// last.
-pub fn counted(writes: u32) -> Long {
-    let times = |number: u32| (10 * u64::from(number), 10 * u64::from(number) + 5);
-    let operations = (0..writes).map(|value| write(value, times(value))).chain([read(writes - 257, times(writes))]);
-    Long { history: History::of(operations.collect()), known: Known::Wrong(writes as usize) }
-}
-
-/// This many writes, with `width` of them always in progress: whenever one returns, another is called. Most situations
-/// can be reached in as many ways as there are orders.
-pub fn relay(writes: u64, width: u64) -> Long {
-    let times = (0..writes).map(|number| (2 * number, 2 * (number + width) - 1));
-    let operations = (0..).zip(times).map(|(value, times)| write(value, times));
-    Long { history: History::of(operations.collect()), known: Known::Right }
-}
-
-/// A long history.
-#[derive(Clone, Debug)]
-pub struct Long {
-    pub history: History,
-    pub known: Known,
-}
-
-/// What is known about a long history from the way it was built.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Known {
-    /// The history is linearizable.
-    Right,
-    /// The read at this index returns a value that was overwritten long before.
-    Wrong(usize),
-    /// Nothing is known.
-    Nothing,
-}
-
-impl fmt::Display for Long {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.history.fmt(out)
-    }
-}
-
-/// `groups` times, `width` clients write at the same time. One of them gets its answer soon. Until the others get
-/// theirs, up to three reads see different values. `unknown` writes at the beginning never return, and each is read
-/// once, after one of the groups. With `wrong`, a read in the second to last group returns a value from two groups
-/// earlier. With an odd seed, each operation has its own client.
-pub fn long(seed: u64, groups: u32, width: u32, unknown: u32, wrong: bool) -> Long {
-    const UNKNOWN: u32 = 1_000_000;
-    const LENGTH: u64 = 60;
-    let mut random = Random::seed_from_u64(seed);
-    let begins = |group: u32| 100 + LENGTH * u64::from(group);
-    let mut operations = Vec::new();
-    for number in 0..unknown {
-        operations.push(pending(Action::Write(UNKNOWN + number), u64::from(number)));
-        let after = random.random_range(0..if number == 0 { groups } else { 3 });
-        let seen = begins(after) + 47 + 4 * u64::from(number);
-        operations.push(read(UNKNOWN + number, (seen, seen + 2)));
-    }
-    let mut stale = None;
-    for group in 0..groups {
-        let begins = begins(group);
-        let mut values: Vec<u32> = (0..width).map(|number| group * width + number).collect();
-        values.shuffle(&mut random);
-        for (number, value) in values.iter().enumerate() {
-            let (called, late) = (random.random_range(0..5), if number == 0 { 10 } else { 40 });
-            operations.push(write(*value, (begins + called, begins + late + random.random_range(0..5))));
-        }
-        let from = random.random_range(0..2);
-        for (number, value) in values.iter().skip(from).take(3).enumerate() {
-            let called = begins + 16 + 8 * number as u64;
-            let is_wrong = wrong && group + 2 == groups && number == 0;
-            stale = stale.or(is_wrong.then_some(called));
-            operations.push(read(if is_wrong { value - 2 * width } else { *value }, (called, called + 5)));
-        }
-    }
-    let mut history = History::of(operations);
-    if seed % 2 == 1 {
-        (1..).zip(&mut history.0).for_each(|(client, operation)| operation.client = client);
-    }
-    let place = stale.and_then(|called| history.0.iter().position(|operation| operation.called == called));
-    Long { history, known: place.map_or(Known::Right, Known::Wrong) }
+/// This many writes of different values, with `width` of them always in progress: whenever one returns, another is
+/// called. Most situations can be reached in as many ways as there are orders. Then a read returns the value that is
+/// `back` writes before the last, which is possible if `back` is less than `width`.
+pub fn relay(writes: u32, width: u32, back: u32) -> History {
+    let times = |number: u32| (2 * u64::from(number), 2 * u64::from(number + width) - 1);
+    let operations = (1..=writes).map(|value| write(value, times(value)));
+    History::of(operations.chain([read(writes - back, times(writes + width))]).collect())
 }
 
 #[cfg(test)]

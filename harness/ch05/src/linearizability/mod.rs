@@ -3,6 +3,7 @@
 //!
 //! - [`contract`]: what you implement ([`Checker`]), what a history is ([`Operation`]) and what it costs ([`Steps`]).
 //! - `histories`: histories that test the promises.
+//! - `general`: random histories that reach the contract's limits.
 //! - `oracle`: the correct verdict on a history, and whether an order explains it.
 //! - `drawing`: draws a history for people.
 //! - `schedules`: which histories test each promise.
@@ -11,6 +12,7 @@
 
 pub mod contract;
 mod drawing;
+mod general;
 mod histories;
 mod oracle;
 mod promises;

@@ -116,7 +116,8 @@ mod tests {
     use sim::Choice;
 
     use super::super::contract::Verdict as Given;
-    use super::super::histories::{History, Kind, Known, drawn, long};
+    use super::super::general::{Style, general, varied};
+    use super::super::histories::{History, Kind, MOST_AT_ONCE, drawn};
     use super::*;
 
     /// Every order of every choice of pending operations, one after another.
@@ -158,17 +159,12 @@ mod tests {
     }
 
     #[test]
-    fn a_long_history_is_what_it_was_made_to_be() {
-        for (seed, wrong) in [(1, true), (2, false), (3, true), (4, false)] {
-            let long = long(seed, 6, 3, 1, wrong);
-            match truth(&long.history.0) {
-                Truth::Linearizable(_) => assert_eq!(long.known, Known::Right),
-                Truth::Not(why) => {
-                    let Known::Wrong(place) = long.known else { panic!("{why}") };
-                    let read = long.history.0[place];
-                    assert!(why.contains(&format!("`{read}` fits nowhere")), "{why}, not {read}");
-                }
-            }
+    fn an_unchanged_general_history_is_linearizable_and_within_its_width() {
+        for index in 0..200 {
+            let width = 1 + index as usize % MOST_AT_ONCE;
+            let history = value(&varied(general(0..=30, width, Style::Any)), Choice::new(index)).history;
+            assert!(history.width() <= width, "{history}");
+            assert!(matches!(truth(&history.0), Truth::Linearizable(_)), "{history}");
         }
     }
 }

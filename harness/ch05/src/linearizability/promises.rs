@@ -6,9 +6,10 @@ use proptest::strategy::BoxedStrategy;
 use render::explain::{plural, thousands};
 
 use super::contract::{Operation, Verdict};
-use super::histories::{Again, History, Known, Long};
+use super::general::Case;
+use super::histories::History;
 use super::oracle::{Truth, flaw, truth};
-use super::remote::{Ask, Question};
+use super::remote::{Ask, Question, Said};
 use super::schedules;
 
 const ACCEPTED: &str = "a linearizable history is accepted";
@@ -18,38 +19,30 @@ const SHOWN: &str = "an order of several operations is shown";
 /// The number of steps that every history gets, however small it is.
 const LEAST_STEPS: u64 = 100_000;
 
-/// Tests the checker with one history.
-type Judge = fn(&Ask, &History, &mut Evidence) -> Result<(), Breach>;
+/// Tests the checker with one case.
+type Judge = fn(&Ask, &Case, &mut Evidence) -> Result<(), Breach>;
 
 /// Every promise of the contract.
 pub fn all(ask: Ask) -> Vec<Check> {
-    let law = |name, cases, draw: fn(u64) -> BoxedStrategy<History>, judge: Judge, needs| {
+    const BOTH: &[&str] = &[ACCEPTED, REFUSED];
+    let law = |name, cases, draw: fn(u64) -> BoxedStrategy<History>| {
+        Check::law(ask, Law { name, cases, needs: BOTH, draw, judge: is_right })
+    };
+    let whole = |name, cases, draw: fn(u64) -> BoxedStrategy<Case>, judge: Judge, needs| {
         Check::law(ask, Law { name, cases, needs, draw, judge })
     };
-    let long =
-        |name| Check::law(ask, Law { name, cases: 24, needs: BOTH, draw: schedules::long_ones, judge: is_cheap });
-    const BOTH: &[&str] = &[ACCEPTED, REFUSED];
     vec![
-        law("a_sequence_of_operations_is_judged_right", 40, schedules::sequences, is_right, BOTH),
-        law("operations_that_overlap_may_come_in_either_order", 40, schedules::overlaps, is_right, BOTH),
-        law("real_time_is_respected", 40, schedules::real_time, is_right, BOTH),
-        law("the_first_order_that_fits_may_be_the_wrong_one", 40, schedules::traps, is_right, BOTH),
-        law("a_pending_operation_may_have_taken_effect", 40, schedules::pending_effects, is_right, BOTH),
-        law("a_pending_operation_need_not_have_taken_effect", 40, schedules::pending_idle, is_right, BOTH),
-        law("a_failed_compare_and_set_changes_nothing", 40, schedules::swapping, is_right, BOTH),
-        law("operations_that_touch_overlap", 40, schedules::touching, is_right, BOTH),
-        Check::law(
-            ask,
-            Law {
-                name: "small_histories_are_judged_as_trying_every_order_would",
-                cases: 250,
-                needs: BOTH,
-                draw: schedules::small_again,
-                judge: is_right_again,
-            },
-        ),
-        law("the_order_that_is_shown_explains_the_history", 60, schedules::shown, is_explained, &[SHOWN]),
-        long("long_histories_stay_within_the_steps"),
+        law("a_sequence_of_operations_is_judged_right", 20, schedules::sequences),
+        law("operations_that_overlap_may_come_in_either_order", 24, schedules::overlaps),
+        law("real_time_is_respected", 24, schedules::real_time),
+        law("the_first_order_that_fits_may_be_the_wrong_one", 40, schedules::traps),
+        law("a_pending_operation_may_have_taken_effect", 40, schedules::pending_effects),
+        law("a_pending_operation_need_not_have_taken_effect", 24, schedules::pending_idle),
+        law("a_failed_compare_and_set_changes_nothing", 24, schedules::swapping),
+        law("operations_that_touch_overlap", 24, schedules::touching),
+        whole("small_histories_are_judged_as_trying_every_order_would", 330, schedules::small_again, is_proven, BOTH),
+        whole("the_order_that_is_shown_explains_the_history", 70, schedules::shown, is_proven, &[SHOWN]),
+        whole("long_histories_stay_within_the_steps", 24, schedules::long_ones, is_cheap, BOTH),
     ]
 }
 
@@ -59,34 +52,34 @@ fn most_steps(history: &History) -> u64 {
     LEAST_STEPS.max(2 * operations * width * (1 << width))
 }
 
-/// The checker's verdict within its steps, if any, and how many steps it took.
-fn asked(ask: &Ask, history: &History, before: Option<&History>) -> (Option<Verdict>, u64) {
-    let before = before.map(|before| before.0.clone());
-    let said = ask(Question { before, history: history.0.clone(), most_steps: most_steps(history) });
-    (said.verdict, said.taken)
+/// The checker's answer to a case, with this many steps for the last history.
+fn asked(ask: &Ask, Case { history, before }: &Case, steps: u64) -> Said {
+    let before = before.iter().map(|(before, few)| (before.0.clone(), few.unwrap_or_else(|| most_steps(before))));
+    ask(Question { before: before.collect(), history: history.0.clone(), most_steps: steps })
 }
 
-/// The verdict is right. Another promise covers the order that comes with it.
+/// The verdict is right. The order that comes with it is left to the last three promises.
 fn is_right(ask: &Ask, history: &History, evidence: &mut Evidence) -> Result<(), Breach> {
-    judged(ask, history, None, evidence)
+    let case = Case { history: history.clone(), before: Vec::new() };
+    judged(history, &asked(ask, &case, most_steps(history)), evidence)
 }
 
-/// The verdict is right, whatever the checker was asked before.
-fn is_right_again(ask: &Ask, again: &Again, evidence: &mut Evidence) -> Result<(), Breach> {
-    judged(ask, &again.history, again.before.as_ref(), evidence)
+/// The verdict is right and its order explains the history, whatever the checker was asked before.
+fn is_proven(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breach> {
+    proven(&case.history, &asked(ask, case, most_steps(&case.history)), evidence)
 }
 
-fn judged(ask: &Ask, history: &History, before: Option<&History>, evidence: &mut Evidence) -> Result<(), Breach> {
-    let (verdict, taken) = asked(ask, history, before);
-    match (verdict, truth(&history.0)) {
+/// Compares a verdict with the correct one.
+fn judged(history: &History, said: &Said, evidence: &mut Evidence) -> Result<(), Breach> {
+    match (&said.verdict, truth(&history.0)) {
         (Some(Verdict::Linearizable(_)), Truth::Linearizable(_)) => evidence.count(ACCEPTED),
         (Some(Verdict::NotLinearizable), Truth::Not(_)) => evidence.count(REFUSED),
         (Some(Verdict::Linearizable(order)), Truth::Not(why)) => {
-            let flaw = flaw(&history.0, &order).map_or_else(String::new, |flaw| format!(" ({flaw})"));
+            let flaw = flaw(&history.0, order).map_or_else(String::new, |flaw| format!(" ({flaw})"));
             return Err(Breach::new(
                 "a history that is not linearizable was called linearizable",
                 format!("not linearizable: {why}"),
-                format!("linearizable, by the order {}{flaw}", told(&history.0, &order)),
+                format!("linearizable, by the order {}{flaw}", told(&history.0, order)),
             ));
         }
         (Some(Verdict::NotLinearizable), Truth::Linearizable(order)) => {
@@ -96,7 +89,7 @@ fn judged(ask: &Ask, history: &History, before: Option<&History>, evidence: &mut
                 "not linearizable",
             ));
         }
-        (None, _) => return Err(out_of_steps(history, taken)),
+        (None, _) => return Err(out_of_steps(history, said.taken)),
     }
     Ok(())
 }
@@ -110,61 +103,51 @@ fn out_of_steps(history: &History, taken: u64) -> Breach {
     )
 }
 
-/// An order that is shown explains the history. Another promise covers whether such an order exists.
-fn is_explained(ask: &Ask, history: &History, evidence: &mut Evidence) -> Result<(), Breach> {
-    let (Some(Verdict::Linearizable(order)), _) = asked(ask, history, None) else { return Ok(()) };
-    let Truth::Linearizable(right) = truth(&history.0) else { return Ok(()) };
-    evidence.count_many(SHOWN, u64::from(order.len() > 2));
-    match flaw(&history.0, &order) {
-        None => Ok(()),
-        Some(flaw) => Err(Breach::new(
+/// Checks a verdict, its order, and that the order has cost steps.
+fn proven(history: &History, said: &Said, evidence: &mut Evidence) -> Result<(), Breach> {
+    let Some(Verdict::Linearizable(order)) = &said.verdict else { return judged(history, said, evidence) };
+    // An order without a flaw proves the verdict, so no search is needed.
+    if let Some(flaw) = flaw(&history.0, order) {
+        let Truth::Linearizable(right) = truth(&history.0) else { return judged(history, said, evidence) };
+        return Err(Breach::new(
             format!("the order that was shown does not explain the history: {flaw}"),
             format!("an order such as {}", told(&history.0, &right)),
-            told(&history.0, &order),
-        )),
+            told(&history.0, order),
+        ));
     }
+    let returned = history.0.iter().filter(|operation| operation.returned.is_some()).count() as u64;
+    if said.taken < returned {
+        return Err(Breach::new(
+            format!("an order of {} was found with {}", plural(returned, "operation"), plural(said.taken, "step")),
+            "a step for every operation that is tried, and so at least one for each that is placed",
+            plural(said.taken, "step"),
+        ));
+    }
+    evidence.count(ACCEPTED);
+    evidence.count_many(SHOWN, u64::from(order.len() > 2));
+    Ok(())
 }
 
-/// The verdict is right and comes within the steps. A checker that accepts a history has taken steps for it.
-fn is_cheap(ask: &Ask, long: &Long, evidence: &mut Evidence) -> Result<(), Breach> {
-    let Long { history, known } = long;
-    let wrong = match known {
-        Known::Nothing => return is_right(ask, history, evidence),
-        Known::Right => None,
-        Known::Wrong(place) => Some(*place),
-    };
-    let (verdict, taken) = asked(ask, history, None);
-    let returned = history.0.iter().filter(|operation| operation.returned.is_some()).count() as u64;
-    match (verdict, wrong) {
-        (Some(Verdict::Linearizable(_)), _) if taken < returned => Err(Breach::new(
-            format!("{} were put in order with {}", plural(returned, "operation"), plural(taken, "step")),
-            "a step for every operation that is tried, and so at least one for each that is placed",
-            plural(taken, "step"),
-        )),
-        (Some(Verdict::Linearizable(_)), None) => {
-            evidence.count(ACCEPTED);
-            Ok(())
-        }
-        (Some(Verdict::NotLinearizable), Some(_)) => {
-            evidence.count(REFUSED);
-            Ok(())
-        }
-        (Some(Verdict::Linearizable(_)), Some(place)) => Err(Breach::new(
-            "a long history that is not linearizable was called linearizable",
-            format!(
-                "not linearizable: operation {place}, `{}`, returned a value that was overwritten long before",
-                history.0[place]
-            ),
-            "linearizable",
-        )),
-        (Some(Verdict::NotLinearizable), None) => Err(Breach::new(
-            "a long history that is linearizable was called not linearizable",
-            "linearizable: every read returns a value that was written last, or at the same time as that, or by a \
-             write that never returned",
-            "not linearizable",
-        )),
-        (None, _) => Err(out_of_steps(history, taken)),
+/// The verdict is right and comes within the steps. With too few steps, the checker does not guess.
+fn is_cheap(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breach> {
+    let history = &case.history;
+    let said = asked(ask, case, most_steps(history));
+    proven(history, &said, evidence)?;
+    // A second search is expensive, and the shorter histories are enough to show a guess.
+    if history.0.len() > 200 {
+        return Ok(());
     }
+    let few = said.taken / 2;
+    let guess = match (asked(ask, case, few).verdict, said.verdict) {
+        (Some(Verdict::NotLinearizable), Some(Verdict::Linearizable(_))) => "not linearizable".to_owned(),
+        (Some(Verdict::Linearizable(order)), _) => match flaw(&history.0, &order) {
+            Some(flaw) => format!("linearizable, by the order {} ({flaw})", told(&history.0, &order)),
+            None => return Ok(()),
+        },
+        _ => return Ok(()),
+    };
+    let what = format!("with only {}, the checker returned a wrong verdict", plural(few, "step"));
+    Err(Breach::new(what, "`OutOfSteps`, or the right verdict", guess))
 }
 
 /// Describes an order in words. A long order is reduced to its end.

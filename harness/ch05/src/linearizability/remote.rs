@@ -18,11 +18,11 @@ pub type Ask = fn(Question) -> Said;
 /// A question to a checker.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Question {
-    /// A history that the checker judges first. That verdict is ignored.
-    pub before: Option<Vec<Operation>>,
+    /// Histories that the checker judges first, each with its number of steps. Those verdicts are ignored.
+    pub before: Vec<(Vec<Operation>, u64)>,
     /// The history to judge.
     pub history: Vec<Operation>,
-    /// How many steps the checker gets for each history.
+    /// How many steps the checker gets for `history`.
     pub most_steps: u64,
 }
 
@@ -47,7 +47,7 @@ pub fn ask(question: Question) -> Said {
 /// Answers a question: the worker's side. The same code is used when the checker runs in the grader's process.
 pub fn answer<C: Checker>(Question { before, history, most_steps }: Question) -> Said {
     let checker = C::new();
-    if let Some(before) = before {
+    for (before, most_steps) in before {
         let _ = checker.check(before, &mut Steps::up_to(most_steps));
     }
     let mut steps = Steps::up_to(most_steps);

@@ -1,16 +1,16 @@
 //! Which histories test each promise: first hand-written ones, then random ones.
 
 use explore::property::chosen_first;
-use proptest::arbitrary::any;
-use proptest::strategy::{BoxedStrategy, Strategy};
+use proptest::strategy::{BoxedStrategy, Just, Strategy};
 
 use super::contract::{Action, Operation};
-use super::histories::{
-    Again, History, Kind, Known, Long, again, alone, at_once, busy, cas, counted, drawn, long, pending, read, relay,
-    unheard, write,
-};
+use super::general::{Case, Style, general, varied};
+use super::histories::{History, Kind, MOST_AT_ONCE, at_once, cas, drawn, pending, read, relay, unheard, write};
 
 const NIL: Option<u32> = None;
+
+/// The most operations that a history may have, according to the contract.
+const MOST_OPERATIONS: usize = 600;
 
 fn pieces(index: u64, pieces: Vec<Vec<Operation>>, rest: Kind) -> BoxedStrategy<History> {
     chosen_first(index, pieces.into_iter().map(History::of).collect(), || drawn(rest))
@@ -140,7 +140,7 @@ pub fn touching(index: u64) -> BoxedStrategy<History> {
 }
 
 /// Small histories of all kinds: equal writes, pending swaps, and a mix of everything.
-pub fn small(index: u64) -> BoxedStrategy<History> {
+fn small(index: u64) -> BoxedStrategy<History> {
     let touch = index.is_multiple_of(5);
     drawn(match index % 3 {
         _ if index % 8 == 7 => return at_once(),
@@ -150,32 +150,44 @@ pub fn small(index: u64) -> BoxedStrategy<History> {
     })
 }
 
-/// Small histories with unusual numbers, also for checkers that have judged a history before.
-pub fn small_again(index: u64) -> BoxedStrategy<Again> {
-    again(small(index), Kind::PLAIN.values)
+/// A number of operations at once, most often the greatest.
+fn width(index: u64) -> usize {
+    MOST_AT_ONCE - [0, 4, 0, 3, 1, 0, 5, 2, 0, 0, 6][index as usize % 11]
 }
 
-/// Small histories, and sometimes one with many operations.
-pub fn shown(index: u64) -> BoxedStrategy<History> {
-    if index % 10 == 9 { busy(index % 20 == 9) } else { small(index) }
+/// Small histories with unusual numbers, also for checkers that have judged other histories before.
+pub fn small_again(index: u64) -> BoxedStrategy<Case> {
+    let style = if index.is_multiple_of(4) { Style::Changed } else { Style::Any };
+    varied(if index < 230 { small(index) } else { general(1..=20, width(index), style) })
 }
 
-/// Hundreds of operations, or the maximum number at once. Or a few dozen, with swaps and repeated values.
-pub fn long_ones(index: u64) -> BoxedStrategy<Long> {
-    let wrong = index % 24 > 15;
-    let (groups, width, unknown) = match index % 8 {
-        // The more a checker remembers, the longer it takes. And to say that there is no order, it has to explore
-        // everything.
-        0 | 6 if wrong => (80..=84u32, 4..=4u32, 1),
-        0 | 6 => (85..=100, 3..=3, 2),
-        4 => (4..=4, 7..=7, 0),
-        2 => (5..=25, 2..=4, 1),
-        3 if index % 24 == 11 => return (257..=300u32).prop_map(counted).no_shrink().boxed(),
-        7 if index % 24 == 15 => return (40..=48u64).prop_map(|writes| relay(writes, 7)).no_shrink().boxed(),
-        3 | 7 => return alone().prop_map(|history| Long { history, known: Known::Nothing }).boxed(),
-        _ => return busy(index % 4 == 1).prop_map(|history| Long { history, known: Known::Nothing }).boxed(),
+/// Linearizable histories, from the empty one to a few dozen operations.
+pub fn shown(index: u64) -> BoxedStrategy<Case> {
+    let most = if index < 6 { index as usize / 2 } else { 60 };
+    varied(general(most.min(3)..=most, width(index), if index % 4 == 2 { Style::Tight } else { Style::Any }))
+}
+
+/// One client repeats the same two operations, so that only its progress distinguishes the situations.
+fn alone() -> History {
+    let round = |at: u64| [write(1, (at, at + 5)), cas(1, 2, true, (at + 10, at + 15))];
+    History::of((0..).step_by(20).flat_map(round).take(MOST_OPERATIONS).collect())
+}
+
+/// Histories of up to the greatest length. They are not shrunk, because checking a thousand of them takes a minute.
+pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
+    let (most, widest) = (MOST_OPERATIONS, MOST_AT_ONCE as u32);
+    // To say that there is no order, a checker has to explore everything.
+    let style = [Style::Any, Style::Tight, Style::Any, Style::Changed, Style::Changed][index as usize % 5];
+    let histories = match index % 24 {
+        1 => Just(relay(40, widest, widest - 1)).boxed(),
+        3 => Just(relay(40, widest, widest)).boxed(),
+        5 => Just(relay(most as u32 - 1, 1, 256)).boxed(),
+        7 => return Just(Case { history: alone(), before: Vec::new() }).boxed(),
+        9 => Just(relay(most as u32 - 1, 3, 3)).boxed(),
+        0 | 10 => general(65..=140, MOST_AT_ONCE, Style::Tight),
+        11 | 15 | 19 | 20 | 22 => general(most..=most, MOST_AT_ONCE, style),
+        13 | 16 | 17 | 21 | 23 => general(most..=most, 4 - index as usize % 4, style),
+        _ => general(65..=140, width(index), style),
     };
-    (any::<u64>(), groups, width)
-        .prop_map(move |(seed, groups, width)| long(seed, groups, width, unknown, wrong))
-        .boxed()
+    varied(histories).no_shrink().boxed()
 }

@@ -1,0 +1,249 @@
+//! Random histories that reach the contract's limits. Each dimension is drawn independently of the others.
+//!
+//! Time is divided into cells, and one operation takes effect in each cell. Operations then grow into the neighbouring
+//! cells, as far as there is room. So the history is linearizable, until one answer is changed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::ops::RangeInclusive;
+
+use proptest::arbitrary::any;
+use proptest::option::weighted;
+use proptest::strategy::{BoxedStrategy, Strategy};
+use rand::seq::SliceRandom;
+use rand::{RngExt, SeedableRng};
+use sim::{Pick, Random};
+
+use super::contract::{Action, Operation, Outcome, Return};
+use super::histories::{History, after_effect, operation, outcome};
+
+/// A kind of random history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Style {
+    /// Any linearizable history.
+    Any,
+    /// Long writes of different values among short reads. Many orders are possible at first, and few in the end.
+    Tight,
+    /// Any history, with one answer changed.
+    Changed,
+}
+
+/// Histories of this size, with at most `width` operations at once.
+pub fn general(size: RangeInclusive<usize>, width: usize, style: Style) -> BoxedStrategy<History> {
+    (size, any::<u64>().no_shrink())
+        .prop_map(move |(size, seed)| {
+            let random = &mut Random::seed_from_u64(seed);
+            let actions = actions(random, size, style);
+            let spans = spans(random, &actions, width, style);
+            let mut operations = timed(random, &actions, &spans);
+            if style == Style::Changed {
+                change_an_answer(random, &mut operations);
+            }
+            // The position among equal calls must not give the order away.
+            operations.shuffle(random);
+            History::of(operations)
+        })
+        .boxed()
+}
+
+/// Actions in the order of their effects. The values begin at 1.
+fn actions(random: &mut Random, size: usize, style: Style) -> Vec<Action> {
+    let values = random.pick(&[1, 2, 2, 3, 3, 5, 20, 1000, 1000]);
+    let (reads, swaps) = (random.pick(&[0.0, 0.3, 0.5, 0.5, 0.7]), random.pick(&[0.0, 0.3, 0.3, 0.6, 0.9]));
+    let (values, reads, swaps) = if style == Style::Tight { (1000, 0.5, 0.1) } else { (values, reads, swaps) };
+    let (mut held, mut replaced) = (None, None);
+    let action = |_| {
+        let (to, other) = (random.random_range(1..=values), random.random_range(1..=values));
+        let action = if random.random_bool(reads) {
+            Action::Read
+        } else if random.random_bool(if held.is_some() { swaps } else { swaps / 3.0 }) {
+            Action::Cas { from: random.pick(&[held, held, held, replaced, None]).unwrap_or(other), to }
+        } else {
+            Action::Write(to)
+        };
+        let next = after_effect(action, held);
+        if next != held {
+            replaced = std::mem::replace(&mut held, next);
+        }
+        action
+    };
+    (0..size).map(action).collect()
+}
+
+/// The cells in which each operation is called and returns. A pending operation has no second cell.
+fn spans(random: &mut Random, actions: &[Action], width: usize, style: Style) -> Vec<(usize, Option<usize>)> {
+    let size = actions.len();
+    let pending = random.pick(&[0, 0, 1, 2, width / 2, width - 1]);
+    let slow = pending + random.pick(&[0, 0, 1, 2]);
+    let (reach, short_reads) = (random.pick(&[2, 5, 12, 12]), random.random_bool(0.6));
+    let (slow, reach, short_reads) =
+        if style == Style::Tight { (width / 2, 20, true) } else { (slow, reach, short_reads) };
+    let mut spans: Vec<_> = (0..size).map(|cell| (cell, Some(cell))).collect();
+    let mut load = vec![1; size];
+    let mut cells: Vec<usize> = (0..size).collect();
+    cells.shuffle(random);
+    if short_reads {
+        // Short reads show when the other operations took effect, so that few orders fit.
+        cells.retain(|cell| actions[*cell] != Action::Read);
+    }
+    for (rank, cell) in cells.into_iter().enumerate() {
+        let reach = if rank < slow { size } else { reach };
+        let mut distance = || random.pick(&[0, reach, reach]).min(random.random_range(0..=2 * reach));
+        let (before, after) = (distance(), if rank < pending { size } else { distance() });
+        let first = cell - (0..cell).rev().take(before).take_while(|cell| load[*cell] < width).count();
+        let last = cell + (cell + 1..size).take(after).take_while(|cell| load[*cell] < width).count();
+        (first..=last).filter(|other| *other != cell).for_each(|other| load[other] += 1);
+        spans[cell] = (first, (rank >= pending || last + 1 < size).then_some(last));
+    }
+    spans
+}
+
+/// The operations with their times and results, in the order of their effects.
+fn timed(random: &mut Random, actions: &[Action], spans: &[(usize, Option<usize>)]) -> Vec<Operation> {
+    // Effects are in the middle of their cells. In narrow cells, many calls and returns are at the same time.
+    let half = random.pick(&[1, 1, 10]);
+    let mut value = None;
+    let timed = |(cell, (&action, &(first, last))): (usize, (&Action, &(usize, Option<usize>)))| {
+        let start = |cell: usize| cell as u64 * (2 * half + 1);
+        let called = start(first) + random.random_range(0..=if first < cell { 2 * half } else { half });
+        let at = last.map(|last| start(last) + random.random_range(if last > cell { 0 } else { half }..=2 * half));
+        let returned = at.map(|at| Return { at: at.max(called + 1), outcome: outcome(action, value) });
+        if returned.is_some() || random.random_bool(0.8) {
+            value = after_effect(action, value);
+        }
+        operation(action, called, returned)
+    };
+    actions.iter().zip(spans).enumerate().map(timed).collect()
+}
+
+/// Changes one answer, often the last one. A read gets nil or another operation's value, mostly from nearby.
+fn change_an_answer(random: &mut Random, operations: &mut [Operation]) {
+    let answer = |place: usize| operations[place].returned.map_or(Outcome::Written, |returned| returned.outcome);
+    let places: Vec<usize> = (0..operations.len()).filter(|place| answer(*place) != Outcome::Written).collect();
+    let Some(&last) = places.last() else { return };
+    let anywhere = random.pick(&places);
+    let place = random.pick(&[anywhere, anywhere, last]);
+    let outcome = if let Outcome::Swapped(swapped) = answer(place) {
+        Outcome::Swapped(!swapped)
+    } else {
+        let reach = random.pick(&[3, 8, 8, operations.len()]);
+        let nearby = operations.iter().take(place + reach).skip(place.saturating_sub(reach));
+        let values = nearby.map(|operation| match operation.action {
+            Action::Read => Outcome::Value(None),
+            Action::Write(to) | Action::Cas { to, .. } => Outcome::Value(Some(to)),
+        });
+        let others: Vec<Outcome> = values.filter(|other| *other != answer(place)).collect();
+        if others.is_empty() { Outcome::Value(Some(1)) } else { random.pick(&others) }
+    };
+    operations[place].returned = operations[place].returned.map(|returned| Return { outcome, ..returned });
+}
+
+/// Replaces values by extreme ones, or by ones that differ only in their low or their high bits.
+fn odd_values(random: &mut Random, operations: &mut [Operation]) {
+    let mut values: Vec<&mut u32> = Vec::new();
+    for Operation { action, returned, .. } in operations {
+        match action {
+            Action::Read => {}
+            Action::Write(value) => values.push(value),
+            Action::Cas { from, to } => values.extend([from, to]),
+        }
+        if let Some(Return { outcome: Outcome::Value(Some(value)), .. }) = returned {
+            values.push(value);
+        }
+    }
+    let known: BTreeSet<u32> = values.iter().map(|value| **value).collect();
+    let high = 1 << (known.len().max(2) as u32 - 1).leading_zeros();
+    let any: u32 = random.random();
+    let first = random.pick(&[0, 0, u32::MAX, u32::MAX, 1 << 31, any]);
+    let stride = random.pick(&[1, u32::MAX, 1 << 16, high, high, any | 1]);
+    for value in values {
+        *value = first.wrapping_add(stride.wrapping_mul(known.range(..*value).count() as u32));
+    }
+}
+
+/// Replaces times by others in the same order: close together or far apart, and across or up to a power of two.
+fn odd_times(random: &mut Random, operations: &mut [Operation]) {
+    let mut times: Vec<&mut u64> = Vec::new();
+    for Operation { called, returned, .. } in operations {
+        times.push(called);
+        times.extend(returned.as_mut().map(|returned| &mut returned.at));
+    }
+    let mut new: BTreeMap<u64, u64> = times.iter().map(|time| (**time, 0)).collect();
+    let far = random.pick(&[1, 1, 1 << 32, u64::MAX / (new.len() as u64 + 1)]);
+    let mut last = 0;
+    for time in new.values_mut().skip(1) {
+        last += random.pick(&[1, far, far]);
+        *time = last;
+    }
+    let bound: u64 = random.pick(&[0, 1 << 32, 1 << 63, u64::MAX, u64::MAX]);
+    let first = bound.saturating_sub(last / 2).min(u64::MAX - last);
+    for time in times {
+        *time = first + new[&*time];
+    }
+}
+
+/// Replaces client ids by extreme or distant ones. Sometimes each operation gets its own client.
+fn odd_clients(random: &mut Random, operations: &mut [Operation]) {
+    let own = random.random_bool(0.5);
+    let most = if own { operations.len() as u16 } else { operations.iter().map(|it| it.client).max().unwrap_or(0) };
+    let (first, stride) = (random.pick(&[0, u16::MAX]), random.pick(&[1, u16::MAX, 1 << most.max(1).leading_zeros()]));
+    for (place, operation) in (0..).zip(operations) {
+        let number = if own { place } else { operation.client - 1 };
+        operation.client = first.wrapping_add(stride.wrapping_mul(number));
+    }
+}
+
+/// A history, and what the same checker is asked about first.
+#[derive(Clone, Debug)]
+pub struct Case {
+    /// The history whose verdict is checked.
+    pub history: History,
+    /// Earlier histories, each with its number of steps if it gets too few.
+    pub before: Vec<(History, Option<u64>)>,
+}
+
+impl fmt::Display for Case {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.history.fmt(out)?;
+        self.before.iter().rev().try_for_each(|(before, steps)| {
+            let steps = steps.map_or_else(String::new, |steps| format!(", with a step limit of {steps},"));
+            write!(out, "\nand before that, the same checker was asked{steps} about {before}")
+        })
+    }
+}
+
+/// The histories, often with unusual numbers, and sometimes after similar ones. Neither changes the verdict.
+pub fn varied(histories: BoxedStrategy<History>) -> BoxedStrategy<Case> {
+    let seed = |probability| weighted(probability, any::<u64>().no_shrink());
+    (histories, [seed(0.6), seed(0.6), seed(0.6)], seed(0.2))
+        .prop_map(|(mut history, seeds, earlier)| {
+            for (seed, change) in seeds.into_iter().zip([odd_values, odd_times, odd_clients]) {
+                if let Some(seed) = seed {
+                    change(&mut Random::seed_from_u64(seed), &mut history.0);
+                }
+            }
+            let before = earlier.map_or_else(Vec::new, |seed| similar(&mut Random::seed_from_u64(seed), &history));
+            Case { history, before }
+        })
+        .boxed()
+}
+
+/// Up to three histories that differ from this one in an answer, in their times or in their length.
+fn similar(random: &mut Random, history: &History) -> Vec<(History, Option<u64>)> {
+    let count = random.pick(&[1, 1, 3]);
+    let similar = |_| {
+        let mut operations = history.0.clone();
+        match random.random_range(0..4) {
+            0 => operations.truncate(operations.len() / 2),
+            1 => (0..).zip(&mut operations).for_each(|(place, operation)| {
+                operation.called = 2 * place;
+                operation.returned = operation.returned.map(|returned| Return { at: 2 * place + 1, ..returned });
+            }),
+            _ => change_an_answer(random, &mut operations),
+        }
+        let few = operations.len() > 100 || random.random_bool(0.3);
+        let steps = few.then_some(operations.len() as u64 / 2);
+        (History(operations), steps)
+    };
+    (0..count).map(similar).collect()
+}

@@ -26,16 +26,27 @@ pub enum Style {
     Tight,
     /// Any history, with one answer changed.
     Changed,
+    /// A linearizable history whose long operations are called first and take effect last. It needs a width of two or
+    /// more, and it exceeds a size that is too small for those operations.
+    Late,
 }
+
+/// The cells in which an operation is called and returns. A pending operation has no second cell.
+type Span = (usize, Option<usize>);
 
 /// Histories of this size, with at most `width` operations at once.
 pub fn general(size: RangeInclusive<usize>, width: usize, style: Style) -> BoxedStrategy<History> {
     (size, any::<u64>().no_shrink())
         .prop_map(move |(size, seed)| {
             let random = &mut Random::seed_from_u64(seed);
-            let actions = actions(random, size, style);
-            let spans = spans(random, &actions, width, style);
-            let mut operations = timed(random, &actions, &spans);
+            let (actions, spans) = if style == Style::Late {
+                late(random, size, width - 1)
+            } else {
+                let actions = actions(random, size, style);
+                let spans = spans(random, &actions, width, style);
+                (actions, spans)
+            };
+            let mut operations = timed(random, &actions, &spans, style);
             if style == Style::Changed {
                 change_an_answer(random, &mut operations);
             }
@@ -70,8 +81,44 @@ fn actions(random: &mut Random, size: usize, style: Style) -> Vec<Action> {
     (0..size).map(action).collect()
 }
 
-/// The cells in which each operation is called and returns. A pending operation has no second cell.
-fn spans(random: &mut Random, actions: &[Action], width: usize, style: Style) -> Vec<(usize, Option<usize>)> {
+/// The actions and spans of [`Style::Late`]. Almost any subset of the `long` operations may have taken effect, until
+/// the short operations at the end show which subset it was.
+fn late(random: &mut Random, size: usize, long: usize) -> (Vec<Action>, Vec<Span>) {
+    let (hidden, chained) = (random.pick(&[0, 0, long / 2, long - 1]), random.pick(&[0.0, 0.0, 0.5, 1.0]));
+    // The ending: each action, and whether it is long. At first, some long writes are overwritten before any read.
+    let mut ending: Vec<_> = (2000..).take(hidden).map(|value| (Action::Write(value), true)).collect();
+    // This swap fails whatever the register holds, so the number of possible situations is greatest there.
+    ending.extend([Action::Write(3000), Action::Cas { from: 0, to: 1 }, Action::Read].map(|action| (action, false)));
+    for from in (3000..).take(long - hidden) {
+        let (to, other) = (from + 1, from + 1000);
+        if random.random_bool(chained) {
+            ending.push((Action::Cas { from, to }, true));
+        } else if random.random_bool(0.3) {
+            // Any long write explains why this swap fails, but the other writes are needed later.
+            ending.extend([
+                (Action::Write(other), true),
+                (Action::Cas { from, to }, false),
+                (Action::Write(to), false),
+            ]);
+        } else {
+            ending.extend([(Action::Write(to), true), (Action::Read, false)]);
+        }
+    }
+    ending.push((Action::Read, false));
+    let beginning = actions(random, size.saturating_sub(ending.len()), Style::Any);
+    let (actions, is_long): (Vec<_>, Vec<_>) = beginning.into_iter().map(|it| (it, false)).chain(ending).unzip();
+    let (pending, last) = (random.pick(&[0.0, 0.5, 1.0, 1.0]), is_long.iter().rposition(|long| *long));
+    let span = |cell: usize| {
+        let returns = Some(cell) != last && !random.random_bool(pending);
+        let next_read = (cell..actions.len()).find(|later| actions[*later] == Action::Read);
+        if is_long[cell] { (0, next_read.filter(|_| returns)) } else { (cell, Some(cell)) }
+    };
+    let spans = (0..actions.len()).map(span).collect();
+    (actions, spans)
+}
+
+/// The span of each operation.
+fn spans(random: &mut Random, actions: &[Action], width: usize, style: Style) -> Vec<Span> {
     let size = actions.len();
     let pending = random.pick(&[0, 0, 1, 2, width / 2, width - 1]);
     let slow = pending + random.pick(&[0, 0, 1, 2]);
@@ -99,16 +146,16 @@ fn spans(random: &mut Random, actions: &[Action], width: usize, style: Style) ->
 }
 
 /// The operations with their times and results, in the order of their effects.
-fn timed(random: &mut Random, actions: &[Action], spans: &[(usize, Option<usize>)]) -> Vec<Operation> {
+fn timed(random: &mut Random, actions: &[Action], spans: &[Span], style: Style) -> Vec<Operation> {
     // Effects are in the middle of their cells. In narrow cells, many calls and returns are at the same time.
     let half = random.pick(&[1, 1, 10]);
     let mut value = None;
-    let timed = |(cell, (&action, &(first, last))): (usize, (&Action, &(usize, Option<usize>)))| {
+    let timed = |(cell, (&action, &(first, last))): (usize, (&Action, &Span))| {
         let start = |cell: usize| cell as u64 * (2 * half + 1);
         let called = start(first) + random.random_range(0..=if first < cell { 2 * half } else { half });
         let at = last.map(|last| start(last) + random.random_range(if last > cell { 0 } else { half }..=2 * half));
         let returned = at.map(|at| Return { at: at.max(called + 1), outcome: outcome(action, value) });
-        if returned.is_some() || random.random_bool(0.8) {
+        if returned.is_some() || style == Style::Late || random.random_bool(0.8) {
             value = after_effect(action, value);
         }
         operation(action, called, returned)

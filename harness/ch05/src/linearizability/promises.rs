@@ -1,5 +1,7 @@
 //! The promises, and how each one is checked.
 
+use std::collections::BTreeSet;
+
 use explore::{Breach, Evidence};
 use harness::exercise::{Check, Law};
 use proptest::strategy::BoxedStrategy;
@@ -42,7 +44,7 @@ pub fn all(ask: Ask) -> Vec<Check> {
         law("operations_that_touch_overlap", 24, schedules::touching),
         whole("small_histories_are_judged_as_trying_every_order_would", 330, schedules::small_again, is_proven, BOTH),
         whole("the_order_that_is_shown_explains_the_history", 70, schedules::shown, is_proven, &[SHOWN]),
-        whole("long_histories_stay_within_the_steps", 24, schedules::long_ones, is_cheap, BOTH),
+        whole("long_histories_stay_within_the_steps", 28, schedules::long_ones, is_cheap, BOTH),
     ]
 }
 
@@ -137,8 +139,16 @@ fn is_cheap(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breac
     if history.0.len() > 200 {
         return Ok(());
     }
-    let few = said.taken / 2;
-    let guess = match (asked(ask, case, few).verdict, said.verdict) {
+    // Every step that is taken can fail. Short histories are cheap enough to try many of them.
+    let last = if history.0.len() <= 12 { said.taken.saturating_sub(12) } else { said.taken };
+    let limits: BTreeSet<u64> = (last..said.taken).chain([said.taken / 2]).collect();
+    limits.into_iter().try_for_each(|few| does_not_guess(ask, case, &said, few))
+}
+
+/// With only `few` steps, the checker gives up or agrees with `right`, its answer with enough steps.
+fn does_not_guess(ask: &Ask, case: &Case, right: &Said, few: u64) -> Result<(), Breach> {
+    let history = &case.history;
+    let guess = match (asked(ask, case, few).verdict, &right.verdict) {
         (Some(Verdict::NotLinearizable), Some(Verdict::Linearizable(_))) => "not linearizable".to_owned(),
         (Some(Verdict::Linearizable(order)), _) => match flaw(&history.0, &order) {
             Some(flaw) => format!("linearizable, by the order {} ({flaw})", told(&history.0, &order)),

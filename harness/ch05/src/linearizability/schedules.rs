@@ -158,7 +158,11 @@ fn width(index: u64) -> usize {
 /// Small histories with unusual numbers, also for checkers that have judged other histories before.
 pub fn small_again(index: u64) -> BoxedStrategy<Case> {
     let style = if index.is_multiple_of(4) { Style::Changed } else { Style::Any };
-    varied(if index < 230 { small(index) } else { general(1..=20, width(index), style) })
+    varied(match index {
+        ..190 => small(index),
+        190..230 => general(1..=20, MOST_AT_ONCE - [0, 0, 3][index as usize % 3], Style::Late),
+        _ => general(1..=20, width(index), style),
+    })
 }
 
 /// Linearizable histories, from the empty one to a few dozen operations.
@@ -178,15 +182,19 @@ pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
     let (most, widest) = (MOST_OPERATIONS, MOST_AT_ONCE as u32);
     // To say that there is no order, a checker has to explore everything.
     let style = [Style::Any, Style::Tight, Style::Any, Style::Changed, Style::Changed][index as usize % 5];
-    let histories = match index % 24 {
+    let histories = match index % 28 {
         1 => Just(relay(40, widest, widest - 1)).boxed(),
         3 => Just(relay(40, widest, widest)).boxed(),
         5 => Just(relay(most as u32 - 1, 1, 256)).boxed(),
         7 => return Just(Case { history: alone(), before: Vec::new() }).boxed(),
         9 => Just(relay(most as u32 - 1, 3, 3)).boxed(),
         0 | 10 => general(65..=140, MOST_AT_ONCE, Style::Tight),
-        11 | 15 | 19 | 20 | 22 => general(most..=most, MOST_AT_ONCE, style),
-        13 | 16 | 17 | 21 | 23 => general(most..=most, 4 - index as usize % 4, style),
+        11 | 15 | 19 | 22 => general(most..=most, MOST_AT_ONCE, style),
+        13 | 16 | 21 | 23 => general(most..=most, 4 - index as usize % 4, style),
+        17 | 20 => general(most..=most, 4 - index as usize % 4, Style::Late),
+        // In these short histories, the steps run out at many different points.
+        24 | 25 => general(1..=1, 2 + index as usize % 2, Style::Late),
+        26 | 27 => general(4..=6, 3, Style::Any),
         _ => general(65..=140, width(index), style),
     };
     varied(histories).no_shrink().boxed()

@@ -42,6 +42,12 @@ pub const MOST_WEIGHT: u32 = 100;
 ///   with the shorter list.
 /// - **Bounded load.** [`assign`](Self::assign) gives no member more than its [`bound`], and moves a key past a member
 ///   only if that member is full.
+///
+/// # Limits
+///
+/// A fleet has at most 65 members, with a total weight of at most 320. An instance sees at most 600 joins and leaves,
+/// with any questions in between. A key has at most 4,500 bytes. At most 6,400 keys are assigned in one call, or counted
+/// for a fair share. The slack and the number of replicas can be any numbers.
 pub trait Placement: Send + Sync + 'static {
     /// A placement without members.
     fn new() -> Self

@@ -7,13 +7,15 @@ use explore::property::chosen_first;
 use proptest::collection::btree_map;
 use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
+use rand::seq::SliceRandom;
 use render::explain::{list_in_words, plural};
+use sim::{Choice, Pick, Random};
 
 use super::contract::{MOST_WEIGHT, Member};
 use super::instance::{Instance, Keys, Make, Names};
 
 /// How many keys are used to see what moves.
-const MOVED_KEYS: u32 = 300;
+pub const MOVED_KEYS: u32 = 300;
 
 /// The members of a fleet with their weights.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -78,40 +80,67 @@ impl fmt::Display for Load {
             Extra::None => Ok(()),
             Extra::Replicas(usize::MAX) => out.write_str(", as many replicas as possible"),
             Extra::Replicas(count) => write!(out, ", {} each", plural(count as u64, "replica")),
-            Extra::SlackPercent(percent) => write!(out, ", with {percent} % of slack"),
+            Extra::SlackPercent(percent) => {
+                write!(out, ", with {percent} % of slack, and then the first few with other slacks")
+            }
         }
     }
 }
 
-/// A fleet that changes.
-#[derive(Clone, Debug)]
-pub struct Change {
-    pub fleet: Fleet,
-    pub member: Member,
-    pub keys: Keys,
-    pub replicas: usize,
-    pub what: What,
-}
-
-/// What happens to the member.
+/// The kinds of fleets that reach the limits of the contract.
 #[derive(Clone, Copy, Debug)]
-pub enum What {
-    Joins { weight: u32 },
-    Leaves,
-    Weighs { weight: u32 },
+pub enum Shape {
+    /// Up to five light members.
+    Small,
+    /// Two or three members of any weight.
+    Heavy,
+    /// Nine to twenty light members.
+    Middle,
+    /// The most members, with the greatest total weight.
+    Full,
 }
 
-impl fmt::Display for Change {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Change { fleet, member, keys, replicas, what } = self;
-        match what {
-            What::Joins { weight: 1 } => write!(out, "{member} joins {fleet}")?,
-            What::Joins { weight } => write!(out, "{member} joins with weight {weight} {fleet}")?,
-            What::Leaves => write!(out, "{member} leaves {fleet}")?,
-            What::Weighs { weight } => write!(out, "the weight of {member} becomes {weight} in {fleet}")?,
-        }
-        write!(out, "; {keys}, {} each", plural(*replicas as u64, "replica"))
+/// The first `gentle` cases come from `first`: they are small and easy to read. The others take these shapes in turn,
+/// with any names of members and keys. They are not shrunk, because a large fleet is slow to build.
+pub fn widening<V: fmt::Debug + 'static>(
+    (index, gentle): (u64, u64),
+    first: impl Strategy<Value = V> + 'static,
+    shapes: &[Shape],
+    wide: impl Fn(&mut Random, Fleet, Keys) -> V + 'static,
+) -> BoxedStrategy<V> {
+    let Some(nth) = index.checked_sub(gentle) else { return first.boxed() };
+    let shape = shapes[nth as usize % shapes.len()];
+    let draw = move |seed| {
+        let random = &mut Choice::new(seed).stream("fleet");
+        let long = Names::Long { before: random.pick(&[0, 1, 6]), behind: random.pick(&[0, 1, 6]) };
+        let other = random.pick(&[Names::Wide, long, Names::Number { zeros: 0 }]);
+        let names = if nth % 2 == 0 { Names::Mixed } else { other };
+        let keys = Keys { first: random.pick(&[0, 990, 65_500, 900_000]), names, ..Keys::users(60) };
+        let fleet = shaped(random, shape);
+        wide(random, fleet, keys)
+    };
+    proptest::arbitrary::any::<u64>().prop_map(draw).no_shrink().boxed()
+}
+
+/// A random fleet of this shape. Its names are extreme, or differ only in their low, middle or high bits.
+fn shaped(random: &mut Random, shape: Shape) -> Fleet {
+    let mut some = |sizes: &[usize], weights: &[u32]| (0..random.pick(sizes)).map(|_| random.pick(weights)).collect();
+    let weights: Vec<u32> = match shape {
+        Shape::Small => some(&[2, 3, 4, 5], &[1, 1, 2, 3, 5]),
+        Shape::Heavy => [some(&[1, 2], &[1, 7, 17, 33, 65, 99]), vec![MOST_WEIGHT]].concat(),
+        Shape::Middle => some(&[9, 12, 17, 20], &[1, 1, 1, 2]),
+        // The heavy members come last, where they make the fewest joins slow.
+        Shape::Full => [vec![1; 62], vec![58, MOST_WEIGHT, MOST_WEIGHT]].concat(),
+    };
+    let mut names = vec![0, u32::MAX, 1 << 31];
+    let (base, zeros) = (random.pick(&[0, u32::MAX]), random.pick(&[0, 8, 16, 24]));
+    names.extend((1..weights.len() as u32).map(|nth| base ^ (nth << zeros)));
+    names.shuffle(random);
+    names.truncate(weights.len());
+    if matches!(shape, Shape::Full) {
+        names.sort_unstable();
     }
+    Fleet(names.into_iter().zip(weights).collect())
 }
 
 /// Keys are not shrunk: they would only look simpler, and each value that is tried costs some milliseconds.
@@ -119,16 +148,18 @@ pub fn keys(count: u32) -> impl Strategy<Value = Keys> {
     let times = || prop::sample::select(vec![0, 2]);
     let long = (times(), times()).prop_map(|(before, behind)| Names::Long { before, behind });
     let names = prop_oneof![Just(Names::Short), long];
-    (0u32..1_000, names).prop_map(move |(thousand, names)| Keys { first: thousand * 1_000, count, names }).no_shrink()
+    (0u32..1_000, names)
+        .prop_map(move |(thousand, names)| Keys { first: thousand * 1_000, names, ..Keys::users(count) })
+        .no_shrink()
 }
 
 /// The number of replicas is drawn first, so it is shrunk first: with one replica, a small fleet shows more.
-fn count_of_replicas() -> impl Strategy<Value = usize> {
+pub fn count_of_replicas() -> impl Strategy<Value = usize> {
     1usize..=3
 }
 
 /// A random fleet. Its members' names are small numbers, or numbers with the same low bits, or the greatest numbers.
-fn fleet(
+pub fn fleet(
     members: std::ops::RangeInclusive<usize>,
     weights: std::ops::RangeInclusive<u32>,
 ) -> impl Strategy<Value = Fleet> {
@@ -153,10 +184,11 @@ fn load(fleet: Fleet, keys: Keys, extra: Extra) -> Load {
 /// Members of equal weight, and enough keys to judge by. Keys with thousands of bytes are slow to hash, so there are
 /// just enough of them. A large fleet exposes code that divides the keys too coarsely before the members get them.
 pub fn equals(index: u64) -> BoxedStrategy<Load> {
-    let names = Names::Long { before: 51, behind: 51 };
-    let endless = load(equal(2), Keys { names, ..Keys::users(400) }, Extra::None);
-    let crowd = load(equal(20), Keys::users(6_400), Extra::None);
-    chosen_first(index, vec![endless, crowd], || {
+    let named = |members, names| load(equal(members), Keys { names, ..Keys::users(members * 200) }, Extra::None);
+    let long = [0, 51, 102].map(|before| named(2, Names::Long { before, behind: 102 - before }));
+    let numbers = [0, 32].map(|zeros| named(4, Names::Number { zeros }));
+    let pieces = [&long[..], &numbers, &[named(3, Names::Wide), named(32, Names::Short)]].concat();
+    chosen_first(index, pieces, || {
         let drawn = (fleet(2..=8, 1..=1), keys(1_600));
         drawn.prop_map(|(fleet, keys)| load(fleet, keys, Extra::None)).boxed()
     })
@@ -164,11 +196,15 @@ pub fn equals(index: u64) -> BoxedStrategy<Load> {
 
 /// Members of different weights, and enough keys to judge by. One member's name may be a prefix of another's.
 pub fn weighted(index: u64) -> BoxedStrategy<Load> {
-    let two = |one, (other, weight)| {
-        let fleet = Fleet(BTreeMap::from([(1, one), (other, weight)]));
-        load(fleet, Keys::users(1_600), Extra::None)
-    };
-    let pieces = vec![two(1, (2, 4)), two(MOST_WEIGHT, (11, MOST_WEIGHT / 9)), two(MOST_WEIGHT, (2, MOST_WEIGHT / 5))];
+    let piece =
+        |weights: &[(u32, u32)], count| load(Fleet(weights.iter().copied().collect()), Keys::users(count), Extra::None);
+    let pieces = vec![
+        piece(&[(1, 1), (2, 4)], 1_000),
+        piece(&[(1, MOST_WEIGHT), (11, MOST_WEIGHT / 9)], 1_600),
+        piece(&[(1, MOST_WEIGHT), (2, MOST_WEIGHT / 5)], 1_000),
+        piece(&[(0, 1), (5, 2), (u32::MAX, 17)], 4_000),
+        piece(&[(1, 20), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)], 2_400),
+    ];
     chosen_first(index, pieces, || {
         let drawn = (fleet(2..=4, 1..=4), keys(1_600));
         drawn.prop_map(|(fleet, keys)| load(fleet, keys, Extra::None)).boxed()
@@ -189,12 +225,21 @@ pub fn unshrunk(index: u64) -> BoxedStrategy<Load> {
 
 /// Fleets of two or three, with enough keys that some lie in every gap. Also a light member that is easily missed
 /// beside heavy ones, and all members of a fleet with more members than a word has bits.
-pub fn small(index: u64) -> BoxedStrategy<Load> {
+pub fn lists(index: u64) -> BoxedStrategy<Load> {
     let piece = |fleet, count, replicas| load(fleet, Keys::users(count), Extra::Replicas(replicas));
-    let unequal = Fleet(BTreeMap::from([(1, 1), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)]));
     let pieces =
-        vec![piece(equal(2), 1_500, 2), piece(equal(3), 1_500, 3), piece(unequal, 100, 4), piece(equal(65), 50, 65)];
-    chosen_first(index, pieces, || any(index))
+        vec![piece(equal(2), 1_000, 2), piece(equal(3), 600, 3), piece(unequal(), 100, 4), piece(equal(65), 20, 65)];
+    chosen_first(index, pieces, || {
+        widening((index, 5), any(index), &[Shape::Small, Shape::Middle], |random, fleet, keys| {
+            let count = random.pick(&[2, 5, fleet.0.len()]);
+            load(fleet, keys, Extra::Replicas(count))
+        })
+    })
+}
+
+/// One light member beside three members of the greatest weight.
+fn unequal() -> Fleet {
+    Fleet(BTreeMap::from([(1, 1), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)]))
 }
 
 /// Edge cases. Fleets have no member, one, two, or two whose names are far apart. There are no keys, one empty key, or
@@ -202,7 +247,7 @@ pub fn small(index: u64) -> BoxedStrategy<Load> {
 pub fn lonely(index: u64) -> BoxedStrategy<Load> {
     let lone = |members: u32, replicas| {
         let fleet = Fleet((0..members).map(|place| (7 + place, 1)).collect());
-        load(fleet, Keys::users(600), Extra::Replicas(replicas))
+        load(fleet, Keys::users(if members == 1 { 600 } else { 20 }), Extra::Replicas(replicas))
     };
     let far_apart = Fleet(BTreeMap::from([(0, 1), (u32::MAX, 1)]));
     let pieces = vec![
@@ -210,9 +255,9 @@ pub fn lonely(index: u64) -> BoxedStrategy<Load> {
         load(equal(2), Keys::users(0), Extra::Replicas(1)),
         lone(1, 3),
         lone(0, 3),
-        load(equal(2), Keys { names: Names::Empty, ..Keys::users(1) }, Extra::Replicas(5)),
+        load(equal(2), Keys { names: Names::Mixed, ..Keys::users(1) }, Extra::Replicas(5)),
         lone(2, 0),
-        load(far_apart, Keys { names: Names::Wide, ..Keys::users(600) }, Extra::Replicas(2)),
+        load(far_apart, Keys { names: Names::Wide, ..Keys::users(120) }, Extra::Replicas(2)),
         lone(2, usize::MAX),
     ];
     chosen_first(index, pieces, || any(index))
@@ -221,66 +266,27 @@ pub fn lonely(index: u64) -> BoxedStrategy<Load> {
 /// A fleet, and keys to assign with little or much slack. In a large fleet, some members end up full and others do not.
 /// 50 keys plus 10 % are exactly 55, but not in floating point. The members with the greatest names have room to spare,
 /// though not for twice as many keys. All members have room with the greatest slack, and with a slack whose low bits
-/// are zeros.
+/// are zeros. Where the bounds add up to the number of keys, the last key must find the only member with room.
 pub fn bounded(index: u64) -> BoxedStrategy<Load> {
     let piece = |fleet, count, slack| load(fleet, Keys::users(count), Extra::SlackPercent(slack));
     let greatest = Fleet(BTreeMap::from([(u32::MAX - 1, 1), (u32::MAX, 1)]));
     let pieces = vec![
         piece(equal(3), 100, 0),
         piece(equal(8), 400, 10),
-        piece(equal(40), 195, 0),
         piece(greatest.clone(), 600, 30),
         piece(greatest, 100, u32::MAX),
-        piece(equal(8), 400, 1 << 16),
+        piece(equal(8), 100, 1 << 16),
+        piece(equal(65), 125, 0),
+        piece(unequal(), 301, 0),
+        piece(equal(7), 6_400, 3),
     ];
     chosen_first(index, pieces, || {
         let drawn = (fleet(2..=8, 1..=3), keys(MOVED_KEYS), (0u32..=40).no_shrink());
-        drawn.prop_map(|(fleet, keys, slack)| load(fleet, keys, Extra::SlackPercent(slack))).boxed()
+        let gentle = drawn.prop_map(|(fleet, keys, slack)| load(fleet, keys, Extra::SlackPercent(slack)));
+        widening((index, 9), gentle, &[Shape::Small, Shape::Heavy, Shape::Middle], |random, fleet, keys| {
+            load(fleet, keys, Extra::SlackPercent(random.pick(&[0, 1, 5, 25])))
+        })
     })
-}
-
-/// The weight of a member that joins or changes: often more than that of all others.
-fn new_weight() -> impl Strategy<Value = u32> {
-    prop::sample::select(vec![1, 2, 3, 9])
-}
-
-/// A member joins.
-pub fn join(_: u64) -> BoxedStrategy<Change> {
-    let drawn = (count_of_replicas(), fleet(1..=7, 1..=2), (25u32..=40).no_shrink(), new_weight(), keys(MOVED_KEYS));
-    let change = |(replicas, fleet, member, weight, keys)| {
-        let what = What::Joins { weight };
-        Change { fleet, member: Member(member), keys, replicas, what }
-    };
-    drawn.prop_map(change).boxed()
-}
-
-/// A member leaves.
-pub fn leave(_: u64) -> BoxedStrategy<Change> {
-    let drawn = (count_of_replicas(), fleet(2..=8, 1..=4), any_place(), keys(MOVED_KEYS));
-    let change = |(replicas, fleet, place, keys): (usize, Fleet, prop::sample::Index, Keys)| {
-        let member = one_of(&fleet, place);
-        Change { fleet, member, keys, replicas, what: What::Leaves }
-    };
-    drawn.prop_map(change).boxed()
-}
-
-/// A member gets a new weight.
-pub fn reweigh(_: u64) -> BoxedStrategy<Change> {
-    let drawn = (count_of_replicas(), fleet(2..=6, 1..=4), any_place(), new_weight(), keys(MOVED_KEYS));
-    let change = |(replicas, fleet, place, weight, keys): (usize, Fleet, prop::sample::Index, u32, Keys)| {
-        let member = one_of(&fleet, place);
-        Change { fleet, member, keys, replicas, what: What::Weighs { weight } }
-    };
-    drawn.prop_map(change).boxed()
-}
-
-fn any_place() -> impl Strategy<Value = prop::sample::Index> {
-    proptest::arbitrary::any::<prop::sample::Index>().no_shrink()
-}
-
-fn one_of(fleet: &Fleet, place: prop::sample::Index) -> Member {
-    let members: Vec<_> = fleet.members().collect();
-    *place.get(&members)
 }
 
 /// A list of members, in words.

@@ -1,27 +1,31 @@
-//! Two ways to reach the same fleet.
+//! Two ways to reach the same fleet, and the promise that the way does not matter.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use explore::property::chosen_first;
+use explore::{Breach, Evidence, Verdict};
 use proptest::collection::vec;
 use proptest::prelude::*;
-use proptest::strategy::BoxedStrategy;
+use rand::seq::SliceRandom;
 use render::explain::plural;
+use sim::{Pick, Random};
 
 use super::contract::Member;
-use super::fleets::{self, Fleet};
-use super::instance::{Instance, Keys};
+use super::fleets::Shape::{Full, Heavy, Middle, Small};
+use super::fleets::{self, Fleet, told, widening};
+use super::instance::{Instance, Keys, Make};
+use super::promises::PLACED;
 
 /// The changes that one of two instances has seen on the way to its final fleet.
 #[derive(Clone, Debug)]
 pub struct History {
-    pub steps: Vec<Step>,
-    /// What the instance is asked after each step.
-    pub question: Option<Question>,
-    pub keys: Keys,
-    /// How many replicas of each key are compared in the end.
-    pub replicas: usize,
+    steps: Vec<Step>,
+    /// What the instance is asked on the way.
+    question: Question,
+    /// The number of steps from one question to the next. The last step is followed by a question.
+    every: usize,
+    keys: Keys,
 }
 
 /// One change to the fleet.
@@ -31,94 +35,181 @@ pub enum Step {
     Leave(Member),
 }
 
-/// A question that must not affect later answers.
-#[derive(Clone, Copy, Debug)]
-pub enum Question {
-    Replicas(usize),
-    Assign { slack_percent: u32 },
-}
-
-impl History {
-    /// The fleet after all steps.
-    pub fn fleet(&self) -> Fleet {
-        let mut fleet = BTreeMap::new();
-        for step in &self.steps {
-            match step {
-                Step::Join(member, weight) => drop(fleet.insert(member.0, *weight)),
-                Step::Leave(member) => drop(fleet.remove(&member.0)),
-            }
-        }
-        Fleet(fleet)
+impl Step {
+    /// The joins that build a fleet, in random order. In a large fleet the heavy members come last, to save time.
+    pub fn joins(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
+        let mut members: Vec<_> = fleet.members().collect();
+        members.shuffle(random);
+        members.sort_by_key(|member| fleet.0.len() > 20 && fleet.weight(*member) > 1);
+        members.into_iter().map(|member| Step::Join(member, fleet.weight(member))).collect()
     }
 
-    pub fn befall(&self, placement: &mut dyn Instance) {
-        for step in &self.steps {
-            match *step {
-                Step::Join(member, weight) => placement.join(member, weight),
-                Step::Leave(member) => placement.leave(member),
-            }
-            match self.question {
-                Some(Question::Replicas(count)) => drop(placement.replicas(self.keys, count)),
-                Some(Question::Assign { slack_percent }) => drop(placement.assign(self.keys, slack_percent)),
-                None => {}
-            }
+    /// The member that joins or leaves.
+    pub fn member(self) -> Member {
+        let (Step::Join(member, _) | Step::Leave(member)) = self;
+        member
+    }
+
+    /// The member's weight after this step: 0 if it has left.
+    pub fn weight(self) -> u32 {
+        if let Step::Join(_, weight) = self { weight } else { 0 }
+    }
+
+    /// Changes a fleet and its placement.
+    pub fn apply(self, fleet: &mut Fleet, placement: &mut dyn Instance) {
+        match self {
+            Step::Join(member, weight) => placement.join(member, weight),
+            Step::Leave(member) => placement.leave(member),
+        }
+        self.note(fleet);
+    }
+
+    /// Changes a fleet, and returns the weight that the member had.
+    fn note(self, fleet: &mut Fleet) -> Option<u32> {
+        match self {
+            Step::Join(member, weight) => fleet.0.insert(member.0, weight),
+            Step::Leave(member) => fleet.0.remove(&member.0),
+        }
+    }
+}
+
+/// The steps that begin with this fleet, in words. The middle of a long list is left out.
+pub fn in_words(fleet: &Fleet, steps: &[Step]) -> String {
+    let mut fleet = fleet.clone();
+    let words = steps.iter().map(|step| match (*step, step.note(&mut fleet)) {
+        (Step::Join(member, 1), None) => format!("{member} joins"),
+        (Step::Join(member, weight), None) => format!("{member} joins with weight {weight}"),
+        (Step::Join(member, weight), Some(_)) => format!("{member} joins again with weight {weight}"),
+        (Step::Leave(member), _) => format!("{member} leaves"),
+    });
+    let mut words: Vec<_> = words.collect();
+    if steps.len() > 30 {
+        words.splice(10..steps.len() - 10, [format!("… {} more steps …", steps.len() - 20)]);
+    }
+    words.join(", ")
+}
+
+/// A question that must not affect later answers.
+#[derive(Clone, Copy, Debug)]
+enum Question {
+    Replicas(usize),
+    /// An assignment with this slack, in percent.
+    Assign(u32),
+}
+
+impl Question {
+    /// The members of each key.
+    fn ask(self, placement: &dyn Instance, keys: Keys) -> Vec<Vec<Member>> {
+        match self {
+            Question::Replicas(count) => placement.replicas(keys, count),
+            Question::Assign(slack) => placement.assign(keys, slack).into_iter().map(|member| vec![member]).collect(),
+        }
+    }
+
+    /// Checks that two answers are equal. `whose` says where each answer comes from.
+    fn compare(self, keys: Keys, answers: [&[Vec<Member>]; 2], whose: [&str; 2]) -> Verdict {
+        let differs = |(nth, _): &(usize, String)| answers[0].get(*nth) != answers[1].get(*nth);
+        let Some((nth, key)) = keys.names().enumerate().find(differs) else { return Ok(()) };
+        let [first, second] = answers.map(|answer| told(answer.get(nth).map_or(&[][..], Vec::as_slice)));
+        Err(Breach::new(
+            format!("{key} is on {first} {} and on {second} {}", whose[0], whose[1]),
+            "the same members and weights give the same answer, whatever happened or was asked before",
+            format!("two different answers when asked for {self} of {keys}"),
+        ))
+    }
+}
+
+impl fmt::Display for Question {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Question::Replicas(count) => out.write_str(&plural(*count as u64, "replica")),
+            Question::Assign(slack) => write!(out, "an assignment (slack {slack} %)"),
         }
     }
 }
 
 impl fmt::Display for History {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut weights = BTreeMap::new();
-        let steps = self.steps.iter().map(|step| match *step {
-            Step::Join(member, weight) => match weights.insert(member.0, weight) {
-                None if weight == 1 => format!("{member} joins"),
-                None => format!("{member} joins with weight {weight}"),
-                Some(before) if before == weight => format!("{member} joins again with the same weight"),
-                Some(_) => format!("{member} joins again and so changes its weight to {weight}"),
-            },
-            Step::Leave(member) => {
-                weights.remove(&member.0);
-                format!("{member} leaves")
-            }
-        });
-        let steps: Vec<_> = steps.collect();
-        write!(
-            out,
-            "{}, built twice: by joins in the order of names, and by these steps: {}; ",
-            self.fleet(),
-            steps.join(", ")
-        )?;
-        match self.question {
-            Some(Question::Replicas(count)) => {
-                write!(out, "after each of these steps, {} of each key asked for; ", plural(count as u64, "replica"))?;
-            }
-            Some(Question::Assign { slack_percent }) => {
-                write!(out, "after each of these steps, all keys assigned with {slack_percent} % of slack; ")?;
-            }
-            None => {}
-        }
-        self.keys.fmt(out)
+        let History { steps, question, every, keys } = self;
+        let (steps, every) = (in_words(&Fleet::default(), steps), plural(*every as u64, "step"));
+        write!(out, "a fleet built twice: by joins in the order of names, and by these steps: {steps}; ")?;
+        write!(out, "{question} asked for at intervals of {every}; in the end both get several questions; {keys}")
     }
 }
 
-/// Members join in any order, get new weights, leave (even if they were not there), and come back. In most histories
-/// there are questions in between.
+/// Members join in any order, get new weights, leave (even if they were not there), and come back. In the longest
+/// history, a counter of changes that has 8 bits is the same at each question.
 pub fn detours(index: u64) -> BoxedStrategy<History> {
-    let backwards = |members: u32, replicas| {
-        let steps = (1..=members).rev().map(|member| Step::Join(Member(member), 1)).collect();
-        History { steps, question: None, keys: Keys::users(800), replicas }
-    };
-    chosen_first(index, vec![backwards(2, 1), backwards(20, 20)], || {
-        let question = prop_oneof![
-            1 => Just(None),
-            3 => prop::sample::select(vec![1, 1, 3]).prop_map(|count| Some(Question::Replicas(count))),
-            2 => prop::sample::select(vec![0, 60]).prop_map(|slack_percent| Some(Question::Assign { slack_percent })),
-        ];
-        let step = ((1u32..=4).no_shrink(), 1u32..=3, 0u32..5).prop_map(|(member, weight, leaves)| match leaves {
-            4 => Step::Leave(Member(member)),
-            _ => Step::Join(Member(member), weight),
+    let join = |member| Step::Join(Member(member), 1);
+    let piece = |steps, every, keys| History { steps, question: Question::Replicas(2), every, keys: Keys::users(keys) };
+    let churn = (3..=301).flat_map(|member| [join(member), Step::Leave(Member(member - 2))]);
+    let pieces = vec![
+        piece(vec![join(2), join(1)], 2, 100),
+        piece((1..=20).rev().map(join).collect(), 20, 400),
+        piece(vec![join(1), Step::Leave(Member(1))], 1, 5),
+        piece([join(1), join(2)].into_iter().chain(churn).collect(), 256, 60),
+    ];
+    chosen_first(index, pieces, || {
+        let questions = [Question::Replicas(1), Question::Replicas(3), Question::Assign(0)];
+        let step = ((1u32..=4).no_shrink(), 1u32..=3, 0u32..5).prop_map(move |(member, weight, kind)| {
+            if kind == 4 { Step::Leave(Member(member)) } else { Step::Join(Member(member), weight) }
         });
-        let drawn = (question, 1usize..=3, vec(step, 3..=12), fleets::keys(80));
-        drawn.prop_map(|(question, replicas, steps, keys)| History { steps, question, keys, replicas }).boxed()
+        let drawn = (vec(step, 6..=12), fleets::keys(40));
+        let question = questions[index as usize % questions.len()];
+        let gentle = drawn.prop_map(move |(steps, keys)| History { steps, question, every: 1, keys });
+        widening((index, 9), gentle, &[Small, Full, Middle, Small, Heavy], move |random, fleet, keys| {
+            let every = if fleet.0.len() > 20 { 1 } else { random.pick(&[1, 2, 3]) };
+            History { steps: wander(random, &fleet), question, every, keys: keys.at_most(30) }
+        })
     })
+}
+
+/// Builds a fleet. A large fleet then shrinks the way it grew, so that each size is seen twice. After that, members
+/// leave twice, come back, and get other weights.
+fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
+    let joins = Step::joins(random, fleet);
+    let (stay, go) = joins.split_at(joins.len().min(20));
+    let mut steps = joins.clone();
+    steps.extend(go.iter().rev().map(|step| Step::Leave(step.member())));
+    for _ in 0..if fleet.total_weight() > 100 { 3 } else { 8 } {
+        let join @ Step::Join(member, weight) = random.pick(stay) else { continue };
+        let (leave, other) =
+            (Step::Leave(member), Step::Join(member, random.pick(&[1, weight.div_ceil(2), weight % 100 + 1])));
+        steps.extend(random.pick(&[&[leave, leave][..], &[leave, join], &[other, join], &[other, leave], &[other]]));
+    }
+    steps
+}
+
+/// An instance answers the same whenever it has the same fleet. In the end it answers like an instance without
+/// detours. The two get their questions in opposite orders, and each question is nearly the same as the one before.
+pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> Verdict {
+    let History { steps, question, every, keys } = history.clone();
+    let (mut fleet, mut other, mut seen) = (Fleet::default(), make(), BTreeMap::new());
+    for (done, step) in (1..).zip(&steps) {
+        step.apply(&mut fleet, &mut *other);
+        if (steps.len() - done) % every == 0 {
+            let answer = question.ask(&*other, keys);
+            let (then, earlier) = seen.entry(fleet.0.clone()).or_insert_with(|| (done, answer.clone()));
+            let whose = [format!("after step {then}"), format!("after step {done}, with the same fleet")];
+            question.compare(keys, [earlier, &answer], [&whose[0], &whose[1]])?;
+        }
+    }
+    let few = keys.at_most(30);
+    let questions = [
+        (question, keys),
+        (Question::Replicas(fleet.0.len()), keys),
+        (Question::Replicas(fleet.0.len() + 1), keys.at_most(2)),
+        (Question::Assign(2), Keys { backwards: true, ..few }),
+        (Question::Assign(2), few),
+        (Question::Assign(60), few),
+        (Question::Assign(60), Keys { first: few.first + 1, ..few }),
+        (Question::Assign(60), Keys { first: few.first + 1, ..few.at_most(9) }),
+    ];
+    let one = fleet.placement(*make);
+    let answers: Vec<_> = questions.iter().rev().map(|(question, keys)| question.ask(&*one, *keys)).collect();
+    for ((question, keys), answer) in questions.into_iter().zip(answers.iter().rev()) {
+        counts.count_many(PLACED, answer.iter().filter(|members| !members.is_empty()).count() as u64);
+        question.compare(keys, [answer, &question.ask(&*other, keys)], ["in one instance", "in the other"])?;
+    }
+    Ok(())
 }

@@ -52,6 +52,8 @@ pub struct Keys {
     pub first: u32,
     pub count: u32,
     pub names: Names,
+    /// Whether the greatest number comes first.
+    pub backwards: bool,
 }
 
 /// How keys are named.
@@ -64,8 +66,10 @@ pub enum Names {
     /// [`PATH`] is repeated this many times before and after the number. That is more bytes than a learner might think
     /// are enough to hash.
     Long { before: usize, behind: usize },
-    /// The empty text.
-    Empty,
+    /// Only digits: the number times 2 to the power of `zeros`.
+    Number { zeros: u32 },
+    /// First the empty text, then a name of the greatest length, then names that are easily taken for each other.
+    Mixed,
 }
 
 /// The common part of long names. It has characters that are special to some software, but not here.
@@ -77,11 +81,16 @@ const SHOWN_BYTES: usize = 200;
 impl Keys {
     /// `user:0`, `user:1` and so on.
     pub fn users(count: u32) -> Self {
-        Keys { first: 0, count, names: Names::Short }
+        Keys { first: 0, count, names: Names::Short, backwards: false }
+    }
+
+    /// The first keys of these, up to this many.
+    pub fn at_most(self, count: u32) -> Self {
+        Keys { count: self.count.min(count), ..self }
     }
 
     pub fn names(self) -> impl Iterator<Item = String> {
-        (self.first..self.first + self.count).map(move |number| self.name(number))
+        (0..self.count).map(move |nth| self.name(self.first + if self.backwards { self.count - 1 - nth } else { nth }))
     }
 
     fn name(self, number: u32) -> String {
@@ -90,7 +99,13 @@ impl Keys {
             Names::Short => short,
             Names::Wide => short.chars().filter_map(|char| char::from_u32(u32::from(char) + 0xfee0)).collect(),
             Names::Long { before, behind } => format!("{}/{short}{}", PATH.repeat(before), PATH.repeat(behind)),
-            Names::Empty => String::new(),
+            Names::Number { zeros } => (u64::from(number) << zeros).to_string(),
+            Names::Mixed => match number - self.first {
+                0 => String::new(),
+                1 => Keys { names: Names::Long { before: 102, behind: 0 }, ..self }.name(number),
+                nth => ["#", "0#", "é#", "É#", "é# ", "é#\n", "é#/"][nth as usize % 7]
+                    .replace('#', &(number - nth % 7).to_string()),
+            },
         }
     }
 
@@ -112,6 +127,7 @@ impl fmt::Display for Keys {
             1 => write!(out, "the key {}", self.shown(last)),
             count => {
                 let (first, last) = (self.shown(self.first), self.shown(last));
+                let (first, last) = if self.backwards { (last, first) } else { (first, last) };
                 write!(out, "the {} keys {first} to {last}", thousands(u64::from(count)))
             }
         }

@@ -2,12 +2,13 @@
 //! every member gets its share, and a change of the fleet moves few keys.
 //!
 //! - [`contract`]: what you implement ([`Placement`]) and what you are given ([`hash64`], [`bound`]).
-//! - `fleets`, `histories`: the inputs that test each promise.
-//! - `promises`, `bounded`: what is checked.
+//! - `fleets`: the inputs that test the promises.
+//! - `promises`, `bounded`, `changes`, `histories`: what is checked.
 //! - `figure`: how many keys a join moves, measured and drawn.
 //! - `instance`, `remote`: the learner's code as the promises use it, in this process and in others.
 
 mod bounded;
+mod changes;
 pub mod contract;
 mod figure;
 mod fleets;

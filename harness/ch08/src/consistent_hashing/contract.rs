@@ -33,7 +33,8 @@ pub const MOST_WEIGHT: u32 = 100;
 ///   [`assign`](Self::assign) them in the same way, whatever they were asked before.
 /// - **The load is even.** If a member's fair share is at least [`FAIR_KEYS`] keys, it owns at least [`LEAST_PERCENT`]
 ///   % and at most [`MOST_PERCENT`] % of that share. This holds for keys that were not chosen by their hashes. An
-///   example is names that differ in a number, wherever the number is and however long the names are.
+///   example is names that differ in a number, wherever the number is and however long the names are. Keys that
+///   differ in any byte are different keys.
 /// - **Few keys move.** When a member joins, the replicas of a key stay on the same members, or the new member replaces
 ///   one of them. When a member leaves, only keys that had a replica there change, and each gets one other member
 ///   instead. When a member's weight grows, it may replace one other member among the replicas of a key. When its

@@ -181,15 +181,24 @@ fn load(fleet: Fleet, keys: Keys, extra: Extra) -> Load {
     Load { fleet, keys, extra }
 }
 
+/// Pairs of characters that code may treat as equal. It may ignore case, keep only the low byte or only ASCII, stop at
+/// a zero byte, or clean up white space and paths.
+const ALIKE: [[char; 2]; 5] = [['a', 'A'], ['丰', '估'], ['\0', '\u{1}'], [' ', '\n'], ['/', '.']];
+
 /// Members of equal weight, and enough keys to judge by. Keys with thousands of bytes are slow to hash, so there are
 /// just enough of them. A large fleet exposes code that divides the keys too coarsely before the members get them.
+/// Its names differ from 0 in one bit each, so every bit of a name must count.
 pub fn equals(index: u64) -> BoxedStrategy<Load> {
-    let named = |members, names| load(equal(members), Keys { names, ..Keys::users(members * 200) }, Extra::None);
+    let named = |members, names| load(equal(members), Keys { names, ..Keys::users(members * 150) }, Extra::None);
     let long = [0, 51, 102].map(|before| named(2, Names::Long { before, behind: 102 - before }));
     let numbers = [0, 32].map(|zeros| named(4, Names::Number { zeros }));
-    let pieces = [&long[..], &numbers, &[named(3, Names::Wide), named(32, Names::Short)]].concat();
+    let alike = ALIKE.map(|digits| named(3, Names::Binary(digits)));
+    let bits = Fleet((0..u32::BITS).map(|bit| (1 << bit, 1)).chain([(0, 1)]).collect());
+    let others = [named(3, Names::Wide), named(2, Names::Twice), load(bits, Keys::users(6_400), Extra::None)];
+    let pieces = [&long[..], &numbers, &others, &alike].concat();
     chosen_first(index, pieces, || {
-        let drawn = (fleet(2..=8, 1..=1), keys(1_600));
+        // Each member that is judged is one more chance to see a ring with too few points.
+        let drawn = (fleet(8..=10, 1..=1), keys(1_600));
         drawn.prop_map(|(fleet, keys)| load(fleet, keys, Extra::None)).boxed()
     })
 }

@@ -138,26 +138,31 @@ impl fmt::Display for History {
 }
 
 /// Members join in any order, get new weights, leave (even if they were not there), and come back. In the longest
-/// history, a counter of changes that has 8 bits is the same at each question.
+/// history, one member outlives all others, and a counter of changes that has 8 bits is the same at each question. In
+/// two histories, the fleet changes between questions, but the sum and the XOR of its names and weights do not.
 pub fn detours(index: u64) -> BoxedStrategy<History> {
     let join = |member| Step::Join(Member(member), 1);
+    let heavy = |member| Step::Join(Member(member), 3);
+    let leave = |member| Step::Leave(Member(member));
     let piece = |steps, every, keys| History { steps, question: Question::Replicas(2), every, keys: Keys::users(keys) };
-    let churn = (3..=301).flat_map(|member| [join(member), Step::Leave(Member(member - 2))]);
+    let churn = (4..=301).flat_map(|member| [join(member), leave(member - 2)]);
     let pieces = vec![
         piece(vec![join(2), join(1)], 2, 100),
         piece((1..=20).rev().map(join).collect(), 20, 400),
-        piece(vec![join(1), Step::Leave(Member(1))], 1, 5),
-        piece([join(1), join(2)].into_iter().chain(churn).collect(), 256, 60),
+        piece(vec![join(1), leave(1)], 1, 5),
+        piece((1..=3).map(join).chain(churn).collect(), 256, 60),
+        piece(vec![join(1), heavy(2), heavy(1), join(2)], 2, 30),
+        piece(vec![join(1), join(2), join(0), join(3), leave(1), leave(2)], 4, 5),
     ];
     chosen_first(index, pieces, || {
-        let questions = [Question::Replicas(1), Question::Replicas(3), Question::Assign(0)];
+        let questions = [Question::Assign(0), Question::Replicas(1), Question::Replicas(3)];
         let step = ((1u32..=4).no_shrink(), 1u32..=3, 0u32..5).prop_map(move |(member, weight, kind)| {
             if kind == 4 { Step::Leave(Member(member)) } else { Step::Join(Member(member), weight) }
         });
         let drawn = (vec(step, 6..=12), fleets::keys(40));
         let question = questions[index as usize % questions.len()];
         let gentle = drawn.prop_map(move |(steps, keys)| History { steps, question, every: 1, keys });
-        widening((index, 9), gentle, &[Small, Full, Middle, Small, Heavy], move |random, fleet, keys| {
+        widening((index, 10), gentle, &[Small, Full, Middle, Small, Heavy], move |random, fleet, keys| {
             let every = if fleet.0.len() > 20 { 1 } else { random.pick(&[1, 2, 3]) };
             History { steps: wander(random, &fleet), question, every, keys: keys.at_most(30) }
         })

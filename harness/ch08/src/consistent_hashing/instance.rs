@@ -68,6 +68,10 @@ pub enum Names {
     Long { before: usize, behind: usize },
     /// Only digits: the number times 2 to the power of `zeros`.
     Number { zeros: u32 },
+    /// The low 12 bits of the number, written with these two characters for 0 and 1.
+    Binary([char; 2]),
+    /// `user:12` twice, each time padded to 256 bytes. Equal blocks cancel each other in a hash that uses XOR.
+    Twice,
     /// First the empty text, then a name of the greatest length, then names that are easily taken for each other.
     Mixed,
 }
@@ -100,6 +104,8 @@ impl Keys {
             Names::Wide => short.chars().filter_map(|char| char::from_u32(u32::from(char) + 0xfee0)).collect(),
             Names::Long { before, behind } => format!("{}/{short}{}", PATH.repeat(before), PATH.repeat(behind)),
             Names::Number { zeros } => (u64::from(number) << zeros).to_string(),
+            Names::Binary(digits) => (0..12).rev().map(|bit| digits[(number >> bit) as usize % 2]).collect(),
+            Names::Twice => format!("{short:.<256}").repeat(2),
             Names::Mixed => match number - self.first {
                 0 => String::new(),
                 1 => Keys { names: Names::Long { before: 102, behind: 0 }, ..self }.name(number),
@@ -112,7 +118,7 @@ impl Keys {
     fn shown(self, number: u32) -> String {
         let name = self.name(number);
         match name.len() {
-            0 => "\"\"".to_owned(),
+            _ if name.is_empty() || name.contains(|char: char| char <= ' ') => format!("{name:?}"),
             1..=SHOWN_BYTES => name,
             bytes => format!("{}… ({} bytes) …{}", &name[..40], thousands(bytes as u64), &name[bytes - 40..]),
         }

@@ -40,8 +40,8 @@ pub fn all(make: Make) -> Vec<Check> {
     };
     vec![
         loads("every_instance_computes_the_same", 6, fleets::unshrunk, instances_agree, &[PLACED]),
-        orders("the_order_of_joins_does_not_matter", 14, &[PLACED]),
-        loads("keys_spread_evenly", 12, fleets::equals, is_even, &[JUDGED, PLACED]),
+        orders("the_order_of_joins_does_not_matter", 15, &[PLACED]),
+        loads("keys_spread_evenly", 16, fleets::equals, is_even, &[JUDGED, PLACED]),
         loads("weights_are_honoured", 8, fleets::weighted, is_even, &[JUDGED, PLACED]),
         changes("a_join_moves_keys_to_the_newcomer_only", changes::join, 7, &[MOVED]),
         changes("a_leave_moves_the_keys_of_the_leaver_only", changes::leave, 6, &[MOVED]),

@@ -33,7 +33,8 @@ pub const MOST_WEIGHT: u32 = 100;
 ///   [`assign`](Self::assign) them in the same way, whatever they were asked before.
 /// - **The load is even.** If a member's fair share is at least [`FAIR_KEYS`] keys, it owns at least [`LEAST_PERCENT`]
 ///   % and at most [`MOST_PERCENT`] % of that share. This holds for keys that were not chosen by their hashes. An
-///   example is names that differ in a number, wherever the number is and however long the names are.
+///   example is names that differ in a number, wherever the number is and however long the names are. Keys that
+///   differ in any byte are different keys.
 /// - **Few keys move.** When a member joins, the replicas of a key stay on the same members, or the new member replaces
 ///   one of them. When a member leaves, only keys that had a replica there change, and each gets one other member
 ///   instead. When a member's weight grows, it may replace one other member among the replicas of a key. When its
@@ -42,6 +43,12 @@ pub const MOST_WEIGHT: u32 = 100;
 ///   with the shorter list.
 /// - **Bounded load.** [`assign`](Self::assign) gives no member more than its [`bound`], and moves a key past a member
 ///   only if that member is full.
+///
+/// # Limits
+///
+/// A fleet has at most 65 members, with a total weight of at most 320. An instance sees at most 600 joins and leaves,
+/// with any questions in between. A key has at most 4,500 bytes. At most 6,400 keys are assigned in one call, or counted
+/// for a fair share. The slack and the number of replicas can be any numbers.
 pub trait Placement: Send + Sync + 'static {
     /// A placement without members.
     fn new() -> Self

@@ -3,13 +3,15 @@
 use explore::{Breach, Evidence, Verdict};
 use sim::EventId;
 
+use super::always::nothing_invented;
 use super::contract::ChannelError;
 use super::plan::{Entry, MOMENT_MS, Place, Side, Tamper};
 use super::seen::{Said, Seen};
-use super::words::{MOST_LISTED, ended, lane, listed, opened, outcome, received, shown};
+use super::words::{ended, lane, listed, opened, outcome, received, shown};
 use super::world::PATIENCE_MS;
 
 pub const TOGETHER: &str = "messages of several tasks arrive";
+pub const LATE: &str = "a message is sent to an end that has closed its own direction";
 
 /// tokio rounds every wait up to whole milliseconds.
 pub const GRAIN_MS: u64 = 1;
@@ -46,6 +48,10 @@ pub fn open_returns_at_once(seen: &Seen, side: Side) -> Verdict {
 /// `receive` does not keep waiting when nothing more will come.
 pub fn ends_at_once(seen: &Seen, side: Side) -> Verdict {
     let it = seen.at(side);
+    if it.refused() && it.end_event.is_none() {
+        // The channel was dropped before any `receive`.
+        return open_returns_at_once(seen, side);
+    }
     let rests_ms = seen.entries.iter().find_map(|entry| match entry {
         Entry::Impatient { who, rests_ms, .. } if *who == side => Some(*rests_ms),
         _ => None,
@@ -150,26 +156,12 @@ pub fn arrive_whole(seen: &Seen, _: &mut Evidence) -> Verdict {
     handshake_works(seen)?;
     sends_return(seen)?;
     for from in Side::ALL {
-        let wanted = sent(seen, from);
-        let heard = &seen.at(from.other()).heard;
-        if *heard != wanted {
-            let same = heard.iter().zip(&wanted).take_while(|(heard, wanted)| heard == *wanted).count();
-            let what = if same == heard.len() {
-                format!("the {} received {same} of the {from}'s {} messages", from.other(), wanted.len())
-            } else {
-                format!("message {} of the {from} is not what the {} received", same + 1, from.other())
-            };
-            let it = seen.at(from.other());
-            let breach = if wanted.len().max(heard.len()) > MOST_LISTED {
-                let nth = same + 1;
-                let one = |messages: &[&[u8]]| messages.get(same).map_or("none".to_owned(), |one| listed(&[one]));
-                let heard: Vec<&[u8]> = heard.iter().map(Vec::as_slice).collect();
-                let actual = format!("{} messages, message {nth}: {}; then {}", heard.len(), one(&heard), ended(it));
-                Breach::new(what, format!("{} messages, message {nth}: {}", wanted.len(), one(&wanted)), actual)
-            } else {
-                Breach::new(what, listed(&wanted), received(it))
-            };
-            return Err(shown(breach, it.end_event));
+        nothing_invented(seen, from)?;
+        let (wanted, to) = (sent(seen, from), seen.at(from.other()));
+        if to.heard.len() < wanted.len() {
+            let what =
+                format!("the {} received {} of the {from}'s {} messages", from.other(), to.heard.len(), wanted.len());
+            return Err(shown(Breach::new(what, listed(&wanted), received(to)), to.end_event));
         }
     }
     session_lasts(seen)?;
@@ -183,6 +175,12 @@ pub const AT_ONCE_MS: u64 = 10;
 pub fn arrive_at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     arrive_whole(seen, counts)?;
     received_at_once(seen)
+}
+
+/// Each message arrives whole. It also arrives at once, unless the network is slow or the receiver rests.
+pub fn arrive_in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let delays = |entry: &Entry| matches!(entry, Entry::Slow { .. } | Entry::Impatient { rests_ms: 1.., .. });
+    if seen.entries.iter().any(delays) { arrive_whole(seen, counts) } else { arrive_at_once(seen, counts) }
 }
 
 /// The extra delay of an end's message, compared with other messages.
@@ -205,9 +203,7 @@ fn delay_ms(seen: &Seen, from: Side, nth: u32, said: &Said) -> u64 {
 
 fn received_at_once(seen: &Seen) -> Verdict {
     // Messages of several tasks come in any order, so we can't tell which one is late.
-    let in_order =
-        |from: &Side| !seen.entries.iter().any(|entry| matches!(entry, Entry::SayTogether { who, .. } if who == from));
-    for from in Side::ALL.into_iter().filter(in_order) {
+    for from in Side::ALL.into_iter().filter(|from| !seen.is_crowd(*from)) {
         // Each `receive` may have to wait until the network has taken what the receiver is sending itself.
         let is_slow = seen.entries.contains(&Entry::Slow { from: from.other() });
         let at_once_ms = AT_ONCE_MS + if is_slow { MOMENT_MS } else { 0 };
@@ -302,26 +298,92 @@ pub fn both_ways(seen: &Seen, _: &mut Evidence) -> Verdict {
 }
 
 pub fn do_not_mix(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    handshake_works(seen)?;
-    sends_return(seen)?;
-    for from in seen.ours() {
-        let mut wanted = sent(seen, from);
-        let mut heard: Vec<&[u8]> = seen.at(from.other()).heard.iter().map(Vec::as_slice).collect();
-        wanted.sort_unstable();
-        heard.sort_unstable();
-        if heard != wanted {
+    arrive_in_time(seen, counts)?;
+    if seen.ours().any(|from| seen.is_crowd(from)) {
+        counts.count(TOGETHER);
+    }
+    // With other traffic, we can't tell which bytes on the wire belong to which message.
+    let is_alone = seen.entries.iter().all(|entry| matches!(entry, Entry::SayTogether { .. } | Entry::Slow { .. }));
+    if is_alone { none_left_behind(seen) } else { Ok(()) }
+}
+
+/// Each end sees a clean end after the other has closed the channel, and keeps its own direction until it closes it.
+pub fn clean_close(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    for side in Side::ALL {
+        let it = seen.at(side);
+        if !it.is_open() {
+            return Ok(());
+        }
+        let peer = seen.at(side.other());
+        if it.end.is_some() && (peer.close_ms == 0 || it.end_ms < peer.close_ms) {
+            let from = side.other();
+            let (happened, expected) = if seen.setup.is_ours(side) {
+                (
+                    format!(
+                        "`receive` of the {side} ended at {} ms, although the {from} had not closed the channel",
+                        it.end_ms
+                    ),
+                    format!("it waits for what the {from} still sends"),
+                )
+            } else {
+                (
+                    format!("the {from} ended its direction before its `close` was called"),
+                    format!("it stays open, whatever the {side} has closed"),
+                )
+            };
+            return Err(shown(Breach::new(happened, expected, ended(it)), it.end_event));
+        }
+        if it.end != Some(Ok(())) {
             return Err(shown(
                 Breach::new(
-                    format!("{} tasks of the {from} sent a message each, and {} arrived", wanted.len(), heard.len()),
-                    format!("in any order: {}", listed(&wanted)),
-                    format!("{}; then {}", listed(&heard), ended(seen.at(from.other()))),
+                    format!("the {} closed the channel, and the {side} did not see a clean end", side.other()),
+                    "`receive` returns None after the last message",
+                    ended(it),
                 ),
-                seen.at(from.other()).end_event,
+                it.end_event,
             ));
         }
-        if wanted.len() > 1 {
-            counts.count(TOGETHER);
+    }
+    let closer = seen.setup.closer;
+    let closed_ms = seen.at(closer).close_ms;
+    for side in seen.ours() {
+        let it = seen.at(side);
+        let max_bytes = seen.setup.limits.max_message_bytes;
+        if it.closed != Some(Ok(())) {
+            let what = format!("nothing had failed, but `close` of the {side} did not return Ok(())");
+            return Err(Breach::new(what, "Ok(())", outcome(&it.closed, "Ok(())")).noted(
+                it.close_ms,
+                lane(side),
+                "this close does not succeed",
+            ));
+        }
+        let is_too_long = matches!(it.after_close, Some(Err(ChannelError::TooLong { bytes })) if bytes > max_bytes);
+        if it.after_close != Some(Err(ChannelError::Closed)) && !is_too_long {
+            let what = format!("the {side} was given a message after it had closed the channel");
+            return Err(Breach::new(what, format!("{:?}", ChannelError::Closed), outcome(&it.after_close, "Ok(())"))
+                .noted(
+                    it.ended_ms.unwrap_or(0).max(it.close_ms),
+                    lane(side),
+                    "a send after close does not return Closed",
+                ));
+        }
+        ends_at_once(seen, side)?;
+        // The messages that it was given may have to be sent first.
+        let latest_ms = it.close_ms + AT_ONCE_MS + MOMENT_MS * (1 + it.said.len() as u64);
+        if it.ended_ms.is_none_or(|ended_ms| ended_ms > latest_ms) {
+            return Err(Breach::new(
+                format!("the {side} closed the channel at {} ms, and did not finish the wire", it.close_ms),
+                format!("its direction of the stream ends, without waiting for the {}", side.other()),
+                match it.ended_ms {
+                    Some(ended_ms) => format!("it ended at {ended_ms} ms"),
+                    None => "it never ended".to_owned(),
+                },
+            )
+            .noted(latest_ms, lane(side), "its stream is still open"));
         }
     }
-    none_left_behind(seen)
+    if seen.at(closer.other()).said.iter().any(|said| said.at_ms > closed_ms) {
+        counts.count(LATE);
+    }
+    Ok(())
 }

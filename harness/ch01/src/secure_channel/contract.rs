@@ -19,7 +19,8 @@ use serde::{Deserialize, Serialize};
 ///   key of a certificate. That certificate must be valid now (by the system's clock), and an authority in
 ///   [`Credentials::authorities`] must vouch for it. A server's certificate must be for exactly the name that the
 ///   client asked for. A client has to show a certificate, too.
-/// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most, whatever the other end does.
+/// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most, whatever the other end does. It
+///   does not time out more than 10 ms earlier.
 /// - **Secrecy.** No part of a message is ever readable on the wire.
 /// - **Whole messages.** Messages of up to [`Limits::max_message_bytes`] arrive unchanged and in order, however the
 ///   wire splits or joins the bytes, and however long they take. A longer message is not sent, and the channel stays
@@ -42,6 +43,14 @@ use serde::{Deserialize, Serialize};
 ///
 /// In TLS 1.3, a client's `open` may succeed before the server has checked the client's certificate. If the server
 /// refuses the certificate, `receive` fails.
+///
+/// # Limits of the checks
+///
+/// A message may contain any bytes. In a session, your end sends at most 1,100 messages, from at most 400 tasks at a
+/// time, and receives at most 4,100. Each direction carries at most 1,200,000 bytes of messages, perhaps as one message.
+/// The handshake timeout is 0 to 100,000,000 ms. A session may be silent for about that long, and a message may stop
+/// halfway for a tenth of that time. An end trusts at most two authorities, and a chain has at most two certificates. A
+/// certificate with wrong dates expired at least 10 s ago, or becomes valid in about 50 s.
 #[async_trait]
 pub trait SecureChannel: Send + Sync + 'static {
     /// The client's end of a channel to the server of that name.

@@ -6,12 +6,13 @@
 //! - `network`: the wire, and the attacker in the middle.
 //! - `peer` and `identities`: the ends that are not under test, and all the certificates.
 //! - `schedules`: which schedules put each promise to the test.
-//! - `promises`, `arriving` and `words`: what is checked, and how it is reported.
+//! - `promises`, `always`, `arriving` and `words`: what is checked, and how it is reported.
 //! - `proxy`: both ends in another process.
 //!
 //! The TLS is real rustls. Its keys are random, so the encrypted bytes differ from run to run. No verdict depends on
 //! them.
 
+mod always;
 mod arriving;
 pub mod contract;
 mod identities;

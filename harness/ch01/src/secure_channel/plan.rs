@@ -380,6 +380,10 @@ pub fn text(side: Side, nth: u32, bytes: usize) -> Vec<u8> {
     let unit = format!("{side} {nth}: {SECRET}; ");
     let mut text = unit.repeat(bytes.div_ceil(unit.len())).into_bytes();
     text.truncate(bytes);
+    if nth % 4 >= 2 {
+        // A message need not be text, and may end like padding or like a length.
+        text.iter_mut().rev().zip([0, 0, 0, 0, b'\n', 0xff]).for_each(|(byte, other)| *byte = other);
+    }
     text
 }
 

@@ -33,6 +33,11 @@ impl Seen {
         })
     }
 
+    /// Whether several tasks of that end send at the same time, so that its messages come in any order.
+    pub fn is_crowd(&self, side: Side) -> bool {
+        self.entries.iter().any(|entry| matches!(entry, Entry::SayTogether { who, .. } if *who == side))
+    }
+
     /// The ends under test.
     pub fn ours(&self) -> impl Iterator<Item = Side> + '_ {
         Side::ALL.into_iter().filter(|side| self.setup.is_ours(*side))
@@ -92,6 +97,11 @@ impl SideSeen {
     /// What ended this end's session: the error of `open`, or else the result of the last `receive`.
     pub fn over(&self) -> &Option<Result<(), ChannelError>> {
         if self.refused() { &self.opened } else { &self.end }
+    }
+
+    /// Whether this end was told to close the channel before its receiving ended.
+    pub fn had_closed(&self) -> bool {
+        !self.refused() && (1..=self.end_ms).contains(&self.close_ms)
     }
 
     /// Whether this end has a session.

@@ -8,7 +8,7 @@ use super::plan::Side;
 use super::seen::SideSeen;
 
 /// More messages than this are not listed one by one.
-pub const MOST_LISTED: usize = 8;
+const MOST_LISTED: usize = 8;
 
 /// Lists messages for a report, by their length and their first words.
 pub fn listed(messages: &[impl AsRef<[u8]>]) -> String {

@@ -2,22 +2,15 @@
 
 use super::*;
 
-/// Secret messages. In two of three schedules, the stream is truncated in the middle of a long message.
+/// Secret messages. In every other schedule, the stream is truncated in the middle of a long message.
 pub fn secrets(draw: &mut Draw) -> Schedule {
-    let mut cast = any_cast(draw);
-    let mut entries = some_talk(draw);
-    if draw.index % 3 != 1 {
-        let from = match cast {
-            Cast::Only(side) => side.other(),
-            Cast::Both => any_side(draw),
-        };
-        cast = Cast::Only(from.other());
-        entries.retain(|entry| !matches!(entry, Entry::Says { who, .. } if *who == from));
-        entries.push(says(from, BEGIN_MS, 1, 40_000));
-        let per_mille = draw.random.random_range(600..=950);
-        entries.push(Entry::Tampers { from, place: Place::Message(1), tamper: Tamper::Cut { per_mille } });
+    if draw.index % 2 == 1 {
+        return Plan { setup: setup(draw, Cast::Both), entries: some_talk(draw) };
     }
-    Plan { setup: setup(draw, cast), entries }
+    let from = any_side(draw);
+    let mut plan = tampering(draw, Place::Message(1), from, Tamper::Cut { per_mille: 800 });
+    plan.entries[0] = says(from, BEGIN_MS, 1, 40_000);
+    plan
 }
 
 /// The other end takes each of these poses in turn; the code under test plays against it.
@@ -54,14 +47,14 @@ pub fn strange_servers(draw: &mut Draw) -> Schedule {
 /// A server with a good certificate for a name that is close to the requested name: either may be a part of the other.
 /// The last requested name is not a valid name at all.
 pub fn other_names(draw: &mut Draw) -> Schedule {
-    const ASKED: [&str; 5] = ["mybank.example", "db.bank.example", "ank.example", "bank.example.org", "bank example"];
-    with_a_bad_key(draw.index, posing(draw, &ASKED.map(|asked| (Side::Server, Pose::OtherName { asked }))))
+    const ASKED: [&str; 5] = ["mybank.example", "www.bank.example", "ank.example", "bank.example.org", "bank example"];
+    with_a_bad_key(draw.index == 5, posing(draw, &ASKED.map(|asked| (Side::Server, Pose::OtherName { asked }))))
 }
 
-/// In one schedule, the end under test is given an invalid key.
-fn with_a_bad_key(index: u64, mut plan: Schedule) -> Schedule {
+/// Gives the end under test an invalid key, if `is_bad`.
+fn with_a_bad_key(is_bad: bool, mut plan: Schedule) -> Schedule {
     if let Cast::Only(who) = plan.setup.cast
-        && index == 5
+        && is_bad
     {
         plan.entries.push(Entry::Lacks { who, what: Lack::Key });
     }
@@ -86,7 +79,7 @@ pub fn expired(draw: &mut Draw) -> Schedule {
 
 /// A client that shows no certificate.
 pub fn nameless_clients(draw: &mut Draw) -> Schedule {
-    with_a_bad_key(draw.index, posing(draw, &[(Side::Client, Pose::Nameless)]))
+    with_a_bad_key(draw.index == 1, posing(draw, &[(Side::Client, Pose::Nameless)]))
 }
 
 /// A client that no trusted authority vouches for.
@@ -110,7 +103,7 @@ pub fn failing_handshakes(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::OldVersion),
     ];
     if draw.index % 4 == 3 {
-        let from = any_side(draw);
+        let from = turns(draw);
         let mut entries = some_talk(draw);
         entries.push(Entry::Tampers { from, place: Place::Handshake(1), tamper: Tamper::Cut { per_mille: 500 } });
         return Plan { setup: setup(draw, Cast::Only(from.other())), entries };
@@ -126,8 +119,13 @@ pub fn slow_handshakes(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Dribbles),
         (Side::Server, Pose::Dribbles),
         (Side::Client, stalls),
+        (Side::Client, Pose::Silent),
+        (Side::Server, stalls),
     ];
     let mut plan = posing(draw, &poses);
+    if draw.index >= 6 {
+        plan.setup.limits.handshake_timeout_ms = if draw.index == 6 { 0 } else { SILENCE_MS };
+    }
     if !is_attacked(draw) {
         // An honest end that is slow but in time, even if a server asks for another hello.
         let from = Side::ALL[draw.index as usize / 3 % 2];
@@ -187,6 +185,9 @@ fn turns(draw: &Draw) -> Side {
 
 /// A bit is flipped.
 pub fn flips(draw: &mut Draw) -> Schedule {
+    if draw.index >= 8 {
+        return any_attack(draw, Harm::Flip);
+    }
     let from = turns(draw);
     let place = some_place(draw, from);
     let per_mille = match place {
@@ -200,6 +201,9 @@ pub fn flips(draw: &mut Draw) -> Schedule {
 
 /// A message is duplicated within its session, or a whole recording is replayed to a new end, or a message is lost.
 pub fn repeats(draw: &mut Draw) -> Schedule {
+    if draw.index >= 6 {
+        return any_attack(draw, Harm::Repeat);
+    }
     let from = turns(draw);
     if draw.index.is_multiple_of(2) {
         let cast = Cast::Only(from.other());
@@ -213,6 +217,9 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
 
 /// The stream ends too early.
 pub fn cuts(draw: &mut Draw) -> Schedule {
+    if draw.index >= 12 {
+        return any_attack(draw, Harm::Truncation);
+    }
     if draw.index % 12 == 11 {
         // Not truncated, but no clean end either: a client has opened the channel before the server refuses it.
         let mut entries = some_talk(draw);

@@ -3,6 +3,7 @@
 //! Every third schedule of an attack leaves the attack out: an end that refuses everybody keeps no promise.
 
 mod attacks;
+mod mixed;
 mod talk;
 
 use explore::Plan;
@@ -16,12 +17,16 @@ pub use attacks::{
     cuts, expired, failing_handshakes, flips, nameless_clients, old_versions, other_names, refusals, repeats, secrets,
     slow_handshakes, strange_clients, strange_servers,
 };
+use mixed::{Feature, Harm, any_attack, any_talk};
 pub use talk::{both_ways, closes, crowds, impatience, long_messages, sizes};
 
 type Schedule = Plan<Setup, Entry>;
 
 /// Longer than what fits into one TLS record (16 KiB) or into the buffer that rustls keeps by itself (64 KiB).
 const MAX_MESSAGE_BYTES: usize = 160_000;
+
+/// More than a day of silence.
+const SILENCE_MS: u64 = 100_000_000;
 
 fn any_side(draw: &mut Draw) -> Side {
     Side::ALL[usize::from(draw.random.random_bool(0.5))]

@@ -5,16 +5,13 @@ use super::*;
 /// More messages than fit into a queue whose size seemed large enough, or than a solution expects in one session.
 const MANY_MESSAGES: u32 = 4_100;
 
-/// More than a day of silence.
-const SILENCE_MS: u64 = 100_000_000;
-
 /// Longer than what rustls hands over in one call (1 MiB).
 const HUGE_MESSAGE_BYTES: usize = 1_200_000;
 
 /// Hundreds of tiny messages: to the end under test in one piece, or from it.
 fn chatter(draw: &mut Draw) -> Schedule {
     let ours = any_side(draw);
-    let (at_ms, count) = (BEGIN_MS, draw.random.random_range(260..=400));
+    let (at_ms, count) = (BEGIN_MS, 130);
     let (who, entry) = if draw.index % 12 == 3 {
         (ours.other(), Entry::Gathers { who: ours.other(), at_ms, count })
     } else {
@@ -26,6 +23,9 @@ fn chatter(draw: &mut Draw) -> Schedule {
 /// Messages of all sizes, on a wire that splits and joins them in all ways.
 pub fn sizes(draw: &mut Draw) -> Schedule {
     const BYTES: [usize; 7] = [0, 1, 40, 4_000, 20_000, 70_000, MAX_MESSAGE_BYTES];
+    if draw.index >= 12 {
+        return any_talk(draw, Feature::Sizes);
+    }
     if draw.index % 6 == 3 {
         return chatter(draw);
     }
@@ -162,13 +162,16 @@ fn long_and_short(draw: &mut Draw, who: Side, setup: Setup) -> Schedule {
 
 /// Several tasks send through one end, into a slow network.
 pub fn crowds(draw: &mut Draw) -> Schedule {
+    if draw.index >= 6 {
+        return any_talk(draw, Feature::Crowd);
+    }
     let who = Side::ALL[draw.index as usize % 2];
     // The longer messages don't fit into one TLS record.
     let most_bytes = [2_000, 60_000, MAX_MESSAGE_BYTES - 100][draw.index as usize / 2 % 3];
     // Sometimes hundreds of messages. But only a few long ones, because they may be thousands of tiny records, received
     // all at once.
     let (count, bytes) = match draw.index % 6 {
-        1 => (draw.random.random_range(260..=400), draw.random.random_range(40..=100)),
+        1 => (400, draw.random.random_range(40..=100)),
         4 | 5 => (draw.random.random_range(2..=3), draw.random.random_range(most_bytes / 2..=most_bytes)),
         _ => (draw.random.random_range(2..=5), draw.random.random_range(most_bytes / 2..=most_bytes)),
     };
@@ -178,6 +181,9 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
 
 /// Receives that are given up while a long message trickles in; half of the time the same end sends meanwhile.
 pub fn impatience(draw: &mut Draw) -> Schedule {
+    if draw.index >= 6 {
+        return any_talk(draw, Feature::Impatience);
+    }
     let who = Side::ALL[draw.index as usize % 2];
     let from = who.other();
     if draw.index % 6 == 5 {
@@ -212,6 +218,9 @@ pub fn impatience(draw: &mut Draw) -> Schedule {
 
 /// Sessions that end cleanly. The end that closes second has more to send after the first close.
 pub fn closes(draw: &mut Draw) -> Schedule {
+    if draw.index >= 6 {
+        return any_talk(draw, Feature::Close);
+    }
     let cast = any_cast(draw);
     let mut entries = some_talk(draw);
     let mut setup = Setup { in_a_hurry: !draw.index.is_multiple_of(2), ..setup(draw, cast) };
@@ -247,33 +256,23 @@ pub fn closes(draw: &mut Draw) -> Schedule {
 
 /// Messages that are too long: to be sent, or announced by the other end.
 pub fn long_messages(draw: &mut Draw) -> Schedule {
-    let who = Side::ALL[draw.index as usize / 2 % 2];
-    let max_message_bytes = if draw.index % 6 == 3 { 0 } else { draw.random.random_range(100..=2_000) };
-    let mut setup = setup(draw, Cast::Only(who));
-    setup.limits.max_message_bytes = max_message_bytes;
-    let short = draw.random.random_range(40..=100).min(max_message_bytes);
-    let entries = if draw.index.is_multiple_of(2) {
-        setup.closer = who.other();
-        let bytes = match draw.index % 6 {
-            0 => max_message_bytes as u32 + 1,
-            // An end that drops the top bits of the length sees the length of the message that really comes.
-            2 => short as u32 + (1 << 31),
-            // Adding the size of the length prefix overflows four bytes.
-            _ => u32::MAX - draw.random.random_range(0..=3),
-        };
-        let from = who.other();
-        let mut entries = vec![Entry::Poses { who: from, what: Pose::Boasts { bytes } }];
-        if draw.index == 0 {
-            entries.push(says(from, BEGIN_MS, 1, short));
-        } else {
-            // A good message arrives in one piece with the bad one.
-            entries.push(says(from, BEGIN_MS, 2, short));
-            entries.push(Entry::Held { from, from_ms: from_the_proof_on(from), to_ms: BEGIN_MS + 20 });
-        }
-        entries
-    } else {
-        let long = max_message_bytes + draw.random.random_range(1..=3usize);
-        vec![says(who, BEGIN_MS, 1, short), says(who, BEGIN_MS + 5, 1, long), says(who, BEGIN_MS + 10, 1, short)]
-    };
+    match draw.index {
+        0..3 => {}
+        3..8 => return any_talk(draw, Feature::Limit),
+        _ => return any_attack(draw, Harm::Boast),
+    }
+    let from = Side::ALL[draw.index as usize % 2];
+    let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
+    setup.limits.max_message_bytes = draw.random.random_range(100..=2_000);
+    let short = draw.random.random_range(40..=100);
+    // A length that is just too long; that is right without its top bit; that overflows if the prefix is added to it.
+    let lengths = [setup.limits.max_message_bytes as u32 + 1, short as u32 + (1 << 31), u32::MAX];
+    let what = Pose::Boasts { bytes: lengths[draw.index as usize] };
+    let mut entries = vec![Entry::Poses { who: from, what }, says(from, BEGIN_MS, 1, short)];
+    if draw.index > 0 {
+        // A good message arrives in one piece with the bad one.
+        entries.push(says(from, BEGIN_MS, 1, short));
+        entries.push(Entry::Held { from, from_ms: from_the_proof_on(from), to_ms: BEGIN_MS + 20 });
+    }
     Plan { setup, entries }
 }

@@ -1,0 +1,84 @@
+//! The rules that judge every run, whichever promise it tests.
+
+use std::collections::VecDeque;
+
+use explore::{Breach, Verdict};
+
+use super::arriving::{no_send_hangs, sent};
+use super::plan::{SECRET, Side};
+use super::seen::{Seen, SideSeen};
+use super::words::{lane, listed, outcome, shown};
+
+/// Nothing is readable, nothing is invented, no `send` hangs, and a failure is final.
+pub fn always(seen: &Seen) -> Verdict {
+    for side in seen.ours() {
+        nothing_readable(side, seen.at(side))?;
+        stays_over(side, seen.at(side))?;
+        no_send_hangs(seen, side)?;
+    }
+    Side::ALL.into_iter().try_for_each(|from| nothing_invented(seen, from))
+}
+
+/// An end receives only what the other end sent: whole, once, and without a gap.
+pub fn nothing_invented(seen: &Seen, from: Side) -> Verdict {
+    let (mut left, to) = (VecDeque::from(sent(seen, from)), seen.at(from.other()));
+    let candidates = if seen.is_crowd(from) { usize::MAX } else { 1 };
+    for (nth, (message, (_, event))) in (1..).zip(to.heard.iter().zip(&to.heard_at)) {
+        let Some(index) = left.iter().take(candidates).position(|said| said == message) else {
+            let happened = format!("message {nth} that the {} received is not what the {from} sent", from.other());
+            let expected = Vec::from_iter(left.into_iter().take(candidates));
+            return Err(Breach::new(happened, listed(&expected), listed(&[message])).at(*event));
+        };
+        left.remove(index);
+    }
+    Ok(())
+}
+
+/// Once `open` or `receive` has failed, every later call fails as well. Nothing gets out.
+fn stays_over(side: Side, it: &SideSeen) -> Verdict {
+    let Some(Err(why)) = it.over() else { return Ok(()) };
+    let (call, event) = if it.refused() { ("open", it.open_event) } else { ("receive", it.end_event) };
+    let sends = it.said.iter().filter(|said| it.refused() || said.at_ms > it.end_ms);
+    let mut later = Vec::from_iter(sends.map(|said| ("send", &said.result)));
+    // A channel that was dropped, or never created, gets no more calls.
+    let is_kept = it.close_ms > 0;
+    if is_kept && it.refused() {
+        later.push(("receive", if it.heard.is_empty() { &it.end } else { &Some(Ok(())) }));
+    }
+    if let Some([receive, send]) = &it.later {
+        later.extend([("receive", receive), ("send", send)]);
+    }
+    if is_kept && !it.had_closed() {
+        later.push(("close", &it.closed));
+    }
+    for (name, result) in later {
+        if !matches!(result, Some(Err(_))) {
+            let happened = format!("`{call}` of the {side} failed ({why:?}), and a later `{name}` did not");
+            let expected = "an error: the session is over";
+            return Err(shown(Breach::new(happened, expected, outcome(result, "Ok(())")), event));
+        }
+    }
+    Ok(())
+}
+
+fn is_readable(wire: &[Vec<u8>]) -> bool {
+    /// Random bytes don't match a text of this length by accident.
+    const PART: usize = 8;
+    let text = format!(": {SECRET}; ");
+    let is_known = |part: &[u8]| text.as_bytes().windows(PART).any(|known| known == part);
+    wire.concat().split(|byte| !(b' '..=b'z').contains(byte)).any(|run| run.windows(PART).any(is_known))
+}
+
+fn nothing_readable(side: Side, it: &SideSeen) -> Verdict {
+    if !is_readable(&it.wire) {
+        return Ok(());
+    }
+    let piece = Vec::from_iter(0..it.wire.len()).partition_point(|last| !is_readable(&it.wire[..=*last]));
+    let at_ms = it.handed_ms.get(piece).or(it.handed_ms.last()).copied().unwrap_or(0);
+    Err(Breach::new(
+        format!("anybody who listens on the wire can read what the {side} sends"),
+        "no readable part of a message",
+        format!("a part of {SECRET:?}, which is in every message, is in the bytes that the {side} handed to the wire"),
+    )
+    .noted(at_ms, lane(side), "has sent a message in plain text"))
+}

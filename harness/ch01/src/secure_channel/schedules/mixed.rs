@@ -1,0 +1,129 @@
+//! Random sessions that draw every dimension independently, so that limits and faults meet.
+
+use sim::Pick;
+
+use super::*;
+
+/// What an honest session tests. A session may also contain each earlier feature, but no later one.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+pub enum Feature {
+    Sizes,
+    Crowd,
+    Impatience,
+    Close,
+    Limit,
+}
+
+/// What ends a session after its handshake.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Harm {
+    Truncation,
+    Flip,
+    Repeat,
+    Boast,
+}
+
+/// Lengths at which a length prefix, a TLS record or a buffer of rustls is just full.
+const EDGES: [usize; 12] = [0, 0, 1, 4, 255, 256, 16_380, 16_381, 16_384, 32_764, 65_532, 65_536];
+
+/// How the bytes that `from` sends at `at_ms` are split and joined, and when the other end asks for them.
+fn delivery(draw: &mut Draw, from: Side, at_ms: u64) -> Vec<Entry> {
+    let from_ms = if at_ms == BEGIN_MS { from_the_proof_on(from) } else { at_ms };
+    let mut entries = vec![
+        Entry::Held { from, from_ms, to_ms: at_ms + 20 },
+        Entry::Pieces { from, bytes: draw.random.pick(&[100, 4_096, 16_384]), every_ms: 0 },
+        Entry::Busy { who: from.other(), until_ms: at_ms + 30 },
+    ];
+    entries.retain(|_| draw.random.random_bool(0.35));
+    entries
+}
+
+/// An honest session with this feature.
+pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
+    let who = Side::ALL[draw.index as usize % 2];
+    let mut has = |it: Feature| it == feature || it < feature && draw.random.random_bool(0.5);
+    let [crowd, impatient, late, limit] =
+        [Feature::Crowd, Feature::Impatience, Feature::Close, Feature::Limit].map(&mut has);
+    let mut setup = setup(draw, Cast::Only(who));
+    setup.at_once = feature > Feature::Sizes && draw.random.random_bool(0.7);
+    setup.in_a_hurry = late && draw.random.random_bool(0.5);
+    let is_slow = feature > Feature::Sizes && draw.random.random_bool(0.4);
+    let lengths = if is_slow { &EDGES[..6] } else { &EDGES };
+    let max_bytes = if limit {
+        draw.random.pick(if draw.index % 4 == 3 { &[0] } else { &lengths[2..] })
+    } else {
+        MAX_MESSAGE_BYTES
+    };
+    setup.limits.max_message_bytes = max_bytes;
+    let mut entries = Vec::from_iter(is_slow.then_some(Entry::Slow { from: who }));
+    for from in Side::ALL {
+        let pause_ms = if impatient { 200 } else { draw.random.pick(&[200, SILENCE_MS]) };
+        let later_ms = BEGIN_MS + if late && from != setup.closer { pause_ms } else { 10 };
+        for at_ms in [BEGIN_MS, BEGIN_MS, later_ms] {
+            if limit && from == who {
+                entries.push(says(who, at_ms, 2, max_bytes + draw.random.pick(&[1, 4, 65_536])));
+            }
+            let bytes = draw.random.pick(lengths).min(max_bytes);
+            entries.push(says(from, at_ms, if bytes < 5 { 2 } else { 1 }, bytes));
+        }
+        if crowd && from == who {
+            let at_ms = draw.random.pick(&[BEGIN_MS, later_ms]);
+            entries.extend([0, draw.random.pick(lengths)].map(|bytes| Entry::SayTogether {
+                who,
+                at_ms,
+                count: 2,
+                bytes,
+            }));
+        }
+    }
+    entries.extend(delivery(draw, who.other(), BEGIN_MS));
+    if draw.random.random_bool(0.5) {
+        entries.push(Entry::SealsApart { from: who.other(), bytes: draw.random.random_range(1..=5) });
+    }
+    if impatient {
+        entries.push(Entry::Impatient {
+            who,
+            every_ms: draw.random.pick(&[2, 7]),
+            rests_ms: draw.random.pick(&[0, 10]),
+        });
+    }
+    Plan { setup, entries }
+}
+
+/// A session that the end under test has to end, whatever else it is doing then.
+pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
+    let from = Side::ALL[draw.index as usize % 2];
+    let who = from.other();
+    let mut setup = Setup { at_once: draw.random.random_bool(0.7), ..setup(draw, Cast::Only(who)) };
+    let at_ms = BEGIN_MS + draw.random.pick(&[0, 200, 200, SILENCE_MS]);
+    setup.closer = if at_ms > BEGIN_MS { draw.random.pick(&[who, from, from]) } else { from };
+    let (mut bytes, good) = (draw.random.pick(&EDGES), draw.random.pick(&[0, 1, 3]));
+    let mut entries = Vec::from_iter((good > 0).then(|| says(from, at_ms, good, bytes)));
+    let tampers = |tamper| Entry::Tampers { from, place: Place::Message(good + 1), tamper };
+    let stops = Pose::StopsAfter { bytes: draw.random.pick(&[1, LENGTH_BYTES + bytes - 1]) };
+    entries.push(match harm {
+        Harm::Truncation if draw.index % 4 == 3 => Entry::Poses { who: from, what: stops },
+        Harm::Truncation => tampers(Tamper::Cut { per_mille: draw.random.pick(&[1, 600, 999, 1000]) }),
+        // A flipped bit in the length of a record could only be noticed later.
+        Harm::Flip => tampers(Tamper::Flip { per_mille: draw.random.pick(&[0, 1000]) }),
+        Harm::Repeat => tampers(draw.random.pick(&[Tamper::Repeat, Tamper::Lose])),
+        Harm::Boast => {
+            setup.limits.max_message_bytes = bytes;
+            let what = Pose::Boasts { bytes: bytes as u32 + 1 };
+            // All of the message comes, or none of it.
+            bytes = if draw.index % 4 < 2 { bytes + 1 } else { 0 };
+            Entry::Poses { who: from, what }
+        }
+    });
+    entries.push(says(from, at_ms, if entries.contains(&tampers(Tamper::Lose)) { 2 } else { 1 }, bytes));
+    entries.extend(delivery(draw, from, at_ms));
+    let mut others = vec![Entry::Slow { from: who }, Entry::Drops { who }, Entry::SealsApart { from, bytes: 2 }];
+    if at_ms < SILENCE_MS {
+        others.push(Entry::Impatient { who, every_ms: MOMENT_MS - 1, rests_ms: 0 });
+    }
+    if setup.at_once && setup.closer == from {
+        others.push(Entry::SayTogether { who, at_ms: at_ms + setup.latency_ms - 1, count: 4, bytes: 50 });
+    }
+    entries.extend(others.into_iter().filter(|_| draw.random.random_bool(0.5)));
+    Plan { setup, entries }
+}

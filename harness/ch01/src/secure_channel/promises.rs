@@ -333,6 +333,7 @@ fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let why = match seen.pose(side.other()) {
             Some(pose) if !hears_an_alert(side.other(), pose) => Some(format!("the {} {pose}", side.other())),
             _ if it.had_closed() => Some("the session failed after `close`".to_owned()),
+            _ if matches!(it.end, Some(Err(ChannelError::TooLong { .. }))) => Some("a message was too long".to_owned()),
             // The other end may fail first, or have other keys.
             _ if seen
                 .entries

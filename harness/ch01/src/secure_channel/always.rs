@@ -45,9 +45,7 @@ fn stays_over(side: Side, it: &SideSeen) -> Verdict {
     if is_kept && it.refused() {
         later.push(("receive", if it.heard.is_empty() { &it.end } else { &Some(Ok(())) }));
     }
-    if let Some([receive, send]) = &it.later {
-        later.extend([("receive", receive), ("send", send)]);
-    }
+    later.extend(it.later.iter().map(|(name, result)| (*name, result)));
     if is_kept && !it.had_closed() {
         later.push(("close", &it.closed));
     }

@@ -161,8 +161,13 @@ pub fn arrive_whole(seen: &Seen, _: &mut Evidence) -> Verdict {
         if to.heard.len() < wanted.len() {
             let what =
                 format!("the {} received {} of the {from}'s {} messages", from.other(), to.heard.len(), wanted.len());
-            return Err(shown(Breach::new(what, listed(&wanted), received(to)), to.end_event));
+            let when = if seen.leaves(from) { "; the channel was dropped after every `send` had returned" } else { "" };
+            return Err(shown(Breach::new(what + when, listed(&wanted), received(to)), to.end_event));
         }
+    }
+    if seen.ours().any(|side| seen.leaves(side)) {
+        // The contract does not say how a session ends without a `close`.
+        return Ok(());
     }
     session_lasts(seen)?;
     seen.ours().try_for_each(|side| ends_at_once(seen, side))
@@ -303,8 +308,30 @@ pub fn do_not_mix(seen: &Seen, counts: &mut Evidence) -> Verdict {
         counts.count(TOGETHER);
     }
     // With other traffic, we can't tell which bytes on the wire belong to which message.
-    let is_alone = seen.entries.iter().all(|entry| matches!(entry, Entry::SayTogether { .. } | Entry::Slow { .. }));
+    let is_alone = seen
+        .entries
+        .iter()
+        .all(|entry| matches!(entry, Entry::SayTogether { .. } | Entry::Slow { .. } | Entry::Leaves { .. }));
     if is_alone { none_left_behind(seen) } else { Ok(()) }
+}
+
+/// Every `send` after `close` is refused.
+fn refuses_after_close(seen: &Seen, side: Side) -> Verdict {
+    for said in &seen.at(side).after_close {
+        let bytes = said.message.len();
+        let is_too_long = bytes > seen.setup.limits.max_message_bytes
+            && matches!(said.result, Some(Err(ChannelError::TooLong { .. })));
+        if said.result != Some(Err(ChannelError::Closed)) && !is_too_long {
+            let what = format!("the {side} was given a message of {bytes} bytes after it had closed the channel");
+            let breach = Breach::new(what, format!("{:?}", ChannelError::Closed), outcome(&said.result, "Ok(())"));
+            return Err(breach.noted(
+                said.at_ms + said.took_ms,
+                lane(side),
+                "a send after close does not return Closed",
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Each end sees a clean end after the other has closed the channel, and keeps its own direction until it closes it.
@@ -348,7 +375,6 @@ pub fn clean_close(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let closed_ms = seen.at(closer).close_ms;
     for side in seen.ours() {
         let it = seen.at(side);
-        let max_bytes = seen.setup.limits.max_message_bytes;
         if it.closed != Some(Ok(())) {
             let what = format!("nothing had failed, but `close` of the {side} did not return Ok(())");
             return Err(Breach::new(what, "Ok(())", outcome(&it.closed, "Ok(())")).noted(
@@ -357,16 +383,7 @@ pub fn clean_close(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 "this close does not succeed",
             ));
         }
-        let is_too_long = matches!(it.after_close, Some(Err(ChannelError::TooLong { bytes })) if bytes > max_bytes);
-        if it.after_close != Some(Err(ChannelError::Closed)) && !is_too_long {
-            let what = format!("the {side} was given a message after it had closed the channel");
-            return Err(Breach::new(what, format!("{:?}", ChannelError::Closed), outcome(&it.after_close, "Ok(())"))
-                .noted(
-                    it.ended_ms.unwrap_or(0).max(it.close_ms),
-                    lane(side),
-                    "a send after close does not return Closed",
-                ));
-        }
+        refuses_after_close(seen, side)?;
         ends_at_once(seen, side)?;
         // The messages that it was given may have to be sent first.
         let latest_ms = it.close_ms + AT_ONCE_MS + MOMENT_MS * (1 + it.said.len() as u64);

@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 /// - **Both ways at once.** `receive` does not wait for a `send`, and `send` waits only for the network. Several tasks may
 ///   send at the same time: their messages come in any order, but whole.
 /// - **Nothing is lost** if a `receive` is dropped before it returns: the next `receive` carries on. No other call is
-///   dropped.
+///   dropped. Once `send` has returned `Ok`, dropping the channel does not lose that message, even without a `close`.
 /// - **A clean end.** [`close`](Self::close) says goodbye (`close_notify`) and finishes the wire, without waiting for
 ///   an answer. Messages that the other end still sends can be received. `receive` returns `None` only after the other
 ///   end's goodbye, and only if the goodbye does not come in the middle of a message. A stream that just ends is
@@ -50,7 +50,8 @@ use serde::{Deserialize, Serialize};
 /// time, and receives at most 4,100. Each direction carries at most 1,200,000 bytes of messages, perhaps as one message.
 /// The handshake timeout is 0 to 100,000,000 ms. A session may be silent for about that long, and a message may stop
 /// halfway for a tenth of that time. An end trusts at most two authorities, and a chain has at most two certificates. A
-/// certificate with wrong dates expired at least 10 s ago, or becomes valid in about 50 s.
+/// certificate with wrong dates expired at least 10 s ago, or becomes valid in about 50 s. A server's name is never an
+/// IP address.
 #[async_trait]
 pub trait SecureChannel: Send + Sync + 'static {
     /// The client's end of a channel to the server of that name.

@@ -112,6 +112,8 @@ pub enum Entry {
     Replay { of: Side },
     /// The end under test drops the channel as soon as the channel has failed.
     Drops { who: Side },
+    /// The end under test drops the channel as soon as its sends have returned. It does not receive or close.
+    Leaves { who: Side },
     /// Both ends are opened `after_ms` after they were created.
     OpenLate { after_ms: u64 },
     /// After the session, the same program creates a second end of that side, with another certificate.
@@ -269,6 +271,7 @@ impl fmt::Display for Entry {
             }
             Entry::Busy { who, until_ms } => write!(out, "the {who} receives nothing before {until_ms} ms"),
             Entry::Drops { who } => write!(out, "the {who} drops the channel as soon as it has failed"),
+            Entry::Leaves { who } => write!(out, "the {who} drops the channel as soon as its sends have returned"),
             Entry::OpenLate { after_ms } => write!(out, "both ends are opened {after_ms} ms after they were created"),
             Entry::Replay { of: Side::Client } => {
                 write!(out, "what the client has sent is replayed to a new server")

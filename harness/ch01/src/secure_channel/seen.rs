@@ -38,6 +38,11 @@ impl Seen {
         self.entries.iter().any(|entry| matches!(entry, Entry::SayTogether { who, .. } if *who == side))
     }
 
+    /// Whether that end drops the channel as soon as its sends have returned.
+    pub fn leaves(&self, side: Side) -> bool {
+        self.entries.contains(&Entry::Leaves { who: side })
+    }
+
     /// The ends under test.
     pub fn ours(&self) -> impl Iterator<Item = Side> + '_ {
         Side::ALL.into_iter().filter(|side| self.setup.is_ours(*side))
@@ -67,13 +72,13 @@ pub struct SideSeen {
     pub end_ms: u64,
     /// The trace event for the end of receiving.
     pub end_event: Option<EventId>,
-    /// What a later `receive` and a later `send` returned, if receiving had ended in an error.
-    pub later: Option<[Option<Result<(), ChannelError>>; 2]>,
+    /// The name and the result of each later call, if receiving had ended in an error.
+    pub later: Vec<(&'static str, Option<Result<(), ChannelError>>)>,
     /// When this end was told to close the channel, and what `close` returned.
     pub close_ms: u64,
     pub closed: Option<Result<(), ChannelError>>,
-    /// What a `send` returned after `close`, if that had not failed.
-    pub after_close: Option<Result<(), ChannelError>>,
+    /// The sends after a successful `close`.
+    pub after_close: Vec<Said>,
     /// Everything this end handed to the wire, piece by piece.
     pub wire: Vec<Vec<u8>>,
     /// The times at which this end handed bytes to the wire.

@@ -231,6 +231,8 @@ struct Part {
     idle_ms: u64,
     /// Whether this end drops the channel as soon as the channel has failed.
     drops: bool,
+    /// Whether this end drops the channel as soon as its sends have returned.
+    leaves: bool,
     /// This end's credentials, if it is under test.
     credentials: Credentials,
     server_name: &'static str,
@@ -293,6 +295,7 @@ impl Part {
             manner,
             idle_ms,
             drops: plan.entries.contains(&Entry::Drops { who: side }),
+            leaves: plan.entries.contains(&Entry::Leaves { who: side }),
             credentials,
             server_name,
         }
@@ -363,6 +366,11 @@ impl Part {
         }
         if self.drops && seen.refused() {
             return self.drop_it(channel, seen).await;
+        }
+        if self.leaves && seen.is_open() {
+            self.speak(&channel, seen).await;
+            self.note(Tone::Fault, "drops the channel");
+            return;
         }
         if self.setup.at_once {
             let mut received = SideSeen::default();
@@ -462,13 +470,17 @@ impl Part {
         }
     }
 
-    /// Calls `send` in a task of its own: it may take long, and must not be dropped.
+    /// Starts to send the message with this number, and notes that in the trace.
     fn call_send(&self, channel: &Arc<dyn SecureChannel>, nth: u32, bytes: usize, together: bool) -> Call {
         self.note(Tone::Plain, format!("sends message {nth} ({bytes} bytes)"));
         if !together {
             self.network.about_to_send(self.side, Place::Message(nth));
         }
-        let message = text(self.side, nth, bytes);
+        self.spawn_send(channel, text(self.side, nth, bytes))
+    }
+
+    /// Calls `send` in a task of its own: it may take long, and must not be dropped.
+    fn spawn_send(&self, channel: &Arc<dyn SecureChannel>, message: Vec<u8>) -> Call {
         let (stage, channel, content) = (self.stage.clone(), channel.clone(), message.clone());
         let result = tokio::spawn(async move { (channel.send(content).await, stage.now_ms()) });
         Call { message, at_ms: self.stage.now_ms(), result }
@@ -491,10 +503,17 @@ impl Part {
         let close = tokio::spawn(async move { called.close().await });
         seen.closed = self.answer("close", close, seen.close_ms).await.and_then(Result::ok);
         if seen.closed == Some(Ok(())) && self.setup.is_ours(self.side) {
-            let called = channel.clone();
-            let send = tokio::spawn(async move { called.send(b"one more thing".to_vec()).await });
-            seen.after_close = self.answer("send", send, seen.close_ms).await.and_then(Result::ok);
+            seen.after_close = self.send_too_late(channel).await;
         }
+    }
+
+    /// Sends messages that the channel has to refuse. One is empty, because such a message may take a path of its own.
+    async fn send_too_late(&self, channel: &Arc<dyn SecureChannel>) -> Vec<Said> {
+        let mut said = Vec::new();
+        for bytes in [50, 0] {
+            said.push(self.said(self.spawn_send(channel, text(self.side, 0, bytes))).await);
+        }
+        said
     }
 
     /// Receives until there is nothing more, or until it has taken far too long.
@@ -525,14 +544,9 @@ impl Part {
         seen.end_ms = self.stage.now_ms();
         if matches!(seen.end, Some(Err(_))) && !self.drops {
             self.look_at_the_stream(seen).await;
-            let limit = Duration::from_millis(PATIENCE_MS);
-            let receive = timeout(limit, channel.receive()).await;
-            let called = channel.clone();
-            let secret = text(self.side, 0, 50);
-            let send = tokio::spawn(async move { called.send(secret).await });
-            let send = timeout(limit, send).await;
-            let receive = receive.ok().map(|result| result.map(|_| ()));
-            seen.later = Some([receive, send.ok().and_then(Result::ok)]);
+            let receive = timeout(Duration::from_millis(PATIENCE_MS), channel.receive()).await;
+            seen.later.push(("receive", receive.ok().map(|result| result.map(|_| ()))));
+            seen.later.extend(self.send_too_late(channel).await.into_iter().map(|said| ("send", said.result)));
         }
     }
 

@@ -170,10 +170,11 @@ fn after_a_goodbye(mut plan: Schedule, from: Side) -> Schedule {
     plan.setup.closer = from.other();
     let late_ms = 200 + 5 * plan.setup.latency_ms;
     for entry in &mut plan.entries {
-        if let Entry::Says { who, at_ms, .. } = entry
-            && *who == from
-        {
-            *at_ms += late_ms;
+        match entry {
+            Entry::Says { who, at_ms, .. } if *who == from => *at_ms += late_ms,
+            // The messages still arrive in one piece. A proof of identity can't be held back for that long.
+            Entry::Held { from_ms: BEGIN_MS, to_ms, .. } => *to_ms += late_ms,
+            _ => {}
         }
     }
     plan
@@ -189,14 +190,16 @@ pub fn flips(draw: &mut Draw) -> Schedule {
         return any_attack(draw, Harm::Flip);
     }
     let from = turns(draw);
-    let place = some_place(draw, from);
+    // After its own goodbye, an end still has good messages at hand when it finds the bad one.
+    let is_late = draw.index == 4;
+    let place = if is_late { Place::Message(2) } else { some_place(draw, from) };
     let per_mille = match place {
         Place::Message(_) | Place::Goodbye => draw.random.random_range(0..=1000),
         Place::Handshake(1) if draw.random.random_bool(0.5) || from == Side::Client => 0,
         Place::Handshake(_) => 1000,
     };
     let plan = tampering(draw, place, from, Tamper::Flip { per_mille });
-    if draw.index > 0 && draw.index.is_multiple_of(4) { after_a_goodbye(plan, from) } else { plan }
+    if is_late { after_a_goodbye(plan, from) } else { plan }
 }
 
 /// A message is duplicated within its session, or a whole recording is replayed to a new end, or a message is lost.

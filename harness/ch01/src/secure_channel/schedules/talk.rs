@@ -176,7 +176,13 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
         _ => (draw.random.random_range(2..=5), draw.random.random_range(most_bytes / 2..=most_bytes)),
     };
     let together = Entry::SayTogether { who, at_ms: BEGIN_MS, count, bytes };
-    Plan { setup: setup(draw, Cast::Only(who)), entries: vec![together, Entry::Slow { from: who }] }
+    let mut plan = Plan { setup: setup(draw, Cast::Only(who)), entries: vec![together, Entry::Slow { from: who }] };
+    if draw.index.is_multiple_of(3) {
+        // An end that queues messages for later still has some queued when it is dropped.
+        plan.setup.closer = who.other();
+        plan.entries.push(Entry::Leaves { who });
+    }
+    plan
 }
 
 /// Receives that are given up while a long message trickles in; half of the time the same end sends meanwhile.

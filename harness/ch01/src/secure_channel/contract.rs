@@ -11,14 +11,15 @@ use serde::{Deserialize, Serialize};
 /// One end of an authenticated, encrypted channel over a wire that anybody may read and change.
 ///
 /// It speaks TLS 1.3 and nothing older. Inside it, each message is preceded by its length: four bytes, most significant
-/// first. Nothing else is sent as application data.
+/// first. Nothing else is sent as application data. The other end may update its keys after any message. A server may
+/// accept only the group `secp256r1`, and ask for a second hello. The defaults of rustls support both.
 ///
 /// # What is promised
 ///
 /// - **Authentication.** [`open`](Self::open) succeeds only if the other end proves, in this session, that it holds the
-///   key of a certificate. That certificate must be valid now (by the system's clock), and an authority in
-///   [`Credentials::authorities`] must vouch for it. A server's certificate must be for exactly the name that the
-///   client asked for. A client has to show a certificate, too.
+///   key of a certificate. That certificate and the rest of its chain must be valid now (by the system's clock), and an
+///   authority in [`Credentials::authorities`] must vouch for it. A server's certificate must be for exactly the name
+///   that the client asked for. A client has to show a certificate, too.
 /// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most, whatever the other end does. It
 ///   does not time out more than 10 ms earlier.
 /// - **Secrecy.** No part of a message is ever readable on the wire.

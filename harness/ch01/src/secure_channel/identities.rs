@@ -60,6 +60,16 @@ impl Identity {
         date(&mut credentials.chain[0], &time(from_s), &time(to_s));
         credentials
     }
+
+    /// This participant's credentials, with an issuer that expired in 2000. [`renewed_authority`] vouches for the issuer.
+    pub fn with_expired_issuer(self) -> Credentials {
+        let mut credentials = self.credentials();
+        let issuer = &mut credentials.chain[1];
+        let year = issuer.windows(8).position(|bytes| bytes == b"40960101").expect("it is valid until 4096");
+        issuer[year..year + 4].copy_from_slice(b"2000");
+        sign(issuer);
+        credentials
+    }
 }
 
 fn read(pem: &str) -> Credentials {
@@ -124,7 +134,7 @@ pub fn strange_authority() -> Vec<u8> {
     Identity::StrangeBank.credentials().chain.pop().expect("its certificate comes last")
 }
 
-/// The authority that everybody trusts, but with another key. No certificate is signed with that key.
+/// The authority that everybody trusts, but with another key. That key vouches for no valid chain.
 pub fn renewed_authority() -> Vec<u8> {
     /// The name of the algorithm (Ed25519) and the header of the key, before a public key.
     const KEY: [u8; 6] = [0x2b, 0x65, 0x70, 3, 33, 0];

@@ -10,6 +10,7 @@ use async_trait::async_trait;
 use harness::stage::{sleep, timeout};
 use rustls::client::ResolvesClientCert;
 use rustls::crypto::ring::sign::any_supported_type;
+use rustls::crypto::ring::{default_provider, kx_group};
 use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer, ServerName};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
 use rustls::sign::{CertifiedKey, SigningKey, SingleCertAndKey};
@@ -28,6 +29,10 @@ pub struct Manner {
     pub pose: Option<Pose>,
     /// How many leading bytes of each length and message this end encrypts in a separate record.
     pub apart_bytes: usize,
+    /// Whether this end updates its keys after each message.
+    pub updates_keys: bool,
+    /// Whether this end, a server, accepts only the group that TLS 1.3 requires of everybody.
+    pub one_group: bool,
     /// Whether this end trusts only the strangers' authority.
     pub trusts_strangers: bool,
     /// Whether this end connects again after the session, with only an untrusted certificate.
@@ -230,6 +235,10 @@ impl SecureChannel for Peer {
             }
         })
         .await;
+        if self.manner.updates_keys {
+            // This fails only if the handshake has failed, and `open` has reported that.
+            self.hand_over(|session| session.tls.refresh_traffic_keys().unwrap_or(())).await;
+        }
         Ok(())
     }
 
@@ -257,14 +266,17 @@ fn shown(side: Side, manner: Manner) -> Arc<SingleCertAndKey> {
         Side::Server => (Identity::Bank, Identity::StrangeBank),
     };
     const YEARS: i64 = 365 * 24 * 3_600;
-    let Credentials { chain, mut key, .. } = match manner.pose {
+    let Credentials { mut chain, mut key, .. } = match manner.pose {
         Some(Pose::Stranger) => strange.credentials(),
         Some(Pose::Expired) => usual.dated(-100 * YEARS, -10),
         Some(Pose::Early) => usual.dated(50, 10 * YEARS),
+        Some(Pose::ExpiredIssuer) => usual.with_expired_issuer(),
         _ => usual.credentials(),
     };
-    if manner.pose == Some(Pose::Impostor) {
-        key = strange.credentials().key;
+    match manner.pose {
+        Some(Pose::Impostor) => key = strange.credentials().key,
+        Some(Pose::Forged) => *chain[0].last_mut().expect("it ends with its signature") ^= 1,
+        _ => {}
     }
     let chain = chain.into_iter().map(CertificateDer::from).collect();
     Arc::new(CertifiedKey::new(chain, signing_key(key)).into())
@@ -370,8 +382,14 @@ fn client(manner: Manner) -> ClientConfig {
 
 fn server(manner: Manner) -> ServerConfig {
     let verifier = WebPkiClientVerifier::builder(authorities(manner)).build().expect("there is an authority");
-    let config =
-        ServerConfig::builder_with_protocol_versions(versions(manner.pose)).with_client_cert_verifier(verifier);
+    let mut provider = default_provider();
+    if manner.one_group {
+        provider.kx_groups = vec![kx_group::SECP256R1];
+    }
+    let config = ServerConfig::builder_with_provider(Arc::new(provider))
+        .with_protocol_versions(versions(manner.pose))
+        .expect("ring supports both versions")
+        .with_client_cert_verifier(verifier);
     if manner.returns {
         return config.with_cert_resolver(Returning::new(Side::Server, manner));
     }

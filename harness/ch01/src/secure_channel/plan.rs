@@ -102,6 +102,10 @@ pub enum Entry {
     Held { from: Side, from_ms: u64, to_ms: u64 },
     /// A harness end encrypts the beginning of each message in a separate record.
     SealsApart { from: Side, bytes: usize },
+    /// A harness end updates its keys after each message, in a record without application data.
+    UpdatesKeys { who: Side },
+    /// The harness's server accepts only a group that clients do not try first, so it asks for a second hello.
+    SecondHello,
     /// The network is slow to accept bytes.
     Slow { from: Side },
     /// A receive is given up and called again some time later, over and over.
@@ -144,6 +148,10 @@ pub enum Pose {
     Expired,
     /// The end's certificate becomes valid in 50 seconds. (It has to be used before that, and a machine may be busy.)
     Early,
+    /// The end's own certificate is valid, but its issuer's certificate has expired.
+    ExpiredIssuer,
+    /// The end's certificate names the right issuer, but that issuer has not signed it.
+    Forged,
     /// The end has no certificate.
     Nameless,
     /// The end trusts no authority that vouches for the other end.
@@ -257,6 +265,8 @@ impl fmt::Display for Entry {
                     "the {from} puts the first {bytes} bytes of each length and message into a TLS record of their own"
                 )
             }
+            Entry::UpdatesKeys { who } => write!(out, "the {who} updates its keys after each message"),
+            Entry::SecondHello => write!(out, "the server accepts only secp256r1, and may ask for a second hello"),
             Entry::Slow { from } => {
                 write!(out, "the network needs up to {MOMENT_MS} ms to accept bytes from the {from}")
             }
@@ -307,6 +317,8 @@ impl fmt::Display for Pose {
             Pose::Impostor => "shows a copy of the right certificate, but has a different key",
             Pose::Expired => "has a certificate that expired ten seconds ago",
             Pose::Early => "has a certificate that is not valid for another 50 seconds of the system's clock",
+            Pose::ExpiredIssuer => "has a certificate from an issuer whose own certificate has expired",
+            Pose::Forged => "has a certificate with a forged signature",
             Pose::Nameless => "has no certificate",
             Pose::Refuses => "trusts no authority that vouches for the other end",
             Pose::OldVersion => "speaks TLS 1.2 and nothing later",

@@ -47,7 +47,7 @@ pub fn all() -> Vec<Promise<Between>> {
         promise!("nothing_readable_is_on_the_wire", 2, secrets, [], [DELIVERED, CUT]),
         promise!("a_server_of_another_authority_is_refused", 6, strange_servers, [refusal], [REFUSED, OPENED]),
         promise!("a_server_of_another_name_is_refused", 7, other_names, [refusal], [REFUSED, OPENED]),
-        promise!("an_expired_certificate_is_refused", 5, expired, [refusal], [REFUSED, OPENED]),
+        promise!("an_expired_certificate_is_refused", 7, expired, [refusal], [REFUSED, OPENED]),
         promise!("a_client_without_a_certificate_is_refused", 3, nameless_clients, [refusal], [REFUSED, OPENED]),
         promise!("a_client_of_another_authority_is_refused", 6, strange_clients, [refusal], [REFUSED, OPENED]),
         promise!("older_protocol_versions_are_refused", 3, old_versions, [refusal], [REFUSED, OPENED]),

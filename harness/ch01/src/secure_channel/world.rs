@@ -260,6 +260,9 @@ impl Part {
             match *entry {
                 Entry::Poses { who, what } if who == side => manner.pose = Some(what),
                 Entry::Poses { what: Pose::OtherName { asked }, .. } => server_name = asked,
+                Entry::Poses { what: Pose::ExpiredIssuer, .. } => credentials.authorities.push(renewed_authority()),
+                Entry::UpdatesKeys { who } if who == side => manner.updates_keys = true,
+                Entry::SecondHello => manner.one_group = true,
                 Entry::SealsApart { from, bytes } if from == side => manner.apart_bytes = bytes,
                 Entry::Vouched { who } if who == side => credentials = strange.credentials(),
                 Entry::Vouched { .. } => manner.trusts_strangers = true,

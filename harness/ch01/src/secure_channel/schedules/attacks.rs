@@ -23,11 +23,12 @@ fn posing(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
     Plan { setup: setup(draw, Cast::Only(who.other())), entries }
 }
 
-/// A peer that no trusted authority vouches for, or that has only copied another's certificate. Half of the time the
+/// A peer that no trusted authority vouches for, or that has copied or forged its certificate. Half of the time the
 /// stranger's authority vouches for the end under test, too. In one schedule the end under test trusts no authority at
 /// all.
 fn strangers(draw: &mut Draw, who: Side) -> Schedule {
-    let mut plan = posing(draw, &[(who, Pose::Stranger), (who, Pose::Impostor)]);
+    let mut plan =
+        posing(draw, &[Pose::Stranger, Pose::Impostor, Pose::Stranger, Pose::Forged].map(|what| (who, what)));
     if draw.index % 2 == 1 {
         plan.entries.push(Entry::Vouched { who: who.other() });
     }
@@ -61,7 +62,7 @@ fn with_a_bad_key(is_bad: bool, mut plan: Schedule) -> Schedule {
     plan
 }
 
-/// Ends whose certificate is not valid any more, or not yet.
+/// Ends whose certificate is not valid any more, or not yet, or whose issuer has expired.
 pub fn expired(draw: &mut Draw) -> Schedule {
     const POSES: [(Side, Pose); 4] = [
         (Side::Server, Pose::Expired),
@@ -69,6 +70,11 @@ pub fn expired(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Expired),
         (Side::Server, Pose::Early),
     ];
+    if draw.index >= 5 {
+        let who = Side::ALL[draw.index as usize % 2];
+        let entries = vec![Entry::Poses { who, what: Pose::ExpiredIssuer }];
+        return Plan { setup: setup(draw, Cast::Only(who.other())), entries };
+    }
     let mut plan = posing(draw, &POSES);
     if draw.index % 3 == 1 {
         // By a clock other than the system's, the certificate is valid by then.

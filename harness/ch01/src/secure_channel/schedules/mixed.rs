@@ -38,6 +38,13 @@ fn delivery(draw: &mut Draw, from: Side, at_ms: u64) -> Vec<Entry> {
     entries
 }
 
+/// What TLS allows a harness end to do, although most ends never do it.
+fn rare_tls(draw: &Draw, who: Side) -> Vec<Entry> {
+    let mut entries = Vec::from_iter((draw.index % 4 < 2).then_some(Entry::UpdatesKeys { who }));
+    entries.extend((who == Side::Server && draw.index.is_multiple_of(3)).then_some(Entry::SecondHello));
+    entries
+}
+
 /// An honest session with this feature.
 pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
     let who = Side::ALL[draw.index as usize % 2];
@@ -87,6 +94,7 @@ pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
             rests_ms: draw.random.pick(&[0, 10]),
         });
     }
+    entries.extend(rare_tls(draw, who.other()));
     Plan { setup, entries }
 }
 
@@ -125,5 +133,6 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
         others.push(Entry::SayTogether { who, at_ms: at_ms + setup.latency_ms - 1, count: 4, bytes: 50 });
     }
     entries.extend(others.into_iter().filter(|_| draw.random.random_bool(0.5)));
+    entries.extend(rare_tls(draw, from));
     Plan { setup, entries }
 }

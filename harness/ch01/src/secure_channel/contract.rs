@@ -11,15 +11,17 @@ use serde::{Deserialize, Serialize};
 /// One end of an authenticated, encrypted channel over a wire that anybody may read and change.
 ///
 /// It speaks TLS 1.3 and nothing older. Inside it, each message is preceded by its length: four bytes, most significant
-/// first. Nothing else is sent as application data.
+/// first. Nothing else is sent as application data. The other end may update its keys after any message. A server may
+/// accept only the group `secp256r1`, and ask for a second hello. The defaults of rustls support both.
 ///
 /// # What is promised
 ///
 /// - **Authentication.** [`open`](Self::open) succeeds only if the other end proves, in this session, that it holds the
-///   key of a certificate. That certificate must be valid now (by the system's clock), and an authority in
-///   [`Credentials::authorities`] must vouch for it. A server's certificate must be for exactly the name that the
-///   client asked for. A client has to show a certificate, too.
-/// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most, whatever the other end does.
+///   key of a certificate. That certificate and the rest of its chain must be valid now (by the system's clock), and an
+///   authority in [`Credentials::authorities`] must vouch for it. A server's certificate must be for exactly the name
+///   that the client asked for. A client has to show a certificate, too.
+/// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most, whatever the other end does. It
+///   does not time out more than 10 ms earlier.
 /// - **Secrecy.** No part of a message is ever readable on the wire.
 /// - **Whole messages.** Messages of up to [`Limits::max_message_bytes`] arrive unchanged and in order, however the
 ///   wire splits or joins the bytes, and however long they take. A longer message is not sent, and the channel stays
@@ -28,7 +30,7 @@ use serde::{Deserialize, Serialize};
 /// - **Both ways at once.** `receive` does not wait for a `send`, and `send` waits only for the network. Several tasks may
 ///   send at the same time: their messages come in any order, but whole.
 /// - **Nothing is lost** if a `receive` is dropped before it returns: the next `receive` carries on. No other call is
-///   dropped.
+///   dropped. Once `send` has returned `Ok`, dropping the channel does not lose that message, even without a `close`.
 /// - **A clean end.** [`close`](Self::close) says goodbye (`close_notify`) and finishes the wire, without waiting for
 ///   an answer. Messages that the other end still sends can be received. `receive` returns `None` only after the other
 ///   end's goodbye, and only if the goodbye does not come in the middle of a message. A stream that just ends is
@@ -42,6 +44,15 @@ use serde::{Deserialize, Serialize};
 ///
 /// In TLS 1.3, a client's `open` may succeed before the server has checked the client's certificate. If the server
 /// refuses the certificate, `receive` fails.
+///
+/// # Limits of the checks
+///
+/// A message may contain any bytes. In a session, your end sends at most 1,100 messages, from at most 400 tasks at a
+/// time, and receives at most 4,100. Each direction carries at most 1,200,000 bytes of messages, perhaps as one message.
+/// The handshake timeout is 0 to 100,000,000 ms. A session may be silent for about that long, and a message may stop
+/// halfway for a tenth of that time. An end trusts at most two authorities, and a chain has at most two certificates. A
+/// certificate with wrong dates expired at least 10 s ago, or becomes valid in about 50 s. A server's name is never an
+/// IP address.
 #[async_trait]
 pub trait SecureChannel: Send + Sync + 'static {
     /// The client's end of a channel to the server of that name.

@@ -102,6 +102,10 @@ pub enum Entry {
     Held { from: Side, from_ms: u64, to_ms: u64 },
     /// A harness end encrypts the beginning of each message in a separate record.
     SealsApart { from: Side, bytes: usize },
+    /// A harness end updates its keys after each message, in a record without application data.
+    UpdatesKeys { who: Side },
+    /// The harness's server accepts only a group that clients do not try first, so it asks for a second hello.
+    SecondHello,
     /// The network is slow to accept bytes.
     Slow { from: Side },
     /// A receive is given up and called again some time later, over and over.
@@ -112,6 +116,8 @@ pub enum Entry {
     Replay { of: Side },
     /// The end under test drops the channel as soon as the channel has failed.
     Drops { who: Side },
+    /// The end under test drops the channel as soon as its sends have returned. It does not receive or close.
+    Leaves { who: Side },
     /// Both ends are opened `after_ms` after they were created.
     OpenLate { after_ms: u64 },
     /// After the session, the same program creates a second end of that side, with another certificate.
@@ -142,6 +148,10 @@ pub enum Pose {
     Expired,
     /// The end's certificate becomes valid in 50 seconds. (It has to be used before that, and a machine may be busy.)
     Early,
+    /// The end's own certificate is valid, but its issuer's certificate has expired.
+    ExpiredIssuer,
+    /// The end's certificate names the right issuer, but that issuer has not signed it.
+    Forged,
     /// The end has no certificate.
     Nameless,
     /// The end trusts no authority that vouches for the other end.
@@ -255,6 +265,8 @@ impl fmt::Display for Entry {
                     "the {from} puts the first {bytes} bytes of each length and message into a TLS record of their own"
                 )
             }
+            Entry::UpdatesKeys { who } => write!(out, "the {who} updates its keys after each message"),
+            Entry::SecondHello => write!(out, "the server accepts only secp256r1, and may ask for a second hello"),
             Entry::Slow { from } => {
                 write!(out, "the network needs up to {MOMENT_MS} ms to accept bytes from the {from}")
             }
@@ -269,6 +281,7 @@ impl fmt::Display for Entry {
             }
             Entry::Busy { who, until_ms } => write!(out, "the {who} receives nothing before {until_ms} ms"),
             Entry::Drops { who } => write!(out, "the {who} drops the channel as soon as it has failed"),
+            Entry::Leaves { who } => write!(out, "the {who} drops the channel as soon as its sends have returned"),
             Entry::OpenLate { after_ms } => write!(out, "both ends are opened {after_ms} ms after they were created"),
             Entry::Replay { of: Side::Client } => {
                 write!(out, "what the client has sent is replayed to a new server")
@@ -304,6 +317,8 @@ impl fmt::Display for Pose {
             Pose::Impostor => "shows a copy of the right certificate, but has a different key",
             Pose::Expired => "has a certificate that expired ten seconds ago",
             Pose::Early => "has a certificate that is not valid for another 50 seconds of the system's clock",
+            Pose::ExpiredIssuer => "has a certificate from an issuer whose own certificate has expired",
+            Pose::Forged => "has a certificate with a forged signature",
             Pose::Nameless => "has no certificate",
             Pose::Refuses => "trusts no authority that vouches for the other end",
             Pose::OldVersion => "speaks TLS 1.2 and nothing later",
@@ -380,6 +395,10 @@ pub fn text(side: Side, nth: u32, bytes: usize) -> Vec<u8> {
     let unit = format!("{side} {nth}: {SECRET}; ");
     let mut text = unit.repeat(bytes.div_ceil(unit.len())).into_bytes();
     text.truncate(bytes);
+    if nth % 4 >= 2 {
+        // A message need not be text, and may end like padding or like a length.
+        text.iter_mut().rev().zip([0, 0, 0, 0, b'\n', 0xff]).for_each(|(byte, other)| *byte = other);
+    }
     text
 }
 

@@ -15,7 +15,8 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 
 enum Ask {
     Key(oneshot::Sender<IdempotencyKey>),
-    Retry { retry: u32, not_before: Instant, deadline: Instant, at: oneshot::Sender<Option<Instant>> },
+    Backoff { retry: u32, wait: oneshot::Sender<Duration> },
+    Permit(oneshot::Sender<Result<(), Instant>>),
 }
 
 pub struct Client {
@@ -41,25 +42,31 @@ impl Actor {
                     self.keys += 1;
                     let _ = to.send(IdempotencyKey(format!("{:016x}-{}", self.name, self.keys)));
                 }
-                Ask::Retry { retry, not_before, deadline, at } => {
-                    let _ = at.send(self.permit(retry, not_before, deadline));
+                Ask::Backoff { retry, wait } => {
+                    let _ = wait.send(self.backoff(retry));
+                }
+                Ask::Permit(to) => {
+                    let _ = to.send(self.permit());
                 }
             }
         }
     }
 
-    fn permit(&mut self, retry: u32, not_before: Instant, deadline: Instant) -> Option<Instant> {
+    fn backoff(&mut self, retry: u32) -> Duration {
         let longest_ms = self.policy.backoff_cap_ms.min(self.policy.backoff_base_ms << (retry - 1).min(20));
-        let wait_ms = self.random.random_range(longest_ms / 2..=longest_ms);
+        Duration::from_millis(self.random.random_range(longest_ms / 2..=longest_ms))
+    }
+
+    /// Grants a retry now, or says when to ask again.
+    fn permit(&mut self) -> Result<(), Instant> {
         let interval = Duration::from_secs(1) / self.policy.retries_per_s;
         let ahead = interval * (self.policy.retry_burst - 1);
-        let polite = not_before + Duration::from_millis(wait_ms);
-        let at = polite.max(self.due.checked_sub(ahead).unwrap_or(polite));
-        if at >= deadline {
-            return None;
+        let now = Instant::now();
+        if self.due > now + ahead {
+            return Err(self.due - ahead);
         }
-        self.due = self.due.max(at) + interval;
-        Some(at)
+        self.due = self.due.max(now) + interval;
+        Ok(())
     }
 }
 
@@ -102,9 +109,13 @@ impl RpcClient for Client {
             }
             retry += 1;
             let not_before = Instant::now() + Duration::from_millis(not_before_ms);
-            match self.ask(|at| Ask::Retry { retry, not_before, deadline, at }).await {
-                Some(at) => sleep_until(at).await,
-                None => return Err(CallError::DeadlineExceeded { last }),
+            let mut permit = Err(not_before + self.ask(|wait| Ask::Backoff { retry, wait }).await);
+            while let Err(at) = permit {
+                if at >= deadline {
+                    return Err(CallError::DeadlineExceeded { last });
+                }
+                sleep_until(at).await;
+                permit = self.ask(Ask::Permit).await;
             }
         }
     }

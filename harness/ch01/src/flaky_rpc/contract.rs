@@ -17,8 +17,9 @@ use serde::{Deserialize, Serialize};
 /// - A call returns the receipt, or an error, no later than [`Policy::deadline_ms`] after it began, to the millisecond.
 ///   It does not give up early. It waits for an attempt that could still be answered in time. It retries as long as the
 ///   retry would start before the deadline and the retry budget allows it.
-/// - A call has one attempt in progress at a time. An attempt that has no result after [`Policy::attempt_timeout_ms`]
-///   is given up and retried. Each attempt gets that full time, unless the deadline comes first.
+/// - A call sends its first attempt at once, and has one attempt in progress at a time. An attempt that has no result
+///   after [`Policy::attempt_timeout_ms`] is given up and retried. Each attempt gets that full time, unless the
+///   deadline comes first.
 /// - Before retry *k* (counted from 1), a call waits for a random backoff of at most
 ///   `min(backoff_cap_ms, backoff_base_ms * 2^(k-1))`. On average over many calls, it waits at least a quarter of that.
 ///   Clients that were created with different random numbers and fail together don't retry together.
@@ -34,9 +35,12 @@ use serde::{Deserialize, Serialize};
 ///   until it may. The budget must allow a retry at least when fewer than `retry_burst` retries were sent in the last
 ///   `retry_burst / retries_per_s` seconds.
 /// - Once the server answers again, new calls succeed.
-/// - A call whose future is dropped sends nothing any more.
+/// - A call that has returned, or whose future is dropped, gives up its attempt and sends nothing any more.
 ///
-/// You may assume that a client is used for at most 20 minutes and 600 calls. All of them may be in progress at once.
+/// # Limits
+///
+/// There are at most 300 clients. A client is used for at most 20 minutes and 600 calls, which may all be in progress
+/// at once. No call needs more than 1,000 attempts. Timeouts and backoffs may end 1 ms late, but a call may not.
 #[async_trait]
 pub trait RpcClient: Send + Sync + 'static {
     /// Creates a client on this transport. `random` is yours alone; every client gets different numbers.

@@ -6,14 +6,18 @@
 //! - `world`: how they are played.
 //! - `bank`: the link and the bank behind it, with their faults.
 //! - `schedules`: which schedules put each promise to the test.
-//! - `promises`: what is checked.
+//! - `mixed`: random schedules in which all faults and limits meet.
+//! - `rules`: what is checked.
+//! - `promises`: the schedules and the rule of each promise.
 //! - `proxy`: the client in another process.
 
 mod bank;
 pub mod contract;
+mod mixed;
 mod plan;
 mod promises;
 mod proxy;
+mod rules;
 mod schedules;
 mod world;
 

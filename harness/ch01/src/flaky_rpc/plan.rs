@@ -171,6 +171,15 @@ impl AttemptSeen {
         if let Some((_, AttemptEnd::Failed(error))) = &self.ended { Some(error) } else { None }
     }
 
+    /// Whether the attempt ended with neither a refusal nor the receipt of its own call.
+    pub fn needs_retry(&self) -> bool {
+        match &self.ended {
+            Some((_, AttemptEnd::Answered(reply))) => reply.answers != self.attempt.key,
+            Some((_, AttemptEnd::Failed(TransportError::Rejected { .. }))) | None => false,
+            Some(_) => true,
+        }
+    }
+
     /// How long the server asked the client to wait after this attempt; 0 if it did not ask.
     pub fn told_ms(&self) -> u64 {
         if let Some(TransportError::Overloaded { retry_after_ms }) = self.error() { *retry_after_ms } else { 0 }
@@ -188,7 +197,7 @@ pub enum AttemptEnd {
 /// How long after its deadline the world still waits for a call to return.
 pub const PATIENCE_MS: u64 = 5_000;
 
-/// Evidence counted by the world.
+/// Evidence counted by the world and by the rules.
 pub mod evidence {
     pub const REQUEST_LOST: &str = "a request is lost";
     pub const REPLY_LOST: &str = "a reply is lost";
@@ -198,4 +207,12 @@ pub mod evidence {
     pub const REJECTED: &str = "the bank refuses a charge";
     pub const DROPPED: &str = "a caller goes away while its call is in progress";
     pub const ANSWERED: &str = "the bank answers";
+    pub const RETRIED: &str = "a call is retried after an attempt has failed";
+    pub const WAITED: &str = "many calls all wait before their third retry";
+    pub const CAME_BACK: &str = "most of the clients that failed together retry";
+    pub const BUDGET_USED: &str = "the retry budget is used up";
+    pub const RETRIED_LATER: &str = "a client retries when it was told to";
+    pub const AFTER_OUTAGE: &str = "a call begins after an outage";
+    pub const DEADLINE_MET: &str = "a call is ended by its deadline";
+    pub const TOLD: &str = "a failed call has an error to report";
 }

@@ -6,9 +6,11 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::contract::Policy;
+use super::mixed::{mixed, same_charges, scarce};
 use super::plan::{Entry, Fate, Setup};
 
-type Schedule = Plan<Setup, Entry>;
+/// A schedule of this exercise.
+pub type Schedule = Plan<Setup, Entry>;
 
 /// A policy under which a call has time for a good number of attempts.
 pub const PATIENT: Policy = Policy {
@@ -23,52 +25,24 @@ pub const PATIENT: Policy = Policy {
 /// The most calls that the contract allows for one client.
 const MAX_CALLS: u32 = 600;
 
-fn one_client(policy: Policy, entries: Vec<Entry>) -> Schedule {
+/// A schedule for a single client.
+pub fn one_client(policy: Policy, entries: Vec<Entry>) -> Schedule {
     Plan { setup: Setup { policy, clients: 1 }, entries }
 }
 
-fn calls(client: u32, from_ms: u64, count: u32, every_ms: u64, cents: u32) -> Entry {
+/// Calls that each charge one cent more than the call before.
+pub fn calls(client: u32, from_ms: u64, count: u32, every_ms: u64, cents: u32) -> Entry {
     Entry::Calls { client, from_ms, count, every_ms, cents, same: false }
 }
 
-fn fate(attempt: u32, fate: Fate) -> Entry {
+/// A fault for one attempt of the first client.
+pub fn fate(attempt: u32, fate: Fate) -> Entry {
     Entry::Fate { client: 1, attempt, fate }
 }
 
 /// An outage from this time to the end of the run.
-fn for_good(from_ms: u64, fate: Fate) -> Entry {
+pub fn for_good(from_ms: u64, fate: Fate) -> Entry {
     Entry::Outage { from_ms, to_ms: 1_200_000, fate }
-}
-
-/// Whether it is the turn of a [`mixed`] schedule. Thirty of them follow thirty of a promise's own schedules.
-fn is_mixed(draw: &Draw) -> bool {
-    draw.index % 60 >= 30
-}
-
-/// Faults of every kind in any order, under a policy of milliseconds, seconds or minutes. The budget is never used up.
-fn mixed(draw: &mut Draw) -> Schedule {
-    let random = &mut draw.random;
-    let unit_ms = random.pick(&[1, 10, 100, 6_000, 6_000]);
-    // No timeout is as long as a round trip: an error and a timeout in the same millisecond have no order.
-    let timeouts_ms = random.pick(&[1..=3, 20..=30 * unit_ms, 20..=30 * unit_ms, 20..=100 * unit_ms]);
-    let policy = Policy {
-        attempt_timeout_ms: random.random_range(timeouts_ms),
-        deadline_ms: random.random_range(1..=100 * unit_ms),
-        backoff_base_ms: random.random_range(1..=4 * unit_ms),
-        backoff_cap_ms: random.random_range(3 * unit_ms..=40 * unit_ms),
-        retry_burst: 1_000,
-        retries_per_s: 1,
-    };
-    let mut entries = vec![calls(1, 0, random.random_range(1..=4), random.random_range(0..=20 * unit_ms), 100)];
-    for attempt in 1..=random.random_range(1..=12) {
-        let busy = Fate::Overloaded { retry_after_ms: random.random_range(0..=40 * unit_ms) };
-        let late = Fate::ReplyLate { by_ms: random.random_range(0..=2 * policy.attempt_timeout_ms) };
-        let often = random.pick(&[busy, late]);
-        let other = random.pick(&[Fate::RequestLost, Fate::ReplyLost, Fate::Unreachable, Fate::Rejected]);
-        entries.push(fate(attempt, random.pick(&[often, other])));
-    }
-    entries.extend(random.pick(&[None, Some(Fate::RequestLost), Some(Fate::Unreachable)]).map(|end| for_good(0, end)));
-    one_client(policy, entries)
 }
 
 /// As many calls as the contract allows, all in progress at once and never answered.
@@ -106,65 +80,49 @@ pub fn losses(draw: &mut Draw) -> Schedule {
     one_client(policy, entries)
 }
 
-/// Replies that are lost after the charge was applied, and errors of other kinds after that.
-pub fn lost_replies(draw: &mut Draw) -> Schedule {
-    let mut entries = some_calls(draw);
-    for attempt in 2..=5 {
-        let busy = Fate::Overloaded { retry_after_ms: draw.random.random_range(10..=200) };
-        let fates = [Fate::ReplyLost, Fate::ReplyLost, busy, Fate::Unreachable];
-        if draw.random.random_bool(0.7) {
-            entries.push(fate(attempt, draw.random.pick(&fates)));
-        }
-    }
-    entries.push(fate(1, Fate::ReplyLost));
-    one_client(patience(draw), entries)
-}
-
 /// Picks how an attempt goes unanswered: its request is lost, or it fails at once as unreachable.
 fn no_answer(draw: &mut Draw) -> Fate {
     if draw.random.random_bool(0.5) { Fate::RequestLost } else { Fate::Unreachable }
 }
 
-/// Nothing is ever answered, in one of several ways, under a random deadline.
-pub fn hopeless(draw: &mut Draw) -> Schedule {
-    if is_mixed(draw) {
-        return mixed(draw);
+/// Calls under every kind of deadline: a few, more than the budget has retries for, or as many as the contract allows.
+pub fn deadlines(draw: &mut Draw) -> Schedule {
+    match draw.index % 60 {
+        19 => throng(),
+        50.. => scarce(draw),
+        _ => mixed(draw),
     }
-    if draw.index == 29 {
-        return throng();
-    }
-    let policy = Policy {
-        deadline_ms: draw.random.random_range(300..=4_000),
-        // In every second run the budget is used up long before the deadline.
-        retry_burst: draw.random.random_range(1..=if draw.index.is_multiple_of(2) { 40 } else { 3 }),
-        retries_per_s: draw.random.random_range(1..=10),
-        ..patience(draw)
-    };
-    let (count, every_ms) = (draw.random.random_range(1..=3), if draw.index.is_multiple_of(2) { 6_000 } else { 50 });
-    let mut entries: Vec<Entry> = (0..count).map(|nth| calls(1, u64::from(nth) * every_ms, 1, 0, 100 + nth)).collect();
-    match draw.index % 3 {
-        0 => entries.push(for_good(0, Fate::RequestLost)),
-        1 => entries.push(for_good(0, Fate::Unreachable)),
-        _ => entries.extend((1..=80).map(|attempt| {
-            let busy = Fate::Overloaded { retry_after_ms: draw.random.random_range(50..=900) };
-            fate(attempt, if draw.random.random_bool(0.5) { Fate::RequestLost } else { busy })
-        })),
-    }
-    one_client(policy, entries)
 }
 
 /// Attempts that get no answer, with much time left or with little.
 pub fn silences(draw: &mut Draw) -> Schedule {
-    if !is_mixed(draw) && draw.random.random_bool(0.5) { losses(draw) } else { hopeless(draw) }
+    if draw.index < 8 { losses(draw) } else { deadlines(draw) }
+}
+
+/// Calls that have time for as many attempts as the contract allows, under the largest burst.
+fn marathon(count: u32) -> Schedule {
+    let policy = Policy {
+        attempt_timeout_ms: 10,
+        deadline_ms: 10_000,
+        backoff_base_ms: 1,
+        backoff_cap_ms: 1,
+        retry_burst: 1_000,
+        retries_per_s: 1,
+    };
+    one_client(policy, vec![calls(1, 0, count, 0, 100), for_good(0, Fate::RequestLost)])
 }
 
 /// Only the deadline or the budget may end a call. Calls get no answer, or need a budget that other calls share.
 pub fn persistence(draw: &mut Draw) -> Schedule {
     match draw.index % 3 {
+        0 if draw.index == 24 => marathon(1),
         0 if draw.index == 27 => throng(),
+        0 if draw.index % 60 >= 30 => scarce(draw),
+        _ if draw.index % 60 >= 30 => mixed(draw),
         1 if draw.index > 1 => unspent(draw),
         2 => trickle(draw),
-        _ => silence(draw),
+        _ if draw.index < 4 => one_client(patience(draw), vec![calls(1, 0, 1, 0, 100), for_good(0, no_answer(draw))]),
+        _ => mixed(draw),
     }
 }
 
@@ -192,42 +150,18 @@ fn trickle(draw: &mut Draw) -> Schedule {
     one_client(policy, vec![calls(1, 0, count, every_ms, 100), Entry::First { client: 1, fate: lost }])
 }
 
-/// Nothing is answered, and the budget is never used up.
-fn silence(draw: &mut Draw) -> Schedule {
-    let deadline_ms = draw.random.random_range(1_000..=4_000);
-    let policy = Policy { deadline_ms, retry_burst: 1_000, ..patience(draw) };
-    let fate = if draw.index.is_multiple_of(2) { Fate::RequestLost } else { Fate::Unreachable };
-    one_client(policy, vec![calls(1, 0, 1, 0, 100), for_good(0, fate)])
-}
-
-/// The bank refuses, at once or after an attempt was lost.
-pub fn refusals(draw: &mut Draw) -> Schedule {
-    if is_mixed(draw) {
-        return mixed(draw);
-    }
-    let mut entries = some_calls(draw);
-    let at = draw.random.random_range(1..=2);
-    entries.push(fate(at, Fate::Rejected));
-    if draw.random.random_bool(0.5) {
-        entries.push(fate(at + 1, Fate::Rejected));
-    }
-    if at == 2 {
-        entries.push(fate(1, Fate::RequestLost));
-    }
-    one_client(patience(draw), entries)
-}
-
 /// Many calls that all have to retry many times, for each way in which an attempt can fail.
 pub fn long_refusal(draw: &mut Draw) -> Schedule {
-    let (backoff_base_ms, backoff_cap_ms, deadline_ms, fate) = match draw.index % 7 {
-        0 => (40, 640, 8_000, Fate::Overloaded { retry_after_ms: 0 }),
+    let (backoff_base_ms, backoff_cap_ms, deadline_ms, fate) = match draw.index % 8 {
+        0 => (40, 640, 3_000, Fate::Overloaded { retry_after_ms: 0 }),
         1 => (10, 10_000, 8_000, Fate::Overloaded { retry_after_ms: draw.random.random_range(1..=50) }),
-        2 => (400, 100, 2_000, Fate::Unreachable),
+        2 => (400, 100, 700, Fate::Unreachable),
         // More retries than an integer has bits.
         3 => (1, 30, 2_000, Fate::Unreachable),
         // As many doublings as the contract allows.
         4 => (1, 600_000, 600_000, Fate::Unreachable),
         5 => (30, 1_000, 4_000, Fate::RequestLost),
+        7 => return changing_faults(draw),
         // The replies to each call reach the attempts of the next call.
         _ => (50, 700, 3_000, Fate::ReplyLate { by_ms: 5_000 }),
     };
@@ -237,9 +171,18 @@ pub fn long_refusal(draw: &mut Draw) -> Schedule {
     one_client(policy, vec![calls(1, 0, 40, every_ms, 100), for_good(0, fate)])
 }
 
-/// Separate processes for one schedule in thirty only, because starting a process takes far longer than a play.
+/// Many calls at once. The fault changes between their attempts, and now and then the bank answers some of them.
+fn changing_faults(draw: &mut Draw) -> Schedule {
+    let policy =
+        Policy { attempt_timeout_ms: 30, deadline_ms: 1_500, backoff_base_ms: 10, retry_burst: 1_000, ..PATIENT };
+    let fates = [Fate::RequestLost, Fate::Unreachable, Fate::Overloaded { retry_after_ms: 20 }];
+    let outage = |nth: u64| Entry::Outage { from_ms: nth * 50, to_ms: nth * 50 + 49, fate: draw.random.pick(&fates) };
+    one_client(policy, (0..42).map(outage).chain([calls(1, 0, 60, 9, 100)]).collect())
+}
+
+/// Separate processes for one schedule in sixty only, because starting a process takes far longer than a play.
 fn apart(draw: &Draw) -> Option<Entry> {
-    (draw.index % 30 == 28).then_some(Entry::Apart)
+    (draw.index % 60 == 8).then_some(Entry::Apart)
 }
 
 /// How many clients fail together in [`herd`].
@@ -247,10 +190,16 @@ pub const HERD: u32 = 40;
 
 /// Many clients meet the same short outage, or are all told to retry later.
 pub fn herd(draw: &mut Draw) -> Schedule {
-    let policy = Policy { backoff_base_ms: 400, backoff_cap_ms: 3_200, ..PATIENT };
+    let backoff_base_ms = if draw.index % 5 == 4 { 60_000 } else { 400 };
+    let policy =
+        Policy { backoff_base_ms, backoff_cap_ms: 8 * backoff_base_ms, deadline_ms: 10 * backoff_base_ms, ..PATIENT };
     let mut entries: Vec<Entry> = (1..=HERD).map(|client| calls(client, 0, 1, 0, 100)).collect();
     if draw.index.is_multiple_of(2) {
-        entries.push(Entry::Outage { from_ms: 0, to_ms: 1, fate: Fate::RequestLost });
+        entries.push(Entry::Outage {
+            from_ms: 0,
+            to_ms: 1,
+            fate: if draw.index % 4 == 2 { Fate::Unreachable } else { Fate::RequestLost },
+        });
     } else {
         let later = Fate::Overloaded { retry_after_ms: draw.random.random_range(200..=400) };
         entries.extend((1..=HERD).map(|client| Entry::Fate { client, attempt: 1, fate: later.clone() }));
@@ -267,12 +216,15 @@ const CROWD: u32 = 300;
 pub fn look_alikes(draw: &mut Draw) -> Schedule {
     let every_ms = draw.random.pick(&[0, 1, 40, 7_000]);
     let same = |client, count| Entry::Calls { client, from_ms: 0, count, every_ms, cents: 500, same: true };
-    if draw.index % 20 == 19 {
+    if draw.index % 60 == 19 {
         return one_client(PATIENT, vec![same(1, MAX_CALLS)]);
     }
-    if draw.index % 10 == 9 {
+    if draw.index % 60 == 9 || draw.index % 60 == 29 {
         let setup = Setup { policy: PATIENT, clients: CROWD };
         return Plan { setup, entries: (1..=CROWD).map(|client| same(client, 1)).collect() };
+    }
+    if draw.index % 60 >= 20 {
+        return same_charges(draw);
     }
     let mut entries = vec![same(1, draw.random.random_range(2..=3)), same(2, draw.random.random_range(1..=3))];
     entries.extend((1..=3).filter(|_| draw.random.random_bool(0.5)).map(|attempt| fate(attempt, Fate::ReplyLost)));
@@ -283,6 +235,9 @@ pub fn look_alikes(draw: &mut Draw) -> Schedule {
 /// Replies that come after their attempt or their whole call was given up, while other calls wait. Some of these calls
 /// charge the same amount.
 pub fn late_replies(draw: &mut Draw) -> Schedule {
+    if draw.index % 60 >= 30 {
+        return mixed(draw);
+    }
     let mut entries = Vec::new();
     // Every third schedule has so many calls that some call numbers begin with the same digits.
     let is_long = draw.index % 3 == 2;
@@ -314,7 +269,7 @@ pub fn outage(draw: &mut Draw) -> Schedule {
         retries_per_s: draw.random.random_range(1..=5),
         ..PATIENT
     };
-    let fates = [Fate::RequestLost, Fate::Unreachable, Fate::Overloaded { retry_after_ms: 300 }];
+    let fates = [Fate::Unreachable, Fate::RequestLost, Fate::Overloaded { retry_after_ms: 300 }];
     let fate = fates[draw.index as usize % fates.len()].clone();
     let from_ms = draw.random.random_range(0..=3_000);
     let every_ms = draw.random.random_range(50..=100);
@@ -323,7 +278,7 @@ pub fn outage(draw: &mut Draw) -> Schedule {
     let mut entries = vec![
         calls(1, 0, count, every_ms, 1_000),
         Entry::Outage { from_ms, to_ms: from_ms + 15_000, fate },
-        calls(1, 30_000, 3, 3_000, 5_000),
+        calls(1, from_ms + 15_000, 4, 5_000, 5_000),
     ];
     if leave > 0 {
         entries.push(Entry::Dropped { client: 1, from_ms, count: leave, every_ms, after_ms, cents: 2_000 });
@@ -346,7 +301,9 @@ pub fn pressure(draw: &mut Draw) -> Schedule {
         1 => sluggish(draw),
         2 | 3 => sent_away(draw),
         4..=6 => after_a_lull(draw),
-        _ => trickle(draw),
+        7..=15 => trickle(draw),
+        16 => marathon(2),
+        _ => scarce(draw),
     }
 }
 
@@ -380,65 +337,13 @@ fn sent_away(draw: &mut Draw) -> Schedule {
     one_client(policy, entries)
 }
 
-/// The server is busy for a few attempts. Other attempts meet other faults, or their replies reach later attempts.
-pub fn overload(draw: &mut Draw) -> Schedule {
-    if is_mixed(draw) {
-        return mixed(draw);
-    }
-    let mut entries = some_calls(draw);
-    for attempt in 1..=6 {
-        let retry_after_ms = match draw.random.random_range(0..20) {
-            0 => 0,
-            // Longer than any deadline, and too large for 32 bits.
-            1 => u64::from(u32::MAX) + 100,
-            // The server never wants a retry.
-            2 => u64::MAX,
-            _ => draw.random.random_range(100..=1_500),
-        };
-        let late = Fate::ReplyLate { by_ms: draw.random.random_range(95..=500) };
-        let fates = [Fate::RequestLost, Fate::Unreachable, late.clone(), late];
-        match draw.random.random_range(0..4) {
-            0 if attempt > 1 => {}
-            1 if attempt > 1 => entries.push(fate(attempt, draw.random.pick(&fates))),
-            _ => entries.push(fate(attempt, Fate::Overloaded { retry_after_ms })),
-        }
-    }
-    one_client(patience(draw), entries)
-}
-
-/// Callers that go away in the middle of a call that gets no answer.
-pub fn departures(draw: &mut Draw) -> Schedule {
-    let fates = [Fate::RequestLost, Fate::Unreachable, Fate::Overloaded { retry_after_ms: 300 }];
-    let mut entries = vec![for_good(0, draw.random.pick(&fates))];
-    for nth in 0..draw.random.random_range(1..=3u32) {
-        let after_ms = draw.random.random_range(50..=1_500);
-        let (from_ms, cents) = (u64::from(nth) * 500, 100 + nth * 10);
-        entries.push(Entry::Dropped { client: 1, from_ms, count: 1, every_ms: 0, after_ms, cents });
-    }
-    one_client(patience(draw), entries)
-}
-
-/// Errors of several kinds, and silence, until the deadline or the budget ends a call.
+/// Errors of every kind, with a budget that lasts or with one that does not.
 pub fn errors(draw: &mut Draw) -> Schedule {
-    if is_mixed(draw) {
-        return mixed(draw);
-    }
-    let policy = Policy { deadline_ms: 2_000, retry_burst: draw.random.random_range(3..=40), ..patience(draw) };
-    if draw.index % 5 == 4 {
+    if draw.index % 20 == 4 {
         // After its error, a call gets only silence and the late replies to the call before it.
         let (first, late) = (Entry::First { client: 1, fate: Fate::Unreachable }, Fate::ReplyLate { by_ms: 2_000 });
+        let policy = Policy { deadline_ms: 2_000, ..patience(draw) };
         return one_client(policy, vec![calls(1, 0, 3, 1_500, 100), first, for_good(0, late)]);
     }
-    // Some calls begin while another is in progress, and get different errors.
-    let mut entries = vec![calls(1, 0, draw.random.random_range(1..=3), 300, 100)];
-    for attempt in 1..=8 {
-        let busy = Fate::Overloaded { retry_after_ms: draw.random.random_range(10..=200) };
-        let fates = [busy, Fate::Unreachable, Fate::RequestLost];
-        if draw.random.random_bool(0.5) {
-            entries.push(fate(attempt, draw.random.pick(&fates)));
-        }
-    }
-    // The last error before the silence is still the last error of the call.
-    entries.push(for_good(0, no_answer(draw)));
-    one_client(policy, entries)
+    if draw.index % 6 == 5 { scarce(draw) } else { mixed(draw) }
 }

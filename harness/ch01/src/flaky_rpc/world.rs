@@ -94,8 +94,10 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     }
 }
 
-/// All clients charge the same account, so their requests do not tell them apart.
-const ACCOUNT: u32 = 1;
+/// Small amounts all go to one account, so that requests do not tell clients apart. Large amounts go to large accounts.
+fn charge(cents: u32) -> Charge {
+    Charge { account: if cents < 10_000 { 1 } else { cents }, cents }
+}
 
 /// For each call: the client, the time, the charge, and how long after that its caller goes away.
 fn workload(plan: &Plan<Setup, Entry>) -> Vec<(u32, u64, Charge, Option<u64>)> {
@@ -104,13 +106,13 @@ fn workload(plan: &Plan<Setup, Entry>) -> Vec<(u32, u64, Charge, Option<u64>)> {
         match *entry {
             Entry::Calls { client, from_ms, count, every_ms, cents, same } => {
                 for nth in 0..count {
-                    let charge = Charge { account: ACCOUNT, cents: if same { cents } else { cents + nth } };
+                    let charge = charge(if same { cents } else { cents + nth });
                     calls.push((client, from_ms + u64::from(nth) * every_ms, charge, None));
                 }
             }
             Entry::Dropped { client, from_ms, count, every_ms, after_ms, cents } => {
                 for nth in 0..count {
-                    let charge = Charge { account: ACCOUNT, cents: cents + nth };
+                    let charge = charge(cents + nth);
                     calls.push((client, from_ms + u64::from(nth) * every_ms, charge, Some(after_ms)));
                 }
             }

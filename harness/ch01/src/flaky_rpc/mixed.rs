@@ -1,0 +1,99 @@
+//! Random schedules in which all faults and limits meet. Each dimension is drawn on its own, often at an extreme.
+
+use harness::exercise::Draw;
+use rand::RngExt;
+use sim::{Pick, Random};
+
+use super::contract::Policy;
+use super::plan::{Entry, Fate};
+use super::schedules::{PATIENT, Schedule, calls, fate, for_good, one_client};
+
+/// How long the contract lets a client be used, in milliseconds.
+const LIFE_MS: u64 = 1_200_000;
+
+/// A few calls, under a policy of milliseconds, seconds or minutes. The first schedules have numbers that are easy to read.
+pub fn mixed(draw: &mut Draw) -> Schedule {
+    if draw.index < 6 {
+        return waves(&mut draw.random, PATIENT, 20, 2);
+    }
+    let unit_ms = draw.random.pick(&[1, 10, 100, 6_000, 6_000]);
+    let policy = policy(&mut draw.random, unit_ms, &[1, 3, 1_000, 1_000, 1_000]);
+    waves(&mut draw.random, policy, unit_ms, 3)
+}
+
+/// More calls than the budget has retries for.
+pub fn scarce(draw: &mut Draw) -> Schedule {
+    let unit_ms = draw.random.pick(&[2, 10, 100]);
+    let policy = policy(&mut draw.random, unit_ms, &[1, 2, 3, 5]);
+    waves(&mut draw.random, policy, unit_ms, 2 * policy.retry_burst + 4)
+}
+
+/// Calls for the same amount, after calls that succeeded, failed or were dropped. The bank refuses no charge, because a
+/// client may remember a refusal.
+pub fn same_charges(draw: &mut Draw) -> Schedule {
+    let mut schedule = mixed(draw);
+    for entry in &mut schedule.entries {
+        match entry {
+            Entry::Calls { cents, same, .. } => (*cents, *same) = (500, true),
+            Entry::Dropped { cents, .. } => *cents = 500,
+            Entry::Fate { fate: fate @ Fate::Rejected, .. } => *fate = Fate::ReplyLost,
+            _ => {}
+        }
+    }
+    schedule
+}
+
+/// A number from one of these ranges.
+fn among(random: &mut Random, ranges: &[std::ops::RangeInclusive<u64>]) -> u64 {
+    let range = random.pick(ranges);
+    random.random_range(range)
+}
+
+/// A policy whose times are at most 100 units, with one of these bursts.
+fn policy(random: &mut Random, unit_ms: u64, bursts: &[u32]) -> Policy {
+    let most_ms = 100 * unit_ms;
+    let deadline_ms = among(random, &[1..=most_ms, 1..=most_ms, most_ms..=most_ms]);
+    Policy {
+        // No timeout is as long as a round trip: an error and a timeout in the same millisecond have no order.
+        attempt_timeout_ms: among(random, &[1..=3, 20..=40, 20..=30 * unit_ms, 20..=most_ms, most_ms..=most_ms]),
+        deadline_ms,
+        backoff_base_ms: among(random, &[1..=2, 1..=4 * unit_ms, 1..=4 * unit_ms, 1..=most_ms]),
+        // A cap far below the deadline would make a run expensive.
+        backoff_cap_ms: among(random, &[1..=10 * unit_ms, 1..=40 * unit_ms, most_ms..=most_ms]).max(deadline_ms / 12),
+        retry_burst: random.pick(bursts),
+        retries_per_s: random.pick(&[1, 1, 3, 7, 300, 1_000]),
+    }
+}
+
+/// Up to three waves of at most `most` calls each, with any pause between them and any fault for each attempt.
+fn waves(random: &mut Random, policy: Policy, unit_ms: u64, most: u32) -> Schedule {
+    let (mut entries, mut from_ms, mut total) = (Vec::new(), 0, 0);
+    let first_cents = random.pick(&[0, 100, 100, u32::MAX - 50]);
+    for _ in 0..random.random_range(1..=3) {
+        let (count, cents) = (random.random_range(1..=most), first_cents + total);
+        let every_ms = among(random, &[0..=0, 0..=unit_ms, 0..=10 * unit_ms]);
+        from_ms = from_ms.min(LIFE_MS - policy.deadline_ms - u64::from(count) * every_ms);
+        let after_ms = among(random, &[1..=20, 1..=10 * unit_ms, 1..=policy.deadline_ms]);
+        let dropped = Entry::Dropped { client: 1, from_ms, count, every_ms, after_ms, cents };
+        entries.push(if random.random_bool(0.25) { dropped } else { calls(1, from_ms, count, every_ms, cents) });
+        from_ms += among(random, &[0..=20 * unit_ms, 0..=2 * policy.deadline_ms, 0..=LIFE_MS, LIFE_MS..=LIFE_MS]);
+        total += count;
+    }
+    let faulty = (1..=random.random_range(total..=4 * total + 2))
+        .filter_map(|attempt| random.random_bool(0.85).then(|| fate(attempt, any_fate(random, &policy, unit_ms))));
+    entries.extend(faulty);
+    entries.extend(random.pick(&[None, Some(Fate::RequestLost), Some(Fate::Unreachable)]).map(|end| for_good(0, end)));
+    one_client(policy, entries)
+}
+
+/// Any fault of one attempt.
+fn any_fate(random: &mut Random, policy: &Policy, unit_ms: u64) -> Fate {
+    let (wrapped_ms, timeout_ms) = (1 << 32, policy.attempt_timeout_ms);
+    match random.random_range(0..14) {
+        0..3 => Fate::Overloaded { retry_after_ms: among(random, &[0..=1, 0..=10 * unit_ms, 0..=policy.deadline_ms]) },
+        3 => Fate::Overloaded { retry_after_ms: random.pick(&[policy.deadline_ms, wrapped_ms + 1, u64::MAX]) },
+        4..7 => Fate::ReplyLate { by_ms: among(random, &[0..=timeout_ms, 0..=2 * timeout_ms, 0..=policy.deadline_ms]) },
+        7 => Fate::Rejected,
+        _ => random.pick(&[Fate::RequestLost, Fate::ReplyLost, Fate::Unreachable]),
+    }
+}

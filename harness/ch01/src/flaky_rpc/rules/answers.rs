@@ -1,0 +1,187 @@
+//! Rules about keys, receipts and errors.
+
+use std::collections::BTreeMap;
+
+use super::*;
+
+/// Whether an error reached the call exactly at its deadline. The call may or may not have seen that error.
+fn is_tie(seen: &Seen, call: &CallSeen) -> bool {
+    let end = attempts_of(seen, call).last().and_then(|last| last.ended.as_ref());
+    matches!(end, Some((at_ms, AttemptEnd::Failed(_))) if *at_ms == call.began_ms + seen.setup.policy.deadline_ms)
+}
+
+/// A refusal ends its call, and no other call.
+pub fn final_errors(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_retries(seen, counts);
+    for call in seen.calls.iter().filter(|call| !is_tie(seen, call)) {
+        let attempts = attempts_of(seen, call);
+        let refusal = attempts.iter().enumerate().find_map(|(index, attempt)| match attempt.error() {
+            Some(TransportError::Rejected { reason }) => Some((index, reason)),
+            _ => None,
+        });
+        let Some((refused, reason)) = refusal else {
+            if matches!(call.outcome, CallOutcome::Returned(Err(CallError::Rejected { .. }))) {
+                let what = format!("{} reports a refusal, but the bank did not refuse it", name(call));
+                return Err(Breach::new(what, "a refusal only from the bank", call.outcome.to_string()).at(call.ended));
+            }
+            continue;
+        };
+        let expected = CallOutcome::Returned(Err(CallError::Rejected { reason: reason.clone() }));
+        let more = attempts.len() - refused - 1;
+        if more > 0 || (call.outcome != expected && call.outcome != CallOutcome::Dropped) {
+            let made = plural(more as u64, "attempt");
+            let breach = Breach::new(
+                format!("the bank refused {} permanently, and the client made {made} after that", name(call)),
+                format!("no more attempts, and {expected}"),
+                format!("{more} more attempts, and {}", call.outcome),
+            );
+            return Err(match attempts.get(refused + 1) {
+                Some(next) => {
+                    breach.noted(next.at_ms, lane(call.client), format!("attempt {} follows a refusal", next.nth))
+                }
+                None => breach.at(call.ended),
+            });
+        }
+    }
+    Ok(())
+}
+
+/// A call keeps its key, and charges at most once.
+pub fn exactly_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_retries(seen, counts);
+    for call in &seen.calls {
+        let applied: Vec<&Applied> = seen.applied.iter().filter(|applied| applied.charge == call.charge).collect();
+        let times = applied.len();
+        let succeeded = matches!(call.outcome, CallOutcome::Returned(Ok(_)));
+        if times > 1 || (succeeded && times != 1) {
+            let keys: Vec<&str> =
+                attempts_of(seen, call).iter().map(|attempt| attempt.attempt.key.0.as_str()).collect();
+            let breach = Breach::new(
+                format!("the account was charged {times} times by {}", name(call)),
+                "once: every attempt of a call carries the key of that call",
+                format!("{times} times; the keys of its attempts were {keys:?}"),
+            );
+            let bank = lane(seen.setup.clients + 1);
+            return Err(match applied.get(1) {
+                Some(again) => breach.noted(again.at_ms, bank, format!("charges {} cents again", call.charge.cents)),
+                None => breach.at(call.ended),
+            });
+        }
+        if let Some(pair) = attempts_of(seen, call).windows(2).find(|pair| pair[0].attempt.key != pair[1].attempt.key) {
+            let what = format!("{} changed its key, so the bank could charge it twice", name(call));
+            let keys = format!("{:?}, then {:?}", pair[0].attempt.key.0, pair[1].attempt.key.0);
+            let breach = Breach::new(what, "one key for every attempt of a call", keys);
+            return Err(breach.noted(pair[1].at_ms, lane(call.client), "uses another key".to_owned()));
+        }
+    }
+    Ok(())
+}
+
+/// No two calls share a key.
+pub fn keys_differ(seen: &Seen, _: &mut Evidence) -> Verdict {
+    let mut owners: BTreeMap<&IdempotencyKey, u32> = BTreeMap::new();
+    for attempt in &seen.attempts {
+        let owner = *owners.entry(&attempt.attempt.key).or_insert(attempt.client);
+        if owner != attempt.client {
+            return Err(Breach::new(
+                format!("client {} at {} ms used a key of client {owner}", attempt.client, attempt.at_ms),
+                "a new key for every call, even for calls with the same charge",
+                format!("both calls carry the key {:?}, so the bank treats them as one call", attempt.attempt.key.0),
+            )
+            .noted(attempt.at_ms, lane(attempt.client), format!("uses a key of client {owner}")));
+        }
+    }
+    // These calls may have the same charge and may overlap, so only the key shows which call an attempt belongs to.
+    for client in 1..=seen.setup.clients {
+        let calls = seen.calls.iter().filter(|call| call.client == client).count();
+        let keys: Vec<&str> =
+            owners.iter().filter(|(_, owner)| **owner == client).map(|(key, _)| key.0.as_str()).collect();
+        if keys.len() < calls {
+            let last_ms =
+                seen.calls.iter().filter(|call| call.client == client).map(|call| call.ended_ms).max().unwrap_or(0);
+            let used = plural(keys.len() as u64, "key");
+            return Err(Breach::new(
+                format!("client {client} made {calls} calls, and some of them shared a key"),
+                "a new key for every call, even for calls with the same charge",
+                format!("{calls} calls with {used}, so the bank treats some of them as one call"),
+            )
+            .noted(last_ms, lane(client), format!("{calls} calls have used {used}")));
+        }
+    }
+    Ok(())
+}
+
+/// A call returns only its own receipt.
+pub fn own_receipt(seen: &Seen, _: &mut Evidence) -> Verdict {
+    for call in &seen.calls {
+        let CallOutcome::Returned(Ok(receipt)) = call.outcome else { continue };
+        let applied = seen.applied.iter().find(|applied| applied.receipt == receipt);
+        // Calls may charge the same amount. Then tell them apart by when their keys were first sent.
+        let sent_ms =
+            |key: &IdempotencyKey| seen.attempts.iter().find(|sent| sent.attempt.key == *key).map(|sent| sent.at_ms);
+        let older = |key: &IdempotencyKey| sent_ms(key).is_some_and(|sent_ms| sent_ms < call.began_ms);
+        if applied.is_none_or(|Applied { key, charge, .. }| *charge != call.charge || older(key)) {
+            let whose = applied.map_or("of no charge at all".to_owned(), |Applied { key, charge, .. }| {
+                let when = if older(key) { "that began before it and" } else { "that" };
+                format!("of a call {when} charges {} cents", charge.cents)
+            });
+            return Err(Breach::new(
+                format!("{} returned the receipt {whose}", name(call)),
+                "its own receipt: a reply that answers another key is not for this call",
+                format!("receipt {}, {whose}", receipt.number),
+            )
+            .at(call.ended));
+        }
+    }
+    Ok(())
+}
+
+/// A failed call names the right reason, and its last transport error.
+pub fn last_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let (policy, retries_ms) = (&seen.setup.policy, retries_ms(seen));
+    for call in seen.calls.iter().filter(|call| !is_tie(seen, call)) {
+        let attempts = attempts_of(seen, call);
+        let ((ended_ms, wait_ms), deadline_ms) = (pause_ms(policy, &attempts), call.began_ms + policy.deadline_ms);
+        // A call that waits for the budget may look at it only now and then, and give up one look before its deadline.
+        let had_time = ended_ms.saturating_add(wait_ms).max(call.ended_ms + 1_000) < deadline_ms;
+        let failed = attempts.iter().rev().find_map(|attempt| attempt.error()).cloned();
+        let last = match &call.outcome {
+            _ if matches!(failed, Some(TransportError::Rejected { .. })) => continue,
+            CallOutcome::Returned(Err(CallError::Unavailable { .. }))
+                if may_retry_throughout(policy, &retries_ms, ended_ms, call.ended_ms) =>
+            {
+                let what = format!("{} reports a used-up budget, but the budget had retries left", name(call));
+                let breach = Breach::new(what, "another retry, or DeadlineExceeded", call.outcome.to_string());
+                return Err(breach.at(call.ended));
+            }
+            CallOutcome::Returned(Err(CallError::DeadlineExceeded { .. }))
+                if had_time && may_retry(policy, &retries_ms, deadline_ms - 1) =>
+            {
+                let what = format!("{} blames its deadline, but there was time for a retry", name(call));
+                return Err(Breach::new(what, "another retry, or Unavailable", call.outcome.to_string()).at(call.ended));
+            }
+            CallOutcome::Returned(Err(CallError::DeadlineExceeded { last } | CallError::Unavailable { last })) => last,
+            CallOutcome::Returned(Ok(_)) | CallOutcome::Dropped => continue,
+            outcome => {
+                return Err(Breach::new(
+                    format!("{} ended for a reason other than its deadline or a used-up budget", name(call)),
+                    format!("a call error that carries {failed:?}"),
+                    outcome.to_string(),
+                )
+                .at(call.ended));
+            }
+        };
+        if failed.is_some() {
+            counts.count(TOLD);
+        }
+        if *last != failed {
+            return Err(Breach::new(
+                format!("the error of {} does not say what went wrong last", name(call)),
+                format!("{failed:?}"),
+                format!("{last:?}"),
+            )
+            .at(call.ended));
+        }
+    }
+    Ok(())
+}

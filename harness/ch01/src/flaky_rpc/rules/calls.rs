@@ -1,0 +1,193 @@
+//! Rules about how long a call and its attempts go on.
+
+use super::*;
+
+/// How long after an outage late replies may still make calls fail that have no budget for a retry.
+const RECOVERY_MS: u64 = 5_000;
+
+/// Every call returns a receipt.
+pub fn every_call_succeeds(seen: &Seen, _: &mut Evidence) -> Verdict {
+    for call in &seen.calls {
+        if !matches!(call.outcome, CallOutcome::Returned(Ok(_))) {
+            let attempts = plural(attempts_of(seen, call).len() as u64, "attempt");
+            let deadline_ms = call.began_ms + seen.setup.policy.deadline_ms;
+            return Err(Breach::new(
+                format!("{} failed although the bank can be reached again", name(call)),
+                "another attempt, and its receipt",
+                format!("{} at {} ms, after {attempts}; its deadline: {deadline_ms} ms", call.outcome, call.ended_ms),
+            )
+            .at(call.ended));
+        }
+    }
+    Ok(())
+}
+
+/// A call sends its first attempt at once, and then one at a time, each for its full time and no longer.
+pub fn attempts_time_out(seen: &Seen, _: &mut Evidence) -> Verdict {
+    let timeout_ms = seen.setup.policy.attempt_timeout_ms;
+    for call in &seen.calls {
+        let deadline_ms = call.began_ms + seen.setup.policy.deadline_ms;
+        let mut free_ms = 0;
+        let attempts = attempts_of(seen, call);
+        if attempts.first().is_none_or(|first| first.at_ms > call.began_ms + GRAIN_MS) {
+            let what = format!("{} did not send its first attempt at once", name(call));
+            let actual = attempts.first().map_or("no attempt".to_owned(), |first| format!("at {} ms", first.at_ms));
+            return Err(Breach::new(what, format!("an attempt at {} ms", call.began_ms), actual).at(call.ended));
+        }
+        for attempt in attempts {
+            let nth = attempt.nth;
+            if attempt.at_ms < free_ms {
+                let words = format!("attempt {nth} overlaps the previous one");
+                return Err(Breach::new(
+                    format!("attempt {nth} began at {} ms, before the previous attempt had ended", attempt.at_ms),
+                    "one attempt of a call at a time",
+                    format!("the previous attempt ended at {free_ms} ms"),
+                )
+                .noted(attempt.at_ms, lane(call.client), words));
+            }
+            let lasted_ms = attempt.ended.as_ref().map(|(at_ms, _)| at_ms - attempt.at_ms);
+            free_ms = attempt.ended.as_ref().map_or(u64::MAX, |(at_ms, _)| *at_ms);
+            let given_up = matches!(attempt.ended, Some((_, AttemptEnd::GivenUp)));
+            let is_over = needs_no_more(call) && call.ended_ms == free_ms;
+            let early = given_up && !is_over && free_ms < (attempt.at_ms + timeout_ms).min(deadline_ms);
+            let late = lasted_ms.is_none_or(|lasted_ms| lasted_ms > timeout_ms + GRAIN_MS);
+            if early || late {
+                let lasted = lasted_ms.map_or("to the end of the run".to_owned(), |ms| format!("{ms} ms"));
+                let (at_ms, words) = if early {
+                    (free_ms, format!("attempt {nth} is given up too early"))
+                } else {
+                    (attempt.at_ms + timeout_ms + GRAIN_MS, format!("attempt {nth} has outlasted its timeout"))
+                };
+                return Err(Breach::new(
+                    format!("attempt {nth}, which got no answer, was in progress for {lasted}"),
+                    format!("it is given up after {timeout_ms} ms"),
+                    format!("it began at {} ms and lasted {lasted}", attempt.at_ms),
+                )
+                .noted(at_ms, lane(call.client), words));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Every call is over at its deadline.
+pub fn deadline_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let deadline_ms = seen.setup.policy.deadline_ms;
+    for call in &seen.calls {
+        if matches!(call.outcome, CallOutcome::Returned(Err(CallError::DeadlineExceeded { .. }))) {
+            counts.count(DEADLINE_MET);
+        }
+        let took_ms = call.ended_ms - call.began_ms;
+        if took_ms > deadline_ms {
+            let actual = match call.outcome {
+                CallOutcome::Never => format!("nothing after {took_ms} ms"),
+                _ => format!("a result after {took_ms} ms"),
+            };
+            let breach = Breach::new(
+                format!("{} was not over at its deadline", name(call)),
+                format!("a result after at most {deadline_ms} ms"),
+                actual,
+            );
+            return Err(breach.at(call.overdue.unwrap_or(call.ended)));
+        }
+    }
+    Ok(())
+}
+
+/// A call whose own reply comes in time returns the receipt, without another attempt.
+fn takes_its_receipt(seen: &Seen, call: &CallSeen) -> Verdict {
+    let (policy, attempts) = (&seen.setup.policy, attempts_of(seen, call));
+    let is_answered = |sent: &&AttemptSeen| {
+        let until_ms = (sent.at_ms + policy.attempt_timeout_ms).min(call.began_ms + policy.deadline_ms);
+        matches!(sent.ended, Some((at_ms, AttemptEnd::Answered(_))) if at_ms < until_ms && !sent.needs_retry())
+    };
+    match attempts.iter().position(is_answered) {
+        Some(index) if index + 1 < attempts.len() || !needs_no_more(call) => {
+            let what = format!("{} ignored its receipt, which came to attempt {}", name(call), attempts[index].nth);
+            let actual = format!("{}, after {}", call.outcome, plural(attempts.len() as u64, "attempt"));
+            Err(Breach::new(what, "that receipt, and no more attempts", actual).at(call.ended))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A call goes on until it has an answer, or the deadline or the budget ends it.
+pub fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let policy = &seen.setup.policy;
+    seen.calls.iter().try_for_each(|call| takes_its_receipt(seen, call))?;
+    // A call that has an answer may stop.
+    let unanswered = |call: &&CallSeen| {
+        !needs_no_more(call) && !matches!(call.outcome, CallOutcome::Returned(Err(CallError::Rejected { .. })))
+    };
+    let retries_ms = retries_ms(seen);
+    for call in seen.calls.iter().filter(unanswered) {
+        counts.count(DEADLINE_MET);
+        let attempts = attempts_of(seen, call);
+        let took_ms = call.ended_ms - call.began_ms;
+        // Waiting for the next retry is pointless once that would begin after the deadline.
+        let (ended_ms, wait_ms) = pause_ms(policy, &attempts);
+        let patience_ms = policy.deadline_ms.saturating_sub(wait_ms);
+        let gave_up = attempts.is_empty() || (took_ms < patience_ms && may_retry(policy, &retries_ms, call.ended_ms));
+        let idle_ms = call.ended_ms.saturating_sub(ended_ms);
+        let due_ms = ended_ms.saturating_add(wait_ms);
+        let missed =
+            due_ms < call.began_ms + policy.deadline_ms && may_retry_throughout(policy, &retries_ms, ended_ms, due_ms);
+        // While one call waits for the budget, other calls may take each newly earned retry first.
+        let idled =
+            call.ended_ms > due_ms && [due_ms, call.ended_ms].iter().all(|ms| may_retry(policy, &retries_ms, *ms));
+        if gave_up || missed || idled {
+            return Err(Breach::new(
+                format!("{} stopped trying after {}", name(call), plural(attempts.len() as u64, "attempt")),
+                format!("attempts until a retry would begin after the deadline of {} ms", policy.deadline_ms),
+                format!("{} after {took_ms} ms; the last attempt ended {idle_ms} ms earlier", call.outcome),
+            )
+            .at(call.overdue.unwrap_or(call.ended)));
+        }
+    }
+    Ok(())
+}
+
+/// Calls that begin after the outage succeed.
+pub fn recovers(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_retries(seen, counts);
+    let Some(over_ms) = seen.outages.iter().map(|(_, to_ms)| *to_ms).max() else { return Ok(()) };
+    for call in seen.calls.iter().filter(|call| call.began_ms >= over_ms) {
+        counts.count(AFTER_OUTAGE);
+        let is_unlucky =
+            call.began_ms < over_ms + RECOVERY_MS && attempts_of(seen, call).iter().any(|sent| sent.needs_retry());
+        if !is_unlucky && !matches!(call.outcome, CallOutcome::Returned(Ok(_))) {
+            return Err(Breach::new(
+                format!("{} began {} ms after the outage and failed", name(call), call.began_ms - over_ms),
+                "success, because the bank answers again",
+                format!("{} after {}", call.outcome, plural(attempts_of(seen, call).len() as u64, "attempt")),
+            )
+            .at(call.ended));
+        }
+    }
+    Ok(())
+}
+
+/// A call that was dropped or has returned leaves no work behind.
+pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_retries(seen, counts);
+    for call in seen.calls.iter().filter(|call| call.outcome != CallOutcome::Never) {
+        let attempts = attempts_of(seen, call);
+        let after = attempts.iter().filter(|attempt| attempt.at_ms > call.ended_ms).count();
+        let open =
+            attempts.iter().any(|attempt| attempt.ended.as_ref().is_none_or(|(at_ms, _)| *at_ms > call.ended_ms));
+        if after > 0 || open {
+            let (at_ms, words) = match attempts.iter().find(|attempt| attempt.at_ms > call.ended_ms) {
+                Some(next) => (next.at_ms, format!("attempt {} has no caller", next.nth)),
+                None => (call.ended_ms, "its attempt is not given up".to_owned()),
+            };
+            return Err(Breach::new(
+                format!("{} was over for its caller at {} ms, and its work went on", name(call), call.ended_ms),
+                "nothing is sent or waited for any more",
+                format!("{after} more attempts{}", if open { ", and one still in progress" } else { "" }),
+            )
+            .noted(at_ms, lane(call.client), words)
+            .because(call.ended));
+        }
+    }
+    Ok(())
+}

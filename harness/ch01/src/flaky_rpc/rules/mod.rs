@@ -1,0 +1,75 @@
+//! How each promise is judged from what was seen, and what the rules have in common.
+
+pub mod answers;
+pub mod calls;
+pub mod retries;
+
+use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
+use sim::Lane;
+
+use super::contract::*;
+use super::plan::{evidence::*, *};
+
+/// tokio rounds every wait up to whole milliseconds.
+const GRAIN_MS: u64 = 1;
+
+/// The attempts of a call, in order. Wherever this is used, the calls of a client charge different amounts.
+fn attempts_of<'a>(seen: &'a Seen, call: &CallSeen) -> Vec<&'a AttemptSeen> {
+    let mine = |attempt: &&AttemptSeen| attempt.client == call.client && attempt.attempt.charge == call.charge;
+    seen.attempts.iter().filter(mine).collect()
+}
+
+/// Whether the call's caller went away, or the call got its receipt. Another call may have passed that receipt on.
+fn needs_no_more(call: &CallSeen) -> bool {
+    matches!(call.outcome, CallOutcome::Returned(Ok(_)) | CallOutcome::Dropped)
+}
+
+/// Counts retries as evidence. A client that never retries would keep most promises about retries trivially.
+fn count_retries(seen: &Seen, counts: &mut Evidence) {
+    counts.count_many(RETRIED, seen.calls.iter().any(|call| attempts_of(seen, call).len() > 1).into());
+}
+
+/// How a report names the call.
+fn name(call: &CallSeen) -> String {
+    format!("the call that charges {} cents", call.charge.cents)
+}
+
+/// The lane of a client. Clients are counted from 1, and the bank comes after the last one.
+fn lane(client: u32) -> Lane {
+    Lane(u16::try_from(client - 1).expect("a run has few clients"))
+}
+
+/// The longest backoff before retry `k`, counted from 1.
+fn ceiling_ms(policy: &Policy, k: usize) -> u64 {
+    let doubled = policy.backoff_base_ms.saturating_mul(1 << (k - 1).min(30));
+    doubled.min(policy.backoff_cap_ms)
+}
+
+/// When retries were sent, in order.
+fn retries_ms(seen: &Seen) -> Vec<u64> {
+    let retries = seen.calls.iter().flat_map(|call| attempts_of(seen, call).into_iter().skip(1));
+    let mut retries_ms: Vec<u64> = retries.map(|attempt| attempt.at_ms).collect();
+    retries_ms.sort_unstable();
+    retries_ms
+}
+
+/// Whether every correct client has a retry left in its budget at that time.
+fn may_retry(policy: &Policy, retries_ms: &[u64], at_ms: u64) -> bool {
+    let earned_in_ms = u64::from(policy.retry_burst) * 1_000 / u64::from(policy.retries_per_s.max(1)) + GRAIN_MS;
+    let recent = retries_ms.iter().filter(|sent_ms| (**sent_ms..=*sent_ms + earned_in_ms).contains(&at_ms));
+    recent.count() < policy.retry_burst as usize
+}
+
+/// Whether every correct client has a retry left in its budget during the whole of that time.
+fn may_retry_throughout(policy: &Policy, retries_ms: &[u64], from_ms: u64, to_ms: u64) -> bool {
+    let spent_ms = retries_ms.iter().filter(|at_ms| (from_ms..=to_ms).contains(at_ms));
+    spent_ms.chain([&from_ms]).all(|at_ms| may_retry(policy, retries_ms, *at_ms))
+}
+
+/// When the last of a call's attempts ended, and the longest wait from then to the next attempt.
+fn pause_ms(policy: &Policy, attempts: &[&AttemptSeen]) -> (u64, u64) {
+    let Some(last) = attempts.last() else { return (0, 0) };
+    let ended_ms = last.ended.as_ref().map_or(last.at_ms, |(at_ms, _)| *at_ms);
+    (ended_ms, last.told_ms().saturating_add(ceiling_ms(policy, attempts.len()) + GRAIN_MS))
+}

@@ -1,0 +1,166 @@
+//! Rules about when retries are sent.
+
+use std::collections::BTreeMap;
+
+use super::*;
+
+/// How many calls are needed to judge their average wait.
+const MIN_SAMPLE: usize = 36;
+
+/// The shortest backoff in which whole milliseconds leave room for randomness.
+const ROOMY_MS: u64 = 20;
+
+/// The mean of enough values, if it is clearly below `least`. Any distribution of waits is allowed, and a small sample
+/// may randomly be short. So this allows six standard errors.
+fn mean_below(values: &[f64], least: f64) -> Option<f64> {
+    let count = values.len() as f64;
+    let mean = values.iter().sum::<f64>() / count;
+    let error = values.iter().map(|value| (value - mean).powi(2)).sum::<f64>().sqrt() / count;
+    (values.len() >= MIN_SAMPLE && mean + 6.0 * error < least).then_some(mean)
+}
+
+/// Backoffs stay below their limit, and are long enough on average.
+pub fn waits_grow(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let policy @ Policy { backoff_base_ms, backoff_cap_ms, .. } = &seen.setup.policy;
+    let mut by_retry: BTreeMap<usize, Vec<f64>> = BTreeMap::new();
+    let mut shares_by_call = Vec::new();
+    for call in &seen.calls {
+        let mut shares = Vec::new();
+        for (retry, pair) in (1..).zip(attempts_of(seen, call).windows(2)) {
+            let Some((ended_ms, _)) = pair[0].ended else { continue };
+            let (from_ms, longest_ms) = (ended_ms + pair[0].told_ms(), ceiling_ms(policy, retry));
+            let wait_ms = pair[1].at_ms.saturating_sub(from_ms);
+            if wait_ms > longest_ms + GRAIN_MS {
+                return Err(Breach::new(
+                    format!("{} waited {wait_ms} ms before retry {retry}", name(call)),
+                    format!("at most min({backoff_cap_ms}, {backoff_base_ms} * 2^{}) = {longest_ms} ms", retry - 1),
+                    format!("{wait_ms} ms"),
+                )
+                .noted(
+                    pair[1].at_ms,
+                    lane(call.client),
+                    format!("retry {retry} comes after a wait of {wait_ms} ms"),
+                ));
+            }
+            // Near the deadline only short waits end in a retry, so they say nothing about the average.
+            if from_ms + longest_ms < call.began_ms + policy.deadline_ms {
+                by_retry.entry(retry).or_default().push(wait_ms as f64);
+                shares.extend((longest_ms >= ROOMY_MS).then(|| (wait_ms + GRAIN_MS) as f64 / longest_ms as f64));
+            }
+        }
+        shares_by_call.extend((!shares.is_empty()).then(|| shares.iter().sum::<f64>() / shares.len() as f64));
+    }
+    for (retry, waits) in by_retry.iter().filter(|(_, waits)| waits.len() >= MIN_SAMPLE) {
+        counts.count_many(WAITED, (*retry == 3).into());
+        waits_are_fair(seen, *retry, waits)?;
+    }
+    let Some(share) = mean_below(&shares_by_call, 0.25) else { return Ok(()) };
+    let actual = format!("{:.0} % of it, over {} calls", share * 100.0, shares_by_call.len());
+    let last_ms = seen.attempts.last().map_or(0, |last| last.at_ms);
+    Err(Breach::new("the waits before retries are too short", "a quarter of the longest backoff on average", actual)
+        .noted(last_ms, Lane::WORLD, "the waits were too short on average".to_owned()))
+}
+
+/// Judges the waits of many calls before the same retry: they are random, and long enough on average.
+fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[f64]) -> Verdict {
+    let longest_ms = ceiling_ms(&seen.setup.policy, retry);
+    let actual = match mean_below(waits_ms, (longest_ms / 4) as f64) {
+        Some(mean_ms) => format!("{mean_ms:.1} ms on average"),
+        None if longest_ms >= ROOMY_MS && waits_ms.iter().all(|ms| (ms - waits_ms[0]).abs() < 1.0) => {
+            format!("always {} ms", waits_ms[0])
+        }
+        None => return Ok(()),
+    };
+    let retried_ms = seen.calls.iter().filter_map(|call| Some(attempts_of(seen, call).get(retry)?.at_ms));
+    let what = format!("waits before retry {retry} were {actual}");
+    let expected = format!("random waits, of at least a quarter of {longest_ms} ms on average");
+    let breach = Breach::new(what.clone(), expected, format!("{actual}, over {} calls", waits_ms.len()));
+    Err(breach.noted(retried_ms.max().unwrap_or(0), Lane::WORLD, what))
+}
+
+/// Clients that failed together do not retry together.
+pub fn come_back_apart(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let window_ms = seen.setup.policy.backoff_base_ms / 20;
+    let mut second_ms: Vec<u64> =
+        seen.calls.iter().filter_map(|call| Some(attempts_of(seen, call).get(1)?.at_ms)).collect();
+    second_ms.sort_unstable();
+    let failed = seen.attempts.iter().filter(|attempt| attempt.at_ms == 0).count();
+    counts.count_many(CAME_BACK, (second_ms.len() * 2 > failed).into());
+    let together = |from: &u64| second_ms.iter().filter(|at| (*from..from + window_ms).contains(at)).count();
+    let (most, from_ms) = second_ms.iter().map(|from| (together(from), *from)).max().unwrap_or_default();
+    if failed >= 2 && most * 2 > failed {
+        let last_ms = second_ms.iter().copied().rfind(|at_ms| *at_ms < from_ms + window_ms).unwrap_or(from_ms);
+        return Err(Breach::new(
+            format!("of {failed} clients that failed at the same moment, {most} retried within {window_ms} ms"),
+            format!("no more than half of them within the same {window_ms} ms"),
+            format!("{most} second attempts between {from_ms} ms and {} ms", from_ms + window_ms),
+        )
+        .noted(last_ms, Lane::WORLD, format!("{most} clients have retried within {window_ms} ms")));
+    }
+    Ok(())
+}
+
+/// No stretch of time has more retries than the budget allows.
+pub fn within_budget(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let policy = &seen.setup.policy;
+    let retries_ms = retries_ms(seen);
+    if retries_ms.len() >= policy.retry_burst as usize {
+        counts.count(BUDGET_USED);
+    }
+    for (from, from_ms) in retries_ms.iter().enumerate() {
+        for (to, to_ms) in retries_ms.iter().enumerate().skip(from) {
+            let made = (to - from + 1) as u64;
+            let span_ms = to_ms - from_ms;
+            let earned = u64::from(policy.retries_per_s) * (span_ms + GRAIN_MS) / 1000;
+            let allowed = u64::from(policy.retry_burst) + earned;
+            if made > allowed {
+                let client =
+                    seen.attempts.iter().rfind(|attempt| attempt.at_ms == *to_ms).map_or(1, |last| last.client);
+                let words = format!("{made} retries since {from_ms} ms, {allowed} allowed");
+                return Err(Breach::new(
+                    format!("{made} retries within {span_ms} ms, from {from_ms} ms on"),
+                    format!("{} at once, and {} more per second", policy.retry_burst, policy.retries_per_s),
+                    format!("{made} retries where {allowed} are allowed; {} in total", retries_ms.len()),
+                )
+                .noted(*to_ms, lane(client), words));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// A retry comes after the wait that the server asked for, and within its backoff if the budget allows.
+pub fn comes_back_later(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let (policy, retries_ms) = (&seen.setup.policy, retries_ms(seen));
+    for call in &seen.calls {
+        let attempts = attempts_of(seen, call);
+        for (index, attempt) in attempts.iter().enumerate().filter(|(_, attempt)| attempt.needs_retry()) {
+            let (ended_ms, wait_ms) = pause_ms(policy, &attempts[..=index]);
+            let (earliest_ms, latest_ms) =
+                (ended_ms.saturating_add(attempt.told_ms()), ended_ms.saturating_add(wait_ms));
+            let is_told = matches!(attempt.error(), Some(TransportError::Overloaded { .. }));
+            let next = attempts.get(index + 1).map(|next| next.at_ms);
+            let (at_ms, words) = match next {
+                Some(at_ms) if at_ms < earliest_ms => (at_ms, format!("retries {} ms too early", earliest_ms - at_ms)),
+                Some(at_ms) if at_ms <= latest_ms => {
+                    counts.count_many(RETRIED_LATER, is_told.into());
+                    continue;
+                }
+                None if latest_ms >= call.began_ms + policy.deadline_ms => continue,
+                None if needs_no_more(call) && call.ended_ms <= latest_ms => continue,
+                _ if !may_retry_throughout(policy, &retries_ms, ended_ms, latest_ms) => continue,
+                _ => (latest_ms, format!("has not retried after attempt {}", attempt.nth)),
+            };
+            let when = next.map_or("never".to_owned(), |at_ms| format!("at {at_ms} ms"));
+            let happened = if is_told {
+                format!("told at {ended_ms} ms to retry after {} ms", attempt.told_ms())
+            } else {
+                format!("{} was not told to wait when an attempt ended at {ended_ms} ms", name(call))
+            };
+            let expected = format!("the next attempt between {earliest_ms} ms and {latest_ms} ms");
+            let breach = Breach::new(format!("{happened}; its retry came {when}"), expected, when);
+            return Err(breach.noted(at_ms, lane(call.client), words));
+        }
+    }
+    Ok(())
+}

@@ -120,6 +120,7 @@ pub fn persistence(draw: &mut Draw) -> Schedule {
         0 if draw.index % 60 >= 30 => scarce(draw),
         _ if draw.index % 60 >= 30 => mixed(draw),
         1 if draw.index > 1 => unspent(draw),
+        2 if draw.index % 9 == 2 => torrent(draw, if draw.index % 27 == 2 { 1 } else { 12 }),
         2 => trickle(draw),
         _ if draw.index < 4 => one_client(patience(draw), vec![calls(1, 0, 1, 0, 100), for_good(0, no_answer(draw))]),
         _ => mixed(draw),
@@ -137,17 +138,38 @@ fn unspent(draw: &mut Draw) -> Schedule {
 }
 
 /// Far more retries than the burst, one after the other, faster or slower than the budget earns them. So a budget's
-/// rounding errors add up: in fractions of a retry, of a second or of a millisecond.
+/// rounding errors add up: in fractions of a retry or of a second.
 fn trickle(draw: &mut Draw) -> Schedule {
-    let retry_burst = draw.random.random_range(1..=8);
-    let is_fast = draw.random.random_bool(0.3);
-    let retries_per_s = if is_fast { draw.random.random_range(350..=950) } else { draw.random.random_range(1..=9) };
-    let every_ms = if is_fast { 1 } else { draw.random.random_range(300..=1_500) / u64::from(retries_per_s) };
-    let count = if is_fast { 150 } else { retry_burst * 4 + 4 };
+    let (retry_burst, retries_per_s) = (draw.random.random_range(1..=8), draw.random.random_range(1..=9));
+    let every_ms = draw.random.random_range(300..=1_500) / u64::from(retries_per_s);
     // Backoffs are so short that retries come as evenly as the calls.
     let policy = Policy { retry_burst, retries_per_s, attempt_timeout_ms: 100, backoff_cap_ms: 4, ..PATIENT };
-    let lost = no_answer(draw);
-    one_client(policy, vec![calls(1, 0, count, every_ms, 100), Entry::First { client: 1, fate: lost }])
+    let first = Entry::First { client: 1, fate: no_answer(draw) };
+    one_client(policy, vec![calls(1, 0, retry_burst * 4 + 4, every_ms, 100), first])
+}
+
+/// Calls want a retry in almost every millisecond, and the budget earns one in a time that is no whole number of
+/// milliseconds. So a budget that rounds its times allows clearly too many retries, or too few.
+fn torrent(draw: &mut Draw, retry_burst: u32) -> Schedule {
+    let retries_per_s = draw.random.random_range(600..=850);
+    let policy = Policy { retry_burst, retries_per_s, attempt_timeout_ms: 100, backoff_cap_ms: 1, ..PATIENT };
+    let first = Entry::First { client: 1, fate: Fate::RequestLost };
+    one_client(policy, vec![calls(1, 0, 55, 1, 100), calls(1, 0, 55, 1, 200), first])
+}
+
+/// Calls come faster than the budget earns retries, and each ends without a receipt during its first retry: by its
+/// caller, by its deadline or by the bank. That retry was sent, so it still counts.
+fn wasted(draw: &mut Draw) -> Schedule {
+    let (count, every_ms, cents) = (12, draw.random.random_range(50..=150), 100);
+    let patient = calls(1, 0, count, every_ms, cents);
+    let (workload, deadline_ms, end) = match draw.index % 4 {
+        0 => (Entry::Dropped { client: 1, from_ms: 0, count, every_ms, after_ms: 40, cents }, 500, Fate::RequestLost),
+        1 => (patient, 40, Fate::RequestLost),
+        2 => (patient, 500, Fate::Rejected),
+        _ => (patient, 500, Fate::Overloaded { retry_after_ms: u64::MAX }),
+    };
+    let policy = Policy { deadline_ms, retry_burst: 3, retries_per_s: 2, backoff_cap_ms: 4, ..PATIENT };
+    one_client(policy, vec![workload, Entry::First { client: 1, fate: Fate::Unreachable }, for_good(0, end)])
 }
 
 /// Many calls that all have to retry many times, for each way in which an attempt can fail.
@@ -156,8 +178,8 @@ pub fn long_refusal(draw: &mut Draw) -> Schedule {
         0 => (40, 640, 3_000, Fate::Overloaded { retry_after_ms: 0 }),
         1 => (10, 10_000, 8_000, Fate::Overloaded { retry_after_ms: draw.random.random_range(1..=50) }),
         2 => (400, 100, 700, Fate::Unreachable),
-        // More retries than an integer has bits.
-        3 => (1, 30, 2_000, Fate::Unreachable),
+        // More retries than an integer has bits. The base is even, so doubling it in 64 bits ends at zero.
+        3 => (16, 20, 1_700, Fate::Unreachable),
         // As many doublings as the contract allows.
         4 => (1, 600_000, 600_000, Fate::Unreachable),
         5 => (30, 1_000, 4_000, Fate::RequestLost),
@@ -238,27 +260,37 @@ pub fn late_replies(draw: &mut Draw) -> Schedule {
     if draw.index % 60 >= 30 {
         return mixed(draw);
     }
+    if draw.index % 3 == 2 {
+        return one_listener(draw);
+    }
     let mut entries = Vec::new();
-    // Every third schedule has so many calls that some call numbers begin with the same digits.
-    let is_long = draw.index % 3 == 2;
     let is_short = draw.index % 3 == 1;
     let deadline_ms = if is_short { draw.random.random_range(100..=200) } else { PATIENT.deadline_ms };
     let policy = Policy { attempt_timeout_ms: 100, deadline_ms, ..PATIENT };
-    if is_long {
-        entries.push(calls(1, 0, 40, 25, 100));
-    } else {
-        for nth in 0..if is_short { 8 } else { draw.random.random_range(2..=5u32) } {
-            let cents = 100 + draw.random.random_range(0..=2) * 10;
-            entries.push(calls(1, u64::from(nth) * draw.random.random_range(150..=400), 1, 0, cents));
-        }
+    for nth in 0..if is_short { 8 } else { draw.random.random_range(2..=5u32) } {
+        let cents = 100 + draw.random.random_range(0..=2) * 10;
+        entries.push(calls(1, u64::from(nth) * draw.random.random_range(150..=400), 1, 0, cents));
     }
-    let latest_ms = if is_long { 900 } else { 500 };
     for attempt in 1..=if is_short { 8 } else { 4 } {
         if attempt == 1 || draw.random.random_bool(0.5) {
-            entries.push(fate(attempt, Fate::ReplyLate { by_ms: draw.random.random_range(95..=latest_ms) }));
+            entries.push(fate(attempt, Fate::ReplyLate { by_ms: draw.random.random_range(95..=500) }));
         }
     }
     one_client(policy, entries)
+}
+
+/// One call is never answered, and receives the late replies to all calls before and after it. There are so many calls
+/// that some call numbers begin or end with the digits of others.
+fn one_listener(draw: &mut Draw) -> Schedule {
+    let (count, listener) = (20, [0, 1, 16, draw.random.random_range(2..20)][draw.index as usize / 3 % 4]);
+    let mut entries = vec![calls(1, u64::from(listener) * 2, 1, 0, 100 + listener)];
+    for nth in (0..count).filter(|nth| *nth != listener) {
+        let from_ms = u64::from(nth) * 2;
+        entries.push(Entry::Dropped { client: 1, from_ms, count: 1, every_ms: 0, after_ms: 1, cents: 100 + nth });
+        entries.push(fate(nth + 1, Fate::ReplyLate { by_ms: 50 + 10 * from_ms }));
+    }
+    entries.push(for_good(0, Fate::RequestLost));
+    one_client(Policy { deadline_ms: 600, backoff_cap_ms: 4, ..PATIENT }, entries)
 }
 
 /// A long outage under many calls. In every second schedule, half of the callers give up before it ends.
@@ -301,8 +333,10 @@ pub fn pressure(draw: &mut Draw) -> Schedule {
         1 => sluggish(draw),
         2 | 3 => sent_away(draw),
         4..=6 => after_a_lull(draw),
-        7..=15 => trickle(draw),
+        7..=9 => torrent(draw, [1, 2, 5][draw.index as usize % 3]),
+        10..=15 => trickle(draw),
         16 => marathon(2),
+        17..=20 => wasted(draw),
         _ => scarce(draw),
     }
 }

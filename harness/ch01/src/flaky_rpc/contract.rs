@@ -22,7 +22,8 @@ use serde::{Deserialize, Serialize};
 ///   deadline comes first.
 /// - Before retry *k* (counted from 1), a call waits for a random backoff of at most
 ///   `min(backoff_cap_ms, backoff_base_ms * 2^(k-1))`. On average over many calls, it waits at least a quarter of that.
-///   Clients that were created with different random numbers and fail together don't retry together.
+///   This also holds near the deadline: a backoff that does not fit counts in full, and no retry follows it. Clients
+///   that were created with different random numbers and fail together don't retry together.
 /// - [`TransportError::Rejected`] is final and never retried. Everything else is retried.
 /// - After [`TransportError::Overloaded`], the backoff for this retry begins when `retry_after_ms` have passed. The
 ///   next attempt comes no sooner than that moment, and no later than that moment plus the longest backoff for this

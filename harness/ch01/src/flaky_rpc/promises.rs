@@ -17,7 +17,7 @@ pub fn all() -> Vec<Promise<Bank>> {
         promise("the_deadline_holds_to_the_millisecond", 60, deadlines, deadline_holds, &[DEADLINE_MET]),
         promise("a_call_tries_until_its_deadline", 60, persistence, tries_on, &[DEADLINE_MET]),
         promise("final_errors_are_not_retried", 40, mixed, final_errors, &[REJECTED, RETRIED]),
-        promise("waits_grow_exponentially_up_to_a_cap", 8, long_refusal, waits_grow, &[UNREACHABLE, WAITED]),
+        promise("waits_grow_exponentially_up_to_a_cap", 11, long_refusal, waits_grow, &[UNREACHABLE, WAITED]),
         promise("clients_that_fail_together_come_back_apart", 10, herd, come_back_apart, &[REQUEST_LOST, CAME_BACK]),
         promise("a_charge_is_applied_exactly_once", 30, mixed, exactly_once, &[REPLY_LOST, RETRIED]),
         promise("two_calls_never_share_a_key", 45, look_alikes, keys_differ, &[ANSWERED]),

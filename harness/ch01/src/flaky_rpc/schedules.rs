@@ -172,20 +172,25 @@ fn wasted(draw: &mut Draw) -> Schedule {
     one_client(policy, vec![workload, Entry::First { client: 1, fate: Fate::Unreachable }, for_good(0, end)])
 }
 
-/// Many calls that all have to retry many times, for each way in which an attempt can fail.
+/// Many calls that retry until their deadline, for each way in which an attempt can fail.
 pub fn long_refusal(draw: &mut Draw) -> Schedule {
-    let (backoff_base_ms, backoff_cap_ms, deadline_ms, fate) = match draw.index % 8 {
-        0 => (40, 640, 3_000, Fate::Overloaded { retry_after_ms: 0 }),
-        1 => (10, 10_000, 8_000, Fate::Overloaded { retry_after_ms: draw.random.random_range(1..=50) }),
+    let (backoff_base_ms, backoff_cap_ms, deadline_ms, fate) = match draw.index % 11 {
+        0 => (40, 640, 1_500, Fate::Overloaded { retry_after_ms: 0 }),
+        1 => (10, 10_000, 4_000, Fate::Overloaded { retry_after_ms: draw.random.random_range(1..=50) }),
         2 => (400, 100, 700, Fate::Unreachable),
         // More retries than an integer has bits. The base is even, so doubling it in 64 bits ends at zero.
         3 => (16, 20, 1_700, Fate::Unreachable),
         // As many doublings as the contract allows.
         4 => (1, 600_000, 600_000, Fate::Unreachable),
-        5 => (30, 1_000, 4_000, Fate::RequestLost),
+        5 => (30, 1_000, 3_000, Fate::RequestLost),
         7 => return changing_faults(draw),
+        // The server asks for far more time than any backoff takes.
+        8 => (20, 1_000, 600_000, Fate::Overloaded { retry_after_ms: 125_000 }),
+        // Few backoffs fit into the time that is left after a timeout, or after the wait that the server asks for.
+        9 => (4_000, 4_000, 600, Fate::RequestLost),
+        10 => (2_000, 2_000, 9_000, Fate::Overloaded { retry_after_ms: 8_800 }),
         // The replies to each call reach the attempts of the next call.
-        _ => (50, 700, 3_000, Fate::ReplyLate { by_ms: 5_000 }),
+        _ => (50, 700, 2_000, Fate::ReplyLate { by_ms: 5_000 }),
     };
     // The budget is never used up: the calls come one after the other, or together they stay below the burst.
     let (every_ms, retries_per_s) = if deadline_ms < 10_000 { (10_000, 100) } else { (10, 1) };
@@ -210,11 +215,11 @@ fn apart(draw: &Draw) -> Option<Entry> {
 /// How many clients fail together in [`herd`].
 pub const HERD: u32 = 40;
 
-/// Many clients meet the same short outage, or are all told to retry later.
+/// Many clients meet the same short outage, or are all told to retry later: after less than a backoff, or after far more.
 pub fn herd(draw: &mut Draw) -> Schedule {
     let backoff_base_ms = if draw.index % 5 == 4 { 60_000 } else { 400 };
-    let policy =
-        Policy { backoff_base_ms, backoff_cap_ms: 8 * backoff_base_ms, deadline_ms: 10 * backoff_base_ms, ..PATIENT };
+    let backoff_cap_ms = backoff_base_ms * draw.random.pick(&[1, 8]);
+    let policy = Policy { backoff_base_ms, backoff_cap_ms, deadline_ms: 600_000, ..PATIENT };
     let mut entries: Vec<Entry> = (1..=HERD).map(|client| calls(client, 0, 1, 0, 100)).collect();
     if draw.index.is_multiple_of(2) {
         entries.push(Entry::Outage {
@@ -223,7 +228,8 @@ pub fn herd(draw: &mut Draw) -> Schedule {
             fate: if draw.index % 4 == 2 { Fate::Unreachable } else { Fate::RequestLost },
         });
     } else {
-        let later = Fate::Overloaded { retry_after_ms: draw.random.random_range(200..=400) };
+        let most_ms = [400, 1, 8_000, 500_000, 500_000][draw.index as usize / 2 % 5];
+        let later = Fate::Overloaded { retry_after_ms: draw.random.random_range(most_ms / 2..=most_ms) };
         entries.extend((1..=HERD).map(|client| Entry::Fate { client, attempt: 1, fate: later.clone() }));
     }
     entries.extend(apart(draw));

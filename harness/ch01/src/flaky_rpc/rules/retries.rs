@@ -22,11 +22,14 @@ fn mean_below(values: &[f64], least: f64) -> Option<f64> {
 /// Backoffs stay below their limit, and are long enough on average.
 pub fn waits_grow(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let policy @ Policy { backoff_base_ms, backoff_cap_ms, .. } = &seen.setup.policy;
-    let mut by_retry: BTreeMap<usize, Vec<f64>> = BTreeMap::new();
+    let mut by_retry: BTreeMap<usize, Vec<Option<u64>>> = BTreeMap::new();
     let mut shares_by_call = Vec::new();
     for call in &seen.calls {
-        let mut shares = Vec::new();
-        for (retry, pair) in (1..).zip(attempts_of(seen, call).windows(2)) {
+        let (attempts, mut shares) = (attempts_of(seen, call), Vec::new());
+        if attempts.last().is_some_and(|last| last.needs_retry()) {
+            by_retry.entry(attempts.len()).or_default().push(None);
+        }
+        for (retry, pair) in (1..).zip(attempts.windows(2)) {
             let Some((ended_ms, _)) = pair[0].ended else { continue };
             let (from_ms, longest_ms) = (ended_ms + pair[0].told_ms(), ceiling_ms(policy, retry));
             let wait_ms = pair[1].at_ms.saturating_sub(from_ms);
@@ -42,16 +45,16 @@ pub fn waits_grow(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     format!("retry {retry} comes after a wait of {wait_ms} ms"),
                 ));
             }
-            // Near the deadline only short waits end in a retry, so they say nothing about the average.
+            by_retry.entry(retry).or_default().push(Some(wait_ms));
+            // Near the deadline only short waits end in a retry, so they would make a call's average too low.
             if from_ms + longest_ms < call.began_ms + policy.deadline_ms {
-                by_retry.entry(retry).or_default().push(wait_ms as f64);
                 shares.extend((longest_ms >= ROOMY_MS).then(|| (wait_ms + GRAIN_MS) as f64 / longest_ms as f64));
             }
         }
         shares_by_call.extend((!shares.is_empty()).then(|| shares.iter().sum::<f64>() / shares.len() as f64));
     }
-    for (retry, waits) in by_retry.iter().filter(|(_, waits)| waits.len() >= MIN_SAMPLE) {
-        counts.count_many(WAITED, (*retry == 3).into());
+    for (retry, waits) in &by_retry {
+        counts.count_many(WAITED, (*retry == 3 && waits.iter().flatten().count() >= MIN_SAMPLE).into());
         waits_are_fair(seen, *retry, waits)?;
     }
     let Some(share) = mean_below(&shares_by_call, 0.25) else { return Ok(()) };
@@ -61,14 +64,16 @@ pub fn waits_grow(seen: &Seen, counts: &mut Evidence) -> Verdict {
         .noted(last_ms, Lane::WORLD, "the waits were too short on average".to_owned()))
 }
 
-/// Judges the waits of many calls before the same retry: they are random, and long enough on average.
-fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[f64]) -> Verdict {
+/// Judges the waits of many calls before the same retry: they are random, and long enough on average. A wait is
+/// `None` if no retry followed it. Its length is unknown, so it counts as the longest backoff.
+fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[Option<u64>]) -> Verdict {
     let longest_ms = ceiling_ms(&seen.setup.policy, retry);
-    let actual = match mean_below(waits_ms, (longest_ms / 4) as f64) {
+    let at_most_ms: Vec<f64> = waits_ms.iter().map(|ms| ms.unwrap_or(longest_ms) as f64).collect();
+    let known_ms: Vec<u64> = waits_ms.iter().flatten().copied().collect();
+    let is_fixed = known_ms.len() >= MIN_SAMPLE && known_ms.iter().all(|ms| *ms == known_ms[0]);
+    let actual = match mean_below(&at_most_ms, (longest_ms / 4) as f64) {
         Some(mean_ms) => format!("{mean_ms:.1} ms on average"),
-        None if longest_ms >= ROOMY_MS && waits_ms.iter().all(|ms| (ms - waits_ms[0]).abs() < 1.0) => {
-            format!("always {} ms", waits_ms[0])
-        }
+        None if longest_ms >= ROOMY_MS && is_fixed => format!("always {} ms", known_ms[0]),
         None => return Ok(()),
     };
     let retried_ms = seen.calls.iter().filter_map(|call| Some(attempts_of(seen, call).get(retry)?.at_ms));

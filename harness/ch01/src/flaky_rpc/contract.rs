@@ -21,14 +21,15 @@ use serde::{Deserialize, Serialize};
 ///   after [`Policy::attempt_timeout_ms`] is given up and retried. Each attempt gets that full time, unless the
 ///   deadline comes first.
 /// - Before retry *k* (counted from 1), a call waits for a random backoff of at most
-///   `min(backoff_cap_ms, backoff_base_ms * 2^(k-1))`. On average over many calls, it waits at least a quarter of that.
-///   This also holds near the deadline: a backoff that does not fit counts in full, and no retry follows it. Clients
-///   that were created with different random numbers and fail together don't retry together.
+///   `min(backoff_cap_ms, backoff_base_ms * 2^(k-1))`. On average over many calls, it waits at least a quarter of that,
+///   even of 1 ms. This also holds near the deadline: a backoff that does not fit counts in full, and no retry follows
+///   it. Clients that were created with different random numbers and fail together don't retry together.
 /// - [`TransportError::Rejected`] is final and never retried. Everything else is retried.
 /// - After [`TransportError::Overloaded`], the backoff for this retry begins when `retry_after_ms` have passed. The
 ///   next attempt comes no sooner than that moment, and no later than that moment plus the longest backoff for this
 ///   retry. If that is past the deadline, the call may fail at once.
-/// - Every attempt of one call carries the same [`IdempotencyKey`], and two calls never share one.
+/// - Every attempt of one call carries the same [`IdempotencyKey`], and two calls never share one. Clients can't
+///   agree on their keys, so every key contains at least 64 random bits. The keys of one client may share those bits.
 /// - A [`Reply`] that answers another key is never returned. The attempt that received it has failed. What else you do
 ///   with the reply is up to you.
 /// - In any `t` seconds, all calls of one client together make at most `retry_burst + retries_per_s * t` retries. A

@@ -9,7 +9,7 @@ use super::plan::{Entry, Fate};
 use super::schedules::{PATIENT, Schedule, calls, fate, for_good, one_client};
 
 /// How long the contract lets a client be used, in milliseconds.
-const LIFE_MS: u64 = 1_200_000;
+pub const LIFE_MS: u64 = 1_200_000;
 
 /// A few calls, under a policy of milliseconds, seconds or minutes. The first schedules have numbers that are easy to read.
 pub fn mixed(draw: &mut Draw) -> Schedule {

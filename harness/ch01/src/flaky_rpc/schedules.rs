@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::contract::Policy;
-use super::mixed::{mixed, same_charges, scarce};
+use super::mixed::{LIFE_MS, mixed, same_charges, scarce};
 use super::plan::{Entry, Fate, Setup};
 
 /// A schedule of this exercise.
@@ -42,7 +42,7 @@ pub fn fate(attempt: u32, fate: Fate) -> Entry {
 
 /// An outage from this time to the end of the run.
 pub fn for_good(from_ms: u64, fate: Fate) -> Entry {
-    Entry::Outage { from_ms, to_ms: 1_200_000, fate }
+    Entry::Outage { from_ms, to_ms: LIFE_MS, fate }
 }
 
 /// As many calls as the contract allows, all in progress at once and never answered.
@@ -120,6 +120,7 @@ pub fn persistence(draw: &mut Draw) -> Schedule {
         0 if draw.index % 60 >= 30 => scarce(draw),
         _ if draw.index % 60 >= 30 => mixed(draw),
         1 if draw.index > 1 => unspent(draw),
+        2 if draw.index == 20 => rested(draw),
         2 if draw.index % 9 == 2 => torrent(draw, if draw.index % 27 == 2 { 1 } else { 12 }),
         2 => trickle(draw),
         _ if draw.index < 4 => one_client(patience(draw), vec![calls(1, 0, 1, 0, 100), for_good(0, no_answer(draw))]),
@@ -135,6 +136,23 @@ fn unspent(draw: &mut Draw) -> Schedule {
     let before = Entry::Outage { from_ms: 0, to_ms: 600, fate: ends[draw.index as usize / 3 % 3].clone() };
     let after = for_good(600, Fate::Unreachable);
     one_client(policy, vec![calls(1, 0, 8, 20, 100), calls(1, 600, 1, 0, 200), before, after])
+}
+
+/// Calls need the whole burst after each of several pauses. A pause ends just after an integer would overflow, if it
+/// counts the time or the earned retries in whole units, thousandths, millionths or billionths.
+fn rested(draw: &mut Draw) -> Schedule {
+    let (retry_burst, retries_per_s) = (4, draw.random.random_range(100..=200));
+    let units = [1, 1_000, 1_000_000, 1_000_000_000u64];
+    let counts_per_s = units.into_iter().flat_map(|unit| [unit, unit * u64::from(retries_per_s)]);
+    let overflows_ms = counts_per_s.flat_map(|per_s| [8, 16, 32].map(|bits| (1_000u64 << bits) / per_s));
+    let (mut entries, mut from_ms) = (vec![calls(1, 0, retry_burst, 0, 100), for_good(0, Fate::RequestLost)], 0);
+    for (wave, pause_ms) in (2..).zip(overflows_ms.filter(|ms| (200..LIFE_MS).contains(ms))) {
+        // The extra time covers the differences between backoffs.
+        from_ms += pause_ms + 3;
+        entries.push(calls(1, from_ms, retry_burst, 0, 100 * wave));
+    }
+    // A call has time for one retry, but not for a wait until the budget has earned it.
+    one_client(Policy { deadline_ms: 205, backoff_cap_ms: 1, retry_burst, retries_per_s, ..PATIENT }, entries)
 }
 
 /// Far more retries than the burst, one after the other, faster or slower than the budget earns them. So a budget's

@@ -1,8 +1,14 @@
 //! Rules about keys, receipts and errors.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::*;
+
+/// How many clients are needed to judge how random their keys are.
+const MIN_CLIENTS: usize = 100;
+
+/// The fewest random bits that the keys must show. The contract asks for 64, but a sample does not show all of them.
+const MIN_KEY_BITS: f64 = 48.0;
 
 /// Whether an error reached the call exactly at its deadline. The call may or may not have seen that error.
 fn is_tie(seen: &Seen, call: &CallSeen) -> bool {
@@ -108,7 +114,25 @@ pub fn keys_differ(seen: &Seen, _: &mut Evidence) -> Verdict {
             .noted(last_ms, lane(client), format!("{calls} calls have used {used}")));
         }
     }
-    Ok(())
+    keys_are_random(seen)
+}
+
+/// The first keys of many clients differ in enough bits. Short keys collide too rarely for a run to show it, so this
+/// counts how many keys can be made from the bytes seen at each position. That works for any format of a key.
+fn keys_are_random(seen: &Seen) -> Verdict {
+    let firsts = seen.attempts.iter().filter(|sent| sent.nth == 1);
+    let keys: Vec<&str> = firsts.map(|sent| sent.attempt.key.0.as_str()).collect();
+    let choices = |index: usize| keys.iter().map(|key| key.as_bytes().get(index)).collect::<BTreeSet<_>>().len();
+    let longest = keys.iter().map(|key| key.len()).max().unwrap_or(0);
+    let bits: f64 = (0..longest).map(|index| (choices(index) as f64).log2()).sum();
+    if keys.len() < MIN_CLIENTS || bits >= MIN_KEY_BITS {
+        return Ok(());
+    }
+    let what = format!("the keys of {} clients differ so little that two clients may pick the same key", keys.len());
+    let actual = format!("about {bits:.0} bits or fewer, in keys such as {:?} and {:?}", keys[0], keys[1]);
+    let last_ms = seen.attempts.last().map_or(0, |last| last.at_ms);
+    let breach = Breach::new(what, "at least 64 random bits in every key", actual);
+    Err(breach.noted(last_ms, Lane::WORLD, "the keys have too few random bits".to_owned()))
 }
 
 /// A call returns only its own receipt.

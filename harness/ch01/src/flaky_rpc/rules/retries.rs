@@ -71,7 +71,7 @@ fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[Option<u64>]) -> Verdic
     let at_most_ms: Vec<f64> = waits_ms.iter().map(|ms| ms.unwrap_or(longest_ms) as f64).collect();
     let known_ms: Vec<u64> = waits_ms.iter().flatten().copied().collect();
     let is_fixed = known_ms.len() >= MIN_SAMPLE && known_ms.iter().all(|ms| *ms == known_ms[0]);
-    let actual = match mean_below(&at_most_ms, (longest_ms / 4) as f64) {
+    let actual = match mean_below(&at_most_ms, longest_ms as f64 / 4.0) {
         Some(mean_ms) => format!("{mean_ms:.1} ms on average"),
         None if longest_ms >= ROOMY_MS && is_fixed => format!("always {} ms", known_ms[0]),
         None => return Ok(()),

@@ -17,16 +17,19 @@ use serde::{Deserialize, Serialize};
 /// - A call returns the receipt, or an error, no later than [`Policy::deadline_ms`] after it began, to the millisecond.
 ///   It does not give up early. It waits for an attempt that could still be answered in time. It retries as long as the
 ///   retry would start before the deadline and the retry budget allows it.
-/// - A call has one attempt in progress at a time. An attempt that has no result after [`Policy::attempt_timeout_ms`]
-///   is given up and retried. Each attempt gets that full time, unless the deadline comes first.
+/// - A call sends its first attempt at once, and has one attempt in progress at a time. An attempt that has no result
+///   after [`Policy::attempt_timeout_ms`] is given up and retried. Each attempt gets that full time, unless the
+///   deadline comes first.
 /// - Before retry *k* (counted from 1), a call waits for a random backoff of at most
-///   `min(backoff_cap_ms, backoff_base_ms * 2^(k-1))`. On average over many calls, it waits at least a quarter of that.
-///   Clients that were created with different random numbers and fail together don't retry together.
+///   `min(backoff_cap_ms, backoff_base_ms * 2^(k-1))`. On average over many calls, it waits at least a quarter of that,
+///   even of 1 ms. This also holds near the deadline: a backoff that does not fit counts in full, and no retry follows
+///   it. Clients that were created with different random numbers and fail together don't retry together.
 /// - [`TransportError::Rejected`] is final and never retried. Everything else is retried.
 /// - After [`TransportError::Overloaded`], the backoff for this retry begins when `retry_after_ms` have passed. The
 ///   next attempt comes no sooner than that moment, and no later than that moment plus the longest backoff for this
 ///   retry. If that is past the deadline, the call may fail at once.
-/// - Every attempt of one call carries the same [`IdempotencyKey`], and two calls never share one.
+/// - Every attempt of one call carries the same [`IdempotencyKey`], and two calls never share one. Clients can't
+///   agree on their keys, so every key contains at least 64 random bits. The keys of one client may share those bits.
 /// - A [`Reply`] that answers another key is never returned. The attempt that received it has failed. What else you do
 ///   with the reply is up to you.
 /// - In any `t` seconds, all calls of one client together make at most `retry_burst + retries_per_s * t` retries. A
@@ -34,9 +37,12 @@ use serde::{Deserialize, Serialize};
 ///   until it may. The budget must allow a retry at least when fewer than `retry_burst` retries were sent in the last
 ///   `retry_burst / retries_per_s` seconds.
 /// - Once the server answers again, new calls succeed.
-/// - A call whose future is dropped sends nothing any more.
+/// - A call that has returned, or whose future is dropped, gives up its attempt and sends nothing any more.
 ///
-/// You may assume that a client is used for at most 20 minutes and 600 calls. All of them may be in progress at once.
+/// # Limits
+///
+/// There are at most 300 clients. A client is used for at most 20 minutes and 600 calls, which may all be in progress
+/// at once. No call needs more than 1,000 attempts. Timeouts and backoffs may end 1 ms late, but a call may not.
 #[async_trait]
 pub trait RpcClient: Send + Sync + 'static {
     /// Creates a client on this transport. `random` is yours alone; every client gets different numbers.

@@ -13,7 +13,7 @@ use explore::Plan;
 use harness::remote_runtime::MemoryWatch;
 use harness::stage::Stage;
 use rand::RngExt;
-use sim::{Choice, EventId, Lane, MessageId, Random, Tone};
+use sim::{Choice, Lane, MessageId, Random, Tone};
 
 use super::books::{Books, Execution, Kind, Open, Overfed, Poisoned, Repeated, extra_allowed, overfed};
 use super::contract::*;

@@ -11,7 +11,7 @@ use super::holders::{
     Asked, Hold, Period, ROUNDING_US, awake_us, crashes, held_until_us, holds, late_release_us, periods, taken,
     true_us, writes,
 };
-use super::workload::{History, Locks, Stage, View, open_write, storage};
+use super::workload::{History, Stage, View, open_write, storage};
 
 /// At no moment do two clients consider themselves the holder.
 pub fn one_holder(seen: &History) -> Verdict {

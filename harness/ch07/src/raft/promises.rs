@@ -6,7 +6,7 @@ use harness::processes::{Clients, History};
 
 use super::judges::{
     APPLIED, APPLIED_AGAIN, ASKED_FOLLOWER, DEPOSED, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER,
-    SUCCEEDED, VOTER_BACK, another_leads, applied_in_time, elected_and_stays, keeps, mended, recovers, steps_down,
+    SUCCEEDED, VOTER_BACK, another_leads, applied_in_time, elected_and_stays, keeps, recovers, steps_down,
     takes_or_names_the_leader,
 };
 use super::laws::Law;

@@ -336,11 +336,11 @@ fn siege(draw: &mut Draw, repeats: bool) -> Schedule {
 /// Liars tell different nodes different things, convince some and leave others in the dark.
 pub fn lying(draw: &mut Draw) -> Schedule {
     match draw.index as usize {
-        index @ 0..19 => {
+        index @ 0..=18 => {
             let schedule = rumours(draw);
             if index % 3 == 2 { slowly(draw, schedule) } else { schedule }
         }
-        index @ 19..34 => threshold(2 + (index - 19) / 5, (index - 19) % 5),
+        index @ 19..=33 => threshold(2 + (index - 19) / 5, (index - 19) % 5),
         index @ (35 | 36) => siege(draw, index == 36),
         _ => general(draw),
     }

@@ -5,10 +5,10 @@ use sim::EventId;
 
 use super::always::nothing_invented;
 use super::contract::ChannelError;
+use super::part::PATIENCE_MS;
 use super::plan::{Entry, MOMENT_MS, Place, Side, Tamper};
 use super::seen::{Said, Seen};
 use super::words::{ended, lane, listed, opened, outcome, received, shown};
-use super::world::PATIENCE_MS;
 
 pub const TOGETHER: &str = "messages of several tasks arrive";
 pub const LATE: &str = "a message is sent to an end that has closed its own direction";

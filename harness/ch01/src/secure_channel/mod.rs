@@ -2,7 +2,7 @@
 //! talk to, nobody else can read a message, and every change on the way is detected.
 //!
 //! - [`contract`]: what you implement ([`SecureChannel`]) and what you are given ([`Wire`], [`Credentials`], [`Limits`]).
-//! - `plan`: what a schedule can contain; `world`: how it is played; `seen`: what is observed in a play.
+//! - `plan`: what a schedule can contain; `world`, `part`: how it is played; `seen`: what is observed.
 //! - `network`: the wire, and the attacker in the middle.
 //! - `peer` and `identities`: the ends that are not under test, and all the certificates.
 //! - `schedules`: which schedules put each promise to the test.
@@ -17,6 +17,7 @@ mod arriving;
 pub mod contract;
 mod identities;
 mod network;
+mod part;
 mod peer;
 mod plan;
 mod promises;

@@ -93,7 +93,11 @@ impl Trip {
     fn of<X: Stamping>(seen: &History<X>, asked: &Noted<X>, to: NodeId) -> Trip {
         let link = (asked.node, to);
         let delay_ms = |fault: &Fault| match *fault {
-            Fault::Delay { from, to, by_ms, .. } | Fault::Duplicate { from, to, after_ms: by_ms, .. } if (from, to) == link => by_ms,
+            Fault::Delay { from, to, by_ms, .. } | Fault::Duplicate { from, to, after_ms: by_ms, .. }
+                if (from, to) == link =>
+            {
+                by_ms
+            }
             Fault::SlowLink { from, to, by_ms, span } if (from, to) == link && asked.at_ms() <= span.until_ms => by_ms,
             Fault::Jittery { up_to_ms, .. } => up_to_ms,
             _ => 0,

@@ -1,0 +1,489 @@
+//! What one end does in a session: it opens the channel, sends, receives until there is no more, closes.
+//!
+//! An end whose `open` has failed goes on as if nothing had happened. A careless program does that, and it must not get
+//! a single byte through.
+
+use std::future::{Future, poll_fn};
+use std::pin::pin;
+use std::sync::Arc;
+use std::task::Poll;
+use std::time::Duration;
+
+use explore::Plan;
+use harness::stage::{Stage, sleep, timeout};
+use sim::{EventId, Lane, Tone};
+use tokio::task::JoinHandle;
+
+use super::contract::*;
+use super::identities::{BANK, Identity, renewed_authority};
+use super::network::Network;
+use super::peer::{Config, Manner, Peer, rude};
+use super::plan::{BEGIN_MS, Entry, Lack, MOMENT_MS, Place, Pose, Setup, Side, Tamper, evidence, text};
+use super::seen::{Said, SideSeen};
+use super::world::Make;
+
+/// The time from the last step to the end of the session.
+const AFTER_LAST_MS: u64 = 60;
+
+/// How long an end that has failed may take to tell the other.
+const TELL_MS: u64 = 10;
+
+/// How long nothing may happen on the wire before a call counts as one that never returns.
+pub const PATIENCE_MS: u64 = 3_000;
+
+/// The most messages that an end receives. No schedule sends that many.
+const MAX_HEARD: usize = 10_000;
+
+/// When this side has nothing more to send.
+fn last_ms(plan: &Plan<Setup, Entry>, side: Side) -> u64 {
+    let last = plan.entries.iter().map(|entry| match *entry {
+        Entry::Says { who, at_ms, .. }
+        | Entry::SayTogether { who, at_ms, .. }
+        | Entry::Chatters { who, at_ms, .. }
+        | Entry::Gathers { who, at_ms, .. }
+            if who == side =>
+        {
+            at_ms
+        }
+        Entry::Busy { who, until_ms } if who != side => until_ms,
+        Entry::OpenLate { after_ms } => after_ms,
+        Entry::Tampers { tamper: Tamper::Halt { for_ms }, .. } => BEGIN_MS + for_ms,
+        _ => 0,
+    });
+    last.max().unwrap_or(0).max(BEGIN_MS)
+}
+
+/// When everything that this side sends should have arrived.
+pub fn done_ms(plan: &Plan<Setup, Entry>, side: Side) -> u64 {
+    let held_to_ms = plan.entries.iter().filter_map(|entry| match entry {
+        Entry::Held { to_ms, .. } => Some(*to_ms),
+        _ => None,
+    });
+    last_ms(plan, side).max(held_to_ms.max().unwrap_or(0)) + AFTER_LAST_MS + 4 * plan.setup.latency_ms
+}
+
+/// When the closer closes the channel. The other end may have something to say after that.
+fn close_ms(plan: &Plan<Setup, Entry>) -> u64 {
+    let last_ms = last_ms(plan, plan.setup.closer);
+    if plan.setup.in_a_hurry { last_ms } else { last_ms + AFTER_LAST_MS + 4 * plan.setup.latency_ms }
+}
+
+/// One end's part in a session.
+pub struct Part {
+    stage: Stage,
+    network: Arc<Network>,
+    lane: Lane,
+    pub side: Side,
+    setup: Setup,
+    steps: Vec<Step>,
+    /// After how long this end gives up a receive, and how long it then pauses.
+    impatience_ms: Option<(u64, u64)>,
+    close_ms: u64,
+    /// When the other end should have sent everything.
+    quiet_ms: u64,
+    /// This end receives nothing before this time.
+    busy_until_ms: u64,
+    /// How this end behaves, if it is the harness's own.
+    manner: Manner,
+    pub config: Option<Config>,
+    /// How long this end is idle between being created and being opened.
+    pub idle_ms: u64,
+    /// Whether this end drops the channel as soon as the channel has failed.
+    drops: bool,
+    /// Whether this end drops the channel as soon as its sends have returned.
+    leaves: bool,
+    /// This end's credentials, if it is under test.
+    credentials: Credentials,
+    server_name: &'static str,
+}
+
+/// Messages to send at one time, by number and length, from one task each or all from one task.
+struct Step {
+    at_ms: u64,
+    messages: Vec<(u32, usize)>,
+    together: bool,
+}
+
+impl Part {
+    /// The part that the plan gives to this side.
+    pub fn new(stage: &Stage, network: &Arc<Network>, plan: &Plan<Setup, Entry>, side: Side) -> Self {
+        let mut manner = Manner::default();
+        let [usual, strange] = match side {
+            Side::Client => [Identity::Till, Identity::StrangeTill],
+            Side::Server => [Identity::Bank, Identity::StrangeBank],
+        };
+        let mut credentials = usual.credentials();
+        let mut server_name = BANK;
+        let mut busy_until_ms = 0;
+        let mut idle_ms = 0;
+        for entry in &plan.entries {
+            match *entry {
+                Entry::Poses { who, what } if who == side => manner.pose = Some(what),
+                Entry::Poses { what: Pose::OtherName { asked }, .. } => server_name = asked,
+                Entry::Poses { what: Pose::ExpiredIssuer, .. } => credentials.authorities.push(renewed_authority()),
+                Entry::UpdatesKeys { who } if who == side => manner.updates_keys = true,
+                Entry::SecondHello => manner.one_group = true,
+                Entry::SealsApart { from, bytes } if from == side => manner.apart_bytes = bytes,
+                Entry::Vouched { who } if who == side => credentials = strange.credentials(),
+                Entry::Vouched { .. } => manner.trusts_strangers = true,
+                Entry::Lacks { who, what: Lack::Key } if who == side => credentials.key = b"no key".to_vec(),
+                Entry::Lacks { who, what: Lack::Authorities } if who == side => credentials.authorities.clear(),
+                Entry::TrustsTwo { who, vouches } if who == side => {
+                    credentials.authorities.insert(2 - vouches, renewed_authority());
+                }
+                Entry::Gathers { who, count, .. } if who == side => manner.together = count as usize,
+                Entry::Returns { who } if who == side => manner.returns = true,
+                Entry::Busy { who, until_ms } if who == side => busy_until_ms = until_ms,
+                Entry::OpenLate { after_ms } => idle_ms = after_ms,
+                _ => {}
+            }
+        }
+        let steps = steps(plan, side);
+        manner.good = steps.iter().map(|step| step.messages.len()).sum::<usize>().saturating_sub(1);
+        Part {
+            stage: stage.clone(),
+            network: network.clone(),
+            lane: stage.lane(side.name()),
+            side,
+            setup: plan.setup.clone(),
+            steps,
+            impatience_ms: plan.entries.iter().find_map(|entry| match entry {
+                Entry::Impatient { who, every_ms, rests_ms } if *who == side => Some((*every_ms, *rests_ms)),
+                _ => None,
+            }),
+            close_ms: close_ms(plan),
+            quiet_ms: done_ms(plan, side.other()),
+            busy_until_ms,
+            config: (!plan.setup.is_ours(side)).then(|| Config::new(side, manner)),
+            manner,
+            idle_ms,
+            drops: plan.entries.contains(&Entry::Drops { who: side }),
+            leaves: plan.entries.contains(&Entry::Leaves { who: side }),
+            credentials,
+            server_name,
+        }
+    }
+
+    fn note(&self, tone: Tone, text: impl Into<String>) -> EventId {
+        self.stage.note(self.lane, tone, text)
+    }
+
+    /// Plays the part, and returns what this end has seen.
+    pub async fn play(self, make: Make) -> SideSeen {
+        let wire = self.network.end(self.side);
+        let limits = self.setup.limits;
+        let credentials = self.credentials.clone();
+        let channel = match (self.manner.pose, &self.config, self.side) {
+            (Some(pose @ (Pose::PlainText | Pose::Silent | Pose::Dribbles | Pose::Stalls { .. })), ..) => {
+                let _ = timeout(self.patience_until(), rude(self.side, pose, limits, wire)).await;
+                return SideSeen::default();
+            }
+            (_, Some(config), _) => Ok(Arc::new(Peer::new(config, self.manner, wire, limits)) as Arc<_>),
+            (_, None, Side::Client) => (make.connect)(wire, credentials, self.server_name.to_owned(), limits),
+            (_, None, Side::Server) => (make.accept)(wire, credentials, limits),
+        };
+        let mut seen = SideSeen::default();
+        if self.idle_ms > 0 {
+            self.note(Tone::Plain, format!("is idle for {} ms", self.idle_ms));
+            sleep(Duration::from_millis(self.idle_ms)).await;
+        }
+        match channel {
+            Ok(channel) => self.use_channel(channel, &mut seen).await,
+            Err(error) => {
+                seen.open_event = Some(self.note(Tone::Plain, format!("no channel: {}", kind(&error))));
+                seen.opened = Some(Err(error));
+            }
+        }
+        seen
+    }
+
+    fn patience_until(&self) -> Duration {
+        Duration::from_millis(self.close_ms + self.setup.limits.handshake_timeout_ms + 2 * PATIENCE_MS)
+    }
+
+    /// Waits for a call to return. Gives up some time after `from_ms`, or after the last activity on the wire if that
+    /// is later.
+    async fn answer<T>(&self, name: &str, call: impl Future<Output = T>, from_ms: u64) -> Option<T> {
+        let mut call = pin!(call);
+        // Thousands of messages may be ready at once, and they need no timer.
+        if let Poll::Ready(answer) = poll_fn(|context| Poll::Ready(call.as_mut().poll(context))).await {
+            return Some(answer);
+        }
+        let _wait = self.stage.waiting(format!("`{name}` of the {}", self.side));
+        loop {
+            let last_ms = Side::ALL.map(|side| self.network.last_handed_ms(side)).into_iter().max().unwrap_or(0);
+            let until_ms = from_ms.max(last_ms) + PATIENCE_MS;
+            let left_ms = until_ms.saturating_sub(self.stage.now_ms());
+            match timeout(Duration::from_millis(left_ms), &mut call).await {
+                Ok(answer) => return Some(answer),
+                Err(_) if left_ms == 0 => return None,
+                Err(_) => {}
+            }
+        }
+    }
+
+    async fn use_channel(&self, channel: Arc<dyn SecureChannel>, seen: &mut SideSeen) {
+        self.open(&channel, seen).await;
+        if seen.opened.is_none() {
+            // Nothing else may be called before `open` has returned.
+            return;
+        }
+        if self.drops && seen.refused() {
+            return self.drop_it(channel, seen).await;
+        }
+        if self.leaves && seen.is_open() {
+            self.speak(&channel, seen).await;
+            self.note(Tone::Fault, "drops the channel");
+            return;
+        }
+        if self.setup.at_once {
+            let mut received = SideSeen::default();
+            tokio::join!(self.speak(&channel, seen), self.listen(&channel, &mut received));
+            let SideSeen { heard, listens_ms, heard_at, end, end_ms, end_event, later, told, .. } = received;
+            let told = seen.told.or(told);
+            let said = std::mem::take(seen);
+            *seen = SideSeen { heard, listens_ms, heard_at, end, end_ms, end_event, later, told, ..said };
+        } else {
+            self.speak(&channel, seen).await;
+            self.listen(&channel, seen).await;
+        }
+        if self.drops && matches!(seen.end, Some(Err(_))) {
+            return self.drop_it(channel, seen).await;
+        }
+        if self.setup.closer != self.side {
+            self.close(&channel, seen).await;
+            // The channel is no longer needed, but its stream may end a little later than `close` returns.
+            drop(channel);
+            sleep(Duration::from_millis(TELL_MS + MOMENT_MS)).await;
+        }
+    }
+
+    /// Drops a channel that has failed, as `?` would.
+    async fn drop_it(&self, channel: Arc<dyn SecureChannel>, seen: &mut SideSeen) {
+        self.note(Tone::Fault, "drops the channel");
+        drop(channel);
+        self.look_at_the_stream(seen).await;
+    }
+
+    async fn open(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
+        let began_ms = self.stage.now_ms();
+        let limit_ms = self.setup.limits.handshake_timeout_ms + PATIENCE_MS;
+        let _wait = self.stage.waiting(format!("`open` of the {}", self.side));
+        let called = channel.clone();
+        let open = tokio::spawn(async move { called.open().await });
+        seen.opened = timeout(Duration::from_millis(limit_ms), open).await.ok().and_then(Result::ok);
+        seen.open_ms = self.stage.now_ms();
+        seen.open_took_ms = seen.open_ms - began_ms;
+        seen.open_event = Some(match &seen.opened {
+            Some(Ok(())) => self.note(Tone::Good, "open"),
+            Some(Err(error)) => self.note(Tone::Plain, format!("open fails: {}", kind(error))),
+            None => self.note(Tone::Bad, "open still waits"),
+        });
+        if seen.refused() && !self.drops {
+            self.look_at_the_stream(seen).await;
+        }
+    }
+
+    /// Records whether an end that has just failed ends its stream, before any other call is made.
+    async fn look_at_the_stream(&self, seen: &mut SideSeen) {
+        if seen.told.is_none() {
+            // Messages that its tasks had passed to `send` may be sent first.
+            let crowd = self.steps.iter().filter(|step| step.together).map(|step| step.messages.len() as u64);
+            sleep(Duration::from_millis(TELL_MS + MOMENT_MS * crowd.sum::<u64>())).await;
+            seen.told = Some(self.network.ended_ms(self.side).is_some());
+        }
+    }
+
+    /// Sends what there is to send; closes the channel after that, if that is this end's part.
+    async fn speak(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
+        let mut together = Vec::new();
+        for step in &self.steps {
+            self.stage.until_ms(step.at_ms).await;
+            if self.manner.together > 0 {
+                self.gather(channel, step, seen).await;
+                continue;
+            }
+            for (nth, bytes) in step.messages.iter().copied() {
+                let call = self.call_send(channel, nth, bytes, step.together);
+                if step.together {
+                    together.push(call);
+                } else {
+                    seen.said.push(self.said(call).await);
+                }
+            }
+        }
+        // Later steps do not wait for concurrent sends.
+        for call in together {
+            seen.said.push(self.said(call).await);
+        }
+        seen.said.sort_by_key(|said| said.at_ms);
+        if self.setup.closer == self.side {
+            self.stage.until_ms(self.close_ms).await;
+            self.close(channel, seen).await;
+        }
+    }
+
+    /// Gives messages to a harness end that hands them over together, so there is nothing to wait for in between.
+    async fn gather(&self, channel: &Arc<dyn SecureChannel>, step: &Step, seen: &mut SideSeen) {
+        self.note(Tone::Plain, format!("sends {} messages", step.messages.len()));
+        let at_ms = self.stage.now_ms();
+        for (nth, bytes) in step.messages.iter().copied() {
+            let message = text(self.side, nth, bytes);
+            let result = Some(channel.send(message.clone()).await);
+            seen.said.push(Said { message, result, at_ms, took_ms: 0 });
+        }
+    }
+
+    /// Starts to send the message with this number, and notes that in the trace.
+    fn call_send(&self, channel: &Arc<dyn SecureChannel>, nth: u32, bytes: usize, together: bool) -> Call {
+        self.note(Tone::Plain, format!("sends message {nth} ({bytes} bytes)"));
+        if !together {
+            self.network.about_to_send(self.side, Place::Message(nth));
+        }
+        self.spawn_send(channel, text(self.side, nth, bytes))
+    }
+
+    /// Calls `send` in a task of its own: it may take long, and must not be dropped.
+    fn spawn_send(&self, channel: &Arc<dyn SecureChannel>, message: Vec<u8>) -> Call {
+        let (stage, channel, content) = (self.stage.clone(), channel.clone(), message.clone());
+        let result = tokio::spawn(async move { (channel.send(content).await, stage.now_ms()) });
+        Call { message, at_ms: self.stage.now_ms(), result }
+    }
+
+    async fn said(&self, Call { message, at_ms, result }: Call) -> Said {
+        // The stage reports a task that panicked.
+        let (result, ended_ms) = match self.answer("send", result, at_ms).await.and_then(Result::ok) {
+            Some((result, ended_ms)) => (Some(result), ended_ms),
+            None => (None, self.stage.now_ms()),
+        };
+        Said { message, result, at_ms, took_ms: ended_ms - at_ms }
+    }
+
+    async fn close(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
+        seen.close_ms = self.stage.now_ms();
+        self.note(Tone::Plain, "closes");
+        self.network.about_to_send(self.side, Place::Goodbye);
+        let called = channel.clone();
+        let close = tokio::spawn(async move { called.close().await });
+        seen.closed = self.answer("close", close, seen.close_ms).await.and_then(Result::ok);
+        if seen.closed == Some(Ok(())) && self.setup.is_ours(self.side) {
+            seen.after_close = self.send_too_late(channel).await;
+        }
+    }
+
+    /// Sends messages that the channel has to refuse. One is empty, because such a message may take a path of its own.
+    async fn send_too_late(&self, channel: &Arc<dyn SecureChannel>) -> Vec<Said> {
+        let mut said = Vec::new();
+        for bytes in [50, 0] {
+            said.push(self.said(self.spawn_send(channel, text(self.side, 0, bytes))).await);
+        }
+        said
+    }
+
+    /// Receives until there is nothing more, or until it has taken far too long.
+    async fn listen(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
+        self.stage.until_ms(self.busy_until_ms).await;
+        seen.listens_ms = self.stage.now_ms();
+        let from_ms = seen.listens_ms.max(self.close_ms).max(self.quiet_ms);
+        while seen.heard.len() < MAX_HEARD {
+            let (end, tone, text) = match self.receive(&**channel, from_ms).await {
+                Some(Ok(Some(message))) => {
+                    let event = self.note(Tone::Plain, format!("receives {} bytes", message.len()));
+                    self.stage.count(evidence::DELIVERED);
+                    seen.heard.push(message);
+                    seen.heard_at.push((self.stage.now_ms(), event));
+                    continue;
+                }
+                Some(Ok(None)) => (Some(Ok(())), Tone::Plain, "receives the end".to_owned()),
+                Some(Err(error)) => {
+                    let text = format!("receive fails: {}", kind(&error));
+                    (Some(Err(error)), Tone::Plain, text)
+                }
+                None => (None, Tone::Bad, "receive still waits".to_owned()),
+            };
+            seen.end = end;
+            seen.end_event = Some(self.note(tone, text));
+            break;
+        }
+        seen.end_ms = self.stage.now_ms();
+        if matches!(seen.end, Some(Err(_))) && !self.drops {
+            self.look_at_the_stream(seen).await;
+            let receive = timeout(Duration::from_millis(PATIENCE_MS), channel.receive()).await;
+            seen.later.push(("receive", receive.ok().map(|result| result.map(|_| ()))));
+            seen.later.extend(self.send_too_late(channel).await.into_iter().map(|said| ("send", said.result)));
+        }
+    }
+
+    async fn receive(
+        &self,
+        channel: &dyn SecureChannel,
+        from_ms: u64,
+    ) -> Option<Result<Option<Vec<u8>>, ChannelError>> {
+        let Some((every_ms, rests_ms)) = self.impatience_ms else {
+            return self.answer("receive", channel.receive(), from_ms).await;
+        };
+        let impatient = async {
+            loop {
+                match timeout(Duration::from_millis(every_ms), channel.receive()).await {
+                    Ok(result) => return result,
+                    Err(_) => {
+                        self.stage.count(evidence::GIVEN_UP);
+                        if self.network.is_busy(self.side) {
+                            self.note(Tone::Fault, "gives up a receive, while the network accepts bytes");
+                        }
+                        if rests_ms > 0 {
+                            sleep(Duration::from_millis(rests_ms)).await;
+                        }
+                    }
+                }
+            }
+        };
+        self.answer("receive", impatient, from_ms).await
+    }
+}
+
+/// A call of `send` that is in progress.
+struct Call {
+    message: Vec<u8>,
+    at_ms: u64,
+    /// What the call returns, and when.
+    result: JoinHandle<(Result<(), ChannelError>, u64)>,
+}
+
+/// What that side sends, in order of time; messages are numbered in that order.
+fn steps(plan: &Plan<Setup, Entry>, side: Side) -> Vec<Step> {
+    let mut steps: Vec<Step> = Vec::new();
+    for entry in &plan.entries {
+        match *entry {
+            Entry::Says { who, at_ms, count, bytes } if who == side => {
+                let messages = (0..count).map(|_| (0, bytes)).collect();
+                steps.push(Step { at_ms, messages, together: false });
+            }
+            Entry::Chatters { who, at_ms, count } | Entry::Gathers { who, at_ms, count } if who == side => {
+                let messages = (0..count as usize).map(|nth| (0, nth * 5 % 13)).collect();
+                steps.push(Step { at_ms, messages, together: false });
+            }
+            Entry::SayTogether { who, at_ms, count, bytes } if who == side => {
+                let messages = (0..count).map(|nth| (0, bytes + 7 * nth as usize % 100)).collect();
+                steps.push(Step { at_ms, messages, together: true });
+            }
+            _ => {}
+        }
+    }
+    steps.sort_by_key(|step| step.at_ms);
+    for (nth, message) in steps.iter_mut().flat_map(|step| &mut step.messages).enumerate() {
+        message.0 = u32::try_from(nth).expect("few messages") + 1;
+    }
+    steps
+}
+
+/// The kind of an error, without its text, which may differ from run to run.
+fn kind(error: &ChannelError) -> &'static str {
+    match error {
+        ChannelError::Tls { .. } => "TLS error",
+        ChannelError::TimedOut => "timed out",
+        ChannelError::Truncated => "truncated",
+        ChannelError::TooLong { .. } => "too long",
+        ChannelError::Closed => "closed",
+    }
+}

@@ -124,22 +124,22 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
 pub fn server_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         2 | 5 | 8 => crashes_at_syncs(draw),
-        7 => old_age(draw),
+        7 => old_age(draw, server()),
         9..12 => crashes_halfway(draw),
         12.. => rounds(draw, MOST_CLIENTS, 1),
         _ => storm(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))]),
     }
 }
 
-/// The server crashes after most of the longest run, so its monotonic clock starts again far behind. Its last answers
-/// are lost. Retries arrive after a long outage, and duplicates arrive later still.
-fn old_age(draw: &mut Draw) -> Schedule {
+/// Most of the longest run is idle. Then there are requests, and a node crashes, so its monotonic clock starts again
+/// far behind. The last answers are lost. Retries arrive after a long outage, and duplicates arrive later still.
+fn old_age(draw: &mut Draw, node: NodeId) -> Schedule {
     let (client, heal_ms) = (NodeId::new(1), BUDGET_MS - PATIENCE_MS - 1_000);
     let asked_ms = heal_ms - LATEST_MS;
     let (crash_ms, until_ms) = (asked_ms + PROMPT_MS, asked_ms + OUTAGE_MS - 1_000);
     let mut faults = vec![
         Fault::OneWay { from: vec![server()], to: vec![client], span: Span::new(asked_ms, crash_ms) },
-        crash(server(), When::At(crash_ms)),
+        crash(node, When::At(crash_ms)),
         Fault::Partition { side: vec![server()], span: Span::new(crash_ms, until_ms) },
     ];
     faults.extend((1..=5).map(|nth| Fault::Duplicate { from: client, to: server(), nth, after_ms: LATEST_MS - 1_000 }));
@@ -178,14 +178,15 @@ pub fn equals(draw: &mut Draw) -> Schedule {
     schedule(draw, 1, STORM_MS, &[10, 10, 10, 300, 300].map(|at_ms| (at_ms, 100..101)), faults)
 }
 
-/// Nothing fails, and the most clients are each asked for four deposits, one deposit every `every_ms`. So the server
+/// Nothing fails, and the most clients are each asked for four deposits, in turn, one every `every_ms`. So the server
 /// gets all of them at once, or a stream without a gap that lasts longer than a request may wait.
 fn crowd(draw: &mut Draw, every_ms: u64) -> Schedule {
     let mut schedule = schedule(draw, MOST_CLIENTS, 0, &[], Vec::new());
     for client in 1..=MOST_CLIENTS {
         // Equal amounts keep it cheap to find out which of the many open deposits are in a balance.
-        let act = Act::Ask { ask: Deposits(Account::all()[client % ACCOUNTS], 1..2), times: 4, every_ms };
-        let at_ms = 10 + 4 * every_ms * (client as u64 - 1);
+        let ask = Deposits(Account::all()[client % ACCOUNTS], 1..2);
+        let act = Act::Ask { ask, times: 4, every_ms: every_ms * MOST_CLIENTS as u64 };
+        let at_ms = 10 + every_ms * (client as u64 - 1);
         schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Node(NodeId::new(client)), act }));
     }
     let message_us = draw.random.pick(&[1_000, 10_000]);
@@ -196,7 +197,13 @@ fn crowd(draw: &mut Draw, every_ms: u64) -> Schedule {
 
 /// A crowd of clients without faults, or rounds without crashes.
 pub fn several_clients(draw: &mut Draw) -> Schedule {
-    if draw.index < 14 { rounds(draw, MOST_CLIENTS, 0) } else { crowd(draw, if draw.index == 14 { 0 } else { 3 }) }
+    match draw.index {
+        13 => crowd(draw, 0),
+        // The densest streams that last long enough, if clients send four requests at a time or only one.
+        14 => crowd(draw, PROMPT_MS.div_ceil(4 * MOST_CLIENTS as u64)),
+        15 => crowd(draw, PROMPT_MS.div_ceil(MOST_CLIENTS as u64)),
+        _ => rounds(draw, MOST_CLIENTS, 0),
+    }
 }
 
 /// A client crashes once or several times, and is asked for a deposit in each life, often for the same amount.
@@ -208,7 +215,8 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
         0 => return many_lives(draw),
         1 => return round_lives(draw),
         16 => return long_life(draw),
-        17.. => return rounds(draw, MOST_CLIENTS, 2),
+        17 => return old_age(draw, NodeId::new(1)),
+        18.. => return rounds(draw, MOST_CLIENTS, 2),
         _ => {}
     }
     let (node, mut back_ms) = (NodeId::new(1), 0);
@@ -273,14 +281,18 @@ fn round_lives(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// A client that crashes after more deposits than ten bits can count. It may have used up its reserved numbers.
+/// A client makes as many deposits as ten bits can count. While the next one is open, duplicates of the first messages
+/// arrive: their numbers have the same low bits. Then the client crashes. It may have used up its reserved numbers.
 fn long_life(draw: &mut Draw) -> Schedule {
-    let count = 1_025;
-    // The slowest correct client needs this long with four requests at a time.
-    let at_ms = count * (PROMPT_MS + 20) / 4;
-    let asked = [(10, 100..100 + count), (at_ms + 10, 1..4)];
-    let mut schedule = schedule(draw, 1, at_ms + 10, &asked, vec![crash(NodeId::new(1), When::At(at_ms))]);
-    schedule.setup.extra = 4;
+    let (client, count, again_ms, crash_ms) = (NodeId::new(1), 1_024, LATEST_MS - 2_000, LATEST_MS + OUTAGE_MS);
+    let span = Span::new(again_ms, again_ms + PROMPT_MS);
+    let mut faults: Vec<Fault> = duplicates(1..=3, again_ms).collect();
+    faults.push(Fault::SlowLink { from: client, to: server(), by_ms: PROMPT_MS, span });
+    faults.push(crash(client, When::At(crash_ms)));
+    let asked = [(10, 100..100 + count), (again_ms, 10..11), (crash_ms + 10, 1..4)];
+    let mut schedule = schedule(draw, 1, crash_ms + 10, &asked, faults);
+    // With one tag, it makes no difference whether a client counts all its requests or those of each tag.
+    schedule.setup.extra = 1;
     schedule
 }
 
@@ -332,21 +344,37 @@ fn short_lives(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Nothing fails, and clients ask for more as soon as they may. When half of their requests are answered, the other
-/// half is in flight, so some request is always open.
-fn steady(draw: &mut Draw, clients: usize, count: u64) -> Schedule {
-    let message_ms = draw.random.random_range(6..=10);
-    let mut schedule = schedule(draw, clients, 0, &[(10, 1..3), (10 + message_ms, 1_000..1_000 + count)], Vec::new());
-    schedule.setup.end_ms += count * (PROMPT_MS + 20) / 4;
-    schedule.setup.latency_us = (1_000 * message_ms, 1_000 * message_ms);
+/// Every number takes as many bytes as it can, all at once. Four clients use their whole windows on a huge balance. One
+/// of them restarts and uses each tag more often than seven bits can count, and then deposits huge amounts.
+fn largest_numbers(draw: &mut Draw) -> Schedule {
+    let (node, heal_ms, huge) = (NodeId::new(1), 1_500, 1 << 56);
+    let restarts = crash(node, When::Every(8, Span::new(PROMPT_MS + 50, heal_ms)));
+    let mut schedule = schedule(draw, 4, heal_ms, &[], vec![restarts]);
+    let ask =
+        |client, at_ms, amounts| Entry::Ask { node: NodeId::new(client), ask: Deposits(Account(1), amounts), at_ms };
+    let huge_ms = heal_ms + series_ms(540);
+    schedule.entries.push(ask(2, 10, 1 << 63..(1 << 63) + 1));
+    schedule.entries.extend((2..=4).map(|client| ask(client, heal_ms, 1..9)));
+    schedule.entries.extend([ask(1, heal_ms + 10, 1_000..1_540), ask(1, huge_ms, huge..huge + 120)]);
+    schedule.setup.end_ms += huge_ms + series_ms(120);
     schedule.setup.extra = 4;
     schedule
 }
 
-/// One client gets almost all requests that a run may have. Duplicates arrive from a few to thousands of deposits late.
-/// Then the client restarts, and so does the server. Both must go on from the largest numbers that they can reach.
+/// How long the slowest correct client needs for this many deposits, with four requests at a time and no faults.
+fn series_ms(count: u64) -> u64 {
+    count * (PROMPT_MS + 20) / 4
+}
+
+/// One client gets almost all requests that a run may have. When half of its open requests are answered, the other half
+/// is in flight, so some request is always open. Duplicates arrive from a few to thousands of deposits late. Then the
+/// client restarts, and so does the server. Both must go on from the largest numbers that they can reach.
 fn longest_life(draw: &mut Draw) -> Schedule {
-    let mut schedule = steady(draw, 1, MOST_REQUESTS - 5);
+    let (message_ms, count) = (draw.random.random_range(6..=10), MOST_REQUESTS - 5);
+    let mut schedule = schedule(draw, 1, 0, &[(10, 1..3), (10 + message_ms, 1_000..1_000 + count)], Vec::new());
+    schedule.setup.end_ms += series_ms(count);
+    schedule.setup.latency_us = (1_000 * message_ms, 1_000 * message_ms);
+    schedule.setup.extra = 4;
     let (node, at_ms) = (NodeId::new(1), schedule.setup.end_ms);
     // There is one distance between each two powers of two, where a comparison of numbers that wrap around goes wrong.
     let numbers = (0..=10).map(|power| MOST_REQUESTS as u32 - 3 - (3 << power));
@@ -361,7 +389,7 @@ fn longest_life(draw: &mut Draw) -> Schedule {
 /// Many requests, from up to four clients and sometimes for large amounts, and nodes that restart many times.
 pub fn many(draw: &mut Draw) -> Schedule {
     let (clients, least) = match draw.index {
-        0 => return steady(draw, 4, 150),
+        0 => return largest_numbers(draw),
         1 => (1, 1_000),
         2 => (4, LARGE),
         3 => return many_boots(draw),

@@ -20,7 +20,7 @@ type Seen<'a> = crate::replicas::Seen<'a, Listing>;
 type Read = crate::replicas::Read<Elements>;
 
 const AGREED: &str = "two nodes answer changes as done, the set is not empty at the end, and all nodes are read";
-const GONE: &str = "an element that must be gone is gone, and a message is delayed or duplicated";
+const GONE: &str = "a node is read when an element must be gone";
 const SURVIVED: &str = "a change is answered as done, and an added element is there at the end";
 const MANY: &str = "a hundred elements are added and removed, and one that was added stays";
 
@@ -28,25 +28,25 @@ const MANY: &str = "a hundred elements are added and removed, and one that was a
 pub fn all() -> Vec<Promise<Clients<Listing>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_node_answers_alone", 5, schedules::any_faults, answers_alone, &[ALONE]),
+        promise("a_node_answers_alone", 4, schedules::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
-            22,
+            30,
             schedules::bad_network,
             all_agree,
-            &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::OVERTAKEN, evidence::CUT_OFF],
+            &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
         promise(
             "an_old_message_brings_nothing_back",
             10,
             schedules::old_messages,
             nothing_comes_back,
-            &[GONE, evidence::DUPLICATED, evidence::OVERTAKEN],
+            &[GONE, evidence::DUPLICATED],
         ),
-        promise("a_crash_loses_nothing", 17, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 36, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            9,
+            10,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],

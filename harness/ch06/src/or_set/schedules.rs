@@ -9,6 +9,7 @@ use sim::{Fault, Pick, Random, Span, When};
 
 use super::contract::{Change, ODD_NAMES};
 use crate::replicas::mixed::{self, Changes};
+use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
 use crate::replicas::schedules::{self, BUSY_MS, n, nodes, until};
 use crate::replicas::{AGREED_MS, Ask};
 
@@ -31,16 +32,30 @@ fn change(random: &mut Random) -> Change {
     if random.random_bool(0.6) { Change::add(guest) } else { Change::remove(guest) }
 }
 
+/// The changes of a short run. The third repeats the first, undoes it, or removes the other node's guest. The last adds
+/// a new guest, or reverses what has happened to the first guest.
+fn few(index: u64, random: &mut Random) -> [Change; 4] {
+    let (comes, leaves) = (Change::add("ann"), Change::remove("ann"));
+    let (third, reverse) = match index % 3 {
+        0 => (comes.clone(), leaves),
+        1 => (leaves, comes.clone()),
+        _ => (Change::remove("bob"), leaves),
+    };
+    [comes, Change::add("bob"), third, random.pick(&[Change::add("cleo"), reverse])]
+}
+
 fn add(node: usize, guest: &str, at_ms: u64) -> Entry {
     schedules::change(node, Change::add(guest), at_ms)
 }
 
+/// `WAVE` guests come, and then the same guests leave, again and again.
+fn in_waves<const WAVE: usize>(_: NodeId, earlier: usize) -> Change {
+    let guest = guest_by_number(earlier / (2 * WAVE) * WAVE + earlier % WAVE);
+    if (earlier / WAVE).is_multiple_of(2) { Change::add(guest) } else { Change::remove(guest) }
+}
+
 /// Many guests come, or come and leave again in waves, or one guest comes and leaves all the time.
 fn any_series(random: &mut Random) -> Ask<Change> {
-    fn in_waves<const WAVE: usize>(_: NodeId, earlier: usize) -> Change {
-        let guest = guest_by_number(earlier / (2 * WAVE) * WAVE + earlier % WAVE);
-        if (earlier / WAVE).is_multiple_of(2) { Change::add(guest) } else { Change::remove(guest) }
-    }
     random.pick(&[
         Ask::Next("must add another guest", |_, earlier| Change::add(guest_by_number(earlier))),
         Ask::Next("must add or remove a guest, in waves of 10", in_waves::<10>),
@@ -58,11 +73,14 @@ pub fn any_faults(draw: &mut Draw) -> Schedule {
 pub fn bad_network(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => crowded(draw),
+        4 | 8 | 10 => old_replies(draw, few, false),
         1..12 => mixed::without_crashes(draw, &CHANGES),
-        12..15 => schedules::long_partition(draw, change),
+        13 => last_changes(draw, few, false, Some(65_001)),
+        12 | 14 => schedules::long_partition(draw, change),
         15 => schedules::slow_trouble(draw, change),
         16 | 17 => known_to_all(draw),
-        _ => last_word(draw),
+        18..22 => last_word(draw),
+        _ => last_changes(draw, few, false, None),
     }
 }
 
@@ -131,13 +149,18 @@ pub fn old_messages(draw: &mut Draw) -> Schedule {
 
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
+        4 => many_lives(Ask::Next("must add or remove a guest, in waves of 3", in_waves::<3>)),
+        8 => pairs::two_waves_of_restarts(draw, few),
+        10 | 17 => old_replies(draw, few, true),
         0..12 => any_faults(draw),
         12 => {
             let first = Change::add(draw.random.pick(&ODD_NAMES));
             schedules::one_crash_after_another(draw, first, Change::add("bob"))
         }
         13 => schedules::late_crash(draw, Change::add("ann"), Change::add("bob")),
-        _ => removed_by_others(draw),
+        14 | 15 => removed_by_others(draw),
+        16 => last_changes(draw, few, true, Some(62_501)),
+        _ => last_changes(draw, few, true, None),
     }
 }
 
@@ -196,31 +219,34 @@ fn visit(node: NodeId, earlier: usize) -> Change {
     if earlier.is_multiple_of(2) { Change::add(guest) } else { Change::remove(guest) }
 }
 
-/// Many guests come and go at every node, which may boot dozens of times meanwhile. Or one guest is added repeatedly.
-/// Or many guests come and some of them leave. Or there are any requests and faults.
+/// The description of a series of [`visit`]s.
+const VISIT: &str = "must add a guest or remove the last";
+
+/// Runs that could leave something on a disk: guests who have left, repeated additions, or restarts.
 pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0..3 => {}
-        3 | 4 => return some_leave(draw),
-        7 => return removed_by_others(draw),
-        _ => return any_faults(draw),
+        0 => many_lives(Ask::Next(VISIT, visit)),
+        1 => apart(draw, series(Who::Everybody, 10, 200, "must add ann", |_, _| Change::add("ann"))),
+        2 => apart(draw, series(Who::Everybody, 10, 350, VISIT, visit)),
+        3 | 4 => some_leave(draw),
+        5 | 6 => any_faults(draw),
+        7 => removed_by_others(draw),
+        8 => crash_after_visits(1),
+        _ => crash_after_visits(draw.random.random_range(100..=500)),
     }
-    let count = draw.random.random_range(2..=3);
-    let changes = match draw.index {
-        1 => series(Who::Everybody, 10, 200, "must add ann", |_, _| Change::add("ann")),
-        _ => series(Who::Everybody, 10, 350, "must add a guest or remove the last", visit),
-    };
-    let mut entries = vec![changes, add(0, "cleo", 400)];
-    if draw.index == 0 {
-        let when = When::Every(7, Span::new(10, 390));
-        entries.extend((0..count).map(|node| {
-            Entry::Fault(Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep: Keep::Nothing })
-        }));
-    }
-    if draw.index >= 1 {
-        entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(100, BUSY_MS) }));
-    }
-    nodes(count, entries)
+}
+
+/// Most of these changes are made during a partition. One more guest comes and stays.
+fn apart(draw: &mut Draw, changes: Entry) -> Schedule {
+    let partition = Fault::Partition { side: vec![n(0)], span: Span::new(100, BUSY_MS) };
+    nodes(draw.random.random_range(2..=3), vec![changes, add(0, "cleo", 400), Entry::Fault(partition)])
+}
+
+/// All nodes crash this long after the last guest has left. No later change reminds them to compact their disks.
+fn crash_after_visits(after_ms: u64) -> Schedule {
+    let (when, keep) = (When::At(89 + after_ms), Keep::Nothing);
+    let crash = |node| Entry::Fault(Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep });
+    nodes(2, vec![series(Who::Node(n(0)), 10, 80, VISIT, visit), crash(0), crash(1)])
 }
 
 /// One node adds guests with long names, or all nodes add the same guests. There are enough of them that the bytes per
@@ -242,6 +268,9 @@ fn some_leave(draw: &mut Draw) -> Schedule {
 
 /// Any run, followed by an idle period. One of the runs surely ends with many guests.
 pub fn idle(draw: &mut Draw) -> Schedule {
+    if draw.index == 4 {
+        return pairs::idle_after_many_lives(Ask::Next(VISIT, visit));
+    }
     let mut schedule = mixed::then_idle(draw, &CHANGES);
     if draw.index == 2 {
         let guests = |_, earlier| Change::add(guest_by_number(earlier));

@@ -4,6 +4,8 @@
 //! how the two are judged. [`Replicated`] defines the first two. Everything else here is the same for all exercises.
 
 pub mod mixed;
+#[cfg(any(feature = "counters", feature = "or_set"))]
+pub mod pairs;
 pub mod promises;
 pub mod schedules;
 #[cfg(any(feature = "counters", feature = "or_set"))]

@@ -1,4 +1,4 @@
-//! The reference design, but slow: a node sends its state every 1.3 s, which is soon enough for the bound of two
+//! The reference design, but slow: a node sends its state every 1.9 s, which is soon enough for the bound of two
 //! seconds.
 
 use std::collections::BTreeMap;
@@ -82,7 +82,7 @@ pub enum Timer {
 }
 
 /// How often a node sends its whole state to the others.
-const TELL_MS: u64 = 1300;
+const TELL_MS: u64 = 1_900;
 
 impl Process for Node {
     type Message = Message;

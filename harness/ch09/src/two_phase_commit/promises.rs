@@ -34,7 +34,7 @@ pub fn all() -> Vec<Promise<Clients<Banking>>> {
         promise("a_vote_counts_once", 8, missing_votes, unanimity, &[DUPLICATED, AT_THE_DEAD]),
         promise("a_yes_survives_the_crash_of_its_voter", 4, anything, atomicity, &[COMMITTED, RESTARTED]),
         promise("a_decision_survives_the_crash_of_the_coordinator", 12, new_lives, atomicity, &[AFTER_CRASH]),
-        promise("in_doubt_nobody_guesses", 12, long_absences, nobody_guesses, &[ALL_IN_DOUBT]),
+        promise("in_doubt_nobody_guesses", 16, long_absences, nobody_guesses, &[ALL_IN_DOUBT]),
         promise("doubt_ends_once_everyone_is_back", 11, anything, termination, &[COMMITTED, RESTARTED]),
         promise("a_commit_is_applied_exactly_once", 48, duplicates, safety, &[COMMITTED, DUPLICATED]),
         promise("a_torn_record_costs_no_other", 48, torn_records, safety, &[AFTER_CRASH, WRITE_LOST]),
@@ -144,16 +144,18 @@ fn view_at(seen: &History, branch: NodeId, at_ms: u64) -> Option<&BranchView> {
 /// node that is up knows the outcome.
 fn nobody_guesses(seen: &History, counts: &mut Evidence) -> Verdict {
     let crash = seen.facts.iter().find(|noted| matches!(noted.fact, Fact::Crashed));
-    let Some(quiet_ms) = crash.map(|crash| crash.at_ms() + UNDER_WAY_MS) else { return Ok(()) };
-    let is_in_doubt = |branch| view_at(seen, branch, quiet_ms).is_some_and(|view| view.in_doubt > 0);
-    if !seen.nodes().skip(1).all(is_in_doubt) {
+    let Some(crash_ms) = crash.map(Noted::at_ms) else { return Ok(()) };
+    let is_in_doubt = |branch, at_ms| view_at(seen, branch, at_ms).is_some_and(|view| view.in_doubt > 0);
+    let all_in_doubt = |at_ms: &u64| seen.nodes().skip(1).all(|branch| is_in_doubt(branch, *at_ms));
+    // A branch may take its time to vote.
+    let Some(quiet_ms) = [crash_ms + UNDER_WAY_MS, crash_ms + ANSWER_MS].into_iter().find(all_in_doubt) else {
         return Ok(());
-    }
+    };
     counts.count(ALL_IN_DOUBT);
     let mut away = seen.facts.iter().filter(|noted| (quiet_ms + 1..seen.run.heal_ms).contains(&noted.at_ms()));
     let guess = away.find(|noted| matches!(&noted.fact, Fact::Shows(Some(view)) if view.in_doubt == 0));
     let Some(guess) = guess else { return Ok(()) };
-    let (branch, at_ms, since_ms) = (guess.node, thousands(guess.at_ms()), thousands(quiet_ms - UNDER_WAY_MS));
+    let (branch, at_ms, since_ms) = (guess.node, thousands(guess.at_ms()), thousands(crash_ms));
     Err(Breach::new(
         format!("{branch} stopped being in doubt while the coordinator was down and every branch was in doubt"),
         "it stays in doubt until it hears from a node that knows the outcome, and no node that is up knows it",

@@ -326,7 +326,11 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
 /// The coordinator crashes after it has asked for votes, and stays down for a long time. A branch may restart, too.
 pub fn long_absences(draw: &mut Draw) -> Schedule {
     let (branches, away_ms) = (draw.random.random_range(2..=3), draw.random.pick(&[3_000, 60_000]));
-    let when = When::At(draw.random.random_range(102..=112));
+    let when = match draw.index.checked_sub(12) {
+        None => When::At(draw.random.random_range(102..=112)),
+        // A coordinator may ask late, so the last schedules count its messages. Each allows for one more of another kind.
+        Some(others) => When::BeforeSend(branches as u32 + 1 + others as u32),
+    };
     let mut entries = vec![transfer(0, 101, 100, &first(branches)), crash(coordinator(), when, away_ms, Keep::Nothing)];
     let restart = crash(one_of(draw, branches), When::At(1_500), 10, Keep::Nothing);
     entries.extend(draw.random.random_bool(0.5).then_some(restart));

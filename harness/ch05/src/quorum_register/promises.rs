@@ -37,8 +37,8 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
     use Kind::{Clock, Crash, Delay, Duplication, Loss, OneWay, Partition};
     use evidence::{AT_THE_DEAD, CUT_OFF, DELIVERED, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
     use schedules::{
-        back_with_news, calm, costs, down_in_the_midst, half_done, left_behind, moving_majorities, trouble, two_lives,
-        two_writers, waits,
+        back_with_news, calm, costs, down_in_the_midst, half_done, lasting, left_behind, moving_majorities, trouble,
+        two_lives, two_writers, waits,
     };
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     let order = |name, draw, needs| promise(name, 12, draw, linearizable, needs);
@@ -49,17 +49,31 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
             |draw| if draw.index % 2 == 0 { calm(draw, 6, 20) } else { two_writers(draw) },
             &[READ, OVERLAPPING],
         ),
-        order(
+        promise(
             "a_write_comes_after_all_that_were_over",
-            |draw| if draw.index % 2 == 0 { trouble(draw, &[Clock, Partition]) } else { back_with_news(draw) },
+            13,
+            |draw| match draw.index {
+                12 => lasting(draw),
+                index if index % 2 == 0 => trouble(draw, &[Clock, Partition]),
+                _ => back_with_news(draw),
+            },
+            linearizable,
             &[READ, CUT_OFF],
         ),
-        order(
+        promise(
             "what_one_reader_saw_no_later_reader_unsees",
-            |draw| trouble(draw, &[OneWay, Partition]),
+            13,
+            |draw| if draw.index == 12 { lasting(draw) } else { trouble(draw, &[OneWay, Partition]) },
+            linearizable,
             &[READ, CUT_OFF],
         ),
-        order("an_older_write_never_wins", |draw| trouble(draw, &[Delay, Partition]), &[READ, CUT_OFF, OVERTAKEN]),
+        promise(
+            "an_older_write_never_wins",
+            13,
+            |draw| if draw.index == 12 { lasting(draw) } else { trouble(draw, &[Delay, Partition]) },
+            linearizable,
+            &[READ, CUT_OFF, OVERTAKEN],
+        ),
         promise(
             "less_than_a_majority_decides_nothing",
             24,
@@ -72,7 +86,13 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
             linearizable,
             &[READ, CUT_OFF, IN_VAIN],
         ),
-        order("a_replica_counts_once", |draw| trouble(draw, &[Duplication, Partition]), &[READ, CUT_OFF, DUPLICATED]),
+        promise(
+            "a_replica_counts_once",
+            13,
+            |draw| if draw.index == 12 { lasting(draw) } else { trouble(draw, &[Duplication, Partition]) },
+            linearizable,
+            &[READ, CUT_OFF, DUPLICATED],
+        ),
         order(
             "an_answer_counts_for_its_own_question_only",
             |draw| match draw.index {
@@ -107,10 +127,11 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
         ),
         promise(
             "every_history_is_linearizable",
-            80,
+            81,
             |draw| match draw.index {
+                79 => lasting(draw),
                 // Its story is long, so it comes after all other schedules.
-                79 => echoes(draw, 700, u64::MAX),
+                80 => echoes(draw, 700, u64::MAX),
                 index if index % 3 == 2 => left_behind(draw),
                 ..24 => trouble(draw, &Kind::ANY),
                 _ => anything(draw, WRITES),
@@ -120,13 +141,11 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
         ),
         promise(
             "a_request_is_answered_once",
-            20,
-            |draw| {
-                if draw.index < 6 {
-                    trouble(draw, &[Duplication, Delay, Loss, Crash])
-                } else {
-                    anything(draw, usize::MAX)
-                }
+            21,
+            |draw| match draw.index {
+                ..6 => trouble(draw, &[Duplication, Delay, Loss, Crash]),
+                6..20 => anything(draw, usize::MAX),
+                _ => lasting(draw),
             },
             answered_once,
             &[READ, DUPLICATED, LOST],

@@ -118,6 +118,19 @@ pub fn trouble(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     schedule(draw, nodes, 24, HEAL_MS, HEAL_MS, faults)
 }
 
+/// One node is cut off, and messages are lost, duplicated and delayed, for longer than a node may wait before it begins
+/// to work on a request. So even the slowest node meets these faults.
+pub fn lasting(draw: &mut Draw) -> Schedule {
+    let (nodes, span) = (size(draw), Span::new(0, HEAL_MS + PROMPT_MS));
+    let faults = vec![
+        Fault::Partition { side: vec![NodeId::new(draw.random.random_range(0..nodes))], span },
+        Fault::Lossy { percent: 30, span },
+        Fault::Duplicating { percent: 50, span },
+        Fault::Jittery { up_to_ms: 100, span },
+    ];
+    schedule(draw, nodes, 12, HEAL_MS, span.until_ms + 200, faults)
+}
+
 /// Repeatedly, a node boots, reads, crashes, and reads again after another node has written. The answers to its first
 /// read arrive late, and its wall clock shows the same time in both lives.
 pub fn two_lives(draw: &mut Draw) -> Schedule {

@@ -14,7 +14,7 @@ use super::mixed::{asked_after_a_return, goes_on, is_sound, lonely_heir, long_re
 use super::schedules::{
     NARROW_FROM_MS, anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all,
     everybody_asked, long_conflict, lost_leaders, narrow_links, nearly_calm, old_entries, returning_leaders,
-    second_reigns, strays, troublemaker,
+    second_reigns, slow_crashes, slow_strays, strays, troublemaker,
 };
 use super::workload::Consensus;
 
@@ -51,8 +51,20 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
     let reliable: Judge<History<Consensus>> = laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching);
     vec![
         promise("a_leader_is_elected_and_stays", 12, calm, elected_and_stays, &[ELECTED]),
-        promise("a_leader_has_the_votes_of_a_majority", 4, strays, laws!(Votes), STRAYED),
-        promise("a_term_has_one_leader", 4, strays, laws!(OneLeader, OneVote), STRAYED),
+        promise(
+            "a_leader_has_the_votes_of_a_majority",
+            5,
+            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
+            laws!(Votes),
+            STRAYED,
+        ),
+        promise(
+            "a_term_has_one_leader",
+            5,
+            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
+            laws!(OneLeader, OneVote),
+            STRAYED,
+        ),
         promise("a_new_leader_follows_a_lost_one", 10, lost_leaders, another_leads, &[SUCCEEDED]),
         promise("an_old_leader_steps_down", 6, returning_leaders, steps_down, &[DEPOSED]),
         promise("a_command_is_applied_by_every_node", 16, nearly_calm, applied_soon, &[ELECTED, APPLIED]),
@@ -63,10 +75,34 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             takes_or_names_the_leader,
             &[ASKED_FOLLOWER],
         ),
-        promise("commands_are_applied_in_order_and_once", 4, strays, laws!(Order), STRAYED),
-        promise("logs_that_agree_in_an_entry_agree_before_it", 4, strays, laws!(Matching), STRAYED),
-        promise("nothing_is_applied_before_a_majority_holds_it", 8, second_reigns, laws!(Majority), STRAYED),
-        promise("an_index_has_one_command", 6, strays, laws!(OneCommand), STRAYED),
+        promise(
+            "commands_are_applied_in_order_and_once",
+            5,
+            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
+            laws!(Order),
+            STRAYED,
+        ),
+        promise(
+            "logs_that_agree_in_an_entry_agree_before_it",
+            5,
+            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
+            laws!(Matching),
+            STRAYED,
+        ),
+        promise(
+            "nothing_is_applied_before_a_majority_holds_it",
+            9,
+            |draw| if draw.index < 8 { second_reigns(draw) } else { slow_strays(draw) },
+            laws!(Majority),
+            STRAYED,
+        ),
+        promise(
+            "an_index_has_one_command",
+            7,
+            |draw| if draw.index < 6 { strays(draw) } else { slow_strays(draw) },
+            laws!(OneCommand),
+            STRAYED,
+        ),
         promise(
             "a_crash_changes_neither_term_nor_vote_nor_log",
             7,
@@ -81,17 +117,41 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             reliable,
             &[APPLIED, RESTARTED, SECOND_LEADER],
         ),
-        promise("after_a_crash_the_log_is_applied_from_the_beginning", 6, crashes, laws!(Order), &[APPLIED_AGAIN]),
+        promise(
+            "after_a_crash_the_log_is_applied_from_the_beginning",
+            7,
+            |draw| if draw.index < 6 { crashes(draw) } else { slow_crashes(draw) },
+            laws!(Order),
+            &[APPLIED_AGAIN],
+        ),
         promise(
             "commands_survive_a_crash_of_every_node",
-            18,
-            crashes_of_all,
+            19,
+            |draw| if draw.index < 18 { crashes_of_all(draw) } else { slow_crashes(draw) },
             soundly!(recovers, &[]),
             &[APPLIED_AGAIN, WRITE_LOST],
         ),
-        promise("an_entry_of_an_old_term_is_not_committed_by_counting", 8, old_entries, laws!(Committed), &[PARTED]),
-        promise("a_leader_holds_everything_that_was_applied", 4, strays, laws!(Complete), STRAYED),
-        promise("what_comes_late_takes_nothing_back", 8, second_reigns, laws!(Kept), STRAYED),
+        promise(
+            "an_entry_of_an_old_term_is_not_committed_by_counting",
+            9,
+            |draw| if draw.index < 8 { old_entries(draw) } else { slow_strays(draw) },
+            laws!(Committed),
+            &[PARTED],
+        ),
+        promise(
+            "a_leader_holds_everything_that_was_applied",
+            5,
+            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
+            laws!(Complete),
+            STRAYED,
+        ),
+        promise(
+            "what_comes_late_takes_nothing_back",
+            9,
+            |draw| if draw.index < 8 { second_reigns(draw) } else { slow_strays(draw) },
+            laws!(Kept),
+            STRAYED,
+        ),
         promise(
             "a_node_that_cannot_win_keeps_nobody_from_winning",
             12,

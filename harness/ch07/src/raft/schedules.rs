@@ -193,6 +193,33 @@ pub fn strays(draw: &mut Draw) -> Schedule {
     healed(nodes, 2_300, entries)
 }
 
+/// Like [`strays`], but each election gets all the time that the contract allows.
+pub fn slow_strays(draw: &mut Draw) -> Schedule {
+    let cut_ms = ELECTION_MS + 500;
+    let span = Span::new(cut_ms + ELECTION_MS, cut_ms + ELECTION_MS + 600);
+    let entries = vec![
+        asks(ELECTION_MS, 1, 0),
+        cut_off_leader(cut_ms, span.until_ms - cut_ms),
+        asks(cut_ms + 20, about(draw, 2, 6), 0),
+        asks(span.from_ms, 10, 20),
+        Fault::Jittery { up_to_ms: 80, span }.into(),
+        Fault::Duplicating { percent: 50, span }.into(),
+    ];
+    healed(3, span.until_ms + 100, entries)
+}
+
+/// A node crashes in its first write, and all crash when they have applied some commands. There is time for the slowest
+/// election before the first crash, and after it.
+pub fn slow_crashes(draw: &mut Draw) -> Schedule {
+    let (node, elected_ms) = (n(draw.random.random_range(1..=3)), 2 * ELECTION_MS + 100);
+    let entries = vec![
+        Fault::Crash { node, when: When::BeforeSync(1), back_after_ms: Some(5), keep: Keep::Nothing }.into(),
+        asks(elected_ms, 3, 40),
+        crash(elected_ms + 600, Who::Everybody, 40),
+    ];
+    healed(3, elected_ms + 700, entries)
+}
+
 /// Like [`strays`], but every other run is a [`second_reign`].
 pub fn second_reigns(draw: &mut Draw) -> Schedule {
     if draw.index.is_multiple_of(2) { strays(draw) } else { second_reign(draw) }

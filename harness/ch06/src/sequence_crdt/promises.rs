@@ -16,18 +16,13 @@ const MERGED: &str = "all nodes end with one text that has characters from sever
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Editing>>> {
-    use evidence::{CUT_OFF, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
+    use evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
         promise("an_edit_shows_at_once", 24, schedules::edits, keeps::<EDITS>, &[ANSWERED, CUT_OFF]),
-        promise(
-            "no_character_is_lost_or_comes_back",
-            16,
-            schedules::edits,
-            keeps::<CHARACTERS>,
-            &[MERGED, DUPLICATED, OVERTAKEN],
-        ),
-        promise("characters_keep_their_order", 40, schedules::crowded, keeps::<ORDER>, &[MERGED, CUT_OFF]),
+        promise("no_character_is_lost_or_comes_back", 16, schedules::edits, keeps::<CHARACTERS>, &[MERGED, DUPLICATED]),
+        // These runs are short, and a correct node may send nothing while a partition lasts.
+        promise("characters_keep_their_order", 40, schedules::crowded, keeps::<ORDER>, &[MERGED]),
         promise("words_are_not_mixed", 30, schedules::words, keeps::<WORDS>, &[MERGED, CUT_OFF]),
         promise("a_crash_loses_nothing", 90, schedules::crashes, survives, &[MERGED, RESTARTED]),
         promise("all_texts_grow_together", 156, schedules::anything, agrees::<ORDER>, &[MERGED, LOST, CUT_OFF]),

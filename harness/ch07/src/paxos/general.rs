@@ -73,7 +73,6 @@ pub fn ballots(draw: &mut Draw) -> Schedule {
 /// fact that an acceptor must remember settles the outcome. The roles rotate, because node names often order ballots.
 pub fn close_calls(nth: usize, random: &mut Random) -> Schedule {
     let [a, b, c] = [[0, 1, 2], [2, 1, 0], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1]][nth % 6].map(NodeId::new);
-    // A turn is a proposer, its partner, and how many ballots the proposer uses up alone before the turn.
     let (turns, silence_ms) = match nth {
         // The fact is a new ballot for an old value, a promise after a promise, or a promise after an acceptance.
         0..6 => (vec![(a, c, 0), (b, c, 0), (c, a, 0)], 0),
@@ -81,27 +80,38 @@ pub fn close_calls(nth: usize, random: &mut Random) -> Schedule {
         12..18 => (vec![(c, a, 0), (b, a, 0), (b, c, 0), (a, c, 0)], 0),
         // The fact is a very old promise, or a very high ballot.
         18 | 19 => (vec![(b, c, 0), (a, c, 0)], LONGEST_RUN_MS - 2 * DECISION_MS),
-        _ => (vec![(b, c, 25), (a, c, MOST_REQUESTS - 30)], 0),
+        20 => (vec![(b, c, 25), (a, c, MOST_REQUESTS - 30)], 0),
+        // The fact is an acceptance after any number of promises, because any write may be the one that compacts a log.
+        21..53 => (vec![(a, c, nth as u64 - 21)], 0),
+        // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 64, 65, 100 or 101.
+        _ => (vec![(a, c, [62, 63, 98, 99][nth % 4])], 0),
     };
+    in_turns(&turns, silence_ms, b, random)
+}
+
+/// Plays these turns among three nodes, with a silence before the last turn, and then asks the node `next`. A turn is a
+/// proposer, its partner, and how many ballots the proposer uses up before the turn. The partner hears these ballots
+/// only if there is no other turn.
+fn in_turns(turns: &[(NodeId, NodeId, u64)], silence_ms: u64, next: NodeId, random: &mut Random) -> Schedule {
     let (mut entries, mut asks, mut at_ms) = (Entries::new(), Vec::new(), 10);
-    for (turn, &(node, partner, alone)) in turns.iter().enumerate() {
+    for (turn, &(node, partner, wasted)) in turns.iter().enumerate() {
         let is_last = turn + 1 == turns.len();
         at_ms += if is_last { silence_ms } else { 0 };
-        if alone > 0 {
-            let when = When::Every(3, Span::new(at_ms + 1, at_ms + 3 * alone));
-            entries.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing }.into());
-            entries.push(partition(&[node], at_ms, at_ms + 3 * alone - 1));
-        }
-        asks.extend((0..=alone).map(|nth| (at_ms + 3 * nth, node)));
-        at_ms += 3 * alone;
-        let (cut_ms, until_ms) = (at_ms + if is_last { 3 } else { 1 } * HOP_MS + 2, at_ms + 6 * HOP_MS);
         let side = if node == partner { vec![node] } else { vec![node, partner] };
+        if wasted > 0 {
+            let when = When::Every(3, Span::new(at_ms + 1, at_ms + 3 * wasted));
+            entries.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing }.into());
+            entries.push(partition(if turns.len() == 1 { &side } else { &side[..1] }, at_ms, at_ms + 3 * wasted - 1));
+        }
+        asks.extend((0..=wasted).map(|nth| (at_ms + 3 * nth, node)));
+        at_ms += 3 * wasted;
+        let (cut_ms, until_ms) = (at_ms + if is_last { 3 } else { 1 } * HOP_MS + 2, at_ms + 6 * HOP_MS);
         entries.extend([partition(&side, at_ms, until_ms), partition(&[node], cut_ms, until_ms)]);
         entries.push(crash(node, until_ms - 4, (!is_last).then_some(1)));
         entries.extend((node != partner && silence_ms == 0).then(|| crash(partner, until_ms - 4, Some(1))));
         at_ms = until_ms;
     }
-    asks.push((at_ms + 1, b));
+    asks.push((at_ms + 1, next));
     entries.extend(with_values(asks, random));
     let mut schedule = schedule(3, at_ms, entries);
     schedule.setup.latency_us = (1_000 * HOP_MS, 1_000 * HOP_MS);

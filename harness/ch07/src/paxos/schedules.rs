@@ -205,14 +205,24 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         5 | 6 => impatience(draw, FAULTY_MS),
         // These outages end at all moments of a long backoff.
         0..16 => outage(draw, 14_000 + 500 * draw.index, false),
-        22 | 23 | 26 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 700 * (draw.index - 22), false),
+        22 | 26 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 700 * (draw.index - 22), false),
         27..30 => lasting(draw, [3_000, 7_000, 20_000][draw.index as usize - 27]),
         _ => anything(draw, false),
     }
 }
 
+/// Attempts fail or compete during faults of these kinds. One run has no faults and lasts until the answers are due,
+/// so that even the slowest correct code decides.
+pub fn proposals(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
+    match draw.index {
+        19 => duel(draw),
+        index if index.is_multiple_of(4) => orphans(draw),
+        _ => rivalry(draw, kinds),
+    }
+}
+
 /// Only one node is asked, and it crashes in the middle of its attempt. Then there are no requests for a while.
-pub fn orphans(draw: &mut Draw) -> Schedule {
+fn orphans(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let at_ms = draw.random.random_range(10..=40);
     let back_after_ms = draw.random.random_bool(0.5).then_some(500);
@@ -324,7 +334,8 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => {}
         1..=4 => return long_ago(draw),
-        100..121 => return short(close_calls(draw.index as usize - 100, &mut draw.random)),
+        62..80 => return short(close_calls(draw.index as usize - 23, &mut draw.random)),
+        100..139 => return short(close_calls(draw.index as usize - 100, &mut draw.random)),
         80.. => return witnesses(draw),
         _ => return rivalry(draw, &[Kind::Crash]),
     }
@@ -360,12 +371,13 @@ fn witnesses(draw: &mut Draw) -> Schedule {
 }
 
 /// Long after a decision, with nothing to do in between, all nodes crash, and one is asked for another value.
+/// The run lasts until the answer is due, so that even the slowest correct code decides again.
 fn long_ago(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let at_ms = [1_000, 3_000, 10_000, 60_000][draw.index as usize % 4] + draw.random.random_range(0..=1_000);
     let asked = [propose(nodes[0], 7, 10), propose(nodes[1], 8, at_ms + 20)];
     let entries = asked.into_iter().chain(nodes.iter().map(|node| crash(*node, at_ms, Some(10))));
-    short(schedule(nodes.len(), at_ms + 20, entries.collect()))
+    schedule(nodes.len(), at_ms + 20, entries.collect())
 }
 
 /// Two of three nodes are asked, and a message takes exactly 5 ms, so the order of events can be calculated. For code

@@ -162,6 +162,29 @@ pub fn anything(draw: &mut Draw, is_cut_off: bool) -> Schedule {
     Schedule { setup: any_network(schedule.setup, random), ..schedule }
 }
 
+/// Nodes miss the decision of a proposer that stays up, and then a request comes. With `is_long`, a minority is cut off
+/// for nearly the whole run. Otherwise each of the other nodes crashes at another step of accepting or learning.
+pub fn missed(draw: &mut Draw, is_long: bool) -> Schedule {
+    let (nodes, nth) = (some_nodes(draw), draw.index as usize);
+    // The partitions end at different moments of a long backoff.
+    let heal_ms = if is_long { LONGEST_RUN_MS - DECISION_MS - 1 - 2_000 * (draw.index % 4) } else { 2 * DECISION_MS };
+    let asked = nodes[usize::from(nth.is_multiple_of(4))];
+    let mut asks = vec![(10, nodes[0]), (heal_ms + 1, asked)];
+    // The last request must reach everybody, however many requests before it could not.
+    let earlier = if is_long { [2, MOST_REQUESTS - 2, 0, 0][nth % 4] } else { 0 };
+    asks.extend((1..=earlier).map(|before| (heal_ms - 100 * before, asked)));
+    let mut entries = with_values(asks, &mut draw.random);
+    if is_long {
+        entries.push(partition(&nodes[nodes.len() / 2 + 1..], 0, heal_ms));
+    } else {
+        let steps = [When::BeforeOutput(1), When::BeforeSync(3), When::BeforeSync(2), When::BeforeSync(4)];
+        for (&node, &when) in nodes[1..].iter().zip(steps.iter().cycle().skip(nth)) {
+            entries.push(Fault::Crash { node, when, back_after_ms: Some(5), keep: Keep::Nothing }.into());
+        }
+    }
+    schedule(nodes.len(), heal_ms, entries)
+}
+
 /// One of the ways in which a few nodes lose contact with the others.
 fn outage(few: &[NodeId], many: &[NodeId], span: Span, random: &mut Random) -> Entries {
     let one_way =

@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
-use super::general::{anything, ballots, close_calls};
+use super::general::{anything, ballots, close_calls, missed};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -198,6 +198,15 @@ fn outage(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
     schedule(nodes.len(), heal_ms, entries)
 }
 
+/// The only proposer is paused in its first attempt, for nearly the whole run. So the answers that it gets are minutes
+/// old. It is cut off for a few more attempts, so a timeout that has adapted to these answers has to expire.
+fn overslept(draw: &mut Draw) -> Schedule {
+    let (nodes, heal_ms) = (some_nodes(draw), LONGEST_RUN_MS - DECISION_MS);
+    let (node, span) = (nodes[0], Span::new(11, heal_ms - DECISION_MS));
+    let entries = vec![propose(node, 7, 10), Fault::Pause { node, span }.into(), partition(&[node], 1_000, heal_ms)];
+    schedule(nodes.len(), heal_ms, entries)
+}
+
 /// Messages are lost while nodes are asked, and then the losses stop.
 pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
@@ -206,7 +215,8 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         // These outages end at all moments of a long backoff.
         0..16 => outage(draw, 14_000 + 500 * draw.index, false),
         22 | 26 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 700 * (draw.index - 22), false),
-        27..30 => lasting(draw, [3_000, 7_000, 20_000][draw.index as usize - 27]),
+        27 | 28 => lasting(draw, [3_000, 7_000][draw.index as usize - 27]),
+        29 => overslept(draw),
         _ => anything(draw, false),
     }
 }
@@ -233,7 +243,9 @@ fn orphans(draw: &mut Draw) -> Schedule {
 pub fn survivors(draw: &mut Draw) -> Schedule {
     match draw.index {
         0..16 => ballots(draw),
-        16..20 => outage(draw, 15_000 * (draw.index - 15), true),
+        16 | 17 => outage(draw, 15_000 * (draw.index - 15), true),
+        18 => overslept(draw),
+        19 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 10, true),
         _ => anything(draw, false),
     }
 }
@@ -261,8 +273,10 @@ pub fn duel(draw: &mut Draw) -> Schedule {
 /// Some nodes hear of the decision late or never. In the first schedules, the node that is asked after the last fault
 /// gets the decision in a message from before.
 pub fn stragglers(draw: &mut Draw) -> Schedule {
-    if draw.index >= 4 {
-        return anything(draw, draw.index % 4 == 1);
+    match draw.index {
+        0..4 => {}
+        30..40 => return missed(draw, draw.index < 34),
+        _ => return anything(draw, draw.index % 4 == 1),
     }
     let [from, unaware, to] = [0, 1, 2].map(|nth| NodeId::new((nth + draw.index as usize) % 5));
     let slow = Fault::SlowLink { from, to, by_ms: FAULTY_MS - 10, span: FAULTY };

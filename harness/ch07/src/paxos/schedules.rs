@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
-use super::general::{anything, ballots, close_calls};
+use super::general::{anything, ballots, close_calls, missed};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -198,6 +198,15 @@ fn outage(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
     schedule(nodes.len(), heal_ms, entries)
 }
 
+/// The only proposer is paused in its first attempt, for nearly the whole run. So the answers that it gets are minutes
+/// old. It is cut off for a few more attempts, so a timeout that has adapted to these answers has to expire.
+fn overslept(draw: &mut Draw) -> Schedule {
+    let (nodes, heal_ms) = (some_nodes(draw), LONGEST_RUN_MS - DECISION_MS);
+    let (node, span) = (nodes[0], Span::new(11, heal_ms - DECISION_MS));
+    let entries = vec![propose(node, 7, 10), Fault::Pause { node, span }.into(), partition(&[node], 1_000, heal_ms)];
+    schedule(nodes.len(), heal_ms, entries)
+}
+
 /// Messages are lost while nodes are asked, and then the losses stop.
 pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
@@ -205,14 +214,25 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         5 | 6 => impatience(draw, FAULTY_MS),
         // These outages end at all moments of a long backoff.
         0..16 => outage(draw, 14_000 + 500 * draw.index, false),
-        22 | 23 | 26 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 700 * (draw.index - 22), false),
-        27..30 => lasting(draw, [3_000, 7_000, 20_000][draw.index as usize - 27]),
+        22 | 26 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 700 * (draw.index - 22), false),
+        27 | 28 => lasting(draw, [3_000, 7_000][draw.index as usize - 27]),
+        29 => overslept(draw),
         _ => anything(draw, false),
     }
 }
 
+/// Attempts fail or compete during faults of these kinds. One run has no faults and lasts until the answers are due,
+/// so that even the slowest correct code decides.
+pub fn proposals(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
+    match draw.index {
+        19 => duel(draw),
+        index if index.is_multiple_of(4) => orphans(draw),
+        _ => rivalry(draw, kinds),
+    }
+}
+
 /// Only one node is asked, and it crashes in the middle of its attempt. Then there are no requests for a while.
-pub fn orphans(draw: &mut Draw) -> Schedule {
+fn orphans(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let at_ms = draw.random.random_range(10..=40);
     let back_after_ms = draw.random.random_bool(0.5).then_some(500);
@@ -223,7 +243,9 @@ pub fn orphans(draw: &mut Draw) -> Schedule {
 pub fn survivors(draw: &mut Draw) -> Schedule {
     match draw.index {
         0..16 => ballots(draw),
-        16..20 => outage(draw, 15_000 * (draw.index - 15), true),
+        16 | 17 => outage(draw, 15_000 * (draw.index - 15), true),
+        18 => overslept(draw),
+        19 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 10, true),
         _ => anything(draw, false),
     }
 }
@@ -251,8 +273,10 @@ pub fn duel(draw: &mut Draw) -> Schedule {
 /// Some nodes hear of the decision late or never. In the first schedules, the node that is asked after the last fault
 /// gets the decision in a message from before.
 pub fn stragglers(draw: &mut Draw) -> Schedule {
-    if draw.index >= 4 {
-        return anything(draw, draw.index % 4 == 1);
+    match draw.index {
+        0..4 => {}
+        30..40 => return missed(draw, draw.index < 34),
+        _ => return anything(draw, draw.index % 4 == 1),
     }
     let [from, unaware, to] = [0, 1, 2].map(|nth| NodeId::new((nth + draw.index as usize) % 5));
     let slow = Fault::SlowLink { from, to, by_ms: FAULTY_MS - 10, span: FAULTY };
@@ -324,7 +348,8 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => {}
         1..=4 => return long_ago(draw),
-        100..121 => return short(close_calls(draw.index as usize - 100, &mut draw.random)),
+        62..80 => return short(close_calls(draw.index as usize - 23, &mut draw.random)),
+        100..139 => return short(close_calls(draw.index as usize - 100, &mut draw.random)),
         80.. => return witnesses(draw),
         _ => return rivalry(draw, &[Kind::Crash]),
     }
@@ -360,12 +385,13 @@ fn witnesses(draw: &mut Draw) -> Schedule {
 }
 
 /// Long after a decision, with nothing to do in between, all nodes crash, and one is asked for another value.
+/// The run lasts until the answer is due, so that even the slowest correct code decides again.
 fn long_ago(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let at_ms = [1_000, 3_000, 10_000, 60_000][draw.index as usize % 4] + draw.random.random_range(0..=1_000);
     let asked = [propose(nodes[0], 7, 10), propose(nodes[1], 8, at_ms + 20)];
     let entries = asked.into_iter().chain(nodes.iter().map(|node| crash(*node, at_ms, Some(10))));
-    short(schedule(nodes.len(), at_ms + 20, entries.collect()))
+    schedule(nodes.len(), at_ms + 20, entries.collect())
 }
 
 /// Two of three nodes are asked, and a message takes exactly 5 ms, so the order of events can be calculated. For code

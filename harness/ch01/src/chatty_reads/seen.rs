@@ -235,6 +235,13 @@ impl Seen {
     }
 }
 
+impl WriteSeen {
+    /// The written value, as messages show it.
+    pub fn shown(&self) -> String {
+        shown(&Some(self.value.clone()))
+    }
+}
+
 impl ReadSeen {
     /// The value that the read returned, if any.
     pub fn value(&self) -> Option<&Option<Value>> {

@@ -21,7 +21,7 @@ pub fn sent_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 "other clients write to the store, too"
             };
             let breach = Breach::new(
-                format!("the write of {} to key {} was {sent}", write.value, write.key),
+                format!("the write of {} to key {} was {sent}", write.shown(), write.key),
                 format!("a put at {} ms: {why}", write.began_ms),
                 sent,
             );
@@ -55,7 +55,7 @@ pub fn told_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
             };
             let actual = format!("{told} at {} ms, when the store had {had}", write.ended_ms);
             let breach = Breach::new(
-                format!("the caller that wrote {} to key {} got {actual}", write.value, write.key),
+                format!("the caller that wrote {} to key {} got {actual}", write.shown(), write.key),
                 expected,
                 actual,
             );
@@ -97,7 +97,7 @@ fn never_held(seen: &Seen, write: &WriteSeen) -> Verdict {
     let gets = |read: &&ReadSeen| read.key == write.key && read.value() == Some(&Some(write.value.clone()));
     let Some(read) = seen.reads.iter().find(gets) else { return Ok(()) };
     let breach = Breach::new(
-        format!("the write of {} was not applied, but {} still got {}", write.value, read.name(), write.value),
+        format!("the write of {} was not applied, but {} still got {}", write.shown(), read.name(), write.shown()),
         "the value in the store: a write that returned an error may or may not have been applied",
         read.told(),
     );
@@ -126,7 +126,7 @@ fn no_older_error(seen: &Seen, write: &WriteSeen, read: &ReadSeen) -> Verdict {
         return Ok(());
     }
     let happened = format!("{} got an error that did not come from a fetch sent after the write", read.name());
-    let expected = format!("a newer answer: the write of {} returned at {} ms", write.value, write.ended_ms);
+    let expected = format!("a newer answer: the write of {} returned at {} ms", write.shown(), write.ended_ms);
     Err(Breach::new(happened, expected, read.told()).at(read.event))
 }
 
@@ -143,8 +143,8 @@ fn sees(seen: &Seen, write: &WriteSeen, applied: usize, read: &ReadSeen) -> Verd
         _ => format!("returned at {} ms", write.ended_ms),
     };
     let breach = Breach::new(
-        format!("the write of {} {ended}, and {} still got {}", write.value, read.name(), shown(value)),
-        format!("{} or newer; the store held {}", write.value, held.join(", then ")),
+        format!("the write of {} {ended}, and {} still got {}", write.shown(), read.name(), shown(value)),
+        format!("{} or newer; the store held {}", write.shown(), held.join(", then ")),
         format!("{} at {} ms", shown(value), read.ended_ms),
     );
     Err(breach.at(read.event))

@@ -154,6 +154,14 @@ fn changed_elsewhere(draw: &mut Draw) -> Schedule {
     plan(policy, entries)
 }
 
+/// Perhaps makes the first write of key 1 so slow that answers expire while it is in progress. Such a write may fail.
+fn slow_write(draw: &mut Draw, ttl_ms: u64) -> Vec<Entry> {
+    let (key, nth, late_ms) = (1, 1, draw.random.random_range(ttl_ms..=3 * ttl_ms));
+    let (there_ms, back_ms) = draw.random.pick(&[(late_ms, 0), (0, late_ms)]);
+    let faults = [Entry::Slow { op: Op::Write, key, nth, there_ms, back_ms }, Entry::Refused { key, nth }];
+    faults[..draw.random.pick(&[0, 1, 1, 2])].to_vec()
+}
+
 /// Answers that expired hours ago, read when a clock with too few bits has wrapped around to their arrival time. Hours
 /// and not weeks: a correct reader may look for expired answers every second, and would look millions of times.
 fn hours_later(draw: &mut Draw) -> Schedule {
@@ -184,10 +192,14 @@ pub fn expiring(draw: &mut Draw) -> Schedule {
         let from_ms = draw.random.random_range(100..=2 * ttl_ms);
         entries.push(Entry::Down { from_ms, to_ms: from_ms + ttl_ms });
     }
+    if entries.iter().any(|entry| matches!(entry, Entry::Write { .. })) {
+        entries.extend(slow_write(draw, ttl_ms));
+    }
     Plan { setup, entries }
 }
 
-/// Like [`changed_elsewhere`], but some keys do not exist at first. Another key exists and has an empty value.
+/// Like [`changed_elsewhere`], but some keys do not exist at first. Another key exists and has an empty value, or
+/// a missing key is written.
 pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
     const EMPTY: u32 = 77;
     let Plan { setup, mut entries } = changed_elsewhere(draw);
@@ -195,6 +207,9 @@ pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
     if draw.random.random_bool(0.4) {
         entries.push(Entry::Blank { key: EMPTY });
         entries.push(Entry::Repeat { from_ms: 30, key: EMPTY, count: 3, every_ms: 120 });
+    } else if draw.index >= 5 {
+        entries.push(Entry::Write { at_ms: draw.random.random_range(100..=setup.policy.ttl_ms), key: 1 });
+        entries.extend(slow_write(draw, setup.policy.ttl_ms));
     }
     Plan { setup, entries }
 }
@@ -270,15 +285,22 @@ fn an_old_favourite(draw: &mut Draw) -> Schedule {
 }
 
 /// The answers that were read most often and most recently expire in a full cache. Then as many new keys are read or
-/// written, and there is room for all of them.
+/// written, and there is room for all of them. The expired answers may be for missing keys, empty, or written values.
 fn expired_favourites(draw: &mut Draw) -> Schedule {
     let (count, others) = (draw.random.random_range(1..=4), [2, 5, 3, 40, 140][draw.index as usize % 5]);
     let policy = Policy { max_batch: 200, ttl_ms: 1_000, capacity: (count + others) as usize, ..roomy(draw) };
     let (old, first) = (draw.random.pick(&[1, 500]), 1_000);
     let new =
         [reads(1_150, first, count), Entry::Writes { at_ms: 1_150, first, count }][draw.index as usize % 2].clone();
-    let favourites = [0, 700, 800].map(|at_ms| reads(at_ms, old, count));
-    plan(policy, favourites.into_iter().chain([reads(500, 10, others), new, reads(1_400, 10, others)]).collect())
+    let mut entries = [0, 700, 800].map(|at_ms| reads(at_ms, old, count)).to_vec();
+    match draw.index % 6 {
+        0 | 3 => entries.extend((old..old + count).map(|key| Entry::Missing { key })),
+        1 => entries.extend((old..old + count).map(|key| Entry::Blank { key })),
+        2 => entries[0] = Entry::Writes { at_ms: 0, first: old, count },
+        _ => {}
+    }
+    entries.extend([reads(500, 10, others), new, reads(1_400, 10, others)]);
+    plan(policy, entries)
 }
 
 /// A few keys are read often, and many keys are read once, one after another; some of the few are missing. Or a few

@@ -58,12 +58,38 @@ fn long_wait(draw: &mut Draw, with_writes: bool) -> Schedule {
     plan(Policy { window_ms: 60_000, max_batch: 1, ..roomy(draw) }, entries)
 }
 
+/// Keys whose answers have expired and which another client has changed. A slow fetch of each key is overtaken by a
+/// write, often of the expired value, and a newer fetch begins. The callers of either fetch may give up while both are
+/// in flight. If `failing`, the older fetch and the write may fail.
+fn two_fetches(draw: &mut Draw, failing: bool) -> Schedule {
+    let (policy, random, mut entries) = (Policy { ttl_ms: 400, ..roomy(draw) }, &mut draw.random, Vec::new());
+    for key in 1..=6 {
+        let from_ms = u64::from(key - 1) * 2_000 + 600;
+        entries.extend([read(from_ms - 600, key), Entry::Elsewhere { at_ms: from_ms - 400, key }]);
+        let at_ms = from_ms + random.random_range(20..=60);
+        entries.push(if key % 3 == 0 { Entry::Write { at_ms, key } } else { Entry::WriteFirst { at_ms, key } });
+        for (nth, at_ms, leaves) in [(2, from_ms, key % 2 == 0), (3, from_ms + 150, random.random_bool(0.3))] {
+            let after_ms = from_ms + random.random_range(200..=290) - at_ms;
+            entries.push(if leaves { Entry::GivenUp { at_ms, key, after_ms } } else { read(at_ms, key) });
+            entries.push(Entry::Slow { op: Op::Fetch, key, nth, there_ms: 0, back_ms: random.random_range(230..=420) });
+        }
+        entries.push(Entry::Repeat { from_ms: from_ms + 300, key, count: 3, every_ms: 220 });
+        let to_ms = from_ms + 60;
+        let faults = [Entry::Damaged { key, from_ms, to_ms }, Entry::Unsure { key, nth: 1, damaged: false }];
+        entries.extend(faults.into_iter().filter(|_| failing && random.random_bool(0.4)));
+    }
+    plan(policy, entries)
+}
+
 /// Keys that are read at random while up to three writes of each are in progress. Any call may be slow, and the caller
 /// of a write may give up. The early readers of the last key all give up, so its writes meet fetches that no caller
-/// waits for. If `failing`, fetches and writes may fail as well. Or a [`long_wait`].
+/// waits for. If `failing`, fetches and writes may fail as well. Or a [`long_wait`], or [`two_fetches`].
 fn tangle(draw: &mut Draw, failing: bool) -> Schedule {
     if draw.index % 40 == 39 {
         return long_wait(draw, true);
+    }
+    if draw.index % 40 >= 37 {
+        return two_fetches(draw, failing);
     }
     let (policy, random, mut entries) = (roomy(draw), &mut draw.random, Vec::new());
     for key in 1..=5 {

@@ -67,8 +67,8 @@ use serde::{Deserialize, Serialize};
 /// Three things are up to you. First, whether the end of an attempt that began before the ejection shortens the
 /// ejection (a success) or restarts it (a failure). Second, how failures count while all instances are ejected. Third,
 /// what happens when a higher version says that an instance is up (even if it was up before): the instance may start
-/// fresh, or keep its earlier failures and its ejection. Whatever you choose, an instance that was ejected gets an
-/// attempt again, at the latest when a probe would be due.
+/// fresh, or keep any of these: its earlier failures, its ejection, and its probe in flight. Whatever you choose, an
+/// instance that was ejected gets an attempt again, at the latest when a probe would be due.
 ///
 /// # Limits
 ///

@@ -7,8 +7,9 @@ mod news;
 
 use harness::exercise::{Judge, Promise};
 
+use super::contract::Status;
 use super::schedules::Aim::{Progress, Safety, Shares};
-use super::schedules::{self, endless, failing, interrupted, nobody_left, or_mixed, restless};
+use super::schedules::{self, Loss, endless, failing, interrupted, last_one, nobody_left, or_mixed, restless};
 use super::seen::Seen;
 use super::world::Fleet;
 
@@ -25,13 +26,11 @@ pub fn all() -> Vec<Promise<Fleet>> {
         ),
         promise(
             "a_failed_call_is_tried_once_more_elsewhere",
-            22,
-            |draw| {
-                if draw.index == 21 {
-                    restless(draw, true)
-                } else {
-                    or_mixed(draw, 10, schedules::single_failures, Safety)
-                }
+            23,
+            |draw| match draw.index {
+                21 => restless(draw, true),
+                22 => last_one(draw, Loss::Ejected),
+                _ => or_mixed(draw, 10, schedules::single_failures, Safety),
             },
             calls::tried_once_more,
             &[calls::TRIED_TWICE, calls::NOWHERE_ELSE],
@@ -91,11 +90,12 @@ pub fn all() -> Vec<Promise<Fleet>> {
         ),
         promise(
             "an_ejected_instance_is_probed",
-            11,
+            12,
             |draw| match draw.index {
                 3 => endless(draw, true),
                 8 => failing(draw),
                 10 => restless(draw, true),
+                11 => last_one(draw, Loss::TimesOut),
                 _ => or_mixed(draw, 3, failing, Progress),
             },
             health::probed,
@@ -125,7 +125,11 @@ pub fn all() -> Vec<Promise<Fleet>> {
         promise(
             "with_everybody_ejected_calls_still_go_out",
             10,
-            schedules::everybody,
+            |draw| match draw.index {
+                8 => last_one(draw, Loss::Leaves(Status::Draining)),
+                9 => last_one(draw, Loss::Leaves(Status::Departed)),
+                _ => schedules::everybody(draw),
+            },
             health::still_tries,
             &[health::EVERYBODY, health::BACK],
         ),

@@ -4,14 +4,48 @@ use sim::Pick;
 
 use super::*;
 
-/// One of two instances always refuses: until the highest `eject_after` is reached, or through nearly 100 ejections.
+/// One of two instances always fails: until the highest `eject_after` is reached, or through nearly 100 ejections. On
+/// the way to the highest `eject_after`, some timeouts come between the refusals.
 pub fn endless(draw: &mut Draw, many_ejections: bool) -> Schedule {
     let mut setup = setup(draw, 2);
     let (eject_after, eject_ms, every_ms) = if many_ejections { (2, 301, 310) } else { (MOST_FAILURES, 65_000, 30) };
     setup.policy = Policy { eject_after, eject_ms, ..setup.policy };
-    let fails = Entry::Fails { instance: any_of(draw, 2), from_ms: 0, to_ms: FOR_EVER_MS, how: NetworkError::Refused };
+    let instance = any_of(draw, 2);
+    let hangs = Entry::Fails { instance, from_ms: 3_000, to_ms: 3_200, how: NetworkError::TimedOut };
+    let fails = Entry::Fails { instance, from_ms: 0, to_ms: FOR_EVER_MS, how: NetworkError::Refused };
     let (early, late) = if many_ejections { (99, calls(40_000, 45, 3)) } else { (460, calls(70_000, 20, 300)) };
-    Plan { setup, entries: vec![calls(START_MS, early, every_ms), late, fails] }
+    let faults = (!many_ejections).then_some(hangs).into_iter().chain([fails]);
+    Plan { setup, entries: [calls(START_MS, early, every_ms), late].into_iter().chain(faults).collect() }
+}
+
+/// What happens to the last instance that may get calls.
+#[derive(Clone, Copy)]
+pub enum Loss {
+    /// It gets this status while it has an attempt in flight.
+    Leaves(Status),
+    /// It is ejected too, while the other instance is being probed.
+    Ejected,
+    /// One attempt times out there. So the second attempt is the other instance's probe, and its caller gives up.
+    TimesOut,
+}
+
+/// One of two instances hangs, and is ejected from about 400 ms to 1,400 ms. That leaves a balancer no choice, so every
+/// design meets the loss of the other instance in the same state.
+pub fn last_one(draw: &mut Draw, loss: Loss) -> Schedule {
+    let mut setup = Setup { answers_after_ms: 200, ..setup(draw, 2) };
+    setup.policy = Policy { eject_after: 2, eject_ms: 1_000, ..setup.policy };
+    let fails = |number, from_ms, to_ms, how| Entry::Fails { instance: InstanceId(number), from_ms, to_ms, how };
+    let mut entries = vec![calls(START_MS, 12, 0), fails(1, 0, FOR_EVER_MS, NetworkError::TimedOut)];
+    entries.extend(match loss {
+        Loss::Leaves(status) => vec![calls(1_000, 1, 0), news(1_020, InstanceId(2), 2, status), calls(1_050, 6, 100)],
+        Loss::Ejected => vec![fails(2, 1_000, FOR_EVER_MS, NetworkError::Refused), calls(1_450, 10, 20)],
+        Loss::TimesOut => vec![
+            fails(2, 1_200, 1_220, NetworkError::TimedOut),
+            Entry::Calls { from_ms: 1_200, count: 1, every_ms: 0, give_up_after_ms: Some(400) },
+            calls(2_000, 41, 10),
+        ],
+    });
+    Plan { setup, entries }
 }
 
 /// All instances are ejected, and one call finds them so. Then a new instance joins, and finally all instances depart.

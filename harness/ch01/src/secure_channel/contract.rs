@@ -45,7 +45,7 @@ use serde::{Deserialize, Serialize};
 /// In TLS 1.3, a client's `open` may succeed before the server has checked the client's certificate. If the server
 /// refuses the certificate, `receive` fails.
 ///
-/// # Limits of the checks
+/// # Limits
 ///
 /// A message may contain any bytes. In a session, your end sends at most 1,100 messages, from at most 400 tasks at a
 /// time, and receives at most 4,100. Each direction carries at most 1,200,000 bytes of messages, perhaps as one message.

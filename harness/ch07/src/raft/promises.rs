@@ -47,24 +47,16 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         draw,
         judge,
     };
+    // The last run waits for nodes that are slow to elect a leader.
+    let strayed = |name, judge| {
+        promise(name, 5, |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) }, judge, STRAYED)
+    };
     let applied_soon = |seen: &_, counts: &mut _| applied_in_time(seen, counts, 0, APPLY_MS);
     let reliable: Judge<History<Consensus>> = laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching);
     vec![
         promise("a_leader_is_elected_and_stays", 12, calm, elected_and_stays, &[ELECTED]),
-        promise(
-            "a_leader_has_the_votes_of_a_majority",
-            5,
-            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
-            laws!(Votes),
-            STRAYED,
-        ),
-        promise(
-            "a_term_has_one_leader",
-            5,
-            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
-            laws!(OneLeader, OneVote),
-            STRAYED,
-        ),
+        strayed("a_leader_has_the_votes_of_a_majority", laws!(Votes)),
+        strayed("a_term_has_one_leader", laws!(OneLeader, OneVote)),
         promise("a_new_leader_follows_a_lost_one", 10, lost_leaders, another_leads, &[SUCCEEDED]),
         promise("an_old_leader_steps_down", 6, returning_leaders, steps_down, &[DEPOSED]),
         promise("a_command_is_applied_by_every_node", 16, nearly_calm, applied_soon, &[ELECTED, APPLIED]),
@@ -75,20 +67,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             takes_or_names_the_leader,
             &[ASKED_FOLLOWER],
         ),
-        promise(
-            "commands_are_applied_in_order_and_once",
-            5,
-            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
-            laws!(Order),
-            STRAYED,
-        ),
-        promise(
-            "logs_that_agree_in_an_entry_agree_before_it",
-            5,
-            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
-            laws!(Matching),
-            STRAYED,
-        ),
+        strayed("commands_are_applied_in_order_and_once", laws!(Order)),
+        strayed("logs_that_agree_in_an_entry_agree_before_it", laws!(Matching)),
         promise(
             "nothing_is_applied_before_a_majority_holds_it",
             9,
@@ -138,13 +118,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             laws!(Committed),
             &[PARTED],
         ),
-        promise(
-            "a_leader_holds_everything_that_was_applied",
-            5,
-            |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) },
-            laws!(Complete),
-            STRAYED,
-        ),
+        strayed("a_leader_holds_everything_that_was_applied", laws!(Complete)),
         promise(
             "what_comes_late_takes_nothing_back",
             9,

@@ -138,7 +138,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             11,
             |draw| if draw.index < 2 { long_conflict(draw) } else { outage(draw) },
             goes_on,
-            &[MENDED],
+            &[MENDED, SECOND_LEADER],
         ),
         promise(
             "what_has_arrived_is_not_sent_again",

@@ -11,7 +11,7 @@ use sim::Pick;
 
 use super::contract::Member;
 use super::fleets::Shape::{Full, Heavy, Middle, Small};
-use super::fleets::{Fleet, MOVED_KEYS, count_of_replicas, fleet, keys, told, widening};
+use super::fleets::{Fleet, MOVED_KEYS, count_of_replicas, equal, fleet, keys, told, widening};
 use super::histories::{Step, in_words};
 use super::instance::{Keys, Make};
 use super::promises::PLACED;
@@ -59,6 +59,10 @@ fn fleet_and_member() -> impl Strategy<Value = (Fleet, Member)> {
 
 /// A member joins, or all members join one after another.
 pub fn join(index: u64) -> BoxedStrategy<Change> {
+    // The mistake that everybody makes first should have the plainest story.
+    if index == 0 {
+        return Just(single(equal(2), Step::Join(Member(3), 1), Keys::users(MOVED_KEYS), 1)).boxed();
+    }
     let drawn = (count_of_replicas(), fleet(1..=7, 1..=2), (25u32..=40).no_shrink(), new_weight(), keys(MOVED_KEYS));
     let one = drawn.prop_map(|(count, fleet, member, weight, keys)| {
         single(fleet, Step::Join(Member(member), weight), keys, count)

@@ -6,7 +6,7 @@ use similarity::{Exercise, Options, compare};
 
 /// Variants that were made by changing the solution or another variant, as their first lines say: they are like it, and are to be
 /// found.
-const TAKEN_FROM_ANOTHER: [(&str, &str); 16] = [
+const TAKEN_FROM_ANOTHER: [(&str, &str); 25] = [
     ("secure_channel", "solution and record_by_record"),
     ("gossip_broadcast", "in_bursts and version_vectors"),
     ("or_set", "solution and lazy"),
@@ -14,6 +14,15 @@ const TAKEN_FROM_ANOTHER: [(&str, &str); 16] = [
     ("raft", "solution and textbook"),
     ("vector_clock", "solution and confirmed"),
     ("quorum_register", "solution and picks_up_again"),
+    ("quorum_register", "solution and begins_late"),
+    ("quorum_register", "begins_late and picks_up_again"),
+    ("counters", "acknowledged and lazy"),
+    ("counters", "acknowledged and lives"),
+    ("counters", "lazy and lives"),
+    ("sequence_crdt", "solution and gossips_rarely"),
+    ("raft", "solution and elects_late"),
+    ("raft", "elects_late and textbook"),
+    ("two_phase_commit", "solution and asks_late"),
     ("replicated_kv", "solution and silent"),
     ("membership_change", "solution and asks_first"),
     ("membership_change", "solution and jointly"),
@@ -36,13 +45,16 @@ fn a_copy_with_one_passage_changed_stays_far_above_the_threshold() {
 
 #[test]
 fn solutions_of_another_design_stay_below_the_threshold() {
+    let mut misjudged = Vec::new();
     for specimens in specimens::of_the_course() {
         for (pair, share) in specimens.designs() {
             let taken = TAKEN_FROM_ANOTHER.contains(&(&specimens.exercise, &pair));
-            let threshold = Options::default().share;
-            assert_eq!(share >= threshold, taken, "{}: {pair} {share:.2}", specimens.exercise);
+            if (share >= Options::default().share) != taken {
+                misjudged.push(format!("{}: {pair} {share:.2}", specimens.exercise));
+            }
         }
     }
+    assert_eq!(misjudged, [""; 0]);
 }
 
 #[test]

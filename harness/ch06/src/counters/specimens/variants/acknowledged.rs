@@ -1,4 +1,5 @@
 //! Sends its own entry until it is acknowledged, and then nothing at all. So a receiver syncs before it acknowledges.
+//! It was made by changing the variant `lazy`.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
 //! Counts under a new name after every boot, and sends so rarely that its messages may never overtake each other.
+//! It was made by changing the variant `lazy`.
 
 use std::collections::BTreeMap;
 

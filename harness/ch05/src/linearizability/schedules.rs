@@ -189,9 +189,9 @@ pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
         7 => return Just(Case { history: alone(), before: Vec::new() }).boxed(),
         9 => Just(relay(most as u32 - 1, 3, 3)).boxed(),
         0 | 10 => general(65..=140, MOST_AT_ONCE, Style::Tight),
-        // Only one history has both limits at once, because it takes an unoptimised checker most of a second.
-        19 => general(most..=most, MOST_AT_ONCE, style),
-        11 | 15 | 22 => general(most..=most, 4, style),
+        // Few histories have both limits at once, because each takes an unoptimised checker most of a second.
+        19 | 22 => general(most..=most, MOST_AT_ONCE, style),
+        11 | 15 => general(most..=most, 4, style),
         13 | 16 | 21 | 23 => general(most..=most, 4 - index as usize % 4, style),
         17 | 20 => general(most..=most, 4 - index as usize % 4, Style::Late),
         // In these short histories, the steps run out at many different points.

@@ -3,8 +3,9 @@
 //! The crate encodes and decodes readings; the framing is ours. Its errors are texts without a position. So the kind of
 //! error is parsed from the text, and the position is where the crate stopped reading.
 //!
-//! Two promises are not kept. The crate leaves out -0.0, which is not zero, so its sign is lost; and it skips groups in unknown
-//! fields, which the contract refuses.
+//! The crate differs from the contract in three ways. It leaves out -0.0, which is not zero, so its sign is lost. It skips
+//! groups in unknown fields, which the contract refuses. And it counts an unknown field as a level of nesting, so it refuses
+//! one in the deepest reading that is allowed.
 
 use ch01::wire_format::{DecodeError, DecodeFault, FrameError, MAX_PAYLOAD_BYTES, Reading, WireFormat, crc32c};
 use prost::Message;
@@ -109,7 +110,11 @@ impl WireFormat for Codec {
             return Err(error);
         }
         match self.next_frame() {
-            Ok(None) => Ok(None),
+            Ok(None) => {
+                // A large piece must not leave a large buffer behind.
+                self.buffer.shrink_to_fit();
+                Ok(None)
+            }
             Ok(Some((begin, end))) => {
                 let reading = self.decode(&self.buffer[begin..end]).map_err(FrameError::Payload);
                 self.buffer.drain(..end + 4);

@@ -132,7 +132,7 @@ fn keys_are_random(seen: &Seen) -> Verdict {
     let actual = format!("about {bits:.0} bits or fewer, in keys such as {:?} and {:?}", keys[0], keys[1]);
     let last_ms = seen.attempts.last().map_or(0, |last| last.at_ms);
     let breach = Breach::new(what, "at least 64 random bits in every key", actual);
-    Err(breach.noted(last_ms, Lane::WORLD, "the keys have too few random bits".to_owned()))
+    Err(breach.noted(last_ms, Lane::WORLD, "the keys have too few random bits".to_owned()).briefly())
 }
 
 /// A call returns only its own receipt.

@@ -79,8 +79,9 @@ fn waves(random: &mut Random, policy: Policy, unit_ms: u64, most: u32) -> Schedu
         from_ms += among(random, &[0..=20 * unit_ms, 0..=2 * policy.deadline_ms, 0..=LIFE_MS, LIFE_MS..=LIFE_MS]);
         total += count;
     }
-    let faulty = (1..=random.random_range(total..=4 * total + 2))
-        .filter_map(|attempt| random.random_bool(0.85).then(|| fate(attempt, any_fate(random, &policy, unit_ms))));
+    let faulty = (1..=random.random_range(total..=4 * total + 2)).filter_map(|attempt| {
+        if random.random_bool(0.85) { Some(fate(attempt, any_fate(random, &policy, unit_ms))) } else { None }
+    });
     entries.extend(faulty);
     entries.extend(random.pick(&[None, Some(Fate::RequestLost), Some(Fate::Unreachable)]).map(|end| for_good(0, end)));
     one_client(policy, entries)

@@ -174,7 +174,9 @@ fn troubles(random: &mut Random, run: &mut Run, asked: &[(u64, Transfer)], count
                 span.until_ms = at_ms + period_ms * random.pick(&[2, 4, 20]);
                 faults.push(crash(node, When::Every(period_ms, span), 1));
             }
-            7..=9 if std::mem::take(&mut may_delay) => faults.extend(delays(random, run, (node, to), span, postings)),
+            kind if (7..=9).contains(&kind) && std::mem::take(&mut may_delay) => {
+                faults.extend(delays(random, run, (node, to), span, postings))
+            }
             6..=8 => faults.push(Fault::Partition { side: vec![node], span }),
             9..=12 => faults.push(Fault::OneWay { from: vec![node], to: vec![to], span }),
             _ => faults.push(Fault::Lossy { percent: random.pick(&[10, 50, 90]), span }),

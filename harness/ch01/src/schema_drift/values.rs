@@ -44,7 +44,7 @@ pub struct Given<T> {
 }
 
 impl<T> Given<T> {
-    /// The same document, with something else to do or to expect.
+    /// This document, with something else to do or to expect.
     pub fn map<U>(self, then: impl FnOnce(T, &Value) -> U) -> Given<U> {
         Given { version: self.version, what: self.what, then: then(self.then, &self.document), document: self.document }
     }

@@ -6,22 +6,16 @@ use similarity::{Exercise, Options, compare};
 
 /// Variants that were made by changing the solution or another variant, as their first lines say: they are like it, and are to be
 /// found.
-const TAKEN_FROM_ANOTHER: [(&str, &str); 25] = [
+const TAKEN_FROM_ANOTHER: &[(&str, &str)] = &[
     ("secure_channel", "solution and record_by_record"),
     ("gossip_broadcast", "in_bursts and version_vectors"),
-    ("or_set", "solution and lazy"),
     ("failure_detector", "solution and beating"),
     ("raft", "solution and textbook"),
     ("vector_clock", "solution and confirmed"),
     ("quorum_register", "solution and picks_up_again"),
-    ("quorum_register", "solution and begins_late"),
-    ("quorum_register", "begins_late and picks_up_again"),
     ("counters", "acknowledged and lazy"),
     ("counters", "acknowledged and lives"),
     ("counters", "lazy and lives"),
-    ("sequence_crdt", "solution and gossips_rarely"),
-    ("raft", "solution and elects_late"),
-    ("raft", "elects_late and textbook"),
     ("two_phase_commit", "solution and asks_late"),
     ("replicated_kv", "solution and silent"),
     ("membership_change", "solution and asks_first"),

@@ -1,4 +1,4 @@
-//! What the checks are tried on: files from the repository, and mutants made from the solution.
+//! What the checks are tried on: files from the repository, and edits of them.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -53,7 +53,18 @@ pub struct Mutant {
     pub moves: Vec<Move>,
 }
 
-/// A further edit of a mutant.
+/// A variant that differs from the solution or from another variant in a few places: `variants/NAME.toml`. A copy would
+/// miss every later correction of its original.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct EditedVariant {
+    /// The variant with a file of its own that is edited, if it isn't the solution.
+    of: Option<String>,
+    #[serde(rename = "edit")]
+    edits: Vec<Edit>,
+}
+
+/// One change in the text of a specimen.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Edit {
@@ -189,8 +200,8 @@ pub fn collect<'c>(
         collector.add(Kind::Solution, "solution", solution);
         collector.stub(&text)?;
         collector.mutants(&text)?;
+        collector.variants(&text)?;
     }
-    collector.variants();
     let null = collector.folder().join("null.rs");
     if collector.read(&null).is_some() {
         collector.add(Kind::Null, "null", null);
@@ -284,21 +295,51 @@ impl Collector<'_> {
         Ok(())
     }
 
-    fn variants(&mut self) {
-        let folder = self.folder().join("variants");
-        let entries = fs::read_dir(&folder).into_iter().flatten().flatten().map(|entry| entry.path());
-        let mut files: Vec<PathBuf> = entries.filter(|path| path.extension().is_some_and(|ext| ext == "rs")).collect();
+    fn variants(&mut self, solution: &str) -> Result<(), Failure> {
+        let folder = self.folder();
+        let entries = fs::read_dir(folder.join("variants")).into_iter().flatten().flatten();
+        let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
+        files.retain(|path| path.extension().is_some_and(|ext| ext == "rs" || ext == "toml"));
         files.sort();
-        for file in files {
-            let stem = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
+        for mut file in files {
+            let (stem, name) = (file.file_stem().unwrap_or_default().to_string_lossy().into_owned(), self.name(&file));
             if !is_snake_case(&stem) {
-                let name = self.name(&file);
                 self.problem(format!("{name}: the name of a variant must be in snake_case"));
                 continue;
             }
-            self.add(Kind::Variant(stem.clone()), &format!("variant_{stem}"), file);
+            let suffix = format!("variant_{stem}");
+            if file.extension().is_some_and(|ext| ext == "toml") {
+                match variant(&folder, &stem, solution) {
+                    Ok(text) => file = self.made(&suffix, &text)?,
+                    Err(why) => {
+                        self.problem(format!("variant `{stem}`: {why}"));
+                        continue;
+                    }
+                }
+            }
+            self.add(Kind::Variant(stem), &suffix, file);
         }
+        Ok(())
     }
+}
+
+/// A file in the folder of specimens, with the line breaks that edits expect.
+fn read(folder: &Path, file: &str) -> Result<String, String> {
+    let text = fs::read_to_string(folder.join(file)).map_err(|error| format!("{file} can't be read: {error}"))?;
+    Ok(text.replace("\r\n", "\n"))
+}
+
+/// The code of a variant: its own file, or the result of its edits.
+fn variant(folder: &Path, name: &str, solution: &str) -> Result<String, String> {
+    let Ok(edits) = read(folder, &format!("variants/{name}.toml")) else {
+        return read(folder, &format!("variants/{name}.rs"));
+    };
+    if folder.join(format!("variants/{name}.rs")).exists() {
+        return Err(format!("variants/{name}.rs and variants/{name}.toml have the same name; rename one"));
+    }
+    let EditedVariant { of, edits } = toml::from_str(&edits).map_err(|error| error.to_string())?;
+    let original = of.map_or_else(|| Ok(solution.to_owned()), |of| read(folder, &format!("variants/{of}.rs")))?;
+    edited(original, &edits)
 }
 
 /// Whether a name is in snake_case. It becomes a part of a module's name.
@@ -326,22 +367,17 @@ impl Mutant {
         if !is_snake_case(&self.name) {
             return Err("its name is not in snake_case".to_owned());
         }
-        let read = |kind: &str, name: &str| {
-            let text = fs::read_to_string(folder.join(kind).join(format!("{name}.rs")));
-            text.map(|text| text.replace("\r\n", "\n"))
-                .map_err(|error| format!("{kind}/{name}.rs can't be read: {error}"))
-        };
         let first = match (&self.of, &self.replace, &self.with) {
-            (None, None, None) if self.and.is_empty() => read("mutants", &self.name),
+            (None, None, None) if self.and.is_empty() => read(folder, &format!("mutants/{}.rs", self.name)),
             (None, Some(replace), Some(with)) => edit(solution, replace, with),
-            (Some(of), Some(replace), Some(with)) => edit(&read("variants", of)?, replace, with),
+            (Some(of), Some(replace), Some(with)) => edit(&variant(folder, of, solution)?, replace, with),
             _ => {
                 Err("an edit needs both `replace` and `with`; a mutant with its own file has neither, and no `of` or \
                      `and`"
                     .to_owned())
             }
         };
-        self.and.iter().try_fold(first?, |text, more| edit(&text, &more.replace, &more.with))
+        edited(first?, &self.and)
     }
 
     /// Whether the mutant is the solution with a few edits.
@@ -362,6 +398,14 @@ pub fn edit(text: &str, replace: &str, with: &str) -> Result<String, String> {
         1 => Ok(text.replacen(replace, with, 1)),
         count => Err(format!("the text to replace occurs {count} times instead of once")),
     }
+}
+
+/// The text after all these edits, in their order.
+///
+/// # Errors
+/// If one of them fails as [`edit`] does.
+pub fn edited(text: String, edits: &[Edit]) -> Result<String, String> {
+    edits.iter().try_fold(text, |text, next| edit(&text, &next.replace, &next.with))
 }
 
 #[cfg(test)]
@@ -399,6 +443,22 @@ mod tests {
         assert!(refused("", "1").contains("mutants/m.rs can't be read"));
         assert!(refused("of = 'v'\nreplace = '1'\nwith = '2'", "1").contains("variants/v.rs can't be read"));
     }
+
+    #[test]
+    fn a_variant_may_be_an_edit_and_have_mutants() {
+        let folder = crate::files::tests::Scratch::new("variants");
+        folder.write("variants/whole.rs", "b + 1");
+        folder.write("variants/slow.toml", "[[edit]]\nreplace = '1'\nwith = '9'");
+        folder.write("variants/both.toml", "of = 'whole'\n[[edit]]\nreplace = '1'\nwith = '9'");
+        let code = |name| variant(&folder.0, name, "a + 1");
+        assert_eq!(["whole", "slow", "both"].map(|name| code(name).unwrap()), ["b + 1", "a + 9", "b + 9"]);
+        let too_slow = mutant("of = 'slow'\nreplace = '9'\nwith = '10'");
+        assert_eq!(too_slow.text(&folder.0, "a + 1").as_deref(), Ok("a + 10"));
+        assert!(variant(&folder.0, "slow", "a + 2").unwrap_err().contains("0 times"));
+        folder.write("variants/slow.rs", "c");
+        assert!(code("slow").unwrap_err().contains("the same name"));
+    }
+
     #[test]
     fn what_a_search_has_caught_needs_no_other_seed() {
         let (name, chapter, exercise) = ("m".into(), "ch01".into(), "e".into());

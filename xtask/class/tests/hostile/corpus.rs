@@ -220,7 +220,7 @@ impl Edited {
             (None, None) => code,
             _ => return Err("an edit has both `replace` and `with`".to_owned()),
         };
-        let code = self.and.iter().try_fold(first, |code, more| specimen::edit(&code, &more.replace, &more.with))?;
+        let code = specimen::edited(first, &self.and)?;
         Ok(format!("//! {}\n//!\n//! {}\n{code}", entry.tries, self.why.replace('\n', "\n//! ")))
     }
 }

@@ -355,10 +355,15 @@ fn late_renewals(draw: &mut Draw) -> Schedule {
     let (mut entries, end_ms) = (Vec::new(), 8_800);
     for at_ms in (10..end_ms).step_by(2_200) {
         let (from_ms, late_ms) = (at_ms + draw.random.random_range(100..=400), draw.random.random_range(500..LEASE_MS));
-        let late = |by_ms| slow(service(), client(1), by_ms, Span::new(from_ms, from_ms + LEASE_MS));
-        let pause = fault(Fault::Pause { node: client(1), span: Span::new(from_ms + 500, from_ms + 500 + late_ms) });
         entries.push(acquire(1, at_ms));
-        entries.extend(if draw.index.is_multiple_of(2) { vec![late(late_ms)] } else { vec![late(170), pause] });
+        if draw.index.is_multiple_of(2) {
+            entries.push(slow(service(), client(1), late_ms, Span::new(from_ms, from_ms + LEASE_MS)));
+        } else {
+            // The service answers just when the holder stops. So the answers wait in front of the holder's timers.
+            let (turn_ms, until_ms) = (from_ms + 500, from_ms + 750 + late_ms / 2);
+            let pauses = [(service(), Span::new(from_ms, turn_ms)), (client(1), Span::new(turn_ms, until_ms))];
+            entries.extend(pauses.map(|(node, span)| fault(Fault::Pause { node, span })));
+        }
     }
     schedule(1, end_ms, end_ms, entries)
 }

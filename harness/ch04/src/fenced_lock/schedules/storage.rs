@@ -8,6 +8,9 @@ pub fn lost_writes(draw: &mut Draw) -> Schedule {
     if draw.index % 8 == 4 {
         return storage_out_of_reach(draw);
     }
+    if draw.index % 16 == 6 {
+        return old_answers(draw);
+    }
     let is_busy = draw.index % 2 == 1;
     let first = session(1, 10, draw.random.random_range(300..=1_500), if is_busy { 20 } else { 3 });
     let sessions = [first, session(2, 20, 800, 3), session(1, 1_600, 2_400, 3)];
@@ -24,6 +27,20 @@ pub fn lost_writes(draw: &mut Draw) -> Schedule {
             }
         }
     }
+    schedule
+}
+
+/// The storage answers duplicates of earlier writes just when the holder begins a new one. The writes are from this
+/// acquisition or from the one before, so some are taken and some refused.
+fn old_answers(draw: &mut Draw) -> Schedule {
+    let (from, to, heal_ms) = (client(1), storage(), 4_500);
+    let write = |at_ms| ask(1, at_ms, Request::Write(0));
+    let pause = fault(Fault::Pause { node: to, span: Span::new(2_400, heal_ms) });
+    let mut entries = vec![session(1, 10, 50, 2), acquire(1, 60), write(70), pause, write(heal_ms)];
+    let again = |nth| fault(Fault::Duplicate { from, to, nth, after_ms: draw.random.random_range(2_400..=2_800) });
+    entries.extend((1..=3).map(again));
+    let mut schedule = schedule(1, heal_ms, heal_ms + WRITE_MS + 100, entries);
+    schedule.setup.latency_us = (10_000, 10_000);
     schedule
 }
 
@@ -83,12 +100,36 @@ const TOKENS: [u64; 12] =
 
 /// Writes with rising and falling tokens. Each token has one holder.
 pub fn tokens(draw: &mut Draw) -> Schedule {
-    if draw.index % 10 == 9 { two_kinds_of_writers(draw, false) } else { inputs(draw, 1) }
+    writers(draw, 1)
 }
 
 /// Writes with the same token, of the same holder and of others.
 pub fn equal_tokens(draw: &mut Draw) -> Schedule {
-    if draw.index % 10 == 9 { two_kinds_of_writers(draw, true) } else { inputs(draw, 2) }
+    writers(draw, 2)
+}
+
+/// Writes with this many `holders` for each token.
+fn writers(draw: &mut Draw, holders: usize) -> Schedule {
+    match draw.index {
+        7 | 27 => every_boot(draw, holders),
+        index if index % 10 == 9 => two_kinds_of_writers(draw, holders > 1),
+        _ => inputs(draw, holders),
+    }
+}
+
+/// The storage takes each of the [`TOKENS`] and crashes. Then comes a write that is just behind the fence. Values are
+/// at the ends of their range, and often repeat.
+fn every_boot(draw: &mut Draw, holders: usize) -> Schedule {
+    let (mut entries, mut at_ms) = (Vec::new(), 10);
+    for (nth, token) in TOKENS.into_iter().enumerate() {
+        let holder = |token| 1 + (token % 2) as usize;
+        entries.push(direct(at_ms, holder(token), token, draw.random.pick(&[0, u64::MAX])));
+        entries.push(crash_with(draw, storage(), When::At(at_ms + 22), 5));
+        let behind = if holders > 1 { token } else { token.saturating_sub(1) };
+        entries.push(direct(at_ms + 30, holder(behind) + holders - 1, behind, 1 + nth as u64));
+        at_ms += 60;
+    }
+    schedule(3, at_ms, at_ms, entries)
 }
 
 /// Few or many input writes, with this many `holders` for each token. The storage crashes between writes and in the

@@ -58,10 +58,12 @@ const LARGE: i64 = 1 << 58;
 const LONG: u64 = 30;
 
 /// A replica is heard just before and just after a count of its changes would wrap around, at any width up to twelve
-/// bits.
-fn long(by: i64) -> BoxedStrategy<Script> {
-    let (count, join) = (|times| Step::Change { replica: 0, change: By(by), times }, Step::Join { into: 1, from: 0 });
-    Just(joins::Script(vec![count((1 << 12) - 1), join.clone(), count(1), join])).boxed()
+/// bits. A third replica hears it only after the first and the last of its 5,000 changes, whose sum needs all 63 bits.
+fn long(sign: i64) -> BoxedStrategy<Script> {
+    let count = |times| Step::Change { replica: 0, change: By(sign * (i64::MAX / 5_000)), times };
+    let steps =
+        [(1, 2), (4_094, 1), (1, 1), (904, 2)].map(|(times, into)| [count(times), Step::Join { into, from: 0 }]);
+    Just(joins::Script(steps.concat())).boxed()
 }
 
 fn upwards(index: u64) -> BoxedStrategy<Script> {

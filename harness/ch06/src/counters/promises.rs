@@ -9,7 +9,7 @@ use harness::processes::{self, Clients, evidence};
 use super::contract::{By, Counting};
 use super::schedules;
 use crate::replicas::promises::{
-    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, falls_silent,
+    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, sends_little,
 };
 use crate::replicas::{self, AGREED_MS, Change};
 
@@ -26,17 +26,17 @@ const SURVIVED: &str = "a node that has answered a change as done crashes";
 pub fn all() -> Vec<Promise<Clients<Counting>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_node_answers_alone", 4, schedules::any_faults, answers_alone, &[ALONE]),
+        promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
         promise("a_value_is_possible", 6, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
         promise(
             "all_nodes_agree_in_the_end",
-            24,
+            25,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
-        promise("a_crash_loses_nothing", 35, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
-        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, falls_silent, &[IDLE]),
+        promise("a_crash_loses_nothing", 39, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, sends_little::<_, 0>, &[IDLE]),
     ]
 }
 

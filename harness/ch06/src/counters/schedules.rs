@@ -1,13 +1,16 @@
 //! The schedules that test each promise.
 
 use harness::exercise::Draw;
+use harness::processes::{Act, Aimed, Who};
 use rand::RngExt;
-use sim::{Pick, Random};
+use sim::disk::Keep;
+use sim::{Fault, Pick, Random, Span, When};
 
 use super::contract::By;
 use crate::replicas::mixed::{self, Changes};
-use crate::replicas::pairs::{idle_after_many_lives, last_changes, many_lives};
-use crate::replicas::{Ask, schedules};
+use crate::replicas::pairs::{idle_after_many_lives, last_changes, many_lives, old_replies};
+use crate::replicas::schedules::{self, Entry, n};
+use crate::replicas::{Ask, WATCH_MS};
 
 type Schedule = schedules::Schedule<By>;
 
@@ -36,10 +39,40 @@ fn series(random: &mut Random) -> Ask<By> {
     ])
 }
 
-/// The changes of a short run. The third counts nothing, undoes the first, or is any change.
+/// The changes of a short run. The third counts nothing, undoes the first, or is any change. The last may bring
+/// n1's sum back to zero, or to what it was after the first.
 fn few(index: u64, random: &mut Random) -> [By; 4] {
     let third = [By(0), By(-5), change(random)][index as usize % 3];
-    [By(5), change(random), third, By(100)]
+    let last = [-5 - third.0, -third.0, 100, 100, 100][index as usize % 5];
+    [By(5), change(random), third, By(if last == 0 { 100 } else { last })]
+}
+
+/// Repeated requests at n1.
+fn often(ask: Ask<By>, at_ms: u64, times: u64, every_ms: u64) -> Entry<By> {
+    Entry::Aimed(Aimed { at_ms, who: Who::Node(n(0)), act: Act::Ask { ask, times, every_ms } })
+}
+
+/// n1 crashes and restarts at once.
+fn crash(when: When, keep: Keep) -> Fault {
+    Fault::Crash { node: n(0), when, back_after_ms: Some(1), keep }
+}
+
+/// n1 makes as many changes as it may, and their sum needs all 63 bits. n2 hears of none until the faults end.
+fn backlog(sign: i64, nodes: usize, heal_ms: u64, faults: &[Fault]) -> Schedule {
+    let (by, alone) =
+        (By(sign * (i64::MAX / 1_100)), Fault::Partition { side: vec![n(1)], span: Span::new(0, heal_ms) });
+    let mut entries = vec![schedules::change(0, by, 3), often(Ask::Change(by), 600, 1_099, 1), Entry::Fault(alone)];
+    entries.extend(faults.iter().cloned().map(Entry::Fault));
+    schedules::until(heal_ms, nodes, entries)
+}
+
+/// Crashes tear two writes in a row, and the node restarts once more before its last change. It is heard in each life.
+fn torn_twice(step_ms: u64) -> Schedule {
+    let changes = [(5, 3), (-2, 20), (30, step_ms), (100, 2 * step_ms + 5)];
+    let torn = [2, 3].map(|nth| crash(When::BeforeSync(nth), Keep::FirstThenTorn(0)));
+    let faults = torn.into_iter().chain([crash(When::At(2 * step_ms), Keep::Nothing)]).map(Entry::Fault);
+    let changes = changes.map(|(by, at_ms)| schedules::change(0, By(by), at_ms));
+    schedules::until(2 * step_ms + 10, 2, faults.chain(changes).collect())
 }
 
 pub fn any_faults(draw: &mut Draw) -> Schedule {
@@ -55,27 +88,41 @@ pub fn early_reads(draw: &mut Draw) -> Schedule {
 
 pub fn bad_network(draw: &mut Draw) -> Schedule {
     match draw.index {
+        // The first messages to n3 arrive long after the last ones.
+        7 => backlog(1, 3, 3_001, &[Fault::SlowLink { from: n(0), to: n(2), by_ms: 2_380, span: Span::new(0, 600) }]),
         12 | 14 => schedules::long_partition(draw, change),
         13 => last_changes(draw, few, false, Some(65_001)),
         15 => schedules::slow_trouble(draw, change),
         16..24 => last_changes(draw, few, false, None),
+        24 => old_replies(draw, few, false),
         _ => mixed::without_crashes(draw, &CHANGES),
     }
 }
 
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
+        // The first crash hits a node that compacts its disk only after more than 500 changes.
+        7 => backlog(-1, 2, 1_710, &[When::Halfway(1_100), When::At(1_705)].map(|when| crash(when, Keep::First(1)))),
         12 | 13 => schedules::one_crash_after_another(draw, By(5), By(draw.index as i64 - 12)),
         14 => schedules::late_crash(draw, By(5), By(-1)),
         15 => many_lives(Ask::Change(By(1))),
         16 => last_changes(draw, few, true, Some(62_501)),
         17..35 => last_changes(draw, few, true, None),
+        35 | 38 => old_replies(draw, few, true),
+        36 => torn_twice(500),
+        37 => torn_twice(2_000),
         _ => any_faults(draw),
     }
 }
 
 pub fn idle(draw: &mut Draw) -> Schedule {
     match draw.index {
+        3 => {
+            let reads = often(Ask::Read, 2_603, 200, 10);
+            let mut schedule = schedules::nodes(3, vec![schedules::change(0, By(5), 3), reads]);
+            schedule.setup.end_ms += WATCH_MS;
+            schedule
+        }
         4 => idle_after_many_lives(Ask::Change(By(1))),
         _ => mixed::then_idle(draw, &CHANGES),
     }

@@ -149,8 +149,15 @@ impl<X: Replicated> Rule<X> for AnswersAlone {
     }
 }
 
-/// Idle nodes send little.
+/// Idle nodes send little. Two extra messages are allowed: one of the node's own and one reply may slip into the
+/// watched period.
+#[cfg(feature = "or_set")]
 pub fn falls_silent<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
+    sends_little::<X, 2>(seen, evidence)
+}
+
+/// Idle nodes send at most `EXTRA` messages more than [`IDLE_PER_S`] allows.
+pub fn sends_little<X: Replicated, const EXTRA: u64>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
     evidence.count_many(IDLE, Seen::of(seen).known.changes.values().any(|change| change.done).into());
     let since_ms = seen.run.end_ms - WATCH_MS;
     let mut idle: BTreeMap<_, Vec<u64>> = BTreeMap::new();
@@ -164,8 +171,7 @@ pub fn falls_silent<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -
             let within =
                 |(index, at_us): (usize, u64)| times_us.partition_point(|it| *it < at_us + seconds * 1_000_000) - index;
             let messages = times_us.iter().copied().enumerate().map(within).max().unwrap_or(0) as u64;
-            // Allow two extra messages: one of the node's own and one reply may slip into the watched period.
-            if messages > most + 2 {
+            if messages > most + EXTRA {
                 return Err(Breach::new(
                     format!("{from} sent {to} {messages} messages in {seconds} s while there was nothing to say"),
                     format!("at most {IDLE_PER_S} a second from each node to each other node, so {most} in all"),

@@ -1,5 +1,6 @@
 //! The promises about keys that are assigned with a bound on the load.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use explore::{Breach, Evidence, Verdict};
@@ -11,46 +12,81 @@ use super::instance::{Instance, Make};
 pub const FULL: &str = "a member is full";
 pub const ELSEWHERE: &str = "a key is assigned to a member other than its owner";
 
-fn slack_percent(load: &Load) -> u32 {
-    match load.extra {
-        Extra::SlackPercent(percent) => percent,
-        Extra::None | Extra::Replicas(_) => 0,
+/// How many keys of a load the later rounds choose from.
+const POOL: u32 = 400;
+
+/// One call of `assign`, and its answer.
+struct Round<'a> {
+    load: &'a Load,
+    /// The positions of the keys among those of the load.
+    chosen: &'a [usize],
+    slack: u32,
+    assigned: Vec<Member>,
+    /// The number of keys that each member got.
+    loads: BTreeMap<Member, usize>,
+}
+
+impl Round<'_> {
+    fn most(&self, member: Member) -> usize {
+        bound(self.chosen.len(), self.load.fleet.weight(member), self.load.fleet.total_weight(), self.slack)
+    }
+
+    fn has(&self, member: Member) -> usize {
+        self.loads.get(&member).copied().unwrap_or_default()
     }
 }
 
-fn most(load: &Load, member: Member) -> usize {
-    let keys = load.keys.count as usize;
-    bound(keys, load.fleet.weight(member), load.fleet.total_weight(), slack_percent(load))
-}
-
-/// The member of each key, and the load of each member.
-fn assign(placement: &dyn Instance, load: &Load) -> (Vec<Member>, BTreeMap<Member, usize>) {
-    let members = placement.assign(load.keys, slack_percent(load));
-    let mut loads = BTreeMap::new();
-    members.iter().for_each(|member| *loads.entry(*member).or_default() += 1);
-    (members, loads)
-}
-
-/// Judges the assignment of a load, and then small assignments by the same instance. A great slack matters only with
-/// few keys, so their numbers lie on both sides of the point where a bound goes up.
-fn rounds(make: &Make, load: &Load, mut judge: impl FnMut(&dyn Instance, &Load) -> Verdict) -> Verdict {
-    let placement = load.fleet.placement(*make);
-    judge(&*placement, load)?;
-    for (slack, more) in [0, 1, 50, 100, 300, 1_000].into_iter().flat_map(|slack| [(slack, 0), (slack, 1)]) {
-        let keys = load.keys.at_most(load.fleet.0.len() as u32 * 100 / (100 + slack) + more);
-        judge(&*placement, &Load { keys, extra: Extra::SlackPercent(slack), ..load.clone() })?;
+/// Judges the assignment of a load, and then small assignments by the same instance. Their keys are chosen by their
+/// `lists` of replicas, so that the bounds matter whatever the hash function is.
+fn rounds(
+    placement: &dyn Instance,
+    load: &Load,
+    lists: &[Vec<Member>],
+    mut judge: impl FnMut(&Round) -> Verdict,
+) -> Verdict {
+    // Returns a member that still has room.
+    let mut play = |chosen: &[usize], slack| {
+        let (assigned, mut loads) = (placement.assign_chosen(load.keys, chosen, slack), BTreeMap::new());
+        assigned.iter().for_each(|member| *loads.entry(*member).or_default() += 1);
+        let round = Round { load, chosen, slack, assigned, loads };
+        judge(&round).map(|()| load.fleet.members().find(|member| round.has(*member) < round.most(*member)))
+    };
+    let all: Vec<_> = (0..load.keys.count as usize).collect();
+    play(&all, if let Extra::SlackPercent(percent) = load.extra { percent } else { 0 })?;
+    let (pool, total) = (&all[..all.len().min(POOL as usize)], load.fleet.total_weight() as usize);
+    // These keys leave room for only one more. That key has to pass as many full members as possible.
+    if let Some((most, rest)) = pool.split_at_checked(total - 1) {
+        let free = play(most, 0)?;
+        if let Some(last) = rest.iter().max_by_key(|nth| lists[**nth].iter().position(|member| Some(*member) == free)) {
+            play(&[most, &[*last]].concat(), 0)?;
+            play(&[&[*last], most].concat(), 0)?;
+        }
     }
-    Ok(())
+    // All of these keys have the same light owner, so that even a great slack is not enough.
+    let owned = |member| pool.iter().copied().filter(|nth| lists[*nth].first() == Some(&member)).collect::<Vec<_>>();
+    let crowds = load.fleet.members().map(|member| (load.fleet.weight(member), owned(member)));
+    let crowd = crowds.max_by_key(|(weight, keys)| (keys.len() > 1, Reverse(*weight), keys.len()));
+    let crowd = crowd.unwrap_or_default().1;
+    for slack in [0, 1, 50, 100, 300, 1_000, 3_000, 10_000] {
+        // The numbers of keys lie on both sides of the point where a bound goes up.
+        let step = total * 100 / (100 + slack as usize);
+        play(&crowd[..crowd.len().min(step.max(2))], slack)?;
+        play(&crowd[..crowd.len().min(step + 1)], slack)?;
+    }
+    // These bounds are whole numbers before they are rounded, but not in floating point.
+    let Some(exact) = crowd.get(..50 * total) else { return Ok(()) };
+    [8, 10, 12, 14, 20, 30, 68].into_iter().try_for_each(|slack| play(exact, slack).map(drop))
 }
 
 /// No member has more keys than its bound, and every key has a member.
 pub fn is_kept(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
-    rounds(make, load, |placement, load| kept_once(placement, load, counts))
+    let placement = load.fleet.placement(*make);
+    let lists = placement.replicas(load.keys.at_most(POOL), load.fleet.0.len());
+    rounds(&*placement, load, &lists, |round| kept_once(round, counts))
 }
 
-fn kept_once(placement: &dyn Instance, load: &Load, counts: &mut Evidence) -> Verdict {
-    let (assigned, loads) = assign(placement, load);
-    let (keys, members) = (load.keys.count as usize, assigned.len());
+fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
+    let (keys, members) = (round.chosen.len(), round.assigned.len());
     if members != keys {
         return Err(Breach::new(
             format!("{keys} keys were assigned to {members} members"),
@@ -58,16 +94,16 @@ fn kept_once(placement: &dyn Instance, load: &Load, counts: &mut Evidence) -> Ve
             format!("{members} members for {keys} keys"),
         ));
     }
-    for (member, keys) in &loads {
-        let most = most(load, *member);
+    for (member, keys) in &round.loads {
+        let most = round.most(*member);
         if *keys >= most {
             counts.count(FULL);
         }
         if *keys > most {
-            let all = loads.iter().map(|(member, keys)| format!("{member} {keys} of {}", self::most(load, *member)));
+            let all = round.loads.iter().map(|(member, keys)| format!("{member} {keys} of {}", round.most(*member)));
             return Err(Breach::new(
                 format!("{member} was assigned {keys} keys, {} more than it may have", keys - most),
-                format!("at most {most}: its fair share of {members} keys plus {} %, rounded up", slack_percent(load)),
+                format!("at most {most}: its fair share of {members} keys plus {} %, rounded up", round.slack),
                 format!("assigned and allowed: {}", all.collect::<Vec<_>>().join(", ")),
             ));
         }
@@ -77,28 +113,26 @@ fn kept_once(placement: &dyn Instance, load: &Load, counts: &mut Evidence) -> Ve
 
 /// In a key's list of replicas, every member before the assigned member is full.
 pub fn is_least(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
-    rounds(make, load, |placement, load| least_once(placement, load, counts))
+    let placement = load.fleet.placement(*make);
+    let lists = placement.replicas(load.keys, load.fleet.0.len());
+    rounds(&*placement, load, &lists, |round| least_once(round, &lists, counts))
 }
 
-fn least_once(placement: &dyn Instance, load: &Load, counts: &mut Evidence) -> Verdict {
-    let (assigned, loads) = assign(placement, load);
-    let lists = placement.replicas(load.keys, load.fleet.0.len());
-    for ((key, list), member) in load.keys.names().zip(lists).zip(&assigned) {
-        let passed = list.iter().take_while(|other| *other != member);
+fn least_once(round: &Round, lists: &[Vec<Member>], counts: &mut Evidence) -> Verdict {
+    for (nth, member) in round.chosen.iter().zip(&round.assigned) {
+        let list = &lists[*nth];
         if list.first().is_some_and(|owner| owner != member) {
             counts.count(ELSEWHERE);
         }
-        for other in passed {
-            let (keys, most) = (loads.get(other).copied().unwrap_or_default(), most(load, *other));
+        for other in list.iter().take_while(|other| *other != member) {
+            let (keys, most) = (round.has(*other), round.most(*other));
             if keys < most {
+                let key = round.load.keys.labels().nth(*nth).unwrap_or_default();
+                let (all, slack) = (round.chosen.len(), round.slack);
                 return Err(Breach::new(
                     format!("{key} was assigned to {member}, although {other} comes before it and has room"),
-                    format!("{key} on {other}: its list is {}, and only full members are skipped", told(&list)),
-                    format!(
-                        "{other} has {keys} of {} keys and may have {most}, with {} % of slack",
-                        load.keys.count,
-                        slack_percent(load)
-                    ),
+                    format!("{key} on {other}: its list is {}, and only full members are skipped", told(list)),
+                    format!("{other} has {keys} of {all} keys and may have {most}, with {slack} % of slack"),
                 ));
             }
         }

@@ -107,7 +107,7 @@ pub fn few_move(make: &Make, change: &Change, counts: &mut Evidence) -> Verdict 
         let whole = |list: &[Member], fleet: &Fleet| {
             list.len() >= change.replicas.min(fleet.0.len()) && BTreeSet::from_iter(list).len() == list.len()
         };
-        let both = change.keys.names().zip(before.iter().zip(&after));
+        let both = change.keys.labels().zip(before.iter().zip(&after));
         let judged: Vec<_> = both.filter(|(_, (before, after))| whole(before, &old) && whole(after, &fleet)).collect();
         counts.count_many(PLACED, judged.len() as u64);
         counts.count_many(MOVED, judged.iter().filter(|(_, (before, after))| before != after).count() as u64);

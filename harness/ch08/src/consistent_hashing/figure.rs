@@ -55,7 +55,7 @@ fn moved_percent(make: Make, size: u32) -> Result<f64, String> {
         let owner = |(key, places): (String, Vec<Member>)| {
             places.first().copied().ok_or_else(|| format!("{key} is placed nowhere"))
         };
-        keys.names().zip(placement.replicas(keys, 1)).map(owner).collect::<Result<Vec<_>, _>>()
+        keys.labels().zip(placement.replicas(keys, 1)).map(owner).collect::<Result<Vec<_>, _>>()
     };
     let before = owners(&*placement)?;
     placement.join(Member(size + 1), 1);

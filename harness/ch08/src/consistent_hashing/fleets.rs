@@ -81,7 +81,7 @@ impl fmt::Display for Load {
             Extra::Replicas(usize::MAX) => out.write_str(", as many replicas as possible"),
             Extra::Replicas(count) => write!(out, ", {} each", plural(count as u64, "replica")),
             Extra::SlackPercent(percent) => {
-                write!(out, ", with {percent} % of slack, and then the first few with other slacks")
+                write!(out, ", with {percent} % of slack, and then some of these keys with other slacks")
             }
         }
     }
@@ -187,13 +187,13 @@ const ALIKE: [[char; 2]; 5] = [['a', 'A'], ['丰', '估'], ['\0', '\u{1}'], [' '
 
 /// Members of equal weight, and enough keys to judge by. Keys with thousands of bytes are slow to hash, so there are
 /// just enough of them. A large fleet exposes code that divides the keys too coarsely before the members get them.
-/// Its names differ from 0 in one bit each, so every bit of a name must count.
+/// Most of its names differ from 0 in one bit, so every bit of a name must count. The name 1 is a prefix of 10 to 19.
 pub fn equals(index: u64) -> BoxedStrategy<Load> {
     let named = |members, names| load(equal(members), Keys { names, ..Keys::users(members * 150) }, Extra::None);
-    let long = [0, 51, 102].map(|before| named(2, Names::Long { before, behind: 102 - before }));
+    let long = [0, 29, 51, 102].map(|before| named(2, Names::Long { before, behind: 102 - before }));
     let numbers = [0, 32].map(|zeros| named(4, Names::Number { zeros }));
     let alike = ALIKE.map(|digits| named(3, Names::Binary(digits)));
-    let bits = Fleet((0..u32::BITS).map(|bit| (1 << bit, 1)).chain([(0, 1)]).collect());
+    let bits = Fleet((0..u32::BITS).map(|bit| 1 << bit).chain([0]).chain(10..20).map(|name| (name, 1)).collect());
     let others = [named(3, Names::Wide), named(2, Names::Twice), load(bits, Keys::users(6_400), Extra::None)];
     let pieces = [&long[..], &numbers, &others, &alike].concat();
     chosen_first(index, pieces, || {
@@ -273,20 +273,19 @@ pub fn lonely(index: u64) -> BoxedStrategy<Load> {
 }
 
 /// A fleet, and keys to assign with little or much slack. In a large fleet, some members end up full and others do not.
-/// 50 keys plus 10 % are exactly 55, but not in floating point. The members with the greatest names have room to spare,
-/// though not for twice as many keys. All members have room with the greatest slack, and with a slack whose low bits
-/// are zeros. Where the bounds add up to the number of keys, the last key must find the only member with room.
+/// The members with the greatest names have room to spare, though not for twice as many keys. All members have room
+/// with the greatest slack, and with a slack whose low bits are zeros.
 pub fn bounded(index: u64) -> BoxedStrategy<Load> {
     let piece = |fleet, count, slack| load(fleet, Keys::users(count), Extra::SlackPercent(slack));
     let greatest = Fleet(BTreeMap::from([(u32::MAX - 1, 1), (u32::MAX, 1)]));
     let pieces = vec![
         piece(equal(3), 100, 0),
-        piece(equal(8), 400, 10),
+        piece(equal(8), 200, 10),
         piece(greatest.clone(), 600, 30),
         piece(greatest, 100, u32::MAX),
         piece(equal(8), 100, 1 << 16),
-        piece(equal(65), 125, 0),
-        piece(unequal(), 301, 0),
+        piece(equal(65), 250, 0),
+        piece(unequal(), 310, 0),
         piece(equal(7), 6_400, 3),
     ];
     chosen_first(index, pieces, || {

@@ -109,7 +109,7 @@ impl Question {
     /// Checks that two answers are equal. `whose` says where each answer comes from.
     fn compare(self, keys: Keys, answers: [&[Vec<Member>]; 2], whose: [&str; 2]) -> Verdict {
         let differs = |(nth, _): &(usize, String)| answers[0].get(*nth) != answers[1].get(*nth);
-        let Some((nth, key)) = keys.names().enumerate().find(differs) else { return Ok(()) };
+        let Some((nth, key)) = keys.labels().enumerate().find(differs) else { return Ok(()) };
         let [first, second] = answers.map(|answer| told(answer.get(nth).map_or(&[][..], Vec::as_slice)));
         Err(Breach::new(
             format!("{key} is on {first} {} and on {second} {}", whose[0], whose[1]),

@@ -24,8 +24,13 @@ pub trait Instance {
     /// The members that hold the replicas of each of these keys, up to the given count. See [`Placement::replicas`].
     fn replicas(&self, keys: Keys, count: usize) -> Vec<Vec<Member>>;
 
+    /// Assigns only the keys at the `chosen` positions, in that order. See [`Placement::assign`].
+    fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member>;
+
     /// See [`Placement::assign`].
-    fn assign(&self, keys: Keys, slack_percent: u32) -> Vec<Member>;
+    fn assign(&self, keys: Keys, slack_percent: u32) -> Vec<Member> {
+        self.assign_chosen(keys, &Vec::from_iter(0..keys.count as usize), slack_percent)
+    }
 }
 
 impl<P: Placement> Instance for P {
@@ -38,11 +43,12 @@ impl<P: Placement> Instance for P {
     }
 
     fn replicas(&self, keys: Keys, count: usize) -> Vec<Vec<Member>> {
-        keys.names().map(|key| Placement::replicas(self, &key, count)).collect()
+        (0..keys.count).map(|nth| Placement::replicas(self, &keys.name(keys.number(nth)), count)).collect()
     }
 
-    fn assign(&self, keys: Keys, slack_percent: u32) -> Vec<Member> {
-        Placement::assign(self, &keys.names().collect::<Vec<_>>(), slack_percent)
+    fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member> {
+        let names: Vec<_> = chosen.iter().map(|nth| keys.name(keys.number(*nth as u32))).collect();
+        Placement::assign(self, &names, slack_percent)
     }
 }
 
@@ -93,8 +99,13 @@ impl Keys {
         Keys { count: self.count.min(count), ..self }
     }
 
-    pub fn names(self) -> impl Iterator<Item = String> {
-        (0..self.count).map(move |nth| self.name(self.first + if self.backwards { self.count - 1 - nth } else { nth }))
+    /// The keys as a message shows them.
+    pub fn labels(self) -> impl Iterator<Item = String> {
+        (0..self.count).map(move |nth| self.shown(self.number(nth)))
+    }
+
+    fn number(self, nth: u32) -> u32 {
+        self.first + if self.backwards { self.count - 1 - nth } else { nth }
     }
 
     fn name(self, number: u32) -> String {

@@ -126,7 +126,7 @@ fn is_even(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
 fn are_apart(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     let placement = load.fleet.placement(*make);
     for (keys, count) in questions(load) {
-        for (key, places) in keys.names().zip(placement.replicas(keys, count)) {
+        for (key, places) in keys.labels().zip(placement.replicas(keys, count)) {
             check_replicas(&places, &load.fleet, &key, count)?;
             counts.count_many(SPREAD, u64::from(places.len() > 1));
         }
@@ -161,7 +161,7 @@ fn begin_alike(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     let lists = placement.replicas(load.keys, load.fleet.0.len());
     let short = (1..load.fleet.0.len().min(4)).map(|count| (load.keys, count));
     for (keys, count) in short.chain(questions(load).skip(1)) {
-        for ((key, all), some) in keys.names().zip(&lists).zip(&placement.replicas(keys, count)) {
+        for ((key, all), some) in keys.labels().zip(&lists).zip(&placement.replicas(keys, count)) {
             if some.len() > all.len() {
                 // Code that pads its lists would run out of memory at the greatest numbers.
                 return Ok(());

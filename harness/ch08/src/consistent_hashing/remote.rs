@@ -20,7 +20,7 @@ enum Order {
     Join(Member, u32),
     Leave(Member),
     Replicas(Keys, usize),
-    Assign(Keys, u32),
+    Assign(Keys, Vec<usize>, u32),
 }
 
 /// The grader's end of the connection.
@@ -53,8 +53,8 @@ impl Instance for Remote {
         replicas
     }
 
-    fn assign(&self, keys: Keys, slack_percent: u32) -> Vec<Member> {
-        self.ask(&Order::Assign(keys, slack_percent))
+    fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member> {
+        self.ask(&Order::Assign(keys, chosen.to_vec(), slack_percent))
     }
 }
 
@@ -75,7 +75,7 @@ impl<P: Placement> Service for Served<P> {
             Order::Join(member, weight) => serve::answer(&placement.join(member, weight)),
             Order::Leave(member) => serve::answer(&placement.leave(member)),
             Order::Replicas(keys, count) => serve::answer(&placement.replicas(keys, count)),
-            Order::Assign(keys, slack_percent) => serve::answer(&placement.assign(keys, slack_percent)),
+            Order::Assign(keys, chosen, slack) => serve::answer(&placement.assign_chosen(keys, &chosen, slack)),
         }
     }
 }

@@ -42,7 +42,7 @@ pub fn all() -> Vec<Promise<Yard>> {
         promise("one_slow_worker_does_not_set_the_pace", 20, schedules::one_slow, pace, &[evidence::SLOW_USED]),
         promise("extra_executions_stay_a_small_share", 24, schedules::many_slow, few_extra, &[evidence::EXTRA]),
         promise("a_dead_worker_is_not_fed_for_ever", 24, schedules::long_death, not_fed, &[evidence::FED_IN_VAIN]),
-        promise("a_worker_that_comes_back_is_used_again", 8, schedules::come_back, used_again, &[USED_AGAIN]),
+        promise("a_worker_that_comes_back_is_used_again", 7, schedules::come_back, used_again, &[USED_AGAIN]),
         promise(
             "a_task_that_fails_on_one_worker_is_tried_on_another",
             30,

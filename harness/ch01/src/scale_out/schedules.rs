@@ -132,6 +132,10 @@ pub const TASKS_PER_WORKER: u64 = 20;
 pub fn healthy(draw: &mut Draw) -> Schedule {
     let workers = SIZES[draw.index as usize % SIZES.len()];
     let mut plan = job(workers, u64::from(workers) * TASKS_PER_WORKER, Vec::new());
+    if draw.index % 2 == 1 {
+        // The freedom to read ahead and to copy must not cost throughput.
+        plan.setup.policy = Policy { max_open: 1_000, hedge_percent: 100, ..policy(workers) };
+    }
     plan.setup.detail = if workers <= 4 { Detail::Events } else { Detail::Executions };
     plan
 }
@@ -165,6 +169,12 @@ pub fn many_slow(draw: &mut Draw) -> Schedule {
     }
     if draw.index % 6 == 1 {
         return copies_end_with_errors(draw);
+    }
+    if draw.index == 10 {
+        // Nobody answers, so each execution that is taken for lost before the longest timeout causes an extra one.
+        let mut plan = job(2, 2, vec![dies(0, 0, true), dies(1, 0, true)]);
+        plan.setup.policy = Policy { timeout_ms: 15_000, rest_ms: 25, give_up_ms: 60_000, ..policy(2) };
+        return plan;
     }
     let is_long = draw.index.is_multiple_of(9);
     let workers = draw.random.random_range(4..=8);
@@ -232,8 +242,10 @@ pub fn long_death(draw: &mut Draw) -> Schedule {
 
 /// Workers die or fail, and come back while much work is left. They may have been retried hundreds of times meanwhile.
 pub fn come_back(draw: &mut Draw) -> Schedule {
-    if matches!(draw.index, 5 | 7) {
-        return flapping(draw);
+    match draw.index {
+        5 => return flapping(draw),
+        6 => return staggered_returns(draw),
+        _ => {}
     }
     let (rest_ms, away_ms) = [(500, 10_000), (2_000, 2_000), (25, 12_000), (1_000, 4_000)][draw.index as usize % 4];
     let count = if rest_ms == 25 { 1 } else { draw.random.random_range(1..=2) };
@@ -253,9 +265,18 @@ pub fn come_back(draw: &mut Draw) -> Schedule {
     stretched(plan, &mut draw.random)
 }
 
+/// Silent workers come back at different times, so one of them is back just after a task was sent to it in vain.
+fn staggered_returns(draw: &mut Draw) -> Schedule {
+    let returns = (8..).zip(some_workers(draw, 5, 4));
+    let away = returns.map(|(nth, worker)| Entry::Dies { worker, at_ms: 0, back_ms: Some(nth * 300), silent: true });
+    let mut plan = job(5, 170, away.collect());
+    plan.setup = Setup { policy: Policy { timeout_ms: 600, rest_ms: 25, ..policy(5) }, detail: Detail::Executions };
+    plan
+}
+
 /// A worker has many short outages. After each, it has just enough time to be used again.
 fn flapping(draw: &mut Draw) -> Schedule {
-    let (rest_ms, outages) = if draw.index == 5 { (500, 6) } else { (25, 12) };
+    let (rest_ms, outages) = (1_000, 12);
     let policy = Policy { timeout_ms: 600, rest_ms, ..policy(2) };
     let period_ms = policy.timeout_ms + 2 * rest_ms + 3 * USUAL_MS;
     let worker = draw.random.random_range(0..2);
@@ -283,6 +304,7 @@ pub fn broken(draw: &mut Draw) -> Schedule {
 pub fn poison(draw: &mut Draw) -> Schedule {
     match draw.index {
         3 | 7 | 11 | 15 | 40.. => return scattered_failures(draw),
+        19 => return few_far_apart(draw),
         16.. => return mixed(draw, End::Poisoned),
         _ => {}
     }
@@ -311,10 +333,25 @@ pub fn poison(draw: &mut Draw) -> Schedule {
     plan
 }
 
+/// In the largest cluster, just enough workers are alive to show that a task is poisoned. Their ids share the low bits.
+fn few_far_apart(draw: &mut Draw) -> Schedule {
+    let first = draw.random.random_range(0..16);
+    let dead = (0..80).filter(|worker| worker % 16 != first).map(|worker| dies(worker, 0, false));
+    let mut plan = job(80, 6, dead.chain([Entry::Poison { task: draw.random.random_range(0..6) }]).collect());
+    plan.setup = Setup { policy: Policy { poison_after: 5, ..policy(80) }, detail: Detail::Executions };
+    plan
+}
+
 /// All workers die, permanently or for a while. Some may stay alive and fail every task instead, but too few to make a
 /// task count as poisoned.
 pub fn blackout(draw: &mut Draw) -> Schedule {
     match draw.index {
+        // The only task is lost hundreds of times before the only worker is back.
+        19 => {
+            let mut plan = job(1, 1, vec![outage(0, 0, 12_000, false)]);
+            plan.setup = Setup { policy: Policy { rest_ms: 25, ..policy(1) }, detail: Detail::Executions };
+            plan
+        }
         16.. => mixed(draw, End::Any),
         index if index % 4 == 2 => stuck(draw),
         _ => one_after_another(draw),

@@ -48,7 +48,8 @@ pub const MOST_WEIGHT: u32 = 100;
 ///
 /// A fleet has at most 65 members, with a total weight of at most 320. An instance sees at most 600 joins and leaves,
 /// with any questions in between. A key has at most 4,500 bytes. At most 6,400 keys are assigned in one call, or counted
-/// for a fair share. The slack and the number of replicas can be any numbers.
+/// for a fair share. The slack and the number of replicas can be any numbers. With so few keys, you may assume that
+/// different inputs never get the same value from a good hash function, if you keep about 32 of its bits or more.
 pub trait Placement: Send + Sync + 'static {
     /// A placement without members.
     fn new() -> Self

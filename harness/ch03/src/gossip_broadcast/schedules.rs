@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::variety::{any_network, wrong_clocks};
+use harness::processes::variety::{FORWARD_MS, any_network, wrong_clocks};
 use harness::processes::{self, Act, Aimed, Entry, Run, Who};
 use rand::RngExt;
 use rand::seq::SliceRandom;
@@ -121,7 +121,7 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         _ if place.is_multiple_of(2) => 5 * BUSY_MS,
         _ => BUSY_MS,
     };
-    let (mut entries, moments_ms) = if nodes <= 4 || matches!(place, 1 | 2 | 19 | 34 | 35) {
+    let (mut entries, moments_ms) = if nodes <= 4 || matches!(place, 1 | 2 | 34) {
         let count = if nodes <= 4 && place % 4 < 2 { 40 } else { most_values(nodes) };
         let load = Load::draw(&mut draw.random, nodes, count, busy_ms);
         (load.entries, load.moments_ms)
@@ -342,8 +342,51 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         5 => alone(draw, 80, REPAIR_MS),
         20 | 21 => overheard(draw),
         9..=11 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
+        22..46 => comeback(draw),
         _ => Trouble { restarts: true, loses_one: draw.random.random_bool(0.2), ..Trouble::NETWORK }.draw(draw),
     }
+}
+
+/// A node crashes up to three times, each time after the nodes had time to agree on who has what. Its wall clock jumps.
+///
+/// Around the last crash, its links to some nodes fail. Messages in one direction that were sent before the crash may
+/// arrive long after it. Messages in the other direction are lost after it, or the other nodes are paused or down.
+fn comeback(draw: &mut Draw) -> Schedule {
+    let random = &mut draw.random;
+    let mut all: Vec<NodeId> = (0..random.pick(&[2, 3, 3, 5])).map(NodeId::new).collect();
+    all.shuffle(random);
+    let (node, some) = (all[0], all[1..random.pick(&[2, 2, all.len()])].to_vec());
+    let (lives, life_ms) = (random.pick(&[1, 2, 2, 3]), REPAIR_MS + random.random_range(0..1_000));
+    let span = Span::new(lives * life_ms, (lives + 1) * life_ms + LATE_MS);
+    let (mut entries, mut faults) = (Vec::new(), Vec::new());
+    // A node without values of its own has nothing to send that would tell the others of its restart.
+    let handed = if draw.index % 8 < 4 { &all[..] } else { &all[1..] };
+    for life in 0..=lives {
+        // A new value can hide that an older one is not sent again, so later ones are rare.
+        for at in handed.iter().filter(|_| life == 0 || random.random_bool(0.1)) {
+            entries.push(broadcast(at.index(), entries.len() as u64, life * life_ms + 200));
+        }
+    }
+    for at_ms in (1..=lives).map(|life| life * life_ms) {
+        faults.push(Fault::Jump { node, at_ms, by_ms: random.pick(&[-60_000, -60_000, FORWARD_MS]) });
+        faults.push(crash(node, When::At(at_ms), Some(random.pick(&[1, 100])), Keep::Nothing));
+    }
+    let (boot_ms, by_ms) = (span.from_ms - life_ms, life_ms + LATE_MS / 2);
+    // Either the first messages after a boot are late, or those that follow from them.
+    let slow =
+        [Span::new(boot_ms + 1_000, span.from_ms), Span::new(boot_ms, boot_ms + 1_000)][draw.index as usize / 2 % 2];
+    for other in some {
+        let (from, to) = if draw.index.is_multiple_of(2) { (node, other) } else { (other, node) };
+        faults.extend(random.random_bool(0.8).then_some(Fault::SlowLink { from, to, by_ms, span: slow }));
+        faults.push(match random.random_range(0..8) {
+            0 => Fault::Pause { node: other, span },
+            1 => crash(other, When::At(span.from_ms), Some(by_ms), Keep::Nothing),
+            _ => Fault::OneWay { from: vec![to], to: vec![from], span },
+        });
+    }
+    entries.extend(faults.into_iter().map(Entry::Fault));
+    let schedule = schedule(draw, all.len(), span.until_ms, REPAIR_MS, entries);
+    Schedule { setup: Run { extra: draw.random.pick(&[Aim::Fast, Aim::Frugal]), ..schedule.setup }, ..schedule }
 }
 
 /// One of two nodes has run for a long time and is partitioned. It was handed a few values earlier, and is handed
@@ -386,16 +429,21 @@ fn overheard(draw: &mut Draw) -> Schedule {
 
 /// One node crashes permanently: each of eight nodes in turn, then any node among random faults, and then the first
 /// node of a cluster of each size. One of the others hears nothing at first, so the repair is needed too.
+///
+/// In the last runs, the values come when the node has long been down, and all messages about them are lost at first.
 pub fn one_is_gone(draw: &mut Draw) -> Schedule {
-    let (nodes, dead, values) = match draw.index as usize {
-        index @ 0..8 => (8, index, 7),
-        index @ 14..37 => (index - 11, 0, 2),
+    let (nodes, dead, values, from_ms) = match draw.index as usize {
+        index @ 0..8 => (8, index, 7, 0),
+        index @ 14..37 => (index - 11, 0, 2, 0),
+        index @ 37..41 => (4, [0, 1, 3, 0][index - 37], 3, draw.random.random_range(20_000..24_000)),
         _ => return Trouble { loses_one: true, ..Trouble::NETWORK }.draw(draw),
     };
     let others: Vec<usize> = (1..nodes).map(|nth| (dead + nth) % nodes).collect();
-    let mut entries: Vec<_> = (0..values).map(|nth| broadcast(others[nth], nth as u64, 20 + nth as u64)).collect();
+    let value = |nth: usize| broadcast(others[nth], nth as u64, from_ms + 20 + nth as u64);
+    let mut entries: Vec<_> = (0..values).map(value).collect();
     entries.push(crash(NodeId::new(dead), When::At(10), None, Keep::Nothing).into());
-    let (to, span) = (vec![NodeId::new(draw.random.pick(&others))], Span::new(0, 400));
+    let (to, span) = (vec![NodeId::new(draw.random.pick(&others))], Span::new(from_ms, from_ms * 21 / 20 + 400));
+    entries.extend((from_ms > 0).then(|| Fault::Lossy { percent: 100, span }.into()));
     entries.push(
         Fault::OneWay { from: (0..nodes).map(NodeId::new).filter(|node| *node != to[0]).collect(), to, span }.into(),
     );

@@ -80,8 +80,8 @@ pub const WINDOW_MS: u64 = 10_000;
 ///
 /// **Limits.** A run lasts at most 12 minutes, and at most 3 minutes after its last fault. A run with more than 7 nodes
 /// lasts at most 30 s. A pause lasts at most 32 s, a partition or the wait for a restart at most 140 s, and a message
-/// takes at most 11 s. A node restarts at most 300 times. A crash may come between any two steps of the disk. Wall
-/// clocks are wrong by up to 20 years, but monotonic clocks and timers are exact.
+/// takes at most 11 s. A node stutters for at most 6 minutes, and restarts at most 300 times. A crash may come between
+/// any two steps of the disk. Wall clocks are wrong by up to 20 years, but monotonic clocks and timers are exact.
 ///
 /// A node gets no requests: the harness looks at it after each of its handlers. You decide which messages it sends to
 /// which nodes, and what it keeps on its disk. You also decide which nodes it suspects at times and in circumstances

@@ -2,7 +2,7 @@
 //!
 //! - [`contract`]: what you implement ([`FailureDetector`]), and the bounds.
 //! - `watch`: who suspected whom when, and who was down.
-//! - `schedules`: which schedules test each promise. Those with one fault at a time are in `sequences`.
+//! - `schedules`: which schedules test each promise. Series of faults are in `sequences`.
 //! - `promises`: what is checked.
 
 pub mod contract;

@@ -11,7 +11,7 @@ use sim::Fault;
 
 use super::contract::*;
 use super::schedules;
-use super::watch::{History, Suspicion, Watch};
+use super::watch::{Absence, History, Suspicion, Watch};
 
 const NOTICED: &str = "a node suspects a node that has crashed";
 const ALIVE: &str = "a node is suspected while it is paused";
@@ -43,8 +43,8 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
             [RETURNED, RESTARTED]),
         promise!("when_all_trouble_is_over_all_is_known": 32 trouble, all_is_known and every_rule,
             [LIVES, NOTICED, CUT_OFF]),
-        promise!("nobody_suspects_itself": 6 mistaken, not_itself, [LIVES]),
-        promise!("few_messages_are_enough": 14 many, are_few and is_noticed, [ALL_NOTICED]),
+        promise!("nobody_suspects_itself": 4 mistaken, not_itself, [LIVES]),
+        promise!("few_messages_are_enough": 13 many, are_few and is_noticed, [ALL_NOTICED]),
     ]
 }
 
@@ -52,7 +52,7 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
 /// faults at once, and then less is promised.
 fn every_rule(seen: &History, evidence: &mut Evidence) -> Verdict {
     if seen.run.heal_ms == schedules::NEVER {
-        let rules = [is_not_dead, goes_on, is_not_suspicious, is_back, all_is_known];
+        let rules = [is_not_dead, first_is_noticed, goes_on, is_not_suspicious, is_back, all_is_known];
         rules.iter().try_for_each(|rule| rule(seen, evidence))?;
     }
     not_itself(seen, evidence)
@@ -64,6 +64,16 @@ fn is_noticed(seen: &History, evidence: &mut Evidence) -> Verdict {
         evidence.count_many(NOTICED, watch.of_others().filter(|suspicion| suspicion.of == dead.node).count() as u64);
         watch.is_sure_of(dead, dead.from_ms + DETECT_MS, &format!("{DETECT_MS} ms after the crash"))
     })
+}
+
+/// If the first fault is a crash, it is noticed in time: nobody can know that the node will restart.
+fn first_is_noticed(seen: &History, _: &mut Evidence) -> Verdict {
+    let watch = Watch::of(seen);
+    let Some(dead) = watch.absences.first().filter(|dead| dead.from_ms == watch.calm_until_ms(0)) else {
+        return Ok(());
+    };
+    let dead = Absence { until_ms: Some(watch.calm_until_ms(dead.from_ms)), ..*dead };
+    watch.is_sure_of(&dead, dead.from_ms + DETECT_MS, &format!("{DETECT_MS} ms after the crash"))
 }
 
 /// Until the first pause, crash or partition, suspicions are short, and with few nodes they stop in the end.

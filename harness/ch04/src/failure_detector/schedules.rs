@@ -11,7 +11,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::*;
-use super::sequences::{MOST_FAULTS, again_and_again, noticeable, one_at_a_time};
+use super::sequences::{again_and_again, before_a_stutter, one_at_a_time, restless};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Detection>;
@@ -91,20 +91,20 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         2 => draw.random.random_range(1..100),
         4 => draw.random.random_range(160_000..170_000),
         5 => draw.random.random_range(30_000..31_000),
-        6 => draw.random.random_range(2_000..12_000),
         _ => draw.random.random_range(2_000..3_000),
     };
     // Only the first node has booted this early.
     let first = if draw.index == 2 { 0 } else { draw.random.random_range(0..count) };
     let mut faults = vec![crash(n(first), first_ms, None)];
     let mut last_ms = first_ms;
-    if draw.index % 2 == 1 {
+    if draw.index % 2 == 1 || draw.index == 6 {
         let second = (first + draw.random.random_range(1..count)) % count;
         let second = if draw.index == 1 { (first + 1) % count } else { second };
         last_ms += match draw.index {
             1 => 0,
             // The first crash has been noticed by then, and may have changed how the others decide.
             5 => draw.random.random_range(3_500..6_000),
+            6 => draw.random.random_range(SETTLE_MS..20_000),
             _ => draw.random.random_range(0..2_000),
         };
         faults.push(crash(n(second), last_ms, None));
@@ -140,15 +140,12 @@ pub fn slow_network(draw: &mut Draw) -> Schedule {
 
 /// A node is paused repeatedly, for longer than a crash may go unnoticed: after other faults, or for minutes.
 pub fn stutter(draw: &mut Draw) -> Schedule {
-    use Kind::{Crash, Partition, Pause};
-    let count = if draw.index == 1 { draw.random.random_range(4..=MOST) } else { 3 };
+    let count = [4, draw.random.random_range(4..=MOST), 3][draw.index as usize % 3];
     let node = draw.random.random_range(0..count);
-    let other = (node + draw.random.random_range(1..count)) % count;
-    let earlier = [(Pause, other), (Crash, node), (Pause, node), (Crash, other), (Partition, node)];
-    let (mut faults, from_ms) = noticeable(draw, count, if draw.index == 0 { &earlier } else { &[] });
+    let (mut faults, from_ms) = before_a_stutter(draw, count, node);
     // Mostly the longest allowed pause, because only that shows how long the timeout must be.
     let still_ms = if draw.index == 0 { draw.random.random_range(DETECT_MS + 500..=STILL_MS) } else { STILL_MS };
-    let end_ms = from_ms + LEARN_MS + if draw.index == 2 { LATER_MS } else { 15_000 };
+    let end_ms = from_ms + if draw.index == 2 { 360_000 } else { LEARN_MS + 15_000 };
     faults.push(Fault::Stutter { node: n(node), still_ms, going_ms: 500, span: Span::new(from_ms, end_ms) });
     if draw.index == 1 { nodes(count, NEVER, end_ms, faults) } else { any_run(draw, count, NEVER, end_ms, faults) }
 }
@@ -234,10 +231,6 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(3..=most);
     let node = n(draw.random.random_range(0..count));
     let mut faults = Vec::new();
-    if draw.index == 0 {
-        // The long wait leaves time for many crashes of another node.
-        faults = noticeable(draw, count, &[(Kind::Crash, (node.index() + 1) % count); MOST_FAULTS]).0;
-    }
     let is_known_to_pause = draw.index == 2;
     if is_known_to_pause {
         faults.extend([(2_000, 6_500), (7_500, 15_500)].map(|(from_ms, until_ms)| pause(node, from_ms, until_ms)));
@@ -430,9 +423,10 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
         2 => two_are_left(),
         3 => set_back(draw),
         4 | 10 => just_awake(draw),
-        // One node crashes. Then nothing happens for so long that a ten-bit counter wraps round.
-        8 => nodes(3, 3_001, 180_000, vec![crash(n(draw.random.random_range(0..3)), 3_000, None)]),
-        5 | 7 | 9 | 11 | 13 | 15 | 17 => worn(draw),
+        // One node is left alone for minutes.
+        8 => nodes(MOST, 3_001, 183_000, (1..MOST).map(|node| crash(n(node), 3_000, None)).collect()),
+        15 | 17 => restless(draw, draw.index == 15),
+        5 | 7 | 9 | 11 | 13 => worn(draw),
         12 | 25 | 27 => back_for_a_moment(draw),
         28.. => two_lives(draw),
         _ => storm(draw),
@@ -472,7 +466,7 @@ pub fn mistaken(draw: &mut Draw) -> Schedule {
 pub fn many(draw: &mut Draw) -> Schedule {
     let (count, windows) = match draw.index as usize {
         0 => (MANY, 3),
-        1 => (3, 10),
+        1 => (3, 18),
         index @ (2 | 5 | 8) => (index + 2, 2),
         index @ ..12 => (index + 2, 1),
         _ => (draw.random.random_range(14..MANY), 1),

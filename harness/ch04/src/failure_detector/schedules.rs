@@ -466,7 +466,7 @@ pub fn mistaken(draw: &mut Draw) -> Schedule {
 pub fn many(draw: &mut Draw) -> Schedule {
     let (count, windows) = match draw.index as usize {
         0 => (MANY, 3),
-        1 => (3, 18),
+        1 => (4, 18),
         index @ (2 | 5 | 8) => (index + 2, 2),
         index @ ..12 => (index + 2, 1),
         _ => (draw.random.random_range(14..MANY), 1),

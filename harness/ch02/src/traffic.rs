@@ -96,7 +96,8 @@ pub enum Ask<R> {
     HappenAs(u32),
     /// The next message goes to that node.
     Tell(NodeId),
-    /// A message with one of the [`FAR_NUMBERS`] or [`ODD_NUMBERS`] goes to that node.
+    /// A message with this number goes to that node. In a run that also has counted events, the number must be one of
+    /// the [`FAR_NUMBERS`] or [`ODD_NUMBERS`].
     TellAs(u32, NodeId),
     /// The node answers a question about stamps.
     Question(R),

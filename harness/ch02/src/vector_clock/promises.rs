@@ -166,8 +166,11 @@ pub fn names_only_known(traffic: &Traffic<Vector>, late: Option<NodeId>, evidenc
     Ok(())
 }
 
-/// A node that is asked about vectors learns nothing from them.
+/// A node that is asked about vectors learns nothing from them. In a run with messages, it may learn from those.
 fn nothing_is_learned(seen: &History) -> Verdict {
+    if seen.requests().any(|(_, _, request)| matches!(request, Request::Tell(..))) {
+        return Ok(());
+    }
     let given = Traffic::of(seen).given;
     let stranger =
         |given: &Given| Some(*given.stamp.0.iter().find(|(node, count)| **node != given.node && **count > 0)?.0);
@@ -226,11 +229,11 @@ fn merges(seen: &History, evidence: &mut Evidence) -> Verdict {
     nothing_is_learned(seen)
 }
 
-/// A crash forgets nothing, at once or at a later event.
+/// A crash forgets nothing, at once or at a later event. Vectors also grow in the long lives between crashes.
 fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
     not_forgotten(&traffic, evidence)?;
-    for (before, after) in traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0) {
+    for (before, after) in traffic.links() {
         let order = order(&before.stamp, &after.stamp);
         if order != Order::Before {
             return Err(breach(before, after, "could have influenced", order, Order::Before));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use harness::exercise::Draw;
-use harness::processes::{Act, Aimed, Who};
+use harness::processes::{Act, Aimed, Run, Who};
 use harness::{NodeId, Random, processes};
 use rand::RngExt;
 use sim::disk::Keep;
@@ -34,6 +34,11 @@ fn tell(node: NodeId, to: NodeId, at_ms: u64) -> Entry<Request> {
     Entry::Ask { node, ask: Ask::Tell(to), at_ms }
 }
 
+/// The first node is asked for `ask` this many times, at this interval.
+fn repeated(ask: Ask<Request>, times: u64, every_ms: u64) -> Entry<Request> {
+    Entry::Aimed(Aimed { at_ms: 10, who: Who::Node(NodeId::new(0)), act: Act::Ask { ask, times, every_ms } })
+}
+
 /// All kinds of faults meet, wall clocks are often wrong, and a node is asked about made-up vectors.
 fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
     let (setup, mut entries) = traffic::mixed(draw, 12, crashes, None);
@@ -61,6 +66,7 @@ fn calm(draw: &mut Draw) -> Schedule {
 /// At first, messages are duplicated or delayed, or nodes crash. Later, all kinds of faults meet.
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
+        12 => similar_numbers(&mut draw.random),
         13 => overtaken(Ask::Happen, 1_100, 0),
         16 => overtaken(Ask::Tell(NodeId::new(1)), 300, 0),
         17 => crashing_sender(&mut draw.random),
@@ -77,8 +83,15 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
 fn overtaken(ask: Ask<Request>, times: u64, every_ms: u64) -> Schedule {
     let (from, to) = (NodeId::new(0), NodeId::new(1));
     let slow = Fault::SlowLink { from, to, by_ms: 1_500, span: Span::new(0, 5) };
-    let busy = Aimed { at_ms: 10, who: Who::Node(from), act: Act::Ask { ask, times, every_ms } };
-    nodes(2, vec![slow.into(), tell(from, to, 1), Entry::Aimed(busy), tell(from, to, 20)])
+    nodes(2, vec![slow.into(), tell(from, to, 1), repeated(ask, times, every_ms), tell(from, to, 20)])
+}
+
+/// The first node sends many messages at once. Their numbers look the same to a node that drops a bit or a digit.
+fn similar_numbers(random: &mut Random) -> Schedule {
+    let (node, to, base) = (NodeId::new(0), NodeId::new(1), random.random_range(0..1 << 30));
+    // The greatest number comes last, because a player's next request counts on from it.
+    let offsets = [0].into_iter().chain((3..10).map(|digit| 10_u32.pow(digit))).chain((8..32).map(|bit| 1 << bit));
+    nodes(2, offsets.map(|offset| Entry::Ask { node, ask: Ask::TellAs(base + offset, to), at_ms: 1 }).collect())
 }
 
 /// The first node sends messages, and crashes at all points of its handlers. The network has no faults, so a message
@@ -110,6 +123,7 @@ pub fn troubled_or_crowd(draw: &mut Draw) -> Schedule {
 pub fn troubled(draw: &mut Draw) -> Schedule {
     match draw.index {
         9 => return far_names(traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40)),
+        12 => return similar_numbers(&mut draw.random),
         18 => return overtaken(Ask::Tell(NodeId::new(1)), 130, 0),
         MIXED.. if draw.index.is_multiple_of(4) => return mixed(draw, Crashes::Never),
         MIXED.. => return mixed(draw, Crashes::BetweenHandlers),
@@ -171,6 +185,7 @@ fn far_names(steps: Vec<Entry<Request>>) -> Schedule {
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         6 | 8 | 10 | 16 => nodes(4, relays(&first(4), &mut draw.random)),
+        9 => long_life(),
         17 | 18 => far_names(relays(&FAR_NAMES.map(NodeId::new), &mut draw.random)),
         12..=14 => {
             // The node has something to lose besides its own count.
@@ -180,10 +195,24 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         }
         15 => nodes(2, traffic::lives(0, [1_001])),
         19 => nodes(2, traffic::block_lives()),
-        27 => crashing_crowd(draw),
+        28 => crashing_crowd(draw),
         MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
+}
+
+/// Two nodes are busy for nearly two minutes. They crash when they sync several writes at once, so a rare compaction
+/// is cut at each of its first writes, whether events, messages or time have started it.
+fn long_life() -> Schedule {
+    let [one, other] = [0, 1].map(NodeId::new);
+    let mut entries = vec![tell(other, one, 1), repeated(Ask::Happen, 1_300, 88), repeated(Ask::Tell(other), 270, 420)];
+    for (node, writes) in [(one, [2, 1, 3, 4]), (other, [1, 2, 3, 4])] {
+        for (from_ms, keep) in [(30, Keep::First as fn(_) -> _), (30, Keep::FirstThenTorn), (55_000, Keep::First)] {
+            entries.extend(writes.map(|kept| crash(node, When::Halfway(from_ms), keep(kept))));
+        }
+        entries.extend([restart(node, 115_000), burst(node.index(), 1, 115_010)]);
+    }
+    Schedule { setup: Run::with(2, 115_020, 115_040, None), entries }
 }
 
 /// Nodes crash at random. The wall clock is also set back, so that it can't replace the disk.
@@ -234,7 +263,8 @@ pub fn merges(draw: &mut Draw) -> Schedule {
 }
 
 /// An event follows the questions. Its stamp shows whether the node has learned from them. Sometimes a question has the
-/// same first vector as the one before, but a different answer.
+/// same first vector as the one before, but a different answer. Sometimes the node has a past, which must not change its
+/// answers, and is also asked about real stamps.
 fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedule {
     let size = match draw.index {
         9 => Some(3),
@@ -255,8 +285,15 @@ fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedu
     }
     pairs.extend(size.into_iter().flat_map(|size| distant_pairs(size, &mut draw.random)));
     let questions = pairs.into_iter().map(|(one, other)| Ask::Question(question(one, other)));
-    let asked = questions.chain([Ask::Happen]).map(|ask| (0, ask));
-    nodes(2, traffic::questions(asked).collect())
+    let (mut steps, mut real) = (Vec::new(), Vec::new());
+    if draw.index >= SIMPLE && draw.index % 5 < 2 {
+        steps = traffic::steps(draw, 4, 10);
+        steps.push(burst(0, 1, BUSY_MS));
+        steps.extend(draw.random.random_bool(0.5).then(|| restart(NodeId::new(0), BUSY_MS + 10)));
+        real.extend((0..3).map(|_| Ask::AboutNews(draw.random.random())));
+    }
+    steps.extend(traffic::questions(real.into_iter().chain(questions).chain([Ask::Happen]).map(|ask| (0, ask))));
+    nodes(4, steps)
 }
 
 /// Two related vectors: the counts are small, and the second vector is often made from the first.

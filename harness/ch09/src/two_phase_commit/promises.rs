@@ -34,12 +34,12 @@ pub fn all() -> Vec<Promise<Clients<Banking>>> {
         promise("a_vote_counts_once", 8, missing_votes, unanimity, &[DUPLICATED, AT_THE_DEAD]),
         promise("a_yes_survives_the_crash_of_its_voter", 4, anything, atomicity, &[COMMITTED, RESTARTED]),
         promise("a_decision_survives_the_crash_of_the_coordinator", 12, new_lives, atomicity, &[AFTER_CRASH]),
-        promise("in_doubt_nobody_guesses", 16, long_absences, nobody_guesses, &[ALL_IN_DOUBT]),
-        promise("doubt_ends_once_everyone_is_back", 11, anything, termination, &[COMMITTED, RESTARTED]),
+        promise("in_doubt_nobody_guesses", 16, long_absences, waits_and_settles, &[ALL_IN_DOUBT]),
+        promise("doubt_ends_once_everyone_is_back", 12, long_doubts, termination, &[COMMITTED, RESTARTED]),
         promise("a_commit_is_applied_exactly_once", 48, duplicates, safety, &[COMMITTED, DUPLICATED]),
         promise("a_torn_record_costs_no_other", 48, torn_records, safety, &[AFTER_CRASH, WRITE_LOST]),
         promise("the_log_is_kept_until_all_have_acknowledged", 16, unheard_commits, safety, &[COMMITTED, RESTARTED]),
-        promise("the_log_is_cut_when_all_have_acknowledged", 29, many, logs_are_cut, &[MANY, SYNCED]),
+        promise("the_log_is_cut_when_all_have_acknowledged", 31, many, logs_are_cut, &[MANY, SYNCED]),
         promise("a_transfer_after_a_restart_is_a_new_one", 12, new_lives, later_ones_commit, &[AFTER_CRASH]),
         promise("clients_are_told_the_truth_and_once", 12, new_lives, safety, &[COMMITTED]),
         promise("everywhere_or_nowhere_whatever_fails", 35, anything, everything, &[COMMITTED, RESTARTED]),
@@ -143,7 +143,7 @@ fn view_at(seen: &History, branch: NodeId, at_ms: u64) -> Option<&BranchView> {
 /// The coordinator is down until the last fault is over, every branch is in doubt, and no message is in flight. So no
 /// node that is up knows the outcome.
 fn nobody_guesses(seen: &History, counts: &mut Evidence) -> Verdict {
-    let crash = seen.facts.iter().find(|noted| matches!(noted.fact, Fact::Crashed));
+    let crash = seen.facts.iter().find(|noted| noted.node == coordinator() && matches!(noted.fact, Fact::Crashed));
     let Some(crash_ms) = crash.map(Noted::at_ms) else { return Ok(()) };
     let is_in_doubt = |branch, at_ms| view_at(seen, branch, at_ms).is_some_and(|view| view.in_doubt > 0);
     let all_in_doubt = |at_ms: &u64| seen.nodes().skip(1).all(|branch| is_in_doubt(branch, *at_ms));
@@ -162,6 +162,12 @@ fn nobody_guesses(seen: &History, counts: &mut Evidence) -> Verdict {
         format!("no longer in doubt at {at_ms} ms; the coordinator had been down since {since_ms} ms"),
     )
     .at(guess.event))
+}
+
+/// No branch guesses while the coordinator is down, and the transfer ends correctly when it is back.
+fn waits_and_settles(seen: &History, counts: &mut Evidence) -> Verdict {
+    nobody_guesses(seen, counts)?;
+    everything(seen, counts)
 }
 
 /// How many accounts of a node transfers may have changed.

@@ -23,10 +23,12 @@ const LAST_HEAL_MS: u64 = 61_000;
 /// How many branches there are at most.
 const MOST_BRANCHES: usize = 20;
 
-/// A schedule that has time to settle after its last fault and its last request.
+/// A schedule that ends exactly when everything must be settled.
 fn schedule(branches: usize, heal_ms: u64, entries: Entries) -> Schedule {
     let asked_ms = entries.iter().map(|entry| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 });
-    let end_ms = asked_ms.fold(heal_ms, u64::max) + ANSWER_MS + SETTLE_MS;
+    let faults = entries.iter().filter_map(|it| if let Entry::Fault(fault) = it { Some(fault.clone()) } else { None });
+    let calm_ms = calm_ms(&faults.collect::<Vec<_>>(), heal_ms);
+    let end_ms = asked_ms.map(|at_ms| at_ms + ANSWER_MS).fold(calm_ms, u64::max) + SETTLE_MS;
     Schedule { setup: Run::of(branches + 1, heal_ms, end_ms), entries }
 }
 
@@ -327,7 +329,7 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
 
 /// The coordinator crashes after it has asked for votes, and stays down for a long time. A branch may restart, too.
 pub fn long_absences(draw: &mut Draw) -> Schedule {
-    let (branches, away_ms) = (draw.random.random_range(2..=3), draw.random.pick(&[3_000, 60_000]));
+    let (branches, away_ms) = (draw.random.random_range(2..=3), [60_000, 3_000, 3_000, 3_000][draw.index as usize % 4]);
     let when = match draw.index.checked_sub(12) {
         None => When::At(draw.random.random_range(102..=112)),
         // A coordinator may ask late, so the last schedules count its messages. Each allows for one more of another kind.
@@ -337,6 +339,27 @@ pub fn long_absences(draw: &mut Draw) -> Schedule {
     let restart = crash(one_of(draw, branches), When::At(1_500), 10, Keep::Nothing);
     entries.extend(draw.random.random_bool(0.5).then_some(restart));
     schedule(branches, away_ms, entries)
+}
+
+/// Random faults, and in the last schedule long doubts about aborted transfers.
+pub fn long_doubts(draw: &mut Draw) -> Schedule {
+    if draw.index < 11 { anything(draw) } else { one_after_another(false) }
+}
+
+/// Branches lose contact one after another, each in its own transfer, until the longest outage ends. So if the pauses
+/// between retries grow too long, one such pause begins just before the end. The votes may still arrive.
+fn one_after_another(votes_arrive: bool) -> Schedule {
+    let all = first(11);
+    let lose_contact = |(nth, &branch): (u32, &NodeId)| {
+        let at_ms = 5 + 600 * u64::from(nth);
+        let span = Span::new(at_ms + 1, LAST_HEAL_MS);
+        let fault = match votes_arrive {
+            true => Fault::OneWay { from: vec![coordinator()], to: vec![branch], span },
+            false => Fault::Partition { side: vec![branch], span },
+        };
+        [transfer(0, 101 + nth, at_ms, &[all[0], branch]), fault.into()]
+    };
+    schedule(all.len(), LAST_HEAL_MS, (0..).zip(&all[1..]).flat_map(lose_contact).collect())
 }
 
 /// A crash tears a record. When all is quiet again there is another transfer. Then the same node crashes again, and has
@@ -443,6 +466,15 @@ pub fn many(draw: &mut Draw) -> Schedule {
             let torn = |nth| crash(node, When::BeforeSync(nth * every), 10, Keep::FirstThenTorn(0));
             schedule(2, heal_ms, transfers(0, 12, 50, heal_ms / 15).chain((1..=12).map(torn)).collect())
         }
+        // A branch does not hear of the first commit. All other transfers go past it, and then every node restarts.
+        29 => {
+            let (all, span) = (first(3), Span::new(6, HEAL_MS));
+            let ask = |nth: u32| transfer(0, 101 + nth, 5 + 7 * u64::from(nth), &all[nth.min(1) as usize..][..2]);
+            let deaf = Fault::OneWay { from: vec![coordinator()], to: vec![all[0]], span };
+            let restarts = (0..4).map(|node| crash(NodeId::new(node), When::At(2_900), 10, Keep::Nothing));
+            schedule(3, HEAL_MS, (0..300).map(ask).chain([deaf.into()]).chain(restarts).collect())
+        }
+        30 => one_after_another(true),
         _ => anything(draw),
     }
 }

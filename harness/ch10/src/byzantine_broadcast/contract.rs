@@ -1,6 +1,7 @@
 //! What you implement, what you are asked, and what nodes send each other.
 
 use std::fmt;
+use std::ops::Range;
 
 use harness::processes::{History, Run, Schedule, Step, Workload};
 use harness::{NodeId, Process};
@@ -91,7 +92,7 @@ pub struct Config {
 /// has enough memory for all that it is told. If it forgets some of that, the liars decide what it forgets.
 ///
 /// **Limits.** f is 0 to 4, and any nodes may be the liars. Numbers and values are any `u32`, in any order. Four nodes
-/// get up to 110 requests, even at once; other clusters get up to 5. Liars mention up to 1,300 broadcasts and 1,300
+/// get up to 110 requests, even at once; other clusters get up to 4. Liars mention up to 1,300 broadcasts and 1,300
 /// values of one broadcast, send `Init` for up to 330 broadcasts, and send one message up to 300 times. A message, a
 /// duplicate or a lie may come about 15 minutes late, and the run ends 3 s after that. A node is slow or paused for up
 /// to 400 ms. Wall clocks may be wrong and may jump. A run fails after 100,000 events, so don't keep a timer running
@@ -128,6 +129,8 @@ pub enum Action {
         /// The number of values, and of broadcasts.
         times: u32,
     },
+    /// The node is a liar, and sends this node `Init` for its broadcasts with these numbers.
+    Begin(NodeId, Range<u32>),
 }
 
 impl Workload for Broadcasting {
@@ -137,7 +140,7 @@ impl Workload for Broadcasting {
 
     /// More messages than nodes that vote once can send in any run, whatever liars tell them.
     fn most_messages(_: &Run<Vec<NodeId>>) -> u64 {
-        8_000
+        18_000
     }
 
     fn configs(schedule: &Schedule<Broadcasting>) -> Vec<Config> {
@@ -152,6 +155,10 @@ impl Workload for Broadcasting {
             Action::Babble { to, about, times } => {
                 let messages = (0..*times).flat_map(|time| Message::babble(node, *about, seen.lies.len(), time));
                 Step::Lie(messages.map(|message| (node, *to, message)).collect())
+            }
+            Action::Begin(to, numbers) => {
+                let init = |number| Message::Init(Broadcast { origin: node, number }, Value(number));
+                Step::Lie(numbers.clone().map(|number| (node, *to, init(number))).collect())
             }
         }
     }
@@ -246,6 +253,9 @@ impl fmt::Display for Action {
             }
             Action::Babble { to, about, times } => {
                 write!(out, "sends {to} votes for made-up values of {about} and made-up broadcasts ({times} of each)")
+            }
+            Action::Begin(to, numbers) => {
+                write!(out, "sends {to} Init for its broadcasts {} to {}", numbers.start, numbers.end - 1)
             }
         }
     }

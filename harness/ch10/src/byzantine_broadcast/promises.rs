@@ -18,7 +18,7 @@ type History = processes::History<Broadcasting>;
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Broadcasting>>> {
-    let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 87, needs, draw, judge };
+    let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 84, needs, draw, judge };
     vec![
         promise(
             "what_a_correct_node_broadcasts_is_delivered",

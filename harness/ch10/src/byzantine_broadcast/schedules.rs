@@ -1,5 +1,6 @@
 //! The schedules that test each promise.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use harness::NodeId;
@@ -33,9 +34,9 @@ pub fn among(faults: usize, liars: usize) -> Run {
     Run::with(nodes, 0, CALM_MS + 2 * SOON_MS, (nodes - liars..nodes).map(NodeId::new).collect())
 }
 
-/// Whether a run has many broadcasts at once. Such runs come late, because their stories are long.
+/// Whether a run has many broadcasts at once. That run comes late, because its story is long.
 fn is_long(draw: &Draw) -> bool {
-    matches!(draw.index, 34 | 82)
+    draw.index == 34
 }
 
 /// If code packs a broadcast's origin and number into one number, a broadcast of n1 may look like the first one of n2:
@@ -46,12 +47,15 @@ const APART: [u32; 8] = [1 << 8, 1 << 16, 1 << 24, 100, 1_000, 10_000, 100_000, 
 fn requests(draw: &mut Draw, run: &Run) -> Entries {
     let mut nodes: Vec<NodeId> = correct(run).collect();
     nodes.shuffle(&mut draw.random);
-    nodes.truncate(draw.random.random_range(1..=2));
+    nodes.truncate(if is_long(draw) { 3 } else { draw.random.random_range(1..=2) });
     nodes.sort_unstable();
     let distance = (nodes[nodes.len() - 1].index() - nodes[0].index()).max(1) as u32;
     let alike = APART.map(|apart| 1 + distance * apart);
     let again = match draw.random.random_range(0..16) {
-        _ if is_long(draw) => (2..97).chain(alike).chain([1 << 16, 1 << 24, (1 << 31) + 1]).collect(),
+        _ if is_long(draw) => {
+            let one_bit_off = (7..32).map(|bit| 1 + (1 << bit));
+            Vec::from_iter(BTreeSet::from_iter((2..72).chain(alike).chain(one_bit_off).chain([1 << 16, 1 << 24])))
+        }
         0..8 => Vec::new(),
         8..10 => vec![2],
         10 => vec![0],
@@ -196,7 +200,9 @@ fn general(draw: &mut Draw) -> Schedule {
     run.extra.shuffle(&mut draw.random);
     run.extra.truncate(if is_worst || draw.random.random_bool(0.85) { faults } else { faults / 2 });
     let mut entries = requests(draw, &run);
-    entries.truncate(if faults > 1 { usize::from(draw.random.random_bool(0.3)) } else { entries.len() });
+    if faults > 1 && !draw.index.is_multiple_of(7) {
+        entries.truncate(usize::from(draw.random.random_bool(0.2)));
+    }
     let (random, nodes) = (&mut draw.random, correct(&run).collect::<Vec<_>>());
     let late_ms = if is_worst { LATEST_MS } else { random.pick(&[0, 0, 100, 2_000, 70_000, LATEST_MS]) };
     let (origin, to) = (random.pick(&nodes), random.pick(&nodes));
@@ -259,11 +265,41 @@ fn rumours(draw: &mut Draw) -> Schedule {
     Schedule { setup, entries }
 }
 
-/// Correct nodes broadcast, first without liars. In some runs a liar gives one node no rest until the time is up.
+/// A liar floods one node, and all correct nodes are asked just as the flood has arrived. The network is stable, so a
+/// node may neither drop their messages nor let them wait long behind the lies.
+fn rush(draw: &mut Draw) -> Schedule {
+    let (setup, to) = (Run { latency_us: (5_000, 5_000), ..among(1, 1) }, NodeId::new(draw.random.random_range(0..3)));
+    let flood = Action::Babble { to, about: Broadcast { origin: to, number: 1 }, times: 1_290 };
+    let mut entries = vec![Entry::Ask { node: setup.extra[0], ask: flood, at_ms: 10 }];
+    let ask = Action::Ask(Ask { number: 1, value: Value(10) });
+    entries.extend(correct(&setup).map(|node| Entry::Ask { node, ask: ask.clone(), at_ms: 16 }));
+    Schedule { setup, entries }
+}
+
+/// The general schedule, for the promises that nothing happens twice. In the long run the liar also gets as many
+/// broadcasts delivered as it may. Much later it repeats some of them, one as often as it may.
+fn crowded(draw: &mut Draw) -> Schedule {
+    let Schedule { setup, mut entries } = general(draw);
+    if is_long(draw) {
+        let (node, numbers, late_ms) = (setup.extra[0], 10..335, FAULTY_MS + LATEST_MS);
+        for to in correct(&setup) {
+            let times = [(numbers.clone(), 120), (10..11, late_ms), (334..335, late_ms)];
+            entries.extend(times.map(|(numbers, at_ms)| Entry::Ask { node, ask: Action::Begin(to, numbers), at_ms }));
+        }
+        let to = draw.random.pick(&Vec::from_iter(correct(&setup)));
+        let ask = Action::Lie(to, Message::all(Broadcast { origin: node, number: 1 }, Value(7)).to_vec());
+        let act = Act::Ask { ask, times: 298, every_ms: 1 };
+        entries.push(Entry::Aimed(Aimed { at_ms: late_ms, who: Who::Node(node), act }));
+    }
+    Schedule { setup, entries }
+}
+
+/// Correct nodes broadcast, first without liars. In one run a liar gives one node no rest until the time is up.
 pub fn honesty(draw: &mut Draw) -> Schedule {
     let setup = match draw.index {
         0..3 => among(usize::from(draw.index < 2), 0),
-        5 | 37 => among(1, 1),
+        5 => among(1, 1),
+        37 => return rush(draw),
         index if index > 20 && index.is_multiple_of(4) => return half_hearted(draw),
         _ => return general(draw),
     };
@@ -348,7 +384,7 @@ pub fn lying(draw: &mut Draw) -> Schedule {
 
 /// In many runs every message is duplicated.
 pub fn repetition(draw: &mut Draw) -> Schedule {
-    let mut schedule = if draw.index < 8 { rumours(draw) } else { general(draw) };
+    let mut schedule = if draw.index < 8 { rumours(draw) } else { crowded(draw) };
     if draw.index < 8 || draw.index % 2 == 1 {
         schedule.entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, FAULTY_MS) }.into());
         schedule.setup.heal_ms = schedule.setup.heal_ms.max(CALM_MS);
@@ -358,7 +394,7 @@ pub fn repetition(draw: &mut Draw) -> Schedule {
 
 /// No message to a liar is duplicated. Votes are counted there, and a duplicate would look like a second vote.
 pub fn watched(draw: &mut Draw) -> Schedule {
-    let Schedule { setup, mut entries } = if draw.index < 12 { rumours(draw) } else { general(draw) };
+    let Schedule { setup, mut entries } = if draw.index < 12 { rumours(draw) } else { crowded(draw) };
     entries.retain(|entry| match entry {
         Entry::Fault(Fault::Duplicate { to, .. }) => !setup.extra.contains(to),
         _ => !matches!(entry, Entry::Fault(Fault::Duplicating { .. })),

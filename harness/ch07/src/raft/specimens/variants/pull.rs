@@ -170,7 +170,8 @@ impl Node {
         }
         if self.agreed > agreed {
             here.disk().sync();
-            if self.agreed == self.leader_last || self.early.is_empty() {
+            // A pull for each entry would fetch a whole window each time. So pull once per half window.
+            if self.agreed >= self.leader_last || 2 * self.agreed / WINDOW > 2 * agreed / WINDOW {
                 self.pull(here);
             }
         }

@@ -399,7 +399,7 @@ pub fn mended<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Verdict
     let hint = if is_stuck {
         format!("by {} ms it has not applied them either, so it is stuck", seen.run.end_ms)
     } else {
-        "a round trip takes 11 ms on average, so there is no time for one per entry".to_owned()
+        "a round trip takes up to 20 ms, so each one has to mend many entries".to_owned()
     };
     let breach = Breach::new(
         format!(

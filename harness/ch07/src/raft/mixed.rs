@@ -3,7 +3,7 @@
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::Draw;
 use harness::processes::variety::{any_network, wrong_clocks};
-use harness::processes::{Fact, History, Loss, Schedule, Who};
+use harness::processes::{Act, Aimed, Entry, Fact, History, Loss, Schedule, Who};
 use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, NodeId, Pick, Span, Swarm, When};
@@ -12,8 +12,8 @@ use super::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, 
 use super::laws::only;
 use super::reigns::{Answer, answers, reigns};
 use super::schedules::{
-    ELECTION_MS, FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, healed, lose, returning_leaders, schedule,
-    three_or_five,
+    ELECTION_MS, FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, first_leads, healed, long_conflict, lose, n,
+    returning_leaders, schedule, shuffled, three_or_five, troublemaker,
 };
 use super::workload::{Consensus, commands};
 
@@ -23,6 +23,41 @@ fn varied(draw: &mut Draw, mut plan: Schedule<Consensus>, commands: u64, jumps_m
     plan.entries.extend(wrong_clocks(&nodes, jumps_ms, &mut draw.random).into_iter().map(Into::into));
     if commands <= 20 {
         plan.setup = any_network(plan.setup, &mut draw.random);
+    }
+    plan
+}
+
+/// A run with few commands, on any network. Wall clocks may jump while a leader is at work.
+pub fn anywhere(draw: &mut Draw, plan: fn(&mut Draw) -> Schedule<Consensus>) -> Schedule<Consensus> {
+    let plan = plan(draw);
+    varied(draw, plan, 0, &[1_100, 2_200])
+}
+
+/// Two nodes ask for votes in the first term, and one follower votes for the loser. Later every node is asked.
+pub fn rivals(draw: &mut Draw) -> Schedule<Consensus> {
+    let order = shuffled(draw, 5);
+    let apart = Fault::Partition { side: vec![order[0], order[4]], span: Span::new(0, 305) };
+    let mut entries = vec![apart.into(), ask(1_500, Who::Everybody, 1, 0), ask(3_500, Who::Everybody, 1, 0)];
+    entries.extend(first_leads(&order[1..]));
+    schedule(5, 3_600, entries)
+}
+
+/// A [`troublemaker`] comes back, and at first it hears nothing. So the leader learns of the later term from a request
+/// for a vote, not from an answer. If the other follower is lost, this leader has to win again.
+pub fn deaf_troublemaker(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut plan = troublemaker(draw);
+    plan.entries.push(Fault::OneWay { from: vec![n(1), n(2)], to: vec![n(3)], span: Span::new(0, 1_800) }.into());
+    schedule(3, 1_900 + ELECTION_MS, plan.entries)
+}
+
+/// A [`long_conflict`] in which every message is as slow as it may be. So the commands do not come at once.
+pub fn slow_conflict(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut plan = long_conflict(draw);
+    plan.setup.latency_us.0 = plan.setup.latency_us.1;
+    for entry in &mut plan.entries {
+        if let Entry::Aimed(Aimed { act: Act::Ask { every_ms, .. }, .. }) = entry {
+            *every_ms = (*every_ms).max(1);
+        }
     }
     plan
 }

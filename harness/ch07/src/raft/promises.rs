@@ -10,7 +10,10 @@ use super::judges::{
     takes_or_names_the_leader,
 };
 use super::laws::Law;
-use super::mixed::{asked_after_a_return, goes_on, is_sound, lonely_heir, long_repair, outage, turmoil};
+use super::mixed::{
+    anywhere, asked_after_a_return, deaf_troublemaker, goes_on, is_sound, lonely_heir, long_repair, outage, rivals,
+    slow_conflict, turmoil,
+};
 use super::schedules::{
     NARROW_FROM_MS, anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all,
     everybody_asked, long_conflict, lost_leaders, narrow_links, nearly_calm, old_entries, returning_leaders,
@@ -54,16 +57,32 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
     let applied_soon = |seen: &_, counts: &mut _| applied_in_time(seen, counts, 0, APPLY_MS);
     let reliable: Judge<History<Consensus>> = laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching);
     vec![
-        promise("a_leader_is_elected_and_stays", 12, calm, elected_and_stays, &[ELECTED]),
+        promise(
+            "a_leader_is_elected_and_stays",
+            12,
+            |draw| if draw.index < 5 { calm(draw) } else { anywhere(draw, calm) },
+            elected_and_stays,
+            &[ELECTED],
+        ),
         strayed("a_leader_has_the_votes_of_a_majority", laws!(Votes)),
         strayed("a_term_has_one_leader", laws!(OneLeader, OneVote)),
         promise("a_new_leader_follows_a_lost_one", 10, lost_leaders, another_leads, &[SUCCEEDED]),
         promise("an_old_leader_steps_down", 6, returning_leaders, steps_down, &[DEPOSED]),
-        promise("a_command_is_applied_by_every_node", 16, nearly_calm, applied_soon, &[ELECTED, APPLIED]),
+        promise(
+            "a_command_is_applied_by_every_node",
+            16,
+            |draw| if draw.index < 8 { nearly_calm(draw) } else { anywhere(draw, nearly_calm) },
+            applied_soon,
+            &[ELECTED, APPLIED],
+        ),
         promise(
             "only_the_leader_takes_commands",
             8,
-            |draw| if draw.index < 6 { everybody_asked(draw) } else { asked_after_a_return(draw) },
+            |draw| match draw.index {
+                2 | 3 => rivals(draw),
+                0..6 => everybody_asked(draw),
+                _ => asked_after_a_return(draw),
+            },
             takes_or_names_the_leader,
             &[ASKED_FOLLOWER],
         ),
@@ -129,14 +148,22 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise(
             "a_node_that_cannot_win_keeps_nobody_from_winning",
             12,
-            |draw| if draw.index < 8 { troublemaker(draw) } else { lonely_heir(draw) },
+            |draw| match draw.index {
+                6 => deaf_troublemaker(draw),
+                0..8 => troublemaker(draw),
+                _ => lonely_heir(draw),
+            },
             soundly!(another_leads),
             &[CRASHED],
         ),
         promise(
             "a_long_conflict_is_mended_in_time",
             11,
-            |draw| if draw.index < 2 { long_conflict(draw) } else { outage(draw) },
+            |draw| match draw.index {
+                0 => slow_conflict(draw),
+                1 => long_conflict(draw),
+                _ => outage(draw),
+            },
             goes_on,
             &[MENDED, SECOND_LEADER],
         ),

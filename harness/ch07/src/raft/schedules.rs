@@ -311,7 +311,7 @@ pub fn crash_in_a_later_term(draw: &mut Draw) -> Schedule {
 }
 
 /// Makes the first of these nodes the leader: it is up while the others still boot, so it starts the first election.
-fn first_leads(order: &[NodeId]) -> impl Iterator<Item = Entry> {
+pub fn first_leads(order: &[NodeId]) -> impl Iterator<Item = Entry> {
     order[1..].iter().map(|node| away(*node, 0, 140))
 }
 
@@ -324,7 +324,7 @@ fn cut_off(side: Vec<NodeId>, from_ms: u64, until_ms: u64) -> Entry {
 }
 
 /// The first `nodes` nodes, in random order.
-fn shuffled(draw: &mut Draw, nodes: usize) -> Vec<NodeId> {
+pub fn shuffled(draw: &mut Draw, nodes: usize) -> Vec<NodeId> {
     let mut order: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
     order.shuffle(&mut draw.random);
     order

@@ -77,6 +77,7 @@ use serde::{Deserialize, Serialize};
 /// and any `u64` may be a version. A reply takes 2 to 299 ms. An instance is ejected at most 100 times. `eject_after`
 /// is at most 200, `eject_ms` at most 65,000, and `registry_retry_ms` is even, from 20 to 60,000. The registry may be
 /// down several times, also at the start, each time for at most 200 s and at most 150 times `registry_retry_ms`.
+/// There are at most 300 pieces of news, and any number of them may come together.
 #[async_trait]
 pub trait LoadBalancer: Send + Sync + 'static {
     /// Creates a balancer that knows no instance yet. Called within a tokio runtime, so it may spawn tasks. `random` is

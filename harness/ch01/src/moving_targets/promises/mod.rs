@@ -80,9 +80,10 @@ pub fn all() -> Vec<Promise<Fleet>> {
         ),
         promise(
             "a_few_failures_eject_nobody",
-            11,
+            12,
             |draw| match draw.index {
                 8 => endless(draw, false),
+                11 => last_one(draw, Loss::Retried { recovered: true }),
                 _ => or_mixed(draw, 8, schedules::few_failures, Progress),
             },
             health::forgiven,
@@ -110,8 +111,12 @@ pub fn all() -> Vec<Promise<Fleet>> {
         ),
         promise(
             "a_failed_probe_ejects_again",
-            11,
-            |draw| if draw.index == 3 { endless(draw, true) } else { or_mixed(draw, 3, failing, Safety) },
+            12,
+            |draw| match draw.index {
+                3 => endless(draw, true),
+                11 => last_one(draw, Loss::Retried { recovered: false }),
+                _ => or_mixed(draw, 3, failing, Safety),
+            },
             health::ejected_again,
             &[health::EJECTED_AGAIN],
         ),
@@ -133,7 +138,7 @@ pub fn all() -> Vec<Promise<Fleet>> {
             health::still_tries,
             &[health::EVERYBODY, health::BACK],
         ),
-        promise("old_news_does_not_bring_back_the_dead", 10, schedules::old_departures, news::dead, &[news::DEAD]),
+        promise("old_news_does_not_bring_back_the_dead", 11, schedules::old_departures, news::dead, &[news::DEAD]),
         promise("old_news_does_not_remove_the_living", 4, schedules::old_returns, news::living, &[news::LIVING]),
         promise(
             "the_last_known_set_serves_while_the_registry_is_down",

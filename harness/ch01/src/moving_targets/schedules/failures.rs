@@ -27,6 +27,9 @@ pub enum Loss {
     Ejected,
     /// One attempt times out there. So the second attempt is the other instance's probe, and its caller gives up.
     TimesOut,
+    /// One attempt times out there. So the second attempt is the other instance's probe, which succeeds if that
+    /// instance has `recovered`. Later one call is refused everywhere.
+    Retried { recovered: bool },
 }
 
 /// One of two instances hangs, and is ejected from about 400 ms to 1,400 ms. That leaves a balancer no choice, so every
@@ -35,7 +38,8 @@ pub fn last_one(draw: &mut Draw, loss: Loss) -> Schedule {
     let mut setup = Setup { answers_after_ms: 200, ..setup(draw, 2) };
     setup.policy = Policy { eject_after: 2, eject_ms: 1_000, ..setup.policy };
     let fails = |number, from_ms, to_ms, how| Entry::Fails { instance: InstanceId(number), from_ms, to_ms, how };
-    let mut entries = vec![calls(START_MS, 12, 0), fails(1, 0, FOR_EVER_MS, NetworkError::TimedOut)];
+    let hangs_to_ms = if matches!(loss, Loss::Retried { recovered: true }) { 1_000 } else { FOR_EVER_MS };
+    let mut entries = vec![calls(START_MS, 12, 0), fails(1, 0, hangs_to_ms, NetworkError::TimedOut)];
     entries.extend(match loss {
         Loss::Leaves(status) => vec![calls(1_000, 1, 0), news(1_020, InstanceId(2), 2, status), calls(1_050, 6, 100)],
         Loss::Ejected => vec![fails(2, 1_000, FOR_EVER_MS, NetworkError::Refused), calls(1_450, 10, 20)],
@@ -44,16 +48,23 @@ pub fn last_one(draw: &mut Draw, loss: Loss) -> Schedule {
             Entry::Calls { from_ms: 1_200, count: 1, every_ms: 0, give_up_after_ms: Some(400) },
             calls(2_000, 41, 10),
         ],
+        Loss::Retried { .. } => vec![
+            fails(2, 1_200, 1_220, NetworkError::TimedOut),
+            fails(1, 2_000, 2_050, NetworkError::Refused),
+            fails(2, 2_000, 2_050, NetworkError::Refused),
+            calls(1_200, 3, 400),
+            calls(2_100, 41, 10),
+        ],
     });
     Plan { setup, entries }
 }
 
 /// All instances are ejected, and one call finds them so. Then a new instance joins, and finally all instances depart.
 pub fn nobody_left(draw: &mut Draw) -> Schedule {
-    let instances = some_instances(draw);
+    let instances = MOST_INSTANCES - 1;
     let mut setup = setup(draw, instances);
-    setup.policy.eject_ms = 65_000;
-    let mut entries = vec![calls(START_MS, 40, 0), calls(200, 1, 0), calls(320, 30, 10)];
+    setup.policy = Policy { eject_after: 2, eject_ms: 65_000, ..setup.policy };
+    let mut entries = vec![calls(START_MS, 60, 0), calls(200, 1, 0), calls(320, 30, 10)];
     let how = NetworkError::Refused;
     entries.extend((1..=instances).map(|nth| Entry::Fails { instance: InstanceId(nth), from_ms: 0, to_ms: 300, how }));
     entries.push(news(300, InstanceId(0), 1, Status::Up));
@@ -61,10 +72,12 @@ pub fn nobody_left(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
-/// Too few failures to eject the only instance, while an older attempt is in flight. After old news, a registry outage
-/// and a long pause, a second instance joins and the failures go on. They add up unless that attempt is `answered`.
+/// Too few failures to eject the only instance, while an older attempt is in flight. Then come old news, an instance
+/// that joins and leaves, a registry outage and a long pause. Finally a second instance joins and the failures go on.
+/// They add up unless that attempt is `answered`, which may happen at the last moment.
 pub fn interrupted(draw: &mut Draw, answered: bool) -> Schedule {
-    let mut setup = Setup { answers_after_ms: 100, ..setup(draw, 1) };
+    let answers_after_ms = if draw.index.is_multiple_of(2) { 100 } else { SEND_TIMEOUT_MS - 1 };
+    let mut setup = Setup { answers_after_ms, ..setup(draw, 1) };
     setup.policy.eject_ms = 65_000;
     let (instance, too_few) = (InstanceId(1), u64::from(setup.policy.eject_after) - 1);
     let mut entries = vec![
@@ -81,6 +94,8 @@ pub fn interrupted(draw: &mut Draw, answered: bool) -> Schedule {
     ];
     let old = draw.random.pick(&[Status::Up, Status::Draining, Status::Departed]);
     entries.extend([news(500, instance, 0, old), news(600, instance, 1, Status::Up)]);
+    let visit = (1..).zip([Status::Up, Status::Draining, Status::Departed]);
+    entries.extend(visit.map(|(version, status)| news(600 + 50 * version, InstanceId(3), version, status)));
     Plan { setup, entries }
 }
 
@@ -156,7 +171,7 @@ pub fn failing(draw: &mut Draw) -> Schedule {
 /// All instances but one time out. When their ejections end, so many calls come that each instance has to be probed
 /// before the first probe has ended.
 fn probed_together(draw: &mut Draw) -> Schedule {
-    let instances = some_instances(draw);
+    let instances = MOST_INSTANCES;
     let setup = setup(draw, instances);
     let well = any_of(draw, instances);
     let hangs = |instance| Entry::Fails { instance, from_ms: 0, to_ms: FOR_EVER_MS, how: NetworkError::TimedOut };

@@ -20,6 +20,9 @@ const START_MS: u64 = 100;
 /// The highest `eject_after` that the contract allows.
 const MOST_FAILURES: u32 = 200;
 
+/// The most instances that the contract allows to be up at a time.
+const MOST_INSTANCES: u32 = 12;
+
 fn policy(draw: &mut Draw) -> Policy {
     Policy {
         eject_after: draw.random.random_range(2..=4),
@@ -172,6 +175,10 @@ pub fn departures(draw: &mut Draw) -> Schedule {
         // Sometimes the departure comes after a lot of old news.
         let old = if draw.random.random_bool(0.3) { 30 } else { 0 };
         entries.extend((0..old).map(|_| news(at_ms, InstanceId(3), 1, Status::Up)));
+        if (draw.index, instance.0) == (8, 1) {
+            // Or it comes after more changes than a byte can count.
+            entries.extend((10..270).map(|version| news(at_ms, InstanceId(3), version, Status::Up)));
+        }
         let version = if draw.index % 4 == 3 { u64::MAX } else { 2 };
         entries.push(news(at_ms, instance, version, Status::Departed));
     }
@@ -259,7 +266,7 @@ pub fn arrivals(draw: &mut Draw) -> Schedule {
 /// departed earlier.
 pub fn even(draw: &mut Draw) -> Schedule {
     let gone = if draw.index == 2 { 2 } else { 0 };
-    let instances = if draw.index == 1 { 12 } else { draw.random.random_range(2..=4) + 2 * gone };
+    let instances = if draw.index == 1 { MOST_INSTANCES } else { draw.random.random_range(2..=4) + 2 * gone };
     let every_ms = if draw.index.is_multiple_of(2) { 30 } else { 2 };
     let count = u64::from(instances - gone) * 100 + 1;
     let first = draw.random.random_range(1..instances);
@@ -333,6 +340,9 @@ fn late_version(draw: &mut Draw) -> u64 {
 
 /// News of a departure, and then older news about the same instance. Sometimes the instance was unknown before.
 pub fn old_departures(draw: &mut Draw) -> Schedule {
+    if draw.index % 11 == 10 {
+        return busy_departures(draw);
+    }
     let instances = some_instances(draw);
     let instance = any_of(draw, instances + 1);
     let departed_ms = draw.random.random_range(150..=250);
@@ -364,6 +374,28 @@ pub fn old_departures(draw: &mut Draw) -> Schedule {
         entries.push(news(at_ms, instance, draw.random.random_range(0..version), Status::Up));
     }
     Plan { setup: setup(draw, instances), entries }
+}
+
+/// In each wave, an instance drains or departs while it has attempts in flight. They are answered, given up, or time
+/// out. Then the registry is down for a moment, and repeats the old news that the instance is up.
+fn busy_departures(draw: &mut Draw) -> Schedule {
+    let mut setup = Setup { answers_after_ms: 100, ..setup(draw, 2) };
+    setup.policy = Policy { eject_after: MOST_FAILURES, registry_retry_ms: 20, ..setup.policy };
+    let (instance, how) = (any_of(draw, 2), NetworkError::TimedOut);
+    let mut entries = Vec::new();
+    for (wave, status) in (0..6).zip([Status::Draining, Status::Departed].into_iter().cycle()) {
+        let from_ms = START_MS + wave * 1_000;
+        entries.extend([
+            Entry::Calls { from_ms, count: 6, every_ms: 0, give_up_after_ms: (wave % 3 == 1).then_some(80) },
+            news(from_ms + 30, instance, 2 * wave + 2, status),
+            Entry::RegistryDown { from_ms: from_ms + 330, to_ms: from_ms + 340 },
+            news(from_ms + 400, instance, 2 * wave + 1, Status::Up),
+            calls(from_ms + 420, 6, 0),
+            news(from_ms + 900, instance, 2 * wave + 3, Status::Up),
+        ]);
+        entries.extend((wave % 3 == 2).then_some(Entry::Fails { instance, from_ms, to_ms: from_ms + 30, how }));
+    }
+    Plan { setup, entries }
 }
 
 /// News of a return, and afterwards the older news that the instance had left.
@@ -398,6 +430,6 @@ pub fn registry_down(draw: &mut Draw) -> Schedule {
     entries.push(news(joins_ms, InstanceId(instances + 1), 1, Status::Up));
     // A departure is announced only after the outage, so that no call finds the instance gone before that.
     entries.push(news(joins_ms + 20, InstanceId(1), 2, Status::Departed));
-    entries.push(calls(to_ms + setup.policy.registry_retry_ms + 50, 20 * (u64::from(instances) + 1) + 100, 3));
+    entries.push(calls(to_ms + setup.policy.registry_retry_ms + 50, 20 * (u64::from(instances) + 1) + 10, 3));
     Plan { setup, entries }
 }

@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 ///   asked. All other regions do answer within that time. A failed region sends nothing more, not even the answer to an
 ///   earlier subquery, and costs nothing more. The answers that it sent before are valid. As soon as a region has
 ///   failed, the planner asks elsewhere for all partitions that this region still owes, whichever subquery asked for
-///   them. It does not wait until all other regions have answered.
+///   them, unless the query fails at that moment. It does not wait until all other regions have answered.
 /// - **Only a region that can help is asked**, at the start and after a failure. It holds a replica, has not failed in
 ///   this query and answers within the time that is left. A failure counts only for its own query: the region may be
 ///   up for another query, even for one that runs at the same time.
@@ -42,9 +42,10 @@ use serde::{Deserialize, Serialize};
 ///
 /// A table has 0 to 300 partitions with any numbers, and at most 1,400 rows with any values. A partition has 0 to 300
 /// rows. A query has 0 to 10 conditions, and 0 to 10 columns or aggregates. A planner gets at most 80 queries, at any
-/// times. A byte costs at most 10,000,000,000 p$. [`Catalog::answers_within_ms`] is 5 to 60,000, and home may be the
-/// slowest region. Any number of regions may fail. A deadline is any `u64`, but every query must end within 200
-/// seconds. A subquery that is due at the start or after a failure may be sent 1 ms later.
+/// times within 100 days. A byte costs at most 10,000,000,000 p$. [`Catalog::answers_within_ms`] is 5 to 60,000, and
+/// home may be the slowest region. Any number of regions may fail. A deadline is any `u64`, but every query must end
+/// within 200 seconds. A subquery may be sent 1 ms after it is due, but at the start only if no region is too slow
+/// because of that. An error must be true when it is returned.
 #[async_trait]
 pub trait QueryPlanner: Send + Sync + 'static {
     /// Creates a planner in the region [`Catalog::home`]. The catalog and the table do not change.

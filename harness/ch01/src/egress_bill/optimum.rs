@@ -71,7 +71,6 @@ pub fn best(seen: &Seen, query: &Query, usable: impl Fn(Region) -> bool) -> Opti
 fn bytes_of_sets(seen: &Seen, query: &Query, bundles: &[&[PartitionId]]) -> Vec<u64> {
     assert!(bundles.len() <= 9, "every choice is tried, so there must not be many");
     let values = table::values_needed(&query.select);
-    let keyed = |select: &Select| matches!(select, Select::Groups { by: Some(_), .. });
     let rows = |ids: &&[PartitionId]| {
         let rows = ids.iter().flat_map(|id| &seen.table[id]);
         table::answer(rows, &query.filter, &query.select)
@@ -81,7 +80,7 @@ fn bytes_of_sets(seen: &Seen, query: &Query, bundles: &[&[PartitionId]]) -> Vec<
         let members = || answers.iter().enumerate().filter(|(place, _)| set & 1 << place != 0);
         match &query.select {
             Select::Rows(_) => members().map(|(_, rows)| rows.len() as u64).sum(),
-            select if keyed(select) => {
+            Select::Groups { by: Some(_), .. } => {
                 let key = |row: &Row| if let Value::Int(key) = row[0] { key } else { unreachable!("keys are whole") };
                 members().flat_map(|(_, rows)| rows.iter().map(key)).collect::<BTreeSet<_>>().len() as u64
             }
@@ -120,6 +119,7 @@ mod tests {
             others: Vec::new(),
             starts_ms: Vec::new(),
             query: None,
+            callers: 1,
             subqueries: Vec::new(),
         }
     }

@@ -41,6 +41,8 @@ pub enum Entry {
     /// The planner had an earlier query, sometimes many times. A region may have been down then. With `quick`,
     /// the other regions answered at once.
     Earlier { query: Query, times: u32, down: Option<(Region, bool)>, quick: bool },
+    /// The planner has nothing to do until this time of the run.
+    Idle { until_ms: u64 },
     /// This many other callers ask the same query at the same time.
     Crowd { others: u32 },
 }
@@ -79,8 +81,7 @@ impl fmt::Display for Entry {
                 write!(out, "{count} partitions, from {} on, have {rows} each in {}", first.0, replicas.join(" and "))
             }
             Entry::Ask { home, query } => {
-                let words = Words(&query.select, &query.filter);
-                write!(out, "{home} asks for {words}, {}", Within(query.deadline_ms))
+                write!(out, "{home} asks for {}, {}", Words(&query.select, &query.filter), Within(query.deadline_ms))
             }
             Entry::Faulty(region, fault) => match fault {
                 Fault::Silent => write!(out, "{region} is down and does not answer at all"),
@@ -103,6 +104,7 @@ impl fmt::Display for Entry {
                 let Some((region, silent)) = down else { return Ok(()) };
                 write!(out, ", when {region} was {}; it has recovered since", how(silent))
             }
+            Entry::Idle { until_ms } => write!(out, "the planner has nothing to do until it is {until_ms} ms old"),
             Entry::Crowd { others } => {
                 write!(out, "{} ask the same query at the same time", plural(u64::from(*others), "other caller"))
             }
@@ -127,6 +129,8 @@ pub struct Seen {
     pub dead: BTreeSet<Region>,
     /// The query, or `None` if no query was asked. If several callers asked it, this is the slowest call.
     pub query: Option<QuerySeen>,
+    /// How many callers asked the query.
+    pub callers: u32,
     /// All other queries, each with the regions that were down while it ran.
     pub others: Vec<(QuerySeen, BTreeSet<Region>)>,
     /// When this query and the queries beside it began.

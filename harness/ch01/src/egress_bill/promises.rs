@@ -52,7 +52,7 @@ pub fn all() -> Vec<Promise<Cloud>> {
         ),
         promise(
             "a_dead_region_is_routed_around",
-            168,
+            162,
             schedules::anything,
             routed,
             &[evidence::DOWN, evidence::SILENT, evidence::CAME],
@@ -149,7 +149,9 @@ fn cost(seen: &Seen, query: &Query, sub: &SubquerySeen) -> Option<(u64, u64)> {
 fn within_budget(seen: &Seen, best: &Best, factor: u64) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
     let costs = || seen.subqueries.iter().filter_map(|sub| Some((sub, cost(seen, &query.query, sub)?)));
-    let cost: u64 = costs().map(|(_, (_, picodollars))| picodollars).sum();
+    // If the average bill of several callers is too high, then so is the bill of one of them.
+    let cost = costs().map(|(_, (_, picodollars))| picodollars).sum::<u64>() / u64::from(seen.callers);
+    let each = if seen.callers > 1 { " per caller" } else { "" };
     if cost <= best.picodollars * factor {
         return Ok(());
     }
@@ -165,14 +167,14 @@ fn within_budget(seen: &Seen, best: &Best, factor: u64) -> Verdict {
         format!("{} sent {bytes} bytes for {picodollars} p$ ({})", sub.region, show(&sub.subquery.partitions))
     });
     let breach = Breach::new(
-        format!("{} cost {cost} p$, but {} p$ would have been enough", asked(&query.query), best.picodollars),
+        format!("{} cost {cost} p${each}, but {} p$ would have been enough", asked(&query.query), best.picodollars),
         format!(
             "at most {factor} times {} p$, the cost of asking {}; a byte to {home} costs {}",
             best.picodollars,
             placement.join(" and "),
             prices.join(" and ")
         ),
-        format!("{cost} p$: {}", sent.collect::<Vec<_>>().join("; ")),
+        format!("{cost} p${each}: {}", sent.collect::<Vec<_>>().join("; ")),
     );
     let dearest = seen.subqueries.iter().filter(|sub| came(sub).is_some());
     let dearest = dearest.max_by_key(|sub| sub.reply.map_or(0, |reply| reply.picodollars));
@@ -400,7 +402,7 @@ fn error_fits(seen: &Seen, query: &QuerySeen) -> bool {
             // When the last region that owed the partition failed. The other regions had the time that was left then.
             let owed = seen.subqueries.iter().filter(|sub| sub.subquery.partitions.contains(&id));
             let lost_ms = owed.filter_map(|sub| failed_ms(seen, sub.region)).filter(|ms| *ms <= query.took_ms).max();
-            let from_ms = lost_ms.map_or(0, |ms| ms + GRAIN_MS);
+            let from_ms = lost_ms.map_or(0, |ms| query.took_ms.min(ms + GRAIN_MS));
             let in_time = |region: &Region| in_reach(seen, *region, query.query.deadline_ms.saturating_sub(from_ms));
             // A region that fails at this very moment may count as failed or as too slow.
             !held.iter().all(|region| failed(region, query.took_ms.saturating_sub(2 * GRAIN_MS)))
@@ -430,13 +432,12 @@ pub fn punctual(query: &QuerySeen) -> Verdict {
 /// Checks that a query has a complete answer, or an error that is true.
 pub fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
-    let deadline_ms = query.query.deadline_ms;
     if error_fits(seen, query) {
         counts.count(REFUSED);
         return Ok(());
     }
     // Another promise checks the deadline.
-    if query.took_ms > deadline_ms {
+    if query.took_ms > query.query.deadline_ms {
         return Ok(());
     }
     let missing = seen.catalog.replicas.keys().copied().find(|id| !came_in(seen, *id));

@@ -41,6 +41,7 @@ impl World for Cloud {
             Entry::Ask { query, .. } => due_ms(query) + PATIENCE_MS,
             Entry::Earlier { query, times, .. } => (due_ms(query) + PATIENCE_MS) * u64::from(*times) + AFTERMATH_MS,
             Entry::Beside { query, after_ms } => after_ms + due_ms(query) + PATIENCE_MS,
+            Entry::Idle { until_ms } => *until_ms,
             _ => 0,
         };
         let limit_ms = plan.entries.iter().map(lasts_ms).sum::<u64>() + AFTERMATH_MS + 1_000;
@@ -61,6 +62,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
             Entry::Ask { ref query, .. } => main = Some(query),
             Entry::Faulty(region, fault) => drop(faults.insert(region, fault)),
             Entry::Beside { ref query, after_ms } => beside.push((query.clone(), after_ms)),
+            Entry::Idle { until_ms } => stage.until_ms(until_ms).await,
             Entry::Crowd { others } => callers += others,
             Entry::Earlier { ref query, times, down, quick } => {
                 let up = Region::ALL.into_iter().filter(|_| quick).map(|region| (region, Fault::QuickUntil(u64::MAX)));
@@ -91,7 +93,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let query = calls.pop();
     others.extend(calls.into_iter().chain(beside.join_all().await).map(|seen| (seen, still_dead.clone())));
     sleep(aftermath).await;
-    Seen { catalog, table, dead, query, others, starts_ms, subqueries: machines.books(before, began_ms) }
+    Seen { catalog, table, dead, query, callers, others, starts_ms, subqueries: machines.books(before, began_ms) }
 }
 
 /// The catalog and the rows of a schedule.

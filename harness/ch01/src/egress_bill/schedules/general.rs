@@ -5,18 +5,19 @@ use rand::RngExt;
 use sim::{Pick, Random};
 
 use super::super::cloud::{Fault, QUICK_MS};
-use super::super::contract::*;
+use super::super::contract::{Aggregate::*, Column::*, Comparison::*, *};
 use super::super::plan::Entry;
 use super::super::table::Stored;
 use super::Schedule;
-use super::regions::World;
-
-const COLUMNS: [Column; 5] = [Column::Order, Column::Customer, Column::Country, Column::Items, Column::Cents];
+use super::regions::{COLUMNS, World};
 
 /// Any run within the limits. The expensive extremes come by index, so that every seed has the same number of them.
 pub fn anything(draw: &mut Draw) -> Schedule {
-    if draw.index % 18 == 4 {
-        return blip(draw);
+    match draw.index % 36 {
+        4 | 22 => return blip(draw),
+        8 | 10 | 26 | 28 => return last_resort(draw),
+        14 => return twins(draw),
+        _ => {}
     }
     let (empty, quick) = (draw.index % 18 == 15, draw.index.is_multiple_of(4));
     let (large, queries) = (draw.index % 11 == 5, if draw.index % 43 == 20 { 79 } else { 0 });
@@ -28,7 +29,7 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         // The longest answers have a row or a group for each order.
         asked.filter.clear();
         if let Select::Groups { by, .. } = &mut asked.select {
-            *by = Some(Column::Order);
+            *by = Some(Order);
         }
     }
     let (before, beside) = match world.random.random_range(0..8) {
@@ -55,6 +56,49 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         let query = similar(&mut world, &asked);
         world.entries.push(Entry::Beside { query, after_ms });
     }
+    // Clocks that count microseconds or milliseconds in 32 bits overflow during the query, or long before it.
+    let until_ms = world.random.pick(&[(1 << 32) / 1_000, (1 << 31) - 1, (1 << 32) - 1, 99 * 86_400_000]);
+    world.entries.extend(world.random.random_bool(0.25).then_some(Entry::Idle { until_ms }));
+    world.ask(asked.filter, asked.select, asked.deadline_ms)
+}
+
+/// Home fails, then the cheap region. The last region has just enough time, or all regions are as slow as they may be.
+fn last_resort(draw: &mut Draw) -> Schedule {
+    let (round, mut world) = (draw.index / 9, regions(draw));
+    let (slow, large, all) = (round % 3 == 0, round % 9 == 1, [world.home, world.cheap, world.dear]);
+    world.setup.answers_within_ms.values_mut().filter(|_| slow).for_each(|ms| *ms = 60_000);
+    table(&mut world, &[&all], large);
+    let mut needed_ms = world.within_ms(world.dear);
+    for region in [world.home, world.cheap] {
+        let silent = slow || world.random.random_bool(0.5);
+        needed_ms += if silent { world.within_ms(region) } else { QUICK_MS };
+        world.entries.push(Entry::Faulty(region, if silent { Fault::Silent } else { Fault::RefusesAfter(QUICK_MS) }));
+    }
+    let Query { filter, select, .. } = query(&mut world);
+    // Every needless reply shows in the bill if the result is a single row.
+    let select = if large { Select::Groups { by: None, of: vec![Count] } } else { select };
+    let spare_ms = if large { 3 } else { world.random.pick(&[0, 0, 0, 2]) };
+    world.ask(filter, select, if slow && round % 2 == 0 { u64::MAX } else { needed_ms + spare_ms })
+}
+
+/// Queries that differ from the main query in a single detail, before it or at the same time.
+fn twins(draw: &mut Draw) -> Schedule {
+    let (at_once, mut world) = (draw.index / 36 % 2 == 1, regions(draw));
+    world.partitions(1..=2, &[world.cheap]);
+    let ask = |(column, is, value), by, of: [Aggregate; 2]| Query {
+        filter: vec![Condition { column: Cents, is: AtLeast, value: 0 }, Condition { column, is, value }],
+        select: Select::Groups { by, of: of.to_vec() },
+        deadline_ms: 200_000,
+    };
+    let (last, by, of) = ((Country, AtMost, 49), Some(Items), [Count, Sum(Cents)]);
+    let filters = [(Order, AtMost, 49), (Country, AtLeast, 49), (Country, AtMost, 49 + (1 << 32))];
+    let aggregates = [[Sum(Cents), Count], [Count, Sum(Items)], [Count, Average(Cents)]];
+    let twins = filters.map(|last| ask(last, by, of)).into_iter().chain(aggregates.map(|of| ask(last, by, of)));
+    for query in twins.chain([ask(last, Some(Country), of)]) {
+        let earlier = Entry::Earlier { query: query.clone(), times: 1, down: None, quick: false };
+        world.entries.push(if at_once { Entry::Beside { query, after_ms: 0 } } else { earlier });
+    }
+    let asked = ask(last, by, of);
     world.ask(asked.filter, asked.select, asked.deadline_ms)
 }
 
@@ -89,7 +133,7 @@ pub fn shopping(draw: &mut Draw) -> Schedule {
     let mut asked = query(&mut world);
     if let Select::Groups { by: Some(by), .. } = &mut asked.select {
         // Partitions share no groups of this column, so each partition adds to a reply.
-        *by = world.random.pick(&[*by, Column::Order]);
+        *by = world.random.pick(&[*by, Order]);
     }
     world.ask(asked.filter, asked.select, 200_000)
 }
@@ -182,7 +226,7 @@ fn query(world: &mut World<'_>) -> Query {
     // Most conditions let the sample row pass, so that long filters leave something.
     let condition = |_| {
         let column = random.pick(&COLUMNS);
-        let (is, step) = random.pick(&[(Comparison::AtLeast, -1), (Comparison::AtMost, 1), (Comparison::Equal, 0)]);
+        let (is, step) = random.pick(&[(AtLeast, -1), (AtMost, 1), (Equal, 0)]);
         let by = step * random.pick(&[0, 0, 1, 500, i64::MAX - 1]) + i64::from(random.random_bool(0.05));
         Condition { column, is, value: sample[column as usize].saturating_add(by) }
     };
@@ -192,10 +236,7 @@ fn query(world: &mut World<'_>) -> Query {
         return Query { filter, select: Select::Rows(columns), deadline_ms };
     }
     let by = random.random_bool(0.65).then(|| random.pick(&COLUMNS));
-    let aggregate = |of| {
-        use Aggregate::{Average, Count, Max, Min, Sum};
-        random.pick(&[Count, Sum(of), Min(of), Max(of), Average(of)])
-    };
+    let aggregate = |of| random.pick(&[Count, Sum(of), Min(of), Max(of), Average(of)]);
     Query { filter, select: Select::Groups { by, of: columns.into_iter().map(aggregate).collect() }, deadline_ms }
 }
 

@@ -21,21 +21,20 @@ type Schedule = Plan<Setup, Entry>;
 /// Enough time for every region to time out, one after the other.
 const PATIENT_MS: u64 = 1_000;
 
-/// Partitions with a replica at home, among others. Sometimes the home region was down in earlier queries.
+/// Partitions with a replica at home, among others. Sometimes the home region was down in earlier queries, or
+/// many callers ask at the same time.
 pub fn at_home(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
+    let (crowded, mut world) = (draw.index == 11, World::new(draw));
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     for _ in 0..world.random.random_range(2..=4) {
-        let held: &[Region] = match world.random.random_range(0..4) {
-            0 => &[home, cheap],
-            1 => &[home, dear],
-            2 => &[home, cheap, dear],
-            _ => &[cheap],
-        };
+        let places: [&[Region]; 4] = [&[home, cheap], &[home, dear], &[home, cheap, dear], &[cheap]];
+        let held = world.random.pick(&places);
         world.partition(held, full);
     }
     world.partition(&[home, cheap], full);
-    if world.random.random_bool(0.6) {
+    if crowded {
+        world.entries.push(Entry::Crowd { others: 79 });
+    } else if world.random.random_bool(0.6) {
         world.earlier.push((PATIENT_MS, Some(home)));
     }
     world.ask_anything(PATIENT_MS)
@@ -63,16 +62,20 @@ fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
 }
 
 /// Partitions with replicas in both the cheap region and the expensive region. Sometimes many other partitions have
-/// only one replica, or an earlier query had a tight deadline. Later schedules come from the general generator.
+/// only one replica, many callers ask, or an earlier query had a tight deadline.
+/// Later schedules come from the general generator.
 pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
     if draw.index >= 14 {
         return general::shopping(draw);
     }
-    let many = draw.index % 15 == 7;
-    let mut world = World::new(draw);
+    let (many, crowded, mut world) = (draw.index == 7, draw.index == 13, World::new(draw));
     let (cheap, dear) = (world.cheap, world.dear);
     world.partitions(4..=6, &[cheap, dear]);
-    if world.random.random_bool(0.5) {
+    if crowded {
+        world.entries.push(Entry::Crowd { others: 79 });
+        return world.ask_anything(PATIENT_MS);
+    }
+    if world.random.random_bool(0.5) && !many {
         let held = if world.random.random_bool(0.3) { cheap } else { dear };
         world.partition(&[held], full);
     }
@@ -81,9 +84,9 @@ pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
         world.earlier.push((within_ms - 1, None));
     }
     if many {
-        let (first, rows) = (PartitionId(world.first + 100), full(world.random, 100_000));
-        let (count, replicas) = (world.random.random_range(130..=150), vec![world.replica(cheap)]);
-        world.entries.push(Entry::Alike { first, count, rows: rows[..3].to_vec(), replicas });
+        let (first, rows) = (PartitionId(world.first + 10), full(world.random, 100_000));
+        let replicas = vec![world.replica(cheap)];
+        world.entries.push(Entry::Alike { first, count: 290, rows: rows[..1].to_vec(), replicas });
         let select = groups(world.random, &PLAIN);
         return world.ask(Vec::new(), select, PATIENT_MS);
     }
@@ -97,9 +100,7 @@ pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
 /// down. Some select no column at all, look for a single value or have no deadline. Sometimes home also has everything
 /// and is down, so that other regions share what one region should have answered.
 pub fn scattered(draw: &mut Draw) -> Schedule {
-    let customers = draw.index % 4 == 1;
-    let who = draw.index % 8 == 1;
-    let bare = draw.index % 8 == 3;
+    let (customers, who, bare) = (draw.index % 4 == 1, draw.index % 8 == 1, draw.index % 8 == 3);
     let home_dead = draw.index.is_multiple_of(5);
     let mut world = World::new(draw);
     for nth in 0..world.random.random_range(2..=5) {
@@ -338,8 +339,7 @@ pub fn in_a_hurry(draw: &mut Draw) -> Schedule {
     let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let slow = if world.random.random_bool(0.3) { home } else { cheap };
-    let within_ms = world.within_ms(cheap);
-    world.setup.answers_within_ms.insert(slow, within_ms);
+    world.setup.answers_within_ms.insert(slow, world.within_ms(cheap));
     world.partitions(1..=3, &[slow, dear]);
     let just_ms = world.within_ms(dear);
     if world.random.random_bool(0.3) {

@@ -21,6 +21,8 @@ use super::super::table::Stored;
 use super::Schedule;
 
 pub(super) const COUNTRIES: [i64; 3] = [33, 49, 61];
+pub(super) const COLUMNS: [Column; 5] =
+    [Column::Order, Column::Customer, Column::Country, Column::Items, Column::Cents];
 
 /// A world that is being built: the regions and their roles.
 pub(super) struct World<'a> {
@@ -183,9 +185,8 @@ pub(super) fn pinpoint(random: &mut Random, rows: &[Stored]) -> Vec<Condition> {
 
 /// The order number and up to three more columns, which may be duplicates.
 pub(super) fn columns(random: &mut Random) -> Select {
-    let all = [Column::Order, Column::Customer, Column::Country, Column::Items, Column::Cents];
     let mut columns = vec![Column::Order];
-    columns.extend((0..random.random_range(0..=3)).filter_map(|_| all.choose(random)));
+    columns.extend((0..random.random_range(0..=3)).filter_map(|_| COLUMNS.choose(random)));
     columns.shuffle(random);
     Select::Rows(columns)
 }

@@ -70,7 +70,8 @@ pub enum Answer {
 /// - **The time is about right.** `wall_ms` is never below the node's own clock. It is never above the greatest time
 ///   that any clock has shown at this event, or at an event that happened before it. (There are two exceptions. The
 ///   first is a full count, see below. The second is a node's first stamp after a crash, which may be ahead by any
-///   amount. For later events, such a `wall_ms` counts as a time that a clock has shown.)
+///   amount, as long as all stamps fit into 48 bits. For later events, such a `wall_ms` counts as a time that a clock
+///   has shown.)
 /// - **The count stays small.** It is at most the number of events with the same `wall_ms` that happened before this one.
 ///   (This does not hold for the `wall_ms` of a node's first stamp after a crash.)
 /// - **A full count does not wrap round.** If `count` would have to go beyond 255, `wall_ms` goes up by one instead,
@@ -90,6 +91,7 @@ pub enum Answer {
 /// **Limits.** A cluster has at most 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
 /// be down, for nearly all of it. Nodes are told to send at most 350 messages in all. A node has at most 1,600 events
 /// and 50 crashes. The numbers of requests are any `u32`, and all different. A list to sort has at most 300 stamps.
+/// A clock may jump to any time, but stays at least a minute below the greatest time that fits into 48 bits.
 pub trait HybridClock: Process<Config = Config, Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 

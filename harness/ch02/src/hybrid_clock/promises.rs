@@ -8,7 +8,7 @@ use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, evidence};
 
 use super::contract::{Answer, Hybrid, Request, Stamp, told};
-use super::schedules;
+use super::schedules::{self, LAST_MS};
 use crate::traffic::{self, Crashes, Event, all_are_stamped, answered};
 
 type History = processes::History<Hybrid>;
@@ -43,7 +43,10 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
             causes_come_first,
             &[CAUSE, evidence::LOST, evidence::OVERTAKEN, evidence::DUPLICATED],
         ),
-        promise("stamps_are_sorted_by_time_and_count", schedules::to_be_sorted, are_sorted, &[ASKED]),
+        Promise {
+            schedules: 18,
+            ..promise("stamps_are_sorted_by_time_and_count", schedules::to_be_sorted, are_sorted, &[ASKED])
+        },
         promise(
             "a_clock_that_misbehaves_does_not_turn_time_back",
             |draw| schedules::or_mixed(schedules::bad_clocks, Crashes::Never, draw),
@@ -52,8 +55,8 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
         ),
         promise(
             "the_time_is_about_right",
-            |draw| schedules::or_mixed(schedules::troubled_or_leaping, Crashes::Anywhere, draw),
-            |seen, counts| is_about_right(&Traffic::of(seen), counts),
+            |draw| schedules::or_mixed(schedules::troubled, Crashes::Anywhere, draw),
+            is_about_right_and_fits,
             &[BEHIND, evidence::CLOCK],
         ),
         promise(
@@ -171,6 +174,15 @@ pub fn is_about_right(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
         return Err(Breach::new(happened, expected, format!("{} ms", stamp.wall_ms)).at(at));
     }
     Ok(())
+}
+
+/// Checks that `wall_ms` is about right, and that it fits into 48 bits even after a crash.
+fn is_about_right_and_fits(seen: &History, evidence: &mut Evidence) -> Verdict {
+    let traffic = Traffic::of(seen);
+    is_about_right(&traffic, evidence)?;
+    let Some(given) = traffic.given.iter().find(|given| given.stamp.wall_ms > LAST_MS) else { return Ok(()) };
+    let happened = format!("the {} at {} got {}, which needs more than 48 bits", given.event, given.node, given.stamp);
+    Err(Breach::new(happened, format!("at most {LAST_MS} ms"), format!("{} ms", given.stamp.wall_ms)).at(given.at))
 }
 
 /// Checks that counts stay small, except in a millisecond that a node may have jumped to after a crash.

@@ -21,7 +21,10 @@ const HONEST_MS: i64 = 200;
 const FAR_MS: i64 = 1 << 45;
 
 /// The greatest time that fits into 48 bits.
-const LAST_MS: u64 = (1 << 48) - 1;
+pub const LAST_MS: u64 = (1 << 48) - 1;
+
+/// The greatest time that a clock is set to. The clock is still a minute below [`LAST_MS`] when the run ends.
+const TOP_MS: i64 = LAST_MS.cast_signed() - 72_000;
 
 /// What a correct clock shows when a run begins.
 const START_MS: i64 = sim::WALL_START_US.cast_signed() / 1_000;
@@ -40,6 +43,7 @@ fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
 pub fn or_mixed(early: fn(&mut Draw) -> Schedule, crashes: Crashes, draw: &mut Draw) -> Schedule {
     match draw.index {
         15..=17 => restless(draw),
+        18 | 19 => through_the_ages(draw, crashes),
         ..MIXED => early(draw),
         index => mixed(draw, if index.is_multiple_of(4) { Crashes::Never } else { crashes }),
     }
@@ -77,7 +81,7 @@ fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
 fn restless(draw: &mut Draw) -> Schedule {
     let mut steps = traffic::steps(draw, 2, 16);
     steps.extend([traffic::all_arrives_twice(), Fault::Jittery { up_to_ms: 40, span: Span::new(0, BUSY_MS) }.into()]);
-    let first_ms = [START_MS, 1, LAST_MS.cast_signed() - 10_000][draw.index as usize % 3];
+    let first_ms = [START_MS, 1, TOP_MS][draw.index as usize % 3];
     for node in [n(0), n(1)] {
         steps.push(Fault::Offset { node, by_ms: first_ms - START_MS }.into());
         for from_ms in (1..BUSY_MS).step_by(40) {
@@ -89,6 +93,48 @@ fn restless(draw: &mut Draw) -> Schedule {
         }
     }
     nodes(2, steps)
+}
+
+/// Clocks jump to ever greater times, and far back in between. Nodes restart, and one tears many writes in a row.
+fn through_the_ages(draw: &mut Draw, crashes: Crashes) -> Schedule {
+    let ages_ms = [1, START_MS, (1 << 32) - 3, 1 << 41, (1 << 47) - 3, TOP_MS];
+    let (nth, random) = (draw.index as usize % 4, &mut draw.random);
+    let (round_ms, in_a_row) = [(1_200, 3), (20, 20), (20, 2), (9_000, 5)][nth];
+    let (mut entries, mut offsets_ms) = (Vec::new(), [0; 2]);
+    for (round, at_ms) in (0..2 * ages_ms.len()).zip((1_u64..).step_by(round_ms)) {
+        for (index, offset_ms) in offsets_ms.iter_mut().enumerate() {
+            let (node, leads) = (n(index), index == 0 && round.is_multiple_of(2));
+            let clock_ms = if leads { ages_ms[round / 2] } else { random.pick(&ages_ms[..=round / 2]) };
+            let by_ms = clock_ms - START_MS - at_ms.cast_signed() - *offset_ms;
+            *offset_ms += by_ms;
+            entries.push(Fault::Jump { node, at_ms, by_ms }.into());
+            let mut asks = [Ask::Happen, Ask::Tell(n(1 - index)), Ask::Happen];
+            asks.rotate_left(random.random_range(0..3));
+            let asked = asks.into_iter().zip([1, 4, 7]).take(3 - 2 * index);
+            entries.extend(asked.map(|(ask, after_ms)| Entry::Ask { node, ask, at_ms: at_ms + after_ms }));
+            let restarts = if crashes == Crashes::Never { 0 } else { random.random_range(0..=1) + u64::from(leads) };
+            entries.extend((0..restarts).map(|earlier| traffic::restart(node, at_ms + 12 + 3 * earlier)));
+        }
+        let ask = Ask::Question(Request::Sort(any_stamps(random.random_range(2..40), random)));
+        entries.push(Entry::Ask { node: n(0), ask, at_ms });
+    }
+    if crashes == Crashes::Anywhere {
+        let syncs = (random.random_range(4..12)..).take(in_a_row);
+        entries.extend(syncs.map(|sync| traffic::crash(n(0), When::BeforeSync(sync), Keep::FirstThenTorn(0))));
+    }
+    let heal_ms = (2 * ages_ms.len() * round_ms) as u64 + traffic::QUIET_MS;
+    let max_ahead_ms = if nth == 2 { LAST_MS } else { random.pick(&[0, 500, 1 << 32, 1 << 47]) };
+    Schedule { setup: processes::Run::with(2, heal_ms, heal_ms + 20, Config { max_ahead_ms }), entries }
+}
+
+/// This many different stamps. Their times differ in three bits at a random position, and may be in order already.
+fn any_stamps(size: usize, random: &mut Random) -> Vec<Stamp> {
+    let (base_ms, shift) = (random.random_range(0..=LAST_MS), random.random_range(0..=45));
+    let stamp = |number: usize| Stamp { wall_ms: base_ms ^ ((number as u64 % 8) << shift), count: (number / 8) as u8 };
+    let mut stamps: Vec<Stamp> = index::sample(random, 8 * 256, size).into_iter().map(stamp).collect();
+    let direction = random.pick(&[-1, 0, 0, 1]);
+    stamps.sort_by_key(|stamp| direction * stamp.wall_ms.cast_signed());
+    stamps
 }
 
 /// Clocks that each have a different offset, and run evenly.
@@ -105,10 +151,12 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     nodes(count, steps)
 }
 
-/// Only the clocks are off, and messages may arrive twice, or nodes crash, or counts get full.
+/// Clocks are off and messages may arrive twice, or nodes crash, or counts get full, or a node sends for over a second.
 pub fn calm_or_worse(draw: &mut Draw) -> Schedule {
+    let tell = |at_ms: u64| Entry::Ask { node: n(0), ask: Ask::Tell(n(1)), at_ms };
     match draw.index % 6 {
         2 | 5 => crashes(draw),
+        3 if draw.index > 3 => nodes(2, (1..=225).map(|nth| tell(5 * nth)).collect()),
         3 => bursts(draw),
         _ => calm(draw),
     }
@@ -139,27 +187,10 @@ pub fn bad_clocks(draw: &mut Draw) -> Schedule {
     let mut steps = traffic::steps(draw, count, 20);
     let swarm = Swarm { clock_error_ms: HONEST_MS, ..Swarm::of(count, &[Kind::Clock], BUSY_MS) };
     steps.extend(swarm.draw(&mut draw.random).into_iter().map(Entry::Fault));
-    // At least one clock goes back in the middle of the run, sometimes after it was a month or a thousand years ahead.
-    let far_ms = [0, 0, 40 * 86_400_000, FAR_MS][draw.random.random_range(0..4)];
+    // At least one clock goes back in the middle of the run.
     let (at_ms, by_ms) = (draw.random.random_range(50..BUSY_MS - 50), draw.random.random_range(20..HONEST_MS));
-    if far_ms > 0 {
-        steps.push(Entry::Fault(Fault::Jump { node: n(0), at_ms: at_ms / 2, by_ms: far_ms }));
-    }
-    steps.push(Entry::Fault(Fault::Jump { node: n(0), at_ms, by_ms: -far_ms - by_ms }));
+    steps.push(Entry::Fault(Fault::Jump { node: n(0), at_ms, by_ms: -by_ms }));
     nodes(count, steps)
-}
-
-/// Message faults or clock faults. One clock may jump ahead by a minute.
-pub fn troubled_or_leaping(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 < 2 {
-        return troubled(draw);
-    }
-    let mut schedule = bad_clocks(draw);
-    let at_ms = draw.random.random_range(50..BUSY_MS - 50);
-    schedule.entries.push(Entry::Fault(Fault::Jump { node: n(0), at_ms, by_ms: 60_000 }));
-    // All messages are accepted. Another promise covers refusals.
-    schedule.setup.extra.max_ahead_ms = 120_000;
-    schedule
 }
 
 /// Counts get full. In the later schedules, the first node's clock stops in the last millisecond before a round time.
@@ -275,7 +306,9 @@ fn at_the_limit(draw: &mut Draw) -> Schedule {
     let tell = |at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms };
     steps.extend([at_ms - 1, at_ms - 1].into_iter().chain([at_ms; 8]).map(tell));
     steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) })));
-    steps.push(Entry::Fault(Fault::Offset { node: n(1), by_ms: limit_ms + i64::from(!is_within) }));
+    let base_ms = if draw.index < 8 { 0 } else { 3 << 46 };
+    steps.push(Fault::Offset { node: n(0), by_ms: base_ms }.into());
+    steps.push(Fault::Offset { node: n(1), by_ms: base_ms + limit_ms + i64::from(!is_within) }.into());
     let mut schedule = nodes(2, steps);
     schedule.setup.extra.max_ahead_ms = limit_ms.unsigned_abs();
     schedule
@@ -313,6 +346,7 @@ pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
             nodes(2, traffic::round_lives(0, draw.index).into_iter().chain([still.into()]).collect())
         }
         15 => return full_before_a_crash(),
+        10 | 16..MIXED => return through_the_ages(draw, Crashes::Anywhere),
         MIXED.. => return mixed(draw, Crashes::Anywhere),
         _ => crashes(draw),
     };
@@ -374,19 +408,21 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Nodes that have had a few events sort stamps.
+/// Nodes that have had a few events sort stamps. In the last schedules, they also restart and their clocks jump.
 pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
+    if draw.index >= 15 {
+        return through_the_ages(draw, Crashes::BetweenHandlers);
+    }
     let stamp = |wall_ms, random: &mut Random| {
         let count = random.pick(&[0, 1, 2, 127, 128, 255]);
         Stamp { wall_ms, count }
     };
     let mut steps = traffic::steps(draw, 2, 6);
     steps.extend(traffic::sorting(draw, 2, &[0, 0, 1 << 32, 2 << 32, 1 << 47, LAST_MS - 2], stamp, Request::Sort));
-    if draw.index >= SIMPLE && draw.index % 10 == 4 {
+    if draw.index >= SIMPLE {
         // A sort may treat a long list differently.
-        let stamp = |number: usize| Stamp { wall_ms: number as u64 % 3, count: (number / 3) as u8 };
-        let stamps = index::sample(&mut draw.random, 3 * 256, 300).into_iter().map(stamp).collect();
-        steps.push(Entry::Ask { node: n(0), ask: Ask::Question(Request::Sort(stamps)), at_ms: BUSY_MS / 2 });
+        let ask = Ask::Question(Request::Sort(any_stamps(300, &mut draw.random)));
+        steps.push(Entry::Ask { node: n(0), ask, at_ms: BUSY_MS / 2 });
     }
     nodes(2, steps)
 }

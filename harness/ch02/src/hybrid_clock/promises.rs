@@ -178,11 +178,19 @@ pub fn is_about_right(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
 
 /// Checks that `wall_ms` is about right, and that it fits into 48 bits even after a crash.
 fn is_about_right_and_fits(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
+    let traffic = within_limits(seen);
     is_about_right(&traffic, evidence)?;
     let Some(given) = traffic.given.iter().find(|given| given.stamp.wall_ms > LAST_MS) else { return Ok(()) };
     let happened = format!("the {} at {} got {}, which needs more than 48 bits", given.event, given.node, given.stamp);
     Err(Breach::new(happened, format!("at most {LAST_MS} ms"), format!("{} ms", given.stamp.wall_ms)).at(given.at))
+}
+
+/// The stamps up to the first clock reading that the contract forbids. A shrunk schedule may have lost a jump back.
+fn within_limits(seen: &History) -> Traffic {
+    let mut traffic = Traffic::of(seen);
+    let allowed = traffic.given.iter().take_while(|given| (1..=LAST_MS - 60_000).contains(&given.clock_ms)).count();
+    traffic.given.truncate(allowed);
+    traffic
 }
 
 /// Checks that counts stay small, except in a millisecond that a node may have jumped to after a crash.
@@ -343,7 +351,7 @@ fn moved(given: &Given, beside: &Given, refused: u32) -> Breach {
 
 /// A node's stamps after a crash are greater than all stamps that it answered with before, and go on growing.
 fn not_back(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
+    let traffic = within_limits(seen);
     for (before, after) in traffic.across_crashes().filter(|(before, after)| before.node == after.node) {
         evidence.count_many(AFTER_CRASH, (after.clock_ms <= before.stamp.wall_ms).into());
         if after.stamp.key() <= before.stamp.key() {

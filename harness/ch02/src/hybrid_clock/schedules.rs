@@ -32,6 +32,9 @@ const START_MS: i64 = sim::WALL_START_US.cast_signed() / 1_000;
 /// A time that is round in every unit: a multiple of a minute, and of 2 to the power of 32.
 const ROUND_MS: i64 = 1_875 << 32;
 
+/// Limits for how far ahead a message may be, from the smallest to a very large one.
+const LIMITS_MS: [i64; 5] = [0, 1, 500, 1 << 32, FAR_MS];
+
 const CONFIG: Config = Config { max_ahead_ms: 500 };
 
 fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
@@ -264,7 +267,8 @@ pub fn from_the_future(draw: &mut Draw) -> Schedule {
     }
     let count = draw.random.random_range(2..=4);
     let mut steps = traffic::steps(draw, count, 20);
-    let limit_ms = if draw.random.random_bool(0.4) { any_limit_ms(draw) } else { draw.random.random_range(250..=1500) };
+    let limit_ms =
+        if draw.random.random_bool(0.4) { draw.random.pick(&LIMITS_MS) } else { draw.random.random_range(250..=1500) };
     let by_ms = match draw.index % 4 {
         0 => limit_ms + [2_000, 60_000, FAR_MS][draw.random.random_range(0..3)] + draw.random.random_range(0..1_000),
         1 => limit_ms + draw.random.random_range(0..12),
@@ -286,21 +290,14 @@ pub fn from_the_future(draw: &mut Draw) -> Schedule {
         steps.push(Entry::Fault(Fault::Jump { node: n(0), at_ms, by_ms }));
         steps.push(Entry::Ask { node: n(0), ask: Ask::Tell(n(0)), at_ms: at_ms + draw.random.random_range(1..20) });
     }
-    let mut schedule = nodes(count, steps);
-    schedule.setup.extra.max_ahead_ms = limit_ms.unsigned_abs();
-    schedule
-}
-
-/// A limit for how far ahead a message may be: the smallest, the greatest, or one in between.
-fn any_limit_ms(draw: &mut Draw) -> i64 {
-    draw.random.pick(&[0, 1, 500, 1 << 32, FAR_MS])
+    Schedule { setup: run(count, Config { max_ahead_ms: limit_ms.unsigned_abs() }), entries: steps }
 }
 
 /// All clocks stand still. Messages are exactly at the limit, or a millisecond beyond it, with counts up to the
 /// maximum.
 fn at_the_limit(draw: &mut Draw) -> Schedule {
     let is_within = draw.index % 2 == 1;
-    let limit_ms = any_limit_ms(draw);
+    let limit_ms = draw.random.pick(&LIMITS_MS);
     let at_ms = draw.random.random_range(1..BUSY_MS / 2);
     let mut steps = vec![burst(1, draw.random.random_range(248..=255), at_ms)];
     let tell = |at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms };
@@ -309,9 +306,7 @@ fn at_the_limit(draw: &mut Draw) -> Schedule {
     let base_ms = if draw.index < 8 { 0 } else { 3 << 46 };
     steps.push(Fault::Offset { node: n(0), by_ms: base_ms }.into());
     steps.push(Fault::Offset { node: n(1), by_ms: base_ms + limit_ms + i64::from(!is_within) }.into());
-    let mut schedule = nodes(2, steps);
-    schedule.setup.extra.max_ahead_ms = limit_ms.unsigned_abs();
-    schedule
+    Schedule { setup: run(2, Config { max_ahead_ms: limit_ms.unsigned_abs() }), entries: steps }
 }
 
 /// Two nodes with equal clocks have equal events. A third node, whose clock is far ahead, sends messages to one of
@@ -351,7 +346,7 @@ pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
         _ => crashes(draw),
     };
     if draw.index % 3 != 1 {
-        schedule.setup.extra.max_ahead_ms = any_limit_ms(draw).unsigned_abs();
+        schedule.setup.extra.max_ahead_ms = draw.random.pick(&LIMITS_MS).unsigned_abs();
     }
     schedule
 }
@@ -413,10 +408,7 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     if draw.index >= 15 {
         return through_the_ages(draw, Crashes::BetweenHandlers);
     }
-    let stamp = |wall_ms, random: &mut Random| {
-        let count = random.pick(&[0, 1, 2, 127, 128, 255]);
-        Stamp { wall_ms, count }
-    };
+    let stamp = |wall_ms, random: &mut Random| Stamp { wall_ms, count: random.pick(&[0, 1, 2, 127, 128, 255]) };
     let mut steps = traffic::steps(draw, 2, 6);
     steps.extend(traffic::sorting(draw, 2, &[0, 0, 1 << 32, 2 << 32, 1 << 47, LAST_MS - 2], stamp, Request::Sort));
     if draw.index >= SIMPLE {

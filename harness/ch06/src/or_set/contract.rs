@@ -43,7 +43,7 @@ pub trait ObservedRemove: Clone + fmt::Debug + Default + PartialEq {
 // ANCHOR_END: set
 
 // ANCHOR: node
-/// What a client asks of a node.
+/// What a client asks of a node. No two requests have the same number, and the numbers may come in any order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Request {
     /// Add an element.
@@ -112,11 +112,11 @@ pub enum Answer {
 /// Wall clocks may be wrong all the time, and may jump. How nodes inform each other is up to you, and so is how they
 /// remember what was removed.
 ///
-/// **Limits.** The last change and the last fault come within 66 s, and any fault may last that long. Without faults a
-/// message takes 1 to 10 ms. Clients ask for at most 1,100 changes, perhaps all at one node, a thousand a second. The
-/// set has at most 150 elements at a time. A node crashes at most 500 times, and all nodes may be down at once. A wall
-/// clock is off by at most 20 years. A run fails if it has more than 100,000 events or 10,000 messages in flight, so
-/// don't retry each change in a message of its own.
+/// **Limits.** The last change and the last fault come within 66 s, and any fault may last that long. Nodes may then be
+/// idle for a minute. Without faults a message takes 1 to 10 ms. Clients ask for at most 1,100 changes, perhaps all at
+/// one node, a thousand a second. The set has at most 150 elements at a time. A node crashes at most 500 times, and all
+/// nodes may be down at once. A wall clock is off by at most 20 years. A run fails if it has more than 100,000 events
+/// or 10,000 messages in flight, so don't retry each change in a message of its own.
 pub trait GuestList: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: node
 
@@ -218,31 +218,37 @@ impl Workload for Listing {
     }
 }
 
+/// Turns the position of a request into its number, and back. From 100 on, neighbours swap their numbers. So numbers do
+/// not always rise, and short runs are still easy to read.
+fn swapped(number: u32) -> u32 {
+    if number < 100 { number } else { number ^ 1 }
+}
+
 impl Replicated for Listing {
     type Change = Change;
     type Value = Elements;
 
     fn change(number: u32, change: &Change) -> Request {
-        let element = change.element().to_owned();
+        let (number, element) = (swapped(number), change.element().to_owned());
         if change.adds() { Request::Add { number, element } } else { Request::Remove { number, element } }
     }
 
     fn read(number: u32) -> Request {
-        Request::Read { number }
+        Request::Read { number: swapped(number) }
     }
 
     fn wanted(request: &Request) -> (u32, Option<Change>) {
         match request {
-            Request::Add { number, element } => (*number, Some(Change::add(element))),
-            Request::Remove { number, element } => (*number, Some(Change::remove(element))),
-            Request::Read { number } => (*number, None),
+            Request::Add { number, element } => (swapped(*number), Some(Change::add(element))),
+            Request::Remove { number, element } => (swapped(*number), Some(Change::remove(element))),
+            Request::Read { number } => (swapped(*number), None),
         }
     }
 
     fn said(answer: &Answer) -> (u32, Option<Elements>) {
         match answer {
-            Answer::Done { number } => (*number, None),
-            Answer::Elements { number, elements } => (*number, Some(Elements(elements.clone()))),
+            Answer::Done { number } => (swapped(*number), None),
+            Answer::Elements { number, elements } => (swapped(*number), Some(Elements(elements.clone()))),
         }
     }
 }

@@ -12,7 +12,7 @@ use super::reckoning::{Past, Reckoning};
 use super::schedules;
 use crate::replicas::AGREED_MS;
 use crate::replicas::promises::{
-    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, falls_silent, judged,
+    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, judged, sends_little,
 };
 
 type History = processes::History<Listing>;
@@ -28,7 +28,7 @@ const MANY: &str = "a hundred elements are added and removed, and one that was a
 pub fn all() -> Vec<Promise<Clients<Listing>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
-        promise("a_node_answers_alone", 4, schedules::any_faults, answers_alone, &[ALONE]),
+        promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
             30,
@@ -38,7 +38,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         ),
         promise(
             "an_old_message_brings_nothing_back",
-            10,
+            9,
             schedules::old_messages,
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED],
@@ -51,7 +51,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],
         ),
-        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, falls_silent, &[IDLE]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, sends_little::<_, 0>, &[IDLE]),
     ]
 }
 

@@ -50,14 +50,14 @@ fn add(node: usize, guest: &str, at_ms: u64) -> Entry {
 
 /// `WAVE` guests come, and then the same guests leave, again and again.
 fn in_waves<const WAVE: usize>(_: NodeId, earlier: usize) -> Change {
-    let guest = guest_by_number(earlier / (2 * WAVE) * WAVE + earlier % WAVE);
+    let guest = guest_by_number((earlier / (2 * WAVE) * WAVE + earlier % WAVE) % GUESTS);
     if (earlier / WAVE).is_multiple_of(2) { Change::add(guest) } else { Change::remove(guest) }
 }
 
 /// Many guests come, or come and leave again in waves, or one guest comes and leaves all the time.
 fn any_series(random: &mut Random) -> Ask<Change> {
     random.pick(&[
-        Ask::Next("must add another guest", |_, earlier| Change::add(guest_by_number(earlier))),
+        Ask::Next("must add another guest", |_, earlier| Change::add(guest_by_number(earlier % GUESTS))),
         Ask::Next("must add or remove a guest, in waves of 10", in_waves::<10>),
         Ask::Next("must add or remove a guest, in waves of 130", in_waves::<GUESTS>),
         Ask::Next("must add or remove cleo", |_, earlier| {
@@ -79,7 +79,8 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         12 | 14 => schedules::long_partition(draw, change),
         15 => schedules::slow_trouble(draw, change),
         16 | 17 => known_to_all(draw),
-        18..22 => last_word(draw),
+        18 | 19 | 21 => last_word(draw),
+        20 => backlog(draw, false),
         _ => last_changes(draw, few, false, None),
     }
 }
@@ -92,6 +93,34 @@ fn crowded(draw: &mut Draw) -> Schedule {
         draw.random.random_range(2..=3),
         vec![series(Who::Node(n(0)), 10, 300, what, full_house), Entry::Fault(lossy)],
     )
+}
+
+/// The time by which even slow nodes have heard of the changes at the start of a run, in milliseconds.
+const SETTLED_MS: u64 = AGREED_MS + 200;
+
+/// The wall clocks of all nodes jump back, after the nodes have had time to base deadlines on them.
+fn clocks_jump_back(random: &mut Random, count: usize) -> impl Iterator<Item = Entry> + use<> {
+    let by_ms = random.pick(&[-60_000, -86_400_000]);
+    (0..count).map(move |node| Entry::Fault(Fault::Jump { node: n(node), at_ms: SETTLED_MS, by_ms }))
+}
+
+/// Two nodes agree. Then, during a partition, one of them makes exactly as many changes as a byte can count, or restarts
+/// that often and makes one change. A counter that wraps around is back at the value that the other node knows.
+fn backlog(draw: &mut Draw, with_restarts: bool) -> Schedule {
+    const ROUND: u64 = 256;
+    let (from_ms, heal_ms) = (SETTLED_MS + 2, SETTLED_MS + 2 * ROUND + 20);
+    let partition = Fault::Partition { side: vec![n(0)], span: Span::new(SETTLED_MS, heal_ms) };
+    let mut entries = vec![add(0, "ann", 3), add(1, "bob", 4), Entry::Fault(partition)];
+    if with_restarts {
+        let when = When::Every(2, Span::new(from_ms, from_ms + 2 * ROUND));
+        entries.push(Entry::Fault(Fault::Crash { node: n(0), when, back_after_ms: Some(1), keep: Keep::Nothing }));
+        entries.push(add(0, "cleo", heal_ms - 5));
+    } else {
+        let what = "must add or remove a guest, in waves of 50";
+        entries.push(series(Who::Node(n(0)), from_ms, ROUND, what, in_waves::<50>));
+    }
+    entries.extend(clocks_jump_back(&mut draw.random, 2));
+    until(heal_ms, 2, entries)
 }
 
 /// There are no faults, but one node makes a late change, and it has to reach the largest possible cluster.
@@ -160,6 +189,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         13 => schedules::late_crash(draw, Change::add("ann"), Change::add("bob")),
         14 | 15 => removed_by_others(draw),
         16 => last_changes(draw, few, true, Some(62_501)),
+        35 => backlog(draw, true),
         _ => last_changes(draw, few, true, None),
     }
 }
@@ -196,17 +226,20 @@ fn series(who: Who, at_ms: u64, times: u64, what: &'static str, change: fn(NodeI
     Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask: Ask::Next(what, change), times, every_ms: 1 } })
 }
 
-/// The maximum number of numbered guests at one time.
+/// The maximum number of elements in a set.
+const FULL: usize = 150;
+
+/// The maximum number of numbered guests in a run that has other guests too.
 const GUESTS: usize = 130;
 
 /// The guest with this number. Its name has the maximum length.
 fn guest_by_number(number: usize) -> String {
-    format!("guest by number {:04}", 1 + number % GUESTS)
+    format!("guest by number {:04}", 1 + number)
 }
 
 /// Guests come until the house is full. After that, removals and additions alternate.
 fn full_house(_: NodeId, earlier: usize) -> Change {
-    match earlier.checked_sub(GUESTS) {
+    match earlier.checked_sub(FULL) {
         None => Change::add(guest_by_number(earlier)),
         Some(later) if later.is_multiple_of(2) => Change::remove(guest_by_number(later / 2)),
         Some(later) => Change::add(format!("late guest {}", 1 + later / 2)),
@@ -250,30 +283,44 @@ fn crash_after_visits(after_ms: u64) -> Schedule {
 }
 
 /// One node adds guests with long names, or all nodes add the same guests. There are enough of them that the bytes per
-/// guest add up. The other nodes make their last changes while the guests are there. Then all or some of the guests
-/// leave.
+/// guest add up. The other nodes make their last changes while the guests are there. Then the clocks jump and all
+/// guests leave, or a few guests leave a full house.
 fn some_leave(draw: &mut Draw) -> Schedule {
-    let (who, count, guests, leave) = match draw.index {
-        3 => (Who::Node(n(0)), draw.random.random_range(2..=3), 30, 30),
-        _ => (Who::Everybody, 5, 65, draw.random.random_range(0..=5)),
+    let (who, count, guests, leave, leave_ms) = match draw.index {
+        3 => (Who::Node(n(0)), draw.random.random_range(2..=3), 30, 30, SETTLED_MS + 1),
+        _ => (Who::Everybody, 5, FULL as u64 - 1, draw.random.random_range(0..=5), 450),
     };
     let (come, go) = ("must add another guest", "must remove a guest");
     let mut entries = vec![
         series(who, 10, guests, come, |_, earlier| Change::add(guest_by_number(earlier))),
-        series(Who::Node(n(0)), 450, leave, go, |_, earlier| Change::remove(guest_by_number(earlier % 30))),
+        series(Who::Node(n(0)), leave_ms, leave, go, |_, earlier| Change::remove(guest_by_number(earlier % 30))),
     ];
     entries.extend((1..count).map(|node| add(node, "cleo", draw.random.random_range(300..450))));
-    nodes(count, entries)
+    if leave_ms > SETTLED_MS {
+        entries.extend(clocks_jump_back(&mut draw.random, count));
+    }
+    until(leave_ms + leave + 1, count, entries)
+}
+
+/// A backlog, followed by the longest idle period, in which even rare work is due. At first a node is read very often.
+fn long_idle(draw: &mut Draw) -> Schedule {
+    let (mut schedule, act) = (backlog(draw, false), Act::Ask { ask: Ask::Read, times: 220, every_ms: 5 });
+    let who = Who::Node(n(draw.random.random_range(0..2)));
+    schedule.entries.push(Entry::Aimed(Aimed { at_ms: schedule.setup.end_ms + 1, who, act }));
+    schedule.setup.end_ms = schedule.setup.heal_ms + 60_000;
+    schedule
 }
 
 /// Any run, followed by an idle period. One of the runs surely ends with many guests.
 pub fn idle(draw: &mut Draw) -> Schedule {
-    if draw.index == 4 {
-        return pairs::idle_after_many_lives(Ask::Next(VISIT, visit));
+    match draw.index {
+        3 => return long_idle(draw),
+        4 => return pairs::idle_after_many_lives(Ask::Next(VISIT, visit)),
+        _ => {}
     }
     let mut schedule = mixed::then_idle(draw, &CHANGES);
     if draw.index == 2 {
-        let guests = |_, earlier| Change::add(guest_by_number(earlier));
+        let guests = |_, earlier| Change::add(guest_by_number(earlier % GUESTS));
         schedule.entries.push(series(Who::Everybody, 10, 40, "must add another guest", guests));
     }
     schedule

@@ -149,22 +149,16 @@ impl<X: Replicated> Rule<X> for AnswersAlone {
     }
 }
 
-/// Idle nodes send little. Two extra messages are allowed: one of the node's own and one reply may slip into the
-/// watched period.
-#[cfg(feature = "or_set")]
-pub fn falls_silent<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
-    sends_little::<X, 2>(seen, evidence)
-}
-
 /// Idle nodes send at most `EXTRA` messages more than [`IDLE_PER_S`] allows.
 pub fn sends_little<X: Replicated, const EXTRA: u64>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
     evidence.count_many(IDLE, Seen::of(seen).known.changes.values().any(|change| change.done).into());
-    let since_ms = seen.run.end_ms - WATCH_MS;
+    // A run may be idle for longer than `WATCH_MS`, and then all of that time counts.
+    let since_ms = (seen.run.end_ms - WATCH_MS).min(seen.run.heal_ms + AGREED_MS + 2);
     let mut idle: BTreeMap<_, Vec<u64>> = BTreeMap::new();
     for Sends { at_us, from, to, count, .. } in seen.sends.iter().filter(|sends| sends.at_us > since_ms * 1_000) {
         idle.entry((from, to)).or_default().extend((0..*count).map(|_| *at_us));
     }
-    // The whole period shows a rate that is slightly too high, and single seconds show bursts.
+    // Several seconds show a rate that is slightly too high, and single seconds show bursts.
     for seconds in [WATCH_MS / 1_000, 1] {
         let most = seconds * IDLE_PER_S;
         for ((from, to), times_us) in &idle {

@@ -2,7 +2,7 @@
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{Act, Aimed, Who};
+use harness::processes::{Act, Aimed, Who, variety};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
@@ -100,12 +100,13 @@ const SETTLED_MS: u64 = AGREED_MS + 200;
 
 /// The wall clocks of all nodes jump back, after the nodes have had time to base deadlines on them.
 fn clocks_jump_back(random: &mut Random, count: usize) -> impl Iterator<Item = Entry> + use<> {
-    let by_ms = random.pick(&[-60_000, -86_400_000]);
+    let by_ms = random.pick(&[-60_000, variety::BACK_MS]);
     (0..count).map(move |node| Entry::Fault(Fault::Jump { node: n(node), at_ms: SETTLED_MS, by_ms }))
 }
 
-/// Two nodes agree. Then, during a partition, one of them makes exactly as many changes as a byte can count, or restarts
-/// that often and makes one change. A counter that wraps around is back at the value that the other node knows.
+/// Two nodes agree. Then, during a partition, one of them makes exactly as many changes as a byte can count, or
+/// restarts that often and makes one change. A counter that wraps around is back at the value that the other node
+/// knows.
 fn backlog(draw: &mut Draw, with_restarts: bool) -> Schedule {
     const ROUND: u64 = 256;
     let (from_ms, heal_ms) = (SETTLED_MS + 2, SETTLED_MS + 2 * ROUND + 20);

@@ -102,7 +102,8 @@ pub enum Answer {
 /// - **A crash loses nothing.** A change that was answered as done survives every crash of the node, at any moment. (A
 ///   change that was requested but not answered may or may not count, as long as all nodes agree.)
 /// - **Silence when there is nothing to say.** Starting two seconds after the last change and the last fault, a node
-///   sends at most 20 messages in any second to each other node, however often it is read.
+///   sends at most 20 messages a second to each other node, however often it is read. Because delays vary, a period
+///   of one second or of four may have two messages more.
 ///
 /// Wall clocks may be wrong all the time, and may jump. How nodes inform each other is up to you.
 ///

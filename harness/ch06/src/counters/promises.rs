@@ -9,7 +9,7 @@ use harness::processes::{self, Clients, evidence};
 use super::contract::{By, Counting};
 use super::schedules;
 use crate::replicas::promises::{
-    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, sends_little,
+    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, falls_silent,
 };
 use crate::replicas::{self, AGREED_MS, Change};
 
@@ -36,7 +36,7 @@ pub fn all() -> Vec<Promise<Clients<Counting>>> {
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
         promise("a_crash_loses_nothing", 39, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
-        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, sends_little::<_, 0>, &[IDLE]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, falls_silent, &[IDLE]),
     ]
 }
 

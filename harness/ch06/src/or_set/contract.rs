@@ -107,7 +107,8 @@ pub enum Answer {
 ///   records as they are encoded there, and their names. An element's name has 1 to 20 bytes and may contain any
 ///   characters.
 /// - **Silence when there is nothing to say.** Starting two seconds after the last change and the last fault, a node
-///   sends at most 20 messages in any second to each other node, however often it is read.
+///   sends at most 20 messages a second to each other node, however often it is read. Because delays vary, a period
+///   of one second or of four may have two messages more.
 ///
 /// Wall clocks may be wrong all the time, and may jump. How nodes inform each other is up to you, and so is how they
 /// remember what was removed.

@@ -12,7 +12,7 @@ use super::reckoning::{Past, Reckoning};
 use super::schedules;
 use crate::replicas::AGREED_MS;
 use crate::replicas::promises::{
-    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, judged, sends_little,
+    ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, falls_silent, judged,
 };
 
 type History = processes::History<Listing>;
@@ -51,7 +51,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],
         ),
-        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, sends_little::<_, 0>, &[IDLE]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, falls_silent, &[IDLE]),
     ]
 }
 

@@ -149,8 +149,8 @@ impl<X: Replicated> Rule<X> for AnswersAlone {
     }
 }
 
-/// Idle nodes send at most `EXTRA` messages more than [`IDLE_PER_S`] allows.
-pub fn sends_little<X: Replicated, const EXTRA: u64>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
+/// Idle nodes send little.
+pub fn falls_silent<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
     evidence.count_many(IDLE, Seen::of(seen).known.changes.values().any(|change| change.done).into());
     // A run may be idle for longer than `WATCH_MS`, and then all of that time counts.
     let since_ms = (seen.run.end_ms - WATCH_MS).min(seen.run.heal_ms + AGREED_MS + 2);
@@ -165,7 +165,9 @@ pub fn sends_little<X: Replicated, const EXTRA: u64>(seen: &History<X>, evidence
             let within =
                 |(index, at_us): (usize, u64)| times_us.partition_point(|it| *it < at_us + seconds * 1_000_000) - index;
             let messages = times_us.iter().copied().enumerate().map(within).max().unwrap_or(0) as u64;
-            if messages > most + EXTRA {
+            // A node that gossips and replies at exactly the allowed rate is right. But delays vary, so one message of
+            // each kind may slip into a period.
+            if messages > most + 2 {
                 return Err(Breach::new(
                     format!("{from} sent {to} {messages} messages in {seconds} s while there was nothing to say"),
                     format!("at most {IDLE_PER_S} a second from each node to each other node, so {most} in all"),

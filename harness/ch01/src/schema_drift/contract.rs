@@ -123,8 +123,8 @@ pub enum Presence<T> {
 /// - Versions that know both names of a renamed field read it under either name. If both are there, the **old** name
 ///   counts. A program that knows both names writes the same value under both. So if they differ, a program that knows
 ///   only the old name has changed the value. It is therefore an error if the value under the old name is of the wrong
-///   type, even if it is null. If only the value under the new name is of the wrong type, that may be an error or be
-///   ignored.
+///   type, even if it is null. If both are there and only the value under the new name is of the wrong type, that may
+///   be an error or be ignored.
 /// - A whole number may be a [`Value::Integer`] of any size. It may also be a [`Value::Float`] that has no fraction and
 ///   whose absolute value is at most [`MAX_EXACT`]. Other floats are of the wrong type: nobody knows what a larger
 ///   float was before it was rounded.
@@ -144,8 +144,8 @@ pub enum Presence<T> {
 ///
 /// In the arguments of a call, a list has at most 150 values, and a text or a name has at most 300 characters of any
 /// kind. A record has at most 150 fields that the program does not know. Such a field has at most 20 levels of lists
-/// and records. Numbers have any value of their type. So a range can hold billions of versions: too many to try one by
-/// one.
+/// and records. A whole document has at most 10,000 values and 200,000 characters. Numbers have any value of their
+/// type. So a range can hold billions of versions: too many to try one by one.
 pub trait OrderSchema: Send + Sync + 'static {
     /// Creates the programs. They keep no state.
     fn new() -> Self

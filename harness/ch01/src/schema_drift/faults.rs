@@ -94,7 +94,7 @@ fn without_field(source: &mut Source) -> (Target, Read) {
 fn wrong_values(source: &mut Source, pattern: &str, right: Value) -> Vec<Value> {
     let text = |text: &str| Value::Text(text.to_owned());
     let limit = (MAX_EXACT + 1) as f64;
-    let numbers = vec![Value::Integer(0), Value::Integer(1), Value::Float(2.0)];
+    let numbers = vec![Value::Integer(0), Value::Integer(1), Value::Float(2.0), Value::Float(f64::NAN)];
     let floats = [2.5, 1e-300, limit, -limit, f64::NAN].map(Value::Float).into();
     let texts = vec![text(""), text("7"), text(source.random.pick(&["null", "gift"]))];
     let lists = vec![Value::List(Vec::new()), Value::List(vec![right.clone()])];
@@ -123,7 +123,11 @@ fn with_wrong_value(source: &mut Source) -> (Target, Read) {
     let right = Path::of(&path).get(&target.document).filter(is_simple).cloned();
     let wrong = wrong_values(source, pattern, right.unwrap_or(Value::Text("gift".to_owned())));
     let value = wrong[source.turn / patterns.len() % wrong.len()].clone();
-    let read = target.with(&path, Some(value), SchemaError::WrongType { path: path.clone() });
+    let mut read = target.with(&path, Some(value.clone()), SchemaError::WrongType { path: path.clone() });
+    if source.random.pick(&[true, false, false]) {
+        // A writer that knows both names puts the same wrong value under both.
+        Path::of(&newest(target.version, &path)).put(&mut read.document, Some(value));
+    }
     (target, read)
 }
 
@@ -159,8 +163,13 @@ pub fn floats(source: &mut Source) -> Read {
 /// A document with a fault, and a change. Often the change would repair the fault or remove it.
 pub fn unreadable(source: &mut Source) -> Unreadable {
     let is_missing = source.random.pick(&[true, false, false]);
-    let (target, Given { version, what, document, .. }) =
-        if is_missing { without_field } else { with_wrong_value }(source);
+    let (target, mut read) = if is_missing { without_field } else { with_wrong_value }(source);
+    let new = newest(target.version, &target.path);
+    if new != target.path && source.random.pick(&[true, false, false]) {
+        // A reader may accept this. If it does not, it must not rewrite the document either.
+        read = target.with(&new, Some(Value::Null), SchemaError::WrongType { path: new.clone() });
+    }
+    let Given { version, what, document, .. } = read;
     let repair = match target.path.as_str() {
         "customer" => Wish::Buyer,
         "state" => Wish::State,

@@ -25,14 +25,6 @@ impl fmt::Display for Meeting {
     }
 }
 
-fn versions(oldest: u32, newest: u32) -> Versions {
-    Versions { oldest, newest }
-}
-
-fn meeting(ours: Versions, theirs: Versions) -> Meeting {
-    Meeting { ours, theirs }
-}
-
 /// Four versions in ascending order. They are often equal, close together, or at the limit of a number type.
 fn four(source: &mut Source) -> [u32; 4] {
     let mut four = [0; 4].map(|_| {
@@ -44,27 +36,28 @@ fn four(source: &mut Source) -> [u32; 4] {
     four
 }
 
-fn either_way(source: &mut Source, one: Versions, other: Versions) -> Meeting {
-    source.random.pick(&[meeting(one, other), meeting(other, one)])
+fn either_way(source: &mut Source, one: (u32, u32), other: (u32, u32)) -> Meeting {
+    let [one, other] = [one, other].map(|(oldest, newest)| Versions { oldest, newest });
+    source.random.pick(&[Meeting { ours: one, theirs: other }, Meeting { ours: other, theirs: one }])
 }
 
 /// Any two ranges that share a version.
 pub fn overlapping(source: &mut Source) -> Meeting {
     let [a, b, c, d] = four(source);
     let (c, d) = source.random.pick(&[(c, d), (d, c), (b, d), (d, b)]);
-    either_way(source, versions(a, c), versions(b, d))
+    either_way(source, (a, c), (b, d))
 }
 
 /// Any two ranges that share no version.
 pub fn apart(source: &mut Source) -> Meeting {
     if source.turn == 0 {
         // A program that searches downwards, one version at a time, must not go below 0.
-        return meeting(versions(0, 1), versions(2, 3));
+        return Meeting { ours: Versions { oldest: 0, newest: 1 }, theirs: Versions { oldest: 2, newest: 3 } };
     }
     let [a, b, c, d] = four(source);
     let b = b.min(u32::MAX - 1);
     let c = source.random.pick(&[b + 1, c.max(b + 1)]);
-    either_way(source, versions(a.min(b), b), versions(c, d.max(c)))
+    either_way(source, (a.min(b), b), (c, d.max(c)))
 }
 
 fn shared(meeting: &Meeting) -> Result<u32, NoSharedVersion> {
@@ -89,9 +82,8 @@ pub fn agrees(schema: &dyn OrderSchema, meeting: &Meeting, evidence: &mut Eviden
             (Ok(best), Ok(version)) if version < best => {
                 format!("they agreed on version {version}, but should have agreed on a newer one")
             }
-            (Ok(_), Ok(version)) => format!("they agreed on version {version}, which one of them does not know"),
+            (_, Ok(version)) => format!("they agreed on version {version}, which one of them does not know"),
             (Ok(_), Err(_)) => "they found no version, although they share one".to_owned(),
-            (Err(_), Ok(version)) => format!("they agreed on version {version}, which one of them does not know"),
             (Err(_), Err(_)) => "the error does not say which side knows which versions".to_owned(),
         };
         return Err(Breach::new(happened, told(expected), told(actual)));

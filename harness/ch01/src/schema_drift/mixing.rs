@@ -18,10 +18,17 @@ const MOST: usize = 150;
 const LONGEST: usize = 300;
 /// The contract's limit for the levels of an unknown field.
 const DEEPEST: usize = 20;
+/// The contract's limits for the values and the characters in a document, less a little room for a fault.
+const LARGEST: (usize, usize) = (10_000 - 5, 200_000 - 1_000);
+/// The turn at which a document is filled up to the limits. That is expensive, so a check does it only once.
+const LARGEST_TURN: usize = 250;
 
 /// Texts that a program might tidy, or take for something else. `|` separates them.
-const TEXTS: &str = "||||ada|ada|Ada| ada |ada\n| |null|none|0|7|1.0|true|\
+const TEXTS: &str = "|||||||ada|ada|Ada| ada |ada\n| |null|none|0|7|1.0|true|\
     EUR|eur|e\u{308}ß🦀|a,b;c|\"a\\b\"|\t\0\r\n";
+/// Pieces of text that a program might strip, escape or decode. `|` separates them.
+const PIECES: &str = "\u{feff}|\u{feff}|\u{a0}|\u{200b}|\u{2028}|\u{fffd}|\u{10ffff}|\u{7f}|\0|\r|\n|\t|  |\
+    %20|+|&amp;|<b>|'|\"|\\|\\n|\\u0041|{}|$|#|/|:|=|İ|ﬁ|０";
 /// Names of states that no version knows.
 const STATES: &str =
     "|Paid|NEW|Shipped|Cancelled|RETURNED| new|paid |canceled|ship|paid_in_part|unknown|refunded|2|größe";
@@ -33,31 +40,53 @@ const NAMES: &str =
     "id|customer|buyer|state|note|sku|product|quantity||_meta|$type|x-trace|version|größe|0|delivery.city|items[0]";
 
 /// Texts that a careless comparison takes for this text. They are all within the contract's limit.
-fn similar(text: &str) -> [String; 6] {
+fn similar(text: &str) -> [String; 9] {
     let start: String = text.chars().take(text.chars().count().saturating_sub(1)).collect();
     let upper = |it: &str| it.chars().take(1).flat_map(char::to_uppercase).chain(it.chars().skip(1)).collect();
     let capitals: Vec<String> = text.split('_').map(upper).collect();
     let camel = text.split('_').take(1).chain(capitals[1..].iter().map(String::as_str)).collect();
     let other = if capitals.len() > 1 { camel } else { format!("{start}x") };
-    let all = [text.to_ascii_uppercase(), capitals.concat(), other, format!("{text} "), format!("{text}s"), start];
+    let mut mixed: Vec<char> = text.chars().collect();
+    mixed.get_mut(1..start.chars().count()).unwrap_or_default().reverse();
+    let dashed = if capitals.len() > 1 { text.replace('_', "-") } else { format!("_{text}") };
+    let [before, after, plural] = [format!(" {text}"), format!("{text} "), format!("{text}s")];
+    let mixed = String::from_iter(mixed);
+    let all = [text.to_ascii_uppercase(), capitals.concat(), other, dashed, before, after, plural, mixed, start];
     all.map(|text| text.chars().take(LONGEST).collect())
 }
 
+/// This text with an unusual piece at its start, at its end, or at both.
+fn decorated(source: &mut Source, text: &str) -> String {
+    let piece = source.random.pick(&PIECES.split('|').collect::<Vec<_>>());
+    let (before, after) = source.random.pick(&[(piece, ""), ("", piece), (piece, piece)]);
+    format!("{before}{text}{after}")
+}
+
+/// One of these texts, which `|` separates. Sometimes it is decorated, or a long text comes instead.
 fn one_of(source: &mut Source, texts: &str) -> String {
     let texts: Vec<&str> = texts.split('|').collect();
     let text = source.random.pick(&texts);
-    if source.random.random_bool(0.08) { "aë".repeat(LONGEST / 2) } else { text.to_owned() }
+    match source.random.random_range(0..12) {
+        0 => {
+            let any = source.random.random_range(1..LONGEST);
+            let length = source.random.pick(&[any, any, 64, 128, 255, 256, LONGEST, LONGEST, LONGEST]);
+            source.random.pick(&["a", "aë語", "🦀"]).chars().cycle().take(length).collect()
+        }
+        1 | 2 => decorated(source, text),
+        _ => text.to_owned(),
+    }
 }
 
 fn text(source: &mut Source) -> String {
-    let odd = one_of(source, TEXTS);
-    source.either(Oddity::Texts, &["ada", "grace", "linus"], &[&odd]).to_owned()
+    let plain = source.random.pick(&["ada", "grace", "linus"]);
+    if source.has(Oddity::Texts) { one_of(source, TEXTS) } else { plain.to_owned() }
 }
 
 fn number(source: &mut Source) -> i64 {
     let any = source.random.random::<i64>() >> source.random.random_range(0..64);
     let odd = [0, 0, 1, -1, any, any, any, MAX_EXACT, -MAX_EXACT, MAX_EXACT + 1, MAX_EXACT + 2, i64::MAX, i64::MIN];
-    source.either(Oddity::Numbers, &[1, 2, 3], &odd)
+    let power = source.random.pick(&[1, -1]) * (1i64 << source.random.pick(&[7, 8, 15, 16, 31, 31, 32, 32, 53]));
+    source.either(Oddity::Numbers, &[1, 2, 3], &[&odd[..], &[power, power - 1, i64::MIN + 1]].concat())
 }
 
 fn presence<T>(source: &mut Source, draw: impl Fn(&mut Source) -> T) -> Presence<T> {
@@ -70,7 +99,8 @@ fn presence<T>(source: &mut Source, draw: impl Fn(&mut Source) -> T) -> Presence
 
 /// A list of any length. Sometimes its values are all equal.
 fn list<T: Clone>(source: &mut Source, oddity: Oddity, draw: fn(&mut Source) -> T) -> Vec<T> {
-    let length = source.either(oddity, &[2], &[0, 1, 1, 3, 3, 4, 12, MOST]);
+    let (any, long) = (source.random.random_range(5..=32), source.random.pick(&[64, 100, 128, MOST, MOST, MOST]));
+    let length = source.either(oddity, &[2], &[0, 1, 1, 3, 3, 4, any, long]);
     if source.random.random_bool(0.15) {
         vec![draw(source); length]
     } else {
@@ -87,10 +117,12 @@ pub fn item(source: &mut Source) -> Item {
 pub fn order(source: &mut Source) -> Order {
     source.begin("order");
     let unknown = State::Unknown(one_of(source, STATES));
-    let odd = [State::Cancelled, State::Returned, unknown.clone(), unknown];
+    let known = source.random.pick(&known_states(Version::V3));
+    let near = State::Unknown(decorated(source, peer::name(&known)));
+    let odd = [State::Cancelled, State::Returned, unknown.clone(), unknown, near];
     let state = source.either(Oddity::States, &known_states(Version::V1), &odd);
     let (id, buyer, note, currency) = (number(source), text(source), presence(source, text), text(source));
-    let currency = source.random.pick(&["EUR", "CHF", &currency, &currency]).to_owned();
+    let currency = source.either(Oddity::Texts, &["EUR", "CHF"], &["EUR", "", &currency, &currency]).to_owned();
     let delivery = presence(source, |source| Delivery { city: text(source), instructions: presence(source, text) });
     let tags = presence(source, |source| list(source, Oddity::Tags, text));
     source.begin("items");
@@ -100,11 +132,12 @@ pub fn order(source: &mut Source) -> Order {
 /// Any value that has at most this many levels of lists and records.
 fn anything(source: &mut Source, levels: usize) -> Value {
     let inner = |source: &mut Source| anything(source, levels - 1);
+    let any = f64::from_bits(source.random.random());
     match source.random.random_range(0..if levels == 0 { 5 } else { 8 }) {
         0 => Value::Null,
         1 => Value::Bool(source.random.random()),
         2 => Value::Integer(number(source)),
-        3 => Value::Float(source.random.pick(&[0.0, -0.0, 2.0, 0.1, -2.5, 1e18, 1e300, f64::INFINITY, f64::NAN])),
+        3 => Value::Float(source.random.pick(&[0.0, -0.0, 2.0, 0.1, 1e18, 5e-324, any, f64::INFINITY, f64::NAN])),
         4 => Value::Text(text(source)),
         5 => Value::List((0..source.random.pick(&[0, 1, 3])).map(|_| inner(source)).collect()),
         _ => {
@@ -147,17 +180,39 @@ fn add_unknown(source: &mut Source, version: Version, inside: &str, fields: &mut
             fields.insert(name, anything(source, 2));
         }
     }
-    let nest = |value, level| match level % 3 {
+    let lists_every = source.random.pick(&[1, 3, DEEPEST]);
+    let nest = |value, level| match level % lists_every {
         0 => Value::List(vec![value]),
         _ => Value::Record([("more".to_owned(), value)].into()),
     };
-    let unknown = fields.keys().filter(|name| is_unknown(name)).count();
+    let flags = |from: usize| (from..MOST).map(|at| (format!("field{at}"), Value::Bool(true)));
     match source.random.random_range(0..24) {
-        0 => fields.extend((unknown..MOST).map(|at| (format!("field{at}"), Value::Bool(true)))),
+        0 => fields.extend(flags(fields.keys().filter(|name| is_unknown(name)).count())),
         1 => drop(fields.insert("deep".to_owned(), (0..DEEPEST).fold(anything(source, 0), nest))),
         2 => drop(fields.insert("long".to_owned(), Value::List((0..MOST).map(|_| anything(source, 0)).collect()))),
+        3 if lists_every == 1 => drop(fields.insert("wide".to_owned(), Value::Record(flags(0).collect()))),
         _ => {}
     }
+}
+
+/// The number of values in a document, and the number of characters in its texts and names.
+fn size(value: &Value) -> (usize, usize) {
+    let add = |sum: (usize, usize), part: (usize, usize)| (sum.0 + part.0, sum.1 + part.1);
+    match value {
+        Value::Text(text) => (1, text.chars().count()),
+        Value::List(values) => values.iter().map(size).fold((1, 0), add),
+        Value::Record(all) => all.iter().map(|(name, it)| add((0, name.chars().count()), size(it))).fold((1, 0), add),
+        _ => (1, 0),
+    }
+}
+
+/// Adds an unknown field that takes the document to the limits for its values and its characters.
+fn fill(document: &mut Value) {
+    let (values, characters) = size(document);
+    let texts = (LARGEST.0 - values) * MOST / (MOST + 1);
+    let text = Value::Text("a".repeat(LARGEST.1.saturating_sub(characters) / texts));
+    let rows = vec![text; texts].chunks(MOST).map(|row| Value::List(row.to_vec())).collect();
+    fields_of(document).insert("history".to_owned(), Value::List(rows));
 }
 
 /// Removes a name of a renamed field, or puts something else under the new name. This version still reads the same
@@ -183,7 +238,7 @@ fn add_floats(source: &mut Source, fields: &mut Record) {
             && (-MAX_EXACT..=MAX_EXACT).contains(&number)
             && source.random.random_bool(0.7)
         {
-            *value = Value::Float(number as f64);
+            *value = Value::Float(if number == 0 { source.random.pick(&[0.0, -0.0]) } else { number as f64 });
         }
     }
 }
@@ -232,7 +287,11 @@ pub fn document(
     if let Some(Value::Record(delivery)) = fields.get_mut("delivery") {
         vary(source, "delivery.", None, delivery);
     }
-    vary(source, "", Some(BUYER), fields);
+    if source.turn == LARGEST_TURN {
+        fill(&mut document);
+    } else {
+        vary(source, "", Some(BUYER), fields);
+    }
     (document, peer::seen_by(version, &order))
 }
 

@@ -194,20 +194,11 @@ pub fn place(version: Version, path: &Path) -> Place {
     }
 }
 
-/// How a difference relates to a change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Role {
-    /// The change names the field that differs.
-    Named,
-    /// The change does not name the field that differs.
-    Aside,
-}
-
-/// How a difference relates to a change. `items` is the number of items after the change.
-pub fn role(change: &Change, items: usize, difference: &Difference) -> Role {
+/// Whether the change names the field that differs. `items` is the number of items after the change.
+pub fn is_named(change: &Change, items: usize, difference: &Difference) -> bool {
     let path = &difference.path;
     let names = path.names();
-    let named = match change {
+    match change {
         Change::Buyer(_) => names == [BUYER.old] || names == [BUYER.new],
         Change::State(_) => names == ["state"],
         Change::Note(_) => names == ["note"],
@@ -215,8 +206,7 @@ pub fn role(change: &Change, items: usize, difference: &Difference) -> Role {
         Change::AddItem(_) => names == ["items"] || path.item() == items.checked_sub(1) && path.item().is_some(),
         // Removing the wrong item changes all items. But a field that was added to an item is not part of the removal.
         Change::RemoveItem { .. } => names.first() == Some(&"items") && difference.expected.is_some(),
-    };
-    if named { Role::Named } else { Role::Aside }
+    }
 }
 
 #[cfg(test)]

@@ -15,10 +15,10 @@ use serde::{Deserialize, Serialize};
 use super::contract::{Change, NoSharedVersion, Order, OrderSchema, SchemaError, Version, Versions};
 use super::document::Value;
 
-/// The maximum length of an answer, in bytes. Documents have a few hundred bytes.
+/// The maximum length of an answer, in bytes. The largest documents of the checks have about half as many.
 const MOST_BYTES: usize = 1 << 20;
 
-/// How deeply values may be nested in an answer. Documents have at most five levels.
+/// How deeply values may be nested in an answer. Documents within the limits have at most 24 levels.
 const MOST_LEVELS: usize = 64;
 
 /// A request to the programs.

@@ -8,7 +8,7 @@ use proptest::strategy::{BoxedStrategy, Strategy};
 use super::contract::{Change, Order, OrderSchema, Version};
 use super::document::Value;
 use super::faults;
-use super::paths::{Difference, Path, Place, Role, differences, place, role};
+use super::paths::{Difference, Path, Place, differences, is_named, place};
 use super::peer;
 use super::reading::{About, READ, REFUSED, WRITTEN, is_same, of_orders, told};
 use super::values::{self, Details, Given, Wish, delivered_order, details, extras, written_by};
@@ -78,20 +78,20 @@ impl Outcome {
         let actual = schema.modify(given.version, &given.document, &given.then).ok()?;
         let mut expected = peer::modify(given.version, &given.document, &given.then);
         let items = peer::items_of(peer::fields_of(&mut expected)).len();
-        let is_named = |difference: &Difference| role(&given.then, items, difference) == Role::Named;
-        if is_needless(given) && !differences(&given.document, &actual).iter().any(is_named) {
+        let named = |difference: &Difference| is_named(&given.then, items, difference);
+        if is_needless(given) && !differences(&given.document, &actual).iter().any(named) {
             expected = given.document.clone();
         }
         Some(Outcome { differences: differences(&expected, &actual), expected, actual, items })
     }
 
-    fn role(&self, given: &Rewrite, difference: &Difference) -> Role {
-        role(&given.then, self.items, difference)
+    fn is_named(&self, given: &Rewrite, difference: &Difference) -> bool {
+        is_named(&given.then, self.items, difference)
     }
 
     /// Whether the change was made, whatever else was changed.
     fn is_made(&self, given: &Rewrite) -> bool {
-        let named = |difference: &Difference| self.role(given, difference) == Role::Named;
+        let named = |difference: &Difference| self.is_named(given, difference);
         !differences(&self.expected, &given.document).is_empty() && !self.differences.iter().any(named)
     }
 
@@ -129,7 +129,7 @@ pub fn takes_effect(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Ev
         return Err(refused(schema, given));
     };
     let named = |difference: &&Difference| {
-        outcome.role(given, difference) == Role::Named && place(given.version, &difference.path) == Place::Known
+        outcome.is_named(given, difference) && place(given.version, &difference.path) == Place::Known
     };
     if let Some(difference) = outcome.differences.iter().find(named) {
         return Err(outcome.breach("the change was not made correctly", difference));
@@ -142,7 +142,7 @@ pub fn takes_effect(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Ev
 pub fn is_narrow(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Evidence) -> Verdict {
     let Some(outcome) = Outcome::of(schema, given) else { return Ok(()) };
     let aside = |difference: &&Difference| {
-        outcome.role(given, difference) == Role::Aside && place(given.version, &difference.path) == Place::Known
+        !outcome.is_named(given, difference) && place(given.version, &difference.path) == Place::Known
     };
     if let Some(difference) = outcome.differences.iter().find(aside) {
         return Err(outcome.breach("something was changed that the change did not ask for", difference));

@@ -15,6 +15,12 @@ use super::contract::{Operation, PROMPT_MS, Registering, Request, RequestId};
 /// A node, what it is asked, and when, in milliseconds.
 type Asked = (NodeId, Operation, u64);
 
+/// The nodes, the network and the times of a run.
+type Setup = Run<Option<(u64, Vec<NodeId>)>>;
+
+/// The most requests that the contract allows to wait at once.
+pub const MOST_WAITING: usize = 210;
+
 /// A schedule whose length and number of requests depend on its index. Long waits come with few requests, because each
 /// request keeps retrying.
 pub fn anything(draw: &mut Draw, most_writes: usize) -> Schedule<Registering> {
@@ -119,11 +125,39 @@ pub fn echoes(draw: &mut Draw, count: u64, life: u64) -> Schedule<Registering> {
     }));
     let (span, heal_ms) = (Span::new(busy_ms, busy_ms + 700), busy_ms + 1_400);
     faults.extend([late, other].map(|from| Fault::SlowLink { from, to, by_ms: 700, span }));
+    let setup = Run { latency_us: (1_000, 5_000), ..Run::of(3, heal_ms, heal_ms + PROMPT_MS) };
+    in_turns(setup, asked, 9, faults)
+}
+
+/// A node misses a write in a partition. Then it gets as many requests as may wait at once, and the partition ends.
+/// Of these requests, `writes` are writes.
+pub fn crowd(draw: &mut Draw, writes: usize) -> Schedule<Registering> {
+    let random = &mut draw.random;
+    let mut nodes: Vec<NodeId> = (0..random.random_range(3..=5)).map(NodeId::new).collect();
+    nodes.shuffle(random);
+    // Other requests come so much earlier or later that they never wait together with the crowd.
+    let (from_ms, calm_ms) = (PROMPT_MS + 10, PROMPT_MS + 400);
+    let (last_ms, spread_ms) = (calm_ms + PROMPT_MS + 10, random.pick(&[0, 200]));
+    let mut asked = vec![(nodes[1], Operation::Write(random.random()), 0)];
+    asked.extend((0..MOST_WAITING).map(|index| {
+        let operation = if index < writes { Operation::Write(random.random()) } else { Operation::Read };
+        (nodes[0], operation, from_ms + random.random_range(0..=spread_ms))
+    }));
+    asked.extend(nodes.iter().map(|node| (*node, Operation::Read, last_ms)));
+    asked.shuffle(random);
+    asked.sort_by_key(|ask| ask.2);
+    let mut faults = strike(random, &nodes[1..], nodes[1], Span::new(from_ms, calm_ms));
+    faults.push(Fault::Partition { side: vec![nodes[0]], span: Span::new(0, calm_ms) });
+    let run = Run { latency_us: (1_000, 50_000), ..Run::of(nodes.len(), calm_ms, last_ms + PROMPT_MS) };
+    in_turns(any_network(run, random), asked, random.pick(&[1, 9]), faults)
+}
+
+/// A schedule in which `clients` clients take turns to make the requests.
+fn in_turns(setup: Setup, asked: Vec<Asked>, clients: u32, faults: Vec<Fault>) -> Schedule<Registering> {
     let entries = (0..).zip(asked).map(|(index, (node, operation, at_ms))| {
-        let id = RequestId { client: 1 + (index % 9) as u16, number: 1 + index / 9 };
+        let id = RequestId { client: 1 + (index % clients) as u16, number: 1 + index / clients };
         Entry::Ask { node, ask: Request { id, operation }, at_ms }
     });
-    let setup = Run { latency_us: (1_000, 5_000), ..Run::of(3, heal_ms, heal_ms + PROMPT_MS) };
     Schedule::<Registering> { setup, entries: entries.chain(faults.into_iter().map(Entry::Fault)).collect() }
 }
 

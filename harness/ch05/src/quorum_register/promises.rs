@@ -13,7 +13,7 @@ use sim::swarm::Kind;
 use super::contract::{
     Answer, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S, Outcome, PROMPT_MS, Registering,
 };
-use super::general::{anything, echoes, sized};
+use super::general::{MOST_WAITING, anything, crowd, echoes, sized};
 use super::rules::AnsweredOnce;
 use super::schedules;
 
@@ -129,6 +129,7 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
             "every_history_is_linearizable",
             81,
             |draw| match draw.index {
+                70 => crowd(draw, 4),
                 79 => lasting(draw),
                 // Its story is long, so it comes after all other schedules.
                 80 => echoes(draw, 700, u64::MAX),
@@ -144,7 +145,9 @@ pub fn all() -> Vec<Promise<Clients<Registering>>> {
             21,
             |draw| match draw.index {
                 ..6 => trouble(draw, &[Duplication, Delay, Loss, Crash]),
-                6..20 => anything(draw, usize::MAX),
+                6 => crowd(draw, MOST_WAITING / 2),
+                7..19 => anything(draw, usize::MAX),
+                19 => echoes(draw, 100, 1),
                 _ => lasting(draw),
             },
             answered_once,

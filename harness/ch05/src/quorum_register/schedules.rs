@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Operation, PROMPT_MS, Registering, Request, RequestId};
-use super::general::anything;
+use super::general::{MOST_WAITING, anything, crowd, echoes};
 
 type Schedule = processes::Schedule<Registering>;
 
@@ -34,7 +34,7 @@ fn schedule(draw: &mut Draw, nodes: usize, count: u32, until_ms: u64, heal_ms: u
         _ => &[],
     };
     // In some runs nodes are asked for several things at once.
-    let crowd = [1, 1, 2, 4][random.random_range(0..4)];
+    let together = [1, 1, 2, 4][random.random_range(0..4)];
     // In some runs the numbers of a client's requests differ only in their upper bits.
     let apart = [0, 8, 0, 16][draw.index as usize % 4];
     let mut entries = Vec::new();
@@ -44,7 +44,7 @@ fn schedule(draw: &mut Draw, nodes: usize, count: u32, until_ms: u64, heal_ms: u
     };
     let mut place = (0, 0);
     for (at_ms, count) in times.into_iter().zip(0..) {
-        if count % crowd == 0 {
+        if count % together == 0 {
             place = (random.random_range(0..nodes), at_ms);
         }
         let value = values.choose(random).copied().unwrap_or(count);
@@ -361,12 +361,16 @@ fn long(draw: &mut Draw, until_ms: u64) -> Schedule {
     schedule
 }
 
-/// Requests wait for a majority, or come for a long time.
+/// Requests wait for a majority, come after many restarts, or come for a long time.
 pub fn waits(draw: &mut Draw) -> Schedule {
     match draw.index {
+        0 => crowd(draw, MOST_WAITING / 2),
+        22 => crowd(draw, 0),
+        38 => crowd(draw, MOST_WAITING),
+        39 => echoes(draw, 100, 1),
+        40 => long(draw, 60_000),
         ..16 => missing(draw),
-        16..40 => anything(draw, usize::MAX),
-        _ => long(draw, 60_000),
+        _ => anything(draw, usize::MAX),
     }
 }
 
@@ -452,9 +456,12 @@ fn missing(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// A busy time, long partitions, or a long time with almost nothing to do, perhaps with a node that is down
-/// permanently.
+/// A busy time, long partitions, many restarts, or a long time with almost nothing to do, perhaps with a node that is
+/// down permanently.
 pub fn costs(draw: &mut Draw) -> Schedule {
+    if draw.index == 12 {
+        return echoes(draw, 100, 1);
+    }
     if draw.index > 8 {
         let mut schedule = anything(draw, usize::MAX);
         // A request that is resumed after a crash has no budget for a long wait.

@@ -30,7 +30,7 @@ impl Checker for Judge {
         let mut sweep = Sweep::new(&history, steps);
         for (_, event) in events(&history) {
             match event {
-                Event::Call(place) => drop(sweep.open.insert(place)),
+                Event::Call(place) => sweep.begin(place),
                 Event::Return(place) => sweep.close(place)?,
             }
         }
@@ -64,9 +64,10 @@ fn events(history: &[Operation]) -> Vec<(u64, Event)> {
 }
 
 /// A possible state of the register at this moment: which of the open operations have taken effect, and its value.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct State {
-    done: BTreeSet<usize>,
+    /// A set of bits, because the search spends most of its time copying and comparing states.
+    done: u64,
     value: Option<u32>,
 }
 
@@ -82,8 +83,8 @@ struct Link {
 struct Sweep<'a> {
     history: &'a [Operation],
     steps: &'a mut Steps,
-    /// The operations in progress.
-    open: BTreeSet<usize>,
+    /// The operations in progress, each with the bit that stands for it in a state.
+    open: Vec<(usize, u64)>,
     /// The possible states, each with the last link of an order that leads to it.
     states: Vec<(State, Option<usize>)>,
     links: Vec<Link>,
@@ -91,33 +92,39 @@ struct Sweep<'a> {
 
 impl<'a> Sweep<'a> {
     fn new(history: &'a [Operation], steps: &'a mut Steps) -> Self {
-        let states = vec![(State { done: BTreeSet::new(), value: None }, None)];
-        Sweep { history, steps, open: BTreeSet::new(), states, links: Vec::new() }
+        let states = vec![(State { done: 0, value: None }, None)];
+        Sweep { history, steps, open: Vec::new(), states, links: Vec::new() }
+    }
+
+    /// Handles the call of an operation. It gets a bit that no other operation in progress has.
+    fn begin(&mut self, place: usize) {
+        let used = self.open.iter().fold(0u64, |used, (_, bit)| used | bit);
+        self.open.push((place, 1 << used.trailing_ones()));
     }
 
     /// Handles the return of an operation. It has taken effect by now, and others may have done so before it. No
     /// operation has to take effect earlier than at some return, so this is the only time at which anything is tried.
     fn close(&mut self, place: usize) -> Result<(), OutOfSteps> {
+        let position = self.open.iter().position(|(open, _)| *open == place).expect("it was called before");
+        let (_, returning) = self.open[position];
         let mut todo = std::mem::take(&mut self.states);
         let mut seen = BTreeSet::new();
-        while let Some((mut state, last)) = todo.pop() {
-            if !seen.insert(state.clone()) {
+        while let Some((state, last)) = todo.pop() {
+            if !seen.insert(state) {
                 continue;
             }
-            if state.done.remove(&place) {
-                self.states.push((state, last));
+            if state.done & returning != 0 {
+                self.states.push((State { done: state.done & !returning, ..state }, last));
                 continue;
             }
-            for next in self.open.difference(&state.done) {
+            for (next, bit) in self.open.iter().filter(|(_, bit)| state.done & bit == 0) {
                 self.steps.take()?;
                 let Some(value) = apply(state.value, &self.history[*next]) else { continue };
-                let mut done = state.done.clone();
-                done.insert(*next);
                 self.links.push(Link { place: *next, before: last });
-                todo.push((State { done, value }, Some(self.links.len() - 1)));
+                todo.push((State { done: state.done | bit, value }, Some(self.links.len() - 1)));
             }
         }
-        self.open.remove(&place);
+        self.open.remove(position);
         Ok(())
     }
 

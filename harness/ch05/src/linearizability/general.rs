@@ -15,7 +15,7 @@ use rand::{RngExt, SeedableRng};
 use sim::{Pick, Random};
 
 use super::contract::{Action, Operation, Outcome, Return};
-use super::histories::{History, after_effect, operation, outcome};
+use super::histories::{History, MOST_OPERATIONS, after_effect, operation, outcome};
 
 /// A kind of random history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,7 +88,9 @@ fn late(random: &mut Random, size: usize, long: usize) -> (Vec<Action>, Vec<Span
     // The ending: each action, and whether it is long. At first, some long writes are overwritten before any read.
     let mut ending: Vec<_> = (2000..).take(hidden).map(|value| (Action::Write(value), true)).collect();
     // This swap fails whatever the register holds, so the number of possible situations is greatest there.
-    ending.extend([Action::Write(3000), Action::Cas { from: 0, to: 1 }, Action::Read].map(|action| (action, false)));
+    ending.extend([Action::Write(3000), Action::Cas { from: 0, to: 1 }].map(|action| (action, false)));
+    // The overwritten writes return during the first read. The second read shows that they did not take effect later.
+    ending.extend([(Action::Read, false); 2]);
     for from in (3000..).take(long - hidden) {
         let (to, other) = (from + 1, from + 1000);
         if random.random_bool(chained) {
@@ -106,10 +108,12 @@ fn late(random: &mut Random, size: usize, long: usize) -> (Vec<Action>, Vec<Span
     }
     ending.push((Action::Read, false));
     let beginning = actions(random, size.saturating_sub(ending.len()), Style::Any);
+    let first_of_ending = beginning.len();
     let (actions, is_long): (Vec<_>, Vec<_>) = beginning.into_iter().map(|it| (it, false)).chain(ending).unzip();
     let (pending, last) = (random.pick(&[0.0, 0.5, 1.0, 1.0]), is_long.iter().rposition(|long| *long));
     let span = |cell: usize| {
-        let returns = Some(cell) != last && !random.random_bool(pending);
+        let overwritten = cell < first_of_ending + hidden;
+        let returns = overwritten || (Some(cell) != last && !random.random_bool(pending));
         let next_read = (cell..actions.len()).find(|later| actions[*later] == Action::Read);
         if is_long[cell] { (0, next_read.filter(|_| returns)) } else { (cell, Some(cell)) }
     };
@@ -275,17 +279,24 @@ pub fn varied(histories: BoxedStrategy<History>) -> BoxedStrategy<Case> {
         .boxed()
 }
 
-/// Up to three histories that differ from this one in an answer, in their times or in their length.
+/// Up to three earlier histories: this one with another answer, other times or half its length, this one unchanged, or
+/// an unrelated one that is longer if the limit allows it.
 fn similar(random: &mut Random, history: &History) -> Vec<(History, Option<u64>)> {
     let count = random.pick(&[1, 1, 3]);
     let similar = |_| {
         let mut operations = history.0.clone();
-        match random.random_range(0..4) {
+        match random.random_range(0..6) {
             0 => operations.truncate(operations.len() / 2),
             1 => (0..).zip(&mut operations).for_each(|(place, operation)| {
                 operation.called = 2 * place;
                 operation.returned = operation.returned.map(|returned| Return { at: 2 * place + 1, ..returned });
             }),
+            2 => {}
+            3 => {
+                let actions = actions(random, (operations.len() + 5).min(MOST_OPERATIONS), Style::Any);
+                let spans = spans(random, &actions, 3, Style::Any);
+                operations = History::of(timed(random, &actions, &spans, Style::Any)).0;
+            }
             _ => change_an_answer(random, &mut operations),
         }
         let few = operations.len() > 100 || random.random_bool(0.3);

@@ -18,6 +18,9 @@ use super::drawing;
 /// The most operations that may be in progress at once, according to the contract.
 pub const MOST_AT_ONCE: usize = 7;
 
+/// The most operations that a history may have, according to the contract.
+pub const MOST_OPERATIONS: usize = 600;
+
 /// A history, in the order of its calls.
 #[derive(Clone, Debug, PartialEq)]
 pub struct History(pub Vec<Operation>);
@@ -293,6 +296,17 @@ pub fn relay(writes: u32, width: u32, back: u32) -> History {
     let times = |number: u32| (2 * u64::from(number), 2 * u64::from(number + width) - 1);
     let operations = (1..=writes).map(|value| write(value, times(value)));
     History::of(operations.chain([read(writes - back, times(writes + width))]).collect())
+}
+
+/// Rounds of two overlapping writes, whose values differ by every distance up to 100. A read shows that the write which
+/// was called first took effect last, or first. A checker that mixes set and value into one number confuses the orders.
+pub fn pairs(first_wins: bool) -> History {
+    let values = (1..=100).flat_map(|distance| [(200, 200 + distance), (200, 200 - distance)]);
+    let round = |(at, (first, second)): (u64, (u32, u32))| {
+        let winner = if first_wins { first } else { second };
+        [write(first, (at, at + 2)), write(second, (at + 1, at + 3)), read(winner, (at + 4, at + 5))]
+    };
+    History::of((0..).step_by(10).zip(values).flat_map(round).collect())
 }
 
 #[cfg(test)]

@@ -21,6 +21,9 @@ const SHOWN: &str = "an order of several operations is shown";
 /// The number of steps that every history gets, however small it is.
 const LEAST_STEPS: u64 = 100_000;
 
+/// The most steps for a call that gets too few. A longer second search would make the check slow.
+const FEW_STEPS: u64 = 2_000;
+
 /// Tests the checker with one case.
 type Judge = fn(&Ask, &Case, &mut Evidence) -> Result<(), Breach>;
 
@@ -44,7 +47,7 @@ pub fn all(ask: Ask) -> Vec<Check> {
         law("operations_that_touch_overlap", 24, schedules::touching),
         whole("small_histories_are_judged_as_trying_every_order_would", 330, schedules::small_again, is_proven, BOTH),
         whole("the_order_that_is_shown_explains_the_history", 70, schedules::shown, is_proven, &[SHOWN]),
-        whole("long_histories_stay_within_the_steps", 28, schedules::long_ones, is_cheap, BOTH),
+        whole("long_histories_stay_within_the_steps", 30, schedules::long_ones, is_cheap, BOTH),
     ]
 }
 
@@ -117,6 +120,14 @@ fn proven(history: &History, said: &Said, evidence: &mut Evidence) -> Result<(),
             told(&history.0, order),
         ));
     }
+    paid_for(history, said)?;
+    evidence.count(ACCEPTED);
+    evidence.count_many(SHOWN, u64::from(order.len() > 2));
+    Ok(())
+}
+
+/// Checks that an order has cost a step for each operation that returned.
+fn paid_for(history: &History, said: &Said) -> Result<(), Breach> {
     let returned = history.0.iter().filter(|operation| operation.returned.is_some()).count() as u64;
     if said.taken < returned {
         return Err(Breach::new(
@@ -125,8 +136,6 @@ fn proven(history: &History, said: &Said, evidence: &mut Evidence) -> Result<(),
             plural(said.taken, "step"),
         ));
     }
-    evidence.count(ACCEPTED);
-    evidence.count_many(SHOWN, u64::from(order.len() > 2));
     Ok(())
 }
 
@@ -135,24 +144,22 @@ fn is_cheap(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breac
     let history = &case.history;
     let said = asked(ask, case, most_steps(history));
     proven(history, &said, evidence)?;
-    // A second search is expensive, and the shorter histories are enough to show a guess.
-    if history.0.len() > 200 {
-        return Ok(());
-    }
     // Every step that is taken can fail. Short histories are cheap enough to try many of them.
-    let last = if history.0.len() <= 12 { said.taken.saturating_sub(12) } else { said.taken };
-    let limits: BTreeSet<u64> = (last..said.taken).chain([said.taken / 2]).collect();
+    let last = said.taken.saturating_sub(if history.0.len() <= 12 { 12 } else { 1 });
+    let mut limits: BTreeSet<u64> = (last..said.taken).filter(|few| *few <= FEW_STEPS).collect();
+    limits.insert(FEW_STEPS.min(said.taken / 2));
     limits.into_iter().try_for_each(|few| does_not_guess(ask, case, &said, few))
 }
 
 /// With only `few` steps, the checker gives up or agrees with `right`, its answer with enough steps.
 fn does_not_guess(ask: &Ask, case: &Case, right: &Said, few: u64) -> Result<(), Breach> {
     let history = &case.history;
-    let guess = match (asked(ask, case, few).verdict, &right.verdict) {
+    let said = asked(ask, case, few);
+    let guess = match (&said.verdict, &right.verdict) {
         (Some(Verdict::NotLinearizable), Some(Verdict::Linearizable(_))) => "not linearizable".to_owned(),
-        (Some(Verdict::Linearizable(order)), _) => match flaw(&history.0, &order) {
-            Some(flaw) => format!("linearizable, by the order {} ({flaw})", told(&history.0, &order)),
-            None => return Ok(()),
+        (Some(Verdict::Linearizable(order)), _) => match flaw(&history.0, order) {
+            Some(flaw) => format!("linearizable, by the order {} ({flaw})", told(&history.0, order)),
+            None => return paid_for(history, &said),
         },
         _ => return Ok(()),
     };

@@ -5,12 +5,11 @@ use proptest::strategy::{BoxedStrategy, Just, Strategy};
 
 use super::contract::{Action, Operation};
 use super::general::{Case, Style, general, varied};
-use super::histories::{History, Kind, MOST_AT_ONCE, at_once, cas, drawn, pending, read, relay, unheard, write};
+use super::histories::{
+    History, Kind, MOST_AT_ONCE, MOST_OPERATIONS, at_once, cas, drawn, pairs, pending, read, relay, unheard, write,
+};
 
 const NIL: Option<u32> = None;
-
-/// The most operations that a history may have, according to the contract.
-const MOST_OPERATIONS: usize = 600;
 
 fn pieces(index: u64, pieces: Vec<Vec<Operation>>, rest: Kind) -> BoxedStrategy<History> {
     chosen_first(index, pieces.into_iter().map(History::of).collect(), || drawn(rest))
@@ -105,6 +104,7 @@ pub fn pending_idle(index: u64) -> BoxedStrategy<History> {
         vec![writes(1, 0), read(1, (10, 15)), write(2, (20, 25)), read(2, (30, 35)), read(1, (40, 45))],
         vec![write(1, (0, 5)), swaps(1, 2, 10), read(1, (20, 25))],
         vec![pending(Action::Read, 0), write(1, (10, 15)), read(1, (20, 25))],
+        (1..=MOST_AT_ONCE as u32).map(|value| writes(value, 0)).collect(),
     ];
     pieces(index, set, Kind { pending: 40, ..Kind::PLAIN })
 }
@@ -182,7 +182,7 @@ pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
     let (most, widest) = (MOST_OPERATIONS, MOST_AT_ONCE as u32);
     // To say that there is no order, a checker has to explore everything.
     let style = [Style::Any, Style::Tight, Style::Any, Style::Changed, Style::Changed][index as usize % 5];
-    let histories = match index % 28 {
+    let histories = match index % 30 {
         1 => Just(relay(40, widest, widest - 1)).boxed(),
         3 => Just(relay(40, widest, widest)).boxed(),
         5 => Just(relay(most as u32 - 1, 1, 256)).boxed(),
@@ -197,6 +197,7 @@ pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
         // In these short histories, the steps run out at many different points.
         24 | 25 => general(1..=1, 2 + index as usize % 2, Style::Late),
         26 | 27 => general(4..=6, 3, Style::Any),
+        28 | 29 => return Just(Case { history: pairs(index.is_multiple_of(2)), before: Vec::new() }).boxed(),
         _ => general(65..=140, width(index), style),
     };
     varied(histories).no_shrink().boxed()

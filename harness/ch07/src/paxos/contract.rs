@@ -54,8 +54,8 @@ pub struct Decided(pub Value);
 ///   that holds, it is up to you how many nodes have to promise and how many have to accept.
 ///
 /// The system is *stable* when every message that is sent takes at most 25 ms and arrives once, no node crashes or is
-/// paused, and a majority is up. The other nodes may be down forever, and messages from before may still arrive. While
-/// the system is stable, there is progress:
+/// paused, and a majority is up. The other nodes may be down forever, and messages from before may still arrive. A
+/// partition makes no difference as long as no message is sent. While the system is stable, there is progress:
 ///
 /// - **A request is answered.** A node that was asked to [`Propose`], and has not crashed since, outputs [`Decided`]
 ///   within 5,000 ms of the request or of the start of the stable period, whichever is later. That also holds for a

@@ -12,7 +12,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
 use super::schedules::{Entries, Schedule, crash, halfway, partition, propose, schedule, some_nodes};
 
-/// The latency in a run of [`ballots`] or [`close_calls`], in milliseconds.
+/// The latency in a run of [`ballots`], [`close_calls`] or [`echo`], in milliseconds.
 const HOP_MS: u64 = 5;
 
 /// Makes a request at each time and node. Values rise, fall or differ only in their high bits, often from an extreme.
@@ -64,9 +64,7 @@ pub fn ballots(draw: &mut Draw) -> Schedule {
     entries
         .extend(random.random_bool(0.2).then(|| Fault::Duplicating { percent: 50, span: Span::new(0, at_ms) }.into()));
     entries.extend(with_values(asks, random));
-    let mut schedule = schedule(nodes.len(), at_ms, entries);
-    schedule.setup.latency_us = (1_000 * HOP_MS, 1_000 * HOP_MS);
-    schedule
+    in_hops(nodes.len(), at_ms, entries)
 }
 
 /// Three nodes take turns, each with one partner. Only the last ballot can succeed, and its proposer then dies. So one
@@ -113,9 +111,34 @@ fn in_turns(turns: &[(NodeId, NodeId, u64)], silence_ms: u64, next: NodeId, rand
     }
     asks.push((at_ms + 1, next));
     entries.extend(with_values(asks, random));
-    let mut schedule = schedule(3, at_ms, entries);
+    in_hops(3, at_ms, entries)
+}
+
+/// A schedule in which every message takes exactly [`HOP_MS`].
+fn in_hops(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
+    let mut schedule = schedule(nodes, heal_ms, entries);
     schedule.setup.latency_us = (1_000 * HOP_MS, 1_000 * HOP_MS);
     schedule
+}
+
+/// A promise or an accept arrives up to minutes late, when others have decided and its proposer has a later ballot.
+pub fn echo(draw: &mut Draw) -> Schedule {
+    let (nodes, nth) = (some_nodes(draw), draw.index as usize);
+    let (old, quorum) = (nodes[0], &nodes[..=nodes.len() / 2]);
+    let (restarts, is_promise) = [(256, true), (256, false), (1, true), (1, false), (64, true)][nth % 5];
+    let back_ms = if nth % 10 < 5 { 500 } else { LONGEST_RUN_MS - 2 * DECISION_MS };
+    let last_ms = back_ms + 3 * restarts;
+    let mut entries =
+        vec![partition(quorum, 0, 40), partition(&[old], 40, last_ms), crash(old, 40, Some(back_ms - 40))];
+    for &node in &quorum[1..] {
+        let (from, to, sent_ms) = if is_promise { (node, old, 10 + HOP_MS) } else { (old, node, 10 + 2 * HOP_MS) };
+        let (by_ms, span) = (last_ms + 1 - sent_ms - HOP_MS, Span::new(sent_ms - 2, 40));
+        entries.push(Fault::SlowLink { from, to, by_ms, span }.into());
+    }
+    entries.extend((1..restarts).map(|nth| crash(old, back_ms + 3 * nth + 1, Some(1))));
+    let asks = (1..=restarts).map(|nth| (back_ms + 3 * nth, old)).chain([(10, old), (50, nodes[1])]);
+    entries.extend(with_values(asks.collect(), &mut draw.random));
+    in_hops(nodes.len(), last_ms + 1, entries)
 }
 
 /// A short or long outage, other faults, and requests before and after the last fault, on any network. With
@@ -148,7 +171,8 @@ pub fn anything(draw: &mut Draw, is_cut_off: bool) -> Schedule {
     let (at_ms, node) = (random.pick(&[soon_ms, soon_ms, soon_ms, late_ms]), alive[0]);
     match random.random_range(0..12) {
         0..2 => {}
-        2 | 3 => asks.extend(alive.iter().map(|node| (at_ms, *node))),
+        2 => asks.extend(alive.iter().map(|node| (at_ms, *node))),
+        3 => asks.extend((soon_ms..).zip(alive.iter().copied().cycle()).take(MOST_REQUESTS as usize - asks.len())),
         4..7 => {
             // Only the last of many requests comes after the last fault.
             let (more, every_ms) = (random.pick(&[2, 20, MOST_REQUESTS - asks.len() as u64 - 1]), random.pick(&[0, 1]));

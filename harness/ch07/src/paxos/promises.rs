@@ -85,7 +85,8 @@ fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.keeps(Agreement::default())?;
     seen.keeps(Validity::default())?;
-    majority_needed(seen)
+    majority_needed(seen)?;
+    seen.is_frugal()
 }
 
 /// A node that could never reach a majority decides nothing.
@@ -113,7 +114,6 @@ fn majority_needed(seen: &History) -> Verdict {
 /// Every node that was asked answers in time.
 fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
     safe(seen, evidence)?;
-    seen.is_frugal()?;
     for (place, asked, Propose(value)) in seen.requests() {
         let (node, due_ms) = (asked.node, seen.due_ms(asked.at_ms(), DECISION_MS));
         let end = seen.end_of(place, |_| true);
@@ -133,6 +133,30 @@ fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
         let late = asked.at_ms() < seen.run.heal_ms && end.is_some_and(|end| end.at_ms() >= seen.run.heal_ms);
         evidence.count_many(ANSWERED_LATE, late.into());
+    }
+    never_silent(seen)
+}
+
+/// No request waits too long while no node sends anything. The system is stable then, even during a partition.
+fn never_silent(seen: &History) -> Verdict {
+    let has_pause = seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. }));
+    let crashed = seen.facts.iter().find(|noted| matches!(noted.fact, Fact::Crashed));
+    for (place, asked, Propose(value)) in seen.requests().filter(|_| !has_pause) {
+        let ends = seen.end_of(place, |_| true).into_iter().chain(crashed);
+        let end_ms = ends.map(processes::Noted::at_ms).fold(seen.run.end_ms, u64::min);
+        let sent = seen.sends.iter().map(|sends| sends.at_us / 1_000).take_while(|at_ms| *at_ms < end_ms);
+        let (node, mut from_ms) = (asked.node, asked.at_ms());
+        for until_ms in sent.chain([end_ms]) {
+            if until_ms > from_ms + DECISION_MS {
+                let breach = Breach::new(
+                    format!("no node sent anything from {from_ms} to {until_ms} ms, with {node} asked for {value}"),
+                    format!("a decision or a retry within {DECISION_MS} ms, because the network may work again"),
+                    format!("neither for {} ms", until_ms - from_ms),
+                );
+                return Err(breach.at(asked.event));
+            }
+            from_ms = from_ms.max(until_ms);
+        }
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
-use super::general::{anything, ballots, close_calls, missed};
+use super::general::{anything, ballots, close_calls, echo, missed};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -212,9 +212,8 @@ pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => impatience(draw, 0),
         5 | 6 => impatience(draw, FAULTY_MS),
-        // These outages end at all moments of a long backoff.
-        0..16 => outage(draw, 14_000 + 500 * draw.index, false),
-        22 | 26 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 700 * (draw.index - 22), false),
+        0..16 => outage(draw, 6_000 + 1_000 * draw.index, false),
+        22 => outage(draw, LONGEST_RUN_MS - DECISION_MS, false),
         27 | 28 => lasting(draw, [3_000, 7_000][draw.index as usize - 27]),
         29 => overslept(draw),
         _ => anything(draw, false),
@@ -275,6 +274,8 @@ pub fn duel(draw: &mut Draw) -> Schedule {
 pub fn stragglers(draw: &mut Draw) -> Schedule {
     match draw.index {
         0..4 => {}
+        10 | 11 => return duel(draw),
+        20..23 => return ballots(draw),
         30..40 => return missed(draw, draw.index < 34),
         _ => return anything(draw, draw.index % 4 == 1),
     }
@@ -292,6 +293,7 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         // The checker can't know how long a proposer waits before it retries.
         1..=5 => old_acceptance([0, 120, 180, 240, 300][draw.index as usize - 1]),
         6..36 => turns(draw),
+        40..48 => short(echo(draw)),
         64 => lasting(draw, 0),
         65..80 => short(ballots(draw)),
         80.. => second_attempt(draw),

@@ -48,8 +48,9 @@ pub const WINDOW_MS: u64 = 10_000;
 /// wrong. The promises say how soon and for how long nodes are suspected. There are 3 to 7 nodes, unless stated
 /// otherwise, and all boot within the first 500 ms. Wall clocks may be wrong, stop and jump at any time. That does not
 /// count as a fault, and excuses nothing. Every promise holds in every run that meets its conditions, until the next
-/// fault begins. Up to 12 earlier crashes, pauses and partitions that are over excuse nothing, if they came one at a
-/// time and at least 5,000 ms apart. A pause right after a restart counts as part of that crash.
+/// fault begins. Up to 12 earlier *episodes* that are over excuse nothing, if they came one at a time and at least
+/// 5,000 ms apart. An episode is a pause, a stutter, a partition, or one or more crashes and restarts of one node. A
+/// pause that begins within 100 ms of a restart is part of that episode.
 ///
 /// - **A crash is noticed.** One or two of 3 to 30 nodes crash permanently, soon after the start or late, together or
 ///   some time apart. Nothing else goes wrong, and messages take 1 to 10 ms. From 3,500 ms after a crash on, every node
@@ -78,10 +79,20 @@ pub const WINDOW_MS: u64 = 10_000;
 ///   fault-free network. Then no node sends more than 80 messages in a window of 10,000 ms. All kinds of messages
 ///   count, including answers. In other runs, all nodes together may send ten times as many as this allows them.
 ///
-/// **Limits.** A run lasts at most 12 minutes, and at most 3 minutes after its last fault. A run with more than 7 nodes
-/// lasts at most 30 s. A pause lasts at most 32 s, a partition or the wait for a restart at most 140 s, and a message
-/// takes at most 11 s. A node stutters for at most 6 minutes, and restarts at most 300 times. A crash may come between
-/// any two steps of the disk. Wall clocks are wrong by up to 20 years, but monotonic clocks and timers are exact.
+/// **Limits.** Only these runs occur:
+///
+/// - With 8 to 30 nodes, a run lasts at most 30 s. Its only faults are one or two permanent crashes.
+/// - With 4 to 7 nodes, a run lasts at most 2 minutes, or 1 minute on a slow network. At most 8 episodes come one at a
+///   time, and a node restarts at most 50 times.
+/// - With 3 nodes, a run lasts at most 6 minutes, or 3 minutes on a slow network. A node restarts at most 300 times.
+///   After the first 2 minutes, episodes come one at a time, and only a permanent crash may follow sooner.
+/// - A longer run has 3 nodes and lasts at most 12 minutes. Its only fault is one crash and restart near its end, or a
+///   stutter of 6 minutes from its start. Every other stutter lasts at most 45 s.
+///
+/// A run ends at most 3 minutes after its last fault. A pause lasts at most 32 s, and a message takes at most 11 s. A
+/// partition or the wait for a restart lasts at most 32 s, but once in a run of 3 nodes up to 140 s. Messages are lost
+/// outside a partition, or duplicated, only in the first 35 s. A crash may come between any two steps of the disk. Wall
+/// clocks are wrong by up to 20 years, but monotonic clocks and timers are exact.
 ///
 /// A node gets no requests: the harness looks at it after each of its handlers. You decide which messages it sends to
 /// which nodes, and what it keeps on its disk. You also decide which nodes it suspects at times and in circumstances

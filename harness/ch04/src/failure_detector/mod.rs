@@ -2,14 +2,14 @@
 //!
 //! - [`contract`]: what you implement ([`FailureDetector`]), and the bounds.
 //! - `watch`: who suspected whom when, and who was down.
-//! - `schedules`: which schedules test each promise. Series of faults are in `sequences`.
+//! - `generator`: how a recipe becomes a run. The recipes of each promise are in `schedules`.
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod generator;
 mod playground;
 mod promises;
 mod schedules;
-mod sequences;
 mod watch;
 
 use harness::exercise::Exercise;

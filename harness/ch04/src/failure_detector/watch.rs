@@ -9,7 +9,8 @@ use harness::processes::{self, Fact, Noted};
 use render::explain::list_in_words;
 use sim::Fault;
 
-use super::contract::Detection;
+use super::contract::{Detection, TRUST_MS};
+use super::generator::NEVER;
 
 pub type History = processes::History<Detection>;
 
@@ -35,16 +36,38 @@ pub struct Absence {
     pub until_ms: Option<u64>,
 }
 
+/// The kinds of faults that the promises tell apart.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Kind {
+    Crash(NodeId),
+    Pause(NodeId),
+    /// The node, and the length of each of its pauses in milliseconds.
+    Stutter(NodeId, u64),
+    Partition,
+    /// Faults of any kind, until the network heals.
+    Storm,
+}
+
+/// A fault, and from when to when it lasted. A permanent crash lasts to the end of the run.
+#[derive(Clone, Copy)]
+pub struct Trouble {
+    pub kind: Kind,
+    pub from_ms: u64,
+    pub until_ms: u64,
+}
+
 /// All suspicions and absences of a run.
 pub struct Watch<'a> {
     pub seen: &'a History,
     pub suspicions: Vec<Suspicion<'a>>,
     pub absences: Vec<Absence>,
+    /// All faults but those of wall clocks and of a network that is slow from the start, in the order of their starts.
+    pub troubles: Vec<Trouble>,
 }
 
 impl<'a> Watch<'a> {
     pub fn of(seen: &'a History) -> Self {
-        let mut watch = Watch { seen, suspicions: Vec::new(), absences: Vec::new() };
+        let mut watch = Watch { seen, suspicions: Vec::new(), absences: Vec::new(), troubles: Vec::new() };
         let mut open = vec![BTreeMap::new(); seen.run.nodes];
         for noted in &seen.facts {
             let (by, at_ms) = (noted.node, noted.at_ms());
@@ -76,6 +99,7 @@ impl<'a> Watch<'a> {
                 });
             }
         }
+        watch.troubles = watch.read_troubles();
         watch
     }
 
@@ -84,31 +108,58 @@ impl<'a> Watch<'a> {
         self.suspicions.iter().filter(|suspicion| suspicion.by != suspicion.of)
     }
 
-    /// Which node was paused, from when to when. Each pause of a node that stutters is listed.
-    pub fn pauses(&self) -> impl Iterator<Item = (NodeId, u64, u64)> {
-        self.seen.faults.iter().flat_map(|fault| match *fault {
-            Fault::Pause { node, span } => vec![(node, span.from_ms, span.until_ms)],
-            Fault::Stutter { node, still_ms, going_ms, span } => (span.from_ms..span.until_ms)
-                .step_by((still_ms + going_ms) as usize)
-                .map(|from_ms| (node, from_ms, span.until_ms.min(from_ms + still_ms)))
-                .collect(),
-            _ => Vec::new(),
-        })
-    }
-
-    /// From when to when the network was partitioned.
-    pub fn partitions(&self) -> impl Iterator<Item = (u64, u64)> {
-        self.seen.faults.iter().filter_map(|fault| match fault {
-            Fault::Partition { span, .. } => Some((span.from_ms, span.until_ms)),
+    fn read_troubles(&self) -> Vec<Trouble> {
+        let run = &self.seen.run;
+        let planned = self.seen.faults.iter().filter_map(|fault| match *fault {
+            Fault::Pause { node, span } => Some((Kind::Pause(node), span.from_ms, span.until_ms)),
+            Fault::Stutter { node, still_ms, span, .. } => {
+                Some((Kind::Stutter(node, still_ms), span.from_ms, span.until_ms))
+            }
+            Fault::Partition { span, .. } => Some((Kind::Partition, span.from_ms, span.until_ms)),
             _ => None,
-        })
+        });
+        let storm = (run.heal_ms != NEVER).then_some((Kind::Storm, 0, run.heal_ms));
+        let crashes =
+            self.absences.iter().map(|it| (Kind::Crash(it.node), it.from_ms, it.until_ms.unwrap_or(run.end_ms)));
+        let all = storm.into_iter().chain(planned).chain(crashes);
+        let mut all: Vec<_> = all.map(|(kind, from_ms, until_ms)| Trouble { kind, from_ms, until_ms }).collect();
+        all.sort_by_key(|trouble| trouble.from_ms);
+        all
     }
 
-    /// From when to when each pause and each partition lasted. A crash and a restart are moments without a length.
+    /// The last fault of each episode, for as long as episodes have come one at a time.
+    pub fn episodes(&self) -> Vec<Trouble> {
+        let mut episodes: Vec<Trouble> = Vec::new();
+        for &next in &self.troubles {
+            match episodes.last_mut() {
+                Some(last) if next.from_ms < last.until_ms + TRUST_MS => {
+                    let Kind::Crash(node) = last.kind else { break };
+                    let is_at_once = (last.until_ms..=last.until_ms + 100).contains(&next.from_ms);
+                    if !(next.kind == last.kind || next.kind == Kind::Pause(node) && is_at_once) {
+                        break;
+                    }
+                    *last = next;
+                }
+                _ if next.kind == Kind::Storm => break,
+                _ => episodes.push(next),
+            }
+        }
+        episodes
+    }
+
+    /// From when to when each fault lasted. Here a crash and a restart are moments without a length.
     pub fn faults(&self) -> impl Iterator<Item = (u64, u64)> {
         let moments = self.absences.iter().flat_map(|absence| [Some(absence.from_ms), absence.until_ms]).flatten();
-        let pauses = self.pauses().map(|(_, from_ms, until_ms)| (from_ms, until_ms));
-        pauses.chain(self.partitions()).chain(moments.map(|at_ms| (at_ms, at_ms)))
+        let others = self.troubles.iter().filter(|trouble| !matches!(trouble.kind, Kind::Crash(_)));
+        others.map(|trouble| (trouble.from_ms, trouble.until_ms)).chain(moments.map(|at_ms| (at_ms, at_ms)))
+    }
+
+    /// Until when nothing has gone wrong, except that at most `most` nodes have crashed and are still down.
+    pub fn only_crashes_until_ms(&self, most: usize) -> u64 {
+        let others = self.troubles.iter().filter(|trouble| !matches!(trouble.kind, Kind::Crash(_)));
+        let more = self.absences.iter().skip(most).map(|absence| absence.from_ms);
+        let restarts = self.absences.iter().filter_map(|absence| absence.until_ms);
+        others.map(|trouble| trouble.from_ms).chain(more).chain(restarts).fold(self.seen.run.end_ms, u64::min)
     }
 
     /// The start of the first fault that is not over at `after_ms`, or the end of the run.
@@ -129,13 +180,15 @@ impl<'a> Watch<'a> {
         self.absences.iter().any(|absence| absence.node == node && covers(absence))
     }
 
-    /// Checks that from `from_ms` on, every node that is up suspects a node for as long as that node is down.
-    pub fn is_sure_of(&self, dead: &Absence, from_ms: u64, why: &str) -> Verdict {
-        let of = dead.node;
+    /// Checks that in a period, every node that is up suspects a node for as long as that node is down.
+    pub fn is_sure_of(&self, dead: &Absence, ms: Range<u64>, why: &str) -> Verdict {
+        let (of, from_ms) = (dead.node, ms.start);
+        if ms.is_empty() || dead.until_ms.is_some_and(|back_ms| back_ms <= from_ms) {
+            return Ok(());
+        }
         for by in self.seen.nodes().filter(|by| !self.is_away(*by, from_ms)) {
             let crashes = self.absences.iter().filter(|absence| absence.node == by && absence.from_ms > from_ms);
-            let until_ms =
-                crashes.map(|absence| absence.from_ms).chain(dead.until_ms).fold(self.seen.run.end_ms, u64::min);
+            let until_ms = crashes.map(|absence| absence.from_ms).chain(dead.until_ms).fold(ms.end, u64::min);
             let last = self.suspicions.iter().find(|it| (it.by, it.of) == (by, of) && it.until_ms >= until_ms);
             if until_ms <= from_ms || last.is_some_and(|last| last.from_ms <= from_ms) {
                 continue;

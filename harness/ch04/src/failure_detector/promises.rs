@@ -30,9 +30,9 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
         promise("who_goes_on_after_a_pause_is_trusted_again", 3, schedules::pauses_among_faults, &[ALIVE]),
         promise("its_own_pause_makes_nobody_suspicious", 6, schedules::pauses, &[HELD_UP]),
         promise("who_comes_back_after_a_crash_is_trusted_again", 7, schedules::restarts, &[RETURNED, RESTARTED]),
-        promise("when_all_trouble_is_over_all_is_known", 28, schedules::trouble, &[LIVES, NOTICED, CUT_OFF]),
+        promise("when_all_trouble_is_over_all_is_known", 29, schedules::trouble, &[LIVES, NOTICED, CUT_OFF]),
         // The playground uses this judge too, so it must hold under any faults.
-        Promise { judge: judge_safety, ..promise("nobody_suspects_itself", 4, schedules::mistaken, &[LIVES]) },
+        Promise { judge: judge_safety, ..promise("nobody_suspects_itself", 3, schedules::mistaken, &[LIVES]) },
         promise("few_messages_are_enough", 13, schedules::many, &[ALL_NOTICED]),
     ]
 }

@@ -126,13 +126,15 @@ pub fn pauses(draw: &mut Draw) -> Schedule {
 
 /// Nodes crash and restart: briefly, for long or often, and after a short or a long life.
 pub fn restarts(draw: &mut Draw) -> Schedule {
-    let (patience, brief) = (Part(2, &[Pause], Main, &[(6_500, 8_000)]), Part(2, &[Restart], Main, BRIEF));
+    let (patience, brief) = (Part(2, &[Pause], Main, &[(6_500, 8_000)]), Part(1, &[Restart], Main, BRIEF));
     let (life, torn) = (Part(1, &[Quiet], Any, &[(8_000, 10_000)]), Part(4, &[Torn], Main, &[(1, 6_000)]));
+    // A patient node suspects late, so a brief absence needs time to show its effect.
+    let wait = Part(1, &[Quiet], Any, &[(AFTERWARDS_MS, AFTERWARDS_MS)]);
     match draw.index % 7 {
         0 | 1 => run(&mut draw.random, 3..=5, Apart, &[life, torn]),
-        2 => run(&mut draw.random, 3..=MOST, Apart, &[patience, brief]),
+        2 => run(&mut draw.random, 3..=MOST, Apart, &[patience, brief, wait, brief, wait, brief, wait]),
         3 => after(draw, &[Part(1, &[CrashLoop], Main, &[(55_000, 70_000)]), Part(1, &[Restart], Main, NOTICED)]),
-        4 => after(draw, &[patience, brief, Part(1, &[Restart], Main, LONGEST)]),
+        4 => after(draw, &[patience, brief, wait, Part(1, &[Restart], Main, LONGEST)]),
         5 => after(draw, &[Part(12, &[Restart], Main, LONG)]),
         _ => {
             let life = Part(1, &[Quiet], Any, &[(680_000, 695_000)]);
@@ -148,11 +150,12 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
     let count = random.random_range(3..=MOST);
     let (nodes, dead) = (count..=count, random.random_range(1..count));
     let (life, blink) = (Part(1, &[Quiet], Any, NOTICED), Part(1, &[Restart], Main, &[(1, DETECT_MS)]));
-    match draw.index % 28 {
+    let (hidden, crash_loop) = (Part(1, &[Partition], Main, LONG), Part(1, &[CrashLoop], Main, &[(9_000, 13_000)]));
+    match draw.index % 29 {
         0 => after(draw, &[Part(1, &[Partition], Main, LONGEST)]),
-        1 => after(draw, &[Part(1, &[CrashLoop], Main, &[(9_000, 18_000)])]),
+        1 => after(draw, &[crash_loop]),
         2 => after(draw, &[Part(12, &[Partition], Main, NOTICED)]),
-        3 => after(draw, &[Part(4, &[Pause], Main, LONG), Part(4, &[Restart], Other, BRIEF)]),
+        3 => after(draw, &[Part(4, &[Restart], Other, BRIEF), Part(4, &[Pause], Main, LONG)]),
         4 => after(draw, &[Part(12, PASSING, Any, VARIOUS)]),
         5 => run(random, 3..=3, Close(200, 2_000), &[Part(5, &[Restart], Main, LONG), deaths(1, Main)]),
         6 => run(random, 3..=3, Close(1_000, 2_000), &[Part(1, &[Restart, Partition], Main, LONGEST), deaths(1, Main)]),
@@ -162,19 +165,20 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
         8 => run(random, MOST..=MOST, Overlapping, &[deaths(MOST - 2, Any), Part(2, &[Restart], Each, MIDDLE)]),
         9 => run(random, nodes, Overlapping, &[deaths(count - 1, Other), Part(1, &[Restart], Main, VARIOUS)]),
         10 => run(random, nodes, Apart, &[Part(3, PASSING, Any, VARIOUS), STUTTER, Part(1, &[Death], Any, SETTLED)]),
-        11 => run(random, nodes, Close(10, 2_000), &[Part(6, PASSING, Any, VARIOUS), deaths(dead, Any)]),
+        11 => run(random, count.max(4)..=MOST, Close(10, 2_000), &[Part(6, PASSING, Any, VARIOUS), deaths(dead, Any)]),
         12 => run(random, nodes, Overlapping, &[Part(count - 1, &[Pause], Each, &[(28_000, 32_000)]), deaths(1, Main)]),
         13..=15 => run(random, nodes, Overlapping, &[Part(count, PASSING, Each, VARIOUS), deaths(dead, Any)]),
         16 => run(random, nodes, Overlapping, &[deaths(dead, Any), Part(count - dead, PASSING, Each, VARIOUS)]),
         17 => run(random, nodes, Close(170, 290), &[life, blink, deaths(1, Main)]),
         18..=22 => run(random, MOST..=MOST, Close(300, 1_000), &[life, blink, deaths(1, Main)]),
+        23 => run(random, 3..=3, Overlapping, &[deaths(1, Other), hidden, crash_loop]),
         _ => run(random, nodes, Overlapping, &[storm, deaths(dead, Any)]),
     }
 }
 
 /// A live node is suspected. Or it runs only for moments, so the first thing that it hears may be that it is dead.
 pub fn mistaken(draw: &mut Draw) -> Schedule {
-    match draw.index % 4 {
+    match draw.index % 3 {
         0 => run(&mut draw.random, 3..=MOST, Apart, &[Part(1, &[Partition], Any, NOTICED)]),
         _ => run(&mut draw.random, 4..=5, Close(10, 100), &[Part(10, &[Pause], Main, &[(6_500, 7_000)])]),
     }

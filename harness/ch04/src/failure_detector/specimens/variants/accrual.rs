@@ -12,11 +12,11 @@ use harness::{Context, NodeId, Process};
 use rand::RngExt;
 use serde::{Deserialize, Serialize};
 
-const GOSSIP_MS: u64 = 280;
+const GOSSIP_MS: u64 = 260;
 const FANOUT: usize = 2;
 const LEAST_MS: u64 = 1_900;
 const MOST_MS: u64 = 6_500;
-const MOST_AT_FIRST_MS: u64 = 2_400;
+const MOST_AT_FIRST_MS: u64 = 2_000;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {

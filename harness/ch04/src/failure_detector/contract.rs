@@ -86,8 +86,8 @@ pub const WINDOW_MS: u64 = 10_000;
 ///   time, and a node restarts at most 50 times.
 /// - With 3 nodes, a run lasts at most 6 minutes, or 3 minutes on a slow network. A node restarts at most 300 times.
 ///   After the first 2 minutes, episodes come one at a time, and only a permanent crash may follow sooner.
-/// - A longer run has 3 nodes and lasts at most 12 minutes. It has one episode: a single crash and restart near its end,
-///   or a stutter of 6 minutes near its start. Every other stutter lasts at most 45 s.
+/// - A longer run has 3 nodes and lasts at most 12 minutes. It has one episode: a single crash and restart near its
+///   end, or a stutter of 6 minutes near its start. Every other stutter lasts at most 45 s.
 ///
 /// A run ends at most 3 minutes after its last fault. A pause lasts at most 32 s, and a message takes at most 11 s. A
 /// partition or the wait for a restart lasts at most 32 s, but once in a run of 3 nodes up to 140 s. Messages are lost

@@ -67,10 +67,11 @@ pub enum Answer {
 /// other messages. You decide what a message looks like and what is written to the disk, and times may skip ahead. Nodes
 /// need not start at the same time.
 ///
-/// **Limits.** A cluster has at most 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
-/// be down, for nearly all of it. Nodes are told to send at most 350 messages in all. A node has at most 1,200 events
-/// and 50 crashes. The numbers of requests are any `u32`, and all different. A list to sort has at most 300 stamps, with
-/// any times and ids. Wall clocks may be up to 8 minutes behind or 20 years ahead, and may jump.
+/// **Limits.** A cluster has 1 to 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node be
+/// down, for nearly all of it. Nodes are told to send at most 350 messages in all, and each arrives at most twice. A
+/// node has at most 1,200 events, all nodes together 4,200. A node has at most 50 crashes. The numbers of requests are
+/// any `u32`, and all different. A list to sort has at most 300 stamps, with any times and ids. Wall clocks may be up
+/// to 8 minutes behind or 20 years ahead, and may jump.
 pub trait LamportClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 

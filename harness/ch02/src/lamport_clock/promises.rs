@@ -42,7 +42,8 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
         promise(
             "a_crash_does_not_turn_time_back",
             schedules::crashes,
-            goes_on_after_crashes,
+            // Only these runs have very long lives, and a missing stamp could hide a time that went back.
+            |seen, evidence| goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence)),
             &[AFTER_CRASH, evidence::RESTARTED],
         ),
         promise("all_nodes_sort_events_into_one_order", schedules::to_be_sorted, one_order, &[TIED]),
@@ -73,6 +74,7 @@ fn no_fault_is_an_excuse(seen: &History) -> Verdict {
             Fault::Duplicating { percent: 100, span } if span.from_ms == 0 => twice_until_ms = span.until_ms,
             Fault::Duplicate { after_ms, .. } => way_ms += after_ms,
             Fault::Crash { .. } => may_be_lost = true,
+            Fault::Offset { .. } | Fault::Jump { .. } => {}
             _ => return Ok(()),
         }
     }
@@ -130,14 +132,13 @@ fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
 }
 
 /// A crash does not turn time back, at once or at a later event.
-fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
     not_back(&traffic, evidence)?;
     let mut links = traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0);
     match links.find(|(before, after)| after.stamp.time <= before.stamp.time) {
         Some((before, after)) => Err(breach_of_order(before, after, "an event that it could have influenced")),
-        // Only these runs have very long lives, and a missing stamp could hide a time that went back.
-        None => traffic::requests_are_stamped(seen),
+        None => Ok(()),
     }
 }
 

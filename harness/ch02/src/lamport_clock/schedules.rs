@@ -4,7 +4,7 @@ use harness::exercise::Draw;
 use harness::processes::{self, Act, Aimed, Run, Who};
 use harness::{NodeId, Random};
 use rand::RngExt;
-use rand::seq::index;
+use rand::seq::{SliceRandom, index};
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
@@ -24,6 +24,9 @@ fn steady(node: usize, at_ms: u64, ask: Ask<Request>, times: u64, every_ms: u64)
 
 /// No message is lost and no node crashes. Messages may arrive twice, and in later schedules wall clocks are wrong.
 fn calm(draw: &mut Draw) -> Schedule {
+    if matches!(draw.index, 15 | 16 | 19) {
+        return similar_numbers(draw);
+    }
     let count = draw.random.random_range(2..=4);
     let mut steps = traffic::calm_steps(draw, count, 12);
     if draw.index >= SIMPLE {
@@ -33,6 +36,16 @@ fn calm(draw: &mut Draw) -> Schedule {
         steps.push(traffic::leap(draw, count));
     }
     nodes(count, steps)
+}
+
+/// The first of 1 or 5 nodes gets requests at once, with numbers that differ in one bit or in one decimal digit.
+fn similar_numbers(draw: &mut Draw) -> Schedule {
+    let (count, base) = if draw.index == 15 { (1, 0) } else { (5, draw.random.random::<u32>()) };
+    let digits = (1..10).map(|power| base.wrapping_add(10_u32.pow(power)));
+    let mut numbers: Vec<u32> = (0..32).map(|bit| base ^ (1 << bit)).chain(digits).chain([base]).collect();
+    numbers.shuffle(&mut draw.random);
+    let ask = |number| if draw.index == 19 { Ask::HappenAs(number) } else { Ask::TellAs(number, n(count - 1)) };
+    nodes(count, numbers.into_iter().map(|number| Entry::Ask { node: n(0), ask: ask(number), at_ms: 4 }).collect())
 }
 
 /// All kinds of faults meet, wall clocks are often wrong, and a node sorts the greatest time that there is.
@@ -86,12 +99,13 @@ fn senders_stay_down() -> Schedule {
 /// Messages are lost, delayed, duplicated and reordered. In every third schedule the clocks disagree as well. Later
 /// schedules also have clocks that are years apart, or restarts.
 pub fn troubled(draw: &mut Draw) -> Schedule {
-    if draw.index >= MIXED {
+    // The mixed run with number 28 has an expensive flood of local events. `chain` has such floods.
+    if draw.index >= MIXED && draw.index != 28 {
         return mixed(draw, if draw.index.is_multiple_of(3) { Crashes::Never } else { Crashes::Anywhere });
     }
     let count = draw.random.random_range(2..=5);
     let mut steps = traffic::troubled_steps(draw, count, 20);
-    if draw.index % 6 == 4 {
+    if draw.index == 4 {
         steps.push(traffic::leap(draw, count));
     }
     if draw.index % 3 == 2 {
@@ -114,21 +128,15 @@ fn out_of_step(node: NodeId) -> [Entry<Request>; 2] {
 /// Nodes crash: at random, or just when they are likely to do something rare with their disks.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        9 => {
-            // After an early restart, one of these syncs is the one that reserves the next block of times.
-            let mut schedule = interrupted(1_198, [Keep::First(2), Keep::Nothing, Keep::First(3)]);
-            schedule.entries.extend([traffic::burst(0, 1, 1), restart(n(0), 2)]);
-            schedule.entries.extend([3, 6].map(|nth| crash(n(0), When::BeforeSync(nth), Keep::Nothing)));
-            schedule
-        }
+        9 => longest_life(),
         10 => crashes_in_a_row(draw, Keep::FirstThenTorn(0)),
-        12 | 13 => nodes(2, traffic::round_lives(0, draw.index)),
-        14 => interrupted(1_025, [Keep::First(1), Keep::Nothing, Keep::First(2)]),
+        12 => nodes(2, traffic::round_lives(0, draw.index)),
+        13 => nodes(1, traffic::lives(0, [1, 2, 12])),
+        14 => chain(),
         15 => relay(),
         16 => crashes_in_a_row(draw, Keep::FirstThenTorn(1)),
         // The round numbers that don't divide 1,024 divide 1,000.
         17 => every_kind_passes(1_000),
-        18 => nodes(2, traffic::lives(0, [1_001])),
         19 => nodes(2, traffic::block_lives()),
         24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
         MIXED.. => mixed(draw, Crashes::Anywhere),
@@ -136,15 +144,35 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// A node has this many events, a restart, and one more event. It also crashes when it leaves a write unsynced, and the
-/// first times that it syncs several writes at once. Those crashes keep these parts of the writes, and then all.
-fn interrupted(events: u64, keeps: [Keep; 3]) -> Schedule {
-    let end_ms = 2 * events + 10;
-    let mut entries =
-        vec![steady(0, 4, Ask::Happen, events, 2), restart(n(0), end_ms), traffic::burst(0, 1, end_ms + 2)];
-    entries.extend(keeps.into_iter().chain([Keep::Everything]).map(|keep| crash(n(0), When::Halfway(10), keep)));
-    entries.push(crash(n(0), When::Unsynced(1), Keep::Nothing));
-    Schedule { setup: Run::of(2, end_ms + 10, end_ms + 20), entries }
+/// A node crashes when it leaves a write unsynced, and the first times that it syncs several writes at once. Those
+/// crashes keep these parts of the writes, and then all.
+fn interruptions(node: NodeId, keeps: [Keep; 3]) -> impl Iterator<Item = Entry<Request>> {
+    let halfway = keeps.into_iter().chain([Keep::Everything]).map(move |keep| crash(node, When::Halfway(10), keep));
+    halfway.chain([crash(node, When::Unsynced(1), Keep::Nothing)])
+}
+
+/// A node has as many events as the contract allows, with [`interruptions`] and a restart before the last event.
+fn longest_life() -> Schedule {
+    let mut entries = vec![steady(0, 4, Ask::Happen, 1_198, 2), restart(n(0), 2_406), traffic::burst(0, 1, 2_408)];
+    entries.extend(interruptions(n(0), [Keep::First(2), Keep::Nothing, Keep::First(3)]));
+    // After an early restart, one of these syncs is the one that reserves the next block of times.
+    entries.extend([traffic::burst(0, 1, 1), restart(n(0), 2)]);
+    entries.extend([3, 6].map(|nth| crash(n(0), When::BeforeSync(nth), Keep::Nothing)));
+    Schedule { setup: Run::of(2, 2_416, 2_426), entries }
+}
+
+/// Four nodes take turns: each has a long life and then tells the next, so their times add up. Then all restart, and
+/// the last of them exchanges messages with a fifth node, which has had no event.
+fn chain() -> Schedule {
+    let tell = |from, to, at_ms| Entry::Ask { node: n(from), ask: Ask::Tell(n(to)), at_ms };
+    // With their messages, the nodes have 1,001, 1,047, 1,025 and 1,024 events. If each event adds one, their last
+    // times are 1,001, 2,048, 3,073 and 4,097. All these lives end where a block of times is likely to end.
+    let mut entries = vec![traffic::burst(0, 1_000, 30), tell(0, 1, 31), traffic::burst(1, 1_045, 1_100)];
+    entries.extend([tell(1, 2, 1_101), steady(2, 2_200, Ask::Happen, 1_023, 2), tell(2, 3, 4_250)]);
+    entries.extend(interruptions(n(2), [Keep::First(1), Keep::Nothing, Keep::First(2)]));
+    entries.extend([traffic::burst(3, 1_023, 5_300), tell(3, 4, 5_310), tell(4, 3, 5_310)]);
+    entries.extend((0..4).flat_map(|node| [restart(n(node), 5_301), traffic::burst(node, 8, 5_305)]));
+    Schedule { setup: Run::of(5, 6_400, 6_420), entries }
 }
 
 /// A node crashes before several syncs in a row, with the same damage. So it meets damage that it has not repaired.
@@ -192,16 +220,33 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     let high = [0, 0, 0, 1 << 32, 2 << 32, 1 << 53, 1 << 63, u64::MAX - 2];
     let stamp = |time, random: &mut Random| Stamp { time, node: n(random.pick(&[0, 1, 9, 64, 65, 256, 65_535])) };
     let mut steps = traffic::steps(draw, 3, 6);
-    // In later schedules, longer lists replace some of the pairs.
+    // In later schedules, other lists replace the pairs.
     let lists = if draw.index < SIMPLE { 0 } else { 4 };
-    steps.extend(traffic::sorting(draw, 3, &high, stamp, Request::Sort).skip(lists));
+    steps.extend(traffic::sorting(draw, 3, &high, stamp, Request::Sort).skip(2 * lists));
     for nth in 0..lists {
         let random = &mut draw.random;
-        let size = random.pick(&[5, 17, 33, 70, 130, 300]);
+        let size = random.pick(&[4, 8, 16, 32, 64, 128, 256, 299]) + random.random_range(0..=2) - 1;
         let ask = Ask::Question(Request::Sort(partly_sorted(size, random)));
-        steps.push(Entry::Ask { node: n(nth % 3), ask, at_ms: random.random_range(1..BUSY_MS) });
+        steps.push(Entry::Ask { node: n(nth % 3), ask, at_ms: 50 * nth as u64 + random.random_range(1..50) });
+        // Together, the schedules reach every power of two.
+        let lists = similar_lists(1 << ((4 * draw.index + nth as u64) % 64), random).map(Request::Sort);
+        let asks = lists.into_iter().map(Ask::Question).chain([Ask::AboutNews(draw.index)]);
+        let asks = asks.take(if nth == 1 { 6 } else { 1 }).zip(BUSY_MS + 10 * (nth as u64 + 1)..);
+        steps.extend(asks.map(|(ask, at_ms)| Entry::Ask { node: n(nth % 3), ask, at_ms }));
+        steps.extend((nth == 2).then(|| restart(n(nth), BUSY_MS + 1)));
     }
     nodes(3, steps)
+}
+
+/// A list with times from zero to `last`, and then that list again: unchanged, with another id, with another time, and
+/// without its last stamp. A sort may choose its method by the range of the times, or remember its last answer.
+fn similar_lists(last: u64, random: &mut Random) -> [Vec<Stamp>; 5] {
+    let stamps = [(0, 4), (last - 1, 3), (last, 2), (last, 1), (last / 2, random.random_range(6..=65_535))];
+    let mut lists = [(); 5].map(|()| stamps.map(|(time, node)| Stamp { time, node: n(node) }).to_vec());
+    lists[2][3].node = n(5);
+    lists[3][3] = Stamp { time: last + 1, node: n(5) };
+    lists[4] = lists[3][..4].to_vec();
+    lists
 }
 
 /// This many different stamps, of which few, many or all have equal times. A sort may have a shortcut for a long list,

@@ -3,7 +3,7 @@
 use explore::{Breach, Evidence, Verdict};
 use harness::Either;
 use harness::exercise::{Judge, Promise};
-use harness::processes::evidence::{DUPLICATED, LOST as MESSAGE_LOST, OVERTAKEN, RESTARTED};
+use harness::processes::evidence::{DUPLICATED, LOST as MESSAGE_LOST, RESTARTED};
 use harness::processes::{self, Clients, Fact, Noted, Sends};
 use sim::{Fault, Lane, When};
 
@@ -24,7 +24,7 @@ pub fn all() -> Vec<Promise<Clients<Bank>>> {
         promise("a_repeated_message_takes_effect_once", 10, repeats, fits::<TWICE>, &[ANSWERED, DUPLICATED]),
         promise("equal_requests_are_two_deposits", 10, equals, fits::<LOST>, &[ANSWERED]),
         promise("clients_do_not_disturb_each_other", 16, several_clients, in_time::<ALL>, &[ANSWERED]),
-        promise("a_request_gets_its_own_receipt", 10, repeats, fits::<RECEIPT>, &[ANSWERED, OVERTAKEN]),
+        promise("a_request_gets_its_own_receipt", 10, repeats, fits::<RECEIPT>, &[ANSWERED, DUPLICATED]),
         promise("a_request_is_answered_once", 10, repeats, fits::<STRAY>, &[ANSWERED, DUPLICATED]),
         promise(
             "a_crash_of_the_server_repeats_nothing",
@@ -42,7 +42,7 @@ pub fn all() -> Vec<Promise<Clients<Bank>>> {
         ),
         promise("a_very_late_message_changes_nothing", 36, very_late, in_time::<ALL>, &[ANSWERED, DUPLICATED]),
         promise("a_restarted_client_asks_for_something_new", 48, new_lives, in_time::<ALL>, &[ANSWERED, RESTARTED]),
-        promise("what_is_kept_stays_small", 12, many, small_disks, &[ANSWERED, RESTARTED]),
+        promise("what_is_kept_stays_small", 11, many, small_disks, &[ANSWERED, RESTARTED]),
         promise("calm_weather_costs_few_messages", 12, calm, few_messages, &[ANSWERED]),
     ]
 }

@@ -46,7 +46,13 @@ pub fn rounds(draw: &mut Draw, most: usize, mortal: usize) -> Schedule<Bank> {
     }
     entries.extend(faults.into_iter().map(Entry::Fault));
     let run = Run::with(clients + 1, heal_ms, heal_ms + PATIENCE_MS + 1_000, random.pick(&[1, 2, 3, 4, 4]));
-    Schedule::<Bank> { setup: any_network(run, random), entries }
+    let setup = any_network(run, random);
+    if random.random_bool(0.25) {
+        // A paused client finds that its timers fire late, and that its open requests are old.
+        let span = Span::new(starts[starts.len() - 1] + random.pick(&[1, 12]), heal_ms);
+        entries.push(Entry::Fault(Fault::Pause { node: NodeId::new(1), span }));
+    }
+    Schedule::<Bank> { setup, entries }
 }
 
 /// The requests of a round: equal deposits, and for a busy client a series that ends near a round number.

@@ -126,6 +126,7 @@ pub fn server_crashes(draw: &mut Draw) -> Schedule {
         2 | 5 | 8 => crashes_at_syncs(draw),
         7 => old_age(draw, server()),
         9..12 => crashes_halfway(draw),
+        24 => troubled_crowd(draw, 1),
         12.. => rounds(draw, MOST_CLIENTS, 1),
         _ => storm(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))]),
     }
@@ -195,9 +196,32 @@ fn crowd(draw: &mut Draw, every_ms: u64) -> Schedule {
     schedule
 }
 
-/// A crowd of clients without faults, or rounds without crashes.
+/// The most clients use their whole windows, and the answers are lost for a while. Later they use their windows again,
+/// and duplicates of their first messages arrive. If `mortal` is at least 1, the server crashes while the answers are
+/// lost. If it is 2, all clients also restart at once before their last requests.
+fn troubled_crowd(draw: &mut Draw, mortal: usize) -> Schedule {
+    let clients: Vec<NodeId> = (1..=MOST_CLIENTS).map(NodeId::new).collect();
+    // The first request is over by then, so a client that needs a session has one.
+    let lost = Span::new(PROMPT_MS + 50, PROMPT_MS + STORM_MS);
+    let again_ms = lost.until_ms + PATIENCE_MS + 100;
+    let mut faults = vec![Fault::OneWay { from: vec![server()], to: clients.clone(), span: lost }];
+    faults.extend((mortal > 0).then(|| crash(server(), When::At(lost.from_ms + PROMPT_MS))));
+    for from in clients {
+        faults.extend((mortal > 1).then(|| crash(from, When::At(again_ms - 10))));
+        let after_ms = again_ms + draw.random.pick(&[0, PROMPT_MS]);
+        faults.extend((1..=5).map(|nth| Fault::Duplicate { from, to: server(), nth, after_ms }));
+    }
+    let moments_ms = [&[10][..], &[lost.from_ms; 4], &[again_ms; 4]].concat();
+    let asked: Vec<Asked> = moments_ms.into_iter().map(|at_ms| (at_ms, 1..2)).collect();
+    let mut schedule = schedule(draw, MOST_CLIENTS, again_ms + lost.until_ms, &asked, faults);
+    schedule.setup.extra = 4;
+    schedule
+}
+
+/// A crowd of clients with or without faults, or rounds. Nobody crashes.
 pub fn several_clients(draw: &mut Draw) -> Schedule {
     match draw.index {
+        8 => troubled_crowd(draw, 0),
         13 => crowd(draw, 0),
         // The densest streams that last long enough, if clients send four requests at a time or only one.
         14 => crowd(draw, PROMPT_MS.div_ceil(4 * MOST_CLIENTS as u64)),
@@ -216,6 +240,7 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
         1 => return round_lives(draw),
         16 => return long_life(draw),
         17 => return old_age(draw, NodeId::new(1)),
+        40 => return troubled_crowd(draw, 2),
         18.. => return rounds(draw, MOST_CLIENTS, 2),
         _ => {}
     }
@@ -251,15 +276,17 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
     schedule(draw, 1, heal_ms, &asked, faults)
 }
 
-/// A client that crashes 300 times, more often than a byte can count, and is asked for the same deposit in each life.
+/// A client restarts as often as it may, and is asked for the same deposit in each life. The network is so fast that a
+/// life is long enough for a handshake and the deposit.
 fn many_lives(draw: &mut Draw) -> Schedule {
-    let (node, every_ms, lives) = (NodeId::new(1), draw.random.random_range(17..=20), 300);
+    let (node, every_ms, lives) = (NodeId::new(1), OUTAGE_MS / MOST_RESTARTS, MOST_RESTARTS);
     let heal_ms = 50 + lives * every_ms;
     let crashes = crash(node, When::Every(every_ms, Span::new(50, heal_ms)));
     let mut schedule = schedule(draw, 1, heal_ms, &[(heal_ms, 1..2)], vec![crashes]);
     let ask = Deposits(Account(1), 1..2);
     let act = Act::Ask { ask, times: lives, every_ms };
     schedule.entries.push(Entry::Aimed(Aimed { at_ms: 56, who: Who::Node(node), act }));
+    schedule.setup.latency_us = (1_000, 1_000);
     schedule
 }
 
@@ -388,20 +415,24 @@ fn longest_life(draw: &mut Draw) -> Schedule {
 
 /// Many requests, from up to four clients and sometimes for large amounts, and nodes that restart many times.
 pub fn many(draw: &mut Draw) -> Schedule {
-    let (clients, least) = match draw.index {
-        0 => return largest_numbers(draw),
-        1 => (1, 1_000),
-        2 => (4, LARGE),
-        3 => return many_boots(draw),
-        4 => return short_lives(draw),
-        5 => return longest_life(draw),
-        6 => return crashes_at_syncs(draw),
-        _ => return rounds(draw, 4, 2),
-    };
-    let mut faults = swarm(draw, clients, &[Kind::Loss, Kind::Delay, Kind::Duplication]);
+    match draw.index {
+        0 => largest_numbers(draw),
+        1 => many_lives(draw),
+        2 => busy_clients(draw),
+        3 => many_boots(draw),
+        4 => short_lives(draw),
+        5 => longest_life(draw),
+        6 => crashes_at_syncs(draw),
+        _ => rounds(draw, 4, 2),
+    }
+}
+
+/// Four clients make many large deposits over a bad network, and one of them restarts many times.
+fn busy_clients(draw: &mut Draw) -> Schedule {
+    let mut faults = swarm(draw, 4, &[Kind::Loss, Kind::Delay, Kind::Duplication]);
     faults.push(crash(NodeId::new(1), When::Every(draw.random.random_range(30..=40), Span::new(50, 5_000))));
-    let mut schedule = schedule(draw, clients, 5_000, &[(10, least..least + 400 / clients as u64)], faults);
-    schedule.setup.extra = clients as u32;
+    let mut schedule = schedule(draw, 4, 5_000, &[(10, LARGE..LARGE + 100)], faults);
+    schedule.setup.extra = 4;
     schedule
 }
 
@@ -415,6 +446,13 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         9 => quiet(draw, 1, &(1..=12).map(|nth| nth * 11_000).collect::<Vec<_>>(), 135_000),
         10 => quiet(draw, 1, &[10], BUDGET_MS),
         11 => crowd(draw, 0),
+        6 | 8 => {
+            // The gaps grow, so some requests come while a client collects a batch, and some just after it went idle.
+            let gap_ms = draw.index * draw.index / 3;
+            let mut schedule = quiet(draw, 1, &(1..=24).map(|nth| nth * nth * gap_ms).collect::<Vec<_>>(), 15_000);
+            schedule.setup.extra = 4;
+            schedule
+        }
         _ => {
             let (clients, count) = (draw.random.random_range(1..=3), draw.random.pick(&[1, 5, 15, 60]));
             let Schedule { setup, entries } = schedule(draw, clients, 0, &[(1, 100..100 + count)], Vec::new());

@@ -70,12 +70,14 @@ fn upwards(index: u64) -> BoxedStrategy<Script> {
     if index == LONG {
         return long(1);
     }
-    joins::scripts(index, prop_oneof![8 => joins::often(index, (1..=9_i64).prop_map(By)), 1 => Just((By(LARGE), 1))])
+    // The first cases are the easiest to read without changes by zero.
+    let least = i64::from(index < 8);
+    joins::scripts(index, prop_oneof![8 => joins::often(index, (least..=9).prop_map(By)), 1 => Just((By(LARGE), 1))])
 }
 
 fn both_ways(index: u64) -> BoxedStrategy<Script> {
-    if index == LONG {
-        return long(-1);
+    if index == LONG || index == LONG + 1 {
+        return long(if index == LONG { -1 } else { 1 });
     }
     let large = prop_oneof![Just(LARGE), Just(-LARGE)].prop_map(|by| (By(by), 1));
     joins::scripts(index, prop_oneof![4 => joins::often(index, (-9..=9_i64).prop_map(By)), 1 => large])
@@ -91,9 +93,23 @@ fn both_ways_or_alike(index: u64) -> BoxedStrategy<Script> {
         0 if index % 16 == 8 => (-9..=-1_i64).prop_map(alike).boxed(),
         0 => (1..=9_i64).prop_map(alike).boxed(),
         4 => (1..=9_i64).prop_map(taken_back).boxed(),
+        1 if index > 8 => nearly_equal(upwards(index), &[&[1]]),
+        5 | 6 if index > 8 && index != LONG => nearly_equal(both_ways(index), &[&[1], &[-1], &[1, -1]]),
         2 | 7 => upwards(index),
         _ => both_ways(index),
     }
+}
+
+/// After a script, n1 and n2 learn everything. Then some replica makes a few small changes, and only n1 hears of them.
+fn nearly_equal(scripts: BoxedStrategy<Script>, endings: &'static [&'static [i64]]) -> BoxedStrategy<Script> {
+    let extend = |(mut script, replica, ending): (Script, usize, &[i64])| {
+        script.0.extend((1..joins::REPLICAS).map(|from| Step::Join { into: 0, from }));
+        script.0.push(Step::Join { into: 1, from: 0 });
+        script.0.extend(ending.iter().map(|by| Step::Change { replica, change: By(*by), times: 1 }));
+        script.0.push(Step::Join { into: 0, from: replica });
+        script
+    };
+    (scripts, 2..joins::REPLICAS, prop::sample::select(endings)).prop_map(extend).boxed()
 }
 
 /// Judges the counter that goes up and down. If the script never counts down, it also judges the growing counter.

@@ -97,8 +97,8 @@ pub enum Answer {
 /// - **A value is possible.** A value contains all changes that this node has answered as done. It may also contain any
 ///   of the other nodes' changes that have been requested by then. It contains no change twice, and nothing else.
 /// - **All agree in the end.** Nodes may differ while messages are lost, duplicated, delayed or reordered, and during
-///   partitions. Two seconds after the last change and the last fault, all nodes have the same value. That value
-///   contains every change that was answered as done.
+///   partitions. Starting two seconds after the last change and the last fault, all nodes have the same value. That
+///   value contains every change that was answered as done.
 /// - **A crash loses nothing.** A change that was answered as done survives every crash of the node, at any moment. (A
 ///   change that was requested but not answered may or may not count, as long as all nodes agree.)
 /// - **Silence when there is nothing to say.** Starting two seconds after the last change and the last fault, a node
@@ -111,7 +111,7 @@ pub enum Answer {
 /// message takes 1 to 10 ms. Clients ask for at most 1,100 changes, perhaps all at one node, a thousand a second. An
 /// amount is below 2^54, and all amounts together are below 2^63. A node crashes at most 500 times, and all nodes may
 /// be down at once. A wall clock is off by at most 20 years. A run fails if it has more than 100,000 events or 10,000
-/// messages in flight, so don't retry each change in a message of its own.
+/// messages in flight, so don't retry each change in a message of its own. A run ends within 72 s.
 pub trait Counters: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: node
 

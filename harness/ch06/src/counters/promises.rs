@@ -27,16 +27,16 @@ pub fn all() -> Vec<Promise<Clients<Counting>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
         promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
-        promise("a_value_is_possible", 6, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
+        promise("a_value_is_possible", 4, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
         promise(
             "all_nodes_agree_in_the_end",
-            25,
+            24,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
         promise("a_crash_loses_nothing", 39, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
-        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, falls_silent, &[IDLE]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, rests, &[IDLE]),
     ]
 }
 
@@ -157,6 +157,12 @@ fn all_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
         evidence.count(AGREED);
     }
     answered_and_judged::<_, Kept>(&seen)
+}
+
+/// Idle nodes send little, and keep their value. No other run reads a node long after the last fault.
+fn rests(seen: &History, evidence: &mut Evidence) -> Verdict {
+    falls_silent(seen, evidence)?;
+    answered_and_judged::<_, Kept>(&Seen::of(seen))
 }
 
 fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {

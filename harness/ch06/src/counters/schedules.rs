@@ -67,12 +67,43 @@ fn backlog(sign: i64, nodes: usize, heal_ms: u64, faults: &[Fault]) -> Schedule 
 }
 
 /// Crashes tear two writes in a row, and the node restarts once more before its last change. It is heard in each life.
-fn torn_twice(step_ms: u64) -> Schedule {
+fn torn_twice() -> Schedule {
+    let step_ms = 2_000;
     let changes = [(5, 3), (-2, 20), (30, step_ms), (100, 2 * step_ms + 5)];
     let torn = [2, 3].map(|nth| crash(When::BeforeSync(nth), Keep::FirstThenTorn(0)));
     let faults = torn.into_iter().chain([crash(When::At(2 * step_ms), Keep::Nothing)]).map(Entry::Fault);
     let changes = changes.map(|(by, at_ms)| schedules::change(0, By(by), at_ms));
     schedules::until(2 * step_ms + 10, 2, faults.chain(changes).collect())
+}
+
+/// Crashes tear about 300 of n1's writes, alone or in a row, with whole writes between them. Then n1 restarts again.
+fn torn_often(random: &mut Random) -> Schedule {
+    let torn = (2..=400).filter(|_| random.random_bool(0.75));
+    let torn = torn.map(|nth| crash(When::BeforeSync(nth), Keep::FirstThenTorn(0)));
+    let faults = torn.chain([crash(When::At(830), Keep::Nothing)]).map(Entry::Fault);
+    schedules::until(840, 2, faults.chain([often(Ask::Change(By(1)), 3, 410, 2)]).collect())
+}
+
+/// Both nodes count down, and n1 can't reach n2 for more than a minute.
+fn long_outage(random: &mut Random) -> Schedule {
+    let span = Span::new(5, 65_001);
+    let outage = random.pick(&[
+        Fault::Partition { side: vec![n(0)], span },
+        Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span },
+        Fault::Crash { node: n(1), when: When::At(5), back_after_ms: Some(64_990), keep: Keep::Nothing },
+    ]);
+    let entries = vec![schedules::change(1, By(-5), 3), often(Ask::Change(By(-1)), 10, 70, 1), Entry::Fault(outage)];
+    schedules::until(span.until_ms, 2, entries)
+}
+
+/// Adds an idle period to a schedule. All nodes are read often when it begins, and once more when it ends.
+fn watched(mut schedule: Schedule, watch_ms: u64) -> Schedule {
+    for (after_ms, times) in [(1, 100), (watch_ms - 1, 1)] {
+        let (at_ms, act) = (schedule.setup.end_ms + after_ms, Act::Ask { ask: Ask::Read, times, every_ms: 10 });
+        schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Everybody, act }));
+    }
+    schedule.setup.end_ms += watch_ms;
+    schedule
 }
 
 pub fn any_faults(draw: &mut Draw) -> Schedule {
@@ -90,11 +121,11 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
     match draw.index {
         // The first messages to n3 arrive long after the last ones.
         7 => backlog(1, 3, 3_001, &[Fault::SlowLink { from: n(0), to: n(2), by_ms: 2_380, span: Span::new(0, 600) }]),
-        12 | 14 => schedules::long_partition(draw, change),
+        12 => schedules::long_partition(draw, change),
         13 => last_changes(draw, few, false, Some(65_001)),
+        14 => old_replies(draw, few, false),
         15 => schedules::slow_trouble(draw, change),
         16..24 => last_changes(draw, few, false, None),
-        24 => old_replies(draw, few, false),
         _ => mixed::without_crashes(draw, &CHANGES),
     }
 }
@@ -109,19 +140,18 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         16 => last_changes(draw, few, true, Some(62_501)),
         17..35 => last_changes(draw, few, true, None),
         35 | 38 => old_replies(draw, few, true),
-        36 => torn_twice(500),
-        37 => torn_twice(2_000),
+        36 => torn_often(&mut draw.random),
+        37 => torn_twice(),
         _ => any_faults(draw),
     }
 }
 
 pub fn idle(draw: &mut Draw) -> Schedule {
     match draw.index {
+        1 => watched(long_outage(&mut draw.random), WATCH_MS),
+        // The value is zero again, and n2 has never counted: both look as if a node had heard nothing yet.
         3 => {
-            let reads = often(Ask::Read, 2_603, 200, 10);
-            let mut schedule = schedules::nodes(3, vec![schedules::change(0, By(5), 3), reads]);
-            schedule.setup.end_ms += WATCH_MS;
-            schedule
+            watched(schedules::nodes(2, vec![schedules::change(0, By(5), 3), schedules::change(0, By(-5), 9)]), 65_000)
         }
         4 => idle_after_many_lives(Ask::Change(By(1))),
         _ => mixed::then_idle(draw, &CHANGES),

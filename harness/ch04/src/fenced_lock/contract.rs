@@ -25,7 +25,8 @@ use sim::{NodeId, Process};
 ///   acquisition, it takes no write of an earlier acquisition. See [`Storage`].
 /// - **A living holder keeps the lock.** A holder that has not released the lock, and is running and connected, keeps
 ///   it for as long as it likes, well beyond a lease. Delayed messages, whether its own or those of others, never take
-///   the lock from a holder. Neither does a crash of the service, if the service is back within a tenth of a lease.
+///   the lock from a holder. Neither does a crash of the service, if the service is back within a tenth of a lease
+///   and then stays up for a lease. Neither does a failure of the storage.
 /// - **The lock is free again.** Suppose that a client waits, and nobody has held the lock for `2 * lease_ms + 1000`.
 ///   If nothing failed and no clock was wrong in that time, the client has the lock by then. After a
 ///   [`Request::Release`], a client that waits for the lock, or asks for it then, has it within [`HANDOVER_MS`],
@@ -124,7 +125,7 @@ pub enum Request {
     /// crash. It never comes while the client waits for the lock, or has not yet said that it has lost it.
     Acquire,
     /// Write to the storage, as the holder. No value is requested twice. Writes come one at a time: the previous write
-    /// is already answered.
+    /// is already answered. This never comes while the client waits for the lock.
     Write(u64),
     /// Give the lock back. This never comes while the client waits for the lock, and all writes are answered by then.
     /// If the client is no longer the holder, nothing happens.

@@ -78,10 +78,13 @@ pub fn awake_us(seen: &History, node: NodeId, at_us: u64) -> u64 {
     goes_on_us.fold(at_us, u64::max)
 }
 
-/// When a client handled a release, if that is its last step among this many facts and its lease was over by then.
+/// When a client handled a release, if that ended its last hold among this many facts and the lease was over by then.
 pub fn late_release_us(seen: &History, client: NodeId, facts: usize) -> Option<u64> {
     let place = seen.facts[..facts].iter().rposition(|noted| Stage::begun(client, noted).is_some())?;
     let Fact::Asked(Second(First(Request::Release))) = seen.facts[place].fact else { return None };
+    if Stage::of(client, &seen.facts[..place]) == Stage::Idle {
+        return late_release_us(seen, client, place);
+    }
     let at_us = awake_us(seen, client, seen.facts[place].at_us);
     let Some(View::Client { holds_until_ms: Some(until_ms) }) = seen.view(client, place) else { return Some(at_us) };
     let life = seen.facts[..place].iter().rev().filter(|noted| noted.node == client);
@@ -126,7 +129,7 @@ pub fn periods(seen: &History) -> impl Iterator<Item = Period<'_>> {
 pub struct Asked {
     pub client: NodeId,
     pub value: u64,
-    /// The token of the acquisition under which the write was requested.
+    /// The token of the acquisition under which the write was requested. Zero if the client was idle.
     pub token: Token,
     pub at_us: u64,
     /// Until when the client considered itself the holder, if it did when it got the request.
@@ -143,7 +146,7 @@ pub fn writes(seen: &History) -> Vec<Asked> {
     let asked = seen.requests().filter_map(|(place, noted, request)| {
         let (client, at_us) = (noted.node, noted.at_us);
         let Second(First(Request::Write(value))) = *request else { return None };
-        let Stage::Holding(token) = Stage::of(client, &seen.facts[..place]) else { return None };
+        let token = if let Stage::Holding(token) = Stage::of(client, &seen.facts[..place]) { token } else { Token(0) };
         let end = seen.end_of(
             place,
             |answer| matches!(answer, Second(First(Answer::Written(told) | Answer::Failed(told))) if *told == value),

@@ -40,10 +40,10 @@ macro_rules! promises {
     };
 }
 
-/// Draws this many schedules that aim at one promise, and all others from the general generator.
+/// Draws this many schedules that aim at one promise, and all others from the general generators.
 macro_rules! first {
     ($count:literal, $aimed:ident, $clocks:ident) => {
-        |draw| if draw.index < $count { $aimed(draw) } else { anything(draw, Clocks::$clocks) }
+        |draw| if draw.index < $count { $aimed(draw) } else { mixed(draw, Clocks::$clocks) }
     };
 }
 
@@ -66,15 +66,17 @@ pub fn all() -> Vec<Promise<Clients<Locks>>> {
         "a_released_lock_is_handed_over":
             calm, [handed_over, one_holder, kept, tokens_grow, true_answers], [PASSED_ON, RELEASED];
         "clients_know_when_the_lock_is_lost":
-            first!(30, cuts, Any), [true_answers, losses_told, answered, only_holders_write], [WRITTEN, HELD_UP];
+            first!(30, cuts, Any),
+            [true_answers, losses_told, answered, only_holders_write, one_holder], [WRITTEN, HELD_UP];
         "no_write_begins_when_the_lease_is_over":
-            first!(24, cuts, Any), [only_holders_write, answered, true_answers, losses_told], [WRITTEN, TOO_LATE];
+            first!(24, cuts, Any), [only_holders_write, answered, true_answers, losses_told, one_holder],
+            [WRITTEN, TOO_LATE];
         "a_holder_can_write":
             first!(24, lost_writes, Right),
-            [truly_written, written, true_answers, stays_written, answered, in_order], [WRITTEN];
+            [truly_written, written, true_answers, stays_written, answered, only_holders_write, in_order], [WRITTEN];
         "writes_of_two_holders_never_interleave":
             first!(20, late_writes, Any),
-            [in_order, truly_written, stays_written, answered, true_answers], [WRITTEN, PASSED_ON];
+            [only_holders_write, in_order, truly_written, stays_written, answered, true_answers], [WRITTEN, PASSED_ON];
         "the_storage_takes_newer_tokens_and_refuses_older_ones":
             tokens, [fenced, remembered, truly_written, written, kept, true_answers], [REFUSED];
         "an_equal_token_of_another_holder_is_refused":

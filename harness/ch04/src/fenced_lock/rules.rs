@@ -47,10 +47,11 @@ pub fn tokens_grow(seen: &History) -> Verdict {
     Ok(())
 }
 
-/// A client that has acquired the lock keeps it until it releases it. Only for runs in which no client fails.
+/// A client that has acquired the lock keeps it until it releases it. No client may fail after `kept_from_ms`.
 pub fn kept(seen: &History) -> Verdict {
     let holds = holds(seen);
-    for Period { client, stage, began, ended, until_us } in periods(seen) {
+    let periods = periods(seen).filter(|period| period.began.at_ms() >= seen.run.extra.kept_from_ms);
+    for Period { client, stage, began, ended, until_us } in periods {
         let Stage::Holding(token) = stage else { continue };
         let lost_us = held_until_us(&holds, client, began.at_us).unwrap_or(began.at_us).min(until_us);
         let is_told = ended.is_some_and(|ended| matches!(ended.fact, Fact::Told(_)));
@@ -204,10 +205,10 @@ pub fn only_holders_write(seen: &History) -> Verdict {
 }
 
 /// The breach when the storage has taken a write that a client was asked for while it was not the holder.
-pub fn too_late(Asked { client, value, token, .. }: &Asked) -> Breach {
+pub fn too_late(Asked { client, value, .. }: &Asked) -> Breach {
     Breach::new(
         format!(
-            "{client} was asked to write {value} when its lease ({token}) was over by its own clock, and the storage took it"
+            "{client} was asked to write {value} when it was not the holder by its own clock, and the storage took it"
         ),
         "`Failed`, and nothing sent",
         format!("the value of the storage is {value}"),

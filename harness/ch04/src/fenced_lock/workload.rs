@@ -69,6 +69,8 @@ pub struct Lease {
     pub is_to_the_last: bool,
     /// Whether input writes carry the token of the first client. A schedule can't know that token in advance.
     pub is_token_shared: bool,
+    /// A client that gets the lock before this time may lose it to a fault.
+    pub kept_from_ms: u64,
 }
 
 impl Workload for Locks {
@@ -82,7 +84,7 @@ impl Workload for Locks {
         [First(config), Second(Second(config))].into_iter().chain(clients).collect()
     }
 
-    /// An application asks for one thing after another. It writes and releases while it thinks that it has the lock.
+    /// An application asks for one thing after another. It also writes and releases when it does not have the lock.
     fn step(ask: &Self::Ask, node: NodeId, history: &History) -> Step<Locks> {
         if let (Second(Second(write)), true) = (ask, history.run.extra.is_token_shared) {
             let Stage::Holding(token) = Stage::of(client(1), &history.facts) else { return Step::Skip };
@@ -91,7 +93,6 @@ impl Workload for Locks {
         let Second(First(request)) = ask else { return Step::Ask(ask.clone()) };
         match (request, Stage::of(node, &history.facts)) {
             (Request::Acquire, Stage::Waiting | Stage::Holding(_)) | (_, Stage::Waiting) => Step::Wait,
-            (Request::Write(_) | Request::Release, Stage::Idle) => Step::Skip,
             _ if open_write(node, &history.facts).is_some() => Step::Wait,
             // After a late release, `Lost` may still come. It must not be taken for an answer to the next request.
             (Request::Acquire, _) => match late_release_us(history, node, history.facts.len()) {

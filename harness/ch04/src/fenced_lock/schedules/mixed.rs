@@ -1,4 +1,4 @@
-//! The general generator. It draws the lease, the clients, the clocks and the faults independently of each other.
+//! The general generators. They draw the lease, the clients, the clocks and the faults independently of each other.
 
 use super::*;
 
@@ -15,8 +15,38 @@ pub enum Clocks {
     Any,
 }
 
+/// A schedule of one of the two general generators.
+pub fn mixed(draw: &mut Draw, clocks: Clocks) -> Schedule {
+    if draw.index < 32 { anything(draw, clocks) } else { comeback(draw, clocks) }
+}
+
+/// A holder loses the lock to one long fault, often with the storage still in reach. Its application writes on, also
+/// after `Lost` and after a release. After the fault, the client gets the lock again, writes and keeps it.
+pub fn comeback(draw: &mut Draw, clocks: Clocks) -> Schedule {
+    let (node, from_ms) = (client(1), draw.random.random_range(100..=600));
+    let heal_ms = from_ms + draw.random.random_range(1_500..=2_200);
+    let trouble = match draw.index % 8 {
+        1 => one_way(service(), node, from_ms, heal_ms),
+        2 => fault(Fault::Pause { node, span: Span::new(from_ms, heal_ms) }),
+        3 => crash_with(draw, node, When::At(from_ms), 100),
+        4 => crash(service(), When::At(from_ms), Some(heal_ms - from_ms)),
+        5 => cut(1, from_ms, heal_ms),
+        6 if clocks != Clocks::Right => slow(node, service(), 4_000, Span::new(from_ms, heal_ms)),
+        _ => one_way(node, service(), from_ms, heal_ms),
+    };
+    let write = |at_ms| ask(1, at_ms, Request::Write(0));
+    let mut entries = vec![session(1, 10, heal_ms - 100, 8), session(2, from_ms, from_ms + 300, 1), trouble];
+    entries.extend([write(heal_ms - 50), session(1, heal_ms, heal_ms + 2 * LEASE_MS, 2), write(heal_ms + 2_100)]);
+    let drift_ppm = draw.random.pick(&[0, 1_000, 100_000]);
+    let lease = Lease { drift_ppm, kept_from_ms: heal_ms, ..LEASE };
+    entries.extend(clock_faults(draw, 4, lease, clocks, &[from_ms]).into_iter().map(fault));
+    let mut schedule = schedule(2, heal_ms, heal_ms + 2 * LEASE_MS + 1_100, entries);
+    schedule.setup.extra = lease;
+    schedule
+}
+
 /// Clients acquire, write and release, and faults of all kinds begin around their requests.
-pub fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
+fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
     let lease_ms = if draw.random.random_bool(0.7) { LEASE_MS } else { draw.random.random_range(1_001..=2_000) };
     let (clients, until_ms) = (draw.random.pick(&[1, 2, 2, 2, 3, 4]), 3 * lease_ms);
     let (mut entries, mut moments) = (Vec::new(), Vec::new());
@@ -58,7 +88,9 @@ pub fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
     let drift_ppm = draw.random.pick(&[0, 1_000, 100_000, 100_000]);
     let lease = Lease { lease_ms, drift_ppm, ..LEASE };
     let moments_ms: Vec<u64> = moments.iter().map(|(_, at_ms)| at_ms + lease_ms / 4).collect();
-    entries.extend(background(draw, clients + 2, lease, clocks, &moments_ms).into_iter().map(fault));
+    let kinds = if clocks == Clocks::Right { &[Kind::Loss, Kind::Flapping][..] } else { &Kind::NETWORK[..] };
+    let network = Swarm { most: 3, ..Swarm::of(clients + 2, kinds, until_ms) }.draw(&mut draw.random);
+    entries.extend(network.into_iter().chain(clock_faults(draw, clients + 2, lease, clocks, &moments_ms)).map(fault));
     let (heal_ms, after_ms) = if clocks == Clocks::Right { (heal_ms, 2 * lease_ms + 1_100) } else { (until_ms, 1_000) };
     let mut schedule = schedule(clients, heal_ms, heal_ms + after_ms, entries);
     schedule.setup.extra = lease;
@@ -66,20 +98,18 @@ pub fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
     schedule
 }
 
-/// Faults of the clocks, and faults of the network that are not aimed at a request.
-fn background(draw: &mut Draw, nodes: usize, lease: Lease, clocks: Clocks, moments_ms: &[u64]) -> Vec<Fault> {
-    let kinds = if clocks == Clocks::Right { &[Kind::Loss, Kind::Flapping][..] } else { &Kind::NETWORK[..] };
-    let swarm = Swarm { most: 3, ..Swarm::of(nodes, kinds, 3 * lease.lease_ms) };
-    let mut faults = swarm.draw(&mut draw.random);
+/// Faults of the clocks of this many nodes. Wall clocks jump at one of `moments_ms`.
+fn clock_faults(draw: &mut Draw, nodes: usize, lease: Lease, clocks: Clocks, moments_ms: &[u64]) -> Vec<Fault> {
+    let (nodes, mut faults): (Vec<_>, _) = ((0..nodes).map(NodeId::new).collect(), Vec::new());
     if matches!(clocks, Clocks::Drifting | Clocks::Any) {
-        for &node in &swarm.nodes {
+        for &node in &nodes {
             // Mostly in the dangerous direction: the service is fast, and the clients are slow.
             let is_fast = (node == service()) == draw.random.random_bool(0.75);
             faults.push(Fault::Drift { node, ppm: lease.drift_ppm as i32 * if is_fast { 1 } else { -1 } });
         }
     }
     if matches!(clocks, Clocks::Jumping | Clocks::Any) {
-        faults.extend(variety::wrong_clocks(&swarm.nodes, moments_ms, &mut draw.random));
+        faults.extend(variety::wrong_clocks(&nodes, moments_ms, &mut draw.random));
     }
     faults
 }

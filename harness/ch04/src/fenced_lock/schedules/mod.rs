@@ -17,7 +17,7 @@ use sim::{Fault, Pick, Span, Swarm, When};
 use super::contract::{Request, Token, WRITE_MS, Write};
 use super::workload::{Lease, Locks, client, service, storage};
 
-pub use mixed::{Clocks, anything};
+pub use mixed::{Clocks, mixed};
 pub use progress::{calm, deaths, late_messages, long_holds};
 pub use storage::{equal_tokens, late_writes, lost_writes, tokens};
 
@@ -25,7 +25,8 @@ type Schedule = processes::Schedule<Locks>;
 type Entries = Vec<Entry<<Locks as Workload>::Ask>>;
 
 /// The configuration of the nodes, unless a schedule says otherwise.
-pub const LEASE: Lease = Lease { lease_ms: LEASE_MS, drift_ppm: 1_000, is_to_the_last: false, is_token_shared: false };
+pub const LEASE: Lease =
+    Lease { lease_ms: LEASE_MS, drift_ppm: 1_000, is_to_the_last: false, is_token_shared: false, kept_from_ms: 0 };
 const LEASE_MS: u64 = 1_000;
 
 /// The longest time for which a fault or a holder keeps a client waiting.
@@ -104,18 +105,20 @@ pub fn storms(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => cut_off(draw, LEASE, []),
         index if index % 10 == 5 => crowd(draw),
-        _ => anything(draw, Clocks::Any),
+        _ => mixed(draw, Clocks::Any),
     }
 }
 
-/// The holder is partitioned, and so many clients wait that one of them asks at any moment. Clocks are right and
-/// messages are as fast as possible, so there is no margin.
+/// The holder is partitioned, and so many clients wait that one of them asks at any moment. Messages are as fast as
+/// possible, and clocks drift as much as the configuration allows, so there is no margin.
 fn crowd(draw: &mut Draw) -> Schedule {
     let cut_ms = draw.random.random_range(200..=LEASE_MS);
     let end_ms = cut_ms + 2 * LEASE_MS;
     let waiting = (2..14).map(|nth| acquire(nth, cut_ms + 8 * nth as u64));
-    let mut schedule = schedule(13, end_ms, end_ms, waiting.chain([acquire(1, 10), cut(1, cut_ms, end_ms)]));
-    schedule.setup.extra.drift_ppm = 0;
+    let ppm = if draw.index == 25 { 100_000 } else { 0 };
+    let entries = [acquire(1, 10), cut(1, cut_ms, end_ms)].into_iter().chain(worst_drifts(ppm).map(fault));
+    let mut schedule = schedule(13, end_ms, end_ms, waiting.chain(entries));
+    schedule.setup.extra.drift_ppm = ppm as u64;
     schedule.setup.latency_us = (1_000, 1_000);
     schedule
 }
@@ -172,7 +175,7 @@ fn answers_to_the_dead(draw: &mut Draw) -> Schedule {
 
 /// Clocks drift as much as allowed.
 pub fn drifts(draw: &mut Draw) -> Schedule {
-    if draw.index == 3 {
+    if matches!(draw.index, 3 | 11) {
         return longest_lease(draw, Vec::new());
     }
     let (lease, clocks) = wrong_clocks(draw);
@@ -183,38 +186,36 @@ pub fn drifts(draw: &mut Draw) -> Schedule {
 fn wrong_clocks(draw: &mut Draw) -> (Lease, [Fault; 2]) {
     let ppm = if draw.index.is_multiple_of(2) { 100_000 } else { draw.random.random_range(20_000..=100_000) };
     let lease = Lease { lease_ms: draw.random.random_range(2_000..=4_000), drift_ppm: ppm as u64, ..LEASE };
-    (lease, [Fault::Drift { node: client(1), ppm: -ppm }, Fault::Drift { node: service(), ppm }])
+    (lease, worst_drifts(ppm))
 }
 
-/// The lease is so long that even a small drift matters. The entries of `more` happen as well.
+/// The clock of the first client is slow, and that of the service is fast.
+fn worst_drifts(ppm: i32) -> [Fault; 2] {
+    [Fault::Drift { node: client(1), ppm: -ppm }, Fault::Drift { node: service(), ppm }]
+}
+
+/// The lease is so long that a small drift matters, or a large one amounts to seconds. `more` happens as well.
 fn longest_lease(draw: &mut Draw, more: Entries) -> Schedule {
-    let ppm = draw.random.random_range(700..1_000);
-    let lease = Lease { lease_ms: 400_000, drift_ppm: ppm as u64, ..LEASE };
-    let drift = [(client(1), -ppm), (service(), ppm)].map(|(node, ppm)| fault(Fault::Drift { node, ppm }));
+    let (lease_ms, ppm) =
+        if draw.index > 10 { (100_000, 100_000) } else { (400_000, draw.random.random_range(700..1_000)) };
+    let lease = Lease { lease_ms, drift_ppm: ppm as u64, ..LEASE };
     let end_ms = lease.lease_ms + 2_000;
     // A waiting client keeps retrying, so the second client begins only when the lease is nearly over.
     let entries = [acquire(1, 10), acquire(2, lease.lease_ms - 1_500), cut(1, 100, end_ms), more];
-    let mut schedule = schedule(2, end_ms, end_ms, entries.into_iter().chain(drift));
+    let mut schedule = schedule(2, end_ms, end_ms, entries.into_iter().chain(worst_drifts(ppm).map(fault)));
     schedule.setup.extra = lease;
     schedule
 }
 
-/// A wall clock jumps or stops.
+/// Wall clocks are wrong, or jump just when the holder begins to lose the lock.
 pub fn jumps(draw: &mut Draw) -> Schedule {
-    let (at_ms, by_ms) = (draw.random.random_range(80..=600), draw.random.random_range(500..=3_000));
-    let wrong = match draw.index % 4 {
-        0 => Fault::Jump { node: client(1), at_ms, by_ms: -by_ms },
-        1 => Fault::Jump { node: service(), at_ms, by_ms },
-        2 => Fault::Freeze { node: client(1), span: Span::new(at_ms, 2_900) },
-        _ => Fault::Jump { node: client(2), at_ms, by_ms: -by_ms },
-    };
-    cut_off(draw, LEASE, [wrong])
+    mixed::comeback(draw, Clocks::Jumping)
 }
 
 /// The service crashes while one client holds the lock and another waits. A time that it wrote to its disk may be wrong
 /// after the restart. Or its clock is fast and the holder's is slow.
 pub fn restarts(draw: &mut Draw) -> Schedule {
-    if draw.index == 6 {
+    if matches!(draw.index, 6 | 26) {
         return longest_lease(draw, crash(service(), When::At(100), Some(1)));
     }
     if draw.index.is_multiple_of(4) {

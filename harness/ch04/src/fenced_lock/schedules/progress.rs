@@ -3,26 +3,32 @@
 use super::*;
 
 /// A lock is held for many leases while clocks drift and jump. In every other run the service is down for a moment,
-/// perhaps several times. The other client may crash.
+/// perhaps several times. The other client may crash. The holder may write often, and the storage may be down.
 pub fn long_holds(draw: &mut Draw) -> Schedule {
     let (lease_ms, leases) = match draw.index % 20 {
+        0 | 4 | 8 | 12 if draw.index >= 20 => return mixed::comeback(draw, Clocks::Right),
+        _ if draw.index == 25 => (400_000, 1),
         _ if draw.index == 7 => (LEASE_MS, LONG_MS / LEASE_MS),
         5 => (draw.random.random_range(70_000..=100_000), 3),
         nth => (if nth % 3 == 2 { draw.random.random_range(1_001..=2_500) } else { LEASE_MS }, 3 + nth % 4),
     };
-    let (hold_ms, most_ppm) = (leases * lease_ms, draw.random.pick(&[20_000, 100_000, 100_000]));
+    let (hold_ms, most_ppm) = (leases * lease_ms + lease_ms / 40, draw.random.pick(&[20_000, 100_000, 100_000]));
     let wants_ms = if hold_ms < 7_000 && draw.random.random_bool(0.6) { 300 } else { hold_ms - 1_000 };
-    let mut entries = vec![session(1, 10, hold_ms, 1), acquire(2, wants_ms)];
+    let mut entries = vec![session(1, 10, hold_ms, draw.random.pick(&[1, 1, 1, 30])), acquire(2, wants_ms)];
+    if draw.index % 8 == 6 {
+        entries.push(crash(storage(), When::At(draw.random.random_range(20..=LEASE_MS)), Some(hold_ms)));
+    }
     let nodes = [service(), client(1), client(2)];
     let drift = |node| fault(Fault::Drift { node, ppm: draw.random.pick(&[-most_ppm, 0, most_ppm]) });
     entries.extend(nodes.map(drift));
     let moment_ms = draw.random.random_range(wants_ms..hold_ms);
     entries.extend(variety::wrong_clocks(&nodes, &[moment_ms], &mut draw.random).into_iter().map(fault));
     if draw.index % 2 == 1 {
-        for from_ms in (100..hold_ms).step_by(3 * lease_ms as usize) {
-            let at_ms = from_ms + draw.random.random_range(0..lease_ms);
+        let mut at_ms = 100 + draw.random.random_range(0..lease_ms);
+        while at_ms < hold_ms {
             let away_ms = draw.random.pick(&[1, lease_ms / 20, lease_ms / 10, lease_ms / 10]);
             entries.push(crash(service(), When::At(at_ms), Some(away_ms)));
+            at_ms += away_ms + lease_ms + draw.random.random_range(0..lease_ms / 4);
         }
     }
     if draw.random.random_bool(0.3) {

@@ -5,7 +5,7 @@ use super::*;
 /// Messages are lost for a while, delayed or duplicated. In every other run a client writes again as soon as it can,
 /// while answers to its earlier writes are still in flight.
 pub fn lost_writes(draw: &mut Draw) -> Schedule {
-    if draw.index % 8 == 4 {
+    if matches!(draw.index, 4 | 8 | 10 | 12 | 16 | 18 | 20) {
         return storage_out_of_reach(draw);
     }
     if draw.index % 16 == 6 {
@@ -44,12 +44,17 @@ fn old_answers(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// The holder keeps the lock, but messages to or from the storage are lost, for seconds or for a minute.
+/// The holder keeps the lock, but the storage is down or out of reach, for seconds or for a minute. The lengths are
+/// spread evenly, so that some outage ends early in any long pause between two retries.
 fn storage_out_of_reach(draw: &mut Draw) -> Schedule {
     let from_ms = draw.random.random_range(60..=500);
-    let heal_ms = from_ms + if draw.index == 4 { LONG_MS } else { draw.random.random_range(1_000..=8_000) };
-    let [from, to] = if draw.random.random_bool(0.5) { [client(1), storage()] } else { [storage(), client(1)] };
-    let entries = [acquire(1, 10), ask(1, from_ms + 10, Request::Write(0)), one_way(from, to, from_ms, heal_ms)];
+    let heal_ms = from_ms + if draw.index == 4 { LONG_MS } else { 1_000 + 350 * draw.index };
+    let outage = match draw.index % 3 {
+        0 => crash(storage(), When::At(from_ms), Some(heal_ms - from_ms)),
+        1 => one_way(client(1), storage(), from_ms, heal_ms),
+        _ => one_way(storage(), client(1), from_ms, heal_ms),
+    };
+    let entries = [acquire(1, 10), ask(1, from_ms + 10, Request::Write(0)), outage];
     let mut schedule = schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries);
     if draw.index % 16 == 12 {
         // With a long lease, work that is done a few times per lease is done seldom.

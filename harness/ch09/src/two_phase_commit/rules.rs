@@ -171,6 +171,7 @@ impl Books {
     fn add_up(&self) -> Verdict {
         let balances = self.views.iter().flat_map(|(branch, view)| view.balances.keys().map(|key| (*branch, *key)));
         let mut ranges: BTreeMap<_, (i64, i64)> = balances.map(|account| (account, (0, 0))).collect();
+        let mut unanswered: BTreeMap<_, Vec<(usize, i64)>> = BTreeMap::new();
         for (place, Known { transfer, told, .. }) in self.transfers.iter().enumerate() {
             match (transfer.postings.iter().any(Posting::is_refused), *told == Some(Outcome::Committed)) {
                 (true, true) => return Err(self.breach(place, "was committed with a frozen account", "aborted")),
@@ -182,11 +183,15 @@ impl Books {
                         let (least, most) = ranges.entry((branch, account)).or_default();
                         *least += if is_sure { cents } else { cents.min(0) };
                         *most += if is_sure { cents } else { cents.max(0) };
+                        if !is_sure && cents != 0 {
+                            unanswered.entry((branch, account)).or_default().push((place, cents));
+                        }
                     }
                 }
                 _ => {}
             }
         }
+        let mut counted = BTreeMap::new();
         for ((branch, account), (least, most)) in ranges {
             let Some(view) = self.views.get(&branch).filter(|view| view.in_doubt == 0) else { continue };
             let balance = view.balances.get(&account).unwrap_or(&0);
@@ -199,6 +204,24 @@ impl Books {
                     format!("the sum of the committed transfers: {sum}"),
                     balance.to_string(),
                 ));
+            }
+            // If the unanswered transfers of an account have one amount, its balance shows how many were applied.
+            let Some(open) = unanswered.get(&(branch, account)) else { continue };
+            let (place, cents) = open[0];
+            if open.iter().all(|(_, other)| *other == cents) {
+                let times = balance.abs_diff(if cents > 0 { least } else { most }) / cents.unsigned_abs();
+                let places: Vec<_> = open.iter().map(|(place, _)| *place).collect();
+                let (other, there) = *counted.entry(places).or_insert((branch, times));
+                if there != times {
+                    let happened = format!(
+                        "got no answer; of such transfers on its accounts, {other} applied {there} and {branch} {times}"
+                    );
+                    return Err(self.breach(
+                        place,
+                        &happened,
+                        "each applied at all of its branches or at none of them",
+                    ));
+                }
             }
         }
         Ok(())

@@ -364,9 +364,10 @@ fn one_after_another(votes_arrive: bool) -> Schedule {
 
 /// A crash tears a record. When all is quiet again there is another transfer. Then the same node crashes again, and has
 /// to read past the torn record. If that node is the coordinator, a branch may not have heard of the commit.
+/// Later schedules have many crashes.
 pub fn torn_records(draw: &mut Draw) -> Schedule {
     if draw.index >= 24 {
-        return torn_behind_another(draw);
+        return many_lives(draw);
     }
     let branch = one_of(draw, 2);
     let torn = if draw.index.is_multiple_of(2) { branch } else { coordinator() };
@@ -382,36 +383,45 @@ pub fn torn_records(draw: &mut Draw) -> Schedule {
         let span = Span::new(draw.random.random_range(3_208..=3_216), 5_000);
         entries.push(Fault::OneWay { from: vec![torn], to: vec![branch], span }.into());
     }
-    entries.extend((draw.index >= 8).then(|| crash_in_repair(torn, nth + 1, draw.index / 8)));
+    // The next sync may repair the log. One or two of its writes survive.
+    let keep = Keep::First(1 + draw.index as usize / 8 % 2);
+    entries.extend((draw.index >= 8).then(|| crash(torn, When::BeforeSync(nth + 1), 10, keep)));
     schedule(2, 5_500, entries)
 }
 
-/// A node crashes before this sync, in which it may repair a torn log. One or two of the writes survive, in turn.
-fn crash_in_repair(node: NodeId, nth: u32, turn: u64) -> Entry<Ask> {
-    crash(node, When::BeforeSync(nth), 10, if turn.is_multiple_of(2) { Keep::First(1) } else { Keep::First(2) })
-}
-
-/// The coordinator tears a record while it still needs an older one: a branch has voted on the first transfer, and
-/// can't hear or can't acknowledge the commit. Of the last transfer, a branch hears only the request to vote.
-fn torn_behind_another(draw: &mut Draw) -> Schedule {
-    let all = first(4);
-    let (from, to, from_ms) = if draw.index < 40 { (coordinator(), all[0], 101) } else { (all[0], coordinator(), 111) };
-    let mute = Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(from_ms, 4_000) };
-    let unheard = Fault::OneWay { from: vec![coordinator()], to: vec![all[2]], span: Span::new(1_601, 4_000) };
-    let nth = 2 + (draw.index % 4) as u32;
-    let again = When::At(draw.random.random_range(1_640..=1_900));
-    let mut entries = vec![
-        transfer(0, 101, 100, &all[..2]),
-        mute.into(),
-        transfer(0, 102, 1_000, &all[2..]),
-        crash(coordinator(), When::BeforeSync(nth), 10, Keep::FirstThenTorn(0)),
-        transfer(1, 201, 1_600, &all[2..]),
-        unheard.into(),
-        crash(coordinator(), again, 10, Keep::Nothing),
-    ];
-    let repair = nth + 1 + (draw.index / 8 % 2) as u32;
-    entries.extend((draw.index < 40).then(|| crash_in_repair(coordinator(), repair, draw.index / 4)));
-    schedule(4, 4_000, entries)
+/// Of each transfer, a branch hears only the request to vote, or it can send only its vote. So open transfers pile up.
+/// Meanwhile it, the coordinator or both crash up to 25 times. Two more transfers follow the last fault.
+fn many_lives(Draw { index, random }: &mut Draw) -> Schedule {
+    let (mut all, count, every_ms) = (first(3), random.pick(&[6, 12, 24]), random.pick(&[60, 60, 200]));
+    all.shuffle(random);
+    let (first_ms, is_deaf) = (random.pick(&[100, 100, 55_000]), random.random_bool(0.8));
+    let (at_ms, branch, mut entries) = (|nth| first_ms + every_ms * u64::from(nth), all[0], Vec::new());
+    for nth in 0..count + 2 {
+        // Two amounts with opposite signs fit a balance, whichever are committed, and in any order.
+        let extreme = (u32::MAX - nth / 2, [i64::MAX, i64::MIN][nth as usize % 2]);
+        let (account, cents) = [(101 + nth, 100), (u32::MAX, 100), extreme][*index as usize % 3];
+        let mut ask = Ask(Transfer::over(random.random_range(0..2), account, 0, &all[..2 + nth as usize / 2 % 2]));
+        ask.0.postings.iter_mut().for_each(|posting| posting.cents = cents);
+        entries.push(Entry::Ask { node: coordinator(), ask, at_ms: at_ms(nth + u32::from(nth >= count)) });
+    }
+    let (from, to, after_ms) = if is_deaf { (coordinator(), branch, 1) } else { (branch, coordinator(), 11) };
+    let lost =
+        |nth| Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(at_ms(nth) + after_ms, at_ms(nth + 1)) };
+    entries.extend((0..count).map(|nth| lost(nth).into()));
+    for &node in [&[coordinator()][..], &[coordinator(), branch], &[branch]][*index as usize / 4 % 3] {
+        let mut syncs = 1;
+        for nth in 1..=count {
+            // After a step of 1, the crash hits the sync in which the node may repair its log.
+            syncs += random.pick(&[1, 1, 2, 3, 4]);
+            let when =
+                if *index % 4 == 1 { When::At(at_ms(nth) - random.pick(&[12, 45])) } else { When::BeforeSync(syncs) };
+            let keep = random.pick(&[Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)]);
+            entries.push(crash(node, when, 10, random.pick(&[Keep::FirstThenTorn(0), keep])));
+        }
+        entries.push(crash(node, When::At(at_ms(count) - 1), 1, Keep::Nothing));
+    }
+    let schedule = schedule(all.len(), at_ms(count), entries);
+    if random.random_bool(0.2) { with_replay(schedule, branch) } else { schedule }
 }
 
 /// The coordinator crashes after each of three bursts, and a branch can't ask about them. A fourth burst comes just
@@ -475,6 +485,8 @@ pub fn many(draw: &mut Draw) -> Schedule {
             schedule(3, HEAL_MS, (0..300).map(ask).chain([deaf.into()]).chain(restarts).collect())
         }
         30 => one_after_another(true),
+        24..29 | 33 => many_lives(draw),
+        31.. => [new_lives, old_copies, replayed, missing_votes][draw.index as usize % 4](draw),
         _ => anything(draw),
     }
 }

@@ -124,8 +124,10 @@ pub enum Action {
     Babble {
         /// The receiver of the messages.
         to: NodeId,
-        /// The broadcast for which the liar makes up values. It also makes up broadcasts of its own.
+        /// The broadcast for which the liar makes up values.
         about: Broadcast,
+        /// The origin of the made-up broadcasts. If there is no such node, each broadcast gets another origin.
+        origin: NodeId,
         /// The number of values, and of broadcasts.
         times: u32,
     },
@@ -152,8 +154,10 @@ impl Workload for Broadcasting {
         match action {
             Action::Ask(ask) => Step::Ask(*ask),
             Action::Lie(to, messages) => Step::Lie(messages.iter().map(|message| (node, *to, *message)).collect()),
-            Action::Babble { to, about, times } => {
-                let messages = (0..*times).flat_map(|time| Message::babble(node, *about, seen.lies.len(), time));
+            Action::Babble { to, about, origin, times } => {
+                let step = usize::from(origin.index() >= seen.run.nodes);
+                let name = |time| NodeId::new(origin.index() + step * time as usize);
+                let messages = (0..*times).flat_map(|time| Message::babble(name(time), *about, seen.lies.len(), time));
                 Step::Lie(messages.map(|message| (node, *to, message)).collect())
             }
             Action::Begin(to, numbers) => {
@@ -187,13 +191,13 @@ impl Message {
         [Message::Init(broadcast, value), Message::Echo(broadcast, value), Message::Ready(broadcast, value)]
     }
 
-    /// Votes that are new after `earlier` lies: for another value of `about`, and for another broadcast of the liar.
-    /// The liar begins every fourth of its broadcasts with an `Init`.
-    fn babble(liar: NodeId, about: Broadcast, earlier: usize, time: u32) -> impl Iterator<Item = Message> {
+    /// Votes that are new after `earlier` lies: for another value of `about`, and for another broadcast of `origin`.
+    /// Every fourth of these broadcasts begins with an `Init`.
+    fn babble(origin: NodeId, about: Broadcast, earlier: usize, time: u32) -> impl Iterator<Item = Message> {
         let number = 5_000 + earlier as u32 + time;
-        let own = Message::all(Broadcast { origin: liar, number }, Value(number));
-        let own = own.into_iter().skip(usize::from(!time.is_multiple_of(4)));
-        own.chain(Message::all(about, Value(number)).into_iter().skip(1))
+        let made_up = Message::all(Broadcast { origin, number }, Value(number));
+        let made_up = made_up.into_iter().skip(usize::from(!time.is_multiple_of(4)));
+        made_up.chain(Message::all(about, Value(number)).into_iter().skip(1))
     }
 
     /// The name of the message's kind.
@@ -251,7 +255,7 @@ impl fmt::Display for Action {
                 let (broadcast, value) = messages[0].claim();
                 write!(out, "sends {to} {} {broadcast} = {value}", list_in_words(&kinds))
             }
-            Action::Babble { to, about, times } => {
+            Action::Babble { to, about, times, .. } => {
                 write!(out, "sends {to} votes for made-up values of {about} and made-up broadcasts ({times} of each)")
             }
             Action::Begin(to, numbers) => {

@@ -141,6 +141,7 @@ pub struct Delivery {
 }
 
 impl Delivery {
+    /// The rule for a cluster whose first `correct` nodes do not lie.
     pub fn among(correct: usize) -> Self {
         Delivery { correct: (0..correct).map(NodeId::new).collect(), due: BTreeMap::new() }
     }

@@ -157,11 +157,8 @@ fn attack(random: &mut Random, run: &Run, (broadcast, value): (Broadcast, Value)
             let (message, at_ms) = (Message::all(broadcast, value)[kind], moment(random, late_ms));
             let liars = run.extra.iter().skip(usize::from(random.random_bool(0.1)));
             for &node in liars.filter(|liar| kind > 0 || **liar == broadcast.origin || **liar == run.extra[0]) {
-                entries.extend(receivers.iter().map(|to| Entry::Ask {
-                    node,
-                    ask: Action::Lie(*to, vec![message]),
-                    at_ms,
-                }));
+                let lie = |&to| Entry::Ask { node, ask: Action::Lie(to, vec![message]), at_ms };
+                entries.extend(receivers.iter().map(lie));
             }
         }
     }
@@ -189,15 +186,56 @@ fn attacks(random: &mut Random, run: &Run, asked: (Broadcast, Value), late_ms: u
     entries
 }
 
+/// A run on any network, in which any f of the 3f + 1 nodes lie.
+fn any_cluster(random: &mut Random, faults: usize) -> Run {
+    let run = any_network(among(faults, 0), random);
+    let mut nodes: Vec<NodeId> = correct(&run).collect();
+    nodes.shuffle(random);
+    Run { extra: nodes[..faults].to_vec(), ..run }
+}
+
+/// The liars help two broadcasts along at all nodes but one. That node has no vote to spare, and gets some votes early
+/// and the others late. A flood of `times` lies reaches it before the second broadcast begins.
+fn outsider(draw: &mut Draw, origin_lies: bool, times: u32) -> Schedule {
+    let (random, is_worst) = (&mut draw.random, times > 100);
+    let faults = if is_worst { 1 } else { random.pick(&[1, 1, 1, 2]) };
+    let (run, mut entries) = (any_cluster(random, faults), Vec::new());
+    let mut nodes: Vec<NodeId> = correct(&run).collect();
+    nodes.shuffle(random);
+    let (to, origin) = (nodes[2 * faults], if origin_lies { run.extra[0] } else { nodes[0] });
+    let late_ms = if is_worst { LATEST_MS } else { random.pick(&[2_000, 70_000, LATEST_MS, LATEST_MS]) };
+    let broadcasts = random.pick(&[[1, 2], [2, 1], [u32::MAX, 0]]).map(|number| Broadcast { origin, number });
+    for (broadcast, at_ms) in broadcasts.into_iter().zip([10, 200]) {
+        let ask = Action::Ask(Ask { number: broadcast.number, value: Value(7) });
+        entries.extend((!origin_lies).then_some(Entry::Ask { node: origin, ask, at_ms }));
+        let (value, kinds) = (random.pick(&[7, 8]), if is_worst { 0 } else { random.pick(&[0, 0, 1]) });
+        let words = |node| if node == to { (value, 0..kinds) } else { (7, usize::from(!origin_lies)..3) };
+        entries.extend(lies_about(&run, broadcast, &Vec::from_iter(correct(&run).map(words)), at_ms));
+        if !is_worst && random.random_bool(0.3) {
+            entries.extend(lies_about(&run, broadcast, &vec![(value, 0..3); nodes.len()], FAULTY_MS + late_ms));
+        }
+    }
+    let (name, at_ms) = if is_worst { (origin, 100) } else { (NodeId::new(run.nodes), random.pick(&[0, 100])) };
+    let flood = Action::Babble { to, about: broadcasts[0], origin: name, times };
+    entries.extend(run.extra.iter().filter(|_| times > 0).map(|&node| Entry::Ask { node, ask: flood.clone(), at_ms }));
+    let slow = |&from| Fault::SlowLink { from, to, by_ms: late_ms, span: Span::new(0, FAULTY_MS) };
+    let pause = vec![Fault::Pause { node: to, span: Span::new(late_ms, late_ms + FAULTY_MS) }];
+    let others = [Vec::new(), pause, wrong_clocks(&nodes, &[150, FAULTY_MS], random)];
+    let slow = nodes[..random.pick(&[faults, 2 * faults - 1])].iter().map(slow);
+    entries.extend(slow.chain(others[random.random_range(0..3)].clone()).map(Entry::Fault));
+    Schedule { setup: Run { heal_ms: CALM_MS + late_ms, end_ms: run.end_ms + late_ms, ..run }, entries }
+}
+
 /// The general schedule. It draws the cluster, the liars, the requests, the lies and the faults independently. The two
 /// expensive limits, many requests and a flood of lies, have fixed runs, in which everything else is at its worst.
 fn general(draw: &mut Draw) -> Schedule {
+    if draw.index >= 74 {
+        return outsider(draw, draw.index % 4 >= 2, if draw.index.is_multiple_of(5) { 80 } else { 0 });
+    }
     let is_flood = draw.index == 66;
     let is_worst = is_flood || is_long(draw);
     let faults = if is_worst { 1 } else { draw.random.pick(&[0, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 4]) };
-    let mut run = any_network(among(faults, 0), &mut draw.random);
-    run.extra = correct(&run).collect();
-    run.extra.shuffle(&mut draw.random);
+    let mut run = any_cluster(&mut draw.random, faults);
     run.extra.truncate(if is_worst || draw.random.random_bool(0.85) { faults } else { faults / 2 });
     let mut entries = requests(draw, &run);
     if faults > 1 && !draw.index.is_multiple_of(7) {
@@ -217,8 +255,8 @@ fn general(draw: &mut Draw) -> Schedule {
         entries.extend(attacks(random, &run, (about, ask.value), late_ms));
     }
     if let Some(&node) = run.extra.first().filter(|_| is_flood || random.random_bool(0.06)) {
-        let (times, after_ms) = if is_flood { (1_250, 50) } else { (40, random.random_range(0..20)) };
-        entries.push(Entry::Ask { node, ask: Action::Babble { to, about, times }, at_ms: at_ms + after_ms });
+        let (times, at_ms) = if is_flood { (1_250, at_ms + 50) } else { (40, at_ms + random.random_range(0..20)) };
+        entries.push(Entry::Ask { node, ask: Action::Babble { to, about, origin: node, times }, at_ms });
     }
     // An honest broadcast of a liar must not suffer from what the liar has left unfinished.
     if let Some(&origin) = run.extra.first().filter(|_| is_flood || faults == 1 && random.random_bool(0.4)) {
@@ -269,7 +307,7 @@ fn rumours(draw: &mut Draw) -> Schedule {
 /// node may neither drop their messages nor let them wait long behind the lies.
 fn rush(draw: &mut Draw) -> Schedule {
     let (setup, to) = (Run { latency_us: (5_000, 5_000), ..among(1, 1) }, NodeId::new(draw.random.random_range(0..3)));
-    let flood = Action::Babble { to, about: Broadcast { origin: to, number: 1 }, times: 1_290 };
+    let flood = Action::Babble { to, about: Broadcast { origin: to, number: 1 }, origin: setup.extra[0], times: 1_290 };
     let mut entries = vec![Entry::Ask { node: setup.extra[0], ask: flood, at_ms: 10 }];
     let ask = Action::Ask(Ask { number: 1, value: Value(10) });
     entries.extend(correct(&setup).map(|node| Entry::Ask { node, ask: ask.clone(), at_ms: 16 }));
@@ -279,7 +317,7 @@ fn rush(draw: &mut Draw) -> Schedule {
 /// The general schedule, for the promises that nothing happens twice. In the long run the liar also gets as many
 /// broadcasts delivered as it may. Much later it repeats some of them, one as often as it may.
 fn crowded(draw: &mut Draw) -> Schedule {
-    let Schedule { setup, mut entries } = general(draw);
+    let Schedule { setup, mut entries } = if draw.index == 35 { siege(draw, false) } else { general(draw) };
     if is_long(draw) {
         let (node, numbers, late_ms) = (setup.extra[0], 10..335, FAULTY_MS + LATEST_MS);
         for to in correct(&setup) {
@@ -300,13 +338,14 @@ pub fn honesty(draw: &mut Draw) -> Schedule {
         0..3 => among(usize::from(draw.index < 2), 0),
         5 => among(1, 1),
         37 => return rush(draw),
-        index if index > 20 && index.is_multiple_of(4) => return half_hearted(draw),
+        67 => return outsider(draw, false, 1_290),
+        index @ 21..74 if index.is_multiple_of(4) => return half_hearted(draw),
         _ => return general(draw),
     };
     let mut entries = requests(draw, &setup);
     for &liar in &setup.extra {
         let to = NodeId::new(draw.random.random_range(0..3));
-        let ask = Action::Babble { to, about: Broadcast { origin: to, number: 1 }, times: 1 };
+        let ask = Action::Babble { to, about: Broadcast { origin: to, number: 1 }, origin: liar, times: 1 };
         let act = Act::Ask { ask, times: 140, every_ms: 8 };
         entries.push(Entry::Aimed(Aimed { at_ms: 0, who: Who::Node(liar), act }));
     }
@@ -378,8 +417,14 @@ pub fn lying(draw: &mut Draw) -> Schedule {
         }
         index @ 19..=33 => threshold(2 + (index - 19) / 5, (index - 19) % 5),
         index @ (35 | 36) => siege(draw, index == 36),
+        66 => outsider(draw, false, 300),
         _ => general(draw),
     }
+}
+
+/// The schedules of [`lying`], but the flood is as large as it may be, and comes between two broadcasts of the liar.
+pub fn desertion(draw: &mut Draw) -> Schedule {
+    if draw.index == 66 { outsider(draw, true, 1_290) } else { lying(draw) }
 }
 
 /// In many runs every message is duplicated.

@@ -29,7 +29,8 @@ fn patience_ms(plan: &Plan<Setup, Entry>) -> u64 {
     let delay_ms =
         |entry: &Entry| if let Entry::Slow { there_ms, back_ms, .. } = entry { there_ms + back_ms } else { 0 };
     let Policy { window_ms, max_batch, .. } = plan.setup.policy;
-    let windows_ms = if max_batch == 1 || window_ms == u64::MAX { 0 } else { 20 * window_ms };
+    // With a window of weeks or more, every batch of a schedule fills up.
+    let windows_ms = if max_batch == 1 || window_ms > u64::from(u32::MAX) { 0 } else { 20 * window_ms };
     1_500 + windows_ms + plan.entries.iter().map(delay_ms).sum::<u64>()
 }
 

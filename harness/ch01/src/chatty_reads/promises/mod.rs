@@ -17,10 +17,10 @@ use super::world::Callers;
 /// A generator of schedules.
 type Draws = fn(&mut Draw) -> schedules::Schedule;
 
-/// Draws mixed schedules with this focus when it is their turn, and otherwise the scripted schedules of this name.
+/// Draws mixed schedules with a given focus when it is their turn, and otherwise the scripted schedules of this name.
 macro_rules! draws {
-    ($scripted:ident, $focus:ident) => {
-        |draw| mixed(draw, Focus::$focus).unwrap_or_else(|| schedules::$scripted(draw))
+    ($scripted:ident, $($focus:ident),+) => {
+        |draw| mixed(draw, &[$(Focus::$focus),+]).unwrap_or_else(|| schedules::$scripted(draw))
     };
 }
 
@@ -54,7 +54,7 @@ pub fn all() -> Vec<Promise<Callers>> {
             batching::others_served,
             &[evidence::GAVE_UP, evidence::ANSWERED],
         ),
-        promise("one_bad_key_fails_alone", draws!(bad_key, Batches), batching::fails_alone, &[batching::MIXED]),
+        promise("one_bad_key_fails_alone", draws!(bad_key, Batches, Writes), batching::fails_alone, &[batching::MIXED]),
         promise(
             "a_failed_fetch_is_not_cached",
             draws!(failures, Hits),
@@ -62,7 +62,12 @@ pub fn all() -> Vec<Promise<Callers>> {
             &[caching::RECOVERED],
         ),
         longer("a_cached_answer_costs_nothing", draws!(repeated, Hits), caching::served_at_once, &[caching::SERVED]),
-        promise("cached_answers_expire", draws!(expiring, Hits), caching::values_expire, &[caching::OUTLIVED]),
+        promise(
+            "cached_answers_expire",
+            draws!(expiring, Hits, Evictions),
+            caching::values_expire,
+            &[caching::OUTLIVED],
+        ),
         promise(
             "that_a_key_is_missing_is_cached_and_expires",
             draws!(missing_or_empty, Hits),

@@ -6,15 +6,19 @@ use rand::RngExt;
 use super::super::contract::Policy;
 use super::super::plan::{Entry, Op};
 use super::super::remote::ONE_WAY_MS;
-use super::{Schedule, is_late, long_wait, plan, read, reads, roomy, tangle};
+use super::{HUGE, Schedule, is_late, long_wait, plan, read, reads, roomy, tangle};
 
 /// Groups of reads of different keys, each group within one window. Some groups follow a full batch, and continue past
 /// the end of that batch's window. In some, a key is already waiting when a write of it returns or fails, and is then
 /// read again. Or a lone caller gave up long before. Some batches hold hundreds of keys, and some windows never end.
 pub fn together(draw: &mut Draw) -> Schedule {
-    if draw.index % 30 == 28 {
+    if draw.index == 14 {
+        return plan(Policy { max_batch: HUGE, ..roomy(draw) }, vec![reads(0, 1, 5)]);
+    }
+    if matches!(draw.index, 12 | 28) {
+        let window_ms = if draw.index == 12 { (1 << 32) + 1 } else { u64::MAX };
         let max_batch = draw.random.random_range(2..=5u32);
-        let policy = Policy { window_ms: u64::MAX, max_batch: max_batch as usize, ..roomy(draw) };
+        let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy(draw) };
         let count = max_batch * draw.random.random_range(1..=3);
         return plan(policy, vec![Entry::Reads { from_ms: 0, first: 1, count, every_ms: 20 }]);
     }
@@ -146,11 +150,15 @@ pub fn identical(draw: &mut Draw) -> Schedule {
 
 /// Callers that give up, within the window or later. Other callers may be waiting for the same key or the same batch.
 /// Some batches are full, and the caller that gives up may have opened or filled the batch. Sometimes two callers give
-/// up at the same instant.
+/// up at the same instant, or a crowd does.
 pub fn given_up(draw: &mut Draw) -> Schedule {
     let window_ms = draw.random.random_range(10..=40);
     let max_batch = draw.random.random_range(4..=8u32);
     let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy(draw) };
+    if draw.index == 28 {
+        let crowd = (0..260).map(|_| Entry::GivenUp { at_ms: 0, key: 1, after_ms: window_ms + 30 });
+        return plan(policy, crowd.chain([read(1, 1), reads(500, 1, 2)]).collect());
+    }
     let mut entries = Vec::new();
     for nth in 0..draw.random.random_range(1..=3u64) {
         let at_ms = nth * 1_000;

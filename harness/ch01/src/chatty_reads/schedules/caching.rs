@@ -8,15 +8,17 @@ use sim::Pick;
 use super::super::contract::Policy;
 use super::super::plan::{Entry, Op};
 use super::super::remote::ONE_WAY_MS;
-use super::{Schedule, is_late, plan, read, reads, roomy, tangle};
+use super::{HUGE, Schedule, is_late, plan, read, reads, roomy, tangle};
 
 /// Fetches that fail, as a whole or for one key, and would succeed a little later. Some fail for so long that a reader
 /// might give up on the store. Some fail after their only caller has given up.
 pub fn failures(draw: &mut Draw) -> Schedule {
     let policy = roomy(draw);
     if draw.index % 10 == 8 {
-        let down = Entry::Down { from_ms: 0, to_ms: 4_300 };
-        return plan(policy, vec![down, Entry::Repeat { from_ms: 0, key: 1, count: 42, every_ms: 110 }]);
+        let (from_ms, to_ms) = (0, 4_300);
+        let fault =
+            if draw.index == 8 { Entry::Down { from_ms, to_ms } } else { Entry::Damaged { key: 1, from_ms, to_ms } };
+        return plan(policy, vec![fault, Entry::Repeat { from_ms: 0, key: 1, count: 42, every_ms: 110 }]);
     }
     let to_ms = draw.random.random_range(100..=400);
     let fault = match draw.index % 2 {
@@ -47,7 +49,7 @@ fn at_length(draw: &mut Draw) -> Schedule {
     if draw.index == 14 {
         let count = 1_300;
         let policy = Policy { max_batch: usize::MAX, capacity: count as usize, ..roomy(draw) };
-        return plan(policy, vec![reads(0, 1, count), reads(500, 1, count)]);
+        return plan(policy, vec![reads(0, 1, count), reads(500, 1, 250), reads(500, count - 249, 250)]);
     }
     // Just too large for 32 bits. The window is long, so a reader that checks the clock in every window has little to
     // do.
@@ -92,6 +94,8 @@ pub fn repeated(draw: &mut Draw) -> Schedule {
     let mut policy = Policy { ttl_ms, capacity, ..roomy(draw) };
     if draw.index % 10 == 5 {
         policy = Policy { max_batch: usize::MAX, ttl_ms: u64::MAX, capacity: usize::MAX, ..policy };
+    } else if draw.index == 13 {
+        policy = Policy { max_batch: HUGE, ttl_ms: (1 << 63) + 1, capacity: HUGE, ..policy };
     }
     let entry = |key: u32| {
         let every_ms = draw.random.random_range(110..=300);

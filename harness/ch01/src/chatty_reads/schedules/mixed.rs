@@ -24,10 +24,12 @@ pub enum Focus {
 }
 
 /// A mixed schedule, if it is the turn of one. The scripted schedules come first, because their stories are shorter.
-pub fn mixed(draw: &mut Draw, focus: Focus) -> Option<Schedule> {
+/// If a second focus is given, every third schedule has that focus.
+pub fn mixed(draw: &mut Draw, focuses: &[Focus]) -> Option<Schedule> {
     if !(15..30).contains(&draw.index) || draw.index == 28 {
         return None;
     }
+    let focus = focuses[usize::from(draw.index % 3 == 1) % focuses.len()];
     let random = &mut draw.random;
     // One schedule takes minutes for what the others do in a fraction of a second.
     let scale = if draw.index == 27 { 1_000 } else { 1 };

@@ -21,6 +21,9 @@ pub use writing::{failed_writes, races, writes};
 /// A policy, a workload and faults.
 pub type Schedule = Plan<Setup, Entry>;
 
+/// A huge count that becomes 1 in any narrower type. `usize::MAX` would stay large there.
+const HUGE: usize = usize::MAX / 2 + 2;
+
 fn plan(policy: Policy, entries: Vec<Entry>) -> Schedule {
     Plan { setup: Setup { policy }, entries }
 }
@@ -60,12 +63,15 @@ fn long_wait(draw: &mut Draw, with_writes: bool) -> Schedule {
 
 /// Keys whose answers have expired and which another client has changed. A slow fetch of each key is overtaken by a
 /// write, often of the expired value, and a newer fetch begins. The callers of either fetch may give up while both are
-/// in flight. If `failing`, the older fetch and the write may fail.
+/// in flight. Some keys were written with the same value before. If `failing`, the older fetch and the write may fail.
 fn two_fetches(draw: &mut Draw, failing: bool) -> Schedule {
     let (policy, random, mut entries) = (Policy { ttl_ms: 400, ..roomy(draw) }, &mut draw.random, Vec::new());
     for key in 1..=6 {
         let from_ms = u64::from(key - 1) * 2_000 + 600;
         entries.extend([read(from_ms - 600, key), Entry::Elsewhere { at_ms: from_ms - 400, key }]);
+        let before = (key > 3).then_some(Entry::WriteFirst { at_ms: from_ms - 600, key });
+        let nth = 1 + u32::from(before.is_some());
+        entries.extend(before);
         let at_ms = from_ms + random.random_range(20..=60);
         entries.push(if key % 3 == 0 { Entry::Write { at_ms, key } } else { Entry::WriteFirst { at_ms, key } });
         for (nth, at_ms, leaves) in [(2, from_ms, key % 2 == 0), (3, from_ms + 150, random.random_bool(0.3))] {
@@ -75,7 +81,7 @@ fn two_fetches(draw: &mut Draw, failing: bool) -> Schedule {
         }
         entries.push(Entry::Repeat { from_ms: from_ms + 300, key, count: 3, every_ms: 220 });
         let to_ms = from_ms + 60;
-        let faults = [Entry::Damaged { key, from_ms, to_ms }, Entry::Unsure { key, nth: 1, damaged: false }];
+        let faults = [Entry::Damaged { key, from_ms, to_ms }, Entry::Unsure { key, nth, damaged: false }];
         entries.extend(faults.into_iter().filter(|_| failing && random.random_bool(0.4)));
     }
     plan(policy, entries)

@@ -7,12 +7,28 @@ use super::super::contract::Policy;
 use super::super::plan::{Entry, Op};
 use super::{Schedule, is_late, long_wait, plan, read, reads, roomy, tangle};
 
+/// A slow fetch is overtaken by this many writes of its key, which overlap or follow each other. If `failing`, they are
+/// all applied but fail. The key is read before and after the old answer arrives.
+fn many_writes(draw: &mut Draw, count: u32, every_ms: u64, failing: bool) -> Schedule {
+    let (key, back_ms) = (1, u64::from(count) * every_ms + 200);
+    let mut entries = vec![read(0, key), Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms }];
+    for nth in 1..=count {
+        entries.push(Entry::Write { at_ms: 20 + u64::from(nth) * every_ms, key });
+        entries.extend(failing.then(|| Entry::Unsure { key, nth, damaged: draw.random.random_bool(0.3) }));
+    }
+    entries.extend([read(back_ms - 50, key), read(back_ms + 200, key)]);
+    plan(roomy(draw), entries)
+}
+
 /// Writes, sometimes two that overlap, with reads well before and after them. Another key may be written with its
 /// initial value, which it may still have, and a write of another value may overtake that write. Or hundreds of keys
-/// are written at once. Or a [`long_wait`].
+/// are written at once. Or a [`long_wait`], or [`many_writes`].
 pub fn writes(draw: &mut Draw) -> Schedule {
     if draw.index == 28 {
         return long_wait(draw, true);
+    }
+    if draw.index == 14 {
+        return many_writes(draw, 20, 2, false);
     }
     let policy = roomy(draw);
     if draw.index % 10 == 8 {
@@ -114,11 +130,12 @@ fn long_race(draw: &mut Draw) -> Schedule {
     let policy = Policy { ttl_ms, capacity: draw.random.random_range(1..=2), ..roomy(draw) };
     let (key, back_ms) = (1, draw.random.random_range(1_000..=1_300));
     let again_ms = if draw.random.random_bool(0.5) { draw.random.random_range(400..=600) } else { back_ms };
+    let count = if draw.index == 14 { 255 } else { draw.random.random_range(10..=40) };
     let entries = vec![
         read(0, key),
         Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms },
         Entry::Write { at_ms: draw.random.random_range(20..=60), key },
-        Entry::Writes { at_ms: 150, first: 50, count: draw.random.random_range(10..=40) },
+        Entry::Writes { at_ms: 150, first: 50, count },
         reads(200, 10, 3),
         read(again_ms, key),
         read(back_ms + 200, key),
@@ -126,10 +143,14 @@ fn long_race(draw: &mut Draw) -> Schedule {
     plan(policy, entries)
 }
 
-/// Fetches and writes of one key at the same time, some of them slow. Or a [`long_race`], or a [`tangle`].
+/// Fetches and writes of one key at the same time, some of them slow. Or a [`long_race`], [`many_writes`] or a [`tangle`].
 pub fn races(draw: &mut Draw) -> Schedule {
     if is_late(draw) {
         return tangle(draw, false);
+    }
+    if draw.index == 28 {
+        // A counter of four bits is back at its old value.
+        return many_writes(draw, 16, 10, false);
     }
     if draw.index % 5 == 4 {
         return long_race(draw);
@@ -140,10 +161,13 @@ pub fn races(draw: &mut Draw) -> Schedule {
 }
 
 /// Writes that fail, although most of them are applied. Some race with a fetch, some overlap another write. Or a
-/// [`tangle`].
+/// [`tangle`], or [`many_writes`].
 pub fn failed_writes(draw: &mut Draw) -> Schedule {
     if is_late(draw) {
         return tangle(draw, true);
+    }
+    if draw.index == 28 {
+        return many_writes(draw, 20, 100, true);
     }
     let policy = roomy(draw);
     let mut entries = Vec::new();

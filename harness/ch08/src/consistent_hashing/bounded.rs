@@ -13,7 +13,7 @@ pub const FULL: &str = "a member is full";
 pub const ELSEWHERE: &str = "a key is assigned to a member other than its owner";
 
 /// How many keys of a load the later rounds choose from.
-const POOL: u32 = 400;
+const POOL: u32 = 600;
 
 /// One call of `assign`, and its answer.
 struct Round<'a> {
@@ -62,8 +62,19 @@ fn rounds(
             play(&[&[*last], most].concat(), 0)?;
         }
     }
-    // All of these keys have the same light owner, so that even a great slack is not enough.
     let owned = |member| pool.iter().copied().filter(|nth| lists[*nth].first() == Some(&member)).collect::<Vec<_>>();
+    // Two keys have the same owner and the same last member, and other keys fill all members but that last one. So
+    // one of the two goes to the end of its list, in whichever order the keys are served.
+    let (ends, mut seen) = (|nth: usize| (lists[nth].first(), lists[nth].last()), BTreeMap::new());
+    if let Some((one, twin)) = pool.iter().find_map(|nth| Some((seen.insert(ends(*nth), *nth)?, *nth))) {
+        let others = load.fleet.members().filter(|member| Some(member) != ends(one).1);
+        let fill = others.flat_map(|member| {
+            let room = load.fleet.weight(member) as usize - usize::from(Some(&member) == ends(one).0);
+            owned(member).into_iter().filter(|nth| ![one, twin].contains(nth)).take(room)
+        });
+        play(&fill.chain([one, twin]).collect::<Vec<_>>(), 0)?;
+    }
+    // All of these keys have the same light owner, so that even a great slack is not enough.
     let crowds = load.fleet.members().map(|member| (load.fleet.weight(member), owned(member)));
     let crowd = crowds.max_by_key(|(weight, keys)| (keys.len() > 1, Reverse(*weight), keys.len()));
     let crowd = crowd.unwrap_or_default().1;
@@ -72,6 +83,10 @@ fn rounds(
         let step = total * 100 / (100 + slack as usize);
         play(&crowd[..crowd.len().min(step.max(2))], slack)?;
         play(&crowd[..crowd.len().min(step + 1)], slack)?;
+    }
+    // A member of weight 1 may keep all keys with the second slack, and just not with the first.
+    for slack in [total - total.div_ceil(crowd.len().max(1)), total].map(|times| times.saturating_sub(1) as u32 * 100) {
+        play(&crowd, slack)?;
     }
     // These bounds are whole numbers before they are rounded, but not in floating point.
     let Some(exact) = crowd.get(..50 * total) else { return Ok(()) };

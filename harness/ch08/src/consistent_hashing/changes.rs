@@ -77,9 +77,9 @@ pub fn join(index: u64) -> BoxedStrategy<Change> {
 pub fn leave(index: u64) -> BoxedStrategy<Change> {
     let drawn = (count_of_replicas(), fleet_and_member(), keys(MOVED_KEYS));
     let one = drawn.prop_map(|(count, (fleet, member), keys)| single(fleet, Step::Leave(member), keys, count));
-    widening((index, 3), one, &[Small, Heavy, Middle], |random, fleet, keys| {
-        let steps: Vec<_> = Step::joins(random, &fleet).into_iter().map(|step| Step::Leave(step.member())).collect();
-        Change { fleet, keys, replicas: steps.len(), steps }
+    widening((index, 2), one, &[Small, Heavy, Middle, Full], |random, fleet, keys| {
+        let steps: Vec<_> = Step::joins(random, &fleet).iter().rev().map(|step| Step::Leave(step.member())).collect();
+        Change { fleet, keys: keys.at_most(600 / steps.len() as u32), replicas: steps.len(), steps }
     })
 }
 

@@ -129,8 +129,7 @@ fn shaped(random: &mut Random, shape: Shape) -> Fleet {
         Shape::Small => some(&[2, 3, 4, 5], &[1, 1, 2, 3, 5]),
         Shape::Heavy => [some(&[1, 2], &[1, 7, 17, 33, 65, 99]), vec![MOST_WEIGHT]].concat(),
         Shape::Middle => some(&[9, 12, 17, 20], &[1, 1, 1, 2]),
-        // The heavy members come last, where they make the fewest joins slow.
-        Shape::Full => [vec![1; 62], vec![58, MOST_WEIGHT, MOST_WEIGHT]].concat(),
+        Shape::Full => full().0.into_values().collect(),
     };
     let mut names = vec![0, u32::MAX, 1 << 31];
     let (base, zeros) = (random.pick(&[0, u32::MAX]), random.pick(&[0, 8, 16, 24]));
@@ -177,6 +176,16 @@ pub fn equal(members: u32) -> Fleet {
     Fleet((1..=members).map(|member| (member, 1)).collect())
 }
 
+/// The most members, with the greatest total weight. The heavy members come last, where they make the fewest joins slow.
+fn full() -> Fleet {
+    Fleet((1..).zip([1; 62].into_iter().chain([58, MOST_WEIGHT, MOST_WEIGHT])).collect())
+}
+
+/// The most keys, for members whose weights differ.
+fn most_keys(extra: Extra) -> Load {
+    load(Fleet((1..).zip([1, 1, 2, 4, 11]).collect()), Keys::users(6_400), extra)
+}
+
 fn load(fleet: Fleet, keys: Keys, extra: Extra) -> Load {
     Load { fleet, keys, extra }
 }
@@ -195,7 +204,9 @@ pub fn equals(index: u64) -> BoxedStrategy<Load> {
     let alike = ALIKE.map(|digits| named(3, Names::Binary(digits)));
     let bits = Fleet((0..u32::BITS).map(|bit| 1 << bit).chain([0]).chain(10..20).map(|name| (name, 1)).collect());
     let others = [named(3, Names::Wide), named(2, Names::Twice), load(bits, Keys::users(6_400), Extra::None)];
-    let pieces = [&long[..], &numbers, &others, &alike].concat();
+    let padded = ['0', '\0', '/'].map(|pad| named(2, Names::Padded(pad)));
+    let forms = [Names::Swapped, Names::Hex, Names::Leading].map(|names| named(2, names));
+    let pieces = [&long[..], &numbers, &others, &alike, &padded, &forms].concat();
     chosen_first(index, pieces, || {
         // Each member that is judged is one more chance to see a ring with too few points.
         let drawn = (fleet(8..=10, 1..=1), keys(1_600));
@@ -229,15 +240,20 @@ pub fn any(_: u64) -> BoxedStrategy<Load> {
 /// Any fleet, for bugs that depend on chance. Shrinking would look for the fleet in which such a bug barely shows, and
 /// there it would show in one run and not in the next.
 pub fn unshrunk(index: u64) -> BoxedStrategy<Load> {
-    any(index).no_shrink().boxed()
+    if index == 5 {
+        return Just(most_keys(Extra::Replicas(1))).boxed();
+    }
+    widening((index, 3), any(index).no_shrink(), &[Shape::Full, Shape::Middle], |_, fleet, keys| {
+        load(fleet, keys, Extra::Replicas(3))
+    })
 }
 
 /// Fleets of two or three, with enough keys that some lie in every gap. Also a light member that is easily missed
-/// beside heavy ones, and all members of a fleet with more members than a word has bits.
+/// beside heavy ones, and the largest fleet: it has more members than a word has bits, and the longest walks.
 pub fn lists(index: u64) -> BoxedStrategy<Load> {
     let piece = |fleet, count, replicas| load(fleet, Keys::users(count), Extra::Replicas(replicas));
     let pieces =
-        vec![piece(equal(2), 1_000, 2), piece(equal(3), 600, 3), piece(unequal(), 100, 4), piece(equal(65), 20, 65)];
+        vec![piece(equal(2), 1_000, 2), piece(equal(3), 600, 3), piece(unequal(), 100, 4), piece(full(), 160, 65)];
     chosen_first(index, pieces, || {
         widening((index, 5), any(index), &[Shape::Small, Shape::Middle], |random, fleet, keys| {
             let count = random.pick(&[2, 5, fleet.0.len()]);
@@ -280,13 +296,13 @@ pub fn bounded(index: u64) -> BoxedStrategy<Load> {
     let greatest = Fleet(BTreeMap::from([(u32::MAX - 1, 1), (u32::MAX, 1)]));
     let pieces = vec![
         piece(equal(3), 100, 0),
-        piece(equal(8), 200, 10),
         piece(greatest.clone(), 600, 30),
         piece(greatest, 100, u32::MAX),
         piece(equal(8), 100, 1 << 16),
-        piece(equal(65), 250, 0),
+        piece(equal(65), 600, 0),
         piece(unequal(), 310, 0),
-        piece(equal(7), 6_400, 3),
+        most_keys(Extra::SlackPercent(0)),
+        piece(full(), 200, 0),
     ];
     chosen_first(index, pieces, || {
         let drawn = (fleet(2..=8, 1..=3), keys(MOVED_KEYS), (0u32..=40).no_shrink());

@@ -139,7 +139,8 @@ impl fmt::Display for History {
 
 /// Members join in any order, get new weights, leave (even if they were not there), and come back. In the longest
 /// history, one member outlives all others, and a counter of changes that has 8 bits is the same at each question. In
-/// two histories, the fleet changes between questions, but the sum and the XOR of its names and weights do not.
+/// two histories, the fleet changes between questions, but the sum and the XOR of its names and weights do not. In
+/// another, one member comes back hundreds of times.
 pub fn detours(index: u64) -> BoxedStrategy<History> {
     let join = |member| Step::Join(Member(member), 1);
     let heavy = |member| Step::Join(Member(member), 3);
@@ -153,6 +154,7 @@ pub fn detours(index: u64) -> BoxedStrategy<History> {
         piece((1..=3).map(join).chain(churn).collect(), 256, 60),
         piece(vec![join(1), heavy(2), heavy(1), join(2)], 2, 30),
         piece(vec![join(1), join(2), join(0), join(3), leave(1), leave(2)], 4, 5),
+        piece([vec![join(1)], [join(2), leave(2)].repeat(299), vec![join(2)]].concat(), 25, 10),
     ];
     chosen_first(index, pieces, || {
         let questions = [Question::Assign(0), Question::Replicas(1), Question::Replicas(3)];
@@ -164,13 +166,18 @@ pub fn detours(index: u64) -> BoxedStrategy<History> {
         let gentle = drawn.prop_map(move |(steps, keys)| History { steps, question, every: 1, keys });
         widening((index, 10), gentle, &[Small, Full, Middle, Small, Heavy], move |random, fleet, keys| {
             let every = if fleet.0.len() > 20 { 1 } else { random.pick(&[1, 2, 3]) };
-            History { steps: wander(random, &fleet), question, every, keys: keys.at_most(30) }
+            History {
+                steps: wander(random, &fleet),
+                question,
+                every,
+                keys: keys.at_most(if fleet.0.len() > 20 { 20 } else { 30 }),
+            }
         })
     })
 }
 
 /// Builds a fleet. A large fleet then shrinks the way it grew, so that each size is seen twice. After that, members
-/// leave twice, come back, and get other weights.
+/// leave twice, come back, and get other weights. In the end a large fleet grows again, in another order.
 fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
     let joins = Step::joins(random, fleet);
     let (stay, go) = joins.split_at(joins.len().min(20));
@@ -182,6 +189,8 @@ fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
             (Step::Leave(member), Step::Join(member, random.pick(&[1, weight.div_ceil(2), weight % 100 + 1])));
         steps.extend(random.pick(&[&[leave, leave][..], &[leave, join], &[other, join], &[other, leave], &[other]]));
     }
+    steps.extend(go.iter().rev().map(|step| Step::Join(step.member(), 1)));
+    steps.extend(go.first().map(|step| Step::Join(step.member(), 3)));
     steps
 }
 

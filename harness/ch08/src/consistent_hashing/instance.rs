@@ -78,6 +78,14 @@ pub enum Names {
     Binary([char; 2]),
     /// `user:12` twice, each time padded to 256 bytes. Equal blocks cancel each other in a hash that uses XOR.
     Twice,
+    /// `7` and this character, as many times as the number says. A `0` goes before the `7`, all others after it.
+    Padded(char),
+    /// The low 9 bits of the number, each as the order of two blocks of 64 bytes. All names have the same blocks.
+    Swapped,
+    /// The number in 32 hexadecimal digits. It looks like a hash, but it is not one.
+    Hex,
+    /// `12:user@example.com`.
+    Leading,
     /// First the empty text, then a name of the greatest length, then names that are easily taken for each other.
     Mixed,
 }
@@ -117,6 +125,13 @@ impl Keys {
             Names::Number { zeros } => (u64::from(number) << zeros).to_string(),
             Names::Binary(digits) => (0..12).rev().map(|bit| digits[(number >> bit) as usize % 2]).collect(),
             Names::Twice => format!("{short:.<256}").repeat(2),
+            Names::Padded('0') => format!("{}7", "0".repeat(number as usize)),
+            Names::Padded(pad) => format!("7{}", pad.to_string().repeat(number as usize)),
+            Names::Swapped => {
+                (0..18).map(|nth| ["a", "b"][((number >> (nth / 2)) ^ nth) as usize % 2].repeat(64)).collect()
+            }
+            Names::Hex => format!("{number:032x}"),
+            Names::Leading => format!("{number}:user@example.com"),
             Names::Mixed => match number - self.first {
                 0 => String::new(),
                 1 => Keys { names: Names::Long { before: 102, behind: 0 }, ..self }.name(number),

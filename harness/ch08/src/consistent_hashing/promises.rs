@@ -17,8 +17,8 @@ use super::fleets::{self, Extra, Fleet, Load, told};
 use super::histories;
 use super::instance::{Keys, Make};
 
-/// A slack so small that some member is full in nearly every fleet.
-const LITTLE_SLACK_PERCENT: u32 = 2;
+/// A slack so small that some member is full in nearly every fleet, even with many keys.
+const LITTLE_SLACK_PERCENT: u32 = 0;
 
 /// Evidence that a key was placed at all.
 pub const PLACED: &str = "a key is placed";
@@ -41,7 +41,7 @@ pub fn all(make: Make) -> Vec<Check> {
     vec![
         loads("every_instance_computes_the_same", 6, fleets::unshrunk, instances_agree, &[PLACED]),
         orders("the_order_of_joins_does_not_matter", 15, &[PLACED]),
-        loads("keys_spread_evenly", 16, fleets::equals, is_even, &[JUDGED, PLACED]),
+        loads("keys_spread_evenly", 21, fleets::equals, is_even, &[JUDGED, PLACED]),
         loads("weights_are_honoured", 8, fleets::weighted, is_even, &[JUDGED, PLACED]),
         changes("a_join_moves_keys_to_the_newcomer_only", changes::join, 7, &[MOVED]),
         changes("a_leave_moves_the_keys_of_the_leaver_only", changes::leave, 6, &[MOVED]),
@@ -73,9 +73,10 @@ fn questions(load: &Load) -> impl Iterator<Item = (Keys, usize)> {
 /// instances, because two such instances may agree by chance.
 fn instances_agree(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     let [one, others @ ..] = [(); 3].map(|()| load.fleet.placement(*make));
-    let placed = one.replicas(load.keys, replicas_of(load));
+    let few = load.keys.at_most(100);
+    let placed = one.replicas(few, replicas_of(load));
     counts.count_many(PLACED, placed.iter().filter(|members| !members.is_empty()).count() as u64);
-    if others.iter().any(|other| other.replicas(load.keys, replicas_of(load)) != placed) {
+    if others.iter().any(|other| other.replicas(few, replicas_of(load)) != placed) {
         return Err(Breach::new(
             "two instances whose members joined in the same order place some keys on different members",
             "two instances with the same members and weights place every key in the same way",

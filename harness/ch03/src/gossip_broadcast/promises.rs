@@ -23,10 +23,10 @@ pub fn all() -> Vec<Promise<Clients<Gossiping>>> {
     vec![
         promise("every_value_reaches_every_node", 56, schedules::calm, reaches_all, &[REACHED]),
         promise("a_value_is_delivered_once", 10, schedules::repetition, once, &[REACHED, DUPLICATED, RESTARTED]),
-        promise("what_was_lost_is_repaired", 18, schedules::losses, repaired, &[REACHED, LOST, CUT_OFF]),
-        promise("no_single_node_is_needed", 41, schedules::one_is_gone, repaired, &[REACHED, CRASHED]),
-        promise("a_crash_takes_no_value_back", 46, schedules::crashes, repaired, &[REACHED, RESTARTED]),
-        promise("there_is_silence_when_all_is_said", 14, schedules::all_is_said, falls_silent, &[REACHED]),
+        promise("what_was_lost_is_repaired", 22, schedules::losses, repaired, &[REACHED, LOST, CUT_OFF]),
+        promise("no_single_node_is_needed", 53, schedules::one_is_gone, repaired, &[REACHED, CRASHED]),
+        promise("a_crash_takes_no_value_back", 74, schedules::crashes, repaired, &[REACHED, RESTARTED]),
+        promise("there_is_silence_when_all_is_said", 15, schedules::all_is_said, falls_silent, &[REACHED]),
         promise("fast_and_not_too_many_messages", 1, |draw| schedules::flow(draw, Aim::Fast), keeps_bounds, &[REACHED]),
         promise(
             "few_messages_and_not_too_slow",

@@ -13,8 +13,10 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
+use super::outage::outage;
 
-type Schedule = processes::Schedule<Gossiping>;
+/// A schedule of this exercise.
+pub type Schedule = processes::Schedule<Gossiping>;
 
 /// In short schedules, the values and the faults are over by this time.
 const BUSY_MS: u64 = 2_000;
@@ -28,7 +30,7 @@ fn aim(draw: &Draw) -> Aim {
 }
 
 /// A schedule in which all nodes are asked what they have, `calm_ms` after the last value and the last fault.
-fn schedule(draw: &Draw, nodes: usize, heal_ms: u64, calm_ms: u64, mut entries: Vec<Entry<Ask>>) -> Schedule {
+pub fn schedule(draw: &Draw, nodes: usize, heal_ms: u64, calm_ms: u64, mut entries: Vec<Entry<Ask>>) -> Schedule {
     let end_ms = heal_ms + calm_ms + 1;
     entries.push(ask(end_ms, Who::Everybody, Ask::Read, 1, 20));
     Schedule { setup: Run::with(nodes, heal_ms, end_ms, aim(draw)), entries }
@@ -39,11 +41,13 @@ fn ask(at_ms: u64, who: Who, ask: Ask, times: u64, every_ms: u64) -> Entry<Ask> 
     Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask, times, every_ms } })
 }
 
-fn broadcast(node: usize, value: u64, at_ms: u64) -> Entry<Ask> {
+/// Hands in a value at a node.
+pub fn broadcast(node: usize, value: u64, at_ms: u64) -> Entry<Ask> {
     Entry::Ask { node: NodeId::new(node), ask: Ask::Broadcast(value), at_ms }
 }
 
-fn crash(node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) -> Fault {
+/// A crash, which is permanent without `back_after_ms`.
+pub fn crash(node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) -> Fault {
     Fault::Crash { node, when, back_after_ms, keep }
 }
 
@@ -118,7 +122,7 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         (2..=4, _) => draw.random.pick(&[BUSY_MS, longest_ms]),
         (_, 0) => longest_ms,
         // With the aim `Fast` there is the least time to make up for a message that is not sent.
-        _ if place.is_multiple_of(2) => 5 * BUSY_MS,
+        _ if place.is_multiple_of(2) => 4 * BUSY_MS,
         _ => BUSY_MS,
     };
     let (mut entries, moments_ms) = if nodes <= 4 || matches!(place, 1 | 2 | 34) {
@@ -135,7 +139,7 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         let all: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
         entries.extend(wrong_clocks(&all, &soon_ms, &mut draw.random).into_iter().map(Entry::Fault));
     }
-    let schedule = schedule(draw, nodes, busy_ms, Aim::Frugal.reach_ms(), entries);
+    let schedule = schedule(draw, nodes, busy_ms, aim(draw).reach_ms(), entries);
     Schedule { setup: any_network(schedule.setup, &mut draw.random), ..schedule }
 }
 
@@ -319,6 +323,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 | 9 | 12 => long_cut(draw),
         16 | 17 => interrupted(draw),
+        13 | 14 | 18..22 => outage(draw, false),
         _ => Trouble::NETWORK.draw(draw),
     }
 }
@@ -342,7 +347,9 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         5 => alone(draw, 80, REPAIR_MS),
         20 | 21 => overheard(draw),
         9..=11 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
-        22..46 => comeback(draw),
+        22..46 => comeback(draw, false),
+        46..70 => comeback(draw, true),
+        18 | 70..74 => outage(draw, true),
         _ => Trouble { restarts: true, loses_one: draw.random.random_bool(0.2), ..Trouble::NETWORK }.draw(draw),
     }
 }
@@ -351,12 +358,14 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
 ///
 /// Around the last crash, its links to some nodes fail. Messages in one direction that were sent before the crash may
 /// arrive long after it. Messages in the other direction are lost after it, or the other nodes are paused or down.
-fn comeback(draw: &mut Draw) -> Schedule {
-    let random = &mut draw.random;
-    let mut all: Vec<NodeId> = (0..random.pick(&[2, 3, 3, 5])).map(NodeId::new).collect();
+/// With `is_pair` no third node can help, and the combinations of these faults take turns.
+fn comeback(draw: &mut Draw, is_pair: bool) -> Schedule {
+    let (random, index) = (&mut draw.random, draw.index as usize);
+    let mut all: Vec<NodeId> = (0..if is_pair { 2 } else { random.pick(&[2, 3, 3, 5]) }).map(NodeId::new).collect();
     all.shuffle(random);
     let (node, some) = (all[0], all[1..random.pick(&[2, 2, all.len()])].to_vec());
-    let (lives, life_ms) = (random.pick(&[1, 2, 2, 3]), REPAIR_MS + random.random_range(0..1_000));
+    let lives = if is_pair { 1 + draw.index / 2 % 2 } else { random.pick(&[1, 2, 2, 3]) };
+    let life_ms = REPAIR_MS + random.random_range(0..1_000);
     let span = Span::new(lives * life_ms, (lives + 1) * life_ms + LATE_MS);
     let (mut entries, mut faults) = (Vec::new(), Vec::new());
     // A node without values of its own has nothing to send that would tell the others of its restart.
@@ -372,15 +381,16 @@ fn comeback(draw: &mut Draw) -> Schedule {
         faults.push(crash(node, When::At(at_ms), Some(random.pick(&[1, 100])), Keep::Nothing));
     }
     let (boot_ms, by_ms) = (span.from_ms - life_ms, life_ms + LATE_MS / 2);
-    // Either the first messages after a boot are late, or those that follow from them.
-    let slow =
-        [Span::new(boot_ms + 1_000, span.from_ms), Span::new(boot_ms, boot_ms + 1_000)][draw.index as usize / 2 % 2];
+    // The late messages are those after the first second of a boot, those in it, or only those before any new value.
+    let (from_ms, until_ms) =
+        [(1_000, life_ms), (0, 1_000), (0, 150)][if is_pair { index / 8 % 3 } else { index / 2 % 2 }];
+    let slow = Span::new(boot_ms + from_ms, boot_ms + until_ms);
     for other in some {
         let (from, to) = if draw.index.is_multiple_of(2) { (node, other) } else { (other, node) };
-        faults.extend(random.random_bool(0.8).then_some(Fault::SlowLink { from, to, by_ms, span: slow }));
+        faults.extend((is_pair || random.random_bool(0.8)).then_some(Fault::SlowLink { from, to, by_ms, span: slow }));
         faults.push(match random.random_range(0..8) {
-            0 => Fault::Pause { node: other, span },
-            1 => crash(other, When::At(span.from_ms), Some(by_ms), Keep::Nothing),
+            0 if !is_pair => Fault::Pause { node: other, span },
+            1 if !is_pair => crash(other, When::At(span.from_ms), Some(by_ms), Keep::Nothing),
             _ => Fault::OneWay { from: vec![to], to: vec![from], span },
         });
     }
@@ -428,21 +438,27 @@ fn overheard(draw: &mut Draw) -> Schedule {
 }
 
 /// One node crashes permanently: each of eight nodes in turn, then any node among random faults, and then the first
-/// node of a cluster of each size. One of the others hears nothing at first, so the repair is needed too.
+/// node of a cluster of each size, and other likely hubs. One of the others hears nothing until the first attempt must
+/// be over, so the repair is needed too.
 ///
-/// In the last runs, the values come when the node has long been down, and all messages about them are lost at first.
+/// In four runs, the values come when the node has long been down, and all messages about them are lost at first.
 pub fn one_is_gone(draw: &mut Draw) -> Schedule {
     let (nodes, dead, values, from_ms) = match draw.index as usize {
         index @ 0..8 => (8, index, 7, 0),
         index @ 14..37 => (index - 11, 0, 2, 0),
-        index @ 37..41 => (4, [0, 1, 3, 0][index - 37], 3, draw.random.random_range(20_000..24_000)),
+        index @ 37..41 => (4, [0, 1, 3, 0][index - 37], 3, draw.random.random_range(20_000..23_900)),
+        index @ 41..53 => {
+            let nodes = 3 + 2 * (index - 41);
+            (nodes, [nodes - 1, 1, 2, nodes / 2][(index - 41) % 4], 2, 0)
+        }
         _ => return Trouble { loses_one: true, ..Trouble::NETWORK }.draw(draw),
     };
     let others: Vec<usize> = (1..nodes).map(|nth| (dead + nth) % nodes).collect();
     let value = |nth: usize| broadcast(others[nth], nth as u64, from_ms + 20 + nth as u64);
     let mut entries: Vec<_> = (0..values).map(value).collect();
     entries.push(crash(NodeId::new(dead), When::At(10), None, Keep::Nothing).into());
-    let (to, span) = (vec![NodeId::new(draw.random.pick(&others))], Span::new(from_ms, from_ms * 21 / 20 + 400));
+    let (to, span) =
+        (vec![NodeId::new(draw.random.pick(&others))], Span::new(from_ms, from_ms + 30 + aim(draw).reach_ms()));
     entries.extend((from_ms > 0).then(|| Fault::Lossy { percent: 100, span }.into()));
     entries.push(
         Fault::OneWay { from: (0..nodes).map(NodeId::new).filter(|node| *node != to[0]).collect(), to, span }.into(),
@@ -450,11 +466,12 @@ pub fn one_is_gone(draw: &mut Draw) -> Schedule {
     schedule(draw, nodes, span.until_ms, REPAIR_MS, entries)
 }
 
-/// One value or none. One node may go down permanently, in a cluster so small that it matters. The others restart.
+/// No value, one, or the maximum. One node of a small cluster may go down permanently. The others restart.
 fn deserted(draw: &mut Draw) -> Schedule {
     let (nodes, values, dead) =
-        [(2, 1, Some(0)), (3, 1, Some(2)), (3, 0, Some(0)), (8, 0, None)][draw.index as usize % 4];
-    let mut entries: Vec<_> = (0..values).map(|value| broadcast(1, value, 1)).collect();
+        [(2, 1, Some(0)), (3, 1, Some(2)), (3, 0, Some(0)), (8, 0, None), (2, MOST_VALUES, Some(0))]
+            [draw.index as usize % 5];
+    let mut entries: Vec<_> = (0..values).map(|value| broadcast(1, value, if value == 0 { 1 } else { 150 })).collect();
     for node in 0..nodes {
         let (at_ms, back_after_ms) = if Some(node) == dead { (100, None) } else { (200, Some(5)) };
         entries.push(crash(NodeId::new(node), When::At(at_ms), back_after_ms, Keep::Nothing).into());
@@ -467,7 +484,7 @@ pub fn all_is_said(draw: &mut Draw) -> Schedule {
     let calm_ms = REPAIR_MS + IDLE_MS;
     match draw.index {
         4 => return alone(draw, 80, calm_ms),
-        10..14 => return deserted(draw),
+        10..15 => return deserted(draw),
         _ => {}
     }
     let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.5));

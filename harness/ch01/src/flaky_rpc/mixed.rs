@@ -28,6 +28,38 @@ pub fn scarce(draw: &mut Draw) -> Schedule {
     waves(&mut draw.random, policy, unit_ms, 2 * policy.retry_burst + 4)
 }
 
+/// Calls use up the budget, and this many more want a retry. Their callers go away, or their deadlines come, while they
+/// may be waiting for the budget. When the whole burst has been earned again, one more call needs it.
+pub fn relapse(random: &mut Random, more: u32) -> Schedule {
+    let (retry_burst, retries_per_s) = (random.random_range(1..=3), random.random_range(1..=3));
+    let earned_ms = u64::from(retry_burst) * 1_000 / u64::from(retries_per_s);
+    let deadline_ms = earned_ms + random.random_range(300..=1_500);
+    let policy =
+        Policy { attempt_timeout_ms: 30, deadline_ms, backoff_cap_ms: 20, retry_burst, retries_per_s, ..PATIENT };
+    let (count, after_ms) = (retry_burst + more, among(random, &[60..=300, 60..=300, 1..=deadline_ms]));
+    // A large crowd leaves early, because its waits would make a run expensive.
+    let after_ms = if more > 100 { 100 } else { random.pick(&[after_ms, after_ms, deadline_ms + 1]) };
+    let crowd = Entry::Dropped { client: 1, from_ms: 0, count, every_ms: 0, after_ms, cents: 100 };
+    let pause_ms = earned_ms + among(random, &[10..=10, 10..=LIFE_MS - 15_000]);
+    let mut entries = vec![crowd, calls(1, after_ms + pause_ms, 1, 0, 1_000)];
+    // The first retries after the burst may have waited for the budget. They meet every kind of fault.
+    let waited = count + retry_burst;
+    entries.extend((waited + 1..=waited + 2).map(|attempt| fate(attempt, any_fate(random, &policy, 10))));
+    let end = random.pick(&[Fate::RequestLost, Fate::ReplyLost, Fate::Overloaded { retry_after_ms: 10 }]);
+    entries.push(for_good(0, end));
+    one_client(policy, entries)
+}
+
+/// Any random schedule. After the first twenty, every second one uses up the budget.
+pub fn varied(draw: &mut Draw) -> Schedule {
+    match draw.index % 8 {
+        _ if draw.index < 20 => mixed(draw),
+        0 => scarce(draw),
+        2 | 4 | 6 => relapse(&mut draw.random, 3),
+        _ => mixed(draw),
+    }
+}
+
 /// Calls for the same amount, after calls that succeeded, failed or were dropped. The bank refuses no charge, because a
 /// client may remember a refusal.
 pub fn same_charges(draw: &mut Draw) -> Schedule {

@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::contract::Policy;
-use super::mixed::{LIFE_MS, mixed, same_charges, scarce};
+use super::mixed::{LIFE_MS, mixed, relapse, same_charges, scarce, varied};
 use super::plan::{Entry, Fate, Setup};
 
 /// A schedule of this exercise.
@@ -89,6 +89,7 @@ fn no_answer(draw: &mut Draw) -> Fate {
 pub fn deadlines(draw: &mut Draw) -> Schedule {
     match draw.index % 60 {
         19 => throng(),
+        47..50 => relapse(&mut draw.random, 3),
         50.. => scarce(draw),
         _ => mixed(draw),
     }
@@ -116,9 +117,9 @@ fn marathon(count: u32) -> Schedule {
 pub fn persistence(draw: &mut Draw) -> Schedule {
     match draw.index % 3 {
         0 if draw.index == 24 => marathon(1),
-        0 if draw.index == 27 => throng(),
+        0 if draw.index == 27 => relapse(&mut draw.random, MAX_CALLS - 4),
         0 if draw.index % 60 >= 30 => scarce(draw),
-        _ if draw.index % 60 >= 30 => mixed(draw),
+        _ if draw.index % 60 >= 30 => varied(draw),
         1 if draw.index > 1 => unspent(draw),
         2 if draw.index == 20 => rested(draw),
         2 if draw.index % 9 == 2 => torrent(draw, if draw.index % 27 == 2 { 1 } else { 12 }),
@@ -361,6 +362,7 @@ pub fn pressure(draw: &mut Draw) -> Schedule {
         10..=15 => trickle(draw),
         16 => marathon(2),
         17..=20 => wasted(draw),
+        29..=35 => relapse(&mut draw.random, 6),
         _ => scarce(draw),
     }
 }
@@ -403,5 +405,5 @@ pub fn errors(draw: &mut Draw) -> Schedule {
         let policy = Policy { deadline_ms: 2_000, ..patience(draw) };
         return one_client(policy, vec![calls(1, 0, 3, 1_500, 100), first, for_good(0, late)]);
     }
-    if draw.index % 6 == 5 { scarce(draw) } else { mixed(draw) }
+    if draw.index % 6 == 5 { scarce(draw) } else { varied(draw) }
 }

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use harness::NodeId;
-use harness::processes::variety::{any_network, wrong_clocks};
+use harness::processes::variety::{BACK_MS, FORWARD_MS, any_network, wrong_clocks};
 use harness::processes::{self, Run};
 use rand::RngExt;
 use sim::disk::Keep;
@@ -101,6 +101,12 @@ pub fn run(random: &mut Random, nodes: RangeInclusive<usize>, pace: Pace, parts:
     }
 }
 
+/// Extends the largest jump back of a wall clock to years. The clock starts that far ahead, so it stays above zero.
+fn years_back(fault: Fault) -> Vec<Fault> {
+    let Fault::Jump { node, at_ms, by_ms: BACK_MS } = fault else { return vec![fault] };
+    vec![Fault::Offset { node, by_ms: FORWARD_MS }, Fault::Jump { node, at_ms, by_ms: BACK_MS - FORWARD_MS }]
+}
+
 /// A run while it is generated.
 struct Writer<'a> {
     random: &'a mut Random,
@@ -167,7 +173,7 @@ impl<'a> Writer<'a> {
         if episodes.contains(&Episode::Storm) {
             self.setup.heal_ms = self.over_ms + 1;
         }
-        self.faults.extend(wrong_clocks(&all, &self.moments_ms, self.random));
+        self.faults.extend(wrong_clocks(&all, &self.moments_ms, self.random).into_iter().flat_map(years_back));
         if self.random.random_bool(0.25) {
             let span = Span::new(self.random.pick(&self.moments_ms), self.setup.end_ms + 1);
             self.faults.push(Fault::Freeze { node: self.random.pick(&all), span });
@@ -216,7 +222,7 @@ impl<'a> Writer<'a> {
             Episode::Pause => self.faults.push(Fault::Pause { node, span }),
             Episode::Restart | Episode::Torn => return self.restart(node, span, episode == Episode::Torn),
             Episode::CrashLoop => {
-                let when = When::Every((span.until_ms - span.from_ms).div_ceil(295), span);
+                let when = When::Every((span.until_ms - span.from_ms).div_ceil(298), span);
                 self.crash(node, when, Some(5), Keep::Nothing);
                 return span.until_ms + 5;
             }

@@ -30,7 +30,7 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
         promise("who_goes_on_after_a_pause_is_trusted_again", 3, schedules::pauses_among_faults, &[ALIVE]),
         promise("its_own_pause_makes_nobody_suspicious", 6, schedules::pauses, &[HELD_UP]),
         promise("who_comes_back_after_a_crash_is_trusted_again", 7, schedules::restarts, &[RETURNED, RESTARTED]),
-        promise("when_all_trouble_is_over_all_is_known", 29, schedules::trouble, &[LIVES, NOTICED, CUT_OFF]),
+        promise("when_all_trouble_is_over_all_is_known", 28, schedules::trouble, &[LIVES, NOTICED, CUT_OFF]),
         // The playground uses this judge too, so it must hold under any faults.
         Promise { judge: judge_safety, ..promise("nobody_suspects_itself", 3, schedules::mistaken, &[LIVES]) },
         promise("few_messages_are_enough", 13, schedules::many, &[ALL_NOTICED]),
@@ -111,7 +111,7 @@ fn is_not_dead(watch: &Watch<'_>) -> Verdict {
 fn is_over(watch: &Watch<'_>, episode: &Trouble) -> Verdict {
     let Trouble { kind, from_ms, until_ms: back_ms } = *episode;
     let others = watch.troubles.iter().filter(|it| it.from_ms >= from_ms && (it.kind, it.from_ms) != (kind, from_ms));
-    let next_ms = others.map(|it| it.from_ms).fold(watch.seen.run.end_ms, u64::min);
+    let next_ms = others.clone().map(|it| it.from_ms).fold(watch.seen.run.end_ms, u64::min);
     let (affected, resumed_ms) = match kind {
         Kind::Crash(node) => (Some(node), None),
         Kind::Pause(node) => (Some(node), Some(back_ms)),
@@ -134,6 +134,9 @@ fn is_over(watch: &Watch<'_>, episode: &Trouble) -> Verdict {
         return Err(watch.mistake(wrong, trusted_ms, expected));
     }
     let (Some(node), Some(resumed_ms)) = (affected, resumed_ms) else { return Ok(()) };
+    // Further pauses of the same node excuse nothing, however soon they come.
+    let others = others.filter(|it| it.kind != Kind::Pause(node));
+    let next_ms = others.map(|it| it.from_ms).fold(watch.seen.run.end_ms, u64::min);
     // A suspicion also counts if the node resumes with it, and the waiting messages end it at once.
     let Some(wrong) = watch.during(resumed_ms - 1..next_ms, |it| it.by == node) else { return Ok(()) };
     let expected = format!("{node} suspects nobody: it was {node} itself that was paused, not {}", wrong.of);

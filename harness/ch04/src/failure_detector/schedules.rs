@@ -26,6 +26,8 @@ const NOTICED: Lengths = &[(4_000, 6_500)];
 const LONG: Lengths = &[(SETTLE_MS, 16_000)];
 /// From a moment to half a minute.
 const VARIOUS: Lengths = &[(1, 1_000), (1_000, DETECT_MS), (DETECT_MS, 9_000), (9_000, 32_000)];
+/// The longest pause.
+const HALF_A_MINUTE: Lengths = &[(30_000, 32_000)];
 /// The longest partition, and the longest wait for a restart.
 const LONGEST: Lengths = &[(138_000, 140_000)];
 /// The time to notice a first or second crash.
@@ -44,6 +46,24 @@ const STUTTER: Part = Part(1, &[Stutter], Main, &[(LEARN_MS + 10_000, LEARN_MS +
 fn after(draw: &mut Draw, past: &[Part]) -> Schedule {
     let end = [STUTTER, Part(1, &[Death], Other, SETTLED), Part(1, &[Death], Main, SETTLED)];
     run(&mut draw.random, 3..=3, Apart, &[past, &end].concat())
+}
+
+/// Like [`after`], but the node that stutters is another one: the main node must still learn to be patient.
+fn watching_after(draw: &mut Draw, past: &[Part]) -> Schedule {
+    let end =
+        [Part(1, &[Stutter], Other, STUTTER.3), Part(1, &[Death], Other, SETTLED), Part(1, &[Death], Main, SETTLED)];
+    run(&mut draw.random, 3..=3, Apart, &[past, &end].concat())
+}
+
+/// A node crashes permanently, and the others must still suspect it after their own later faults.
+fn after_a_death(draw: &mut Draw, is_old: bool) -> Schedule {
+    let (death, wait) = (|lengths| Part(1, &[Death], Other, lengths), |lengths| Part(1, &[Quiet], Any, lengths));
+    if is_old {
+        let parts = [death(&[(175_000, 178_000)]), Part(1, &[Pause], Main, HALF_A_MINUTE), wait(&[(138_000, 142_000)])];
+        return run(&mut draw.random, 3..=3, Apart, &parts);
+    }
+    let fault = Part(1, &[Restart, Partition], Main, VARIOUS);
+    run(&mut draw.random, 3..=5, Early, &[fault, death(NOTICED), fault, wait(&[(13_000, 13_000)])])
 }
 
 /// One or two nodes crash permanently: early or late, together or some time apart.
@@ -116,7 +136,12 @@ pub fn pauses_among_faults(draw: &mut Draw) -> Schedule {
 /// Pauses of all lengths. The first often comes right after the boot, before the node has done any periodic work.
 pub fn pauses(draw: &mut Draw) -> Schedule {
     let first = match draw.index % 6 {
-        0 | 3 => return long_pauses(draw),
+        0 => return long_pauses(draw),
+        3 => {
+            // The node runs only for moments, so it may do no periodic work between two pauses.
+            let parts = [Part(4, &[Pause], Main, NOTICED), Part(4, &[Pause], Main, VARIOUS)];
+            return run(&mut draw.random, 3..=4, Close(1, 150), &parts);
+        }
         1 | 4 => NOTICED,
         2 => BRIEF,
         _ => VARIOUS,
@@ -151,11 +176,14 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
     let (nodes, dead) = (count..=count, random.random_range(1..count));
     let (life, blink) = (Part(1, &[Quiet], Any, NOTICED), Part(1, &[Restart], Main, &[(1, DETECT_MS)]));
     let (hidden, crash_loop) = (Part(1, &[Partition], Main, LONG), Part(1, &[CrashLoop], Main, &[(9_000, 13_000)]));
-    match draw.index % 29 {
+    match draw.index % 28 {
         0 => after(draw, &[Part(1, &[Partition], Main, LONGEST)]),
-        1 => after(draw, &[crash_loop]),
+        1 => watching_after(draw, &[Part(2, &[Pause], Main, &[(6_500, 8_000)]), crash_loop]),
         2 => after(draw, &[Part(12, &[Partition], Main, NOTICED)]),
-        3 => after(draw, &[Part(4, &[Restart], Other, BRIEF), Part(4, &[Pause], Main, LONG)]),
+        3 => {
+            let pauses = |times, lengths| Part(times, &[Pause], Main, lengths);
+            watching_after(draw, &[pauses(1, HALF_A_MINUTE), Part(4, &[Restart], Other, BRIEF), pauses(4, LONG)])
+        }
         4 => after(draw, &[Part(12, PASSING, Any, VARIOUS)]),
         5 => run(random, 3..=3, Close(200, 2_000), &[Part(5, &[Restart], Main, LONG), deaths(1, Main)]),
         6 => run(random, 3..=3, Close(1_000, 2_000), &[Part(1, &[Restart, Partition], Main, LONGEST), deaths(1, Main)]),
@@ -167,7 +195,8 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
         10 => run(random, nodes, Apart, &[Part(3, PASSING, Any, VARIOUS), STUTTER, Part(1, &[Death], Any, SETTLED)]),
         11 => run(random, count.max(4)..=MOST, Close(10, 2_000), &[Part(6, PASSING, Any, VARIOUS), deaths(dead, Any)]),
         12 => run(random, nodes, Overlapping, &[Part(count - 1, &[Pause], Each, &[(28_000, 32_000)]), deaths(1, Main)]),
-        13..=15 => run(random, nodes, Overlapping, &[Part(count, PASSING, Each, VARIOUS), deaths(dead, Any)]),
+        13 => run(random, nodes, Overlapping, &[Part(count, PASSING, Each, VARIOUS), deaths(dead, Any)]),
+        index @ (14 | 15) => after_a_death(draw, index == 15),
         16 => run(random, nodes, Overlapping, &[deaths(dead, Any), Part(count - dead, PASSING, Each, VARIOUS)]),
         17 => run(random, nodes, Close(170, 290), &[life, blink, deaths(1, Main)]),
         18..=22 => run(random, MOST..=MOST, Close(300, 1_000), &[life, blink, deaths(1, Main)]),

@@ -7,7 +7,8 @@ use harness::processes::{Act, Aimed, Run, Who};
 use harness::{NodeId, Random, processes};
 use rand::RngExt;
 use sim::disk::Keep;
-use sim::{Fault, Pick, Span, When};
+use sim::swarm::Kind;
+use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Request, Vector, Vectors};
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, burst, crash, restart, run, wrong_clocks};
@@ -20,8 +21,19 @@ const MOST_NODES: usize = 259;
 /// The first three and the last three nodes of the largest cluster.
 const FAR_NAMES: [usize; 6] = [0, 1, 2, MOST_NODES - 3, MOST_NODES - 2, MOST_NODES - 1];
 
+/// After this many milliseconds a message has arrived, even if its sender waits as long as the contract allows.
+const HOP_MS: u64 = 1_020;
+
+/// When the messages of a [`crowd`] have arrived, and also the messages that pass on their news.
+const PASSED_MS: u64 = BUSY_MS + 2 * HOP_MS;
+
 fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(nodes, None), entries }
+}
+
+/// A run that lasts until a message that is requested at `last_ms` has arrived.
+fn until(last_ms: u64, nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
+    Schedule { setup: Run::with(nodes, last_ms + HOP_MS, last_ms + HOP_MS + 20, None), entries }
 }
 
 /// The ids of the first `count` nodes.
@@ -57,6 +69,20 @@ fn any_question(count: usize, random: &mut Random) -> Entry<Request> {
     Entry::Ask { node, ask: Ask::Question(question(one, other)), at_ms: random.random_range(1..BUSY_MS) }
 }
 
+/// Requests, network faults and restarts are spread over many seconds, so they also meet messages that leave late.
+fn unhurried(draw: &mut Draw) -> Schedule {
+    let (count, last_ms) = (draw.random.random_range(3..=4), 40 * BUSY_MS);
+    let mut entries = traffic::steps(draw, count, 40);
+    for entry in &mut entries {
+        if let Entry::Ask { at_ms, .. } = entry {
+            *at_ms *= last_ms / BUSY_MS;
+        }
+    }
+    entries.extend(Swarm::of(count, &Kind::NETWORK, last_ms).draw(&mut draw.random).into_iter().map(Entry::Fault));
+    entries.extend(first(count).into_iter().map(|node| restart(node, draw.random.random_range(HOP_MS..last_ms))));
+    until(last_ms, count, entries)
+}
+
 /// Nothing goes wrong, but messages may arrive twice.
 fn calm(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=4);
@@ -67,11 +93,13 @@ fn calm(draw: &mut Draw) -> Schedule {
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         12 => similar_numbers(&mut draw.random),
-        13 => overtaken(Ask::Happen, 1_100, 0),
+        13 => overtaken(Ask::Happen, 1_590, 0),
+        15 | 19 => unhurried(draw),
         16 => overtaken(Ask::Tell(NodeId::new(1)), 300, 0),
         17 => crashing_sender(&mut draw.random),
         // A sender that waits for a pause between requests is late.
         24 => overtaken(Ask::Tell(NodeId::new(1)), 300, 4),
+        28 => restarting_crowd(draw),
         MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
         index if index % 3 == 2 => random_crashes(draw),
         _ => calm(draw),
@@ -79,11 +107,11 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
 }
 
 /// The first node sends a message that is delayed. It is then asked for `ask` this many times, at this
-/// interval, and for another message. The delayed message arrives last.
+/// interval, and for another message. The delayed message arrives last, and is due before the run ends.
 fn overtaken(ask: Ask<Request>, times: u64, every_ms: u64) -> Schedule {
     let (from, to) = (NodeId::new(0), NodeId::new(1));
     let slow = Fault::SlowLink { from, to, by_ms: 1_500, span: Span::new(0, 5) };
-    nodes(2, vec![slow.into(), tell(from, to, 1), repeated(ask, times, every_ms), tell(from, to, 20)])
+    until(1_500, 2, vec![slow.into(), tell(from, to, 1), repeated(ask, times, every_ms), tell(from, to, 20)])
 }
 
 /// The first node sends many messages at once. Their numbers look the same to a node that drops a bit or a digit.
@@ -110,20 +138,23 @@ fn crashing_sender(random: &mut Random) -> Schedule {
     nodes(2, steps)
 }
 
-/// The [`troubled`] schedules, and one in which a node passes on the longest vector, before and after a restart.
+/// The [`troubled`] schedules, and one with the longest vector.
 pub fn troubled_or_crowd(draw: &mut Draw) -> Schedule {
-    if draw.index != 16 {
-        return troubled(draw);
-    }
+    if draw.index == 16 { restarting_crowd(draw) } else { troubled(draw) }
+}
+
+/// The first node passes on the longest vector, before and after a restart.
+fn restarting_crowd(draw: &mut Draw) -> Schedule {
     let [hub, one, other] = [0, 1, 2].map(NodeId::new);
-    crowd(draw, [tell(hub, one, BUSY_MS + 20), restart(hub, BUSY_MS + 40), tell(hub, other, BUSY_MS + 50)])
+    crowd(draw, [tell(hub, one, BUSY_MS + HOP_MS), restart(hub, PASSED_MS), tell(hub, other, PASSED_MS + 10)])
 }
 
 /// Messages are lost, delayed, duplicated and reordered. Later schedules also have restarts or wrong wall clocks.
 pub fn troubled(draw: &mut Draw) -> Schedule {
     match draw.index {
-        9 => return far_names(traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40)),
+        9 => return far_names(nodes(MOST_NODES, traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40))),
         12 => return similar_numbers(&mut draw.random),
+        14 | 15 => return unhurried(draw),
         18 => return overtaken(Ask::Tell(NodeId::new(1)), 130, 0),
         MIXED.. if draw.index.is_multiple_of(4) => return mixed(draw, Crashes::Never),
         MIXED.. => return mixed(draw, Crashes::BetweenHandlers),
@@ -152,7 +183,7 @@ fn crowd(draw: &mut Draw, then: impl IntoIterator<Item = Entry<Request>>) -> Sch
     let mut times: Vec<u64> = (1..MOST_NODES).map(|_| draw.random.random_range(1..BUSY_MS)).collect();
     times.sort_unstable();
     let steps = (1..).zip(times).map(|(node, at_ms)| tell(NodeId::new(node), NodeId::new(0), at_ms));
-    nodes(MOST_NODES, steps.chain(then).collect())
+    until(PASSED_MS + 10, MOST_NODES, steps.chain(then).collect())
 }
 
 /// The first node passes on the longest vector to nodes that crash while they write it. Then it crashes itself, after
@@ -160,11 +191,11 @@ fn crowd(draw: &mut Draw, then: impl IntoIterator<Item = Entry<Request>>) -> Sch
 fn crashing_crowd(draw: &mut Draw) -> Schedule {
     let keeps = [Keep::Nothing, Keep::First(1), Keep::FirstThenTorn(1)];
     let receivers = [1, 130, MOST_NODES - 1].map(NodeId::new).into_iter().zip(keeps).flat_map(|(node, keep)| {
-        let event = Entry::Ask { node, ask: Ask::Happen, at_ms: BUSY_MS + 50 };
-        let halfway = crash(node, When::Halfway(BUSY_MS + 20), keep);
-        [tell(NodeId::new(0), node, BUSY_MS + 20), halfway, restart(node, BUSY_MS + 40), event]
+        let event = Entry::Ask { node, ask: Ask::Happen, at_ms: PASSED_MS + 10 };
+        let halfway = crash(node, When::Halfway(BUSY_MS + HOP_MS), keep);
+        [tell(NodeId::new(0), node, BUSY_MS + HOP_MS), halfway, restart(node, PASSED_MS), event]
     });
-    crowd(draw, receivers.chain(torn_end(MOST_NODES as u32 + 2, 130, BUSY_MS + 60)))
+    crowd(draw, receivers.chain(torn_end(MOST_NODES as u32 + 2, 130, PASSED_MS + 20)))
 }
 
 /// The first node, which `had` some events, has `more` of them. A crash tears one of the last writes. An event shows
@@ -175,30 +206,47 @@ fn torn_end(had: u32, more: u32, at_ms: u64) -> [Entry<Request>; 5] {
     [burst(0, more.into(), at_ms), torn, burst(0, 1, at_ms + 4), restart(node, at_ms + 6), burst(0, 1, at_ms + 10)]
 }
 
-/// The largest cluster, in which only the nodes of `FAR_NAMES` ever join.
-fn far_names(steps: Vec<Entry<Request>>) -> Schedule {
+/// Changes a schedule of the largest cluster so that only the nodes of `FAR_NAMES` ever join.
+fn far_names(mut schedule: Schedule) -> Schedule {
     let absent = FAR_NAMES[2] + 1..FAR_NAMES[3];
-    Schedule { setup: run(MOST_NODES, Some((absent, u64::MAX / 1_000))), entries: steps }
+    schedule.setup.extra = Some((absent, u64::MAX / 1_000));
+    schedule
 }
 
 /// Nodes crash: at random, just when they have heard something new, or after a round number of events.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        6 | 8 | 10 | 16 => nodes(4, relays(&first(4), &mut draw.random)),
+        6 | 8 | 10 | 16 => relays(&first(4), 11, &mut draw.random),
+        24 => relays(&first(4), HOP_MS, &mut draw.random),
         9 => long_life(),
-        17 | 18 => far_names(relays(&FAR_NAMES.map(NodeId::new), &mut draw.random)),
+        17 => far_names(relays(&FAR_NAMES.map(NodeId::new), 11, &mut draw.random)),
+        18 => far_names(relays(&FAR_NAMES.map(NodeId::new), HOP_MS, &mut draw.random)),
         12..=14 => {
             // The node has something to lose besides its own count.
             let news = tell(NodeId::new(1), NodeId::new(0), 1);
             let end = (draw.index == 13).then(|| torn_end(1_025, 30, BUSY_MS)).into_iter().flatten();
             nodes(2, [news].into_iter().chain(traffic::round_lives(1, draw.index)).chain(end).collect())
         }
-        15 => nodes(2, traffic::lives(0, [1_001])),
+        15 => far_ahead(),
         19 => nodes(2, traffic::block_lives()),
         28 => crashing_crowd(draw),
         MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
+}
+
+/// The first node has nearly all events that a node may have. Its count reaches the second node in one leap, and the
+/// third node through the second, before a very old message does. Both restart after each of these steps.
+fn far_ahead() -> Schedule {
+    let [from, relay, to] = [0, 1, 2].map(NodeId::new);
+    let slow = Fault::SlowLink { from, to, by_ms: 2 * HOP_MS + 200, span: Span::new(0, 5) };
+    let mut entries = vec![slow.into(), tell(from, relay, 1), tell(from, to, 2), tell(from, relay, 50)];
+    entries.extend(traffic::lives(2, [1_001, 1_590]));
+    entries.push(tell(relay, to, HOP_MS + 80));
+    for at_ms in [HOP_MS + 60, 2 * HOP_MS + 100, 2 * HOP_MS + 300] {
+        entries.extend([restart(relay, at_ms), restart(to, at_ms), burst(1, 1, at_ms + 5), burst(2, 1, at_ms + 5)]);
+    }
+    until(2 * HOP_MS, 3, entries)
 }
 
 /// Two nodes are busy for nearly two minutes. They crash when they sync several writes at once, so a rare compaction
@@ -224,26 +272,28 @@ fn random_crashes(draw: &mut Draw) -> Schedule {
 
 /// In each round, news travels over two messages among these nodes. The last receiver crashes, between its writes or
 /// soon after its answer. Its next event shows what it has kept. Any of the messages may go to its own sender.
-fn relays(among: &[NodeId], random: &mut Random) -> Vec<Entry<Request>> {
+/// Each message has `hop_ms` to arrive.
+fn relays(among: &[NodeId], hop_ms: u64, random: &mut Random) -> Schedule {
+    let (round_ms, count) = (2 * hop_ms + 8, among[among.len() - 1].index() + 1);
     let round = |round: u64| {
-        let at_ms = 1 + 30 * round;
+        let at_ms = 1 + round_ms * round;
         let [source, relay, last] = [(); 3].map(|()| random.pick(among));
         let crash = if random.random_bool(0.3) {
-            crash(last, When::Halfway(at_ms + 11), Keep::First(random.pick(&[1, 1, 2])))
+            crash(last, When::Halfway(at_ms + hop_ms), Keep::First(random.pick(&[1, 1, 2])))
         } else {
-            restart(last, at_ms + 23)
+            restart(last, at_ms + 2 * hop_ms + 1)
         };
-        let event = Entry::Ask { node: last, ask: Ask::Happen, at_ms: at_ms + 27 };
-        [tell(source, relay, at_ms), tell(relay, last, at_ms + 11), crash, event]
+        let event = Entry::Ask { node: last, ask: Ask::Happen, at_ms: at_ms + 2 * hop_ms + 5 };
+        [tell(source, relay, at_ms), tell(relay, last, at_ms + hop_ms), crash, event]
     };
-    (0..24).flat_map(round).collect()
+    until(24 * round_ms, count, (0..24).flat_map(round).collect())
 }
 
 /// Half of the nodes join long after the others have started. Questions name them before they have done anything.
 /// The last schedules have faults and restarts instead.
 pub fn newcomers(draw: &mut Draw) -> Schedule {
-    if draw.index >= MIXED && !draw.index.is_multiple_of(4) {
-        return mixed(draw, Crashes::BetweenHandlers);
+    if draw.index == MIXED || draw.index > MIXED && !draw.index.is_multiple_of(4) {
+        return if draw.index == MIXED { unhurried(draw) } else { mixed(draw, Crashes::BetweenHandlers) };
     }
     let count = draw.random.random_range(4..=8);
     let mut schedule = nodes(count, traffic::steps(draw, count, 24));

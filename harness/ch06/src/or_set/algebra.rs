@@ -58,7 +58,7 @@ fn set_pieces() -> Vec<Script> {
     let no_ann = |replica| step(replica, Change::remove("ann"));
     let join = |into, from| Step::Join { into, from };
     let often = Step::Change { replica: 0, change: Change::add("ann"), times: (1 << 12) - 1 };
-    let crowd = (1..=140).map(|guest| step(0, Change::add(format!("guest {guest}"))));
+    let crowd = (1..=149).map(|guest| step(0, Change::add(format!("guest {guest}"))));
     vec![
         // Removed here while it is added again there.
         joins::Script(vec![ann(0), join(1, 0), no_ann(0), ann(1), join(0, 1)]),

@@ -127,10 +127,20 @@ pub const DISK_PER_NODE_BYTES: usize = 100;
 /// The disk space that a node may use for each element in the set, in bytes.
 pub const DISK_PER_ELEMENT_BYTES: usize = 100;
 
-/// Names that are easy to confuse with another name: of maximum length and different only at the end; with a leading
-/// space; with a capital letter; a single digit; and followed by every character that could separate names in a text.
-pub const ODD_NAMES: [&str; 6] =
-    ["Zoë number 1 of 100", "Zoë number 1 of 101", " ann", "Ann", "7", "ann,;:|/@#=-_.\n\t\0\"'\\"];
+/// Names that are easy to confuse or to damage: of maximum length and different only at the end; with a space or a zero
+/// byte at one end; with a capital letter; numbers; with four-byte characters; and with every likely separator.
+pub const ODD_NAMES: [&str; 10] = [
+    "Zoë number 1 of 100",
+    "Zoë number 1 of 101",
+    " ann",
+    "ann ",
+    "ann\0",
+    "Ann",
+    "7",
+    "07",
+    "🦀🦀🦀🦀🦀",
+    "ann,;:|/@#=-_.\n\t\0\"'\\",
+];
 
 /// The types of this contract.
 pub struct Listing;

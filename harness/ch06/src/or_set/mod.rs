@@ -51,7 +51,6 @@ fn nodes<N: GuestList>(configs: Vec<()>) -> Local<contract::Listing, N> {
 
 fn with(play: algebra::Play, nodes: Nodes<contract::Listing>) -> Exercise {
     let mut exercise = Exercise::of_nodes("ch06", "or_set", nodes, promises::all(), playground::playground())
-        .also("a_node_answers_alone", look(nodes, small::partitions, AnswersAlone::default))
         .also("a_node_answers_alone", look(nodes, small::crashes, AnswersAlone::default))
         .also("all_nodes_agree_in_the_end", values::<_, Right>(nodes, small::partitions))
         .also("an_old_message_brings_nothing_back", values::<_, NobodyComesBack>(nodes, small::late))

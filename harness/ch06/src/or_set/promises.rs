@@ -31,7 +31,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
-            30,
+            32,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
@@ -43,10 +43,10 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED],
         ),
-        promise("a_crash_loses_nothing", 36, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 40, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            10,
+            11,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],

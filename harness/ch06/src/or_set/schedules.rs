@@ -48,6 +48,16 @@ fn add(node: usize, guest: &str, at_ms: u64) -> Entry {
     schedules::change(node, Change::add(guest), at_ms)
 }
 
+/// A node crashes and restarts at once.
+fn restart(node: usize, when: When, keep: Keep) -> Entry {
+    Entry::Fault(Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep })
+}
+
+/// All messages from one node to another are lost.
+fn one_way(from: usize, to: usize, span: Span) -> Entry {
+    Entry::Fault(Fault::OneWay { from: vec![n(from)], to: vec![n(to)], span })
+}
+
 /// `WAVE` guests come, and then the same guests leave, again and again.
 fn in_waves<const WAVE: usize>(_: NodeId, earlier: usize) -> Change {
     let guest = guest_by_number((earlier / (2 * WAVE) * WAVE + earlier % WAVE) % GUESTS);
@@ -81,6 +91,7 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         16 | 17 => known_to_all(draw),
         18 | 19 | 21 => last_word(draw),
         20 => backlog(draw, false),
+        28.. => both_change(draw, false),
         _ => last_changes(draw, few, false, None),
     }
 }
@@ -113,8 +124,7 @@ fn backlog(draw: &mut Draw, with_restarts: bool) -> Schedule {
     let partition = Fault::Partition { side: vec![n(0)], span: Span::new(SETTLED_MS, heal_ms) };
     let mut entries = vec![add(0, "ann", 3), add(1, "bob", 4), Entry::Fault(partition)];
     if with_restarts {
-        let when = When::Every(2, Span::new(from_ms, from_ms + 2 * ROUND));
-        entries.push(Entry::Fault(Fault::Crash { node: n(0), when, back_after_ms: Some(1), keep: Keep::Nothing }));
+        entries.push(restart(0, When::Every(2, Span::new(from_ms, from_ms + 2 * ROUND)), Keep::Nothing));
         entries.push(add(0, "cleo", heal_ms - 5));
     } else {
         let what = "must add or remove a guest, in waves of 50";
@@ -122,6 +132,26 @@ fn backlog(draw: &mut Draw, with_restarts: bool) -> Schedule {
     }
     entries.extend(clocks_jump_back(&mut draw.random, 2));
     until(heal_ms, 2, entries)
+}
+
+/// Two nodes agree, and then both make their last changes during a partition. Their sets may then look alike in size
+/// and in the additions seen. A third node may hear of a removal before it hears of the addition.
+fn both_change(draw: &mut Draw, with_crashes: bool) -> Schedule {
+    let (comes, leaves, random) = (Change::add("ann"), Change::remove("ann"), &mut draw.random);
+    let (count, here, there) = match draw.index % 4 {
+        0 => (2, vec![leaves], Change::remove("bob")),
+        1 => (2, vec![comes], leaves),
+        2 => (random.pick(&[2, 3]), vec![leaves.clone(), comes], leaves),
+        _ => (3, vec![Change::add("cleo")], leaves),
+    };
+    let heal_ms = SETTLED_MS + 500;
+    let mut entries = vec![add(0, "bob", 3), add(0, "ann", 4), schedules::change(1, there, SETTLED_MS + 2)];
+    entries.extend((0..2).map(|node| Entry::Ask { node: n(node), ask: Ask::Read, at_ms: SETTLED_MS + 1 }));
+    entries.extend(here.into_iter().zip(SETTLED_MS + 2..).map(|(change, at_ms)| schedules::change(0, change, at_ms)));
+    entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(SETTLED_MS, heal_ms) }));
+    entries.extend((2..count).map(|node| one_way(0, node, Span::new(0, SETTLED_MS))));
+    entries.extend((0..count).filter(|_| with_crashes).map(|node| restart(node, When::At(heal_ms - 5), Keep::Nothing)));
+    until(heal_ms, count, entries)
 }
 
 /// There are no faults, but one node makes a late change, and it has to reach the largest possible cluster.
@@ -180,6 +210,7 @@ pub fn old_messages(draw: &mut Draw) -> Schedule {
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => many_lives(Ask::Next("must add or remove a guest, in waves of 3", in_waves::<3>)),
+        7 => crash_in_compaction(1_080, Keep::First(1)),
         8 => pairs::two_waves_of_restarts(draw, few),
         10 | 17 => old_replies(draw, few, true),
         0..12 => any_faults(draw),
@@ -190,9 +221,42 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         13 => schedules::late_crash(draw, Change::add("ann"), Change::add("bob")),
         14 | 15 => removed_by_others(draw),
         16 => last_changes(draw, few, true, Some(62_501)),
+        32 => crash_in_compaction(140, Keep::First(2)),
+        33 => replies_to_earlier_lives(300, 1),
+        34 => replies_to_earlier_lives(1, 256),
         35 => backlog(draw, true),
+        36.. => both_change(draw, true),
         _ => last_changes(draw, few, true, None),
     }
+}
+
+/// A lone node adds all odd names and makes many more changes. It does not crash until it makes several writes at once,
+/// so even a long log has time to fill up.
+fn crash_in_compaction(changes: u64, keep: Keep) -> Schedule {
+    let (what, heal_ms) = ("must add another guest, or add or remove cleo", changes + 30);
+    let change = |_, earlier: usize| match earlier % 8 {
+        0 => Change::add(guest_by_number(earlier / 8)),
+        4 => Change::remove("cleo"),
+        _ => Change::add("cleo"),
+    };
+    let mut entries: Vec<_> = ODD_NAMES.iter().zip(2..).map(|(guest, at_ms)| add(0, guest, at_ms)).collect();
+    entries.extend([series(Who::Node(n(0)), 15, changes, what, change), restart(0, When::Halfway(15), keep)]);
+    entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, heal_ms) }));
+    entries.push(restart(0, When::At(heal_ms - 5), Keep::Nothing));
+    until(heal_ms, 2, entries)
+}
+
+/// A node restarts `before` times, makes changes, and restarts `between` times. The replies to those changes arrive
+/// after its last change, whose messages are lost.
+fn replies_to_earlier_lives(before: u64, between: u64) -> Schedule {
+    let (first_ms, mute_ms, last_ms, heal_ms) = (620, 1_700, 2_250, 4_100);
+    let restarts =
+        |from_ms, times: u64| restart(0, When::Every(2, Span::new(from_ms, from_ms + 2 * times)), Keep::Nothing);
+    let slow = Fault::SlowLink { from: n(1), to: n(0), by_ms: 2_300, span: Span::new(0, mute_ms + 20) };
+    let mut entries = vec![add(0, "ann", first_ms), add(0, "bob", first_ms + 1), add(0, "cleo", last_ms)];
+    entries.extend([restarts(2, before), restarts(mute_ms, between), Entry::Fault(slow)]);
+    entries.push(one_way(0, 1, Span::new(mute_ms, heal_ms)));
+    until(heal_ms, 2, entries)
 }
 
 /// Repeatedly, a node removes a guest that another node has added, and crashes soon after. The other node crashes
@@ -265,8 +329,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         3 | 4 => some_leave(draw),
         5 | 6 => any_faults(draw),
         7 => removed_by_others(draw),
-        8 => crash_after_visits(1),
-        _ => crash_after_visits(draw.random.random_range(100..=500)),
+        _ => crash_when_all_have_left(draw),
     }
 }
 
@@ -276,11 +339,23 @@ fn apart(draw: &mut Draw, changes: Entry) -> Schedule {
     nodes(draw.random.random_range(2..=3), vec![changes, add(0, "cleo", 400), Entry::Fault(partition)])
 }
 
-/// All nodes crash this long after the last guest has left. No later change reminds them to compact their disks.
-fn crash_after_visits(after_ms: u64) -> Schedule {
-    let (when, keep) = (When::At(89 + after_ms), Keep::Nothing);
-    let crash = |node| Entry::Fault(Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep });
-    nodes(2, vec![series(Who::Node(n(0)), 10, 80, VISIT, visit), crash(0), crash(1)])
+/// Guests come and leave, and all nodes crash soon after. No later change reminds them to compact their disks. A third
+/// node may hear of the removals first, and an earlier crash may interrupt a compaction.
+fn crash_when_all_have_left(draw: &mut Draw) -> Schedule {
+    // A prime number, so that the last change does not fill a log of a round size.
+    const CROWD: usize = 47;
+    let after_ms = if draw.index == 9 { draw.random.random_range(100..=500) } else { 1 };
+    let (remover, crash_ms) = (usize::from(draw.index > 8), 409 + CROWD as u64 + after_ms);
+    let comes = |_, earlier| Change::add(guest_by_number(earlier));
+    let leaves = |_, earlier| Change::remove(guest_by_number(earlier % CROWD));
+    let mut entries = vec![
+        series(Who::Node(n(0)), 10, CROWD as u64, "must add another guest", comes),
+        series(Who::Node(n(remover)), 410, CROWD as u64, "must remove a guest", leaves),
+        one_way(0, 2, Span::new(0, crash_ms)),
+    ];
+    entries.extend((0..3).map(|node| restart(node, When::At(crash_ms), Keep::Nothing)));
+    entries.extend((draw.index > 9).then(|| restart(0, When::Halfway(30), Keep::First(1))));
+    until(crash_ms + 5, 3, entries)
 }
 
 /// One node adds guests with long names, or all nodes add the same guests. There are enough of them that the bytes per
@@ -303,11 +378,14 @@ fn some_leave(draw: &mut Draw) -> Schedule {
     until(leave_ms + leave + 1, count, entries)
 }
 
-/// A backlog, followed by the longest idle period, in which even rare work is due. At first a node is read very often.
+/// A backlog, followed by the longest idle period, in which even rare work is due. At first a node is read very often,
+/// and then for long enough that a few extra messages a second add up.
 fn long_idle(draw: &mut Draw) -> Schedule {
-    let (mut schedule, act) = (backlog(draw, false), Act::Ask { ask: Ask::Read, times: 220, every_ms: 5 });
-    let who = Who::Node(n(draw.random.random_range(0..2)));
-    schedule.entries.push(Entry::Aimed(Aimed { at_ms: schedule.setup.end_ms + 1, who, act }));
+    let (mut schedule, node) = (backlog(draw, false), n(draw.random.random_range(0..2)));
+    for (after_ms, every_ms) in [(1, 5), (2_000, 19)] {
+        let (at_ms, act) = (schedule.setup.end_ms + after_ms, Act::Ask { ask: Ask::Read, times: 220, every_ms });
+        schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Node(node), act }));
+    }
     schedule.setup.end_ms = schedule.setup.heal_ms + 60_000;
     schedule
 }

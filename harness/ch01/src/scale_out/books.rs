@@ -40,8 +40,8 @@ pub struct Books {
     pub last_result_ms: u64,
     /// The intervals without a result that lasted almost `give_up_ms` or longer, and then ended with a result.
     pub silences_ms: Vec<(u64, u64)>,
-    /// The first task that failed on enough workers to count as poisoned.
-    pub poisoned: Option<Poisoned>,
+    /// The tasks that failed on enough workers to count as poisoned, in that order.
+    pub poisoned: Vec<Poisoned>,
     /// The peak memory use in bytes, during the first half and during the second half of the tasks.
     pub peak_bytes: [usize; 2],
 }

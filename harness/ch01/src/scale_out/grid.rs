@@ -223,7 +223,7 @@ impl Grid {
 
     fn outcome(&self, worker: u32, task: u64, at_ms: u64) -> (u64, Result<Tally, WorkerError>) {
         let resize = |reason: String, entry: &Entry| match *entry {
-            Entry::Reasons { bytes } if worker.is_multiple_of(2) => format!("{reason:.<bytes$.bytes$}"),
+            Entry::Reasons { bytes } if worker.is_multiple_of(2) => format!("{reason:<bytes$.bytes$}"),
             _ => reason,
         };
         let failed = |reason| Err(WorkerError::Failed { reason: self.plan.entries.iter().fold(reason, resize) });
@@ -358,13 +358,13 @@ impl Grid {
                 }
                 open.said.1.push(reason.clone());
                 let to_blame = open.failed_on.len() >= self.plan.setup.policy.poison_after as usize;
-                match &mut state.books.poisoned {
+                match state.books.poisoned.iter_mut().find(|poisoned| poisoned.task == task) {
                     None if to_blame => {
                         let reasons = open.said.1.clone();
-                        state.books.poisoned = Some(Poisoned { task, reasons, at_ms: now_ms });
+                        state.books.poisoned.push(Poisoned { task, reasons, at_ms: now_ms });
                     }
-                    Some(poisoned) if poisoned.task == task => poisoned.reasons.push(reason.clone()),
-                    _ => {}
+                    Some(poisoned) => poisoned.reasons.push(reason.clone()),
+                    None => {}
                 }
             }
             Err(WorkerError::Unreachable) => {}

@@ -22,10 +22,21 @@ pub fn stretched(mut plan: Schedule, random: &mut Random) -> Schedule {
     plan
 }
 
+/// Draws the settings on which the duration of a job without outages must not depend.
+pub fn any_policy(mut plan: Schedule, random: &mut Random) -> Schedule {
+    let policy = &mut plan.setup.policy;
+    policy.timeout_ms = random.pick(&[600, 1_500, 3_000]);
+    policy.rest_ms = random.pick(&[25, 4_000, 12_000]);
+    policy.give_up_ms = 10 * policy.timeout_ms;
+    policy.max_open = random.pick(&[policy.max_open, 1_000]);
+    policy.hedge_percent = random.pick(&[0, 0, 5, 100]);
+    stretched(plan, random)
+}
+
 /// How a job of [`mixed`] has to end.
 #[derive(Clone, Copy, PartialEq)]
 pub enum End {
-    /// In any way: all workers may have faults, and a task may be poisoned.
+    /// In any way: all workers may have faults, and several tasks may be poisoned.
     Any,
     /// With a result: one worker stays healthy, and at most one loses tasks.
     Result,
@@ -61,7 +72,10 @@ pub fn mixed(draw: &mut Draw, end: End) -> Schedule {
     ];
     plan.entries.extend(values.into_iter().filter(|_| random.random_bool(0.4)));
     if end == End::Poisoned || (end == End::Any && random.random_bool(0.25)) {
-        plan.entries.push(Entry::Poison { task: id(&plan.entries, random.random_range(0..tasks)) });
+        let first = random.random_range(0..tasks);
+        for nth in (first..tasks).take(if end == End::Any { 3 } else { 1 }) {
+            plan.entries.push(Entry::Poison { task: id(&plan.entries, nth) });
+        }
     }
     let spared = match end {
         End::Any => 0,

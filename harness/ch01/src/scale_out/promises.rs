@@ -30,31 +30,50 @@ const WITHOUT_WORKERS: &str = "no worker returns a result for a long time";
 const DROPPED: &str = "the caller goes away while tasks are executed";
 const POISONED: &str = "a task has failed on enough workers to count as poisoned";
 
+/// Adds the rules of [`always`] to a judge. The first promises do without them, so that a learner can keep those first.
+macro_rules! strict {
+    ($judge:expr) => {
+        |seen, counts| $judge(seen, counts).and_then(|()| always(seen))
+    };
+}
+
+/// The rules that hold in every schedule, whatever its faults are.
+fn always(seen: &Seen) -> Verdict {
+    let rules: [Judge<Seen>; 6] = [counted_once, few_extra, not_fed, few_open, patience, poison_ends_it];
+    rules.into_iter().try_for_each(|rule| rule(seen, &mut Evidence::default()))
+}
+
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Yard>> {
     let promise = |name, schedules, draw, judge: Judge<Seen>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
         promise("an_empty_job_is_done_at_once", 4, schedules::nothing, empty_job, &[evidence::DRY]),
-        promise("a_small_job_takes_as_long_as_one_task", 20, schedules::small, small_job, &[DONE]),
+        promise("a_small_job_takes_as_long_as_one_task", 10, schedules::small, small_job, &[DONE]),
         promise("throughput_grows_with_the_workers", 6, schedules::healthy, throughput, &[DONE]),
         promise("tasks_of_a_dead_worker_are_done_again", 36, schedules::deaths, done_again, &[evidence::DIED_BUSY]),
         promise("every_task_is_counted_exactly_once", 38, schedules::trouble, counted_once, &[evidence::TWICE]),
         promise("one_slow_worker_does_not_set_the_pace", 20, schedules::one_slow, pace, &[evidence::SLOW_USED]),
         promise("extra_executions_stay_a_small_share", 24, schedules::many_slow, few_extra, &[evidence::EXTRA]),
-        promise("a_dead_worker_is_not_fed_for_ever", 24, schedules::long_death, not_fed, &[evidence::FED_IN_VAIN]),
-        promise("a_worker_that_comes_back_is_used_again", 7, schedules::come_back, used_again, &[USED_AGAIN]),
+        promise("a_dead_worker_is_not_fed_for_ever", 18, schedules::long_death, not_fed, &[evidence::FED_IN_VAIN]),
+        promise("a_worker_that_comes_back_is_used_again", 9, schedules::come_back, strict!(used_again), &[USED_AGAIN]),
         promise(
             "a_task_that_fails_on_one_worker_is_tried_on_another",
             30,
             schedules::broken,
-            done_again,
+            strict!(done_again),
             &[evidence::FAILED],
         ),
-        promise("a_poisoned_task_is_named", 64, schedules::poison, poison_named, &[POISONED]),
-        promise("a_job_without_workers_ends_when_patience_does", 40, schedules::blackout, patience, &[WITHOUT_WORKERS]),
-        promise("open_tasks_stay_within_their_bound", 24, schedules::crowd, few_open, &[DONE]),
-        promise("memory_does_not_grow_with_the_job", 1, schedules::huge, memory_bounded, &[DONE]),
-        promise("a_dropped_job_stops_its_work", 24, schedules::departure, stops, &[DROPPED]),
+        promise("a_poisoned_task_is_named", 64, schedules::poison, strict!(poison_named), &[POISONED]),
+        promise(
+            "a_job_without_workers_ends_when_patience_does",
+            40,
+            schedules::blackout,
+            strict!(patience),
+            &[WITHOUT_WORKERS],
+        ),
+        promise("open_tasks_stay_within_their_bound", 14, schedules::crowd, strict!(few_open), &[DONE]),
+        promise("memory_does_not_grow_with_the_job", 1, schedules::huge, strict!(memory_bounded), &[DONE]),
+        promise("a_dropped_job_stops_its_work", 18, schedules::departure, strict!(stops), &[DROPPED]),
     ]
 }
 
@@ -75,15 +94,10 @@ fn ended(seen: &Seen) -> String {
     }
 }
 
-fn sum(seen: &Seen) -> Tally {
-    let mut sum = Tally::default();
-    seen.tallies.iter().for_each(|tally| sum.add(*tally));
-    sum
-}
-
 fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Outcome::Returned(Ok(actual)) = seen.outcome else { return Ok(()) };
-    let expected = sum(seen);
+    let mut expected = Tally::default();
+    seen.tallies.iter().for_each(|tally| expected.add(*tally));
     if actual == expected {
         return Ok(());
     }
@@ -112,6 +126,7 @@ fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
             let given: Vec<String> = given.collect();
             format!("task {task} was never counted; it was given {}", given.join(", then "))
         }
+        None if actual.chunks == expected.chunks => "the number of chunks is right, but the sum is wrong".to_owned(),
         None => format!("{} chunks were counted instead of {}", actual.chunks, expected.chunks),
     };
     Err(Breach::new(happened, format!("{expected:?}"), format!("{actual:?}")).at(seen.ended))
@@ -155,7 +170,12 @@ fn small_job(seen: &Seen, counts: &mut Evidence) -> Verdict {
     done(seen, counts);
     let limit_ms = seen.policy.usual_ms + 3 * seen.tasks;
     let happened = || format!("{} tasks on {} workers took {} ms", seen.tasks, seen.policy.workers, seen.ended_ms);
-    within(seen, limit_ms, happened, "one task takes 130 ms at most, and all of them can be executed at the same time")
+    within(
+        seen,
+        limit_ms,
+        happened,
+        "one task takes `usual_ms` at most, and all of them can be executed at the same time",
+    )
 }
 
 fn throughput(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -187,7 +207,7 @@ fn pace(seen: &Seen, _: &mut Evidence) -> Verdict {
     let ideal_ms = seen.work_ms / others;
     let limit_ms = ideal_ms * SLOW_PERCENT / 100 + 3 * seen.policy.usual_ms;
     let happened = || format!("the slow worker held up the job: it took {} ms", seen.ended_ms);
-    let why = format!("1.15 times the {ideal_ms} ms that the {others} other workers need, plus three times 130 ms");
+    let why = format!("1.15 times the {ideal_ms} ms that the {others} other workers need, plus three times `usual_ms`");
     within(seen, limit_ms, happened, &why)
 }
 
@@ -268,7 +288,9 @@ fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let until_ms = outages.map(|(_, at_ms, _)| at_ms).min().unwrap_or(u64::MAX);
         let later = seen.books.executions.iter().filter(|execution| execution.at_ms >= from_ms);
         let each = |executions: usize| (executions / healthy.len().max(1)) as u64;
-        if until_ms <= due_ms || each(later.clone().filter(|it| healthy.contains(&it.worker)).count()) < MIN_SAMPLE {
+        let others_work = each(later.clone().filter(|it| healthy.contains(&it.worker)).count()) >= MIN_SAMPLE;
+        let work_is_left = others_work || (seen.policy.workers == 1 && seen.ended_ms > due_ms);
+        if until_ms <= due_ms || !work_is_left {
             continue;
         }
         let later = later.take_while(|it| it.at_ms < until_ms).take(MAX_SAMPLE * seen.policy.workers as usize);
@@ -309,29 +331,35 @@ fn succeeds(seen: &Seen, counts: &mut Evidence) -> Verdict {
     .at(seen.ended))
 }
 
-/// The task of the job that fails on every worker, if there is one.
-fn poison(seen: &Seen) -> Option<u64> {
-    (0..seen.tasks).map(|nth| id(&seen.entries, nth)).find(|&task| seen.entries.contains(&Entry::Poison { task }))
-}
-
 fn poison_named(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    let Some(poisoned) = &seen.books.poisoned else {
+    if seen.books.poisoned.is_empty() {
         let gone = seen.entries.iter().filter(|entry| matches!(entry.outage(), Some((_, _, None)))).count();
         let enough_stay = seen.policy.workers as usize >= gone + seen.policy.poison_after as usize;
-        return poison(seen).filter(|_| enough_stay).map_or(Ok(()), |task| Err(too_few_tries(seen, task)));
-    };
+        let mut ids = (0..seen.tasks).map(|nth| id(&seen.entries, nth));
+        let poison = ids.find(|&task| seen.entries.contains(&Entry::Poison { task }));
+        return poison.filter(|_| enough_stay).map_or(Ok(()), |task| Err(too_few_tries(seen, task)));
+    }
     counts.count(POISONED);
+    poison_ends_it(seen, counts)
+}
+
+/// The first poisoned task ends the job. If others become poisoned before it has ended, any of them may be named.
+fn poison_ends_it(seen: &Seen, _: &mut Evidence) -> Verdict {
+    let Some(first) = seen.books.poisoned.first() else { return Ok(()) };
+    let limit_ms = first.at_ms + seen.policy.usual_ms;
+    let poisoned = match &seen.outcome {
+        Outcome::Returned(Err(JobError::Poisoned { task, .. })) => {
+            seen.books.poisoned.iter().find(|it| it.task == task.id).unwrap_or(first)
+        }
+        // The job had another reason to end at that time. `patience` judges whether it could give up.
+        Outcome::Dropped | Outcome::Returned(Err(JobError::NoWorkers)) if seen.ended_ms <= limit_ms => return Ok(()),
+        _ => first,
+    };
     let task = Task { id: poisoned.task };
     let named = |reason: &String| Outcome::Returned(Err(JobError::Poisoned { task, reason: reason.clone() }));
     let expected = poisoned.reasons.iter().map(named).find(|right| *right == seen.outcome);
     let expected = expected.unwrap_or_else(|| named(&poisoned.reasons[0]));
-    let limit_ms = poisoned.at_ms + seen.policy.usual_ms;
-    let more = seen
-        .books
-        .executions
-        .iter()
-        .filter(|execution| execution.task == task.id && execution.at_ms > poisoned.at_ms)
-        .count();
+    let more = seen.books.executions.iter().filter(|it| it.task == task.id && it.at_ms > poisoned.at_ms).count();
     if seen.outcome == expected && seen.ended_ms <= limit_ms && more == 0 {
         return Ok(());
     }
@@ -381,7 +409,7 @@ fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let mut silences = books.silences_ms.iter().copied().chain([(books.last_result_ms, seen.ended_ms)]);
     let overdue = silences.clone().find(|(since_ms, until_ms)| until_ms > window(*since_ms).end());
     let happened = match &seen.outcome {
-        Outcome::Returned(Err(JobError::Poisoned { .. })) if books.poisoned.is_none() => {
+        Outcome::Returned(Err(JobError::Poisoned { .. })) if books.poisoned.is_empty() => {
             "a task was reported as poisoned, but it had not failed on enough workers"
         }
         _ if overdue.is_some() => "no worker returned a result for too long, and the job went on waiting",

@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::contract::Policy;
-use super::mixed::{End, mixed, scattered_failures, stretched};
+use super::mixed::{End, any_policy, mixed, scattered_failures, stretched};
 use super::plan::{Detail, Entry, Setup};
 
 /// A job with its policy and its faults.
@@ -110,7 +110,7 @@ fn executed_twice(draw: &mut Draw) -> Schedule {
 
 /// A job without tasks.
 pub fn nothing(draw: &mut Draw) -> Schedule {
-    job(draw.random.random_range(1..=8), 0, Vec::new())
+    any_policy(job([3, 1, 8, 80][draw.index as usize % 4], 0, Vec::new()), &mut draw.random)
 }
 
 /// A job with at most as many tasks as workers.
@@ -119,7 +119,7 @@ pub fn small(draw: &mut Draw) -> Schedule {
     let tasks = draw.random.random_range(1..=2 * workers).min(workers);
     let mut plan = job(workers, if workers == 80 { 80 } else { tasks.into() }, Vec::new());
     plan.setup.detail = if workers == 80 { Detail::Executions } else { Detail::Events };
-    plan
+    any_policy(plan, &mut draw.random)
 }
 
 /// The numbers of workers at which throughput is measured.
@@ -152,14 +152,7 @@ pub fn one_slow(draw: &mut Draw) -> Schedule {
     } else {
         each * draw.random.random_range(4..=20)
     };
-    let mut plan = job(workers, tasks, vec![slow]);
-    if !draw.index.is_multiple_of(3) {
-        // One copy per worker is still allowed.
-        plan.setup.policy.hedge_percent = 0;
-    }
-    plan.setup.policy.timeout_ms = draw.random.pick(&[1_500, 15_000]);
-    plan.setup.policy.give_up_ms = 10 * plan.setup.policy.timeout_ms;
-    plan
+    any_policy(job(workers, tasks, vec![slow]), &mut draw.random)
 }
 
 /// So many workers are slow that executing all their tasks twice would add a large part to the total work.
@@ -228,8 +221,9 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
 
 /// Workers return no results for a long time, while the others have enough to do or have faults, too.
 pub fn long_death(draw: &mut Draw) -> Schedule {
-    match draw.index % 12 {
+    match draw.index {
         2 => come_back(draw),
+        14 => alone(draw, 25, 12_000),
         // The job waits so long that it outlasts the longest rest twice.
         5 => {
             let mut plan = job(2, 9, vec![fails(0), dies(1, 200, draw.random.random_bool(0.5))]);
@@ -240,11 +234,20 @@ pub fn long_death(draw: &mut Draw) -> Schedule {
     }
 }
 
+/// The only worker is away for a long time. No other worker takes its tasks, so it is retried as often as possible.
+fn alone(draw: &mut Draw, rest_ms: u64, back_ms: u64) -> Schedule {
+    let mut plan = job(1, draw.random.random_range(1..=2), vec![outage(0, 0, back_ms, false)]);
+    plan.setup = Setup { policy: Policy { rest_ms, give_up_ms: 300_000, ..policy(1) }, detail: Detail::Executions };
+    plan
+}
+
 /// Workers die or fail, and come back while much work is left. They may have been retried hundreds of times meanwhile.
 pub fn come_back(draw: &mut Draw) -> Schedule {
     match draw.index {
         5 => return flapping(draw),
         6 => return staggered_returns(draw),
+        7 => return alone(draw, 60_000, 1_000),
+        8 => return alone(draw, 4_000, 70_000),
         _ => {}
     }
     let (rest_ms, away_ms) = [(500, 10_000), (2_000, 2_000), (25, 12_000), (1_000, 4_000)][draw.index as usize % 4];
@@ -305,6 +308,8 @@ pub fn poison(draw: &mut Draw) -> Schedule {
     match draw.index {
         3 | 7 | 11 | 15 | 40.. => return scattered_failures(draw),
         19 => return few_far_apart(draw),
+        // No task is to blame, but the coordinator can't know that. Several tasks reach the limit at almost one time.
+        12 | 13 => return job(4, draw.random.random_range(2..=3), (0..4).map(fails).collect()),
         16.. => return mixed(draw, End::Poisoned),
         _ => {}
     }
@@ -346,12 +351,8 @@ fn few_far_apart(draw: &mut Draw) -> Schedule {
 /// task count as poisoned.
 pub fn blackout(draw: &mut Draw) -> Schedule {
     match draw.index {
-        // The only task is lost hundreds of times before the only worker is back.
-        19 => {
-            let mut plan = job(1, 1, vec![outage(0, 0, 12_000, false)]);
-            plan.setup = Setup { policy: Policy { rest_ms: 25, ..policy(1) }, detail: Detail::Executions };
-            plan
-        }
+        // A task is lost hundreds of times before the only worker is back.
+        19 => alone(draw, 25, 12_000),
         16.. => mixed(draw, End::Any),
         index if index % 4 == 2 => stuck(draw),
         _ => one_after_another(draw),
@@ -393,7 +394,8 @@ fn one_after_another(draw: &mut Draw) -> Schedule {
     let mut plan = job(workers, u64::from(workers) * draw.random.random_range(5..=20), faults);
     if outage_ms.is_none() {
         // Shorter than the timeout of an execution, or much longer.
-        plan.setup.policy.give_up_ms = [1_000, 15_000, 90_000][draw.index as usize / 4 % 3];
+        plan.setup.policy.give_up_ms = [1_000, 15_000, 300_000][draw.index as usize / 4 % 3];
+        plan.setup.policy.rest_ms = plan.setup.policy.rest_ms.max(plan.setup.policy.give_up_ms / 5);
     } else if draw.index < 8 {
         // The same task may be lost dozens of times before a worker is back.
         plan.setup.policy.rest_ms = 25;
@@ -405,17 +407,20 @@ fn one_after_another(draw: &mut Draw) -> Schedule {
 pub fn crowd(draw: &mut Draw) -> Schedule {
     // A failed task is still open, so there is no room for a new task in its place.
     let mut plan = if draw.index < 4 { broken(draw) } else { mixed(draw, End::Any) };
-    plan.setup.policy.max_open = plan.setup.policy.max_open.min(plan.setup.policy.workers + draw.index as u32 % 2);
+    let Policy { workers, max_open, .. } = &mut plan.setup.policy;
+    *max_open = (*workers + 1 - (draw.index as u32 + 1) % 3).clamp(1, *max_open);
     plan
 }
 
-/// A job so large that any memory kept per task, failure or timeout shows up. The task ids are far apart, so that one
+/// A job so large that any memory kept per task, copy, failure or timeout shows up. The task ids are far apart, so that one
 /// bit per id takes room, too.
 pub fn huge(draw: &mut Draw) -> Schedule {
     let mut plan = job(66, 3_000, vec![fails(3), fails(14), dies(20, 0, false)]);
-    plan.entries.extend((31..66).map(|worker| dies(worker, 0, true)));
+    plan.entries.extend((36..66).map(|worker| dies(worker, 0, true)));
+    plan.entries.extend((31..36).map(|worker| Entry::Slow { worker, times: 3 }));
     plan.entries.push(Entry::LargeIds { mask: draw.random.random() });
-    plan.setup = Setup { policy: Policy { timeout_ms: 600, rest_ms: 25, ..policy(66) }, detail: Detail::Numbers };
+    let policy = Policy { timeout_ms: 600, rest_ms: 25, hedge_percent: 20, ..policy(66) };
+    plan.setup = Setup { policy, detail: Detail::Numbers };
     plan
 }
 

@@ -52,30 +52,32 @@ pub fn at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
 fn returns_at_once(call: &CallSeen, last: &AttemptSeen) -> Verdict {
     let Some((ended_ms, end)) = &last.ended else { return Ok(()) };
     let latest_ms = ended_ms + AT_ONCE_MS;
-    let is_right =
-        call.ended_ms <= latest_ms && call.outcome == CallOutcome::Returned(result(call, last.instance, end));
-    if is_right || call.is_dropped_by(latest_ms) {
+    if call.is_dropped_by(latest_ms) {
+        return Ok(());
+    }
+    let right = CallOutcome::Returned(match end {
+        AttemptEnd::Answered => Ok(Reply { answers: call.id, served_by: last.instance }),
+        AttemptEnd::Failed(last) => Err(CallError::Failed { last: *last }),
+        AttemptEnd::GivenUp => {
+            return Err(call.ends(Breach::new(
+                format!("the attempt of call {} at {} was dropped at {ended_ms} ms", call.id, last.instance),
+                "an attempt is left to finish while its caller waits",
+                format!("{} at {} ms", call.outcome, call.ended_ms),
+            )));
+        }
+    });
+    if call.ended_ms <= latest_ms && call.outcome == right {
         return Ok(());
     }
     let breach = Breach::new(
         format!("call {} did not return the outcome of its last attempt at {ended_ms} ms", call.id),
-        format!("{} before {latest_ms} ms", CallOutcome::Returned(result(call, last.instance, end))),
+        format!("{right} before {latest_ms} ms"),
         format!("{} at {} ms", call.outcome, call.ended_ms),
     );
     if call.ended_ms <= latest_ms {
         return Err(call.ends(breach));
     }
     Err(breach.noted(latest_ms, BALANCER, format!("call {} has not returned", call.id)))
-}
-
-/// What a call returns if its last attempt ended in this way.
-fn result(call: &CallSeen, served_by: InstanceId, end: &AttemptEnd) -> Result<Reply, CallError> {
-    match end {
-        AttemptEnd::Answered => Ok(Reply { answers: call.id, served_by }),
-        AttemptEnd::Failed(last) => Err(CallError::Failed { last: *last }),
-        // No caller asked to give up, so no result would be right.
-        AttemptEnd::GivenUp => Err(CallError::NoInstances),
-    }
 }
 
 /// Whether an instance is up and idle when an attempt has failed, and any ejection of that instance is over by then.

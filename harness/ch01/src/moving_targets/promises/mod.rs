@@ -51,7 +51,7 @@ pub fn all() -> Vec<Promise<Fleet>> {
         ),
         promise(
             "a_draining_instance_finishes_what_it_has",
-            7,
+            5,
             |draw| or_mixed(draw, 2, schedules::drains, Safety),
             news::finishes,
             &[news::FINISHES],
@@ -64,12 +64,19 @@ pub fn all() -> Vec<Promise<Fleet>> {
             load::equal,
             &[load::EQUAL],
         ),
-        promise("a_slow_instance_gets_less", 4, schedules::slow, load::slow, &[load::SLOW]),
+        promise(
+            "a_slow_instance_gets_less",
+            5,
+            |draw| if draw.index < 3 { schedules::slow(draw) } else { schedules::slow_later(draw) },
+            load::slow,
+            &[load::SLOW],
+        ),
         promise("calls_given_up_leave_no_trace", 4, schedules::given_up, load::no_trace, &[load::GIVEN_UP]),
         promise(
             "a_failing_instance_is_ejected",
             19,
             |draw| match draw.index {
+                7 => schedules::failing_crowd(draw, 1),
                 8 => endless(draw, false),
                 9 => nobody_left(draw),
                 18 => interrupted(draw, false),
@@ -149,7 +156,7 @@ pub fn all() -> Vec<Promise<Fleet>> {
         ),
         promise(
             "news_is_followed_again_once_the_registry_is_back",
-            4,
+            3,
             schedules::registry_down,
             news::followed_again,
             &[news::BACK],

@@ -18,6 +18,17 @@ pub fn endless(draw: &mut Draw, many_ejections: bool) -> Schedule {
     Plan { setup, entries: [calls(START_MS, early, every_ms), late].into_iter().chain(faults).collect() }
 }
 
+/// The largest crowd of calls times out at every instance, under the highest `eject_after`. Then a new instance joins.
+pub fn failing_crowd(draw: &mut Draw, instances: u32) -> Schedule {
+    let mut setup = setup(draw, instances);
+    setup.policy = Policy { eject_after: MOST_FAILURES, eject_ms: 65_000, ..setup.policy };
+    let hangs = |nth| Entry::Fails { instance: InstanceId(nth), from_ms: 0, to_ms: 800, how: NetworkError::TimedOut };
+    let mut entries = vec![calls(START_MS, MOST_TOGETHER, 0), calls(900, 20, 2)];
+    entries.push(news(800, InstanceId(instances + 1), 1, Status::Up));
+    entries.extend((1..=instances).map(hangs));
+    Plan { setup, entries }
+}
+
 /// What happens to the last instance that may get calls.
 #[derive(Clone, Copy)]
 pub enum Loss {

@@ -22,6 +22,17 @@ pub fn or_mixed(draw: &mut Draw, count: u64, scripted: fn(&mut Draw) -> Schedule
     if draw.index < count { far_apart(draw, scripted) } else { mixed(&mut draw.random, aim) }
 }
 
+/// After a mixed schedule, two to five instances are up and under heavy load. Then one of them becomes slow.
+pub fn slow_later(draw: &mut Draw) -> Schedule {
+    let Plan { setup, mut entries } = mixed(&mut draw.random, Aim::Shares);
+    let Some(Entry::Calls { from_ms, count, .. }) = entries.pop() else { unreachable!("calls come last") };
+    entries.extend([1, 2].map(|nth| news(from_ms - 20, setup.instance(nth), u64::MAX, Status::Up)));
+    let (instance, answers_after_ms) = (setup.instance(draw.random.pick(&[1, 2])), 10 * setup.answers_after_ms);
+    entries.push(Entry::Slow { instance, from_ms: from_ms + 120, to_ms: FOR_EVER_MS, answers_after_ms });
+    entries.push(calls(from_ms, 61 + count, 2));
+    Plan { setup, entries }
+}
+
 /// Phases of calls, each with its own pace and faults, and then calls after the last fault.
 fn mixed(random: &mut Random, aim: Aim) -> Schedule {
     let policy = Policy {
@@ -49,7 +60,10 @@ fn mixed(random: &mut Random, aim: Aim) -> Schedule {
     if aim == Aim::Shares {
         mix.entries.push(calls(well_ms + 3_000, 100 * known, every_ms));
     }
-    Plan { setup, entries: mix.entries }
+    // Instances that have come and gone may have filled a balancer's tables. Two names stay free for later news.
+    let visitors = mix.random.pick(&[0, 0, 0, MOST_ANNOUNCED - instances - 2]);
+    let visit = |nth| [news(0, InstanceId(nth), 1, Status::Up), news(0, InstanceId(nth), 2, Status::Departed)];
+    Plan { setup, entries: (100..100 + visitors).flat_map(visit).chain(mix.entries).collect() }
 }
 
 /// A mixed schedule in the making.

@@ -8,7 +8,7 @@ use harness::exercise::Draw;
 use rand::RngExt;
 
 pub use self::failures::*;
-pub use self::mixed::{Aim, or_mixed};
+pub use self::mixed::{Aim, or_mixed, slow_later};
 use super::contract::*;
 use super::plan::{Entry, FOR_EVER_MS, Setup};
 
@@ -22,6 +22,12 @@ const MOST_FAILURES: u32 = 200;
 
 /// The most instances that the contract allows to be up at a time.
 const MOST_INSTANCES: u32 = 12;
+
+/// The most instances that the contract allows to be announced in a run.
+const MOST_ANNOUNCED: u32 = 26;
+
+/// The most calls that the contract allows to begin together.
+const MOST_TOGETHER: u64 = 330;
 
 fn policy(draw: &mut Draw) -> Policy {
     Policy {
@@ -91,8 +97,8 @@ pub fn single_failures(draw: &mut Draw) -> Schedule {
     if draw.index % 6 == 3 {
         return two_kinds_of_failure(draw);
     }
-    if draw.index.is_multiple_of(12) {
-        return half_of_all(draw);
+    if draw.index == 6 {
+        return failing_crowd(draw, MOST_INSTANCES - 1);
     }
     let instances = if draw.index % 3 == 2 { 1 } else { draw.random.random_range(2..=4) };
     let mut entries = vec![calls(START_MS, 24, 30)];
@@ -124,15 +130,6 @@ fn two_kinds_of_failure(draw: &mut Draw) -> Schedule {
     let fails = |(instance, how)| Entry::Fails { instance: InstanceId(instance), from_ms: 0, to_ms: FOR_EVER_MS, how };
     let entries = [calls(START_MS, 8, 2 * SEND_TIMEOUT_MS)].into_iter().chain((1..).zip(how).map(fails)).collect();
     Plan { setup, entries }
-}
-
-/// One of two instances refuses everything for a long time, and is never ejected for it.
-fn half_of_all(draw: &mut Draw) -> Schedule {
-    let mut setup = setup(draw, 2);
-    setup.policy.eject_after = MOST_FAILURES;
-    let (instance, how) = (any_of(draw, 2), NetworkError::Refused);
-    let fails = Entry::Fails { instance, from_ms: 0, to_ms: FOR_EVER_MS, how };
-    Plan { setup, entries: vec![calls(START_MS, 200, 10), fails] }
 }
 
 /// All instances fail permanently, each only after the previous ones are ejected.
@@ -236,7 +233,7 @@ pub fn arrivals(draw: &mut Draw) -> Schedule {
     let mut entries = vec![calls(start_ms, before + 330, every_ms)];
     if draw.index.is_multiple_of(4) {
         // A burst of calls, before anything can be known about the new instance.
-        entries = vec![calls(start_ms, before, every_ms), calls(joined_ms + 20, 330, 0)];
+        entries = vec![calls(start_ms, before, every_ms), calls(joined_ms + 20, MOST_TOGETHER, 0)];
     }
     if draw.index % 4 < 2 {
         let version = if draw.index.is_multiple_of(4) { 0 } else { draw.random.random_range(0..=3) };
@@ -263,30 +260,39 @@ pub fn arrivals(draw: &mut Draw) -> Schedule {
 }
 
 /// Only calls, one at a time or many at once. Sometimes two instances that were announced one after the other have
-/// departed earlier.
+/// departed earlier, or all instances have been replaced.
 pub fn even(draw: &mut Draw) -> Schedule {
     let gone = if draw.index == 2 { 2 } else { 0 };
     let instances = if draw.index == 1 { MOST_INSTANCES } else { draw.random.random_range(2..=4) + 2 * gone };
-    let every_ms = if draw.index.is_multiple_of(2) { 30 } else { 2 };
+    let every_ms = [SEND_TIMEOUT_MS + 20, 2, 30, 2][draw.index as usize % 4];
     let count = u64::from(instances - gone) * 100 + 1;
     let first = draw.random.random_range(1..instances);
     let departs = |instance| news(START_MS - 50, InstanceId(instance), 2, Status::Departed);
-    let entries = (first..first + gone).map(departs).chain([calls(START_MS, count, every_ms)]).collect();
-    Plan { setup: setup(draw, instances), entries }
+    let mut entries: Vec<Entry> = (first..first + gone).map(departs).collect();
+    let mut setup = setup(draw, instances);
+    if draw.index == 0 {
+        setup.answers_after_ms = SEND_TIMEOUT_MS - 1;
+    } else if draw.index == 1 {
+        for old in 1..=MOST_ANNOUNCED - instances {
+            let version = if old > 2 { [0, u64::MAX][old as usize % 2] } else { 1 };
+            entries.extend([departs(old), news(START_MS - 50, InstanceId(old + instances), version, Status::Up)]);
+        }
+    }
+    entries.push(calls(START_MS, count, every_ms));
+    Plan { setup, entries }
 }
 
 /// One instance becomes slow under heavy load: from two to ten calls in flight per instance.
 pub fn slow(draw: &mut Draw) -> Schedule {
-    let instances = [draw.random.random_range(3..=4), 4, 3, 8][draw.index as usize % 4];
+    let instances = [draw.random.random_range(3..=4), 3, 8][draw.index as usize % 3];
     let mut setup = setup(draw, instances);
-    if draw.index % 4 >= 2 {
+    if draw.index > 0 {
         setup.answers_after_ms = 29;
     }
     let answers_after_ms = setup.answers_after_ms * 10;
-    let every_ms = 1 + u64::from(draw.index % 4 == 1);
-    let from_ms = START_MS + every_ms * 60;
+    let from_ms = START_MS + 60;
     let entries = vec![
-        calls(START_MS, 61 + 100 * u64::from(instances), every_ms),
+        calls(START_MS, 61 + 100 * u64::from(instances), 1),
         Entry::Slow { instance: any_of(draw, instances), from_ms, to_ms: FOR_EVER_MS, answers_after_ms },
     ];
     Plan { setup, entries }
@@ -326,6 +332,15 @@ pub fn given_up(draw: &mut Draw) -> Schedule {
         let to_ms = probed_ms + 300;
         entries.push(Entry::Fails { instance, from_ms: 0, to_ms, how: NetworkError::TimedOut });
         well_ms = to_ms + 100;
+        if draw.index % 4 == 3 {
+            // During the ejection, so that a trace of these calls burdens only the other instances.
+            entries.push(Entry::Calls {
+                from_ms: 5_000,
+                count: MOST_TOGETHER,
+                every_ms: 0,
+                give_up_after_ms: Some(12),
+            });
+        }
     }
     entries.push(calls(well_ms, 60, 20));
     entries.push(calls(well_ms + 60 * 20 + 1_000, 100 * u64::from(instances) + 1, 20));

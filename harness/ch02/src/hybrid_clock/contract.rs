@@ -89,8 +89,9 @@ pub enum Answer {
 /// no other messages. You decide what a message looks like and what is written to the disk.
 ///
 /// **Limits.** A cluster has at most 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
-/// be down, for nearly all of it. Nodes are told to send at most 350 messages in all. A node has at most 1,600 events
-/// and 50 crashes. The numbers of requests are any `u32`, and all different. A list to sort has at most 300 stamps.
+/// be down, for nearly all of it. Nodes are told to send at most 350 messages in all, and each arrives at most twice.
+/// There are at most 50 crashes in all. A node has at most 1,600 events. The numbers of requests are any `u32`, and all
+/// different. A list to sort has at most 300 stamps.
 /// A clock may jump to any time, but stays at least a minute below the greatest time that fits into 48 bits.
 pub trait HybridClock: Process<Config = Config, Input = Request, Output = Answer> {}
 // ANCHOR_END: clock

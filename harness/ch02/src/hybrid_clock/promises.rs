@@ -30,6 +30,7 @@ const ASKED: &str = "stamps of the same millisecond are sorted";
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
     let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 30, needs, draw, judge };
+    let (crashes, restarts) = (schedules::crashes_of_doubters, &[AFTER_CRASH, evidence::RESTARTED]);
     vec![
         promise(
             "every_event_gets_its_stamp",
@@ -76,12 +77,7 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
             future_is_refused,
             &[FUTURE, NEAR, BESIDE],
         ),
-        promise(
-            "a_crash_does_not_turn_time_back",
-            schedules::crashes_of_doubters,
-            not_back,
-            &[AFTER_CRASH, evidence::RESTARTED],
-        ),
+        Promise { schedules: 35, ..promise("a_crash_does_not_turn_time_back", crashes, not_back, restarts) },
     ]
 }
 
@@ -217,7 +213,7 @@ pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-/// Stamps grow, and go on to a millisecond that no clock has shown exactly when a count is full.
+/// Stamps grow, and go on to a millisecond that no clock has shown exactly when a count is full. No event is left out.
 fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
     grow(traffic.links())?;
@@ -239,7 +235,7 @@ fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
         let actual = format!("{stamp}, while the clock of {node} showed {clock_ms} ms");
         return Err(Breach::new(happened, expected, actual).at(at));
     }
-    Ok(())
+    refuses_only_the_future(seen, evidence).and_then(|()| all_are_stamped(seen))
 }
 
 /// The right messages are refused, once for each arrival, and they leave no trace in later stamps.

@@ -35,6 +35,14 @@ const ROUND_MS: i64 = 1_875 << 32;
 /// Limits for how far ahead a message may be, from the smallest to a very large one.
 const LIMITS_MS: [i64; 5] = [0, 1, 500, 1 << 32, FAR_MS];
 
+/// Likely lengths of a reserved block of time. In each list, a length is more than twice the next one. So whichever
+/// length a node uses, its earlier block is over at that distance from the end.
+const BLOCKS_MS: [[[i64; 7]; 2]; 3] = [
+    [[20_000, 5_000, 2_000, 500, 200, 50, 20], [30_000, 10_000, 3_000, 1_000, 300, 100, 10]],
+    [[32_768, 8_192, 2_048, 512, 128, 32, 8], [16_384, 4_096, 1_024, 256, 64, 16, 4]],
+    [[15_000, 4_000, 1_500, 400, 150, 40, 5], [60_000, 6_000, 2_500, 750, 250, 25, 2]],
+];
+
 const CONFIG: Config = Config { max_ahead_ms: 500 };
 
 fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
@@ -45,6 +53,7 @@ fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
 /// crashes.
 pub fn or_mixed(early: fn(&mut Draw) -> Schedule, crashes: Crashes, draw: &mut Draw) -> Schedule {
     match draw.index {
+        12 if crashes == Crashes::Anywhere => many_lives(false, &mut draw.random),
         15..=17 => restless(draw),
         18 | 19 => through_the_ages(draw, crashes),
         ..MIXED => early(draw),
@@ -220,7 +229,7 @@ fn bursts(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=3);
     let mut steps = traffic::steps(draw, count, 6);
     let at_ms = draw.random.random_range(50..BUSY_MS);
-    steps.push(burst(0, draw.random.random_range(257..=600), at_ms));
+    steps.push(burst(0, draw.random.random_range(if draw.index == 15 { 513..=600 } else { 257..=300 }), at_ms));
     steps.push(Entry::Fault(Fault::Freeze { node: n(0), span: Span::new(at_ms / 2, BUSY_MS) }));
     nodes(count, steps)
 }
@@ -243,8 +252,8 @@ fn about_full(draw: &mut Draw) -> Schedule {
     nodes(2, steps)
 }
 
-/// Messages arrive when the receiver's own count is full or nearly full. They are of an earlier millisecond, of the same
-/// one, or of the next. The receiver's clock may have gone back.
+/// Messages arrive when the receiver's own count is full or nearly full. They are of an earlier millisecond, of the
+/// same one, or of the next. The receiver's clock may have gone back. A message from the far future may come first.
 fn full_receiver(draw: &mut Draw) -> Schedule {
     let by_ms = [0, -1, 0, 1, -HONEST_MS, 0][draw.index as usize / 3 % 6];
     let sent = if draw.index % 15 == 2 { 255 } else { draw.random.random_range(1..5) };
@@ -252,10 +261,12 @@ fn full_receiver(draw: &mut Draw) -> Schedule {
     steps.extend([20, 40, 60].map(|at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms }));
     steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(5, BUSY_MS) })));
     steps.push(Fault::Offset { node: n(1), by_ms }.into());
+    steps.push(Fault::Offset { node: n(2), by_ms: 60_000 }.into());
+    steps.extend((draw.index >= SIMPLE).then_some(Entry::Ask { node: n(2), ask: Ask::Tell(n(0)), at_ms: 10 }));
     if draw.index % 2 == 1 {
         steps.push(Fault::Jump { node: n(0), at_ms: 15, by_ms: -HONEST_MS }.into());
     }
-    nodes(2, steps)
+    nodes(3, steps)
 }
 
 /// One node's clock is ahead: sometimes just within the limit, sometimes just beyond it, sometimes far beyond.
@@ -341,7 +352,9 @@ pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
             nodes(2, traffic::round_lives(0, draw.index).into_iter().chain([still.into()]).collect())
         }
         15 => return full_before_a_crash(),
-        10 | 16..MIXED => return through_the_ages(draw, Crashes::Anywhere),
+        10 | 30 => return many_lives(draw.index == 10, &mut draw.random),
+        31..=34 => return after_a_rest(draw.index),
+        16..MIXED => return through_the_ages(draw, Crashes::Anywhere),
         MIXED.. => return mixed(draw, Crashes::Anywhere),
         _ => crashes(draw),
     };
@@ -351,29 +364,61 @@ pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// A full count takes nodes to a round time, and then they crash. Each node's previous millisecond is a round distance
-/// before that time, or one more. So a block of time that the node has reserved on its disk is likely to end there.
+/// A full count takes nodes to a round time, and then they crash. Each node's earlier events are round distances before
+/// that time, or one more. So a block of time that the node has reserved on its disk is likely to end there.
 fn full_before_a_crash() -> Schedule {
     let mut steps: Vec<Entry> =
         (0..5).map(|node| Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) }.into()).collect();
     let mut clocks_ms = [START_MS; 5];
-    for (round, [short, long]) in (1..).zip([[50, 100], [500, 1_000], [5_000, 10_000]]) {
+    for (round, [one, other]) in (1_u64..).zip(BLOCKS_MS) {
         let at_ms = 60 * round - 50;
         // The first node fills one count for all the others, which saves events.
-        steps.push(burst(0, 252, at_ms + 1));
-        for (index, before_ms) in [1, short, short + 1, long + 1, long].into_iter().enumerate() {
-            let (node, clock_ms) = (n(index), round.cast_signed() * ROUND_MS - before_ms);
-            steps.push(Fault::Jump { node, at_ms, by_ms: clock_ms - clocks_ms[index] }.into());
-            clocks_ms[index] = clock_ms;
+        steps.push(burst(0, 251, at_ms + 1));
+        for (index, distances_ms) in [&[1][..], &one, &one, &other, &other].into_iter().enumerate() {
+            let node = n(index);
+            for (before_ms, at_ms) in distances_ms.iter().zip((at_ms..).step_by(2)) {
+                let clock_ms = round.cast_signed() * ROUND_MS - before_ms - i64::from(index % 2 == 1);
+                steps.push(Fault::Jump { node, at_ms, by_ms: clock_ms - clocks_ms[index] }.into());
+                steps.push(burst(index, 1, at_ms + 1));
+                clocks_ms[index] = clock_ms;
+            }
             if index > 0 {
-                steps.push(Entry::Ask { node: n(0), ask: Ask::Tell(node), at_ms: at_ms + 2 + index as u64 });
-                let events = [1, 50].into_iter().chain(40 + index as u64..44);
+                steps.push(Entry::Ask { node: n(0), ask: Ask::Tell(node), at_ms: at_ms + 14 + index as u64 });
+                let events = [50].into_iter().chain(40 + index as u64..44);
                 steps.extend(events.map(|after_ms| Entry::Ask { node, ask: Ask::Happen, at_ms: at_ms + after_ms }));
                 steps.push(traffic::restart(node, at_ms + 45));
             }
         }
     }
     Schedule { setup: run(5, Config { max_ahead_ms: 120_000 }), entries: steps }
+}
+
+/// A node whose clock stands still near the greatest time crashes up to 50 times. If it `tears` writes, each torn write
+/// is followed by a crash at the next sync, which may be part of a repair.
+fn many_lives(tears: bool, random: &mut Random) -> Schedule {
+    let (node, events) = (n(0), if tears { 80 } else { 51 });
+    let mut ask = |nth| Entry::Ask { node, ask: random.pick(&[Ask::Happen, Ask::Tell(n(1))]), at_ms: 4 * nth };
+    let mut steps: Vec<Entry> = (1..=events).map(&mut ask).collect();
+    steps.extend([0, 1].map(|node| Fault::Offset { node: n(node), by_ms: TOP_MS - START_MS }.into()));
+    steps.push(Fault::Freeze { node, span: Span::new(0, 2 * BUSY_MS) }.into());
+    steps.extend((1..events).step_by(if tears { 5 } else { 1 }).map(|nth| traffic::restart(node, 4 * nth + 2)));
+    for nth in (0..16).filter(|_| tears) {
+        let sync = 5 * nth + random.random_range(3..=4);
+        let when = if nth % 2 == 0 { When::BeforeSync(sync + 1) } else { When::AfterSync(sync + 1) };
+        steps.push(traffic::crash(node, When::BeforeSync(sync), Keep::FirstThenTorn(0)));
+        steps.push(traffic::crash(node, when, Keep::First(1 + usize::from(nth % 4 == 2))));
+    }
+    nodes(2, steps)
+}
+
+/// A node rests for nearly two minutes, and crashes in anything that it then does with its disk. Its clock goes back
+/// before the rest, or after the next event.
+fn after_a_rest(index: u64) -> Schedule {
+    let mut steps = vec![burst(0, 4, 1), burst(0, 1, 115_000), burst(0, 1, 115_010), burst(0, 1, 115_020)];
+    steps.push(Fault::Jump { node: n(0), at_ms: [5, 115_005][index as usize % 2], by_ms: -480_000 }.into());
+    let whens = [[When::Halfway(5), When::Unsynced(1)], [When::AfterSync(5), When::AfterSync(6)]];
+    steps.extend(whens[index as usize / 2 % 2].map(|when| traffic::crash(n(0), when, Keep::First(1))));
+    Schedule { setup: processes::Run::with(2, 116_000, 116_020, CONFIG), entries: steps }
 }
 
 /// Nodes crash, and clocks go back.

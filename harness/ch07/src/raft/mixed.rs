@@ -92,16 +92,61 @@ pub fn asked_after_a_return(draw: &mut Draw) -> Schedule<Consensus> {
     plan
 }
 
-/// One node is alone for most of the longest run. Then it must win: the only node that comes back lacks a command.
+/// Commands come alone, steadily or all at once, and every link loses one message at about that time.
+pub fn lossy_load(draw: &mut Draw) -> Schedule<Consensus> {
+    let (nodes, (times, every_ms)) = (three_or_five(draw), [(70, 12), (1, 0), (300, 0)][draw.index as usize % 3]);
+    let mut entries = vec![asks(1_000, times, every_ms)];
+    for (from, to) in (1..=nodes).flat_map(|from| (1..=nodes).map(move |to| (n(from), n(to)))) {
+        entries.extend((from != to).then(|| Fault::Lose { from, to, nth: about(draw, 17, 24) as u32 }.into()));
+    }
+    varied(draw, schedule(nodes, 1_600 + times * every_ms, entries), times, &[1_100])
+}
+
+/// A follower comes back while commands come faster than heartbeats, or after them and as late as the limits allow.
+pub fn busy_return(draw: &mut Draw) -> Schedule<Consensus> {
+    // The late return comes just after a round number of seconds, when a leader that rarely retries has just tried.
+    let (back_ms, ahead_ms) = if draw.index.is_multiple_of(2) { (14_630, 1_500) } else { (1_800, 200) };
+    let entries = vec![crash(600, Who::Follower, back_ms - 600), asks(back_ms - ahead_ms, 80, about(draw, 10, 16))];
+    schedule(three_or_five(draw), back_ms + MEND_MS + 100, entries)
+}
+
+/// Every node crashes in the middle of several writes while its log grows long, as in a compaction. Or each node has
+/// many lives, of which several end in a torn record. Messages from earlier lives arrive again.
+pub fn worn_disks(draw: &mut Draw) -> Schedule<Consensus> {
+    let (kept, is_long) = (draw.index as usize % 4, !draw.index.is_multiple_of(4));
+    let (asked, last_ms) = if is_long { (asks(700, 270, 3), 1_700) } else { (asks(700, 70, 40), 3_600) };
+    let mut entries = vec![asked, crash(last_ms, Who::Everybody, 40)];
+    for (node, to) in [(n(1), n(2)), (n(2), n(3)), (n(3), n(1))] {
+        let dies = |when, keep| Entry::from(Fault::Crash { node, when, back_after_ms: Some(5), keep });
+        if is_long {
+            entries.push(dies(When::Halfway(700), Keep::First(kept)));
+        } else {
+            let first = about(draw, 4, 8) as u32;
+            entries.extend([0, 5, 6, 12].map(|more| dies(When::BeforeSync(first + more), Keep::FirstThenTorn(0))));
+            entries.push(dies(When::Every(10, Span::new(3_400, 3_600)), Keep::Nothing));
+        }
+        let (nth, after_ms) = (about(draw, 1, 10) as u32, last_ms - 600);
+        entries.push(Fault::Duplicate { from: node, to, nth, after_ms }.into());
+    }
+    healed(3, last_ms + 100, entries)
+}
+
+/// Of the two nodes that remain, n3 lacks a command, so the other one must win. That node may have been alone for most
+/// of the longest run, like n3. Or it was cut off while n3 voted in a later term.
 pub fn lonely_heir(draw: &mut Draw) -> Schedule<Consensus> {
-    let back_ms = about(draw, 80_000, 86_000);
-    let entries = vec![
-        crash(600, Who::Follower, back_ms - 600),
-        asks(700, 1, 0),
-        crash(800, Who::Leader, FOR_GOOD_MS),
-        // The deadline for an election counts from the end of this fault.
-        Fault::Lossy { percent: 100, span: Span::new(800, back_ms) }.into(),
-    ];
+    let (lost_ms, is_long) = (ELECTION_MS + 500, draw.index % 4 != 3);
+    let back_ms = if is_long { about(draw, 80_000, 86_000) } else { lost_ms + ELECTION_MS + 100 };
+    let (side, from_ms) = if is_long { (vec![n(3)], 0) } else { (vec![n(2)], lost_ms) };
+    let apart = Fault::Partition { side, span: Span::new(from_ms, back_ms) }.into();
+    let mut entries = vec![apart, asks(ELECTION_MS, 1, 0), crash(lost_ms + 10, Who::Leader, FOR_GOOD_MS)];
+    if is_long {
+        // Overdue timers fire when a pause ends. So every node has just begun a timeout when the outage ends.
+        let pause = |(node, early_ms)| Fault::Pause { node, span: Span::new(back_ms - 3_000, back_ms - early_ms) };
+        entries.extend([(n(1), 300), (n(2), 300), (n(3), 20)].map(pause).map(Entry::from));
+    } else {
+        let down = [(3, 0, lost_ms), (1, lost_ms, 1), (2, lost_ms, 1)];
+        entries.extend(down.map(|(node, at_ms, for_ms)| crash(at_ms, Who::Node(n(node)), for_ms)));
+    }
     schedule(3, back_ms + ELECTION_MS + 100, entries)
 }
 

@@ -11,8 +11,8 @@ use super::judges::{
 };
 use super::laws::Law;
 use super::mixed::{
-    anywhere, asked_after_a_return, deaf_troublemaker, goes_on, is_sound, lonely_heir, long_repair, outage, rivals,
-    slow_conflict, turmoil,
+    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, goes_on, is_sound, lonely_heir, long_repair,
+    lossy_load, outage, rivals, slow_conflict, turmoil, worn_disks,
 };
 use super::schedules::{
     NARROW_FROM_MS, anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all,
@@ -70,8 +70,12 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise("an_old_leader_steps_down", 6, returning_leaders, steps_down, &[DEPOSED]),
         promise(
             "a_command_is_applied_by_every_node",
-            16,
-            |draw| if draw.index < 8 { nearly_calm(draw) } else { anywhere(draw, nearly_calm) },
+            13,
+            |draw| match draw.index {
+                0..6 => nearly_calm(draw),
+                6..10 => lossy_load(draw),
+                _ => anywhere(draw, nearly_calm),
+            },
             applied_soon,
             &[ELECTED, APPLIED],
         ),
@@ -126,7 +130,11 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise(
             "commands_survive_a_crash_of_every_node",
             19,
-            |draw| if draw.index < 18 { crashes_of_all(draw) } else { slow_crashes(draw) },
+            |draw| match draw.index {
+                0..14 => crashes_of_all(draw),
+                14..18 => worn_disks(draw),
+                _ => slow_crashes(draw),
+            },
             soundly!(recovers, &[]),
             &[APPLIED_AGAIN, WRITE_LOST],
         ),
@@ -158,10 +166,11 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "a_long_conflict_is_mended_in_time",
-            11,
+            12,
             |draw| match draw.index {
                 0 => slow_conflict(draw),
                 1 => long_conflict(draw),
+                8 | 11 => busy_return(draw),
                 _ => outage(draw),
             },
             goes_on,

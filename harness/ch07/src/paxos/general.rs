@@ -15,6 +15,9 @@ use super::schedules::{Entries, Schedule, crash, halfway, partition, propose, sc
 /// The latency in a run of [`ballots`], [`close_calls`] or [`echo`], in milliseconds.
 const HOP_MS: u64 = 5;
 
+/// A proposer, its partner, and how many ballots the proposer uses up before its turn.
+type Turn = (NodeId, NodeId, u64);
+
 /// Makes a request at each time and node. Values rise, fall or differ only in their high bits, often from an extreme.
 fn with_values(mut asks: Vec<(u64, NodeId)>, random: &mut Random) -> Entries {
     let (first, step) = (random.pick(&[0, 7, 1 << 31, u32::MAX]), random.pick(&[1, u32::MAX, 1 << 16]));
@@ -23,13 +26,27 @@ fn with_values(mut asks: Vec<(u64, NodeId)>, random: &mut Random) -> Entries {
     asks.into_iter().zip(0..).map(|((at_ms, node), nth)| propose(node, value(nth), at_ms)).collect()
 }
 
+/// A start that fills the disks. The first node uses up this many ballots, one in each life, and all nodes hear them.
+/// In a short start, the others also tear up to three records, each in another life. Returns when the start is over.
+fn wear(nodes: &[NodeId], ballots: u64, entries: &mut Entries, asks: &mut Vec<(u64, NodeId)>) -> u64 {
+    asks.extend((0..ballots).map(|nth| (10 + 3 * nth, nodes[0])));
+    entries.extend((0..ballots).map(|nth| crash(nodes[0], 11 + 3 * nth, Some(1))));
+    for nth in (1..=ballots as u32 / 3).filter(|_| ballots < 10) {
+        let (when, keep) = (When::BeforeSync(2 * nth), Keep::FirstThenTorn(0));
+        entries.extend(nodes[1..].iter().map(|&node| Fault::Crash { node, when, back_after_ms: Some(1), keep }.into()));
+    }
+    if ballots == 0 { 10 } else { 10 + 3 * ballots + 3 * HOP_MS }
+}
+
 /// Proposers take turns, each with a bare majority. One ballot succeeds, and only its proposer knows. The others are
 /// accepted by too few nodes. Nodes crash in and between the turns. In the end only a bare majority is up.
-pub fn ballots(draw: &mut Draw) -> Schedule {
+/// Before the first turn, `worn` ballots are used up.
+pub fn ballots(draw: &mut Draw, worn: u64) -> Schedule {
     let (mut nodes, random) = (some_nodes(draw), &mut draw.random);
     nodes.retain(|node| node.index() < 3 || draw.index.is_multiple_of(3));
     let (majority, success) = (nodes.len() / 2 + 1, random.pick(&[0, 1, 2, 2, 2, 3]));
-    let (mut entries, mut asks, mut at_ms) = (Entries::new(), Vec::new(), 10);
+    let (mut entries, mut asks) = (Entries::new(), Vec::new());
+    let mut at_ms = wear(&nodes, worn, &mut entries, &mut asks);
     for turn in 0..=success + random.pick(&[0, 0, 1, 2]) {
         let (quorum, until_ms) = (&nodes[..majority], at_ms + 6 * HOP_MS);
         // A node that is still busy with an earlier request may not begin a new ballot.
@@ -69,7 +86,8 @@ pub fn ballots(draw: &mut Draw) -> Schedule {
 
 /// Three nodes take turns, each with one partner. Only the last ballot can succeed, and its proposer then dies. So one
 /// fact that an acceptor must remember settles the outcome. The roles rotate, because node names often order ballots.
-pub fn close_calls(nth: usize, random: &mut Random) -> Schedule {
+/// Before the first turn, `worn` ballots are used up. Then the acceptor also restarts after a silence.
+pub fn close_calls(nth: usize, worn: u64, random: &mut Random) -> Schedule {
     let [a, b, c] = [[0, 1, 2], [2, 1, 0], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1]][nth % 6].map(NodeId::new);
     let (turns, silence_ms) = match nth {
         // The fact is a new ballot for an old value, a promise after a promise, or a promise after an acceptance.
@@ -84,17 +102,18 @@ pub fn close_calls(nth: usize, random: &mut Random) -> Schedule {
         // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 64, 65, 100 or 101.
         _ => (vec![(a, c, [62, 63, 98, 99][nth % 4])], 0),
     };
-    in_turns(&turns, silence_ms, b, random)
+    in_turns(&turns, silence_ms, [a, b, c], worn, random)
 }
 
-/// Plays these turns among three nodes, with a silence before the last turn, and then asks the node `next`. A turn is a
-/// proposer, its partner, and how many ballots the proposer uses up before the turn. The partner hears these ballots
-/// only if there is no other turn.
-fn in_turns(turns: &[(NodeId, NodeId, u64)], silence_ms: u64, next: NodeId, random: &mut Random) -> Schedule {
-    let (mut entries, mut asks, mut at_ms) = (Entries::new(), Vec::new(), 10);
+/// Plays these turns among three nodes, with a silence before the last turn, and then asks the second node.
+/// A partner hears the ballots that a turn uses up only if there is no other turn.
+fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, random: &mut Random) -> Schedule {
+    let (mut entries, mut asks) = (Entries::new(), Vec::new());
+    let mut at_ms = wear(&nodes, worn, &mut entries, &mut asks);
     for (turn, &(node, partner, wasted)) in turns.iter().enumerate() {
         let is_last = turn + 1 == turns.len();
         at_ms += if is_last { silence_ms } else { 0 };
+        entries.extend((is_last && silence_ms > 0 && worn > 0).then(|| crash(partner, at_ms - 2, Some(1))));
         let side = if node == partner { vec![node] } else { vec![node, partner] };
         if wasted > 0 {
             let when = When::Every(3, Span::new(at_ms + 1, at_ms + 3 * wasted));
@@ -109,9 +128,20 @@ fn in_turns(turns: &[(NodeId, NodeId, u64)], silence_ms: u64, next: NodeId, rand
         entries.extend((node != partner && silence_ms == 0).then(|| crash(partner, until_ms - 4, Some(1))));
         at_ms = until_ms;
     }
-    asks.push((at_ms + 1, next));
+    asks.push((at_ms + 1, nodes[1]));
     entries.extend(with_values(asks, random));
     in_hops(3, at_ms, entries)
+}
+
+/// A proposer crashes at one of its first syncs, perhaps when only its partner has accepted. In its next life it gets
+/// another value chosen with the third node, and dies. If it has reused its ballot, nothing says which value counts.
+pub fn second_life(nth: usize) -> Schedule {
+    let [node, partner, third] = [[0, 1, 2], [1, 2, 0], [2, 1, 0], [2, 0, 1]][nth % 4].map(NodeId::new);
+    let (when, [old, new]) = (When::BeforeSync(2 + nth as u32 % 3), [[7, 8], [8, 7]][nth / 2 % 2]);
+    let early = Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing };
+    let first = [propose(node, old, 10), partition(&[third], 0, 40), early.into(), crash(node, 36, Some(1))];
+    let second = [propose(node, new, 40), partition(&[partner], 40, 70), partition(&[node], 57, 70)];
+    in_hops(3, 70, first.into_iter().chain(second).chain([crash(node, 66, None), propose(third, 9, 71)]).collect())
 }
 
 /// A schedule in which every message takes exactly [`HOP_MS`].
@@ -196,10 +226,12 @@ pub fn missed(draw: &mut Draw, is_long: bool) -> Schedule {
     let mut asks = vec![(10, nodes[0]), (heal_ms + 1, asked)];
     // The last request must reach everybody, however many requests before it could not.
     let earlier = if is_long { [2, MOST_REQUESTS - 2, 0, 0][nth % 4] } else { 0 };
-    asks.extend((1..=earlier).map(|before| (heal_ms - 100 * before, asked)));
+    asks.extend((0..earlier).map(|before| (heal_ms - 1 - 100 * before, asked)));
     let mut entries = with_values(asks, &mut draw.random);
     if is_long {
         entries.push(partition(&nodes[nodes.len() / 2 + 1..], 0, heal_ms));
+        // The proposer has called the minority in vain hundreds of times when it decides.
+        entries.extend((nth % 4 == 3).then(|| partition(&nodes[..1], 0, heal_ms - 2 * DECISION_MS)));
     } else {
         let steps = [When::BeforeOutput(1), When::BeforeSync(3), When::BeforeSync(2), When::BeforeSync(4)];
         for (&node, &when) in nodes[1..].iter().zip(steps.iter().cycle().skip(nth)) {

@@ -33,7 +33,7 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
     vec![
         promise(
             "rivals_decide_the_same",
-            100,
+            80,
             |draw| rivalry(draw, &[Kind::Partition, Kind::OneWay, Kind::Flapping, Kind::Loss]),
             safe,
             &[RIVALS, CUT_OFF],
@@ -45,7 +45,7 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
             safe,
             &[RIVALS, OVERTAKEN, DUPLICATED],
         ),
-        promise("a_decision_outlives_every_crash", 139, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
+        promise("a_decision_outlives_every_crash", 185, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
         promise("a_minority_decides_nothing", 20, |draw| anything(draw, true), safe, &[CUT_OFF, DECIDED]),
         promise(
             "only_a_proposed_value_is_decided",
@@ -56,7 +56,7 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
         ),
         promise(
             "a_request_is_answered_once_messages_get_through",
-            36,
+            34,
             schedules::losses,
             answered,
             &[ANSWERED_LATE, LOST, CUT_OFF],

@@ -9,8 +9,8 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
-use super::general::{anything, ballots, close_calls, echo, missed};
+use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, Propose, Value};
+use super::general::{anything, ballots, close_calls, echo, missed, second_life};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -88,7 +88,7 @@ pub fn rivalry(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
         4 | 8 => return strangers(draw),
         _ if draw.index == 16 => return lasting(draw, 0),
         _ if draw.index >= 20 && !draw.index.is_multiple_of(5) && !kinds.contains(&Kind::Duplication) => {
-            return short(ballots(draw));
+            return short(ballots(draw, 0));
         }
         odd if odd % 2 == 1 => return moving_majorities(draw, kinds),
         _ => {}
@@ -241,7 +241,7 @@ fn orphans(draw: &mut Draw) -> Schedule {
 /// Nodes die forever, often as many as allowed, and often after they have started a ballot.
 pub fn survivors(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0..16 => ballots(draw),
+        0..16 => ballots(draw, 0),
         16 | 17 => outage(draw, 15_000 * (draw.index - 15), true),
         18 => overslept(draw),
         19 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 10, true),
@@ -275,7 +275,7 @@ pub fn stragglers(draw: &mut Draw) -> Schedule {
     match draw.index {
         0..4 => {}
         10 | 11 => return duel(draw),
-        20..23 => return ballots(draw),
+        20..23 => return ballots(draw, 0),
         30..40 => return missed(draw, draw.index < 34),
         _ => return anything(draw, draw.index % 4 == 1),
     }
@@ -295,7 +295,7 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         6..36 => turns(draw),
         40..48 => short(echo(draw)),
         64 => lasting(draw, 0),
-        65..80 => short(ballots(draw)),
+        65..80 => short(ballots(draw, 0)),
         80.. => second_attempt(draw),
         _ => rivalry(draw, &[Kind::Delay, Kind::Duplication, Kind::Loss]),
     }
@@ -350,13 +350,27 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => {}
         1..=4 => return long_ago(draw),
-        62..80 => return short(close_calls(draw.index as usize - 23, &mut draw.random)),
-        100..139 => return short(close_calls(draw.index as usize - 100, &mut draw.random)),
-        80.. => return witnesses(draw),
+        62..80 => return short(close_calls(draw.index as usize - 23, 0, &mut draw.random)),
+        100..139 => return short(close_calls(draw.index as usize - 100, 0, &mut draw.random)),
+        139.. => return short(used_disks(draw, draw.index as usize - 139)),
+        80..100 => return witnesses(draw),
         _ => return rivalry(draw, &[Kind::Crash]),
     }
     let (node, when) = (NodeId::new(2), When::At(33));
     late_accept(Some(Fault::Crash { node, when, back_after_ms: Some(2), keep: Keep::Nothing }))
+}
+
+/// The outcome depends on a disk that has a past: an earlier life, torn records, or a log that is due for compaction.
+fn used_disks(draw: &mut Draw, nth: usize) -> Schedule {
+    match nth {
+        0..12 => second_life(nth),
+        12..22 => close_calls(nth - 2, 9, &mut draw.random),
+        22..25 => close_calls(21, 3 * (nth as u64 - 21), &mut draw.random),
+        // The promise after an acceptance is about as many writes into the log as a usual limit allows.
+        25..41 => close_calls(14, [16, 32, 64, 100][nth % 4] - 2 - (nth as u64 - 25) / 4, &mut draw.random),
+        41 => close_calls(14, 252, &mut draw.random),
+        _ => ballots(draw, 6),
+    }
 }
 
 /// A bare majority decides, and later a majority that overlaps it as little as possible is asked. In between, the nodes
@@ -367,7 +381,9 @@ fn witnesses(draw: &mut Draw) -> Schedule {
     let majority = nodes.len() / 2 + 1;
     let ((first, rest), second) = (nodes.split_at(majority), &nodes[nodes.len() - majority..]);
     let (decided_ms, value) = (150, [0, u32::MAX, 7][draw.index as usize % 3]);
-    let wait_ms = draw.random.pick(&[100, 100, 1_000, 20_000]);
+    // A count of lives may wrap, and a log of lives may be compacted.
+    let many = [(84, 64), (88, 255), (92, 256), (96, MOST_CRASHES - 1)].into_iter().find(|(at, _)| *at == draw.index);
+    let wait_ms = many.map_or(draw.random.pick(&[100, 100, 1_000, 20_000]), |_| 7_000);
     // A log may be compacted only after hundreds of ballots.
     let change_ms = decided_ms + if draw.index == 99 { LONGEST_RUN_MS - DECISION_MS } else { wait_ms };
     let heal_ms = change_ms + 1_500;
@@ -380,7 +396,7 @@ fn witnesses(draw: &mut Draw) -> Schedule {
     ];
     for &node in first.iter().filter(|node| second.contains(node)) {
         entries.push(halfway(node, decided_ms, &mut draw.random));
-        let crashes = draw.random.random_range(1..=3);
+        let crashes = many.map_or(draw.random.random_range(1..=3), |(_, crashes)| crashes);
         entries.extend((1..=crashes).map(|nth| crash(node, change_ms - 20 * nth, Some(5))));
     }
     short(schedule(nodes.len(), heal_ms, entries))

@@ -196,11 +196,10 @@ impl Shared {
     fn bill(&self, region: Region, rows: &[Row]) -> ReplySeen {
         let values = rows.iter().map(|row| row.len() as u64).sum();
         let bytes = table::reply_bytes(1, values);
-        let home = self.catalog.home;
-        if region != home {
+        if region != self.catalog.home {
             self.stage.count(evidence::CROSSED);
         }
-        let picodollars = bytes * self.catalog.price(region, home);
+        let picodollars = bytes * self.catalog.price(region, self.catalog.home);
         ReplySeen { rows: rows.len() as u64, values, bytes, picodollars, came: None }
     }
 }
@@ -217,14 +216,12 @@ struct Flight {
 #[async_trait]
 impl Regions for Machines {
     async fn execute(&self, region: Region, subquery: Subquery) -> Result<Vec<Row>, RegionError> {
-        let shared = &self.shared;
-        let stage = &shared.stage;
+        let (shared, stage) = (&self.shared, &self.shared.stage);
         stage.enter().await;
         let lane = stage.lane("planner");
         let label = format!("{}: {}", show(&subquery.partitions), Words(&subquery.select, &subquery.filter));
         let message = stage.send(lane, stage.lane(&region.to_string()), label);
-        let at_ms = stage.now_ms();
-        let fault = shared.fault(region);
+        let (at_ms, fault) = (stage.now_ms(), shared.fault(region));
         let nth = {
             let mut books = shared.books();
             books.push(SubquerySeen { region, subquery: subquery.clone(), at_ms, failed_ms: None, reply: None });

@@ -44,8 +44,9 @@ use serde::{Deserialize, Serialize};
 /// rows. A query has 0 to 10 conditions, and 0 to 10 columns or aggregates. A planner gets at most 80 queries, at any
 /// times within 100 days. A byte costs at most 10,000,000,000 p$. [`Catalog::answers_within_ms`] is 5 to 60,000, and
 /// home may be the slowest region. Any number of regions may fail. A deadline is any `u64`, but every query must end
-/// within 200 seconds. A subquery may be sent 1 ms after it is due, but at the start only if no region is too slow
-/// because of that. An error must be true when it is returned.
+/// within 200 seconds. A subquery may be sent 1 ms after it is due, but at the start only if that makes no region too
+/// slow for the first subqueries. Until 1 ms after a region has failed, it may still be asked for partitions that it
+/// did not owe. An error must be true when it is returned.
 #[async_trait]
 pub trait QueryPlanner: Send + Sync + 'static {
     /// Creates a planner in the region [`Catalog::home`]. The catalog and the table do not change.

@@ -72,8 +72,7 @@ impl fmt::Display for Entry {
         match self {
             Entry::Partition { id, rows, replicas } => {
                 let replicas: Vec<String> = replicas.iter().map(ToString::to_string).collect();
-                write!(out, "partition {} has {} in ", id.0, plural(rows.len() as u64, "row"))?;
-                out.write_str(&replicas.join(" and "))
+                write!(out, "partition {} has {} in {}", id.0, plural(rows.len() as u64, "row"), replicas.join(" and "))
             }
             Entry::Alike { first, count, rows, replicas } => {
                 let replicas: Vec<String> = replicas.iter().map(ToString::to_string).collect();

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Judge, Promise};
-
 use render::explain::plural;
 
 use super::cloud::show;
@@ -228,8 +227,7 @@ fn answer(seen: &Seen, _: &mut Evidence) -> Verdict {
 
 /// Checks that a query got the answer of a single machine.
 pub fn answered(seen: &Seen, query: &QuerySeen) -> Verdict {
-    let expected = expected(seen, query);
-    let got = &query.outcome;
+    let (expected, got) = (expected(seen, query), &query.outcome);
     if matches!(got, Outcome::Returned(Ok(rows)) if table::same(rows, &expected)) {
         return Ok(());
     }

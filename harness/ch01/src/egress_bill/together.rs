@@ -19,12 +19,18 @@ pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     at_once(seen, counts)?;
     // With several queries at the same time, a subquery could belong to any of them.
     if seen.starts_ms.len() > 1 {
-        return Ok(());
+        let home_ms = seen.catalog.answers_within_ms[&seen.catalog.home];
+        let home_will_do = seen.others.iter().all(|(other, _)| other.query.deadline_ms >= home_ms);
+        return if home_will_do && !seen.dead.contains(&seen.catalog.home) { at_home(seen, counts) } else { Ok(()) };
+    }
+    let bill = if seen.subqueries.iter().any(|sub| sub.failed_ms.is_some()) { detour_bill } else { bill };
+    // Callers of the same query may learn of a failure at different times.
+    if seen.callers > 1 {
+        return [results_only, bill].iter().try_for_each(|rule| rule(seen, counts));
     }
     if matches!(query.outcome, Outcome::Returned(Err(_))) {
         refused(seen, counts)?;
     }
-    let bill = if seen.subqueries.iter().any(|sub| sub.failed_ms.is_some()) { detour_bill } else { bill };
     [eligible, at_home, results_only, detours, bill].iter().try_for_each(|rule| rule(seen, counts))
 }
 
@@ -35,7 +41,8 @@ fn from_outside(seen: &Seen, query: &QuerySeen, dead: &BTreeSet<Region>) -> Verd
         let Some(held) = seen.catalog.replicas.get(&id) else { return false };
         let within_ms = |region| seen.catalog.answers_within_ms[region];
         let lost_ms: u64 = held.intersection(dead).map(|region| within_ms(region) + GRAIN_MS).sum();
-        let too_slow = |region| lost_ms + within_ms(region) > query.query.deadline_ms;
+        // The first subquery may have been sent late, too.
+        let too_slow = |region| lost_ms + lost_ms.min(GRAIN_MS) + within_ms(region) > query.query.deadline_ms;
         held.is_subset(dead) || error == QueryError::TooLate(id) && held.difference(dead).all(too_slow)
     };
     if !matches!(query.outcome, Outcome::Returned(Err(error)) if explained(error)) {

@@ -120,8 +120,7 @@ async fn ask(stage: Stage, planner: Arc<dyn QueryPlanner>, query: Query, after_m
     if after_ms > 0 {
         sleep(Duration::from_millis(after_ms)).await;
     }
-    let lane = stage.lane("planner");
-    let began_ms = stage.now_ms();
+    let (lane, began_ms) = (stage.lane("planner"), stage.now_ms());
     let words = Words(&query.select, &query.filter).to_string();
     stage.note(lane, Tone::Plain, format!("query: {words}"));
     let wait = stage.waiting(format!("the query for {words}"));

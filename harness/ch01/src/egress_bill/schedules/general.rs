@@ -9,7 +9,10 @@ use super::super::contract::{Aggregate::*, Column::*, Comparison::*, *};
 use super::super::plan::Entry;
 use super::super::table::Stored;
 use super::Schedule;
-use super::regions::{COLUMNS, World};
+use super::regions::{COLUMNS, World, full};
+
+/// Ages of a planner at which a 32-bit clock of microseconds or milliseconds is about to overflow, or has long done so.
+const AGES_MS: [u64; 5] = [(1 << 31) / 1_000, (1 << 32) / 1_000, (1 << 31) - 1, (1 << 32) - 1, 99 * 86_400_000];
 
 /// Any run within the limits. The expensive extremes come by index, so that every seed has the same number of them.
 pub fn anything(draw: &mut Draw) -> Schedule {
@@ -17,11 +20,13 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         4 | 22 => return blip(draw),
         8 | 10 | 26 | 28 => return last_resort(draw),
         14 => return twins(draw),
+        17 | 35 => return stranded(draw),
+        _ if draw.index % 54 == 33 => return costly_detour(draw),
+        _ if draw.index % 43 == 20 && draw.index % 172 != 63 => return outage(draw),
         _ => {}
     }
     let (empty, quick) = (draw.index % 18 == 15, draw.index.is_multiple_of(4));
     let (large, queries) = (draw.index % 11 == 5, if draw.index % 43 == 20 { 79 } else { 0 });
-    let earlier = draw.index.is_multiple_of(2);
     let mut world = single(draw, large);
     let mut asked = query(&mut world);
     world.entries.retain(|entry| !(empty && matches!(entry, Entry::Partition { .. })));
@@ -33,7 +38,6 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         }
     }
     let (before, beside) = match world.random.random_range(0..8) {
-        _ if queries > 0 && earlier => (queries, 0),
         _ if queries > 0 => (0, queries),
         0 | 1 => (world.random.pick(&[1, 2, 5]), 0),
         2 | 3 => (world.random.pick(&[0, 0, 1]), world.random.pick(&[1, 2, 3])),
@@ -56,13 +60,58 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         let query = similar(&mut world, &asked);
         world.entries.push(Entry::Beside { query, after_ms });
     }
-    // Clocks that count microseconds or milliseconds in 32 bits overflow during the query, or long before it.
-    let until_ms = world.random.pick(&[(1 << 32) / 1_000, (1 << 31) - 1, (1 << 32) - 1, 99 * 86_400_000]);
+    let until_ms = world.random.pick(&AGES_MS);
     world.entries.extend(world.random.random_bool(0.25).then_some(Entry::Idle { until_ms }));
     world.ask(asked.filter, asked.select, asked.deadline_ms)
 }
 
-/// Home fails, then the cheap region. The last region has just enough time, or all regions are as slow as they may be.
+/// A region that others can replace is down for as many queries as possible: earlier ones, or all at the same time.
+fn outage(draw: &mut Draw) -> Schedule {
+    let (round, mut world) = (draw.index / 43, World::new(draw));
+    let region = if round % 4 == 0 { world.home } else { world.cheap };
+    world.partitions(3..=4, &[region, world.dear]);
+    world.partition(&[world.dear], |_, _| Vec::new());
+    let query = Query { filter: Vec::new(), select: Select::Rows(vec![Order, Cents]), deadline_ms: 200_000 };
+    if round % 2 == 1 {
+        world.down(region);
+        world.entries.push(Entry::Crowd { others: 79 });
+        return world.ask_anything(query.deadline_ms);
+    }
+    for (times, silent) in [(39, false), (40, true)] {
+        world.entries.push(Entry::Earlier { query: query.clone(), times, down: Some((region, silent)), quick: true });
+    }
+    world.ask(query.filter, query.select, query.deadline_ms)
+}
+
+/// Home fails, and the other replica is just too slow. Its region may fail later, while the third region is still busy.
+fn stranded(draw: &mut Draw) -> Schedule {
+    let (round, mut world) = (draw.index as usize / 18, regions(draw));
+    let (home, slow, busy) = (world.home, world.cheap, world.dear);
+    let slow_ms = world.within_ms(home).max(20);
+    world.setup.answers_within_ms.extend([(slow, slow_ms), (busy, slow_ms)]);
+    [&[home, slow][..], &[slow], &[busy]].into_iter().for_each(|held| world.partition(held, full));
+    world.entries.push(Entry::Faulty(home, Fault::RefusesAfter(QUICK_MS)));
+    world.entries.extend((round % 3 != 2).then_some(Entry::Faulty(slow, Fault::RefusesAfter(slow_ms / 2))));
+    world.entries.push(Entry::Idle { until_ms: AGES_MS[round % AGES_MS.len()] });
+    world.ask_anything(slow_ms + round as u64 % 2)
+}
+
+/// The worst case for the bill. Two regions with almost the same price may each reply before and after home fails,
+/// although one reply would have been enough. A fifth reply is too much.
+fn costly_detour(draw: &mut Draw) -> Schedule {
+    let mut world = World::new(draw);
+    let (home, cheap, dear) = (world.home, world.cheap, world.dear);
+    world.setup.prices.iter_mut().for_each(|price| price.picodollars = 100 + u64::from(price.from == dear));
+    for held in [&[cheap, dear][..], &[dear], &[home, dear]] {
+        world.partition(held, |random, from| full(random, from)[..1].to_vec());
+    }
+    table(&mut world, &[&[home, cheap, dear]], true);
+    world.down(home);
+    world.ask(Vec::new(), Select::Groups { by: None, of: vec![Count] }, 200_000)
+}
+
+/// Home fails, then the cheap region. The last region has just enough time or just too little, or all regions are as
+/// slow as they may be.
 fn last_resort(draw: &mut Draw) -> Schedule {
     let (round, mut world) = (draw.index / 9, regions(draw));
     let (slow, large, all) = (round % 3 == 0, round % 9 == 1, [world.home, world.cheap, world.dear]);
@@ -77,8 +126,8 @@ fn last_resort(draw: &mut Draw) -> Schedule {
     let Query { filter, select, .. } = query(&mut world);
     // Every needless reply shows in the bill if the result is a single row.
     let select = if large { Select::Groups { by: None, of: vec![Count] } } else { select };
-    let spare_ms = if large { 3 } else { world.random.pick(&[0, 0, 0, 2]) };
-    world.ask(filter, select, if slow && round % 2 == 0 { u64::MAX } else { needed_ms + spare_ms })
+    let deadline_ms = needed_ms - 1 + if large { 4 } else { world.random.pick(&[1, 1, 0, 3]) };
+    world.ask(filter, select, if slow && round % 2 == 0 { u64::MAX } else { deadline_ms })
 }
 
 /// Queries that differ from the main query in a single detail, before it or at the same time.
@@ -159,7 +208,8 @@ fn regions(draw: &mut Draw) -> World<'_> {
 /// Regions, a table and faults. In most tables every partition has several replicas, so that detours are possible.
 fn single(draw: &mut Draw, large: bool) -> World<'_> {
     let (cascade, stalls) = (draw.index % 6 == 1, draw.index.is_multiple_of(3));
-    let mut world = regions(draw);
+    // Home fades only for a planner that sends it several subqueries.
+    let (home_fades, mut world) = (draw.index % 18 == 11, regions(draw));
     let (home, one, other) = (world.home, world.cheap, world.dear);
     let (all, abroad) = ([home, one, other], [one, other]);
     let places: [&[Region]; 9] =
@@ -174,6 +224,7 @@ fn single(draw: &mut Draw, large: bool) -> World<'_> {
         if world.random.random_bool(often) {
             let fades = region != home && world.random.random_bool(fading);
             let down = if stalls && region != home { Fault::Stalls { refuses: !silent } } else { Fault::down(silent) };
+            let down = if home_fades && region == home { Fault::Fades { silent: true } } else { down };
             world.entries.push(Entry::Faulty(region, if fades { Fault::Fades { silent } } else { down }));
         }
     }
@@ -206,6 +257,7 @@ fn table(world: &mut World<'_>, places: &[&[Region]], large: bool) {
         world.partition(held, |random, from| rows(random, from, size));
     }
     if large {
+        let count = world.entries.iter().filter(|entry| matches!(entry, Entry::Partition { .. })).count() as u32;
         let replicas = world.random.pick(places).iter().map(|region| world.replica(*region)).collect();
         let (first, rows) = (PartitionId(world.first.wrapping_add(count + 1)), rows(world.random, 100_000, 3));
         world.entries.push(Entry::Alike { first, count: 300 - count, rows, replicas });

@@ -125,8 +125,7 @@ pub fn scattered(draw: &mut Draw) -> Schedule {
     }
     if customers {
         let of = if who { Vec::new() } else { vec![Aggregate::Count, PLAIN[2], Aggregate::Count] };
-        let select = Select::Groups { by: Some(Column::Customer), of };
-        return world.ask(Vec::new(), select, deadline_ms);
+        return world.ask(Vec::new(), Select::Groups { by: Some(Column::Customer), of }, deadline_ms);
     }
     let select = match world.random.random_range(0..4) {
         _ if bare => Select::Rows(Vec::new()),
@@ -198,8 +197,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
             rows
         });
     }
-    let max = Aggregate::Max(Column::Cents);
-    let average = Aggregate::Average(Column::Cents);
+    let (max, average) = (Aggregate::Max(Column::Cents), Aggregate::Average(Column::Cents));
     // Another promise checks sums of the largest amounts.
     let from = if extreme { vec![PLAIN[2], max] } else { vec![PLAIN[0], PLAIN[1], PLAIN[2], max, average] };
     let mut select = groups(world.random, &from);
@@ -241,8 +239,7 @@ pub fn large_sums(draw: &mut Draw) -> Schedule {
     }
     let by = if world.random.random_bool(0.5) { Some(Column::Country) } else { None };
     let amount = if world.random.random_bool(0.5) { Aggregate::Average } else { Aggregate::Sum };
-    let of = vec![amount(Column::Cents), Aggregate::Count];
-    world.ask(Vec::new(), Select::Groups { by, of }, PATIENT_MS)
+    world.ask(Vec::new(), Select::Groups { by, of: vec![amount(Column::Cents), Aggregate::Count] }, PATIENT_MS)
 }
 
 /// Every partition has two or three replicas. Some queries leave out the order number, so that rows are equal. In every

@@ -36,8 +36,9 @@ use serde::{Deserialize, Serialize};
 ///   end's goodbye, and only if the goodbye does not come in the middle of a message. A stream that just ends is
 ///   [`ChannelError::Truncated`].
 /// - **No silent end.** Once `open` or `receive` has failed, every later call fails, too. The other end gets the TLS
-///   alert for the failure, if TLS has one, and the end of the stream. This holds even if the channel is dropped at
-///   once. Messages that came before the failure may be received first, or be lost.
+///   alert for the failure, if TLS has one, and the end of the stream. If TLS has none, a goodbye may come instead.
+///   This holds even if the channel is dropped at once. Messages that came before the failure may be received first, or
+///   be lost.
 ///
 /// `open` and `receive` return within 10 ms of the last byte that they need. A failure is reported to the other end
 /// within 10 ms.

@@ -123,6 +123,9 @@ impl Part {
                 Entry::Poses { what: Pose::ExpiredIssuer, .. } => credentials.authorities.push(renewed_authority()),
                 Entry::UpdatesKeys { who } if who == side => manner.updates_keys = true,
                 Entry::SecondHello => manner.one_group = true,
+                Entry::ShortChains => {
+                    (manner.short_chain, credentials.authorities) = (true, credentials.chain.split_off(1))
+                }
                 Entry::SealsApart { from, bytes } if from == side => manner.apart_bytes = bytes,
                 Entry::Vouched { who } if who == side => credentials = strange.credentials(),
                 Entry::Vouched { .. } => manner.trusts_strangers = true,

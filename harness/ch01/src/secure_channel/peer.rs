@@ -33,6 +33,8 @@ pub struct Manner {
     pub updates_keys: bool,
     /// Whether this end, a server, accepts only the group that TLS 1.3 requires of everybody.
     pub one_group: bool,
+    /// Whether this end trusts the issuer directly, and shows only its own certificate.
+    pub short_chain: bool,
     /// Whether this end trusts only the strangers' authority.
     pub trusts_strangers: bool,
     /// Whether this end connects again after the session, with only an untrusted certificate.
@@ -276,6 +278,7 @@ fn shown(side: Side, manner: Manner) -> Arc<SingleCertAndKey> {
     match manner.pose {
         Some(Pose::Impostor) => key = strange.credentials().key,
         Some(Pose::Forged) => *chain[0].last_mut().expect("it ends with its signature") ^= 1,
+        _ if manner.short_chain => chain.truncate(1),
         _ => {}
     }
     let chain = chain.into_iter().map(CertificateDer::from).collect();
@@ -296,6 +299,8 @@ fn authorities(manner: Manner) -> Arc<RootCertStore> {
     let mut store = RootCertStore::empty();
     let trusted = if manner.trusts_strangers || manner.pose == Some(Pose::Refuses) {
         vec![strange_authority()]
+    } else if manner.short_chain {
+        Identity::Bank.credentials().chain.split_off(1)
     } else {
         Identity::Bank.credentials().authorities
     };

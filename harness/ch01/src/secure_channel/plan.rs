@@ -94,6 +94,8 @@ pub enum Entry {
     Lacks { who: Side, what: Lack },
     /// The end under test trusts two authorities. The one with this number, counted from 1, vouches for the other end.
     TrustsTwo { who: Side, vouches: usize },
+    /// Both ends trust their issuer directly, and each chain is a single certificate.
+    ShortChains,
     /// The attacker tampers with the stream.
     Tampers { from: Side, place: Place, tamper: Tamper },
     /// The wire splits the bytes into pieces.
@@ -233,6 +235,7 @@ impl fmt::Display for Entry {
                     who.other()
                 )
             }
+            Entry::ShortChains => write!(out, "both ends trust their issuer directly, and show only one certificate"),
             Entry::Tampers { from, place, tamper } => {
                 let what = match (place, from) {
                     (Place::Message(nth), from) => format!("message {nth} of the {from}"),

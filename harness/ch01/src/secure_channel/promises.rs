@@ -45,12 +45,18 @@ pub fn all() -> Vec<Promise<Between>> {
         promise!("a_clean_close_ends_one_direction", 10, closes, [clean_close, arrive_in_time], [LATE]),
         promise!("a_cut_stream_is_not_a_clean_end", 16, cuts, [truncation, says_so], [CUT, TRUNCATED]),
         promise!("nothing_readable_is_on_the_wire", 2, secrets, [], [DELIVERED, CUT]),
-        promise!("a_server_of_another_authority_is_refused", 6, strange_servers, [refusal], [REFUSED, OPENED]),
-        promise!("a_server_of_another_name_is_refused", 7, other_names, [refusal], [REFUSED, OPENED]),
-        promise!("an_expired_certificate_is_refused", 7, expired, [refusal], [REFUSED, OPENED]),
-        promise!("a_client_without_a_certificate_is_refused", 3, nameless_clients, [refusal], [REFUSED, OPENED]),
-        promise!("a_client_of_another_authority_is_refused", 6, strange_clients, [refusal], [REFUSED, OPENED]),
-        promise!("older_protocol_versions_are_refused", 3, old_versions, [refusal], [REFUSED, OPENED]),
+        promise!("a_server_of_another_authority_is_refused", 6, strange_servers, [refusal, says_so], [REFUSED, OPENED]),
+        promise!("a_server_of_another_name_is_refused", 7, other_names, [refusal, says_so], [REFUSED, OPENED]),
+        promise!("an_expired_certificate_is_refused", 7, expired, [refusal, says_so], [REFUSED, OPENED]),
+        promise!(
+            "a_client_without_a_certificate_is_refused",
+            3,
+            nameless_clients,
+            [refusal, says_so],
+            [REFUSED, OPENED]
+        ),
+        promise!("a_client_of_another_authority_is_refused", 6, strange_clients, [refusal, says_so], [REFUSED, OPENED]),
+        promise!("older_protocol_versions_are_refused", 3, old_versions, [refusal, says_so], [REFUSED, OPENED]),
         promise!(
             "a_failed_handshake_never_falls_back_to_plain_text",
             8,
@@ -312,14 +318,21 @@ fn limit_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
 
 /// Whether TLS has an alert for an end with this pose, and that end can read it.
 fn hears_an_alert(side: Side, pose: Pose) -> bool {
-    matches!((pose, side), (Pose::Stranger | Pose::Nameless, _) | (Pose::OldVersion, Side::Client))
+    match pose {
+        Pose::Stranger | Pose::Nameless | Pose::Impostor | Pose::Forged => true,
+        Pose::Expired | Pose::Early | Pose::ExpiredIssuer => true,
+        // With an invalid name, no handshake begins.
+        Pose::OtherName { asked } => !asked.contains(' '),
+        Pose::OldVersion => side == Side::Client,
+        _ => false,
+    }
 }
 
 fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for side in seen.ours() {
         let it = seen.at(side);
-        let failed = it.refused() || matches!(it.end, Some(Err(_)));
-        if !failed {
+        // Either the end has not failed, or it could not even be created.
+        if it.told.is_none() {
             continue;
         }
         counts.count(TOLD);
@@ -332,6 +345,9 @@ fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
         }
         let why = match seen.pose(side.other()) {
             Some(pose) if !hears_an_alert(side.other(), pose) => Some(format!("the {} {pose}", side.other())),
+            _ if seen.entries.iter().any(|entry| matches!(entry, Entry::Lacks { .. })) => {
+                Some("the credentials can't be used".to_owned())
+            }
             _ if it.had_closed() => Some("the session failed after `close`".to_owned()),
             _ if matches!(it.end, Some(Err(ChannelError::TooLong { .. }))) => Some("a message was too long".to_owned()),
             // The other end may fail first, or have other keys.

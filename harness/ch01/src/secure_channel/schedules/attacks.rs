@@ -20,19 +20,25 @@ fn posing(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
     if is_attacked(draw) {
         entries.push(Entry::Poses { who, what });
     }
+    if draw.index % 3 == 1 {
+        // A refusal must work in an unusual handshake, too.
+        entries.extend([
+            Entry::Pieces { from: who, bytes: 7, every_ms: 0 },
+            Entry::TrustsTwo { who: who.other(), vouches: 1 },
+        ]);
+        entries.extend((who == Side::Server).then_some(Entry::SecondHello));
+    }
     Plan { setup: setup(draw, Cast::Only(who.other())), entries }
 }
 
-/// A peer that no trusted authority vouches for, or that has copied or forged its certificate. Half of the time the
+/// A peer that no trusted authority vouches for, or that has copied or forged its certificate. Sometimes the
 /// stranger's authority vouches for the end under test, too. In one schedule the end under test trusts no authority at
-/// all.
+/// all, not even the issuer that it shares with its peer.
 fn strangers(draw: &mut Draw, who: Side) -> Schedule {
     let mut plan =
         posing(draw, &[Pose::Stranger, Pose::Impostor, Pose::Stranger, Pose::Forged].map(|what| (who, what)));
-    if draw.index % 2 == 1 {
-        plan.entries.push(Entry::Vouched { who: who.other() });
-    }
     match draw.index {
+        1 | 3 => plan.entries.push(Entry::Vouched { who: who.other() }),
         2 => plan.entries.push(Entry::Returns { who }),
         5 => plan.entries.push(Entry::Lacks { who: who.other(), what: Lack::Authorities }),
         _ => {}

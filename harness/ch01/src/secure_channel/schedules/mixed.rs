@@ -95,6 +95,7 @@ pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
         });
     }
     entries.extend(rare_tls(draw, who.other()));
+    entries.extend((draw.index % 8 >= 4).then_some(Entry::ShortChains));
     Plan { setup, entries }
 }
 
@@ -106,6 +107,10 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
     let at_ms = BEGIN_MS + draw.random.pick(&[0, 200, 200, SILENCE_MS]);
     setup.closer = if at_ms > BEGIN_MS { draw.random.pick(&[who, from, from]) } else { from };
     let (mut bytes, good) = (draw.random.pick(&EDGES), draw.random.pick(&[0, 1, 3]));
+    if harm == Harm::Boast && draw.index % 4 == 1 {
+        // A limit of zero is a limit, too.
+        bytes = 0;
+    }
     let mut entries = Vec::from_iter((good > 0).then(|| says(from, at_ms, good, bytes)));
     let tampers = |tamper| Entry::Tampers { from, place: Place::Message(good + 1), tamper };
     let stops = Pose::StopsAfter { bytes: draw.random.pick(&[1, LENGTH_BYTES + bytes - 1]) };

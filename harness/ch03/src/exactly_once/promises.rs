@@ -85,11 +85,12 @@ fn in_time<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
     for (place, asked, request) in seen.requests() {
         let Either::Second(Request { tag, deposit }) = request else { continue };
         let (node, asked_ms) = (asked.node, asked.at_ms());
-        // Until the first crash or duplicate, no node can tell the run from a fault-free one.
+        // Until the first crash, duplicate or delay, no node can tell the run from a fault-free one.
         let is_later = |fault: &Fault| match *fault {
             Fault::Crash { when: When::At(ms), .. } | Fault::Duplicate { after_ms: ms, .. } => {
                 ms > asked_ms + PROMPT_MS
             }
+            Fault::SlowLink { span, .. } => span.from_ms > asked_ms + PROMPT_MS,
             _ => false,
         };
         let (due_ms, calm) = match seen.faults.iter().all(is_later) {

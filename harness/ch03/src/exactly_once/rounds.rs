@@ -97,13 +97,12 @@ fn network(random: &mut Random, clients: usize, round: Span) -> Fault {
 fn crashes(random: &mut Random, node: NodeId, round: Span, restarts: &[u64], at_steps: bool) -> Vec<Fault> {
     let (Span { from_ms, until_ms }, times) = (round, random.pick(restarts));
     let at_ms = random.pick(&[from_ms + 12, from_ms + 25, from_ms + 200, until_ms - 20]);
-    let longest_ms = if node == server() { until_ms - at_ms } else { 10 };
     let nth = random.pick(&[3, 10, 70]);
     let nth = random.random_range(1..=nth);
     let steps = [When::BeforeSync(nth), When::AfterSync(nth), When::BeforeSend(nth), When::Halfway(from_ms)];
     let crashes = [
         (from_ms > SHORT_MS, When::Every(2, Span::new(from_ms.saturating_sub(2 * times), from_ms)), 1),
-        (true, When::At(at_ms), random.pick(&[1, longest_ms])),
+        (true, When::At(at_ms), random.pick(&[1, until_ms - at_ms])),
         (at_steps, random.pick(&steps), 1),
     ];
     let crash = |(is_allowed, when, down_ms)| {

@@ -45,7 +45,12 @@ fn swarm(draw: &mut Draw, clients: usize, kinds: &[Kind]) -> Vec<Fault> {
 }
 
 fn crash(node: NodeId, when: When) -> Fault {
-    Fault::Crash { node, when, back_after_ms: Some(5), keep: Keep::Nothing }
+    crash_keeping(node, when, Keep::Nothing)
+}
+
+/// A crash of which some unsynced writes survive.
+fn crash_keeping(node: NodeId, when: When, keep: Keep) -> Fault {
+    Fault::Crash { node, when, back_after_ms: Some(5), keep }
 }
 
 /// One client is asked for some deposits, at once and later, under the given `faults` and random faults of these kinds.
@@ -151,7 +156,7 @@ fn old_age(draw: &mut Draw, node: NodeId) -> Schedule {
 /// deposits that a server with a log must compact it.
 fn crashes_halfway(draw: &mut Draw) -> Schedule {
     let keep = Keep::First(1 + draw.index as usize % 3);
-    let halfway = |at_ms| Fault::Crash { node: server(), when: When::Halfway(at_ms), back_after_ms: Some(5), keep };
+    let halfway = |at_ms| crash_keeping(server(), When::Halfway(at_ms), keep);
     let crashes = (0..4).map(|nth| halfway(nth * draw.random.random_range(300..=500))).collect();
     let mut schedule = schedule(draw, 1, 15_000, &[(10, LARGE..LARGE + 120)], crashes);
     schedule.setup.extra = 1;
@@ -165,7 +170,7 @@ fn crashes_at_syncs(draw: &mut Draw) -> Schedule {
     for nth in (1..=100).filter(|_| draw.random.random_bool(0.5)).collect::<Vec<_>>() {
         let whole = draw.random.random_range(0..=2);
         let keep = if draw.random.random_bool(0.5) { Keep::First(whole) } else { Keep::FirstThenTorn(whole) };
-        crashes.push(Fault::Crash { node: server(), when: When::BeforeSync(nth), back_after_ms: Some(5), keep });
+        crashes.push(crash_keeping(server(), When::BeforeSync(nth), keep));
     }
     let mut schedule = schedule(draw, 1, 15_000, &[(10, 100..160)], crashes);
     // With one request at a time, there are few writes per sync.
@@ -198,7 +203,7 @@ fn crowd(draw: &mut Draw, every_ms: u64) -> Schedule {
 
 /// The most clients use their whole windows, and the answers are lost for a while. Later they use their windows again,
 /// and duplicates of their first messages arrive. If `mortal` is at least 1, the server crashes while the answers are
-/// lost. If it is 2, all clients also restart at once before their last requests.
+/// lost, and again between two writes. If it is 2, all clients also restart at once before their last requests.
 fn troubled_crowd(draw: &mut Draw, mortal: usize) -> Schedule {
     let clients: Vec<NodeId> = (1..=MOST_CLIENTS).map(NodeId::new).collect();
     // The first request is over by then, so a client that needs a session has one.
@@ -206,6 +211,7 @@ fn troubled_crowd(draw: &mut Draw, mortal: usize) -> Schedule {
     let again_ms = lost.until_ms + PATIENCE_MS + 100;
     let mut faults = vec![Fault::OneWay { from: vec![server()], to: clients.clone(), span: lost }];
     faults.extend((mortal > 0).then(|| crash(server(), When::At(lost.from_ms + PROMPT_MS))));
+    faults.extend((mortal > 0).then(|| crash_keeping(server(), When::Halfway(lost.from_ms), Keep::First(1))));
     for from in clients {
         faults.extend((mortal > 1).then(|| crash(from, When::At(again_ms - 10))));
         let after_ms = again_ms + draw.random.pick(&[0, PROMPT_MS]);
@@ -231,7 +237,7 @@ pub fn several_clients(draw: &mut Draw) -> Schedule {
 }
 
 /// A client crashes once or several times, and is asked for a deposit in each life, often for the same amount.
-/// Meanwhile its clock stands still or is set back. Duplicates of the first messages in both directions arrive around
+/// Meanwhile all clocks stand still or are set back. Duplicates of the first messages in both directions arrive around
 /// its restart, or the server crashes before anything is on its disk, or both. The client may also crash while it
 /// records its restart, and leave a torn record.
 pub fn new_lives(draw: &mut Draw) -> Schedule {
@@ -269,20 +275,25 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
         faults.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::FirstThenTorn(0) });
     }
     let heal_ms = back_ms + 100;
-    faults.push(match draw.index.is_multiple_of(2) {
+    faults.extend([node, server()].map(|node| match draw.index.is_multiple_of(2) {
         true => Fault::Freeze { node, span: Span::new(0, heal_ms) },
         false => Fault::Jump { node, at_ms: 8, by_ms: -10_000 },
-    });
+    }));
     schedule(draw, 1, heal_ms, &asked, faults)
 }
 
 /// A client restarts as often as it may, and is asked for the same deposit in each life. The network is so fast that a
-/// life is long enough for a handshake and the deposit.
+/// life is long enough for a handshake and the deposit. Two crashes tear a record, and one comes between two writes.
+/// Duplicates of early messages arrive a power of two of lives later, while the request of that life is open.
 fn many_lives(draw: &mut Draw) -> Schedule {
-    let (node, every_ms, lives) = (NodeId::new(1), OUTAGE_MS / MOST_RESTARTS, MOST_RESTARTS);
+    let (node, every_ms, lives) = (NodeId::new(1), OUTAGE_MS / MOST_RESTARTS, MOST_RESTARTS - 3);
     let heal_ms = 50 + lives * every_ms;
-    let crashes = crash(node, When::Every(every_ms, Span::new(50, heal_ms)));
-    let mut schedule = schedule(draw, 1, heal_ms, &[(heal_ms, 1..2)], vec![crashes]);
+    let mut faults = vec![crash(node, When::Every(every_ms, Span::new(50, heal_ms)))];
+    let syncs = [2..30, 30..60].map(|range| When::BeforeSync(draw.random.random_range(range)));
+    faults.extend(syncs.map(|when| crash_keeping(node, when, Keep::FirstThenTorn(0))));
+    faults.push(crash_keeping(node, When::Halfway(60 * every_ms), Keep::First(1)));
+    faults.extend((4..=10).flat_map(|power| duplicates(power..=power, (every_ms << power) - 1)));
+    let mut schedule = schedule(draw, 1, heal_ms, &[(heal_ms, 1..2)], faults);
     let ask = Deposits(Account(1), 1..2);
     let act = Act::Ask { ask, times: lives, every_ms };
     schedule.entries.push(Entry::Aimed(Aimed { at_ms: 56, who: Who::Node(node), act }));
@@ -381,6 +392,7 @@ fn largest_numbers(draw: &mut Draw) -> Schedule {
         |client, at_ms, amounts| Entry::Ask { node: NodeId::new(client), ask: Deposits(Account(1), amounts), at_ms };
     let huge_ms = heal_ms + series_ms(540);
     schedule.entries.push(ask(2, 10, 1 << 63..(1 << 63) + 1));
+    schedule.entries.push(Entry::Ask { node: NodeId::new(3), ask: Deposits(Account(2), huge..huge + 1), at_ms: 10 });
     schedule.entries.extend((2..=4).map(|client| ask(client, heal_ms, 1..9)));
     schedule.entries.extend([ask(1, heal_ms + 10, 1_000..1_540), ask(1, huge_ms, huge..huge + 120)]);
     schedule.setup.end_ms += huge_ms + series_ms(120);
@@ -394,7 +406,8 @@ fn series_ms(count: u64) -> u64 {
 }
 
 /// One client gets almost all requests that a run may have. When half of its open requests are answered, the other half
-/// is in flight, so some request is always open. Duplicates arrive from a few to thousands of deposits late. Then the
+/// is in flight, so some request is always open. Duplicates arrive from a few to thousands of deposits late. The last
+/// request is slow: it is retried, and duplicates of the very first answers arrive while it is open. Then the
 /// client restarts, and so does the server. Both must go on from the largest numbers that they can reach.
 fn longest_life(draw: &mut Draw) -> Schedule {
     let (message_ms, count) = (draw.random.random_range(6..=10), MOST_REQUESTS - 5);
@@ -405,9 +418,13 @@ fn longest_life(draw: &mut Draw) -> Schedule {
     let (node, at_ms) = (NodeId::new(1), schedule.setup.end_ms);
     // There is one distance between each two powers of two, where a comparison of numbers that wrap around goes wrong.
     let numbers = (0..=10).map(|power| MOST_REQUESTS as u32 - 3 - (3 << power));
-    schedule.entries.extend(duplicates(numbers, LATEST_MS - 1_000).map(Entry::Fault));
+    let late_ms = LATEST_MS - 1_000;
+    schedule.entries.extend(duplicates(numbers.chain(1..=3), late_ms).map(Entry::Fault));
+    let span = Span::new(late_ms, late_ms + PROMPT_MS);
+    schedule.entries.push(Entry::Fault(Fault::SlowLink { from: node, to: server(), by_ms: PROMPT_MS, span }));
+    schedule.entries.push(Entry::Ask { node, ask: Deposits(Account(1), 20..21), at_ms: late_ms });
     schedule.entries.extend([node, server()].map(|node| Entry::Fault(crash(node, When::At(at_ms)))));
-    schedule.entries.push(Entry::Ask { node, ask: Deposits(Account(1), 10..13), at_ms: at_ms + 10 });
+    schedule.entries.push(Entry::Ask { node, ask: Deposits(Account(1), 10..12), at_ms: at_ms + 10 });
     schedule.setup.heal_ms = at_ms + 10;
     schedule.setup.end_ms += PATIENCE_MS + 1_000;
     schedule
@@ -436,8 +453,8 @@ fn busy_clients(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Nothing fails. Requests come all at once, from a crowd of clients, far apart, or never. The fewer requests a long
-/// run has, the less of the budget is left for messages that depend on time.
+/// Nothing fails. Requests come all at once, in a long series, from a crowd, far apart, or never. The fewer requests a
+/// long run has, the less of the budget is left for messages that depend on time.
 pub fn calm(draw: &mut Draw) -> Schedule {
     match draw.index {
         1 => quiet(draw, 2, &[10, 10, 60_000], 63_000),
@@ -446,6 +463,10 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         9 => quiet(draw, 1, &(1..=12).map(|nth| nth * 11_000).collect::<Vec<_>>(), 135_000),
         10 => quiet(draw, 1, &[10], BUDGET_MS),
         11 => crowd(draw, 0),
+        5 => {
+            let Schedule { setup, entries } = schedule(draw, 1, 0, &[(1, 100..400)], Vec::new());
+            Schedule { setup: Run { end_ms: series_ms(300), extra: 4, ..setup }, entries }
+        }
         6 | 8 => {
             // The gaps grow, so some requests come while a client collects a batch, and some just after it went idle.
             let gap_ms = draw.index * draw.index / 3;

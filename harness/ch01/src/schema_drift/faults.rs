@@ -18,6 +18,10 @@ const REQUIRED: [&str; 7] = ["id", "customer", "state", "items", "items[#].sku",
 const NEVER_NULL: [&str; 4] = ["", "items[#]", "currency", "tags[#]"];
 /// The paths of the fields of type `Presence`.
 const OPTIONAL: [&str; 5] = ["note", "items[#].unit_price_cents", "delivery", "delivery.instructions", "tags"];
+/// The paths of the renamed fields, under their new names.
+const NEW_NAMES: [&str; 2] = ["buyer", "items[#].product"];
+/// The turn by which every field has had every kind of wrong value. A second fault could hide the first before that.
+const TWO_FAULTS_TURN: usize = 18 * 17;
 
 /// A valid document in which a fault can be placed.
 struct Target {
@@ -26,7 +30,7 @@ struct Target {
     order: Order,
     /// The index of the item that has the fault, if an item has it.
     item: usize,
-    /// Where the fault goes, under the old name of a renamed field.
+    /// Where the fault goes.
     path: String,
 }
 
@@ -96,9 +100,10 @@ fn wrong_values(source: &mut Source, pattern: &str, right: Value) -> Vec<Value> 
     let limit = (MAX_EXACT + 1) as f64;
     let numbers = vec![Value::Integer(0), Value::Integer(1), Value::Float(2.0), Value::Float(f64::NAN)];
     let floats = [2.5, 1e-300, limit, -limit, f64::NAN].map(Value::Float).into();
-    let texts = vec![text(""), text("7"), text(source.random.pick(&["null", "gift"]))];
+    let texts = vec![text(""), text("7"), text(source.random.pick(&["null", "gift", "[]", "{}"]))];
     let lists = vec![Value::List(Vec::new()), Value::List(vec![right.clone()])];
-    let records = vec![Value::Record(Record::new()), Value::Record([("0".to_owned(), right)].into())];
+    let wrapped = |name: &str| Value::Record([(name.to_owned(), right.clone())].into());
+    let records = vec![Value::Record(Record::new()), wrapped("0"), wrapped("value")];
     let mut wrong = match pattern {
         "id" | "items[#].quantity" | "items[#].unit_price_cents" => [floats, texts, lists, records].concat(),
         "items" | "tags" => [numbers, texts, records].concat(),
@@ -113,14 +118,18 @@ fn wrong_values(source: &mut Source, pattern: &str, right: Value) -> Vec<Value> 
 }
 
 fn with_wrong_value(source: &mut Source) -> (Target, Read) {
-    let patterns = [&REQUIRED[..], &NEVER_NULL, &OPTIONAL].concat();
+    let patterns = [&REQUIRED[..], &NEVER_NULL, &OPTIONAL, &NEW_NAMES].concat();
     let pattern = patterns[source.turn % patterns.len()];
-    let target = Target::new(source, pattern);
+    let mut target = Target::new(source, pattern);
+    if NEW_NAMES.contains(&pattern) {
+        let old = target.path.replace(BUYER.new, BUYER.old).replace(PRODUCT.new, PRODUCT.old);
+        Path::of(&old).put(&mut target.document, None);
+        Path::of(&target.path).put(&mut target.document, Some(Value::Text("ada".to_owned())));
+    }
     // If a renamed field has only its new name, that name counts.
     let has_old = Path::of(&target.path).get(&target.document).is_some();
     let path = if has_old { target.path.clone() } else { newest(target.version, &target.path) };
-    let is_simple = |value: &&Value| !matches!(value, Value::List(_) | Value::Record(_));
-    let right = Path::of(&path).get(&target.document).filter(is_simple).cloned();
+    let right = Path::of(&path).get(&target.document).cloned();
     let wrong = wrong_values(source, pattern, right.unwrap_or(Value::Text("gift".to_owned())));
     let value = wrong[source.turn / patterns.len() % wrong.len()].clone();
     let mut read = target.with(&path, Some(value.clone()), SchemaError::WrongType { path: path.clone() });
@@ -136,9 +145,16 @@ pub fn missing(source: &mut Source) -> Read {
     without_field(source).1
 }
 
-/// A document with a value of the wrong type. Every field gets every kind of wrong value in turn.
+/// A document with a value of the wrong type. Every field gets every kind of wrong value in turn. Later
+/// documents have a second fault.
 pub fn wrong_type(source: &mut Source) -> Read {
-    with_wrong_value(source).1
+    let (target, mut read) = with_wrong_value(source);
+    let second = source.random.pick(&["id", "state", "items[0].quantity", "items[1].quantity"]);
+    if source.turn >= TWO_FAULTS_TURN && second != target.path && Path::of(second).get(&read.document).is_some() {
+        Path::of(second).put(&mut read.document, source.random.pick(&[None, Some(Value::Bool(true))]));
+        read.what += &format!(", and with another fault at `{second}`");
+    }
+    read
 }
 
 /// A document with a float: a whole number, a float that is not whole, or a float too large to be exact.
@@ -171,7 +187,7 @@ pub fn unreadable(source: &mut Source) -> Unreadable {
     }
     let Given { version, what, document, .. } = read;
     let repair = match target.path.as_str() {
-        "customer" => Wish::Buyer,
+        "customer" | "buyer" => Wish::Buyer,
         "state" => Wish::State,
         "note" => Wish::Note,
         "items" => Wish::AddItem,
@@ -187,22 +203,37 @@ pub fn unreadable(source: &mut Source) -> Unreadable {
     Unreadable { bad: Given { version, what, document, then }, good: target.document }
 }
 
-/// Whether a reader may return this error although another result is expected. An empty record lacks several fields,
-/// and a reader may refuse a value of the wrong type under a new name that does not count.
+/// Whether a value has the type that the schema gives to the path with this pattern.
+fn fits(pattern: &str, value: &Value) -> bool {
+    match (pattern, value) {
+        (_, Value::Null) => OPTIONAL.contains(&pattern),
+        ("id" | "items[#].quantity" | "items[#].unit_price_cents", _) => match value {
+            Value::Float(number) => number.fract() == 0.0 && number.abs() <= MAX_EXACT as f64,
+            _ => matches!(value, Value::Integer(_)),
+        },
+        ("items" | "tags", _) => matches!(value, Value::List(_)),
+        ("" | "items[#]" | "delivery", _) => matches!(value, Value::Record(_)),
+        _ => matches!(value, Value::Text(_)),
+    }
+}
+
+/// Whether this error is true of the document, so that a reader may return it although another result is expected. A
+/// document may have several faults, and a reader may refuse a wrong value under a new name that does not count.
 pub fn is_allowed(version: Version, document: &Value, error: &SchemaError) -> bool {
     let get = |path: &str| Path::of(path).get(document);
-    let items = if let Some(Value::List(items)) = get("items") { items.len() } else { 0 };
-    let paths = (0..items.max(1)).flat_map(|at| REQUIRED.map(|pattern| pattern.replace('#', &at.to_string())));
-    paths.filter(|old| place(version, &Path::of(old)) == Place::Known).any(|old| {
+    let (SchemaError::Missing { path } | SchemaError::WrongType { path }) = error;
+    let index: usize = path.split(['[', ']']).nth(1).and_then(|digits| digits.parse().ok()).unwrap_or(0);
+    [&REQUIRED[..], &NEVER_NULL, &OPTIONAL].concat().into_iter().any(|pattern| {
+        let old = pattern.replace('#', &index.to_string());
         let new = newest(version, &old);
-        match error {
-            SchemaError::Missing { path } => {
-                let record = old.rsplit_once('.').map_or("", |(record, _)| record);
-                *path == new && get(record) == Some(&Value::Record(Record::new()))
+        let mut values = get(&old).into_iter().chain(get(&new));
+        let is_true = match error {
+            SchemaError::Missing { .. } => {
+                let has_record = matches!(get(old.rsplit_once('.').map_or("", |it| it.0)), Some(Value::Record(_)));
+                *path == new && REQUIRED.contains(&pattern) && has_record && values.next().is_none()
             }
-            SchemaError::WrongType { path } => {
-                new != old && [&old, &new].contains(&path) && !matches!(get(&new), None | Some(Value::Text(_)))
-            }
-        }
+            SchemaError::WrongType { .. } => [&old, &new].contains(&path) && values.any(|it| !fits(pattern, it)),
+        };
+        is_true && place(version, &Path::of(&old)) == Place::Known
     })
 }

@@ -38,6 +38,11 @@ const FIELDS: &str =
 /// Names of fields that a program might drop, or take for something else.
 const NAMES: &str =
     "id|customer|buyer|state|note|sku|product|quantity||_meta|$type|x-trace|version|größe|0|delivery.city|items[0]";
+/// Names that a program might take for another name of a known field, or for a field that it has to obey or update.
+const RELATED: &str = "qty|status|price|unit_price|comment|order_id|total_cents|item_count|schema_version|version|\
+    revision|updated_at|deleted";
+/// Paths of nested fields. In a document, such a name is only the name of an unknown field.
+const PATHS: &str = "delivery.city|delivery.instructions|items[0].sku|items[0].quantity|items[1].quantity|tags[0]";
 
 /// Texts that a careless comparison takes for this text. They are all within the contract's limit.
 fn similar(text: &str) -> [String; 9] {
@@ -153,21 +158,35 @@ fn is_unknown(version: Version, inside: &str, name: &str) -> bool {
         || place(version, &Path::of(&format!("{inside}{name}"))) != Place::Known
 }
 
-/// Adds unknown fields that look like known ones: names from other records, other spellings, and copies of values.
+/// Adds unknown fields that look like known ones: other spellings, related names, paths, and copies of values.
 fn add_look_alikes(source: &mut Source, version: Version, inside: &str, fields: &mut Record) {
     let copies: Vec<Value> =
         fields.values().filter(|it| !matches!(it, Value::List(_) | Value::Record(_))).cloned().collect();
-    for field in FIELDS.split('|') {
-        let names = match (is_unknown(version, inside, field), fields.contains_key(field)) {
-            (true, _) => vec![field.to_owned()],
-            (false, true) => vec![source.random.pick(&similar(field))],
-            // A reader is most likely to try other spellings when a field is absent.
-            (false, false) => similar(field).into(),
-        };
-        for name in names.into_iter().filter(|name| is_unknown(version, inside, name)) {
-            let value = if source.random.random_bool(0.5) { source.random.pick(&copies) } else { anything(source, 0) };
-            fields.entry(name).or_insert(value);
+    let value = |source: &mut Source| {
+        if source.random.random_bool(0.5) { source.random.pick(&copies) } else { anything(source, 0) }
+    };
+    let spellings = |field| match (is_unknown(version, inside, field), fields.contains_key(field)) {
+        (true, _) => vec![field.to_owned()],
+        (false, true) => vec![source.random.pick(&similar(field))],
+        // A reader is most likely to try other spellings when a field is absent.
+        (false, false) => similar(field).into(),
+    };
+    let mut names: Vec<String> = FIELDS.split('|').flat_map(spellings).collect();
+    match source.random.pick(&["related", "paths", "nested"]) {
+        "related" => names.extend(RELATED.split('|').map(str::to_owned)),
+        "paths" => {
+            let separator = source.random.pick(&[".", "_", "/"]);
+            let flat = PATHS.replace(']', "").replace(['.', '['], separator);
+            names.extend(PATHS.split('|').chain(flat.split('|')).map(str::to_owned));
         }
+        _ => {
+            let nested = FIELDS.split('|').map(|field| (field.to_owned(), value(source))).collect();
+            let name = source.random.pick(&["extensions", "meta", "order", "data"]);
+            fields.insert(name.to_owned(), Value::Record(nested));
+        }
+    }
+    for name in names.into_iter().filter(|name| is_unknown(version, inside, name)) {
+        fields.entry(name).or_insert_with(|| value(source));
     }
 }
 
@@ -210,7 +229,7 @@ fn size(value: &Value) -> (usize, usize) {
 fn fill(document: &mut Value) {
     let (values, characters) = size(document);
     let texts = (LARGEST.0 - values) * MOST / (MOST + 1);
-    let text = Value::Text("a".repeat(LARGEST.1.saturating_sub(characters) / texts));
+    let text = Value::Text("🦀".repeat(LARGEST.1.saturating_sub(characters) / texts));
     let rows = vec![text; texts].chunks(MOST).map(|row| Value::List(row.to_vec())).collect();
     fields_of(document).insert("history".to_owned(), Value::List(rows));
 }

@@ -73,7 +73,7 @@ pub fn all(make: Make) -> Vec<Check> {
         check(make, "a_missing_required_field_is_named", &[REFUSED], reading::is_seen,
             |index| mixed(index, 56, faults::missing)),
         check(make, "a_value_of_another_type_is_located", &[REFUSED], reading::is_seen,
-            |index| mixed(index, 128, faults::wrong_type)),
+            |index| mixed(index, 100, faults::wrong_type)),
         check(make, "what_cannot_be_read_is_not_rewritten", &[REFUSED, CHANGED], rewriting::is_refused,
             |index| mixed(index, 96, faults::unreadable)),
         check(make, "absent_null_and_empty_stay_distinct", EVERY_WAY, rewriting::keeps_presence,

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use super::contract::{Change, NoSharedVersion, Order, OrderSchema, SchemaError, Version, Versions};
 use super::document::Value;
 
-/// The maximum length of an answer, in bytes. The largest documents of the checks have about half as many.
+/// The maximum length of an answer, in bytes. The largest documents of the checks have a little over 800,000.
 const MOST_BYTES: usize = 1 << 20;
 
 /// How deeply values may be nested in an answer. Documents within the limits have at most 24 levels.

@@ -3,7 +3,7 @@
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, evidence};
-use sim::Fault;
+use sim::{Fault, When};
 
 use super::contract::{Answer, Event, Lamport, Request, Stamp, told};
 use super::schedules;
@@ -54,25 +54,21 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
 fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
     all_are_stamped(seen)?;
     no_fault_is_an_excuse(seen)?;
-    match Traffic::of(seen).given.iter().find(|given| given.stamp.node != given.node) {
-        None => Ok(()),
-        Some(given) => Err(Breach::new(
-            format!("{} gave a stamp with the node id {}", given.node, given.stamp.node),
-            format!("stamps of events at {0} that have {0} as their node", given.node),
-            format!("{}: {}", given.event, given.stamp),
-        )
-        .at(given.at)),
-    }
+    delayed_messages_outlast_restarts(seen)?;
+    let Some(given) = Traffic::of(seen).given.into_iter().find(|it| it.stamp.node != it.node) else { return Ok(()) };
+    let happened = format!("{} gave a stamp with the node id {}", given.node, given.stamp.node);
+    let expected = format!("stamps of events at {0} that have {0} as their node", given.node);
+    Err(Breach::new(happened, expected, format!("{}: {}", given.event, given.stamp)).at(given.at))
 }
 
 /// A crash gives a sender no more time, and a late copy is still an event. Other kinds of faults would hide both.
 fn no_fault_is_an_excuse(seen: &History) -> Verdict {
     // A message may wait for a second, and a duplicate has its own latency.
-    let (mut way_ms, mut twice_until_ms, mut may_be_lost) = (1_001 + 3 * seen.run.latency_us.1 / 1_000, 0, false);
+    let (way_ms, mut later_ms, mut twice_until_ms, mut may_be_lost) = (3 * seen.run.latency_us.1 / 1_000, 0, 0, false);
     for fault in &seen.faults {
         match *fault {
             Fault::Duplicating { percent: 100, span } if span.from_ms == 0 => twice_until_ms = span.until_ms,
-            Fault::Duplicate { after_ms, .. } => way_ms += after_ms,
+            Fault::Duplicate { after_ms, .. } => later_ms += after_ms,
             Fault::Crash { .. } => may_be_lost = true,
             Fault::Offset { .. } | Fault::Jump { .. } => {}
             _ => return Ok(()),
@@ -81,15 +77,39 @@ fn no_fault_is_an_excuse(seen: &History) -> Verdict {
     let given = Traffic::of(seen).given;
     for (_, asked, request) in seen.requests() {
         let Request::Tell(number, to) = *request else { continue };
-        let (event, due_ms) = (Event::Received(number), asked.at_ms() + way_ms);
+        let (event, first_ms) = (Event::Received(number), asked.at_ms() + 1_001 + way_ms);
+        let (due_ms, late) = (first_ms + later_ms, "was sent too late");
         let is_doubled = !may_be_lost && to != asked.node && due_ms < twice_until_ms.min(seen.run.end_ms);
         let (what, expected, last) = match given.iter().filter(|it| it.event == event).collect::<Vec<_>>()[..] {
-            [.., last] if last.at_ms > due_ms => ("was sent too late", format!("no receipt after {due_ms} ms"), last),
+            [one, ..] if !may_be_lost && one.at_ms > first_ms => (late, format!("a receipt by {first_ms} ms"), one),
+            [.., last] if last.at_ms > due_ms => (late, format!("no receipt after {due_ms} ms"), last),
             [one] if is_doubled => ("arrived twice and got one stamp", "a stamp for each arrival".to_owned(), one),
             _ => continue,
         };
         let happened = format!("message {number} from {} {what}", asked.node);
         return Err(Breach::new(happened, expected, format!("a receipt at {} ms", last.at_ms)).at(last.at));
+    }
+    Ok(())
+}
+
+/// A message on a slow link gets its stamp if all crashes come after it has left, and are over before it can arrive.
+fn delayed_messages_outlast_restarts(seen: &History) -> Verdict {
+    for fault in &seen.faults {
+        let Fault::SlowLink { from, to, by_ms, span } = *fault else { continue };
+        for (_, asked, request) in seen.requests() {
+            let Request::Tell(number, receiver) = *request else { continue };
+            let (left_ms, arrives_ms, event) = (asked.at_ms() + 1_001, asked.at_ms() + by_ms, Event::Received(number));
+            let is_slow = (asked.node, receiver) == (from, to) && span.from_ms < asked.at_ms();
+            let is_due = left_ms < span.until_ms && left_ms + by_ms + seen.run.latency_us.1 / 1_000 < seen.run.end_ms;
+            let is_harmless = |fault: &Fault| match *fault {
+                Fault::Crash { when: When::At(at), back_after_ms: Some(1), .. } => left_ms < at && at + 1 < arrives_ms,
+                _ => matches!(fault, Fault::SlowLink { .. }),
+            };
+            if is_slow && is_due && seen.faults.iter().all(is_harmless) && Traffic::of(seen).stamp_of(event).is_none() {
+                let expected = format!("a stamp from {to}, even if nodes restarted while the message was on its way");
+                return Err(Breach::new(format!("nobody gave a stamp for the {event}"), expected, "none"));
+            }
+        }
     }
     Ok(())
 }
@@ -135,11 +155,11 @@ fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
 pub fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = Traffic::of(seen);
     not_back(&traffic, evidence)?;
-    let mut links = traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0);
-    match links.find(|(before, after)| after.stamp.time <= before.stamp.time) {
-        Some((before, after)) => Err(breach_of_order(before, after, "an event that it could have influenced")),
-        None => Ok(()),
-    }
+    // The other promises have no runs as long as these, so the first lives of a long run are checked here too.
+    let is_long = traffic.given.len() > 500;
+    let mut links = traffic.links().filter(|(before, after)| is_long || before.crashes + after.crashes > 0);
+    let Some((before, after)) = links.find(|(one, next)| next.stamp.time <= one.stamp.time) else { return Ok(()) };
+    Err(breach_of_order(before, after, "an event that it could have influenced"))
 }
 
 /// A node's times after a crash are greater than all times that it answered with before.

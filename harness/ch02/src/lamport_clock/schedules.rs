@@ -32,9 +32,7 @@ fn calm(draw: &mut Draw) -> Schedule {
     if draw.index >= SIMPLE {
         steps.extend(wrong_clocks(draw, count));
     }
-    if draw.index == SIMPLE {
-        steps.push(traffic::leap(draw, count));
-    }
+    steps.extend((draw.index == SIMPLE).then(|| traffic::leap(draw, count)));
     nodes(count, steps)
 }
 
@@ -61,16 +59,20 @@ fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
 
 /// No node crashes. In the last schedules, everything else may go wrong.
 pub fn without_crashes(draw: &mut Draw) -> Schedule {
-    // The other promises have the floods, which are expensive.
-    if draw.index >= MIXED && !draw.index.is_multiple_of(4) { mixed(draw, Crashes::Never) } else { calm(draw) }
+    match draw.index {
+        13 => copies_far_apart(8),
+        // The other promises have the floods, which are expensive.
+        MIXED.. if !draw.index.is_multiple_of(4) => mixed(draw, Crashes::Never),
+        _ => calm(draw),
+    }
 }
 
 /// At first, the only faults are duplicated messages, wrong clocks and crashes.
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         // Requests keep coming for longer than a message may wait at its sender.
-        SIMPLE => nodes(2, vec![steady(0, 4, Ask::Tell(n(1)), 280, 4)]),
-        13 => copies_far_apart(),
+        SIMPLE => copies_far_apart(350),
+        11 => restarts_on_the_way(5_000),
         14 => senders_stay_down(),
         // The mixed run with this number has an expensive flood of local events. `crashes` has such floods.
         28 => calm(draw),
@@ -80,12 +82,22 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// Every message arrives twice. The two copies of some messages are seconds or almost a whole run apart.
-fn copies_far_apart() -> Schedule {
+/// This many messages all arrive twice. The two copies of some messages are seconds or almost a whole run apart.
+fn copies_far_apart(messages: u64) -> Schedule {
     let late = |nth, after_ms| Fault::Duplicate { from: n(0), to: n(1), nth, after_ms }.into();
     let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 119_000) }.into();
-    let entries = vec![steady(0, 0, Ask::Tell(n(1)), 8, 1), twice, late(1, 110_000), late(3, 5_000)];
+    let entries = vec![steady(0, 0, Ask::Tell(n(1)), messages, 4), twice, late(1, 110_000), late(3, 5_000)];
     Schedule { setup: Run::of(2, 119_000, 119_020), entries }
+}
+
+/// Messages on all links are delayed by this much. Meanwhile, two of the three nodes restart and newer messages arrive.
+fn restarts_on_the_way(by_ms: u64) -> Schedule {
+    let mut entries = vec![restart(n(0), 2_500), restart(n(2), 2_500), restart(n(2), 2_510)];
+    for (from, to) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
+        let slow = Fault::SlowLink { from: n(from), to: n(to), by_ms, span: Span::new(1_200, 2_400) };
+        entries.extend([steady(from, 10, Ask::Tell(n(to)), 3, 1_300), slow.into()]);
+    }
+    Schedule { setup: Run::of(3, by_ms + 2_500, by_ms + 2_520), entries }
 }
 
 /// Nodes crash while or just after they send to the first node. When they restart, it is too late for that message.
@@ -105,9 +117,7 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
     }
     let count = draw.random.random_range(2..=5);
     let mut steps = traffic::troubled_steps(draw, count, 20);
-    if draw.index == 4 {
-        steps.push(traffic::leap(draw, count));
-    }
+    steps.extend((draw.index == 4).then(|| traffic::leap(draw, count)));
     if draw.index % 3 == 2 {
         steps.extend(out_of_step(NodeId::new(draw.random.random_range(0..count))));
     } else if draw.index >= SIMPLE && draw.index % 3 == 1 {
@@ -130,7 +140,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         9 => longest_life(),
         10 => crashes_in_a_row(draw, Keep::FirstThenTorn(0)),
-        12 => nodes(2, traffic::round_lives(0, draw.index)),
+        11 => restarts_on_the_way(110_000),
+        12 => torn_then_round_lives(),
         13 => nodes(1, traffic::lives(0, [1, 2, 12])),
         14 => chain(),
         15 => relay(),
@@ -139,6 +150,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         17 => every_kind_passes(1_000),
         19 => nodes(2, traffic::block_lives()),
         24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
+        28 => flood_to_all(),
         MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
@@ -151,13 +163,30 @@ fn interruptions(node: NodeId, keeps: [Keep; 3]) -> impl Iterator<Item = Entry<R
     halfway.chain([crash(node, When::Unsynced(1), Keep::Nothing)])
 }
 
+/// A crash tears an early record, so a log has more records than can be read. Later lives end near round numbers of
+/// events, where a node is likely to compact its log. The first write that it leaves unsynced survives a crash.
+fn torn_then_round_lives() -> Schedule {
+    let round = [10, 16, 20, 32, 50, 64, 100, 128, 200, 250, 256, 500, 512, 1_000, 1_024];
+    let mut entries = traffic::lives(1, round.into_iter().flat_map(|events| events - 1..=events + 1));
+    entries.extend([steady(0, 2, Ask::Happen, 2, 6), restart(n(0), 4)]);
+    entries.push(crash(n(0), When::BeforeSync(2), Keep::FirstThenTorn(0)));
+    nodes(2, entries.into_iter().chain([crash(n(0), When::Unsynced(1), Keep::Everything)]).collect())
+}
+
+/// A node that has restarted must send as many messages as the contract allows, all at once. Most go to itself.
+fn flood_to_all() -> Schedule {
+    let flood = (0..5).map(|to| steady(0, 10, Ask::Tell(n(to)), if to == 0 { 270 } else { 20 }, 0));
+    let lives = [1, 1_100].into_iter().flat_map(|at_ms| [traffic::burst(0, 1, at_ms), restart(n(0), at_ms + 1)]);
+    nodes(5, flood.chain(lives).chain([traffic::burst(0, 1, 1_110)]).collect())
+}
+
 /// A node has as many events as the contract allows, with [`interruptions`] and a restart before the last event.
 fn longest_life() -> Schedule {
     let mut entries = vec![steady(0, 4, Ask::Happen, 1_198, 2), restart(n(0), 2_406), traffic::burst(0, 1, 2_408)];
     entries.extend(interruptions(n(0), [Keep::First(2), Keep::Nothing, Keep::First(3)]));
     // After an early restart, one of these syncs is the one that reserves the next block of times.
     entries.extend([traffic::burst(0, 1, 1), restart(n(0), 2)]);
-    entries.extend([3, 6].map(|nth| crash(n(0), When::BeforeSync(nth), Keep::Nothing)));
+    entries.extend([3, 6].map(|nth| crash(n(0), When::BeforeSync(nth), Keep::FirstThenTorn(0))));
     Schedule { setup: Run::of(2, 2_416, 2_426), entries }
 }
 
@@ -219,23 +248,24 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     // Many times are equal. Some don't fit into 32 bits or into a float, or leave no spare bits for a node id.
     let high = [0, 0, 0, 1 << 32, 2 << 32, 1 << 53, 1 << 63, u64::MAX - 2];
     let stamp = |time, random: &mut Random| Stamp { time, node: n(random.pick(&[0, 1, 9, 64, 65, 256, 65_535])) };
-    let mut steps = traffic::steps(draw, 3, 6);
+    let count = if draw.index < SIMPLE { 3 } else { 1 + draw.index as usize % 5 };
+    let mut steps = if count == 1 { vec![traffic::burst(0, 6, 1)] } else { traffic::steps(draw, count, 6) };
     // In later schedules, other lists replace the pairs.
     let lists = if draw.index < SIMPLE { 0 } else { 4 };
-    steps.extend(traffic::sorting(draw, 3, &high, stamp, Request::Sort).skip(2 * lists));
+    steps.extend(traffic::sorting(draw, count, &high, stamp, Request::Sort).skip(2 * lists));
     for nth in 0..lists {
         let random = &mut draw.random;
         let size = random.pick(&[4, 8, 16, 32, 64, 128, 256, 299]) + random.random_range(0..=2) - 1;
         let ask = Ask::Question(Request::Sort(partly_sorted(size, random)));
-        steps.push(Entry::Ask { node: n(nth % 3), ask, at_ms: 50 * nth as u64 + random.random_range(1..50) });
+        steps.push(Entry::Ask { node: n(nth % count), ask, at_ms: 50 * nth as u64 + random.random_range(1..50) });
         // Together, the schedules reach every power of two.
         let lists = similar_lists(1 << ((4 * draw.index + nth as u64) % 64), random).map(Request::Sort);
         let asks = lists.into_iter().map(Ask::Question).chain([Ask::AboutNews(draw.index)]);
         let asks = asks.take(if nth == 1 { 6 } else { 1 }).zip(BUSY_MS + 10 * (nth as u64 + 1)..);
-        steps.extend(asks.map(|(ask, at_ms)| Entry::Ask { node: n(nth % 3), ask, at_ms }));
-        steps.extend((nth == 2).then(|| restart(n(nth), BUSY_MS + 1)));
+        steps.extend(asks.map(|(ask, at_ms)| Entry::Ask { node: n(nth % count), ask, at_ms }));
+        steps.extend((nth == 2).then(|| restart(n(nth % count), BUSY_MS + 1)));
     }
-    nodes(3, steps)
+    nodes(count, steps)
 }
 
 /// A list with times from zero to `last`, and then that list again: unchanged, with another id, with another time, and

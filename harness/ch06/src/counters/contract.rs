@@ -7,7 +7,7 @@ use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
 
-use crate::replicas::{self, Ask, Replicated};
+use crate::replicas::{self, Ask, Replicated, schedules::BUSY_MS};
 
 // ANCHOR: types
 /// A counter that only grows, kept by several replicas at once, at most five: a G-counter (Shapiro et al. 2011, specification 6).
@@ -47,7 +47,7 @@ pub trait UpAndDown: Clone + fmt::Debug + Default + PartialEq {
 // ANCHOR_END: types
 
 // ANCHOR: node
-/// What a client asks of a node.
+/// What a client asks of a node. No two requests have the same number. Numbers may come in any order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Request {
     /// Count up.
@@ -147,7 +147,13 @@ impl Workload for Counting {
     }
 
     fn step(ask: &Self::Ask, node: NodeId, seen: &History<Counting>) -> Step<Counting> {
-        replicas::step(ask, node, seen)
+        if seen.run.heal_ms <= BUSY_MS {
+            return replicas::step(ask, node, seen);
+        }
+        // Longer runs count with reversed bits: numbers go up and down, and are equal in their low bits.
+        let last = seen.last_request(|request| Some(Self::wanted(request).0));
+        let number = last.map_or(u32::MAX, |last| last.reverse_bits().wrapping_add(1).reverse_bits());
+        replicas::numbered(number, ask, node, seen)
     }
 }
 

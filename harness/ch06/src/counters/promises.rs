@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, evidence};
+use sim::Fault;
 
 use super::contract::{By, Counting};
 use super::schedules;
@@ -30,12 +31,12 @@ pub fn all() -> Vec<Promise<Clients<Counting>>> {
         promise("a_value_is_possible", 4, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
         promise(
             "all_nodes_agree_in_the_end",
-            24,
+            25,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
-        promise("a_crash_loses_nothing", 39, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 40, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, rests, &[IDLE]),
     ]
 }
@@ -156,7 +157,32 @@ fn all_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     if changers.len() > 1 && seen.last_reads.len() == seen.run.run.nodes {
         evidence.count(AGREED);
     }
-    answered_and_judged::<_, Kept>(&seen)
+    answered_and_judged::<_, Kept>(&seen)?;
+    keeps_trying(&seen)
+}
+
+/// Two partitioned nodes that must differ are never both silent for two seconds. They can't see when the partition
+/// ends, so it could have ended just as that silence began.
+fn keeps_trying(seen: &Seen<'_>) -> Verdict {
+    let [before @ .., Fault::Partition { span, .. }] = &seen.run.faults[..] else { return Ok(()) };
+    // Any other fault could be a reason to wait, except for delays that were over before the partition began.
+    let is_over = |f: &Fault| matches!(f, Fault::SlowLink { by_ms, span: s, .. } if s.until_ms + by_ms < span.from_ms);
+    let Some(last) = seen.known.changes.values().max_by_key(|change| change.at_ms) else { return Ok(()) };
+    let own = || seen.known.changes.values().filter(|change| change.node == last.node);
+    let hidden = own().filter(|change| change.at_ms >= span.from_ms).map(|change| change.what.0).sum();
+    let earlier: Vec<i64> = own().filter(|change| change.at_ms < span.from_ms).map(|change| change.what.0).collect();
+    if seen.run.run.nodes > 2 || !before.iter().all(is_over) || is_a_sum(0, hidden, &earlier) {
+        return Ok(());
+    }
+    let from_ms = seen.reads.iter().map(|read| read.at_ms).filter(|ms| *ms < span.until_ms).fold(last.at_ms, u64::max);
+    let sent = seen.run.sends.iter().filter(|sends| sends.from != sends.to).map(|sends| sends.at_us / 1_000);
+    let sent = sent.filter(|ms| (from_ms..span.until_ms).contains(ms));
+    let times_ms: Vec<u64> = [from_ms].into_iter().chain(sent).chain([span.until_ms]).collect();
+    // The margin leaves time for the last message to get lost.
+    let Some([from, to]) = times_ms.windows(2).find(|gap| gap[1] > gap[0] + AGREED_MS + 20) else { return Ok(()) };
+    let happened = format!("a partition hid a change of {}, and nothing was sent from {from} to {to} ms", last.node);
+    let expected = "a message at least every 2 s: the partition may end at any moment, and 2 s later all must agree";
+    Err(Breach::new(happened, expected, format!("none for {} ms", to - from)))
 }
 
 /// Idle nodes send little, and keep their value. No other run reads a node long after the last fault.

@@ -1,7 +1,7 @@
 //! The schedules that test each promise.
 
 use harness::exercise::Draw;
-use harness::processes::{Act, Aimed, Who};
+use harness::processes::{Act, Aimed, Who, variety};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
@@ -86,14 +86,36 @@ fn torn_often(random: &mut Random) -> Schedule {
 
 /// Both nodes count down, and n1 can't reach n2 for more than a minute.
 fn long_outage(random: &mut Random) -> Schedule {
-    let span = Span::new(5, 65_001);
+    let span = Span::new(5, 65_990);
     let outage = random.pick(&[
         Fault::Partition { side: vec![n(0)], span },
         Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span },
-        Fault::Crash { node: n(1), when: When::At(5), back_after_ms: Some(64_990), keep: Keep::Nothing },
+        Fault::Crash { node: n(1), when: When::At(5), back_after_ms: Some(65_980), keep: Keep::Nothing },
     ]);
     let entries = vec![schedules::change(1, By(-5), 3), often(Ask::Change(By(-1)), 10, 70, 1), Entry::Fault(outage)];
     schedules::until(span.until_ms, 2, entries)
+}
+
+/// Any node makes three changes, and the last overtakes the second and often undoes it. Before the second change the
+/// nodes may be idle until `late_ms`. Nodes may restart before the last change, and before or after it is heard.
+fn overtaken(draw: &mut Draw, late_ms: u64, with_crashes: bool) -> Schedule {
+    let (index, random) = (draw.index, &mut draw.random);
+    let nodes: Vec<_> = (0..if index % 4 == 1 { 3 } else { 2 }).map(n).collect();
+    let step_ms = if late_ms > 0 { 100 } else { [300, 300, 1_900, 300][index as usize % 4] };
+    let (changer, second_ms) = (random.random_range(0..nodes.len()), step_ms.max(late_ms));
+    let (last_ms, heal_ms) = (second_ms + step_ms, second_ms + 3 * step_ms + 20);
+    let second = random.pick(&[5, -5, (1 << 54) - 1, 1 - (1 << 54)]);
+    let last = if index.is_multiple_of(2) && late_ms == 0 { By(-second) } else { change(random) };
+    let changes = [(change(random), 3), (By(second), second_ms), (last, last_ms)];
+    let (to, span) = (n((changer + 1) % nodes.len()), Span::new(second_ms, last_ms));
+    let mut faults = vec![Fault::SlowLink { from: n(changer), to, by_ms: 2 * step_ms, span }];
+    faults.extend(variety::wrong_clocks(&nodes, &[last_ms - 2], random));
+    for at_ms in [last_ms - 2, last_ms + step_ms - 2, heal_ms - 2].into_iter().filter(|_| with_crashes) {
+        let (node, when) = (random.pick(&nodes), When::At(at_ms));
+        faults.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing });
+    }
+    let changes = changes.map(|(by, at_ms)| schedules::change(changer, by, at_ms));
+    schedules::until(heal_ms, nodes.len(), faults.into_iter().map(Entry::Fault).chain(changes).collect())
 }
 
 /// Adds an idle period to a schedule. All nodes are read often when it begins, and once more when it ends.
@@ -121,8 +143,10 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
     match draw.index {
         // The first messages to n3 arrive long after the last ones.
         7 => backlog(1, 3, 3_001, &[Fault::SlowLink { from: n(0), to: n(2), by_ms: 2_380, span: Span::new(0, 600) }]),
+        6 => overtaken(draw, 65_680, false),
+        4 | 8..=10 | 24.. => overtaken(draw, 0, false),
         12 => schedules::long_partition(draw, change),
-        13 => last_changes(draw, few, false, Some(65_001)),
+        13 => last_changes(draw, few, false, Some(66_000)),
         14 => old_replies(draw, few, false),
         15 => schedules::slow_trouble(draw, change),
         16..24 => last_changes(draw, few, false, None),
@@ -142,6 +166,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         35 | 38 => old_replies(draw, few, true),
         36 => torn_often(&mut draw.random),
         37 => torn_twice(),
+        8..=10 | 39 => overtaken(draw, 0, true),
         _ => any_faults(draw),
     }
 }

@@ -73,6 +73,11 @@ impl<C: fmt::Display> fmt::Display for Ask<C> {
 /// Requests are numbered in the order in which they are made.
 pub fn step<X: Replicated>(ask: &Ask<X::Change>, node: NodeId, seen: &History<X>) -> Step<X> {
     let number = seen.last_request(|request| Some(X::wanted(request).0)).unwrap_or(0) + 1;
+    numbered(number, ask, node, seen)
+}
+
+/// The request for what a client asks, with the given number.
+pub fn numbered<X: Replicated>(number: u32, ask: &Ask<X::Change>, node: NodeId, seen: &History<X>) -> Step<X> {
     Step::Ask(match ask {
         Ask::Change(change) => X::change(number, change),
         Ask::Next(_, change) => {
@@ -107,7 +112,7 @@ pub struct Read<V> {
 
 /// The history against which a value is judged.
 pub struct Past<'a, C, V> {
-    /// The changes by number, in the order in which they were requested.
+    /// The changes by number. With [`step`], that is the order in which they were requested.
     pub changes: &'a BTreeMap<u32, Change<C, V>>,
     /// The faults of the run, if they are known.
     pub faults: Option<&'a [Fault]>,
@@ -116,7 +121,7 @@ pub struct Past<'a, C, V> {
 /// The requested changes, and the value that each node has shown last.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Known<C, V> {
-    /// The changes by number, in the order in which they were requested.
+    /// The changes by number. With [`step`], that is the order in which they were requested.
     pub changes: BTreeMap<u32, Change<C, V>>,
     shown: BTreeMap<NodeId, V>,
 }

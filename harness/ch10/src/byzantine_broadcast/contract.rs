@@ -93,10 +93,10 @@ pub struct Config {
 ///
 /// **Limits.** f is 0 to 4, and any nodes may be the liars. Numbers and values are any `u32`, in any order. Four nodes
 /// get up to 110 requests, even at once; other clusters get up to 4. Liars mention up to 1,300 broadcasts and 1,300
-/// values of one broadcast, send `Init` for up to 330 broadcasts, and send one message up to 300 times. A message, a
-/// duplicate or a lie may come about 15 minutes late, and the run ends 3 s after that. A node is slow or paused for up
-/// to 400 ms. Wall clocks may be wrong and may jump. A run fails after 100,000 events, so don't keep a timer running
-/// while a node has nothing to do.
+/// values of one broadcast (up to 200 of each if f > 1), send `Init` for up to 330 broadcasts, and send one message up
+/// to 300 times. A message, a duplicate or a lie may come about 15 minutes late, and the run ends 3 s after that. A
+/// node is slow or paused for up to 400 ms. Wall clocks may be wrong and may jump. A run fails after 100,000 events, so
+/// don't keep a timer running while a node has nothing to do.
 pub trait ByzantineBroadcast: Process<Config = Config, Message = Message, Input = Ask, Output = Deliver> {}
 // ANCHOR_END: node
 
@@ -211,11 +211,8 @@ impl Message {
 
     /// The broadcast that the message is about, and the value that it supports.
     pub fn claim(self) -> (Broadcast, Value) {
-        match self {
-            Message::Init(broadcast, value) | Message::Echo(broadcast, value) | Message::Ready(broadcast, value) => {
-                (broadcast, value)
-            }
-        }
+        let (Self::Init(broadcast, value) | Self::Echo(broadcast, value) | Self::Ready(broadcast, value)) = self;
+        (broadcast, value)
     }
 }
 

@@ -1,5 +1,7 @@
 //! What is promised, and how each promise is judged from what was seen.
 
+use std::collections::BTreeSet;
+
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::exercise::{Judge, Promise};
@@ -26,7 +28,8 @@ pub fn all() -> Vec<Promise<Clients<Broadcasting>>> {
             validity,
             &[DELIVERED, OVERTAKEN, DUPLICATED, HELD_UP],
         ),
-        promise("silent_nodes_stop_nothing", schedules::silence, validity, &[DELIVERED]),
+        // Without lies there are fewer different runs.
+        Promise { schedules: 36, ..promise("silent_nodes_stop_nothing", schedules::silence, validity, &[DELIVERED]) },
         promise("no_two_correct_nodes_deliver_different_values", schedules::lying, agreement, &[CONTRADICTED]),
         promise("if_one_correct_node_delivers_all_do", schedules::desertion, totality, &[CONTRADICTED]),
         promise("nothing_is_delivered_in_a_false_name", schedules::lying, no_forgery, &[CONTRADICTED]),
@@ -78,7 +81,10 @@ fn validity(seen: &History, evidence: &mut Evidence) -> Verdict {
 fn totality(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     is_frugal(seen)?;
-    seen.answers().try_for_each(|(noted, told)| in_time(seen, noted, told.broadcast, "delivered"))
+    // The first delivery of a broadcast sets the earliest deadline.
+    let mut known = BTreeSet::new();
+    let mut firsts = seen.answers().filter(|(_, told)| known.insert(told.broadcast));
+    firsts.try_for_each(|(noted, told)| in_time(seen, noted, told.broadcast, "delivered"))
 }
 
 /// Whether all correct nodes deliver a broadcast soon after a node was asked for it or delivered it.

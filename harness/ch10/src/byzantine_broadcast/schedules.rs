@@ -125,7 +125,7 @@ fn half_hearted(draw: &mut Draw) -> Schedule {
 }
 
 /// Links and nodes are slow, and messages are duplicated. Nothing is lost.
-fn slowly(draw: &mut Draw, mut schedule: Schedule) -> Schedule {
+fn slowly(mut schedule: Schedule, draw: &mut Draw) -> Schedule {
     let kinds = [Kind::Delay, Kind::Duplication, Kind::Pause, Kind::SlowNode];
     let faults = Swarm::of(schedule.setup.nodes, &kinds, FAULTY_MS).draw(&mut draw.random);
     schedule.entries.extend(faults.into_iter().map(Entry::Fault));
@@ -226,11 +226,51 @@ fn outsider(draw: &mut Draw, origin_lies: bool, times: u32) -> Schedule {
     Schedule { setup: Run { heal_ms: CALM_MS + late_ms, end_ms: run.end_ms + late_ms, ..run }, entries }
 }
 
+/// A liar leaves broadcasts at every stage, from one echo to delivery, and may then send a flood of `times` lies. Much
+/// later all liars support each of these broadcasts, with the same value or with another.
+fn relapse(draw: &mut Draw, faults: usize, times: u32) -> Schedule {
+    let (run, late_ms) = (Run { heal_ms: CALM_MS, ..any_cluster(&mut draw.random, faults) }, FAULTY_MS + LATEST_MS);
+    let (origin, nodes) = (run.extra[0], Vec::from_iter(correct(&run)));
+    let ask = |number, at_ms| Entry::Ask { node: nodes[0], ask: Action::Ask(Ask { number, value: Value(7) }), at_ms };
+    let mut entries = vec![ask(1, 10), ask(2, late_ms - 100)];
+    let stages = [[0..1, 0..0, 0..0], [0..1, 0..1, 0..0], [0..3, 0..1, 0..0], [1..3, 0..0, 0..0], [0..1, 0..1, 0..1]];
+    for (number, (stage, later)) in (1..).zip(stages.iter().flat_map(|stage| [(stage, 7), (stage, 8)])) {
+        let groups = stage.iter().zip([1, faults, faults]);
+        let told: Vec<_> = groups.flat_map(|(kinds, count)| vec![(7, kinds.clone()); count]).collect();
+        entries.extend(lies_about(&run, Broadcast { origin, number }, &told, 10));
+        entries.extend(lies_about(&run, Broadcast { origin, number }, &vec![(later, 0..3); nodes.len()], late_ms));
+    }
+    let flood = Action::Babble { to: nodes[0], about: Broadcast { origin, number: 6 }, origin, times };
+    entries.extend((times > 0).then_some(Entry::Ask { node: origin, ask: flood, at_ms: 100 }));
+    entries.extend(wrong_clocks(&nodes, &[150, FAULTY_MS], &mut draw.random).into_iter().map(Entry::Fault));
+    Schedule { setup: Run { end_ms: run.end_ms + LATEST_MS, ..run }, entries }
+}
+
+/// The liar begins as many broadcasts as it may, so correct nodes send a flood of votes that all count. Either one link
+/// is slow and they all stay open, or the network is stable and correct nodes get as many requests as they may.
+fn backlog(draw: &mut Draw, is_stable: bool) -> Schedule {
+    let mut setup = Run { latency_us: (8_000, 10_000), ..among(1, 1) };
+    let begin = |to| Entry::Ask { node: setup.extra[0], ask: Action::Begin(to, 0..330), at_ms: 5 };
+    let (mut entries, from) = (Vec::from_iter(correct(&setup).map(begin)), NodeId::new(0));
+    let ask = |number, at_ms| Entry::Ask { node: from, ask: Action::Ask(Ask { number, value: Value(10) }), at_ms };
+    entries.extend([ask(0, 25), ask(u32::MAX, 90)]);
+    if is_stable {
+        entries.extend(requests(draw, &setup));
+    } else {
+        entries.push(Fault::SlowLink { from, to: NodeId::new(1), by_ms: LATEST_MS, span: Span::new(0, 200) }.into());
+        (setup.heal_ms, setup.end_ms) = (CALM_MS + LATEST_MS, setup.end_ms + LATEST_MS);
+    }
+    Schedule { setup, entries }
+}
+
 /// The general schedule. It draws the cluster, the liars, the requests, the lies and the faults independently. The two
 /// expensive limits, many requests and a flood of lies, have fixed runs, in which everything else is at its worst.
 fn general(draw: &mut Draw) -> Schedule {
     if draw.index >= 74 {
         return outsider(draw, draw.index % 4 >= 2, if draw.index.is_multiple_of(5) { 80 } else { 0 });
+    }
+    if matches!(draw.index, 70 | 71) {
+        return relapse(draw, draw.index as usize - 69, 0);
     }
     let is_flood = draw.index == 66;
     let is_worst = is_flood || is_long(draw);
@@ -269,7 +309,7 @@ fn general(draw: &mut Draw) -> Schedule {
     run.end_ms += late_ms;
     entries.extend(faults.into_iter().map(Entry::Fault));
     let schedule = Schedule { setup: run, entries };
-    if is_slow { slowly(draw, schedule) } else { schedule }
+    if is_slow { slowly(schedule, draw) } else { schedule }
 }
 
 /// Faults that make one node hear things `late_ms` late: some of its messages, or duplicates of its first messages.
@@ -317,7 +357,11 @@ fn rush(draw: &mut Draw) -> Schedule {
 /// The general schedule, for the promises that nothing happens twice. In the long run the liar also gets as many
 /// broadcasts delivered as it may. Much later it repeats some of them, one as often as it may.
 fn crowded(draw: &mut Draw) -> Schedule {
-    let Schedule { setup, mut entries } = if draw.index == 35 { siege(draw, false) } else { general(draw) };
+    let Schedule { setup, mut entries } = match draw.index {
+        35 => siege(draw, false),
+        66 => relapse(draw, 1, 1_250),
+        _ => general(draw),
+    };
     if is_long(draw) {
         let (node, numbers, late_ms) = (setup.extra[0], 10..335, FAULTY_MS + LATEST_MS);
         for to in correct(&setup) {
@@ -337,6 +381,7 @@ pub fn honesty(draw: &mut Draw) -> Schedule {
     let setup = match draw.index {
         0..3 => among(usize::from(draw.index < 2), 0),
         5 => among(1, 1),
+        34 => return backlog(draw, true),
         37 => return rush(draw),
         67 => return outsider(draw, false, 1_290),
         index @ 21..74 if index.is_multiple_of(4) => return half_hearted(draw),
@@ -411,10 +456,8 @@ fn siege(draw: &mut Draw, repeats: bool) -> Schedule {
 /// Liars tell different nodes different things, convince some and leave others in the dark.
 pub fn lying(draw: &mut Draw) -> Schedule {
     match draw.index as usize {
-        index @ 0..=18 => {
-            let schedule = rumours(draw);
-            if index % 3 == 2 { slowly(draw, schedule) } else { schedule }
-        }
+        index @ 0..=18 if index % 3 == 2 => slowly(rumours(draw), draw),
+        0..=18 => rumours(draw),
         index @ 19..=33 => threshold(2 + (index - 19) / 5, (index - 19) % 5),
         index @ (35 | 36) => siege(draw, index == 36),
         66 => outsider(draw, false, 300),
@@ -422,9 +465,13 @@ pub fn lying(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// The schedules of [`lying`], but the flood is as large as it may be, and comes between two broadcasts of the liar.
+/// The schedules of [`lying`], with the largest backlog, and the largest flood between two broadcasts of the liar.
 pub fn desertion(draw: &mut Draw) -> Schedule {
-    if draw.index == 66 { outsider(draw, true, 1_290) } else { lying(draw) }
+    match draw.index {
+        34 => backlog(draw, false),
+        66 => outsider(draw, true, 1_290),
+        _ => lying(draw),
+    }
 }
 
 /// In many runs every message is duplicated.

@@ -15,7 +15,7 @@ use rand::{RngExt, SeedableRng};
 use sim::{Pick, Random};
 
 use super::contract::{Action, Operation, Outcome, Return};
-use super::histories::{History, MOST_OPERATIONS, after_effect, operation, outcome};
+use super::histories::{History, MOST_OPERATIONS, after_effect, operation, outcome, read};
 
 /// A kind of random history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,6 +55,42 @@ pub fn general(size: RangeInclusive<usize>, width: usize, style: Style) -> Boxed
             History::of(operations)
         })
         .boxed()
+}
+
+/// Histories of at least this many operations, in bursts of up to `width` that take effect at one instant. Often each
+/// operation is called or returns exactly at that instant. A late call or a changed answer spoils some histories.
+pub fn bursts(size: usize, width: usize) -> BoxedStrategy<History> {
+    let history = move |seed| {
+        let random = &mut Random::seed_from_u64(seed);
+        let (values, touch) = (random.pick(&[3, 1000, 1000]), random.random_bool(0.7));
+        let (pending, late) = (random.pick(&[0.0, 0.0, 0.2]), random.pick(&[0.0, 0.0, 0.0, 0.3]));
+        let (mut operations, mut value, mut room, mut now) = (Vec::new(), None, width, 9);
+        while operations.len() < size {
+            // Only writes, a chain of swaps, or any actions.
+            let kind = random.random_range(0..3usize);
+            for _ in 0..random.pick(&[2, room, room]) {
+                let (to, other) = (random.random_range(1..=values), random.random_range(1..=values));
+                let swap = value.map_or(Action::Write(to), |from| Action::Cas { from, to });
+                let any = random.pick(&[Action::Write(to), swap, Action::Read, Action::Cas { from: other, to }]);
+                let action = [Action::Write(to), swap, any][kind];
+                let (first, last) = (now - random.random_range(1..=9), now + random.random_range(2..=9));
+                let touching = [(first, now), (now + u64::from(random.random_bool(late)), last)];
+                let (called, at) = if touch { random.pick(&touching) } else { (first, last) };
+                let returns = room == 2 || !random.random_bool(pending);
+                let returned = Return { at, outcome: outcome(action, value) };
+                operations.push(operation(action, called, returns.then_some(returned)));
+                (value, room) = (after_effect(action, value), room - usize::from(!returns));
+            }
+            operations.extend(random.random_bool(0.7).then(|| read(value, (now + 10, now + 11))));
+            now += 21;
+        }
+        if random.random_bool(0.2) {
+            change_an_answer(random, &mut operations);
+        }
+        operations.shuffle(random);
+        History::of(operations)
+    };
+    any::<u64>().no_shrink().prop_map(history).boxed()
 }
 
 /// Actions in the order of their effects. The values begin at 1.

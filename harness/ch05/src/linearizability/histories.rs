@@ -298,15 +298,27 @@ pub fn relay(writes: u32, width: u32, back: u32) -> History {
     History::of(operations.chain([read(writes - back, times(writes + width))]).collect())
 }
 
-/// Rounds of two overlapping writes, whose values differ by every distance up to 100. A read shows that the write which
+/// Rounds of two overlapping writes, whose values differ by every distance up to 99. A read shows that the write which
 /// was called first took effect last, or first. A checker that mixes set and value into one number confuses the orders.
+/// Two operations last through all rounds: a read that must come first, and a write that must come last. Each is every
+/// power of two away from some write of a round, so a checker that folds its set into fewer bits confuses them.
 pub fn pairs(first_wins: bool) -> History {
-    let values = (1..=100).flat_map(|distance| [(200, 200 + distance), (200, 200 - distance)]);
+    let values = (1..=99).flat_map(|distance| [(200, 200 + distance), (200, 200 - distance)]);
     let round = |(at, (first, second)): (u64, (u32, u32))| {
         let winner = if first_wins { first } else { second };
         [write(first, (at, at + 2)), write(second, (at + 1, at + 3)), read(winner, (at + 4, at + 5))]
     };
-    History::of((0..).step_by(10).zip(values).flat_map(round).collect())
+    let long = [read(None, (0, 3000)), write(1, (1, 2)), write(2, (3, 4)), write(3, (5, 3000)), read(3, (3001, 3002))];
+    History::of((10..).step_by(10).zip(values).flat_map(round).chain(long).collect())
+}
+
+/// As many long writes as may be in progress, around this many short ones, and then a stale read. No history of that
+/// length has many more situations, and a checker has to remember all of them.
+pub fn crowded(writes: u32) -> History {
+    let times = |number: u32| (2 * u64::from(number), 2 * u64::from(number) + 1);
+    let long = (1..MOST_AT_ONCE as u32).map(|number| write(writes + number, (0, times(writes).1)));
+    let short = (1..=writes).map(|value| write(value, times(value)));
+    History::of(long.chain(short).chain([read(writes - 1, times(writes + 1))]).collect())
 }
 
 #[cfg(test)]

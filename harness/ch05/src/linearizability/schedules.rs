@@ -4,9 +4,10 @@ use explore::property::chosen_first;
 use proptest::strategy::{BoxedStrategy, Just, Strategy};
 
 use super::contract::{Action, Operation};
-use super::general::{Case, Style, general, varied};
+use super::general::{Case, Style, bursts, general, varied};
 use super::histories::{
-    History, Kind, MOST_AT_ONCE, MOST_OPERATIONS, at_once, cas, drawn, pairs, pending, read, relay, unheard, write,
+    History, Kind, MOST_AT_ONCE, MOST_OPERATIONS, at_once, cas, crowded, drawn, pairs, pending, read, relay, unheard,
+    write,
 };
 
 const NIL: Option<u32> = None;
@@ -60,6 +61,10 @@ pub fn real_time(index: u64) -> BoxedStrategy<History> {
 
 /// Traps for a checker that takes the first operation that fits: there are many others, and some of them are equal.
 pub fn traps(index: u64) -> BoxedStrategy<History> {
+    if (33..40).contains(&index) {
+        // Each of many writes at once may have been the last.
+        return Just(relay(MOST_AT_ONCE as u32, MOST_AT_ONCE as u32, index as u32 - 33)).boxed();
+    }
     let cas = if index % 4 == 3 { 5 } else { 0 };
     drawn(Kind { operations: (5, 6), spread: 120, short: 3, values: 2 + index as u32 % 2, cas, ..Kind::PLAIN })
 }
@@ -127,16 +132,16 @@ pub fn swapping(index: u64) -> BoxedStrategy<History> {
 
 /// A return and a call at the same time.
 pub fn touching(index: u64) -> BoxedStrategy<History> {
-    let set = vec![
+    let set = [
         vec![write(1, (0, 10)), read(NIL, (10, 20))],
-        vec![write(1, (0, 10)), read(1, (10, 20))],
         vec![write(1, (0, 10)), read(NIL, (11, 20))],
         vec![read(1, (0, 10)), write(1, (10, 20))],
         vec![read(1, (0, 9)), write(1, (10, 20))],
         vec![write(1, (0, 10)), write(2, (10, 20)), read(1, (20, 30)), read(1, (31, 40))],
         vec![write(1, (0, 10)), write(2, (11, 20)), read(1, (20, 30)), read(1, (31, 40))],
+        vec![write(1, (0, 5)), cas(1, 3, false, (6, 10)), write(2, (10, 20))],
     ];
-    pieces(index, set, Kind { touch: true, spread: 5, ..Kind::PLAIN })
+    chosen_first(index, set.map(History::of).into(), || bursts(8, 3))
 }
 
 /// Small histories of all kinds: equal writes, pending swaps, and a mix of everything.
@@ -159,7 +164,8 @@ fn width(index: u64) -> usize {
 pub fn small_again(index: u64) -> BoxedStrategy<Case> {
     let style = if index.is_multiple_of(4) { Style::Changed } else { Style::Any };
     varied(match index {
-        ..190 => small(index),
+        ..160 => small(index),
+        160..190 => bursts(10, width(index).max(2)),
         190..230 => general(1..=20, MOST_AT_ONCE - [0, 0, 3][index as usize % 3], Style::Late),
         _ => general(1..=20, width(index), style),
     })
@@ -187,10 +193,11 @@ pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
         3 => Just(relay(40, widest, widest)).boxed(),
         5 => Just(relay(most as u32 - 1, 1, 256)).boxed(),
         7 => return Just(Case { history: alone(), before: Vec::new() }).boxed(),
-        9 => Just(relay(most as u32 - 1, 3, 3)).boxed(),
+        9 => bursts(100, MOST_AT_ONCE),
         0 | 10 => general(65..=140, MOST_AT_ONCE, Style::Tight),
-        // Few histories have both limits at once, because each takes an unoptimised checker most of a second.
-        19 | 22 => general(most..=most, MOST_AT_ONCE, style),
+        // Few histories have this many situations, because each takes an unoptimised checker most of a second.
+        19 => Just(crowded(80)).boxed(),
+        22 => general(most..=most, MOST_AT_ONCE, style),
         11 | 15 => general(most..=most, 4, style),
         13 | 16 | 21 | 23 => general(most..=most, 4 - index as usize % 4, style),
         17 | 20 => general(most..=most, 4 - index as usize % 4, Style::Late),

@@ -5,6 +5,7 @@ use check::objects::{Register, RegisterInput, RegisterOutput};
 use check::{Client, History as Recorded};
 
 use super::contract::{Action, Operation, Outcome};
+use super::histories::{after_effect, outcome};
 
 /// The correct verdict on a history.
 pub enum Truth {
@@ -100,14 +101,8 @@ pub fn flaw(history: &[Operation], order: &[usize]) -> Option<String> {
 
 /// What the register holds after an operation, if it could return what it did.
 fn after(value: Option<u32>, operation: &Operation) -> Option<Option<u32>> {
-    let outcome = operation.returned.map(|returned| returned.outcome);
-    let (next, truth) = match operation.action {
-        Action::Read => (value, Outcome::Value(value)),
-        Action::Write(written) => (Some(written), Outcome::Written),
-        Action::Cas { from, to } if value == Some(from) => (Some(to), Outcome::Swapped(true)),
-        Action::Cas { .. } => (value, Outcome::Swapped(false)),
-    };
-    outcome.is_none_or(|outcome| outcome == truth).then_some(next)
+    let fits = operation.returned.is_none_or(|returned| returned.outcome == outcome(operation.action, value));
+    fits.then(|| after_effect(operation.action, value))
 }
 
 #[cfg(test)]

@@ -2,11 +2,11 @@
 //!
 //! - [`contract`]: what you implement ([`Gossip`]), its configuration, its requests and its answers.
 //! - `rules`: what must hold in every history.
-//! - `schedules`, `outage`: which schedules test each promise; `small`: clusters whose runs are all explored.
+//! - `schedules`, `extremes`: which schedules test each promise; `small`: clusters whose runs are all explored.
 //! - `promises`: what is checked.
 
 pub mod contract;
-mod outage;
+mod extremes;
 mod playground;
 mod promises;
 mod rules;

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use explore::{Breach, Evidence, Verdict};
-use harness::exercise::{Judge, Promise};
+use harness::exercise::{Draw, Judge, Promise};
 use harness::processes::{self, Clients, Fact, Noted, evidence};
 use render::explain::plural;
 use sim::{EventId, Fault};
 
 use super::contract::{Aim, Answer, Gossiping, IDLE_MESSAGES, IDLE_MS, REPAIR_MS, Request};
 use super::rules::{Everywhere, Once};
-use super::schedules;
+use super::schedules::{self, Schedule, flow};
 
 const REACHED: &str = "a node delivers a value that another node was handed";
 
@@ -20,21 +20,16 @@ type History = processes::History<Gossiping>;
 pub fn all() -> Vec<Promise<Clients<Gossiping>>> {
     use evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, RESTARTED};
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
+    let flows: [fn(&mut Draw) -> Schedule; 2] = [|draw| flow(draw, Aim::Fast), |draw| flow(draw, Aim::Frugal)];
     vec![
-        promise("every_value_reaches_every_node", 56, schedules::calm, reaches_all, &[REACHED]),
+        promise("every_value_reaches_every_node", 60, schedules::calm, reaches_all, &[REACHED]),
         promise("a_value_is_delivered_once", 10, schedules::repetition, once, &[REACHED, DUPLICATED, RESTARTED]),
         promise("what_was_lost_is_repaired", 22, schedules::losses, repaired, &[REACHED, LOST, CUT_OFF]),
         promise("no_single_node_is_needed", 53, schedules::one_is_gone, repaired, &[REACHED, CRASHED]),
-        promise("a_crash_takes_no_value_back", 74, schedules::crashes, repaired, &[REACHED, RESTARTED]),
+        promise("a_crash_takes_no_value_back", 84, schedules::crashes, repaired, &[REACHED, RESTARTED]),
         promise("there_is_silence_when_all_is_said", 15, schedules::all_is_said, falls_silent, &[REACHED]),
-        promise("fast_and_not_too_many_messages", 1, |draw| schedules::flow(draw, Aim::Fast), keeps_bounds, &[REACHED]),
-        promise(
-            "few_messages_and_not_too_slow",
-            1,
-            |draw| schedules::flow(draw, Aim::Frugal),
-            keeps_bounds,
-            &[REACHED],
-        ),
+        promise("fast_and_not_too_many_messages", 1, flows[0], keeps_bounds, &[REACHED]),
+        promise("few_messages_and_not_too_slow", 1, flows[1], keeps_bounds, &[REACHED]),
     ]
 }
 
@@ -160,13 +155,11 @@ fn deliveries(seen: &History, within_ms: u64, in_time: &str) -> Result<Vec<(u64,
     }
     let mut deliveries = Vec::new();
     for (_, asked, value) in handed_in(seen) {
-        for node in seen.nodes() {
-            let is_home = node == asked.node;
-            let (within_ms, in_time) = if is_home { (0, "before the handler ends") } else { (within_ms, in_time) };
+        for node in seen.nodes().filter(|node| *node != asked.node) {
             let delivery = first.get(&(node, value));
             let took_ms = delivery.map(|told| told.at_ms().saturating_sub(asked.at_ms()));
             if let (Some(told), Some(took_ms)) = (delivery, took_ms.filter(|took_ms| *took_ms <= within_ms)) {
-                deliveries.extend((!is_home).then_some((took_ms, told.event)));
+                deliveries.push((took_ms, told.event));
                 continue;
             }
             let (at_ms, due_ms) = (asked.at_ms(), asked.at_ms() + within_ms);
@@ -242,6 +235,6 @@ fn keeps_bounds(seen: &History, evidence: &mut Evidence) -> Verdict {
             format!("a median of {half_ms} ms, and {} ms at most", deliveries[deliveries.len() - 1].0),
         )
         .at(*event)),
-        _ => Ok(()),
+        _ => is_safe(seen),
     }
 }

@@ -13,7 +13,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
-use super::outage::outage;
+use super::extremes::{burst, listener, outage, steady, stranded};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Gossiping>;
@@ -22,10 +22,10 @@ pub type Schedule = processes::Schedule<Gossiping>;
 const BUSY_MS: u64 = 2_000;
 
 /// The maximum number of nodes.
-const MOST: usize = 25;
+pub const MOST: usize = 25;
 
 /// The aim of this schedule: the two aims take turns.
-fn aim(draw: &Draw) -> Aim {
+pub fn aim(draw: &Draw) -> Aim {
     if draw.index.is_multiple_of(2) { Aim::Fast } else { Aim::Frugal }
 }
 
@@ -37,7 +37,7 @@ pub fn schedule(draw: &Draw, nodes: usize, heal_ms: u64, calm_ms: u64, mut entri
 }
 
 /// Makes a request `times` times, from `at_ms` on.
-fn ask(at_ms: u64, who: Who, ask: Ask, times: u64, every_ms: u64) -> Entry<Ask> {
+pub fn ask(at_ms: u64, who: Who, ask: Ask, times: u64, every_ms: u64) -> Entry<Ask> {
     Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask, times, every_ms } })
 }
 
@@ -113,8 +113,10 @@ fn most_values(nodes: usize) -> u64 {
 /// misses may soon hear from another node, but not every time. Wall clocks may jump while there is something to send.
 pub fn calm(draw: &mut Draw) -> Schedule {
     let place = draw.index as usize % 64;
-    if matches!(place, 52 | 53) {
-        return steady(draw);
+    match place {
+        52 | 53 => return steady(draw),
+        56..60 => return burst(draw),
+        _ => {}
     }
     let nodes = if place < 48 { MOST - place / 2 } else { draw.random.random_range(2..=4) };
     let longest_ms = LONGEST_MS - Aim::Frugal.reach_ms() - 1;
@@ -130,9 +132,10 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         let load = Load::draw(&mut draw.random, nodes, count, busy_ms);
         (load.entries, load.moments_ms)
     } else {
-        let every_ms = draw.random.random_range(busy_ms / 14..busy_ms / 12);
-        let values = ask(every_ms, Who::Anybody(draw.random.random()), Ask::Next, 12, every_ms);
-        (vec![values], (1..=12).map(|nth| nth * every_ms).collect())
+        let times = if busy_ms == BUSY_MS { 6 } else { 12 };
+        let every_ms = draw.random.random_range(busy_ms / (times + 2)..busy_ms / times);
+        let values = ask(every_ms, Who::Anybody(draw.random.random()), Ask::Next, times, every_ms);
+        (vec![values], (1..=times).map(|nth| nth * every_ms).collect())
     };
     if draw.random.random_bool(0.6) {
         let soon_ms: Vec<u64> = moments_ms.iter().map(|at_ms| at_ms + 1).collect();
@@ -141,15 +144,6 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     }
     let schedule = schedule(draw, nodes, busy_ms, aim(draw).reach_ms(), entries);
     Schedule { setup: any_network(schedule.setup, &mut draw.random), ..schedule }
-}
-
-/// Series of values at one node, each at its own rate and just longer than a value may take. A batch that waits for a
-/// gap between values, or for enough values, is too late in one of them.
-fn steady(draw: &mut Draw) -> Schedule {
-    let (reach_ms, who) = (aim(draw).reach_ms(), Who::Node(NodeId::new(draw.random.random_range(0..3))));
-    let (sizes, apart_ms) = ([4, 8, 10, 16, 20, 32, 50, 64, 96], reach_ms * 3 / 2);
-    let series = |(nth, times): (u64, u64)| ask(1 + nth * apart_ms, who, Ask::Next, times, reach_ms / (times - 1) + 1);
-    schedule(draw, 3, sizes.len() as u64 * apart_ms, reach_ms, (0..).zip(sizes).map(series).collect())
 }
 
 /// What a random run with faults contains, besides faults of the network, pauses and wrong clocks.
@@ -347,9 +341,11 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         5 => alone(draw, 80, REPAIR_MS),
         20 | 21 => overheard(draw),
         9..=11 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
-        22..46 => comeback(draw, false),
+        22..42 => comeback(draw, false),
+        42..46 | 74..84 => listener(draw),
         46..70 => comeback(draw, true),
-        18 | 70..74 => outage(draw, true),
+        70..74 => outage(draw, true),
+        16..20 => stranded(draw, REPAIR_MS),
         _ => Trouble { restarts: true, loses_one: draw.random.random_bool(0.2), ..Trouble::NETWORK }.draw(draw),
     }
 }
@@ -484,6 +480,7 @@ pub fn all_is_said(draw: &mut Draw) -> Schedule {
     let calm_ms = REPAIR_MS + IDLE_MS;
     match draw.index {
         4 => return alone(draw, 80, calm_ms),
+        9 => return stranded(draw, calm_ms),
         10..15 => return deserted(draw),
         _ => {}
     }

@@ -1,0 +1,87 @@
+//! Schedules that random runs rarely make: outages of the whole cluster, and full batches and logs.
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::Who;
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, Pick, Span, When};
+
+use super::contract::{Ask, MOST_VALUES, REPAIR_MS};
+use super::schedules::{MOST, Schedule, aim, ask, broadcast, crash, schedule};
+
+/// Both of two nodes are paused, or are down, or crash 100 times. All messages are lost until that ends, or longer.
+///
+/// Before that, the nodes get sets that a weak checksum confuses: they have the same size, sum, XOR, minimum and
+/// maximum. The values are small, or equal as floats, or differ only in their highest bits.
+pub fn outage(draw: &mut Draw, crashes: bool) -> Schedule {
+    let (span, index) = (Span::new(3_000, 23_000), draw.index as usize);
+    let heal_ms = span.until_ms + draw.index % 2 * 2_000;
+    let value = |nth: u64| [nth, !nth, nth << 61][index % 3];
+    let handed = [(0, 0, 1), (1, 7, 1), (0, 1, 2_200), (0, 6, 2_200), (1, 2, 2_200), (1, 5, 2_200)];
+    let mut entries = handed.map(|(node, nth, at_ms)| broadcast(node, value(nth), at_ms)).to_vec();
+    entries.push(Fault::Lossy { percent: 100, span: Span::new(2_100, heal_ms) }.into());
+    let length_ms = span.until_ms - span.from_ms;
+    let fault = |node| match (crashes, index / 2 % 2) {
+        (false, _) => Fault::Pause { node, span },
+        (true, 0) => crash(node, When::At(span.from_ms), Some(length_ms), Keep::Nothing),
+        (true, _) => crash(node, When::Every(length_ms / 100, span), Some(5), Keep::Nothing),
+    };
+    entries.extend([0, 1].map(|node| fault(NodeId::new(node)).into()));
+    schedule(draw, 2, heal_ms, REPAIR_MS, entries)
+}
+
+/// In a large cluster, a node is handed a value while all messages are lost. Then it crashes, along with the last node
+/// or with all nodes. The others have long had an earlier value. In every second run, one node stays down.
+pub fn stranded(draw: &mut Draw, calm_ms: u64) -> Schedule {
+    let nodes = if draw.index % 4 < 2 { MOST } else { draw.random.pick(&[9, 13, 18]) };
+    let (home, span) = (draw.random.pick(&[1, nodes / 2, nodes - 2]), Span::new(REPAIR_MS, REPAIR_MS + 500));
+    let gone = (draw.index % 2 == 1).then(|| draw.random.pick(&[0, 2]));
+    let mut entries = vec![broadcast(nodes - 3, 0, 1), broadcast(home, 1, span.from_ms + 1)];
+    entries.push(Fault::Lossy { percent: 100, span }.into());
+    for node in
+        (0..nodes).filter(|node| draw.index % 4 == 2 || [Some(home), Some(nodes - 1), gone].contains(&Some(*node)))
+    {
+        let back_after_ms = (Some(node) != gone).then_some(5);
+        entries.push(crash(NodeId::new(node), When::At(span.from_ms + 100), back_after_ms, Keep::Nothing).into());
+    }
+    schedule(draw, nodes, span.until_ms, calm_ms, entries)
+}
+
+/// Series of values at one node, each at its own rate and just longer than a value may take. A batch that waits for a
+/// gap between values, or for enough values, is too late in one of them.
+pub fn steady(draw: &mut Draw) -> Schedule {
+    let (reach_ms, who) = (aim(draw).reach_ms(), Who::Node(NodeId::new(draw.random.random_range(0..3))));
+    let (sizes, apart_ms) = ([4, 8, 10, 16, 20, 32, 50, 64, 96], reach_ms * 3 / 2);
+    let series = |(nth, times): (u64, u64)| ask(1 + nth * apart_ms, who, Ask::Next, times, reach_ms / (times - 1) + 1);
+    schedule(draw, 3, sizes.len() as u64 * apart_ms, reach_ms, (0..).zip(sizes).map(series).collect())
+}
+
+/// The maximum number of values at one instant, without faults: right after the boot, or later.
+pub fn burst(draw: &mut Draw) -> Schedule {
+    let (nodes, at_ms) = if draw.index % 4 < 2 { (3, 1) } else { (4, draw.random.random_range(1..5_000)) };
+    let values = ask(at_ms, Who::Node(NodeId::new(draw.random.random_range(0..nodes))), Ask::Next, MOST_VALUES, 0);
+    schedule(draw, nodes, at_ms, aim(draw).reach_ms(), vec![values])
+}
+
+/// A node crashes while it stores the values of another node, and again when that node has long stopped sending them.
+///
+/// Its first writes are torn. Or its log is filled almost to a round size, and then grows by single values. Their few
+/// writes let a crash fall between any two steps of a compaction.
+pub fn listener(draw: &mut Draw) -> Schedule {
+    let (index, first) = (draw.index as usize, draw.random.random_range(0..2));
+    let (home, node, last_ms) = (Who::Node(NodeId::new(first)), NodeId::new(1 - first), 8_000 + REPAIR_MS);
+    let size = [64, 100, 4, 128, 200, 256, 4][index / 2 % 7];
+    let mut crashes = vec![(When::At(last_ms), Keep::Nothing)];
+    for (nth, at_ms) in [(1, REPAIR_MS), (2, 8_000)] {
+        let torn = [When::Unsynced(nth), When::BeforeSync(nth + 1)].map(|when| (when, Keep::FirstThenTorn(index % 2)));
+        crashes.extend(if size == 4 {
+            torn.to_vec()
+        } else {
+            vec![(When::Halfway(at_ms), Keep::First(1 + index % 2))]
+        });
+    }
+    let mut entries = vec![ask(1, home, Ask::Next, size - 1, 0), ask(REPAIR_MS, home, Ask::Next, 2, 8_000 - REPAIR_MS)];
+    entries.extend(crashes.into_iter().map(|(when, keep)| crash(node, when, Some(5), keep).into()));
+    schedule(draw, 2, last_ms + 5, REPAIR_MS, entries)
+}

@@ -61,10 +61,11 @@ use serde::{Deserialize, Serialize};
 ///
 /// # Limits
 ///
-/// A run lasts at most 30 hours and uses at most 1,300 keys, which may be any `u32`. A value has 0 to 8 bytes. A key is
-/// read at most 400 times, with at most 300 reads waiting at once, and is written at most 20 times. At most 260 calls
-/// to the store need to be in progress at once. No batch stays open for more than 100 seconds, and at most 40 fetches of a
-/// key fail in a row. If a run uses more keys than the cache may hold, the capacity is at most 150.
+/// A run lasts at most 30 hours. It has at most 1,800 reads and uses at most 1,300 keys, which may be any `u32`. A value
+/// has 0 to 8 bytes. A key is read at most 400 times, with at most 300 reads waiting at once, and is written at most 20
+/// times. At most 260 calls to the store need to be in progress at once. No batch stays open for more than 100 seconds,
+/// and at most 40 fetches of a key fail in a row. If a run uses more keys than the cache may hold, the capacity is at
+/// most 150.
 #[async_trait]
 pub trait Reader: Send + Sync + 'static {
     /// Creates a reader for this store, with an empty cache.

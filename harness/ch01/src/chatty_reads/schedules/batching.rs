@@ -197,16 +197,18 @@ pub fn given_up(draw: &mut Draw) -> Schedule {
 }
 
 /// Batches in which some keys can't be read, and some that fail as a whole. Any call may take long. Some batches
-/// bring hundreds of answers.
+/// bring hundreds of answers or errors.
 pub fn bad_key(draw: &mut Draw) -> Schedule {
     if draw.index == 28 {
         return long_wait(draw, false);
     }
-    if draw.index % 10 == 8 {
+    if draw.index == 8 {
         let count = draw.random.random_range(150..=300u32);
         let policy = Policy { max_batch: count as usize, ..roomy(draw) };
         let bad = Entry::Damaged { key: draw.random.random_range(1..=count), from_ms: 0, to_ms: 60_000 };
-        return plan(policy, vec![reads(0, 1, count), bad]);
+        let down = Entry::Down { from_ms: 500, to_ms: 600 };
+        let crowd = Entry::Repeat { from_ms: 500, key: 500, count: 260, every_ms: 0 };
+        return plan(policy, vec![reads(0, 1, count), bad, down, crowd, reads(500, 501, 130)]);
     }
     let policy = Policy { max_batch: draw.random.random_range(3..=8), ..roomy(draw) };
     let mut entries = Vec::new();
@@ -233,4 +235,17 @@ pub fn bad_key(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Down { from_ms: 4_000, to_ms: 4_000 + draw.random.random_range(60..=100) });
     }
     plan(policy, entries)
+}
+
+/// Hundreds of keys in one batch. Some are read again while they wait, in flight, cached and expired, or are written.
+pub fn large_batch(draw: &mut Draw) -> Schedule {
+    let mut entries = vec![reads(0, 1, 260), Entry::Slow { op: Op::Fetch, key: 1, nth: 1, there_ms: 0, back_ms: 200 }];
+    entries.extend([2, 200, 400, 800].map(|at_ms| reads(at_ms, 257, 4)));
+    entries.push(Entry::Writes { at_ms: 60, first: 258, count: 2 });
+    plan(Policy { max_batch: 300, ttl_ms: 500, capacity: 260, ..roomy(draw) }, entries)
+}
+
+/// So many batches fill up within one window that a counter of one byte wraps around. The last batch stays open.
+pub fn many_batches(draw: &mut Draw) -> Schedule {
+    plan(Policy { window_ms: 500, max_batch: 2, ..roomy(draw) }, vec![reads(0, 1, 6), reads(200, 10, 509)])
 }

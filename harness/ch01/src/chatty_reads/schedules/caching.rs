@@ -10,16 +10,9 @@ use super::super::plan::{Entry, Op};
 use super::super::remote::ONE_WAY_MS;
 use super::{HUGE, Schedule, is_late, plan, read, reads, roomy, tangle};
 
-/// Fetches that fail, as a whole or for one key, and would succeed a little later. Some fail for so long that a reader
-/// might give up on the store. Some fail after their only caller has given up.
+/// Fetches that fail, as a whole or for one key, and would soon succeed. Some fail after their only caller gave up.
 pub fn failures(draw: &mut Draw) -> Schedule {
     let policy = roomy(draw);
-    if draw.index % 10 == 8 {
-        let (from_ms, to_ms) = (0, 4_300);
-        let fault =
-            if draw.index == 8 { Entry::Down { from_ms, to_ms } } else { Entry::Damaged { key: 1, from_ms, to_ms } };
-        return plan(policy, vec![fault, Entry::Repeat { from_ms: 0, key: 1, count: 42, every_ms: 110 }]);
-    }
     let to_ms = draw.random.random_range(100..=400);
     let fault = match draw.index % 2 {
         0 => Entry::Down { from_ms: 0, to_ms },
@@ -103,10 +96,6 @@ pub fn repeated(draw: &mut Draw) -> Schedule {
         Entry::Repeat { from_ms: u64::from(key) * 5, key, count: draw.random.random_range(least..=7), every_ms }
     };
     let mut entries: Vec<Entry> = (1..=keys).map(entry).chain(write).collect();
-    if policy.max_batch == 1 {
-        // Just before the first answer expires.
-        entries.push(read(5 + 2 * ONE_WAY_MS + ttl_ms - 3, 1));
-    }
     if bad {
         // Often the bad key is in the same batch as the others.
         let with_them = draw.random.random_bool(0.6);
@@ -149,11 +138,6 @@ fn changed_elsewhere(draw: &mut Draw) -> Schedule {
         for _ in 0..draw.random.random_range(1..=2) {
             entries.push(Entry::Elsewhere { at_ms: draw.random.random_range(100..=ttl_ms * 2), key });
         }
-    }
-    if policy.max_batch == 1 {
-        // A read just after the answer has expired.
-        let key = 60;
-        entries.extend([read(0, key), Entry::Elsewhere { at_ms: 100, key }, read(2 * ONE_WAY_MS + ttl_ms + 3, key)]);
     }
     plan(policy, entries)
 }
@@ -291,7 +275,8 @@ fn an_old_favourite(draw: &mut Draw) -> Schedule {
 /// The answers that were read most often and most recently expire in a full cache. Then as many new keys are read or
 /// written, and there is room for all of them. The expired answers may be for missing keys, empty, or written values.
 fn expired_favourites(draw: &mut Draw) -> Schedule {
-    let (count, others) = (draw.random.random_range(1..=4), [2, 5, 3, 40, 140][draw.index as usize % 5]);
+    let (count, others) =
+        (draw.random.random_range(1..=4), [2, 5, 3, 40, 140, 2, 5, 3, 20, 4][draw.index as usize % 10]);
     let policy = Policy { max_batch: 200, ttl_ms: 1_000, capacity: (count + others) as usize, ..roomy(draw) };
     let (old, first) = (draw.random.pick(&[1, 500]), 1_000);
     let new =
@@ -378,4 +363,21 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
         at_ms += 200;
     }
     plan(policy, entries)
+}
+
+/// The longest series of failed fetches, of whole calls or of one key. Then the store recovers.
+pub fn outage<const WHOLE: bool>(draw: &mut Draw) -> Schedule {
+    let (key, from_ms, to_ms) = (1, 0, 4_400);
+    let fault = if WHOLE { Entry::Down { from_ms, to_ms } } else { Entry::Damaged { key, from_ms, to_ms } };
+    plan(roomy(draw), vec![fault, Entry::Repeat { from_ms, key, count: 42, every_ms: 110 }])
+}
+
+/// Answers that arrive or expire late in the longest run, and are read just before or just after they expire.
+pub fn old_age<const BATCH: usize>(draw: &mut Draw) -> Schedule {
+    let (from_ms, ttl_ms) = (68_000_000, 10 * 60 * 60 * 1_000 + draw.random.random_range(1..1_000));
+    // Eight moments in a row meet every way to round a time to 8 ms.
+    let some = |after_ms, first| Entry::Reads { from_ms: from_ms + after_ms, first, count: 8, every_ms: 1 };
+    let mut entries = vec![read(0, 30), some(0, 1), some(0, 11), some(ttl_ms + 77, 1), some(ttl_ms + 83, 11)];
+    entries.extend((0..8).map(|nth| read(from_ms + ttl_ms + u64::from(nth + 1) * 100_001, 20 + nth)));
+    plan(Policy { window_ms: 60_000, max_batch: BATCH, ttl_ms, ..roomy(draw) }, entries)
 }

@@ -13,10 +13,10 @@ use sim::Pick;
 use super::contract::Policy;
 use super::plan::{Entry, Op, Setup};
 
-pub use batching::{bad_key, full, given_up, identical, together, trickle};
-pub use caching::{bursts, expiring, failures, missing_or_empty, repeated, working_set};
+pub use batching::{bad_key, full, given_up, identical, large_batch, many_batches, together, trickle};
+pub use caching::{bursts, expiring, failures, missing_or_empty, old_age, outage, repeated, working_set};
 pub use mixed::{Focus, mixed};
-pub use writing::{failed_writes, races, writes};
+pub use writing::{every_write, failed_writes, many_calls, races, writes};
 
 /// A policy, a workload and faults.
 pub type Schedule = Plan<Setup, Entry>;
@@ -64,7 +64,7 @@ fn long_wait(draw: &mut Draw, with_writes: bool) -> Schedule {
 /// Keys whose answers have expired and which another client has changed. A slow fetch of each key is overtaken by a
 /// write, often of the expired value, and a newer fetch begins. The callers of either fetch may give up while both are
 /// in flight. Some keys were written with the same value before. If `failing`, the older fetch and the write may fail.
-fn two_fetches(draw: &mut Draw, failing: bool) -> Schedule {
+pub fn two_fetches(draw: &mut Draw, failing: bool) -> Schedule {
     let (policy, random, mut entries) = (Policy { ttl_ms: 400, ..roomy(draw) }, &mut draw.random, Vec::new());
     for key in 1..=6 {
         let from_ms = u64::from(key - 1) * 2_000 + 600;

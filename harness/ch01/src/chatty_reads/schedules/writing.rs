@@ -194,3 +194,29 @@ pub fn failed_writes(draw: &mut Draw) -> Schedule {
     }
     plan(policy, entries)
 }
+
+/// Slow fetches are overtaken by writes. Their keys are fetched again 254 to 257 calls later, when a counter of one
+/// byte has wrapped around, and are read once more after the old answers have arrived.
+pub fn many_calls(draw: &mut Draw) -> Schedule {
+    let mut entries = vec![reads(0, 1, 4), reads(130, 100, 250), Entry::Writes { at_ms: 140, first: 1, count: 4 }];
+    for key in 1..=4 {
+        let slow = |nth| Entry::Slow { op: Op::Fetch, key, nth, there_ms: 0, back_ms: 400 };
+        entries.extend([slow(1), slow(2), read(300, key), read(300, 10 + key), read(500, key)]);
+    }
+    // Written values have expired before their keys are read again.
+    plan(Policy { max_batch: 1, ttl_ms: 50, capacity: 300, ..roomy(draw) }, entries)
+}
+
+/// Every outcome of a write meets every kind of answer: cached, in flight, or in flight without a caller.
+pub fn every_write(draw: &mut Draw) -> Schedule {
+    let mut entries = Vec::new();
+    for key in 0..36 {
+        let (nth, unsure) = (1, |damaged| Entry::Unsure { key, nth: 1, damaged });
+        entries.extend([Entry::Missing { key }, Entry::Blank { key }].get(key as usize % 3).cloned());
+        entries.extend([unsure(true), unsure(false), Entry::Refused { key, nth }].get(key as usize / 3 % 4).cloned());
+        entries.push(if key < 24 { read(0, key) } else { Entry::GivenUp { at_ms: 0, key, after_ms: 60 } });
+        entries.extend((key >= 12).then_some(Entry::Slow { op: Op::Fetch, key, nth, there_ms: 0, back_ms: 300 }));
+    }
+    entries.extend([Entry::Writes { at_ms: 150, first: 0, count: 36 }, reads(450, 0, 36), reads(600, 0, 36)]);
+    plan(Policy { max_batch: 1, ..roomy(draw) }, entries)
+}

@@ -62,7 +62,7 @@ pub fn all() -> Vec<Promise<Clients<Locks>>> {
         "a_late_message_takes_the_lock_from_nobody":
             late_messages, [one_holder, kept, tokens_grow, true_answers], [PASSED_ON, DUPLICATED];
         "the_lock_is_free_again_when_its_holder_dies":
-            first!(24, deaths, Right), [free_again, true_answers], [PASSED_ON, CRASHED];
+            first!(24, deaths, Right), [free_again, tokens_grow, true_answers], [PASSED_ON, CRASHED];
         "a_released_lock_is_handed_over":
             calm, [handed_over, one_holder, kept, tokens_grow, true_answers], [PASSED_ON, RELEASED];
         "clients_know_when_the_lock_is_lost":
@@ -78,9 +78,9 @@ pub fn all() -> Vec<Promise<Clients<Locks>>> {
             first!(20, late_writes, Any),
             [only_holders_write, in_order, truly_written, stays_written, answered, true_answers], [WRITTEN, PASSED_ON];
         "the_storage_takes_newer_tokens_and_refuses_older_ones":
-            tokens, [fenced, remembered, truly_written, written, kept, true_answers], [REFUSED];
+            |draw| writers(draw, 1), [fenced, remembered, truly_written, written, kept, true_answers], [REFUSED];
         "an_equal_token_of_another_holder_is_refused":
-            equal_tokens, [fenced, remembered, truly_written, written, kept, true_answers], [REFUSED];
+            |draw| writers(draw, 2), [fenced, remembered, truly_written, written, kept, true_answers], [REFUSED];
     }
 }
 

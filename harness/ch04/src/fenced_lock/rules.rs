@@ -238,7 +238,12 @@ pub fn written(seen: &History) -> Verdict {
         // A client that has met a fault may give up, but it must say so.
         let is_calm = at_ms >= seen.run.heal_ms;
         let due_ms = if is_calm { at_ms + WRITE_MS } else { seen.run.heal_ms + 2 * WRITE_MS };
-        let has_failed = is_calm && matches!(answer, Some(Answer::Failed(_)));
+        // The storage may refuse the holder's write because of another writer's input.
+        let is_fenced = seen.requests().any(|(_, asked, request)| {
+            let Second(Second(input)) = request else { return false };
+            asked.at_us <= answered_us && (input.token > token || (input.token == token && input.holder != client))
+        });
+        let has_failed = is_calm && !is_fenced && matches!(answer, Some(Answer::Failed(_)));
         let is_held = held_until_us.is_some_and(|until_us| until_us > answered_us.min(due_ms * 1_000));
         if is_held && (answered_ms > due_ms || has_failed) {
             let (expected, not_so) = match is_calm {

@@ -40,9 +40,7 @@ pub fn comeback(draw: &mut Draw, clocks: Clocks) -> Schedule {
     let drift_ppm = draw.random.pick(&[0, 1_000, 100_000]);
     let lease = Lease { drift_ppm, kept_from_ms: heal_ms, ..LEASE };
     entries.extend(clock_faults(draw, 4, lease, clocks, &[from_ms]).into_iter().map(fault));
-    let mut schedule = schedule(2, heal_ms, heal_ms + 2 * LEASE_MS + 1_100, entries);
-    schedule.setup.extra = lease;
-    schedule
+    with_lease(lease, schedule(2, heal_ms, heal_ms + 2 * LEASE_MS + 1_100, entries))
 }
 
 /// Clients acquire, write and release, and faults of all kinds begin around their requests.

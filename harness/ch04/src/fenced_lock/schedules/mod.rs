@@ -19,7 +19,7 @@ use super::workload::{Lease, Locks, client, service, storage};
 
 pub use mixed::{Clocks, mixed};
 pub use progress::{calm, deaths, late_messages, long_holds};
-pub use storage::{equal_tokens, late_writes, lost_writes, tokens};
+pub use storage::{late_writes, lost_writes, writers};
 
 type Schedule = processes::Schedule<Locks>;
 type Entries = Vec<Entry<<Locks as Workload>::Ask>>;
@@ -43,6 +43,18 @@ fn schedule(clients: usize, heal_ms: u64, end_ms: u64, entries: impl IntoIterato
         }
     }
     Schedule { setup, entries }
+}
+
+/// A schedule in which each message takes exactly this time, unless a fault delays it.
+fn with_latency(latency_ms: u64, mut schedule: Schedule) -> Schedule {
+    schedule.setup.latency_us = (1_000 * latency_ms, 1_000 * latency_ms);
+    schedule
+}
+
+/// A schedule with other settings than [`LEASE`].
+fn with_lease(lease: Lease, mut schedule: Schedule) -> Schedule {
+    schedule.setup.extra = lease;
+    schedule
 }
 
 fn ask(nth: usize, at_ms: u64, request: Request) -> Entries {
@@ -100,6 +112,18 @@ fn crash_with(draw: &mut Draw, node: NodeId, when: When, most_away_ms: u64) -> E
     fault(Fault::Crash { node, when, back_after_ms: Some(draw.random.random_range(1..=most_away_ms)), keep })
 }
 
+/// A node crashes in two to four syncs in a row, and each crash tears the record that it was appending.
+fn torn_records(draw: &mut Draw, node: NodeId) -> Entries {
+    let (first, keep) = (draw.random.random_range(2..=4), Keep::FirstThenTorn(0));
+    let torn = |nth| fault(Fault::Crash { node, when: When::BeforeSync(nth), back_after_ms: Some(1), keep });
+    (first..first + draw.random.random_range(2..=4)).flat_map(torn).collect()
+}
+
+/// A node crashes in its first compaction after `from_ms`. The disk keeps this many of the unsynced writes.
+fn halfway(node: NodeId, from_ms: u64, kept: usize) -> Entries {
+    fault(Fault::Crash { node, when: When::Halfway(from_ms), back_after_ms: Some(1), keep: Keep::First(kept) })
+}
+
 /// The holder is partitioned while others wait, or anything else happens that the contract allows.
 pub fn storms(draw: &mut Draw) -> Schedule {
     match draw.index {
@@ -117,10 +141,8 @@ fn crowd(draw: &mut Draw) -> Schedule {
     let waiting = (2..14).map(|nth| acquire(nth, cut_ms + 8 * nth as u64));
     let ppm = if draw.index == 25 { 100_000 } else { 0 };
     let entries = [acquire(1, 10), cut(1, cut_ms, end_ms)].into_iter().chain(worst_drifts(ppm).map(fault));
-    let mut schedule = schedule(13, end_ms, end_ms, waiting.chain(entries));
-    schedule.setup.extra.drift_ppm = ppm as u64;
-    schedule.setup.latency_us = (1_000, 1_000);
-    schedule
+    let lease = Lease { drift_ppm: ppm as u64, ..LEASE };
+    with_latency(1, with_lease(lease, schedule(13, end_ms, end_ms, waiting.chain(entries))))
 }
 
 /// The holder is partitioned while another client waits, and these faults happen as well.
@@ -134,9 +156,7 @@ fn cut_off_at<const N: usize>(from_ms: u64, lease: Lease, faults: [Fault; N]) ->
     // By then the other client must have the lock, however long the service waits to be sure.
     let end_ms = until_ms + 2 * lease.lease_ms + 1_100;
     let entries = [acquire(1, 10), acquire(2, from_ms + lease.lease_ms / 2), cut(1, from_ms, until_ms)];
-    let mut schedule = schedule(2, end_ms, end_ms, entries.into_iter().chain(faults.map(fault)));
-    schedule.setup.extra = lease;
-    schedule
+    with_lease(lease, schedule(2, end_ms, end_ms, entries.into_iter().chain(faults.map(fault))))
 }
 
 /// One answer of the service to the holder is delayed, or all of the last answers are.
@@ -202,9 +222,7 @@ fn longest_lease(draw: &mut Draw, more: Entries) -> Schedule {
     let end_ms = lease.lease_ms + 2_000;
     // A waiting client keeps retrying, so the second client begins only when the lease is nearly over.
     let entries = [acquire(1, 10), acquire(2, lease.lease_ms - 1_500), cut(1, 100, end_ms), more];
-    let mut schedule = schedule(2, end_ms, end_ms, entries.into_iter().chain(worst_drifts(ppm).map(fault)));
-    schedule.setup.extra = lease;
-    schedule
+    with_lease(lease, schedule(2, end_ms, end_ms, entries.into_iter().chain(worst_drifts(ppm).map(fault))))
 }
 
 /// Wall clocks are wrong, or jump just when the holder begins to lose the lock.
@@ -244,7 +262,8 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
 /// Clients take turns with the lock. In between, the service or a client crashes, or a clock jumps back.
 pub fn many_acquisitions(draw: &mut Draw) -> Schedule {
     match draw.index {
-        3 => return long_life(draw),
+        3 | 11 => return long_life(draw),
+        13 | 16 | 21 | 24 => return both_restart(draw),
         7 => return many_boots(draw),
         index if index % 4 == 2 => return wanted_still(draw),
         index if index % 8 == 1 => return had_before(draw),
@@ -262,13 +281,31 @@ pub fn many_acquisitions(draw: &mut Draw) -> Schedule {
     schedule(2, 3_000, 3_000 + 2 * LEASE_MS + 1_100, entries)
 }
 
-/// The lock is acquired more than a hundred times, and only then the service crashes.
+/// The service and the holder restart at about the same time, again and again, and the client asks for the lock again.
+/// The service's crashes may tear records as well.
+fn both_restart(draw: &mut Draw) -> Schedule {
+    let (mut entries, mut at_ms) = (vec![acquire(1, 10)], 0);
+    for _ in 0..if draw.index == 16 { 6 } else { 2 } {
+        at_ms += LEASE_MS + draw.random.random_range(200..=600);
+        let service_ms = at_ms + draw.random.random_range(0..=40) - 20;
+        let crashes = [(client(1), at_ms), (service(), service_ms)];
+        entries.extend(crashes.map(|(node, at_ms)| crash_with(draw, node, When::At(at_ms), 10)));
+        entries.push(acquire(1, at_ms + draw.random.pick(&[15, 50])));
+    }
+    entries.extend((draw.index % 2 == 1).then(|| torn_records(draw, service())));
+    schedule(1, at_ms + 50, at_ms + 2 * LEASE_MS + 1_200, entries)
+}
+
+/// The lock is acquired more than a hundred times, and only then the service crashes. In the longest run, a crash also
+/// interrupts a compaction.
 fn long_life(draw: &mut Draw) -> Schedule {
-    let rounds = draw.random.random_range(105..=140);
+    let is_longest = draw.index > 3;
+    let rounds = if is_longest { 279 } else { draw.random.random_range(105..=140) };
     let round = |nth| session(1, 10 + 50 * nth, 35 + 50 * nth, 0);
     let at_ms = 50 * rounds + 20;
     let last = [crash(service(), When::At(at_ms), Some(20)), session(1, at_ms + 50, at_ms + 100, 0)];
-    schedule(1, at_ms + 2_000, at_ms + 2_500, (0..rounds).map(round).chain(last))
+    let compaction = is_longest.then(|| halfway(service(), 500, 1));
+    schedule(1, at_ms + 2_000, at_ms + 2_500, (0..rounds).map(round).chain(last).chain(compaction))
 }
 
 /// The service crashes more often than a byte can count. A client has the lock before that, in between and after it.
@@ -345,10 +382,8 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
         let when = When::At(draw.random.random_range(310..=900));
         entries.push(crash(client(2), when, Some(draw.random.random_range(1..=100))));
     }
-    let mut schedule = schedule(2, 3_500, 4_000, entries);
     // The storage must be up for a write that comes while the service is down.
-    schedule.setup.extra.is_to_the_last = draw.index % 6 == 5;
-    schedule
+    with_lease(Lease { is_to_the_last: draw.index % 6 == 5, ..LEASE }, schedule(2, 3_500, 4_000, entries))
 }
 
 /// The holder sees a renewal only around the end of its lease: the answer is slow, or the holder is paused meanwhile.
@@ -384,7 +419,5 @@ fn lapses(draw: &mut Draw) -> Schedule {
         entries.extend([acquire(1, at_ms), late, cut(1, from_ms, until_ms)]);
         at_ms = until_ms + 10;
     }
-    let mut schedule = schedule(1, at_ms, at_ms + 100, entries);
-    schedule.setup.extra = lease;
-    schedule
+    with_lease(lease, schedule(1, at_ms, at_ms + 100, entries))
 }

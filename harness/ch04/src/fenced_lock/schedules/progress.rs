@@ -43,7 +43,7 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
 /// Duplicates of messages of a client and of the service arrive much later, also when their lease is nearly over. The
 /// service may be down for a moment, or a client may restart; nothing else happens.
 pub fn late_messages(draw: &mut Draw) -> Schedule {
-    if draw.index > 8 && matches!(draw.index % 8, 0 | 1 | 5) {
+    if draw.index > 8 && matches!(draw.index % 8, 0 | 1 | 4..=6) {
         return from_before_a_restart(draw);
     }
     let mut again = |from, to| {
@@ -68,14 +68,20 @@ pub fn late_messages(draw: &mut Draw) -> Schedule {
 }
 
 /// A client releases the lock, restarts, and asks again as long after its boot as the first time. Duplicates of all
-/// earlier messages arrive while it has the lock again, or while it waits for another holder.
+/// earlier messages arrive while it has the lock again, or while it waits for another holder. In some runs the
+/// service restarts instead, after two earlier acquisitions.
 fn from_before_a_restart(draw: &mut Draw) -> Schedule {
     // A service may wait for a lease after its first boot.
     let wants_ms = draw.random.pick(&[10, 1_500]);
     let again_ms = 2 * wants_ms + 100;
     let mut entries = vec![
         session(1, wants_ms, wants_ms + 50, 0),
-        crash(client(1), When::At(wants_ms + 95), Some(5)),
+        if matches!(draw.index % 8, 4 | 6) {
+            let restart = crash(service(), When::At(again_ms + 40), Some(draw.random.pick(&[1, 50])));
+            [session(1, wants_ms + 55, wants_ms + 85, 0), restart].concat()
+        } else {
+            crash(client(1), When::At(wants_ms + 95), Some(5))
+        },
         acquire(1, again_ms),
         acquire(2, if draw.index % 8 == 1 { wants_ms + 60 } else { again_ms + 30 }),
     ];
@@ -150,9 +156,7 @@ fn dead_in_the_queue(draw: &mut Draw) -> Schedule {
         at_ms += draw.random.random_range(0..=20);
         entries.push(crash(client(nth), When::At(at_ms), None));
     }
-    let mut schedule = schedule(clients, at_ms + 1, at_ms + 2 * lease_ms + 1_100, entries);
-    schedule.setup.extra.lease_ms = lease_ms;
-    schedule
+    with_lease(Lease { lease_ms, ..LEASE }, schedule(clients, at_ms + 1, at_ms + 2 * lease_ms + 1_100, entries))
 }
 
 /// Clients take turns with the lock. The only fault is that messages are a little late.
@@ -161,6 +165,8 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         3 if draw.index == 3 => return long_wait(draw),
         1 => return late_and_then_quick(draw),
         3 if draw.index == 11 => schedule(13, 0, 3_000, (1..=13).map(|nth| session(nth, 10, 300, 0))),
+        // A whole queue is served before any client retries.
+        3 if draw.index == 19 => with_latency(1, schedule(13, 0, 3_000, (1..=13).map(|nth| session(nth, 10, 10, 0)))),
         3 => long_wait(draw),
         5 => to_and_fro(draw),
         6 if draw.index % 16 == 6 => again_and_again(draw),
@@ -227,9 +233,7 @@ fn late_and_then_quick(draw: &mut Draw) -> Schedule {
         entries.extend((0..times).map(|_| session(1, from_ms + 10, from_ms + 10, 0)));
         entries.push(session(2, from_ms + 400, from_ms + 500, 0));
     }
-    let mut schedule = schedule(2, TURNS * TURN_MS, TURNS * TURN_MS, entries);
-    schedule.setup.latency_us = (1_000, 1_000);
-    schedule
+    with_latency(1, schedule(2, TURNS * TURN_MS, TURNS * TURN_MS, entries))
 }
 
 /// Two clients hand the lock to each other repeatedly, in the worst case for a client that polls. Each message is as
@@ -245,7 +249,5 @@ fn to_and_fro(draw: &mut Draw) -> Schedule {
         entries.push(session(nth, wants_ms, free_ms + TURN_MS, 0));
         entries.push(slow(client(nth), service(), 80, Span::new(free_ms + 80, free_ms + TURN_MS + 10)));
     }
-    let mut schedule = schedule(2, end_ms, end_ms, entries);
-    schedule.setup.latency_us = (10_000, 10_000);
-    schedule
+    with_latency(10, schedule(2, end_ms, end_ms, entries))
 }

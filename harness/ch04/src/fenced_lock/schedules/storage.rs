@@ -2,15 +2,29 @@
 
 use super::*;
 
+/// A holder writes, mostly while something fails. Values may be huge, fall, and be equal in their low 32 bits.
+pub fn lost_writes(draw: &mut Draw) -> Schedule {
+    let mut schedule = match draw.index {
+        4 | 8 | 10 | 12 | 16 | 18 | 20 => storage_out_of_reach(draw),
+        6 | 22 => old_answers(draw),
+        // As many writes and as many writers as the contract allows.
+        14 => schedule(1, 0, 4_000, [session(1, 10, 1_500, 33)]),
+        21 => schedule(13, 0, 4_000, (1..=13).map(|nth| session(nth, 100 * nth as u64, 100 * nth as u64, 2))),
+        _ => bad_network(draw),
+    };
+    if draw.index % 4 == 3 || draw.index == 22 {
+        for entry in &mut schedule.entries {
+            if let Entry::Ask { ask: Second(First(Request::Write(value))), .. } = entry {
+                *value = u64::MAX - (*value << if draw.index < 16 { 0 } else { 32 });
+            }
+        }
+    }
+    schedule
+}
+
 /// Messages are lost for a while, delayed or duplicated. In every other run a client writes again as soon as it can,
 /// while answers to its earlier writes are still in flight.
-pub fn lost_writes(draw: &mut Draw) -> Schedule {
-    if matches!(draw.index, 4 | 8 | 10 | 12 | 16 | 18 | 20) {
-        return storage_out_of_reach(draw);
-    }
-    if draw.index % 16 == 6 {
-        return old_answers(draw);
-    }
+fn bad_network(draw: &mut Draw) -> Schedule {
     let is_busy = draw.index % 2 == 1;
     let first = session(1, 10, draw.random.random_range(300..=1_500), if is_busy { 20 } else { 3 });
     let sessions = [first, session(2, 20, 800, 3), session(1, 1_600, 2_400, 3)];
@@ -18,16 +32,7 @@ pub fn lost_writes(draw: &mut Draw) -> Schedule {
     if is_busy {
         faults.push(Fault::Jittery { up_to_ms: draw.random.random_range(100..=300), span: Span::new(0, 1_000) });
     }
-    let mut schedule = schedule(2, 1_000, 6_000, sessions.into_iter().chain(faults.into_iter().map(fault)));
-    if draw.index % 4 == 3 {
-        // Any number is a valid value.
-        for entry in &mut schedule.entries {
-            if let Entry::Ask { ask: Second(First(Request::Write(value))), .. } = entry {
-                *value = u64::MAX - *value;
-            }
-        }
-    }
-    schedule
+    schedule(2, 1_000, 6_000, sessions.into_iter().chain(faults.into_iter().map(fault)))
 }
 
 /// The storage answers duplicates of earlier writes just when the holder begins a new one. The writes are from this
@@ -39,9 +44,7 @@ fn old_answers(draw: &mut Draw) -> Schedule {
     let mut entries = vec![session(1, 10, 50, 2), acquire(1, 60), write(70), pause, write(heal_ms)];
     let again = |nth| fault(Fault::Duplicate { from, to, nth, after_ms: draw.random.random_range(2_400..=2_800) });
     entries.extend((1..=3).map(again));
-    let mut schedule = schedule(1, heal_ms, heal_ms + WRITE_MS + 100, entries);
-    schedule.setup.latency_us = (10_000, 10_000);
-    schedule
+    with_latency(10, schedule(1, heal_ms, heal_ms + WRITE_MS + 100, entries))
 }
 
 /// The holder keeps the lock, but the storage is down or out of reach, for seconds or for a minute. The lengths are
@@ -54,7 +57,7 @@ fn storage_out_of_reach(draw: &mut Draw) -> Schedule {
         1 => one_way(client(1), storage(), from_ms, heal_ms),
         _ => one_way(storage(), client(1), from_ms, heal_ms),
     };
-    let entries = [acquire(1, 10), ask(1, from_ms + 10, Request::Write(0)), outage];
+    let entries = [acquire(1, 10), ask(1, from_ms + 10, Request::Write(0)), outage, ask(1, heal_ms, Request::Write(0))];
     let mut schedule = schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries);
     if draw.index % 16 == 12 {
         // With a long lease, work that is done a few times per lease is done seldom.
@@ -103,20 +106,11 @@ fn direct(at_ms: u64, holder: usize, token: u64, value: u64) -> Entries {
 const TOKENS: [u64; 12] =
     [0, 1, 2, 3, 255, 256, u32::MAX as u64, 1 << 32, i64::MAX as u64, 1 << 63, u64::MAX - 1, u64::MAX];
 
-/// Writes with rising and falling tokens. Each token has one holder.
-pub fn tokens(draw: &mut Draw) -> Schedule {
-    writers(draw, 1)
-}
-
-/// Writes with the same token, of the same holder and of others.
-pub fn equal_tokens(draw: &mut Draw) -> Schedule {
-    writers(draw, 2)
-}
-
-/// Writes with this many `holders` for each token.
-fn writers(draw: &mut Draw, holders: usize) -> Schedule {
+/// Writes with rising, falling and equal tokens, with this many `holders` for each token.
+pub fn writers(draw: &mut Draw, holders: usize) -> Schedule {
     match draw.index {
         7 | 27 => every_boot(draw, holders),
+        17 | 23 | 30 | 35 => growing_log(draw, holders),
         index if index % 10 == 9 => two_kinds_of_writers(draw, holders > 1),
         _ => inputs(draw, holders),
     }
@@ -137,10 +131,24 @@ fn every_boot(draw: &mut Draw, holders: usize) -> Schedule {
     schedule(3, at_ms, at_ms, entries)
 }
 
+/// The storage takes every write, so a log grows as fast as it can. In a short run, crashes tear several records in a
+/// row. In a long run, which includes a minute without writes, they interrupt compactions.
+fn growing_log(draw: &mut Draw, holders: usize) -> Schedule {
+    let (count, faults) = match draw.index {
+        30 => (299, (0..6).flat_map(|nth| halfway(storage(), 1_500 * nth, holders)).collect()),
+        _ => (10, torn_records(draw, storage())),
+    };
+    let at_ms = |nth| 10 + 30 * nth + if nth > 280 { LONG_MS } else { 0 };
+    let mut entries: Vec<_> = (0..count).map(|nth| direct(at_ms(nth), 1, 1 + nth / 2, nth)).collect();
+    let (end_ms, behind) = (at_ms(count), (count - 1) / 2 + holders as u64 - 1);
+    entries.extend([faults, crash(storage(), When::At(end_ms), Some(1)), direct(end_ms + 10, holders, behind, count)]);
+    schedule(2, end_ms + 40, end_ms + 50, entries)
+}
+
 /// Few or many input writes, with this many `holders` for each token. The storage crashes between writes and in the
 /// middle of a write.
 fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
-    let (count, crashes) = if draw.index % 16 == 14 { (300, 20) } else { (8, draw.index % 3) };
+    let (count, crashes) = if draw.index == 14 { (300, 20) } else { (8, draw.index % 3) };
     let (least, apart) = (draw.index as usize % (TOKENS.len() - 3), draw.random.pick(&[1, 1, 8]));
     let (mut entries, mut moments_ms, mut at_ms) = (Vec::new(), Vec::new(), 10);
     for nth in 0..count {
@@ -169,18 +177,17 @@ fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
 }
 
 /// A client and another writer meet the same fence. The other writer has the smallest token, then the greatest. With
-/// `is_token_shared` it has the client's token, and writes first in half of the runs.
+/// `is_token_shared` it has the client's token, and writes first in half of the runs. The client can
+/// still write under its next token.
 fn two_kinds_of_writers(draw: &mut Draw, is_token_shared: bool) -> Schedule {
     let write = |at_ms| ask(1, at_ms, Request::Write(0));
     let last = direct(4_300, if is_token_shared { 1 } else { 2 }, u64::MAX, 101);
     let mut entries = vec![acquire(1, 10), direct(4_200, 2, 0, 100), last];
     entries.extend((!is_token_shared || draw.index >= 20).then(|| write(20)));
     entries.extend((!is_token_shared || draw.index < 20).then(|| write(4_400)));
+    entries.extend(is_token_shared.then(|| [ask(1, 4_500, Request::Release), session(1, 4_500, 4_600, 1)].concat()));
     if draw.index % 20 == 19 {
         entries.extend([4_150, 4_350].map(|at_ms| crash(storage(), When::At(at_ms), Some(5))));
     }
-    // The last write is refused, so it must come before the time from which every write has to succeed.
-    let mut schedule = schedule(2, 4_450, 4_550 + 2 * WRITE_MS, entries);
-    schedule.setup.extra.is_token_shared = is_token_shared;
-    schedule
+    with_lease(Lease { is_token_shared, ..LEASE }, schedule(2, 4_450, 4_550 + 2 * WRITE_MS, entries))
 }

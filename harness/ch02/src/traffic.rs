@@ -284,11 +284,6 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         }
     }
 
-    /// Whether the event is the receipt of a message whose send event has no stamp.
-    pub(crate) fn is_from_unanswered(&self, event: Event) -> bool {
-        matches!(event, Event::Received(number) if self.stamp_of(Event::Sent(number)).is_none())
-    }
-
     /// Which of the stamped events happened before which, by their indices in [`Traffic::given`].
     ///
     /// If a sender crashed before it answered, its message has no send event, and is not a cause of the receipt.

@@ -48,5 +48,5 @@ fn with(nodes: Nodes<contract::Vectors>) -> Exercise {
         .also("what_is_smaller_happened_before", late.about(|| Stamps::judged_by(promises::smaller_are_causes)))
         .also("a_vector_names_only_those_it_knows", late.about(named))
         .also("a_vector_names_only_those_it_knows", crashes.about(named))
-        .also("a_crash_forgets_nothing", crashes.about(|| Stamps::judged_by(promises::not_forgotten)))
+        .also("a_crash_forgets_nothing", crashes.about(|| Stamps::judged_by(promises::goes_on_after_crashes)))
 }

@@ -1,13 +1,15 @@
 //! The promises, and how each one is checked against the history of a run.
 
+use std::collections::BTreeMap;
+
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::exercise::{Judge, Promise};
-use harness::processes::{self, Clients, evidence};
+use harness::processes::{self, Clients, Fact, evidence};
 
-use super::contract::{Answer, Order, Request, Vector, Vectors};
+use super::contract::{Answer, Event, Order, Request, Vector, Vectors};
 use super::schedules;
-use crate::traffic::{self, Traffic, all_are_stamped, answered};
+use crate::traffic::{self, Caused, Traffic, all_are_stamped, answered};
 
 type History = processes::History<Vectors>;
 type Given = traffic::Given<Vector>;
@@ -46,21 +48,13 @@ pub fn all() -> Vec<Promise<Clients<Vectors>>> {
             |seen, evidence| smaller_are_causes(&Traffic::of(seen), evidence),
             &[APART, evidence::LOST, evidence::OVERTAKEN, evidence::DUPLICATED],
         ),
-        promise(
-            "a_vector_names_only_those_it_knows",
-            schedules::newcomers,
-            |seen, evidence| {
-                let late = seen.run.extra.as_ref().map(|(late, _)| NodeId::new(late.start));
-                names_only_known(&Traffic::complete(seen), late, evidence)
-            },
-            &[NEWCOMER],
-        ),
+        promise("a_vector_names_only_those_it_knows", schedules::newcomers, names_in_a_run, &[NEWCOMER]),
         promise("comparing_is_right_for_all_vectors", schedules::comparisons, compares, &EACH),
         promise("merging_gives_the_least_upper_bound", schedules::merges, merges, &[MERGED]),
         promise(
             "a_crash_forgets_nothing",
             schedules::crashes,
-            goes_on_after_crashes,
+            |seen, evidence| goes_on_after_crashes(&Traffic::of(seen), evidence),
             &[AFTER_CRASH, evidence::RESTARTED],
         ),
     ]
@@ -89,37 +83,44 @@ pub fn causality(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict 
 
 /// Checks that a crash undoes nothing, and adds no unknown node to a vector.
 pub fn after_crashes(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
-    not_forgotten(traffic, evidence)?;
+    goes_on_after_crashes(traffic, evidence)?;
     names_only_known(traffic, None, evidence)
 }
 
-/// If one event happened before another, its vector is smaller.
+/// If one event happened before another, its vector is smaller. The order of vectors is transitive, so it is enough to
+/// check the direct causes.
 pub fn causes_are_smaller(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
-    let mut causes = 0;
-    for (before, after) in traffic.causes_and_effects() {
-        causes += u64::from(before.node != after.node);
-        let order = order(&before.stamp, &after.stamp);
-        if order != Order::Before {
-            return Err(breach(before, after, "could have influenced", order, Order::Before));
+    for caused in traffic.caused().skip(traffic.judged) {
+        let after = caused.given;
+        for before in caused.causes() {
+            evidence.count_many(CAUSE, (before.node != after.node).into());
+            let order = order(&before.stamp, &after.stamp);
+            if order != Order::Before {
+                return Err(breach(before, after, "could have influenced", order, Order::Before));
+            }
         }
     }
-    evidence.count_many(CAUSE, causes);
     Ok(())
 }
 
-/// If neither of two events happened before the other, neither vector is smaller.
+/// If neither of two events happened before the other, neither vector is smaller. The vectors of a node grow, so it is
+/// enough to check its first and its last concurrent event.
 pub fn smaller_are_causes(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
-    let given = &traffic.given;
     let relation = traffic.relation();
-    for (later, other) in given.iter().enumerate().skip(traffic.judged) {
-        for (_, one) in given.iter().enumerate().take(later).filter(|(earlier, _)| relation.concurrent(*earlier, later))
-        {
-            evidence.count(APART);
-            let order = order(&one.stamp, &other.stamp);
-            if order != Order::Concurrent {
-                return Err(breach(one, other, "knew nothing of", order, Order::Concurrent));
+    let mut earlier: BTreeMap<NodeId, Vec<usize>> = BTreeMap::new();
+    for (later, other) in traffic.given.iter().enumerate() {
+        for events in earlier.values().filter(|_| later >= traffic.judged) {
+            let concurrent = &events[events.partition_point(|event| relation.before(*event, later))..];
+            for event in concurrent.first().into_iter().chain(concurrent.last()) {
+                evidence.count(APART);
+                let one = &traffic.given[*event];
+                let order = order(&one.stamp, &other.stamp);
+                if order != Order::Concurrent {
+                    return Err(breach(one, other, "knew nothing of", order, Order::Concurrent));
+                }
             }
         }
+        earlier.entry(other.node).or_default().push(later);
     }
     Ok(())
 }
@@ -138,6 +139,19 @@ fn breach(one: &Given, other: &Given, stands: &str, is: Order, should_be: Order)
         format!("{} is {} {}", one.stamp, told(is), other.stamp),
     )
     .at(other.at)
+}
+
+/// Checks the names in all vectors of a run. After a crash that hides an event, fewer names are certainly wrong.
+fn names_in_a_run(seen: &History, evidence: &mut Evidence) -> Verdict {
+    let late = seen.run.extra.as_ref().map(|(late, _)| NodeId::new(late.start));
+    let complete = Traffic::complete(seen);
+    names_only_known(&complete, late, evidence)?;
+    if seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted)) {
+        let mut all = Traffic::of(seen);
+        all.judged = complete.given.len();
+        names_only_known(&all, None, evidence)?;
+    }
+    Ok(())
 }
 
 /// A vector names a node only if an event of that node happened before.
@@ -230,16 +244,9 @@ fn merges(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// A crash forgets nothing, at once or at a later event. Vectors also grow in the long lives between crashes.
-fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
-    not_forgotten(&traffic, evidence)?;
-    for (before, after) in traffic.links() {
-        let order = order(&before.stamp, &after.stamp);
-        if order != Order::Before {
-            return Err(breach(before, after, "could have influenced", order, Order::Before));
-        }
-    }
-    Ok(())
+pub fn goes_on_after_crashes(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
+    not_forgotten(traffic, evidence)?;
+    causes_are_smaller(traffic, evidence)
 }
 
 /// A node's vector after a crash is greater than all its earlier answers, and no other node has seen it yet. The node
@@ -250,11 +257,16 @@ pub fn not_forgotten(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verd
     heard_whole(traffic)
 }
 
+/// Whether the stamp is the first that its node gives after a crash.
+fn follows_a_crash(caused: &Caused<'_, Vector>) -> bool {
+    caused.given.crashes > caused.previous.map_or(0, |previous| previous.crashes)
+}
+
 /// After a crash a node has not kept one count of a message and lost another.
 fn heard_whole(traffic: &Traffic<Vector>) -> Verdict {
     let relation = traffic.relation();
-    let later = traffic.given.iter().enumerate().skip(traffic.judged).filter(|(_, after)| after.crashes > 0);
-    for (place, after) in later {
+    let later = traffic.caused().enumerate().skip(traffic.judged).filter(|(_, caused)| follows_a_crash(caused));
+    for (place, Caused { given: after, .. }) in later {
         let is_in =
             |one: &Given, other: &Given| matches!(order(&one.stamp, &other.stamp), Order::Before | Order::Equal);
         for (cause, known) in traffic.given[..place].iter().enumerate() {
@@ -282,31 +294,37 @@ fn heard_whole(traffic: &Traffic<Vector>) -> Verdict {
     Ok(())
 }
 
-/// An event after a crash does not get a count that others already know from a message whose sender crashed before it
-/// answered.
+/// No earlier vector already includes a new event. That happens if a node invents counts at a restart, or uses a count
+/// again that it had sent before it crashed.
 fn news_to_the_others(traffic: &Traffic<Vector>) -> Verdict {
-    let stamps = || traffic.given.iter().enumerate();
-    let receipts: Vec<_> = stamps().filter(|(_, other)| traffic.is_from_unanswered(other.event)).collect();
-    for (place, after) in stamps().filter(|(_, after)| after.crashes > 0) {
-        for (_, other) in receipts.iter().take_while(|(earlier, _)| *earlier < place) {
+    // The latest stamp of each node that has crashed, or has heard from a sender that crashed before it answered.
+    let mut latest: BTreeMap<NodeId, &Given> = BTreeMap::new();
+    for (place, Caused { given: after, sending, .. }) in traffic.caused().enumerate() {
+        for other in latest.values().filter(|other| place >= traffic.judged && other.node != after.node) {
             if matches!(order(&after.stamp, &other.stamp), Order::Before | Order::Equal) {
                 return Err(Breach::new(
                     format!(
                         "the {} at {} got {}, and the {} at {}, which came before it, had got {}",
                         after.event, after.node, after.stamp, other.event, other.node, other.stamp
                     ),
-                    format!("a count for the {} that no message from {} had carried before", after.event, after.node),
+                    format!("a count for the {} that no earlier vector has for {}", after.event, after.node),
                     after.stamp.to_string(),
                 )
                 .at(after.at));
             }
         }
+        let is_from_unanswered = matches!(after.event, Event::Received(_)) && sending.is_none();
+        if after.crashes > 0 || is_from_unanswered || latest.contains_key(&after.node) {
+            latest.insert(after.node, after);
+        }
     }
     Ok(())
 }
 
+/// A node's first vector after a crash is greater than its last vector before the crash.
 fn greater_than_before(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
-    for (before, after) in traffic.across_crashes() {
+    let first_stamps = traffic.caused().skip(traffic.judged).filter(follows_a_crash);
+    for (before, after) in first_stamps.filter_map(|caused| Some((caused.previous?, caused.given))) {
         evidence.count(AFTER_CRASH);
         let order = order(&before.stamp, &after.stamp);
         if order != Order::Before {

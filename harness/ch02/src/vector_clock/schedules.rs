@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use harness::exercise::Draw;
+use harness::processes::variety::FORWARD_MS;
 use harness::processes::{Act, Aimed, Run, Who};
 use harness::{NodeId, Random, processes};
 use rand::RngExt;
@@ -92,11 +93,13 @@ fn calm(draw: &mut Draw) -> Schedule {
 /// At first, messages are duplicated or delayed, or nodes crash. Later, all kinds of faults meet.
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
+        9 => outlived(4),
         12 => similar_numbers(&mut draw.random),
         13 => overtaken(Ask::Happen, 1_590, 0),
         15 | 19 => unhurried(draw),
         16 => overtaken(Ask::Tell(NodeId::new(1)), 300, 0),
         17 => crashing_sender(&mut draw.random),
+        18 => outlived(50),
         // A sender that waits for a pause between requests is late.
         24 => overtaken(Ask::Tell(NodeId::new(1)), 300, 4),
         28 => restarting_crowd(draw),
@@ -112,6 +115,15 @@ fn overtaken(ask: Ask<Request>, times: u64, every_ms: u64) -> Schedule {
     let (from, to) = (NodeId::new(0), NodeId::new(1));
     let slow = Fault::SlowLink { from, to, by_ms: 1_500, span: Span::new(0, 5) };
     until(1_500, 2, vec![slow.into(), tell(from, to, 1), repeated(ask, times, every_ms), tell(from, to, 20)])
+}
+
+/// The first node crashes this many times. Messages of its first three lives arrive after a message of its last life.
+fn outlived(crashes: u64) -> Schedule {
+    let (from, to) = (NodeId::new(0), NodeId::new(1));
+    let slow = Fault::SlowLink { from, to, by_ms: 5 * HOP_MS, span: Span::new(0, 3 * HOP_MS) };
+    let ends_ms = (1..=crashes).map(|nth| if nth <= 3 { nth * HOP_MS } else { 3 * HOP_MS + 4 * nth });
+    let lives = ends_ms.flat_map(|at_ms| [restart(from, at_ms), tell(from, to, at_ms + 2)]);
+    until(7 * HOP_MS + 20, 2, [slow.into(), tell(to, from, 1), tell(from, to, 2)].into_iter().chain(lives).collect())
 }
 
 /// The first node sends many messages at once. Their numbers look the same to a node that drops a bit or a digit.
@@ -146,7 +158,8 @@ pub fn troubled_or_crowd(draw: &mut Draw) -> Schedule {
 /// The first node passes on the longest vector, before and after a restart.
 fn restarting_crowd(draw: &mut Draw) -> Schedule {
     let [hub, one, other] = [0, 1, 2].map(NodeId::new);
-    crowd(draw, [tell(hub, one, BUSY_MS + HOP_MS), restart(hub, PASSED_MS), tell(hub, other, PASSED_MS + 10)])
+    let passed = [tell(hub, one, BUSY_MS + HOP_MS), tell(hub, one, PASSED_MS - 2)];
+    crowd(draw, passed.into_iter().chain([restart(hub, PASSED_MS), tell(hub, other, PASSED_MS + 10)]))
 }
 
 /// Messages are lost, delayed, duplicated and reordered. Later schedules also have restarts or wrong wall clocks.
@@ -178,12 +191,14 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
     nodes(count, steps)
 }
 
-/// All other nodes of the largest cluster send a message to the first node. The given steps follow.
+/// All other nodes of the largest cluster send a message to the first node. Later, another message raises one entry of
+/// its full vector. The given steps follow.
 fn crowd(draw: &mut Draw, then: impl IntoIterator<Item = Entry<Request>>) -> Schedule {
     let mut times: Vec<u64> = (1..MOST_NODES).map(|_| draw.random.random_range(1..BUSY_MS)).collect();
     times.sort_unstable();
     let steps = (1..).zip(times).map(|(node, at_ms)| tell(NodeId::new(node), NodeId::new(0), at_ms));
-    until(PASSED_MS + 10, MOST_NODES, steps.chain(then).collect())
+    let again = tell(NodeId::new(draw.random.random_range(131..MOST_NODES - 1)), NodeId::new(0), BUSY_MS + HOP_MS);
+    until(PASSED_MS + 10, MOST_NODES, steps.chain([again]).chain(then).collect())
 }
 
 /// The first node passes on the longest vector to nodes that crash while they write it. Then it crashes itself, after
@@ -195,7 +210,7 @@ fn crashing_crowd(draw: &mut Draw) -> Schedule {
         let halfway = crash(node, When::Halfway(BUSY_MS + HOP_MS), keep);
         [tell(NodeId::new(0), node, BUSY_MS + HOP_MS), halfway, restart(node, PASSED_MS), event]
     });
-    crowd(draw, receivers.chain(torn_end(MOST_NODES as u32 + 2, 130, PASSED_MS + 20)))
+    crowd(draw, receivers.chain(torn_end(MOST_NODES as u32 + 3, 130, PASSED_MS + 20)))
 }
 
 /// The first node, which `had` some events, has `more` of them. A crash tears one of the last writes. An event shows
@@ -216,7 +231,9 @@ fn far_names(mut schedule: Schedule) -> Schedule {
 /// Nodes crash: at random, just when they have heard something new, or after a round number of events.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        6 | 8 | 10 | 16 => relays(&first(4), 11, &mut draw.random),
+        4 | 16 => many_lives(11, &mut draw.random),
+        26 => many_lives(HOP_MS, &mut draw.random),
+        6 | 8 | 10 => relays(&first(4), 11, &mut draw.random),
         24 => relays(&first(4), HOP_MS, &mut draw.random),
         9 => long_life(),
         17 => far_names(relays(&FAR_NAMES.map(NodeId::new), 11, &mut draw.random)),
@@ -263,6 +280,32 @@ fn long_life() -> Schedule {
     Schedule { setup: Run::with(2, 115_020, 115_040, None), entries }
 }
 
+/// In each round the first node hears news. A crash tears one of its writes, and more crashes hit the recovery.
+/// Then its wall clock jumps, one event before a restart or while it is down. The last node does nothing.
+fn many_lives(hop_ms: u64, random: &mut Random) -> Schedule {
+    let (node, round_ms, mut entries) = (NodeId::new(0), hop_ms + 40, Vec::new());
+    let (torn, kept) = (Keep::FirstThenTorn, Keep::First);
+    for round in 0..12 {
+        let (peer, sync) = (NodeId::new(random.random_range(1..=2)), 8 * round + random.random_range(2..=4));
+        let at_ms = u64::from(round) * round_ms + 1 + hop_ms;
+        entries.extend([tell(peer, node, at_ms - hop_ms), crash(node, When::BeforeSync(sync), torn(0))]);
+        for next in 1..=random.pick(&[1, 1, 2]) {
+            let keep = random.pick(&[Keep::Nothing, kept(1), kept(1), kept(2), torn(0), torn(1)]);
+            entries.push(crash(node, When::BeforeSync(sync + next), keep));
+        }
+        entries.extend([0, 4, 8, 12, 16, 24, 32].map(|after_ms| burst(0, 1, at_ms + after_ms)));
+        let by_ms = match round {
+            4 => FORWARD_MS,
+            8 => -FORWARD_MS,
+            _ => random.pick(&[-700, -60_000]),
+        };
+        let jump = Fault::Jump { node, at_ms: at_ms + random.pick(&[22, 22, 28]), by_ms };
+        let down = Fault::Crash { node, when: When::At(at_ms + 27), back_after_ms: Some(2), keep: Keep::Nothing };
+        entries.extend([jump.into(), down.into()]);
+    }
+    until(12 * round_ms, 4, entries)
+}
+
 /// Nodes crash at random. The wall clock is also set back, so that it can't replace the disk.
 fn random_crashes(draw: &mut Draw) -> Schedule {
     let (count, mut steps) = traffic::crashing_steps(draw);
@@ -292,8 +335,12 @@ fn relays(among: &[NodeId], hop_ms: u64, random: &mut Random) -> Schedule {
 /// Half of the nodes join long after the others have started. Questions name them before they have done anything.
 /// The last schedules have faults and restarts instead.
 pub fn newcomers(draw: &mut Draw) -> Schedule {
-    if draw.index == MIXED || draw.index > MIXED && !draw.index.is_multiple_of(4) {
-        return if draw.index == MIXED { unhurried(draw) } else { mixed(draw, Crashes::BetweenHandlers) };
+    match draw.index {
+        18 => return many_lives(11, &mut draw.random),
+        19 => return far_names(relays(&FAR_NAMES.map(NodeId::new), 11, &mut draw.random)),
+        MIXED => return unhurried(draw),
+        MIXED.. if !draw.index.is_multiple_of(4) => return mixed(draw, Crashes::BetweenHandlers),
+        _ => {}
     }
     let count = draw.random.random_range(4..=8);
     let mut schedule = nodes(count, traffic::steps(draw, count, 24));
@@ -312,9 +359,9 @@ pub fn merges(draw: &mut Draw) -> Schedule {
     questions(draw, Request::Merge)
 }
 
-/// An event follows the questions. Its stamp shows whether the node has learned from them. Sometimes a question has the
-/// same first vector as the one before, but a different answer. Sometimes the node has a past, which must not change its
-/// answers, and is also asked about real stamps.
+/// An event follows the questions. Its stamp shows whether the node has learned from them. Sometimes a question repeats
+/// vectors of the one before, in either position, or follows the other kind of question. Sometimes the node has a
+/// past, which must not change its answers, and is also asked about real stamps.
 fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedule {
     let size = match draw.index {
         9 => Some(3),
@@ -329,12 +376,21 @@ fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedu
     };
     let mut pairs: Vec<(Vector, Vector)> = (0..8).map(next).collect();
     for place in 1..pairs.len() {
-        if draw.random.random_bool(0.25) {
-            pairs[place].0 = pairs[place - 1].0.clone();
+        let (one, other) = pairs[place - 1].clone();
+        match draw.random.random_range(0..12) {
+            0 | 1 => pairs[place].0 = one,
+            2 => pairs[place].1 = other,
+            3 => pairs[place] = (other, one),
+            4 => pairs[place] = (one, other),
+            _ => {}
         }
     }
+    let (one, other) = pairs[0].clone();
+    let any = draw.random.pick(&[Request::Compare as fn(_, _) -> _, Request::Merge]);
+    let before = (draw.index >= SIMPLE && size.is_none()).then(|| any(other, one));
     pairs.extend(size.into_iter().flat_map(|size| distant_pairs(size, &mut draw.random)));
-    let questions = pairs.into_iter().map(|(one, other)| Ask::Question(question(one, other)));
+    let questions =
+        before.into_iter().chain(pairs.into_iter().map(|(one, other)| question(one, other))).map(Ask::Question);
     let (mut steps, mut real) = (Vec::new(), Vec::new());
     if draw.index >= SIMPLE && draw.index % 5 < 2 {
         steps = traffic::steps(draw, 4, 10);
@@ -368,11 +424,12 @@ fn pair(random: &mut Random) -> (Vector, Vector) {
 
 /// Two vectors with up to this many entries. They differ in only one or two entries, often the first or the last.
 fn long_pair(size: usize, random: &mut Random) -> (Vector, Vector) {
-    let one = Vector(first(size).into_iter().map(|node| (node, random.random_range(1..=3))).collect());
+    let (from, high) = (random.pick(&[0, 0, (1 << 16) - size]), random.pick(&[0, 0, (1 << 63) - 2, u64::MAX - 5]));
+    let one = Vector((from..from + size).map(|node| (NodeId::new(node), high + random.random_range(0..=3))).collect());
     let mut both = [one.clone(), one];
     for _ in 0..random.random_range(1..=2) {
         let any = random.random_range(0..size);
-        let node = NodeId::new(random.pick(&[0, any, size - 1, size - 1]));
+        let node = NodeId::new(from + random.pick(&[0, any, size - 1, size - 1]));
         let entries = &mut both[random.random_range(0..2)].0;
         if random.random_bool(0.5) {
             entries.remove(&node);

@@ -59,10 +59,10 @@ pub const SETTLED_BYTES_AN_ACCOUNT: usize = 32;
 /// # Limits
 ///
 /// Two clients ask for up to 300 transfers in a run: up to 150 a second, and up to 70 at the same instant. They don't
-/// wait for answers. A branch has up to three frozen accounts. A node crashes up to 25 times. Outages end in the first
-/// 61 seconds of a run, and requests in the first 64. A delayed message is a fault until it arrives. Every balance fits
-/// an `i64`. Transfers may be equal, and each posting has its own account number. An amount may be any `i64`, including
-/// 0, and the amounts of a transfer need not add up to 0.
+/// wait for answers. A run has up to 600 postings. A branch has up to three frozen accounts. A node crashes up to 25
+/// times. Outages end in the first 61 seconds of a run, and requests in the first 64. A delayed message is a fault
+/// until it arrives. Every balance fits an `i64`. Transfers may be equal, and each posting has its own account number.
+/// An amount may be any `i64`, including 0, and the amounts of a transfer need not add up to 0.
 pub trait CommitCoordinator: Process<Config = (), Input = Transfer, Output = Answer> {}
 // ANCHOR_END: coordinator
 

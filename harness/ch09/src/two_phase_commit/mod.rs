@@ -3,10 +3,11 @@
 //!
 //! - [`contract`]: what you implement ([`CommitCoordinator`] and [`CommitParticipant`]) and what they are told.
 //! - `rules`: the rules that every run must obey.
-//! - `small`: small banks, of which all runs are explored; `schedules`: what happens in a larger bank, in virtual time.
+//! - `small`: small banks, of which all runs are explored; `schedules`, `leftovers`: longer runs, in virtual time.
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod leftovers;
 mod playground;
 mod promises;
 mod rules;

@@ -39,9 +39,9 @@ pub fn all() -> Vec<Promise<Clients<Banking>>> {
         promise("a_commit_is_applied_exactly_once", 48, duplicates, safety, &[COMMITTED, DUPLICATED]),
         promise("a_torn_record_costs_no_other", 42, torn_records, safety, &[AFTER_CRASH, WRITE_LOST]),
         promise("the_log_is_kept_until_all_have_acknowledged", 16, unheard_commits, safety, &[COMMITTED, RESTARTED]),
-        promise("the_log_is_cut_when_all_have_acknowledged", 36, many, logs_are_cut, &[MANY, SYNCED]),
+        promise("the_log_is_cut_when_all_have_acknowledged", 37, many, logs_are_cut, &[MANY, SYNCED]),
         promise("a_transfer_after_a_restart_is_a_new_one", 12, new_lives, later_ones_commit, &[AFTER_CRASH]),
-        promise("clients_are_told_the_truth_and_once", 12, new_lives, safety, &[COMMITTED]),
+        promise("clients_are_told_the_truth_and_once", 20, new_lives, safety, &[COMMITTED]),
         promise("everywhere_or_nowhere_whatever_fails", 35, anything, everything, &[COMMITTED, RESTARTED]),
     ]
 }

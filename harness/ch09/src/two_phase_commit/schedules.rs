@@ -10,8 +10,10 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{ANSWER_MS, Ask, Banking, MESSAGE_LIFE_MS, SETTLE_MS, Transfer, coordinator, frozen};
+use super::leftovers::{backlog, echoes};
 
-type Schedule = processes::Schedule<Banking>;
+/// A run of a bank, with its transfers and faults.
+pub type Schedule = processes::Schedule<Banking>;
 type Entries = Vec<Entry<Ask>>;
 
 /// When faults end, in milliseconds, unless a schedule says otherwise.
@@ -24,7 +26,7 @@ const LAST_HEAL_MS: u64 = 61_000;
 const MOST_BRANCHES: usize = 20;
 
 /// A schedule that ends exactly when everything must be settled.
-fn schedule(branches: usize, heal_ms: u64, entries: Entries) -> Schedule {
+pub fn schedule(branches: usize, heal_ms: u64, entries: Entries) -> Schedule {
     let asked_ms = entries.iter().map(|entry| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 });
     let faults = entries.iter().filter_map(|it| if let Entry::Fault(fault) = it { Some(fault.clone()) } else { None });
     let calm_ms = calm_ms(&faults.collect::<Vec<_>>(), heal_ms);
@@ -33,7 +35,7 @@ fn schedule(branches: usize, heal_ms: u64, entries: Entries) -> Schedule {
 }
 
 /// All branches of a bank of this size.
-fn first(branches: usize) -> Vec<NodeId> {
+pub fn first(branches: usize) -> Vec<NodeId> {
     (1..=branches).map(NodeId::new).collect()
 }
 
@@ -44,7 +46,7 @@ fn one_of(draw: &mut Draw, branches: usize) -> NodeId {
 
 /// A client asks for a transfer over these branches. If each transfer has its own account, the balances show which were
 /// applied.
-fn transfer(client: u16, account: u32, at_ms: u64, branches: &[NodeId]) -> Entry<Ask> {
+pub fn transfer(client: u16, account: u32, at_ms: u64, branches: &[NodeId]) -> Entry<Ask> {
     Entry::Ask { node: coordinator(), ask: Ask(Transfer::over(client, account, 100, branches)), at_ms }
 }
 
@@ -55,8 +57,14 @@ fn transfers(client: u16, count: u32, from_ms: u64, every_ms: u64) -> impl Itera
     (0..count).map(move |nth| transfer(client, account(nth), from_ms + u64::from(nth) * every_ms, &first(2)))
 }
 
-fn crash(node: NodeId, when: When, back_after_ms: u64, keep: Keep) -> Entry<Ask> {
+/// A node crashes, and restarts after this many milliseconds.
+pub fn crash(node: NodeId, when: When, back_after_ms: u64, keep: Keep) -> Entry<Ask> {
     Fault::Crash { node, when, back_after_ms: Some(back_after_ms), keep }.into()
+}
+
+/// Messages in one direction of a link are lost between two times, in milliseconds.
+pub fn one_way(from: NodeId, to: NodeId, from_ms: u64, until_ms: u64) -> Entry<Ask> {
+    Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(from_ms, until_ms) }.into()
 }
 
 /// Nothing goes wrong, and some transfers are refused.
@@ -73,7 +81,7 @@ pub fn anything(draw: &mut Draw) -> Schedule {
 /// A bank of any size, with any transfers and this many faults. Some transfers may come after the last fault. The run
 /// ends exactly when everything must be settled.
 fn bank(Draw { index, random }: &mut Draw, faults: usize) -> Schedule {
-    let count = [2, 4, 1, 8, 70, 3, 20, 4, 8, 2, 40, 300][*index as usize % 12];
+    let count = [2, 4, 1, 8, 70, 3, 20, 4, 8, 2, 40, if faults == 0 { 300 } else { 12 }][*index as usize % 12];
     let branches = random.pick(&[2, 2, 3, 4, 9, MOST_BRANCHES]);
     let mut run = variety::any_network(Run::of(branches + 1, 0, 0), random);
     if random.random_bool(0.2) {
@@ -245,11 +253,10 @@ fn replayed(draw: &mut Draw) -> Schedule {
 pub fn unheard_commits(draw: &mut Draw) -> Schedule {
     let Some(turn) = (draw.index as usize).checked_sub(11) else { return anything(draw) };
     let branch = if turn < 3 { NodeId::new(MOST_BRANCHES) } else { one_of(draw, MOST_BRANCHES) };
-    let span = Span::new(6, [LAST_HEAL_MS, HEAL_MS][turn % 2]);
-    let deaf = Fault::OneWay { from: vec![coordinator()], to: vec![branch], span };
+    let heal_ms = [LAST_HEAL_MS, HEAL_MS][turn % 2];
     let restarts = [1_100, 2_900].map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
-    let entries = [transfer(0, 101, 5, &first(MOST_BRANCHES)), deaf.into()].into_iter();
-    schedule(MOST_BRANCHES, span.until_ms, entries.chain(restarts.into_iter().take(turn % 3)).collect())
+    let entries = [transfer(0, 101, 5, &first(MOST_BRANCHES)), one_way(coordinator(), branch, 6, heal_ms)].into_iter();
+    schedule(MOST_BRANCHES, heal_ms, entries.chain(restarts.into_iter().take(turn % 3)).collect())
 }
 
 /// A branch has done its part of some transfers, and may have crashed since. Then duplicates of old messages about them
@@ -306,8 +313,11 @@ pub fn missing_votes(draw: &mut Draw) -> Schedule {
 
 /// The coordinator crashes early, at any step. There are more transfers when it is back, and it may crash again after
 /// the first of them. In one schedule it crashes after 130 transfers, which the branches still remember. In another it
-/// crashes 25 times, with a transfer in each life.
+/// crashes 25 times, with a transfer in each life. The last schedules are [`echoes`].
 pub fn new_lives(draw: &mut Draw) -> Schedule {
+    if (12..20).contains(&draw.index) {
+        return echoes(draw);
+    }
     if draw.index == 10 {
         let asks = (0..26).map(|nth| transfer(0, 101 + nth, 50 + 60 * u64::from(nth), &first(2)));
         let crashes = (0..25).map(|nth| crash(coordinator(), When::At(90 + 60 * nth), 10, Keep::Nothing));
@@ -380,8 +390,7 @@ pub fn torn_records(draw: &mut Draw) -> Schedule {
         crash(torn, again, 100, Keep::Everything),
     ];
     if torn == coordinator() {
-        let span = Span::new(draw.random.random_range(3_208..=3_216), 5_000);
-        entries.push(Fault::OneWay { from: vec![torn], to: vec![branch], span }.into());
+        entries.push(one_way(torn, branch, draw.random.random_range(3_208..=3_216), 5_000));
     }
     // The next sync may repair the log. One or two of its writes survive.
     let keep = Keep::First(1 + draw.index as usize / 8 % 2);
@@ -405,9 +414,7 @@ fn many_lives(Draw { index, random }: &mut Draw) -> Schedule {
         entries.push(Entry::Ask { node: coordinator(), ask, at_ms: at_ms(nth + u32::from(nth >= count)) });
     }
     let (from, to, after_ms) = if is_deaf { (coordinator(), branch, 1) } else { (branch, coordinator(), 11) };
-    let lost =
-        |nth| Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(at_ms(nth) + after_ms, at_ms(nth + 1)) };
-    entries.extend((0..count).map(|nth| lost(nth).into()));
+    entries.extend((0..count).map(|nth| one_way(from, to, at_ms(nth) + after_ms, at_ms(nth + 1))));
     for &node in [&[coordinator()][..], &[coordinator(), branch], &[branch]][*index as usize / 4 % 3] {
         let mut syncs = 1;
         for nth in 1..=count {
@@ -429,8 +436,7 @@ fn many_lives(Draw { index, random }: &mut Draw) -> Schedule {
 fn piled_doubts(branch: NodeId) -> Schedule {
     let asks = (0..280).map(|nth| transfer(0, 101, 50 + 550 * (nth / 70), &first(2)));
     let restarts = [51, 601, 1_151].map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
-    let mute = Fault::OneWay { from: vec![branch], to: vec![coordinator()], span: Span::new(0, 1_660) };
-    schedule(2, 1_660, asks.chain(restarts).chain([mute.into()]).collect())
+    schedule(2, 1_660, asks.chain(restarts).chain([one_way(branch, coordinator(), 0, 1_660)]).collect())
 }
 
 /// Many transfers, and faults that get in the way of cleaning up the disks. Later schedules are random.
@@ -447,8 +453,7 @@ pub fn many(draw: &mut Draw) -> Schedule {
         // A branch's votes are lost while transfers keep coming. Many accounts see only an abort.
         23 => {
             let ask = |nth: u32| transfer(0, (1 << 31) + nth.min(140), 50 + 7 * u64::from(nth), &first(2));
-            let mute = Fault::OneWay { from: vec![branch], to: vec![coordinator()], span: Span::new(0, 2_050) };
-            schedule(2, 2_050, (0..300).map(ask).chain([mute.into()]).collect())
+            schedule(2, 2_050, (0..300).map(ask).chain([one_way(branch, coordinator(), 0, 2_050)]).collect())
         }
         // All transfers are refused. No later transfer cleans up the disk as a side effect.
         2 => schedule(2, 0, (1..=12).map(|nth| transfer(0, 3, 100 * nth, &first(2))).collect()),
@@ -462,10 +467,9 @@ pub fn many(draw: &mut Draw) -> Schedule {
         // More transfers follow.
         1 => {
             let from_ms = 50 + draw.random.random_range(10..=12);
-            let span = Span::new(from_ms, from_ms + MESSAGE_LIFE_MS + 500);
-            let mute = Fault::OneWay { from: vec![branch], to: vec![coordinator()], span };
+            let mute = one_way(branch, coordinator(), from_ms, from_ms + MESSAGE_LIFE_MS + 500);
             let transfers = transfers(0, 4, 50, 0).chain(transfers(1, 40, 100, 120));
-            schedule(2, 6_000, transfers.chain([mute.into()]).collect())
+            schedule(2, 6_000, transfers.chain([mute]).collect())
         }
         // A node crashes again and again in the middle of writing, each time or every few times.
         5..11 => {
@@ -477,15 +481,18 @@ pub fn many(draw: &mut Draw) -> Schedule {
             schedule(2, heal_ms, transfers(0, 12, 50, heal_ms / 15).chain((1..=12).map(torn)).collect())
         }
         // A branch does not hear of the first commit. All other transfers go past it, and then every node restarts.
+        // Before that, crashes interrupt the compaction of a short log and of a long log.
         29 => {
-            let (all, span) = (first(3), Span::new(6, HEAL_MS));
+            let all = first(3);
             let ask = |nth: u32| transfer(0, 101 + nth, 5 + 7 * u64::from(nth), &all[nth.min(1) as usize..][..2]);
-            let deaf = Fault::OneWay { from: vec![coordinator()], to: vec![all[0]], span };
-            let restarts = (0..4).map(|node| crash(NodeId::new(node), When::At(2_900), 10, Keep::Nothing));
-            schedule(3, HEAL_MS, (0..300).map(ask).chain([deaf.into()]).chain(restarts).collect())
+            let times = || [When::Halfway(100), When::Halfway(1_700), When::At(2_900)];
+            let crashes = (0..4).flat_map(|node| times().map(|when| crash(NodeId::new(node), when, 1, Keep::First(1))));
+            let deaf = one_way(coordinator(), all[0], 6, HEAL_MS);
+            schedule(3, HEAL_MS, (0..300).map(ask).chain([deaf]).chain(crashes).collect())
         }
         30 => one_after_another(true),
         24..29 | 33 => many_lives(draw),
+        36 => backlog(),
         31.. => [new_lives, old_copies, replayed, missing_votes][draw.index as usize % 4](draw),
         _ => anything(draw),
     }

@@ -87,12 +87,13 @@ pub const WINDOW_MS: u64 = 10_000;
 /// - With 3 nodes, a run lasts at most 6 minutes, or 3 minutes on a slow network. A node restarts at most 300 times.
 ///   After the first 2 minutes, episodes come one at a time, and only a permanent crash may follow sooner.
 /// - A longer run has 3 nodes and lasts at most 12 minutes. It has one episode: a single crash and restart near its
-///   end, or a stutter of 6 minutes near its start. Every other stutter lasts at most 45 s.
+///   end, or a stutter of 6 minutes near its start. Permanent crashes may follow that stutter. Every other stutter
+///   lasts at most 45 s.
 ///
 /// A run ends at most 3 minutes after its last fault. A pause lasts at most 32 s, and a message takes at most 11 s. A
 /// partition or the wait for a restart lasts at most 32 s, but once in a run of 3 nodes up to 140 s. Messages are lost
-/// outside a partition, or duplicated, only in the first 35 s. A crash may come between any two steps of the disk. Wall
-/// clocks are wrong by up to 20 years, but monotonic clocks and timers are exact.
+/// outside a partition, or duplicated, only in the first 35 s. At any time, a crash may come between any two steps of
+/// the disk. Wall clocks are wrong by up to 20 years, but monotonic clocks and timers are exact.
 ///
 /// A node gets no requests: the harness looks at it after each of its handlers. You decide which messages it sends to
 /// which nodes, and what it keeps on its disk. You also decide which nodes it suspects at times and in circumstances

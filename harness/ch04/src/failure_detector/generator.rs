@@ -35,8 +35,10 @@ pub enum Episode {
     Restart,
     /// A node crashes, and crashes again at a step of the disk while it restarts.
     Torn,
-    /// A node restarts hundreds of times.
+    /// A node restarts hundreds of times, and also crashes in the middle of rare work on its disk.
     CrashLoop,
+    /// A node restarts twice, and messages of both earlier boots arrive late. Only for the start of a run.
+    Overtaken,
     /// A node stutters.
     Stutter,
     /// A node, perhaps with some others, is partitioned from the rest.
@@ -88,9 +90,9 @@ pub struct Part(pub usize, pub &'static [Episode], pub Who, pub Lengths);
 pub fn run(random: &mut Random, nodes: RangeInclusive<usize>, pace: Pace, parts: &[Part]) -> Schedule {
     loop {
         let count = random.random_range(nodes.clone());
-        let (schedule, episodes) = Writer::new(random, count, pace).write(parts);
+        let (schedule, may_be_long) = Writer::new(random, count, pace).write(parts);
         let most_ms = match count {
-            3 if episodes <= 1 => 720_000,
+            3 if may_be_long => 720_000,
             3 => 360_000,
             4..=MOST => 120_000,
             _ => 30_000,
@@ -133,7 +135,9 @@ impl<'a> Writer<'a> {
             // Out of phase, a node may see a message or a timer first after a pause, and news has all ages.
             setup.extra.apart_ms = random.random_range(1..=500 / count as u64);
         }
-        let main = random.random_range(0..count);
+        let any = random.random_range(0..count);
+        // The first or the last node often has a special role, and among many nodes a fair draw would miss it.
+        let main = if count > MOST { random.pick(&[0, count - 1, any]) } else { any };
         let at_ms = match pace {
             Pace::Early => main as u64 * setup.extra.apart_ms + random.random_range(1..100),
             _ => random.random_range(2_000..2_500),
@@ -154,8 +158,8 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// The schedule, and how many of its episodes are not quiet.
-    fn write(mut self, parts: &[Part]) -> (Schedule, usize) {
+    /// The schedule, and whether the contract allows a longer run for its episodes.
+    fn write(mut self, parts: &[Part]) -> (Schedule, bool) {
         let (all, mut episodes) = (self.alive.clone(), Vec::new());
         for &Part(times, kinds, who, lengths) in parts {
             for _ in 0..times {
@@ -170,7 +174,7 @@ impl<'a> Writer<'a> {
         let is_apart = matches!(self.pace, Pace::Apart | Pace::Early);
         self.setup.end_ms = self.at_ms.max(if is_apart { 0 } else { self.over_ms + SETTLE_MS + AFTERWARDS_MS });
         self.setup.extra.is_calm = episodes == [Episode::Death];
-        if episodes.contains(&Episode::Storm) {
+        if episodes.contains(&Episode::Storm) || episodes.contains(&Episode::Overtaken) {
             self.setup.heal_ms = self.over_ms + 1;
         }
         self.faults.extend(wrong_clocks(&all, &self.moments_ms, self.random).into_iter().flat_map(years_back));
@@ -179,7 +183,8 @@ impl<'a> Writer<'a> {
             self.faults.push(Fault::Freeze { node: self.random.pick(&all), span });
         }
         let entries = self.faults.into_iter().map(Into::into).collect();
-        (Schedule { setup: any_network(self.setup, self.random), entries }, episodes.len())
+        let may_be_long = matches!(episodes[..], [Episode::Restart] | [Episode::Stutter, ..]);
+        (Schedule { setup: any_network(self.setup, self.random), entries }, may_be_long)
     }
 
     fn victim(&mut self, who: Who) -> NodeId {
@@ -221,11 +226,8 @@ impl<'a> Writer<'a> {
             Episode::Quiet => return 0,
             Episode::Pause => self.faults.push(Fault::Pause { node, span }),
             Episode::Restart | Episode::Torn => return self.restart(node, span, episode == Episode::Torn),
-            Episode::CrashLoop => {
-                let when = When::Every((span.until_ms - span.from_ms).div_ceil(298), span);
-                self.crash(node, when, Some(5), Keep::Nothing);
-                return span.until_ms + 5;
-            }
+            Episode::CrashLoop => return self.crash_loop(node, span),
+            Episode::Overtaken => return self.overtaken(node, span),
             Episode::Stutter => {
                 // Mostly the longest pause, because only that shows how long the timeout must be.
                 let still_ms = self.random.pick(&[4_000, 4_250, STILL_MS, STILL_MS, STILL_MS, STILL_MS]);
@@ -276,6 +278,30 @@ impl<'a> Writer<'a> {
         let span = Span::new(from_ms, from_ms + self.random.pick(&[10, 200, 2_000, 5_000]));
         self.faults.push(Fault::Pause { node, span });
         span.until_ms
+    }
+
+    /// Adds almost 300 restarts, and returns when they are over.
+    fn crash_loop(&mut self, node: NodeId, span: Span) -> u64 {
+        let for_ms = span.until_ms - span.from_ms;
+        self.crash(node, When::Every(for_ms.div_ceil(292), span), Some(5), Keep::Nothing);
+        // Later boots would make up for the numbers that one compaction loses, so several are interrupted.
+        for sixth in 0..6 {
+            let keep = if sixth % 2 == 0 { Keep::First(1) } else { Keep::FirstThenTorn(1) };
+            self.crash(node, When::Halfway(span.from_ms + for_ms * sixth / 6), Some(5), keep);
+        }
+        span.until_ms + 5
+    }
+
+    /// Adds a restart at each end of the span, and returns when the last delayed message has arrived.
+    fn overtaken(&mut self, node: NodeId, span: Span) -> u64 {
+        self.crash(node, When::At(span.from_ms), Some(5), Keep::Nothing);
+        self.crash(node, When::At(span.until_ms), Some(5), Keep::Nothing);
+        let (span, longest_ms) = (Span::new(span.from_ms - 1_000, span.until_ms), 10_990);
+        for &to in self.alive.iter().filter(|to| **to != node) {
+            let by_ms = self.random.pick(&[2_000, 4_000, longest_ms]);
+            self.faults.push(Fault::SlowLink { from: node, to, by_ms, span });
+        }
+        span.until_ms + longest_ms + 10
     }
 
     /// Adds the faults of a storm, and returns when the last delayed message has arrived.

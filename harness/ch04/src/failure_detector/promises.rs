@@ -24,7 +24,7 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
     use evidence::{CLOCK, CUT_OFF, DELIVERED, HELD_UP, RESTARTED};
     let promise = |name, schedules, draw, needs| Promise::<Clients<Detection>> { name, schedules, needs, draw, judge };
     vec![
-        promise("a_crash_is_noticed_by_all", 8, schedules::crashes, &[NOTICED]),
+        promise("a_crash_is_noticed_by_all", 9, schedules::crashes, &[NOTICED]),
         promise("slow_is_not_dead", 5, schedules::slow_network, &[DELIVERED, CLOCK]),
         promise("who_stutters_gets_more_time", 5, schedules::stutter, &[HELD_UP]),
         promise("who_goes_on_after_a_pause_is_trusted_again", 3, schedules::pauses_among_faults, &[ALIVE]),

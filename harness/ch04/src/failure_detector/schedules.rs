@@ -55,6 +55,12 @@ fn watching_after(draw: &mut Draw, past: &[Part]) -> Schedule {
     run(&mut draw.random, 3..=3, Apart, &[past, &end].concat())
 }
 
+/// The main node is away for long, 12 times and then once more. After that, two nodes crash permanently.
+fn often_away(draw: &mut Draw, kinds: &'static [Episode]) -> Schedule {
+    let parts = [Part(13, kinds, Main, LONG), Part(1, &[Death], Other, SETTLED), Part(1, &[Death], Main, SETTLED)];
+    run(&mut draw.random, 3..=3, Apart, &parts)
+}
+
 /// A node crashes permanently, and the others must still suspect it after their own later faults.
 fn after_a_death(draw: &mut Draw, is_old: bool) -> Schedule {
     let (death, wait) = (|lengths| Part(1, &[Death], Other, lengths), |lengths| Part(1, &[Quiet], Any, lengths));
@@ -70,15 +76,16 @@ fn after_a_death(draw: &mut Draw, is_old: bool) -> Schedule {
 pub fn crashes(draw: &mut Draw) -> Schedule {
     let (first, last) = (|until_next| Part(1, &[Death], Each, until_next), Part(1, &[Death], Any, DETECTED));
     let random = &mut draw.random;
-    match draw.index % 8 {
+    match draw.index % 9 {
         0 => run(random, 3..=MOST, Apart, &[last]),
         1 => run(random, 3..=MOST, Apart, &[first(&[(0, 0)]), first(DETECTED)]),
         2 => run(random, 3..=MOST, Early, &[Part(1, &[Death], Main, DETECTED)]),
         3 => run(random, MANY..=MANY, Apart, &[first(&[(0, 2_000)]), last]),
         4 => run(random, 3..=3, Apart, &[Part(1, &[Quiet], Any, &[(160_000, 170_000)]), first(NOTICED), last]),
         5 => run(random, 4..=MOST, Apart, &[Part(1, &[Quiet], Any, &[(30_000, 100_000)]), first(NOTICED), last]),
-        6 => run(random, MOST + 1..=MANY, Apart, &[first(&[(SETTLE_MS, 20_000)]), last]),
-        _ => run(random, 3..=3, Apart, &[first(VARIOUS), last]),
+        6 => run(random, MOST + 1..=MANY, Early, &[Part(1, &[Death], Main, &[(SETTLE_MS, 22_000)]), last]),
+        7 => run(random, 3..=3, Apart, &[first(VARIOUS), last]),
+        _ => run(random, MOST + 1..=MANY, Apart, &[first(&[(0, 0)]), first(DETECTED)]),
     }
 }
 
@@ -101,7 +108,11 @@ pub fn stutter(draw: &mut Draw) -> Schedule {
         1 => after(draw, &[Part(1, &[Pause], Other, NOTICED), Part(11, &[Restart], Main, MIDDLE)]),
         2 => after(draw, &[Part(1, &[Restart], Main, LONGEST)]),
         3 => after(draw, &[Part(12, &[Pause], Main, MIDDLE)]),
-        _ => run(&mut draw.random, 3..=3, Apart, &[Part(1, &[Stutter], Main, &[(360_000, 360_000)])]),
+        _ => {
+            let stutter = Part(1, &[Stutter], Main, &[(360_000, 360_000)]);
+            let (other, main) = (Part(1, &[Death], Other, SETTLED), Part(1, &[Death], Main, SETTLED));
+            run(&mut draw.random, 3..=3, Apart, &[stutter, other, main])
+        }
     }
 }
 
@@ -128,7 +139,7 @@ fn long_pauses(draw: &mut Draw) -> Schedule {
 pub fn pauses_among_faults(draw: &mut Draw) -> Schedule {
     match draw.index % 3 {
         0 => long_pauses(draw),
-        1 => after(draw, &[Part(12, &[Pause], Main, LONG)]),
+        1 => often_away(draw, &[Pause]),
         _ => run(&mut draw.random, 4..=MOST, Apart, &[Part(4, PASSING, Any, VARIOUS), Part(1, &[Pause], Main, LONG)]),
     }
 }
@@ -160,7 +171,7 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
         2 => run(&mut draw.random, 3..=MOST, Apart, &[patience, brief, wait, brief, wait, brief, wait]),
         3 => after(draw, &[Part(1, &[CrashLoop], Main, &[(55_000, 70_000)]), Part(1, &[Restart], Main, NOTICED)]),
         4 => after(draw, &[patience, brief, wait, Part(1, &[Restart], Main, LONGEST)]),
-        5 => after(draw, &[Part(12, &[Restart], Main, LONG)]),
+        5 => often_away(draw, &[Restart]),
         _ => {
             let life = Part(1, &[Quiet], Any, &[(680_000, 695_000)]);
             run(&mut draw.random, 3..=3, Apart, &[life, Part(1, &[Restart], Main, DETECTED)])
@@ -199,7 +210,8 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
         index @ (14 | 15) => after_a_death(draw, index == 15),
         16 => run(random, nodes, Overlapping, &[deaths(dead, Any), Part(count - dead, PASSING, Each, VARIOUS)]),
         17 => run(random, nodes, Close(170, 290), &[life, blink, deaths(1, Main)]),
-        18..=22 => run(random, MOST..=MOST, Close(300, 1_000), &[life, blink, deaths(1, Main)]),
+        18..=21 => run(random, MOST..=MOST, Close(300, 1_000), &[life, blink, deaths(1, Main)]),
+        22 => run(random, 4..=5, Overlapping, &[life, Part(1, &[Overtaken], Main, MIDDLE), deaths(1, Other)]),
         23 => run(random, 3..=3, Overlapping, &[deaths(1, Other), hidden, crash_loop]),
         _ => run(random, nodes, Overlapping, &[storm, deaths(dead, Any)]),
     }

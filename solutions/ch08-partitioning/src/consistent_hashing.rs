@@ -46,7 +46,8 @@ impl Placement for Ring {
         self.leave(member);
         self.weights.insert(member, weight);
         self.points.extend((0..weight * POINTS).map(|nth| (place_of_point(member, nth), member)));
-        self.points.sort_unstable();
+        // `sort` notices that the old points are in order already. `sort_unstable` would sort them all again.
+        self.points.sort();
         // learner: end
     }
 

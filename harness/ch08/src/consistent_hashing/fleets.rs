@@ -190,9 +190,10 @@ fn load(fleet: Fleet, keys: Keys, extra: Extra) -> Load {
     Load { fleet, keys, extra }
 }
 
-/// Pairs of characters that code may treat as equal. It may ignore case, keep only the low byte or only ASCII, stop at
-/// a zero byte, or clean up white space and paths.
-const ALIKE: [[char; 2]; 5] = [['a', 'A'], ['丰', '估'], ['\0', '\u{1}'], [' ', '\n'], ['/', '.']];
+/// Pairs of characters that code may treat as equal. It may ignore case, keep only the low bytes or only ASCII, stop at
+/// a zero byte, or clean up white space, paths and separators.
+const ALIKE: [[char; 2]; 8] =
+    [['a', 'A'], ['丰', '估'], ['𐐀', '𠐀'], ['\0', '\u{1}'], [' ', '\n'], ['/', '.'], ['/', '\\'], ['-', '_']];
 
 /// Members of equal weight, and enough keys to judge by. Keys with thousands of bytes are slow to hash, so there are
 /// just enough of them. A large fleet exposes code that divides the keys too coarsely before the members get them.
@@ -204,9 +205,9 @@ pub fn equals(index: u64) -> BoxedStrategy<Load> {
     let alike = ALIKE.map(|digits| named(3, Names::Binary(digits)));
     let bits = Fleet((0..u32::BITS).map(|bit| 1 << bit).chain([0]).chain(10..20).map(|name| (name, 1)).collect());
     let others = [named(3, Names::Wide), named(2, Names::Twice), load(bits, Keys::users(6_400), Extra::None)];
-    let padded = ['0', '\0', '/'].map(|pad| named(2, Names::Padded(pad)));
+    let padded = ['0', '\0', '/', ' '].map(|pad| named(2, Names::Padded(pad)));
     let forms = [Names::Swapped, Names::Hex, Names::Leading].map(|names| named(2, names));
-    let pieces = [&long[..], &numbers, &others, &alike, &padded, &forms].concat();
+    let pieces = [&long[..], &numbers, &others, &alike, &padded, &forms, &[named(4, Names::Marked)]].concat();
     chosen_first(index, pieces, || {
         // Each member that is judged is one more chance to see a ring with too few points.
         let drawn = (fleet(8..=10, 1..=1), keys(1_600));
@@ -223,6 +224,7 @@ pub fn weighted(index: u64) -> BoxedStrategy<Load> {
         piece(&[(1, MOST_WEIGHT), (11, MOST_WEIGHT / 9)], 1_600),
         piece(&[(1, MOST_WEIGHT), (2, MOST_WEIGHT / 5)], 1_000),
         piece(&[(0, 1), (5, 2), (u32::MAX, 17)], 4_000),
+        piece(&[(1, 17), (2, 32), (3, 32), (4, 32)], 1_200),
         piece(&[(1, 20), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)], 2_400),
     ];
     chosen_first(index, pieces, || {
@@ -238,12 +240,13 @@ pub fn any(_: u64) -> BoxedStrategy<Load> {
 }
 
 /// Any fleet, for bugs that depend on chance. Shrinking would look for the fleet in which such a bug barely shows, and
-/// there it would show in one run and not in the next.
+/// there it would show in one run and not in the next. The largest fleet is slow to build three times, so it is left
+/// to the promise about the order of joins, which also compares two instances.
 pub fn unshrunk(index: u64) -> BoxedStrategy<Load> {
-    if index == 5 {
+    if index == 4 {
         return Just(most_keys(Extra::Replicas(1))).boxed();
     }
-    widening((index, 3), any(index).no_shrink(), &[Shape::Full, Shape::Middle], |_, fleet, keys| {
+    widening((index, 3), any(index).no_shrink(), &[Shape::Middle], |_, fleet, keys| {
         load(fleet, keys, Extra::Replicas(3))
     })
 }
@@ -253,7 +256,7 @@ pub fn unshrunk(index: u64) -> BoxedStrategy<Load> {
 pub fn lists(index: u64) -> BoxedStrategy<Load> {
     let piece = |fleet, count, replicas| load(fleet, Keys::users(count), Extra::Replicas(replicas));
     let pieces =
-        vec![piece(equal(2), 1_000, 2), piece(equal(3), 600, 3), piece(unequal(), 100, 4), piece(full(), 160, 65)];
+        vec![piece(equal(2), 1_000, 2), piece(equal(3), 600, 3), piece(unequal(1), 100, 4), piece(full(), 160, 65)];
     chosen_first(index, pieces, || {
         widening((index, 5), any(index), &[Shape::Small, Shape::Middle], |random, fleet, keys| {
             let count = random.pick(&[2, 5, fleet.0.len()]);
@@ -262,9 +265,9 @@ pub fn lists(index: u64) -> BoxedStrategy<Load> {
     })
 }
 
-/// One light member beside three members of the greatest weight.
-fn unequal() -> Fleet {
-    Fleet(BTreeMap::from([(1, 1), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)]))
+/// This many light members beside three members of the greatest weight.
+fn unequal(light: usize) -> Fleet {
+    Fleet((1..).zip([vec![1; light], vec![MOST_WEIGHT; 3]].concat()).collect())
 }
 
 /// Edge cases. Fleets have no member, one, two, or two whose names are far apart. There are no keys, one empty key, or
@@ -300,9 +303,9 @@ pub fn bounded(index: u64) -> BoxedStrategy<Load> {
         piece(greatest, 100, u32::MAX),
         piece(equal(8), 100, 1 << 16),
         piece(equal(65), 600, 0),
-        piece(unequal(), 310, 0),
+        piece(equal(1), 60, 0),
         most_keys(Extra::SlackPercent(0)),
-        piece(full(), 200, 0),
+        piece(unequal(20), 330, 0),
     ];
     chosen_first(index, pieces, || {
         let drawn = (fleet(2..=8, 1..=3), keys(MOVED_KEYS), (0u32..=40).no_shrink());

@@ -132,7 +132,7 @@ impl fmt::Display for History {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let History { steps, question, every, keys } = self;
         let (steps, every) = (in_words(&Fleet::default(), steps), plural(*every as u64, "step"));
-        write!(out, "a fleet built twice: by joins in the order of names, and by these steps: {steps}; ")?;
+        write!(out, "a fleet built by these steps: {steps}; and again by the last joins, in reverse order; ")?;
         write!(out, "{question} asked for at intervals of {every}; in the end both get several questions; {keys}")
     }
 }
@@ -140,21 +140,24 @@ impl fmt::Display for History {
 /// Members join in any order, get new weights, leave (even if they were not there), and come back. In the longest
 /// history, one member outlives all others, and a counter of changes that has 8 bits is the same at each question. In
 /// two histories, the fleet changes between questions, but the sum and the XOR of its names and weights do not. In
-/// another, one member comes back hundreds of times.
+/// two others, one member comes back or gets a new weight hundreds of times.
 pub fn detours(index: u64) -> BoxedStrategy<History> {
     let join = |member| Step::Join(Member(member), 1);
     let heavy = |member| Step::Join(Member(member), 3);
     let leave = |member| Step::Leave(Member(member));
     let piece = |steps, every, keys| History { steps, question: Question::Replicas(2), every, keys: Keys::users(keys) };
     let churn = (4..=301).flat_map(|member| [join(member), leave(member - 2)]);
+    let flips = [Step::Join(Member(2), 2), join(2)];
     let pieces = vec![
         piece(vec![join(2), join(1)], 2, 100),
-        piece((1..=20).rev().map(join).collect(), 20, 400),
+        piece((1..=20).rev().map(join).collect(), 20, 100),
         piece(vec![join(1), leave(1)], 1, 5),
         piece((1..=3).map(join).chain(churn).collect(), 256, 60),
         piece(vec![join(1), heavy(2), heavy(1), join(2)], 2, 30),
         piece(vec![join(1), join(2), join(0), join(3), leave(1), leave(2)], 4, 5),
         piece([vec![join(1)], [join(2), leave(2)].repeat(299), vec![join(2)]].concat(), 25, 10),
+        History { question: Question::Assign(0), ..piece([vec![join(1)], flips.repeat(140)].concat(), 1, 10) },
+        piece(vec![leave(1), join(1), leave(1), leave(1), join(2), join(1)], 1, 10),
     ];
     chosen_first(index, pieces, || {
         let questions = [Question::Assign(0), Question::Replicas(1), Question::Replicas(3)];
@@ -162,16 +165,12 @@ pub fn detours(index: u64) -> BoxedStrategy<History> {
             if kind == 4 { Step::Leave(Member(member)) } else { Step::Join(Member(member), weight) }
         });
         let drawn = (vec(step, 6..=12), fleets::keys(40));
-        let question = questions[index as usize % questions.len()];
+        let question = questions[(index as usize + 1) % questions.len()];
         let gentle = drawn.prop_map(move |(steps, keys)| History { steps, question, every: 1, keys });
-        widening((index, 10), gentle, &[Small, Full, Middle, Small, Heavy], move |random, fleet, keys| {
+        widening((index, 12), gentle, &[Small, Full, Middle, Small, Heavy], move |random, fleet, keys| {
             let every = if fleet.0.len() > 20 { 1 } else { random.pick(&[1, 2, 3]) };
-            History {
-                steps: wander(random, &fleet),
-                question,
-                every,
-                keys: keys.at_most(if fleet.0.len() > 20 { 20 } else { 30 }),
-            }
+            let keys = keys.at_most(if fleet.0.len() > 20 { 20 } else { 30 });
+            History { steps: wander(random, &fleet), question, every, keys }
         })
     })
 }
@@ -206,11 +205,16 @@ pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> 
             let (then, earlier) = seen.entry(fleet.0.clone()).or_insert_with(|| (done, answer.clone()));
             let whose = [format!("after step {then}"), format!("after step {done}, with the same fleet")];
             question.compare(keys, [earlier, &answer], [&whose[0], &whose[1]])?;
+            if every > 1 {
+                // Code may keep something from this call, and miss several changes that cancel each other out.
+                other.assign(keys, 0);
+            }
         }
     }
     let few = keys.at_most(30);
     let questions = [
         (question, keys),
+        (Question::Assign(0), keys),
         (Question::Replicas(fleet.0.len()), keys),
         (Question::Replicas(fleet.0.len() + 1), keys.at_most(2)),
         (Question::Assign(2), Keys { backwards: true, ..few }),
@@ -219,11 +223,27 @@ pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> 
         (Question::Assign(60), Keys { first: few.first + 1, ..few }),
         (Question::Assign(60), Keys { first: few.first + 1, ..few.at_most(9) }),
     ];
-    let one = fleet.placement(*make);
+    let (mut one, mut missing) = (make(), fleet.clone());
+    for member in steps.iter().rev().map(|step| step.member()) {
+        if let Some(weight) = missing.0.remove(&member.0) {
+            one.join(member, weight);
+        }
+    }
     let answers: Vec<_> = questions.iter().rev().map(|(question, keys)| question.ask(&*one, *keys)).collect();
     for ((question, keys), answer) in questions.into_iter().zip(answers.iter().rev()) {
         counts.count_many(PLACED, answer.iter().filter(|members| !members.is_empty()).count() as u64);
         question.compare(keys, [answer, &question.ask(&*other, keys)], ["in one instance", "in the other"])?;
     }
-    Ok(())
+    if fleet.0.len() > 40 { ties_agree(&*one, &*other, fleet.0.len()) } else { Ok(()) }
+}
+
+/// Compares many full lists of a large fleet. They have millions of pairs of members, so a short hash has ties here. The
+/// instances get the keys in opposite orders, and then the oldest keys again, in case a cache confuses keys.
+fn ties_agree(one: &dyn Instance, other: &dyn Instance, members: usize) -> Verdict {
+    let (question, keys) = (Question::Replicas(members), Keys::users(1_200));
+    let mut answer = question.ask(one, Keys { backwards: true, ..keys });
+    answer.reverse();
+    [keys, keys.at_most(20)].into_iter().try_for_each(|keys| {
+        question.compare(keys, [&answer, &question.ask(other, keys)], ["in one instance", "in the other"])
+    })
 }

@@ -82,6 +82,8 @@ pub enum Names {
     Padded(char),
     /// The low 9 bits of the number, each as the order of two blocks of 64 bytes. All names have the same blocks.
     Swapped,
+    /// Text of the greatest length with one byte changed, at seven times the number. Every part of a key must count.
+    Marked,
     /// The number in 32 hexadecimal digits. It looks like a hash, but it is not one.
     Hex,
     /// `12:user@example.com`.
@@ -130,6 +132,7 @@ impl Keys {
             Names::Swapped => {
                 (0..18).map(|nth| ["a", "b"][((number >> (nth / 2)) ^ nth) as usize % 2].repeat(64)).collect()
             }
+            Names::Marked => format!("{}b{}", "a".repeat(7 * number as usize), "a".repeat(4_499 - 7 * number as usize)),
             Names::Hex => format!("{number:032x}"),
             Names::Leading => format!("{number}:user@example.com"),
             Names::Mixed => match number - self.first {

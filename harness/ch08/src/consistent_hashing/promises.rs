@@ -17,8 +17,9 @@ use super::fleets::{self, Extra, Fleet, Load, told};
 use super::histories;
 use super::instance::{Keys, Make};
 
-/// A slack so small that some member is full in nearly every fleet, even with many keys.
-const LITTLE_SLACK_PERCENT: u32 = 0;
+/// Loads are suspicious if their standard deviation is above this percentage of the fair share. A ring with a hundred
+/// points for each member has about 13 %.
+const SUSPICIOUS_PERCENT: u64 = 16;
 
 /// Evidence that a key was placed at all.
 pub const PLACED: &str = "a key is placed";
@@ -39,9 +40,9 @@ pub fn all(make: Make) -> Vec<Check> {
         Check::law(make, Law { name, cases, needs, draw: histories::detours, judge: histories::leave_no_trace })
     };
     vec![
-        loads("every_instance_computes_the_same", 6, fleets::unshrunk, instances_agree, &[PLACED]),
-        orders("the_order_of_joins_does_not_matter", 15, &[PLACED]),
-        loads("keys_spread_evenly", 21, fleets::equals, is_even, &[JUDGED, PLACED]),
+        loads("every_instance_computes_the_same", 5, fleets::unshrunk, instances_agree, &[PLACED]),
+        orders("the_order_of_joins_does_not_matter", 17, &[PLACED]),
+        loads("keys_spread_evenly", 26, fleets::equals, is_even, &[JUDGED, PLACED]),
         loads("weights_are_honoured", 8, fleets::weighted, is_even, &[JUDGED, PLACED]),
         changes("a_join_moves_keys_to_the_newcomer_only", changes::join, 7, &[MOVED]),
         changes("a_leave_moves_the_keys_of_the_leaver_only", changes::leave, 6, &[MOVED]),
@@ -83,12 +84,11 @@ fn instances_agree(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
             "the placement depends on something else: most often on a randomly seeded hasher, such as that of HashMap",
         ));
     }
-    let assigned = one.assign(load.keys, LITTLE_SLACK_PERCENT);
-    if others.iter().any(|other| other.assign(load.keys, LITTLE_SLACK_PERCENT) != assigned) {
+    // Without slack, some member is full in nearly every fleet.
+    let assigned = one.assign(load.keys, 0);
+    if others.iter().any(|other| other.assign(load.keys, 0) != assigned) {
         return Err(Breach::new(
-            format!(
-                "two instances with the same members assign some keys differently, with {LITTLE_SLACK_PERCENT} % of slack"
-            ),
+            "two instances with the same members assign some keys differently, with 0 % of slack",
             "two instances with the same members and weights assign the same keys in the same way",
             "the assignment depends on something else: most often on the iteration order of a HashMap or HashSet",
         ));
@@ -96,8 +96,24 @@ fn instances_agree(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-/// Every member owns about its fair share.
+/// Every member owns about its fair share. If the loads of a large fleet vary widely, they may be within the limits
+/// only by luck. Then the same fleet is judged under other names too.
 fn is_even(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
+    let errors = load_errors(make, load, "", counts)?;
+    let squares: u64 = errors.iter().map(|percent| percent.pow(2)).sum();
+    if errors.len() < 20 || squares <= SUSPICIOUS_PERCENT.pow(2) * errors.len() as u64 {
+        return Ok(());
+    }
+    (1..=10).try_for_each(|nth| {
+        let fleet = Fleet((nth * 100..).zip(load.fleet.0.values().copied()).collect());
+        let renamed = format!("with the members renamed to {} and upwards, ", Member(nth * 100));
+        load_errors(make, &Load { fleet, ..*load }, &renamed, counts).map(drop)
+    })
+}
+
+/// Judges the loads of one fleet, and returns how far each is from its fair share, in percent. A message begins with
+/// `context`.
+fn load_errors(make: &Make, load: &Load, context: &str, counts: &mut Evidence) -> Result<Vec<u64>, Breach> {
     let placement = load.fleet.placement(*make);
     let mut owned: BTreeMap<Member, u64> = BTreeMap::new();
     for owner in placement.replicas(load.keys, 1).iter().filter_map(|places| places.first()) {
@@ -107,6 +123,7 @@ fn is_even(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     let owned = |member| owned.get(&member).copied().unwrap_or_default();
     let keys = u64::from(load.keys.count);
     let due = |member| keys * u64::from(load.fleet.weight(member)) / u64::from(load.fleet.total_weight());
+    let mut errors = Vec::new();
     for member in load.fleet.members().filter(|member| due(*member) >= FAIR_KEYS) {
         counts.count(JUDGED);
         let (fair, owns) = (due(member), owned(member));
@@ -114,13 +131,14 @@ fn is_even(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
         if !(least..=most).contains(&owns) {
             let share = |member| format!("{member} {} of {}", thousands(owned(member)), thousands(due(member)));
             return Err(Breach::new(
-                format!("{member} owns {} keys, {} % of its fair share", thousands(owns), owns * 100 / fair),
+                format!("{context}{member} owns {} keys, {} % of its fair share", thousands(owns), owns * 100 / fair),
                 format!("between {least} and {most} keys, since its fair share is {}", thousands(fair)),
                 format!("owned and fair share: {}", load.fleet.members().map(share).collect::<Vec<_>>().join(", ")),
             ));
         }
+        errors.push(owns.abs_diff(fair) * 100 / fair);
     }
-    Ok(())
+    Ok(errors)
 }
 
 /// Every list has the right number of different members.
@@ -159,8 +177,10 @@ fn check_replicas(places: &[Member], fleet: &Fleet, key: &str, count: usize) -> 
 
 fn begin_alike(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     let placement = load.fleet.placement(*make);
-    let lists = placement.replicas(load.keys, load.fleet.0.len());
-    let short = (1..load.fleet.0.len().min(4)).map(|count| (load.keys, count));
+    // The full lists of a large fleet take long walks.
+    let keys = if load.fleet.0.len() > 20 { load.keys.at_most(40) } else { load.keys };
+    let lists = placement.replicas(keys, load.fleet.0.len());
+    let short = (1..load.fleet.0.len().min(4)).map(|count| (keys, count));
     for (keys, count) in short.chain(questions(load).skip(1)) {
         for ((key, all), some) in keys.labels().zip(&lists).zip(&placement.replicas(keys, count)) {
             if some.len() > all.len() {

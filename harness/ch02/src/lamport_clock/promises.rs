@@ -39,13 +39,14 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
             |seen, evidence| causes_come_first(&Traffic::of(seen), evidence),
             &[REMOTE, evidence::LOST, evidence::OVERTAKEN, evidence::DUPLICATED],
         ),
-        promise(
-            "a_crash_does_not_turn_time_back",
-            schedules::crashes,
+        Promise {
+            name: "a_crash_does_not_turn_time_back",
+            schedules: 34,
+            draw: schedules::crashes,
             // Only these runs have very long lives, and a missing stamp could hide a time that went back.
-            |seen, evidence| goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence)),
-            &[AFTER_CRASH, evidence::RESTARTED],
-        ),
+            judge: |seen, evidence| goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence)),
+            needs: &[AFTER_CRASH, evidence::RESTARTED],
+        },
         promise("all_nodes_sort_events_into_one_order", schedules::to_be_sorted, one_order, &[TIED]),
     ]
 }
@@ -64,13 +65,15 @@ fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
 /// A crash gives a sender no more time, and a late copy is still an event. Other kinds of faults would hide both.
 fn no_fault_is_an_excuse(seen: &History) -> Verdict {
     // A message may wait for a second, and a duplicate has its own latency.
-    let (way_ms, mut later_ms, mut twice_until_ms, mut may_be_lost) = (3 * seen.run.latency_us.1 / 1_000, 0, 0, false);
+    let (way_ms, mut later_ms, mut twice_until_ms) = (3 * seen.run.latency_us.1 / 1_000, 0, 0);
+    let mut least_gap_ms = seen.run.end_ms;
     for fault in &seen.faults {
         match *fault {
             Fault::Duplicating { percent: 100, span } if span.from_ms == 0 => twice_until_ms = span.until_ms,
-            Fault::Duplicate { after_ms, .. } => later_ms += after_ms,
-            Fault::Crash { .. } => may_be_lost = true,
-            Fault::Offset { .. } | Fault::Jump { .. } => {}
+            Fault::Duplicate { after_ms, .. } => {
+                (later_ms, least_gap_ms) = (later_ms + after_ms, least_gap_ms.min(after_ms));
+            }
+            Fault::Crash { .. } | Fault::Offset { .. } | Fault::Jump { .. } => {}
             _ => return Ok(()),
         }
     }
@@ -79,6 +82,13 @@ fn no_fault_is_an_excuse(seen: &History) -> Verdict {
         let Request::Tell(number, to) = *request else { continue };
         let (event, first_ms) = (Event::Received(number), asked.at_ms() + 1_001 + way_ms);
         let (due_ms, late) = (first_ms + later_ms, "was sent too late");
+        // A short crash loses nothing if it comes before the request, or between the early and the late copies.
+        let may_be_lost = seen.faults.iter().any(|fault| match *fault {
+            Fault::Crash { when: When::At(at), back_after_ms: Some(1), .. } => {
+                at + 1 >= asked.at_ms() && (at <= first_ms || at + 1 >= asked.at_ms() + least_gap_ms)
+            }
+            _ => matches!(fault, Fault::Crash { .. }),
+        });
         let is_doubled = !may_be_lost && to != asked.node && due_ms < twice_until_ms.min(seen.run.end_ms);
         let (what, expected, last) = match given.iter().filter(|it| it.event == event).collect::<Vec<_>>()[..] {
             [one, ..] if !may_be_lost && one.at_ms > first_ms => (late, format!("a receipt by {first_ms} ms"), one),

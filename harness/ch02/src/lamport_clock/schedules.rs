@@ -1,6 +1,7 @@
 //! Which schedules test each promise.
 
 use harness::exercise::Draw;
+use harness::processes::variety::FORWARD_MS;
 use harness::processes::{self, Act, Aimed, Run, Who};
 use harness::{NodeId, Random};
 use rand::RngExt;
@@ -60,7 +61,7 @@ fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
 /// No node crashes. In the last schedules, everything else may go wrong.
 pub fn without_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        13 => copies_far_apart(8),
+        13 => copies_far_apart(8, Vec::new()),
         // The other promises have the floods, which are expensive.
         MIXED.. if !draw.index.is_multiple_of(4) => mixed(draw, Crashes::Never),
         _ => calm(draw),
@@ -71,8 +72,9 @@ pub fn without_crashes(draw: &mut Draw) -> Schedule {
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         // Requests keep coming for longer than a message may wait at its sender.
-        SIMPLE => copies_far_apart(350),
+        SIMPLE => copies_far_apart(350, Vec::new()),
         11 => restarts_on_the_way(5_000),
+        13 => copies_far_apart(4, vec![restart(n(0), 2_000), restart(n(1), 4_000)]),
         14 => senders_stay_down(),
         // The mixed run with this number has an expensive flood of local events. `crashes` has such floods.
         28 => calm(draw),
@@ -82,11 +84,11 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// This many messages all arrive twice. The two copies of some messages are seconds or almost a whole run apart.
-fn copies_far_apart(messages: u64) -> Schedule {
+/// This many messages all arrive twice, some seconds or almost a whole run apart. `entries` says what else happens.
+fn copies_far_apart(messages: u64, mut entries: Vec<Entry<Request>>) -> Schedule {
     let late = |nth, after_ms| Fault::Duplicate { from: n(0), to: n(1), nth, after_ms }.into();
     let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 119_000) }.into();
-    let entries = vec![steady(0, 0, Ask::Tell(n(1)), messages, 4), twice, late(1, 110_000), late(3, 5_000)];
+    entries.extend([steady(0, 0, Ask::Tell(n(1)), messages, 4), twice, late(1, 110_000), late(3, 5_000)]);
     Schedule { setup: Run::of(2, 119_000, 119_020), entries }
 }
 
@@ -111,8 +113,8 @@ fn senders_stay_down() -> Schedule {
 /// Messages are lost, delayed, duplicated and reordered. In every third schedule the clocks disagree as well. Later
 /// schedules also have clocks that are years apart, or restarts.
 pub fn troubled(draw: &mut Draw) -> Schedule {
-    // The mixed run with number 28 has an expensive flood of local events. `chain` has such floods.
-    if draw.index >= MIXED && draw.index != 28 {
+    // Two of the mixed runs have expensive floods. `chain` and `busy_link` have such floods.
+    if draw.index >= MIXED && !matches!(draw.index, 24 | 28) {
         return mixed(draw, if draw.index.is_multiple_of(3) { Crashes::Never } else { Crashes::Anywhere });
     }
     let count = draw.random.random_range(2..=5);
@@ -151,6 +153,10 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         19 => nodes(2, traffic::block_lives()),
         24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
         28 => flood_to_all(),
+        30 => busy_link(restart(n(0), 1_100)),
+        31 => busy_link(Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span: Span::new(0, 1_100) }.into()),
+        32 => empty_lives(),
+        33 => slow_lives(),
         MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
@@ -223,16 +229,49 @@ fn every_kind_passes(events: u64) -> Schedule {
     nodes(5, entries.into_iter().chain([traffic::burst(0, 1, 110)]).collect())
 }
 
-/// Five nodes take turns: each restarts 50 times and then tells the others. So the jumps of all restarts add up.
+/// Five nodes take turns: each restarts 49 times and then tells the next, so the jumps of all restarts add up. The last
+/// node tells all nodes. Then they restart, when the greatest jump is the last thing that they have seen.
 fn relay() -> Schedule {
     let turn = |index: usize| {
-        let (node, at_ms) = (n(index), 10 + 400 * index as u64);
-        let restarts = crash(node, When::Every(4, Span::new(at_ms, at_ms + 200)), Keep::Nothing);
-        let events = steady(index, at_ms + 2, Ask::Happen, 50, 4);
+        let (node, at_ms) = (n(index), 10 + 1_300 * index as u64);
+        let restarts = crash(node, When::Every(4, Span::new(at_ms, at_ms + 195)), Keep::Nothing);
+        let events = [steady(index, at_ms + 2, Ask::Happen, 49, 4), traffic::burst(index, 1, 6_605)];
         let tell = move |to| Entry::Ask { node, ask: Ask::Tell(n(to)), at_ms: at_ms + 200 };
-        [restarts, events].into_iter().chain((0..5).map(tell))
+        let receivers = if index == 4 { 0..5 } else { index..index + 2 };
+        [restarts, restart(node, 6_600)].into_iter().chain(events).chain(receivers.map(tell))
     };
-    nodes(5, (0..5).flat_map(turn).collect())
+    Schedule { setup: Run::of(5, 6_610, 6_620), entries: (0..5).flat_map(turn).collect() }
+}
+
+/// A link carries 260 messages, and meets this trouble. Then its sender gets ahead and sends again: at once, after a
+/// restart of the receiver, and after a message from the receiver. What a node has counted on the link is then wrong.
+fn busy_link(trouble: Entry<Request>) -> Schedule {
+    let mut entries = vec![steady(0, 10, Ask::Tell(n(1)), 260, 0), trouble, restart(n(1), 2_400)];
+    entries.extend([steady(0, 1_200, Ask::Happen, 30, 0), steady(1, 2_410, Ask::Tell(n(0)), 1, 0)]);
+    entries.extend([steady(0, 1_210, Ask::Tell(n(1)), 3, 1_200), traffic::burst(0, 5, 3_600)]);
+    Schedule { setup: Run::of(2, 4_700, 4_720), entries }
+}
+
+/// Two nodes have as many crashes as the contract allows, in lives without a stamp. The first node tears a record in
+/// each of these lives, and the second gets no request.
+fn empty_lives() -> Schedule {
+    let mut entries = vec![steady(0, 2, Ask::Happen, 54, 4), restart(n(0), 3), restart(n(0), 7)];
+    entries.extend((3..=50).map(|nth| crash(n(0), When::BeforeSync(nth), Keep::FirstThenTorn(0))));
+    entries.extend([steady(1, 2, Ask::Happen, 2, 210), crash(n(1), When::Every(4, Span::new(4, 203)), Keep::Nothing)]);
+    nodes(2, entries)
+}
+
+/// Nodes have an event every few seconds for a whole run. Each crashes with other damage when it first syncs several
+/// writes, perhaps in a compaction after a time. At the end, wall clocks come back from the future, and all restart.
+fn slow_lives() -> Schedule {
+    let keeps = [Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1), Keep::Nothing];
+    let life = |(index, keep)| {
+        let node = n(index);
+        let jump = |at_ms, by_ms| Fault::Jump { node, at_ms, by_ms }.into();
+        let (events, halfway) = (steady(index, 10, Ask::Happen, 25, 4_900), crash(node, When::Halfway(20), keep));
+        [events, halfway, jump(105_000, FORWARD_MS), jump(110_000, -FORWARD_MS), restart(node, 115_000)]
+    };
+    Schedule { setup: Run::of(4, 118_000, 118_020), entries: (0..).zip(keeps).flat_map(life).collect() }
 }
 
 /// Nodes crash at random. The wall clock is also set back, so that it can't replace the disk.

@@ -3,12 +3,13 @@
 //!
 //! - [`contract`]: what you implement ([`ByzantineBroadcast`]), what nodes say ([`Message`]), what you are asked ([`Ask`]) and
 //!   what you answer ([`Deliver`]).
-//! - `rules`: the rules that every run must obey.
+//! - `rules`: the rules that every run must obey; `decoys`: lies that try to confuse one node.
 //! - `schedules`: which schedules test each promise; `small`: small clusters, of which all runs are explored.
 //! - `promises`: what is checked.
 //! - `figure`: what happens to the promises when more nodes lie than are allowed to.
 
 pub mod contract;
+mod decoys;
 mod figure;
 mod playground;
 mod promises;

@@ -13,6 +13,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, SOON_MS, Value, correct};
+use super::decoys::{ambush, decoys, look_alikes};
 
 type Schedule = processes::Schedule<Broadcasting>;
 type Run = processes::Run<Vec<NodeId>>;
@@ -90,8 +91,7 @@ fn lies_about(run: &Run, broadcast: Broadcast, told: &[(u32, Range<usize>)], at_
 /// Liars send messages about a broadcast once or more, and tell each node what they like. Now and then they tell all
 /// nodes the same about the next broadcast.
 fn gossip(draw: &mut Draw, run: &Run, origin: NodeId) -> Entries {
-    let mut entries = Vec::new();
-    let values = [[7, 8], [7, 8], [0, 8]][draw.random.random_range(0..3)];
+    let (values, mut entries) = ([[7, 8], [7, 8], [0, 8]][draw.random.random_range(0..3)], Vec::new());
     for _ in 0..draw.random.random_range(1..=3) {
         let told = correct(run).map(|_| (values[draw.random.random_range(0..2)], 0..draw.random.random_range(0..=3)));
         let told: Vec<_> = told.collect();
@@ -108,8 +108,7 @@ fn gossip(draw: &mut Draw, run: &Run, origin: NodeId) -> Entries {
 /// Two liars support a correct node's broadcast, but only towards some nodes, whose votes are not enough for the
 /// others. The origin's own message reaches one node late.
 fn half_hearted(draw: &mut Draw) -> Schedule {
-    let setup = among(2, 2);
-    let (origin, value) = (NodeId::new(0), 10);
+    let (setup, origin, value) = (among(2, 2), NodeId::new(0), 10);
     let ask = Action::Ask(Ask { number: 1, value: Value(value) });
     let mut entries = vec![Entry::Ask { node: origin, ask, at_ms: 10 }];
     for kind in 1..3 {
@@ -266,11 +265,11 @@ fn backlog(draw: &mut Draw, is_stable: bool) -> Schedule {
 /// The general schedule. It draws the cluster, the liars, the requests, the lies and the faults independently. The two
 /// expensive limits, many requests and a flood of lies, have fixed runs, in which everything else is at its worst.
 fn general(draw: &mut Draw) -> Schedule {
-    if draw.index >= 74 {
-        return outsider(draw, draw.index % 4 >= 2, if draw.index.is_multiple_of(5) { 80 } else { 0 });
-    }
-    if matches!(draw.index, 70 | 71) {
-        return relapse(draw, draw.index as usize - 69, 0);
+    match draw.index as usize {
+        index @ 60..66 => return ambush(any_cluster(&mut draw.random, 1 + index % 4), &mut draw.random, 0),
+        index @ (70 | 71) => return relapse(draw, index - 69, 0),
+        index @ 74.. => return outsider(draw, index % 4 >= 2, if index.is_multiple_of(5) { 80 } else { 0 }),
+        _ => {}
     }
     let is_flood = draw.index == 66;
     let is_worst = is_flood || is_long(draw);
@@ -315,8 +314,7 @@ fn general(draw: &mut Draw) -> Schedule {
 /// Faults that make one node hear things `late_ms` late: some of its messages, or duplicates of its first messages.
 /// Wall clocks may be wrong too. In the worst case all of these happen, and the node's first broadcasts are not delayed.
 fn lateness(random: &mut Random, nodes: &[NodeId], to: NodeId, late_ms: u64, is_worst: bool) -> Vec<Fault> {
-    let mut others: Vec<NodeId> = nodes.iter().copied().filter(|node| *node != to).collect();
-    let mut faults = Vec::new();
+    let (mut others, mut faults) = (Vec::from_iter(nodes.iter().copied().filter(|node| *node != to)), Vec::new());
     others.shuffle(random);
     if is_worst || random.random_bool(0.2) {
         let again = |from| (1..=5).map(move |nth| Fault::Duplicate { from, to, nth, after_ms: late_ms });
@@ -384,6 +382,8 @@ pub fn honesty(draw: &mut Draw) -> Schedule {
         34 => return backlog(draw, true),
         37 => return rush(draw),
         67 => return outsider(draw, false, 1_290),
+        69 => return ambush(among(1, 1), &mut draw.random, 329),
+        73 => return ambush(among(2, 2), &mut draw.random, 199),
         index @ 21..74 if index.is_multiple_of(4) => return half_hearted(draw),
         _ => return general(draw),
     };
@@ -423,12 +423,12 @@ fn threshold(faults: usize, case: usize) -> Schedule {
     Schedule { entries: lies(&setup, origin, &told, 10), setup }
 }
 
-/// Other values that code may mistake for this value if it keeps only a part or a checksum.
-fn look_alikes(value: u32) -> Vec<u32> {
-    let flipped = (0..32).map(|bit| value ^ (1 << bit));
-    let added = [1_000, 1_000_000, 1_000_000_000].map(|step| value.wrapping_add(step));
-    let mixed = [value.rotate_left(8), value.rotate_left(16), value.swap_bytes(), value.wrapping_neg(), !value];
-    flipped.chain(added).chain(mixed).filter(|other| *other != value).collect()
+/// Adds decoys to a [`threshold`] schedule, so that n1 learns who lies before and just after it gets their votes.
+fn exposed(random: &mut Random, Schedule { setup, mut entries }: Schedule) -> Schedule {
+    for (origin, number, at_ms) in [(NodeId::new(0), 2, 0), (NodeId::new(setup.nodes - 1), 1, 11)] {
+        entries.extend(decoys(random, &setup.extra, NodeId::new(0), Broadcast { origin, number }, at_ms));
+    }
+    Schedule { setup, entries }
 }
 
 /// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names
@@ -459,6 +459,7 @@ pub fn lying(draw: &mut Draw) -> Schedule {
         index @ 0..=18 if index % 3 == 2 => slowly(rumours(draw), draw),
         0..=18 => rumours(draw),
         index @ 19..=33 => threshold(2 + (index - 19) / 5, (index - 19) % 5),
+        index @ (34 | 53..=57) => exposed(&mut draw.random, threshold(1 + index % 2, 2 * (index % 3))),
         index @ (35 | 36) => siege(draw, index == 36),
         66 => outsider(draw, false, 300),
         _ => general(draw),

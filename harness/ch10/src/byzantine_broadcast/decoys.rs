@@ -1,0 +1,47 @@
+//! Lies that deceive no correct code, but may use up its room or make it change its rules.
+
+use harness::NodeId;
+use harness::processes::{Entry, Run, Schedule};
+use rand::RngExt;
+use sim::{Pick, Random};
+
+use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, Value, correct};
+use super::schedules::lies;
+
+/// The liars show one node that they lie. First come votes for broadcasts whose names are similar to `about`.
+/// Then each liar sends every kind of message for `about` twice, each time with a new value.
+pub fn decoys(random: &mut Random, liars: &[NodeId], to: NodeId, about: Broadcast, at_ms: u64) -> Vec<Entry<Action>> {
+    let lie = |node, message, at_ms| Entry::Ask { node, ask: Action::Lie(to, vec![message]), at_ms };
+    let origins = [3 * liars.len() + 1, 1 << 8, 1 << 15].map(|apart| (about.origin.index() + apart, about.number));
+    let numbers = [1 << 16, 1 << 31].map(|bit| (about.origin.index(), about.number ^ bit));
+    let echo = |(origin, number)| Message::Echo(Broadcast { origin: NodeId::new(origin), number }, Value(7));
+    let mut entries = Vec::from_iter(origins.into_iter().chain(numbers).map(|name| lie(liars[0], echo(name), at_ms)));
+    for &liar in liars {
+        entries.extend((0..6).map(|nth| lie(liar, Message::all(about, Value(random.random()))[nth % 3], at_ms + 1)));
+    }
+    entries
+}
+
+/// Before the requests, one node gets `begun` broadcasts of a liar that no other node gets, or decoys if `begun` is 0.
+/// No vote of a correct node can be spared. In small clusters a liar also broadcasts to all other nodes.
+pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32) -> Schedule<Broadcasting> {
+    let (nodes, liar, faults) = (Vec::from_iter(correct(&setup)), setup.extra[0], setup.extra.len());
+    let (to, other, ask) = (random.pick(&nodes), random.pick(&nodes), Ask { number: random.random(), value: Value(9) });
+    let origins = if faults == 1 { nodes.clone() } else { vec![if begun > 0 { to } else { other }] };
+    let mut entries = match begun {
+        0 => decoys(random, &setup.extra, to, ask.broadcast(other), 0),
+        _ => vec![Entry::Ask { node: liar, ask: Action::Begin(to, 2..2 + begun), at_ms: 0 }],
+    };
+    entries.extend(origins.into_iter().map(|node| Entry::Ask { node, ask: Action::Ask(ask), at_ms: 60 }));
+    let told = Vec::from_iter(nodes.iter().map(|node| (7, if *node == to || faults > 2 { 0..0 } else { 0..3 })));
+    entries.extend(lies(&setup, liar, &told, 60));
+    Schedule::<Broadcasting> { setup, entries }
+}
+
+/// Other values that code may mistake for this value if it keeps only a part or a checksum.
+pub fn look_alikes(value: u32) -> Vec<u32> {
+    let flipped = (0..32).map(|bit| value ^ (1 << bit));
+    let added = [1_000, 1_000_000, 1_000_000_000].map(|step| value.wrapping_add(step));
+    let mixed = [value.rotate_left(8), value.rotate_left(16), value.swap_bytes(), value.wrapping_neg(), !value];
+    flipped.chain(added).chain(mixed).filter(|other| *other != value).collect()
+}

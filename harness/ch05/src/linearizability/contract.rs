@@ -79,9 +79,9 @@ pub enum Verdict {
 ///
 /// A history is linearizable if there is such an order (Herlihy and Wing 1990).
 ///
-/// **Limits.** A history has up to 600 operations, and up to 7 of them are in progress at once. An operation may last
-/// for the whole history. Values, times and client ids may be any numbers of their types, and values may repeat. One
-/// checker is asked about up to 4 histories.
+/// **Limits.** A history has up to 600 operations. If it has 60 or fewer, up to 7 of them are in progress at once. In a
+/// longer history, up to 4 are. An operation may last for the whole history. Values, times and client ids may be any
+/// numbers of their types, and values may repeat. One checker is asked about up to 4 histories.
 pub trait Checker: Send + Sync + 'static {
     /// One checker may be asked about several histories. It keeps no state between them.
     fn new() -> Self

@@ -59,6 +59,7 @@ pub fn general(size: RangeInclusive<usize>, width: usize, style: Style) -> Boxed
 
 /// Histories of at least this many operations, in bursts of up to `width` that take effect at one instant. Often each
 /// operation is called or returns exactly at that instant. A late call or a changed answer spoils some histories.
+/// Some histories end at the instant of their last burst.
 pub fn bursts(size: usize, width: usize) -> BoxedStrategy<History> {
     let history = move |seed| {
         let random = &mut Random::seed_from_u64(seed);
@@ -88,9 +89,20 @@ pub fn bursts(size: usize, width: usize) -> BoxedStrategy<History> {
             change_an_answer(random, &mut operations);
         }
         operations.shuffle(random);
+        if random.random_bool(0.2) {
+            end_at(now - 21, &mut operations);
+        }
         History::of(operations)
     };
     any::<u64>().no_shrink().prop_map(history).boxed()
+}
+
+/// Removes all that happens after the time `end`. Operations that are in progress then become pending.
+fn end_at(end: u64, operations: &mut Vec<Operation>) {
+    operations.retain(|operation| operation.called <= end);
+    for operation in operations {
+        operation.returned = operation.returned.filter(|returned| returned.at <= end);
+    }
 }
 
 /// Actions in the order of their effects. The values begin at 1.
@@ -335,9 +347,11 @@ fn similar(random: &mut Random, history: &History) -> Vec<(History, Option<u64>)
             }
             _ => change_an_answer(random, &mut operations),
         }
-        let few = operations.len() > 100 || random.random_bool(0.3);
-        let steps = few.then_some(operations.len() as u64 / 2);
-        (History(operations), steps)
+        let before = History(operations);
+        // All histories of a case share one time limit, so only a cheap search may run to its end.
+        let few = before.effort() > 15_000 || random.random_bool(0.3);
+        let steps = few.then_some(before.0.len() as u64 / 2);
+        (before, steps)
     };
     (0..count).map(similar).collect()
 }

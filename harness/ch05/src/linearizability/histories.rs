@@ -21,6 +21,13 @@ pub const MOST_AT_ONCE: usize = 7;
 /// The most operations that a history may have, according to the contract.
 pub const MOST_OPERATIONS: usize = 600;
 
+/// The most operations of a history that may have [`MOST_AT_ONCE`] in progress, according to the contract.
+pub const MOST_IF_WIDE: usize = 60;
+
+/// The most operations that may be in progress at once in a history of more than [`MOST_IF_WIDE`] operations. A wider
+/// history of the greatest length can take a correct but slow checker seconds.
+pub const MOST_AT_ONCE_IF_LONG: usize = 4;
+
 /// A history, in the order of its calls.
 #[derive(Clone, Debug, PartialEq)]
 pub struct History(pub Vec<Operation>);
@@ -73,13 +80,19 @@ impl History {
 
     /// The greatest number of operations that are in progress at once.
     pub fn width(&self) -> usize {
-        let under_way = |at: u64| {
-            let open = |operation: &&Operation| {
-                operation.called <= at && operation.returned.is_none_or(|returned| at <= returned.at)
-            };
-            self.0.iter().take_while(|operation| operation.called <= at).filter(open).count()
-        };
-        self.0.iter().map(|operation| under_way(operation.called)).max().unwrap_or(0)
+        let mut open: Vec<&Operation> = Vec::new();
+        let at_its_call = self.0.iter().map(|operation| {
+            open.retain(|other| other.returned.is_none_or(|returned| operation.called <= returned.at));
+            open.push(operation);
+            open.len()
+        });
+        at_its_call.max().unwrap_or(0)
+    }
+
+    /// About how many steps a full search may take: `n * c * 2^c` in the contract's words.
+    pub fn effort(&self) -> u64 {
+        let width = self.width();
+        ((self.0.len() * width) as u64) << width
     }
 }
 
@@ -312,9 +325,10 @@ pub fn pairs(first_wins: bool) -> History {
     History::of((10..).step_by(10).zip(values).flat_map(round).chain(long).collect())
 }
 
-/// As many long writes as may be in progress, around this many short ones, and then a stale read. No history of that
-/// length has many more situations, and a checker has to remember all of them.
-pub fn crowded(writes: u32) -> History {
+/// As many long writes as may be in progress, around short ones, and then a stale read. No history within the limits
+/// has many more situations, and a checker has to remember all of them.
+pub fn crowded() -> History {
+    let writes = (MOST_IF_WIDE - MOST_AT_ONCE) as u32;
     let times = |number: u32| (2 * u64::from(number), 2 * u64::from(number) + 1);
     let long = (1..MOST_AT_ONCE as u32).map(|number| write(writes + number, (0, times(writes).1)));
     let short = (1..=writes).map(|value| write(value, times(value)));

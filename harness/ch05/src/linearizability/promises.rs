@@ -22,7 +22,7 @@ const SHOWN: &str = "an order of several operations is shown";
 const LEAST_STEPS: u64 = 100_000;
 
 /// The most steps for a call that gets too few. A longer second search would make the check slow.
-const FEW_STEPS: u64 = 2_000;
+const FEW_STEPS: u64 = 1_000;
 
 /// Tests the checker with one case.
 type Judge = fn(&Ask, &Case, &mut Evidence) -> Result<(), Breach>;
@@ -53,8 +53,7 @@ pub fn all(ask: Ask) -> Vec<Check> {
 
 /// How many steps a history may take; see the contract.
 fn most_steps(history: &History) -> u64 {
-    let (operations, width) = (history.0.len() as u64, history.width() as u64);
-    LEAST_STEPS.max(2 * operations * width * (1 << width))
+    LEAST_STEPS.max(2 * history.effort())
 }
 
 /// The checker's answer to a case, with this many steps for the last history.
@@ -148,13 +147,16 @@ fn is_cheap(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breac
     let last = said.taken.saturating_sub(if history.0.len() <= 12 { 12 } else { 1 });
     let mut limits: BTreeSet<u64> = (last..said.taken).filter(|few| *few <= FEW_STEPS).collect();
     limits.insert(FEW_STEPS.min(said.taken / 2));
-    limits.into_iter().try_for_each(|few| does_not_guess(ask, case, &said, few))
+    if history.width() == 1 {
+        // A checker may begin a long history in another way than a short one. Those without overlap are cheapest.
+        limits.extend([0, 1]);
+    }
+    limits.into_iter().try_for_each(|few| does_not_guess(ask, history, &said, few))
 }
 
 /// With only `few` steps, the checker gives up or agrees with `right`, its answer with enough steps.
-fn does_not_guess(ask: &Ask, case: &Case, right: &Said, few: u64) -> Result<(), Breach> {
-    let history = &case.history;
-    let said = asked(ask, case, few);
+fn does_not_guess(ask: &Ask, history: &History, right: &Said, few: u64) -> Result<(), Breach> {
+    let said = ask(Question { before: Vec::new(), history: history.0.clone(), most_steps: few });
     let guess = match (&said.verdict, &right.verdict) {
         (Some(Verdict::NotLinearizable), Some(Verdict::Linearizable(_))) => "not linearizable".to_owned(),
         (Some(Verdict::Linearizable(order)), _) => match flaw(&history.0, order) {

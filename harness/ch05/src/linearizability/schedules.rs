@@ -6,8 +6,8 @@ use proptest::strategy::{BoxedStrategy, Just, Strategy};
 use super::contract::{Action, Operation};
 use super::general::{Case, Style, bursts, general, varied};
 use super::histories::{
-    History, Kind, MOST_AT_ONCE, MOST_OPERATIONS, at_once, cas, crowded, drawn, pairs, pending, read, relay, unheard,
-    write,
+    History, Kind, MOST_AT_ONCE, MOST_AT_ONCE_IF_LONG, MOST_IF_WIDE, MOST_OPERATIONS, at_once, cas, crowded, drawn,
+    pairs, pending, read, relay, unheard, write,
 };
 
 const NIL: Option<u32> = None;
@@ -140,6 +140,7 @@ pub fn touching(index: u64) -> BoxedStrategy<History> {
         vec![write(1, (0, 10)), write(2, (10, 20)), read(1, (20, 30)), read(1, (31, 40))],
         vec![write(1, (0, 10)), write(2, (11, 20)), read(1, (20, 30)), read(1, (31, 40))],
         vec![write(1, (0, 5)), cas(1, 3, false, (6, 10)), write(2, (10, 20))],
+        vec![read(1, (0, u64::MAX)), writes(1, u64::MAX)],
     ];
     chosen_first(index, set.map(History::of).into(), || bursts(8, 3))
 }
@@ -173,7 +174,7 @@ pub fn small_again(index: u64) -> BoxedStrategy<Case> {
 
 /// Linearizable histories, from the empty one to a few dozen operations.
 pub fn shown(index: u64) -> BoxedStrategy<Case> {
-    let most = if index < 6 { index as usize / 2 } else { 60 };
+    let most = if index < 6 { index as usize / 2 } else { MOST_IF_WIDE };
     varied(general(most.min(3)..=most, width(index), if index % 4 == 2 { Style::Tight } else { Style::Any }))
 }
 
@@ -186,26 +187,28 @@ fn alone() -> History {
 /// Histories of up to the greatest length. They are not shrunk, because checking a thousand of them takes a minute.
 pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
     let (most, widest) = (MOST_OPERATIONS, MOST_AT_ONCE as u32);
+    let narrow = MOST_AT_ONCE_IF_LONG - index as usize % MOST_AT_ONCE_IF_LONG;
     // To say that there is no order, a checker has to explore everything.
     let style = [Style::Any, Style::Tight, Style::Any, Style::Changed, Style::Changed][index as usize % 5];
     let histories = match index % 30 {
         1 => Just(relay(40, widest, widest - 1)).boxed(),
-        3 => Just(relay(40, widest, widest)).boxed(),
+        2 => bursts(most - MOST_AT_ONCE_IF_LONG, MOST_AT_ONCE_IF_LONG),
+        3 => Just(relay(10, widest, widest)).boxed(),
         5 => Just(relay(most as u32 - 1, 1, 256)).boxed(),
         7 => return Just(Case { history: alone(), before: Vec::new() }).boxed(),
-        9 => bursts(100, MOST_AT_ONCE),
-        0 | 10 => general(65..=140, MOST_AT_ONCE, Style::Tight),
-        // Few histories have this many situations, because each takes an unoptimised checker most of a second.
-        19 => Just(crowded(80)).boxed(),
-        22 => general(most..=most, MOST_AT_ONCE, style),
-        11 | 15 => general(most..=most, 4, style),
-        13 | 16 | 21 | 23 => general(most..=most, 4 - index as usize % 4, style),
-        17 | 20 => general(most..=most, 4 - index as usize % 4, Style::Late),
+        9 => bursts(MOST_IF_WIDE - MOST_AT_ONCE, MOST_AT_ONCE),
+        10 => general(MOST_IF_WIDE..=MOST_IF_WIDE, MOST_AT_ONCE, Style::Tight),
+        14 => general(30..=MOST_IF_WIDE, MOST_AT_ONCE - 1, style),
+        // Only one history has this many situations, because it takes a slow checker a quarter of a second.
+        19 => Just(crowded()).boxed(),
+        11 | 15 => general(most..=most, MOST_AT_ONCE_IF_LONG, style),
+        13 | 16 | 21 | 22 | 23 => general(most..=most, narrow, style),
+        17 | 20 => general(most..=most, narrow, Style::Late),
         // In these short histories, the steps run out at many different points.
         24 | 25 => general(1..=1, 2 + index as usize % 2, Style::Late),
         26 | 27 => general(4..=6, 3, Style::Any),
         28 | 29 => return Just(Case { history: pairs(index.is_multiple_of(2)), before: Vec::new() }).boxed(),
-        _ => general(65..=140, width(index), style),
+        _ => general(65..=140, MOST_AT_ONCE_IF_LONG, style),
     };
     varied(histories).no_shrink().boxed()
 }

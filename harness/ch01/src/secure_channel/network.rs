@@ -190,7 +190,11 @@ impl Network {
             }
             Some(Tamper::Cut { per_mille }) => {
                 bytes.truncate(bytes.len() * per_mille as usize / 1000);
-                let how = if per_mille == 1000 { "after" } else { "in the middle of" };
+                let how = match per_mille {
+                    0 => "before",
+                    1000 => "after",
+                    _ => "in the middle of",
+                };
                 note(&format!("truncates the stream {how}: {label}"));
                 self.stage.count(evidence::CUT);
                 self.enqueue(side, bytes, Some(message), 0);

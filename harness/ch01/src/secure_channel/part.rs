@@ -14,6 +14,7 @@ use harness::stage::{Stage, sleep, timeout};
 use sim::{EventId, Lane, Tone};
 use tokio::task::JoinHandle;
 
+use super::arriving::GRAIN_MS;
 use super::contract::*;
 use super::identities::{BANK, Identity, renewed_authority};
 use super::network::Network;
@@ -273,8 +274,10 @@ impl Part {
         let limit_ms = self.setup.limits.handshake_timeout_ms + PATIENCE_MS;
         let _wait = self.stage.waiting(format!("`open` of the {}", self.side));
         let called = channel.clone();
-        let open = tokio::spawn(async move { called.open().await });
-        seen.opened = timeout(Duration::from_millis(limit_ms), open).await.ok().and_then(Result::ok);
+        let call = async move { called.open().await };
+        // Without a task in between, a failed channel is dropped before any of its own tasks can run.
+        let open = async { if self.drops { Some(call.await) } else { tokio::spawn(call).await.ok() } };
+        seen.opened = timeout(Duration::from_millis(limit_ms), open).await.ok().flatten();
         seen.open_ms = self.stage.now_ms();
         seen.open_took_ms = seen.open_ms - began_ms;
         seen.open_event = Some(match &seen.opened {
@@ -290,9 +293,9 @@ impl Part {
     /// Records whether an end that has just failed ends its stream, before any other call is made.
     async fn look_at_the_stream(&self, seen: &mut SideSeen) {
         if seen.told.is_none() {
-            // Messages that its tasks had passed to `send` may be sent first.
+            // The network has to accept the alert, and before it the messages that its tasks had passed to `send`.
             let crowd = self.steps.iter().filter(|step| step.together).map(|step| step.messages.len() as u64);
-            sleep(Duration::from_millis(TELL_MS + MOMENT_MS * crowd.sum::<u64>())).await;
+            sleep(Duration::from_millis(TELL_MS + GRAIN_MS + MOMENT_MS * (1 + crowd.sum::<u64>().max(1)))).await;
             seen.told = Some(self.network.ended_ms(self.side).is_some());
         }
     }

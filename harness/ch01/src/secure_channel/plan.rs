@@ -247,6 +247,7 @@ impl fmt::Display for Entry {
                 match tamper {
                     Tamper::Flip { .. } => write!(out, "a bit of {what} is flipped on the way"),
                     Tamper::Repeat => write!(out, "{what} is delivered twice"),
+                    Tamper::Cut { per_mille: 0 } => write!(out, "the stream is truncated before {what}"),
                     Tamper::Cut { per_mille: 1000 } => write!(out, "the stream is truncated after {what}"),
                     Tamper::Cut { .. } => write!(out, "the stream is truncated in the middle of {what}"),
                     Tamper::Lose => write!(out, "{what} is taken off the wire"),

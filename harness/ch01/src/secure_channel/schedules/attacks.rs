@@ -28,6 +28,7 @@ fn posing(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
         ]);
         entries.extend((who == Side::Server).then_some(Entry::SecondHello));
     }
+    entries.extend(matches!(draw.index, 4 | 6).then_some(Entry::Drops { who: who.other() }));
     Plan { setup: setup(draw, Cast::Only(who.other())), entries }
 }
 
@@ -268,7 +269,10 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
         Place::Message(_) if draw.random.random_bool(0.5) => 1000,
         _ => draw.random.random_range(100..=900),
     };
-    let plan = tampering(draw, place, from, Tamper::Cut { per_mille });
+    // A stream may end between two parts of the handshake, or before its first byte.
+    let per_mille = if matches!(draw.index, 6 | 7) { 0 } else { per_mille };
+    let mut plan = tampering(draw, place, from, Tamper::Cut { per_mille });
+    plan.entries.extend(matches!(draw.index, 2 | 5).then_some(Entry::Drops { who: from.other() }));
     if draw.random.random_bool(0.5) || draw.index.is_multiple_of(4) { after_a_goodbye(plan, from) } else { plan }
 }
 

@@ -104,8 +104,14 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
     let from = Side::ALL[draw.index as usize % 2];
     let who = from.other();
     let mut setup = Setup { at_once: draw.random.random_bool(0.7), ..setup(draw, Cast::Only(who)) };
-    let at_ms = BEGIN_MS + draw.random.pick(&[0, 200, 200, SILENCE_MS]);
+    let mut at_ms = BEGIN_MS + draw.random.pick(&[0, 200, 200, SILENCE_MS]);
     setup.closer = if at_ms > BEGIN_MS { draw.random.pick(&[who, from, from]) } else { from };
+    // Each harm meets an end whose only `send` is in progress, and an end that has closed the channel and keeps it.
+    let [is_sending, has_closed] = [0, 1].map(|turn| (draw.index as usize + harm as usize) % 4 == turn);
+    if is_sending || has_closed {
+        at_ms = at_ms.max(BEGIN_MS + 200);
+        (setup.at_once, setup.closer) = (true, if has_closed { who } else { from });
+    }
     let (mut bytes, good) = (draw.random.pick(&EDGES), draw.random.pick(&[0, 1, 3]));
     if harm == Harm::Boast && draw.index % 4 == 1 {
         // A limit of zero is a limit, too.
@@ -138,6 +144,13 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
         others.push(Entry::SayTogether { who, at_ms: at_ms + setup.latency_ms - 1, count: 4, bytes: 50 });
     }
     entries.extend(others.into_iter().filter(|_| draw.random.random_bool(0.5)));
+    if is_sending {
+        entries.retain(|entry| {
+            !matches!(entry, Entry::Held { .. } | Entry::Busy { .. } | Entry::Slow { .. } | Entry::SayTogether { .. })
+        });
+        entries.extend([Entry::Slow { from: who }, says(who, at_ms + setup.latency_ms - 1, 1, 50)]);
+    }
+    entries.retain(|entry| !(has_closed && matches!(entry, Entry::Drops { .. })));
     entries.extend(rare_tls(draw, from));
     Plan { setup, entries }
 }

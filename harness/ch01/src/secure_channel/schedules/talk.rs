@@ -44,7 +44,7 @@ pub fn sizes(draw: &mut Draw) -> Schedule {
     }
     let who = setup.closer;
     let mut entries = Vec::new();
-    if with_the_proof || draw.random.random_bool(0.3) {
+    if with_the_proof || draw.random.random_bool(0.3) && draw.index != 1 {
         let from_ms = if with_the_proof { 1 } else { BEGIN_MS };
         let at_least_ms = if all_with_it { 20 } else { 5 };
         let mut to_ms = BEGIN_MS + draw.random.random_range(at_least_ms..=50);
@@ -101,7 +101,11 @@ pub fn sizes(draw: &mut Draw) -> Schedule {
     }
     for from in Side::ALL {
         if in_bits || draw.random.random_bool(0.6) {
-            let bytes = if in_bits { 7 } else { [1, 7, 100, 5_000][draw.random.random_range(0..4usize)] };
+            let bytes = if in_bits {
+                if draw.index == 1 && from == who { 1 } else { 7 }
+            } else {
+                [1, 7, 100, 5_000][draw.random.random_range(0..4usize)]
+            };
             entries.push(Entry::Pieces { from, bytes, every_ms: 0 });
         }
     }

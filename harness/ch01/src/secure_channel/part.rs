@@ -274,10 +274,8 @@ impl Part {
         let limit_ms = self.setup.limits.handshake_timeout_ms + PATIENCE_MS;
         let _wait = self.stage.waiting(format!("`open` of the {}", self.side));
         let called = channel.clone();
-        let call = async move { called.open().await };
-        // Without a task in between, a failed channel is dropped before any of its own tasks can run.
-        let open = async { if self.drops { Some(call.await) } else { tokio::spawn(call).await.ok() } };
-        seen.opened = timeout(Duration::from_millis(limit_ms), open).await.ok().flatten();
+        let open = tokio::spawn(async move { called.open().await });
+        seen.opened = timeout(Duration::from_millis(limit_ms), open).await.ok().and_then(Result::ok);
         seen.open_ms = self.stage.now_ms();
         seen.open_took_ms = seen.open_ms - began_ms;
         seen.open_event = Some(match &seen.opened {

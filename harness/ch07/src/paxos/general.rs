@@ -12,7 +12,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
 use super::schedules::{Entries, Schedule, crash, halfway, partition, propose, schedule, some_nodes};
 
-/// The latency in a run of [`ballots`], [`close_calls`] or [`echo`], in milliseconds.
+/// The latency in a run of [`ballots`], [`close_calls`] and the like, in milliseconds.
 const HOP_MS: u64 = 5;
 
 /// A proposer, its partner, and how many ballots the proposer uses up before its turn.
@@ -94,9 +94,10 @@ pub fn close_calls(nth: usize, worn: u64, random: &mut Random) -> Schedule {
         0..6 => (vec![(a, c, 0), (b, c, 0), (c, a, 0)], 0),
         6..12 => (vec![(c, c, 0), (b, c, 0), (a, c, 0)], 0),
         12..18 => (vec![(c, a, 0), (b, a, 0), (b, c, 0), (a, c, 0)], 0),
-        // The fact is a very old promise, or a very high ballot.
+        // The fact is a very old promise, or a very high ballot that was accepted or promised.
         18 | 19 => (vec![(b, c, 0), (a, c, 0)], LONGEST_RUN_MS - 2 * DECISION_MS),
         20 => (vec![(b, c, 25), (a, c, MOST_REQUESTS - 30)], 0),
+        57 => (vec![(b, c, MOST_REQUESTS - 30), (a, c, 25)], 0),
         // The fact is an acceptance after any number of promises, because any write may be the one that compacts a log.
         21..53 => (vec![(a, c, nth as u64 - 21)], 0),
         // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 64, 65, 100 or 101.
@@ -145,7 +146,7 @@ pub fn second_life(nth: usize) -> Schedule {
 }
 
 /// A schedule in which every message takes exactly [`HOP_MS`].
-fn in_hops(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
+pub fn in_hops(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
     let mut schedule = schedule(nodes, heal_ms, entries);
     schedule.setup.latency_us = (1_000 * HOP_MS, 1_000 * HOP_MS);
     schedule
@@ -169,6 +170,44 @@ pub fn echo(draw: &mut Draw) -> Schedule {
     let asks = (1..=restarts).map(|nth| (back_ms + 3 * nth, old)).chain([(10, old), (50, nodes[1])]);
     entries.extend(with_values(asks.collect(), &mut draw.random));
     in_hops(nodes.len(), last_ms + 1, entries)
+}
+
+/// An acceptance arrives during a later attempt of its proposer, which is one acceptance short of a majority. In the
+/// end a rival's value is chosen, because its ballot lies between the two. The checker can't know how long a proposer
+/// waits before it retries. So the proposer is paused until its retry is overdue, or it restarts and is asked again.
+pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
+    let mut nodes: Vec<NodeId> = (0..[3, 5][nth % 2]).map(NodeId::new).collect();
+    nodes.shuffle(random);
+    let (quorum, rivals) = nodes.split_at(nodes.len() / 2 + 1);
+    let (node, slow, rival) = (quorum[0], quorum[1], rivals[0]);
+    // With the most restarts, the rounds of the two attempts are 256 apart.
+    let (retry_ms, restarts) =
+        [(2_500, 0), (100, 1), (LONGEST_RUN_MS - DECISION_MS, 0), (1_000, 254 + nth as u64 % 2)][nth / 2];
+    let heal_ms = retry_ms + 6 * HOP_MS;
+    let one_way = |from: &[NodeId], to: &[NodeId], span| Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span };
+    let faults = [
+        one_way(quorum, rivals, Span::new(0, 26)),
+        // Only one node of the quorum hears the rival. Among three nodes, that has to be the proposer.
+        one_way(rivals, &quorum[usize::from(nodes.len() == 3)..2], Span::new(0, 29)),
+        Fault::SlowLink { from: slow, to: node, by_ms: retry_ms + 2 * HOP_MS + 2 - 40, span: Span::new(33, 40) },
+        one_way(&[node], &[slow], Span::new(retry_ms + HOP_MS + 2, heal_ms)),
+    ];
+    let mut entries: Entries = faults.into_iter().map(Into::into).collect();
+    // The rival uses up a ballot first, so that its next ballot is higher than the proposer's.
+    let mut asks = vec![(2, rival), (20, node), (22, rival), (heal_ms + 1, rival)];
+    entries.extend([partition(&[rival], 0, 10), crash(rival, 4, Some(1))]);
+    entries.extend([partition(rivals, 29, heal_ms), crash(rival, 41, Some(retry_ms - 41))]);
+    if restarts == 0 {
+        entries.push(Fault::Pause { node, span: Span::new(41, retry_ms) }.into());
+    } else {
+        entries.push(partition(&[node], 41, retry_ms - 1));
+        entries.extend((0..=restarts).map(|before| crash(node, retry_ms - 3 * before - 2, Some(1))));
+        asks.extend((0..=restarts).map(|before| (retry_ms - 3 * before, node)));
+    }
+    entries.push(partition(&[node], retry_ms + 3 * HOP_MS + 2, heal_ms));
+    entries.extend(quorum.iter().filter(|other| **other != slow).map(|other| crash(*other, heal_ms - 4, None)));
+    entries.extend(with_values(asks, random));
+    in_hops(nodes.len(), heal_ms, entries)
 }
 
 /// A short or long outage, other faults, and requests before and after the last fault, on any network. With
@@ -227,6 +266,11 @@ pub fn missed(draw: &mut Draw, is_long: bool) -> Schedule {
     // The last request must reach everybody, however many requests before it could not.
     let earlier = if is_long { [2, MOST_REQUESTS - 2, 0, 0][nth % 4] } else { 0 };
     asks.extend((0..earlier).map(|before| (heal_ms - 1 - 100 * before, asked)));
+    if !is_long && nth % 4 == 3 {
+        // Steady requests must not postpone the announcement.
+        let every_ms = [20, 200][nth / 4 % 2];
+        asks.extend((1..=(DECISION_MS + 200) / every_ms).map(|later| (heal_ms + 1 + later * every_ms, asked)));
+    }
     let mut entries = with_values(asks, &mut draw.random);
     if is_long {
         entries.push(partition(&nodes[nodes.len() / 2 + 1..], 0, heal_ms));

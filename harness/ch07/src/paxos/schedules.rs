@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, Propose, Value};
-use super::general::{anything, ballots, close_calls, echo, missed, second_life};
+use super::general::{anything, ballots, close_calls, echo, in_hops, missed, old_acceptance, second_life};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -212,7 +212,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => impatience(draw, 0),
         5 | 6 => impatience(draw, FAULTY_MS),
-        0..16 => outage(draw, 6_000 + 1_000 * draw.index, false),
+        0..16 => outage(draw, 6_000 + 250 * draw.index, false),
         22 => outage(draw, LONGEST_RUN_MS - DECISION_MS, false),
         27 | 28 => lasting(draw, [3_000, 7_000][draw.index as usize - 27]),
         29 => overslept(draw),
@@ -290,13 +290,13 @@ pub fn stragglers(draw: &mut Draw) -> Schedule {
 pub fn lateness(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => late_accept(None),
-        // The checker can't know how long a proposer waits before it retries.
-        1..=5 => old_acceptance([0, 120, 180, 240, 300][draw.index as usize - 1]),
+        1..=5 => short(old_acceptance(draw.index as usize - 1, &mut draw.random)),
+        97.. => short(old_acceptance(draw.index as usize - 92, &mut draw.random)),
         6..36 => turns(draw),
         40..48 => short(echo(draw)),
         64 => lasting(draw, 0),
         65..80 => short(ballots(draw, 0)),
-        80.. => second_attempt(draw),
+        80..97 => second_attempt(draw),
         _ => rivalry(draw, &[Kind::Delay, Kind::Duplication, Kind::Loss]),
     }
 }
@@ -350,6 +350,9 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => {}
         1..=4 => return long_ago(draw),
+        // The ballots that matter no longer fit into a byte.
+        58..61 => return short(close_calls(6 * (draw.index as usize - 58), 255, &mut draw.random)),
+        61 => return short(close_calls(57, 0, &mut draw.random)),
         62..80 => return short(close_calls(draw.index as usize - 23, 0, &mut draw.random)),
         100..139 => return short(close_calls(draw.index as usize - 100, 0, &mut draw.random)),
         139.. => return short(used_disks(draw, draw.index as usize - 139)),
@@ -412,34 +415,14 @@ fn long_ago(draw: &mut Draw) -> Schedule {
     schedule(nodes.len(), at_ms + 20, entries.collect())
 }
 
-/// Two of three nodes are asked, and a message takes exactly 5 ms, so the order of events can be calculated. For code
-/// that needs messages other than a prepare and an accept, this is simply a different test.
-fn scripted(asked: [(NodeId, u64); 2], faults: impl IntoIterator<Item = Fault>) -> Schedule {
-    let asked = asked.into_iter().zip(7..).map(|((node, at_ms), value)| propose(node, value, at_ms));
-    let mut schedule = schedule(3, FAULTY_MS, asked.chain(faults.into_iter().map(Entry::Fault)).collect());
-    schedule.setup.latency_us = (5_000, 5_000);
-    short(schedule)
-}
-
 /// n3 accepts n2's higher ballot without having been asked for a promise. Then an accept with n1's lower ballot arrives
-/// late. Any other fault happens in between.
+/// late. Any other fault happens in between. A message takes exactly 5 ms, so the order of events can be calculated.
+/// For code that needs messages other than a prepare and an accept, this is simply a different test.
 fn late_accept(between: Option<Fault>) -> Schedule {
     let [n1, n2, n3] = [0, 1, 2].map(NodeId::new);
     let deaf = |to, from_ms| Fault::OneWay { from: vec![n2], to: vec![to], span: Span::new(from_ms, FAULTY_MS) };
     let lost = Fault::Lose { from: n2, to: n3, nth: 1 };
     let late = Fault::Delay { from: n1, to: n3, nth: 2, by_ms: 15 };
-    scripted([(n1, 10), (n2, 12)], [lost, late, deaf(n1, 18), deaf(n3, 25)].into_iter().chain(between))
-}
-
-/// n2 accepts n1's first ballot but not its second, and n1 hears of that `late_ms` later. n2 has accepted a lower
-/// ballot than n3, so the two of them can choose n3's value in the end.
-fn old_acceptance(late_ms: u64) -> Schedule {
-    let [n1, n2, n3] = [0, 1, 2].map(NodeId::new);
-    let lost = |from, to, nth| Fault::Lose { from, to, nth };
-    let late = Fault::Delay { from: n2, to: n1, nth: 2, by_ms: late_ms };
-    let change_ms = if late_ms == 0 { 300 } else { late_ms + 40 };
-    let cut_off = |node, from_ms, until_ms| Fault::Partition { side: vec![node], span: Span::new(from_ms, until_ms) };
-    let faults =
-        [cut_off(n3, 18, change_ms), cut_off(n1, change_ms, FAULTY_MS), late, lost(n3, n2, 1), lost(n1, n2, 4)];
-    scripted([(n1, 10), (n3, 12)], faults)
+    let faults = [lost, late, deaf(n1, 18), deaf(n3, 25)].into_iter().chain(between).map(Entry::Fault);
+    short(in_hops(3, FAULTY_MS, [propose(n1, 7, 10), propose(n2, 8, 12)].into_iter().chain(faults).collect()))
 }

@@ -12,8 +12,8 @@ use super::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, 
 use super::laws::only;
 use super::reigns::{Answer, answers, reigns};
 use super::schedules::{
-    ELECTION_MS, FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, first_leads, healed, long_conflict, lose, n,
-    returning_leaders, schedule, shuffled, three_or_five, troublemaker,
+    ELECTION_MS, FOR_GOOD_MS, MEND_MS, NARROW_FROM_MS, about, ask, asks, crash, first_leads, healed, long_conflict,
+    lose, n, narrow_links, returning_leaders, schedule, shuffled, three_or_five, troublemaker,
 };
 use super::workload::{Consensus, commands};
 
@@ -131,6 +131,46 @@ pub fn worn_disks(draw: &mut Draw) -> Schedule<Consensus> {
     healed(3, last_ms + 100, entries)
 }
 
+/// Each node has had a torn record, and perhaps hundreds of terms. Then the log grows long. A crash interrupts the next
+/// compaction, and a follower reads its disk every few dozen entries.
+pub fn old_disks(draw: &mut Draw, idle_ms: u64) -> Schedule<Consensus> {
+    let (idle, start_ms) = (Fault::Lossy { percent: 100, span: Span::new(1_200, 1_200 + idle_ms) }, 2_000 + idle_ms);
+    let mut entries = vec![asks(700, 8, 40), idle.into(), asks(start_ms, 270, 3)];
+    entries.extend((1..7).map(|life| crash(start_ms + 130 * life, Who::Follower, 5)));
+    entries.push(crash(start_ms + 900, Who::Everybody, 40));
+    for node in (1..=3).map(n) {
+        let torn = (When::BeforeSync(about(draw, 3, 7) as u32), Keep::FirstThenTorn(0));
+        let dies = |(when, keep)| Entry::from(Fault::Crash { node, when, back_after_ms: Some(5), keep });
+        entries.extend([torn, (When::Halfway(start_ms), Keep::First(1))].map(dies));
+    }
+    healed(3, start_ms + 1_000, entries)
+}
+
+/// A leader has no majority for a long time, and clients keep asking it. It may restart before the others are back.
+pub fn stranded(draw: &mut Draw) -> Schedule<Consensus> {
+    let (nodes, for_ms) = (three_or_five(draw), draw.random.pick(&[12_000, 20_000]));
+    let mut entries: Vec<_> = (0..=nodes as u64 / 2).map(|nth| crash(900 + nth, Who::Follower, for_ms)).collect();
+    entries.extend([asks(700, 2, 0), asks(920, 260, 0), asks(1_000, 20, for_ms / 21)]);
+    entries.extend((nodes == 5).then(|| crash(for_ms + 700, Who::Leader, 20)));
+    healed(nodes, for_ms + 910, entries)
+}
+
+/// After a long term the leader restarts, and only it can win again. Its follower still remembers its earlier life.
+pub fn reelected(draw: &mut Draw) -> Schedule<Consensus> {
+    let at_ms = about(draw, 10_000, 11_000);
+    let mut entries = vec![crash(600, Who::Follower, FOR_GOOD_MS), asks(2_000, 20, 10), asks(at_ms + 5, 1, 0)];
+    entries.extend([lose(at_ms, Who::Leader, Loss::Mute, 30), crash(at_ms + 10, Who::Leader, 20)]);
+    entries.push(asks(at_ms + ELECTION_MS + 100, 2, 40));
+    schedule(3, at_ms + ELECTION_MS + 1_000, entries)
+}
+
+/// Like [`narrow_links`]. In every other run the leader is lost first, so its successor has a silent follower.
+pub fn narrow_succession(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut plan = narrow_links(draw);
+    plan.entries.extend(draw.index.is_multiple_of(2).then(|| crash(1_150, Who::Leader, FOR_GOOD_MS)));
+    plan
+}
+
 /// Of the two nodes that remain, n3 lacks a command, so the other one must win. That node may have been alone for most
 /// of the longest run, like n3. Or it was cut off while n3 voted in a later term.
 pub fn lonely_heir(draw: &mut Draw) -> Schedule<Consensus> {
@@ -229,6 +269,12 @@ pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
         return Err(Breach::new(asked_for, "a leader appends it, any other node refuses it", happened).at(asked.event));
     }
     refusals_stand(seen, evidence)
+}
+
+/// Commands are applied in time over narrow links. An early leader stays: elections must not excuse a full link.
+pub fn flows(seen: &History<Consensus>, evidence: &mut Evidence, bound_ms: u64) -> Verdict {
+    applied_in_time(seen, evidence, NARROW_FROM_MS, bound_ms)?;
+    reigns(seen).first().filter(|first| first.from_ms < 700).map_or(Ok(()), |first| stays(seen, first, 0))
 }
 
 /// Checks every deadline that applies to an [`outage`].

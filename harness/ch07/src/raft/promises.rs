@@ -11,13 +11,13 @@ use super::judges::{
 };
 use super::laws::Law;
 use super::mixed::{
-    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, goes_on, is_sound, lonely_heir, long_repair,
-    lossy_load, outage, rivals, slow_conflict, turmoil, worn_disks,
+    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, flows, goes_on, is_sound, lonely_heir, long_repair,
+    lossy_load, narrow_succession, old_disks, outage, reelected, rivals, slow_conflict, stranded, turmoil, worn_disks,
 };
 use super::schedules::{
-    NARROW_FROM_MS, anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all,
-    everybody_asked, long_conflict, lost_leaders, narrow_links, nearly_calm, old_entries, returning_leaders,
-    second_reigns, slow_crashes, slow_strays, strays, troublemaker,
+    anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all, everybody_asked,
+    long_conflict, lost_leaders, nearly_calm, old_entries, returning_leaders, second_reigns, slow_crashes, slow_strays,
+    strays, troublemaker,
 };
 use super::workload::Consensus;
 
@@ -131,6 +131,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             "commands_survive_a_crash_of_every_node",
             19,
             |draw| match draw.index {
+                6 => old_disks(draw, 0),
+                8 => old_disks(draw, 82_000),
                 0..14 => crashes_of_all(draw),
                 14..18 => worn_disks(draw),
                 _ => slow_crashes(draw),
@@ -170,6 +172,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             |draw| match draw.index {
                 0 => slow_conflict(draw),
                 1 => long_conflict(draw),
+                9 => reelected(draw),
                 8 | 11 => busy_return(draw),
                 _ => outage(draw),
             },
@@ -179,8 +182,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise(
             "what_has_arrived_is_not_sent_again",
             2,
-            narrow_links,
-            soundly!(applied_in_time, NARROW_FROM_MS, NARROW_APPLY_MS),
+            narrow_succession,
+            soundly!(flows, NARROW_APPLY_MS),
             &[APPLIED],
         ),
         promise(
@@ -188,7 +191,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             21,
             |draw| match draw.index {
                 0..5 => anything(draw),
-                5..17 => turmoil(draw),
+                15 | 16 => stranded(draw),
+                5..15 => turmoil(draw),
                 _ => long_repair(draw),
             },
             soundly!(recovers, &[]),

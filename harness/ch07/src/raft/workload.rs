@@ -158,7 +158,8 @@ impl fmt::Display for Log {
     }
 }
 
-/// With five nodes, every other command from this rank on is a very large number. Short stories keep small numbers.
+/// From this rank on, every other command is a large number: `u32::MAX` or just below it, or a number whose low 20 bits
+/// are zero. Short stories keep small numbers.
 const FIRST_LARGE: u32 = 33;
 
 /// The types of the contract.
@@ -186,7 +187,8 @@ impl Elected for Consensus {
     }
 
     fn rank(Command(number): Command) -> u32 {
-        if number > u32::MAX / 2 { u32::MAX - number + FIRST_LARGE } else { number }
+        let unshifted = if number < 1 << 20 { number } else { number >> 20 };
+        if number > u32::MAX / 2 { u32::MAX - number + FIRST_LARGE } else { unshifted }
     }
 
     fn raft(view: &View) -> &View {
@@ -230,8 +232,11 @@ impl Workload for Consensus {
 
     fn step(_: &Next, _: NodeId, history: &History<Consensus>) -> Step<Consensus> {
         let rank = history.last_request(Self::command).map_or(0, |last| Self::rank(last) + 1);
-        let is_large = history.run.nodes == 5 && rank >= FIRST_LARGE && rank % 2 == 1;
-        Step::Ask(Command(if is_large { u32::MAX - (rank - FIRST_LARGE) } else { rank }))
+        Step::Ask(Command(match (rank, rank % 4) {
+            (FIRST_LARGE.., 1) => u32::MAX - (rank - FIRST_LARGE),
+            (FIRST_LARGE..2_048, 3) => rank << 20,
+            _ => rank,
+        }))
     }
 
     fn client(_: &Command) -> Option<usize> {

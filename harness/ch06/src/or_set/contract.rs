@@ -101,11 +101,11 @@ pub enum Answer {
 /// - **A crash loses nothing.** An addition or a removal that was answered as done survives every crash of the node, at
 ///   any moment. So does its meaning: what a node adds after a crash is a new addition. (A change that was requested
 ///   but not answered may or may not count, as long as all nodes agree.)
-/// - **What is gone leaves nothing behind.** Two seconds after the last change and the last fault, a node's disk holds
-///   at most 100 bytes for each node plus 100 bytes for each element in the set. It does not matter how many elements
-///   were ever added and removed, at this node or elsewhere. Everything on the disk counts, synced or not: values and
-///   records as they are encoded there, and their names. An element's name has 1 to 20 bytes and may contain any
-///   characters.
+/// - **What is gone leaves nothing behind.** Starting two seconds after the last change and the last fault, a node's
+///   disk holds at most 100 bytes for each node plus 100 bytes for each element in the set. It does not matter how many
+///   elements were ever added and removed, at this node or elsewhere. Everything on the disk counts, synced or not:
+///   values and records as they are encoded there, and their names. An element's name has 1 to 20 bytes and may contain
+///   any characters.
 /// - **Silence when there is nothing to say.** Starting two seconds after the last change and the last fault, a node
 ///   sends at most 20 messages a second to each other node, however often it is read. Because delays vary, a period
 ///   of one second or of four may have two messages more.
@@ -229,10 +229,17 @@ impl Workload for Listing {
     }
 }
 
-/// Turns the position of a request into its number, and back. From 100 on, neighbours swap their numbers. So numbers do
-/// not always rise, and short runs are still easy to read.
+/// Turns the position of a request into its number, and back. Short runs stay easy to read. Longer runs have both
+/// extremes, and then reversed bits: those numbers go up and down, and are equal in their low bits.
 fn swapped(number: u32) -> u32 {
-    if number < 100 { number } else { number ^ 1 }
+    match number {
+        0 => 120,
+        120 => 0,
+        u32::MAX => 121,
+        121 => u32::MAX,
+        _ if number.min(number.reverse_bits()) < 128 => number,
+        _ => number.reverse_bits(),
+    }
 }
 
 impl Replicated for Listing {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
+use harness::NodeId;
 use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, evidence};
 use render::explain::plural;
@@ -38,7 +39,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         ),
         promise(
             "an_old_message_brings_nothing_back",
-            9,
+            8,
             schedules::old_messages,
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED],
@@ -189,26 +190,33 @@ fn leaves_nothing_behind(seen: &History, evidence: &mut Evidence) -> Verdict {
     if removed >= 100 && something_is_there(&seen) {
         evidence.count(MANY);
     }
-    for read in &seen.last_reads {
-        let (elements, bytes) = (read.value.0.len(), seen.run.written[read.node.index()]);
-        let allowed = seen.run.run.nodes * DISK_PER_NODE_BYTES + elements * DISK_PER_ELEMENT_BYTES;
+    let (run, past) = (&seen.run.run, seen.past());
+    let Some(idle_ms) = run.end_ms.checked_sub(run.heal_ms).filter(|idle_ms| *idle_ms > AGREED_MS) else {
+        return Ok(());
+    };
+    let reckoning = Reckoning::in_the_end(&past);
+    for (node, &bytes) in (0..).map(NodeId::new).zip(&seen.run.written) {
+        // A node that was not read may hold every element that is not certainly gone.
+        let possible = || elements(&past).filter(|element| reckoning.must_be_gone(element).is_none()).count();
+        let read = seen.last_reads.iter().rfind(|read| read.node == node);
+        let elements = read.map_or_else(possible, |read| read.value.0.len());
+        let allowed = run.nodes * DISK_PER_NODE_BYTES + elements * DISK_PER_ELEMENT_BYTES;
         if bytes > allowed {
-            let changes = plural(seen.known.changes.len() as u64, "change");
-            return Err(Breach::new(
+            let breach = Breach::new(
                 format!(
-                    "{bytes} bytes were on the disk of {} {} s after {changes}, with {} in its set",
-                    read.node,
-                    AGREED_MS / 1000,
+                    "{bytes} bytes were on the disk of {node} {} s after {}, with at most {} in its set",
+                    idle_ms / 1000,
+                    plural(seen.known.changes.len() as u64, "change"),
                     plural(elements as u64, "element")
                 ),
                 format!(
                     "at most {allowed} bytes: {DISK_PER_NODE_BYTES} for each of {} nodes and {DISK_PER_ELEMENT_BYTES} \
                      for each element",
-                    seen.run.run.nodes
+                    run.nodes
                 ),
                 format!("{bytes} bytes"),
-            )
-            .at(read.at));
+            );
+            return Err(Breach { focus: read.map(|read| read.at), ..breach });
         }
     }
     Ok(())

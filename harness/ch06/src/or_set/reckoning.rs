@@ -42,10 +42,11 @@ impl<'a> Reckoning<'a> {
         Reckoning { past, moment: None, calm_since_ms: calms_ms(past), by_element }
     }
 
-    /// All additions (or removals) of this element that may have happened by now.
+    /// All additions (or removals) of this element that may have happened by now. The latest come first: a late
+    /// removal is the most likely to cover an addition, so a search for one ends early.
     fn changes(&self, element: &'a str, adds: bool) -> impl Iterator<Item = &'a Change> {
         let until_ms = self.moment.map_or(u64::MAX, |(_, at_ms)| at_ms);
-        let all = self.by_element.get(&(element, adds)).into_iter().flatten().copied();
+        let all = self.by_element.get(&(element, adds)).into_iter().flatten().rev().copied();
         all.filter(move |change| change.at_ms <= until_ms)
     }
 
@@ -58,8 +59,7 @@ impl<'a> Reckoning<'a> {
     pub fn must_be_there(&self, element: &'a str) -> Option<&'a Change> {
         let may_be_removed =
             |addition: &Change| self.changes(element, false).any(|removal| self.may_have_known(removal, addition));
-        let mut additions = self.changes(element, true);
-        additions.find(|addition| self.is_known(addition) && !may_be_removed(addition))
+        self.changes(element, true).find(|addition| self.is_known(addition) && !may_be_removed(addition))
     }
 
     /// The last removal, if every possible addition was certainly removed: then the element must be gone.

@@ -2,7 +2,7 @@
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::{Act, Aimed, Who, variety};
+use harness::processes::{Act, Aimed, Run, Who, variety};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
@@ -11,7 +11,7 @@ use super::contract::{Change, ODD_NAMES};
 use crate::replicas::mixed::{self, Changes};
 use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
 use crate::replicas::schedules::{self, BUSY_MS, n, nodes, until};
-use crate::replicas::{AGREED_MS, Ask};
+use crate::replicas::{AGREED_MS, Ask, WATCH_MS};
 
 type Schedule = schedules::Schedule<Change>;
 type Entry = schedules::Entry<Change>;
@@ -85,11 +85,11 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         0 => crowded(draw),
         4 | 8 | 10 => old_replies(draw, few, false),
         1..12 => mixed::without_crashes(draw, &CHANGES),
-        13 => last_changes(draw, few, false, Some(65_001)),
+        13 => longest_outage(draw),
         12 | 14 => schedules::long_partition(draw, change),
         15 => schedules::slow_trouble(draw, change),
         16 | 17 => known_to_all(draw),
-        18 | 19 | 21 => last_word(draw),
+        18 | 21 => last_word(draw),
         20 => backlog(draw, false),
         28.. => both_change(draw, false),
         _ => last_changes(draw, few, false, None),
@@ -104,6 +104,19 @@ fn crowded(draw: &mut Draw) -> Schedule {
         draw.random.random_range(2..=3),
         vec![series(Who::Node(n(0)), 10, 300, what, full_house), Entry::Fault(lossy)],
     )
+}
+
+/// Three nodes stop hearing each other for as long as a fault may last, and each makes a change. They begin a second
+/// apart. So if the pauses between retries grow too long, they don't all end in time by luck.
+fn longest_outage(draw: &mut Draw) -> Schedule {
+    let (heal_ms, mut entries) = (draw.random.random_range(65_000..=66_000), Vec::new());
+    for (node, guest) in ["ann", "bob", "cleo"].into_iter().enumerate() {
+        let from_ms = 1_000 * node as u64;
+        entries.extend([1, 2].map(|next| one_way((node + next) % 3, node, Span::new(from_ms, heal_ms))));
+        entries.push(add(node, guest, 2_010 + from_ms));
+    }
+    // No early read may remind a node of its work.
+    schedules::read_until(heal_ms, 3, entries, 1)
 }
 
 /// The time by which even slow nodes have heard of the changes at the start of a run, in milliseconds.
@@ -127,8 +140,8 @@ fn backlog(draw: &mut Draw, with_restarts: bool) -> Schedule {
         entries.push(restart(0, When::Every(2, Span::new(from_ms, from_ms + 2 * ROUND)), Keep::Nothing));
         entries.push(add(0, "cleo", heal_ms - 5));
     } else {
-        let what = "must add or remove a guest, in waves of 50";
-        entries.push(series(Who::Node(n(0)), from_ms, ROUND, what, in_waves::<50>));
+        let what = "must add or remove a guest, in waves of 20";
+        entries.push(series(Who::Node(n(0)), from_ms, ROUND, what, in_waves::<20>));
     }
     entries.extend(clocks_jump_back(&mut draw.random, 2));
     until(heal_ms, 2, entries)
@@ -181,11 +194,16 @@ fn known_to_all(draw: &mut Draw) -> Schedule {
     until(heal_ms, count, entries)
 }
 
-/// Early messages arrive, or arrive again, after their changes have been undone: a little later, or seconds later.
+/// Early messages arrive, or arrive again, after their changes have been undone: a little later, or a minute later.
 pub fn old_messages(draw: &mut Draw) -> Schedule {
     match draw.index % 10 {
         4 => return schedules::slow_trouble(draw, change),
-        3 | 7 | 9 => return known_to_all(draw),
+        3 | 6 => return known_to_all(draw),
+        7 => {
+            let slow = Fault::SlowLink { from: n(0), to: n(1), by_ms: 63_500, span: Span::new(0, SETTLED_MS) };
+            let removal = schedules::change(0, Change::remove("ann"), SETTLED_MS);
+            return until(63_520 + SETTLED_MS, 2, vec![add(0, "ann", 3), removal, Entry::Fault(slow)]);
+        }
         _ => {}
     }
     let by_ms = [900, 900, 3_000][draw.random.random_range(0..3)];
@@ -225,9 +243,24 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         33 => replies_to_earlier_lives(300, 1),
         34 => replies_to_earlier_lives(1, 256),
         35 => backlog(draw, true),
-        36.. => both_change(draw, true),
-        _ => last_changes(draw, few, true, None),
+        36.. => with_clocks_reset(both_change(draw, true), draw.index),
+        _ => with_clocks_reset(last_changes(draw, few, true, None), draw.index),
     }
+}
+
+/// In two runs of three, a wall clock jumps as far as it may when its node crashes at a fixed time: forward, or back.
+fn with_clocks_reset(mut schedule: Schedule, index: u64) -> Schedule {
+    let (by_ms, mut faults) = (variety::FORWARD_MS, Vec::new());
+    for entry in &schedule.entries {
+        let &Entry::Fault(Fault::Crash { node, when: When::At(at_ms), .. }) = entry else { continue };
+        match index % 3 {
+            0 => faults.extend([Fault::Offset { node, by_ms }, Fault::Jump { node, at_ms, by_ms: -by_ms }]),
+            1 => faults.push(Fault::Jump { node, at_ms, by_ms }),
+            _ => {}
+        }
+    }
+    schedule.entries.extend(faults.into_iter().map(Entry::Fault));
+    schedule
 }
 
 /// A lone node adds all odd names and makes many more changes. It does not crash until it makes several writes at once,
@@ -324,19 +357,33 @@ const VISIT: &str = "must add a guest or remove the last";
 pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => many_lives(Ask::Next(VISIT, visit)),
-        1 => apart(draw, series(Who::Everybody, 10, 200, "must add ann", |_, _| Change::add("ann"))),
-        2 => apart(draw, series(Who::Everybody, 10, 350, VISIT, visit)),
+        1 => apart(draw, series(Who::Everybody, 10, 200, "must add ann", |_, _| Change::add("ann")), 2),
+        2 => apart(draw, series(Who::Everybody, 10, 350, VISIT, visit), 41),
         3 | 4 => some_leave(draw),
-        5 | 6 => any_faults(draw),
+        5 => any_faults(draw),
+        6 => never_read(),
         7 => removed_by_others(draw),
         _ => crash_when_all_have_left(draw),
     }
 }
 
-/// Most of these changes are made during a partition. One more guest comes and stays.
-fn apart(draw: &mut Draw, changes: Entry) -> Schedule {
+/// Most of these changes are made during a partition. One more guest comes and stays. Then all nodes are read `reads`
+/// times, which must not postpone a compaction.
+fn apart(draw: &mut Draw, changes: Entry, reads: u64) -> Schedule {
     let partition = Fault::Partition { side: vec![n(0)], span: Span::new(100, BUSY_MS) };
-    nodes(draw.random.random_range(2..=3), vec![changes, add(0, "cleo", 400), Entry::Fault(partition)])
+    let entries = vec![changes, add(0, "cleo", 400), Entry::Fault(partition)];
+    schedules::read_until(BUSY_MS, draw.random.random_range(2..=3), entries, reads)
+}
+
+/// The longest idle period, in milliseconds.
+const IDLE_MS: u64 = 60_000;
+
+/// All guests leave, and the longest idle period follows. No read reminds a node to compact its disk. The wall clocks
+/// are far ahead, so a stored time takes the most space.
+fn never_read() -> Schedule {
+    let mut entries = vec![series(Who::Node(n(0)), 10, 46, VISIT, visit)];
+    entries.extend((0..2).map(|node| Entry::Fault(Fault::Offset { node: n(node), by_ms: variety::FORWARD_MS })));
+    Schedule { setup: Run::of(2, BUSY_MS, BUSY_MS + IDLE_MS), entries }
 }
 
 /// Guests come and leave, and all nodes crash soon after. No later change reminds them to compact their disks. A third
@@ -386,21 +433,19 @@ fn long_idle(draw: &mut Draw) -> Schedule {
         let (at_ms, act) = (schedule.setup.end_ms + after_ms, Act::Ask { ask: Ask::Read, times: 220, every_ms });
         schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Node(node), act }));
     }
-    schedule.setup.end_ms = schedule.setup.heal_ms + 60_000;
+    schedule.setup.end_ms = schedule.setup.heal_ms + IDLE_MS;
     schedule
 }
 
-/// Any run, followed by an idle period. One of the runs surely ends with many guests.
+/// Any run, followed by an idle period. Idle gossip about a large set is expensive, so only two nodes have one.
 pub fn idle(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        3 => return long_idle(draw),
-        4 => return pairs::idle_after_many_lives(Ask::Next(VISIT, visit)),
-        _ => {}
+    match draw.index % 12 {
+        1 => pairs::idle_after_many_lives(Ask::Next(VISIT, visit)),
+        2 => {
+            let guests = series(Who::Node(n(0)), 10, FULL as u64, "must add another guest", full_house);
+            Schedule { setup: Run::of(2, BUSY_MS, BUSY_MS + AGREED_MS + 2 + WATCH_MS), entries: vec![guests] }
+        }
+        3 => long_idle(draw),
+        _ => mixed::then_idle(draw, &CHANGES),
     }
-    let mut schedule = mixed::then_idle(draw, &CHANGES);
-    if draw.index == 2 {
-        let guests = |_, earlier| Change::add(guest_by_number(earlier % GUESTS));
-        schedule.entries.push(series(Who::Everybody, 10, 40, "must add another guest", guests));
-    }
-    schedule
 }

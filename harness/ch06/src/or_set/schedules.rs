@@ -106,14 +106,14 @@ fn crowded(draw: &mut Draw) -> Schedule {
     )
 }
 
-/// Three nodes stop hearing each other for as long as a fault may last, and each makes a change. They begin a second
-/// apart. So if the pauses between retries grow too long, they don't all end in time by luck.
+/// Three nodes stop hearing each other for over a minute, and each makes a change. Their outages begin at different
+/// times. So if the pauses between retries grow too long, they don't all end in time by luck.
 fn longest_outage(draw: &mut Draw) -> Schedule {
     let (heal_ms, mut entries) = (draw.random.random_range(65_000..=66_000), Vec::new());
     for (node, guest) in ["ann", "bob", "cleo"].into_iter().enumerate() {
-        let from_ms = 1_000 * node as u64;
+        let from_ms = SETTLED_MS + 800 * node as u64;
         entries.extend([1, 2].map(|next| one_way((node + next) % 3, node, Span::new(from_ms, heal_ms))));
-        entries.push(add(node, guest, 2_010 + from_ms));
+        entries.push(add(node, guest, 1_610 + from_ms));
     }
     // No early read may remind a node of its work.
     schedules::read_until(heal_ms, 3, entries, 1)

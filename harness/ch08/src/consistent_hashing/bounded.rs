@@ -54,6 +54,10 @@ fn rounds(
     let all: Vec<_> = (0..load.keys.count as usize).collect();
     play(&all, if let Extra::SlackPercent(percent) = load.extra { percent } else { 0 })?;
     let (pool, total) = (&all[..all.len().min(POOL as usize)], load.fleet.total_weight() as usize);
+    // The first two calls have the same keys at both ends, and the same set of keys. The others are the smallest calls.
+    for chosen in [&[0, 1, 2, 3, 4, 5, 6, 7][..], &[0, 6, 5, 4, 3, 2, 1, 7], &[1], &[]] {
+        play(chosen, 0)?;
+    }
     // These keys leave room for only one more. That key has to pass as many full members as possible.
     if let Some((most, rest)) = pool.split_at_checked(total - 1) {
         let free = play(most, 0)?;
@@ -77,7 +81,7 @@ fn rounds(
     // All of these keys have the same light owner, so that even a great slack is not enough.
     let crowds = load.fleet.members().map(|member| (load.fleet.weight(member), owned(member)));
     let crowd = crowds.max_by_key(|(weight, keys)| (keys.len() > 1, Reverse(*weight), keys.len()));
-    let crowd = crowd.unwrap_or_default().1;
+    let (weight, crowd) = crowd.unwrap_or_default();
     for slack in [0, 1, 50, 100, 300, 1_000, 3_000, 10_000] {
         // The numbers of keys lie on both sides of the point where a bound goes up.
         let step = total * 100 / (100 + slack as usize);
@@ -87,6 +91,15 @@ fn rounds(
     // A member of weight 1 may keep all keys with the second slack, and just not with the first.
     for slack in [total - total.div_ceil(crowd.len().max(1)), total].map(|times| times.saturating_sub(1) as u32 * 100) {
         play(&crowd, slack)?;
+    }
+    // With these slacks, the bound of the crowd's owner, or a product on the way to it, is just too great for an
+    // integer type. Little is left of it after an overflow.
+    let (few, weight) = (&crowd[..crowd.len().min(8)], u64::from(weight));
+    for (keys, divisor, bits) in [(few, 1, 16), (few, 1, 32), (few, 100 * total, 16), (&crowd, 100 * total, 32)] {
+        let percent = ((divisor as u64) << bits) / (keys.len() as u64 * weight).max(1) + 1;
+        if let Ok(slack) = u32::try_from(percent.saturating_sub(100)) {
+            play(keys, slack)?;
+        }
     }
     // These bounds are whole numbers before they are rounded, but not in floating point.
     let Some(exact) = crowd.get(..50 * total) else { return Ok(()) };

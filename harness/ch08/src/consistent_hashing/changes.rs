@@ -9,7 +9,7 @@ use proptest::sample::Index;
 use render::explain::plural;
 use sim::Pick;
 
-use super::contract::Member;
+use super::contract::{MOST_WEIGHT, Member};
 use super::fleets::Shape::{Full, Heavy, Middle, Small};
 use super::fleets::{Fleet, MOVED_KEYS, count_of_replicas, equal, fleet, keys, told, widening};
 use super::histories::{Step, in_words};
@@ -88,11 +88,12 @@ pub fn reweigh(index: u64) -> BoxedStrategy<Change> {
     let drawn = (count_of_replicas(), fleet_and_member(), new_weight(), keys(MOVED_KEYS));
     let one =
         drawn.prop_map(|(count, (fleet, member), weight, keys)| single(fleet, Step::Join(member, weight), keys, count));
-    widening((index, 4), one, &[Small, Heavy, Middle], |random, fleet, keys| {
-        let member = random.pick(&fleet.members().collect::<Vec<_>>());
+    widening((index, 3), one, &[Small, Heavy, Middle, Full], |random, fleet, keys| {
+        let may_grow = |member: &Member| fleet.total_weight() - fleet.weight(*member) + MOST_WEIGHT <= 320;
+        let member = random.pick(&fleet.members().filter(may_grow).collect::<Vec<_>>());
         let weight = random.pick(&[4, 8, 16, 32]);
         let steps = [weight, weight + 1, 100, 99, 1, 1].map(|weight| Step::Join(member, weight)).to_vec();
-        Change { replicas: fleet.0.len(), fleet, steps, keys }
+        Change { replicas: fleet.0.len(), keys: keys.at_most(600 / fleet.0.len() as u32), fleet, steps }
     })
 }
 

@@ -205,7 +205,7 @@ pub fn equals(index: u64) -> BoxedStrategy<Load> {
     let alike = ALIKE.map(|digits| named(3, Names::Binary(digits)));
     let bits = Fleet((0..u32::BITS).map(|bit| 1 << bit).chain([0]).chain(10..20).map(|name| (name, 1)).collect());
     let others = [named(3, Names::Wide), named(2, Names::Twice), load(bits, Keys::users(6_400), Extra::None)];
-    let padded = ['0', '\0', '/', ' '].map(|pad| named(2, Names::Padded(pad)));
+    let padded = ['0', '\0', '/', ' ', '\n', '.', '\u{301}', '\u{feff}'].map(|pad| named(3, Names::Padded(pad)));
     let forms = [Names::Swapped, Names::Hex, Names::Leading].map(|names| named(2, names));
     let pieces = [&long[..], &numbers, &others, &alike, &padded, &forms, &[named(4, Names::Marked)]].concat();
     chosen_first(index, pieces, || {
@@ -226,6 +226,7 @@ pub fn weighted(index: u64) -> BoxedStrategy<Load> {
         piece(&[(0, 1), (5, 2), (u32::MAX, 17)], 4_000),
         piece(&[(1, 17), (2, 32), (3, 32), (4, 32)], 1_200),
         piece(&[(1, 20), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)], 2_400),
+        load(full(), Keys::users(900), Extra::None),
     ];
     chosen_first(index, pieces, || {
         let drawn = (fleet(2..=4, 1..=4), keys(1_600));

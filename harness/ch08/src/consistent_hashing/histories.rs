@@ -181,6 +181,9 @@ fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
     let joins = Step::joins(random, fleet);
     let (stay, go) = joins.split_at(joins.len().min(20));
     let mut steps = joins.clone();
+    if let (Some(light), Some(heavy)) = (stay.first(), go.last()) {
+        steps.extend(swap_weights(*light, *heavy));
+    }
     steps.extend(go.iter().rev().map(|step| Step::Leave(step.member())));
     for _ in 0..if fleet.total_weight() > 100 { 3 } else { 8 } {
         let join @ Step::Join(member, weight) = random.pick(stay) else { continue };
@@ -191,6 +194,14 @@ fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
     steps.extend(go.iter().rev().map(|step| Step::Join(step.member(), 1)));
     steps.extend(go.first().map(|step| Step::Join(step.member(), 3)));
     steps
+}
+
+/// Two members swap the weights of these joins, first as members and then by leaving and coming back. Then they swap
+/// back. A full fleet stays within its limits, and code that refuses a step there gives two answers for one fleet.
+fn swap_weights(light: Step, heavy: Step) -> [Step; 10] {
+    let (down, up) = (Step::Join(heavy.member(), light.weight()), Step::Join(light.member(), heavy.weight()));
+    let [light_leaves, heavy_leaves, stranger_leaves] = [light.member(), heavy.member(), Member(777)].map(Step::Leave);
+    [stranger_leaves, down, up, light_leaves, heavy_leaves, down, up, light, heavy, heavy]
 }
 
 /// An instance answers the same whenever it has the same fleet. In the end it answers like an instance without

@@ -78,9 +78,10 @@ pub enum Names {
     Binary([char; 2]),
     /// `user:12` twice, each time padded to 256 bytes. Equal blocks cancel each other in a hash that uses XOR.
     Twice,
-    /// `7` and this character, as many times as the number says. A `0` goes before the `7`, all others after it.
+    /// `7` and more and more copies of this character: before the `7` for even numbers, and after it for odd numbers.
     Padded(char),
-    /// The low 9 bits of the number, each as the order of two blocks of 64 bytes. All names have the same blocks.
+    /// The low 9 bits of the number, each as the order of two blocks of 64 bytes. All names have the same blocks,
+    /// and the same fields between any one of the [`SEPARATORS`].
     Swapped,
     /// Text of the greatest length with one byte changed, at seven times the number. Every part of a key must count.
     Marked,
@@ -94,6 +95,9 @@ pub enum Names {
 
 /// The common part of long names. It has characters that are special to some software, but not here.
 const PATH: &str = "/thumbnails/{customers}/north?size=small#top";
+
+/// Characters at which code may split a key into fields.
+const SEPARATORS: &str = ":/.,;-_|&=?#@+\\ \t\n\0";
 
 /// If a name is longer than this, a story shows only its ends.
 const SHOWN_BYTES: usize = 200;
@@ -127,10 +131,14 @@ impl Keys {
             Names::Number { zeros } => (u64::from(number) << zeros).to_string(),
             Names::Binary(digits) => (0..12).rev().map(|bit| digits[(number >> bit) as usize % 2]).collect(),
             Names::Twice => format!("{short:.<256}").repeat(2),
-            Names::Padded('0') => format!("{}7", "0".repeat(number as usize)),
-            Names::Padded(pad) => format!("7{}", pad.to_string().repeat(number as usize)),
+            Names::Padded(pad) => {
+                let padding = pad.to_string().repeat(number as usize / 2 + 1);
+                if number.is_multiple_of(2) { format!("{padding}7") } else { format!("7{padding}") }
+            }
             Names::Swapped => {
-                (0..18).map(|nth| ["a", "b"][((number >> (nth / 2)) ^ nth) as usize % 2].repeat(64)).collect()
+                let blocks = [format!("{SEPARATORS:a<64}"), format!("{SEPARATORS:b<64}"), format!("{SEPARATORS:c<64}")];
+                let order = (0..18).map(|nth| ((number >> (nth / 2)) ^ nth) as usize % 2);
+                order.chain([2]).map(|nth| blocks[nth].as_str()).collect()
             }
             Names::Marked => format!("{}b{}", "a".repeat(7 * number as usize), "a".repeat(4_499 - 7 * number as usize)),
             Names::Hex => format!("{number:032x}"),
@@ -146,10 +154,16 @@ impl Keys {
 
     fn shown(self, number: u32) -> String {
         let name = self.name(number);
+        let visible = |text: &str| match text.is_empty() || text.contains(' ') || text.escape_debug().ne(text.chars()) {
+            true => format!("{text:?}"),
+            false => text.to_owned(),
+        };
         match name.len() {
-            _ if name.is_empty() || name.contains(|char: char| char <= ' ') => format!("{name:?}"),
-            1..=SHOWN_BYTES => name,
-            bytes => format!("{}… ({} bytes) …{}", &name[..40], thousands(bytes as u64), &name[bytes - 40..]),
+            ..=SHOWN_BYTES => visible(&name),
+            bytes => {
+                let (head, tail) = (name.floor_char_boundary(40), name.floor_char_boundary(bytes - 40));
+                format!("{}… ({} bytes) …{}", visible(&name[..head]), thousands(bytes as u64), visible(&name[tail..]))
+            }
         }
     }
 }

@@ -25,9 +25,6 @@ fn steady(node: usize, at_ms: u64, ask: Ask<Request>, times: u64, every_ms: u64)
 
 /// No message is lost and no node crashes. Messages may arrive twice, and in later schedules wall clocks are wrong.
 fn calm(draw: &mut Draw) -> Schedule {
-    if matches!(draw.index, 15 | 16 | 19) {
-        return similar_numbers(draw);
-    }
     let count = draw.random.random_range(2..=4);
     let mut steps = traffic::calm_steps(draw, count, 12);
     if draw.index >= SIMPLE {
@@ -37,14 +34,37 @@ fn calm(draw: &mut Draw) -> Schedule {
     nodes(count, steps)
 }
 
-/// The first of 1 or 5 nodes gets requests at once, with numbers that differ in one bit or in one decimal digit.
-fn similar_numbers(draw: &mut Draw) -> Schedule {
-    let (count, base) = if draw.index == 15 { (1, 0) } else { (5, draw.random.random::<u32>()) };
-    let digits = (1..10).map(|power| base.wrapping_add(10_u32.pow(power)));
+/// `base`, and numbers that differ from it in one bit or by a power of ten, in random order.
+fn similar_numbers(base: u32, random: &mut Random) -> Vec<u32> {
+    let digits = (1..10).map(|power| base.wrapping_sub(10_u32.pow(power)));
     let mut numbers: Vec<u32> = (0..32).map(|bit| base ^ (1 << bit)).chain(digits).chain([base]).collect();
-    numbers.shuffle(&mut draw.random);
+    numbers.shuffle(random);
+    numbers
+}
+
+/// The first of 1 or 5 nodes gets requests with [`similar_numbers`], all at once.
+fn similar_requests(draw: &mut Draw) -> Schedule {
+    let (count, base) = if draw.index == 15 { (1, 0) } else { (5, draw.random.random::<u32>()) };
+    let numbers = similar_numbers(base, &mut draw.random);
     let ask = |number| if draw.index == 19 { Ask::HappenAs(number) } else { Ask::TellAs(number, n(count - 1)) };
     nodes(count, numbers.into_iter().map(|number| Entry::Ask { node: n(0), ask: ask(number), at_ms: 4 }).collect())
+}
+
+/// The first node has an event before each of its messages to the second, so the receiver needs the time of every one.
+/// They have [`similar_numbers`], and are 12 ms apart to arrive in order.
+fn always_ahead(random: &mut Random) -> Schedule {
+    // The high bits keep these numbers apart from those of the local events.
+    let numbers = similar_numbers(random.random::<u32>() | 0xc000_0000, random);
+    let round = |(nth, number): (u32, u32)| {
+        let asks = [Ask::HappenAs(nth), Ask::TellAs(number, n(1))];
+        asks.map(|ask| Entry::Ask { node: n(0), ask, at_ms: 12 * u64::from(nth) })
+    };
+    nodes(2, (1..).zip(numbers).flat_map(round).collect())
+}
+
+/// A node restarts this many times, every 4 ms from `at_ms` on.
+fn restarts(node: usize, at_ms: u64, times: u64) -> impl Iterator<Item = Entry<Request>> {
+    (0..times).map(move |nth| restart(n(node), at_ms + 4 * nth))
 }
 
 /// All kinds of faults meet, wall clocks are often wrong, and a node sorts the greatest time that there is.
@@ -73,9 +93,13 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         // Requests keep coming for longer than a message may wait at its sender.
         SIMPLE => copies_far_apart(350, Vec::new()),
-        11 => restarts_on_the_way(5_000),
-        13 => copies_far_apart(4, vec![restart(n(0), 2_000), restart(n(1), 4_000)]),
+        11 => restarts_on_the_way(5_000, 1),
+        13 => {
+            let newer = steady(0, 4_500, Ask::Tell(n(1)), 1, 0);
+            copies_far_apart(4, restarts(0, 2_000, 50).chain(restarts(1, 4_000, 50)).chain([newer]).collect())
+        }
         14 => senders_stay_down(),
+        15 | 16 | 19 => similar_requests(draw),
         // The mixed run with this number has an expensive flood of local events. `crashes` has such floods.
         28 => calm(draw),
         MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
@@ -93,8 +117,10 @@ fn copies_far_apart(messages: u64, mut entries: Vec<Entry<Request>>) -> Schedule
 }
 
 /// Messages on all links are delayed by this much. Meanwhile, two of the three nodes restart and newer messages arrive.
-fn restarts_on_the_way(by_ms: u64) -> Schedule {
-    let mut entries = vec![restart(n(0), 2_500), restart(n(2), 2_500), restart(n(2), 2_510)];
+/// The first node begins this many `lives`, and sends a message in each.
+fn restarts_on_the_way(by_ms: u64, lives: u64) -> Schedule {
+    let mut entries: Vec<_> = restarts(0, 2_404, lives).chain(restarts(2, 2_404, lives + 1)).collect();
+    entries.push(steady(0, 2_406, Ask::Tell(n(1)), lives, 4));
     for (from, to) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
         let slow = Fault::SlowLink { from: n(from), to: n(to), by_ms, span: Span::new(1_200, 2_400) };
         entries.extend([steady(from, 10, Ask::Tell(n(to)), 3, 1_300), slow.into()]);
@@ -116,6 +142,9 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
     // Two of the mixed runs have expensive floods. `chain` and `busy_link` have such floods.
     if draw.index >= MIXED && !matches!(draw.index, 24 | 28) {
         return mixed(draw, if draw.index.is_multiple_of(3) { Crashes::Never } else { Crashes::Anywhere });
+    }
+    if draw.index == 24 {
+        return always_ahead(&mut draw.random);
     }
     let count = draw.random.random_range(2..=5);
     let mut steps = traffic::troubled_steps(draw, count, 20);
@@ -142,7 +171,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         9 => longest_life(),
         10 => crashes_in_a_row(draw, Keep::FirstThenTorn(0)),
-        11 => restarts_on_the_way(110_000),
+        11 => restarts_on_the_way(110_000, 49),
         12 => torn_then_round_lives(),
         13 => nodes(1, traffic::lives(0, [1, 2, 12])),
         14 => chain(),
@@ -153,8 +182,15 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         19 => nodes(2, traffic::block_lives()),
         24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
         28 => flood_to_all(),
-        30 => busy_link(restart(n(0), 1_100)),
-        31 => busy_link(Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span: Span::new(0, 1_100) }.into()),
+        30 => {
+            // The sender stays ahead, so the receiver needs the time of every message.
+            let rounds = vec![steady(0, 10, Ask::Happen, 260, 12), steady(0, 11, Ask::Tell(n(1)), 260, 12)];
+            busy_link(rounds, restart(n(0), 4_200))
+        }
+        31 => {
+            let loss = Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span: Span::new(0, 4_200) };
+            busy_link(vec![steady(0, 10, Ask::Tell(n(1)), 260, 0)], loss.into())
+        }
         32 => empty_lives(),
         33 => slow_lives(),
         MIXED.. => mixed(draw, Crashes::Anywhere),
@@ -186,9 +222,12 @@ fn flood_to_all() -> Schedule {
     nodes(5, flood.chain(lives).chain([traffic::burst(0, 1, 1_110)]).collect())
 }
 
-/// A node has as many events as the contract allows, with [`interruptions`] and a restart before the last event.
+/// A node has as many events as the contract allows, with [`interruptions`]. Near the end, a crash tears its long log.
+/// Two lives without an event follow, so the last event shows what a restart has left on the disk.
 fn longest_life() -> Schedule {
-    let mut entries = vec![steady(0, 4, Ask::Happen, 1_198, 2), restart(n(0), 2_406), traffic::burst(0, 1, 2_408)];
+    let mut entries = vec![steady(0, 4, Ask::Happen, 1_150, 2), traffic::burst(0, 48, 2_390)];
+    entries.push(crash(n(0), When::BeforeSync(1_175), Keep::FirstThenTorn(0)));
+    entries.extend(restarts(0, 2_402, 2).chain([traffic::burst(0, 1, 2_408)]));
     entries.extend(interruptions(n(0), [Keep::First(2), Keep::Nothing, Keep::First(3)]));
     // After an early restart, one of these syncs is the one that reserves the next block of times.
     entries.extend([traffic::burst(0, 1, 1), restart(n(0), 2)]);
@@ -197,17 +236,22 @@ fn longest_life() -> Schedule {
 }
 
 /// Four nodes take turns: each has a long life and then tells the next, so their times add up. Then all restart, and
-/// the last of them exchanges messages with a fifth node, which has had no event.
+/// the last of them exchanges messages with a fifth node, which has had no event. An early message arrives last.
 fn chain() -> Schedule {
     let tell = |from, to, at_ms| Entry::Ask { node: n(from), ask: Ask::Tell(n(to)), at_ms };
-    // With their messages, the nodes have 1,001, 1,047, 1,025 and 1,024 events. If each event adds one, their last
+    // With their messages, the nodes have 1,001, 1,048, 1,025 and 1,024 events. If each event adds one, their last
     // times are 1,001, 2,048, 3,073 and 4,097. All these lives end where a block of times is likely to end.
-    let mut entries = vec![traffic::burst(0, 1_000, 30), tell(0, 1, 31), traffic::burst(1, 1_045, 1_100)];
-    entries.extend([tell(1, 2, 1_101), steady(2, 2_200, Ask::Happen, 1_023, 2), tell(2, 3, 4_250)]);
+    let mut entries = vec![traffic::burst(0, 1_000, 30), tell(0, 1, 31), traffic::burst(1, 1_005, 1_100)];
+    // The second node tears its long log, and again just after a restart that may have compacted the log.
+    entries.extend([1_012, 1_014].map(|nth| crash(n(1), When::BeforeSync(nth), Keep::FirstThenTorn(0))));
+    entries.push(steady(1, 1_101, Ask::Happen, 40, 1));
+    entries.extend([tell(1, 2, 1_145), steady(2, 2_200, Ask::Happen, 1_023, 2), tell(2, 3, 4_250)]);
     entries.extend(interruptions(n(2), [Keep::First(1), Keep::Nothing, Keep::First(2)]));
     entries.extend([traffic::burst(3, 1_023, 5_300), tell(3, 4, 5_310), tell(4, 3, 5_310)]);
     entries.extend((0..4).flat_map(|node| [restart(n(node), 5_301), traffic::burst(node, 8, 5_305)]));
-    Schedule { setup: Run::of(5, 6_400, 6_420), entries }
+    let slow = Fault::SlowLink { from: n(1), to: n(4), by_ms: 7_500, span: Span::new(0, 1_050) };
+    entries.extend([slow.into(), tell(1, 4, 2), tell(3, 1, 5_310), tell(1, 4, 6_400)]);
+    Schedule { setup: Run::of(5, 8_600, 8_620), entries }
 }
 
 /// A node crashes before several syncs in a row, with the same damage. So it meets damage that it has not repaired.
@@ -234,22 +278,22 @@ fn every_kind_passes(events: u64) -> Schedule {
 fn relay() -> Schedule {
     let turn = |index: usize| {
         let (node, at_ms) = (n(index), 10 + 1_300 * index as u64);
-        let restarts = crash(node, When::Every(4, Span::new(at_ms, at_ms + 195)), Keep::Nothing);
+        let lives = crash(node, When::Every(4, Span::new(at_ms, at_ms + 195)), Keep::Nothing);
         let events = [steady(index, at_ms + 2, Ask::Happen, 49, 4), traffic::burst(index, 1, 6_605)];
         let tell = move |to| Entry::Ask { node, ask: Ask::Tell(n(to)), at_ms: at_ms + 200 };
         let receivers = if index == 4 { 0..5 } else { index..index + 2 };
-        [restarts, restart(node, 6_600)].into_iter().chain(events).chain(receivers.map(tell))
+        [lives, restart(node, 6_600)].into_iter().chain(events).chain(receivers.map(tell))
     };
     Schedule { setup: Run::of(5, 6_610, 6_620), entries: (0..5).flat_map(turn).collect() }
 }
 
-/// A link carries 260 messages, and meets this trouble. Then its sender gets ahead and sends again: at once, after a
-/// restart of the receiver, and after a message from the receiver. What a node has counted on the link is then wrong.
-fn busy_link(trouble: Entry<Request>) -> Schedule {
-    let mut entries = vec![steady(0, 10, Ask::Tell(n(1)), 260, 0), trouble, restart(n(1), 2_400)];
-    entries.extend([steady(0, 1_200, Ask::Happen, 30, 0), steady(1, 2_410, Ask::Tell(n(0)), 1, 0)]);
-    entries.extend([steady(0, 1_210, Ask::Tell(n(1)), 3, 1_200), traffic::burst(0, 5, 3_600)]);
-    Schedule { setup: Run::of(2, 4_700, 4_720), entries }
+/// A link carries the messages of `entries`, and meets this trouble. Then its sender gets ahead and sends again: at
+/// once, after a restart of the receiver, and after a message from the receiver. Counts for the link are then wrong.
+fn busy_link(mut entries: Vec<Entry<Request>>, trouble: Entry<Request>) -> Schedule {
+    entries.extend([trouble, restart(n(1), 5_500)]);
+    entries.extend([steady(0, 4_300, Ask::Happen, 30, 0), steady(1, 5_510, Ask::Tell(n(0)), 1, 0)]);
+    entries.extend([steady(0, 4_310, Ask::Tell(n(1)), 3, 1_200), traffic::burst(0, 5, 6_700)]);
+    Schedule { setup: Run::of(2, 7_800, 7_820), entries }
 }
 
 /// Two nodes have as many crashes as the contract allows, in lives without a stamp. The first node tears a record in

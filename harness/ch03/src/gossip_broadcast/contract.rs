@@ -69,7 +69,8 @@ pub enum Answer {
 ///   that the others have. If the node crashed before it delivered a value, then all nodes have that value, or none.
 /// - **Silence when all is said.** The nodes become quiet 5,000 ms after the last value and the last fault. From then
 ///   on, all nodes together send at most 50 messages for each node that is up, in any 10,000 ms (one every 200 ms is
-///   just few enough). This also holds if one node is down permanently, and if no value was ever handed in.
+///   just few enough). This also holds if one node is down permanently, if no value was ever handed in, and while
+///   read requests keep coming.
 /// - **In time, with few messages.** There are 25 nodes, each message takes 100 ms, and nothing goes wrong. For 2,000
 ///   ms a value is handed in every 20 ms, at a random node. There are no requests before or after that. With either
 ///   [`Aim`], both of its bounds hold. A delivery is timed from when the value was handed in to when another node

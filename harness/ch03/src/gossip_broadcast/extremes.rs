@@ -1,4 +1,4 @@
-//! Schedules that random runs rarely make: outages of the whole cluster, and full batches and logs.
+//! Schedules that random runs rarely make: outages of the whole cluster, full batches and logs, and late answers.
 
 use harness::NodeId;
 use harness::exercise::Draw;
@@ -7,8 +7,8 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{Ask, MOST_VALUES, REPAIR_MS};
-use super::schedules::{MOST, Schedule, aim, ask, broadcast, crash, schedule};
+use super::contract::{Ask, IDLE_MS, LATE_MS, MOST_VALUES, REPAIR_MS};
+use super::schedules::{EDGE_STEPS, MOST, Schedule, aim, ask, broadcast, crash, schedule};
 
 /// Both of two nodes are paused, or are down, or crash 100 times. All messages are lost until that ends, or longer.
 ///
@@ -49,18 +49,21 @@ pub fn stranded(draw: &mut Draw, calm_ms: u64) -> Schedule {
 }
 
 /// Series of values at one node, each at its own rate and just longer than a value may take. A batch that waits for a
-/// gap between values, or for enough values, is too late in one of them.
+/// gap between values, or for enough values, is too late in one of them. Read requests follow the last series.
 pub fn steady(draw: &mut Draw) -> Schedule {
     let (reach_ms, who) = (aim(draw).reach_ms(), Who::Node(NodeId::new(draw.random.random_range(0..3))));
     let (sizes, apart_ms) = ([4, 8, 10, 16, 20, 32, 50, 64, 96], reach_ms * 3 / 2);
     let series = |(nth, times): (u64, u64)| ask(1 + nth * apart_ms, who, Ask::Next, times, reach_ms / (times - 1) + 1);
-    schedule(draw, 3, sizes.len() as u64 * apart_ms, reach_ms, (0..).zip(sizes).map(series).collect())
+    let reads = ask((sizes.len() as u64 - 1) * apart_ms + reach_ms, who, Ask::Read, 60, reach_ms / 40);
+    let entries = (0..).zip(sizes).map(series).chain([reads]).collect();
+    schedule(draw, 3, sizes.len() as u64 * apart_ms, reach_ms, entries)
 }
 
 /// The maximum number of values at one instant, without faults: right after the boot, or later.
 pub fn burst(draw: &mut Draw) -> Schedule {
     let (nodes, at_ms) = if draw.index % 4 < 2 { (3, 1) } else { (4, draw.random.random_range(1..5_000)) };
-    let values = ask(at_ms, Who::Node(NodeId::new(draw.random.random_range(0..nodes))), Ask::Next, MOST_VALUES, 0);
+    let next = if nodes == 3 { Ask::Next } else { Ask::Plus(EDGE_STEPS[draw.index as usize % 2]) };
+    let values = ask(at_ms, Who::Node(NodeId::new(draw.random.random_range(0..nodes))), next, MOST_VALUES, 0);
     schedule(draw, nodes, at_ms, aim(draw).reach_ms(), vec![values])
 }
 
@@ -84,4 +87,49 @@ pub fn listener(draw: &mut Draw) -> Schedule {
     let mut entries = vec![ask(1, home, Ask::Next, size - 1, 0), ask(REPAIR_MS, home, Ask::Next, 2, 8_000 - REPAIR_MS)];
     entries.extend(crashes.into_iter().map(|(when, keep)| crash(node, when, Some(5), keep).into()));
     schedule(draw, 2, last_ms + 5, REPAIR_MS, entries)
+}
+
+/// No value, one, or the maximum. One node of a small cluster may go down permanently. The others restart.
+/// In one run the idle nodes are often asked what they have.
+pub fn deserted(draw: &mut Draw) -> Schedule {
+    let (nodes, values, dead) =
+        [(2, 1, Some(0)), (3, 1, Some(2)), (3, 0, Some(0)), (8, 0, None), (2, MOST_VALUES, Some(0))]
+            [draw.index as usize % 5];
+    let mut entries: Vec<_> = (0..values).map(|value| broadcast(1, value, if value == 0 { 1 } else { 150 })).collect();
+    for node in 0..nodes {
+        let (at_ms, back_after_ms) = if Some(node) == dead { (100, None) } else { (200, Some(5)) };
+        entries.push(crash(NodeId::new(node), When::At(at_ms), back_after_ms, Keep::Nothing).into());
+    }
+    if (nodes, values) == (3, 1) {
+        entries.push(ask(REPAIR_MS + 500, Who::Everybody, Ask::Read, 60, 150));
+    }
+    schedule(draw, nodes, 300, REPAIR_MS + IDLE_MS, entries)
+}
+
+/// The answers to a node's first values arrive late, when it has newer values whose messages are all lost. The newer
+/// values are larger or smaller, and may come after a restart. Read requests may go on during the repair.
+pub fn crossed(draw: &mut Draw, restarts: bool) -> Schedule {
+    let [home, other] = draw.random.pick(&[[0, 1], [1, 0]]).map(NodeId::new);
+    let (next, span) =
+        (Ask::Plus([1, u64::MAX][draw.index as usize / 2 % 2]), Span::new(REPAIR_MS, 2 * REPAIR_MS + LATE_MS));
+    let mut entries = [200, span.from_ms + 20].map(|at_ms| ask(at_ms, Who::Node(home), next, 3, 20)).to_vec();
+    entries.push(Fault::SlowLink { from: other, to: home, by_ms: REPAIR_MS, span: Span::new(0, span.from_ms) }.into());
+    entries.push(Fault::OneWay { from: vec![home], to: vec![other], span }.into());
+    entries.extend(restarts.then(|| crash(home, When::At(span.from_ms), Some(5), Keep::Nothing).into()));
+    entries.extend(draw.index.is_multiple_of(3).then(|| ask(span.until_ms, Who::Everybody, Ask::Read, 25, 200)));
+    schedule(draw, 2, span.until_ms, REPAIR_MS, entries)
+}
+
+/// A node's value reaches only one helper, which has time to acknowledge it. Then both crash, and the helper mostly
+/// stays down. Each pair of three nodes takes its turn.
+pub fn handover(draw: &mut Draw) -> Schedule {
+    let turn = draw.index as usize % 8;
+    let (home, step) = (turn % 3, 1 + turn / 3 % 2);
+    let [helper, third] = [step, 3 - step].map(|step| NodeId::new((home + step) % 3));
+    let span = Span::new(0, REPAIR_MS + 10);
+    let mut entries = vec![broadcast(home, 1, 1), Fault::Partition { side: vec![third], span }.into()];
+    for (node, back_after_ms) in [(NodeId::new(home), Some(5)), (helper, (turn >= 6).then_some(5))] {
+        entries.push(crash(node, When::At(REPAIR_MS), back_after_ms, Keep::Nothing).into());
+    }
+    schedule(draw, 3, span.until_ms, REPAIR_MS, entries)
 }

@@ -13,7 +13,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
-use super::extremes::{burst, listener, outage, steady, stranded};
+use super::extremes::{burst, crossed, deserted, handover, listener, outage, steady, stranded};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Gossiping>;
@@ -23,6 +23,9 @@ const BUSY_MS: u64 = 2_000;
 
 /// The maximum number of nodes.
 pub const MOST: usize = 25;
+
+/// Steps from one value to the next that reach the edges of 32 and 64 bits, with and without a sign.
+pub const EDGE_STEPS: [u64; 5] = [u64::MAX, 1 << 32, u32::MAX as u64, u64::MAX / 2, (1 << 63) + 1];
 
 /// The aim of this schedule: the two aims take turns.
 pub fn aim(draw: &Draw) -> Aim {
@@ -124,7 +127,7 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         (2..=4, _) => draw.random.pick(&[BUSY_MS, longest_ms]),
         (_, 0) => longest_ms,
         // With the aim `Fast` there is the least time to make up for a message that is not sent.
-        _ if place.is_multiple_of(2) => 4 * BUSY_MS,
+        _ if place.is_multiple_of(2) => 3 * BUSY_MS,
         _ => BUSY_MS,
     };
     let (mut entries, moments_ms) = if nodes <= 4 || matches!(place, 1 | 2 | 34) {
@@ -134,7 +137,8 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     } else {
         let times = if busy_ms == BUSY_MS { 6 } else { 12 };
         let every_ms = draw.random.random_range(busy_ms / (times + 2)..busy_ms / times);
-        let values = ask(every_ms, Who::Anybody(draw.random.random()), Ask::Next, times, every_ms);
+        let next = EDGE_STEPS.get(place / 2 % 6).map_or(Ask::Next, |step| Ask::Plus(*step));
+        let values = ask(every_ms, Who::Anybody(draw.random.random()), next, times, every_ms);
         (vec![values], (1..=times).map(|nth| nth * every_ms).collect())
     };
     if draw.random.random_bool(0.6) {
@@ -318,6 +322,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         0 | 9 | 12 => long_cut(draw),
         16 | 17 => interrupted(draw),
         13 | 14 | 18..22 => outage(draw, false),
+        22..26 => crossed(draw, false),
         _ => Trouble::NETWORK.draw(draw),
     }
 }
@@ -345,6 +350,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         42..46 | 74..84 => listener(draw),
         46..70 => comeback(draw, true),
         70..74 => outage(draw, true),
+        84..88 => crossed(draw, true),
+        88..96 => handover(draw),
         16..20 => stranded(draw, REPAIR_MS),
         _ => Trouble { restarts: true, loses_one: draw.random.random_bool(0.2), ..Trouble::NETWORK }.draw(draw),
     }
@@ -460,19 +467,6 @@ pub fn one_is_gone(draw: &mut Draw) -> Schedule {
         Fault::OneWay { from: (0..nodes).map(NodeId::new).filter(|node| *node != to[0]).collect(), to, span }.into(),
     );
     schedule(draw, nodes, span.until_ms, REPAIR_MS, entries)
-}
-
-/// No value, one, or the maximum. One node of a small cluster may go down permanently. The others restart.
-fn deserted(draw: &mut Draw) -> Schedule {
-    let (nodes, values, dead) =
-        [(2, 1, Some(0)), (3, 1, Some(2)), (3, 0, Some(0)), (8, 0, None), (2, MOST_VALUES, Some(0))]
-            [draw.index as usize % 5];
-    let mut entries: Vec<_> = (0..values).map(|value| broadcast(1, value, if value == 0 { 1 } else { 150 })).collect();
-    for node in 0..nodes {
-        let (at_ms, back_after_ms) = if Some(node) == dead { (100, None) } else { (200, Some(5)) };
-        entries.push(crash(NodeId::new(node), When::At(at_ms), back_after_ms, Keep::Nothing).into());
-    }
-    schedule(draw, nodes, 300, REPAIR_MS + IDLE_MS, entries)
 }
 
 /// All nodes are idle for long after any faults. Values that were lost forever must cause no traffic.

@@ -26,14 +26,19 @@ fn with_values(mut asks: Vec<(u64, NodeId)>, random: &mut Random) -> Entries {
     asks.into_iter().zip(0..).map(|((at_ms, node), nth)| propose(node, value(nth), at_ms)).collect()
 }
 
+/// A crash just before the node's nth sync. If the node was appending to a log, the record is torn.
+fn tear(node: NodeId, nth: u32) -> Fault {
+    Fault::Crash { node, when: When::BeforeSync(nth), back_after_ms: Some(1), keep: Keep::FirstThenTorn(0) }
+}
+
 /// A start that fills the disks. The first node uses up this many ballots, one in each life, and all nodes hear them.
-/// In a short start, the others also tear up to three records, each in another life. Returns when the start is over.
+/// Except in the longest starts, the others tear up to three records, each in another life. Returns when it is over.
 fn wear(nodes: &[NodeId], ballots: u64, entries: &mut Entries, asks: &mut Vec<(u64, NodeId)>) -> u64 {
     asks.extend((0..ballots).map(|nth| (10 + 3 * nth, nodes[0])));
     entries.extend((0..ballots).map(|nth| crash(nodes[0], 11 + 3 * nth, Some(1))));
-    for nth in (1..=ballots as u32 / 3).filter(|_| ballots < 10) {
-        let (when, keep) = (When::BeforeSync(2 * nth), Keep::FirstThenTorn(0));
-        entries.extend(nodes[1..].iter().map(|&node| Fault::Crash { node, when, back_after_ms: Some(1), keep }.into()));
+    let tears = if ballots < 10 { ballots as u32 / 3 } else { u32::from(ballots < 200) };
+    for nth in 1..=tears {
+        entries.extend(nodes[1..].iter().map(|&node| tear(node, 2 * nth).into()));
     }
     if ballots == 0 { 10 } else { 10 + 3 * ballots + 3 * HOP_MS }
 }
@@ -100,14 +105,16 @@ pub fn close_calls(nth: usize, worn: u64, random: &mut Random) -> Schedule {
         57 => (vec![(b, c, MOST_REQUESTS - 30), (a, c, 25)], 0),
         // The fact is an acceptance after any number of promises, because any write may be the one that compacts a log.
         21..53 => (vec![(a, c, nth as u64 - 21)], 0),
-        // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 64, 65, 100 or 101.
-        _ => (vec![(a, c, [62, 63, 98, 99][nth % 4])], 0),
+        // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 32, 64, 100, 128 or
+        // 256, or the next one. A design may or may not count the torn record.
+        53..57 => (vec![(a, c, [62, 63, 98, 99][nth % 4])], 0),
+        _ => (vec![(a, c, [32, 64, 100, 126, 127, 254, 255][nth - 58])], 0),
     };
     in_turns(&turns, silence_ms, [a, b, c], worn, random)
 }
 
 /// Plays these turns among three nodes, with a silence before the last turn, and then asks the second node.
-/// A partner hears the ballots that a turn uses up only if there is no other turn.
+/// A partner hears the ballots that a turn uses up only if there is no other turn. Then it tears its first record.
 fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, random: &mut Random) -> Schedule {
     let (mut entries, mut asks) = (Entries::new(), Vec::new());
     let mut at_ms = wear(&nodes, worn, &mut entries, &mut asks);
@@ -120,6 +127,7 @@ fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, rand
             let when = When::Every(3, Span::new(at_ms + 1, at_ms + 3 * wasted));
             entries.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing }.into());
             entries.push(partition(if turns.len() == 1 { &side } else { &side[..1] }, at_ms, at_ms + 3 * wasted - 1));
+            entries.extend((turns.len() == 1).then(|| tear(partner, 1).into()));
         }
         asks.extend((0..=wasted).map(|nth| (at_ms + 3 * nth, node)));
         at_ms += 3 * wasted;
@@ -184,7 +192,6 @@ pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
     let (retry_ms, restarts) =
         [(2_500, 0), (100, 1), (LONGEST_RUN_MS - DECISION_MS, 0), (1_000, 254 + nth as u64 % 2)][nth / 2];
     let heal_ms = retry_ms + 6 * HOP_MS;
-    let one_way = |from: &[NodeId], to: &[NodeId], span| Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span };
     let faults = [
         one_way(quorum, rivals, Span::new(0, 26)),
         // Only one node of the quorum hears the rival. Among three nodes, that has to be the proposer.
@@ -208,6 +215,48 @@ pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
     entries.extend(quorum.iter().filter(|other| **other != slow).map(|other| crash(*other, heal_ms - 4, None)));
     entries.extend(with_values(asks, random));
     in_hops(nodes.len(), heal_ms, entries)
+}
+
+/// A proposer lacks one acceptance, and its accept is delayed. It arrives when the acceptor has promised a rival's
+/// ballot, has accepted it, or has learnt the decision. The acceptor may have restarted since, and may have accepted
+/// the proposer's value in an earlier ballot. Its answer reaches the proposer, which hears nothing of the rival.
+pub fn overtaken(nth: usize, random: &mut Random) -> Schedule {
+    let (count, has_past) = [(3, true), (5, true), (5, false)][nth / 6 % 3];
+    let mut nodes: Vec<NodeId> = (0..count).map(NodeId::new).collect();
+    nodes.shuffle(random);
+    let middle = count / 2;
+    let (node, acceptor, rival) = (nodes[0], nodes[middle], nodes[count - 1]);
+    let (quorum, own, rivals) = (&nodes[..=middle], &nodes[..middle], &nodes[middle + 1..]);
+    let (mut entries, mut asks, mut at_ms) = (Entries::new(), Vec::new(), 10);
+    // Two earlier ballots are accepted by too few: the first by the acceptor, and the second by the rival.
+    let first = if count == 3 { vec![acceptor, node] } else { vec![node, acceptor, nodes[1]] };
+    let second = nodes.iter().rev().copied().filter(|other| *other != acceptor).take(middle + 1).collect();
+    for (side, reached) in [(first, middle), (second, 1)].into_iter().filter(|_| has_past) {
+        let until_ms = at_ms + 6 * HOP_MS;
+        asks.push((at_ms, side[0]));
+        entries.extend([partition(&side, at_ms + 1, until_ms), crash(side[0], until_ms - 4, Some(1))]);
+        entries.push(partition(&side[..reached], at_ms + HOP_MS + 2, until_ms));
+        at_ms = until_ms;
+    }
+    let (sent_ms, rival_ms) = (at_ms + 2 * HOP_MS, at_ms + 2 * HOP_MS + 3);
+    let (late_ms, heal_ms) = (rival_ms + [2, 4, 6][nth % 3] * HOP_MS - 1, rival_ms + 9 * HOP_MS);
+    let (by_ms, span) = (late_ms - sent_ms - HOP_MS, Span::new(sent_ms - 2, sent_ms + 2));
+    entries.push(Fault::SlowLink { from: node, to: acceptor, by_ms, span }.into());
+    let span = Span::new(span.until_ms, heal_ms);
+    entries.extend([partition(quorum, at_ms + 1, span.from_ms), one_way(own, &nodes[middle..], span).into()]);
+    entries.push(one_way(rivals, own, span).into());
+    // If the acceptor never hears the decision, the outcome depends on the acceptance that it has kept.
+    entries.extend((nth % 3 == 1).then(|| partition(&[rival], late_ms - 2, heal_ms)));
+    entries.extend((nth / 3 % 2 == 1).then(|| crash(acceptor, late_ms - 3, Some(1))));
+    entries.push(crash(rival, heal_ms - 1, None));
+    asks.extend([(at_ms, node), (rival_ms, rival), (heal_ms + 1, node)]);
+    entries.extend(with_values(asks, random));
+    in_hops(count, heal_ms, entries)
+}
+
+/// Messages from some nodes to some others are lost.
+fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
+    Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span }
 }
 
 /// A short or long outage, other faults, and requests before and after the last fault, on any network. With
@@ -287,13 +336,11 @@ pub fn missed(draw: &mut Draw, is_long: bool) -> Schedule {
 
 /// One of the ways in which a few nodes lose contact with the others.
 fn outage(few: &[NodeId], many: &[NodeId], span: Span, random: &mut Random) -> Entries {
-    let one_way =
-        |from: &[NodeId], to: &[NodeId]| vec![Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span }.into()];
     let down = |node: &NodeId| crash(*node, span.from_ms.max(1), Some(span.until_ms - span.from_ms - 2));
     match random.random_range(0..9) {
         0 | 1 => vec![partition(few, span.from_ms, span.until_ms)],
-        2 | 3 => one_way(many, few),
-        4 => one_way(few, many),
+        2 | 3 => vec![one_way(many, few, span).into()],
+        4 => vec![one_way(few, many, span).into()],
         5 => few.iter().chain(many).map(|node| partition(&[*node], span.from_ms, span.until_ms)).collect(),
         6 => random.pick(&[few, many]).iter().map(down).collect(),
         7 => few.iter().map(|&node| Fault::Pause { node, span }.into()).collect(),

@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, Propose, Value};
-use super::general::{anything, ballots, close_calls, echo, in_hops, missed, old_acceptance, second_life};
+use super::general::{anything, ballots, close_calls, echo, in_hops, missed, old_acceptance, overtaken, second_life};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -293,9 +293,10 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         1..=5 => short(old_acceptance(draw.index as usize - 1, &mut draw.random)),
         97.. => short(old_acceptance(draw.index as usize - 92, &mut draw.random)),
         6..36 => turns(draw),
+        39 => lasting(draw, 0),
         40..48 => short(echo(draw)),
-        64 => lasting(draw, 0),
-        65..80 => short(ballots(draw, 0)),
+        48..66 => short(overtaken(draw.index as usize - 48, &mut draw.random)),
+        66..80 => short(ballots(draw, 0)),
         80..97 => second_attempt(draw),
         _ => rivalry(draw, &[Kind::Delay, Kind::Duplication, Kind::Loss]),
     }
@@ -350,12 +351,14 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => {}
         1..=4 => return long_ago(draw),
+        21..28 => return short(close_calls(draw.index as usize + 37, 0, &mut draw.random)),
+        28..58 => return short(used_disks(draw, draw.index as usize - 28)),
         // The ballots that matter no longer fit into a byte.
         58..61 => return short(close_calls(6 * (draw.index as usize - 58), 255, &mut draw.random)),
         61 => return short(close_calls(57, 0, &mut draw.random)),
         62..80 => return short(close_calls(draw.index as usize - 23, 0, &mut draw.random)),
         100..139 => return short(close_calls(draw.index as usize - 100, 0, &mut draw.random)),
-        139.. => return short(used_disks(draw, draw.index as usize - 139)),
+        139.. => return short(used_disks(draw, draw.index as usize - 109)),
         80..100 => return witnesses(draw),
         _ => return rivalry(draw, &[Kind::Crash]),
     }

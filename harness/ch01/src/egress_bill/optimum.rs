@@ -71,10 +71,8 @@ pub fn best(seen: &Seen, query: &Query, usable: impl Fn(Region) -> bool) -> Opti
 fn bytes_of_sets(seen: &Seen, query: &Query, bundles: &[&[PartitionId]]) -> Vec<u64> {
     assert!(bundles.len() <= 9, "every choice is tried, so there must not be many");
     let values = table::values_needed(&query.select);
-    let rows = |ids: &&[PartitionId]| {
-        let rows = ids.iter().flat_map(|id| &seen.table[id]);
-        table::answer(rows, &query.filter, &query.select)
-    };
+    let rows =
+        |ids: &&[PartitionId]| table::answer(ids.iter().flat_map(|id| &seen.table[id]), &query.filter, &query.select);
     let answers: Vec<Vec<Row>> = bundles.iter().map(rows).collect();
     let rows_of = |set: usize| {
         let members = || answers.iter().enumerate().filter(|(place, _)| set & 1 << place != 0);

@@ -80,7 +80,7 @@ impl fmt::Display for Entry {
                 write!(out, "{count} partitions, from {} on, have {rows} each in {}", first.0, replicas.join(" and "))
             }
             Entry::Ask { home, query } => {
-                write!(out, "{home} asks for {}, {}", Words(&query.select, &query.filter), Within(query.deadline_ms))
+                write!(out, "{home} asks for {}, {}", Words(&query.select, &query.filter), within(query.deadline_ms))
             }
             Entry::Faulty(region, fault) => match fault {
                 Fault::Silent => write!(out, "{region} is down and does not answer at all"),
@@ -94,11 +94,11 @@ impl fmt::Display for Entry {
             Entry::Uneven => out.write_str("regions sometimes answer much sooner than the catalog says"),
             Entry::Beside { query, after_ms } => {
                 let words = Words(&query.select, &query.filter);
-                write!(out, "at {after_ms} ms, another caller asks for {words}, {}", Within(query.deadline_ms))
+                write!(out, "at {after_ms} ms, another caller asks for {words}, {}", within(query.deadline_ms))
             }
             Entry::Earlier { query, times, down, quick } => {
                 let (words, times) = (Words(&query.select, &query.filter), plural(u64::from(*times), "time"));
-                write!(out, "before that, the planner was asked for {words}, {times}, {}", Within(query.deadline_ms))?;
+                write!(out, "before that, the planner was asked for {words}, {times}, {}", within(query.deadline_ms))?;
                 out.write_str(if *quick { ", with quick replies" } else { "" })?;
                 let Some((region, silent)) = down else { return Ok(()) };
                 write!(out, ", when {region} was {}; it has recovered since", how(silent))
@@ -112,12 +112,8 @@ impl fmt::Display for Entry {
 }
 
 /// A deadline in words.
-struct Within(u64);
-
-impl fmt::Display for Within {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.0 == u64::MAX { out.write_str("however long it takes") } else { write!(out, "within {} ms", self.0) }
-    }
+fn within(deadline_ms: u64) -> String {
+    if deadline_ms == u64::MAX { "however long it takes".to_owned() } else { format!("within {deadline_ms} ms") }
 }
 
 /// What was recorded during a play.

@@ -16,8 +16,8 @@ use super::together::routed;
 use super::world::Cloud;
 
 /// A query may cost this many times the optimum: one factor while no region fails, and one after a failure.
-const FACTOR: u64 = 2;
-const FACTOR_AFTER_FAILURE: u64 = 4;
+pub const FACTOR: u64 = 2;
+pub const FACTOR_AFTER_FAILURE: u64 = 4;
 
 /// tokio rounds every wait up to whole milliseconds.
 pub const GRAIN_MS: u64 = 1;
@@ -51,7 +51,7 @@ pub fn all() -> Vec<Promise<Cloud>> {
         ),
         promise(
             "a_dead_region_is_routed_around",
-            162,
+            172,
             schedules::anything,
             routed,
             &[evidence::DOWN, evidence::SILENT, evidence::CAME],
@@ -289,11 +289,6 @@ fn once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Err(breach.at(query.ended))
 }
 
-/// Whether some region sent a reply for this partition, and the planner was still waiting for it.
-fn came_in(seen: &Seen, id: PartitionId) -> bool {
-    seen.subqueries.iter().any(|sub| came(sub).is_some() && sub.subquery.partitions.contains(&id))
-}
-
 /// Checks that every subquery is sent when a query begins or when a region fails.
 pub fn at_once(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
@@ -438,7 +433,8 @@ pub fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
     if query.took_ms > query.query.deadline_ms {
         return Ok(());
     }
-    let missing = seen.catalog.replicas.keys().copied().find(|id| !came_in(seen, *id));
+    let arrived = |id| seen.subqueries.iter().any(|sub| came(sub).is_some() && sub.subquery.partitions.contains(&id));
+    let missing = seen.catalog.replicas.keys().copied().find(|id| !arrived(*id));
     let (id, happened) = match (&query.outcome, missing) {
         (Outcome::Returned(Err(error)), _) => {
             let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;

@@ -13,15 +13,9 @@ use super::contract::*;
 /// A row of the table as it is stored: a value for each [`Column`], in order.
 pub type Stored = [i64; 5];
 
-/// Bytes of a reply before its first row.
-pub const REPLY_BYTES: u64 = 64;
-
-/// Bytes of a value in a reply.
-pub const VALUE_BYTES: u64 = 8;
-
-/// The length of a reply, in bytes.
+/// The length of a reply in bytes, by the formula in [`Regions::execute`].
 pub fn reply_bytes(rows: u64, values: u64) -> u64 {
-    REPLY_BYTES + VALUE_BYTES * rows * values
+    64 + 8 * rows * values
 }
 
 fn at(row: &Stored, column: Column) -> i64 {

@@ -6,6 +6,7 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::cloud::show;
 use super::contract::*;
+use super::optimum;
 use super::plan::{Outcome, QuerySeen, Seen};
 use super::promises::*;
 
@@ -19,6 +20,7 @@ pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     at_once(seen, counts)?;
     // With several queries at the same time, a subquery could belong to any of them.
     if seen.starts_ms.len() > 1 {
+        shared_bill(seen, query)?;
         let home_ms = seen.catalog.answers_within_ms[&seen.catalog.home];
         let home_will_do = seen.others.iter().all(|(other, _)| other.query.deadline_ms >= home_ms);
         return if home_will_do && !seen.dead.contains(&seen.catalog.home) { at_home(seen, counts) } else { Ok(()) };
@@ -32,6 +34,27 @@ pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
         refused(seen, counts)?;
     }
     [eligible, at_home, results_only, detours, bill].iter().try_for_each(|rule| rule(seen, counts))
+}
+
+/// Checks that queries that run at the same time cost no more than the sum of their bounds.
+fn shared_bill(seen: &Seen, main: &QuerySeen) -> Verdict {
+    let within_ms = |region: &Region| seen.catalog.answers_within_ms[region];
+    let failed = seen.subqueries.iter().any(|sub| sub.failed_ms.is_some());
+    // It is not known which query saw which failure, so each bound assumes the latest possible failures.
+    let lost_ms = GRAIN_MS + seen.dead.iter().map(|region| within_ms(region) + GRAIN_MS).sum::<u64>();
+    let (factor, lost_ms) = if failed { (FACTOR_AFTER_FAILURE, lost_ms) } else { (FACTOR, 0) };
+    let bound = |QuerySeen { query, .. }: &QuerySeen| {
+        let usable = |region| !seen.dead.contains(&region) && lost_ms + within_ms(&region) <= query.deadline_ms;
+        Some(factor * optimum::best(seen, query, usable)?.picodollars)
+    };
+    let beside = seen.others.iter().rev().take(seen.starts_ms.len() - 1).map(|(other, _)| other);
+    let cost: u64 = seen.subqueries.iter().filter_map(|sub| Some(sub.reply?.picodollars)).sum();
+    let Some(most) = beside.chain([main]).map(bound).sum::<Option<u64>>().filter(|most| cost > *most) else {
+        return Ok(());
+    };
+    let happened = format!("{} queries that ran together cost {cost} p$", seen.starts_ms.len());
+    let should = format!("at most {most} p$: {factor} times the cost of the best choice of replicas for each query");
+    Err(Breach::new(happened, should, format!("{cost} p$")).at(main.ended))
 }
 
 /// Checks what a caller can see: the time, the answer, and an error that the regions in `dead` cannot explain.

@@ -17,6 +17,8 @@ const AGES_MS: [u64; 5] = [(1 << 31) / 1_000, (1 << 32) / 1_000, (1 << 31) - 1, 
 /// Any run within the limits. The expensive extremes come by index, so that every seed has the same number of them.
 pub fn anything(draw: &mut Draw) -> Schedule {
     match draw.index % 36 {
+        _ if draw.index % 172 >= 170 => return sieve(draw),
+        _ if draw.index % 172 >= 162 => return other_deadline(draw),
         4 | 22 => return blip(draw),
         8 | 10 | 26 | 28 => return last_resort(draw),
         14 => return twins(draw),
@@ -151,6 +153,45 @@ fn twins(draw: &mut Draw) -> Schedule {
     world.ask(asked.filter, asked.select, asked.deadline_ms)
 }
 
+/// A hurried and a patient query need different regions, at the start or for a detour. They run in turn or together.
+fn other_deadline(draw: &mut Draw) -> Schedule {
+    let ([hurried, at_once, detour], mut world) = ([1, 2, 4].map(|bit| draw.index & bit != 0), World::new(draw));
+    let all = [world.home, world.cheap, world.dear];
+    world.partitions(4..=5, &all[usize::from(!detour)..]);
+    let down = detour.then(|| (world.home, world.random.random_bool(0.5)));
+    world.entries.extend(down.map(|(region, silent)| Entry::Faulty(region, Fault::down(silent))));
+    let tight_ms = world.within_ms(world.home) + world.within_ms(world.dear) + 3;
+    let [deadline_ms, asked_ms] = if hurried { [200_000, tight_ms] } else { [tight_ms, 200_000] };
+    let query = Query { filter: Vec::new(), select: Select::Rows(COLUMNS.to_vec()), deadline_ms };
+    // Queries that run together share a bill. A small answer leaves the other query no room to waste money.
+    let beside = Entry::Beside { query: Query { select: Select::Rows(Vec::new()), ..query.clone() }, after_ms: 2 };
+    world.entries.push(if at_once { beside } else { Entry::Earlier { query, times: 1, down, quick: false } });
+    world.ask(Vec::new(), Select::Rows(COLUMNS.to_vec()), asked_ms)
+}
+
+/// Every comparison with every extreme value, alone and in pairs. Then ten conditions, none of which can be left out.
+fn sieve(draw: &mut Draw) -> Schedule {
+    let (grouped, mut world) = (draw.index % 2 == 1, World::new(draw));
+    let (edges, column) = ([i64::MIN, i64::MIN + 1, -1, 0, i64::MAX - 1, i64::MAX], world.random.pick(&COLUMNS));
+    let bounds = |column| [(AtLeast, -99), (AtMost, 99)].map(|(is, value)| Condition { column, is, value });
+    let mut filter = COLUMNS.map(bounds).concat();
+    let outside = |(nth, bound): (i64, &Condition)| {
+        COLUMNS.map(|column| if column == bound.column { bound.value + bound.value.signum() } else { nth })
+    };
+    let rows = (1..).zip(&filter).map(outside).chain(edges.map(|edge| [edge; 5])).collect();
+    world.partition(&[world.cheap], |_, _| rows);
+    let all = edges.map(|value| [AtLeast, AtMost, Equal].map(|is| Condition { column, is, value })).concat();
+    let averages = Select::Groups { by: Some(column), of: COLUMNS.map(Average).repeat(2) };
+    let select = if grouped { averages } else { Select::Rows(vec![Order]) };
+    for condition in &all {
+        let filter = std::iter::once(*condition).chain(grouped.then(|| world.random.pick(&all))).collect();
+        let query = Query { filter, select: select.clone(), deadline_ms: 200_000 };
+        world.entries.push(Entry::Earlier { query, times: 1, down: None, quick: true });
+    }
+    filter.rotate_left(world.random.random_range(0..10));
+    world.ask(filter, select, 200_000)
+}
+
 /// A region fails in one query, and is up for the queries that begin during it. They need it when home fails, too.
 fn blip(draw: &mut Draw) -> Schedule {
     let mut world = regions(draw);
@@ -250,6 +291,11 @@ fn table(world: &mut World<'_>, places: &[&[Region]], large: bool) {
         (0..count).map(row).collect()
     };
     world.first = world.random.pick(&[u32::MAX, 0, 65_533, u32::MAX - 300]);
+    if !large {
+        // Partition numbers may be equal in their low bits, and the first one may be the largest or smallest number.
+        world.step = world.random.pick(&[1, 1 << 16, 1 << 28]);
+        world.first = world.first.wrapping_sub(world.step);
+    }
     let count = world.random.pick(&[1, 2, 3, 4, 5, 6, 8]);
     for nth in 0..count {
         let (held, size) = (world.random.pick(places), world.random.pick(&[0, 1, 2, 5, 9, 30]));

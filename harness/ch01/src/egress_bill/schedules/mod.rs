@@ -325,13 +325,13 @@ pub fn everywhere(draw: &mut Draw) -> Schedule {
         world.partitions(1..=2, &[held]);
     }
     if world.random.random_bool(0.5) {
-        world.crowd();
+        world.entries.push(Entry::Crowd { others: world.random.pick(&[1, 1, 10, 20, 79]) });
     }
     world.ask_anything(PATIENT_MS)
 }
 
 /// The cheap region can't answer within the deadline. The expensive region can, sometimes only just. In some schedules
-/// the slow region is home. Sometimes an earlier query had more time.
+/// the slow region is home.
 pub fn in_a_hurry(draw: &mut Draw) -> Schedule {
     let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
@@ -339,9 +339,6 @@ pub fn in_a_hurry(draw: &mut Draw) -> Schedule {
     world.setup.answers_within_ms.insert(slow, world.within_ms(cheap));
     world.partitions(1..=3, &[slow, dear]);
     let just_ms = world.within_ms(dear);
-    if world.random.random_bool(0.3) {
-        world.earlier.push((PATIENT_MS, None));
-    }
     let deadline_ms = if world.random.random_bool(0.3) { just_ms } else { world.random.random_range(105..=118) };
     world.ask_anything(deadline_ms)
 }
@@ -364,7 +361,7 @@ pub fn short_of_time(draw: &mut Draw) -> Schedule {
         world.down(home);
     }
     if world.random.random_bool(0.3) {
-        world.crowd();
+        world.entries.push(Entry::Crowd { others: world.random.pick(&[1, 1, 10, 20]) });
     }
     let slack_ms = if world.random.random_bool(0.3) { 0 } else { world.random.random_range(1..=120) };
     let deadline_ms = world.within_ms(cheap) + slack_ms;

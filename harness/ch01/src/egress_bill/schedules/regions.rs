@@ -34,6 +34,8 @@ pub(super) struct World<'a> {
     pub entries: Vec<Entry>,
     /// Partition numbers start after this number.
     pub first: u32,
+    /// The distance from one partition number to the next.
+    pub step: u32,
     /// The planner's earlier queries: the deadline of each, and which region was down.
     pub earlier: Vec<(u64, Option<Region>)>,
 }
@@ -65,7 +67,7 @@ impl<'a> World<'a> {
         ]);
         let setup = Setup { home, prices, answers_within_ms };
         let first = if random.random_bool(0.1) { u32::MAX - 300 } else { 0 };
-        World { random, home, cheap, dear, setup, entries: Vec::new(), first, earlier: Vec::new() }
+        World { random, home, cheap, dear, setup, entries: Vec::new(), first, step: 1, earlier: Vec::new() }
     }
 
     pub fn within_ms(&self, region: Region) -> u64 {
@@ -78,7 +80,11 @@ impl<'a> World<'a> {
         let mut replicas: Vec<Replica> = held.iter().map(|region| self.replica(*region)).collect();
         replicas.sort_by_key(|replica| replica.region);
         let rows = rows(self.random, i64::from(nth) * 1_000);
-        self.entries.push(Entry::Partition { id: PartitionId(self.first.wrapping_add(nth)), rows, replicas });
+        self.entries.push(Entry::Partition {
+            id: PartitionId(self.first.wrapping_add(nth * self.step)),
+            rows,
+            replicas,
+        });
     }
 
     /// Adds a random number of partitions, all with these replicas.
@@ -104,12 +110,6 @@ impl<'a> World<'a> {
     pub fn down(&mut self, region: Region) {
         let silent = self.random.random_bool(0.5);
         self.dead(region, silent);
-    }
-
-    /// Adds a random number of other callers that ask the same query.
-    pub fn crowd(&mut self) {
-        let others = self.random.pick(&[1, 1, 10, 20, 79]);
-        self.entries.push(Entry::Crowd { others });
     }
 
     pub fn rows(&self) -> Vec<Stored> {

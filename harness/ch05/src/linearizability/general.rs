@@ -29,6 +29,9 @@ pub enum Style {
     /// A linearizable history whose long operations are called first and take effect last. It needs a width of two or
     /// more, and it exceeds a size that is too small for those operations.
     Late,
+    /// Like [`Style::Late`], but with few values, so that many operations are equal. Sometimes one of the pending
+    /// operations is missing, and the history may then not be linearizable.
+    Repeated,
 }
 
 /// The cells in which an operation is called and returns. A pending operation has no second cell.
@@ -39,16 +42,23 @@ pub fn general(size: RangeInclusive<usize>, width: usize, style: Style) -> Boxed
     (size, any::<u64>().no_shrink())
         .prop_map(move |(size, seed)| {
             let random = &mut Random::seed_from_u64(seed);
-            let (actions, spans) = if style == Style::Late {
-                late(random, size, width - 1)
-            } else {
-                let actions = actions(random, size, style);
-                let spans = spans(random, &actions, width, style);
-                (actions, spans)
+            let (actions, spans) = match style {
+                Style::Late => late(random, size, width - 1),
+                Style::Repeated => repeated(random, size, width - 1),
+                Style::Any | Style::Tight | Style::Changed => {
+                    let actions = actions(random, size, style);
+                    let spans = spans(random, &actions, width, style);
+                    (actions, spans)
+                }
             };
             let mut operations = timed(random, &actions, &spans, style);
             if style == Style::Changed {
                 change_an_answer(random, &mut operations);
+            } else if style == Style::Repeated
+                && random.random_bool(0.3)
+                && let Some(place) = operations.iter().rposition(|operation| operation.returned.is_none())
+            {
+                operations.remove(place);
             }
             // The position among equal calls must not give the order away.
             operations.shuffle(random);
@@ -135,11 +145,14 @@ fn late(random: &mut Random, size: usize, long: usize) -> (Vec<Action>, Vec<Span
     let (hidden, chained) = (random.pick(&[0, 0, long / 2, long - 1]), random.pick(&[0.0, 0.0, 0.5, 1.0]));
     // The ending: each action, and whether it is long. At first, some long writes are overwritten before any read.
     let mut ending: Vec<_> = (2000..).take(hidden).map(|value| (Action::Write(value), true)).collect();
-    // This swap fails whatever the register holds, so the number of possible situations is greatest there.
-    ending.extend([Action::Write(3000), Action::Cas { from: 0, to: 1 }].map(|action| (action, false)));
+    ending.push((Action::Write(3000), false));
+    // The number of possible situations is greatest at a swap that fails. It fails anyway, or because of a long swap.
+    let spoiled = random.random_bool(0.5);
+    ending.extend(spoiled.then_some((Action::Cas { from: 3000, to: 3001 }, true)));
+    ending.push((Action::Cas { from: if spoiled { 3000 } else { 0 }, to: 1 }, false));
     // The overwritten writes return during the first read. The second read shows that they did not take effect later.
     ending.extend([(Action::Read, false); 2]);
-    for from in (3000..).take(long - hidden) {
+    for from in (3000..).take(long - hidden).skip(usize::from(spoiled)) {
         let (to, other) = (from + 1, from + 1000);
         if random.random_bool(chained) {
             ending.push((Action::Cas { from, to }, true));
@@ -164,6 +177,34 @@ fn late(random: &mut Random, size: usize, long: usize) -> (Vec<Action>, Vec<Span
         let returns = overwritten || (Some(cell) != last && !random.random_bool(pending));
         let next_read = (cell..actions.len()).find(|later| actions[*later] == Action::Read);
         if is_long[cell] { (0, next_read.filter(|_| returns)) } else { (cell, Some(cell)) }
+    };
+    let spans = (0..actions.len()).map(span).collect();
+    (actions, spans)
+}
+
+/// The actions and spans of [`Style::Repeated`]. Each of the `long` operations changes the value, and a short operation
+/// then depends on that change. So every one of several equal operations is needed.
+fn repeated(random: &mut Random, size: usize, long: usize) -> (Vec<Action>, Vec<Span>) {
+    let (same, swaps) = (random.pick(&[0.0, 0.6, 1.0]), random.pick(&[0.0, 0.6, 0.6, 1.0]));
+    let (mut ending, mut held) = (Vec::new(), None);
+    for _ in 0..long {
+        let (from, to) = if random.random_bool(same) { (1, 2) } else { random.pick(&[(1, 2), (2, 1), (1, 3), (3, 2)]) };
+        // A write replaces a value that no long swap expects, so that no swap can do its work.
+        let (from, action) =
+            if random.random_bool(swaps) { (from, Action::Cas { from, to }) } else { (4, Action::Write(to)) };
+        // The same swap fails, as a client's retry would. The opposite swap succeeds.
+        let witness = random.pick(&[Action::Read, Action::Cas { from, to }, Action::Cas { from: to, to: from }]);
+        ending.extend((held != Some(from)).then_some((Action::Write(from), false)));
+        ending.extend([(action, true), (witness, false)]);
+        held = after_effect(witness, Some(to));
+    }
+    let beginning = actions(random, size.saturating_sub(ending.len()), Style::Any);
+    let (actions, is_long): (Vec<_>, Vec<_>) = beginning.into_iter().map(|it| (it, false)).chain(ending).unzip();
+    let pending = random.pick(&[0.5, 1.0, 1.0]);
+    let span = |cell: usize| {
+        let (first, last) = (random.random_range(0..=cell), random.random_range(cell..actions.len()));
+        let wide = (random.pick(&[0, 0, first]), (!random.random_bool(pending)).then_some(last));
+        if is_long[cell] { wide } else { (cell, Some(cell)) }
     };
     let spans = (0..actions.len()).map(span).collect();
     (actions, spans)
@@ -207,7 +248,7 @@ fn timed(random: &mut Random, actions: &[Action], spans: &[Span], style: Style) 
         let called = start(first) + random.random_range(0..=if first < cell { 2 * half } else { half });
         let at = last.map(|last| start(last) + random.random_range(if last > cell { 0 } else { half }..=2 * half));
         let returned = at.map(|at| Return { at: at.max(called + 1), outcome: outcome(action, value) });
-        if returned.is_some() || style == Style::Late || random.random_bool(0.8) {
+        if returned.is_some() || matches!(style, Style::Late | Style::Repeated) || random.random_bool(0.8) {
             value = after_effect(action, value);
         }
         operation(action, called, returned)

@@ -168,7 +168,8 @@ pub fn small_again(index: u64) -> BoxedStrategy<Case> {
         ..160 => small(index),
         160..190 => bursts(10, width(index).max(2)),
         190..230 => general(1..=20, MOST_AT_ONCE - [0, 0, 3][index as usize % 3], Style::Late),
-        _ => general(1..=20, width(index), style),
+        230..295 => general(1..=20, width(index), style),
+        _ => general(1..=12, width(index).max(3), Style::Repeated),
     })
 }
 
@@ -198,6 +199,7 @@ pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
         7 => return Just(Case { history: alone(), before: Vec::new() }).boxed(),
         9 => bursts(MOST_IF_WIDE - MOST_AT_ONCE, MOST_AT_ONCE),
         10 => general(MOST_IF_WIDE..=MOST_IF_WIDE, MOST_AT_ONCE, Style::Tight),
+        12 => general(65..=140, MOST_AT_ONCE_IF_LONG, Style::Repeated),
         14 => general(30..=MOST_IF_WIDE, MOST_AT_ONCE - 1, style),
         // Only one history has this many situations, because it takes a slow checker a quarter of a second.
         19 => Just(crowded()).boxed(),
@@ -206,7 +208,8 @@ pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
         17 | 20 => general(most..=most, narrow, Style::Late),
         // In these short histories, the steps run out at many different points.
         24 | 25 => general(1..=1, 2 + index as usize % 2, Style::Late),
-        26 | 27 => general(4..=6, 3, Style::Any),
+        26 => general(4..=6, 3, Style::Any),
+        27 => general(4..=6, 3, Style::Repeated),
         28 | 29 => return Just(Case { history: pairs(index.is_multiple_of(2)), before: Vec::new() }).boxed(),
         _ => general(65..=140, MOST_AT_ONCE_IF_LONG, style),
     };

@@ -108,10 +108,11 @@ pub enum Answer {
 /// Wall clocks may be wrong all the time, and may jump. How nodes inform each other is up to you.
 ///
 /// **Limits.** The last change and the last fault come within 66 s, and any fault may last that long. Without faults a
-/// message takes 1 to 10 ms. Clients ask for at most 1,100 changes, perhaps all at one node, a thousand a second. An
-/// amount is below 2^54, and all amounts together are below 2^63. A node crashes at most 500 times, and all nodes may
-/// be down at once. A wall clock is off by at most 20 years. A run fails if it has more than 100,000 events or 10,000
-/// messages in flight, so don't retry each change in a message of its own. A run ends within 72 s.
+/// message takes 1 to 10 ms. Clients ask for at most 1,100 changes, perhaps all at one node, a thousand a second. Reads
+/// may come just as fast. An amount is below 2^54, and all amounts together are below 2^63. A node crashes at most 500
+/// times, and all nodes may be down at once. A wall clock is off by at most 20 years. A run fails if it has more than
+/// 100,000 events or 10,000 messages in flight, so don't retry each change in a message of its own. A run ends within
+/// 72 s.
 pub trait Counters: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: node
 

@@ -36,7 +36,7 @@ pub fn all() -> Vec<Promise<Clients<Counting>>> {
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
-        promise("a_crash_loses_nothing", 40, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 43, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, rests, &[IDLE]),
     ]
 }
@@ -92,7 +92,7 @@ impl Judged<Counting> for Possible {
 /// The non-zero changes that were requested by the time of the read, and that this node has not answered as done.
 fn others(past: &Past<'_>, read: &Read) -> Vec<i64> {
     let may = |change: &Change<By, i64>| change.at_ms <= read.at_ms && change.what.0 != 0;
-    let rest = past.changes.iter().filter(|(number, change)| !read.done.contains(number) && may(change));
+    let rest = past.changes.iter().filter(|(number, change)| read.done.binary_search(number).is_err() && may(change));
     rest.map(|(_, change)| change.what.0).collect()
 }
 

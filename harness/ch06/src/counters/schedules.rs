@@ -8,7 +8,7 @@ use sim::{Fault, Pick, Random, Span, When};
 
 use super::contract::By;
 use crate::replicas::mixed::{self, Changes};
-use crate::replicas::pairs::{idle_after_many_lives, last_changes, many_lives, old_replies};
+use crate::replicas::pairs::{idle_after_many_lives, last_changes, old_replies};
 use crate::replicas::schedules::{self, Entry, n};
 use crate::replicas::{Ask, WATCH_MS};
 
@@ -66,6 +66,45 @@ fn backlog(sign: i64, nodes: usize, heal_ms: u64, faults: &[Fault]) -> Schedule 
     schedules::until(heal_ms, nodes, entries)
 }
 
+/// n1 makes as many changes as it may, and pauses just before a count of up to ten bits would wrap around. Even a slow
+/// n3 hears of them then. n2 hears of none until the faults end, at another phase of its timers than in a [`backlog`].
+fn backlog_with_a_pause(random: &mut Random) -> Schedule {
+    let (ask, span) = (Ask::Change(By(random.pick(&[1, -1]))), Span::new(0, 3_401));
+    let alone = Entry::Fault(Fault::Partition { side: vec![n(1)], span });
+    schedules::until(span.until_ms, 3, vec![often(ask.clone(), 3, 1_020, 1), often(ask, 3_320, 80, 1), alone])
+}
+
+/// Any node restarts as often as it may, and makes a change in each life. Even a slow node is heard in a pause, just
+/// before a count of lives of up to eight bits would wrap around. After the pause all wall clocks are set back.
+fn restarts_with_a_pause(random: &mut Random) -> Schedule {
+    let (changer, waves_ms) = (random.random_range(0..2), [6, 3_600]);
+    let crash = |node, when, keep| Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep };
+    let waves = waves_ms.map(|ms| crash(changer, When::Every(6, Span::new(ms, ms + 1_497)), Keep::Nothing));
+    let ahead = [n(0), n(1)].map(|node| Fault::Offset { node, by_ms: variety::FORWARD_MS });
+    let back = [n(0), n(1)].map(|node| Fault::Jump { node, at_ms: waves_ms[1], by_ms: -variety::FORWARD_MS });
+    let listener = crash(1 - changer, When::Halfway(1_000), Keep::First(1));
+    let faults = [waves, ahead, back].into_iter().flatten().chain([listener]).map(Entry::Fault);
+    let act = Act::Ask { ask: Ask::Change(By(1)), times: 250, every_ms: 6 };
+    let changes =
+        waves_ms.map(|ms| Entry::Aimed(Aimed { at_ms: ms + 3, who: Who::Node(n(changer)), act: act.clone() }));
+    schedules::until(5_100, 2, faults.chain(changes).collect())
+}
+
+/// A crash tears a write of n1, and the next crash interrupts the repair at a step that the run's number picks. No
+/// other node has heard of n1's changes and could remind it.
+fn interrupted_repair(index: u64) -> Schedule {
+    let second = match index % 4 {
+        0 => crash(When::BeforeSync(4), Keep::First(1)),
+        1 => crash(When::BeforeSync(4), Keep::First(2)),
+        2 => crash(When::BeforeSync(4), Keep::FirstThenTorn(1)),
+        _ => crash(When::AfterSync(4), Keep::Nothing),
+    };
+    let alone = Fault::Partition { side: vec![n(0)], span: Span::new(0, 50) };
+    let faults = [crash(When::BeforeSync(3), Keep::FirstThenTorn(0)), second, alone].map(Entry::Fault);
+    let changes = [(1_000, 3), (100, 13), (10, 23), (1, 33)].map(|(by, at_ms)| schedules::change(0, By(by), at_ms));
+    schedules::until(50, 2, faults.into_iter().chain(changes).collect())
+}
+
 /// Crashes tear two writes in a row, and the node restarts once more before its last change. It is heard in each life.
 fn torn_twice() -> Schedule {
     let step_ms = 2_000;
@@ -97,7 +136,8 @@ fn long_outage(random: &mut Random) -> Schedule {
 }
 
 /// Any node makes three changes, and the last overtakes the second and often undoes it. Before the second change the
-/// nodes may be idle until `late_ms`. Nodes may restart before the last change, and before or after it is heard.
+/// nodes may be idle until `late_ms`, and then the first message arrives again after a minute. Nodes may restart before
+/// the last change, and before or after it is heard.
 fn overtaken(draw: &mut Draw, late_ms: u64, with_crashes: bool) -> Schedule {
     let (index, random) = (draw.index, &mut draw.random);
     let nodes: Vec<_> = (0..if index % 4 == 1 { 3 } else { 2 }).map(n).collect();
@@ -109,6 +149,7 @@ fn overtaken(draw: &mut Draw, late_ms: u64, with_crashes: bool) -> Schedule {
     let changes = [(change(random), 3), (By(second), second_ms), (last, last_ms)];
     let (to, span) = (n((changer + 1) % nodes.len()), Span::new(second_ms, last_ms));
     let mut faults = vec![Fault::SlowLink { from: n(changer), to, by_ms: 2 * step_ms, span }];
+    faults.extend((late_ms > 0).then_some(Fault::Duplicate { from: n(changer), to, nth: 1, after_ms: 60_000 }));
     faults.extend(variety::wrong_clocks(&nodes, &[last_ms - 2], random));
     for at_ms in [last_ms - 2, last_ms + step_ms - 2, heal_ms - 2].into_iter().filter(|_| with_crashes) {
         let (node, when) = (random.pick(&nodes), When::At(at_ms));
@@ -118,9 +159,9 @@ fn overtaken(draw: &mut Draw, late_ms: u64, with_crashes: bool) -> Schedule {
     schedules::until(heal_ms, nodes.len(), faults.into_iter().map(Entry::Fault).chain(changes).collect())
 }
 
-/// Adds an idle period to a schedule. All nodes are read often when it begins, and once more when it ends.
-fn watched(mut schedule: Schedule, watch_ms: u64) -> Schedule {
-    for (after_ms, times) in [(1, 100), (watch_ms - 1, 1)] {
+/// Adds an idle period to a schedule. All nodes are read `reads` times when it begins, and once more when it ends.
+fn watched(mut schedule: Schedule, watch_ms: u64, reads: u64) -> Schedule {
+    for (after_ms, times) in [(1, reads), (watch_ms - 1, 1)] {
         let (at_ms, act) = (schedule.setup.end_ms + after_ms, Act::Ask { ask: Ask::Read, times, every_ms: 10 });
         schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Everybody, act }));
     }
@@ -140,11 +181,14 @@ pub fn early_reads(draw: &mut Draw) -> Schedule {
 }
 
 pub fn bad_network(draw: &mut Draw) -> Schedule {
+    let span = Span::new(0, 2_300);
     match draw.index {
+        3 => backlog(-1, 3, 2_601, &[Fault::Duplicating { percent: 50, span }, Fault::Jittery { up_to_ms: 280, span }]),
+        24 => backlog_with_a_pause(&mut draw.random),
         // The first messages to n3 arrive long after the last ones.
         7 => backlog(1, 3, 3_001, &[Fault::SlowLink { from: n(0), to: n(2), by_ms: 2_380, span: Span::new(0, 600) }]),
         6 => overtaken(draw, 65_680, false),
-        4 | 8..=10 | 24.. => overtaken(draw, 0, false),
+        4 | 8..=10 => overtaken(draw, 0, false),
         12 => schedules::long_partition(draw, change),
         13 => last_changes(draw, few, false, Some(66_000)),
         14 => old_replies(draw, few, false),
@@ -158,27 +202,32 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         // The first crash hits a node that compacts its disk only after more than 500 changes.
         7 => backlog(-1, 2, 1_710, &[When::Halfway(1_100), When::At(1_705)].map(|when| crash(when, Keep::First(1)))),
-        12 | 13 => schedules::one_crash_after_another(draw, By(5), By(draw.index as i64 - 12)),
+        // The unanswered changes can't add up to the first change, and so can't hide its loss.
+        12 => schedules::one_crash_after_another(draw, By(1_000), By(1)),
         14 => schedules::late_crash(draw, By(5), By(-1)),
-        15 => many_lives(Ask::Change(By(1))),
+        15 => restarts_with_a_pause(&mut draw.random),
         16 => last_changes(draw, few, true, Some(62_501)),
         17..35 => last_changes(draw, few, true, None),
         35 | 38 => old_replies(draw, few, true),
         36 => torn_often(&mut draw.random),
         37 => torn_twice(),
-        8..=10 | 39 => overtaken(draw, 0, true),
+        8..=10 | 13 => overtaken(draw, 0, true),
+        39.. => interrupted_repair(draw.index),
         _ => any_faults(draw),
     }
 }
 
 pub fn idle(draw: &mut Draw) -> Schedule {
     match draw.index {
-        1 => watched(long_outage(&mut draw.random), WATCH_MS),
+        1 => watched(long_outage(&mut draw.random), WATCH_MS, 100),
         // The value is zero again, and n2 has never counted: both look as if a node had heard nothing yet.
         3 => {
-            watched(schedules::nodes(2, vec![schedules::change(0, By(5), 3), schedules::change(0, By(-5), 9)]), 65_000)
+            let undone = schedules::nodes(2, vec![schedules::change(0, By(5), 3), schedules::change(0, By(-5), 9)]);
+            let mut schedule = watched(undone, WATCH_MS, 50);
+            schedule.entries.push(often(Ask::Read, schedule.setup.end_ms - 1_500, 1_000, 1));
+            schedule
         }
-        4 => idle_after_many_lives(Ask::Change(By(1))),
+        4 => watched(idle_after_many_lives(Ask::Change(By(1))), 62_000, 1),
         _ => mixed::then_idle(draw, &CHANGES),
     }
 }

@@ -2,11 +2,12 @@
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::{coordinator, frozen};
-use super::schedules::{Schedule, crash, first, one_way, schedule, transfer};
+use super::schedules::{MOST_BRANCHES, Schedule, crash, first, one_way, schedule, transfer};
 
 /// The coordinator restarts between two transfers, and a branch may restart too. All messages about the first transfer
 /// arrive again while the second waits for a vote, or for acknowledgements. The first may have been refused.
@@ -39,4 +40,22 @@ pub fn backlog() -> Schedule {
         entries.push(crash(node, When::At(heal_ms - 20), 10, Keep::Nothing));
     }
     schedule(2, heal_ms, entries)
+}
+
+/// The coordinator crashes after each of four bursts, and a branch can't ask about them. Then that branch restarts.
+/// A fifth burst comes just after the last fault, while the branch is still in doubt.
+pub fn piled_doubts(branch: NodeId) -> Schedule {
+    let asks = (0..280).map(|nth| transfer(0, 101, 50 + 505 * (nth / 66), &first(2)));
+    let restarts = [51, 556, 1_061, 1_566].map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
+    let faults = [one_way(branch, coordinator(), 0, 2_010), crash(branch, When::At(1_990), 10, Keep::Nothing)];
+    schedule(2, 2_010, asks.chain(restarts).chain(faults).collect())
+}
+
+/// All 600 postings are open at once. The last branch hears only the requests to vote, and the coordinator restarts.
+pub fn wide_backlog(draw: &mut Draw) -> Schedule {
+    let mut all = first(MOST_BRANCHES);
+    let faults =
+        [one_way(coordinator(), all[all.len() - 1], 6, 400), crash(coordinator(), When::At(26), 10, Keep::Nothing)];
+    all.shuffle(&mut draw.random);
+    schedule(all.len(), 400, (0..30).map(|nth| transfer(0, 101 + nth, 5, &all)).chain(faults).collect())
 }

@@ -3,7 +3,7 @@
 //!
 //! - [`contract`]: what you implement ([`CommitCoordinator`] and [`CommitParticipant`]) and what they are told.
 //! - `rules`: the rules that every run must obey.
-//! - `small`: small banks, of which all runs are explored; `schedules`, `leftovers`: longer runs, in virtual time.
+//! - `small`: small banks, of which all runs are explored; `schedules`, `leftovers`, `values`: longer runs.
 //! - `promises`: what is checked.
 
 pub mod contract;
@@ -13,6 +13,7 @@ mod promises;
 mod rules;
 mod schedules;
 mod small;
+mod values;
 
 use harness::exercise::Exercise;
 use harness::processes::{self, Nodes};

@@ -97,6 +97,8 @@ fn all_commit(seen: &History, counts: &mut Evidence) -> Verdict {
 
 fn abort_in_time(seen: &History, counts: &mut Evidence) -> Verdict {
     in_time(seen)?;
+    // Each transfer here has its own account, so this rule also works with an amount of 0.
+    seen.settles(Books::new(Property::Unanimity, 0))?;
     unanimity(seen, counts)
 }
 

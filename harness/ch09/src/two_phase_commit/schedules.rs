@@ -10,7 +10,8 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{ANSWER_MS, Ask, Banking, MESSAGE_LIFE_MS, SETTLE_MS, Transfer, coordinator, frozen};
-use super::leftovers::{backlog, echoes};
+use super::leftovers::{backlog, echoes, piled_doubts, wide_backlog};
+use super::values::{odd_values, with_zero};
 
 /// A run of a bank, with its transfers and faults.
 pub type Schedule = processes::Schedule<Banking>;
@@ -23,7 +24,7 @@ const HEAL_MS: u64 = 3_000;
 const LAST_HEAL_MS: u64 = 61_000;
 
 /// How many branches there are at most.
-const MOST_BRANCHES: usize = 20;
+pub const MOST_BRANCHES: usize = 20;
 
 /// A schedule that ends exactly when everything must be settled.
 pub fn schedule(branches: usize, heal_ms: u64, entries: Entries) -> Schedule {
@@ -69,7 +70,7 @@ pub fn one_way(from: NodeId, to: NodeId, from_ms: u64, until_ms: u64) -> Entry<A
 
 /// Nothing goes wrong, and some transfers are refused.
 pub fn calm(draw: &mut Draw) -> Schedule {
-    bank(draw, 0)
+    if draw.index == 6 { odd_values(draw) } else { bank(draw, 0) }
 }
 
 /// Any kind of fault may happen.
@@ -249,12 +250,14 @@ fn replayed(draw: &mut Draw) -> Schedule {
 }
 
 /// One of many branches votes and then hears nothing, up to the longest outage. Meanwhile the coordinator restarts up
-/// to twice. Earlier schedules are random.
+/// to twice, in one schedule just after its decision. Earlier schedules are random.
 pub fn unheard_commits(draw: &mut Draw) -> Schedule {
-    let Some(turn) = (draw.index as usize).checked_sub(11) else { return anything(draw) };
+    let earlier = if draw.index == 4 { wide_backlog } else { anything };
+    let Some(turn) = (draw.index as usize).checked_sub(11) else { return earlier(draw) };
     let branch = if turn < 3 { NodeId::new(MOST_BRANCHES) } else { one_of(draw, MOST_BRANCHES) };
     let heal_ms = [LAST_HEAL_MS, HEAL_MS][turn % 2];
-    let restarts = [1_100, 2_900].map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
+    let restarts = [if turn == 1 { 30 } else { 1_100 }, 2_900]
+        .map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
     let entries = [transfer(0, 101, 5, &first(MOST_BRANCHES)), one_way(coordinator(), branch, 6, heal_ms)].into_iter();
     schedule(MOST_BRANCHES, heal_ms, entries.chain(restarts.into_iter().take(turn % 3)).collect())
 }
@@ -288,14 +291,15 @@ fn old_copies(draw: &mut Draw) -> Schedule {
 }
 
 /// A branch is down or partitioned when it is asked for its vote. The others are slow, with different delays, and every
-/// message is duplicated. In some runs more transfers arrive while the coordinator waits for the vote.
+/// message is duplicated. In some runs its amount is 0, or more transfers arrive while the coordinator waits.
 pub fn missing_votes(draw: &mut Draw) -> Schedule {
     let random = &mut draw.random;
     let branches = [2, 3, MOST_BRANCHES][random.random_range(0..3)];
     let mut others = first(branches);
     others.shuffle(random);
     let span = Span::new(0, 2_500);
-    let slowest_ms = if random.random_bool(0.5) { ANSWER_MS } else { 200 };
+    let is_zero = draw.index % 3 == 2;
+    let slowest_ms = if random.random_bool(0.5) && !is_zero { ANSWER_MS } else { 200 };
     let (count, every_ms) = match random.random_bool(0.5) {
         true => (random.random_range(1..=4), 0),
         false => (8, random.random_range(150..=250)),
@@ -308,7 +312,7 @@ pub fn missing_votes(draw: &mut Draw) -> Schedule {
         entries.push(Fault::SlowLink { from: *branch, to: coordinator(), by_ms, span }.into());
     }
     entries.push(away(draw, others[0], 50, 2_450));
-    schedule(branches, HEAL_MS, entries)
+    with_zero(schedule(branches, HEAL_MS, entries), is_zero.then_some(others[0]))
 }
 
 /// The coordinator crashes early, at any step. There are more transfers when it is back, and it may crash again after
@@ -346,9 +350,10 @@ pub fn long_absences(draw: &mut Draw) -> Schedule {
         Some(others) => When::BeforeSend(branches as u32 + 1 + others as u32),
     };
     let mut entries = vec![transfer(0, 101, 100, &first(branches)), crash(coordinator(), when, away_ms, Keep::Nothing)];
-    let restart = crash(one_of(draw, branches), When::At(1_500), 10, Keep::Nothing);
+    let branch = one_of(draw, branches);
+    let restart = crash(branch, When::At(1_500), 10, Keep::Nothing);
     entries.extend(draw.random.random_bool(0.5).then_some(restart));
-    schedule(branches, away_ms, entries)
+    with_zero(schedule(branches, away_ms, entries), (draw.index % 3 == 2).then_some(branch))
 }
 
 /// Random faults, and in the last schedule long doubts about aborted transfers.
@@ -429,14 +434,6 @@ fn many_lives(Draw { index, random }: &mut Draw) -> Schedule {
     }
     let schedule = schedule(all.len(), at_ms(count), entries);
     if random.random_bool(0.2) { with_replay(schedule, branch) } else { schedule }
-}
-
-/// The coordinator crashes after each of three bursts, and a branch can't ask about them. A fourth burst comes just
-/// after the last fault, while that branch is still in doubt.
-fn piled_doubts(branch: NodeId) -> Schedule {
-    let asks = (0..280).map(|nth| transfer(0, 101, 50 + 550 * (nth / 70), &first(2)));
-    let restarts = [51, 601, 1_151].map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
-    schedule(2, 1_660, asks.chain(restarts).chain([one_way(branch, coordinator(), 0, 1_660)]).collect())
 }
 
 /// Many transfers, and faults that get in the way of cleaning up the disks. Later schedules are random.

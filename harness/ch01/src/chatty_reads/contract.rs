@@ -47,9 +47,10 @@ use serde::{Deserialize, Serialize};
 /// Writes:
 ///
 /// - A write is sent at once, in one [`Store::put`], and returns the store's answer as soon as that arrives.
-///   Unless that is an error, the written value may then be cached, like an answer that arrived when the write
-///   returned. While a write of a key is in progress, an older answer for that key may be served from the cache, but
-///   need not be. The value that is being written must not be served from the cache: the store may refuse it.
+///   Unless that is an error, the written value may then be cached. If it is, it counts as an answer that arrived when
+///   the write returned, and all rules of the cache hold for it. While a write of a key is in progress, an older answer
+///   for that key may be served from the cache, but need not be. The value that is being written must not be served
+///   from the cache: the store may refuse it.
 /// - A read that begins after a write of its key has returned gets the written value or a newer one. It never gets a
 ///   value from before the write: not from the cache, and not from a fetch that was in flight. It does not get the
 ///   error of such a fetch either. Writes of one key may overlap. Their answers may arrive in a different order than

@@ -48,8 +48,8 @@ pub enum Entry {
     /// A write is applied, but its answer is an error: either the record is damaged, or the store does not know the
     /// outcome.
     Unsure { key: u32, nth: u32, damaged: bool },
-    /// A write is not applied, and its answer is an error.
-    Refused { key: u32, nth: u32 },
+    /// A write is not applied, and its answer is an error: either the record is damaged, or the store is unavailable.
+    Refused { key: u32, nth: u32, damaged: bool },
     /// The initial value of the key is an empty string.
     Blank { key: u32 },
 }
@@ -120,7 +120,7 @@ impl fmt::Display for Entry {
             Entry::Unsure { key, nth, .. } => {
                 write!(out, "write {nth} of key {key} is applied, but its answer is an error")
             }
-            Entry::Refused { key, nth } => write!(out, "write {nth} of key {key} is refused, and not applied"),
+            Entry::Refused { key, nth, .. } => write!(out, "write {nth} of key {key} is refused, and not applied"),
             Entry::Blank { key } => write!(out, "key {key} holds an empty value at first"),
         }
     }

@@ -175,10 +175,11 @@ impl Remote {
                 }
                 Ok(keys.iter().map(|key| (*key, self.look_up(*key, now_ms))).collect())
             }
-            Ask::Put(..) if luck.refused => Err(StoreError::Unavailable),
             Ask::Put(key, value) => {
-                self.apply(*key, value.clone());
-                match luck.unsure {
+                if !luck.refused {
+                    self.apply(*key, value.clone());
+                }
+                match luck.error {
                     Some(damaged) if damaged => Err(StoreError::Damaged { key: *key }),
                     Some(_) => Err(StoreError::Unavailable),
                     None => Ok(Answers::new()),
@@ -216,8 +217,8 @@ fn told(ask: &Ask, answer: &Answer) -> String {
 struct Luck {
     there_ms: u64,
     back_ms: u64,
-    /// Whether the error says that the record is damaged.
-    unsure: Option<bool>,
+    /// If a write fails: whether the error says that the record is damaged.
+    error: Option<bool>,
     refused: bool,
 }
 
@@ -232,11 +233,11 @@ impl Luck {
                     self.there_ms = self.there_ms.max(there_ms);
                     self.back_ms = self.back_ms.max(back_ms);
                 }
-                Entry::Unsure { key: whose, nth, damaged } if op == Op::Write && (Key(whose), nth) == (key, count) => {
-                    self.unsure = Some(damaged);
-                }
-                Entry::Refused { key: whose, nth } if op == Op::Write && (Key(whose), nth) == (key, count) => {
-                    self.refused = true;
+                Entry::Unsure { key: whose, nth, damaged } | Entry::Refused { key: whose, nth, damaged }
+                    if op == Op::Write && (Key(whose), nth) == (key, count) =>
+                {
+                    self.error = Some(damaged);
+                    self.refused |= matches!(entry, Entry::Refused { .. });
                 }
                 _ => {}
             }

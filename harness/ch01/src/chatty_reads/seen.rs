@@ -106,10 +106,7 @@ impl CallSeen {
 
     /// When an answer about this key came back, and what it said.
     pub fn answer(&self, key: Key) -> Option<Answered> {
-        if !self.fetches(key) {
-            return None;
-        }
-        let (at_ms, answers) = self.answered.as_ref()?;
+        let (at_ms, answers) = self.answered.as_ref().filter(|_| self.fetches(key))?;
         let answer = answers.as_ref().map_err(Clone::clone).and_then(|answers| answers[&key].clone());
         Some((*at_ms, answer))
     }

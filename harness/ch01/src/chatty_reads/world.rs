@@ -85,13 +85,8 @@ fn steps(entries: &[Entry]) -> Vec<(u64, Step)> {
             Entry::ReadBack { at_ms, key } => steps.push((at_ms, Step::ReadBack { key: Key(key) })),
             Entry::Retried { at_ms, key } => steps.push((at_ms, Step::Retried { key: Key(key) })),
             Entry::Elsewhere { at_ms, key } => steps.push((at_ms, Step::Elsewhere { key: Key(key) })),
-            Entry::Missing { .. }
-            | Entry::Damaged { .. }
-            | Entry::Down { .. }
-            | Entry::Slow { .. }
-            | Entry::Unsure { .. }
-            | Entry::Refused { .. }
-            | Entry::Blank { .. } => {}
+            Entry::Missing { .. } | Entry::Blank { .. } | Entry::Damaged { .. } | Entry::Down { .. } => {}
+            Entry::Slow { .. } | Entry::Unsure { .. } | Entry::Refused { .. } => {}
         }
     }
     steps.sort_by_key(|(at_ms, _)| *at_ms);

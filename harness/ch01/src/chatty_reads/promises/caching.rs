@@ -26,28 +26,52 @@ pub fn failure_forgotten(seen: &Seen, counts: &mut Evidence) -> Verdict {
     own_answers(seen)
 }
 
+/// An answer that is known to have been cached.
+struct Kept {
+    value: Option<Value>,
+    arrived_ms: u64,
+    /// When the answer was first known to be in the cache. For a written value, that is when it was first served.
+    since_ms: u64,
+}
+
 /// The cached answer that a read must be served from, unless it was evicted. Such an answer arrived before the read and
-/// has not expired, and no read waits for a newer one. If the key is written through the reader, only answers that were
-/// requested after the write was over are sure to be cached.
-fn kept_answer(seen: &Seen, read: &ReadSeen) -> Option<(u64, String, bool)> {
+/// has not expired, and no read waits for a newer one.
+fn kept_answer(seen: &Seen, read: &ReadSeen) -> Option<Kept> {
+    let fresh = |kept: &Kept| read.began_ms + GRAIN_MS < seen.until_ms(kept.arrived_ms);
+    let (key, kept) = (read.key, kept_fetch(seen, read).or_else(|| kept_write(seen, read)).filter(fresh)?);
+    let older = || seen.fetches(key).filter(|it| it.sent_ms < kept.arrived_ms).filter_map(|it| it.answer(key));
+    let overtaken = |other: &ReadSeen| older().any(|(at_ms, _)| at_ms == other.ended_ms);
     let waits = |other: &ReadSeen| other.began_ms < read.began_ms && other.ended_ms > read.began_ms;
-    if seen.reads.iter().any(|other| other.key == read.key && waits(other)) {
-        return None;
-    }
-    let writes = seen.writes.iter().filter(|write| write.key == read.key && write.began_ms <= read.began_ms);
-    let over_ms = writes.map(|write| seen.over_ms(write)).max();
+    (!seen.reads.iter().any(|other| other.key == read.key && waits(other) && !overtaken(other))).then_some(kept)
+}
+
+/// The last fetched answer before a read. If the key is written through the reader, only answers that were requested
+/// after the write was over are sure to be cached.
+fn kept_fetch(seen: &Seen, read: &ReadSeen) -> Option<Kept> {
+    let over_ms = seen.writes_during(read.key, 0, read.began_ms).map(|write| seen.over_ms(write)).max();
     let later = |call: &&CallSeen| over_ms.is_none_or(|over_ms| !seen.requested_by(read.key, call.sent_ms, over_ms));
-    let fresh = |at_ms: u64| at_ms < read.began_ms && read.began_ms + GRAIN_MS < seen.until_ms(at_ms);
     let calls = seen.fetches(read.key).filter(later).filter(|call| !seen.is_dropped(call));
-    let answers = calls.filter_map(|call| call.answer(read.key));
-    let kept = answers.filter(|(at_ms, answer)| fresh(*at_ms) && answer.is_ok()).max_by_key(|(at_ms, _)| *at_ms);
-    let (at_ms, Ok(value)) = kept? else { return None };
-    Some((at_ms, shown(&value), value.is_none()))
+    let answers = calls.filter_map(|call| call.answer(read.key)).filter(|(at_ms, _)| *at_ms < read.began_ms);
+    let kept = answers.filter_map(|(at_ms, it)| Some(Kept { value: it.ok()?, arrived_ms: at_ms, since_ms: at_ms }));
+    kept.max_by_key(|kept| kept.arrived_ms)
+}
+
+/// The value of the last write before a read, if the reader has shown that it cached this value: an earlier read got it
+/// at once, and it can't have come from another answer. No other write overlaps it, and no fetch follows it.
+fn kept_write(seen: &Seen, read: &ReadSeen) -> Option<Kept> {
+    let write = seen.writes_during(read.key, 0, read.began_ms).max_by_key(|write| write.began_ms)?;
+    let value = Some(write.value.clone());
+    let hit = seen.reads.iter().find(|hit| hit.follows(write) && hit.at_once() && hit.value() == Some(&value))?;
+    let sources = seen.known(read.key).iter().filter(|it| it.0 <= hit.ended_ms && it.1 == value).count();
+    let alone = seen.writes_during(read.key, write.began_ms, read.began_ms).count() == 1;
+    let fetched = seen.fetches(read.key).any(|call| (write.ended_ms..read.began_ms).contains(&call.sent_ms));
+    let shows = write.result == Some(Ok(())) && alone && !fetched && sources == 1 && hit.ended_ms < read.began_ms;
+    shows.then_some(Kept { value, arrived_ms: write.ended_ms, since_ms: hit.began_ms })
 }
 
 /// A read is served from this [`kept_answer`].
-fn costs_nothing(seen: &Seen, read: &ReadSeen, at_ms: u64, value: &str) -> Verdict {
-    let until_ms = seen.until_ms(at_ms);
+fn costs_nothing(seen: &Seen, read: &ReadSeen, kept: &Kept) -> Verdict {
+    let (value, at_ms, until_ms) = (shown(&kept.value), kept.arrived_ms, seen.until_ms(kept.arrived_ms));
     // A fetch that is sent after the next read of the key may belong to that read.
     let next = || seen.reads.iter().find(|other| other.key == read.key && other.began_ms > read.began_ms);
     let latest_ms = read.began_ms + seen.policy.window_ms + GRAIN_MS;
@@ -67,8 +91,8 @@ fn costs_nothing(seen: &Seen, read: &ReadSeen, at_ms: u64, value: &str) -> Verdi
 
 pub fn served_at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for read in &seen.reads {
-        let Some((at_ms, value, _)) = kept_answer(seen, read) else { continue };
-        costs_nothing(seen, read, at_ms, &value)?;
+        let Some(kept) = kept_answer(seen, read) else { continue };
+        costs_nothing(seen, read, &kept)?;
         counts.count(SERVED);
     }
     Ok(())
@@ -113,8 +137,8 @@ pub fn values_expire(seen: &Seen, counts: &mut Evidence) -> Verdict {
 
 pub fn absence_expires(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for read in &seen.reads {
-        if let Some((at_ms, value, true)) = kept_answer(seen, read) {
-            costs_nothing(seen, read, at_ms, &value)?;
+        if let Some(kept) = kept_answer(seen, read).filter(|kept| kept.value.is_none()) {
+            costs_nothing(seen, read, &kept)?;
             counts.count(ABSENT_SERVED);
         }
         if read.value() == Some(&None) {
@@ -210,8 +234,8 @@ pub fn useful_stays(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let arrivals = arrivals(seen);
     let mut stayed = false;
     for read in &seen.reads {
-        let Some((since_ms, value, _)) = kept_answer(seen, read) else { continue };
-        let verdict = costs_nothing(seen, read, since_ms, &value);
+        let Some(kept) = kept_answer(seen, read) else { continue };
+        let (verdict, since_ms) = (costs_nothing(seen, read, &kept), kept.since_ms);
         // Computing the rivals for each of hundreds of reads is expensive.
         if verdict.is_ok() && stayed {
             continue;

@@ -10,13 +10,13 @@ mod writing;
 use harness::exercise::{Draw, Judge, Promise};
 
 use super::plan::evidence;
-use super::schedules::{self, Focus, every_write, large_batch, many_batches, many_calls, mixed, old_age, outage};
+use super::schedules::{self, *};
 use super::seen::Seen;
 use super::world::Callers;
 use {batching::*, caching::*, writing::*};
 
 /// A generator of schedules.
-type Draws = fn(&mut Draw) -> schedules::Schedule;
+type Draws = fn(&mut Draw) -> Schedule;
 
 /// Draws mixed schedules with a given focus when it is their turn, and otherwise the scripted schedules of this name.
 /// The shared schedules after the semicolon each replace one scripted schedule.
@@ -56,13 +56,13 @@ pub fn all() -> Vec<Promise<Callers>> {
         ),
         promise(
             "a_caller_that_gives_up_takes_nothing_from_the_others",
-            draws!(given_up, Leavers),
+            draws!(given_up, Leavers; many_leavers),
             others_served,
             &[evidence::GAVE_UP, evidence::ANSWERED],
         ),
         promise(
             "one_bad_key_fails_alone",
-            draws!(bad_key, Batches, Writes; |draw| schedules::two_fetches(draw, true)),
+            draws!(bad_key, Batches, Writes; |draw| two_fetches(draw, true)),
             fails_alone,
             &[MIXED],
         ),
@@ -74,13 +74,13 @@ pub fn all() -> Vec<Promise<Callers>> {
         ),
         longer(
             "a_cached_answer_costs_nothing",
-            draws!(repeated, Hits; old_age::<1>, every_write),
+            draws!(repeated, Hits; old_age::<1>, every_write, written_values),
             served_at_once,
             &[SERVED],
         ),
         promise(
             "cached_answers_expire",
-            draws!(expiring, Hits, Evictions; old_age::<1>, large_batch),
+            draws!(expiring, Hits, Evictions; old_age::<1>, large_batch, written_values),
             values_expire,
             &[OUTLIVED],
         ),
@@ -96,7 +96,12 @@ pub fn all() -> Vec<Promise<Callers>> {
             bounded,
             &[OVERFULL, evidence::ANSWERED],
         ),
-        longer("what_is_read_often_stays_in_the_cache", draws!(working_set, Evictions), useful_stays, &[STAYED]),
+        longer(
+            "what_is_read_often_stays_in_the_cache",
+            draws!(working_set, Evictions; large_cache, |draw| two_fetches(draw, true)),
+            useful_stays,
+            &[STAYED],
+        ),
         promise("a_write_is_never_followed_by_an_older_read", draws!(writes, Writes), sent_and_seen, &[READ_AFTER]),
         longer(
             "a_fetch_that_a_write_overtook_is_not_served",
@@ -107,7 +112,7 @@ pub fn all() -> Vec<Promise<Callers>> {
         longer(
             "a_failed_write_is_not_followed_by_an_older_read",
             draws!(failed_writes, Writes; every_write),
-            told_and_seen,
+            sent_and_seen,
             &[READ_AFTER_FAILURE],
         ),
     ]

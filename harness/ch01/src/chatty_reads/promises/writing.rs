@@ -15,11 +15,7 @@ pub fn sent_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let sent_ms = seen.put(write).map(|put| put.sent_ms);
         if sent_ms.is_none_or(|sent_ms| sent_ms > write.began_ms + GRAIN_MS) {
             let sent = sent_ms.map_or("never sent".to_owned(), |sent_ms| format!("sent at {sent_ms} ms"));
-            let why = if sent_ms.is_some() {
-                "a write does not wait for anything"
-            } else {
-                "other clients write to the store, too"
-            };
+            let why = sent_ms.map_or("other clients write to the store, too", |_| "a write does not wait for anything");
             let breach = Breach::new(
                 format!("the write of {} to key {} was {sent}", write.shown(), write.key),
                 format!("a put at {} ms: {why}", write.began_ms),
@@ -38,7 +34,7 @@ pub fn sent_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// A write returns the store's answer when that answer arrives. Then checks [`nothing_older`].
-pub fn told_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
+fn told_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for write in seen.writes.iter().filter(|write| !write.given_up) {
         let said = seen.put(write).and_then(|put| put.answered.as_ref());
         let by_then = said.filter(|(at_ms, _)| *at_ms <= write.ended_ms);

@@ -45,11 +45,8 @@ pub fn together(draw: &mut Draw) -> Schedule {
             3 | 4 => {
                 let written_ms = from_ms + 2 * ONE_WAY_MS;
                 entries.push(Entry::Write { at_ms: from_ms, key: first });
-                entries.extend((draw.index % 2 == 1).then_some(Entry::Unsure {
-                    key: first,
-                    nth: 1,
-                    damaged: nth == 1,
-                }));
+                let unsure = Entry::Unsure { key: first, nth: 1, damaged: nth == 1 };
+                entries.extend((draw.index % 2 == 1).then_some(unsure));
                 entries.extend([read(written_ms - 3, first), read(written_ms + 2, first)]);
                 entries.push(reads(written_ms + 3, first + 1, max_batch - 1));
             }
@@ -200,7 +197,7 @@ pub fn given_up(draw: &mut Draw) -> Schedule {
 /// bring hundreds of answers or errors.
 pub fn bad_key(draw: &mut Draw) -> Schedule {
     if draw.index == 28 {
-        return long_wait(draw, false);
+        return long_wait(draw);
     }
     if draw.index == 8 {
         let count = draw.random.random_range(150..=300u32);
@@ -243,6 +240,12 @@ pub fn large_batch(draw: &mut Draw) -> Schedule {
     entries.extend([2, 200, 400, 800].map(|at_ms| reads(at_ms, 257, 4)));
     entries.push(Entry::Writes { at_ms: 60, first: 258, count: 2 });
     plan(Policy { max_batch: 300, ttl_ms: 500, capacity: 260, ..roomy(draw) }, entries)
+}
+
+/// A large batch whose callers all give up while it is in flight, except for the last one.
+pub fn many_leavers(draw: &mut Draw) -> Schedule {
+    let leavers = (1..130).map(|key| Entry::GivenUp { at_ms: 0, key, after_ms: 50 });
+    plan(Policy { max_batch: 130, ..roomy(draw) }, leavers.chain([read(1, 130)]).collect())
 }
 
 /// So many batches fill up within one window that a counter of one byte wraps around. The last batch stays open.

@@ -146,7 +146,8 @@ fn changed_elsewhere(draw: &mut Draw) -> Schedule {
 fn slow_write(draw: &mut Draw, ttl_ms: u64) -> Vec<Entry> {
     let (key, nth, late_ms) = (1, 1, draw.random.random_range(ttl_ms..=3 * ttl_ms));
     let (there_ms, back_ms) = draw.random.pick(&[(late_ms, 0), (0, late_ms)]);
-    let faults = [Entry::Slow { op: Op::Write, key, nth, there_ms, back_ms }, Entry::Refused { key, nth }];
+    let faults =
+        [Entry::Slow { op: Op::Write, key, nth, there_ms, back_ms }, Entry::Refused { key, nth, damaged: false }];
     faults[..draw.random.pick(&[0, 1, 1, 2])].to_vec()
 }
 
@@ -212,8 +213,9 @@ fn crowded(draw: &mut Draw) -> Schedule {
         let all = |ms, count| Entry::Reads { from_ms: at_ms + ms, first, count, every_ms: 1 };
         let damaged = |key, from_ms| Entry::Damaged { key, from_ms, to_ms: from_ms + 100 };
         let late = Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms: 350 };
-        let unsure = Entry::Unsure { key, nth: 1, damaged: draw.random.random_bool(0.5) };
-        let failure = draw.random.pick(&[unsure, Entry::Refused { key, nth: 1 }]);
+        let (nth, bad) = (1, draw.random.random_bool(0.5));
+        let failure =
+            draw.random.pick(&[Entry::Unsure { key, nth, damaged: bad }, Entry::Refused { key, nth, damaged: bad }]);
         let write = Entry::Write { at_ms: at_ms + 120, key };
         entries.extend(match round % 3 {
             0 => vec![write, failure],
@@ -334,8 +336,7 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
         }
         return plan(policy, entries);
     }
-    // Sometimes there are so many hot keys that a reader that samples a few entries sees only hot keys.
-    let hot = if draw.index % 8 == 4 { 20 } else { draw.random.random_range(1..=3u32) };
+    let hot = draw.random.random_range(1..=3u32);
     let spare = draw.random.random_range(if draw.index >= 6 { 3 } else { 2 }..=4u32);
     let policy = Policy { ttl_ms: 60_000, capacity: (hot + spare) as usize, ..roomy(draw) };
     let mut entries: Vec<Entry> =
@@ -363,6 +364,15 @@ pub fn working_set(draw: &mut Draw) -> Schedule {
         at_ms += 200;
     }
     plan(policy, entries)
+}
+
+/// The largest cache that has to evict, in which all keys but three are read again. A reader that looks at only some of
+/// its entries evicts the wrong ones when three new keys come.
+pub fn large_cache(draw: &mut Draw) -> Schedule {
+    let cold = draw.random.random_range(130..=145);
+    let hot = |at_ms| [reads(at_ms, 0, cold), reads(at_ms, cold + 3, 147 - cold)];
+    let entries = [[reads(0, 0, 150), reads(400, 200, 3)], hot(200), hot(600)].concat();
+    plan(Policy { max_batch: 150, capacity: 150, ..roomy(draw) }, entries)
 }
 
 /// The longest series of failed fetches, of whole calls or of one key. Then the store recovers.

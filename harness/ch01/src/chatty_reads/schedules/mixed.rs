@@ -114,7 +114,8 @@ fn call_faults(random: &mut Random, key: u32, nth: u32, scale: u64) -> Vec<Entry
         let (there_ms, back_ms) = random.pick(&[(late_ms, 0), (0, late_ms), (0, late_ms), (late_ms, late_ms)]);
         faults.extend(random.random_bool(0.2).then_some(Entry::Slow { op, key, nth, there_ms, back_ms }));
     }
-    let unsure = Entry::Unsure { key, nth, damaged: random.random_bool(0.5) };
-    faults.extend(random.random_bool(0.3).then(|| random.pick(&[unsure, Entry::Refused { key, nth }])));
+    let damaged = random.random_bool(0.5);
+    let failures = [Entry::Unsure { key, nth, damaged }, Entry::Refused { key, nth, damaged }];
+    faults.extend(random.random_bool(0.3).then(|| random.pick(&failures)));
     faults
 }

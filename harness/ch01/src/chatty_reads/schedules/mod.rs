@@ -13,10 +13,7 @@ use sim::Pick;
 use super::contract::Policy;
 use super::plan::{Entry, Op, Setup};
 
-pub use batching::{bad_key, full, given_up, identical, large_batch, many_batches, together, trickle};
-pub use caching::{bursts, expiring, failures, missing_or_empty, old_age, outage, repeated, working_set};
-pub use mixed::{Focus, mixed};
-pub use writing::{every_write, failed_writes, many_calls, races, writes};
+pub use {batching::*, caching::*, mixed::*, writing::*};
 
 /// A policy, a workload and faults.
 pub type Schedule = Plan<Setup, Entry>;
@@ -48,16 +45,14 @@ fn is_late(draw: &Draw) -> bool {
     draw.index % 40 >= 30
 }
 
-/// Calls that take almost as long as the contract allows: a fetch that a second read joins, and perhaps a write and a
+/// Calls that take almost as long as the contract allows: a fetch that a second read joins, a write, and a
 /// fetch that a write overtakes. The window is long, so a reader that checks the clock in every window has little to do.
-fn long_wait(draw: &mut Draw, with_writes: bool) -> Schedule {
+fn long_wait(draw: &mut Draw) -> Schedule {
     let back_ms = draw.random.random_range(590_000..=599_000);
     let slow = |op, key| Entry::Slow { op, key, nth: 1, there_ms: 0, back_ms };
     let mut entries = vec![read(0, 1), slow(Op::Fetch, 1), read(back_ms, 1)];
-    if with_writes {
-        entries.extend([reads(0, 2, 2), slow(Op::Fetch, 2), Entry::Writes { at_ms: 20, first: 2, count: 2 }]);
-        entries.extend([slow(Op::Write, 3), reads(back_ms + 500, 1, 3)]);
-    }
+    entries.extend([reads(0, 2, 2), slow(Op::Fetch, 2), Entry::Writes { at_ms: 20, first: 2, count: 2 }]);
+    entries.extend([slow(Op::Write, 3), reads(back_ms + 500, 1, 3)]);
     plan(Policy { window_ms: 60_000, max_batch: 1, ..roomy(draw) }, entries)
 }
 
@@ -92,7 +87,7 @@ pub fn two_fetches(draw: &mut Draw, failing: bool) -> Schedule {
 /// waits for. If `failing`, fetches and writes may fail as well. Or a [`long_wait`], or [`two_fetches`].
 fn tangle(draw: &mut Draw, failing: bool) -> Schedule {
     if draw.index % 40 == 39 {
-        return long_wait(draw, true);
+        return long_wait(draw);
     }
     if draw.index % 40 >= 37 {
         return two_fetches(draw, failing);
@@ -111,8 +106,8 @@ fn tangle(draw: &mut Draw, failing: bool) -> Schedule {
             let late_ms = random.random_range(30..=250);
             let (there_ms, back_ms) = random.pick(&[(late_ms, 0), (0, late_ms)]);
             let slow = |op, nth| Entry::Slow { op, key, nth, there_ms, back_ms };
-            let unsure = Entry::Unsure { key, nth, damaged: random.random_bool(0.3) };
-            let failure = random.pick(&[unsure, Entry::Refused { key, nth }]);
+            let damaged = random.random_bool(0.3);
+            let failure = random.pick(&[Entry::Unsure { key, nth, damaged }, Entry::Refused { key, nth, damaged }]);
             let faults = [(slow(Op::Write, nth), true), (slow(Op::Fetch, nth + 1), true), (failure, failing)];
             entries
                 .extend(faults.into_iter().filter(|(_, may)| *may && random.random_bool(0.35)).map(|(fault, _)| fault));

@@ -5,6 +5,7 @@ use rand::RngExt;
 
 use super::super::contract::Policy;
 use super::super::plan::{Entry, Op};
+use super::super::remote::ONE_WAY_MS;
 use super::{Schedule, is_late, long_wait, plan, read, reads, roomy, tangle};
 
 /// A slow fetch is overtaken by this many writes of its key, which overlap or follow each other. If `failing`, they are
@@ -25,7 +26,7 @@ fn many_writes(draw: &mut Draw, count: u32, every_ms: u64, failing: bool) -> Sch
 /// are written at once. Or a [`long_wait`], or [`many_writes`].
 pub fn writes(draw: &mut Draw) -> Schedule {
     if draw.index == 28 {
-        return long_wait(draw, true);
+        return long_wait(draw);
     }
     if draw.index == 14 {
         return many_writes(draw, 20, 2, false);
@@ -188,7 +189,7 @@ pub fn failed_writes(draw: &mut Draw) -> Schedule {
         }
         entries.push(Entry::Repeat { from_ms: at_ms + 400, key, count: 2, every_ms: 150 });
         entries.push(match draw.random.random_range(0..4) {
-            0 => Entry::Refused { key, nth: fails },
+            0 => Entry::Refused { key, nth: fails, damaged: key == 2 },
             luck => Entry::Unsure { key, nth: fails, damaged: luck == 1 },
         });
     }
@@ -207,13 +208,34 @@ pub fn many_calls(draw: &mut Draw) -> Schedule {
     plan(Policy { max_batch: 1, ttl_ms: 50, capacity: 300, ..roomy(draw) }, entries)
 }
 
+/// Written values are read at once, and just before and after they would expire. The write may be slow. It replaces a
+/// cached answer, or nothing, or it overtakes a fetch that may fail.
+pub fn written_values(draw: &mut Draw) -> Schedule {
+    let (ttl_ms, mut entries) = (draw.random.random_range(600..=900), Vec::new());
+    for key in 0..8 {
+        let back_ms = u64::from(key / 4) * draw.random.random_range(20..=200);
+        let late = Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms: 500 };
+        entries.extend(
+            [read(0, key), late, Entry::Damaged { key, from_ms: 0, to_ms: 100 }].into_iter().take(key as usize % 4),
+        );
+        entries.extend((back_ms > 0).then_some(Entry::Slow { op: Op::Write, key, nth: 1, there_ms: 0, back_ms }));
+        let again = Entry::Repeat { from_ms: 150 + 2 * ONE_WAY_MS + back_ms + ttl_ms - 3, key, count: 2, every_ms: 6 };
+        entries.extend([Entry::ReadBack { at_ms: 150, key }, again]);
+    }
+    plan(Policy { max_batch: 1, ttl_ms, ..roomy(draw) }, entries)
+}
+
 /// Every outcome of a write meets every kind of answer: cached, in flight, or in flight without a caller.
 pub fn every_write(draw: &mut Draw) -> Schedule {
     let mut entries = Vec::new();
     for key in 0..36 {
         let (nth, unsure) = (1, |damaged| Entry::Unsure { key, nth: 1, damaged });
         entries.extend([Entry::Missing { key }, Entry::Blank { key }].get(key as usize % 3).cloned());
-        entries.extend([unsure(true), unsure(false), Entry::Refused { key, nth }].get(key as usize / 3 % 4).cloned());
+        entries.extend(
+            [unsure(true), unsure(false), Entry::Refused { key, nth, damaged: key % 2 == 0 }]
+                .get(key as usize / 3 % 4)
+                .cloned(),
+        );
         entries.push(if key < 24 { read(0, key) } else { Entry::GivenUp { at_ms: 0, key, after_ms: 60 } });
         entries.extend((key >= 12).then_some(Entry::Slow { op: Op::Fetch, key, nth, there_ms: 0, back_ms: 300 }));
     }

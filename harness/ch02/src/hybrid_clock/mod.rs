@@ -2,10 +2,11 @@
 //!
 //! - [`contract`]: what you implement ([`HybridClock`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
-//! - `schedules`: which schedules test each promise.
+//! - `schedules` and `lives`: which schedules test each promise.
 //! - `promises`: what is checked.
 
 pub mod contract;
+mod lives;
 mod playground;
 mod promises;
 mod schedules;

@@ -63,7 +63,7 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
         promise(
             "the_count_stays_small",
             |draw| schedules::or_mixed(schedules::troubled, Crashes::Anywhere, draw),
-            |seen, counts| count_is_small(&Traffic::of(seen), counts),
+            |seen, counts| count_is_small(&within_limits(seen), counts),
             &[COUNTED],
         ),
         // Each of these schedules has hundreds of events.
@@ -77,25 +77,20 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
             future_is_refused,
             &[FUTURE, NEAR, BESIDE],
         ),
-        Promise { schedules: 35, ..promise("a_crash_does_not_turn_time_back", crashes, not_back, restarts) },
+        Promise { schedules: 36, ..promise("a_crash_does_not_turn_time_back", crashes, not_back, restarts) },
     ]
 }
 
 /// Checks causes and effects at different nodes. Another promise covers the order within one node.
 fn causes_come_first(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
-    for (before, after) in traffic.causes_and_effects().filter(|(before, after)| before.node != after.node) {
-        evidence.count(CAUSE);
-        if after.stamp.key() <= before.stamp.key() {
-            return Err(out_of_order(before, after));
-        }
-    }
-    Ok(())
+    let traffic = within_limits(seen);
+    let pairs = traffic.causes_and_effects().filter(|(before, after)| before.node != after.node);
+    grow(pairs.inspect(|_| evidence.count(CAUSE)))
 }
 
 /// Stamps grow from event to event at each node, and along each message.
 fn goes_on(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
+    let traffic = within_limits(seen);
     let links = traffic.links().inspect(|(before, after)| {
         evidence.count_many(WENT_BACK, (before.node == after.node && after.clock_ms < before.stamp.wall_ms).into());
     });
@@ -104,12 +99,10 @@ fn goes_on(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// In each of these pairs of a cause and its effect, the effect has the greater stamp.
 fn grow<'a>(mut links: impl Iterator<Item = (&'a Given, &'a Given)>) -> Verdict {
-    let wrong = links.find(|(before, after)| after.stamp.key() <= before.stamp.key());
-    wrong.map_or(Ok(()), |(before, after)| Err(out_of_order(before, after)))
-}
-
-fn out_of_order(before: &Given, after: &Given) -> Breach {
-    Breach::new(
+    let Some((before, after)) = links.find(|(before, after)| after.stamp.key() <= before.stamp.key()) else {
+        return Ok(());
+    };
+    Err(Breach::new(
         format!(
             "the {} at {} got {}, and the {} at {}, which came after it, got {}",
             before.event, before.node, before.stamp, after.event, after.node, after.stamp
@@ -117,7 +110,7 @@ fn out_of_order(before: &Given, after: &Given) -> Breach {
         format!("a stamp greater than {}", before.stamp),
         format!("{}, while the clock of {} showed {} ms", after.stamp, after.node, after.clock_ms),
     )
-    .at(after.at)
+    .at(after.at))
 }
 
 fn are_sorted(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -127,9 +120,7 @@ fn are_sorted(seen: &History, evidence: &mut Evidence) -> Verdict {
         let (answer, event) = answered(seen, place, sorted)?;
         let mut expected = stamps.clone();
         expected.sort_by_key(Stamp::key);
-        if expected.windows(2).any(|pair| pair[0].wall_ms == pair[1].wall_ms) {
-            evidence.count(ASKED);
-        }
+        evidence.count_many(ASKED, expected.windows(2).any(|pair| pair[0].wall_ms == pair[1].wall_ms).into());
         if answer != expected {
             let happened = format!("{} did not sort {} stamps correctly", asked.node, expected.len());
             return Err(Breach::new(happened, told(&expected), told(&answer)).at(event));
@@ -181,7 +172,7 @@ fn is_about_right_and_fits(seen: &History, evidence: &mut Evidence) -> Verdict {
     Err(Breach::new(happened, format!("at most {LAST_MS} ms"), format!("{} ms", given.stamp.wall_ms)).at(given.at))
 }
 
-/// The stamps up to the first clock reading that the contract forbids. A shrunk schedule may have lost a jump back.
+/// The stamps up to the first clock reading that the contract forbids. A shrunk schedule may have lost a jump.
 fn within_limits(seen: &History) -> Traffic {
     let mut traffic = Traffic::of(seen);
     let allowed = traffic.given.iter().take_while(|given| (1..=LAST_MS - 60_000).contains(&given.clock_ms)).count();
@@ -215,7 +206,7 @@ pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
 
 /// Stamps grow, and go on to a millisecond that no clock has shown exactly when a count is full. No event is left out.
 fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
+    let traffic = within_limits(seen);
     grow(traffic.links())?;
     for caused in traffic.caused().filter(|caused| !may_jump(caused)) {
         let Some(Given { stamp: before, .. }) = ahead(&caused) else { continue };
@@ -241,7 +232,7 @@ fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// The right messages are refused, once for each arrival, and they leave no trace in later stamps.
 fn future_is_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
     believes_rightly(seen, evidence)?;
-    let traffic = Traffic::of(seen);
+    let traffic = within_limits(seen);
     not_moved_by_refusals(&traffic, evidence)?;
     all_are_stamped(seen)?;
     if traffic.refused.is_empty() {
@@ -253,7 +244,7 @@ fn future_is_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Messages that are too far ahead are refused, and no others.
 pub fn believes_rightly(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
+    let traffic = within_limits(seen);
     let limit_ms = seen.run.extra.max_ahead_ms;
     for Caused { given, sending, .. } in traffic.caused() {
         let (Event::Received(number), Some(sent)) = (given.event, sending) else { continue };
@@ -269,16 +260,14 @@ pub fn believes_rightly(seen: &History, evidence: &mut Evidence) -> Verdict {
             )
             .at(given.at));
         }
-        if ahead_ms + 30 > limit_ms {
-            evidence.count(NEAR);
-        }
+        evidence.count_many(NEAR, (ahead_ms + 30 > limit_ms).into());
     }
     refuses_only_the_future(seen, evidence)
 }
 
 /// A message is refused only if it is too far ahead.
 fn refuses_only_the_future(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
+    let traffic = within_limits(seen);
     let limit_ms = seen.run.extra.max_ahead_ms;
     for refused in &traffic.refused {
         let Some(sent) = traffic.stamp_of(Event::Sent(refused.number)) else { continue };

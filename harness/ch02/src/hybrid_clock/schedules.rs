@@ -9,10 +9,13 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Config, Hybrid, Request, Stamp};
+use super::lives::{after_a_rest, climbing, full_before_a_crash, long_lives, many_lives};
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, MIXED, SIMPLE, burst, n, run};
 
-type Schedule = processes::Schedule<Hybrid>;
-type Entry = traffic::Entry<Request>;
+/// A schedule of this exercise.
+pub type Schedule = processes::Schedule<Hybrid>;
+/// A request to a node, or a fault.
+pub type Entry = traffic::Entry<Request>;
 
 /// All nodes accept messages from a clock that is off by no more than this.
 const HONEST_MS: i64 = 200;
@@ -24,28 +27,22 @@ const FAR_MS: i64 = 1 << 45;
 pub const LAST_MS: u64 = (1 << 48) - 1;
 
 /// The greatest time that a clock is set to. The clock is still a minute below [`LAST_MS`] when the run ends.
-const TOP_MS: i64 = LAST_MS.cast_signed() - 72_000;
+pub const TOP_MS: i64 = LAST_MS.cast_signed() - 72_000;
 
 /// What a correct clock shows when a run begins.
-const START_MS: i64 = sim::WALL_START_US.cast_signed() / 1_000;
+pub const START_MS: i64 = sim::WALL_START_US.cast_signed() / 1_000;
 
 /// A time that is round in every unit: a multiple of a minute, and of 2 to the power of 32.
-const ROUND_MS: i64 = 1_875 << 32;
+pub const ROUND_MS: i64 = 1_875 << 32;
 
 /// Limits for how far ahead a message may be, from the smallest to a very large one.
 const LIMITS_MS: [i64; 5] = [0, 1, 500, 1 << 32, FAR_MS];
 
-/// Likely lengths of a reserved block of time. In each list, a length is more than twice the next one. So whichever
-/// length a node uses, its earlier block is over at that distance from the end.
-const BLOCKS_MS: [[[i64; 7]; 2]; 3] = [
-    [[20_000, 5_000, 2_000, 500, 200, 50, 20], [30_000, 10_000, 3_000, 1_000, 300, 100, 10]],
-    [[32_768, 8_192, 2_048, 512, 128, 32, 8], [16_384, 4_096, 1_024, 256, 64, 16, 4]],
-    [[15_000, 4_000, 1_500, 400, 150, 40, 5], [60_000, 6_000, 2_500, 750, 250, 25, 2]],
-];
+/// The configuration of most runs.
+pub const CONFIG: Config = Config { max_ahead_ms: 500 };
 
-const CONFIG: Config = Config { max_ahead_ms: 500 };
-
-fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
+/// A short run of this many nodes with the usual configuration.
+pub fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
     Schedule { setup: run(nodes, CONFIG), entries }
 }
 
@@ -57,6 +54,7 @@ pub fn or_mixed(early: fn(&mut Draw) -> Schedule, crashes: Crashes, draw: &mut D
         15..=17 => restless(draw),
         18 | 19 => through_the_ages(draw, crashes),
         ..MIXED => early(draw),
+        28 => climbing(0, crashes, &mut draw.random),
         index => mixed(draw, if index.is_multiple_of(4) { Crashes::Never } else { crashes }),
     }
 }
@@ -272,6 +270,7 @@ fn full_receiver(draw: &mut Draw) -> Schedule {
 /// One node's clock is ahead: sometimes just within the limit, sometimes just beyond it, sometimes far beyond.
 pub fn from_the_future(draw: &mut Draw) -> Schedule {
     match draw.index % 5 {
+        _ if draw.index == 10 => return streaks(),
         3 => return at_the_limit(draw),
         4 => return side_by_side(draw),
         _ => {}
@@ -304,11 +303,21 @@ pub fn from_the_future(draw: &mut Draw) -> Schedule {
     Schedule { setup: run(count, Config { max_ahead_ms: limit_ms.unsigned_abs() }), entries: steps }
 }
 
+/// A node accepts many messages in a row from one sender. Then its clock jumps back, and it refuses many in a row. Then
+/// the clock is right again. The pauses are long enough for a sender that waits for as long as it may.
+fn streaks() -> Schedule {
+    let mut entries = Vec::new();
+    for (from_ms, told, by_ms) in [(1, 70, 1), (1_501, 270, -5_000), (3_001, 3, 5_000)] {
+        entries.push(Fault::Jump { node: n(0), at_ms: from_ms, by_ms }.into());
+        entries.extend((1..=told).map(|nth| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms: from_ms + nth }));
+    }
+    Schedule { setup: processes::Run::with(2, 5_000, 5_020, CONFIG), entries }
+}
+
 /// All clocks stand still. Messages are exactly at the limit, or a millisecond beyond it, with counts up to the
 /// maximum.
 fn at_the_limit(draw: &mut Draw) -> Schedule {
-    let is_within = draw.index % 2 == 1;
-    let limit_ms = draw.random.pick(&LIMITS_MS);
+    let (is_beyond, limit_ms) = (draw.index.is_multiple_of(2), draw.random.pick(&LIMITS_MS));
     let at_ms = draw.random.random_range(1..BUSY_MS / 2);
     let mut steps = vec![burst(1, draw.random.random_range(248..=255), at_ms)];
     let tell = |at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms };
@@ -316,7 +325,7 @@ fn at_the_limit(draw: &mut Draw) -> Schedule {
     steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) })));
     let base_ms = if draw.index < 8 { 0 } else { 3 << 46 };
     steps.push(Fault::Offset { node: n(0), by_ms: base_ms }.into());
-    steps.push(Fault::Offset { node: n(1), by_ms: base_ms + limit_ms + i64::from(!is_within) }.into());
+    steps.push(Fault::Offset { node: n(1), by_ms: base_ms + limit_ms + i64::from(is_beyond) }.into());
     Schedule { setup: run(2, Config { max_ahead_ms: limit_ms.unsigned_abs() }), entries: steps }
 }
 
@@ -346,14 +355,11 @@ fn side_by_side(draw: &mut Draw) -> Schedule {
 /// stamps.
 pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
     let mut schedule = match draw.index {
-        12..=14 => {
-            // A clock that goes on would hide what the node has lost.
-            let still = Fault::Freeze { node: n(0), span: Span::new(0, BUSY_MS) };
-            nodes(2, traffic::round_lives(0, draw.index).into_iter().chain([still.into()]).collect())
-        }
+        12..=14 => return long_lives(draw.index),
         15 => return full_before_a_crash(),
         10 | 30 => return many_lives(draw.index == 10, &mut draw.random),
         31..=34 => return after_a_rest(draw.index),
+        35 => return climbing(115_000, Crashes::BetweenHandlers, &mut draw.random),
         16..MIXED => return through_the_ages(draw, Crashes::Anywhere),
         MIXED.. => return mixed(draw, Crashes::Anywhere),
         _ => crashes(draw),
@@ -362,63 +368,6 @@ pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
         schedule.setup.extra.max_ahead_ms = draw.random.pick(&LIMITS_MS).unsigned_abs();
     }
     schedule
-}
-
-/// A full count takes nodes to a round time, and then they crash. Each node's earlier events are round distances before
-/// that time, or one more. So a block of time that the node has reserved on its disk is likely to end there.
-fn full_before_a_crash() -> Schedule {
-    let mut steps: Vec<Entry> =
-        (0..5).map(|node| Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) }.into()).collect();
-    let mut clocks_ms = [START_MS; 5];
-    for (round, [one, other]) in (1_u64..).zip(BLOCKS_MS) {
-        let at_ms = 60 * round - 50;
-        // The first node fills one count for all the others, which saves events.
-        steps.push(burst(0, 251, at_ms + 1));
-        for (index, distances_ms) in [&[1][..], &one, &one, &other, &other].into_iter().enumerate() {
-            let node = n(index);
-            for (before_ms, at_ms) in distances_ms.iter().zip((at_ms..).step_by(2)) {
-                let clock_ms = round.cast_signed() * ROUND_MS - before_ms - i64::from(index % 2 == 1);
-                steps.push(Fault::Jump { node, at_ms, by_ms: clock_ms - clocks_ms[index] }.into());
-                steps.push(burst(index, 1, at_ms + 1));
-                clocks_ms[index] = clock_ms;
-            }
-            if index > 0 {
-                steps.push(Entry::Ask { node: n(0), ask: Ask::Tell(node), at_ms: at_ms + 14 + index as u64 });
-                let events = [50].into_iter().chain(40 + index as u64..44);
-                steps.extend(events.map(|after_ms| Entry::Ask { node, ask: Ask::Happen, at_ms: at_ms + after_ms }));
-                steps.push(traffic::restart(node, at_ms + 45));
-            }
-        }
-    }
-    Schedule { setup: run(5, Config { max_ahead_ms: 120_000 }), entries: steps }
-}
-
-/// A node whose clock stands still near the greatest time crashes up to 50 times. If it `tears` writes, each torn write
-/// is followed by a crash at the next sync, which may be part of a repair.
-fn many_lives(tears: bool, random: &mut Random) -> Schedule {
-    let (node, events) = (n(0), if tears { 80 } else { 51 });
-    let mut ask = |nth| Entry::Ask { node, ask: random.pick(&[Ask::Happen, Ask::Tell(n(1))]), at_ms: 4 * nth };
-    let mut steps: Vec<Entry> = (1..=events).map(&mut ask).collect();
-    steps.extend([0, 1].map(|node| Fault::Offset { node: n(node), by_ms: TOP_MS - START_MS }.into()));
-    steps.push(Fault::Freeze { node, span: Span::new(0, 2 * BUSY_MS) }.into());
-    steps.extend((1..events).step_by(if tears { 5 } else { 1 }).map(|nth| traffic::restart(node, 4 * nth + 2)));
-    for nth in (0..16).filter(|_| tears) {
-        let sync = 5 * nth + random.random_range(3..=4);
-        let when = if nth % 2 == 0 { When::BeforeSync(sync + 1) } else { When::AfterSync(sync + 1) };
-        steps.push(traffic::crash(node, When::BeforeSync(sync), Keep::FirstThenTorn(0)));
-        steps.push(traffic::crash(node, when, Keep::First(1 + usize::from(nth % 4 == 2))));
-    }
-    nodes(2, steps)
-}
-
-/// A node rests for nearly two minutes, and crashes in anything that it then does with its disk. Its clock goes back
-/// before the rest, or after the next event.
-fn after_a_rest(index: u64) -> Schedule {
-    let mut steps = vec![burst(0, 4, 1), burst(0, 1, 115_000), burst(0, 1, 115_010), burst(0, 1, 115_020)];
-    steps.push(Fault::Jump { node: n(0), at_ms: [5, 115_005][index as usize % 2], by_ms: -480_000 }.into());
-    let whens = [[When::Halfway(5), When::Unsynced(1)], [When::AfterSync(5), When::AfterSync(6)]];
-    steps.extend(whens[index as usize / 2 % 2].map(|when| traffic::crash(n(0), when, Keep::First(1))));
-    Schedule { setup: processes::Run::with(2, 116_000, 116_020, CONFIG), entries: steps }
 }
 
 /// Nodes crash, and clocks go back.

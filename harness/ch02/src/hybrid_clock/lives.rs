@@ -1,0 +1,111 @@
+//! Schedules that end a node's life when it is most likely to have a wrong time on its disk.
+
+use harness::{Random, processes};
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, Pick, Span, When};
+
+use super::contract::Config;
+use super::schedules::{CONFIG, Entry, ROUND_MS, START_MS, Schedule, TOP_MS, nodes};
+use crate::traffic::{self, Ask, BUSY_MS, Crashes, burst, n, run};
+
+/// Likely lengths of a reserved block of time. In each list, a length is more than twice the next one. So whichever
+/// length a node uses, its earlier block is over at that distance from the end.
+const BLOCKS_MS: [[[i64; 7]; 2]; 3] = [
+    [[20_000, 5_000, 2_000, 500, 200, 50, 20], [30_000, 10_000, 3_000, 1_000, 300, 100, 10]],
+    [[32_768, 8_192, 2_048, 512, 128, 32, 8], [16_384, 4_096, 1_024, 256, 64, 16, 4]],
+    [[15_000, 4_000, 1_500, 400, 150, 40, 5], [60_000, 6_000, 2_500, 750, 250, 25, 1]],
+];
+
+/// A node has over a thousand events, and crashes when it compacts its disk: at an event, or at a boot. One kind of
+/// these lives begins with two torn writes, which a compaction must take into account.
+pub fn long_lives(kind: u64) -> Schedule {
+    let crash = |when, keep| traffic::crash(n(0), when, keep);
+    let mut steps = if kind % 3 == 2 { traffic::lives(0, [1_025, 1_595]) } else { traffic::round_lives(0, kind) };
+    if kind % 3 == 2 {
+        steps.extend([2, 6, 10, 14].map(|at_ms| burst(0, 1, at_ms)));
+        steps.extend([2, 3].map(|sync| crash(When::BeforeSync(sync), Keep::FirstThenTorn(0))));
+        steps.extend([crash(When::Halfway(29), Keep::First(1)), crash(When::Unsynced(1), Keep::Everything)]);
+    }
+    steps.extend((!kind.is_multiple_of(3)).then(|| crash(When::Halfway(32), Keep::First(1))));
+    // A clock that goes on would hide what the node has lost.
+    steps.push(Fault::Freeze { node: n(0), span: Span::new(0, BUSY_MS) }.into());
+    nodes(2, steps)
+}
+
+/// Clocks climb to the greatest time in many jumps, and stand still in between. Nodes rest for this long, and have an
+/// event when their clocks have hardly moved. Then they restart, and the clocks go back.
+pub fn climbing(rest_ms: u64, crashes: Crashes, random: &mut Random) -> Schedule {
+    let (woken_ms, mut entries) = (BUSY_MS + rest_ms, Vec::new());
+    let heal_ms = woken_ms + traffic::QUIET_MS;
+    for (index, (step_ms, last_ms)) in [(100_000, 0), (1 << 32, 3), (2_000, 40)].into_iter().enumerate() {
+        let node = n(index);
+        entries.push(Fault::Offset { node, by_ms: TOP_MS - START_MS - 40 * step_ms - last_ms }.into());
+        entries.push(Fault::Freeze { node, span: Span::new(0, heal_ms) }.into());
+        let jumps = (1..=40).map(|nth| (4 * nth, step_ms));
+        for (at_ms, by_ms) in jumps.chain([(woken_ms, last_ms), (woken_ms + 10, -60_000)]) {
+            entries.extend((by_ms != 0).then_some(Fault::Jump { node, at_ms, by_ms }.into()));
+            let ask = if random.random_bool(0.1) { Ask::Tell(node) } else { Ask::Happen };
+            entries.push(Entry::Ask { node, ask, at_ms: at_ms + 1 });
+        }
+        entries.extend((crashes != Crashes::Never).then(|| traffic::restart(node, woken_ms + 5)));
+    }
+    Schedule { setup: processes::Run::with(3, heal_ms, heal_ms + 20, CONFIG), entries }
+}
+
+/// A full count takes nodes to a round time, and then they crash. Each node's earlier events are round distances before
+/// that time, or one more. So a block of time that the node has reserved on its disk is likely to end there.
+pub fn full_before_a_crash() -> Schedule {
+    let mut steps: Vec<Entry> =
+        (0..5).map(|node| Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) }.into()).collect();
+    let mut clocks_ms = [START_MS; 5];
+    for (round, [one, other]) in (1_u64..).zip(BLOCKS_MS) {
+        let at_ms = 60 * round - 50;
+        // The first node fills one count for all the others, which saves events.
+        steps.push(burst(0, 251, at_ms + 1));
+        for (index, distances_ms) in [&[1][..], &one, &one, &other, &other].into_iter().enumerate() {
+            let node = n(index);
+            for (before_ms, at_ms) in distances_ms.iter().zip((at_ms..).step_by(2)) {
+                let clock_ms = round.cast_signed() * ROUND_MS - before_ms - i64::from(index % 2 == 1);
+                steps.push(Fault::Jump { node, at_ms, by_ms: clock_ms - clocks_ms[index] }.into());
+                steps.push(burst(index, 1, at_ms + 1));
+                clocks_ms[index] = clock_ms;
+            }
+            if index > 0 {
+                steps.push(Entry::Ask { node: n(0), ask: Ask::Tell(node), at_ms: at_ms + 14 + index as u64 });
+                let events = [50].into_iter().chain(40 + index as u64..44);
+                steps.extend(events.map(|after_ms| Entry::Ask { node, ask: Ask::Happen, at_ms: at_ms + after_ms }));
+                steps.push(traffic::restart(node, at_ms + 45));
+            }
+        }
+    }
+    Schedule { setup: run(5, Config { max_ahead_ms: 120_000 }), entries: steps }
+}
+
+/// A node whose clock stands still near the greatest time crashes up to 50 times. If it `tears` writes, each torn write
+/// is followed by a crash at the next sync, which may be part of a repair.
+pub fn many_lives(tears: bool, random: &mut Random) -> Schedule {
+    let (node, events) = (n(0), if tears { 80 } else { 51 });
+    let mut ask = |nth| Entry::Ask { node, ask: random.pick(&[Ask::Happen, Ask::Tell(n(1))]), at_ms: 4 * nth };
+    let mut steps: Vec<Entry> = (1..=events).map(&mut ask).collect();
+    steps.extend([0, 1].map(|node| Fault::Offset { node: n(node), by_ms: TOP_MS - START_MS }.into()));
+    steps.push(Fault::Freeze { node, span: Span::new(0, 2 * BUSY_MS) }.into());
+    steps.extend((1..events).step_by(if tears { 5 } else { 1 }).map(|nth| traffic::restart(node, 4 * nth + 2)));
+    for nth in (0..16).filter(|_| tears) {
+        let sync = 5 * nth + random.random_range(3..=4);
+        let when = if nth % 2 == 0 { When::BeforeSync(sync + 1) } else { When::AfterSync(sync + 1) };
+        steps.push(traffic::crash(node, When::BeforeSync(sync), Keep::FirstThenTorn(0)));
+        steps.push(traffic::crash(node, when, Keep::First(1 + usize::from(nth % 4 == 2))));
+    }
+    nodes(2, steps)
+}
+
+/// A node rests for nearly two minutes, and crashes in anything that it then does with its disk. Its clock goes back
+/// before the rest, or after the next event.
+pub fn after_a_rest(index: u64) -> Schedule {
+    let mut steps = vec![burst(0, 4, 1), burst(0, 1, 115_000), burst(0, 1, 115_010), burst(0, 1, 115_020)];
+    steps.push(Fault::Jump { node: n(0), at_ms: [5, 115_005][index as usize % 2], by_ms: -480_000 }.into());
+    let whens = [[When::Halfway(5), When::Unsynced(1)], [When::AfterSync(5), When::AfterSync(6)]];
+    steps.extend(whens[index as usize / 2 % 2].map(|when| traffic::crash(n(0), when, Keep::First(1))));
+    Schedule { setup: processes::Run::with(2, 116_000, 116_020, CONFIG), entries: steps }
+}

@@ -16,7 +16,6 @@ const TAKEN_FROM_ANOTHER: &[(&str, &str)] = &[
     ("counters", "acknowledged and lazy"),
     ("counters", "acknowledged and lives"),
     ("counters", "lazy and lives"),
-    ("two_phase_commit", "solution and asks_late"),
     ("replicated_kv", "solution and silent"),
     ("membership_change", "solution and asks_first"),
     ("membership_change", "solution and jointly"),

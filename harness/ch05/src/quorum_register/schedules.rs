@@ -369,7 +369,7 @@ pub fn waits(draw: &mut Draw) -> Schedule {
         38 => crowd(draw, MOST_WAITING),
         39 => echoes(draw, 100, 1),
         40 => long(draw, 60_000),
-        ..16 => missing(draw),
+        1..16 => missing(draw),
         _ => anything(draw, usize::MAX),
     }
 }

@@ -161,7 +161,8 @@ impl Keys {
         match name.len() {
             ..=SHOWN_BYTES => visible(&name),
             bytes => {
-                let (head, tail) = (name.floor_char_boundary(40), name.floor_char_boundary(bytes - 40));
+                let boundary = |most: usize| (0..=most).rfind(|at| name.is_char_boundary(*at)).unwrap_or(0);
+                let (head, tail) = (boundary(40), boundary(bytes - 40));
                 format!("{}… ({} bytes) …{}", visible(&name[..head]), thousands(bytes as u64), visible(&name[tail..]))
             }
         }

@@ -4,7 +4,7 @@ use harness::NodeId;
 use harness::exercise::Draw;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
-use sim::{Fault, Pick, Span, When};
+use sim::{Fault, Pick, When};
 
 use super::contract::{coordinator, frozen};
 use super::schedules::{MOST_BRANCHES, Schedule, crash, first, one_way, schedule, transfer};

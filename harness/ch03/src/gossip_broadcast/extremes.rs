@@ -2,7 +2,8 @@
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes::Who;
+use harness::processes::variety::FORWARD_MS;
+use harness::processes::{Entry, Who};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
@@ -90,7 +91,7 @@ pub fn listener(draw: &mut Draw) -> Schedule {
 }
 
 /// No value, one, or the maximum. One node of a small cluster may go down permanently. The others restart.
-/// In one run the idle nodes are often asked what they have.
+/// Idle nodes with few values are often asked what they have, and the wall clocks of the idle nodes jump.
 pub fn deserted(draw: &mut Draw) -> Schedule {
     let (nodes, values, dead) =
         [(2, 1, Some(0)), (3, 1, Some(2)), (3, 0, Some(0)), (8, 0, None), (2, MOST_VALUES, Some(0))]
@@ -100,10 +101,11 @@ pub fn deserted(draw: &mut Draw) -> Schedule {
         let (at_ms, back_after_ms) = if Some(node) == dead { (100, None) } else { (200, Some(5)) };
         entries.push(crash(NodeId::new(node), When::At(at_ms), back_after_ms, Keep::Nothing).into());
     }
-    if (nodes, values) == (3, 1) {
-        entries.push(ask(REPAIR_MS + 500, Who::Everybody, Ask::Read, 60, 150));
+    if nodes <= 3 && values <= 1 {
+        entries.push(ask(REPAIR_MS + 500, Who::Everybody, Ask::Read, 190, 50));
     }
-    schedule(draw, nodes, 300, REPAIR_MS + IDLE_MS, entries)
+    entries.extend((0..nodes).flat_map(|node| jumps(NodeId::new(node), REPAIR_MS + 1_000, 1_500)));
+    schedule(draw, nodes, 300 + REPAIR_MS + IDLE_MS, 0, entries)
 }
 
 /// The answers to a node's first values arrive late, when it has newer values whose messages are all lost. The newer
@@ -132,4 +134,28 @@ pub fn handover(draw: &mut Draw) -> Schedule {
         entries.push(crash(node, When::At(REPAIR_MS), back_after_ms, Keep::Nothing).into());
     }
     schedule(draw, 3, span.until_ms, REPAIR_MS, entries)
+}
+
+/// A wall clock jumps by years four times: forward and back in turn.
+fn jumps(node: NodeId, from_ms: u64, every_ms: u64) -> impl Iterator<Item = Entry<Ask>> {
+    let jump = move |(nth, by_ms): (u64, i64)| Fault::Jump { node, at_ms: from_ms + nth * every_ms, by_ms }.into();
+    (0..).zip([FORWARD_MS, -FORWARD_MS, FORWARD_MS, -FORWARD_MS]).map(jump)
+}
+
+/// Two nodes are handed values while all messages are lost. Their wall clocks jump during the repair.
+pub fn restless(draw: &mut Draw) -> Schedule {
+    let span = Span::new(0, 3_000);
+    let mut entries = vec![broadcast(0, 0, 1), broadcast(1, 1, 1), Fault::Lossy { percent: 100, span }.into()];
+    entries.extend((0..2).flat_map(|node| jumps(NodeId::new(node), span.until_ms + 1, 1_200)));
+    schedule(draw, 2, span.until_ms + REPAIR_MS, 0, entries)
+}
+
+/// One node of a large cluster is handed many values, and then crashes again and again. Messages that are sent at each
+/// boot for each value, or for each pair of nodes, add up to more than a run allows.
+pub fn crash_loop(draw: &mut Draw) -> Schedule {
+    let (nodes, values, crashes) = if draw.index.is_multiple_of(2) { (MOST, 20, 100) } else { (6, 150, 30) };
+    let (node, every_ms) = (NodeId::new(draw.random.random_range(0..nodes)), 40);
+    let span = Span::new(100, 100 + crashes * every_ms);
+    let crashes = crash(node, When::Every(every_ms, span), Some(5), Keep::Nothing);
+    schedule(draw, nodes, span.until_ms, REPAIR_MS, vec![ask(1, Who::Node(node), Ask::Next, values, 0), crashes.into()])
 }

@@ -6,7 +6,7 @@ use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Draw, Judge, Promise};
 use harness::processes::{self, Clients, Fact, Noted, evidence};
 use render::explain::plural;
-use sim::{EventId, Fault};
+use sim::{EventId, Fault, When};
 
 use super::contract::{Aim, Answer, Gossiping, IDLE_MESSAGES, IDLE_MS, REPAIR_MS, Request};
 use super::rules::{Everywhere, Once};
@@ -83,9 +83,21 @@ fn handed_in(seen: &History) -> impl Iterator<Item = (usize, &Noted<Gossiping>, 
     })
 }
 
+/// When the last fault was over, in milliseconds. A wrong wall clock is no fault, but no clock jumps after `heal_ms`.
+/// So a run with late jumps has a late `heal_ms`, and its faults say themselves when they end.
+fn last_fault_ms(seen: &History) -> u64 {
+    let end_ms = |fault: &Fault| match fault {
+        Fault::Jump { .. } | Fault::Offset { .. } => 0,
+        Fault::Crash { when: When::At(at_ms), back_after_ms, .. } => at_ms + back_after_ms.unwrap_or(0),
+        Fault::Lossy { span, .. } => span.until_ms,
+        _ => seen.run.heal_ms,
+    };
+    seen.faults.iter().map(end_ms).max().unwrap_or(0).min(seen.run.heal_ms)
+}
+
 /// When all values must be everywhere, and the nodes must be quiet, in milliseconds.
 fn settled_ms(seen: &History) -> u64 {
-    seen.due_ms(handed_in(seen).last().map_or(0, |(_, asked, _)| asked.at_ms()), REPAIR_MS)
+    handed_in(seen).last().map_or(0, |(_, asked, _)| asked.at_ms()).max(last_fault_ms(seen)) + REPAIR_MS
 }
 
 fn repaired(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -104,17 +116,18 @@ fn repaired(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// Checks the deadline of each value, also while newer values come. A node must deliver the value by then. If the node
 /// has crashed since the value was handed in, it is enough that its next answer has the value.
 fn repaired_in_time(seen: &History) -> Verdict {
+    let over_ms = last_fault_ms(seen);
     let (mut first, mut crashed, mut reads) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
     for (place, noted) in seen.facts.iter().enumerate() {
         match &noted.fact {
             Fact::Told(Answer::Delivered(value)) => drop(first.entry((noted.node, *value)).or_insert(noted.at_ms())),
-            Fact::Told(Answer::Values(values)) if noted.at_ms() > seen.run.heal_ms => reads.push((noted, values)),
+            Fact::Told(Answer::Values(values)) if noted.at_ms() > over_ms => reads.push((noted, values)),
             Fact::Crashed => drop(crashed.insert(noted.node, place)),
             _ => {}
         }
     }
     for (place, asked, value) in handed_in(seen) {
-        let (home, at_ms, due_ms) = (asked.node, asked.at_ms(), seen.due_ms(asked.at_ms(), REPAIR_MS));
+        let (home, at_ms, due_ms) = (asked.node, asked.at_ms(), asked.at_ms().max(over_ms) + REPAIR_MS);
         if !seen.up[home.index()] || first.get(&(home, value)) != Some(&at_ms) {
             continue;
         }

@@ -13,7 +13,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
-use super::extremes::{burst, crossed, deserted, handover, listener, outage, steady, stranded};
+use super::extremes::{burst, crash_loop, crossed, deserted, handover, listener, outage, restless, steady, stranded};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Gossiping>;
@@ -205,7 +205,10 @@ impl Trouble {
         entries.extend(last_ms.into_iter().map(|at_ms| ask(at_ms, Who::Everybody, Ask::Read, 1, 0)));
         entries.extend(faults.into_iter().map(Entry::Fault));
         let run = Run::with(nodes, heal_ms, end_ms, random.pick(&[Aim::Fast, Aim::Frugal]));
-        Schedule { setup: any_network(run, random), entries }
+        let setup = any_network(run, random);
+        let readers = if nodes <= 4 { Who::Everybody } else { Who::Node(any) };
+        entries.extend(random.random_bool(0.4).then(|| ask(heal_ms + 10, readers, Ask::Read, 20, 240)));
+        Schedule { setup, entries }
     }
 
     /// Small faults anywhere, duplicates of the first messages of the busy node, and one long fault.
@@ -321,6 +324,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 | 9 | 12 => long_cut(draw),
         16 | 17 => interrupted(draw),
+        11 => restless(draw),
         13 | 14 | 18..22 => outage(draw, false),
         22..26 => crossed(draw, false),
         _ => Trouble::NETWORK.draw(draw),
@@ -346,7 +350,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         5 => alone(draw, 80, REPAIR_MS),
         20 | 21 => overheard(draw),
         9..=11 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
-        22..42 => comeback(draw, false),
+        22..40 => comeback(draw, false),
+        40 | 41 => crash_loop(draw),
         42..46 | 74..84 => listener(draw),
         46..70 => comeback(draw, true),
         70..74 => outage(draw, true),

@@ -113,6 +113,14 @@ pub fn close_calls(nth: usize, worn: u64, random: &mut Random) -> Schedule {
     in_turns(&turns, silence_ms, [a, b, c], worn, random)
 }
 
+/// An acceptor or a proposer has to order two ballots whose rounds differ in their number of digits or bits.
+pub fn far_apart(nth: usize, random: &mut Random) -> Schedule {
+    let mut nodes = [0, 1, 2].map(NodeId::new);
+    nodes.shuffle(random);
+    let ([a, b, c], wasted) = (nodes, [[4, 17], [17, 4], [50, 135], [135, 50]][nth]);
+    in_turns(&[(b, c, wasted[0]), (a, c, wasted[1])], 0, nodes, 0, random)
+}
+
 /// Plays these turns among three nodes, with a silence before the last turn, and then asks the second node.
 /// A partner hears the ballots that a turn uses up only if there is no other turn. Then it tears its first record.
 fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, random: &mut Random) -> Schedule {
@@ -153,6 +161,27 @@ pub fn second_life(nth: usize) -> Schedule {
     in_hops(3, 70, first.into_iter().chain(second).chain([crash(node, 66, None), propose(third, 9, 71)]).collect())
 }
 
+/// A proposer decides and dies. Its partner never learns the decision, so the outcome depends on its acceptance. It
+/// hears many ballots that it can't answer, and restarts. It crashes between two writes, before and in the restart.
+pub fn interrupted(nth: usize, random: &mut Random) -> Schedule {
+    let [node, partner, third] = [0, 1, 2].map(|role| NodeId::new((role + nth) % 3));
+    let keep = [Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)][[0, 1, 2, 0, 1, 0][nth]];
+    // In the last schedule the third node retries for minutes, which makes the longest log.
+    let (ballots, wait_ms) =
+        [(70, 0), (70, 0), (70, 0), (260, 0), (260, 0), (1, LONGEST_RUN_MS - 2 * DECISION_MS)][nth];
+    let restart_ms = 50 + 3 * ballots + wait_ms;
+    let heal_ms = restart_ms + 10;
+    let mut entries = vec![partition(&[third], 0, 40), partition(&[node], 27, 40), crash(node, 36, None)];
+    entries.extend([one_way(&[partner], &[third], Span::new(40, heal_ms)).into(), crash(partner, restart_ms, Some(1))]);
+    entries.extend((1..ballots).map(|nth| crash(third, 38 + 3 * nth, Some(1))));
+    for when in [40, restart_ms].map(When::Halfway) {
+        entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep }.into());
+    }
+    let asks = (0..ballots).map(|nth| (40 + 3 * nth, third)).chain([(10, node), (heal_ms + 1, partner)]);
+    entries.extend(with_values(asks.collect(), random));
+    in_hops(3, heal_ms, entries)
+}
+
 /// A schedule in which every message takes exactly [`HOP_MS`].
 pub fn in_hops(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
     let mut schedule = schedule(nodes, heal_ms, entries);
@@ -183,6 +212,7 @@ pub fn echo(draw: &mut Draw) -> Schedule {
 /// An acceptance arrives during a later attempt of its proposer, which is one acceptance short of a majority. In the
 /// end a rival's value is chosen, because its ballot lies between the two. The checker can't know how long a proposer
 /// waits before it retries. So the proposer is paused until its retry is overdue, or it restarts and is asked again.
+/// From `nth` 8 on, the acceptance arrives in time for the first attempt, and must not count for the second either.
 pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
     let mut nodes: Vec<NodeId> = (0..[3, 5][nth % 2]).map(NodeId::new).collect();
     nodes.shuffle(random);
@@ -190,13 +220,13 @@ pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
     let (node, slow, rival) = (quorum[0], quorum[1], rivals[0]);
     // With the most restarts, the rounds of the two attempts are 256 apart.
     let (retry_ms, restarts) =
-        [(2_500, 0), (100, 1), (LONGEST_RUN_MS - DECISION_MS, 0), (1_000, 254 + nth as u64 % 2)][nth / 2];
-    let heal_ms = retry_ms + 6 * HOP_MS;
+        [(2_500, 0), (100, 1), (LONGEST_RUN_MS - DECISION_MS, 0), (1_000, 254 + nth as u64 % 2)][nth / 2 % 4];
+    let (heal_ms, by_ms) = (retry_ms + 6 * HOP_MS, if nth < 8 { retry_ms + 2 * HOP_MS + 2 - 40 } else { 0 });
     let faults = [
         one_way(quorum, rivals, Span::new(0, 26)),
         // Only one node of the quorum hears the rival. Among three nodes, that has to be the proposer.
         one_way(rivals, &quorum[usize::from(nodes.len() == 3)..2], Span::new(0, 29)),
-        Fault::SlowLink { from: slow, to: node, by_ms: retry_ms + 2 * HOP_MS + 2 - 40, span: Span::new(33, 40) },
+        Fault::SlowLink { from: slow, to: node, by_ms, span: Span::new(33, 40) },
         one_way(&[node], &[slow], Span::new(retry_ms + HOP_MS + 2, heal_ms)),
     ];
     let mut entries: Entries = faults.into_iter().map(Into::into).collect();
@@ -313,7 +343,7 @@ pub fn missed(draw: &mut Draw, is_long: bool) -> Schedule {
     let asked = nodes[usize::from(nth.is_multiple_of(4))];
     let mut asks = vec![(10, nodes[0]), (heal_ms + 1, asked)];
     // The last request must reach everybody, however many requests before it could not.
-    let earlier = if is_long { [2, MOST_REQUESTS - 2, 0, 0][nth % 4] } else { 0 };
+    let earlier = if is_long { [2, MOST_REQUESTS - 2, 1, 0][nth % 4] } else { 0 };
     asks.extend((0..earlier).map(|before| (heal_ms - 1 - 100 * before, asked)));
     if !is_long && nth % 4 == 3 {
         // Steady requests must not postpone the announcement.

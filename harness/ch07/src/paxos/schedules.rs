@@ -10,7 +10,8 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, Propose, Value};
-use super::general::{anything, ballots, close_calls, echo, in_hops, missed, old_acceptance, overtaken, second_life};
+use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
+use super::general::{missed, old_acceptance, overtaken, second_life};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -183,7 +184,7 @@ fn impatience(draw: &mut Draw, heal_ms: u64) -> Schedule {
 
 /// The only proposer gets no answers until `heal_ms`, so backoff and ballots have time to grow. In every second
 /// schedule the others hear its ballots. Then as many nodes as allowed die. With `restarts`, the node forgets its
-/// request, and the next request has to overcome its ballots.
+/// request, and the next request has to overcome its ballots. It goes to a node that has crashed as often as allowed.
 fn outage(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
     let nodes = some_nodes(draw);
     let (lonely, is_heard) = (nodes[0], draw.index.is_multiple_of(2));
@@ -194,6 +195,7 @@ fn outage(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
     if restarts {
         let next = if is_heard { lonely } else { nodes[1] };
         entries.extend([crash(lonely, heal_ms - 20, Some(10)), propose(next, 8, heal_ms + 10)]);
+        entries.extend((1..MOST_CRASHES).map(|before| crash(next, heal_ms - 20 - 2 * before, Some(1))));
     }
     schedule(nodes.len(), heal_ms, entries)
 }
@@ -293,6 +295,7 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         1..=5 => short(old_acceptance(draw.index as usize - 1, &mut draw.random)),
         97.. => short(old_acceptance(draw.index as usize - 92, &mut draw.random)),
         6..36 => turns(draw),
+        38 => short(old_acceptance(9, &mut draw.random)),
         39 => lasting(draw, 0),
         40..48 => short(echo(draw)),
         48..66 => short(overtaken(draw.index as usize - 48, &mut draw.random)),
@@ -351,6 +354,7 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => {}
         1..=4 => return long_ago(draw),
+        17..21 => return short(far_apart(draw.index as usize - 17, &mut draw.random)),
         21..28 => return short(close_calls(draw.index as usize + 37, 0, &mut draw.random)),
         28..58 => return short(used_disks(draw, draw.index as usize - 28)),
         // The ballots that matter no longer fit into a byte.
@@ -359,7 +363,8 @@ pub fn lives(draw: &mut Draw) -> Schedule {
         62..80 => return short(close_calls(draw.index as usize - 23, 0, &mut draw.random)),
         100..139 => return short(close_calls(draw.index as usize - 100, 0, &mut draw.random)),
         139.. => return short(used_disks(draw, draw.index as usize - 109)),
-        80..100 => return witnesses(draw),
+        80..94 => return witnesses(draw),
+        94..100 => return short(interrupted(draw.index as usize - 94, &mut draw.random)),
         _ => return rivalry(draw, &[Kind::Crash]),
     }
     let (node, when) = (NodeId::new(2), When::At(33));
@@ -388,10 +393,9 @@ fn witnesses(draw: &mut Draw) -> Schedule {
     let ((first, rest), second) = (nodes.split_at(majority), &nodes[nodes.len() - majority..]);
     let (decided_ms, value) = (150, [0, u32::MAX, 7][draw.index as usize % 3]);
     // A count of lives may wrap, and a log of lives may be compacted.
-    let many = [(84, 64), (88, 255), (92, 256), (96, MOST_CRASHES - 1)].into_iter().find(|(at, _)| *at == draw.index);
+    let many = [(84, 64), (88, 255), (92, 256), (93, MOST_CRASHES - 1)].into_iter().find(|(at, _)| *at == draw.index);
     let wait_ms = many.map_or(draw.random.pick(&[100, 100, 1_000, 20_000]), |_| 7_000);
-    // A log may be compacted only after hundreds of ballots.
-    let change_ms = decided_ms + if draw.index == 99 { LONGEST_RUN_MS - DECISION_MS } else { wait_ms };
+    let change_ms = decided_ms + wait_ms;
     let heal_ms = change_ms + 1_500;
     let mut entries = vec![
         propose(first[0], value, 10),
@@ -405,7 +409,9 @@ fn witnesses(draw: &mut Draw) -> Schedule {
         let crashes = many.map_or(draw.random.random_range(1..=3), |(_, crashes)| crashes);
         entries.extend((1..=crashes).map(|nth| crash(node, change_ms - 20 * nth, Some(5))));
     }
-    short(schedule(nodes.len(), heal_ms, entries))
+    // Mostly, only the proposer learns the decision. A decision on the disk would hide a lost acceptance.
+    entries.extend((!draw.index.is_multiple_of(5)).then(|| partition(&first[..1], 27, decided_ms)));
+    short(in_hops(nodes.len(), heal_ms, entries))
 }
 
 /// Long after a decision, with nothing to do in between, all nodes crash, and one is asked for another value.

@@ -134,6 +134,13 @@ pub struct Seen {
     pub subqueries: Vec<SubquerySeen>,
 }
 
+impl Seen {
+    /// The different queries that ran beside the main query, each with the regions that were down for it.
+    pub fn beside(&self) -> impl Iterator<Item = &(QuerySeen, BTreeSet<Region>)> {
+        self.others.iter().rev().take(self.starts_ms.len() - 1)
+    }
+}
+
 /// The query, as its caller saw it.
 #[derive(Clone, Debug)]
 pub struct QuerySeen {

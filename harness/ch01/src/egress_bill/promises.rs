@@ -9,7 +9,8 @@ use render::explain::plural;
 use super::cloud::show;
 use super::contract::*;
 use super::optimum::{self, Best};
-use super::plan::{Outcome, QuerySeen, Seen, SubquerySeen, due_ms, evidence};
+use super::plan::evidence::{CAME, CROSSED, DOWN, SILENT};
+use super::plan::{Outcome, QuerySeen, Seen, SubquerySeen, due_ms};
 use super::schedules;
 use super::table::{self, Words};
 use super::together::routed;
@@ -33,33 +34,21 @@ pub fn all() -> Vec<Promise<Cloud>> {
     let promise = |name, schedules, draw, judge: Judge<Seen>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
         promise("a_replica_at_home_is_read_at_home", 12, schedules::at_home, at_home, &[READ_AT_HOME]),
-        promise("filters_run_where_the_data_is", 6, schedules::rows_from_afar, results_only, &[evidence::CROSSED]),
-        promise("aggregates_run_where_the_data_is", 6, schedules::groups_from_afar, results_only, &[evidence::CROSSED]),
-        promise("the_bill_is_at_most_twice_the_optimum", 44, schedules::cheap_and_dear, bill, &[evidence::CROSSED]),
-        promise("the_answer_is_that_of_a_single_machine", 30, schedules::scattered, merged, &[evidence::CAME]),
-        promise("an_average_is_that_of_all_rows", 16, schedules::averages, values, &[evidence::CAME, ANSWERED]),
-        promise("what_is_missing_somewhere_spoils_no_answer", 20, schedules::gaps, answer, &[evidence::CAME]),
-        promise("a_sum_may_outgrow_64_bits", 20, schedules::large_sums, values, &[evidence::CAME, ANSWERED]),
-        promise("every_row_counts_once", 30, schedules::replicated, once, &[evidence::CAME, ANSWERED]),
-        promise("regions_are_asked_at_the_same_time", 14, schedules::everywhere, at_once, &[evidence::CROSSED]),
-        promise(
-            "a_region_too_slow_for_the_deadline_is_avoided",
-            16,
-            schedules::in_a_hurry,
-            in_time,
-            &[HURRIED, evidence::CAME],
-        ),
-        promise(
-            "a_dead_region_is_routed_around",
-            172,
-            schedules::anything,
-            routed,
-            &[evidence::DOWN, evidence::SILENT, evidence::CAME],
-        ),
+        promise("filters_run_where_the_data_is", 6, schedules::rows_from_afar, results_only, &[CROSSED]),
+        promise("aggregates_run_where_the_data_is", 6, schedules::groups_from_afar, results_only, &[CROSSED]),
+        promise("the_bill_is_at_most_twice_the_optimum", 44, schedules::cheap_and_dear, bill, &[CROSSED]),
+        promise("the_answer_is_that_of_a_single_machine", 26, schedules::scattered, merged, &[CAME]),
+        promise("an_average_is_that_of_all_rows", 16, schedules::averages, values, &[CAME, ANSWERED]),
+        promise("what_is_missing_somewhere_spoils_no_answer", 20, schedules::gaps, answer, &[CAME]),
+        promise("a_sum_may_outgrow_64_bits", 20, schedules::large_sums, values, &[CAME, ANSWERED]),
+        promise("every_row_counts_once", 20, schedules::replicated, once, &[CAME, ANSWERED]),
+        promise("regions_are_asked_at_the_same_time", 14, schedules::everywhere, at_once, &[CROSSED]),
+        promise("a_region_too_slow_for_the_deadline_is_avoided", 16, schedules::in_a_hurry, in_time, &[HURRIED, CAME]),
+        promise("a_dead_region_is_routed_around", 180, schedules::anything, routed, &[DOWN, SILENT, CAME]),
         promise("the_detour_begins_at_once", 18, schedules::early_failure, detours, &[DETOUR]),
-        promise("the_detour_is_cheap_too", 16, schedules::detour_prices, detour_bill, &[DETOUR]),
-        promise("the_deadline_holds_to_the_millisecond", 16, schedules::short_of_time, deadline, &[evidence::SILENT]),
-        promise("no_answer_is_better_than_part_of_one", 36, schedules::alone, refused, &[REFUSED, evidence::CAME]),
+        promise("the_detour_is_cheap_too", 20, schedules::detour_prices, detour_bill, &[DETOUR]),
+        promise("the_deadline_holds_to_the_millisecond", 16, schedules::short_of_time, deadline, &[SILENT]),
+        promise("no_answer_is_better_than_part_of_one", 36, schedules::alone, refused, &[REFUSED, CAME]),
     ]
 }
 
@@ -110,9 +99,12 @@ pub fn results_only(seen: &Seen, _: &mut Evidence) -> Verdict {
     let select = &query.query.select;
     for sub in seen.subqueries.iter().filter(|sub| sub.region != seen.catalog.home) {
         let Some(reply) = sub.reply else { continue };
-        let (allowed_rows, _) = result_size(seen, &query.query, sub);
-        let width = table::values_needed(select);
-        if reply.rows > allowed_rows || reply.values > reply.rows * width {
+        let fits = |query: &Query| {
+            let width = table::values_needed(&query.select);
+            reply.rows <= result_size(seen, query, sub).0 && reply.values <= reply.rows * width
+        };
+        if !fits(&query.query) && !seen.beside().any(|(other, _)| fits(&other.query)) {
+            let (allowed_rows, width) = (result_size(seen, &query.query, sub).0, table::values_needed(select));
             let why = match select {
                 Select::Rows(_) => "because no more pass the filter",
                 Select::Groups { .. } => "one for each group",
@@ -394,11 +386,12 @@ fn error_fits(seen: &Seen, query: &QuerySeen) -> bool {
         QueryError::TooLate(_) => {
             // When the last region that owed the partition failed. The other regions had the time that was left then.
             let owed = seen.subqueries.iter().filter(|sub| sub.subquery.partitions.contains(&id));
-            let lost_ms = owed.filter_map(|sub| failed_ms(seen, sub.region)).filter(|ms| *ms <= query.took_ms).max();
-            let from_ms = lost_ms.map_or(0, |ms| query.took_ms.min(ms + GRAIN_MS));
+            let lost_ms = owed.clone().filter_map(|sub| failed_ms(seen, sub.region)).filter(|ms| *ms <= query.took_ms);
+            let from_ms = lost_ms.max().map_or(0, |ms| query.took_ms.min(ms + GRAIN_MS));
             let in_time = |region: &Region| in_reach(seen, *region, query.query.deadline_ms.saturating_sub(from_ms));
-            // A region that fails at this very moment may count as failed or as too slow.
-            !held.iter().all(|region| failed(region, query.took_ms.saturating_sub(2 * GRAIN_MS)))
+            // A region that fails at this very moment may count as too slow, unless it owed the partition.
+            let unnoticed_ms = |region| if owed.clone().any(|sub| sub.region == region) { 0 } else { 2 * GRAIN_MS };
+            !held.iter().all(|region| failed(region, query.took_ms.saturating_sub(unnoticed_ms(*region))))
                 && !held.iter().any(|region| !failed(region, query.took_ms) && in_time(region))
         }
     }

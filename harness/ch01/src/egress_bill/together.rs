@@ -17,23 +17,19 @@ pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     }
     let Some(query) = &seen.query else { return Ok(()) };
     from_outside(seen, query, &seen.dead)?;
-    at_once(seen, counts)?;
-    // With several queries at the same time, a subquery could belong to any of them.
-    if seen.starts_ms.len() > 1 {
-        shared_bill(seen, query)?;
-        let home_ms = seen.catalog.answers_within_ms[&seen.catalog.home];
-        let home_will_do = seen.others.iter().all(|(other, _)| other.query.deadline_ms >= home_ms);
-        return if home_will_do && !seen.dead.contains(&seen.catalog.home) { at_home(seen, counts) } else { Ok(()) };
-    }
+    [at_once, eligible, results_only].iter().try_for_each(|rule| rule(seen, counts))?;
     let bill = if seen.subqueries.iter().any(|sub| sub.failed_ms.is_some()) { detour_bill } else { bill };
-    // Callers of the same query may learn of a failure at different times.
-    if seen.callers > 1 {
-        return [results_only, bill].iter().try_for_each(|rule| rule(seen, counts));
+    // With several callers, a subquery could belong to any of them, and they may learn of a failure at different times.
+    if seen.callers > 1 || seen.starts_ms.len() > 1 {
+        if seen.starts_ms.len() > 1 { shared_bill(seen, query) } else { bill(seen, counts) }?;
+        let home_ms = seen.catalog.answers_within_ms[&seen.catalog.home];
+        let home_will_do = seen.beside().all(|(other, _)| other.query.deadline_ms >= home_ms);
+        return if home_will_do && !seen.dead.contains(&seen.catalog.home) { at_home(seen, counts) } else { Ok(()) };
     }
     if matches!(query.outcome, Outcome::Returned(Err(_))) {
         refused(seen, counts)?;
     }
-    [eligible, at_home, results_only, detours, bill].iter().try_for_each(|rule| rule(seen, counts))
+    [at_home, detours, bill].iter().try_for_each(|rule| rule(seen, counts))
 }
 
 /// Checks that queries that run at the same time cost no more than the sum of their bounds.
@@ -43,13 +39,13 @@ fn shared_bill(seen: &Seen, main: &QuerySeen) -> Verdict {
     // It is not known which query saw which failure, so each bound assumes the latest possible failures.
     let lost_ms = GRAIN_MS + seen.dead.iter().map(|region| within_ms(region) + GRAIN_MS).sum::<u64>();
     let (factor, lost_ms) = if failed { (FACTOR_AFTER_FAILURE, lost_ms) } else { (FACTOR, 0) };
-    let bound = |QuerySeen { query, .. }: &QuerySeen| {
-        let usable = |region| !seen.dead.contains(&region) && lost_ms + within_ms(&region) <= query.deadline_ms;
+    let bound = |(QuerySeen { query, .. }, dead): (&QuerySeen, &BTreeSet<Region>)| {
+        let usable = |region| !dead.contains(&region) && lost_ms + within_ms(&region) <= query.deadline_ms;
         Some(factor * optimum::best(seen, query, usable)?.picodollars)
     };
-    let beside = seen.others.iter().rev().take(seen.starts_ms.len() - 1).map(|(other, _)| other);
+    let queries = seen.beside().map(|(other, dead)| (other, dead)).chain([(main, &seen.dead)]);
     let cost: u64 = seen.subqueries.iter().filter_map(|sub| Some(sub.reply?.picodollars)).sum();
-    let Some(most) = beside.chain([main]).map(bound).sum::<Option<u64>>().filter(|most| cost > *most) else {
+    let Some(most) = queries.map(bound).sum::<Option<u64>>().filter(|most| cost > *most) else {
         return Ok(());
     };
     let happened = format!("{} queries that ran together cost {cost} p$", seen.starts_ms.len());
@@ -66,7 +62,11 @@ fn from_outside(seen: &Seen, query: &QuerySeen, dead: &BTreeSet<Region>) -> Verd
         let lost_ms: u64 = held.intersection(dead).map(|region| within_ms(region) + GRAIN_MS).sum();
         // The first subquery may have been sent late, too.
         let too_slow = |region| lost_ms + lost_ms.min(GRAIN_MS) + within_ms(region) > query.query.deadline_ms;
-        held.is_subset(dead) || error == QueryError::TooLate(id) && held.difference(dead).all(too_slow)
+        if error == QueryError::TooLate(id) {
+            return held.iter().any(too_slow) && held.difference(dead).all(too_slow);
+        }
+        // A region that is too slow to be asked cannot fail.
+        held.is_subset(dead) && held.iter().all(|region| within_ms(region) <= query.query.deadline_ms)
     };
     if !matches!(query.outcome, Outcome::Returned(Err(error)) if explained(error)) {
         answered(seen, query)?;
@@ -77,11 +77,15 @@ fn from_outside(seen: &Seen, query: &QuerySeen, dead: &BTreeSet<Region>) -> Verd
 /// Checks that each subquery goes to a region that holds the partitions, has not failed, and answers in time.
 fn eligible(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some(query) = &seen.query else { return Ok(()) };
+    let alone = seen.callers == 1 && seen.starts_ms.len() == 1;
+    let last_start_ms = seen.starts_ms.iter().copied().max().unwrap_or(0);
+    let ends_ms = seen.beside().map(|(other, _)| other.query.deadline_ms.saturating_add(last_start_ms));
+    let deadline_ms = ends_ms.fold(query.query.deadline_ms, u64::max);
     for sub in &seen.subqueries {
         let (region, ids) = (sub.region, &sub.subquery.partitions);
         let within_ms = seen.catalog.answers_within_ms[&region];
         // A planner may not have noticed a failure of this very moment, unless it reacts to that failure.
-        let failed = seen.subqueries.iter().filter(|other| other.region == region).find_map(|other| {
+        let failed = seen.subqueries.iter().filter(|other| alone && other.region == region).find_map(|other| {
             let retry = other.subquery.partitions.iter().any(|id| ids.contains(id));
             other.failed_ms.filter(|ms| *ms + GRAIN_MS < sub.at_ms || retry && *ms <= sub.at_ms)
         });
@@ -89,13 +93,14 @@ fn eligible(seen: &Seen, _: &mut Evidence) -> Verdict {
         let why = match (failed, missing) {
             (Some(ms), _) => format!("it had failed at {ms} ms"),
             (_, Some(id)) => format!("it has no replica of partition {}", id.0),
-            _ if sub.at_ms + within_ms > query.query.deadline_ms => format!("it may take {within_ms} ms"),
+            _ if !seen.catalog.replicas.values().any(|held| held.contains(&region)) => "it has no replica".to_owned(),
+            _ if sub.at_ms + within_ms > deadline_ms => format!("it may take {within_ms} ms"),
             _ => continue,
         };
         let breach = Breach::new(
             format!("{region} was asked at {} ms, although {why}", sub.at_ms),
             "a region that holds a replica, has not failed in this query and answers within the time that is left",
-            format!("{region} was asked for {}; the deadline was at {} ms", show(ids), query.query.deadline_ms),
+            format!("{region} was asked for {}; the deadline was at {deadline_ms} ms", show(ids)),
         );
         return Err(breach.at(query.ended));
     }

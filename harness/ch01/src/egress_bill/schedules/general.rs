@@ -17,14 +17,15 @@ const AGES_MS: [u64; 5] = [(1 << 31) / 1_000, (1 << 32) / 1_000, (1 << 31) - 1, 
 /// Any run within the limits. The expensive extremes come by index, so that every seed has the same number of them.
 pub fn anything(draw: &mut Draw) -> Schedule {
     match draw.index % 36 {
-        _ if draw.index % 172 >= 170 => return sieve(draw),
-        _ if draw.index % 172 >= 162 => return other_deadline(draw),
+        _ if draw.index % 180 >= 172 => return other_luck(draw),
+        _ if draw.index % 180 >= 170 => return sieve(draw),
+        _ if draw.index % 180 >= 162 => return other_deadline(draw),
         4 | 22 => return blip(draw),
         8 | 10 | 26 | 28 => return last_resort(draw),
         14 => return twins(draw),
         17 | 35 => return stranded(draw),
         _ if draw.index % 54 == 33 => return costly_detour(draw),
-        _ if draw.index % 43 == 20 && draw.index % 172 != 63 => return outage(draw),
+        _ if draw.index % 43 == 20 && draw.index % 180 != 63 => return outage(draw),
         _ => {}
     }
     let (empty, quick) = (draw.index % 18 == 15, draw.index.is_multiple_of(4));
@@ -113,9 +114,9 @@ fn costly_detour(draw: &mut Draw) -> Schedule {
 }
 
 /// Home fails, then the cheap region. The last region has just enough time or just too little, or all regions are as
-/// slow as they may be.
+/// slow as they may be. Sometimes the last region fails too, exactly at the deadline.
 fn last_resort(draw: &mut Draw) -> Schedule {
-    let (round, mut world) = (draw.index / 9, regions(draw));
+    let (round, doomed, mut world) = (draw.index / 9, draw.index / 9 % 12 == 2, regions(draw));
     let (slow, large, all) = (round % 3 == 0, round % 9 == 1, [world.home, world.cheap, world.dear]);
     world.setup.answers_within_ms.values_mut().filter(|_| slow).for_each(|ms| *ms = 60_000);
     table(&mut world, &[&all], large);
@@ -128,7 +129,9 @@ fn last_resort(draw: &mut Draw) -> Schedule {
     let Query { filter, select, .. } = query(&mut world);
     // Every needless reply shows in the bill if the result is a single row.
     let select = if large { Select::Groups { by: None, of: vec![Count] } } else { select };
-    let deadline_ms = needed_ms - 1 + if large { 4 } else { world.random.pick(&[1, 1, 0, 3]) };
+    let spare_ms = if large { 4 } else { world.random.pick(&[1, 1, 0, 3]) };
+    let deadline_ms = if doomed { needed_ms } else { needed_ms - 1 + spare_ms };
+    world.entries.extend(doomed.then_some(Entry::Faulty(world.dear, Fault::Silent)));
     world.ask(filter, select, if slow && round % 2 == 0 { u64::MAX } else { deadline_ms })
 }
 
@@ -167,6 +170,44 @@ fn other_deadline(draw: &mut Draw) -> Schedule {
     let beside = Entry::Beside { query: Query { select: Select::Rows(Vec::new()), ..query.clone() }, after_ms: 2 };
     world.entries.push(if at_once { beside } else { Entry::Earlier { query, times: 1, down, quick: false } });
     world.ask(Vec::new(), Select::Rows(COLUMNS.to_vec()), asked_ms)
+}
+
+/// Two queries have the same deadline, but a region fails in only one of them, or fails later in one of them.
+fn other_luck(draw: &mut Draw) -> Schedule {
+    let (kind, silent, mut world) = (draw.index / 2 % 4, draw.index % 2 == 1, World::new(draw));
+    let all = [world.home, world.cheap, world.dear];
+    let held = [&all[..], &all, &all[1..], &all[1..2]][kind as usize];
+    world.partitions(4..=5, held);
+    let (region, within_ms) = (held[0], world.within_ms(held[0]));
+    // With this deadline, the cheap region is in time after an error from home, but not after its silence.
+    let deadline_ms = if kind == 0 { within_ms + world.within_ms(world.cheap) - 1 } else { 200_000 };
+    let query = Query { filter: Vec::new(), select: Select::Rows(COLUMNS.to_vec()), deadline_ms };
+    // Queries that run together share a bill, so the query with the detour has a small answer.
+    let select = if matches!(kind, 1 | 2) { Select::Rows(Vec::new()) } else { query.select.clone() };
+    let after_ms = if kind == 3 { QUICK_MS } else { within_ms + 2 };
+    world.entries.extend(if kind == 0 {
+        let fault = if silent { Fault::Silent } else { Fault::RefusesAfter(QUICK_MS) };
+        [Entry::Earlier { query, times: 1, down: Some((region, !silent)), quick: false }, Entry::Faulty(region, fault)]
+    } else {
+        [Entry::Faulty(region, Fault::DownUntil { ms: QUICK_MS, silent }), Entry::Beside { query, after_ms }]
+    });
+    world.ask(Vec::new(), select, deadline_ms)
+}
+
+/// The faster region costs just over `factor` times as much as the other, at the lowest or the highest prices.
+pub fn close_prices(draw: &mut Draw, factor: u64, detour: bool) -> Schedule {
+    let low = if draw.index & 1 == 0 { 1 } else { 10_000_000_000 / factor - 1 };
+    let (swapped, mut world) = (draw.index & 2 == 0, World::new(draw));
+    // A planner that sees a tie may take the first region or the last.
+    let (a, b) = (world.cheap, world.dear);
+    let (cheap, dear) = if swapped == (a < b) { (b, a) } else { (a, b) };
+    world.setup.answers_within_ms.extend([(cheap, 200), (dear, 20)]);
+    for price in &mut world.setup.prices {
+        price.picodollars = if price.from == dear { factor * low + 1 } else { low };
+    }
+    world.partitions(1..=2, &[world.home, cheap, dear][usize::from(!detour)..]);
+    world.entries.extend(detour.then_some(Entry::Faulty(world.home, Fault::Refuses)));
+    world.ask_anything(200_000)
 }
 
 /// Every comparison with every extreme value, alone and in pairs. Then ten conditions, none of which can be left out.

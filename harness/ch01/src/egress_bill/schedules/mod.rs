@@ -11,6 +11,7 @@ use sim::{Pick, Random};
 use super::cloud::Fault;
 use super::contract::*;
 use super::plan::{Entry, Setup};
+use super::promises::{FACTOR, FACTOR_AFTER_FAILURE};
 use super::table::Stored;
 
 pub use general::{alone, anything};
@@ -65,8 +66,10 @@ fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
 /// only one replica, many callers ask, or an earlier query had a tight deadline.
 /// Later schedules come from the general generator.
 pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
-    if draw.index >= 14 {
-        return general::shopping(draw);
+    match draw.index {
+        0..14 => {}
+        40..44 => return general::close_prices(draw, FACTOR, false),
+        _ => return general::shopping(draw),
     }
     let (many, crowded, mut world) = (draw.index == 7, draw.index == 13, World::new(draw));
     let (cheap, dear) = (world.cheap, world.dear);
@@ -301,10 +304,12 @@ pub fn early_failure(draw: &mut Draw) -> Schedule {
 }
 
 /// Any single query with faults. In every third schedule, home fails before or after the expensive region has sent a
-/// small reply, and the cheap region could send much more.
+/// small reply, and the cheap region could send much more. The last schedules have prices that are close.
 pub fn detour_prices(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 != 2 {
-        return alone(draw);
+    match draw.index {
+        16..20 => return general::close_prices(draw, FACTOR_AFTER_FAILURE, true),
+        index if index % 3 != 2 => return alone(draw),
+        _ => {}
     }
     let home_ms = if draw.index % 9 == 5 { 8 } else { 300 };
     let mut world = World::new(draw);

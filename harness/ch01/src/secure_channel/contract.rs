@@ -11,8 +11,9 @@ use serde::{Deserialize, Serialize};
 /// One end of an authenticated, encrypted channel over a wire that anybody may read and change.
 ///
 /// It speaks TLS 1.3 and nothing older. Inside it, each message is preceded by its length: four bytes, most significant
-/// first. Nothing else is sent as application data. The other end may update its keys after any message. A server may
-/// accept only the group `secp256r1`, and ask for a second hello. The defaults of rustls support both.
+/// first. Nothing else is sent as application data. The other end may update its keys after any message. It may
+/// support only the group `secp256r1` and the cipher suite `TLS_AES_128_GCM_SHA256`. A server may ask for a second
+/// hello, and a client need not send the server's name. The defaults of rustls support all of this.
 ///
 /// # What is promised
 ///
@@ -34,14 +35,14 @@ use serde::{Deserialize, Serialize};
 /// - **A clean end.** [`close`](Self::close) says goodbye (`close_notify`) and finishes the wire, without waiting for
 ///   an answer. Messages that the other end still sends can be received. `receive` returns `None` only after the other
 ///   end's goodbye, and only if the goodbye does not come in the middle of a message. A stream that just ends is
-///   [`ChannelError::Truncated`].
+///   [`ChannelError::Truncated`]. Bytes after the goodbye are ignored, or make `receive` fail.
 /// - **No silent end.** Once `open` or `receive` has failed, every later call fails, too. The other end gets the TLS
 ///   alert for the failure, if TLS has one, and the end of the stream. If TLS has none, a goodbye may come instead.
 ///   This holds even if the channel is dropped at once. Messages that came before the failure may be received first, or
 ///   be lost.
 ///
 /// `open` and `receive` return within 10 ms of the last byte that they need. A failure is reported to the other end
-/// within 10 ms.
+/// within 10 ms. Messages that were already passed to `send` may be sent first.
 ///
 /// In TLS 1.3, a client's `open` may succeed before the server has checked the client's certificate. If the server
 /// refuses the certificate, `receive` fails.
@@ -53,7 +54,8 @@ use serde::{Deserialize, Serialize};
 /// The handshake timeout is 0 to 100,000,000 ms. A session may be silent for about that long, and a message may stop
 /// halfway for a tenth of that time. A TLS record arrives in at most 2,000 pieces. An end trusts at most two
 /// authorities, and a chain has at most two certificates. A certificate with wrong dates expired at least 10 s ago, or
-/// becomes valid in about 50 s. A server's name is never an IP address.
+/// becomes valid in about 50 s. A server's name is never an IP address, and no certificate has a wildcard. An announced
+/// length is at most 20,000,000 bytes, unless it is beyond the limit.
 #[async_trait]
 pub trait SecureChannel: Send + Sync + 'static {
     /// The client's end of a channel to the server of that name.

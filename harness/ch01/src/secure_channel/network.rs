@@ -185,6 +185,14 @@ impl Network {
                 bytes.extend_from_within(..);
                 self.enqueue(side, bytes, Some(message), 0);
             }
+            Some(Tamper::Forge) => {
+                note(&format!("sends a goodbye in plain text instead of: {label}"));
+                self.enqueue(side, vec![21, 3, 3, 0, 2, 1, 0], Some(message), 0);
+            }
+            Some(Tamper::Junk) => {
+                note(&format!("adds junk after: {label}"));
+                self.enqueue(side, [bytes, vec![0; 20_000]].concat(), Some(message), 0);
+            }
             Some(Tamper::Lose) => {
                 self.stage.lost(self.middle, message, "the attacker removes it");
             }

@@ -123,7 +123,7 @@ impl Part {
                 Entry::Poses { what: Pose::OtherName { asked }, .. } => server_name = asked,
                 Entry::Poses { what: Pose::ExpiredIssuer, .. } => credentials.authorities.push(renewed_authority()),
                 Entry::UpdatesKeys { who } if who == side => manner.updates_keys = true,
-                Entry::SecondHello => manner.one_group = true,
+                Entry::Bare { who } if who == side => manner.bare = true,
                 Entry::ShortChains => {
                     (manner.short_chain, credentials.authorities) = (true, credentials.chain.split_off(1))
                 }
@@ -178,7 +178,10 @@ impl Part {
         let limits = self.setup.limits;
         let credentials = self.credentials.clone();
         let channel = match (self.manner.pose, &self.config, self.side) {
-            (Some(pose @ (Pose::PlainText | Pose::Silent | Pose::Dribbles | Pose::Stalls { .. })), ..) => {
+            (
+                Some(pose @ (Pose::PlainText | Pose::Silent | Pose::Dribbles | Pose::Floods | Pose::Stalls { .. })),
+                ..,
+            ) => {
                 let _ = timeout(self.patience_until(), rude(self.side, pose, limits, wire)).await;
                 return SideSeen::default();
             }

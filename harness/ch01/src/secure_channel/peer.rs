@@ -9,8 +9,9 @@ use std::{io::Read, io::Write};
 use async_trait::async_trait;
 use harness::stage::{sleep, timeout};
 use rustls::client::ResolvesClientCert;
+use rustls::crypto::CryptoProvider;
 use rustls::crypto::ring::sign::any_supported_type;
-use rustls::crypto::ring::{default_provider, kx_group};
+use rustls::crypto::ring::{cipher_suite, default_provider, kx_group};
 use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer, ServerName};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
 use rustls::sign::{CertifiedKey, SigningKey, SingleCertAndKey};
@@ -31,8 +32,8 @@ pub struct Manner {
     pub apart_bytes: usize,
     /// Whether this end updates its keys after each message.
     pub updates_keys: bool,
-    /// Whether this end, a server, accepts only the group that TLS 1.3 requires of everybody.
-    pub one_group: bool,
+    /// Whether this end has only the group and the cipher suite that TLS 1.3 requires, and sends no server name.
+    pub bare: bool,
     /// Whether this end trusts the issuer directly, and shows only its own certificate.
     pub short_chain: bool,
     /// Whether this end trusts only the strangers' authority.
@@ -224,8 +225,11 @@ impl SecureChannel for Peer {
             _ => u32::try_from(message.len()).expect("messages are far below 4 GiB"),
         };
         let mut content = [&length.to_be_bytes(), &message[..]].concat();
-        if let Some(Pose::StopsAfter { bytes }) = pose {
-            content.truncate(bytes);
+        match pose {
+            Some(Pose::StopsAfter { bytes }) => content.truncate(bytes),
+            // Otherwise an end that returns the part that has arrived would seem to return the right message.
+            Some(Pose::Boasts { bytes }) if bytes as usize <= self.limits.max_message_bytes => _ = content.pop(),
+            _ => {}
         }
         let gathered = self.session().gather(content, together);
         let Some(content) = gathered else { return Ok(()) };
@@ -278,9 +282,9 @@ fn shown(side: Side, manner: Manner) -> Arc<SingleCertAndKey> {
     match manner.pose {
         Some(Pose::Impostor) => key = strange.credentials().key,
         Some(Pose::Forged) => *chain[0].last_mut().expect("it ends with its signature") ^= 1,
-        _ if manner.short_chain => chain.truncate(1),
         _ => {}
     }
+    chain.truncate(if manner.short_chain { 1 } else { 2 });
     let chain = chain.into_iter().map(CertificateDer::from).collect();
     Arc::new(CertifiedKey::new(chain, signing_key(key)).into())
 }
@@ -375,23 +379,33 @@ impl Config {
     }
 }
 
+/// The groups and cipher suites of such an end.
+fn provider(manner: Manner) -> Arc<CryptoProvider> {
+    let mut provider = default_provider();
+    if manner.bare {
+        provider.kx_groups = vec![kx_group::SECP256R1];
+        provider.cipher_suites.retain(|it| it.tls13().is_none() || *it == cipher_suite::TLS13_AES_128_GCM_SHA256);
+    }
+    Arc::new(provider)
+}
+
 fn client(manner: Manner) -> ClientConfig {
-    let config =
-        ClientConfig::builder_with_protocol_versions(versions(manner.pose)).with_root_certificates(authorities(manner));
-    match manner {
+    let config = ClientConfig::builder_with_provider(provider(manner))
+        .with_protocol_versions(versions(manner.pose))
+        .expect("ring supports both versions")
+        .with_root_certificates(authorities(manner));
+    let mut config = match manner {
         Manner { pose: Some(Pose::Nameless), .. } => config.with_no_client_auth(),
         Manner { returns: true, .. } => config.with_client_cert_resolver(Returning::new(Side::Client, manner)),
         _ => config.with_client_cert_resolver(shown(Side::Client, manner)),
-    }
+    };
+    config.enable_sni = !manner.bare;
+    config
 }
 
 fn server(manner: Manner) -> ServerConfig {
     let verifier = WebPkiClientVerifier::builder(authorities(manner)).build().expect("there is an authority");
-    let mut provider = default_provider();
-    if manner.one_group {
-        provider.kx_groups = vec![kx_group::SECP256R1];
-    }
-    let config = ServerConfig::builder_with_provider(Arc::new(provider))
+    let config = ServerConfig::builder_with_provider(provider(manner))
         .with_protocol_versions(versions(manner.pose))
         .expect("ring supports both versions")
         .with_client_cert_verifier(verifier);
@@ -400,7 +414,7 @@ fn server(manner: Manner) -> ServerConfig {
     }
     let mut config = config.with_cert_resolver(shown(Side::Server, manner));
     // A server need not send any tickets, so a client can't wait for them.
-    config.send_tls13_tickets = 0;
+    config.send_tls13_tickets = if manner.updates_keys { 4 } else { 0 };
     config
 }
 
@@ -424,6 +438,12 @@ pub async fn rude(side: Side, pose: Pose, limits: Limits, wire: Arc<dyn Wire>) {
             wire.send(PLAIN_MESSAGE.to_vec()).await;
         }
         (Pose::Dribbles, _) => dribble(&*wire).await,
+        (Pose::Floods, _) => {
+            let mut hello = vec![if side == Side::Client { 1 } else { 2 }, 0, 0xff, 0xff];
+            hello.resize(5 << 14, 0);
+            let records = Vec::from_iter(hello.chunks(1 << 14).flat_map(|part| [&[22, 3, 3, 0x40, 0], part]));
+            wire.send(records.concat()).await;
+        }
         (Pose::Stalls { tenths }, _) => {
             let late = sleep(Duration::from_millis(limits.handshake_timeout_ms * tenths / 10));
             let ((), hello) = tokio::join!(late, hello(side, &*wire));

@@ -106,8 +106,8 @@ pub enum Entry {
     SealsApart { from: Side, bytes: usize },
     /// A harness end updates its keys after each message, in a record without application data.
     UpdatesKeys { who: Side },
-    /// The harness's server accepts only a group that clients do not try first, so it asks for a second hello.
-    SecondHello,
+    /// A harness end uses only what TLS 1.3 requires. Clients do not try that group first, so a server asks again.
+    Bare { who: Side },
     /// The network is slow to accept bytes.
     Slow { from: Side },
     /// A receive is given up and called again some time later, over and over.
@@ -166,6 +166,8 @@ pub enum Pose {
     Silent,
     /// The end sends one byte now and then, of a handshake that never completes.
     Dribbles,
+    /// The end sends a hello that is longer than the buffer of rustls.
+    Floods,
     /// The end sends its hello after `tenths` tenths of the handshake timeout, and nothing after that.
     Stalls { tenths: u64 },
     /// The end announces a length of `bytes` for its last message, but the message is shorter.
@@ -196,6 +198,10 @@ pub enum Tamper {
     Cut { per_mille: u32 },
     /// The bytes never arrive.
     Lose,
+    /// The bytes are replaced by a goodbye in plain text.
+    Forge,
+    /// Junk follows in the same piece, more than rustls reads at once.
+    Junk,
     /// The second half of the bytes is delayed by `for_ms`.
     Halt { for_ms: u64 },
 }
@@ -216,10 +222,7 @@ impl fmt::Display for Entry {
                 write!(out, "the {who} sends {count} messages of 0 to 12 bytes, one after another, from {at_ms} ms on")
             }
             Entry::Gathers { who, at_ms, count } => {
-                write!(
-                    out,
-                    "the {who} sends {count} messages of 0 to 12 bytes at {at_ms} ms, in as few TLS records as they fit into"
-                )
+                write!(out, "the {who} sends {count} messages of 0 to 12 bytes at {at_ms} ms, in few TLS records")
             }
             Entry::Poses { who, what } => write!(out, "the {who} {what}"),
             Entry::Vouched { who } => {
@@ -251,6 +254,8 @@ impl fmt::Display for Entry {
                     Tamper::Cut { per_mille: 1000 } => write!(out, "the stream is truncated after {what}"),
                     Tamper::Cut { .. } => write!(out, "the stream is truncated in the middle of {what}"),
                     Tamper::Lose => write!(out, "{what} is taken off the wire"),
+                    Tamper::Forge => write!(out, "{what} is replaced by a goodbye in plain text"),
+                    Tamper::Junk => write!(out, "{what} is followed by junk"),
                     Tamper::Halt { for_ms } => write!(out, "the second half of {what} comes {for_ms} ms later"),
                 }
             }
@@ -264,13 +269,13 @@ impl fmt::Display for Entry {
                 write!(out, "what the {from} sends from {from_ms} ms to {to_ms} ms arrives in one piece, after that")
             }
             Entry::SealsApart { from, bytes } => {
-                write!(
-                    out,
-                    "the {from} puts the first {bytes} bytes of each length and message into a TLS record of their own"
-                )
+                write!(out, "the {from} starts a new TLS record after {bytes} bytes of each length and message")
             }
             Entry::UpdatesKeys { who } => write!(out, "the {who} updates its keys after each message"),
-            Entry::SecondHello => write!(out, "the server accepts only secp256r1, and may ask for a second hello"),
+            Entry::Bare { who } => {
+                let also = if *who == Side::Server { "may ask for a second hello" } else { "sends no server name" };
+                write!(out, "the {who} supports only secp256r1 and TLS_AES_128_GCM_SHA256, and {also}")
+            }
             Entry::Slow { from } => {
                 write!(out, "the network needs up to {MOMENT_MS} ms to accept bytes from the {from}")
             }
@@ -278,21 +283,13 @@ impl fmt::Display for Entry {
                 write!(out, "the {who} gives up each receive after {every_ms} ms, and calls it again")
             }
             Entry::Impatient { who, every_ms, rests_ms } => {
-                write!(
-                    out,
-                    "the {who} gives up each receive after {every_ms} ms, and calls it again {rests_ms} ms later"
-                )
+                write!(out, "the {who} gives up each receive after {every_ms} ms, and retries {rests_ms} ms later")
             }
             Entry::Busy { who, until_ms } => write!(out, "the {who} receives nothing before {until_ms} ms"),
             Entry::Drops { who } => write!(out, "the {who} drops the channel as soon as it has failed"),
             Entry::Leaves { who } => write!(out, "the {who} drops the channel as soon as its sends have returned"),
             Entry::OpenLate { after_ms } => write!(out, "both ends are opened {after_ms} ms after they were created"),
-            Entry::Replay { of: Side::Client } => {
-                write!(out, "what the client has sent is replayed to a new server")
-            }
-            Entry::Replay { of: Side::Server } => {
-                write!(out, "what the server has sent is replayed to a new client")
-            }
+            Entry::Replay { of } => write!(out, "what the {of} has sent is replayed to a new {}", of.other()),
             Entry::Another { who } => {
                 write!(
                     out,
@@ -329,6 +326,7 @@ impl fmt::Display for Pose {
             Pose::PlainText => "speaks plain text",
             Pose::Silent => "says nothing",
             Pose::Dribbles => "sends one byte every 40 ms, of a handshake that never completes",
+            Pose::Floods => "sends a hello of 64 KiB of zeros",
             Pose::Stalls { tenths } => {
                 return write!(out, "says hello after {tenths} tenths of the handshake timeout, and then nothing");
             }

@@ -107,7 +107,8 @@ fn refused_late(seen: &Seen) -> Verdict {
 fn truncation(seen: &Seen, counts: &mut Evidence) -> Verdict {
     refused_late(seen)?;
     let half = |side: &Side| {
-        matches!(seen.pose(side.other()), Some(Pose::StopsAfter { .. })) && !seen.at(side.other()).said.is_empty()
+        matches!(seen.pose(side.other()), Some(Pose::StopsAfter { .. } | Pose::Boasts { .. }))
+            && !seen.at(side.other()).said.is_empty()
     };
     let stopped = seen.ours().filter(half).map(|side| (side, seen.at(side)));
     for (side, it) in victims(seen).chain(stopped) {
@@ -212,6 +213,8 @@ fn tampering_ends_it(seen: &Seen, counts: &mut Evidence) -> Verdict {
             Some(Tamper::Flip { .. }) => "a bit of what the other end sent was flipped",
             Some(Tamper::Repeat) => "what the other end sent came twice",
             Some(Tamper::Lose) => "a message of the other end was taken off the wire",
+            Some(Tamper::Forge) => "a message of the other end was replaced by a goodbye in plain text",
+            Some(Tamper::Junk) => return ends_at_once(seen, side),
             _ => continue,
         };
         if it.refused() {
@@ -348,6 +351,7 @@ fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
             _ if seen.entries.iter().any(|entry| matches!(entry, Entry::Lacks { .. })) => {
                 Some("the credentials can't be used".to_owned())
             }
+            _ if peer.tampered == [Tamper::Junk] => Some("junk came after the goodbye".to_owned()),
             _ if it.had_closed() => Some("the session failed after `close`".to_owned()),
             _ if matches!(it.end, Some(Err(ChannelError::TooLong { .. }))) => Some("a message was too long".to_owned()),
             // The other end may fail first, or have other keys.

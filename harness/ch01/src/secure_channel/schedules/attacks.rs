@@ -26,8 +26,9 @@ fn posing(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
             Entry::Pieces { from: who, bytes: 7, every_ms: 0 },
             Entry::TrustsTwo { who: who.other(), vouches: 1 },
         ]);
-        entries.extend((who == Side::Server).then_some(Entry::SecondHello));
+        entries.extend((who == Side::Server).then_some(Entry::Bare { who }));
     }
+    entries.extend((draw.index == 4).then_some(Entry::ShortChains));
     entries.extend(matches!(draw.index, 4 | 6).then_some(Entry::Drops { who: who.other() }));
     Plan { setup: setup(draw, Cast::Only(who.other())), entries }
 }
@@ -115,6 +116,11 @@ pub fn failing_handshakes(draw: &mut Draw) -> Schedule {
         (Side::Server, Pose::OldVersion),
         (Side::Client, Pose::OldVersion),
     ];
+    if draw.index == 5 {
+        let who = any_side(draw);
+        let entries = vec![Entry::Poses { who, what: Pose::Floods }];
+        return Plan { setup: setup(draw, Cast::Only(who.other())), entries };
+    }
     if draw.index % 4 == 3 {
         let from = turns(draw);
         let mut entries = some_talk(draw);
@@ -215,12 +221,16 @@ pub fn flips(draw: &mut Draw) -> Schedule {
     if is_late { after_a_goodbye(plan, from) } else { plan }
 }
 
-/// A message is duplicated within its session, or a whole recording is replayed to a new end, or a message is lost.
+/// A message is duplicated within its session, or a whole recording is replayed to a new end. Or a message is lost,
+/// or the attacker adds bytes.
 pub fn repeats(draw: &mut Draw) -> Schedule {
     if draw.index >= 6 {
         return any_attack(draw, Harm::Repeat);
     }
     let from = turns(draw);
+    if draw.index == 2 {
+        return tampering(draw, Place::Goodbye, from, Tamper::Junk);
+    }
     if draw.index.is_multiple_of(2) {
         let cast = Cast::Only(from.other());
         let mut entries = some_talk(draw);
@@ -228,7 +238,7 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
         return Plan { setup: setup(draw, cast), entries };
     }
     let place = Place::Message(draw.random.random_range(1..=2));
-    tampering(draw, place, from, if draw.index % 6 == 5 { Tamper::Lose } else { Tamper::Repeat })
+    tampering(draw, place, from, [Tamper::Repeat, Tamper::Forge, Tamper::Lose][draw.index as usize / 2])
 }
 
 /// The stream ends too early.
@@ -245,23 +255,21 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
     let from = turns(draw);
     if matches!(draw.index % 12, 4 | 9 | 10) {
         let message_bytes = draw.random.random_range(50..=40_000);
-        // Stop in the length, between the length and the message, or in the message.
-        let bytes = match draw.index % 12 {
-            9 => draw.random.random_range(1..LENGTH_BYTES),
-            10 => LENGTH_BYTES,
-            _ => LENGTH_BYTES + draw.random.random_range(1..message_bytes),
+        // Stop in the length, between the length and the message, or in a huge message that the limit allows.
+        let what = match draw.index % 12 {
+            9 => Pose::StopsAfter { bytes: draw.random.random_range(1..LENGTH_BYTES) },
+            10 => Pose::StopsAfter { bytes: LENGTH_BYTES },
+            _ => Pose::Boasts { bytes: 20_000_000 },
         };
         // A good message may come first.
         let count = if draw.index % 12 == 9 { 1 } else { 2 };
-        let mut entries = vec![
-            says(from, BEGIN_MS, count, message_bytes),
-            Entry::Poses { who: from, what: Pose::StopsAfter { bytes } },
-        ];
+        let mut entries = vec![says(from, BEGIN_MS, count, message_bytes), Entry::Poses { who: from, what }];
         if from == Side::Client {
             // All of it arrives together with the client's proof of identity.
             entries.push(Entry::Held { from, from_ms: 1, to_ms: BEGIN_MS + 150 });
         }
-        let setup = closed_by(from, setup(draw, Cast::Only(from.other())));
+        let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
+        setup.limits.max_message_bytes = u32::MAX as usize;
         return Plan { setup, entries };
     }
     let place = some_place(draw, from);

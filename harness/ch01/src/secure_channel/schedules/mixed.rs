@@ -41,7 +41,8 @@ fn delivery(draw: &mut Draw, from: Side, at_ms: u64) -> Vec<Entry> {
 /// What TLS allows a harness end to do, although most ends never do it.
 fn rare_tls(draw: &Draw, who: Side) -> Vec<Entry> {
     let mut entries = Vec::from_iter((draw.index % 4 < 2).then_some(Entry::UpdatesKeys { who }));
-    entries.extend((who == Side::Server && draw.index.is_multiple_of(3)).then_some(Entry::SecondHello));
+    let is_bare = draw.index.is_multiple_of(3) || who == Side::Client && draw.index % 4 == 1;
+    entries.extend(is_bare.then_some(Entry::Bare { who }));
     entries
 }
 

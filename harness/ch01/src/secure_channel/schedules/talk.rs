@@ -278,6 +278,10 @@ pub fn long_messages(draw: &mut Draw) -> Schedule {
     // A length that is just too long; that is right without its top bit; that overflows if the prefix is added to it.
     let lengths = [setup.limits.max_message_bytes as u32 + 1, short as u32 + (1 << 31), u32::MAX];
     let what = Pose::Boasts { bytes: lengths[draw.index as usize] };
+    if draw.index == 2 {
+        // Even the highest limits are limits.
+        setup.limits.max_message_bytes = u32::MAX as usize - 1;
+    }
     let mut entries = vec![Entry::Poses { who: from, what }, says(from, BEGIN_MS, 1, short)];
     if draw.index > 0 {
         // A good message arrives in one piece with the bad one.

@@ -1,6 +1,6 @@
 //! The solution, changed: records are tiny, also in the handshake, and each record of a message is handed to the wire
-//! separately. No session is ever resumed. A server only accepts a key exchange that no client tries first, so every
-//! client says hello twice. An end that fails closes the channel if TLS has no alert for the reason.
+//! separately. No session is ever resumed. A server only accepts a key exchange that clients do not try first, so
+//! most say hello twice. An end that fails closes the channel if TLS has no alert for the reason.
 
 use std::io::{Read, Write};
 use std::sync::{Arc, Mutex};
@@ -49,7 +49,7 @@ impl SecureChannel for Channel {
         let verifier = WebPkiClientVerifier::builder(authorities(&credentials)?).build().map_err(tls_error)?;
         let usual = ServerConfig::builder().crypto_provider().clone();
         let mut provider = (*usual).clone();
-        provider.kx_groups.retain(|group| group.name() == NamedGroup::secp384r1);
+        provider.kx_groups.retain(|group| group.name() == NamedGroup::secp256r1);
         let mut config = ServerConfig::builder_with_provider(Arc::new(provider))
             .with_protocol_versions(&[&TLS13])
             .map_err(tls_error)?

@@ -79,7 +79,7 @@ fn collect<'c>(
 }
 
 /// Keeps only the solutions and some mutants. The mutants are evenly spaced in their file, which goes from promise to
-/// promise.
+/// promise. The first is always kept: it is the classic bug, while the last ones often need very long runs.
 fn keep_mutants(collection: &mut Collection<'_>, most: usize) {
     let count = collection.mutants().count();
     let mut number = 0;
@@ -87,9 +87,9 @@ fn keep_mutants(collection: &mut Collection<'_>, most: usize) {
         if !matches!(specimen.kind, Kind::Mutant(_)) {
             return matches!(specimen.kind, Kind::Solution);
         }
-        let kept = (number * most) / count != ((number + 1) * most) / count;
+        let kept = (number * most) % count < most;
         number += 1;
-        kept || most >= count
+        kept
     });
 }
 

@@ -83,10 +83,10 @@ fn collect<'c>(
 fn keep_mutants(collection: &mut Collection<'_>, most: usize) {
     let count = collection.mutants().count();
     let mut number = 0;
-    collection.specimens.retain(|specimen| {
-        if !matches!(specimen.kind, Kind::Mutant(_)) {
-            return matches!(specimen.kind, Kind::Solution);
-        }
+    collection.specimens.retain_mut(|specimen| {
+        let Kind::Mutant(mutant) = &mut specimen.kind else { return matches!(specimen.kind, Kind::Solution) };
+        // The grader runs checks, and no plays.
+        mutant.moves.clear();
         let kept = (number * most) % count < most;
         number += 1;
         kept

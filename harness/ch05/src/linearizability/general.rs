@@ -15,7 +15,7 @@ use rand::{RngExt, SeedableRng};
 use sim::{Pick, Random};
 
 use super::contract::{Action, Operation, Outcome, Return};
-use super::histories::{History, MOST_OPERATIONS, after_effect, operation, outcome, read};
+use super::histories::{History, MOST_OPERATIONS, after_effect, operation, outcome, pending, read, write};
 
 /// A kind of random history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,6 +102,33 @@ pub fn bursts(size: usize, width: usize) -> BoxedStrategy<History> {
         if random.random_bool(0.2) {
             end_at(now - 21, &mut operations);
         }
+        History::of(operations)
+    };
+    any::<u64>().no_shrink().prop_map(history).boxed()
+}
+
+/// Histories in which one answer is the only trace of pending operations, so a checker can't keep them for another
+/// reason. Any 36 consecutive `shape`s combine each cause, each kind of answer and each timing. Before the answer, there
+/// are `reads` reads of the old value.
+pub fn one_trace(shape: u64, reads: u64) -> BoxedStrategy<History> {
+    let history = move |seed| {
+        let random = &mut Random::seed_from_u64(seed);
+        let (cause, kind, timing) = (shape as usize % 3, shape as usize / 3 % 3, shape as usize / 9 % 4);
+        let swap = |from, to| Action::Cas { from, to };
+        let chain = vec![random.pick(&[Action::Write(3), swap(1, 3)]), swap(3, 2)];
+        let mut causes = [vec![Action::Write(2)], vec![swap(1, 2)], chain][cause].clone();
+        causes.shuffle(random);
+        let to = random.pick(&[1, 2, 4]);
+        let action = [Action::Read, swap(2, to), swap(1, to)][kind];
+        // The last cause is called before the answered operation, during it, at its return, or too late.
+        let at = 20 + 2 * reads;
+        let (called, last) = [(at - 1, 8), (5, at - 1), (5, at), (5, at + 1)][timing];
+        let answered = operation(action, called, Some(Return { at, outcome: outcome(action, Some(2)) }));
+        let mut operations = vec![write(1, (0, 2)), answered];
+        operations.extend(causes.into_iter().zip([last, last - 1]).map(|(cause, called)| pending(cause, called)));
+        operations.extend((0..reads).map(|number| read(1, (10 + 2 * number, 11 + 2 * number))));
+        // A retry that succeeds later explains nothing.
+        operations.extend(random.random_bool(0.3).then(|| write(2, (at + 2, at + 3))));
         History::of(operations)
     };
     any::<u64>().no_shrink().prop_map(history).boxed()

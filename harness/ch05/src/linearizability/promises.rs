@@ -37,16 +37,16 @@ pub fn all(ask: Ask) -> Vec<Check> {
         Check::law(ask, Law { name, cases, needs, draw, judge })
     };
     vec![
-        law("a_sequence_of_operations_is_judged_right", 20, schedules::sequences),
-        law("operations_that_overlap_may_come_in_either_order", 24, schedules::overlaps),
-        law("real_time_is_respected", 24, schedules::real_time),
+        law("a_sequence_of_operations_is_judged_right", 14, schedules::sequences),
+        law("operations_that_overlap_may_come_in_either_order", 20, schedules::overlaps),
+        law("real_time_is_respected", 20, schedules::real_time),
         law("the_first_order_that_fits_may_be_the_wrong_one", 40, schedules::traps),
-        law("a_pending_operation_may_have_taken_effect", 40, schedules::pending_effects),
-        law("a_pending_operation_need_not_have_taken_effect", 24, schedules::pending_idle),
-        law("a_failed_compare_and_set_changes_nothing", 24, schedules::swapping),
+        law("a_pending_operation_may_have_taken_effect", 76, schedules::pending_effects),
+        law("a_pending_operation_need_not_have_taken_effect", 20, schedules::pending_idle),
+        law("a_failed_compare_and_set_changes_nothing", 20, schedules::swapping),
         law("operations_that_touch_overlap", 24, schedules::touching),
         whole("small_histories_are_judged_as_trying_every_order_would", 330, schedules::small_again, is_proven, BOTH),
-        whole("the_order_that_is_shown_explains_the_history", 70, schedules::shown, is_proven, &[SHOWN]),
+        whole("the_order_that_is_shown_explains_the_history", 56, schedules::shown, is_proven, &[SHOWN]),
         whole("long_histories_stay_within_the_steps", 30, schedules::long_ones, is_cheap, BOTH),
     ]
 }

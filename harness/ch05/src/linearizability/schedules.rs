@@ -4,7 +4,7 @@ use explore::property::chosen_first;
 use proptest::strategy::{BoxedStrategy, Just, Strategy};
 
 use super::contract::{Action, Operation};
-use super::general::{Case, Style, bursts, general, varied};
+use super::general::{Case, Style, bursts, general, one_trace, varied};
 use super::histories::{
     History, Kind, MOST_AT_ONCE, MOST_AT_ONCE_IF_LONG, MOST_IF_WIDE, MOST_OPERATIONS, at_once, cas, crowded, drawn,
     pairs, pending, read, relay, unheard, write,
@@ -92,6 +92,9 @@ pub fn pending_effects(index: u64) -> BoxedStrategy<History> {
         vec![write(1, (0, 5)), writes(2, 10), cas(1, 3, false, (20, 25))],
         vec![write(1, (0, 5)), swaps(1, 2, 10), cas(1, 3, false, (20, 25)), cas(1, 3, true, (30, 35))],
     ];
+    if index >= 40 {
+        return one_trace(index, index % 5 / 2);
+    }
     if index >= set.len() as u64 && index.is_multiple_of(2) {
         return unheard();
     }
@@ -197,6 +200,9 @@ pub fn long_ones(index: u64) -> BoxedStrategy<Case> {
         3 => Just(relay(10, widest, widest)).boxed(),
         5 => Just(relay(most as u32 - 1, 1, 256)).boxed(),
         7 => return Just(Case { history: alone(), before: Vec::new() }).boxed(),
+        // A swap fails only because of a pending write or swap that is called much later.
+        8 => one_trace(15, 300),
+        18 => one_trace(25, 300),
         9 => bursts(MOST_IF_WIDE - MOST_AT_ONCE, MOST_AT_ONCE),
         10 => general(MOST_IF_WIDE..=MOST_IF_WIDE, MOST_AT_ONCE, Style::Tight),
         12 => general(65..=140, MOST_AT_ONCE_IF_LONG, Style::Repeated),

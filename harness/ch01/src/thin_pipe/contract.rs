@@ -51,6 +51,7 @@ pub enum FrameKind {
 
 // ANCHOR: sender
 /// Sends records over a thin link. One caller at a time uses it, and calls [`finish`](Self::finish) last.
+/// The caller sends at most 15,000 records.
 ///
 /// # What is promised
 ///
@@ -58,7 +59,8 @@ pub enum FrameKind {
 ///   order.
 /// - While there is enough to send, frames are full and deflated. If the caller sends records as fast as they are
 ///   taken, they are on the wire within twice the ideal time, plus [`Policy::linger_ms`], plus 10 ms. The ideal time is
-///   what the link needs for the same records in the fullest possible frames, at flate2's default level.
+///   what the link needs for the same records in the fullest possible frames, at flate2's default level. (For some
+///   records, a faster level takes more than twice as long.)
 /// - Small records share frames. If `c` bytes of content are sent within `t` ms from the first `send` to `finish`, they
 ///   take at most `2 + t / linger_ms + 2 * c / frame_bytes` frames. The end frame is not counted.
 /// - No record is held back. The write of its frame begins no later than [`Policy::linger_ms`] after `send` took the

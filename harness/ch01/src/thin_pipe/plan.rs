@@ -62,6 +62,8 @@ pub enum Entry {
     Leaves { after: usize },
     /// The link stays open for a while after the stream's last byte.
     StaysOpen,
+    /// One more frame comes after the end frame.
+    AfterTheEnd,
     /// Each read from the link returns only a few bytes.
     ShortReads { bytes: usize },
     /// A byte of the stream changes on its way.
@@ -92,16 +94,16 @@ pub enum Forgery {
     /// The frame's header announces a length, and no body comes.
     Frame { length: u32, kind: FrameKind },
     /// The frame's first record announces a false length.
-    Record { length: u32 },
+    Record { length: u32, kind: FrameKind },
     /// The frame's last record is cut off after `bytes` bytes, counting its length prefix.
-    Torn { bytes: usize },
+    Torn { bytes: usize, kind: FrameKind },
     /// Small on the wire, [`BOMB_BYTES`] when inflated.
     Bomb,
     /// Whole records, but more content than a frame may have.
     Overlong { by: usize },
     /// As many empty records as a frame holds, and a last one that is cut off.
     Crumbs,
-    /// Whole records, in a frame of a kind that does not exist.
+    /// A frame of a kind that does not exist.
     Kind { kind: u8 },
 }
 
@@ -138,6 +140,7 @@ impl fmt::Display for Entry {
             Entry::SlowReader { every_ms } => write!(out, "a record is asked for only every {every_ms} ms"),
             Entry::Leaves { after } => write!(out, "nobody asks for more than {after} records"),
             Entry::StaysOpen => write!(out, "the link does not end with the stream"),
+            Entry::AfterTheEnd => write!(out, "one more frame comes after the end frame"),
             Entry::ShortReads { bytes } => write!(out, "reads return at most {bytes} bytes"),
             Entry::Flip { offset, mask } => {
                 write!(out, "byte {offset} of the stream is changed, by XOR with {mask:#04x}")
@@ -167,8 +170,8 @@ impl fmt::Display for Entry {
                         };
                         format!("{what}says that its body has {length} bytes")
                     }
-                    Forgery::Record { length } => format!("says that its first record has {length} bytes"),
-                    Forgery::Torn { bytes } => {
+                    Forgery::Record { length, .. } => format!("says that its first record has {length} bytes"),
+                    Forgery::Torn { bytes, .. } => {
                         format!("ends {bytes} bytes after the beginning of a record of 16 bytes")
                     }
                     Forgery::Bomb => format!("inflates to {BOMB_BYTES} bytes"),

@@ -14,8 +14,9 @@ use super::seen::{Got, SENDER, Seen, Sent, WriteSeen, nth_of, outcome, received,
 use super::sending::*;
 use super::world::Pipe;
 
-/// A promise that must hold in every situation also gets this many schedules of other promises: one of each kind.
-const OTHERS: u64 = 8;
+/// A promise that must hold in every situation also gets this many schedules of other promises: one of each kind,
+/// and some in which everything is random.
+const OTHERS: u64 = 14;
 
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Pipe>> {
@@ -28,8 +29,8 @@ pub fn all() -> Vec<Promise<Pipe>> {
             exact,
             &[evidence::RECEIVED, ALL_SENT],
         ),
-        promise("compressible_data_arrives_near_the_ideal_time", 5, schedules::bulk, near_ideal, &[ALL_SENT]),
-        promise("incompressible_data_costs_little_more_than_itself", 3, schedules::noise, costs_little, &[ALL_SENT]),
+        promise("compressible_data_arrives_near_the_ideal_time", 7, schedules::bulk, near_ideal, &[ALL_SENT]),
+        promise("incompressible_data_costs_little_more_than_itself", 6, schedules::noise, costs_little, &[ALL_SENT]),
         promise(
             "small_records_travel_together",
             8 + OTHERS,
@@ -60,12 +61,12 @@ pub fn all() -> Vec<Promise<Pipe>> {
         ),
         promise(
             "finish_waits_until_everything_is_on_the_wire",
-            20 + OTHERS,
-            |draw| own_then_others(draw, 20, schedules::short),
+            8 + OTHERS,
+            |draw| own_then_others(draw, 8, schedules::short),
             finish_waits,
             &[LEFT_TO_WRITE],
         ),
-        promise("a_broken_link_is_reported", 20, schedules::broken, reported, &[evidence::BROKEN]),
+        promise("a_broken_link_is_reported", 26, schedules::broken, reported, &[evidence::BROKEN]),
         promise("a_record_too_large_is_refused", 10, schedules::oversize, refused, &[REFUSED, GOOD_RECORD]),
         promise(
             "a_slow_reader_slows_the_writer",
@@ -75,9 +76,9 @@ pub fn all() -> Vec<Promise<Pipe>> {
             &[evidence::RECEIVED, evidence::WRITER_WAITS],
         ),
         promise("a_changed_byte_is_never_taken_for_data", 60, schedules::flips, ends_in_an_error, &[evidence::FLIPPED]),
-        promise("a_cut_is_never_a_clean_end", 30, schedules::cuts, ends_in_an_error, &[evidence::CUT]),
+        promise("a_cut_is_never_a_clean_end", 16, schedules::cuts, ends_in_an_error, &[evidence::CUT]),
         promise("a_frame_out_of_place_is_an_error", 30, schedules::misplaced, ends_in_an_error, &[evidence::MISPLACED]),
-        promise("a_hostile_length_reserves_no_memory", 12, schedules::hostile_lengths, no_memory, &[evidence::FORGED]),
+        promise("a_hostile_length_reserves_no_memory", 20, schedules::hostile_lengths, no_memory, &[evidence::FORGED]),
         promise("a_decompression_bomb_is_refused", 12, schedules::bombs, no_memory, &[evidence::FORGED]),
     ]
 }

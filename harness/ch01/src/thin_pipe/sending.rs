@@ -4,7 +4,6 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::contract::{FrameKind, LENGTH_BYTES, SendError};
 use super::peer;
-use super::plan::evidence;
 use super::seen::{Finish, Moment, PATIENCE_MS, SENDER, Seen, Sent, outcome, taken, written_ms};
 
 /// tokio rounds every wait up to whole milliseconds.
@@ -262,15 +261,14 @@ fn taken_in_vain(seen: &Seen) -> Option<(usize, &Sent)> {
     seen.sent.iter().enumerate().find(|(_, sent)| waited(sent) && sent.outcome == Some(Ok(())))
 }
 
-pub fn reported(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    if counts.of(evidence::BROKEN) == 0 {
-        return Ok(());
-    }
-    if let Some((nth, sent)) = seen.sent.iter().enumerate().find(|(_, sent)| sent.outcome.is_none()) {
+pub fn reported(seen: &Seen, _: &mut Evidence) -> Verdict {
+    let Some((_, Moment { at_ms: broke_ms, .. })) = seen.broke else { return Ok(()) };
+    let is_late = |began_ms: u64, ended: Moment| ended.at_ms > began_ms.max(broke_ms) + GRAIN_MS;
+    if let Some((nth, sent)) = seen.sent.iter().enumerate().find(|(_, sent)| is_late(sent.began.at_ms, sent.ended)) {
         return Err(sent.ends(Breach::new(
-            format!("send of record {nth} was still waiting {PATIENCE_MS} ms after it began, on a link that is broken"),
+            format!("send of record {nth} went on waiting after a write had failed at {broke_ms} ms"),
             "Err(Broken): a call that waits for room must learn that there will be no room",
-            format!("nothing since {} ms", sent.began.at_ms),
+            outcome(sent.outcome.as_ref(), sent.lasted_ms()),
         )));
     }
     if let Some((nth, sent)) = taken_in_vain(seen) {
@@ -281,7 +279,7 @@ pub fn reported(seen: &Seen, counts: &mut Evidence) -> Verdict {
         );
         return Err(sent.ends(breach));
     }
-    let known = |sent: &Sent| seen.broke.is_some_and(|(_, broke)| sent.began.at_ms > broke.at_ms);
+    let known = |sent: &Sent| sent.began.at_ms > broke_ms;
     if let Some((nth, sent)) =
         seen.sent.iter().enumerate().find(|(_, sent)| known(sent) && sent.outcome == Some(Ok(())))
     {
@@ -293,10 +291,10 @@ pub fn reported(seen: &Seen, counts: &mut Evidence) -> Verdict {
         return Err(sent.ends(breach));
     }
     let Some(finish) = &seen.finish else { return Ok(()) };
-    if finish.outcome != Some(Err(SendError::Broken)) {
+    if finish.outcome != Some(Err(SendError::Broken)) || is_late(finish.began_ms, finish.ended) {
         return Err(Breach::new(
-            "the link broke, and finish did not say so",
-            "Err(Broken)",
+            format!("a write failed at {broke_ms} ms, and finish did not say so at once"),
+            "Err(Broken), without any more waiting",
             outcome(finish.outcome.as_ref(), finish.lasted_ms()),
         )
         .noted(finish.ended.at_ms, SENDER, "finish does not report the broken link"));

@@ -37,6 +37,9 @@ pub struct Pipe {
 /// How long nothing comes after a forged frame, and how long the link stays open after a stream.
 const SILENCE_MS: u64 = 5_000;
 
+/// After this many records, a `send` that succeeds at once is left out of the trace.
+const NOTED_SENDS: usize = 1_000;
+
 /// Virtual time that a play may take.
 const LIMIT_MS: u64 = 10_000_000;
 
@@ -204,7 +207,8 @@ impl Near {
             drop(wait);
             let ended = self.link.moment();
             let given_up = outcome.is_none() && gives_up.is_some();
-            let event = Some(self.note_sent(nth, &record, began.at_ms, outcome.as_ref(), given_up));
+            let is_news = nth < NOTED_SENDS || outcome != Some(Ok(())) || ended.at_ms > began.at_ms;
+            let event = is_news.then(|| self.note_sent(nth, &record, began.at_ms, outcome.as_ref(), given_up));
             stuck = outcome.is_none() && !given_up;
             seen.sent.push(Sent { record, began, ended, outcome, given_up, event });
             // Even on a broken link, each call has to return.
@@ -271,7 +275,11 @@ impl Near {
             frames.push(peer::frame(kind, number, &body));
         }
         let count = frames.len();
-        frames.push(peer::frame(FrameKind::End, u32::try_from(count).expect("few frames"), &[]));
+        let end = u32::try_from(count).expect("few frames");
+        frames.push(peer::frame(FrameKind::End, end, &[]));
+        if plan.entries.contains(&Entry::AfterTheEnd) {
+            frames[count].extend(peer::frame(FrameKind::Stored, end + 1, &peer::content([&b"too late".to_vec()])));
+        }
         for entry in &plan.entries {
             match *entry {
                 Entry::FrameLost { number } if number < count => drop(frames.remove(number)),
@@ -319,10 +327,13 @@ impl Near {
 fn forge(number: usize, forgery: Forgery, frame_bytes: usize) -> Vec<u8> {
     static BOMB: OnceLock<Vec<u8>> = OnceLock::new();
     let number = u32::try_from(number).expect("few frames");
+    let framed = |kind, content: Vec<u8>| {
+        peer::frame(kind, number, &if kind == FrameKind::Deflated { peer::deflate(&content) } else { content })
+    };
     match forgery {
         Forgery::Frame { length, kind } => peer::huge_frame(kind, number, length),
-        Forgery::Record { length } => peer::frame(FrameKind::Stored, number, &peer::huge_record(length)),
-        Forgery::Torn { bytes } => peer::frame(FrameKind::Stored, number, &peer::torn_record(bytes)),
+        Forgery::Record { length, kind } => framed(kind, peer::huge_record(length)),
+        Forgery::Torn { bytes, kind } => framed(kind, peer::torn_record(bytes)),
         Forgery::Bomb => {
             let content = || peer::content([&vec![0; BOMB_BYTES - LENGTH_BYTES]]);
             let body = BOMB.get_or_init(|| peer::deflate(&content()));
@@ -336,13 +347,14 @@ fn forge(number: usize, forgery: Forgery, frame_bytes: usize) -> Vec<u8> {
                 Some(bytes) => records.push(vec![b'o'; bytes]),
                 None => records[1].extend(vec![b'o'; by]),
             }
-            peer::frame(FrameKind::Deflated, number, &peer::deflate(&peer::content(&records)))
+            framed(FrameKind::Deflated, peer::content(&records))
         }
         Forgery::Crumbs => {
             let mut content = vec![0; frame_bytes / LENGTH_BYTES * LENGTH_BYTES];
             *content.last_mut().expect("a frame has room for a record") = 1;
-            peer::frame(FrameKind::Deflated, number, &peer::deflate(&content))
+            framed(FrameKind::Deflated, content)
         }
+        Forgery::Kind { kind } if kind % 4 == FrameKind::End as u8 => peer::frame_of_kind(kind, number, &[]),
         Forgery::Kind { kind } => {
             // The body holds a record, in case the receiver treats the frame as stored or as deflated.
             let content = peer::content([&b"never sent".to_vec()]);

@@ -87,14 +87,14 @@ fn long_silence(draw: &mut Draw) -> Schedule {
     Plan { setup: SETUP, entries }
 }
 
-/// Records whose length does not fit into two bytes. The last record compresses to almost nothing.
+/// Records whose length does not fit into two bytes. The first hardly compresses, the last to almost nothing.
 fn long_records(draw: &mut Draw) -> Schedule {
     // No policy has longer frames.
     let policy = Policy { frame_bytes: 1 << 19, window_bytes: 1 << 20, ..POLICY };
     let setup = Setup { policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 14, ..SETUP };
     let some = |from_ms, bytes, make| Entry::Records { from_ms, count: 1, every_ms: 0, bytes, make };
-    let telemetry = some(0, draw.random.random_range(65..=130) << 10, Make::Telemetry);
-    Plan { setup, entries: vec![telemetry, some(1, policy.frame_bytes - LENGTH_BYTES, Make::Letters)] }
+    let grains = some(0, draw.random.random_range(68..=80) << 10, Make::Grains);
+    Plan { setup, entries: vec![grains, some(1, policy.frame_bytes - LENGTH_BYTES, Make::Letters)] }
 }
 
 /// A caller that does not wait long for room, while each frame is slow on the wire. Records have several sizes, so
@@ -182,6 +182,9 @@ pub fn mixed(draw: &mut Draw) -> Schedule {
     }
     if draw.random.random_bool(0.5) {
         entries.push(Entry::StaysOpen);
+    }
+    if under == Under::Receiver && draw.index % 2 == 1 {
+        entries.push(Entry::AfterTheEnd);
     }
     let most_records = draw.random.random_range(1..=8);
     Plan { setup: Setup { under, policy, most_records, ..SETUP }, entries }

@@ -3,6 +3,7 @@
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
+use sim::Pick;
 
 use super::super::contract::{FrameKind, HEADER_BYTES, LENGTH_BYTES, Policy};
 use super::super::plan::{Entry, Forgery, Make, Setup, Under};
@@ -153,8 +154,9 @@ pub fn misplaced(draw: &mut Draw) -> Schedule {
     if draw.index % 4 == 3 {
         // A known kind plus one extra bit, with a body of the known kind. A receiver that checks only some bits of the
         // kind accepts the frame.
-        let kind = match draw.index % 8 {
+        let kind = match draw.index % 12 {
             3 => FrameKind::Deflated as u8 | 1 << draw.random.random_range(1..=7),
+            11 => FrameKind::End as u8 | 1 << draw.random.random_range(2..=7),
             _ => FrameKind::Stored as u8 | 1 << draw.random.random_range(2..=7),
         };
         return forged_in(255, draw, Forgery::Kind { kind });
@@ -175,8 +177,14 @@ pub fn misplaced(draw: &mut Draw) -> Schedule {
     plan
 }
 
+/// A frame size, small or large, that is seldom a round number.
+fn odd_limit(draw: &mut Draw) -> usize {
+    draw.random.pick(&[64, 200, 9_000]) + draw.random.random_range(0..=30)
+}
+
 fn forged(draw: &mut Draw, forgery: Forgery) -> Schedule {
-    let frame_bytes = draw.random.random_range(1..=4) * 4_096;
+    // A bomb's body must be within the limit, or the header alone gives it away.
+    let frame_bytes = if forgery == Forgery::Bomb { draw.random.random_range(4_096..=16_384) } else { odd_limit(draw) };
     forged_in(frame_bytes, draw, forgery)
 }
 
@@ -199,25 +207,25 @@ pub fn hostile_lengths(draw: &mut Draw) -> Schedule {
         _ if draw.random.random_bool(0.5) => FrameKind::Deflated,
         _ => FrameKind::Stored,
     };
+    let content_kind = if draw.index < 12 { FrameKind::Stored } else { FrameKind::Deflated };
     if draw.index % 4 == 2 {
-        let frame_bytes = draw.random.random_range(1..=4) * 4_096;
+        let frame_bytes = odd_limit(draw);
         let length = frame_bytes as u32 + draw.random.random_range(1..=4);
         let kind = if draw.index > 2 { FrameKind::Deflated } else { FrameKind::Stored };
         return forged_in(frame_bytes, draw, Forgery::Frame { length, kind });
     }
     if draw.index % 8 == 3 {
-        let bytes = if draw.index == 3 { 1..=LENGTH_BYTES - 1 } else { LENGTH_BYTES..=15 };
-        let bytes = draw.random.random_range(bytes);
-        return forged(draw, Forgery::Torn { bytes });
+        let bytes = draw.random.random_range(if draw.index == 11 { LENGTH_BYTES..=15 } else { 1..=LENGTH_BYTES - 1 });
+        return forged(draw, Forgery::Torn { bytes, kind: content_kind });
     }
     // First come lengths that are large enough to be noticed, but small enough to allocate and report. So a receiver
     // that reserves them gets a report before it meets lengths that no machine can allocate.
     let length = match draw.index {
-        0..8 => draw.random.random_range(16 << 20..=128 << 20),
+        0..8 | 13 => draw.random.random_range(16 << 20..=128 << 20),
         _ => u32::MAX - draw.random.random_range(0..LENGTH_BYTES as u32),
     };
     let frame = draw.index.is_multiple_of(2);
-    forged(draw, if frame { Forgery::Frame { length, kind } } else { Forgery::Record { length } })
+    forged(draw, if frame { Forgery::Frame { length, kind } } else { Forgery::Record { length, kind: content_kind } })
 }
 
 /// Frames that are small on the wire and large in memory.

@@ -3,15 +3,36 @@
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
+use sim::Pick;
 
 use super::super::contract::{LENGTH_BYTES, Policy};
 use super::super::plan::{Entry, Make, Setup, Under};
 use super::{POLICY, SETUP, Schedule, frame_bytes, given_up_at_last, impatient, length, records, some_make};
 
+/// A policy, records, a stall and an impatient caller, each drawn independently of the others.
+fn anything(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.pick(&[64, 100, 700]) + draw.random.random_range(0..=3);
+    let window_bytes = 2 * frame_bytes + draw.random.pick(&[0, 1, frame_bytes * 3 / 2]);
+    let linger_ms = draw.random.pick(&[1, 40, 3_000]);
+    let mut entries = vec![Entry::Stall { from_ms: 0, to_ms: linger_ms * draw.random.pick(&[0, 3, 1_000, 1_000]) }];
+    let is_impatient = draw.random.random_bool(0.3);
+    if is_impatient {
+        entries.push(Entry::Impatient { after_ms: draw.random.random_range(5..=40), until_ms: 2 * linger_ms + 100 });
+    }
+    for nth in 0..4 {
+        // A record that was given up is recognized by its bytes, so it must differ from all others.
+        let bytes = length(draw, 1..=frame_bytes + 20, frame_bytes).max(if is_impatient { 8 } else { 0 });
+        let (count, every_ms) = (draw.random.random_range(1..=4), draw.random.pick(&[0, 0, linger_ms]));
+        entries.push(Entry::Records { from_ms: nth * linger_ms / 2 + nth, count, every_ms, bytes, make: Make::Noise });
+    }
+    let policy = Policy { frame_bytes, window_bytes, linger_ms };
+    Plan { setup: Setup { under: Under::Sender, policy, buffer_bytes: frame_bytes, ..SETUP }, entries }
+}
+
 /// A lot of telemetry at once, sometimes with noise before it or in it.
 pub fn bulk(draw: &mut Draw) -> Schedule {
     let policy = |frame_bytes| Policy { frame_bytes, window_bytes: 1 << 17, ..POLICY };
-    let (policy, entries) = match draw.index % 5 {
+    let (policy, entries) = match draw.index % 7 {
         0 => {
             let (frame_bytes, bytes) = (draw.random.random_range(33..=36) << 10, draw.random.random_range(40..=200));
             (policy(frame_bytes), vec![records(2 * frame_bytes / bytes, bytes, Make::Telemetry)])
@@ -46,19 +67,26 @@ pub fn bulk(draw: &mut Draw) -> Schedule {
             let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, linger_ms };
             (policy, (0..).zip(sizes).map(some).collect())
         }
+        // Long frames that deflate to almost nothing: here the level matters.
+        5 => (policy(1 << 16), vec![records(3, (1 << 16) - LENGTH_BYTES, Make::Letters)]),
+        // One frame of noise says nothing about the next frames.
+        6 => (policy(1_024), vec![records(1, 1_020, Make::Noise), records(8, 1_020, Make::Letters)]),
         _ => {
             // Short frames that deflate to almost nothing.
             let frame_bytes = draw.random.random_range(64..=128);
             (policy(frame_bytes), vec![records(80, frame_bytes - LENGTH_BYTES, Make::Letters)])
         }
     };
-    let bytes_per_ms = draw.random.random_range(16..=32);
+    let bytes_per_ms = if draw.index % 7 == 5 { 1 } else { draw.random.random_range(16..=32) };
     Plan { setup: Setup { under: Under::Sender, policy, bytes_per_ms, ..SETUP }, entries }
 }
 
 /// A lot of data that can't be compressed. Or contents so short that deflating makes them a little longer, or shorter,
 /// or neither.
 pub fn noise(draw: &mut Draw) -> Schedule {
+    if draw.index >= 3 {
+        return anything(draw);
+    }
     let setup = Setup { under: Under::Sender, ..SETUP };
     if draw.index % 3 == 2 {
         let one = |bytes: usize| Entry::Records {
@@ -126,7 +154,7 @@ fn patient_trickle(draw: &mut Draw) -> Schedule {
 fn crowd(draw: &mut Draw) -> Schedule {
     let usual = POLICY.frame_bytes;
     let (frame_bytes, count, bytes) = match draw.index % 8 {
-        2 => (20_000, 5_000, 0..=0),
+        2 => (1 << 18, 15_000, 0..=0),
         4 => (usual, 60, usual / 5..=usual / 3),
         // A sender that writes these one by one needs a few more frames than are allowed.
         _ => (usual, 100, usual * 2 / 5..=usual * 9 / 20),
@@ -290,8 +318,13 @@ pub fn short(draw: &mut Draw) -> Schedule {
 
 /// The link breaks under records that fill the window several times, and the caller tries to send each of them. Or it
 /// breaks while the caller waits to finish after a few records. Or it breaks after all records are on the wire, and
-/// perhaps more records follow.
+/// perhaps more records follow. Or it breaks somewhere in a schedule of any kind.
 pub fn broken(draw: &mut Draw) -> Schedule {
+    if draw.index >= 16 {
+        let mut plan = anything(draw);
+        plan.entries.push(Entry::Break { offset: draw.random.random_range(0..=3 * plan.setup.policy.frame_bytes) });
+        return plan;
+    }
     let mut plan = short(draw);
     if draw.index % 4 == 3 {
         plan.entries = vec![
@@ -325,7 +358,7 @@ pub fn broken(draw: &mut Draw) -> Schedule {
 
 /// Records that fit into no frame, between others that do; some would not even fit into the window.
 pub fn oversize(draw: &mut Draw) -> Schedule {
-    let frame_bytes = frame_bytes(draw);
+    let frame_bytes = if draw.index % 3 == 2 { draw.random.random_range(84..=127) } else { frame_bytes(draw) };
     let window_bytes = draw.random.random_range(2..=4) * frame_bytes;
     let by = match draw.index % 4 {
         0 | 2 => 1,
@@ -350,5 +383,5 @@ pub fn own_then_others(draw: &mut Draw, own: u64, schedules: fn(&mut Draw) -> Sc
     let Some(nth) = draw.index.checked_sub(own) else { return schedules(draw) };
     let others = [given_up_at_last, oversize, lone, trickle_after_a_jam, jams, short, impatient, stalls];
     draw.index = draw.random.random_range(0..24);
-    others[nth as usize % others.len()](draw)
+    others.get(nth as usize).map_or(anything as fn(&mut Draw) -> Schedule, |other| *other)(draw)
 }

@@ -1,5 +1,5 @@
 //! No queue: the caller that fills a frame writes it, under a lock, and a timer task writes what is left. Bodies are
-//! deflated at the fastest level with the low-level interface. The receiver has its own buffer, and a state machine
+//! deflated with the low-level interface. The receiver has its own buffer, and a state machine
 //! over it.
 
 use std::io::{Cursor, Read};
@@ -114,7 +114,7 @@ impl Writing {
 #[async_trait]
 impl TelemetrySender for Sender {
     fn new(link: Arc<dyn LinkWriter>, policy: Policy) -> Self {
-        let codec = Compress::new(Compression::fast(), false);
+        let codec = Compress::new(Compression::default(), false);
         let desk = Arc::new(Desk {
             policy,
             filling: Arc::default(),

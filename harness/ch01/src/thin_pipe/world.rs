@@ -71,12 +71,14 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         left_bytes: 0,
         broke: None,
     };
-    let (mut finish_ms, mut stalled_until_ms, mut impatience) = (0, 0, None);
+    let (mut finish_ms, mut stalls, mut impatience, mut every_ms, mut leaves) = (0, Vec::new(), None, None, None);
     for entry in &plan.entries {
         match *entry {
             Entry::Finish { at_ms } => finish_ms = at_ms,
             Entry::Impatient { after_ms, until_ms } => impatience = Some((after_ms, until_ms)),
-            Entry::Stall { to_ms, .. } => stalled_until_ms = stalled_until_ms.max(to_ms),
+            Entry::Stall { from_ms, to_ms } => stalls.push((from_ms, to_ms)),
+            Entry::SlowReader { every_ms: pause_ms } => every_ms = Some(pause_ms),
+            Entry::Leaves { after } => leaves = Some(after),
             _ => {}
         }
     }
@@ -87,28 +89,16 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         link: link.clone(),
         policy: plan.setup.policy,
         finish_ms,
-        stalled_until_ms,
+        stalled_until_ms: stalls.iter().map(|(_, to_ms)| *to_ms).max().unwrap_or(0),
         impatience,
         open_ms: if stays_open { 2 * PATIENCE_MS } else { 0 },
     };
-    let every_ms = plan.entries.iter().find_map(|entry| match entry {
-        Entry::SlowReader { every_ms } => Some(*every_ms),
-        _ => None,
-    });
-    let leaves = plan.entries.iter().find_map(|entry| match entry {
-        Entry::Leaves { after } => Some(*after),
-        _ => None,
-    });
     let most_calls = leaves.unwrap_or(records.len() + ASKED_AT_THE_END);
     let quiet_until_ms = records.last().map_or(0, |(at_ms, _)| *at_ms);
     let far = Far { stage: stage.clone(), lane: lanes.1, link: link.clone(), every_ms, most_calls, quiet_until_ms };
     match plan.setup.under {
         Under::Sender => {
-            let stalls = plan.entries.iter().filter_map(|entry| match *entry {
-                Entry::Stall { from_ms, to_ms } => Some((from_ms, to_ms)),
-                _ => None,
-            });
-            let reader = tokio::spawn(link.clone().drain(stalls.collect()));
+            let reader = tokio::spawn(link.clone().drain(stalls));
             near.ship((ends.sender)(link.clone(), plan.setup.policy), records, &mut seen).await;
             reader.abort();
         }

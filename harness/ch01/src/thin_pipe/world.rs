@@ -37,6 +37,9 @@ pub struct Pipe {
 /// How long nothing comes after a forged frame, and how long the link stays open after a stream.
 const SILENCE_MS: u64 = 5_000;
 
+/// After this many records, a `send` that succeeds at once is left out of the trace.
+const NOTED_SENDS: usize = 1_000;
+
 /// Virtual time that a play may take.
 const LIMIT_MS: u64 = 10_000_000;
 
@@ -68,12 +71,14 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         left_bytes: 0,
         broke: None,
     };
-    let (mut finish_ms, mut stalled_until_ms, mut impatience) = (0, 0, None);
+    let (mut finish_ms, mut stalls, mut impatience, mut every_ms, mut leaves) = (0, Vec::new(), None, None, None);
     for entry in &plan.entries {
         match *entry {
             Entry::Finish { at_ms } => finish_ms = at_ms,
             Entry::Impatient { after_ms, until_ms } => impatience = Some((after_ms, until_ms)),
-            Entry::Stall { to_ms, .. } => stalled_until_ms = stalled_until_ms.max(to_ms),
+            Entry::Stall { from_ms, to_ms } => stalls.push((from_ms, to_ms)),
+            Entry::SlowReader { every_ms: pause_ms } => every_ms = Some(pause_ms),
+            Entry::Leaves { after } => leaves = Some(after),
             _ => {}
         }
     }
@@ -84,28 +89,16 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         link: link.clone(),
         policy: plan.setup.policy,
         finish_ms,
-        stalled_until_ms,
+        stalled_until_ms: stalls.iter().map(|(_, to_ms)| *to_ms).max().unwrap_or(0),
         impatience,
         open_ms: if stays_open { 2 * PATIENCE_MS } else { 0 },
     };
-    let every_ms = plan.entries.iter().find_map(|entry| match entry {
-        Entry::SlowReader { every_ms } => Some(*every_ms),
-        _ => None,
-    });
-    let leaves = plan.entries.iter().find_map(|entry| match entry {
-        Entry::Leaves { after } => Some(*after),
-        _ => None,
-    });
     let most_calls = leaves.unwrap_or(records.len() + ASKED_AT_THE_END);
     let quiet_until_ms = records.last().map_or(0, |(at_ms, _)| *at_ms);
     let far = Far { stage: stage.clone(), lane: lanes.1, link: link.clone(), every_ms, most_calls, quiet_until_ms };
     match plan.setup.under {
         Under::Sender => {
-            let stalls = plan.entries.iter().filter_map(|entry| match *entry {
-                Entry::Stall { from_ms, to_ms } => Some((from_ms, to_ms)),
-                _ => None,
-            });
-            let reader = tokio::spawn(link.clone().drain(stalls.collect()));
+            let reader = tokio::spawn(link.clone().drain(stalls));
             near.ship((ends.sender)(link.clone(), plan.setup.policy), records, &mut seen).await;
             reader.abort();
         }
@@ -204,7 +197,8 @@ impl Near {
             drop(wait);
             let ended = self.link.moment();
             let given_up = outcome.is_none() && gives_up.is_some();
-            let event = Some(self.note_sent(nth, &record, began.at_ms, outcome.as_ref(), given_up));
+            let is_news = nth < NOTED_SENDS || outcome != Some(Ok(())) || ended.at_ms > began.at_ms;
+            let event = is_news.then(|| self.note_sent(nth, &record, began.at_ms, outcome.as_ref(), given_up));
             stuck = outcome.is_none() && !given_up;
             seen.sent.push(Sent { record, began, ended, outcome, given_up, event });
             // Even on a broken link, each call has to return.
@@ -271,7 +265,11 @@ impl Near {
             frames.push(peer::frame(kind, number, &body));
         }
         let count = frames.len();
-        frames.push(peer::frame(FrameKind::End, u32::try_from(count).expect("few frames"), &[]));
+        let end = u32::try_from(count).expect("few frames");
+        frames.push(peer::frame(FrameKind::End, end, &[]));
+        if plan.entries.contains(&Entry::AfterTheEnd) {
+            frames[count].extend(peer::frame(FrameKind::Stored, end + 1, &peer::content([&b"too late".to_vec()])));
+        }
         for entry in &plan.entries {
             match *entry {
                 Entry::FrameLost { number } if number < count => drop(frames.remove(number)),
@@ -319,10 +317,13 @@ impl Near {
 fn forge(number: usize, forgery: Forgery, frame_bytes: usize) -> Vec<u8> {
     static BOMB: OnceLock<Vec<u8>> = OnceLock::new();
     let number = u32::try_from(number).expect("few frames");
+    let framed = |kind, content: Vec<u8>| {
+        peer::frame(kind, number, &if kind == FrameKind::Deflated { peer::deflate(&content) } else { content })
+    };
     match forgery {
         Forgery::Frame { length, kind } => peer::huge_frame(kind, number, length),
-        Forgery::Record { length } => peer::frame(FrameKind::Stored, number, &peer::huge_record(length)),
-        Forgery::Torn { bytes } => peer::frame(FrameKind::Stored, number, &peer::torn_record(bytes)),
+        Forgery::Record { length, kind } => framed(kind, peer::huge_record(length)),
+        Forgery::Torn { bytes, kind } => framed(kind, peer::torn_record(bytes)),
         Forgery::Bomb => {
             let content = || peer::content([&vec![0; BOMB_BYTES - LENGTH_BYTES]]);
             let body = BOMB.get_or_init(|| peer::deflate(&content()));
@@ -336,13 +337,14 @@ fn forge(number: usize, forgery: Forgery, frame_bytes: usize) -> Vec<u8> {
                 Some(bytes) => records.push(vec![b'o'; bytes]),
                 None => records[1].extend(vec![b'o'; by]),
             }
-            peer::frame(FrameKind::Deflated, number, &peer::deflate(&peer::content(&records)))
+            framed(FrameKind::Deflated, peer::content(&records))
         }
         Forgery::Crumbs => {
             let mut content = vec![0; frame_bytes / LENGTH_BYTES * LENGTH_BYTES];
             *content.last_mut().expect("a frame has room for a record") = 1;
-            peer::frame(FrameKind::Deflated, number, &peer::deflate(&content))
+            framed(FrameKind::Deflated, content)
         }
+        Forgery::Kind { kind } if kind % 4 == FrameKind::End as u8 => peer::frame_of_kind(kind, number, &[]),
         Forgery::Kind { kind } => {
             // The body holds a record, in case the receiver treats the frame as stored or as deflated.
             let content = peer::content([&b"never sent".to_vec()]);

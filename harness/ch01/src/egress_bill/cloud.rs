@@ -87,6 +87,11 @@ impl Machines {
         *self.shared.faults() = faults;
     }
 
+    /// How many subqueries have been sent.
+    pub fn asked(&self) -> usize {
+        self.shared.books().len()
+    }
+
     /// All subqueries except the first `before`, with times counted from `began_ms`.
     pub fn books(&self, before: usize, began_ms: u64) -> Vec<SubquerySeen> {
         let since = |sub: &SubquerySeen| SubquerySeen {

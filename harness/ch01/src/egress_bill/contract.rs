@@ -46,7 +46,8 @@ use serde::{Deserialize, Serialize};
 /// home may be the slowest region. Any number of regions may fail. A deadline is any `u64`, but every query must end
 /// within 200 seconds. A subquery may be sent 1 ms after it is due, but at the start only if that makes no region too
 /// slow for the first subqueries. Until 1 ms after a region has failed, it may still be asked for partitions that it
-/// did not owe. An error must be true when it is returned, even at the deadline.
+/// did not owe. An error must be true when it is returned, even at the deadline. A region's reply or error takes at
+/// least 2 ms.
 #[async_trait]
 pub trait QueryPlanner: Send + Sync + 'static {
     /// Creates a planner in the region [`Catalog::home`]. The catalog and the table do not change.
@@ -234,7 +235,7 @@ pub struct Catalog {
     /// For each region, a time in milliseconds. If the region has not failed, it answers a subquery from home in less
     /// than this time.
     pub answers_within_ms: BTreeMap<Region, u64>,
-    /// What transport costs, for every pair of different regions.
+    /// What transport costs, for every pair of different regions, in any order.
     pub prices: Vec<Price>,
 }
 

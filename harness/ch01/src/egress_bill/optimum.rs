@@ -119,6 +119,7 @@ mod tests {
             query: None,
             callers: 1,
             subqueries: Vec::new(),
+            earlier: Vec::new(),
         }
     }
 

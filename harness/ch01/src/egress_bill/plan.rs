@@ -38,9 +38,9 @@ pub enum Entry {
     Uneven,
     /// Another caller asks a query, this long after the main query began.
     Beside { query: Query, after_ms: u64 },
-    /// The planner had an earlier query, sometimes many times. A region may have been down then. With `quick`,
+    /// The planner had an earlier query, sometimes many times. Regions may have been down then. With `quick`,
     /// the other regions answered at once.
-    Earlier { query: Query, times: u32, down: Option<(Region, bool)>, quick: bool },
+    Earlier { query: Query, times: u32, down: Vec<(Region, bool)>, quick: bool },
     /// The planner has nothing to do until this time of the run.
     Idle { until_ms: u64 },
     /// This many other callers ask the same query at the same time.
@@ -100,8 +100,14 @@ impl fmt::Display for Entry {
                 let (words, times) = (Words(&query.select, &query.filter), plural(u64::from(*times), "time"));
                 write!(out, "before that, the planner was asked for {words}, {times}, {}", within(query.deadline_ms))?;
                 out.write_str(if *quick { ", with quick replies" } else { "" })?;
-                let Some((region, silent)) = down else { return Ok(()) };
-                write!(out, ", when {region} was {}; it has recovered since", how(silent))
+                let down: Vec<String> =
+                    down.iter().map(|(region, silent)| format!("{region} was {}", how(silent))).collect();
+                let recovered = match down.len() {
+                    0 => return Ok(()),
+                    1 => "it has",
+                    _ => "they have",
+                };
+                write!(out, ", when {}; {recovered} recovered since", down.join(" and "))
             }
             Entry::Idle { until_ms } => write!(out, "the planner has nothing to do until it is {until_ms} ms old"),
             Entry::Crowd { others } => {
@@ -132,6 +138,8 @@ pub struct Seen {
     pub starts_ms: Vec<u64>,
     /// The subqueries since this query began. All times are counted from that moment.
     pub subqueries: Vec<SubquerySeen>,
+    /// The earlier queries whose subqueries are known for certain, each as a run of its own.
+    pub earlier: Vec<Seen>,
 }
 
 impl Seen {

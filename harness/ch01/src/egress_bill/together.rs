@@ -15,6 +15,7 @@ pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for (query, dead) in &seen.others {
         from_outside(seen, query, dead)?;
     }
+    seen.earlier.iter().try_for_each(|earlier| routed(earlier, counts))?;
     let Some(query) = &seen.query else { return Ok(()) };
     from_outside(seen, query, &seen.dead)?;
     [at_once, eligible, results_only].iter().try_for_each(|rule| rule(seen, counts))?;

@@ -2,6 +2,7 @@
 //! the same time.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -56,7 +57,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let planner = make(machines.clone(), catalog.clone());
     let aftermath = Duration::from_millis(catalog.answers_within_ms.values().max().map_or(0, |ms| ms + 1));
     let (mut faults, mut others, mut beside, mut callers) = (BTreeMap::new(), Vec::new(), Vec::new(), 1);
-    let mut main = None;
+    let (mut main, mut spans) = (None, Vec::new());
     for entry in &plan.entries {
         match *entry {
             Entry::Ask { ref query, .. } => main = Some(query),
@@ -64,11 +65,14 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
             Entry::Beside { ref query, after_ms } => beside.push((query.clone(), after_ms)),
             Entry::Idle { until_ms } => stage.until_ms(until_ms).await,
             Entry::Crowd { others } => callers += others,
-            Entry::Earlier { ref query, times, down, quick } => {
+            Entry::Earlier { ref query, times, ref down, quick } => {
                 let up = Region::ALL.into_iter().filter(|_| quick).map(|region| (region, Fault::QuickUntil(u64::MAX)));
-                machines.set_faults(up.chain(down.map(|(region, silent)| (region, Fault::down(silent)))).collect());
+                machines
+                    .set_faults(up.chain(down.iter().map(|&(region, silent)| (region, Fault::down(silent)))).collect());
                 for _ in 0..times {
+                    let (before, began_ms) = (machines.asked(), stage.now_ms());
                     let seen = ask(stage.clone(), planner.clone(), query.clone(), 0).await;
+                    spans.push((before..machines.asked(), began_ms));
                     others.push((seen, down.iter().map(|(region, _)| *region).collect()));
                 }
                 // A region recovers only when no subquery can fail any more.
@@ -83,7 +87,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let mut still_dead = dead.clone();
     still_dead.retain(|region| !matches!(faults[region], Fault::DownUntil { .. }));
     machines.set_faults(faults);
-    let (before, began_ms) = (machines.books(0, 0).len(), stage.now_ms());
+    let (before, began_ms) = (machines.asked(), stage.now_ms());
     let starts_ms = std::iter::once(0).chain(beside.iter().map(|(_, after_ms)| *after_ms)).collect();
     let call = |(query, after_ms)| ask(stage.clone(), planner.clone(), query, after_ms);
     let main: JoinSet<QuerySeen> = (0..callers).filter_map(|_| Some(call((main?.clone(), 0)))).collect();
@@ -93,7 +97,24 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let query = calls.pop();
     others.extend(calls.into_iter().chain(beside.join_all().await).map(|seen| (seen, still_dead.clone())));
     sleep(aftermath).await;
-    Seen { catalog, table, dead, query, callers, others, starts_ms, subqueries: machines.books(before, began_ms) }
+    let subqueries = machines.books(before, began_ms);
+    let seen = Seen { catalog, table, dead, query, callers, others, starts_ms, subqueries, earlier: Vec::new() };
+    Seen { earlier: earlier(&seen, &machines, &spans), ..seen }
+}
+
+/// The earlier queries as runs of their own. `spans` has the indices of each query's subqueries, and its start time.
+fn earlier(seen: &Seen, machines: &Machines, spans: &[(Range<usize>, u64)]) -> Vec<Seen> {
+    // A query that has failed may still send a subquery, which would seem to belong to the next query.
+    let answered = |nth: usize| matches!(seen.others[nth].0.outcome, Outcome::Returned(Ok(_)));
+    let run = |nth: usize| {
+        let ((query, dead), (sent, began_ms)) = (seen.others[nth].clone(), &spans[nth]);
+        let mut subqueries = machines.books(sent.start, *began_ms);
+        subqueries.truncate(sent.len());
+        let (catalog, table, query) = (seen.catalog.clone(), seen.table.clone(), Some(query));
+        let (others, earlier) = Default::default();
+        Seen { catalog, table, dead, query, callers: 1, others, starts_ms: vec![0], subqueries, earlier }
+    };
+    (0..spans.len()).filter(|nth| answered(*nth) && answered(nth.saturating_sub(1))).map(run).collect()
 }
 
 /// The catalog and the rows of a schedule.

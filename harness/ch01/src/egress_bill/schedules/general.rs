@@ -29,6 +29,7 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         _ => {}
     }
     let (empty, quick) = (draw.index % 18 == 15, draw.index.is_multiple_of(4));
+    let outages = 1 + draw.index as usize / 2 % 3;
     let (large, queries) = (draw.index % 11 == 5, if draw.index % 43 == 20 { 79 } else { 0 });
     let mut world = single(draw, large);
     let mut asked = query(&mut world);
@@ -47,8 +48,9 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         _ => (0, 0),
     };
     if before > 0 {
-        let down = (world.any(), world.random.random_bool(0.5));
-        let down = world.random.random_bool(0.7).then_some(down);
+        let (first, silent) = (world.any() as usize, world.random.random_bool(0.5));
+        let outages = if world.random.random_bool(0.7) { outages } else { 0 };
+        let down = (0..outages).map(|nth| (Region::ALL[(first + nth) % 3], silent)).collect();
         let mut query = similar(&mut world, &asked);
         if quick {
             // A planner can learn from quick replies only if there is time to ask.
@@ -68,7 +70,8 @@ pub fn anything(draw: &mut Draw) -> Schedule {
     world.ask(asked.filter, asked.select, asked.deadline_ms)
 }
 
-/// A region that others can replace is down for as many queries as possible: earlier ones, or all at the same time.
+/// A region is down for as many queries as possible: earlier ones that differ, or equal ones at the same time.
+/// Sometimes no other region can replace it, so that all earlier queries fail.
 fn outage(draw: &mut Draw) -> Schedule {
     let (round, mut world) = (draw.index / 43, World::new(draw));
     let region = if round % 4 == 0 { world.home } else { world.cheap };
@@ -80,10 +83,15 @@ fn outage(draw: &mut Draw) -> Schedule {
         world.entries.push(Entry::Crowd { others: 79 });
         return world.ask_anything(query.deadline_ms);
     }
-    for (times, silent) in [(39, false), (40, true)] {
-        world.entries.push(Entry::Earlier { query: query.clone(), times, down: Some((region, silent)), quick: true });
+    if round % 4 == 2 {
+        world.partition(&[region], |_, _| Vec::new());
     }
-    world.ask(query.filter, query.select, query.deadline_ms)
+    let filter = |nth: i64| vec![Condition { column: Cents, is: AtLeast, value: 100 * nth }];
+    for nth in 0..79 {
+        let query = Query { filter: filter(nth), ..query.clone() };
+        world.entries.push(Entry::Earlier { query, times: 1, down: vec![(region, nth >= 39)], quick: true });
+    }
+    world.ask(filter(0), query.select, query.deadline_ms)
 }
 
 /// Home fails, and the other replica is just too slow. Its region may fail later, while the third region is still busy.
@@ -149,7 +157,7 @@ fn twins(draw: &mut Draw) -> Schedule {
     let aggregates = [[Sum(Cents), Count], [Count, Sum(Items)], [Count, Average(Cents)]];
     let twins = filters.map(|last| ask(last, by, of)).into_iter().chain(aggregates.map(|of| ask(last, by, of)));
     for query in twins.chain([ask(last, Some(Country), of)]) {
-        let earlier = Entry::Earlier { query: query.clone(), times: 1, down: None, quick: false };
+        let earlier = Entry::Earlier { query: query.clone(), times: 1, down: Vec::new(), quick: false };
         world.entries.push(if at_once { Entry::Beside { query, after_ms: 0 } } else { earlier });
     }
     let asked = ask(last, by, of);
@@ -168,7 +176,11 @@ fn other_deadline(draw: &mut Draw) -> Schedule {
     let query = Query { filter: Vec::new(), select: Select::Rows(COLUMNS.to_vec()), deadline_ms };
     // Queries that run together share a bill. A small answer leaves the other query no room to waste money.
     let beside = Entry::Beside { query: Query { select: Select::Rows(Vec::new()), ..query.clone() }, after_ms: 2 };
-    world.entries.push(if at_once { beside } else { Entry::Earlier { query, times: 1, down, quick: false } });
+    world.entries.push(if at_once {
+        beside
+    } else {
+        Entry::Earlier { query, times: 1, down: Vec::from_iter(down), quick: false }
+    });
     world.ask(Vec::new(), Select::Rows(COLUMNS.to_vec()), asked_ms)
 }
 
@@ -187,7 +199,7 @@ fn other_luck(draw: &mut Draw) -> Schedule {
     let after_ms = if kind == 3 { QUICK_MS } else { within_ms + 2 };
     world.entries.extend(if kind == 0 {
         let fault = if silent { Fault::Silent } else { Fault::RefusesAfter(QUICK_MS) };
-        [Entry::Earlier { query, times: 1, down: Some((region, !silent)), quick: false }, Entry::Faulty(region, fault)]
+        [Entry::Earlier { query, times: 1, down: vec![(region, !silent)], quick: false }, Entry::Faulty(region, fault)]
     } else {
         [Entry::Faulty(region, Fault::DownUntil { ms: QUICK_MS, silent }), Entry::Beside { query, after_ms }]
     });
@@ -227,7 +239,7 @@ fn sieve(draw: &mut Draw) -> Schedule {
     for condition in &all {
         let filter = std::iter::once(*condition).chain(grouped.then(|| world.random.pick(&all))).collect();
         let query = Query { filter, select: select.clone(), deadline_ms: 200_000 };
-        world.entries.push(Entry::Earlier { query, times: 1, down: None, quick: true });
+        world.entries.push(Entry::Earlier { query, times: 1, down: Vec::new(), quick: true });
     }
     filter.rotate_left(world.random.random_range(0..10));
     world.ask(filter, select, 200_000)
@@ -269,13 +281,14 @@ pub fn shopping(draw: &mut Draw) -> Schedule {
     world.ask(asked.filter, asked.select, 200_000)
 }
 
-/// Regions with any prices and times.
+/// Regions with any prices and times. Any price may come first in the catalog.
 fn regions(draw: &mut Draw) -> World<'_> {
-    let mut world = World::new(draw);
+    let (first, mut world) = (draw.index as usize % 6, World::new(draw));
     let unit = world.random.pick(&[1, 1, 1, 50, 13_108, 1 << 30]);
     for price in &mut world.setup.prices {
         price.picodollars = world.random.pick(&[1, unit, 2 * unit, 3 * unit, 5 * unit, 9 * unit, 10_000_000_000]);
     }
+    world.setup.prices.rotate_left(first);
     if world.replica(world.cheap).picodollars > world.replica(world.dear).picodollars {
         std::mem::swap(&mut world.cheap, &mut world.dear);
     }

@@ -123,7 +123,7 @@ impl<'a> World<'a> {
         for (deadline_ms, down) in earlier {
             let filter = if random.random_bool(0.5) { query.filter.clone() } else { Vec::new() };
             let times = random.pick(&[1, 1, 3, 10]);
-            let down = down.map(|region| (region, random.random_bool(0.5)));
+            let down = Vec::from_iter(down.map(|region| (region, random.random_bool(0.5))));
             let query = Query { filter, deadline_ms, ..query.clone() };
             entries.push(Entry::Earlier { query, times, down, quick: random.random_bool(0.8) });
         }

@@ -6,11 +6,11 @@ use rand::RngExt;
 use sim::{Pick, Random};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, Value, correct};
-use super::schedules::lies;
+use super::schedules::{among, lies, lies_about};
 
 /// The liars show one node that they lie. First come votes for broadcasts whose names are similar to `about`.
 /// Then each liar sends every kind of message for `about` twice, each time with a new value.
-pub fn decoys(random: &mut Random, liars: &[NodeId], to: NodeId, about: Broadcast, at_ms: u64) -> Vec<Entry<Action>> {
+fn decoys(random: &mut Random, liars: &[NodeId], to: NodeId, about: Broadcast, at_ms: u64) -> Vec<Entry<Action>> {
     let lie = |node, message, at_ms| Entry::Ask { node, ask: Action::Lie(to, vec![message]), at_ms };
     let origins = [3 * liars.len() + 1, 1 << 8, 1 << 15].map(|apart| (about.origin.index() + apart, about.number));
     let numbers = [1 << 16, 1 << 31].map(|bit| (about.origin.index(), about.number ^ bit));
@@ -20,6 +20,41 @@ pub fn decoys(random: &mut Random, liars: &[NodeId], to: NodeId, about: Broadcas
         entries.extend((0..6).map(|nth| lie(liar, Message::all(about, Value(random.random()))[nth % 3], at_ms + 1)));
     }
     entries
+}
+
+/// The votes end exactly at a threshold, or one vote below it. Random runs of large clusters rarely do that.
+pub fn threshold(faults: usize, case: usize) -> Schedule<Broadcasting> {
+    let (liar, first) = (NodeId::new(3 * faults), NodeId::new(0));
+    let (origin, words) = match case {
+        // One value gets 2f echoes, and the other gets 2f + 1.
+        0 => (liar, [(7, 0..3), (7, 0..3), (8, 0..3), (8, 0..3)]),
+        1 => (liar, [(7, 0..2), (7, 0..1), (8, 0..3), (8, 0..2)]),
+        // One node gets 2f readies, or 2f + 1. The others get f fewer.
+        2 => (liar, [(7, 0..3), (7, 0..2), (7, 0..1), (7, 0..0)]),
+        3 => (liar, [(7, 0..3), (7, 0..2), (7, 0..2), (7, 0..0)]),
+        // Only the f liars vote.
+        _ => (first, [(7, 0..3), (7, 0..3), (7, 0..3), (7, 0..0)]),
+    };
+    let groups = words.into_iter().zip([1, faults - 1, 1, faults]);
+    let told: Vec<_> = groups.flat_map(|(words, nodes)| vec![words; nodes]).collect();
+    let setup = Run { latency_us: (5_000, 5_000), ..among(faults, faults) };
+    Schedule::<Broadcasting> { entries: lies(&setup, origin, &told, 10), setup }
+}
+
+/// Adds decoys to a [`threshold`] schedule, so that n1 learns who lies just after it gets their votes. If it `is_warned`,
+/// it also learns that before the votes.
+pub fn exposed(random: &mut Random, mut schedule: Schedule<Broadcasting>, is_warned: bool) -> Schedule<Broadcasting> {
+    let (first, last) = (NodeId::new(0), NodeId::new(schedule.setup.nodes - 1));
+    for (origin, number, at_ms) in [(first, 2, 0), (last, 1, 11)].into_iter().skip(usize::from(!is_warned)) {
+        schedule.entries.extend(decoys(random, &schedule.setup.extra, first, Broadcast { origin, number }, at_ms));
+    }
+    schedule
+}
+
+/// All liars send all correct nodes every kind of message for each of these values, one value after the other.
+pub fn encore(run: &Run<Vec<NodeId>>, about: Broadcast, values: &[u32], at_ms: u64) -> Vec<Entry<Action>> {
+    let round = |(value, nth): (&u32, u64)| lies_about(run, about, &vec![(*value, 0..3); run.nodes], at_ms + 50 * nth);
+    values.iter().zip(0..).flat_map(round).collect()
 }
 
 /// Before the requests, one node gets `begun` broadcasts of a liar that no other node gets, or decoys if `begun` is 0.

@@ -13,7 +13,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, SOON_MS, Value, correct};
-use super::decoys::{ambush, decoys, look_alikes};
+use super::decoys::{ambush, encore, exposed, look_alikes, threshold};
 
 type Schedule = processes::Schedule<Broadcasting>;
 type Run = processes::Run<Vec<NodeId>>;
@@ -79,7 +79,8 @@ pub fn lies(run: &Run, origin: NodeId, told: &[(u32, Range<usize>)], at_ms: u64)
     lies_about(run, Broadcast { origin, number: 1 }, told, at_ms)
 }
 
-fn lies_about(run: &Run, broadcast: Broadcast, told: &[(u32, Range<usize>)], at_ms: u64) -> Entries {
+/// All liars say the same about a broadcast: each correct node gets its value, in its range of the three kinds.
+pub fn lies_about(run: &Run, broadcast: Broadcast, told: &[(u32, Range<usize>)], at_ms: u64) -> Entries {
     let lie = |node, to, (value, which): (u32, Range<usize>)| {
         let messages = Message::all(broadcast, Value(value))[which].to_vec();
         Entry::Ask { node, ask: Action::Lie(to, messages), at_ms }
@@ -226,18 +227,19 @@ fn outsider(draw: &mut Draw, origin_lies: bool, times: u32) -> Schedule {
 }
 
 /// A liar leaves broadcasts at every stage, from one echo to delivery, and may then send a flood of `times` lies. Much
-/// later all liars support each of these broadcasts, with the same value or with another.
+/// later all liars support each of these broadcasts, with the same value, or with another and then the same.
 fn relapse(draw: &mut Draw, faults: usize, times: u32) -> Schedule {
     let (run, late_ms) = (Run { heal_ms: CALM_MS, ..any_cluster(&mut draw.random, faults) }, FAULTY_MS + LATEST_MS);
     let (origin, nodes) = (run.extra[0], Vec::from_iter(correct(&run)));
     let ask = |number, at_ms| Entry::Ask { node: nodes[0], ask: Action::Ask(Ask { number, value: Value(7) }), at_ms };
     let mut entries = vec![ask(1, 10), ask(2, late_ms - 100)];
     let stages = [[0..1, 0..0, 0..0], [0..1, 0..1, 0..0], [0..3, 0..1, 0..0], [1..3, 0..0, 0..0], [0..1, 0..1, 0..1]];
-    for (number, (stage, later)) in (1..).zip(stages.iter().flat_map(|stage| [(stage, 7), (stage, 8)])) {
+    let stages = stages.iter().chain(&[[1..3, 0..3, 0..3]]);
+    for (number, (stage, later)) in (1..).zip(stages.flat_map(|stage| [(stage, &[7][..]), (stage, &[8, 7])])) {
         let groups = stage.iter().zip([1, faults, faults]);
         let told: Vec<_> = groups.flat_map(|(kinds, count)| vec![(7, kinds.clone()); count]).collect();
         entries.extend(lies_about(&run, Broadcast { origin, number }, &told, 10));
-        entries.extend(lies_about(&run, Broadcast { origin, number }, &vec![(later, 0..3); nodes.len()], late_ms));
+        entries.extend(encore(&run, Broadcast { origin, number }, later, late_ms));
     }
     let flood = Action::Babble { to: nodes[0], about: Broadcast { origin, number: 6 }, origin, times };
     entries.extend((times > 0).then_some(Entry::Ask { node: origin, ask: flood, at_ms: 100 }));
@@ -357,6 +359,7 @@ fn rush(draw: &mut Draw) -> Schedule {
 fn crowded(draw: &mut Draw) -> Schedule {
     let Schedule { setup, mut entries } = match draw.index {
         35 => siege(draw, false),
+        index @ 48..=52 => turncoats(&mut draw.random, index as usize % 5),
         66 => relapse(draw, 1, 1_250),
         _ => general(draw),
     };
@@ -404,31 +407,14 @@ pub fn silence(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// The votes end exactly at a threshold, or one vote below it. Random runs of large clusters rarely do that.
-fn threshold(faults: usize, case: usize) -> Schedule {
-    let (liar, first) = (NodeId::new(3 * faults), NodeId::new(0));
-    let (origin, words) = match case {
-        // One value gets 2f echoes, and the other gets 2f + 1.
-        0 => (liar, [(7, 0..3), (7, 0..3), (8, 0..3), (8, 0..3)]),
-        1 => (liar, [(7, 0..2), (7, 0..1), (8, 0..3), (8, 0..2)]),
-        // One node gets 2f readies, or 2f + 1. The others get f fewer.
-        2 => (liar, [(7, 0..3), (7, 0..2), (7, 0..1), (7, 0..0)]),
-        3 => (liar, [(7, 0..3), (7, 0..2), (7, 0..2), (7, 0..0)]),
-        // Only the f liars vote.
-        _ => (first, [(7, 0..3), (7, 0..3), (7, 0..3), (7, 0..0)]),
-    };
-    let groups = words.into_iter().zip([1, faults - 1, 1, faults]);
-    let told: Vec<_> = groups.flat_map(|(words, nodes)| vec![words; nodes]).collect();
-    let setup = Run { latency_us: (5_000, 5_000), ..among(faults, faults) };
-    Schedule { entries: lies(&setup, origin, &told, 10), setup }
-}
-
-/// Adds decoys to a [`threshold`] schedule, so that n1 learns who lies before and just after it gets their votes.
-fn exposed(random: &mut Random, Schedule { setup, mut entries }: Schedule) -> Schedule {
-    for (origin, number, at_ms) in [(NodeId::new(0), 2, 0), (NodeId::new(setup.nodes - 1), 1, 11)] {
-        entries.extend(decoys(random, &setup.extra, NodeId::new(0), Broadcast { origin, number }, at_ms));
+/// Liars vote up to a [`threshold`], and only then show that they lie. Later they change their value, and change it back.
+fn turncoats(random: &mut Random, case: usize) -> Schedule {
+    let (faults, late_ms) = (random.pick(&[1, 2]), random.pick(&[2_000, LATEST_MS]));
+    let Schedule { setup, mut entries } = exposed(random, threshold(faults, case), false);
+    for origin in [0, 3 * faults].map(NodeId::new) {
+        entries.extend(encore(&setup, Broadcast { origin, number: 1 }, &[9, 7], late_ms));
     }
-    Schedule { setup, entries }
+    Schedule { setup: Run { end_ms: setup.end_ms + late_ms, ..setup }, entries }
 }
 
 /// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names
@@ -459,7 +445,8 @@ pub fn lying(draw: &mut Draw) -> Schedule {
         index @ 0..=18 if index % 3 == 2 => slowly(rumours(draw), draw),
         0..=18 => rumours(draw),
         index @ 19..=33 => threshold(2 + (index - 19) / 5, (index - 19) % 5),
-        index @ (34 | 53..=57) => exposed(&mut draw.random, threshold(1 + index % 2, 2 * (index % 3))),
+        index @ 48..=52 => turncoats(&mut draw.random, index % 5),
+        index @ (34 | 53..=57) => exposed(&mut draw.random, threshold(1 + index % 2, 2 * (index % 3)), true),
         index @ (35 | 36) => siege(draw, index == 36),
         66 => outsider(draw, false, 300),
         _ => general(draw),

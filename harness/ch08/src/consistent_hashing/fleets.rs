@@ -12,7 +12,7 @@ use render::explain::{list_in_words, plural};
 use sim::{Choice, Pick, Random};
 
 use super::contract::{MOST_WEIGHT, Member};
-use super::instance::{Instance, Keys, Make, Names};
+use super::instance::{ALIKE, FAMILY, Instance, Keys, Make, Names};
 
 /// How many keys are used to see what moves.
 pub const MOVED_KEYS: u32 = 300;
@@ -113,7 +113,7 @@ pub fn widening<V: fmt::Debug + 'static>(
     let draw = move |seed| {
         let random = &mut Choice::new(seed).stream("fleet");
         let long = Names::Long { before: random.pick(&[0, 1, 6]), behind: random.pick(&[0, 1, 6]) };
-        let other = random.pick(&[Names::Wide, long, Names::Number { zeros: 0 }]);
+        let other = random.pick(&[Names::Wide, long, Names::Number { base: 0, zeros: 0 }]);
         let names = if nth % 2 == 0 { Names::Mixed } else { other };
         let keys = Keys { first: random.pick(&[0, 990, 65_500, 900_000]), names, ..Keys::users(60) };
         let fleet = shaped(random, shape);
@@ -190,22 +190,22 @@ fn load(fleet: Fleet, keys: Keys, extra: Extra) -> Load {
     Load { fleet, keys, extra }
 }
 
-/// Pairs of characters that code may treat as equal. It may ignore case, keep only the low bytes or only ASCII, stop at
-/// a zero byte, or clean up white space, paths and separators.
-const ALIKE: [[char; 2]; 8] =
-    [['a', 'A'], ['丰', '估'], ['𐐀', '𠐀'], ['\0', '\u{1}'], [' ', '\n'], ['/', '.'], ['/', '\\'], ['-', '_']];
-
 /// Members of equal weight, and enough keys to judge by. Keys with thousands of bytes are slow to hash, so there are
 /// just enough of them. A large fleet exposes code that divides the keys too coarsely before the members get them.
 /// Most of its names differ from 0 in one bit, so every bit of a name must count. The name 1 is a prefix of 10 to 19.
+/// That fleet also shows that small groups of keys are taken for one key.
 pub fn equals(index: u64) -> BoxedStrategy<Load> {
     let named = |members, names| load(equal(members), Keys { names, ..Keys::users(members * 150) }, Extra::None);
     let long = [0, 29, 51, 102].map(|before| named(2, Names::Long { before, behind: 102 - before }));
-    let numbers = [0, 32].map(|zeros| named(4, Names::Number { zeros }));
-    let alike = ALIKE.map(|digits| named(3, Names::Binary(digits)));
+    let numbers = [(0, 0), (0, 32), (0, 64), (1 << 62, 0)].map(|(base, zeros)| named(3, Names::Number { base, zeros }));
+    let keys_alike = Keys { names: Names::Alike, ..Keys::users(FAMILY * ALIKE.len() as u32) };
+    // A weight of 2 gives a ring more points, so that luck matters less.
+    let alike = [load(Fleet((1..=keys_alike.count / 150).map(|name| (name, 2)).collect()), keys_alike, Extra::None)];
+    let zeros = Keys { names: Names::Zeros, ..Keys::users(6_400) };
     let bits = Fleet((0..u32::BITS).map(|bit| 1 << bit).chain([0]).chain(10..20).map(|name| (name, 1)).collect());
-    let others = [named(3, Names::Wide), named(2, Names::Twice), load(bits, Keys::users(6_400), Extra::None)];
-    let padded = ['0', '\0', '/', ' ', '\n', '.', '\u{301}', '\u{feff}'].map(|pad| named(3, Names::Padded(pad)));
+    let others = [named(3, Names::Wide), named(2, Names::Twice), load(bits, zeros, Extra::None)];
+    let padded =
+        ['0', '\0', '/', ' ', '\n', '.', '"', '=', '\u{301}', '\u{feff}'].map(|pad| named(3, Names::Padded(pad)));
     let forms = [Names::Swapped, Names::Hex, Names::Leading].map(|names| named(2, names));
     let pieces = [&long[..], &numbers, &others, &alike, &padded, &forms, &[named(4, Names::Marked)]].concat();
     chosen_first(index, pieces, || {
@@ -223,6 +223,7 @@ pub fn weighted(index: u64) -> BoxedStrategy<Load> {
         piece(&[(1, 1), (2, 4)], 1_000),
         piece(&[(1, MOST_WEIGHT), (11, MOST_WEIGHT / 9)], 1_600),
         piece(&[(1, MOST_WEIGHT), (2, MOST_WEIGHT / 5)], 1_000),
+        piece(&[(1, 8), (2, 15), (3, 15), (4, 15), (5, 15), (6, 15)], 1_600),
         piece(&[(0, 1), (5, 2), (u32::MAX, 17)], 4_000),
         piece(&[(1, 17), (2, 32), (3, 32), (4, 32)], 1_200),
         piece(&[(1, 20), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)], 2_400),
@@ -294,16 +295,19 @@ pub fn lonely(index: u64) -> BoxedStrategy<Load> {
 
 /// A fleet, and keys to assign with little or much slack. In a large fleet, some members end up full and others do not.
 /// The members with the greatest names have room to spare, though not for twice as many keys. All members have room
-/// with the greatest slack, and with a slack whose low bits are zeros.
+/// with the greatest slack, and with a slack whose low bits are zeros. The largest fleet has more pairs of a key and
+/// a member than 16 bits can count.
 pub fn bounded(index: u64) -> BoxedStrategy<Load> {
     let piece = |fleet, count, slack| load(fleet, Keys::users(count), Extra::SlackPercent(slack));
+    let named =
+        |fleet, count, names, slack| load(fleet, Keys { names, ..Keys::users(count) }, Extra::SlackPercent(slack));
     let greatest = Fleet(BTreeMap::from([(u32::MAX - 1, 1), (u32::MAX, 1)]));
     let pieces = vec![
         piece(equal(3), 100, 0),
         piece(greatest.clone(), 600, 30),
         piece(greatest, 100, u32::MAX),
-        piece(equal(8), 100, 1 << 16),
-        piece(equal(65), 600, 0),
+        named(equal(8), 100, Names::Marked, 1 << 16),
+        named(equal(65), 1_024, Names::Zeros, 0),
         piece(equal(1), 60, 0),
         most_keys(Extra::SlackPercent(0)),
         piece(unequal(20), 330, 0),

@@ -72,10 +72,12 @@ pub enum Names {
     /// [`PATH`] is repeated this many times before and after the number. That is more bytes than a learner might think
     /// are enough to hash.
     Long { before: usize, behind: usize },
-    /// Only digits: the number times 2 to the power of `zeros`.
-    Number { zeros: u32 },
-    /// The low 12 bits of the number, written with these two characters for 0 and 1.
-    Binary([char; 2]),
+    /// Only digits: `base` plus the number times 2 to the power of `zeros`.
+    Number { base: u64, zeros: u32 },
+    /// [`FAMILY`] names for each pair of [`ALIKE`]: the low bits of the number, written with that pair for 0 and 1.
+    Alike,
+    /// `user:0012` and up to seven zero bytes. Eight names are equal if they are padded to whole words.
+    Zeros,
     /// `user:12` twice, each time padded to 256 bytes. Equal blocks cancel each other in a hash that uses XOR.
     Twice,
     /// `7` and more and more copies of this character: before the `7` for even numbers, and after it for odd numbers.
@@ -98,6 +100,31 @@ const PATH: &str = "/thumbnails/{customers}/north?size=small#top";
 
 /// Characters at which code may split a key into fields.
 const SEPARATORS: &str = ":/.,;-_|&=?#@+\\ \t\n\0";
+
+/// Pairs of texts that code may treat as equal. It may ignore case, keep only the low bytes or only ASCII, stop at a
+/// zero byte, undo escapes, or clean up white space, accents, quotes, paths and separators.
+pub const ALIKE: [[&str; 2]; 16] = [
+    ["a", "A"],
+    ["丰", "估"],
+    ["𐐀", "𠐀"],
+    ["\0", "\u{1}"],
+    [" ", "\n"],
+    ["/", "."],
+    ["/", "\\"],
+    ["-", "_"],
+    [":", "%3A"],
+    ["\n", "\r\n"],
+    ["é", "e\u{301}"],
+    [" ", "\t"],
+    [" ", "+"],
+    ["x/", "x/./"],
+    ["'", "\""],
+    ["\"", "\\\""],
+];
+
+/// How many names are made from one pair of [`ALIKE`]. That is too many for a member with the least fair share that is
+/// judged, so code that confuses the two texts of any one pair fails.
+pub const FAMILY: u32 = 256;
 
 /// If a name is longer than this, a story shows only its ends.
 const SHOWN_BYTES: usize = 200;
@@ -128,8 +155,14 @@ impl Keys {
             Names::Short => short,
             Names::Wide => short.chars().filter_map(|char| char::from_u32(u32::from(char) + 0xfee0)).collect(),
             Names::Long { before, behind } => format!("{}/{short}{}", PATH.repeat(before), PATH.repeat(behind)),
-            Names::Number { zeros } => (u64::from(number) << zeros).to_string(),
-            Names::Binary(digits) => (0..12).rev().map(|bit| digits[(number >> bit) as usize % 2]).collect(),
+            Names::Number { base, zeros } => (u128::from(base) + (u128::from(number) << zeros)).to_string(),
+            Names::Alike => {
+                let pair = ALIKE[(number / FAMILY) as usize % ALIKE.len()];
+                let digits = (0..FAMILY.ilog2()).rev().map(|bit| pair[(number >> bit) as usize % 2]);
+                // Two pairs may share a text, so each name begins with its whole pair.
+                pair.into_iter().chain(digits).collect()
+            }
+            Names::Zeros => format!("user:{:04}{}", number / 8, "\0".repeat(number as usize % 8)),
             Names::Twice => format!("{short:.<256}").repeat(2),
             Names::Padded(pad) => {
                 let padding = pad.to_string().repeat(number as usize / 2 + 1);

@@ -75,7 +75,15 @@ fn collect<'c>(
     context: &'c Context,
     exercises: &[(&'c Chapter, &'c Exercise)],
 ) -> Result<Vec<Collection<'c>>, Failure> {
-    exercises.iter().map(|(chapter, exercise)| specimen::collect(context, chapter, exercise)).collect()
+    let collected = exercises.iter().map(|(chapter, exercise)| specimen::collect(context, chapter, exercise));
+    let mut collections = collected.collect::<Result<Vec<_>, _>>()?;
+    // The grader runs checks, and no plays.
+    for specimen in collections.iter_mut().flat_map(|collection| &mut collection.specimens) {
+        if let Kind::Mutant(mutant) = &mut specimen.kind {
+            mutant.moves.clear();
+        }
+    }
+    Ok(collections)
 }
 
 /// Keeps only the solutions and some mutants. The mutants are evenly spaced in their file, which goes from promise to
@@ -83,10 +91,8 @@ fn collect<'c>(
 fn keep_mutants(collection: &mut Collection<'_>, most: usize) {
     let count = collection.mutants().count();
     let mut number = 0;
-    collection.specimens.retain_mut(|specimen| {
-        let Kind::Mutant(mutant) = &mut specimen.kind else { return matches!(specimen.kind, Kind::Solution) };
-        // The grader runs checks, and no plays.
-        mutant.moves.clear();
+    collection.specimens.retain(|specimen| {
+        let Kind::Mutant(_) = specimen.kind else { return matches!(specimen.kind, Kind::Solution) };
         let kept = (number * most) % count < most;
         number += 1;
         kept

@@ -14,6 +14,7 @@ use explore::{
 use proptest::strategy::BoxedStrategy;
 use rand::SeedableRng;
 use report::{CheckResult, CheckStatus};
+use sim::crash_point::CrashPoint;
 use sim::{Choice, EventId, Random, Trace, inspect};
 
 use crate::play::{self, Playable};
@@ -40,6 +41,11 @@ pub trait World: Send + Sync + 'static {
     /// Plays a schedule without making the texts that only a story needs, if that is faster.
     fn play_quietly(&self, choice: Choice, plan: &Plan<Self::Setup, Self::Entry>) -> Played<Self::Seen> {
         self.play(choice, plan)
+    }
+
+    /// The entry for one more crash in this schedule, if the promise of this name must still hold with it.
+    fn crash(&self, _promise: &str, _plan: &Plan<Self::Setup, Self::Entry>, _point: CrashPoint) -> Option<Self::Entry> {
+        None
     }
 }
 
@@ -143,6 +149,10 @@ impl<W: World> Experiment for Test<'_, W> {
     fn needs(&self) -> &[&'static str] {
         self.promise.needs
     }
+
+    fn crash(&self, plan: &Plan<W::Setup, W::Entry>, point: CrashPoint) -> Option<W::Entry> {
+        self.world.crash(self.promise.name, plan, point)
+    }
 }
 
 /// One exercise, ready to be graded.
@@ -174,7 +184,7 @@ impl Exercise {
     ///
     /// # Panics
     ///
-    /// If the playground judges nothing, or judges something that is not a promise.
+    /// If the playground judges nothing, or if it or [`Workload::DURABLE`] names something that is not a promise.
     pub fn of_nodes<X: Workload>(
         chapter: &'static str,
         id: &'static str,
@@ -182,10 +192,11 @@ impl Exercise {
         promises: Vec<Promise<Clients<X>>>,
         playground: Playground<X>,
     ) -> Self {
-        let is_promise = |(name, _): &(&str, _)| promises.iter().any(|promise| promise.name == *name);
+        let is_promise = |name: &&str| promises.iter().any(|promise| promise.name == *name);
+        assert!(X::DURABLE.iter().all(is_promise), "a durable promise must be a promise of its exercise");
         let judged = &playground.promises;
         assert!(
-            !judged.is_empty() && judged.iter().all(is_promise),
+            !judged.is_empty() && judged.iter().all(|(name, _)| is_promise(name)),
             "a playground must judge at least one promise, and only promises of its exercise"
         );
         let copies = promises.iter().map(|promise| Promise { ..*promise }).collect();

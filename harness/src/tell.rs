@@ -193,7 +193,7 @@ mod tests {
             let message = trace.send(nth * 1_000, Lane(1), Lane(5), "a label that is rather long, ".repeat(2));
             trace.receive(nth * 1_000, Lane(5), message);
         }
-        let schedule = Schedule::Drawn { seed: 1, index: 0, kept: None, digest: 0 };
+        let schedule = Schedule::Drawn { seed: 1, index: 0, crashes: Vec::new(), kept: None, digest: 0 };
         let failure = Failure { schedule, entries: Vec::new(), entries_before: 0, trace };
         let context =
             Context { chapter: "ch01", exercise: "toy", whole: false, medium: Medium { stories: None, width } };

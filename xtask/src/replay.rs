@@ -65,7 +65,7 @@ pub(crate) fn target_of(token: &str) -> Option<&str> {
     let is_number = |text: &str| text.parse::<u64>().is_ok();
     let fits = target.contains('/')
         && is_number(seed)
-        && is_number(index)
+        && index.split('-').all(is_number)
         && (["all", "none"].contains(&places) || places.split(['-', '_']).all(is_number))
         && u32::from_str_radix(digest, 16).is_ok();
     fits.then_some(target)

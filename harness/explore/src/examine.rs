@@ -4,8 +4,10 @@
 //! are run twice and must behave the same. A failing schedule is shrunk before it is reported. A promise that no run
 //! tested is undecided, not kept.
 
+use sim::crash_point::CrashPoint;
 use sim::{Choice, Trace};
 
+use crate::follow_up::{FollowUp, FollowUps};
 use crate::shrink::shrink;
 use crate::token::{Schedule, Token, TokenError, digest};
 use crate::trial::{Breach, Detail, Evidence, Experiment, Outcome, Plan, Step, Trial};
@@ -83,20 +85,28 @@ pub struct Failure {
 }
 
 /// Which schedule of a check is run.
-#[derive(Clone, Copy)]
 pub(crate) struct Nth {
     pub seed: u64,
     pub index: u64,
+    pub crashes: Vec<CrashPoint>,
     pub choice: Choice,
 }
 
 impl Nth {
     pub fn new(seed: u64, check: &str, index: u64) -> Self {
-        Nth { seed, index, choice: Choice::new(seed).part(check, index) }
+        Nth { seed, index, crashes: Vec::new(), choice: Choice::new(seed).part(check, index) }
     }
 
-    pub fn named(self, kept: Option<Vec<usize>>, digest: u32) -> Schedule {
-        Schedule::Drawn { seed: self.seed, index: self.index, kept, digest }
+    pub fn named(&self, kept: Option<Vec<usize>>, digest: u32) -> Schedule {
+        Schedule::Drawn { seed: self.seed, index: self.index, crashes: self.crashes.clone(), kept, digest }
+    }
+
+    fn plan<X: Experiment>(&self, experiment: &X) -> Plan<X::Setup, X::Entry> {
+        let mut plan = experiment.draw(self.choice, self.index);
+        for point in &self.crashes {
+            plan.entries.extend(experiment.crash(&plan, *point));
+        }
+        plan
     }
 }
 
@@ -107,17 +117,20 @@ pub fn examine<X: Experiment>(
     options: Options,
     mut at: impl FnMut(Step),
 ) -> (Finding, u64) {
-    let mut evidence = Evidence::default();
+    let (mut evidence, mut follow_ups) = (Evidence::default(), FollowUps::default());
     let schedules = options.schedules(experiment.schedules());
-    for index in 0..schedules {
-        let nth = Nth::new(options.seed, check, index);
-        let plan = experiment.draw(nth.choice, index);
+    let mut drawn = (0..schedules).map(|index| FollowUp { index, crashes: Vec::new() });
+    while let Some(run) = drawn.next().or_else(|| follow_ups.next()) {
+        let nth = Nth { crashes: run.crashes.clone(), ..Nth::new(options.seed, check, run.index) };
+        let plan = nth.plan(experiment);
         let trial = experiment.run(nth.choice, &plan, Detail::Verdict);
-        at(Step::Schedule(index + 1));
-        if let Some(finding) = judge(experiment, nth, &plan, &trial, &mut at) {
-            return (finding, index + 1);
+        let is_drawn = run.crashes.is_empty();
+        at(if is_drawn { Step::Schedule(run.index + 1) } else { Step::Aside });
+        if let Some(finding) = judge(experiment, &nth, &plan, &trial, &mut at) {
+            return (finding, if is_drawn { run.index + 1 } else { schedules });
         }
         evidence.add(&trial.evidence);
+        follow_ups.see(&run, &trial, |point| experiment.crash(&plan, point).is_some());
     }
     let missing = experiment.needs().iter().find(|need| evidence.of(need) == 0);
     (missing.map_or(Finding::Holds, |need| Finding::NoEvidence(need)), schedules)
@@ -131,7 +144,7 @@ pub fn examine<X: Experiment>(
 pub fn replay<X: Experiment>(experiment: &X, token: &Token, mut at: impl FnMut(Step)) -> Result<Finding, TokenError> {
     let (nth, plan, kept) = meant(experiment, token)?;
     let trial = experiment.run(nth.choice, &subset(&plan, &kept), Detail::Story);
-    Ok(told(experiment, nth, &plan, kept, trial, &mut at))
+    Ok(told(experiment, &nth, &plan, kept, trial, &mut at))
 }
 
 /// Whether the promise is kept in the schedule of a token. If it is not, or if there is no such schedule, [`replay`]
@@ -165,11 +178,11 @@ pub fn name_of<X: Experiment>(experiment: &X, check: &str, seed: u64, index: u64
 type Meant<X> = (Nth, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>, Vec<usize>);
 
 fn meant<X: Experiment>(experiment: &X, token: &Token) -> Result<Meant<X>, TokenError> {
-    let Schedule::Drawn { seed, index, kept, digest: drawn } = &token.schedule else {
+    let Schedule::Drawn { seed, index, crashes, kept, digest: drawn } = &token.schedule else {
         return Err(TokenError::OtherVersion);
     };
-    let nth = Nth::new(*seed, &token.check, *index);
-    let plan = experiment.draw(nth.choice, *index);
+    let nth = Nth { crashes: crashes.clone(), ..Nth::new(*seed, &token.check, *index) };
+    let plan = nth.plan(experiment);
     if digest(&plan) != *drawn {
         return Err(TokenError::OtherVersion);
     }
@@ -190,7 +203,7 @@ pub(crate) fn is_repeated(index: u64) -> bool {
 /// `None` if the promise is kept; otherwise the finding, confirmed and shrunk.
 fn judge<X: Experiment>(
     experiment: &X,
-    nth: Nth,
+    nth: &Nth,
     plan: &Plan<X::Setup, X::Entry>,
     trial: &Trial,
     at: &mut dyn FnMut(Step),
@@ -199,7 +212,7 @@ fn judge<X: Experiment>(
         return Some(Finding::NotImplemented(message.clone()));
     }
     let failed = trial.outcome != Outcome::Kept;
-    if !failed && !is_repeated(nth.index) {
+    if !(failed || is_repeated(nth.index) && nth.crashes.is_empty()) {
         return None;
     }
     let all: Vec<usize> = (0..plan.entries.len()).collect();
@@ -237,7 +250,7 @@ fn judge<X: Experiment>(
 
 fn told<X: Experiment>(
     experiment: &X,
-    nth: Nth,
+    nth: &Nth,
     plan: &Plan<X::Setup, X::Entry>,
     kept: Vec<usize>,
     trial: Trial,
@@ -253,7 +266,7 @@ fn told<X: Experiment>(
 }
 
 fn failure<S: std::fmt::Debug, E: std::fmt::Display>(
-    nth: Nth,
+    nth: &Nth,
     plan: &Plan<S, E>,
     kept: Vec<usize>,
     trace: Trace,
@@ -343,8 +356,9 @@ mod tests {
             matches!(replay(&Toy::new([5, 99]), &token, |_| {}), Ok(Finding::Holds)),
             "mended code passes its replay"
         );
-        let Schedule::Drawn { seed, index, kept, digest } = failure.schedule else { panic!("it was drawn") };
-        let foreign = Token { schedule: Schedule::Drawn { seed, index, kept, digest: digest ^ 1 }, ..token };
+        let mut foreign = token;
+        let Schedule::Drawn { digest, .. } = &mut foreign.schedule else { panic!("it was drawn") };
+        *digest ^= 1;
         assert!(matches!(replay(&toy, &foreign, |_| {}), Err(TokenError::OtherVersion)));
     }
 

@@ -1,6 +1,7 @@
 //! Chooses which schedules are run, and shrinks a schedule that fails.
 //!
 //! - [`examine`]: tests one promise and returns the result ([`Finding`]).
+//! - `follow_up`: runs schedules again, with a crash where the code under test does something new with its disk.
 //! - [`shrink`]: removes entries from a failing schedule until no more can be removed.
 //! - [`token`]: a failing schedule as a short text that runs it again.
 //! - [`property`]: tests plain functions, with generated values instead of schedules.
@@ -8,6 +9,7 @@
 //! Start at [`Experiment`].
 
 mod examine;
+mod follow_up;
 pub mod property;
 pub mod shrink;
 pub mod token;

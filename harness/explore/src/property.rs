@@ -56,8 +56,8 @@ impl<P: Property> PropertyRun<'_, P> {
     }
 
     /// `None` if the promise is kept; otherwise the confirmed finding for the simplest failing value.
-    fn case(&self, nth: Nth, evidence: &mut Evidence, at: &mut dyn FnMut(Step)) -> Option<Finding> {
-        let Nth { choice, index, .. } = nth;
+    fn case(&self, nth: &Nth, evidence: &mut Evidence, at: &mut dyn FnMut(Step)) -> Option<Finding> {
+        let Nth { choice, index, .. } = *nth;
         let strategy = self.property.strategy(index);
         let first = value(&strategy, choice);
         let trial = self.trial(&first);
@@ -101,7 +101,7 @@ impl<P: Property> PropertyRun<'_, P> {
         digest(&Plan { setup: (), entries: vec![self.property.describe(drawn)] })
     }
 
-    fn failure(&self, nth: Nth, drawn: &Value<P>, least: &Simplified<Value<P>>) -> Failure {
+    fn failure(&self, nth: &Nth, drawn: &Value<P>, least: &Simplified<Value<P>>) -> Failure {
         Failure {
             schedule: nth.named((!least.kept.is_empty()).then(|| least.kept.clone()), self.digest(drawn)),
             entries: vec![self.property.describe(&least.value)],
@@ -121,7 +121,7 @@ pub fn examine<P: Property>(
     let mut evidence = Evidence::default();
     let cases = options.schedules(run.property.cases());
     for index in 0..cases {
-        let finding = run.case(Nth::new(options.seed, check, index), &mut evidence, &mut at);
+        let finding = run.case(&Nth::new(options.seed, check, index), &mut evidence, &mut at);
         at(Step::Schedule(index + 1));
         if let Some(finding) = finding {
             return (finding, index + 1);
@@ -141,7 +141,7 @@ pub fn replay<P: Property>(
     token: &Token,
     mut at: impl FnMut(Step),
 ) -> Result<Finding, TokenError> {
-    let Schedule::Drawn { seed, index, kept, digest } = &token.schedule else {
+    let Schedule::Drawn { seed, index, kept, digest, .. } = &token.schedule else {
         return Err(TokenError::OtherVersion);
     };
     let nth = Nth::new(*seed, &token.check, *index);
@@ -153,7 +153,7 @@ pub fn replay<P: Property>(
     let kept = kept.as_deref().unwrap_or_default();
     let least = again(&strategy, nth.choice, kept).ok_or(TokenError::OtherVersion)?;
     at(Step::Story);
-    Ok(run.told(&least.value, run.failure(nth, &drawn, &least)))
+    Ok(run.told(&least.value, run.failure(&nth, &drawn, &least)))
 }
 
 /// The strategy of a case. Scripted cases have the first numbers, one each. The cases after them are generated from

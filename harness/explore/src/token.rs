@@ -1,14 +1,17 @@
 //! A failing schedule as a short text.
 //!
 //! A schedule is a function of the seed, the check and the schedule's number. So a token does not spell out the faults.
-//! It names these three, and the entries that were kept (for a generated value, the simplifications). It also has a
-//! digest of the generated schedule. The digest detects a token from another version of the course, in which the same
-//! numbers would mean other faults.
+//! It names these three, and the entries that were kept (for a generated value, the simplifications). Only the crashes
+//! of a follow-up are spelled out, because they depend on the code under test. A token also has a digest of the
+//! schedule. The digest detects a token from another version of the course, in which the same numbers would mean other
+//! faults.
 
 use std::fmt;
 use std::str::FromStr;
 
+use sim::NodeId;
 use sim::choice::Fnv;
+use sim::crash_point::CrashPoint;
 
 use crate::trial::Plan;
 
@@ -27,12 +30,14 @@ pub struct Token {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Schedule {
     /// A generated schedule: `seed.index.kept.digest`. `kept` is `all`, `none` or indices joined by `-`, where `3_7`
-    /// stands for all from 3 to 7.
+    /// stands for all from 3 to 7. The [numbers](crash_numbers) of added crashes follow `index`, each after a `-`.
     Drawn {
         /// The seed of the run.
         seed: u64,
         /// The number of the schedule.
         index: u64,
+        /// The crashes that are added as its last entries.
+        crashes: Vec<CrashPoint>,
         /// The indices of the entries that were kept; `None` for all.
         kept: Option<Vec<usize>>,
         /// Identifies the schedule as it was generated.
@@ -76,16 +81,17 @@ impl std::error::Error for TokenError {}
 impl fmt::Display for Token {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{}/{}@", self.exercise, self.check)?;
-        let (seed, index, kept, digest) = match &self.schedule {
+        let (seed, index, crashes, kept, digest) = match &self.schedule {
             Schedule::Spelled(steps) => return write!(out, "={steps}"),
-            Schedule::Drawn { seed, index, kept, digest } => (seed, index, kept, digest),
+            Schedule::Drawn { seed, index, crashes, kept, digest } => (seed, index, crashes, kept, digest),
         };
         let kept = match kept.as_deref() {
             None => "all".to_owned(),
             Some([]) => "none".to_owned(),
             Some(kept) => write_places(kept),
         };
-        write!(out, "{seed}.{index}.{kept}.{digest:08x}")
+        let crashes: String = crash_numbers(crashes).iter().map(|number| format!("-{number}")).collect();
+        write!(out, "{seed}.{index}{crashes}.{kept}.{digest:08x}")
     }
 }
 
@@ -119,7 +125,25 @@ fn drawn(text: &str) -> Option<Schedule> {
         places => Some(read_places(places)?),
     };
     let digest = u32::from_str_radix(digest, 16).ok()?;
-    Some(Schedule::Drawn { seed: seed.parse().ok()?, index: index.parse().ok()?, kept, digest })
+    let numbers: Vec<u64> = index.split('-').map(|number| number.parse().ok()).collect::<Option<_>>()?;
+    let (index, crashes) = numbers.split_first()?;
+    Some(Schedule::Drawn { seed: seed.parse().ok()?, index: *index, crashes: crashes_of(crashes)?, kept, digest })
+}
+
+/// Three numbers for each crash: its node, its sync, and how many writes survive, in halves. A torn record is a half.
+pub fn crash_numbers(crashes: &[CrashPoint]) -> Vec<u64> {
+    let numbers = |it: &CrashPoint| [it.node.index() as u64, it.sync.into(), 2 * it.whole as u64 + u64::from(it.tears)];
+    crashes.iter().flat_map(numbers).collect()
+}
+
+/// The crashes that have these [numbers](crash_numbers); `None` if there are none such.
+pub fn crashes_of(numbers: &[u64]) -> Option<Vec<CrashPoint>> {
+    let crash = |numbers: &[u64]| {
+        let [node, sync, halves] = *numbers else { return None };
+        let (node, whole) = (NodeId::new(u8::try_from(node).ok()?.into()), usize::try_from(halves / 2).ok()?);
+        Some(CrashPoint { node, sync: sync.try_into().ok()?, whole, tears: halves % 2 == 1 })
+    };
+    numbers.chunks(3).map(crash).collect()
 }
 
 /// The upper bound for an index. No schedule is that long, and no value is simplified that often.
@@ -164,7 +188,11 @@ mod tests {
 
     #[test]
     fn a_token_survives_being_written_and_read() {
-        let drawn = |kept| Schedule::Drawn { seed: 7, index: 41, kept, digest: 0xab };
+        let crash = |nth| CrashPoint { node: NodeId::new(nth), sync: 257, whole: nth, tears: nth == 1 };
+        let drawn = |kept: Option<Vec<usize>>| {
+            let crashes = (0..kept.as_ref().map_or(0, Vec::len)).map(crash).collect();
+            Schedule::Drawn { seed: 7, index: 41, crashes, kept, digest: 0xab }
+        };
         let places =
             [None, Some(vec![]), Some(vec![3]), Some(vec![0, 12, 7]), Some(vec![0, 1, 3, 4, 5, 6, 8])].map(drawn);
         for schedule in places.into_iter().chain([Schedule::Spelled("1q0g7r2-2x".to_owned())]) {
@@ -189,6 +217,7 @@ mod tests {
             "flaky_rpc",
             "a/b@1.2.3",
             "a/b@1.2.x.00",
+            "a/b@1.2-0-5.3.00",
             "a/b@1.2.3.zz",
             "/b@1.2.3.00",
             "a/b@1.2.3.00.9",

@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use report::Text;
+use sim::crash_point::CrashPoint;
 use sim::{Choice, EventId, Lane, Trace};
 
 /// The test of one promise.
@@ -29,6 +30,12 @@ pub trait Experiment {
 
     /// What must have happened at least once, over all schedules, before the promise counts as kept.
     fn needs(&self) -> &[&'static str];
+
+    /// The entry for one more crash in this schedule, if the promise must still hold with it. A schedule is run again
+    /// with crashes at the [points](sim::crash_point) that it has passed.
+    fn crash(&self, _plan: &Plan<Self::Setup, Self::Entry>, _point: CrashPoint) -> Option<Self::Entry> {
+        None
+    }
 }
 
 /// How much detail of a run is wanted.

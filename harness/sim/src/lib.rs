@@ -13,7 +13,7 @@
 //! - [`trace`]: what happened, event by event, for diagrams and for telling two runs apart.
 //! - [`inspect`]: what nodes held meanwhile: state, disk, timers, prints.
 //! - [`fault`]: what can go wrong; [`swarm`] generates random faults.
-//! - [`disk`]: what survives a crash.
+//! - [`disk`]: what survives a crash; [`crash_point`]: where a crash is worth trying.
 //! - [`host`]: the interface between the world and the processes in it; [`local`] and [`pair`] are on the side of the
 //!   processes.
 //! - [`remote`]: a host in which each node is an operating system process; [`codec`] is what can be passed to it.
@@ -24,6 +24,7 @@
 pub mod choice;
 mod clock;
 pub mod codec;
+pub mod crash_point;
 pub mod digest;
 pub mod disk;
 mod either;

@@ -7,6 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::choice::Fnv;
+use crate::crash_point::Passed;
 use crate::inspect::Inspection;
 
 /// A participant to whom events happen: a client, a server, a node. An index into [`Trace::lanes`].
@@ -120,6 +121,8 @@ pub struct Trace {
     pub events: Vec<Event>,
     /// What the nodes held meanwhile. It is not part of the fingerprint.
     pub inspection: Inspection,
+    /// Where one more crash is worth trying. It is not part of the fingerprint.
+    pub crash_points: Vec<Passed>,
     messages: u32,
     /// How many events there were. A quiet trace counts more events than it keeps.
     count: u32,

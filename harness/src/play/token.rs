@@ -4,11 +4,12 @@
 //!
 //! - `P`: a digest of the exercise's fault-free schedule, menus and checks. In another version of the course the same
 //!   moves would mean another run.
-//! - `S`, if the play begins with a generated schedule: the index of its check, its seed, number and digest. Then `K`,
-//!   if not all entries count: the entries that do.
+//! - `S`, if the play begins with a generated schedule: the index of its check, its seed, number and digest, and the
+//!   numbers of added crashes. Then `K`, if not all entries count: the entries that do.
 //! - `U`: the end of the run, in milliseconds.
 //! - Any other letter: a move. It has the microseconds since the previous move, and then its arguments.
 
+use explore::token::{crash_numbers, crashes_of};
 use explore::{Schedule, Token, TokenError};
 use report::play::{Act, Move};
 use sim::choice::Fnv;
@@ -34,9 +35,9 @@ fn digest(exercise: &Exercise) -> u64 {
 /// The token of a play, to be judged by that check.
 pub(super) fn write(exercise: &Exercise, play: &Play, check: &str) -> Token {
     let mut parts = vec![('P', vec![digest(exercise)])];
-    if let Some(Token { check, schedule: Schedule::Drawn { seed, index, kept, digest }, .. }) = &play.start {
+    if let Some(Token { check, schedule: Schedule::Drawn { seed, index, crashes, kept, digest }, .. }) = &play.start {
         let place = exercise.checks.iter().position(|one| one.name == check).expect("a check has drawn it");
-        parts.push(('S', vec![place as u64, *seed, *index, (*digest).into()]));
+        parts.push(('S', [vec![place as u64, *seed, *index, (*digest).into()], crash_numbers(crashes)].concat()));
         parts.extend(kept.iter().map(|kept| ('K', kept.iter().map(|place| *place as u64).collect())));
     }
     parts.push(('U', vec![play.until_ms]));
@@ -112,10 +113,11 @@ pub(super) fn read(exercise: &Exercise, token: &Token) -> Result<Play, TokenErro
         match (letter, &numbers[..], &mut play.start) {
             ('P', [known], _) if *known == digest(exercise) => {}
             ('P', [_], _) => return Err(TokenError::OtherVersion),
-            ('S', &[place, seed, index, digest], start) => {
+            ('S', &[place, seed, index, digest, ref crashes @ ..], start) => {
                 let check = exercise.checks.get(place as usize).ok_or_else(malformed)?.name.to_owned();
                 let digest = u32::try_from(digest).map_err(|_| malformed())?;
-                let schedule = Schedule::Drawn { seed, index, kept: None, digest };
+                let crashes = crashes_of(crashes).ok_or_else(malformed)?;
+                let schedule = Schedule::Drawn { seed, index, crashes, kept: None, digest };
                 *start = Some(Token { exercise: token.exercise.clone(), check, schedule });
             }
             ('K', places, Some(Token { schedule: Schedule::Drawn { kept, .. }, .. })) => {

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use rand::{RngExt, SeedableRng};
+use sim::crash_point::CrashPoint;
 use sim::host::Host;
 use sim::{Choice, EventId, NodeId, Protocol, Random, Span, Tone, What, World};
 
@@ -50,6 +51,12 @@ impl<X: Workload> Cluster for Clients<X> {
         let mut recorder = Recorder::begin(schedule, 0..0, world);
         recorder.go_on(schedule, schedule.setup.end_ms.saturating_mul(1_000).saturating_add(999), true, world);
         recorder.finish(world)
+    }
+
+    fn crash(&self, promise: &str, schedule: &Schedule<X>, point: CrashPoint) -> Option<Entry<X::Ask>> {
+        let crashes = || schedule.entries.iter().map(|entry| entry.crashes(schedule.setup.nodes)).sum::<u64>();
+        let is_allowed = X::DURABLE.contains(&promise) && point.node.index() < schedule.setup.nodes;
+        (is_allowed && crashes() < X::most_crashes(&schedule.setup, point.node)).then(|| Entry::Fault(point.into()))
     }
 }
 

@@ -8,6 +8,7 @@
 use std::fmt;
 
 use explore::{Breach, Evidence, Plan};
+use sim::crash_point::CrashPoint;
 use sim::host::Host;
 use sim::remote::NodeServer;
 use sim::{Choice, Counts, Local, Process, Protocol, Remote, Stop, World};
@@ -54,6 +55,11 @@ pub trait Cluster: Send + Sync + 'static {
 
     /// Injects the entries into the world, plays the clients, and looks at the nodes.
     fn script(&self, plan: &Plan<Self::Setup, Self::Entry>, world: &mut World<Self::Protocol>) -> Self::Seen;
+
+    /// The entry for one more crash in this schedule, if the promise of this name must still hold with it.
+    fn crash(&self, _promise: &str, _plan: &Plan<Self::Setup, Self::Entry>, _point: CrashPoint) -> Option<Self::Entry> {
+        None
+    }
 }
 
 impl<C: Cluster> exercise::World for C {
@@ -67,6 +73,10 @@ impl<C: Cluster> exercise::World for C {
 
     fn play_quietly(&self, choice: Choice, plan: &Plan<C::Setup, C::Entry>) -> Played<C::Seen> {
         play(self, choice, plan, true)
+    }
+
+    fn crash(&self, promise: &str, plan: &Plan<C::Setup, C::Entry>, point: CrashPoint) -> Option<C::Entry> {
+        Cluster::crash(self, promise, plan, point)
     }
 }
 

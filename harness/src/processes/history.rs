@@ -11,7 +11,7 @@ use std::fmt;
 use explore::{Breach, Plan, Verdict};
 use sim::{EventId, Fault, Lane, NodeId, Protocol, Span, When};
 
-use super::aimed::Aimed;
+use super::aimed::{Act, Aimed, Loss, Who};
 use super::fact::{Fact, Rule, Seen};
 use super::witness::witness;
 
@@ -79,6 +79,21 @@ impl<A: fmt::Display> Entry<A> {
     pub(super) fn without_time(&self) -> String {
         if let Entry::Ask { node, ask, .. } = self { format!("{node} {ask}") } else { self.to_string() }
     }
+
+    /// How many crashes the entry can cause among this many nodes.
+    pub(super) fn crashes(&self, nodes: usize) -> u64 {
+        match self {
+            Entry::Fault(Fault::Crash { when: When::Every(period_ms, span), .. }) => {
+                span.until_ms.saturating_sub(span.from_ms).div_ceil(*period_ms)
+            }
+            Entry::Aimed(Aimed { who: Who::Everybody, act: Act::Lose { loss: Loss::Crash(_), .. }, .. }) => {
+                nodes as u64
+            }
+            Entry::Fault(Fault::Crash { .. })
+            | Entry::Aimed(Aimed { act: Act::Lose { loss: Loss::Crash(_), .. }, .. }) => 1,
+            _ => 0,
+        }
+    }
 }
 
 impl<A> From<Fault> for Entry<A> {
@@ -101,11 +116,22 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     /// The names of the clients, each with a lane of its own.
     const CLIENTS: &[&str] = &[];
 
+    /// The promises that hold in each of their schedules with any further crashes before `heal_ms`, of any node that has
+    /// a disk. Their schedules are run again, with a crash at each new kind of [crash point](sim::crash_point). So they
+    /// need not aim at a compaction or at the repair of a log. They only have to be long enough to cause one.
+    const DURABLE: &[&str] = &[];
+
     /// Whether [`History::fullest`] is wanted. It costs a look at every disk at each output of a node.
     const WEIGHS_DISKS: bool = false;
 
     /// Whether [`Sends::bytes`] is wanted. It costs the encoding of every message.
     const WEIGHS_MESSAGES: bool = false;
+
+    /// The contract's limit for the crashes of this node. No [further crash](Workload::DURABLE) of it is added to a
+    /// schedule that has as many at all nodes together, so the limit may also be one for the whole run.
+    fn most_crashes(_run: &Run<Self::Extra>, _node: NodeId) -> u64 {
+        u64::MAX
+    }
 
     /// A run ends after this many messages. Correct nodes never need that many.
     fn most_messages(_run: &Run<Self::Extra>) -> u64 {

@@ -120,6 +120,12 @@ impl Workload for Hybrid {
     type Ask = Ask<Request>;
     type Extra = Config;
 
+    const DURABLE: &[&str] = &["a_crash_does_not_turn_time_back"];
+
+    fn most_crashes(_: &Run<Config>, _: NodeId) -> u64 {
+        50
+    }
+
     fn most_messages(_: &Run<Self::Extra>) -> u64 {
         traffic::MOST_MESSAGES
     }

@@ -92,6 +92,12 @@ impl Workload for Lamport {
     type Ask = Ask<Request>;
     type Extra = ();
 
+    const DURABLE: &[&str] = &["a_crash_does_not_turn_time_back"];
+
+    fn most_crashes(_: &Run, _: NodeId) -> u64 {
+        50
+    }
+
     fn most_messages(_: &Run<Self::Extra>) -> u64 {
         traffic::MOST_MESSAGES
     }

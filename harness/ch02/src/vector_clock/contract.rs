@@ -116,6 +116,11 @@ impl Workload for Vectors {
 
     /// In a large cluster, one round of greetings would exceed the simulator's limit of 10,000 messages in flight, so
     /// the run ends before that.
+    const DURABLE: &[&str] = &["a_crash_forgets_nothing"];
+
+    fn most_crashes(_: &Run<Self::Extra>, _: NodeId) -> u64 {
+        50
+    }
     fn most_messages(run: &Run<Self::Extra>) -> u64 {
         if run.nodes > 64 { 9_000 } else { traffic::MOST_MESSAGES }
     }

@@ -238,6 +238,11 @@ impl Workload for Bank {
     const WEIGHS_DISKS: bool = true;
 
     /// Enough for eager retries in every outage, and for a timer that fires every 10 ms on each node.
+    const DURABLE: &[&str] = &["what_was_answered_survives_every_crash"];
+
+    fn most_crashes(_: &Run<u32>, _: NodeId) -> u64 {
+        MOST_RESTARTS
+    }
     fn most_events(run: &Run<u32>) -> u64 {
         100_000 + run.nodes as u64 * (25_000 + run.end_ms / 10)
     }

@@ -158,6 +158,12 @@ impl Workload for Gossiping {
     type Ask = Ask;
     type Extra = Aim;
 
+    const DURABLE: &[&str] = &["a_crash_takes_no_value_back"];
+
+    fn most_crashes(_: &Run<Aim>, _: NodeId) -> u64 {
+        100
+    }
+
     fn most_messages(_: &Run<Aim>) -> u64 {
         20_000
     }

@@ -77,6 +77,21 @@ impl Workload for Locks {
     type Ask = Three<Infallible, Request, Write>;
     type Extra = Lease;
 
+    const DURABLE: &[&str] = &[
+        "a_restart_of_the_service_frees_no_lock",
+        "tokens_only_grow",
+        "the_storage_takes_newer_tokens_and_refuses_older_ones",
+    ];
+
+    fn most_crashes(run: &processes::Run<Lease>, node: NodeId) -> u64 {
+        match node.index() {
+            0 => 500,
+            1 => 22,
+            _ if run.nodes <= 2 + 6 => 6,
+            _ => 0,
+        }
+    }
+
     fn configs(schedule: &Schedule<Locks>) -> Vec<Three<Config, Config, Config>> {
         let Lease { lease_ms, drift_ppm, .. } = schedule.setup.extra;
         let config = Config { service: service(), storage: storage(), lease_ms, drift_ppm };

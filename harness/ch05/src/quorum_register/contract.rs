@@ -135,6 +135,11 @@ impl Workload for Registering {
     type Extra = Option<(u64, Vec<NodeId>)>;
 
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
+    const DURABLE: &[&str] = &["what_was_acknowledged_survives_crashes"];
+
+    fn most_crashes(_: &Run<Self::Extra>, _: NodeId) -> u64 {
+        100
+    }
 
     fn configs(schedule: &Schedule<Registering>) -> Vec<Config> {
         let Run { nodes, latency_us: (_, slowest_us), ref longer_us, .. } = schedule.setup;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use harness::processes::{History, Schedule, Step, Workload};
+use harness::processes::{History, Run, Schedule, Step, Workload};
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
@@ -142,6 +142,12 @@ impl fmt::Display for By {
 impl Workload for Counting {
     type Ask = Ask<By>;
     type Extra = ();
+
+    const DURABLE: &[&str] = &["a_crash_loses_nothing"];
+
+    fn most_crashes(_: &Run, _: NodeId) -> u64 {
+        500
+    }
 
     fn configs(schedule: &Schedule<Counting>) -> Vec<()> {
         vec![(); schedule.setup.nodes]

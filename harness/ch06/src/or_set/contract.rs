@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use harness::processes::{History, Schedule, Step, Workload};
+use harness::processes::{History, Run, Schedule, Step, Workload};
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
@@ -219,6 +219,12 @@ impl fmt::Display for Elements {
 impl Workload for Listing {
     type Ask = Ask<Change>;
     type Extra = ();
+
+    const DURABLE: &[&str] = &["a_crash_loses_nothing"];
+
+    fn most_crashes(_: &Run, _: NodeId) -> u64 {
+        500
+    }
 
     fn configs(schedule: &Schedule<Listing>) -> Vec<()> {
         vec![(); schedule.setup.nodes]

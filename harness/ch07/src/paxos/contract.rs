@@ -91,6 +91,12 @@ impl Workload for Deciding {
     type Ask = Propose;
     type Extra = ();
 
+    const DURABLE: &[&str] = &["a_decision_outlives_every_crash"];
+
+    fn most_crashes(_: &Run, _: NodeId) -> u64 {
+        MOST_CRASHES
+    }
+
     fn most_messages(run: &Run) -> u64 {
         MOST_MESSAGES + MORE_MESSAGES_A_SECOND * run.end_ms.saturating_sub(7_000).div_ceil(1_000)
     }

@@ -221,6 +221,11 @@ impl Workload for Consensus {
     type Extra = ();
 
     const CLIENTS: &[&str] = &["clients"];
+    const DURABLE: &[&str] = &["commands_survive_a_crash_of_every_node"];
+
+    fn most_crashes(_: &Run, _: NodeId) -> u64 {
+        25
+    }
 
     fn most_messages(run: &Run) -> u64 {
         most_messages(run.end_ms)

@@ -93,6 +93,7 @@ impl Engine {
             self.push(self.now_us, event);
         }
         host.crash(node);
+        self.crash_points.crashed(node, damage.torn);
         self.counts.crashes += 1;
         self.counts.writes_lost += damage.lost.len() as u64;
         self.counts.torn += u64::from(damage.torn);

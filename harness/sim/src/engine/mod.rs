@@ -12,6 +12,7 @@ use std::collections::VecDeque;
 
 use crate::choice::Choice;
 use crate::clock::Clock;
+use crate::crash_point::CrashPoints;
 use crate::disk::Disk;
 use crate::fault::{Fault, When};
 use crate::host::{Effect, Handle, RawHost, TimerId};
@@ -144,6 +145,7 @@ pub(crate) struct Engine {
     events: u64,
     at_once: u64,
     healed: bool,
+    crash_points: CrashPoints,
     player: moves::Player,
 }
 
@@ -186,6 +188,7 @@ impl Engine {
             events: 0,
             at_once: 0,
             healed: false,
+            crash_points: CrashPoints::new(scripted.len()),
             player: moves::Player::default(),
         }
     }
@@ -294,6 +297,7 @@ impl Engine {
         for node in 0..self.nodes.len() {
             self.trace.mark(host.fingerprint(NodeId::new(node)));
         }
+        self.trace.crash_points = std::mem::take(&mut self.crash_points.passed);
     }
 
     fn count(&mut self, at_us: u64, event: &Event) {

@@ -217,10 +217,15 @@ impl Engine {
             }
             Effect::Sync => {
                 self.counts.syncs += 1;
-                self.nodes[node.index()].disk.sync();
+                let slot = &mut self.nodes[node.index()];
+                if !self.healed {
+                    self.crash_points.syncs(node, slot.syncs, &slot.disk);
+                }
+                slot.disk.sync();
                 self.trace.synced(node);
             }
             Effect::Output { output } => {
+                self.crash_points.answered(node);
                 let event = self.show_output(host, node, output);
                 self.happens(node, event, Raw::Output(output));
             }

@@ -1,5 +1,6 @@
 //! What becomes of processes that do what no process should.
 
+mod follow_ups;
 mod history;
 mod inspected;
 

@@ -1,0 +1,118 @@
+//! Schedules that are run again with one more crash, at a [crash point](sim::crash_point) that the code has passed.
+//!
+//! Each kind of point is tried in the cheapest runs that have it. A follow-up has crash points of its own, in the
+//! recovery from its crash, so a second and a third crash come where they matter. Like a fuzzer that is guided by
+//! coverage, this ends when there is nothing new.
+
+use std::collections::BTreeMap;
+
+use sim::crash_point::{CrashPoint, Passed};
+
+use crate::trial::Trial;
+
+/// Follow-ups may cost this many times as much as the schedules themselves.
+const MOST_COST: u64 = 2;
+
+/// A schedule with more crashes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct FollowUp {
+    /// The number of the schedule.
+    pub index: u64,
+    /// The crashes that are added, in the order in which they happen.
+    pub crashes: Vec<CrashPoint>,
+}
+
+struct Candidate {
+    follow_up: FollowUp,
+    passed: Passed,
+    cost: u64,
+}
+
+/// The follow-ups that are still to be run.
+#[derive(Default)]
+pub(crate) struct FollowUps {
+    candidates: Vec<Candidate>,
+    /// How often each kind was tried.
+    tried: BTreeMap<u64, usize>,
+    /// What follow-ups may still cost.
+    budget: u64,
+}
+
+impl FollowUps {
+    /// Takes note of a run that kept its promise.
+    pub fn see(&mut self, run: &FollowUp, trial: &Trial, is_allowed: impl Fn(CrashPoint) -> bool) {
+        let last = run.crashes.last();
+        self.budget =
+            if last.is_none() { self.budget + MOST_COST * trial.cost } else { self.budget.saturating_sub(trial.cost) };
+        // An earlier crash, or one of another node, could move the syncs that the last one names.
+        let is_later = |point: CrashPoint| last.is_none_or(|last| last.node == point.node && last.sync < point.sync);
+        for passed in
+            trial.trace.crash_points.iter().filter(|passed| is_later(passed.point) && is_allowed(passed.point))
+        {
+            let crashes = run.crashes.iter().copied().chain([passed.point]).collect();
+            let follow_up = FollowUp { index: run.index, crashes };
+            self.candidates.push(Candidate { follow_up, passed: *passed, cost: trial.cost });
+        }
+    }
+
+    /// The most promising follow-up, unless there is nothing new or the budget is spent.
+    pub fn next(&mut self) -> Option<FollowUp> {
+        let tried = |passed: &Passed| self.tried.get(&passed.kind).copied().unwrap_or(0);
+        self.candidates.retain(|it| tried(&it.passed) < it.passed.runs && it.cost <= self.budget);
+        let rank = |it: &Candidate| (100 * tried(&it.passed) / it.passed.runs, !it.passed.is_followed, it.cost);
+        let (best, _) = self.candidates.iter().enumerate().min_by_key(|(_, it)| rank(it))?;
+        let Candidate { follow_up, passed, .. } = self.candidates.remove(best);
+        *self.tried.entry(passed.kind).or_default() += 1;
+        Some(follow_up)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::{NodeId, Trace};
+
+    use super::*;
+    use crate::{Evidence, Outcome};
+
+    fn point(sync: u32) -> CrashPoint {
+        CrashPoint { node: NodeId::new(0), sync, whole: 0, tears: true }
+    }
+
+    /// A run of this cost that passes these syncs, each with its kind.
+    fn trial(cost: u64, points: &[(u32, u64)]) -> Trial {
+        let mut trace = Trace::default();
+        let passed = |&(sync, kind)| Passed { point: point(sync), kind, runs: 1, is_followed: true };
+        trace.crash_points = points.iter().map(passed).collect();
+        Trial { outcome: Outcome::Kept, evidence: Evidence::default(), trace, cost }
+    }
+
+    fn run(index: u64, syncs: &[u32]) -> FollowUp {
+        FollowUp { index, crashes: syncs.iter().copied().map(point).collect() }
+    }
+
+    #[test]
+    fn a_kind_is_tried_once_in_its_cheapest_run() {
+        let mut follow_ups = FollowUps::default();
+        follow_ups.see(&run(0, &[]), &trial(900, &[(1, 7), (50, 8)]), |_| true);
+        follow_ups.see(&run(1, &[]), &trial(10, &[(2, 7)]), |_| true);
+        assert_eq!(std::iter::from_fn(|| follow_ups.next()).collect::<Vec<_>>(), [run(1, &[2]), run(0, &[50])]);
+    }
+
+    #[test]
+    fn a_crash_that_the_contract_forbids_is_not_tried() {
+        let mut follow_ups = FollowUps::default();
+        follow_ups.see(&run(0, &[]), &trial(10, &[(1, 7)]), |_| false);
+        assert_eq!(follow_ups.next(), None);
+    }
+
+    #[test]
+    fn what_is_new_after_a_crash_is_followed_up_while_the_budget_lasts() {
+        let mut follow_ups = FollowUps::default();
+        follow_ups.see(&run(0, &[]), &trial(100, &[(5, 1)]), |_| true);
+        assert_eq!(follow_ups.next(), Some(run(0, &[5])));
+        follow_ups.see(&run(0, &[5]), &trial(80, &[(4, 2), (6, 3)]), |_| true);
+        assert_eq!(follow_ups.next(), Some(run(0, &[5, 6])));
+        follow_ups.see(&run(0, &[5, 6]), &trial(80, &[(7, 4)]), |_| true);
+        assert_eq!(follow_ups.next(), None);
+    }
+}

@@ -1,0 +1,217 @@
+//! The moments of a run at which a crash is worth trying.
+//!
+//! A schedule can't know when a node compacts its log: after 256 records, after a minute, at a boot that finds a torn
+//! record. So the world looks at every sync of a run, and notes the first one of each *kind*. The run can then be
+//! repeated with a crash right there. Testers of file systems choose their crashes like this (Mohan et al., "Finding
+//! Crash-Consistency Bugs with Bounded Black-Box Crash Testing", OSDI 2018).
+//!
+//! Only syncs that append to a log or remove something are noted. A value that is replaced as a whole is safe in every
+//! crash, and random schedules reach the frequent syncs anyway.
+
+use crate::choice::Fnv;
+use crate::disk::{Disk, Keep, Write};
+use crate::fault::{Fault, When};
+use crate::node_id::NodeId;
+
+/// A crash of a node just before one of its syncs. The node restarts at once.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CrashPoint {
+    /// The node that crashes.
+    pub node: NodeId,
+    /// The number of the sync, from 1, across all restarts.
+    pub sync: u32,
+    /// How many of the unsynced writes survive.
+    pub whole: usize,
+    /// Whether the write after them is torn.
+    pub tears: bool,
+}
+
+impl From<CrashPoint> for Fault {
+    fn from(CrashPoint { node, sync, whole, tears }: CrashPoint) -> Fault {
+        let keep = match (whole, tears) {
+            (0, false) => Keep::Nothing,
+            (_, false) => Keep::First(whole),
+            (_, true) => Keep::FirstThenTorn(whole),
+        };
+        Fault::Crash { node, when: When::BeforeSync(sync), back_after_ms: Some(1), keep }
+    }
+}
+
+/// A crash point that a run has passed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Passed {
+    /// Where it is.
+    pub point: CrashPoint,
+    /// Equal for points that probably show the same, in this run or in another.
+    pub kind: u64,
+    /// In how many runs this kind is worth trying. What a node loses may not matter in the first.
+    pub runs: usize,
+    /// Whether the node gives an answer later in the run. Then a loss is more likely to be seen.
+    pub is_followed: bool,
+}
+
+/// More torn records than this count as this many.
+const MOST_TORN: u64 = 2;
+
+/// In how many runs a point is worth trying: between the writes of a removal, next to one, and at any append.
+const RUNS_WITHIN: usize = 12;
+const RUNS_BESIDE: usize = 4;
+const RUNS_ELSEWHERE: usize = 2;
+
+/// What matters of the past of a node's disk.
+#[derive(Clone, Copy, Default)]
+struct Past {
+    torn: u64,
+    has_just_restarted: bool,
+    /// The last append that could have been torn, if nothing was removed since.
+    append: Option<CrashPoint>,
+    /// The kind of the last sync, if it removed something.
+    removal: Option<u64>,
+}
+
+/// Collects the crash points of a run.
+pub(crate) struct CrashPoints {
+    pasts: Vec<Past>,
+    pub passed: Vec<Passed>,
+}
+
+impl CrashPoints {
+    pub fn new(nodes: usize) -> Self {
+        CrashPoints { pasts: vec![Past::default(); nodes], passed: Vec::new() }
+    }
+
+    pub fn crashed(&mut self, node: NodeId, has_torn: bool) {
+        let past = &mut self.pasts[node.index()];
+        let torn = (past.torn + u64::from(has_torn)).min(MOST_TORN);
+        *past = Past { torn, has_just_restarted: true, ..Past::default() };
+    }
+
+    pub fn answered(&mut self, node: NodeId) {
+        self.passed.iter_mut().filter(|passed| passed.point.node == node).for_each(|passed| passed.is_followed = true);
+    }
+
+    /// The node is about to sync this disk.
+    pub fn syncs(&mut self, node: NodeId, sync: u32, disk: &Disk) {
+        let writes = disk.unsynced_writes();
+        if writes.is_empty() {
+            return;
+        }
+        let past = self.pasts[node.index()];
+        let at = |whole, tears| CrashPoint { node, sync, whole, tears };
+        let append = writes.iter().position(|write| matches!(write, Write::Append { .. })).map(|whole| at(whole, true));
+        let removes = writes.iter().any(|write| matches!(write, Write::Keep { .. } | Write::Remove { .. }));
+        let situation = [past.torn, past.has_just_restarted.into()];
+        let mut now = Past { has_just_restarted: false, append: append.or(past.append), removal: None, ..past };
+        if let Some(removal) = past.removal {
+            // Whatever the removal has left is all that the next life finds.
+            self.note(at(0, false), &[removal, 0], RUNS_BESIDE);
+        }
+        if removes {
+            let steps = steps(writes);
+            let kind = hash(steps.iter().map(|(_, step)| *step).chain(situation));
+            // A node that does not count a torn record keeps the wrong ones.
+            past.append.into_iter().for_each(|point| self.note(point, &[kind, 1], RUNS_BESIDE));
+            let mut wholes: Vec<usize> = steps.iter().flat_map(|(place, _)| [*place, place + 1]).skip(1).collect();
+            wholes.dedup();
+            wholes.into_iter().zip(2..).for_each(|(whole, nth)| self.note(at(whole, false), &[kind, nth], RUNS_WITHIN));
+            (now.append, now.removal) = (None, Some(kind));
+        } else if let Some(point) = append {
+            // A boot may treat a long log in another way than a short one. The lengths are 16, 64, 256 and so on.
+            let length = if past.torn == 0 { disk.safe().record_count().max(4).ilog(4).into() } else { 0 };
+            self.note(point, &[step(&writes[point.whole]), length, situation[0], situation[1]], RUNS_ELSEWHERE);
+        }
+        self.pasts[node.index()] = now;
+    }
+
+    fn note(&mut self, point: CrashPoint, kind: &[u64], runs: usize) {
+        let kind = hash(kind.iter().copied());
+        if self.passed.iter().all(|passed| passed.kind != kind) {
+            self.passed.push(Passed { point, kind, runs, is_followed: false });
+        }
+    }
+}
+
+/// The different things that these writes do, each with the index at which it is first done.
+fn steps(writes: &[Write]) -> Vec<(usize, u64)> {
+    let mut steps: Vec<(usize, u64)> = Vec::new();
+    for (place, step) in writes.iter().map(step).enumerate() {
+        if steps.iter().all(|(_, known)| *known != step) {
+            steps.push((place, step));
+        }
+    }
+    steps
+}
+
+/// What a write does, and to which log. Only the first letters of a log's name count, and the name of a value does not
+/// count at all, because names may hold numbers and keys.
+fn step(write: &Write) -> u64 {
+    let (what, log) = match write {
+        Write::Put { .. } => (0, ""),
+        Write::Remove { .. } => (1, ""),
+        Write::Append { log, .. } => (2, log.as_str()),
+        Write::Keep { log, .. } => (3, log.as_str()),
+    };
+    hash(log.bytes().take_while(u8::is_ascii_alphabetic).map(u64::from).chain([what]))
+}
+
+fn hash(words: impl Iterator<Item = u64>) -> u64 {
+    let mut hash = Fnv::new();
+    words.for_each(|word| hash.word(word));
+    hash.finish()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn append() -> Write {
+        Write::Append { log: "log".to_owned(), bytes: Vec::new() }
+    }
+
+    fn compaction() -> Vec<Write> {
+        vec![Write::Remove { name: "log".to_owned() }, Write::Put { name: "snapshot".to_owned(), bytes: Vec::new() }]
+    }
+
+    /// The sync, the whole writes and the tear of each point, for a node that syncs these writes. It crashes and tears
+    /// a record where there are none.
+    fn points(syncs: impl IntoIterator<Item = Vec<Write>>) -> Vec<(u32, usize, bool)> {
+        let (mut points, mut disk, node) = (CrashPoints::new(1), Disk::default(), NodeId::new(0));
+        for (writes, sync) in syncs.into_iter().zip(1..) {
+            if writes.is_empty() {
+                points.crashed(node, true);
+            }
+            writes.into_iter().for_each(|write| disk.write(write));
+            points.syncs(node, sync, &disk);
+            disk.sync();
+        }
+        points.passed.iter().map(|Passed { point, .. }| (point.sync, point.whole, point.tears)).collect()
+    }
+
+    #[test]
+    fn values_that_are_replaced_have_no_crash_points() {
+        assert_eq!(points(vec![compaction()[1..].to_vec(); 100]), []);
+    }
+
+    #[test]
+    fn a_log_is_torn_once_for_each_order_of_length() {
+        assert_eq!(points(vec![vec![append()]; 300]), [1, 17, 65, 257].map(|sync| (sync, 0, true)));
+    }
+
+    #[test]
+    fn the_first_compaction_has_points_before_it_within_it_and_after_it() {
+        let round = [vec![append()], vec![append()], compaction()];
+        let expected = [(1, 0, true), (2, 0, true), (3, 1, false), (3, 2, false), (4, 0, false)];
+        assert_eq!(points(round.iter().cycle().take(12).cloned()), expected);
+    }
+
+    #[test]
+    fn a_removal_between_two_appends_has_a_point_on_each_side() {
+        assert_eq!(points([vec![append(), compaction().remove(0), append()]]), [(1, 1, false), (1, 2, false)]);
+    }
+
+    #[test]
+    fn after_a_torn_record_the_same_writes_are_of_new_kinds_but_not_for_ever() {
+        let life = [vec![append()], vec![append()], Vec::new()];
+        assert_eq!(points(life.iter().cycle().take(18).cloned()), [1, 4, 5, 7, 8].map(|sync| (sync, 0, true)));
+    }
+}

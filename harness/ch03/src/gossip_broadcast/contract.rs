@@ -64,6 +64,7 @@ pub enum Answer {
 ///   value that is handed in after the last fault, the 5,000 ms count from then.
 /// - **No single node is needed.** Any one node may be down permanently. The others still have every value that was
 ///   handed in at one of them, within 5,000 ms. If there were other faults, this time counts from the last of them.
+///   The values that were handed in at that node may be missing at any node, also at one that has restarted.
 /// - **A crash takes nothing back.** Once the node that was handed a value has delivered it, the value survives every
 ///   crash of that node, at any moment. 5,000 ms after the node is back, all nodes have the value, and the node has all
 ///   that the others have. If the node crashed before it delivered a value, then all nodes have that value, or none.

@@ -1,5 +1,7 @@
 //! Schedules that random runs rarely make: outages of the whole cluster, full batches and logs, and late answers.
 
+use std::ops::Range;
+
 use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::variety::FORWARD_MS;
@@ -134,6 +136,39 @@ pub fn handover(draw: &mut Draw) -> Schedule {
         entries.push(crash(node, When::At(REPAIR_MS), back_after_ms, Keep::Nothing).into());
     }
     schedule(draw, 3, span.until_ms, REPAIR_MS, entries)
+}
+
+/// One of four nodes is handed the maximum number of values while it is partitioned, so only it can bring them out.
+/// Just before the partition ends, a range of nodes may crash: for this many milliseconds, or permanently.
+pub fn backlog(draw: &mut Draw, home: usize, crashes: Option<(Range<usize>, Option<u64>)>) -> Schedule {
+    let (home, span) = (NodeId::new(home), Span::new(0, draw.random.random_range(2_500..5_000)));
+    let next = draw.random.pick(&[Ask::Next, Ask::Plus(u64::MAX), Ask::Plus(0x9e37_79b9_7f4a_7c15)]);
+    let values = ask(1, Who::Node(home), next, MOST_VALUES, draw.random.pick(&[0, 1]));
+    let mut entries = vec![values, Fault::Partition { side: vec![home], span }.into()];
+    if let Some((nodes, back_after_ms)) = crashes {
+        let when = When::At(span.until_ms - 10);
+        entries.extend(nodes.map(|node| crash(NodeId::new(node), when, back_after_ms, Keep::Nothing).into()));
+    }
+    schedule(draw, 4, span.until_ms, REPAIR_MS, entries)
+}
+
+/// One of six nodes is down from the start. In the early runs, values keep coming and there is no other fault.
+///
+/// In the later runs, each other node is handed a value after a long time, while all messages are lost. The loss ends a
+/// little later from run to run, because a slow repair misses its deadline only if a round has just passed.
+pub fn long_gone(draw: &mut Draw) -> Schedule {
+    let (turn, is_early) = (draw.index % 4, draw.index < 12);
+    let dead = [0, 1, 0, 5][turn as usize];
+    let mut entries = vec![crash(NodeId::new(dead), When::At(10), None, Keep::Nothing).into()];
+    let others = (0..6).filter(|node| *node != dead);
+    let span = Span::new(21_000, 23_500 + 800 * turn);
+    if is_early {
+        entries.extend(others.cycle().zip(0..34).map(|(node, nth)| broadcast(node, nth, 20 + 770 * nth)));
+        return schedule(draw, 6, 25_500, REPAIR_MS, entries);
+    }
+    entries.extend(others.map(|node| broadcast(node, node as u64, span.from_ms + 20)));
+    entries.push(Fault::Lossy { percent: 100, span }.into());
+    schedule(draw, 6, span.until_ms, REPAIR_MS, entries)
 }
 
 /// A wall clock jumps by years four times: forward and back in turn.

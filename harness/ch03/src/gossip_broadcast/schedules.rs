@@ -13,7 +13,8 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
-use super::extremes::{burst, crash_loop, crossed, deserted, handover, listener, outage, restless, steady, stranded};
+use super::extremes::{backlog, burst, crash_loop, crossed, deserted, handover, listener, long_gone};
+use super::extremes::{outage, restless, steady, stranded};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Gossiping>;
@@ -325,6 +326,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         0 | 9 | 12 => long_cut(draw),
         16 | 17 => interrupted(draw),
         11 => restless(draw),
+        7 | 8 | 10 | 15 => backlog(draw, [7, 8, 10, 15].partition_point(|index| *index < draw.index), None),
         13 | 14 | 18..22 => outage(draw, false),
         22..26 => crossed(draw, false),
         _ => Trouble::NETWORK.draw(draw),
@@ -349,6 +351,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         1 => alone(draw, 1, REPAIR_MS),
         5 => alone(draw, 80, REPAIR_MS),
         20 | 21 => overheard(draw),
+        14 | 15 => backlog(draw, draw.index as usize - 13, Some((0..4, Some(5)))),
         9..=11 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
         22..40 => comeback(draw, false),
         40 | 41 => crash_loop(draw),
@@ -448,26 +451,23 @@ fn overheard(draw: &mut Draw) -> Schedule {
 /// One node crashes permanently: each of eight nodes in turn, then any node among random faults, and then the first
 /// node of a cluster of each size, and other likely hubs. One of the others hears nothing until the first attempt must
 /// be over, so the repair is needed too.
-///
-/// In four runs, the values come when the node has long been down, and all messages about them are lost at first.
 pub fn one_is_gone(draw: &mut Draw) -> Schedule {
-    let (nodes, dead, values, from_ms) = match draw.index as usize {
-        index @ 0..8 => (8, index, 7, 0),
-        index @ 14..37 => (index - 11, 0, 2, 0),
-        index @ 37..41 => (4, [0, 1, 3, 0][index - 37], 3, draw.random.random_range(20_000..23_900)),
+    let (nodes, dead, values) = match draw.index as usize {
+        index @ 0..8 => (8, index, 7),
+        index @ 12..14 => return backlog(draw, index - 11, Some(([0..1, 3..4][index - 12].clone(), None))),
+        index @ 14..37 => (index - 11, 0, 2),
+        10 | 11 | 37..41 => return long_gone(draw),
         index @ 41..53 => {
             let nodes = 3 + 2 * (index - 41);
-            (nodes, [nodes - 1, 1, 2, nodes / 2][(index - 41) % 4], 2, 0)
+            (nodes, [nodes - 1, 1, 2, nodes / 2][(index - 41) % 4], 2)
         }
         _ => return Trouble { loses_one: true, ..Trouble::NETWORK }.draw(draw),
     };
     let others: Vec<usize> = (1..nodes).map(|nth| (dead + nth) % nodes).collect();
-    let value = |nth: usize| broadcast(others[nth], nth as u64, from_ms + 20 + nth as u64);
+    let value = |nth: usize| broadcast(others[nth], nth as u64, 20 + nth as u64);
     let mut entries: Vec<_> = (0..values).map(value).collect();
     entries.push(crash(NodeId::new(dead), When::At(10), None, Keep::Nothing).into());
-    let (to, span) =
-        (vec![NodeId::new(draw.random.pick(&others))], Span::new(from_ms, from_ms + 30 + aim(draw).reach_ms()));
-    entries.extend((from_ms > 0).then(|| Fault::Lossy { percent: 100, span }.into()));
+    let (to, span) = (vec![NodeId::new(draw.random.pick(&others))], Span::new(0, 30 + aim(draw).reach_ms()));
     entries.push(
         Fault::OneWay { from: (0..nodes).map(NodeId::new).filter(|node| *node != to[0]).collect(), to, span }.into(),
     );

@@ -58,7 +58,7 @@ pub fn ends_at_once(seen: &Seen, side: Side) -> Verdict {
     });
     // Its alert may have to wait behind the messages that it was given to send.
     let busy_ms = MOMENT_MS * (1 + it.said.len() as u64) + rests_ms.unwrap_or(0);
-    let called_ms = it.heard_at.last().map_or(it.listens_ms, |(heard_ms, _)| *heard_ms);
+    let called_ms = it.heard_at.last().map_or(0, |(heard_ms, _)| *heard_ms).max(it.listens_ms);
     returns_at_once(seen, side, ("receive", &it.end, it.end_ms, it.end_event), called_ms, busy_ms)
 }
 

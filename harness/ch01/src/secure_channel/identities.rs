@@ -136,17 +136,31 @@ pub fn strange_authority() -> Vec<u8> {
 
 /// The authority that everybody trusts, but with another key. That key vouches for no valid chain.
 pub fn renewed_authority() -> Vec<u8> {
-    /// The name of the algorithm (Ed25519) and the header of the key, before a public key.
-    const KEY: [u8; 6] = [0x2b, 0x65, 0x70, 3, 33, 0];
-    let key = |certificate: &[u8]| {
-        let start = certificate.windows(6).position(|bytes| bytes == KEY).expect("it has an Ed25519 key") + 6;
-        start..start + 32
-    };
     let [mut authority, issuer] = [pem!("authority"), pem!("issuer")].map(|pem| certificates(pem).swap_remove(0));
-    let place = key(&authority);
-    authority[place].copy_from_slice(&issuer[key(&issuer)]);
+    let place = public_key(&authority);
+    authority[place].copy_from_slice(&issuer[public_key(&issuer)]);
     sign(&mut authority);
     authority
+}
+
+/// The position of the public key in a certificate.
+fn public_key(certificate: &[u8]) -> std::ops::Range<usize> {
+    /// The name of the algorithm (Ed25519) and the header of the key, before a public key.
+    const KEY: [u8; 6] = [0x2b, 0x65, 0x70, 3, 33, 0];
+    let start = certificate.windows(6).position(|bytes| bytes == KEY).expect("it has an Ed25519 key") + 6;
+    start..start + 32
+}
+
+/// Makes an end's certificate almost 20,000 bytes long, with an extension that a verifier ignores.
+pub fn lengthen(certificate: &mut Vec<u8>) {
+    let der = |tag, body: &[u8]| [&[tag, 0x82], &(body.len() as u16).to_be_bytes(), body].concat();
+    let filler = der(0x30, &[&[6, 3, 42, 3, 4][..], &der(4, &[0; 19_650])].concat());
+    // The signed part starts at byte 7. Its extensions follow the key, after two headers of two bytes.
+    let (key_end, signed_end) = (public_key(certificate).end, 7 + usize::from(certificate[6]));
+    let extensions = der(0xa3, &der(0x30, &[&certificate[key_end + 4..signed_end], &filler].concat()));
+    let signed = der(0x30, &[&certificate[7..key_end], &extensions].concat());
+    *certificate = der(0x30, &[&signed, &certificate[signed_end..]].concat());
+    sign(certificate);
 }
 
 fn certificates(pem: &str) -> Vec<Vec<u8>> {

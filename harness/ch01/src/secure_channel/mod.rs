@@ -2,7 +2,7 @@
 //! talk to, nobody else can read a message, and every change on the way is detected.
 //!
 //! - [`contract`]: what you implement ([`SecureChannel`]) and what you are given ([`Wire`], [`Credentials`], [`Limits`]).
-//! - `plan`: what a schedule can contain; `world`, `part`: how it is played; `seen`: what is observed.
+//! - `plan`: what a schedule can contain; `world`, `part`, `steps`: how it is played; `seen`: what is observed.
 //! - `network`: the wire, and the attacker in the middle.
 //! - `peer` and `identities`: the ends that are not under test, and all the certificates.
 //! - `schedules`: which schedules put each promise to the test.
@@ -24,6 +24,7 @@ mod promises;
 mod proxy;
 mod schedules;
 mod seen;
+mod steps;
 #[cfg(test)]
 mod tests;
 mod words;

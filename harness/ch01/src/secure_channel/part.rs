@@ -16,15 +16,13 @@ use tokio::task::JoinHandle;
 
 use super::arriving::GRAIN_MS;
 use super::contract::*;
-use super::identities::{BANK, Identity, renewed_authority};
+use super::identities::{BANK, Identity, lengthen, renewed_authority};
 use super::network::Network;
 use super::peer::{Config, Manner, Peer, rude};
-use super::plan::{BEGIN_MS, Entry, Lack, MOMENT_MS, Place, Pose, Setup, Side, Tamper, evidence, text};
+use super::plan::{Entry, Lack, MOMENT_MS, Place, Pose, Setup, Side, evidence, text};
 use super::seen::{Said, SideSeen};
+use super::steps::{Step, close_ms, done_ms, steps};
 use super::world::Make;
-
-/// The time from the last step to the end of the session.
-const AFTER_LAST_MS: u64 = 60;
 
 /// How long an end that has failed may take to tell the other.
 const TELL_MS: u64 = 10;
@@ -34,40 +32,6 @@ pub const PATIENCE_MS: u64 = 3_000;
 
 /// The most messages that an end receives. No schedule sends that many.
 const MAX_HEARD: usize = 10_000;
-
-/// When this side has nothing more to send.
-fn last_ms(plan: &Plan<Setup, Entry>, side: Side) -> u64 {
-    let last = plan.entries.iter().map(|entry| match *entry {
-        Entry::Says { who, at_ms, .. }
-        | Entry::SayTogether { who, at_ms, .. }
-        | Entry::Chatters { who, at_ms, .. }
-        | Entry::Gathers { who, at_ms, .. }
-            if who == side =>
-        {
-            at_ms
-        }
-        Entry::Busy { who, until_ms } if who != side => until_ms,
-        Entry::OpenLate { after_ms } => after_ms,
-        Entry::Tampers { tamper: Tamper::Halt { for_ms }, .. } => BEGIN_MS + for_ms,
-        _ => 0,
-    });
-    last.max().unwrap_or(0).max(BEGIN_MS)
-}
-
-/// When everything that this side sends should have arrived.
-pub fn done_ms(plan: &Plan<Setup, Entry>, side: Side) -> u64 {
-    let held_to_ms = plan.entries.iter().filter_map(|entry| match entry {
-        Entry::Held { to_ms, .. } => Some(*to_ms),
-        _ => None,
-    });
-    last_ms(plan, side).max(held_to_ms.max().unwrap_or(0)) + AFTER_LAST_MS + 4 * plan.setup.latency_ms
-}
-
-/// When the closer closes the channel. The other end may have something to say after that.
-fn close_ms(plan: &Plan<Setup, Entry>) -> u64 {
-    let last_ms = last_ms(plan, plan.setup.closer);
-    if plan.setup.in_a_hurry { last_ms } else { last_ms + AFTER_LAST_MS + 4 * plan.setup.latency_ms }
-}
 
 /// One end's part in a session.
 pub struct Part {
@@ -80,10 +44,12 @@ pub struct Part {
     /// After how long this end gives up a receive, and how long it then pauses.
     impatience_ms: Option<(u64, u64)>,
     close_ms: u64,
+    /// When this end closes the channel, unless it waits for the other end's goodbye.
+    closes_ms: Option<u64>,
     /// When the other end should have sent everything.
     quiet_ms: u64,
-    /// This end receives nothing before this time.
-    busy_until_ms: u64,
+    /// This end receives this many messages, and no more before this time.
+    busy: (usize, u64),
     /// How this end behaves, if it is the harness's own.
     manner: Manner,
     pub config: Option<Config>,
@@ -98,13 +64,6 @@ pub struct Part {
     server_name: &'static str,
 }
 
-/// Messages to send at one time, by number and length, from one task each or all from one task.
-struct Step {
-    at_ms: u64,
-    messages: Vec<(u32, usize)>,
-    together: bool,
-}
-
 impl Part {
     /// The part that the plan gives to this side.
     pub fn new(stage: &Stage, network: &Arc<Network>, plan: &Plan<Setup, Entry>, side: Side) -> Self {
@@ -115,7 +74,8 @@ impl Part {
         };
         let mut credentials = usual.credentials();
         let mut server_name = BANK;
-        let mut busy_until_ms = 0;
+        let mut busy = (0, 0);
+        let mut closes_ms = (plan.setup.closer == side).then(|| close_ms(plan));
         let mut idle_ms = 0;
         for entry in &plan.entries {
             match *entry {
@@ -137,7 +97,10 @@ impl Part {
                 }
                 Entry::Gathers { who, count, .. } if who == side => manner.together = count as usize,
                 Entry::Returns { who } if who == side => manner.returns = true,
-                Entry::Busy { who, until_ms } if who == side => busy_until_ms = until_ms,
+                Entry::Busy { who, after, until_ms } if who == side => busy = (after, until_ms),
+                Entry::Hurries { who } if who == side => closes_ms = Some(0),
+                Entry::LongCertificates if plan.setup.is_ours(side) => lengthen(&mut credentials.chain[0]),
+                Entry::LongCertificates => manner.long_certificate = true,
                 Entry::OpenLate { after_ms } => idle_ms = after_ms,
                 _ => {}
             }
@@ -157,7 +120,8 @@ impl Part {
             }),
             close_ms: close_ms(plan),
             quiet_ms: done_ms(plan, side.other()),
-            busy_until_ms,
+            closes_ms,
+            busy,
             config: (!plan.setup.is_ours(side)).then(|| Config::new(side, manner)),
             manner,
             idle_ms,
@@ -257,7 +221,7 @@ impl Part {
         if self.drops && matches!(seen.end, Some(Err(_))) {
             return self.drop_it(channel, seen).await;
         }
-        if self.setup.closer != self.side {
+        if self.closes_ms.is_none() {
             self.close(&channel, seen).await;
             // The channel is no longer needed, but its stream may end a little later than `close` returns.
             drop(channel);
@@ -324,8 +288,8 @@ impl Part {
             seen.said.push(self.said(call).await);
         }
         seen.said.sort_by_key(|said| said.at_ms);
-        if self.setup.closer == self.side {
-            self.stage.until_ms(self.close_ms).await;
+        if let Some(closes_ms) = self.closes_ms {
+            self.stage.until_ms(closes_ms).await;
             self.close(channel, seen).await;
         }
     }
@@ -389,10 +353,14 @@ impl Part {
 
     /// Receives until there is nothing more, or until it has taken far too long.
     async fn listen(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
-        self.stage.until_ms(self.busy_until_ms).await;
+        let (after, until_ms) = self.busy;
         seen.listens_ms = self.stage.now_ms();
-        let from_ms = seen.listens_ms.max(self.close_ms).max(self.quiet_ms);
+        let from_ms = seen.listens_ms.max(until_ms).max(self.close_ms).max(self.quiet_ms);
         while seen.heard.len() < MAX_HEARD {
+            if seen.heard.len() == after {
+                self.stage.until_ms(until_ms).await;
+                seen.listens_ms = self.stage.now_ms();
+            }
             let (end, tone, text) = match self.receive(&**channel, from_ms).await {
                 Some(Ok(Some(message))) => {
                     let event = self.note(Tone::Plain, format!("receives {} bytes", message.len()));
@@ -430,6 +398,11 @@ impl Part {
             return self.answer("receive", channel.receive(), from_ms).await;
         };
         let impatient = async {
+            // No timeout finds a `receive` that only yields to other tasks while it holds a message.
+            if let Poll::Ready(result) = poll_fn(|context| Poll::Ready(channel.receive().as_mut().poll(context))).await
+            {
+                return result;
+            }
             loop {
                 match timeout(Duration::from_millis(every_ms), channel.receive()).await {
                     Ok(result) => return result,
@@ -455,33 +428,6 @@ struct Call {
     at_ms: u64,
     /// What the call returns, and when.
     result: JoinHandle<(Result<(), ChannelError>, u64)>,
-}
-
-/// What that side sends, in order of time; messages are numbered in that order.
-fn steps(plan: &Plan<Setup, Entry>, side: Side) -> Vec<Step> {
-    let mut steps: Vec<Step> = Vec::new();
-    for entry in &plan.entries {
-        match *entry {
-            Entry::Says { who, at_ms, count, bytes } if who == side => {
-                let messages = (0..count).map(|_| (0, bytes)).collect();
-                steps.push(Step { at_ms, messages, together: false });
-            }
-            Entry::Chatters { who, at_ms, count } | Entry::Gathers { who, at_ms, count } if who == side => {
-                let messages = (0..count as usize).map(|nth| (0, nth * 5 % 13)).collect();
-                steps.push(Step { at_ms, messages, together: false });
-            }
-            Entry::SayTogether { who, at_ms, count, bytes } if who == side => {
-                let messages = (0..count).map(|nth| (0, bytes + 7 * nth as usize % 100)).collect();
-                steps.push(Step { at_ms, messages, together: true });
-            }
-            _ => {}
-        }
-    }
-    steps.sort_by_key(|step| step.at_ms);
-    for (nth, message) in steps.iter_mut().flat_map(|step| &mut step.messages).enumerate() {
-        message.0 = u32::try_from(nth).expect("few messages") + 1;
-    }
-    steps
 }
 
 /// The kind of an error, without its text, which may differ from run to run.

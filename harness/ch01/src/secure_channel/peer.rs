@@ -21,7 +21,7 @@ use rustls::{
 };
 
 use super::contract::*;
-use super::identities::{BANK, Identity, strange_authority};
+use super::identities::{BANK, Identity, lengthen, strange_authority};
 use super::plan::{Pose, Side};
 
 /// How an end differs from an ordinary one.
@@ -36,6 +36,8 @@ pub struct Manner {
     pub bare: bool,
     /// Whether this end trusts the issuer directly, and shows only its own certificate.
     pub short_chain: bool,
+    /// Whether this end's certificate is longer than a TLS record.
+    pub long_certificate: bool,
     /// Whether this end trusts only the strangers' authority.
     pub trusts_strangers: bool,
     /// Whether this end connects again after the session, with only an untrusted certificate.
@@ -282,6 +284,7 @@ fn shown(side: Side, manner: Manner) -> Arc<SingleCertAndKey> {
     match manner.pose {
         Some(Pose::Impostor) => key = strange.credentials().key,
         Some(Pose::Forged) => *chain[0].last_mut().expect("it ends with its signature") ^= 1,
+        None if manner.long_certificate => lengthen(&mut chain[0]),
         _ => {}
     }
     chain.truncate(if manner.short_chain { 1 } else { 2 });

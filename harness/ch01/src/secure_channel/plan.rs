@@ -84,8 +84,9 @@ pub enum Entry {
     SayTogether { who: Side, at_ms: u64, count: u32, bytes: usize },
     /// Many tiny or empty messages, one after another.
     Chatters { who: Side, at_ms: u64, count: u32 },
-    /// Many tiny or empty messages that a harness end hands over together. It sends nothing else.
-    Gathers { who: Side, at_ms: u64, count: u32 },
+    /// Many messages that a harness end hands over together. It sends nothing else. They are tiny or empty, unless
+    /// they are `long`: then every full TLS record ends in the middle of a length.
+    Gathers { who: Side, at_ms: u64, count: u32, long: bool },
     /// A harness end misbehaves.
     Poses { who: Side, what: Pose },
     /// The certificate of the end under test is from an authority that only the other end trusts.
@@ -96,6 +97,8 @@ pub enum Entry {
     TrustsTwo { who: Side, vouches: usize },
     /// Both ends trust their issuer directly, and each chain is a single certificate.
     ShortChains,
+    /// The certificates of both ends are longer than a TLS record.
+    LongCertificates,
     /// The attacker tampers with the stream.
     Tampers { from: Side, place: Place, tamper: Tamper },
     /// The wire splits the bytes into pieces.
@@ -112,8 +115,10 @@ pub enum Entry {
     Slow { from: Side },
     /// A receive is given up and called again some time later, over and over.
     Impatient { who: Side, every_ms: u64, rests_ms: u64 },
-    /// The end does not call `receive` before that time, whatever has arrived.
-    Busy { who: Side, until_ms: u64 },
+    /// The end receives `after` messages, and no more before that time, whatever has arrived.
+    Busy { who: Side, after: usize, until_ms: u64 },
+    /// The end closes the channel as soon as its sends have returned, although it is not the closer.
+    Hurries { who: Side },
     /// What one end sent is replayed to a new other end.
     Replay { of: Side },
     /// The end under test drops the channel as soon as the channel has failed.
@@ -221,8 +226,9 @@ impl fmt::Display for Entry {
             Entry::Chatters { who, at_ms, count } => {
                 write!(out, "the {who} sends {count} messages of 0 to 12 bytes, one after another, from {at_ms} ms on")
             }
-            Entry::Gathers { who, at_ms, count } => {
-                write!(out, "the {who} sends {count} messages of 0 to 12 bytes at {at_ms} ms, in few TLS records")
+            Entry::Gathers { who, at_ms, count, long } => {
+                let bytes = if *long { "0 to 4,092" } else { "0 to 12" };
+                write!(out, "the {who} sends {count} messages of {bytes} bytes at {at_ms} ms, in few TLS records")
             }
             Entry::Poses { who, what } => write!(out, "the {who} {what}"),
             Entry::Vouched { who } => {
@@ -239,6 +245,7 @@ impl fmt::Display for Entry {
                 )
             }
             Entry::ShortChains => write!(out, "both ends trust their issuer directly, and show only one certificate"),
+            Entry::LongCertificates => write!(out, "the certificates of both ends have almost 20,000 bytes"),
             Entry::Tampers { from, place, tamper } => {
                 let what = match (place, from) {
                     (Place::Message(nth), from) => format!("message {nth} of the {from}"),
@@ -280,12 +287,16 @@ impl fmt::Display for Entry {
                 write!(out, "the network needs up to {MOMENT_MS} ms to accept bytes from the {from}")
             }
             Entry::Impatient { who, every_ms, rests_ms: 0 } => {
-                write!(out, "the {who} gives up each receive after {every_ms} ms, and calls it again")
+                write!(out, "the {who} gives up a receive at once, then every {every_ms} ms, and calls it again")
             }
             Entry::Impatient { who, every_ms, rests_ms } => {
-                write!(out, "the {who} gives up each receive after {every_ms} ms, and retries {rests_ms} ms later")
+                write!(out, "the {who} gives up a receive at once, then after {every_ms} ms, pausing {rests_ms} ms")
             }
-            Entry::Busy { who, until_ms } => write!(out, "the {who} receives nothing before {until_ms} ms"),
+            Entry::Busy { who, after: 0, until_ms } => write!(out, "the {who} receives nothing before {until_ms} ms"),
+            Entry::Busy { who, after, until_ms } => {
+                write!(out, "after message {after}, the {who} waits until {until_ms} ms")
+            }
+            Entry::Hurries { who } => write!(out, "the {who} closes the channel as soon as its sends have returned"),
             Entry::Drops { who } => write!(out, "the {who} drops the channel as soon as it has failed"),
             Entry::Leaves { who } => write!(out, "the {who} drops the channel as soon as its sends have returned"),
             Entry::OpenLate { after_ms } => write!(out, "both ends are opened {after_ms} ms after they were created"),

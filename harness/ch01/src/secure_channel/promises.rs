@@ -42,7 +42,7 @@ pub fn all() -> Vec<Promise<Between>> {
         promise!("neither_direction_waits_for_the_other", 6, both_ways, [both_ways, arrive_whole], [DELIVERED]),
         promise!("messages_of_several_tasks_do_not_mix", 8, crowds, [do_not_mix], [TOGETHER]),
         promise!("a_dropped_receive_loses_nothing", 8, impatience, [arrive_in_time], [GIVEN_UP, DELIVERED]),
-        promise!("a_clean_close_ends_one_direction", 10, closes, [clean_close, arrive_in_time], [LATE]),
+        promise!("a_clean_close_ends_one_direction", 11, closes, [clean_close, arrive_in_time], [LATE]),
         promise!("a_cut_stream_is_not_a_clean_end", 16, cuts, [truncation, says_so], [CUT, TRUNCATED]),
         promise!("nothing_readable_is_on_the_wire", 2, secrets, [], [DELIVERED, CUT]),
         promise!("a_server_of_another_authority_is_refused", 6, strange_servers, [refusal, says_so], [REFUSED, OPENED]),

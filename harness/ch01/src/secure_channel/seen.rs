@@ -63,7 +63,7 @@ pub struct SideSeen {
     pub said: Vec<Said>,
     /// Every message that this end received.
     pub heard: Vec<Vec<u8>>,
-    /// When this end first called `receive`.
+    /// When this end first called `receive`, or called it again after it was busy.
     pub listens_ms: u64,
     /// When this end received each message, and the trace event for it.
     pub heard_at: Vec<(u64, EventId)>,

@@ -10,10 +10,11 @@ use sim::{Choice, Tone, Trace};
 
 use super::contract::*;
 use super::network::Network;
-use super::part::{PATIENCE_MS, Part, done_ms};
+use super::part::{PATIENCE_MS, Part};
 use super::peer::Config;
 use super::plan::{Cast, Conduct, Entry, Setup, Side, evidence};
 use super::seen::{Seen, SideSeen};
+use super::steps::done_ms;
 
 /// The result of creating an end.
 pub type Made = Result<Arc<dyn SecureChannel>, ChannelError>;

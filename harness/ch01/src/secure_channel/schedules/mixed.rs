@@ -32,7 +32,7 @@ fn delivery(draw: &mut Draw, from: Side, at_ms: u64) -> Vec<Entry> {
     let mut entries = vec![
         Entry::Held { from, from_ms, to_ms: at_ms + 20 },
         Entry::Pieces { from, bytes: draw.random.pick(&[100, 4_096, 16_384]), every_ms: 0 },
-        Entry::Busy { who: from.other(), until_ms: at_ms + 30 },
+        Entry::Busy { who: from.other(), after: 0, until_ms: at_ms + 30 },
     ];
     entries.retain(|_| draw.random.random_bool(0.35));
     entries
@@ -96,6 +96,14 @@ pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
         });
     }
     entries.extend(rare_tls(draw, who.other()));
+    if draw.index % 8 / 2 == 2 {
+        entries.push(Entry::LongCertificates);
+        entries.extend((feature == Feature::Sizes).then_some(Entry::Pieces {
+            from: who.other(),
+            bytes: 1_400,
+            every_ms: 0,
+        }));
+    }
     entries.extend((draw.index % 8 >= 4).then_some(Entry::ShortChains));
     Plan { setup, entries }
 }

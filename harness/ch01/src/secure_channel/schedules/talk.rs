@@ -8,16 +8,19 @@ const MANY_MESSAGES: u32 = 4_100;
 /// Longer than what rustls hands over in one call (1 MiB).
 const HUGE_MESSAGE_BYTES: usize = 1_200_000;
 
-/// Hundreds of tiny messages: to the end under test in one piece, or from it.
+/// Hundreds of messages: as many bytes as allowed to a busy end under test, or as many messages as allowed from it.
 fn chatter(draw: &mut Draw) -> Schedule {
     let ours = any_side(draw);
-    let (at_ms, count) = (BEGIN_MS, 130);
-    let (who, entry) = if draw.index % 12 == 3 {
-        (ours.other(), Entry::Gathers { who: ours.other(), at_ms, count })
-    } else {
-        (ours, Entry::Chatters { who: ours, at_ms, count: 1_100 })
-    };
-    Plan { setup: closed_by(who, setup(draw, Cast::Only(ours))), entries: vec![entry] }
+    let who = if draw.index == 3 { ours.other() } else { ours };
+    let mut entries = vec![Entry::Chatters { who, at_ms: BEGIN_MS, count: 1_100 }];
+    if who != ours {
+        entries = vec![
+            Entry::Gathers { who, at_ms: BEGIN_MS, count: 294, long: true },
+            Entry::Pieces { from: who, bytes: 16_384, every_ms: 0 },
+            Entry::Busy { who: ours, after: 1, until_ms: BEGIN_MS + 50 },
+        ];
+    }
+    Plan { setup: closed_by(who, setup(draw, Cast::Only(ours))), entries }
 }
 
 /// Messages of all sizes, on a wire that splits and joins them in all ways.
@@ -136,10 +139,11 @@ pub fn both_ways(draw: &mut Draw) -> Schedule {
         if draw.index == 0 {
             // Thousands of messages, which wait for a while before the first `receive`.
             entries.extend([
-                Entry::Gathers { who: who.other(), at_ms: BEGIN_MS, count: MANY_MESSAGES },
+                Entry::Gathers { who: who.other(), at_ms: BEGIN_MS, count: MANY_MESSAGES, long: false },
                 says(who, at_ms + 100, 1, 50),
                 Entry::SayTogether { who, at_ms: at_ms + 200, count, bytes: 50 },
-                Entry::Busy { who, until_ms: at_ms + 201 },
+                Entry::Busy { who, after: 0, until_ms: at_ms + 201 },
+                Entry::Impatient { who, every_ms: 50, rests_ms: 0 },
             ]);
         } else {
             // One message every millisecond, so that a `receive` is called at every moment of that time.
@@ -175,13 +179,13 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
     // Sometimes hundreds of messages. But only a few long ones, because they may be thousands of tiny records, received
     // all at once.
     let (count, bytes) = match draw.index % 6 {
-        1 => (400, draw.random.random_range(40..=100)),
+        1 => (400, draw.random.random_range(2_800..=2_900)),
         4 | 5 => (draw.random.random_range(2..=3), draw.random.random_range(most_bytes / 2..=most_bytes)),
         _ => (draw.random.random_range(2..=5), draw.random.random_range(most_bytes / 2..=most_bytes)),
     };
     let together = Entry::SayTogether { who, at_ms: BEGIN_MS, count, bytes };
     let mut plan = Plan { setup: setup(draw, Cast::Only(who)), entries: vec![together, Entry::Slow { from: who }] };
-    if draw.index.is_multiple_of(3) {
+    if matches!(draw.index, 0 | 1 | 3) {
         // An end that queues messages for later still has some queued when it is dropped.
         plan.setup.closer = who.other();
         plan.entries.push(Entry::Leaves { who });
@@ -228,6 +232,9 @@ pub fn impatience(draw: &mut Draw) -> Schedule {
 
 /// Sessions that end cleanly. The end that closes second has more to send after the first close.
 pub fn closes(draw: &mut Draw) -> Schedule {
+    if draw.index % 11 == 10 {
+        return both_close(draw);
+    }
     if draw.index >= 6 {
         return any_talk(draw, Feature::Close);
     }
@@ -262,6 +269,19 @@ pub fn closes(draw: &mut Draw) -> Schedule {
         });
     }
     Plan { setup, entries }
+}
+
+/// The end under test closes the channel between two receives. The other end's goodbye has already arrived.
+fn both_close(draw: &mut Draw) -> Schedule {
+    let who = any_side(draw);
+    let from = who.other();
+    let entries = vec![
+        says(from, BEGIN_MS, 3, draw.random.random_range(50..=300)),
+        Entry::Hurries { who: from },
+        Entry::Held { from, from_ms: BEGIN_MS, to_ms: BEGIN_MS + 20 },
+        Entry::Busy { who, after: 1, until_ms: BEGIN_MS + 300 },
+    ];
+    Plan { setup: Setup { at_once: true, closer: who, ..setup(draw, Cast::Only(who)) }, entries }
 }
 
 /// Messages that are too long: to be sent, or announced by the other end.

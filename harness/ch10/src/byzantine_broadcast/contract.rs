@@ -71,8 +71,8 @@ pub struct Config {
 /// send anything to any node, at any time and as often as they like, or nothing at all. They may tell you one thing and
 /// your neighbour another, in the name of any node, even one that does not exist.
 ///
-/// Links are reliable and honest. A message from a correct node arrives, once or several times, after any delay and in
-/// any order. `from` is always the real sender. But what the message *says* is only the sender's claim.
+/// Links are reliable and honest. A message from a correct node arrives, once or twice, after any delay and in any
+/// order. `from` is always the real sender. But what the message *says* is only the sender's claim.
 ///
 /// It promises, for each broadcast:
 ///

@@ -1,12 +1,13 @@
 //! Lies that deceive no correct code, but may use up its room or make it change its rules.
 
 use harness::NodeId;
-use harness::processes::{Entry, Run, Schedule};
+use harness::processes::{Act, Aimed, Entry, Run, Schedule, Who};
 use rand::RngExt;
+use rand::seq::SliceRandom;
 use sim::{Pick, Random};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, Value, correct};
-use super::schedules::{among, lies, lies_about};
+use super::schedules::{FAULTY_MS, among, lies, lies_about};
 
 /// The liars show one node that they lie. First come votes for broadcasts whose names are similar to `about`.
 /// Then each liar sends every kind of message for `about` twice, each time with a new value.
@@ -35,7 +36,9 @@ pub fn threshold(faults: usize, case: usize) -> Schedule<Broadcasting> {
         // Only the f liars vote.
         _ => (first, [(7, 0..3), (7, 0..3), (7, 0..3), (7, 0..0)]),
     };
-    let groups = words.into_iter().zip([1, faults - 1, 1, faults]);
+    // With 2f readies nobody may deliver, however many echoes there are. So that case has as many as possible.
+    let echoing = if case == 2 { 2 * faults } else { faults + 1 };
+    let groups = words.into_iter().zip([1, faults - 1, echoing - faults, 2 * faults + 1 - echoing]);
     let told: Vec<_> = groups.flat_map(|(words, nodes)| vec![words; nodes]).collect();
     let setup = Run { latency_us: (5_000, 5_000), ..among(faults, faults) };
     Schedule::<Broadcasting> { entries: lies(&setup, origin, &told, 10), setup }
@@ -73,8 +76,63 @@ pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32) -> Sched
     Schedule::<Broadcasting> { setup, entries }
 }
 
+/// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names
+/// similar to its own, and perhaps one forged vote many times. n2 must still deliver the liar's next broadcast.
+pub fn siege(random: &mut Random, repeats: bool) -> Schedule<Broadcasting> {
+    let (setup, liar, to, value) = (among(1, 1), NodeId::new(3), NodeId::new(1), random.random());
+    let mut entries = lies(&setup, liar, &[(value, 0..2), (value, 0..1)], 10);
+    let mut claims: Vec<_> = look_alikes(value).into_iter().map(|other| (liar.index(), other)).collect();
+    claims.shuffle(random);
+    claims.extend([setup.nodes, 1 << 8, 1 << 15].map(|apart| (liar.index() + apart, value)));
+    claims.extend([0, to.index(), setup.nodes, u16::MAX.into()].map(|name| (name, value)));
+    for (name, value) in claims {
+        entries.extend(lies(&setup, NodeId::new(name), &[(value, 0..0), (value, 0..3)], 50));
+    }
+    if repeats {
+        let votes = Message::all(Broadcast { origin: NodeId::new(2), number: 1 }, Value(7))[1..].to_vec();
+        let act = Act::Ask { ask: Action::Lie(to, votes), times: 300, every_ms: 1 };
+        entries.push(Entry::Aimed(Aimed { at_ms: 60, who: Who::Node(liar), act }));
+    }
+    let next = Broadcast { origin: liar, number: 2 };
+    entries.extend(lies_about(&setup, next, &[(8, 0..3), (8, 0..3), (8, 0..3)], FAULTY_MS));
+    Schedule::<Broadcasting> { setup, entries }
+}
+
+/// The liar broadcasts pairs of similar values, one ninth of the [`look_alikes`] for each `part`. Each pair has its own
+/// broadcasts, because code may count only the first vote of a node. The similar value comes first, or it comes last.
+pub fn twins(random: &mut Random, part: usize) -> Schedule<Broadcasting> {
+    let (setup, value, mut entries) = (among(1, 1), random.random(), Vec::new());
+    for (other, number) in look_alikes(value).into_iter().skip(part).step_by(9).zip(1..) {
+        let [first, last] = [number, 10 + number].map(|number| Broadcast { origin: setup.extra[0], number });
+        entries.extend(lies_about(&setup, first, &[(other, 0..3)], 0));
+        entries.extend(lies_about(&setup, first, &[(value, 0..0), (value, 0..3), (value, 0..3)], 25));
+        entries.extend(lies_about(&setup, last, &[(value, 0..2), (value, 0..1)], 10));
+        entries.extend(lies_about(&setup, last, &[(value, 0..0), (other, 1..3)], 50));
+    }
+    Schedule::<Broadcasting> { setup, entries }
+}
+
+/// All liars tell one node everything in the name of each correct node. In one name they say 7, then 8, then 7 again.
+pub fn impostors(setup: Run<Vec<NodeId>>, random: &mut Random) -> Schedule<Broadcasting> {
+    let nodes = Vec::from_iter(correct(&setup));
+    let (to, again) = (random.pick(&nodes), random.pick(&nodes));
+    let claims = nodes.iter().map(|origin| (*origin, 7, 10)).chain([(again, 8, 30), (again, 7, 50)]);
+    let told = |value| Vec::from_iter(nodes.iter().map(|node| (value, if *node == to { 0..3 } else { 0..0 })));
+    let entries = claims.flat_map(|(origin, value, at_ms)| lies(&setup, origin, &told(value), at_ms)).collect();
+    Schedule::<Broadcasting> { setup, entries }
+}
+
+/// One node delivers, and the others need the Ready of the last correct node. A liar gives that node no rest.
+pub fn nagged(faults: usize) -> Schedule<Broadcasting> {
+    let (mut schedule, origin) = (threshold(faults, 3), NodeId::new(3 * faults));
+    let ask = Action::Lie(NodeId::new(2 * faults), vec![Message::Echo(Broadcast { origin, number: 1 }, Value(8))]);
+    let act = Act::Ask { ask, times: 140, every_ms: 8 };
+    schedule.entries.push(Entry::Aimed(Aimed { at_ms: 10, who: Who::Node(origin), act }));
+    schedule
+}
+
 /// Other values that code may mistake for this value if it keeps only a part or a checksum.
-pub fn look_alikes(value: u32) -> Vec<u32> {
+fn look_alikes(value: u32) -> Vec<u32> {
     let flipped = (0..32).map(|bit| value ^ (1 << bit));
     let added = [1_000, 1_000_000, 1_000_000_000].map(|step| value.wrapping_add(step));
     let mixed = [value.rotate_left(8), value.rotate_left(16), value.swap_bytes(), value.wrapping_neg(), !value];

@@ -30,9 +30,9 @@ pub fn all() -> Vec<Promise<Clients<Broadcasting>>> {
         ),
         // Without lies there are fewer different runs.
         Promise { schedules: 36, ..promise("silent_nodes_stop_nothing", schedules::silence, validity, &[DELIVERED]) },
-        promise("no_two_correct_nodes_deliver_different_values", schedules::lying, agreement, &[CONTRADICTED]),
+        promise("no_two_correct_nodes_deliver_different_values", schedules::discord, agreement, &[CONTRADICTED]),
         promise("if_one_correct_node_delivers_all_do", schedules::desertion, totality, &[CONTRADICTED]),
-        promise("nothing_is_delivered_in_a_false_name", schedules::lying, no_forgery, &[CONTRADICTED]),
+        promise("nothing_is_delivered_in_a_false_name", schedules::forgery, no_forgery, &[CONTRADICTED]),
         promise("nothing_is_delivered_twice", schedules::repetition, keeps::<Once>, &[DELIVERED, DUPLICATED]),
         promise("a_correct_node_votes_once", schedules::watched, keeps::<OneVote>, &[CONTRADICTED]),
     ]

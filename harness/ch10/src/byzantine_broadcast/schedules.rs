@@ -13,14 +13,14 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, SOON_MS, Value, correct};
-use super::decoys::{ambush, encore, exposed, look_alikes, threshold};
+use super::decoys::{ambush, encore, exposed, impostors, nagged, siege, threshold, twins};
 
 type Schedule = processes::Schedule<Broadcasting>;
 type Run = processes::Run<Vec<NodeId>>;
 type Entries = Vec<Entry<Action>>;
 
 /// The time when all faults are over, in milliseconds.
-const FAULTY_MS: u64 = 400;
+pub const FAULTY_MS: u64 = 400;
 
 /// The time by which delayed messages have arrived, in milliseconds. No delay is longer than half of [`FAULTY_MS`], and
 /// a duplicate comes at most that much later again.
@@ -248,7 +248,7 @@ fn relapse(draw: &mut Draw, faults: usize, times: u32) -> Schedule {
 }
 
 /// The liar begins as many broadcasts as it may, so correct nodes send a flood of votes that all count. Either one link
-/// is slow and they all stay open, or the network is stable and correct nodes get as many requests as they may.
+/// is slow, many are duplicated and all stay open, or the network is stable and there are as many requests as allowed.
 fn backlog(draw: &mut Draw, is_stable: bool) -> Schedule {
     let mut setup = Run { latency_us: (8_000, 10_000), ..among(1, 1) };
     let begin = |to| Entry::Ask { node: setup.extra[0], ask: Action::Begin(to, 0..330), at_ms: 5 };
@@ -259,6 +259,7 @@ fn backlog(draw: &mut Draw, is_stable: bool) -> Schedule {
         entries.extend(requests(draw, &setup));
     } else {
         entries.push(Fault::SlowLink { from, to: NodeId::new(1), by_ms: LATEST_MS, span: Span::new(0, 200) }.into());
+        entries.push(Fault::Duplicating { percent: 25, span: Span::new(0, 200) }.into());
         (setup.heal_ms, setup.end_ms) = (CALM_MS + LATEST_MS, setup.end_ms + LATEST_MS);
     }
     Schedule { setup, entries }
@@ -358,7 +359,7 @@ fn rush(draw: &mut Draw) -> Schedule {
 /// broadcasts delivered as it may. Much later it repeats some of them, one as often as it may.
 fn crowded(draw: &mut Draw) -> Schedule {
     let Schedule { setup, mut entries } = match draw.index {
-        35 => siege(draw, false),
+        35 => siege(&mut draw.random, false),
         index @ 48..=52 => turncoats(&mut draw.random, index as usize % 5),
         66 => relapse(draw, 1, 1_250),
         _ => general(draw),
@@ -417,45 +418,36 @@ fn turncoats(random: &mut Random, case: usize) -> Schedule {
     Schedule { setup: Run { end_ms: setup.end_ms + late_ms, ..setup }, entries }
 }
 
-/// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names
-/// similar to its own, and perhaps one forged vote many times. n2 must still deliver the liar's next broadcast.
-fn siege(draw: &mut Draw, repeats: bool) -> Schedule {
-    let (setup, liar, to, value) = (among(1, 1), NodeId::new(3), NodeId::new(1), draw.random.random());
-    let mut entries = lies(&setup, liar, &[(value, 0..2), (value, 0..1)], 10);
-    let mut claims: Vec<_> = look_alikes(value).into_iter().map(|other| (liar.index(), other)).collect();
-    claims.shuffle(&mut draw.random);
-    claims.extend([setup.nodes, 1 << 8, 1 << 15].map(|apart| (liar.index() + apart, value)));
-    claims.extend([0, to.index(), setup.nodes, u16::MAX.into()].map(|name| (name, value)));
-    for (name, value) in claims {
-        entries.extend(lies(&setup, NodeId::new(name), &[(value, 0..0), (value, 0..3)], 50));
-    }
-    if repeats {
-        let votes = Message::all(Broadcast { origin: NodeId::new(2), number: 1 }, Value(7))[1..].to_vec();
-        let act = Act::Ask { ask: Action::Lie(to, votes), times: 300, every_ms: 1 };
-        entries.push(Entry::Aimed(Aimed { at_ms: 60, who: Who::Node(liar), act }));
-    }
-    let next = Broadcast { origin: liar, number: 2 };
-    entries.extend(lies_about(&setup, next, &[(8, 0..3), (8, 0..3), (8, 0..3)], FAULTY_MS));
-    Schedule { setup, entries }
-}
-
 /// Liars tell different nodes different things, convince some and leave others in the dark.
-pub fn lying(draw: &mut Draw) -> Schedule {
+fn lying(draw: &mut Draw) -> Schedule {
     match draw.index as usize {
         index @ 0..=18 if index % 3 == 2 => slowly(rumours(draw), draw),
         0..=18 => rumours(draw),
         index @ 19..=33 => threshold(2 + (index - 19) / 5, (index - 19) % 5),
         index @ 48..=52 => turncoats(&mut draw.random, index % 5),
         index @ (34 | 53..=57) => exposed(&mut draw.random, threshold(1 + index % 2, 2 * (index % 3)), true),
-        index @ (35 | 36) => siege(draw, index == 36),
+        index @ (35 | 36) => siege(&mut draw.random, index == 36),
         66 => outsider(draw, false, 300),
         _ => general(draw),
     }
 }
 
+/// The schedules of [`lying`]. Similar values replace the thresholds that have only one value.
+pub fn discord(draw: &mut Draw) -> Schedule {
+    let part = [21, 22, 23, 26, 27, 28, 31, 32, 33].iter().position(|index| *index == draw.index);
+    if let Some(part) = part { twins(&mut draw.random, part) } else { lying(draw) }
+}
+
+/// The schedules of [`lying`]. False names replace the thresholds in which the origin is a liar.
+pub fn forgery(draw: &mut Draw) -> Schedule {
+    let (is_replaced, faults) = ((19..33).contains(&draw.index) && draw.index % 5 != 3, 1 + draw.index as usize % 4);
+    if is_replaced { impostors(any_cluster(&mut draw.random, faults), &mut draw.random) } else { lying(draw) }
+}
+
 /// The schedules of [`lying`], with the largest backlog, and the largest flood between two broadcasts of the liar.
 pub fn desertion(draw: &mut Draw) -> Schedule {
     match draw.index {
+        28 | 33 => nagged(1 + draw.index as usize % 2),
         34 => backlog(draw, false),
         66 => outsider(draw, true, 1_290),
         _ => lying(draw),

@@ -21,7 +21,7 @@
 //! 1951, no zlib or gzip header), and every frame starts a new such stream.
 //!
 //! The last frame is of the kind `end`. It is numbered like the others and has no body. A stream without it is
-//! truncated. Bytes after it do not count. No stream needs more than 65,536 frames.
+//! truncated. Bytes after it do not count. At most 10,000 frames come before it.
 // ANCHOR_END: format
 
 use std::sync::Arc;
@@ -51,7 +51,7 @@ pub enum FrameKind {
 
 // ANCHOR: sender
 /// Sends records over a thin link. One caller at a time uses it, and calls [`finish`](Self::finish) last.
-/// The caller sends at most 15,000 records.
+/// The caller sends at most 10,000 records.
 ///
 /// # What is promised
 ///
@@ -116,7 +116,7 @@ pub trait TelemetrySender: Send + Sync + 'static {
 ///   returning. The rest waits in the link.
 #[async_trait]
 pub trait TelemetryReceiver: Send + 'static {
-    /// Creates a receiver on this link. No frame has more than `frame_bytes` bytes of content. Called inside a tokio
+    /// Creates a receiver on this link. `frame_bytes` is the sender's [`Policy::frame_bytes`]. Called inside a tokio
     /// runtime.
     fn new(link: Arc<dyn LinkReader>, frame_bytes: usize) -> Self
     where

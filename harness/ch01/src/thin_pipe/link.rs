@@ -40,6 +40,8 @@ struct Faults {
     break_at: Option<usize>,
     break_at_ms: Option<u64>,
     most_at_once: Option<usize>,
+    /// The offset at which the stream pauses, and until when.
+    pause: (usize, u64),
 }
 
 #[derive(Default)]
@@ -78,6 +80,7 @@ impl Link {
                 Entry::Cut { offset } => faults.cut_at = Some(faults.cut_at.map_or(offset, |at| at.min(offset))),
                 Entry::Break { offset } => faults.break_at = Some(faults.break_at.map_or(offset, |at| at.min(offset))),
                 Entry::BreakAt { at_ms } => faults.break_at_ms = Some(at_ms),
+                Entry::Pause { offset, until_ms } => faults.pause = (offset, until_ms),
                 Entry::ShortReads { bytes } => faults.most_at_once = Some(bytes),
                 _ => {}
             }
@@ -292,8 +295,12 @@ impl LinkWriter for Link {
 impl LinkReader for Link {
     async fn read(&self, max_bytes: usize) -> Vec<u8> {
         self.stage.enter().await;
+        let (offset, until_ms) = self.faults.pause;
         loop {
-            if let Some(bytes) = self.take(max_bytes) {
+            let before_pause = (self.stage.now_ms() < until_ms).then(|| offset - self.read_bytes());
+            if before_pause == Some(0) {
+                self.stage.until_ms(until_ms).await;
+            } else if let Some(bytes) = self.take(max_bytes.min(before_pause.unwrap_or(usize::MAX))) {
                 let cut_at = self.state().cut_at(&self.faults);
                 if bytes.is_empty() && cut_at == Some(self.read_bytes()) {
                     self.stage.count(evidence::CUT);
@@ -301,11 +308,12 @@ impl LinkReader for Link {
                 }
                 self.room.notify_one();
                 return bytes;
-            }
-            let next_ms = self.state().arrivals.front().map(|(at_ms, _)| *at_ms);
-            match next_ms {
-                Some(at_ms) => self.stage.until_ms(at_ms).await,
-                None => self.arrived.notified().await,
+            } else {
+                let next_ms = self.state().arrivals.front().map(|(at_ms, _)| *at_ms);
+                match next_ms {
+                    Some(at_ms) => self.stage.until_ms(at_ms).await,
+                    None => self.arrived.notified().await,
+                }
             }
         }
     }

@@ -125,10 +125,15 @@ fn read_frame(stream: &mut Stream, bytes: &[u8], from: usize, frame_bytes: usize
 
 fn inflate(stream: &mut Stream, body: &[u8], frame_bytes: usize) -> Vec<u8> {
     let mut content = Vec::new();
-    let mut decoder = DeflateDecoder::new(body).take(4 * frame_bytes as u64);
-    if decoder.read_to_end(&mut content).is_err() {
+    // A DEFLATE stream that was never ended reads on into the extra byte, which begins no valid block.
+    let mut decoder = DeflateDecoder::new(body.chain(&[0xff][..]));
+    let inflated = decoder.by_ref().take(4 * frame_bytes as u64).read_to_end(&mut content);
+    if inflated.is_err() || content.len() <= frame_bytes && decoder.total_in() != body.len() as u64 {
         let number = stream.frames.len();
-        stream.fault(format!("the body of frame {number} is a DEFLATE stream"), "it can't be inflated");
+        stream.fault(
+            format!("the body of frame {number} is one DEFLATE stream"),
+            "it is invalid, unfinished, or followed by more bytes",
+        );
     }
     content
 }
@@ -165,6 +170,15 @@ pub fn deflate(content: &[u8]) -> Vec<u8> {
     let mut body = Vec::new();
     DeflateEncoder::new(content, Compression::default()).read_to_end(&mut body).expect("a slice can be read");
     body
+}
+
+/// Puts empty blocks before a DEFLATE stream, to make it `bytes` long. Does nothing if less than 20 bytes are missing.
+pub fn pad(body: &mut Vec<u8>, bytes: usize) {
+    if let Some(missing @ 20..) = bytes.checked_sub(body.len()) {
+        // An empty stored block takes five bytes, or six together with an empty block of fixed codes.
+        let sixes = [2, 0, 0, 0, 0xff, 0xff].repeat(missing % 5);
+        *body = [&[0, 0, 0, 0xff, 0xff].repeat((missing - sixes.len()) / 5)[..], &sixes, body].concat();
+    }
 }
 
 /// The header of a frame with these fields, with the right checksum for `body`.

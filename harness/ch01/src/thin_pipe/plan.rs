@@ -34,16 +34,15 @@ pub enum Make {
     Telemetry,
     /// Random bytes.
     Noise,
-    /// [`KEY_BYTES`] random bytes, and then telemetry.
+    /// A quarter of random bytes, and then telemetry.
     Keyed,
+    /// A few hundred random bytes, over and over.
+    Echoes,
     /// Random bytes that avoid a few values, so that they compress a little.
     Grains,
     /// One letter, over and over.
     Letters,
 }
-
-/// The number of random bytes at the start of a keyed record.
-pub const KEY_BYTES: usize = 300;
 
 /// A step of the workload or a fault.
 #[derive(Clone, Debug, PartialEq)]
@@ -66,6 +65,10 @@ pub enum Entry {
     AfterTheEnd,
     /// Each read from the link returns only a few bytes.
     ShortReads { bytes: usize },
+    /// Only the first `offset` bytes of the stream arrive before `until_ms`.
+    Pause { offset: usize, until_ms: u64 },
+    /// Empty DEFLATE blocks make deflated bodies as long as their contents.
+    Padded,
     /// A byte of the stream changes on its way.
     Flip { offset: usize, mask: u8 },
     /// A run of `bytes` bytes of the stream arrives as zeros.
@@ -80,8 +83,8 @@ pub enum Entry {
     FrameLost { number: usize },
     /// `lost` frames are missing before this frame.
     ManyLost { number: usize, lost: u32 },
-    /// A frame is duplicated.
-    FrameTwice { number: usize },
+    /// A frame is duplicated. The copy comes after `later` other frames.
+    FrameTwice { number: usize, later: usize },
     /// Two neighbouring frames are swapped.
     FramesSwapped { number: usize },
     /// A hostile frame comes before this frame, followed by silence for a while.
@@ -119,6 +122,7 @@ impl fmt::Display for Entry {
                     Make::Noise => "that look random",
                     Make::Grains => "that hardly compress",
                     Make::Keyed => "of telemetry that begin with a random key",
+                    Make::Echoes => "that repeat a block of random bytes",
                     Make::Letters => "that are one letter over and over",
                 };
                 match (count, every_ms) {
@@ -142,6 +146,8 @@ impl fmt::Display for Entry {
             Entry::StaysOpen => write!(out, "the link does not end with the stream"),
             Entry::AfterTheEnd => write!(out, "one more frame comes after the end frame"),
             Entry::ShortReads { bytes } => write!(out, "reads return at most {bytes} bytes"),
+            Entry::Pause { offset, until_ms } => write!(out, "only {offset} bytes arrive before {until_ms} ms"),
+            Entry::Padded => write!(out, "empty DEFLATE blocks make deflated bodies as long as their contents"),
             Entry::Flip { offset, mask } => {
                 write!(out, "byte {offset} of the stream is changed, by XOR with {mask:#04x}")
             }
@@ -155,11 +161,10 @@ impl fmt::Display for Entry {
             Entry::ManyLost { number, lost } => {
                 write!(out, "{lost} frames are missing from the stream, from frame {number} on")
             }
-            Entry::FrameTwice { number } => write!(out, "frame {number} is in the stream twice"),
-            Entry::FramesSwapped { number } => write!(out, "frames {number} and {} are swapped", number + 1),
-            Entry::Forged { number, forgery: Forgery::Kind { kind } } => {
-                write!(out, "frame {number} is of kind {kind}, which does not exist; the stream goes on after it")
+            Entry::FrameTwice { number, later } => {
+                write!(out, "frame {number} comes again after frame {}", number + later)
             }
+            Entry::FramesSwapped { number } => write!(out, "frames {number} and {} are swapped", number + 1),
             Entry::Forged { number, forgery } => {
                 let what = match forgery {
                     Forgery::Frame { length, kind } => {
@@ -177,7 +182,7 @@ impl fmt::Display for Entry {
                     Forgery::Bomb => format!("inflates to {BOMB_BYTES} bytes"),
                     Forgery::Overlong { by } => format!("has {by} more bytes of content than allowed"),
                     Forgery::Crumbs => "is full of empty records, of which the last is cut off".to_owned(),
-                    Forgery::Kind { .. } => unreachable!("it was told just before"),
+                    Forgery::Kind { kind } => format!("is of kind {kind}, which does not exist"),
                 };
                 write!(out, "frame {number} {what}, and nothing comes after it for a while")
             }

@@ -4,7 +4,7 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::contract::HEADER_BYTES;
 use super::plan::evidence;
-use super::seen::{RECEIVER, Seen, nth_of, received, told};
+use super::seen::{Got, RECEIVER, Seen, nth_of, received, told};
 
 pub fn reads_no_further(seen: &Seen, _: &mut Evidence) -> Verdict {
     little_memory(seen)?;
@@ -82,6 +82,11 @@ fn little_memory(seen: &Seen) -> Verdict {
 
 pub fn no_memory(seen: &Seen, counts: &mut Evidence) -> Verdict {
     little_memory(seen)?;
+    fails_in_time(seen, counts)
+}
+
+/// Checks that the stream ends in an error, and that the error does not wait for what follows a hostile frame.
+pub fn fails_in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
     ends_in_an_error(seen, counts)?;
     let Some(error) = seen.got.iter().find(|got| matches!(got.outcome, Some(Err(_)))) else { return Ok(()) };
     if seen.silent_until_ms.is_some_and(|until_ms| error.at_ms >= until_ms) {
@@ -103,25 +108,11 @@ const CALL_BYTES: usize = 1 << 10;
 
 /// Describes what all calls of `next` returned. Consecutive records are counted together.
 fn calls(seen: &Seen) -> String {
-    let mut calls: Vec<String> = Vec::new();
-    let mut records = 0;
-    for got in &seen.got {
-        if matches!(got.outcome, Some(Ok(Some(_)))) {
-            records += 1;
-            continue;
-        }
-        calls.extend(count(records));
-        records = 0;
-        calls.push(told(got));
-    }
-    calls.extend(count(records));
-    calls.join("; ")
-}
-
-fn count(records: usize) -> Option<String> {
-    match records {
-        0 => None,
-        1 => Some("a record".to_owned()),
-        _ => Some(format!("{records} records")),
-    }
+    let is_record = |got: &Got| matches!(got.outcome, Some(Ok(Some(_))));
+    let runs = seen.got.chunk_by(|one, next| is_record(one) && is_record(next)).map(|run| match run {
+        [got] if is_record(got) => "a record".to_owned(),
+        [got] => told(got),
+        _ => format!("{} records", run.len()),
+    });
+    runs.collect::<Vec<_>>().join("; ")
 }

@@ -1,5 +1,7 @@
 //! Promises about the sender, judged by what it put on the wire and when.
 
+use std::collections::VecDeque;
+
 use explore::{Breach, Evidence, Verdict};
 
 use super::contract::{FrameKind, LENGTH_BYTES, SendError};
@@ -122,42 +124,27 @@ pub fn not_held_back(seen: &Seen, counts: &mut Evidence) -> Verdict {
 
 /// Tracks what the sender holds, from event to event: the sizes of records that were taken and are not on the wire yet.
 struct Held<'a> {
-    /// When each frame was on the wire, and how many bytes and records are in it.
-    frees: Vec<(Moment, usize, usize)>,
-    next: usize,
+    /// When each frame was on the wire, and how long its content is.
+    frees: VecDeque<(Moment, usize)>,
+    taken: VecDeque<&'a Sent>,
     bytes: usize,
-    records: usize,
-    taken: std::iter::Peekable<Box<dyn Iterator<Item = &'a Sent> + 'a>>,
 }
 
 impl<'a> Held<'a> {
     fn new(seen: &'a Seen) -> Self {
-        let freed = |frame: &peer::Frame| {
-            let moment = written(seen, frame)?;
-            Some((moment, frame.records.iter().map(Vec::len).sum(), frame.records.len()))
-        };
-        let taken: Box<dyn Iterator<Item = &Sent>> = Box::new(taken(seen).map(|(_, sent)| sent));
-        let frees = seen.wire.frames.iter().filter_map(freed).collect();
-        Held { frees, next: 0, bytes: 0, records: 0, taken: taken.peekable() }
+        let frees = seen.wire.frames.iter().filter_map(|frame| Some((written(seen, frame)?, frame.content_bytes)));
+        Held { frees: frees.collect(), taken: taken(seen).map(|(_, sent)| sent).collect(), bytes: 0 }
     }
 
-    /// The held bytes as the window counts them, with the length prefixes.
-    fn window_bytes(&self) -> usize {
-        self.bytes + self.records * LENGTH_BYTES
-    }
-
-    /// Advances to that moment. Moments must be passed in order.
-    fn at(&mut self, moment: Moment) -> &Self {
-        while let Some(sent) = self.taken.next_if(|sent| sent.ended.nth <= moment.nth) {
-            self.bytes += sent.record.len();
-            self.records += 1;
+    /// The bytes held at that moment, with the length prefixes. Moments must be passed in order.
+    fn at(&mut self, moment: Moment) -> usize {
+        while self.taken.front().is_some_and(|sent| sent.ended.nth <= moment.nth) {
+            self.bytes += self.taken.pop_front().map_or(0, |sent| LENGTH_BYTES + sent.record.len());
         }
-        while let Some((_, bytes, records)) = self.frees.get(self.next).filter(|(freed, ..)| freed.nth < moment.nth) {
-            self.bytes -= self.bytes.min(*bytes);
-            self.records -= self.records.min(*records);
-            self.next += 1;
+        while self.frees.front().is_some_and(|(freed, _)| freed.nth < moment.nth) {
+            self.bytes = self.bytes.saturating_sub(self.frees.pop_front().map_or(0, |(_, bytes)| bytes));
         }
-        self
+        self.bytes
     }
 }
 
@@ -173,7 +160,7 @@ pub fn within_window(seen: &Seen, counts: &mut Evidence) -> Verdict {
         if sent.ended.at_ms > sent.began.at_ms {
             counts.count(WINDOW_FULL);
         }
-        let held_bytes = held.at(sent.ended).window_bytes();
+        let held_bytes = held.at(sent.ended);
         if held_bytes > window_bytes {
             let how = if sent.given_up {
                 format!("kept record {nth}, which was given up,")
@@ -197,8 +184,7 @@ pub fn taken_at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let frame_bytes = seen.setup.policy.frame_bytes;
     let mut held = Held::new(seen);
     for (nth, sent) in seen.sent.iter().enumerate() {
-        let before = held.at(sent.began);
-        let together = before.bytes + sent.record.len() + (before.records + 1) * LENGTH_BYTES;
+        let together = held.at(sent.began) + LENGTH_BYTES + sent.record.len();
         if together > frame_bytes {
             continue;
         }

@@ -18,7 +18,7 @@ use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 use super::contract::*;
 use super::link::Link;
 use super::peer::{self, Stream};
-use super::plan::{BOMB_BYTES, Entry, Forgery, KEY_BYTES, Make, Setup, Under, evidence};
+use super::plan::{BOMB_BYTES, Entry, Forgery, Make, Setup, Under, evidence};
 use super::seen::{Finish, Got, PATIENCE_MS, Seen, Sent};
 
 /// The functions that create the two ends under test.
@@ -72,8 +72,10 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         broke: None,
     };
     let (mut finish_ms, mut stalls, mut impatience, mut every_ms, mut leaves) = (0, Vec::new(), None, None, None);
+    let mut quiet_until_ms = records.last().map_or(0, |(at_ms, _)| *at_ms);
     for entry in &plan.entries {
         match *entry {
+            Entry::Pause { until_ms, .. } => quiet_until_ms = quiet_until_ms.max(until_ms),
             Entry::Finish { at_ms } => finish_ms = at_ms,
             Entry::Impatient { after_ms, until_ms } => impatience = Some((after_ms, until_ms)),
             Entry::Stall { from_ms, to_ms } => stalls.push((from_ms, to_ms)),
@@ -94,7 +96,6 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         open_ms: if stays_open { 2 * PATIENCE_MS } else { 0 },
     };
     let most_calls = leaves.unwrap_or(records.len() + ASKED_AT_THE_END);
-    let quiet_until_ms = records.last().map_or(0, |(at_ms, _)| *at_ms);
     let far = Far { stage: stage.clone(), lane: lanes.1, link: link.clone(), every_ms, most_calls, quiet_until_ms };
     match plan.setup.under {
         Under::Sender => {
@@ -150,8 +151,9 @@ fn record(random: &mut Random, make: Make, bytes: usize) -> Vec<u8> {
         match make {
             Make::Letters => record.resize(bytes, b'a'),
             Make::Grains => record.push(random.random_range(0..230)),
-            Make::Keyed if record.len() < KEY_BYTES => record.push(random.random()),
-            Make::Noise => record.extend(random.random::<u64>().to_le_bytes()),
+            Make::Keyed if record.len() < bytes / 4 => record.push(random.random()),
+            Make::Echoes if record.len() >= 600 => record.extend_from_within(..),
+            Make::Noise | Make::Echoes => record.extend(random.random::<u64>().to_le_bytes()),
             Make::Telemetry | Make::Keyed => {
                 let (pump, celsius, bar) =
                     (random.random_range(1..=12), random.random_range(180..240), random.random_range(300..340));
@@ -257,10 +259,13 @@ impl Near {
         for (number, records) in (0..).zip(&packed) {
             let content = peer::content(*records);
             // An empty record never gets shorter, and there may be thousands of them.
-            let deflated = if content.len() == LENGTH_BYTES { content.clone() } else { peer::deflate(&content) };
+            let mut deflated = if content.len() == LENGTH_BYTES { content.clone() } else { peer::deflate(&content) };
             // Always deflate content that shrinks to almost nothing: that is why it is in the schedule.
             let is_dense = deflated.len() < content.len() / 100;
             let store = deflated.len() >= content.len() || !is_dense && random.random_bool(0.3);
+            if plan.entries.contains(&Entry::Padded) {
+                peer::pad(&mut deflated, content.len());
+            }
             let (kind, body) = if store { (FrameKind::Stored, content) } else { (FrameKind::Deflated, deflated) };
             frames.push(peer::frame(kind, number, &body));
         }
@@ -277,7 +282,9 @@ impl Near {
                 Entry::ManyLost { number, lost } if number <= count => {
                     frames[number..].iter_mut().for_each(|frame| *frame = peer::later(frame, lost));
                 }
-                Entry::FrameTwice { number } if number < count => frames.insert(number, frames[number].clone()),
+                Entry::FrameTwice { number, later } if number + later < count => {
+                    frames.insert(number + later + 1, frames[number].clone())
+                }
                 // The end frame may be one of the swapped frames.
                 Entry::FramesSwapped { number } if number < count => frames.swap(number, number + 1),
                 Entry::Forged { number, forgery } if number <= count => {
@@ -288,7 +295,7 @@ impl Near {
                         frames[number..].iter_mut().for_each(|frame| *frame = peer::later(frame, 1));
                     }
                     frames.insert(number, forge(number, forgery, self.policy.frame_bytes));
-                    return (frames, (!matches!(forgery, Forgery::Kind { .. })).then_some(number));
+                    return (frames, Some(number));
                 }
                 _ => continue,
             }

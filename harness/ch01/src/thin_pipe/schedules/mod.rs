@@ -154,6 +154,7 @@ pub fn mixed(draw: &mut Draw) -> Schedule {
         22 => return given_up_often(draw),
         14 => return long_silence(draw),
         17 => return given_up_at_last(draw),
+        4 | 7 | 16 | 25 => return receiver::unusual(draw),
         24 => return long_records(draw),
         29 => return many_frames(),
         _ => {}
@@ -163,7 +164,7 @@ pub fn mixed(draw: &mut Draw) -> Schedule {
     let policy = Policy { frame_bytes, window_bytes: frame_bytes * draw.random.random_range(2..=5), ..POLICY };
     let mut entries = Vec::new();
     let pause_ms = if draw.random.random_bool(0.5) { 150 } else { 1 };
-    let groups = if draw.index % 10 == 4 { 0 } else { draw.random.random_range(2..=5) };
+    let groups = if matches!(draw.index, 26..=28) { 0 } else { draw.random.random_range(2..=5) };
     for nth in 0..groups {
         let bytes = length(draw, 1..=300, frame_bytes);
         let count = draw.random.random_range(1..=12);

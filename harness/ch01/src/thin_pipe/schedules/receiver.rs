@@ -27,7 +27,7 @@ fn long_stream(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.random_range(1..=4) * 1_024;
     let bytes = draw.random.random_range(frame_bytes / 2..=frame_bytes - LENGTH_BYTES);
     let setup = Setup { bytes_per_ms: 1 << 12, buffer_bytes: 1 << 20, ..receiver(frame_bytes, usize::MAX) };
-    let entries = vec![records((640 << 10) / bytes, bytes, Make::Noise), Entry::SlowReader { every_ms: 5 }];
+    let entries = vec![records((480 << 10) / bytes, bytes, Make::Noise), Entry::SlowReader { every_ms: 5 }];
     Plan { setup, entries }
 }
 
@@ -47,7 +47,7 @@ fn dense_stream(draw: &mut Draw) -> Schedule {
 fn countless_frames() -> Schedule {
     // Two thousand bytes in a millisecond are enough work for a receiver that reads byte by byte.
     let setup = Setup { bytes_per_ms: 1 << 11, ..receiver(64, 1) };
-    Plan { setup, entries: vec![records(8_400, 0, Make::Noise)] }
+    Plan { setup, entries: vec![records(10_000, 0, Make::Noise)] }
 }
 
 /// The caller asks for a record only now and then. The link has room for a little of the stream, or for all of it.
@@ -71,6 +71,24 @@ pub fn slow_reader(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
+/// An intact stream with the longest bodies that its contents allow. It pauses for more than an hour: before its first
+/// byte, in a header, in a body, or anywhere.
+pub fn unusual(draw: &mut Draw) -> Schedule {
+    let frame_bytes = frame_bytes(draw);
+    let offsets = [0..1, 1..HEADER_BYTES, HEADER_BYTES + 1..100, 100..3 * frame_bytes];
+    let offset = draw.random.random_range(offsets[draw.index as usize / 7 % 4].clone());
+    let bytes = frame_bytes / draw.random.random_range(1..=2) - LENGTH_BYTES;
+    let entries = vec![records(8, bytes, Make::Telemetry), Entry::Padded, Entry::Pause { offset, until_ms: 4_000_000 }];
+    Plan { setup: receiver(frame_bytes, usize::MAX), entries }
+}
+
+/// A stream of many frames or of large frames, all stored; the number of its frames; and the size of each on the wire.
+fn long_or_large(draw: &Draw) -> (Schedule, usize, usize) {
+    let (count, bytes) = if draw.index.is_multiple_of(2) { (300, 0) } else { (2, 70_000) };
+    let setup = Setup { bytes_per_ms: 1 << 11, buffer_bytes: 1 << 14, ..receiver(bytes + 64, 1) };
+    (Plan { setup, entries: vec![records(count, bytes, Make::Noise)] }, count, HEADER_BYTES + LENGTH_BYTES + bytes)
+}
+
 /// Some records in small frames, for a stream that will be damaged. It may arrive in tiny pieces, or be read after all
 /// of it has arrived.
 fn small_stream(draw: &mut Draw) -> Schedule {
@@ -89,6 +107,13 @@ fn small_stream(draw: &mut Draw) -> Schedule {
 /// Changed lengths never break another promise as well. A length that grows by a little makes the checksum wrong, and a
 /// length that grows by more is over the limit. No length makes the receiver wait for the end of the link.
 pub fn flips(draw: &mut Draw) -> Schedule {
+    if draw.index >= 50 {
+        // The last byte of the last record, or of the checksum before an empty record.
+        let (mut plan, count, bytes) = long_or_large(draw);
+        let offset = count * bytes - if count > 2 { LENGTH_BYTES + 1 } else { 1 };
+        plan.entries.push(Entry::Flip { offset, mask: 1 << draw.random.random_range(0..8) });
+        return plan;
+    }
     if draw.index % 4 == 3 {
         return flips_of_known_frames(draw);
     }
@@ -143,6 +168,11 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
             plan = known_frames(4);
             4 * KNOWN_BYTES + draw.random.random_range(1..HEADER_BYTES)
         }
+        14 | 15 => {
+            let (long, count, bytes) = long_or_large(draw);
+            plan = long;
+            count * bytes - draw.random.random_range(0..bytes)
+        }
         _ => draw.random.random_range(0..=100),
     };
     plan.entries.push(Entry::Cut { offset });
@@ -162,16 +192,17 @@ pub fn misplaced(draw: &mut Draw) -> Schedule {
         return forged_in(255, draw, Forgery::Kind { kind });
     }
     let frames = draw.random.random_range(3..=6);
-    let mut plan = known_frames(frames);
+    let (mut plan, frames, _) = if draw.index == 28 { long_or_large(draw) } else { (known_frames(frames), frames, 0) };
     // If the last data frame is missing, only the number of the end frame shows that.
-    let number = if draw.random.random_bool(0.5) { frames - 1 } else { draw.random.random_range(0..frames) };
+    let number =
+        if draw.random.random_bool(0.5) || frames > 6 { frames - 1 } else { draw.random.random_range(0..frames) };
     plan.entries.push(match draw.index % 4 {
         // Lose as many frames as the low bytes of the number can count, so that those bytes alone show no gap.
         0 if draw.random.random_bool(0.5) => {
             Entry::ManyLost { number, lost: 1 << (8 * draw.random.random_range(1..=3)) }
         }
         0 => Entry::FrameLost { number },
-        1 => Entry::FrameTwice { number },
+        1 => Entry::FrameTwice { number, later: draw.random.random_range(0..frames - number) },
         _ => Entry::FramesSwapped { number },
     });
     plan
@@ -195,6 +226,9 @@ fn forged_in(frame_bytes: usize, draw: &mut Draw, forgery: Forgery) -> Schedule 
         plan.entries.push(records(count, 60, Make::Telemetry));
     }
     plan.entries.push(Entry::Forged { number: draw.random.random_range(0..=count), forgery });
+    if frame_bytes < 1_000 && draw.random.random_bool(0.4) {
+        plan.entries.push(Entry::ShortReads { bytes: draw.random.random_range(1..HEADER_BYTES) });
+    }
     plan
 }
 
@@ -222,6 +256,8 @@ pub fn hostile_lengths(draw: &mut Draw) -> Schedule {
     // that reserves them gets a report before it meets lengths that no machine can allocate.
     let length = match draw.index {
         0..8 | 13 => draw.random.random_range(16 << 20..=128 << 20),
+        // The low three bytes are the true length of the record.
+        17 => 1 << 24 | 16,
         _ => u32::MAX - draw.random.random_range(0..LENGTH_BYTES as u32),
     };
     let frame = draw.index.is_multiple_of(2);
@@ -245,6 +281,9 @@ pub fn bombs(draw: &mut Draw) -> Schedule {
         5 => LENGTH_BYTES,
         _ => draw.random.random_range(1..=4_096),
     };
+    if draw.index == 9 {
+        return forged_in(draw.random.random_range(66_000..=70_000), draw, Forgery::Overlong { by: LENGTH_BYTES });
+    }
     let forgery = if draw.index.is_multiple_of(2) { Forgery::Bomb } else { Forgery::Overlong { by } };
     forged(draw, forgery)
 }

@@ -5,7 +5,7 @@ use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
 
-use super::super::contract::{LENGTH_BYTES, Policy};
+use super::super::contract::{HEADER_BYTES, LENGTH_BYTES, Policy};
 use super::super::plan::{Entry, Make, Setup, Under};
 use super::{POLICY, SETUP, Schedule, frame_bytes, given_up_at_last, impatient, length, records, some_make};
 
@@ -32,7 +32,7 @@ fn anything(draw: &mut Draw) -> Schedule {
 /// A lot of telemetry at once, sometimes with noise before it or in it.
 pub fn bulk(draw: &mut Draw) -> Schedule {
     let policy = |frame_bytes| Policy { frame_bytes, window_bytes: 1 << 17, ..POLICY };
-    let (policy, entries) = match draw.index % 7 {
+    let (policy, entries) = match draw.index % 8 {
         0 => {
             let (frame_bytes, bytes) = (draw.random.random_range(33..=36) << 10, draw.random.random_range(40..=200));
             (policy(frame_bytes), vec![records(2 * frame_bytes / bytes, bytes, Make::Telemetry)])
@@ -46,10 +46,9 @@ pub fn bulk(draw: &mut Draw) -> Schedule {
             (policy(frame_bytes), vec![noise, records(72 * frame_bytes / bytes, bytes, Make::Telemetry)])
         }
         2 => {
-            // One record fills a frame, so each frame begins with the key.
-            let frame_bytes = draw.random.random_range(3..=6) * 1_024;
-            let bytes = draw.random.random_range(frame_bytes * 2 / 3..=frame_bytes - LENGTH_BYTES);
-            (policy(frame_bytes), vec![records((32 << 10) / bytes, bytes, Make::Keyed)])
+            // One record fills a frame, so the frame begins with the key.
+            let frame_bytes = draw.random.random_range(33..=40) * 1_024;
+            (policy(frame_bytes), vec![records(1, frame_bytes - LENGTH_BYTES, Make::Keyed)])
         }
         3 => {
             // The link needs less time for all records than one record may wait. At first, frames are full to the last
@@ -71,13 +70,15 @@ pub fn bulk(draw: &mut Draw) -> Schedule {
         5 => (policy(1 << 16), vec![records(3, (1 << 16) - LENGTH_BYTES, Make::Letters)]),
         // One frame of noise says nothing about the next frames.
         6 => (policy(1_024), vec![records(1, 1_020, Make::Noise), records(8, 1_020, Make::Letters)]),
+        // All byte values are equally frequent, and still the content compresses.
+        7 => (policy(8_192), vec![records(2, 8_000, Make::Echoes)]),
         _ => {
             // Short frames that deflate to almost nothing.
             let frame_bytes = draw.random.random_range(64..=128);
             (policy(frame_bytes), vec![records(80, frame_bytes - LENGTH_BYTES, Make::Letters)])
         }
     };
-    let bytes_per_ms = if draw.index % 7 == 5 { 1 } else { draw.random.random_range(16..=32) };
+    let bytes_per_ms = if draw.index % 8 == 5 { 1 } else { draw.random.random_range(16..=32) };
     Plan { setup: Setup { under: Under::Sender, policy, bytes_per_ms, ..SETUP }, entries }
 }
 
@@ -97,6 +98,10 @@ pub fn noise(draw: &mut Draw) -> Schedule {
             make: Make::Letters,
         };
         return Plan { setup, entries: (0..=8).map(one).collect() };
+    }
+    if draw.index == 1 {
+        let policy = Policy { frame_bytes: 70_000, window_bytes: 1 << 18, ..POLICY };
+        return Plan { setup: Setup { policy, ..setup }, entries: vec![records(1, 66_000, Make::Noise)] };
     }
     let bytes = draw.random.random_range(100..=4_000);
     Plan { setup, entries: vec![records((16 << 10) / bytes, bytes, Make::Noise)] }
@@ -154,7 +159,7 @@ fn patient_trickle(draw: &mut Draw) -> Schedule {
 fn crowd(draw: &mut Draw) -> Schedule {
     let usual = POLICY.frame_bytes;
     let (frame_bytes, count, bytes) = match draw.index % 8 {
-        2 => (1 << 18, 15_000, 0..=0),
+        2 => (1 << 18, 10_000, 0..=0),
         4 => (usual, 60, usual / 5..=usual / 3),
         // A sender that writes these one by one needs a few more frames than are allowed.
         _ => (usual, 100, usual * 2 / 5..=usual * 9 / 20),
@@ -271,10 +276,9 @@ pub fn jams(draw: &mut Draw) -> Schedule {
     plan
 }
 
-/// A frame is stuck. Then come as many tiny records as fit into one frame with it, or nearly as many: hundreds, or
-/// thousands.
+/// A frame is stuck. Then come as many tiny records as fit into one frame with it: hundreds, or nearly 10,000.
 fn crumbs(draw: &mut Draw) -> Schedule {
-    let (frames, most_bytes) = if draw.index < 6 { (1..=4, 4) } else { (18..=24, 0) };
+    let (frames, most_bytes) = if draw.index < 6 { (1..=4, 4) } else { (38..=39, 0) };
     let frame_bytes = draw.random.random_range(frames) * 1_024;
     let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, ..POLICY };
     let (stuck, bytes) = (draw.random.random_range(20..=60), draw.random.random_range(0..=most_bytes));
@@ -299,6 +303,12 @@ fn long_life(draw: &mut Draw) -> Schedule {
 pub fn room(draw: &mut Draw) -> Schedule {
     match draw.index % 6 {
         2 if draw.index > 2 => long_life(draw),
+        4 if draw.index > 4 => {
+            // Large records that fit into one frame together, in a window of the largest size.
+            let policy = Policy { frame_bytes: 1 << 19, window_bytes: 1 << 20, ..POLICY };
+            let entries = vec![records(4, (1 << 17) - LENGTH_BYTES, Make::Letters)];
+            Plan { setup: Setup { under: Under::Sender, policy, ..SETUP }, entries }
+        }
         0 | 2 | 4 => lone(draw),
         5 => crumbs(draw),
         _ => stalls(draw),
@@ -326,6 +336,13 @@ pub fn broken(draw: &mut Draw) -> Schedule {
         return plan;
     }
     let mut plan = short(draw);
+    if matches!(draw.index, 9 | 12 | 13) {
+        // The break hits the end frame, which follows no frame or a stored frame.
+        let count = usize::from(draw.index > 12);
+        let offset = count * (HEADER_BYTES + LENGTH_BYTES) + draw.random.random_range(0..HEADER_BYTES);
+        plan.entries = [vec![records(1, 0, Make::Noise); count], vec![Entry::Break { offset }]].concat();
+        return plan;
+    }
     if draw.index % 4 == 3 {
         plan.entries = vec![
             records(draw.random.random_range(1..=5), draw.random.random_range(20..=80), Make::Telemetry),
@@ -361,6 +378,8 @@ pub fn oversize(draw: &mut Draw) -> Schedule {
     let frame_bytes = if draw.index % 3 == 2 { draw.random.random_range(84..=127) } else { frame_bytes(draw) };
     let window_bytes = draw.random.random_range(2..=4) * frame_bytes;
     let by = match draw.index % 4 {
+        // The low two bytes of this length are small enough for a frame.
+        _ if draw.index == 9 => (1 << 16) - frame_bytes / 2,
         0 | 2 => 1,
         1 => draw.random.random_range(1..=5_000),
         _ => window_bytes - frame_bytes + draw.random.random_range(1..=5_000),

@@ -171,7 +171,7 @@ fn builds(context: &Context) -> [Build; 2] {
     // What a learner has not solved yet fails by design.
     let stubs = written.map(|chapter| format!("{}-exercises", chapter.id));
     let others: String = stubs.chain(TOOLS.map(str::to_owned)).map(|name| format!(" --exclude {name}")).collect();
-    let judges = [step(&format!("test --workspace{others}")).1, compile::optimised(context)].concat();
+    let judges = step(&format!("test --workspace{others}")).1;
     // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
     let linted = vec![("RUSTC_WORKSPACE_WRAPPER", "clippy-driver".into())];
     // `real` brings a harness of its own, which has little to do in its tests.

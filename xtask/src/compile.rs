@@ -112,12 +112,6 @@ const PROFILE: [&str; 9] = [
     "test.lto='off'",
 ];
 
-/// Cargo arguments that optimise all chapters, for commands that run many checks. The code under test is compiled as
-/// for a learner, so all verdicts stay the same.
-pub fn optimised(context: &Context) -> Vec<String> {
-    for_packages(context.course.chapters.iter().map(|chapter| chapter.id.as_str()), &["opt-level=1"])
-}
-
 /// The packages in which the code of [guests](crate::guest) is compiled.
 pub const GUESTS: [&str; 2] = ["guests-odd", "guests-even"];
 

@@ -181,10 +181,9 @@ fn compile(
     meter: &Meter,
 ) -> Result<(), Failure> {
     let (source, mut guests) = (&request.source, Vec::new());
-    // When all of somebody else's code is checked, most of the time goes to the grading code, and to one cargo run per
-    // chapter.
+    // When all of somebody else's code is checked, one cargo run per chapter would take most of the time.
     let is_whole = *source != Source::Exercises && chapters.len() == context.course.chapters.len();
-    let mut options = if is_whole { compile::optimised(context) } else { Vec::new() };
+    let mut options = Vec::new();
     // Our own code seldom changes, and half of the time would be spent in it. `prove` judges it as a learner's would be compiled.
     if is_whole && *source == Source::Solutions {
         options.extend(compile::for_packages(compile::GUESTS, &["opt-level=2", "debug-assertions=false"]));

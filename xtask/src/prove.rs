@@ -153,11 +153,7 @@ fn fates(
     meter.stage(&format!("compiling {} solutions, stubs, mutants and variants", specimens.len()));
     // Hundreds of specimens seldom stay the same, and incremental compilation costs a quarter of its time. The standard
     // library's assertions cost a tenth of all that follows, and no specimen has one of its own. Overflows still panic.
-    let options = [
-        compile::optimised(context),
-        compile::for_packages(compile::GUESTS, &["incremental=false", "debug-assertions=false"]),
-    ]
-    .concat();
+    let options = compile::for_packages(compile::GUESTS, &["incremental=false", "debug-assertions=false"]);
     let programs = Programs::new(context);
     let mut apart = BTreeSet::new();
     let settled = loop {

@@ -100,8 +100,7 @@ impl Toolchain {
         let chapters: Vec<&str> = context.course.chapters.iter().map(|chapter| chapter.id.as_str()).collect();
         let features = format!("{PACKAGE}/{}", chapters.join(&format!(",{PACKAGE}/")));
         let args = ["build", "-p", "judge", "-p", "jail", "-p", "worker", "-p", PACKAGE, "--features", &features];
-        let args = [&args.map(str::to_owned)[..], &compile::optimised(context)].concat();
-        let output = compile::cargo(context, meter, "judge", &args, &[])?;
+        let output = compile::cargo(context, meter, "judge", &args.map(str::to_owned), &[])?;
         if !output.success {
             return Err(Failure::new(format!("The grader does not compile:\n\n{}", output.story())));
         }

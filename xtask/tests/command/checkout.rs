@@ -55,6 +55,7 @@ impl Checkout {
         let checkout = Checkout { root, _alone: alone };
         checkout.cut_stubs();
         checkout.be_another_version();
+        checkout.optimise_no_chapter();
         checkout
     }
 
@@ -79,6 +80,14 @@ impl Checkout {
         let manifest = self.read("Cargo.toml");
         let (before, after) = manifest.split_once("\nversion = \"").expect("the course has a version");
         self.write("Cargo.toml", format!("{before}\nversion = \"1{after}"));
+    }
+
+    /// The tests compile chapters again and again, and run few of their checks.
+    fn optimise_no_chapter(&self) {
+        let plain = |manifest: String, nth| {
+            manifest.replace(&format!("ch{nth:02} = {{ opt-level = 1,"), &format!("ch{nth:02} = {{"))
+        };
+        self.write("Cargo.toml", (1..=10).fold(self.read("Cargo.toml"), plain));
     }
 
     /// With this in `flaky_rpc.rs`.

@@ -259,8 +259,6 @@ fn calls_that_leave_the_simulated_world_are_noted_with_their_line() {
 #[test]
 fn what_stands_on_a_log_can_be_put_on_ones_own() {
     let checkout = Checkout::fresh();
-    // It is compiled three times and judges little.
-    checkout.write("Cargo.toml", checkout.read("Cargo.toml").replacen("ch07 = { opt-level = 1,", "ch07 = {", 1));
     let on_mine = ["check", "replicated_kv", "--log", "mine"];
     let ran = checkout.run(&on_mine).exits(1);
     assert!(ran.stdout.contains("`raft_snapshot` does not pass yet"), "{}", ran.stdout);

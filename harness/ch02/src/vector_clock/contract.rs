@@ -90,9 +90,9 @@ pub enum Answer {
 /// no other messages. You decide what a message looks like and what is written to the disk.
 ///
 /// **Limits.** A cluster has at most 259 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
-/// be down, for nearly all of it. Nodes are told to send at most 400 messages in all. A node has at most 1,600 events
-/// and 50 crashes. The numbers of requests are any `u32`, and all different. Wall clocks may be wrong by up to 20 years,
-/// and may jump.
+/// be down, for nearly all of it. Nodes are told to send at most 400 messages in all, and each arrives at most twice.
+/// A node has at most 1,600 events and 50 crashes. The numbers of requests are any `u32`, and all different. Wall
+/// clocks may be wrong by up to 20 years, and may jump.
 pub trait VectorClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 
@@ -114,13 +114,14 @@ impl Workload for Vectors {
     /// The indices of the nodes that join late, counted from zero, and when they join, in milliseconds.
     type Extra = Option<(Range<usize>, u64)>;
 
-    /// In a large cluster, one round of greetings would exceed the simulator's limit of 10,000 messages in flight, so
-    /// the run ends before that.
     const DURABLE: &[&str] = &["a_crash_forgets_nothing"];
 
     fn most_crashes(_: &Run<Self::Extra>, _: NodeId) -> u64 {
         50
     }
+
+    /// In a large cluster, one round of greetings would exceed the simulator's limit of 10,000 messages in flight, so
+    /// the run ends before that.
     fn most_messages(run: &Run<Self::Extra>) -> u64 {
         if run.nodes > 64 { 9_000 } else { traffic::MOST_MESSAGES }
     }

@@ -3,12 +3,14 @@
 //! - [`contract`]: what you implement ([`VectorClock`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
 //! - `schedules`: which schedules test each promise.
+//! - `vectors`: the made-up vectors that nodes compare and merge.
 //! - `promises`: what is checked, also in all runs of the small clusters of `crate::small`.
 
 pub mod contract;
 mod playground;
 mod promises;
 mod schedules;
+mod vectors;
 
 use harness::exercise::Exercise;
 use harness::processes::{self, Nodes};

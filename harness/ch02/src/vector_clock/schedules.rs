@@ -1,9 +1,7 @@
 //! Which schedules test each promise.
 
-use std::collections::BTreeMap;
-
 use harness::exercise::Draw;
-use harness::processes::variety::FORWARD_MS;
+use harness::processes::variety::{BACK_MS, FORWARD_MS};
 use harness::processes::{Act, Aimed, Run, Who};
 use harness::{NodeId, Random, processes};
 use rand::RngExt;
@@ -12,6 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Request, Vector, Vectors};
+use super::vectors::{distant_pairs, long_pair, odd_pairs, pair};
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, burst, crash, restart, run, wrong_clocks};
 
 type Schedule = processes::Schedule<Vectors>;
@@ -94,8 +93,10 @@ fn calm(draw: &mut Draw) -> Schedule {
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         9 => outlived(4),
+        10 => jumping_senders(),
         12 => similar_numbers(&mut draw.random),
         13 => overtaken(Ask::Happen, 1_590, 0),
+        14 => flood(1, 70),
         15 | 19 => unhurried(draw),
         16 => overtaken(Ask::Tell(NodeId::new(1)), 300, 0),
         17 => crashing_sender(&mut draw.random),
@@ -115,6 +116,21 @@ fn overtaken(ask: Ask<Request>, times: u64, every_ms: u64) -> Schedule {
     let (from, to) = (NodeId::new(0), NodeId::new(1));
     let slow = Fault::SlowLink { from, to, by_ms: 1_500, span: Span::new(0, 5) };
     until(1_500, 2, vec![slow.into(), tell(from, to, 1), repeated(ask, times, every_ms), tell(from, to, 20)])
+}
+
+/// Wall clocks jump back or forward while a message may wait at its sender. Some nodes then send another message.
+fn jumping_senders() -> Schedule {
+    let sender = |(node, by_ms)| [tell(node, NodeId::new(4), 10), Fault::Jump { node, at_ms: 11, by_ms }.into()];
+    let jumps = first(4).into_iter().zip([BACK_MS, FORWARD_MS].repeat(2)).flat_map(sender);
+    nodes(5, jumps.chain(first(2).into_iter().map(|node| tell(node, NodeId::new(4), 12))).collect())
+}
+
+/// The first of `count` nodes sends many messages to the last one, and the network duplicates them. Then all restart.
+fn flood(count: usize, times: u64) -> Schedule {
+    let mut entries = vec![traffic::all_arrives_twice(), repeated(Ask::Tell(NodeId::new(count - 1)), times, 0)];
+    let at_ms = HOP_MS + BUSY_MS;
+    entries.extend((0..count).flat_map(|node| [restart(NodeId::new(node), at_ms), burst(node, 1, at_ms + 5)]));
+    nodes(count, entries)
 }
 
 /// The first node crashes this many times. Messages of its first three lives arrive after a message of its last life.
@@ -150,16 +166,22 @@ fn crashing_sender(random: &mut Random) -> Schedule {
     nodes(2, steps)
 }
 
-/// The [`troubled`] schedules, and one with the longest vector.
+/// The [`troubled`] schedules, and some with the longest vector or with many messages on one link.
 pub fn troubled_or_crowd(draw: &mut Draw) -> Schedule {
-    if draw.index == 16 { restarting_crowd(draw) } else { troubled(draw) }
+    match draw.index {
+        16 => restarting_crowd(draw),
+        18 => overtaken(Ask::Tell(NodeId::new(1)), 130, 0),
+        24 => mixed(draw, Crashes::Never),
+        _ => troubled(draw),
+    }
 }
 
-/// The first node passes on the longest vector, before and after a restart.
+/// The first node sends to many nodes at once. Later it passes on the longest vector, before and after a restart.
 fn restarting_crowd(draw: &mut Draw) -> Schedule {
     let [hub, one, other] = [0, 1, 2].map(NodeId::new);
     let passed = [tell(hub, one, BUSY_MS + HOP_MS), tell(hub, one, PASSED_MS - 2)];
-    crowd(draw, passed.into_iter().chain([restart(hub, PASSED_MS), tell(hub, other, PASSED_MS + 10)]))
+    let many = (MOST_NODES - 130..MOST_NODES).map(|to| tell(hub, NodeId::new(to), 1));
+    crowd(draw, many.chain(passed).chain([restart(hub, PASSED_MS), tell(hub, other, PASSED_MS + 10)]))
 }
 
 /// Messages are lost, delayed, duplicated and reordered. Later schedules also have restarts or wrong wall clocks.
@@ -168,7 +190,8 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
         9 => return far_names(nodes(MOST_NODES, traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40))),
         12 => return similar_numbers(&mut draw.random),
         14 | 15 => return unhurried(draw),
-        18 => return overtaken(Ask::Tell(NodeId::new(1)), 130, 0),
+        24 => return flood(2, 70),
+        28 => return jumping_senders(),
         MIXED.. if draw.index.is_multiple_of(4) => return mixed(draw, Crashes::Never),
         MIXED.. => return mixed(draw, Crashes::BetweenHandlers),
         _ => {}
@@ -238,18 +261,28 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         9 => long_life(),
         17 => far_names(relays(&FAR_NAMES.map(NodeId::new), 11, &mut draw.random)),
         18 => far_names(relays(&FAR_NAMES.map(NodeId::new), HOP_MS, &mut draw.random)),
-        12..=14 => {
+        12 | 13 => {
             // The node has something to lose besides its own count.
             let news = tell(NodeId::new(1), NodeId::new(0), 1);
             let end = (draw.index == 13).then(|| torn_end(1_025, 30, BUSY_MS)).into_iter().flatten();
             nodes(2, [news].into_iter().chain(traffic::round_lives(1, draw.index)).chain(end).collect())
         }
+        14 => renewals(),
         15 => far_ahead(),
         19 => nodes(2, traffic::block_lives()),
+        22 => flood(2, 270),
+        27 => flood(1, 3),
         28 => crashing_crowd(draw),
         MIXED.. => mixed(draw, Crashes::Anywhere),
         _ => random_crashes(draw),
     }
+}
+
+/// A node has only local events, and crashes just before some of its first syncs. A node that reserves counts in blocks
+/// syncs when it renews a block. So it crashes at the end of a block, whatever the size of the block is.
+fn renewals() -> Schedule {
+    let crashes = [2, 4, 7, 11].map(|nth| crash(NodeId::new(0), When::BeforeSync(nth), Keep::Nothing));
+    nodes(2, crashes.into_iter().chain([repeated(Ask::Happen, 1_040, 2)]).collect())
 }
 
 /// The first node has nearly all events that a node may have. Its count reaches the second node in one leap, and the
@@ -271,6 +304,8 @@ fn far_ahead() -> Schedule {
 fn long_life() -> Schedule {
     let [one, other] = [0, 1].map(NodeId::new);
     let mut entries = vec![tell(other, one, 1), repeated(Ask::Happen, 1_300, 88), repeated(Ask::Tell(other), 270, 420)];
+    // A node that seldom syncs has one more sync here than in `renewals` before its first block ends.
+    entries.push(crash(one, When::BeforeSync(3), Keep::Nothing));
     for (node, writes) in [(one, [2, 1, 3, 4]), (other, [1, 2, 3, 4])] {
         for (from_ms, keep) in [(30, Keep::First as fn(_) -> _), (30, Keep::FirstThenTorn), (55_000, Keep::First)] {
             entries.extend(writes.map(|kept| crash(node, When::Halfway(from_ms), keep(kept))));
@@ -336,6 +371,13 @@ fn relays(among: &[NodeId], hop_ms: u64, random: &mut Random) -> Schedule {
 /// The last schedules have faults and restarts instead.
 pub fn newcomers(draw: &mut Draw) -> Schedule {
     match draw.index {
+        // A compaction must not add the nodes that lie between the known ones.
+        17 => {
+            return nodes(
+                4,
+                [tell(NodeId::new(2), NodeId::new(0), 1)].into_iter().chain(traffic::lives(1, [1_030])).collect(),
+            );
+        }
         18 => return many_lives(11, &mut draw.random),
         19 => return far_names(relays(&FAR_NAMES.map(NodeId::new), 11, &mut draw.random)),
         MIXED => return unhurried(draw),
@@ -366,7 +408,9 @@ fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedu
     let size = match draw.index {
         9 => Some(3),
         14 => Some(70),
-        19 | 24 => Some(300),
+        13 | 18 | 23 => Some(32 << (draw.index / 5 - 2)),
+        19 => Some(300),
+        24 => Some(256),
         29 => Some(1_100),
         _ => None,
     };
@@ -374,7 +418,7 @@ fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedu
         Some(size) => long_pair(size, &mut draw.random),
         None => pair(&mut draw.random),
     };
-    let mut pairs: Vec<(Vector, Vector)> = (0..8).map(next).collect();
+    let mut pairs: Vec<(Vector, Vector)> = (0..if draw.index == 28 { 70 } else { 8 }).map(next).collect();
     for place in 1..pairs.len() {
         let (one, other) = pairs[place - 1].clone();
         match draw.random.random_range(0..12) {
@@ -389,6 +433,7 @@ fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedu
     let any = draw.random.pick(&[Request::Compare as fn(_, _) -> _, Request::Merge]);
     let before = (draw.index >= SIMPLE && size.is_none()).then(|| any(other, one));
     pairs.extend(size.into_iter().flat_map(|size| distant_pairs(size, &mut draw.random)));
+    pairs.extend(size.into_iter().flat_map(|size| odd_pairs(size, &mut draw.random)));
     let questions =
         before.into_iter().chain(pairs.into_iter().map(|(one, other)| question(one, other))).map(Ask::Question);
     let (mut steps, mut real) = (Vec::new(), Vec::new());
@@ -399,81 +444,8 @@ fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedu
         real.extend((0..3).map(|_| Ask::AboutNews(draw.random.random())));
     }
     steps.extend(traffic::questions(real.into_iter().chain(questions).chain([Ask::Happen]).map(|ask| (0, ask))));
-    nodes(4, steps)
-}
-
-/// Two related vectors: the counts are small, and the second vector is often made from the first.
-fn pair(random: &mut Random) -> (Vector, Vector) {
-    let one = vector(random);
-    let mut other = if random.random_bool(0.3) { vector(random) } else { one.clone() };
-    for _ in 0..random.random_range(0..=2) {
-        let node = any_node(random);
-        match random.random_range(0..3) {
-            0 => {
-                let count = other.0.entry(node).or_default();
-                // The sum of two large counts overflows.
-                *count = count.saturating_add(if random.random_bool(0.3) { 1 << 63 } else { 1 });
-            }
-            // An explicit zero does not change what the vector means.
-            1 => drop(other.0.entry(node).or_insert(0)),
-            _ => drop(other.0.remove(&node)),
-        }
-    }
-    if random.random_bool(0.5) { (one, other) } else { (other, one) }
-}
-
-/// Two vectors with up to this many entries. They differ in only one or two entries, often the first or the last.
-fn long_pair(size: usize, random: &mut Random) -> (Vector, Vector) {
-    let (from, high) = (random.pick(&[0, 0, (1 << 16) - size]), random.pick(&[0, 0, (1 << 63) - 2, u64::MAX - 5]));
-    let one = Vector((from..from + size).map(|node| (NodeId::new(node), high + random.random_range(0..=3))).collect());
-    let mut both = [one.clone(), one];
-    for _ in 0..random.random_range(1..=2) {
-        let any = random.random_range(0..size);
-        let node = NodeId::new(from + random.pick(&[0, any, size - 1, size - 1]));
-        let entries = &mut both[random.random_range(0..2)].0;
-        if random.random_bool(0.5) {
-            entries.remove(&node);
-        } else {
-            *entries.entry(node).or_default() += 1;
-        }
-    }
-    both.into()
-}
-
-/// Pairs of vectors with up to this many entries that differ in many of them. The number of differences is a power of
-/// two, or their sum is 2^64, so a counter that overflows sees no difference. The last pair has no id in common.
-fn distant_pairs(size: usize, random: &mut Random) -> [(Vector, Vector); 4] {
-    let many: usize = 1 << size.ilog2();
-    let counts: Vec<u64> = (0..size).map(|_| random.random_range(1..=3)).collect();
-    let spread = |from: usize| Vector((from..).step_by(2).map(NodeId::new).zip(counts.iter().copied()).collect());
-    let raised = |by: u64| {
-        let mut vector = spread(0);
-        vector.0.values_mut().rev().take(many).for_each(|count| *count += by);
-        vector
-    };
-    let shorter = Vector(spread(0).0.into_iter().skip(many).collect());
-    [raised(1), raised(u64::MAX / many as u64 + 1), shorter, spread(1)]
-        .map(|other| if random.random_bool(0.5) { (spread(0), other) } else { (other, spread(0)) })
-}
-
-/// A short vector. Its counts are small, or near the limit of an integer type.
-fn vector(random: &mut Random) -> Vector {
-    let mut entries = BTreeMap::new();
-    let more = if random.random_bool(0.2) { 10..40 } else { 0..0 };
-    for node in NODES.into_iter().chain(more) {
-        if random.random_bool(0.5) {
-            let high = random.pick(&[0, 0, 0, 0, 0, 0, (1 << 32) - 2, (1 << 63) - 2, u64::MAX - 3, u64::MAX - 3]);
-            entries.insert(NodeId::new(node), high + random.random_range(0..=3));
-        }
-    }
-    Vector(entries)
-}
-
-/// The nodes that made-up vectors name. They need not be in the cluster, or known to any node in it. Some ids are equal
-/// in their low bits.
-const NODES: [usize; 7] = [0, 1, 2, 3, 64, 32_768, 65_535];
-
-/// One of the [`NODES`].
-fn any_node(random: &mut Random) -> NodeId {
-    NodeId::new(random.pick(&NODES))
+    let mut schedule = nodes(4, steps);
+    // Each question takes a millisecond.
+    schedule.setup.end_ms += 60;
+    schedule
 }

@@ -1,0 +1,101 @@
+//! Made-up vectors for the questions.
+
+use std::collections::BTreeMap;
+
+use harness::{NodeId, Random};
+use rand::RngExt;
+use sim::Pick;
+
+use super::contract::Vector;
+
+/// Two related vectors: the counts are small, and the second vector is often made from the first.
+pub fn pair(random: &mut Random) -> (Vector, Vector) {
+    let one = vector(random);
+    let mut other = if random.random_bool(0.3) { vector(random) } else { one.clone() };
+    for _ in 0..random.random_range(0..=2) {
+        let node = any_node(random);
+        match random.random_range(0..3) {
+            0 => {
+                let count = other.0.entry(node).or_default();
+                // The sum of two large counts overflows.
+                *count = count.saturating_add(if random.random_bool(0.3) { 1 << 63 } else { 1 });
+            }
+            // An explicit zero does not change what the vector means.
+            1 => drop(other.0.entry(node).or_insert(0)),
+            _ => drop(other.0.remove(&node)),
+        }
+    }
+    if random.random_bool(0.5) { (one, other) } else { (other, one) }
+}
+
+/// Two vectors with up to this many entries. They differ in only one or two entries, often at an end or at a power
+/// of two.
+pub fn long_pair(size: usize, random: &mut Random) -> (Vector, Vector) {
+    let (from, high) = (random.pick(&[0, 0, (1 << 16) - size]), random.pick(&[0, 0, (1 << 63) - 2, u64::MAX - 5]));
+    let one = Vector((from..from + size).map(|node| (NodeId::new(node), high + random.random_range(0..=3))).collect());
+    let mut both = [one.clone(), one];
+    for _ in 0..random.random_range(1..=2) {
+        let any = random.random_range(0..size);
+        let node = NodeId::new(from + random.pick(&[0, any, 1 << (size - 1).ilog2(), size - 1, size - 1]));
+        let entries = &mut both[random.random_range(0..2)].0;
+        if random.random_bool(0.5) {
+            entries.remove(&node);
+        } else {
+            *entries.entry(node).or_default() += 1;
+        }
+    }
+    both.into()
+}
+
+/// Pairs of vectors with up to this many entries that differ in many of them. The number of differences is a power of
+/// two, or their sum is 2^64, so a counter that overflows sees no difference. The last pair has no id in common.
+pub fn distant_pairs(size: usize, random: &mut Random) -> [(Vector, Vector); 4] {
+    let many: usize = 1 << size.ilog2();
+    let counts: Vec<u64> = (0..size).map(|_| random.random_range(1..=3)).collect();
+    let spread = |from: usize| Vector((from..).step_by(2).map(NodeId::new).zip(counts.iter().copied()).collect());
+    let raised = |by: u64| {
+        let mut vector = spread(0);
+        vector.0.values_mut().rev().take(many).for_each(|count| *count += by);
+        vector
+    };
+    let shorter = Vector(spread(0).0.into_iter().skip(many).collect());
+    [raised(1), raised(u64::MAX / many as u64 + 1), shorter, spread(1)]
+        .map(|other| if random.random_bool(0.5) { (spread(0), other) } else { (other, spread(0)) })
+}
+
+/// Pairs that invite a shortcut: empty vectors, only zeros, a long vector with a short one, and the same counts under
+/// other ids.
+pub fn odd_pairs(size: usize, random: &mut Random) -> Vec<(Vector, Vector)> {
+    let counts: Vec<u64> = (1..=size as u64).map(|nth| nth + random.pick(&[0, 1 << 32, 1 << 63])).collect();
+    let of = |from, counts: &[u64]| Vector((from..).map(NodeId::new).zip(counts.iter().copied()).collect());
+    let (long, empty, zeros) = (of(1, &counts), Vector::default(), of(0, &vec![0; size]));
+    let reversed: Vec<u64> = counts.iter().rev().copied().collect();
+    let mut renamed = of(1, &counts[..size - 1]);
+    renamed.0.insert(NodeId::new(size + 1), counts[size - 1]);
+    let short = of(random.pick(&[0, size + 1]), &[1]);
+    let others = [of(1, &reversed), renamed, short, empty.clone()].map(|other| (long.clone(), other));
+    let pairs = others.into_iter().chain([(empty.clone(), zeros), (empty.clone(), empty)]);
+    pairs.map(|(one, other)| if random.random_bool(0.5) { (one, other) } else { (other, one) }).collect()
+}
+
+/// A short vector. Its counts are small, or near the limit of an integer type.
+fn vector(random: &mut Random) -> Vector {
+    let mut entries = BTreeMap::new();
+    let more = if random.random_bool(0.2) { 10..40 } else { 0..0 };
+    for node in NODES.into_iter().chain(more) {
+        if random.random_bool(0.5) {
+            let high = random.pick(&[0, 0, 0, 0, 0, 0, (1 << 32) - 2, (1 << 63) - 2, u64::MAX - 3, u64::MAX - 3]);
+            entries.insert(NodeId::new(node), high + random.random_range(0..=3));
+        }
+    }
+    Vector(entries)
+}
+
+/// The nodes that made-up vectors name. They need not be in the cluster, or known to any node in it. Some ids are equal
+/// in their low bits.
+const NODES: [usize; 7] = [0, 1, 2, 3, 64, 32_768, 65_535];
+
+/// One of the [`NODES`].
+fn any_node(random: &mut Random) -> NodeId {
+    NodeId::new(random.pick(&NODES))
+}

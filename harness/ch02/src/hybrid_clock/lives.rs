@@ -7,7 +7,7 @@ use sim::{Fault, Pick, Span, When};
 
 use super::contract::Config;
 use super::schedules::{CONFIG, Entry, ROUND_MS, START_MS, Schedule, TOP_MS, nodes};
-use crate::traffic::{self, Ask, BUSY_MS, Crashes, burst, n, run};
+use crate::traffic::{self, Ask, BUSY_MS, Crashes, burst, n};
 
 /// Likely lengths of a reserved block of time. In each list, a length is more than twice the next one. So whichever
 /// length a node uses, its earlier block is over at that distance from the end.
@@ -17,17 +17,17 @@ const BLOCKS_MS: [[[i64; 7]; 2]; 3] = [
     [[15_000, 4_000, 1_500, 400, 150, 40, 5], [60_000, 6_000, 2_500, 750, 250, 25, 1]],
 ];
 
-/// A node has over a thousand events, and crashes when it compacts its disk: at an event, or at a boot. One kind of
-/// these lives begins with two torn writes, which a compaction must take into account.
-pub fn long_lives(kind: u64) -> Schedule {
+/// A node has over a thousand events, and crashes when it compacts its disk: at an event, or at a boot. If it `tears`
+/// writes, it begins with two torn ones, which a compaction must take into account.
+pub fn long_lives(tears: bool) -> Schedule {
     let crash = |when, keep| traffic::crash(n(0), when, keep);
-    let mut steps = if kind % 3 == 2 { traffic::lives(0, [1_025, 1_595]) } else { traffic::round_lives(0, kind) };
-    if kind % 3 == 2 {
+    let mut steps = if tears { traffic::lives(0, [1_025, 1_595]) } else { traffic::round_lives(0, 0) };
+    if tears {
         steps.extend([2, 6, 10, 14].map(|at_ms| burst(0, 1, at_ms)));
         steps.extend([2, 3].map(|sync| crash(When::BeforeSync(sync), Keep::FirstThenTorn(0))));
         steps.extend([crash(When::Halfway(29), Keep::First(1)), crash(When::Unsynced(1), Keep::Everything)]);
+        steps.push(crash(When::Halfway(32), Keep::First(1)));
     }
-    steps.extend((!kind.is_multiple_of(3)).then(|| crash(When::Halfway(32), Keep::First(1))));
     // A clock that goes on would hide what the node has lost.
     steps.push(Fault::Freeze { node: n(0), span: Span::new(0, BUSY_MS) }.into());
     nodes(2, steps)
@@ -54,13 +54,15 @@ pub fn climbing(rest_ms: u64, crashes: Crashes, random: &mut Random) -> Schedule
 }
 
 /// A full count takes nodes to a round time, and then they crash. Each node's earlier events are round distances before
-/// that time, or one more. So a block of time that the node has reserved on its disk is likely to end there.
-pub fn full_before_a_crash() -> Schedule {
+/// that time, or one more. So a block of time that the node has reserved on its disk is likely to end there. Nodes
+/// have `more` events at that time before they crash. The last node gets there by a receipt.
+pub fn full_before_a_crash(more: u64) -> Schedule {
     let mut steps: Vec<Entry> =
-        (0..5).map(|node| Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) }.into()).collect();
+        (0..5).map(|node| Fault::Freeze { node: n(node), span: Span::new(0, 3_600) }.into()).collect();
     let mut clocks_ms = [START_MS; 5];
-    for (round, [one, other]) in (1_u64..).zip(BLOCKS_MS) {
-        let at_ms = 60 * round - 50;
+    for (round, mut lists) in (1_u64..).zip(BLOCKS_MS) {
+        lists.rotate_left(usize::from(more > 0));
+        let ([one, other], at_ms) = (lists, 1_200 * round - 1_190);
         // The first node fills one count for all the others, which saves events.
         steps.push(burst(0, 251, at_ms + 1));
         for (index, distances_ms) in [&[1][..], &one, &one, &other, &other].into_iter().enumerate() {
@@ -73,30 +75,27 @@ pub fn full_before_a_crash() -> Schedule {
             }
             if index > 0 {
                 steps.push(Entry::Ask { node: n(0), ask: Ask::Tell(node), at_ms: at_ms + 14 + index as u64 });
-                let events = [50].into_iter().chain(40 + index as u64..44);
+                // The message has arrived by then, even if the sender waits for as long as it may.
+                let events = [1_150].into_iter().chain((1_100..).take(4 - index + more as usize));
                 steps.extend(events.map(|after_ms| Entry::Ask { node, ask: Ask::Happen, at_ms: at_ms + after_ms }));
-                steps.push(traffic::restart(node, at_ms + 45));
+                steps.push(traffic::restart(node, at_ms + 1_145));
             }
         }
     }
-    Schedule { setup: run(5, Config { max_ahead_ms: 120_000 }), entries: steps }
+    Schedule { setup: processes::Run::with(5, 3_600, 3_620, Config { max_ahead_ms: 120_000 }), entries: steps }
 }
 
-/// A node whose clock stands still near the greatest time crashes up to 50 times. If it `tears` writes, each torn write
-/// is followed by a crash at the next sync, which may be part of a repair.
+/// A node whose clock stands still near the greatest time crashes 50 times. If it `tears` a write in each crash, its
+/// last good record is far from the end of a log.
 pub fn many_lives(tears: bool, random: &mut Random) -> Schedule {
-    let (node, events) = (n(0), if tears { 80 } else { 51 });
-    let mut ask = |nth| Entry::Ask { node, ask: random.pick(&[Ask::Happen, Ask::Tell(n(1))]), at_ms: 4 * nth };
-    let mut steps: Vec<Entry> = (1..=events).map(&mut ask).collect();
+    let node = n(0);
+    let ask = |nth: u64| Entry::Ask { node, ask: random.pick(&[Ask::Happen, Ask::Tell(n(1))]), at_ms: 4 * nth };
+    let mut steps: Vec<Entry> = (1..=56).map(ask).collect();
     steps.extend([0, 1].map(|node| Fault::Offset { node: n(node), by_ms: TOP_MS - START_MS }.into()));
     steps.push(Fault::Freeze { node, span: Span::new(0, 2 * BUSY_MS) }.into());
-    steps.extend((1..events).step_by(if tears { 5 } else { 1 }).map(|nth| traffic::restart(node, 4 * nth + 2)));
-    for nth in (0..16).filter(|_| tears) {
-        let sync = 5 * nth + random.random_range(3..=4);
-        let when = if nth % 2 == 0 { When::BeforeSync(sync + 1) } else { When::AfterSync(sync + 1) };
-        steps.push(traffic::crash(node, When::BeforeSync(sync), Keep::FirstThenTorn(0)));
-        steps.push(traffic::crash(node, when, Keep::First(1 + usize::from(nth % 4 == 2))));
-    }
+    let torn = |nth: u32| traffic::crash(node, When::BeforeSync(nth + 3), Keep::FirstThenTorn(0));
+    steps
+        .extend((1..=50_u32).map(|nth| if tears { torn(nth) } else { traffic::restart(node, u64::from(4 * nth + 2)) }));
     nodes(2, steps)
 }
 

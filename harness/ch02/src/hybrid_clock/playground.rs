@@ -5,17 +5,14 @@ use harness::processes::{Allow, NO_PAUSES, Playground, Run, Schedule, as_in_chec
 use sim::Fault;
 
 use super::contract::{Config, Hybrid};
-use super::promises::{self, believes_rightly, count_is_small, is_about_right};
+use super::promises::{self, believes_rightly, count_is_small, is_about_right, not_back};
 use crate::traffic::{self, Traffic};
 
 /// Three nodes whose clocks have permanent offsets: n2 accepts the messages of n3, and n1 does not.
 pub fn playground() -> Playground<Hybrid> {
-    let names = [
-        "a_cause_comes_before_its_effect",
-        "a_clock_that_misbehaves_does_not_turn_time_back",
-        "a_crash_does_not_turn_time_back",
-    ];
+    let names = ["a_cause_comes_before_its_effect", "a_clock_that_misbehaves_does_not_turn_time_back"];
     let mut promises = as_in_check(&promises::all(), &names);
+    promises.push(("a_crash_does_not_turn_time_back", not_back));
     promises.push(("every_event_gets_its_stamp", |seen, _| traffic::requests_are_stamped(seen)));
     promises.push(("the_time_is_about_right", |seen, counts| is_about_right(&Traffic::of(seen), counts)));
     promises.push(("the_count_stays_small", |seen, counts| count_is_small(&Traffic::of(seen), counts)));

@@ -77,7 +77,7 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
             future_is_refused,
             &[FUTURE, NEAR, BESIDE],
         ),
-        Promise { schedules: 36, ..promise("a_crash_does_not_turn_time_back", crashes, not_back, restarts) },
+        Promise { schedules: 36, ..promise("a_crash_does_not_turn_time_back", crashes, outlasts_crashes, restarts) },
     ]
 }
 
@@ -208,6 +208,14 @@ pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
 fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = within_limits(seen);
     grow(traffic.links())?;
+    carries(&traffic, evidence)?;
+    is_about_right(&traffic, evidence)?;
+    count_is_small(&traffic, evidence)?;
+    refuses_only_the_future(seen, evidence).and_then(|()| all_are_stamped(seen))
+}
+
+/// A stamp that is ahead of the clock goes on to the next millisecond exactly when its count is full.
+fn carries(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     for caused in traffic.caused().filter(|caused| !may_jump(caused)) {
         let Some(Given { stamp: before, .. }) = ahead(&caused) else { continue };
         let Given { event, node, stamp, clock_ms, at, .. } = *caused.given;
@@ -226,7 +234,7 @@ fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
         let actual = format!("{stamp}, while the clock of {node} showed {clock_ms} ms");
         return Err(Breach::new(happened, expected, actual).at(at));
     }
-    refuses_only_the_future(seen, evidence).and_then(|()| all_are_stamped(seen))
+    Ok(())
 }
 
 /// The right messages are refused, once for each arrival, and they leave no trace in later stamps.
@@ -335,7 +343,7 @@ fn moved(given: &Given, beside: &Given, refused: u32) -> Breach {
 }
 
 /// A node's stamps after a crash are greater than all stamps that it answered with before, and go on growing.
-fn not_back(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn not_back(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = within_limits(seen);
     for (before, after) in traffic.across_crashes().filter(|(before, after)| before.node == after.node) {
         evidence.count_many(AFTER_CRASH, (after.clock_ms <= before.stamp.wall_ms).into());
@@ -352,4 +360,15 @@ fn not_back(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     grow(traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0))
+}
+
+/// A crash does not turn time back. Only its runs have long lives and repairs of the disk, so the other rules for
+/// stamps are checked here too.
+fn outlasts_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
+    not_back(seen, evidence)?;
+    let traffic = within_limits(seen);
+    is_about_right_and_fits(seen, evidence)?;
+    count_is_small(&traffic, evidence)?;
+    carries(&traffic, evidence)?;
+    all_are_stamped(seen)
 }

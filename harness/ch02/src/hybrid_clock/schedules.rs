@@ -20,6 +20,9 @@ pub type Entry = traffic::Entry<Request>;
 /// All nodes accept messages from a clock that is off by no more than this.
 const HONEST_MS: i64 = 200;
 
+/// Stopped clocks resume at this time. All messages have arrived by then, even if senders wait for as long as they may.
+const ARRIVED_MS: u64 = BUSY_MS + traffic::QUIET_MS;
+
 /// A thousand years.
 const FAR_MS: i64 = 1 << 45;
 
@@ -90,7 +93,10 @@ fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
 /// begin at the usual time, at the smallest time, or near the greatest time.
 fn restless(draw: &mut Draw) -> Schedule {
     let mut steps = traffic::steps(draw, 2, 16);
-    steps.extend([traffic::all_arrives_twice(), Fault::Jittery { up_to_ms: 40, span: Span::new(0, BUSY_MS) }.into()]);
+    // In one run everything takes longer, so that clocks still jump when a slow sender's messages arrive.
+    let pace = if draw.index == 16 { 8 } else { 1 };
+    let jitter = Fault::Jittery { up_to_ms: 40 * pace, span: Span::new(0, pace * BUSY_MS) };
+    steps.extend([traffic::all_arrives_twice(), jitter.into()]);
     let first_ms = [START_MS, 1, TOP_MS][draw.index as usize % 3];
     for node in [n(0), n(1)] {
         steps.push(Fault::Offset { node, by_ms: first_ms - START_MS }.into());
@@ -100,6 +106,11 @@ fn restless(draw: &mut Draw) -> Schedule {
             steps.push(Fault::Jump { node, at_ms: up_ms, by_ms }.into());
             steps.push(Entry::Ask { node, ask: Ask::AboutNews(from_ms), at_ms: down_ms - 1 });
             steps.push(Fault::Jump { node, at_ms: down_ms, by_ms: -by_ms }.into());
+        }
+    }
+    for step in &mut steps {
+        if let Entry::Ask { at_ms, .. } | Entry::Fault(Fault::Jump { at_ms, .. }) = step {
+            *at_ms *= pace;
         }
     }
     nodes(2, steps)
@@ -125,7 +136,7 @@ fn through_the_ages(draw: &mut Draw, crashes: Crashes) -> Schedule {
             let restarts = if crashes == Crashes::Never { 0 } else { random.random_range(0..=1) + u64::from(leads) };
             entries.extend((0..restarts).map(|earlier| traffic::restart(node, at_ms + 12 + 3 * earlier)));
         }
-        let ask = Ask::Question(Request::Sort(any_stamps(random.random_range(2..40), random)));
+        let ask = Ask::Question(Request::Sort(any_stamps(random.random_range(2..40), 3, random)));
         entries.push(Entry::Ask { node: n(0), ask, at_ms });
     }
     if crashes == Crashes::Anywhere {
@@ -137,11 +148,16 @@ fn through_the_ages(draw: &mut Draw, crashes: Crashes) -> Schedule {
     Schedule { setup: processes::Run::with(2, heal_ms, heal_ms + 20, Config { max_ahead_ms }), entries }
 }
 
-/// This many different stamps. Their times differ in three bits at a random position, and may be in order already.
-fn any_stamps(size: usize, random: &mut Random) -> Vec<Stamp> {
-    let (base_ms, shift) = (random.random_range(0..=LAST_MS), random.random_range(0..=45));
-    let stamp = |number: usize| Stamp { wall_ms: base_ms ^ ((number as u64 % 8) << shift), count: (number / 8) as u8 };
-    let mut stamps: Vec<Stamp> = index::sample(random, 8 * 256, size).into_iter().map(stamp).collect();
+/// Up to `size` different stamps. Their times differ in `bits` bits at a random position, and may be in order already.
+fn any_stamps(size: usize, bits: u32, random: &mut Random) -> Vec<Stamp> {
+    let (base_ms, shift) = (random.random_range(0..=LAST_MS), random.random_range(0..=48 - bits));
+    let times = 1 << bits;
+    let stamp = |number: usize| Stamp {
+        wall_ms: base_ms ^ (((number % times) as u64) << shift),
+        count: (number / times) as u8,
+    };
+    let mut stamps: Vec<Stamp> =
+        index::sample(random, times * 256, size.min(times * 256)).into_iter().map(stamp).collect();
     let direction = random.pick(&[-1, 0, 0, 1]);
     stamps.sort_by_key(|stamp| direction * stamp.wall_ms.cast_signed());
     stamps
@@ -175,7 +191,7 @@ pub fn calm_or_worse(draw: &mut Draw) -> Schedule {
 /// Clocks that show the same or nearly the same time, and stand still from some moment on. Many messages then carry
 /// exactly the millisecond that their receiver's clock shows.
 fn standstill(draw: &mut Draw, count: usize) -> Vec<Entry> {
-    let span = Span::new(draw.random.random_range(1..BUSY_MS / 2), BUSY_MS);
+    let span = Span::new(draw.random.random_range(1..BUSY_MS / 2), ARRIVED_MS);
     let clock = |node| {
         let offset = Fault::Offset { node: n(node), by_ms: draw.random.random_range(0..=2) };
         [offset, Fault::Freeze { node: n(node), span }]
@@ -188,6 +204,12 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=5);
     let mut steps = traffic::troubled_steps(draw, count, 20);
     steps.extend(if draw.index % 4 == 2 { standstill(draw, count) } else { offsets(draw, count) });
+    // A slow monotonic clock shows the same millisecond at 100 ms and at 101 ms. The wall clock jumps in between.
+    if draw.index >= SIMPLE {
+        let jump = Fault::Jump { node: n(0), at_ms: 101, by_ms: 2 * HONEST_MS + 1 };
+        let drift = Fault::Drift { node: n(0), ppm: -10_000 };
+        steps.extend([drift.into(), jump.into(), burst(0, 1, 100), burst(0, 1, 101)]);
+    }
     nodes(count, steps)
 }
 
@@ -227,8 +249,8 @@ fn bursts(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=3);
     let mut steps = traffic::steps(draw, count, 6);
     let at_ms = draw.random.random_range(50..BUSY_MS);
-    steps.push(burst(0, draw.random.random_range(if draw.index == 15 { 513..=600 } else { 257..=300 }), at_ms));
-    steps.push(Entry::Fault(Fault::Freeze { node: n(0), span: Span::new(at_ms / 2, BUSY_MS) }));
+    steps.push(burst(0, draw.random.random_range(if draw.index == 15 { 1_570..=1_585 } else { 257..=300 }), at_ms));
+    steps.push(Entry::Fault(Fault::Freeze { node: n(0), span: Span::new(at_ms / 2, ARRIVED_MS) }));
     nodes(count, steps)
 }
 
@@ -244,7 +266,9 @@ fn about_full(draw: &mut Draw) -> Schedule {
     let at_ms = draw.random.random_range(50..BUSY_MS);
     steps.push(burst(0, 256 - told + more, at_ms));
     steps.extend((0..told).map(|_| Entry::Ask { node: n(0), ask: Ask::Tell(n(1)), at_ms }));
-    steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(at_ms / 2, BUSY_MS) })));
+    steps.extend(
+        [0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(at_ms / 2, ARRIVED_MS) })),
+    );
     let by_ms = [-HONEST_MS, -1, 0][draw.random.random_range(0..3)];
     steps.push(Entry::Fault(Fault::Offset { node: n(1), by_ms }));
     nodes(2, steps)
@@ -257,7 +281,7 @@ fn full_receiver(draw: &mut Draw) -> Schedule {
     let sent = if draw.index % 15 == 2 { 255 } else { draw.random.random_range(1..5) };
     let mut steps = vec![burst(0, draw.random.pick(&[255, 256, 256]), 10), burst(1, sent, 10)];
     steps.extend([20, 40, 60].map(|at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms }));
-    steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(5, BUSY_MS) })));
+    steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(5, ARRIVED_MS) })));
     steps.push(Fault::Offset { node: n(1), by_ms }.into());
     steps.push(Fault::Offset { node: n(2), by_ms: 60_000 }.into());
     steps.extend((draw.index >= SIMPLE).then_some(Entry::Ask { node: n(2), ask: Ask::Tell(n(0)), at_ms: 10 }));
@@ -322,7 +346,7 @@ fn at_the_limit(draw: &mut Draw) -> Schedule {
     let mut steps = vec![burst(1, draw.random.random_range(248..=255), at_ms)];
     let tell = |at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms };
     steps.extend([at_ms - 1, at_ms - 1].into_iter().chain([at_ms; 8]).map(tell));
-    steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, BUSY_MS) })));
+    steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, ARRIVED_MS) })));
     let base_ms = if draw.index < 8 { 0 } else { 3 << 46 };
     steps.push(Fault::Offset { node: n(0), by_ms: base_ms }.into());
     steps.push(Fault::Offset { node: n(1), by_ms: base_ms + limit_ms + i64::from(is_beyond) }.into());
@@ -344,6 +368,15 @@ fn side_by_side(draw: &mut Draw) -> Schedule {
     steps.push(Entry::Ask { node: n(2), ask: Ask::Tell(n(0)), at_ms: BUSY_MS });
     steps.extend([0, 1].map(|node| Entry::Fault(Fault::Jump { node: n(node), at_ms: 1_400, by_ms: -2_000 })));
     steps.push(Entry::Fault(Fault::Offset { node: n(2), by_ms: draw.random.random_range(2_000..100_000) }));
+    // Both nodes restart early. At the last refusal their clocks are beyond any time that they have reserved.
+    if draw.index >= SIMPLE {
+        for node in [0, 1] {
+            steps.extend([burst(node, 1, 1), traffic::restart(n(node), 2), burst(node, 1, 5)]);
+            let jumps = [(BUSY_MS, 70_000), (1_400, -70_000)];
+            steps.extend(jumps.map(|(at_ms, by_ms)| Entry::Fault(Fault::Jump { node: n(node), at_ms, by_ms })));
+        }
+        steps.push(Fault::Jump { node: n(2), at_ms: 1, by_ms: 70_000 }.into());
+    }
     // When clocks stand still, a refusal that wrongly counts as an event becomes visible.
     if !draw.index.is_multiple_of(2) {
         steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, 1_600) })));
@@ -355,13 +388,14 @@ fn side_by_side(draw: &mut Draw) -> Schedule {
 /// stamps.
 pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
     let mut schedule = match draw.index {
-        12..=14 => return long_lives(draw.index),
-        15 => return full_before_a_crash(),
+        12 | 14 => return long_lives(draw.index == 14),
+        13 | 15 => return full_before_a_crash(if draw.index == 13 { 2 } else { 0 }),
         10 | 30 => return many_lives(draw.index == 10, &mut draw.random),
         31..=34 => return after_a_rest(draw.index),
         35 => return climbing(115_000, Crashes::BetweenHandlers, &mut draw.random),
         16..MIXED => return through_the_ages(draw, Crashes::Anywhere),
-        MIXED.. => return mixed(draw, Crashes::Anywhere),
+        // At 9, `crashes` would draw 1,500 events, which `long_lives` already has.
+        9 | MIXED.. => return mixed(draw, Crashes::Anywhere),
         _ => crashes(draw),
     };
     if draw.index % 3 != 1 {
@@ -407,7 +441,8 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     steps.extend(traffic::sorting(draw, 2, &[0, 0, 1 << 32, 2 << 32, 1 << 47, LAST_MS - 2], stamp, Request::Sort));
     if draw.index >= SIMPLE {
         // A sort may treat a long list differently.
-        let ask = Ask::Question(Request::Sort(any_stamps(300, &mut draw.random)));
+        let ask =
+            Ask::Question(Request::Sort(any_stamps(300, [3, 0, 1, 3, 9][draw.index as usize % 5], &mut draw.random)));
         steps.push(Entry::Ask { node: n(0), ask, at_ms: BUSY_MS / 2 });
     }
     nodes(2, steps)

@@ -4,7 +4,7 @@ use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Who, variety};
 use rand::RngExt;
 use sim::disk::Keep;
-use sim::{Fault, Pick, Random, Span, When};
+use sim::{Fault, NodeId, Pick, Random, Span, When};
 
 use super::contract::By;
 use crate::replicas::mixed::{self, Changes};
@@ -15,6 +15,9 @@ use crate::replicas::{Ask, WATCH_MS};
 type Schedule = schedules::Schedule<By>;
 
 const CHANGES: Changes<By> = Changes { single: change, series };
+
+/// A crash tears the first unsynced record.
+const TORN: Keep = Keep::FirstThenTorn(0);
 
 /// Zero, an amount that does not fit in 32 bits or in a float, or the same amount as others count. The last catches
 /// code that identifies changes by their value.
@@ -55,6 +58,11 @@ fn often(ask: Ask<By>, at_ms: u64, times: u64, every_ms: u64) -> Entry<By> {
 /// n1 crashes and restarts at once.
 fn crash(when: When, keep: Keep) -> Fault {
     Fault::Crash { node: n(0), when, back_after_ms: Some(1), keep }
+}
+
+/// A node crashes, loses its unsynced writes, and is down for this long.
+fn down(node: NodeId, when: When, down_ms: u64) -> Fault {
+    Fault::Crash { node, when, back_after_ms: Some(down_ms), keep: Keep::Nothing }
 }
 
 /// n1 makes as many changes as it may, and their sum needs all 63 bits. n2 hears of none until the faults end.
@@ -100,7 +108,7 @@ fn interrupted_repair(index: u64) -> Schedule {
         _ => crash(When::AfterSync(4), Keep::Nothing),
     };
     let alone = Fault::Partition { side: vec![n(0)], span: Span::new(0, 50) };
-    let faults = [crash(When::BeforeSync(3), Keep::FirstThenTorn(0)), second, alone].map(Entry::Fault);
+    let faults = [crash(When::BeforeSync(3), TORN), second, alone].map(Entry::Fault);
     let changes = [(1_000, 3), (100, 13), (10, 23), (1, 33)].map(|(by, at_ms)| schedules::change(0, By(by), at_ms));
     schedules::until(50, 2, faults.into_iter().chain(changes).collect())
 }
@@ -109,7 +117,7 @@ fn interrupted_repair(index: u64) -> Schedule {
 fn torn_twice() -> Schedule {
     let step_ms = 2_000;
     let changes = [(5, 3), (-2, 20), (30, step_ms), (100, 2 * step_ms + 5)];
-    let torn = [2, 3].map(|nth| crash(When::BeforeSync(nth), Keep::FirstThenTorn(0)));
+    let torn = [2, 3].map(|nth| crash(When::BeforeSync(nth), TORN));
     let faults = torn.into_iter().chain([crash(When::At(2 * step_ms), Keep::Nothing)]).map(Entry::Fault);
     let changes = changes.map(|(by, at_ms)| schedules::change(0, By(by), at_ms));
     schedules::until(2 * step_ms + 10, 2, faults.chain(changes).collect())
@@ -118,7 +126,7 @@ fn torn_twice() -> Schedule {
 /// Crashes tear about 300 of n1's writes, alone or in a row, with whole writes between them. Then n1 restarts again.
 fn torn_often(random: &mut Random) -> Schedule {
     let torn = (2..=400).filter(|_| random.random_bool(0.75));
-    let torn = torn.map(|nth| crash(When::BeforeSync(nth), Keep::FirstThenTorn(0)));
+    let torn = torn.map(|nth| crash(When::BeforeSync(nth), TORN));
     let faults = torn.chain([crash(When::At(830), Keep::Nothing)]).map(Entry::Fault);
     schedules::until(840, 2, faults.chain([often(Ask::Change(By(1)), 3, 410, 2)]).collect())
 }
@@ -129,7 +137,7 @@ fn long_outage(random: &mut Random) -> Schedule {
     let outage = random.pick(&[
         Fault::Partition { side: vec![n(0)], span },
         Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span },
-        Fault::Crash { node: n(1), when: When::At(5), back_after_ms: Some(65_980), keep: Keep::Nothing },
+        down(n(1), When::At(5), 65_980),
     ]);
     let entries = vec![schedules::change(1, By(-5), 3), often(Ask::Change(By(-1)), 10, 70, 1), Entry::Fault(outage)];
     schedules::until(span.until_ms, 2, entries)
@@ -152,11 +160,55 @@ fn overtaken(draw: &mut Draw, late_ms: u64, with_crashes: bool) -> Schedule {
     faults.extend((late_ms > 0).then_some(Fault::Duplicate { from: n(changer), to, nth: 1, after_ms: 60_000 }));
     faults.extend(variety::wrong_clocks(&nodes, &[last_ms - 2], random));
     for at_ms in [last_ms - 2, last_ms + step_ms - 2, heal_ms - 2].into_iter().filter(|_| with_crashes) {
-        let (node, when) = (random.pick(&nodes), When::At(at_ms));
-        faults.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing });
+        faults.push(down(random.pick(&nodes), When::At(at_ms), 1));
     }
     let changes = changes.map(|(by, at_ms)| schedules::change(changer, by, at_ms));
     schedules::until(heal_ms, nodes.len(), faults.into_iter().map(Entry::Fault).chain(changes).collect())
+}
+
+/// Any two nodes make a change each, and a slow node has time to hear of both. The replies to a second change are
+/// delayed, and arrive after either node or both have restarted. Until then the changer is not heard.
+fn replies_across_restarts(index: u64, random: &mut Random) -> Schedule {
+    let (nodes, step_ms) = [(2, 300), (2, 1_900), (5, 300), (2, 100)][index as usize / 2 % 4];
+    let changer = random.random_range(0..nodes);
+    let other = (changer + random.random_range(1..nodes)) % nodes;
+    let (from, to, crash_ms, heal_ms) = (n(other), n(changer), 2 * step_ms, 4 * step_ms + 20);
+    let mut faults = vec![
+        Fault::SlowLink { from, to, by_ms: 2 * step_ms, span: Span::new(step_ms, crash_ms) },
+        Fault::OneWay { from: vec![to], to: vec![from], span: Span::new(crash_ms, heal_ms) },
+    ];
+    let victims = if index % 7 == 6 { vec![from, to] } else { vec![[from, to][index as usize % 2]] };
+    let when = When::Every(3, Span::new(crash_ms, crash_ms + random.pick(&[1, 4])));
+    faults.extend(victims.iter().map(|node| down(*node, when, 1)));
+    faults.extend(variety::wrong_clocks(&victims, &[crash_ms], random));
+    let changes = [(changer, change(random), 3), (other, By(1_000), 4), (changer, By(-100), step_ms)];
+    let changes = changes.map(|(node, by, at_ms)| schedules::change(node, by, at_ms));
+    schedules::until(heal_ms, nodes, faults.into_iter().map(Entry::Fault).chain(changes).collect())
+}
+
+/// One node restarts for more than a minute, and keeps counting. Its lives are long enough to be heard.
+fn slow_restarts(random: &mut Random) -> Schedule {
+    let node = n(random.random_range(0..2));
+    let waves = [(1_100, Span::new(1_100, 33_000)), (260, Span::new(33_000, 65_000))];
+    let crashes = waves.map(|(ms, span)| Entry::Fault(down(node, When::Every(ms, span), 1)));
+    let act = Act::Ask { ask: Ask::Change(change(random)), times: 30, every_ms: 2_000 };
+    let changes = [Entry::Aimed(Aimed { at_ms: 3, who: Who::Everybody, act }), schedules::change(0, By(100), 9)];
+    schedules::until(65_010, 2, [crashes, changes].concat())
+}
+
+/// All nodes count, and then all are down for a minute. One of them is back a few seconds before the others.
+fn blackout(random: &mut Random) -> Schedule {
+    let (nodes, first) = ([0, 1, 2].map(n), n(random.random_range(0..3)));
+    let crashes = nodes.map(|node| down(node, When::At(300), if node == first { 60_500 } else { 65_600 }));
+    let faults = crashes.into_iter().chain(variety::wrong_clocks(&nodes, &[400], random)).map(Entry::Fault);
+    let changes = [(0, 1, 3), (1, -10, 4), (2, 100, 299)].map(|(node, by, ms)| schedules::change(node, By(by), ms));
+    schedules::until(65_910, 3, faults.chain(changes).collect())
+}
+
+/// Four nodes lack a backlog of n1, which is read all the time while it spreads its changes.
+fn backlog_among_reads() -> Schedule {
+    let alone = Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, 301) });
+    schedules::until(301, 5, vec![often(Ask::Change(By(-1)), 3, 290, 1), often(Ask::Read, 294, 500, 4), alone])
 }
 
 /// Adds an idle period to a schedule. All nodes are read `reads` times when it begins, and once more when it ends.
@@ -189,6 +241,7 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         7 => backlog(1, 3, 3_001, &[Fault::SlowLink { from: n(0), to: n(2), by_ms: 2_380, span: Span::new(0, 600) }]),
         6 => overtaken(draw, 65_680, false),
         4 | 8..=10 => overtaken(draw, 0, false),
+        11 => backlog_among_reads(),
         12 => schedules::long_partition(draw, change),
         13 => last_changes(draw, few, false, Some(66_000)),
         14 => old_replies(draw, few, false),
@@ -202,17 +255,19 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         // The first crash hits a node that compacts its disk only after more than 500 changes.
         7 => backlog(-1, 2, 1_710, &[When::Halfway(1_100), When::At(1_705)].map(|when| crash(when, Keep::First(1)))),
-        // The unanswered changes can't add up to the first change, and so can't hide its loss.
-        12 => schedules::one_crash_after_another(draw, By(1_000), By(1)),
+        // The log has a torn record at every compaction, and no unanswered change counts and could hide a loss.
+        12 => backlog(1, 2, 1_710, &[When::BeforeSync(5), When::At(1_705)].map(|when| crash(when, TORN))),
         14 => schedules::late_crash(draw, By(5), By(-1)),
         15 => restarts_with_a_pause(&mut draw.random),
         16 => last_changes(draw, few, true, Some(62_501)),
-        17..35 => last_changes(draw, few, true, None),
+        17..34 => last_changes(draw, few, true, None),
+        34 => blackout(&mut draw.random),
         35 | 38 => old_replies(draw, few, true),
         36 => torn_often(&mut draw.random),
         37 => torn_twice(),
         8..=10 | 13 => overtaken(draw, 0, true),
-        39.. => interrupted_repair(draw.index),
+        39..43 => interrupted_repair(draw.index),
+        43.. => replies_across_restarts(draw.index - 43, &mut draw.random),
         _ => any_faults(draw),
     }
 }
@@ -224,10 +279,13 @@ pub fn idle(draw: &mut Draw) -> Schedule {
         3 => {
             let undone = schedules::nodes(2, vec![schedules::change(0, By(5), 3), schedules::change(0, By(-5), 9)]);
             let mut schedule = watched(undone, WATCH_MS, 50);
-            schedule.entries.push(often(Ask::Read, schedule.setup.end_ms - 1_500, 1_000, 1));
+            let (at_ms, act) = (schedule.setup.end_ms - 1_500, Act::Ask { ask: Ask::Read, times: 1_000, every_ms: 1 });
+            schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Everybody, act }));
             schedule
         }
         4 => watched(idle_after_many_lives(Ask::Change(By(1))), 62_000, 1),
+        5 => watched(slow_restarts(&mut draw.random), WATCH_MS, 1),
+        6 | 7 => watched(replies_across_restarts(draw.index - 6, &mut draw.random), WATCH_MS, 1),
         _ => mixed::then_idle(draw, &CHANGES),
     }
 }

@@ -2,7 +2,7 @@
 
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::{Judge, Promise};
-use harness::processes::{self, Clients, evidence};
+use harness::processes::{self, Clients, Fact, Noted, evidence};
 use sim::{Fault, When};
 
 use super::contract::{Answer, Event, Lamport, Request, Stamp, told};
@@ -102,7 +102,7 @@ fn no_fault_is_an_excuse(seen: &History) -> Verdict {
     Ok(())
 }
 
-/// A message on a slow link gets its stamp if all crashes come after it has left, and are over before it can arrive.
+/// A message on a slow link gets its stamp if it leaves before its sender crashes, and its receiver is back in time.
 fn delayed_messages_outlast_restarts(seen: &History) -> Verdict {
     for fault in &seen.faults {
         let Fault::SlowLink { from, to, by_ms, span } = *fault else { continue };
@@ -112,8 +112,10 @@ fn delayed_messages_outlast_restarts(seen: &History) -> Verdict {
             let is_slow = (asked.node, receiver) == (from, to) && span.from_ms < asked.at_ms();
             let is_due = left_ms < span.until_ms && left_ms + by_ms + seen.run.latency_us.1 / 1_000 < seen.run.end_ms;
             let is_harmless = |fault: &Fault| match *fault {
-                Fault::Crash { when: When::At(at), back_after_ms: Some(1), .. } => left_ms < at && at + 1 < arrives_ms,
-                _ => matches!(fault, Fault::SlowLink { .. }),
+                Fault::Crash { node, when: When::At(at), back_after_ms: Some(down_ms), .. } => {
+                    (node != from || left_ms < at) && (node != to || at + down_ms < arrives_ms)
+                }
+                _ => matches!(fault, Fault::SlowLink { .. } | Fault::Offset { .. } | Fault::Jump { .. }),
             };
             if is_slow && is_due && seen.faults.iter().all(is_harmless) && Traffic::of(seen).stamp_of(event).is_none() {
                 let expected = format!("a stamp from {to}, even if nodes restarted while the message was on its way");
@@ -196,7 +198,13 @@ fn one_order(seen: &History, evidence: &mut Evidence) -> Verdict {
     for (place, asked, request) in seen.requests() {
         let Request::Sort(stamps) = request else { continue };
         let sorted = |answer: &Answer| if let Answer::Sorted(stamps) = answer { Some(stamps.clone()) } else { None };
-        let (answer, event) = answered(seen, place, sorted)?;
+        // Several requests may reach a node at one instant. It answers them in their order.
+        let is_now = |noted: &Noted<Lamport>| (noted.node, noted.at_us) == (asked.node, asked.at_us);
+        let earlier =
+            seen.facts[..place].iter().filter(|it| is_now(it) && matches!(it.fact, Fact::Asked(Request::Sort(_))));
+        let answers = seen.answers().filter(|(noted, _)| is_now(noted));
+        let own = answers.filter_map(|(noted, answer)| Some((sorted(answer)?, noted.event))).nth(earlier.count());
+        let (answer, event) = own.map_or_else(|| answered(seen, place, sorted), Ok)?;
         let mut expected = stamps.clone();
         expected.sort_by_key(|stamp| (stamp.time, stamp.node));
         if expected.windows(2).any(|pair| pair[0].time == pair[1].time) {

@@ -7,7 +7,7 @@ use harness::{NodeId, Random};
 use rand::RngExt;
 use rand::seq::{SliceRandom, index};
 use sim::disk::Keep;
-use sim::{Fault, Pick, Span, When};
+use sim::{Fault, Pick, Span, WALL_START_US, When};
 
 use super::contract::{Lamport, Request, Stamp};
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, crash, n, restart, run, wrong_clocks};
@@ -82,6 +82,7 @@ fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
 pub fn without_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         13 => copies_far_apart(8, Vec::new()),
+        29 => sparse(&mut draw.random),
         // The other promises have the floods, which are expensive.
         MIXED.. if !draw.index.is_multiple_of(4) => mixed(draw, Crashes::Never),
         _ => calm(draw),
@@ -100,12 +101,43 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
         }
         14 => senders_stay_down(),
         15 | 16 | 19 => similar_requests(draw),
+        17 => long_outages(&mut draw.random),
         // The mixed run with this number has an expensive flood of local events. `crashes` has such floods.
-        28 => calm(draw),
+        28 => sparse(&mut draw.random),
         MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
         index if index % 3 == 2 => random_crashes(draw),
         _ => calm(draw),
     }
+}
+
+/// Three nodes have a few requests over a whole run: at random times, and around round times, where a count of
+/// milliseconds may overflow or a cleanup may run. The low 32 bits of the wall clocks overflow at one of these times.
+fn sparse(random: &mut Random) -> Schedule {
+    let by_ms = (1 << 32) - (1 << 16) - (WALL_START_US / 1_000) as i64;
+    let mut entries: Vec<_> = (0..3).map(|node| Fault::Offset { node: n(node), by_ms }.into()).collect();
+    for round_ms in [1 << 12, 10_000, 30_000, 1 << 15, 60_000, 1 << 16, 100_000] {
+        let asks = [(0, Ask::Tell(n(1))), (1, Ask::Tell(n(0))), (0, Ask::Happen)].into_iter().zip(round_ms - 1..);
+        entries.extend(asks.map(|((node, ask), at_ms)| Entry::Ask { node: n(node), ask, at_ms }));
+    }
+    for nth in 0..12 {
+        let ask = if nth % 4 == 0 { Ask::AboutNews(random.random()) } else { Ask::Tell(n(nth / 4)) };
+        entries.push(Entry::Ask { node: n(nth % 3), ask, at_ms: random.random_range(1..117_000) });
+    }
+    Schedule { setup: Run::of(3, 119_000, 119_020), entries }
+}
+
+/// A [`sparse`] run in which one node is down for most of the time, one starts as late, and one restarts at random.
+/// Early messages arrive after their receiver is back, or while their sender is still down.
+fn long_outages(random: &mut Random) -> Schedule {
+    let mut schedule = sparse(random);
+    let back_after_ms = Some(110_000);
+    let down = |node, at| Fault::Crash { node: n(node), when: When::At(at), back_after_ms, keep: Keep::Nothing }.into();
+    schedule.entries.extend([down(1, 1_400), down(2, 0), restart(n(0), random.random_range(66_000..100_000))]);
+    for (from, to, by_ms) in [(0, 1, 112_000), (0, 2, 112_000), (1, 0, 105_000)] {
+        let slow = Fault::SlowLink { from: n(from), to: n(to), by_ms, span: Span::new(0, 1_300) };
+        schedule.entries.extend([steady(from, 100, Ask::Tell(n(to)), 1, 0), slow.into()]);
+    }
+    schedule
 }
 
 /// This many messages all arrive twice, some seconds or almost a whole run apart. `entries` says what else happens.
@@ -139,12 +171,12 @@ fn senders_stay_down() -> Schedule {
 /// Messages are lost, delayed, duplicated and reordered. In every third schedule the clocks disagree as well. Later
 /// schedules also have clocks that are years apart, or restarts.
 pub fn troubled(draw: &mut Draw) -> Schedule {
-    // Two of the mixed runs have expensive floods. `chain` and `busy_link` have such floods.
-    if draw.index >= MIXED && !matches!(draw.index, 24 | 28) {
-        return mixed(draw, if draw.index.is_multiple_of(3) { Crashes::Never } else { Crashes::Anywhere });
-    }
-    if draw.index == 24 {
-        return always_ahead(&mut draw.random);
+    match draw.index {
+        // The mixed runs with these two numbers have expensive floods. `chain` and `busy_link` have such floods.
+        24 => return always_ahead(&mut draw.random),
+        28 => return sparse(&mut draw.random),
+        MIXED.. => return mixed(draw, if draw.index.is_multiple_of(3) { Crashes::Never } else { Crashes::Anywhere }),
+        _ => {}
     }
     let count = draw.random.random_range(2..=5);
     let mut steps = traffic::troubled_steps(draw, count, 20);
@@ -168,7 +200,7 @@ fn out_of_step(node: NodeId) -> [Entry<Request>; 2] {
 
 /// Nodes crash: at random, or just when they are likely to do something rare with their disks.
 pub fn crashes(draw: &mut Draw) -> Schedule {
-    match draw.index {
+    let mut schedule = match draw.index {
         9 => longest_life(),
         10 => crashes_in_a_row(draw, Keep::FirstThenTorn(0)),
         11 => restarts_on_the_way(110_000, 49),
@@ -179,7 +211,9 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         16 => crashes_in_a_row(draw, Keep::FirstThenTorn(1)),
         // The round numbers that don't divide 1,024 divide 1,000.
         17 => every_kind_passes(1_000),
-        19 => nodes(2, traffic::block_lives()),
+        18 => return long_outages(&mut draw.random),
+        // Without the first two lives, the node stays within the limit of events.
+        19 => nodes(2, traffic::block_lives().split_off(4)),
         24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
         28 => flood_to_all(),
         30 => {
@@ -192,10 +226,16 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
             busy_link(vec![steady(0, 10, Ask::Tell(n(1)), 260, 0)], loss.into())
         }
         32 => empty_lives(),
-        33 => slow_lives(),
-        MIXED.. => mixed(draw, Crashes::Anywhere),
-        _ => random_crashes(draw),
+        33 => return slow_lives(),
+        MIXED.. => return mixed(draw, Crashes::Anywhere),
+        _ => return random_crashes(draw),
+    };
+    // A wall clock that moves on would hide what a disk has lost. So the first events happen far in the future.
+    for node in (0..schedule.setup.nodes).map(n) {
+        let back = [3, 6, 14, 32, 40].map(|at_ms| Fault::Jump { node, at_ms, by_ms: -FORWARD_MS / 5 }.into());
+        schedule.entries.extend(back.into_iter().chain([Fault::Offset { node, by_ms: FORWARD_MS }.into()]));
     }
+    schedule
 }
 
 /// A node crashes when it leaves a write unsynced, and the first times that it syncs several writes at once. Those
@@ -328,6 +368,9 @@ fn random_crashes(draw: &mut Draw) -> Schedule {
 /// Nodes that have had a few events sort stamps. The stamps have small and large node ids, and some ids are equal in
 /// their low bits.
 pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
+    if draw.index == 29 {
+        return sparse(&mut draw.random);
+    }
     // Many times are equal. Some don't fit into 32 bits or into a float, or leave no spare bits for a node id.
     let high = [0, 0, 0, 1 << 32, 2 << 32, 1 << 53, 1 << 63, u64::MAX - 2];
     let stamp = |time, random: &mut Random| Stamp { time, node: n(random.pick(&[0, 1, 9, 64, 65, 256, 65_535])) };
@@ -339,7 +382,9 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     for nth in 0..lists {
         let random = &mut draw.random;
         let size = random.pick(&[4, 8, 16, 32, 64, 128, 256, 299]) + random.random_range(0..=2) - 1;
-        let ask = Ask::Question(Request::Sort(partly_sorted(size, random)));
+        // The last list is as long as the contract allows. Together, the schedules give it every number of ids.
+        let ids = [1, 3, 12, 80, 600][(draw.index as usize + nth) % 5];
+        let ask = Ask::Question(Request::Sort(partly_sorted(if nth == 3 { 300 } else { size }, ids, random)));
         steps.push(Entry::Ask { node: n(nth % count), ask, at_ms: 50 * nth as u64 + random.random_range(1..50) });
         // Together, the schedules reach every power of two.
         let lists = similar_lists(1 << ((4 * draw.index + nth as u64) % 64), random).map(Request::Sort);
@@ -347,6 +392,12 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
         let asks = asks.take(if nth == 1 { 6 } else { 1 }).zip(BUSY_MS + 10 * (nth as u64 + 1)..);
         steps.extend(asks.map(|(ask, at_ms)| Entry::Ask { node: n(nth % count), ask, at_ms }));
         steps.extend((nth == 2).then(|| restart(n(nth % count), BUSY_MS + 1)));
+    }
+    if matches!(draw.index, 18 | 28) {
+        // One node gets many lists at once, and then gets them again.
+        let asks = [(); 20].map(|()| Ask::Question(Request::Sort(partly_sorted(4, 3, &mut draw.random))));
+        steps.extend(asks.into_iter().cycle().take(40).map(|ask| Entry::Ask { node: n(0), ask, at_ms: 100 }));
+        steps.extend(wrong_clocks(draw, count));
     }
     nodes(count, steps)
 }
@@ -362,23 +413,22 @@ fn similar_lists(last: u64, random: &mut Random) -> [Vec<Stamp>; 5] {
     lists
 }
 
-/// This many different stamps, of which few, many or all have equal times. A sort may have a shortcut for a long list,
-/// or for one that looks sorted or reversed.
-fn partly_sorted(size: usize, random: &mut Random) -> Vec<Stamp> {
-    let ids = random.pick(&[3, 12, 80, 2 * size]);
-    let (first, time_gap) = random.pick(&[(0, 1), (0, 1), (u64::MAX - 200, 1), (0, u64::MAX / 201)]);
+/// This many different stamps of up to `ids` nodes. With more nodes, more times are equal. A sort may have a shortcut
+/// for a long list, or for one that looks sorted or reversed.
+fn partly_sorted(size: usize, ids: usize, random: &mut Random) -> Vec<Stamp> {
+    let last = ((2 * size - 1) / ids) as u64;
+    let (first, time_gap) = random.pick(&[(0, 1), (0, 1), (u64::MAX - last, 1), (0, u64::MAX / (last + 1))]);
     let id_gap = random.pick(&[1, 65_535 / ids]);
     let stamp =
         |number: usize| Stamp { time: first + (number / ids) as u64 * time_gap, node: n(number % ids * id_gap) };
     let mut stamps: Vec<Stamp> = index::sample(random, 2 * size, size).into_iter().map(stamp).collect();
-    match random.random_range(0..6) {
-        0 | 1 => stamps.sort_by_key(|stamp| stamp.time),
+    stamps.sort_by_key(|stamp| (stamp.time, stamp.node));
+    match random.random_range(0..7) {
+        0 | 1 => stamps.chunk_by_mut(|one, next| one.time == next.time).for_each(|ties| ties.shuffle(random)),
         2 => stamps.sort_by_key(|stamp| (stamp.node, stamp.time)),
-        3 => {
-            stamps.sort_by_key(|stamp| (stamp.time, stamp.node));
-            stamps.rotate_left(random.pick(&[0, 1, size / 2, size - 1]));
-        }
-        _ => {}
+        3 => stamps.rotate_left(random.pick(&[0, 1, size / 2, size - 1])),
+        4 => stamps[random.random_range(0..size - 1)..].swap(0, 1),
+        _ => stamps.shuffle(random),
     }
     if random.random_bool(0.5) {
         stamps.reverse();

@@ -36,8 +36,8 @@ pub type Index = u64;
 /// **Replication.**
 /// - A leader that is asked for a command appends it to its log in that same handler, and outputs nothing. A node that
 ///   does not lead outputs [`Output::NotLeader`] in that same handler. It does not append the command, neither then nor
-///   later as a leader. When the cluster has been stable for 500 ms, that output names the leader. No command is asked
-///   for twice.
+///   later as a leader. When the cluster has been stable for 500 ms, that output names the leader, even if delayed
+///   messages of earlier terms arrive. No command is asked for twice.
 /// - As long as at most one message on a link is lost, every node applies ([`Output::Applied`]) a command that the
 ///   leader has appended within 500 ms.
 /// - A node applies the commands of its log in order, starting with the first entry. It leaves none out, and applies

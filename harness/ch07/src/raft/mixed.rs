@@ -12,8 +12,8 @@ use super::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, 
 use super::laws::only;
 use super::reigns::{Answer, answers, reigns};
 use super::schedules::{
-    ELECTION_MS, FOR_GOOD_MS, MEND_MS, NARROW_FROM_MS, about, ask, asks, crash, first_leads, healed, long_conflict,
-    lose, n, narrow_links, returning_leaders, schedule, shuffled, three_or_five, troublemaker,
+    ELECTION_MS, FOR_GOOD_MS, MEND_MS, NARROW_FROM_MS, about, ask, asks, crash, everybody_asked, first_leads, healed,
+    long_conflict, lose, n, narrow_links, returning_leaders, schedule, shuffled, three_or_five, troublemaker,
 };
 use super::workload::{Consensus, commands};
 
@@ -92,12 +92,45 @@ pub fn asked_after_a_return(draw: &mut Draw) -> Schedule<Consensus> {
     plan
 }
 
+/// Messages of a lost leader's term arrive again, long after the next election, while every node is asked for commands.
+pub fn late_words(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut plan = everybody_asked(draw);
+    for (from, to) in links(plan.setup.nodes) {
+        plan.entries.extend([1, 3, 5, 8].map(|nth| Entry::from(Fault::Duplicate { from, to, nth, after_ms: 3_000 })));
+    }
+    plan.entries.push(ask(3_150, Who::Everybody, 30, 19));
+    plan
+}
+
+/// The sender and the receiver of every link.
+fn links(nodes: usize) -> impl Iterator<Item = (NodeId, NodeId)> {
+    (1..=nodes).flat_map(move |from| (1..=nodes).filter(move |to| *to != from).map(move |to| (n(from), n(to))))
+}
+
+/// A follower misses the end of a long log, or nearly all of it. It is back first when the others crash, so it asks
+/// for votes first. Each node crashes with no write after its largest one.
+pub fn uneven_logs(draw: &mut Draw) -> Schedule<Consensus> {
+    let (held, missed) = if draw.index.is_multiple_of(2) { (254, about(draw, 3, 20)) } else { (2, 280) };
+    let mut entries = vec![asks(600, held, 0), crash(1_000, Who::Follower, 610), asks(1_020, missed, 0)];
+    entries.extend([crash(1_600, Who::Leader, 1_400), crash(1_601, Who::Follower, 140)]);
+    entries.push(crash(2_800, Who::Everybody, 40));
+    healed(3, 3_000, entries)
+}
+
+/// One follower is down for most of the longest run. The other one is up only now and then, and is back first.
+pub fn long_absence(draw: &mut Draw) -> Schedule<Consensus> {
+    let back_ms = 71_000 + ELECTION_MS + about(draw, 1_100, 2_000);
+    let mut entries = vec![crash(600, Who::Follower, back_ms - 600), asks(700, 2, 0), asks(1_100, 10, 8_000)];
+    entries.extend((0..14).map(|life| crash(1_000 + 5_000 * life, Who::Follower, 4_850)));
+    schedule(3, back_ms + MEND_MS + 100, entries)
+}
+
 /// Commands come alone, steadily or all at once, and every link loses one message at about that time.
 pub fn lossy_load(draw: &mut Draw) -> Schedule<Consensus> {
     let (nodes, (times, every_ms)) = (three_or_five(draw), [(70, 12), (1, 0), (300, 0)][draw.index as usize % 3]);
     let mut entries = vec![asks(1_000, times, every_ms)];
-    for (from, to) in (1..=nodes).flat_map(|from| (1..=nodes).map(move |to| (n(from), n(to)))) {
-        entries.extend((from != to).then(|| Fault::Lose { from, to, nth: about(draw, 17, 24) as u32 }.into()));
+    for (from, to) in links(nodes) {
+        entries.push(Fault::Lose { from, to, nth: about(draw, 17, 24) as u32 }.into());
     }
     varied(draw, schedule(nodes, 1_600 + times * every_ms, entries), times, &[1_100])
 }
@@ -172,18 +205,20 @@ pub fn narrow_succession(draw: &mut Draw) -> Schedule<Consensus> {
 }
 
 /// Of the two nodes that remain, n3 lacks a command, so the other one must win. That node may have been alone for most
-/// of the longest run, like n3. Or it was cut off while n3 voted in a later term.
+/// of the longest run, like n3. Or it was cut off while n3 voted in a later term. Or both happened.
 pub fn lonely_heir(draw: &mut Draw) -> Schedule<Consensus> {
     let (lost_ms, is_long) = (ELECTION_MS + 500, draw.index % 4 != 3);
     let back_ms = if is_long { about(draw, 80_000, 86_000) } else { lost_ms + ELECTION_MS + 100 };
-    let (side, from_ms) = if is_long { (vec![n(3)], 0) } else { (vec![n(2)], lost_ms) };
+    let is_earlier = draw.index % 4 >= 2;
+    let (side, from_ms) = if is_earlier { (vec![n(2)], lost_ms) } else { (vec![n(3)], 0) };
     let apart = Fault::Partition { side, span: Span::new(from_ms, back_ms) }.into();
     let mut entries = vec![apart, asks(ELECTION_MS, 1, 0), crash(lost_ms + 10, Who::Leader, FOR_GOOD_MS)];
     if is_long {
         // Overdue timers fire when a pause ends. So every node has just begun a timeout when the outage ends.
         let pause = |(node, early_ms)| Fault::Pause { node, span: Span::new(back_ms - 3_000, back_ms - early_ms) };
         entries.extend([(n(1), 300), (n(2), 300), (n(3), 20)].map(pause).map(Entry::from));
-    } else {
+    }
+    if is_earlier {
         let down = [(3, 0, lost_ms), (1, lost_ms, 1), (2, lost_ms, 1)];
         entries.extend(down.map(|(node, at_ms, for_ms)| crash(at_ms, Who::Node(n(node)), for_ms)));
     }
@@ -277,7 +312,7 @@ pub fn flows(seen: &History<Consensus>, evidence: &mut Evidence, bound_ms: u64) 
     reigns(seen).first().filter(|first| first.from_ms < 700).map_or(Ok(()), |first| stays(seen, first, 0))
 }
 
-/// Checks every deadline that applies to an [`outage`].
+/// Checks every deadline that applies to an [`outage`] or a [`long_absence`].
 pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let (losses, reigns, end_ms) = (seen.losses(), reigns(seen), seen.run.end_ms);
     let Some(&(first, span)) = losses.first() else { return is_sound(seen, evidence) };
@@ -293,8 +328,11 @@ pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
         takes_or_names_the_leader(seen, evidence)?;
     }
     if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. } | Fault::Partition { .. })) {
-        let next = reigns.iter().find(|reign| reign.until_ms.is_none_or(|until_ms| until_ms > last_ms));
-        next.map_or(Ok(()), |reign| stays(seen, reign, 0))?;
+        // A leader may step down until it has a majority again. So if there was none, only the last return is judged.
+        let down = losses.iter().filter(|(_, span)| span.until_ms > last_ms).count();
+        let since_ms = if 2 * down > seen.run.nodes && is_back { span.until_ms.max(last_ms) } else { last_ms };
+        let next = reigns.iter().find(|reign| reign.until_ms.is_none_or(|until_ms| until_ms > since_ms));
+        next.map_or(Ok(()), |reign| stays(seen, reign, if since_ms > last_ms { since_ms } else { 0 }))?;
     }
     is_sound(seen, evidence)
 }

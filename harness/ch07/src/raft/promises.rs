@@ -11,8 +11,9 @@ use super::judges::{
 };
 use super::laws::Law;
 use super::mixed::{
-    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, flows, goes_on, is_sound, lonely_heir, long_repair,
-    lossy_load, narrow_succession, old_disks, outage, reelected, rivals, slow_conflict, stranded, turmoil, worn_disks,
+    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, flows, goes_on, is_sound, late_words, lonely_heir,
+    long_absence, long_repair, lossy_load, narrow_succession, old_disks, outage, reelected, rivals, slow_conflict,
+    stranded, turmoil, uneven_logs, worn_disks,
 };
 use super::schedules::{
     anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all, everybody_asked,
@@ -84,7 +85,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             8,
             |draw| match draw.index {
                 2 | 3 => rivals(draw),
-                0..6 => everybody_asked(draw),
+                5 => late_words(draw),
+                0..5 => everybody_asked(draw),
                 _ => asked_after_a_return(draw),
             },
             takes_or_names_the_leader,
@@ -173,6 +175,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
                 0 => slow_conflict(draw),
                 1 => long_conflict(draw),
                 9 => reelected(draw),
+                10 => long_absence(draw),
                 8 | 11 => busy_return(draw),
                 _ => outage(draw),
             },
@@ -190,6 +193,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             "commands_are_applied_again_after_the_last_fault",
             21,
             |draw| match draw.index {
+                2 | 3 => uneven_logs(draw),
                 0..5 => anything(draw),
                 15 | 16 => stranded(draw),
                 5..15 => turmoil(draw),

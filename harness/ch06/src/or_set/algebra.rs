@@ -51,7 +51,7 @@ fn scripts(index: u64) -> BoxedStrategy<Script> {
     chosen_first(index, set_pieces(), || joins::scripts(index, joins::often(index, change)))
 }
 
-/// The shortest scripts in which two replicas know different things, and two that reach the limits.
+/// The shortest scripts in which two replicas know different things, and some that reach the limits.
 fn set_pieces() -> Vec<Script> {
     let step = |replica, change| Step::Change { replica, change, times: 1 };
     let ann = |replica| step(replica, Change::add("ann"));
@@ -59,6 +59,7 @@ fn set_pieces() -> Vec<Script> {
     let join = |into, from| Step::Join { into, from };
     let often = Step::Change { replica: 0, change: Change::add("ann"), times: (1 << 12) - 1 };
     let crowd = (1..=149).map(|guest| step(0, Change::add(format!("guest {guest}"))));
+    let others_leave = (0..4).flat_map(|other| [no_ann(other), join(4, other)]);
     vec![
         // Removed here while it is added again there.
         joins::Script(vec![ann(0), join(1, 0), no_ann(0), ann(1), join(0, 1)]),
@@ -69,9 +70,13 @@ fn set_pieces() -> Vec<Script> {
         // Added again when all have heard of the removal.
         joins::Script(vec![ann(0), join(1, 0), no_ann(0), join(1, 0), ann(0), join(1, 0)]),
         // Added again after enough additions to wrap a byte around, or a counter of any width up to twelve bits.
-        joins::Script(vec![often, join(1, 0), no_ann(0), join(1, 0), ann(0), join(1, 0)]),
+        joins::Script(vec![often.clone(), join(1, 0), no_ann(0), join(1, 0), ann(0), join(1, 0)]),
         // Removed from a large set, while it is added again elsewhere.
         joins::Script(crowd.chain([ann(0), join(1, 0), no_ann(1), ann(2), join(0, 1), join(1, 2)]).collect()),
+        // Removed concurrently with a new addition, after thousands of them.
+        joins::Script(vec![often, ann(0), join(1, 0), no_ann(1), ann(0), join(1, 0)]),
+        // Added by all replicas at once, and removed by all but the last.
+        joins::Script((0..5).map(ann).chain((0..4).map(|other| join(4, other))).chain(others_leave).collect()),
     ]
 }
 

@@ -8,13 +8,16 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
 use super::contract::{Change, ODD_NAMES};
+use super::parting::{self, both_change};
 use crate::replicas::mixed::{self, Changes};
 use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
 use crate::replicas::schedules::{self, BUSY_MS, n, nodes, until};
 use crate::replicas::{AGREED_MS, Ask, WATCH_MS};
 
-type Schedule = schedules::Schedule<Change>;
-type Entry = schedules::Entry<Change>;
+/// A schedule for nodes that keep a set.
+pub type Schedule = schedules::Schedule<Change>;
+/// A request to a node that keeps a set, or a fault.
+pub type Entry = schedules::Entry<Change>;
 
 const CHANGES: Changes<Change> = Changes { single: change, series: any_series };
 
@@ -44,17 +47,18 @@ fn few(index: u64, random: &mut Random) -> [Change; 4] {
     [comes, Change::add("bob"), third, random.pick(&[Change::add("cleo"), reverse])]
 }
 
-fn add(node: usize, guest: &str, at_ms: u64) -> Entry {
+/// A node is asked to add a guest.
+pub fn add(node: usize, guest: &str, at_ms: u64) -> Entry {
     schedules::change(node, Change::add(guest), at_ms)
 }
 
 /// A node crashes and restarts at once.
-fn restart(node: usize, when: When, keep: Keep) -> Entry {
+pub fn restart(node: usize, when: When, keep: Keep) -> Entry {
     Entry::Fault(Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep })
 }
 
 /// All messages from one node to another are lost.
-fn one_way(from: usize, to: usize, span: Span) -> Entry {
+pub fn one_way(from: usize, to: usize, span: Span) -> Entry {
     Entry::Fault(Fault::OneWay { from: vec![n(from)], to: vec![n(to)], span })
 }
 
@@ -84,12 +88,16 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => crowded(draw),
         4 | 8 | 10 => old_replies(draw, few, false),
+        7 => parting::after_many_additions(),
         1..12 => mixed::without_crashes(draw, &CHANGES),
         13 => longest_outage(draw),
-        12 | 14 => schedules::long_partition(draw, change),
+        12 => schedules::long_partition(draw, change),
+        14 => parting::new_house(),
         15 => schedules::slow_trouble(draw, change),
-        16 | 17 => known_to_all(draw),
-        18 | 21 => last_word(draw),
+        16 => known_to_all(draw),
+        17 | 19 | 22 => parting::lookalikes(draw, false),
+        18 => parting::one_against_four(draw),
+        21 => last_word(draw),
         20 => backlog(draw, false),
         28.. => both_change(draw, false),
         _ => last_changes(draw, few, false, None),
@@ -120,7 +128,7 @@ fn longest_outage(draw: &mut Draw) -> Schedule {
 }
 
 /// The time by which even slow nodes have heard of the changes at the start of a run, in milliseconds.
-const SETTLED_MS: u64 = AGREED_MS + 200;
+pub const SETTLED_MS: u64 = AGREED_MS + 200;
 
 /// The wall clocks of all nodes jump back, after the nodes have had time to base deadlines on them.
 fn clocks_jump_back(random: &mut Random, count: usize) -> impl Iterator<Item = Entry> + use<> {
@@ -147,31 +155,10 @@ fn backlog(draw: &mut Draw, with_restarts: bool) -> Schedule {
     until(heal_ms, 2, entries)
 }
 
-/// Two nodes agree, and then both make their last changes during a partition. Their sets may then look alike in size
-/// and in the additions seen. A third node may hear of a removal before it hears of the addition.
-fn both_change(draw: &mut Draw, with_crashes: bool) -> Schedule {
-    let (comes, leaves, random) = (Change::add("ann"), Change::remove("ann"), &mut draw.random);
-    let (count, here, there) = match draw.index % 4 {
-        0 => (2, vec![leaves], Change::remove("bob")),
-        1 => (2, vec![comes], leaves),
-        2 => (random.pick(&[2, 3]), vec![leaves.clone(), comes], leaves),
-        _ => (3, vec![Change::add("cleo")], leaves),
-    };
-    let heal_ms = SETTLED_MS + 500;
-    let mut entries = vec![add(0, "bob", 3), add(0, "ann", 4), schedules::change(1, there, SETTLED_MS + 2)];
-    entries.extend((0..2).map(|node| Entry::Ask { node: n(node), ask: Ask::Read, at_ms: SETTLED_MS + 1 }));
-    entries.extend(here.into_iter().zip(SETTLED_MS + 2..).map(|(change, at_ms)| schedules::change(0, change, at_ms)));
-    entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(SETTLED_MS, heal_ms) }));
-    entries.extend((2..count).map(|node| one_way(0, node, Span::new(0, SETTLED_MS))));
-    entries.extend((0..count).filter(|_| with_crashes).map(|node| restart(node, When::At(heal_ms - 5), Keep::Nothing)));
-    until(heal_ms, count, entries)
-}
-
 /// There are no faults, but one node makes a late change, and it has to reach the largest possible cluster.
 fn last_word(draw: &mut Draw) -> Schedule {
     // A node that gossips less and less while nothing is new is almost silent after a while.
-    let calm_ms = if draw.index % 4 == 1 { 6_600..=9_000 } else { 1_000..=3_000 };
-    let (last_ms, count) = (draw.random.random_range(calm_ms), 5);
+    let (last_ms, count) = (draw.random.random_range(6_600..=9_000), 5);
     let mut all: Vec<_> = (0..count).map(|node| add(node, "ann", 10 + 100 * node as u64)).collect();
     all.push(add(draw.random.random_range(0..count), "bob", last_ms));
     until(last_ms, count, all)
@@ -198,7 +185,8 @@ fn known_to_all(draw: &mut Draw) -> Schedule {
 pub fn old_messages(draw: &mut Draw) -> Schedule {
     match draw.index % 10 {
         4 => return schedules::slow_trouble(draw, change),
-        3 | 6 => return known_to_all(draw),
+        3 => return known_to_all(draw),
+        6 => return removed_twice(),
         7 => {
             let slow = Fault::SlowLink { from: n(0), to: n(1), by_ms: 63_500, span: Span::new(0, SETTLED_MS) };
             let removal = schedules::change(0, Change::remove("ann"), SETTLED_MS);
@@ -225,10 +213,28 @@ pub fn old_messages(draw: &mut Draw) -> Schedule {
     until(by_ms + 700, count, entries)
 }
 
+/// One node removes all guests. The other node is asked to remove them too, one by one, and crashes after each. At some
+/// point it has only just heard that the guest is gone, and its own removal must last all the same.
+fn removed_twice() -> Schedule {
+    const TURNS: usize = 40;
+    let (times, every_ms, from_ms) = (TURNS as u64, 50, SETTLED_MS + 15);
+    let (go, heal_ms) = ("must remove a guest", from_ms + times * every_ms);
+    let leaves = Ask::Next(go, |_, earlier| Change::remove(guest_by_number(earlier.saturating_sub(TURNS) / 2)));
+    let mut entries = vec![
+        series(Who::Node(n(0)), 10, times, "must add another guest", full_house),
+        series(Who::Node(n(1)), SETTLED_MS, times, go, |_, earlier| Change::remove(guest_by_number(earlier))),
+        restart(0, When::Every(every_ms, Span::new(from_ms + 1, heal_ms)), Keep::Nothing),
+    ];
+    for (ask, at_ms) in [(leaves, from_ms), (Ask::Read, from_ms + 4)] {
+        entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Node(n(0)), act: Act::Ask { ask, times, every_ms } }));
+    }
+    until(heal_ms, 2, entries)
+}
+
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => many_lives(Ask::Next("must add or remove a guest, in waves of 3", in_waves::<3>)),
-        7 => crash_in_compaction(1_080, Keep::First(1)),
+        7 => long_life_alone(),
         8 => pairs::two_waves_of_restarts(draw, few),
         10 | 17 => old_replies(draw, few, true),
         0..12 => any_faults(draw),
@@ -239,7 +245,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         13 => schedules::late_crash(draw, Change::add("ann"), Change::add("bob")),
         14 | 15 => removed_by_others(draw),
         16 => last_changes(draw, few, true, Some(62_501)),
-        32 => crash_in_compaction(140, Keep::First(2)),
+        32 => parting::lookalikes(draw, true),
         33 => replies_to_earlier_lives(300, 1),
         34 => replies_to_earlier_lives(1, 256),
         35 => backlog(draw, true),
@@ -265,7 +271,8 @@ fn with_clocks_reset(mut schedule: Schedule, index: u64) -> Schedule {
 
 /// A lone node adds all odd names and makes many more changes. It does not crash until it makes several writes at once,
 /// so even a long log has time to fill up.
-fn crash_in_compaction(changes: u64, keep: Keep) -> Schedule {
+fn long_life_alone() -> Schedule {
+    let (changes, keep) = (1_080, Keep::First(1));
     let (what, heal_ms) = ("must add another guest, or add or remove cleo", changes + 30);
     let change = |_, earlier: usize| match earlier % 8 {
         0 => Change::add(guest_by_number(earlier / 8)),
@@ -320,19 +327,24 @@ fn removed_by_others(draw: &mut Draw) -> Schedule {
 }
 
 /// A series of `times` changes, one every millisecond.
-fn series(who: Who, at_ms: u64, times: u64, what: &'static str, change: fn(NodeId, usize) -> Change) -> Entry {
+pub fn series(who: Who, at_ms: u64, times: u64, what: &'static str, change: fn(NodeId, usize) -> Change) -> Entry {
     Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask: Ask::Next(what, change), times, every_ms: 1 } })
 }
 
 /// The maximum number of elements in a set.
-const FULL: usize = 150;
+pub const FULL: usize = 150;
 
 /// The maximum number of numbered guests in a run that has other guests too.
-const GUESTS: usize = 130;
+pub const GUESTS: usize = 130;
 
 /// The guest with this number. Its name has the maximum length.
-fn guest_by_number(number: usize) -> String {
+pub fn guest_by_number(number: usize) -> String {
     format!("guest by number {:04}", 1 + number)
+}
+
+/// The guest with this number whose name takes the most space if it is escaped.
+fn costly_guest(number: usize) -> String {
+    format!("{number:\u{1f}>20}")
 }
 
 /// Guests come until the house is full. After that, removals and additions alternate.
@@ -363,6 +375,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         5 => any_faults(draw),
         6 => never_read(),
         7 => removed_by_others(draw),
+        11 => parting::one_against_four(draw),
         _ => crash_when_all_have_left(draw),
     }
 }
@@ -415,8 +428,8 @@ fn some_leave(draw: &mut Draw) -> Schedule {
     };
     let (come, go) = ("must add another guest", "must remove a guest");
     let mut entries = vec![
-        series(who, 10, guests, come, |_, earlier| Change::add(guest_by_number(earlier))),
-        series(Who::Node(n(0)), leave_ms, leave, go, |_, earlier| Change::remove(guest_by_number(earlier % 30))),
+        series(who, 10, guests, come, |_, earlier| Change::add(costly_guest(earlier))),
+        series(Who::Node(n(0)), leave_ms, leave, go, |_, earlier| Change::remove(costly_guest(earlier % 30))),
     ];
     entries.extend((1..count).map(|node| add(node, "cleo", draw.random.random_range(300..450))));
     if leave_ms > SETTLED_MS {

@@ -1,0 +1,81 @@
+//! Schedules in which nodes first agree, and then make their last changes during a partition.
+
+use harness::exercise::Draw;
+use harness::processes::Who;
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, Pick, Span, When};
+
+use super::contract::Change;
+use super::schedules::{Entry, FULL, GUESTS, SETTLED_MS, Schedule, add, guest_by_number, one_way, restart, series};
+use crate::replicas::Ask;
+use crate::replicas::schedules::{change, n, until};
+
+/// From `from_ms` on, n1 is cut off for half a second. n1 and n2 are read, and then each makes its `last` changes.
+fn parted(count: usize, mut entries: Vec<Entry>, from_ms: u64, last: [Vec<Change>; 2], with_crashes: bool) -> Schedule {
+    let heal_ms = from_ms + 500;
+    for (node, changes) in last.into_iter().enumerate() {
+        entries.push(Entry::Ask { node: n(node), ask: Ask::Read, at_ms: from_ms + 1 });
+        entries.extend(changes.into_iter().zip(from_ms + 2..).map(|(what, at_ms)| change(node, what, at_ms)));
+    }
+    entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(from_ms, heal_ms) }));
+    entries.extend((0..count).filter(|_| with_crashes).map(|node| restart(node, When::At(heal_ms - 5), Keep::Nothing)));
+    until(heal_ms, count, entries)
+}
+
+/// Two nodes change a small set. A third node may hear of a removal before it hears of the addition.
+pub fn both_change(draw: &mut Draw, with_crashes: bool) -> Schedule {
+    let (comes, leaves) = (Change::add("ann"), Change::remove("ann"));
+    let (count, here, there) = match draw.index % 4 {
+        0 => (2, vec![leaves], Change::remove("bob")),
+        1 => (2, vec![comes], leaves),
+        2 => (draw.random.pick(&[2, 3]), vec![leaves.clone(), comes], leaves),
+        _ => (3, vec![Change::add("cleo")], leaves),
+    };
+    let mut entries = vec![add(0, "bob", 3), add(0, "ann", 4)];
+    entries.extend((2..count).map(|node| one_way(0, node, Span::new(0, SETTLED_MS))));
+    parted(count, entries, SETTLED_MS, [here, vec![there]], with_crashes)
+}
+
+/// Two nodes remove different guests, and a careless digest can't tell their sets apart. The names that are left give
+/// the same text when they are joined. The numbers of their additions are equal, or have the same sum and the same XOR.
+pub fn lookalikes(draw: &mut Draw, with_crashes: bool) -> Schedule {
+    let (other, between) = [(0, ""), (1, ""), (1, ",")][draw.index as usize % 3];
+    let (ab, bc) = (format!("a{between}b"), format!("b{between}c"));
+    let mut entries: Vec<_> = (3..6).flat_map(|at_ms| [add(0, "yan", at_ms), add(1, "zoe", at_ms)]).collect();
+    entries.extend([add(0, &ab, 6), add(other, "a", 7), add(other, &bc, 8), add(0, "c", 9)]);
+    let last = [[&ab, "c"], ["a", &bc]].map(|guests| guests.map(Change::remove).to_vec());
+    parted(2, entries, SETTLED_MS, last, with_crashes)
+}
+
+/// A node makes almost all the changes that it may during a first partition, and all are additions. In the second
+/// partition it repeats the last one, while the other node removes the last two.
+pub fn after_many_additions() -> Schedule {
+    let (comes, heal_ms) = (|_, earlier| Change::add(guest_by_number(earlier % GUESTS)), 1_110);
+    let mut entries = vec![series(Who::Node(n(0)), 10, 1_090, "must add another guest", comes)];
+    entries.extend([add(0, "bob", heal_ms - 2), add(0, "ann", heal_ms - 1)]);
+    entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, heal_ms) }));
+    let last = [vec![Change::add("ann")], vec![Change::remove("ann"), Change::remove("bob")]];
+    parted(2, entries, heal_ms + SETTLED_MS, last, false)
+}
+
+/// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined.
+pub fn new_house() -> Schedule {
+    let (who, times, come) = (Who::Node(n(0)), FULL as u64, "must add another guest");
+    let comes = |_, earlier| Change::add(guest_by_number(earlier));
+    let leaves = |_, earlier| Change::remove(guest_by_number(earlier % FULL));
+    let entries = vec![
+        series(who, 10, times, come, comes),
+        series(who, SETTLED_MS + 10, times, "must remove a guest", leaves),
+        series(who, SETTLED_MS + 10 + times, times, come, comes),
+    ];
+    parted(2, entries, SETTLED_MS, [vec![], vec![]], false)
+}
+
+/// All nodes of the largest cluster add the same guest at once, and one of them removes all five additions.
+pub fn one_against_four(draw: &mut Draw) -> Schedule {
+    let (node, from_ms) = (draw.random.random_range(0..5), SETTLED_MS + draw.random.random_range(0..500));
+    let mut entries: Vec<_> = (0..5).map(|node| add(node, "ann", 3)).collect();
+    entries.push(change(node, Change::remove("ann"), from_ms + 499));
+    parted(5, entries, from_ms, [vec![], vec![]], false)
+}

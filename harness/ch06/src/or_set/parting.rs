@@ -6,8 +6,8 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::Change;
-use super::schedules::{Entry, FULL, GUESTS, SETTLED_MS, Schedule, add, guest_by_number, one_way, restart, series};
+use super::contract::{Change, ODD_NAMES};
+use super::schedules::{self, Entry, FULL, GUESTS, SETTLED_MS, Schedule, add, guest_by_number, restart, series};
 use crate::replicas::Ask;
 use crate::replicas::schedules::{change, n, until};
 
@@ -33,7 +33,7 @@ pub fn both_change(draw: &mut Draw, with_crashes: bool) -> Schedule {
         _ => (3, vec![Change::add("cleo")], leaves),
     };
     let mut entries = vec![add(0, "bob", 3), add(0, "ann", 4)];
-    entries.extend((2..count).map(|node| one_way(0, node, Span::new(0, SETTLED_MS))));
+    entries.extend((2..count).map(|node| schedules::one_way(0, node, Span::new(0, SETTLED_MS))));
     parted(count, entries, SETTLED_MS, [here, vec![there]], with_crashes)
 }
 
@@ -48,12 +48,14 @@ pub fn lookalikes(draw: &mut Draw, with_crashes: bool) -> Schedule {
     parted(2, entries, SETTLED_MS, last, with_crashes)
 }
 
-/// A node makes almost all the changes that it may during a first partition, and all are additions. In the second
-/// partition it repeats the last one, while the other node removes the last two.
-pub fn after_many_additions() -> Schedule {
+/// A node makes almost all the changes that it may during a first partition, all of them additions, and may then
+/// crash. In the second partition it repeats the last one, while the other node removes the last two.
+pub fn after_many_additions(with_crashes: bool) -> Schedule {
     let (comes, heal_ms) = (|_, earlier| Change::add(guest_by_number(earlier % GUESTS)), 1_110);
-    let mut entries = vec![series(Who::Node(n(0)), 10, 1_090, "must add another guest", comes)];
-    entries.extend([add(0, "bob", heal_ms - 2), add(0, "ann", heal_ms - 1)]);
+    let mut entries = vec![series(Who::Node(n(0)), 15, 1_080, "must add another guest", comes)];
+    entries.extend(ODD_NAMES.iter().zip(2..).map(|(guest, at_ms)| add(0, guest, at_ms)));
+    entries.extend([add(0, "bob", heal_ms - 7), add(0, "ann", heal_ms - 6)]);
+    entries.extend(with_crashes.then(|| restart(0, When::At(heal_ms - 5), Keep::Nothing)));
     entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, heal_ms) }));
     let last = [vec![Change::add("ann")], vec![Change::remove("ann"), Change::remove("bob")]];
     parted(2, entries, heal_ms + SETTLED_MS, last, false)
@@ -62,19 +64,20 @@ pub fn after_many_additions() -> Schedule {
 /// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined.
 pub fn new_house() -> Schedule {
     let (who, times, come) = (Who::Node(n(0)), FULL as u64, "must add another guest");
-    let comes = |_, earlier| Change::add(guest_by_number(earlier));
     let leaves = |_, earlier| Change::remove(guest_by_number(earlier % FULL));
     let entries = vec![
-        series(who, 10, times, come, comes),
+        series(who, 10, times, come, schedules::newcomer),
         series(who, SETTLED_MS + 10, times, "must remove a guest", leaves),
-        series(who, SETTLED_MS + 10 + times, times, come, comes),
+        series(who, SETTLED_MS + 10 + times, times, come, schedules::newcomer),
     ];
     parted(2, entries, SETTLED_MS, [vec![], vec![]], false)
 }
 
 /// All nodes of the largest cluster add the same guest at once, and one of them removes all five additions.
 pub fn one_against_four(draw: &mut Draw) -> Schedule {
-    let (node, from_ms) = (draw.random.random_range(0..5), SETTLED_MS + draw.random.random_range(0..500));
+    // A node that gossips less and less while nothing is new is almost silent after a while.
+    let calm_ms = if draw.index % 4 == 1 { 6_100..=8_500 } else { SETTLED_MS..=SETTLED_MS + 500 };
+    let (node, from_ms) = (draw.random.random_range(0..5), draw.random.random_range(calm_ms));
     let mut entries: Vec<_> = (0..5).map(|node| add(node, "ann", 3)).collect();
     entries.push(change(node, Change::remove("ann"), from_ms + 499));
     parted(5, entries, from_ms, [vec![], vec![]], false)

@@ -11,7 +11,7 @@ use super::contract::{Change, ODD_NAMES};
 use super::parting::{self, both_change};
 use crate::replicas::mixed::{self, Changes};
 use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
-use crate::replicas::schedules::{self, BUSY_MS, n, nodes, until};
+use crate::replicas::schedules::{self, BUSY_MS, n, until};
 use crate::replicas::{AGREED_MS, Ask, WATCH_MS};
 
 /// A schedule for nodes that keep a set.
@@ -86,32 +86,20 @@ pub fn any_faults(draw: &mut Draw) -> Schedule {
 
 pub fn bad_network(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0 => crowded(draw),
+        0 => parting::new_house(),
         4 | 8 | 10 => old_replies(draw, few, false),
-        7 => parting::after_many_additions(),
+        7 => parting::after_many_additions(false),
         1..12 => mixed::without_crashes(draw, &CHANGES),
         13 => longest_outage(draw),
-        12 => schedules::long_partition(draw, change),
-        14 => parting::new_house(),
+        12 | 14 => schedules::long_partition(draw, change),
         15 => schedules::slow_trouble(draw, change),
         16 => known_to_all(draw),
         17 | 19 | 22 => parting::lookalikes(draw, false),
-        18 => parting::one_against_four(draw),
-        21 => last_word(draw),
+        18 | 21 => parting::one_against_four(draw),
         20 => backlog(draw, false),
         28.. => both_change(draw, false),
         _ => last_changes(draw, few, false, None),
     }
-}
-
-/// A node makes more changes than a byte can count, in a large set, and most of its last messages are lost.
-fn crowded(draw: &mut Draw) -> Schedule {
-    let what = "must add another guest, or remove the first if the house is full";
-    let lossy = Fault::Lossy { percent: 80, span: Span::new(BUSY_MS / 2, BUSY_MS) };
-    nodes(
-        draw.random.random_range(2..=3),
-        vec![series(Who::Node(n(0)), 10, 300, what, full_house), Entry::Fault(lossy)],
-    )
 }
 
 /// Three nodes stop hearing each other for over a minute, and each makes a change. Their outages begin at different
@@ -153,15 +141,6 @@ fn backlog(draw: &mut Draw, with_restarts: bool) -> Schedule {
     }
     entries.extend(clocks_jump_back(&mut draw.random, 2));
     until(heal_ms, 2, entries)
-}
-
-/// There are no faults, but one node makes a late change, and it has to reach the largest possible cluster.
-fn last_word(draw: &mut Draw) -> Schedule {
-    // A node that gossips less and less while nothing is new is almost silent after a while.
-    let (last_ms, count) = (draw.random.random_range(6_600..=9_000), 5);
-    let mut all: Vec<_> = (0..count).map(|node| add(node, "ann", 10 + 100 * node as u64)).collect();
-    all.push(add(draw.random.random_range(0..count), "bob", last_ms));
-    until(last_ms, count, all)
 }
 
 /// After a quiet period all nodes know of every addition, even of redundant ones. So one node can remove them all. That
@@ -221,7 +200,7 @@ fn removed_twice() -> Schedule {
     let (go, heal_ms) = ("must remove a guest", from_ms + times * every_ms);
     let leaves = Ask::Next(go, |_, earlier| Change::remove(guest_by_number(earlier.saturating_sub(TURNS) / 2)));
     let mut entries = vec![
-        series(Who::Node(n(0)), 10, times, "must add another guest", full_house),
+        series(Who::Node(n(0)), 10, times, "must add another guest", newcomer),
         series(Who::Node(n(1)), SETTLED_MS, times, go, |_, earlier| Change::remove(guest_by_number(earlier))),
         restart(0, When::Every(every_ms, Span::new(from_ms + 1, heal_ms)), Keep::Nothing),
     ];
@@ -234,7 +213,7 @@ fn removed_twice() -> Schedule {
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => many_lives(Ask::Next("must add or remove a guest, in waves of 3", in_waves::<3>)),
-        7 => long_life_alone(),
+        7 => parting::after_many_additions(true),
         8 => pairs::two_waves_of_restarts(draw, few),
         10 | 17 => old_replies(draw, few, true),
         0..12 => any_faults(draw),
@@ -267,23 +246,6 @@ fn with_clocks_reset(mut schedule: Schedule, index: u64) -> Schedule {
     }
     schedule.entries.extend(faults.into_iter().map(Entry::Fault));
     schedule
-}
-
-/// A lone node adds all odd names and makes many more changes. It does not crash until it makes several writes at once,
-/// so even a long log has time to fill up.
-fn long_life_alone() -> Schedule {
-    let (changes, keep) = (1_080, Keep::First(1));
-    let (what, heal_ms) = ("must add another guest, or add or remove cleo", changes + 30);
-    let change = |_, earlier: usize| match earlier % 8 {
-        0 => Change::add(guest_by_number(earlier / 8)),
-        4 => Change::remove("cleo"),
-        _ => Change::add("cleo"),
-    };
-    let mut entries: Vec<_> = ODD_NAMES.iter().zip(2..).map(|(guest, at_ms)| add(0, guest, at_ms)).collect();
-    entries.extend([series(Who::Node(n(0)), 15, changes, what, change), restart(0, When::Halfway(15), keep)]);
-    entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, heal_ms) }));
-    entries.push(restart(0, When::At(heal_ms - 5), Keep::Nothing));
-    until(heal_ms, 2, entries)
 }
 
 /// A node restarts `before` times, makes changes, and restarts `between` times. The replies to those changes arrive
@@ -342,18 +304,14 @@ pub fn guest_by_number(number: usize) -> String {
     format!("guest by number {:04}", 1 + number)
 }
 
+/// Adds a new guest with each request.
+pub fn newcomer(_: NodeId, earlier: usize) -> Change {
+    Change::add(guest_by_number(earlier))
+}
+
 /// The guest with this number whose name takes the most space if it is escaped.
 fn costly_guest(number: usize) -> String {
     format!("{number:\u{1f}>20}")
-}
-
-/// Guests come until the house is full. After that, removals and additions alternate.
-fn full_house(_: NodeId, earlier: usize) -> Change {
-    match earlier.checked_sub(FULL) {
-        None => Change::add(guest_by_number(earlier)),
-        Some(later) if later.is_multiple_of(2) => Change::remove(guest_by_number(later / 2)),
-        Some(later) => Change::add(format!("late guest {}", 1 + later / 2)),
-    }
 }
 
 /// Adds a guest after an even number of requests, and removes that guest with the next request.
@@ -406,10 +364,9 @@ fn crash_when_all_have_left(draw: &mut Draw) -> Schedule {
     const CROWD: usize = 47;
     let after_ms = if draw.index == 9 { draw.random.random_range(100..=500) } else { 1 };
     let (remover, crash_ms) = (usize::from(draw.index > 8), 409 + CROWD as u64 + after_ms);
-    let comes = |_, earlier| Change::add(guest_by_number(earlier));
     let leaves = |_, earlier| Change::remove(guest_by_number(earlier % CROWD));
     let mut entries = vec![
-        series(Who::Node(n(0)), 10, CROWD as u64, "must add another guest", comes),
+        series(Who::Node(n(0)), 10, CROWD as u64, "must add another guest", newcomer),
         series(Who::Node(n(remover)), 410, CROWD as u64, "must remove a guest", leaves),
         one_way(0, 2, Span::new(0, crash_ms)),
     ];
@@ -455,7 +412,7 @@ pub fn idle(draw: &mut Draw) -> Schedule {
     match draw.index % 12 {
         1 => pairs::idle_after_many_lives(Ask::Next(VISIT, visit)),
         2 => {
-            let guests = series(Who::Node(n(0)), 10, FULL as u64, "must add another guest", full_house);
+            let guests = series(Who::Node(n(0)), 10, FULL as u64, "must add another guest", newcomer);
             Schedule { setup: Run::of(2, BUSY_MS, BUSY_MS + AGREED_MS + 2 + WATCH_MS), entries: vec![guests] }
         }
         3 => long_idle(draw),

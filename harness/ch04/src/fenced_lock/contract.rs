@@ -103,9 +103,9 @@ pub const STORAGE_MS: u64 = 20;
 /// The configuration that all nodes get at boot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Config {
-    /// The lock service.
+    /// The lock service. It is always `n1`.
     pub service: NodeId,
-    /// The storage. All other nodes are clients.
+    /// The storage. It is always `n2`. All other nodes are clients.
     pub storage: NodeId,
     /// For how long the lock is granted, in milliseconds; from 1,000 to 400,000.
     pub lease_ms: u64,

@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 use harness::NodeId;
 use harness::processes::{Fact, Noted};
 use sim::Either::{First, Second};
-use sim::{EventId, Fault};
+use sim::{EventId, Fault, When};
 
 use super::contract::{Answer, Request, Token};
 use super::workload::{History, Locks, Stage, View};
@@ -76,6 +76,23 @@ pub fn awake_us(seen: &History, node: NodeId, at_us: u64) -> u64 {
         _ => None,
     });
     goes_on_us.fold(at_us, u64::max)
+}
+
+/// The first time from `at_ms` on after which nothing fails for `for_ms`. A node can't know that another fault will come
+/// later, so a deadline holds between two faults as it does after the last one.
+pub fn fault_free_from_ms(seen: &History, at_ms: u64, for_ms: u64) -> u64 {
+    let spans = seen.faults.iter().map(|fault| match fault {
+        Fault::OneWay { span, .. } => (span.from_ms, span.until_ms),
+        Fault::Crash { when: When::At(at_ms), back_after_ms: Some(away_ms), .. } => (*at_ms, at_ms + away_ms),
+        Fault::Jump { at_ms, .. } => (*at_ms, *at_ms),
+        _ => (0, u64::MAX),
+    });
+    let mut spans: Vec<_> = spans.collect();
+    spans.sort_unstable();
+    let after = |free_ms: u64, (from_ms, until_ms)| {
+        if from_ms <= free_ms.saturating_add(for_ms) { free_ms.max(until_ms) } else { free_ms }
+    };
+    spans.into_iter().fold(at_ms, after).min(seen.run.heal_ms.max(at_ms))
 }
 
 /// When a client handled a release, if that ended its last hold among this many facts and the lease was over by then.

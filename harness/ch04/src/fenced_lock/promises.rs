@@ -73,7 +73,8 @@ pub fn all() -> Vec<Promise<Clients<Locks>>> {
             [WRITTEN, TOO_LATE];
         "a_holder_can_write":
             first!(24, lost_writes, Right),
-            [truly_written, written, true_answers, stays_written, answered, only_holders_write, in_order], [WRITTEN];
+            [truly_written, written, true_answers, stays_written, answered, only_holders_write, in_order, kept],
+            [WRITTEN];
         "writes_of_two_holders_never_interleave":
             first!(20, late_writes, Any),
             [only_holders_write, in_order, truly_written, stays_written, answered, true_answers], [WRITTEN, PASSED_ON];

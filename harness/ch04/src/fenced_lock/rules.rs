@@ -8,8 +8,8 @@ use sim::{Fault, When};
 
 use super::contract::{self, Answer, HANDOVER_MS, NOTICE_MS, Request, STORAGE_MS, WRITE_MS, Write};
 use super::holders::{
-    Asked, Hold, Period, ROUNDING_US, awake_us, crashes, held_until_us, holds, late_release_us, periods, taken,
-    true_us, writes,
+    Asked, Hold, Period, ROUNDING_US, awake_us, crashes, fault_free_from_ms, held_until_us, holds, late_release_us,
+    periods, taken, true_us, writes,
 };
 use super::workload::{History, Stage, View, open_write, storage};
 
@@ -236,8 +236,9 @@ pub fn written(seen: &History) -> Verdict {
     for Asked { client, value, token, at_us, held_until_us, answered_us, answer } in writes(seen) {
         let (at_ms, answered_ms) = (at_us / 1_000, answered_us / 1_000);
         // A client that has met a fault may give up, but it must say so.
-        let is_calm = at_ms >= seen.run.heal_ms;
-        let due_ms = if is_calm { at_ms + WRITE_MS } else { seen.run.heal_ms + 2 * WRITE_MS };
+        let is_calm = fault_free_from_ms(seen, at_ms, WRITE_MS) == at_ms;
+        let due_ms =
+            if is_calm { at_ms + WRITE_MS } else { fault_free_from_ms(seen, at_ms, 2 * WRITE_MS) + 2 * WRITE_MS };
         // The storage may refuse the holder's write because of another writer's input.
         let is_fenced = seen.requests().any(|(_, asked, request)| {
             let Second(Second(input)) = request else { return false };

@@ -84,7 +84,7 @@ fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
     }
     entries.extend([acquire(1, heal_ms), ask(1, heal_ms + 1, Request::Write(0))]);
     let drift_ppm = draw.random.pick(&[0, 1_000, 100_000, 100_000]);
-    let lease = Lease { lease_ms, drift_ppm, ..LEASE };
+    let lease = Lease { lease_ms, drift_ppm, kept_from_ms: u64::MAX, ..LEASE };
     let moments_ms: Vec<u64> = moments.iter().map(|(_, at_ms)| at_ms + lease_ms / 4).collect();
     let kinds = if clocks == Clocks::Right { &[Kind::Loss, Kind::Flapping][..] } else { &Kind::NETWORK[..] };
     let network = Swarm { most: 3, ..Swarm::of(clients + 2, kinds, until_ms) }.draw(&mut draw.random);
@@ -97,7 +97,7 @@ fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
 }
 
 /// Faults of the clocks of this many nodes. Wall clocks jump at one of `moments_ms`.
-fn clock_faults(draw: &mut Draw, nodes: usize, lease: Lease, clocks: Clocks, moments_ms: &[u64]) -> Vec<Fault> {
+pub fn clock_faults(draw: &mut Draw, nodes: usize, lease: Lease, clocks: Clocks, moments_ms: &[u64]) -> Vec<Fault> {
     let (nodes, mut faults): (Vec<_>, _) = ((0..nodes).map(NodeId::new).collect(), Vec::new());
     if matches!(clocks, Clocks::Drifting | Clocks::Any) {
         for &node in &nodes {

@@ -262,7 +262,7 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
 /// Clients take turns with the lock. In between, the service or a client crashes, or a clock jumps back.
 pub fn many_acquisitions(draw: &mut Draw) -> Schedule {
     match draw.index {
-        3 | 11 => return long_life(draw),
+        3 => return long_life(),
         13 | 16 | 21 | 24 => return both_restart(draw),
         7 => return many_boots(draw),
         index if index % 4 == 2 => return wanted_still(draw),
@@ -296,16 +296,13 @@ fn both_restart(draw: &mut Draw) -> Schedule {
     schedule(1, at_ms + 50, at_ms + 2 * LEASE_MS + 1_200, entries)
 }
 
-/// The lock is acquired more than a hundred times, and only then the service crashes. In the longest run, a crash also
-/// interrupts a compaction.
-fn long_life(draw: &mut Draw) -> Schedule {
-    let is_longest = draw.index > 3;
-    let rounds = if is_longest { 279 } else { draw.random.random_range(105..=140) };
+/// The lock is acquired as often as the contract allows, and only then the service crashes.
+fn long_life() -> Schedule {
+    const ROUNDS: u64 = 279;
     let round = |nth| session(1, 10 + 50 * nth, 35 + 50 * nth, 0);
-    let at_ms = 50 * rounds + 20;
+    let at_ms = 50 * ROUNDS + 20;
     let last = [crash(service(), When::At(at_ms), Some(20)), session(1, at_ms + 50, at_ms + 100, 0)];
-    let compaction = is_longest.then(|| halfway(service(), 500, 1));
-    schedule(1, at_ms + 2_000, at_ms + 2_500, (0..rounds).map(round).chain(last).chain(compaction))
+    schedule(1, at_ms + 2_000, at_ms + 2_500, (0..ROUNDS).map(round).chain(last))
 }
 
 /// The service crashes more often than a byte can count. A client has the lock before that, in between and after it.
@@ -404,9 +401,9 @@ fn late_renewals(draw: &mut Draw) -> Schedule {
     schedule(1, end_ms, end_ms, entries)
 }
 
-/// A client with nothing to write loses one lease after another, because it is partitioned. Leases have random lengths,
-/// and a large drift shortens their usable part. Each time, a different part of the lease is over when the grant
-/// arrives.
+/// A client that seldom writes loses one lease after another, because it is partitioned or paused. Leases have random
+/// lengths, and a large drift shortens their usable part. Each time, a different part of the lease is over when the
+/// grant arrives.
 fn lapses(draw: &mut Draw) -> Schedule {
     let drift_ppm = draw.random.pick(&[1_000, 100_000, 100_000]);
     let (most_ms, rounds) = if draw.index % 12 == 9 { (200_000, 1) } else { (4_000, 5) };
@@ -416,7 +413,9 @@ fn lapses(draw: &mut Draw) -> Schedule {
         let from_ms = at_ms + draw.random.random_range(100..=lease.lease_ms);
         let until_ms = from_ms + lease.lease_ms + 300;
         let late = slow(service(), client(1), draw.random.random_range(0..=250), Span::new(at_ms, until_ms));
-        entries.extend([acquire(1, at_ms), late, cut(1, from_ms, until_ms)]);
+        let pause = fault(Fault::Pause { node: client(1), span: Span::new(from_ms, until_ms) });
+        entries.extend([acquire(1, at_ms), late, if draw.index == 21 { pause } else { cut(1, from_ms, until_ms) }]);
+        entries.extend((rounds > 1 && draw.random.random_bool(0.3)).then(|| ask(1, from_ms + 10, Request::Write(0))));
         at_ms = until_ms + 10;
     }
     with_lease(lease, schedule(1, at_ms, at_ms + 100, entries))

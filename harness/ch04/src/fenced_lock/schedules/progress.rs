@@ -3,7 +3,8 @@
 use super::*;
 
 /// A lock is held for many leases while clocks drift and jump. In every other run the service is down for a moment,
-/// perhaps several times. The other client may crash. The holder may write often, and the storage may be down.
+/// perhaps several times. Many clients may wait, or one that crashes. The holder may write often, and the
+/// storage may be down.
 pub fn long_holds(draw: &mut Draw) -> Schedule {
     let (lease_ms, leases) = match draw.index % 20 {
         0 | 4 | 8 | 12 if draw.index >= 20 => return mixed::comeback(draw, Clocks::Right),
@@ -14,11 +15,13 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
     };
     let (hold_ms, most_ppm) = (leases * lease_ms + lease_ms / 40, draw.random.pick(&[20_000, 100_000, 100_000]));
     let wants_ms = if hold_ms < 7_000 && draw.random.random_bool(0.6) { 300 } else { hold_ms - 1_000 };
-    let mut entries = vec![session(1, 10, hold_ms, draw.random.pick(&[1, 1, 1, 30])), acquire(2, wants_ms)];
+    let (clients, holder) = if draw.index == 21 { (13, 13) } else { (2, 1) };
+    let mut entries = vec![session(holder, 10, hold_ms, draw.random.pick(&[1, 1, 1, 30])), acquire(2, wants_ms)];
+    entries.extend((3..clients).map(|nth| acquire(nth, hold_ms - 1_500)));
     if draw.index % 8 == 6 {
         entries.push(crash(storage(), When::At(draw.random.random_range(20..=LEASE_MS)), Some(hold_ms)));
     }
-    let nodes = [service(), client(1), client(2)];
+    let nodes = [service(), client(holder), client(2)];
     let drift = |node| fault(Fault::Drift { node, ppm: draw.random.pick(&[-most_ppm, 0, most_ppm]) });
     entries.extend(nodes.map(drift));
     let moment_ms = draw.random.random_range(wants_ms..hold_ms);
@@ -31,10 +34,10 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
             at_ms += away_ms + lease_ms + draw.random.random_range(0..lease_ms / 4);
         }
     }
-    if draw.random.random_bool(0.3) {
+    if draw.random.random_bool(0.3) && clients == 2 {
         entries.extend([crash(client(2), When::At(moment_ms), Some(5)), acquire(2, moment_ms + 10)]);
     }
-    let mut schedule = schedule(2, hold_ms + LEASE_MS, hold_ms + LEASE_MS, entries);
+    let mut schedule = schedule(clients, hold_ms + LEASE_MS, hold_ms + LEASE_MS, entries);
     schedule.setup.extra = Lease { lease_ms, drift_ppm: most_ppm as u64, ..LEASE };
     schedule.setup = any_network(schedule.setup, &mut draw.random);
     schedule
@@ -45,6 +48,9 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
 pub fn late_messages(draw: &mut Draw) -> Schedule {
     if draw.index > 8 && matches!(draw.index % 8, 0 | 1 | 4..=6) {
         return from_before_a_restart(draw);
+    }
+    if draw.index > 16 && draw.index % 8 != 2 || draw.index > 32 {
+        return never_given_back(draw);
     }
     let mut again = |from, to| {
         let range_ms = if draw.random.random_bool(0.5) { LEASE_MS * 3 / 4..=LEASE_MS } else { 300..=4_000 };
@@ -94,11 +100,34 @@ fn from_before_a_restart(draw: &mut Draw) -> Schedule {
     schedule(2, again_ms + 2 * LEASE_MS, again_ms + 2 * LEASE_MS, entries)
 }
 
+/// The service does not hear that an acquisition is over: the client crashes, its release is lost, or its lease ends.
+/// When the client has the lock again, the service restarts, and duplicates of old messages are the first to arrive.
+fn never_given_back(draw: &mut Draw) -> Schedule {
+    let (node, back_ms) = (client(1), draw.random.random_range(2_800..=3_700));
+    let (ending, again_ms) = match draw.index % 3 {
+        0 => (crash(node, When::At(300), Some(5)), 310),
+        1 => ([ask(1, 300, Request::Release), one_way(node, service(), 295, 330)].concat(), 340),
+        _ => (cut(1, 300, 1_500), 1_500),
+    };
+    let restart = crash(service(), When::At(back_ms - 20), Some(20));
+    let mut entries = vec![acquire(1, 10), ending, acquire(1, again_ms), restart, acquire(2, back_ms + 100)];
+    for (from, to) in [(node, service()), (service(), node)] {
+        let again = |(nth, after_ms)| fault(Fault::Duplicate { from, to, nth, after_ms });
+        entries.extend((1..).zip([back_ms - 10, back_ms - draw.random.random_range(20..=280)]).map(again));
+    }
+    let lease = Lease { drift_ppm: draw.random.pick(&[0, 100_000]), kept_from_ms: again_ms, ..LEASE };
+    entries.extend(mixed::clock_faults(draw, 3, lease, Clocks::Any, &[302]).into_iter().map(fault));
+    with_lease(lease, schedule(2, back_ms + 1_300, back_ms + 1_300, entries))
+}
+
 /// The holder crashes, and stays down or restarts with an empty state. Or it receives no more messages, although its
 /// own still arrive.
 pub fn deaths(draw: &mut Draw) -> Schedule {
     match draw.index % 8 {
         2 if draw.index > 8 => return long_outage(draw),
+        _ if draw.index == 16 => return both_restart(draw),
+        _ if draw.index == 20 => return many_boots(draw),
+        _ if draw.index == 23 => return long_outage(draw),
         5 => return next_lives(draw),
         6 => return dead_in_the_queue(draw),
         _ => {}
@@ -130,6 +159,7 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
 fn long_outage(draw: &mut Draw) -> Schedule {
     let outage = match draw.index {
         10 => cut(1, 0, LONG_MS),
+        23 => [cut(1, 0, 300), fault(Fault::Pause { node: client(1), span: Span::new(300, LONG_MS) })].concat(),
         _ => crash(service(), When::At(5), Some(LONG_MS - 5)),
     };
     schedule(1, LONG_MS, LONG_MS + 2 * LEASE_MS + 1_100, [acquire(1, 10), outage])
@@ -156,7 +186,8 @@ fn dead_in_the_queue(draw: &mut Draw) -> Schedule {
         at_ms += draw.random.random_range(0..=20);
         entries.push(crash(client(nth), When::At(at_ms), None));
     }
-    with_lease(Lease { lease_ms, ..LEASE }, schedule(clients, at_ms + 1, at_ms + 2 * lease_ms + 1_100, entries))
+    let lease = Lease { lease_ms, drift_ppm: 100_000, ..LEASE };
+    with_lease(lease, schedule(clients, at_ms + 1, at_ms + 2 * lease_ms + 1_100, entries))
 }
 
 /// Clients take turns with the lock. The only fault is that messages are a little late.

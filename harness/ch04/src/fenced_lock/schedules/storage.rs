@@ -32,7 +32,8 @@ fn bad_network(draw: &mut Draw) -> Schedule {
     if is_busy {
         faults.push(Fault::Jittery { up_to_ms: draw.random.random_range(100..=300), span: Span::new(0, 1_000) });
     }
-    schedule(2, 1_000, 6_000, sessions.into_iter().chain(faults.into_iter().map(fault)))
+    let entries = sessions.into_iter().chain(faults.into_iter().map(fault));
+    with_lease(Lease { kept_from_ms: u64::MAX, ..LEASE }, schedule(2, 1_000, 6_000, entries))
 }
 
 /// The storage answers duplicates of earlier writes just when the holder begins a new one. The writes are from this
@@ -48,22 +49,28 @@ fn old_answers(draw: &mut Draw) -> Schedule {
 }
 
 /// The holder keeps the lock, but the storage is down or out of reach, for seconds or for a minute. The lengths are
-/// spread evenly, so that some outage ends early in any long pause between two retries.
+/// spread evenly, so that some outage ends early in any long pause between two retries. Short outages may follow, which
+/// show what the first one has left in the client.
 fn storage_out_of_reach(draw: &mut Draw) -> Schedule {
-    let from_ms = draw.random.random_range(60..=500);
-    let heal_ms = from_ms + if draw.index == 4 { LONG_MS } else { 1_000 + 350 * draw.index };
-    let outage = match draw.index % 3 {
-        0 => crash(storage(), When::At(from_ms), Some(heal_ms - from_ms)),
-        1 => one_way(client(1), storage(), from_ms, heal_ms),
-        _ => one_way(storage(), client(1), from_ms, heal_ms),
-    };
-    let entries = [acquire(1, 10), ask(1, from_ms + 10, Request::Write(0)), outage, ask(1, heal_ms, Request::Write(0))];
-    let mut schedule = schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries);
-    if draw.index % 16 == 12 {
-        // With a long lease, work that is done a few times per lease is done seldom.
-        schedule.setup.extra.lease_ms = draw.random.random_range(40_000..=100_000);
+    let first_ms = if draw.index == 4 { LONG_MS } else { 1_000 + 350 * draw.index };
+    let more = if matches!(draw.index, 4 | 12) { &[50, 400, 50][..] } else { &[] };
+    let (mut entries, mut heal_ms) = (vec![acquire(1, 10)], 0);
+    let mut from_ms = draw.random.random_range(60..=500);
+    entries.push(fault(Fault::Jump { node: client(1), at_ms: from_ms + 30, by_ms: variety::BACK_MS }));
+    for for_ms in [&[first_ms], more].concat() {
+        heal_ms = from_ms + for_ms;
+        entries.push(match draw.index % 3 {
+            0 => crash(storage(), When::At(from_ms), Some(for_ms)),
+            1 => one_way(client(1), storage(), from_ms, heal_ms),
+            _ => one_way(storage(), client(1), from_ms, heal_ms),
+        });
+        entries.extend([from_ms + 10, heal_ms].map(|at_ms| ask(1, at_ms, Request::Write(0))));
+        from_ms = heal_ms + 3 * WRITE_MS + 100;
     }
-    schedule
+    // With a long lease, work that is done a few times per lease is done seldom.
+    let most_ms = if draw.index == 12 { 100_000 } else { LEASE_MS };
+    let lease_ms = if draw.index == 4 { 4_000 } else { draw.random.random_range(LEASE_MS.max(most_ms / 2)..=most_ms) };
+    with_lease(Lease { lease_ms, ..LEASE }, schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries))
 }
 
 /// Writes of a holder are delayed by more than its lease. It is paused or partitioned, and another client has the lock
@@ -146,10 +153,11 @@ fn growing_log(draw: &mut Draw, holders: usize) -> Schedule {
 }
 
 /// Few or many input writes, with this many `holders` for each token. The storage crashes between writes and in the
-/// middle of a write.
+/// middle of a write, and its wall clock is wrong.
 fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
     let (count, crashes) = if draw.index == 14 { (300, 20) } else { (8, draw.index % 3) };
     let (least, apart) = (draw.index as usize % (TOKENS.len() - 3), draw.random.pick(&[1, 1, 8]));
+    let (lease_ms, idle_ms) = if draw.index > 30 { (400_000, 400_000) } else { (LEASE_MS, LONG_MS) };
     let (mut entries, mut moments_ms, mut at_ms) = (Vec::new(), Vec::new(), 10);
     for nth in 0..count {
         let place = least + if nth == 0 { 0 } else { draw.random.random_range(0..4) };
@@ -160,7 +168,7 @@ fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
         let value = if crashes == 0 { (nth + 1) * 2 / 3 } else { nth };
         entries.push(direct(at_ms, holder, token, if draw.index % 4 == 1 { u64::MAX - value } else { value }));
         moments_ms.push(at_ms);
-        at_ms += if draw.index % 20 == 11 && nth == 4 { LONG_MS } else { 30 };
+        at_ms += if draw.index % 20 == 11 && nth == 4 { idle_ms } else { 30 };
     }
     for _ in 0..crashes {
         let (nth, moment_ms) = (draw.random.random_range(1..=count as u32), draw.random.pick(&moments_ms));
@@ -173,7 +181,8 @@ fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
     // What the last boot reads is checked, and so is what the boot before it left on the disk.
     entries.extend([at_ms, at_ms + 10].map(|at_ms| crash(storage(), When::At(at_ms), Some(1))));
     let clients = if holders == 1 { 5 } else { 5 + apart };
-    schedule(clients, at_ms + 20, at_ms + 50, entries)
+    entries.extend(variety::wrong_clocks(&[storage()], &moments_ms, &mut draw.random).into_iter().map(fault));
+    with_lease(Lease { lease_ms, ..LEASE }, schedule(clients, at_ms + 20, at_ms + 50, entries))
 }
 
 /// A client and another writer meet the same fence. The other writer has the smallest token, then the greatest. With

@@ -78,7 +78,7 @@ pub fn awake_us(seen: &History, node: NodeId, at_us: u64) -> u64 {
     goes_on_us.fold(at_us, u64::max)
 }
 
-/// The first time from `at_ms` on after which nothing fails for `for_ms`. A node can't know that another fault will come
+/// The first time from `at_ms` on after which nothing fails for `for_ms`. A node can't know that a fault will come
 /// later, so a deadline holds between two faults as it does after the last one.
 pub fn fault_free_from_ms(seen: &History, at_ms: u64, for_ms: u64) -> u64 {
     let spans = seen.faults.iter().map(|fault| match fault {

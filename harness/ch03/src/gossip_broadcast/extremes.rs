@@ -10,8 +10,13 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{Ask, IDLE_MS, LATE_MS, MOST_VALUES, REPAIR_MS};
-use super::schedules::{EDGE_STEPS, MOST, Schedule, aim, ask, broadcast, crash, schedule};
+use super::contract::{Ask, IDLE_MS, LATE_MS, LONGEST_MS, MOST_VALUES, REPAIR_MS};
+use super::schedules::{EDGE_STEPS, MOST, Schedule, aim, ask, broadcast, schedule};
+
+/// A crash, which is permanent without `back_after_ms`.
+pub fn crash(node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) -> Fault {
+    Fault::Crash { node, when, back_after_ms, keep }
+}
 
 /// Both of two nodes are paused, or are down, or crash 100 times. All messages are lost until that ends, or longer.
 ///
@@ -42,9 +47,8 @@ pub fn stranded(draw: &mut Draw, calm_ms: u64) -> Schedule {
     let gone = (draw.index % 2 == 1).then(|| draw.random.pick(&[0, 2]));
     let mut entries = vec![broadcast(nodes - 3, 0, 1), broadcast(home, 1, span.from_ms + 1)];
     entries.push(Fault::Lossy { percent: 100, span }.into());
-    for node in
-        (0..nodes).filter(|node| draw.index % 4 == 2 || [Some(home), Some(nodes - 1), gone].contains(&Some(*node)))
-    {
+    let all_crash = draw.index % 4 == 2 || calm_ms > REPAIR_MS;
+    for node in (0..nodes).filter(|node| all_crash || [Some(home), Some(nodes - 1), gone].contains(&Some(*node))) {
         let back_after_ms = (Some(node) != gone).then_some(5);
         entries.push(crash(NodeId::new(node), When::At(span.from_ms + 100), back_after_ms, Keep::Nothing).into());
     }
@@ -193,4 +197,47 @@ pub fn crash_loop(draw: &mut Draw) -> Schedule {
     let span = Span::new(100, 100 + crashes * every_ms);
     let crashes = crash(node, When::Every(every_ms, span), Some(5), Keep::Nothing);
     schedule(draw, nodes, span.until_ms, REPAIR_MS, vec![ask(1, Who::Node(node), Ask::Next, values, 0), crashes.into()])
+}
+
+/// Each node is handed a value, and messages are lost for as long as a run allows. With `crashes`, the loss begins when
+/// the nodes agree, and one node restarts that often. After 64 restarts, the low bits of its boot number repeat.
+pub fn unheard(draw: &mut Draw, nodes: usize, crashes: u64) -> Schedule {
+    let span = Span::new(if crashes == 0 { 0 } else { REPAIR_MS }, LONGEST_MS - REPAIR_MS - 1);
+    let node = NodeId::new(draw.index as usize / 2 % 2);
+    let mut entries: Vec<_> = (0..nodes).map(|node| broadcast(node, node as u64, 1)).collect();
+    entries.push(Fault::Lossy { percent: 100, span }.into());
+    entries.extend((0..crashes).map(|nth| crash(node, When::At(REPAIR_MS + 10 * nth), Some(5), Keep::Nothing).into()));
+    schedule(draw, nodes, span.until_ms, REPAIR_MS, entries)
+}
+
+/// One of two nodes restarts twice. Messages in one direction from early in its second life arrive in its third life,
+/// while the other direction fails. The delayed messages are outdated: the nodes have since agreed on a newer value.
+pub fn overtaken(draw: &mut Draw) -> Schedule {
+    let [node, other] = draw.random.pick(&[[0, 1], [1, 0]]).map(NodeId::new);
+    let (from, to) = if draw.index % 4 == 3 { (node, other) } else { (other, node) };
+    let (slow, span) = (Span::new(REPAIR_MS, 2 * REPAIR_MS), Span::new(3 * REPAIR_MS + 100, 4 * REPAIR_MS + LATE_MS));
+    let mut entries = vec![ask(slow.from_ms + 10, Who::Node(other), Ask::Next, 2, REPAIR_MS)];
+    entries.push(Fault::SlowLink { from, to, by_ms: 2 * REPAIR_MS + LATE_MS / 2, span: slow }.into());
+    entries.push(Fault::OneWay { from: vec![to], to: vec![from], span }.into());
+    entries.extend([slow, span].map(|span| crash(node, When::At(span.from_ms), Some(5), Keep::Nothing).into()));
+    schedule(draw, 2, span.until_ms, REPAIR_MS, entries)
+}
+
+/// All nodes have values. One goes down permanently: early, or just after it and the next node have restarted. The
+/// others restart one after another, each when the previous one has had time to catch up.
+pub fn rolling(draw: &mut Draw, calm_ms: u64) -> Schedule {
+    let (nodes, gap_ms) = (3 + draw.index as usize / 2 % 2, REPAIR_MS + 100);
+    let node = |nth: usize| NodeId::new((draw.index as usize + nth) % nodes);
+    let down = |nth, at_ms, back_after_ms| crash(node(nth), When::At(at_ms), back_after_ms, Keep::Nothing).into();
+    let times = if draw.index.is_multiple_of(6) { MOST_VALUES / nodes as u64 } else { 1 };
+    let mut entries: Vec<_> = (0..nodes).map(|nth| ask(1, Who::Node(node(nth)), Ask::Next, times, 0)).collect();
+    let gone_ms = gap_ms + [8, 600][draw.index as usize / 3 % 2];
+    let is_early = draw.index % 3 == 2;
+    entries.extend(if is_early {
+        vec![down(0, 10, None)]
+    } else {
+        vec![down(0, gap_ms, Some(5)), down(0, gone_ms, None)]
+    });
+    entries.extend((1..nodes).map(|nth| down(nth, nth as u64 * gap_ms, Some(5))));
+    schedule(draw, nodes, (nodes as u64 - 1) * gap_ms + 5, calm_ms, entries)
 }

@@ -13,8 +13,8 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
-use super::extremes::{backlog, burst, crash_loop, crossed, deserted, handover, listener, long_gone};
-use super::extremes::{outage, restless, steady, stranded};
+use super::extremes::{backlog, burst, crash, crash_loop, crossed, deserted, handover, listener, long_gone};
+use super::extremes::{outage, overtaken, restless, rolling, steady, stranded, unheard};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Gossiping>;
@@ -48,11 +48,6 @@ pub fn ask(at_ms: u64, who: Who, ask: Ask, times: u64, every_ms: u64) -> Entry<A
 /// Hands in a value at a node.
 pub fn broadcast(node: usize, value: u64, at_ms: u64) -> Entry<Ask> {
     Entry::Ask { node: NodeId::new(node), ask: Ask::Broadcast(value), at_ms }
-}
-
-/// A crash, which is permanent without `back_after_ms`.
-pub fn crash(node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) -> Fault {
-    Fault::Crash { node, when, back_after_ms, keep }
 }
 
 /// This many values, in random order.
@@ -326,6 +321,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         0 | 9 | 12 => long_cut(draw),
         16 | 17 => interrupted(draw),
         11 => restless(draw),
+        26 => unheard(draw, MOST, 0),
         7 | 8 | 10 | 15 => backlog(draw, [7, 8, 10, 15].partition_point(|index| *index < draw.index), None),
         13 | 14 | 18..22 => outage(draw, false),
         22..26 => crossed(draw, false),
@@ -352,7 +348,10 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         5 => alone(draw, 80, REPAIR_MS),
         20 | 21 => overheard(draw),
         14 | 15 => backlog(draw, draw.index as usize - 13, Some((0..4, Some(5)))),
-        9..=11 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
+        10 => alone(draw, MOST_VALUES - 3, REPAIR_MS),
+        9 | 11 | 96 | 98 => unheard(draw, 2, if draw.index < 96 { 1 } else { 64 }),
+        97 | 99..102 => overtaken(draw),
+        102..108 => rolling(draw, REPAIR_MS),
         22..40 => comeback(draw, false),
         40 | 41 => crash_loop(draw),
         42..46 | 74..84 => listener(draw),
@@ -432,7 +431,7 @@ fn alone(draw: &mut Draw, times: u64, calm_ms: u64) -> Schedule {
     for nth in 2..times {
         let whole = draw.random.random_range(0..=2);
         let (when, keep) = if times > 80 {
-            (When::Halfway(from_ms + 20 * nth), Keep::First(draw.index as usize % 3))
+            (When::Halfway(from_ms + 20 * nth), Keep::First(1))
         } else {
             (When::BeforeSync(nth as u32), draw.random.pick(&[Keep::First(whole), Keep::FirstThenTorn(whole)]))
         };
@@ -481,6 +480,7 @@ pub fn all_is_said(draw: &mut Draw) -> Schedule {
         4 => return alone(draw, 80, calm_ms),
         9 => return stranded(draw, calm_ms),
         10..15 => return deserted(draw),
+        15 | 16 => return rolling(draw, calm_ms),
         _ => {}
     }
     let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.5));

@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
-use super::schedules::{Entries, Schedule, crash, halfway, partition, propose, schedule, some_nodes};
+use super::schedules::{Entries, Schedule, crash, halfway, partition, propose, schedule, slowest, some_nodes};
 
 /// The latency in a run of [`ballots`], [`close_calls`] and the like, in milliseconds.
 const HOP_MS: u64 = 5;
@@ -284,6 +284,22 @@ pub fn overtaken(nth: usize, random: &mut Random) -> Schedule {
     in_hops(count, heal_ms, entries)
 }
 
+/// Old messages of the first node keep arriving for longer than a request may wait. They are its ballots of earlier
+/// lives, all below one that everybody has heard. With `is_decided`, they are its announcements, and the last node has
+/// missed them all. Either the first node is asked again, or it dies and the second node is asked.
+pub fn trickle(draw: &mut Draw, is_decided: bool) -> Schedule {
+    let (nodes, mut entries, mut asks) = (some_nodes(draw), Entries::new(), Vec::new());
+    let until_ms = wear(&nodes[..1], if is_decided { 0 } else { 60 }, &mut entries, &mut asks).max(200) + 200;
+    let (span, heal_ms) = (Span::new(if is_decided { 200 } else { 0 }, until_ms), until_ms + 2 * MESSAGE_MS);
+    entries.push(Fault::Jittery { up_to_ms: DECISION_MS + 1_000, span }.into());
+    entries.extend(is_decided.then(|| partition(&nodes[nodes.len() - 1..], 0, heal_ms)));
+    asks.extend((0..100).filter(|_| is_decided).map(|nth| (10 + 3 * nth, nodes[0])));
+    entries.push(crash(nodes[0], heal_ms - 4, draw.index.is_multiple_of(2).then_some(1)));
+    asks.extend([(until_ms + 1, nodes[0]), (heal_ms + 1, nodes[draw.index as usize % 2])]);
+    entries.extend(with_values(asks, &mut draw.random));
+    slowest(schedule(nodes.len(), heal_ms, entries))
+}
+
 /// Messages from some nodes to some others are lost.
 fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
     Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span }
@@ -361,7 +377,7 @@ pub fn missed(draw: &mut Draw, is_long: bool) -> Schedule {
             entries.push(Fault::Crash { node, when, back_after_ms: Some(5), keep: Keep::Nothing }.into());
         }
     }
-    schedule(nodes.len(), heal_ms, entries)
+    slowest(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// One of the ways in which a few nodes lose contact with the others.

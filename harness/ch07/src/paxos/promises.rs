@@ -10,7 +10,6 @@ use sim::swarm::Kind;
 use sim::{Fault, Span};
 
 use super::contract::{DECISION_MS, Decided, Deciding, Propose};
-use super::general::anything;
 use super::rules::{Agreement, Validity};
 use super::schedules;
 
@@ -46,7 +45,7 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
             &[RIVALS, OVERTAKEN, DUPLICATED],
         ),
         promise("a_decision_outlives_every_crash", 155, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
-        promise("a_minority_decides_nothing", 20, |draw| anything(draw, true), safe, &[CUT_OFF, DECIDED]),
+        promise("a_minority_decides_nothing", 20, schedules::minorities, safe, &[CUT_OFF, DECIDED]),
         promise(
             "only_a_proposed_value_is_decided",
             20,
@@ -114,8 +113,9 @@ fn majority_needed(seen: &History) -> Verdict {
 /// Every node that was asked answers in time.
 fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
     safe(seen, evidence)?;
+    let stable_ms = stable_since_ms(seen);
     for (place, asked, Propose(value)) in seen.requests() {
-        let (node, due_ms) = (asked.node, seen.due_ms(asked.at_ms(), DECISION_MS));
+        let (node, due_ms) = (asked.node, asked.at_ms().max(stable_ms) + DECISION_MS);
         let end = seen.end_of(place, |_| true);
         if end.is_none_or(|end| end.at_ms() > due_ms) {
             let breach = Breach::new(
@@ -123,10 +123,7 @@ fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
                     "{node} was asked to propose {value} at {} ms, and had output no decision by {due_ms} ms",
                     asked.at_ms()
                 ),
-                format!(
-                    "a decision from it within {DECISION_MS} ms of the request or of the last fault, at {} ms",
-                    seen.run.heal_ms
-                ),
+                format!("a decision within {DECISION_MS} ms of the request, or of {stable_ms} ms (stable since then)"),
                 format!("no decision from it; {}", decisions(seen)),
             );
             return Err(seen.missing(breach, node, format!("still no answer to the request for {value}")));
@@ -135,6 +132,14 @@ fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
         evidence.count_many(ANSWERED_LATE, late.into());
     }
     never_silent(seen)
+}
+
+/// When the last stable period began. If partitions are the only faults, it began after the last message sent in them.
+fn stable_since_ms(seen: &History) -> u64 {
+    let is_partition = |fault: &Fault| matches!(fault, Fault::Partition { .. } | Fault::OneWay { .. });
+    let after_sends = seen.sends.iter().map(|sends| sends.at_us / 1_000 + 1);
+    let quiet_ms = after_sends.take_while(|at_ms| *at_ms <= seen.run.heal_ms).last().unwrap_or(0);
+    if seen.faults.iter().all(is_partition) { quiet_ms } else { seen.run.heal_ms }
 }
 
 /// No request waits too long while no node sends anything. The system is stable then, even during a partition.

@@ -9,9 +9,9 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, Propose, Value};
+use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS, Propose, Value};
 use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
-use super::general::{missed, old_acceptance, overtaken, second_life};
+use super::general::{missed, old_acceptance, overtaken, second_life, trickle};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -36,6 +36,12 @@ pub fn schedule(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
 fn short(schedule: Schedule) -> Schedule {
     let setup = Run { end_ms: schedule.setup.heal_ms + 1_500, ..schedule.setup };
     Schedule { setup, ..schedule }
+}
+
+/// Makes every message of a schedule take the maximum time.
+pub fn slowest(mut schedule: Schedule) -> Schedule {
+    schedule.setup.latency_us = (1_000 * MESSAGE_MS, 1_000 * MESSAGE_MS);
+    schedule
 }
 
 /// A request for this value.
@@ -132,9 +138,7 @@ fn strangers(draw: &mut Draw) -> Schedule {
     if has_failed {
         entries.push(Fault::Partition { side: vec![early], span: Span::new(0, 100) }.into());
     }
-    let mut schedule = short(schedule(last + 1, FAULTY_MS, entries));
-    schedule.setup.latency_us = (1_000 * MESSAGE_MS, 1_000 * MESSAGE_MS);
-    schedule
+    slowest(short(schedule(last + 1, FAULTY_MS, entries)))
 }
 
 /// A node that can reach a bare majority is asked. Then the same or another node is asked, with a different majority,
@@ -177,9 +181,7 @@ fn impatience(draw: &mut Draw, heal_ms: u64) -> Schedule {
     if heal_ms > 0 {
         entries.extend([partition(&nodes[..1], 0, heal_ms), crash(nodes[1], heal_ms - 1, None)]);
     }
-    let mut schedule = schedule(nodes.len(), heal_ms, entries);
-    schedule.setup.latency_us = (1_000 * MESSAGE_MS, 1_000 * MESSAGE_MS);
-    schedule
+    slowest(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// The only proposer gets no answers until `heal_ms`, so backoff and ballots have time to grow. In every second
@@ -202,11 +204,30 @@ fn outage(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
 
 /// The only proposer is paused in its first attempt, for nearly the whole run. So the answers that it gets are minutes
 /// old. It is cut off for a few more attempts, so a timeout that has adapted to these answers has to expire.
-fn overslept(draw: &mut Draw) -> Schedule {
+/// With `is_learner`, another node gets the request, and one more after the last fault.
+fn overslept(draw: &mut Draw, is_learner: bool) -> Schedule {
     let (nodes, heal_ms) = (some_nodes(draw), LONGEST_RUN_MS - DECISION_MS);
     let (node, span) = (nodes[0], Span::new(11, heal_ms - DECISION_MS));
-    let entries = vec![propose(node, 7, 10), Fault::Pause { node, span }.into(), partition(&[node], 1_000, heal_ms)];
+    let (asked, cut_ms) = if is_learner { (nodes[1], 0) } else { (node, 1_000) };
+    let mut entries =
+        vec![propose(asked, 7, 10), Fault::Pause { node, span }.into(), partition(&[node], cut_ms, heal_ms)];
+    entries.extend(is_learner.then(|| propose(asked, 8, heal_ms)));
     schedule(nodes.len(), heal_ms, entries)
+}
+
+/// Up to `asked` nodes get a request at once, and each is cut off until `heal_ms`. Then messages take the maximum time.
+fn isolated(draw: &mut Draw, asked: usize, heal_ms: u64) -> Schedule {
+    let nodes = some_nodes(draw);
+    let each = |(&node, value): (&NodeId, u32)| [propose(node, value, 10), partition(&[node], 0, heal_ms)];
+    slowest(schedule(nodes.len(), heal_ms, nodes.iter().take(asked).zip(7..).flat_map(each).collect()))
+}
+
+/// A minority is cut off from the beginning. In one schedule, it gets as many requests as allowed.
+pub fn minorities(draw: &mut Draw) -> Schedule {
+    let few = [0, 4].map(NodeId::new);
+    let asks = (0..MOST_REQUESTS).map(|nth| propose(few[usize::from(nth % 50 == 49)], nth as u32, 10 + 15 * nth));
+    let entries = asks.chain([partition(&few, 0, DECISION_MS)]);
+    if draw.index == 18 { schedule(5, DECISION_MS, entries.collect()) } else { anything(draw, true) }
 }
 
 /// Messages are lost while nodes are asked, and then the losses stop.
@@ -214,10 +235,14 @@ pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => impatience(draw, 0),
         5 | 6 => impatience(draw, FAULTY_MS),
+        10 | 11 => trickle(draw, false),
+        12 => isolated(draw, 1, 6_000),
+        13 => isolated(draw, 1, 40_000),
+        14 => isolated(draw, 5, 10_000),
         0..16 => outage(draw, 6_000 + 250 * draw.index, false),
         22 => outage(draw, LONGEST_RUN_MS - DECISION_MS, false),
         27 | 28 => lasting(draw, [3_000, 7_000][draw.index as usize - 27]),
-        29 => overslept(draw),
+        29 => overslept(draw, false),
         _ => anything(draw, false),
     }
 }
@@ -245,7 +270,7 @@ pub fn survivors(draw: &mut Draw) -> Schedule {
     match draw.index {
         0..16 => ballots(draw, 0),
         16 | 17 => outage(draw, 15_000 * (draw.index - 15), true),
-        18 => overslept(draw),
+        18 => overslept(draw, false),
         19 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 10, true),
         _ => anything(draw, false),
     }
@@ -257,7 +282,7 @@ pub fn duel(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let slowest_us = 1_000 * MESSAGE_MS;
     if draw.index.is_multiple_of(2) {
-        let entries = rivals(draw, &nodes, 20);
+        let entries = rivals(draw, &nodes, if draw.index == 8 { 0 } else { 20 });
         let mut schedule = schedule(nodes.len(), 0, entries);
         schedule.setup.latency_us = (if draw.index.is_multiple_of(4) { slowest_us } else { 1_000 }, slowest_us);
         return schedule;
@@ -278,6 +303,10 @@ pub fn stragglers(draw: &mut Draw) -> Schedule {
         0..4 => {}
         10 | 11 => return duel(draw),
         20..23 => return ballots(draw, 0),
+        23 => return trickle(draw, true),
+        24 => return impatience(draw, 0),
+        26 => return outage(draw, 15_000, true),
+        27 => return overslept(draw, true),
         30..40 => return missed(draw, draw.index < 34),
         _ => return anything(draw, draw.index % 4 == 1),
     }

@@ -41,6 +41,8 @@ pub enum Episode {
     Overtaken,
     /// A node stutters.
     Stutter,
+    /// A node stutters with the shortest pauses, so what the others learn is not enough for a later stutter.
+    MildStutter,
     /// A node, perhaps with some others, is partitioned from the rest.
     Partition,
     /// A node crashes permanently. The length of the episode is the time until the next one.
@@ -233,6 +235,7 @@ impl<'a> Writer<'a> {
                 let still_ms = self.random.pick(&[4_000, 4_250, STILL_MS, STILL_MS, STILL_MS, STILL_MS]);
                 self.faults.push(Fault::Stutter { node, still_ms, going_ms: 500, span });
             }
+            Episode::MildStutter => self.faults.push(Fault::Stutter { node, still_ms: 4_000, going_ms: 500, span }),
             Episode::Partition => {
                 let (count, size) = (self.setup.nodes, self.random.random_range(1..=self.setup.nodes / 2));
                 let side = (0..size).map(|later| NodeId::new((node.index() + later) % count)).collect();

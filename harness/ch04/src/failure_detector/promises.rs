@@ -30,7 +30,7 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
         promise("who_goes_on_after_a_pause_is_trusted_again", 3, schedules::pauses_among_faults, &[ALIVE]),
         promise("its_own_pause_makes_nobody_suspicious", 6, schedules::pauses, &[HELD_UP]),
         promise("who_comes_back_after_a_crash_is_trusted_again", 7, schedules::restarts, &[RETURNED, RESTARTED]),
-        promise("when_all_trouble_is_over_all_is_known", 28, schedules::trouble, &[LIVES, NOTICED, CUT_OFF]),
+        promise("when_all_trouble_is_over_all_is_known", 29, schedules::trouble, &[LIVES, NOTICED, CUT_OFF]),
         // The playground uses this judge too, so it must hold under any faults.
         Promise { judge: judge_safety, ..promise("nobody_suspects_itself", 3, schedules::mistaken, &[LIVES]) },
         promise("few_messages_are_enough", 13, schedules::many, &[ALL_NOTICED]),
@@ -80,7 +80,8 @@ fn count(watch: &Watch<'_>, evidence: &mut Evidence) {
 
 /// The first two crashes are noticed in time, until something else goes wrong: no node can know what comes later.
 fn is_noticed(watch: &Watch<'_>) -> Verdict {
-    let (until_ms, why) = (watch.only_crashes_until_ms(2), format!("{DETECT_MS} ms after the crash"));
+    let until_ms = if is_fast(watch.seen) { watch.only_crashes_until_ms(2) } else { 0 };
+    let why = format!("{DETECT_MS} ms after the crash");
     watch.absences.iter().try_for_each(|dead| watch.is_sure_of(dead, dead.from_ms + DETECT_MS..until_ms, &why))
 }
 

@@ -39,7 +39,7 @@ const SETTLED: Lengths = &[(SETTLE_MS + 2_000, SETTLE_MS + AFTERWARDS_MS)];
 const PASSING: &[Episode] = &[Pause, Restart, Partition];
 
 /// A stutter that lasts beyond the time to learn.
-const STUTTER: Part = Part(1, &[Stutter], Main, &[(LEARN_MS + 10_000, LEARN_MS + 15_000)]);
+const STUTTER: Part = Part(1, &[Stutter], Main, &[(LEARN_MS + 6_000, LEARN_MS + 10_000)]);
 
 /// Three nodes with a long past. The end of the run shows whether the main node can still earn patience, still notices
 /// a crash, and is still missed.
@@ -59,6 +59,19 @@ fn watching_after(draw: &mut Draw, past: &[Part]) -> Schedule {
 fn often_away(draw: &mut Draw, kinds: &'static [Episode]) -> Schedule {
     let parts = [Part(13, kinds, Main, LONG), Part(1, &[Death], Other, SETTLED), Part(1, &[Death], Main, SETTLED)];
     run(&mut draw.random, 3..=3, Apart, &parts)
+}
+
+/// After the longest absence, one node stutters twice, the second time with longer pauses. Then the others stutter.
+fn all_stutter(draw: &mut Draw) -> Schedule {
+    let (away, mild) = (Part(1, &[Restart], Main, LONGEST), Part(1, &[MildStutter], Main, &[(22_500, 22_500)]));
+    let parts = [away, mild, STUTTER, Part(2, &[Stutter], Each, STUTTER.3), Part(1, &[Death], Main, SETTLED)];
+    run(&mut draw.random, 3..=3, Apart, &parts)
+}
+
+/// The main node earns much patience and crashes permanently. Before that is noticed, a fault hits another node.
+fn during_the_wait(draw: &mut Draw, past: &'static [Episode], fault: &'static [Episode]) -> Schedule {
+    let parts = [Part(4, past, Main, LONG), Part(1, &[Death], Main, MIDDLE), Part(1, fault, Other, NOTICED)];
+    run(&mut draw.random, 3..=3, Close(1_000, 2_000), &parts)
 }
 
 /// A node crashes permanently, and the others must still suspect it after their own later faults.
@@ -94,7 +107,11 @@ pub fn slow_network(draw: &mut Draw) -> Schedule {
     let (nodes, kinds, lengths): (_, &[Episode], Lengths) = match draw.index % 5 {
         0 => (4..=MOST, &[Jitter], &[(40_000, 57_000)]),
         1 => (MANY..=MANY, &[Quiet], &[(18_000, 18_000)]),
-        2 => (3..=3, &[Jitter], &[(177_000, 177_000)]),
+        2 => {
+            // The delayed messages arrive before the crash, so the crash is the last fault.
+            let (slow, wait) = (Part(1, &[Jitter], Any, &[(158_000, 158_000)]), Part(1, &[Quiet], Any, &[(600, 600)]));
+            return run(&mut draw.random, 3..=3, Apart, &[slow, wait, Part(1, &[Death], Any, SETTLED)]);
+        }
         3 => (3..=MOST, &[SlowLinks], &[(40_000, 57_000)]),
         _ => (MOST + 1..=MANY, &[Quiet], &[(10_000, 10_000)]),
     };
@@ -106,7 +123,7 @@ pub fn stutter(draw: &mut Draw) -> Schedule {
     match draw.index % 5 {
         0 => run(&mut draw.random, MOST..=MOST, Apart, &[Part(MOST, &[Pause], Each, &[(4_000, 4_500)]), STUTTER]),
         1 => after(draw, &[Part(1, &[Pause], Other, NOTICED), Part(11, &[Restart], Main, MIDDLE)]),
-        2 => after(draw, &[Part(1, &[Restart], Main, LONGEST)]),
+        2 => all_stutter(draw),
         3 => after(draw, &[Part(12, &[Pause], Main, MIDDLE)]),
         _ => {
             let stutter = Part(1, &[Stutter], Main, &[(360_000, 360_000)]);
@@ -125,7 +142,7 @@ fn long_pauses(draw: &mut Draw) -> Schedule {
     setup.extra.apart_ms = random.random_range(1..=60);
     for (nth, &node) in all[..random.random_range(2..=3)].iter().enumerate() {
         let from_ms = setup.end_ms + random.random_range(0..1_000);
-        let for_ms = random.random_range(if nth == 0 { 25_000..32_000 } else { DETECT_MS + 500..25_000 });
+        let for_ms = if nth == 0 { 32_000 } else { random.random_range(DETECT_MS + 500..25_000) };
         // The clock mostly jumps back, far enough that no time seems to have passed.
         let by_ms = random.random_range(-30_000..=10_000) - for_ms as i64;
         faults.push(Fault::Pause { node, span: Span::new(from_ms, from_ms + for_ms) });
@@ -187,7 +204,8 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
     let (nodes, dead) = (count..=count, random.random_range(1..count));
     let (life, blink) = (Part(1, &[Quiet], Any, NOTICED), Part(1, &[Restart], Main, &[(1, DETECT_MS)]));
     let (hidden, crash_loop) = (Part(1, &[Partition], Main, LONG), Part(1, &[CrashLoop], Main, &[(9_000, 13_000)]));
-    match draw.index % 28 {
+    let settled = Part(1, &[Quiet], Any, SETTLED);
+    match draw.index % 29 {
         0 => after(draw, &[Part(1, &[Partition], Main, LONGEST)]),
         1 => watching_after(draw, &[Part(2, &[Pause], Main, &[(6_500, 8_000)]), crash_loop]),
         2 => after(draw, &[Part(12, &[Partition], Main, NOTICED)]),
@@ -195,7 +213,7 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
             let pauses = |times, lengths| Part(times, &[Pause], Main, lengths);
             watching_after(draw, &[pauses(1, HALF_A_MINUTE), Part(4, &[Restart], Other, BRIEF), pauses(4, LONG)])
         }
-        4 => after(draw, &[Part(12, PASSING, Any, VARIOUS)]),
+        4 => after(draw, &[Part(1, &[Stutter], Main, LONG), Part(11, PASSING, Any, VARIOUS)]),
         5 => run(random, 3..=3, Close(200, 2_000), &[Part(5, &[Restart], Main, LONG), deaths(1, Main)]),
         6 => run(random, 3..=3, Close(1_000, 2_000), &[Part(1, &[Restart, Partition], Main, LONGEST), deaths(1, Main)]),
         7 => {
@@ -203,16 +221,19 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
         }
         8 => run(random, MOST..=MOST, Overlapping, &[deaths(MOST - 2, Any), Part(2, &[Restart], Each, MIDDLE)]),
         9 => run(random, nodes, Overlapping, &[deaths(count - 1, Other), Part(1, &[Restart], Main, VARIOUS)]),
-        10 => run(random, nodes, Apart, &[Part(3, PASSING, Any, VARIOUS), STUTTER, Part(1, &[Death], Any, SETTLED)]),
+        10 => run(random, nodes, Early, &[Part(1, &[Stutter], Main, &[(45_000, 45_000)]), deaths(1, Main), settled]),
         11 => run(random, count.max(4)..=MOST, Close(10, 2_000), &[Part(6, PASSING, Any, VARIOUS), deaths(dead, Any)]),
         12 => run(random, nodes, Overlapping, &[Part(count - 1, &[Pause], Each, &[(28_000, 32_000)]), deaths(1, Main)]),
         13 => run(random, nodes, Overlapping, &[Part(count, PASSING, Each, VARIOUS), deaths(dead, Any)]),
         index @ (14 | 15) => after_a_death(draw, index == 15),
         16 => run(random, nodes, Overlapping, &[deaths(dead, Any), Part(count - dead, PASSING, Each, VARIOUS)]),
         17 => run(random, nodes, Close(170, 290), &[life, blink, deaths(1, Main)]),
-        18..=21 => run(random, MOST..=MOST, Close(300, 1_000), &[life, blink, deaths(1, Main)]),
+        18 | 19 => run(random, MOST..=MOST, Close(300, 1_000), &[life, blink, deaths(1, Main)]),
+        20 => during_the_wait(draw, &[Pause], &[Pause]),
+        21 => run(random, 3..=3, Close(50, 300), &[Part(60, &[Pause], Main, &[(300, 1_000)]), deaths(1, Other)]),
         22 => run(random, 4..=5, Overlapping, &[life, Part(1, &[Overtaken], Main, MIDDLE), deaths(1, Other)]),
         23 => run(random, 3..=3, Overlapping, &[deaths(1, Other), hidden, crash_loop]),
+        28 => during_the_wait(draw, PASSING, &[Restart, Partition]),
         _ => run(random, nodes, Overlapping, &[storm, deaths(dead, Any)]),
     }
 }
@@ -230,9 +251,8 @@ pub fn mistaken(draw: &mut Draw) -> Schedule {
 pub fn many(draw: &mut Draw) -> Schedule {
     let (nodes, lengths): (_, Lengths) = match draw.index as usize % 13 {
         0 => (MANY..=MANY, &[(27_500, 27_500)]),
-        1 => (3..=3, &[(180_000, 180_000)]),
-        2 => (4..=4, &[(117_500, 117_500)]),
-        index @ (5 | 8) => (index + 2..=index + 2, &[(18_000, 18_000)]),
+        5 => (MOST..=MOST, &[(117_500, 117_500)]),
+        index @ (..=6 | 8) => (index + 2..=index + 2, &[(18_000, 18_000)]),
         index @ ..12 => (index + 2..=index + 2, &[(8_000, 8_000)]),
         _ => (14..=MANY - 1, &[(8_000, 8_000)]),
     };

@@ -120,10 +120,10 @@ pub enum Action {
     Ask(Ask),
     /// The node is a liar, and sends this node messages that differ only in their kind.
     Lie(NodeId, Vec<Message>),
-    /// The node is a liar, and sends many different messages to one node only.
+    /// The node is a liar, and sends many different messages, the same to each receiver.
     Babble {
-        /// The receiver of the messages.
-        to: NodeId,
+        /// The receivers of the messages.
+        to: Vec<NodeId>,
         /// The broadcast for which the liar makes up values.
         about: Broadcast,
         /// The origin of the made-up broadcasts. If there is no such node, each broadcast gets another origin.
@@ -131,8 +131,8 @@ pub enum Action {
         /// The number of values, and of broadcasts.
         times: u32,
     },
-    /// The node is a liar, and sends this node `Init` for its broadcasts with these numbers.
-    Begin(NodeId, Range<u32>),
+    /// The node is a liar, and sends this node the first 1, 2 or 3 kinds of messages for its broadcasts with these numbers.
+    Begin(NodeId, Range<u32>, usize),
 }
 
 impl Workload for Broadcasting {
@@ -158,11 +158,12 @@ impl Workload for Broadcasting {
                 let step = usize::from(origin.index() >= seen.run.nodes);
                 let name = |time| NodeId::new(origin.index() + step * time as usize);
                 let messages = (0..*times).flat_map(|time| Message::babble(name(time), *about, seen.lies.len(), time));
-                Step::Lie(messages.map(|message| (node, *to, message)).collect())
+                Step::Lie(messages.flat_map(|message| to.iter().map(move |to| (node, *to, message))).collect())
             }
-            Action::Begin(to, numbers) => {
-                let init = |number| Message::Init(Broadcast { origin: node, number }, Value(number));
-                Step::Lie(numbers.clone().map(|number| (node, *to, init(number))).collect())
+            Action::Begin(to, numbers, kinds) => {
+                let all = |number| Message::all(Broadcast { origin: node, number }, Value(number));
+                let messages = numbers.clone().flat_map(|number| all(number).into_iter().take(*kinds));
+                Step::Lie(messages.map(|message| (node, *to, message)).collect())
             }
         }
     }
@@ -253,10 +254,12 @@ impl fmt::Display for Action {
                 write!(out, "sends {to} {} {broadcast} = {value}", list_in_words(&kinds))
             }
             Action::Babble { to, about, times, .. } => {
+                let to = list_in_words(to);
                 write!(out, "sends {to} votes for made-up values of {about} and made-up broadcasts ({times} of each)")
             }
-            Action::Begin(to, numbers) => {
-                write!(out, "sends {to} Init for its broadcasts {} to {}", numbers.start, numbers.end - 1)
+            Action::Begin(to, numbers, kinds) => {
+                let kinds = list_in_words(&["Init", "Echo", "Ready"][..*kinds]);
+                write!(out, "sends {to} {kinds} for its broadcasts {} to {}", numbers.start, numbers.end - 1)
             }
         }
     }

@@ -1,13 +1,13 @@
-//! Lies that deceive no correct code, but may use up its room or make it change its rules.
+//! Lies and loads that deceive no correct code, but may use up its room or make it change its rules.
 
 use harness::NodeId;
 use harness::processes::{Act, Aimed, Entry, Run, Schedule, Who};
 use rand::RngExt;
 use rand::seq::SliceRandom;
-use sim::{Pick, Random};
+use sim::{Fault, Pick, Random, Span};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, Value, correct};
-use super::schedules::{FAULTY_MS, among, lies, lies_about};
+use super::schedules::{CALM_MS, FAULTY_MS, LATEST_MS, among, any_cluster, lies, lies_about};
 
 /// The liars show one node that they lie. First come votes for broadcasts whose names are similar to `about`.
 /// Then each liar sends every kind of message for `about` twice, each time with a new value.
@@ -68,7 +68,7 @@ pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32) -> Sched
     let origins = if faults == 1 { nodes.clone() } else { vec![if begun > 0 { to } else { other }] };
     let mut entries = match begun {
         0 => decoys(random, &setup.extra, to, ask.broadcast(other), 0),
-        _ => vec![Entry::Ask { node: liar, ask: Action::Begin(to, 2..2 + begun), at_ms: 0 }],
+        _ => vec![Entry::Ask { node: liar, ask: Action::Begin(to, 2..2 + begun, 1), at_ms: 0 }],
     };
     entries.extend(origins.into_iter().map(|node| Entry::Ask { node, ask: Action::Ask(ask), at_ms: 60 }));
     let told = Vec::from_iter(nodes.iter().map(|node| (7, if *node == to || faults > 2 { 0..0 } else { 0..3 })));
@@ -129,6 +129,48 @@ pub fn nagged(faults: usize) -> Schedule<Broadcasting> {
     let act = Act::Ask { ask, times: 140, every_ms: 8 };
     schedule.entries.push(Entry::Aimed(Aimed { at_ms: 10, who: Who::Node(origin), act }));
     schedule
+}
+
+/// One node gets a steady stream of requests, which lasts longer than the first of them may wait.
+pub fn stream(random: &mut Random) -> Schedule<Broadcasting> {
+    let (setup, node) = (among(1, 1), NodeId::new(random.random_range(0..3)));
+    let ask = |number| Action::Ask(Ask { number, value: Value(number / 2) });
+    let entries = (0..110).map(|nth| Entry::Ask { node, ask: ask(nth), at_ms: 10 * u64::from(nth) }).collect();
+    Schedule::<Broadcasting> { setup, entries }
+}
+
+/// The liars are silent, and one node's votes reach all others very late. So no node can take over a Ready early.
+pub fn straggler(random: &mut Random, faults: usize) -> Schedule<Broadcasting> {
+    let run = any_cluster(random, faults);
+    let nodes = Vec::from_iter(correct(&run));
+    let (from, ask) = (random.pick(&nodes[1..]), Action::Ask(Ask { number: 1, value: Value(10) }));
+    let slow = |&to| Fault::SlowLink { from, to, by_ms: LATEST_MS, span: Span::new(0, FAULTY_MS) };
+    let mut entries = vec![Entry::Ask { node: nodes[0], ask, at_ms: 10 }];
+    entries.extend(nodes.iter().filter(|to| **to != from).map(slow).map(Entry::Fault));
+    let setup = Run { heal_ms: CALM_MS + LATEST_MS, end_ms: run.end_ms + LATEST_MS, ..run };
+    Schedule::<Broadcasting> { setup, entries }
+}
+
+/// One origin makes as many broadcasts as it may. The liar helps all nodes but one. That node gets votes before `Init`
+/// and has no vote to spare. Some of its votes come very late, and many messages are duplicated.
+pub fn latecomer(random: &mut Random, origin_lies: bool) -> Schedule<Broadcasting> {
+    let run = any_cluster(random, 1);
+    let mut nodes = Vec::from_iter(correct(&run));
+    nodes.shuffle(random);
+    let (from, to, span) = (nodes[0], nodes[1], Span::new(0, 200));
+    let told = Vec::from_iter(correct(&run).map(|node| (7, if node == to { 0..0 } else { 1..3 })));
+    let ask = |number| {
+        let (ask, at_ms) = (Ask { number, value: Value(7) }, 40 - u64::from(number) / 4);
+        let help = lies_about(&run, ask.broadcast(from), &told, at_ms);
+        help.into_iter().chain([Entry::Ask { node: from, ask: Action::Ask(ask), at_ms }])
+    };
+    let begin = |(to, kinds, at_ms)| Entry::Ask { node: run.extra[0], ask: Action::Begin(to, 0..330, kinds), at_ms };
+    let begun = [(from, 3, 10), (nodes[2], 2, 10), (to, 1, 100)].map(begin);
+    let mut entries = if origin_lies { begun.to_vec() } else { (0..110).flat_map(ask).collect() };
+    entries.push(Fault::SlowLink { from, to, by_ms: LATEST_MS, span }.into());
+    entries.push(Fault::Duplicating { percent: 25, span }.into());
+    let setup = Run { heal_ms: CALM_MS + LATEST_MS, end_ms: run.end_ms + LATEST_MS, ..run };
+    Schedule::<Broadcasting> { setup, entries }
 }
 
 /// Other values that code may mistake for this value if it keeps only a part or a checksum.

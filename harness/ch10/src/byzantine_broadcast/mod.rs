@@ -3,7 +3,7 @@
 //!
 //! - [`contract`]: what you implement ([`ByzantineBroadcast`]), what nodes say ([`Message`]), what you are asked ([`Ask`]) and
 //!   what you answer ([`Deliver`]).
-//! - `rules`: the rules that every run must obey; `decoys`: lies that try to confuse one node.
+//! - `rules`: the rules that every run must obey; `decoys`: lies and loads that try to confuse a node.
 //! - `schedules`: which schedules test each promise; `small`: small clusters, of which all runs are explored.
 //! - `promises`: what is checked.
 //! - `figure`: what happens to the promises when more nodes lie than are allowed to.

@@ -21,6 +21,7 @@ type History = processes::History<Broadcasting>;
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Broadcasting>>> {
     let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 90, needs, draw, judge };
+    let forgery = promise("nothing_is_delivered_in_a_false_name", schedules::forgery, no_forgery, &[CONTRADICTED]);
     vec![
         promise(
             "what_a_correct_node_broadcasts_is_delivered",
@@ -32,7 +33,7 @@ pub fn all() -> Vec<Promise<Clients<Broadcasting>>> {
         Promise { schedules: 36, ..promise("silent_nodes_stop_nothing", schedules::silence, validity, &[DELIVERED]) },
         promise("no_two_correct_nodes_deliver_different_values", schedules::discord, agreement, &[CONTRADICTED]),
         promise("if_one_correct_node_delivers_all_do", schedules::desertion, totality, &[CONTRADICTED]),
-        promise("nothing_is_delivered_in_a_false_name", schedules::forgery, no_forgery, &[CONTRADICTED]),
+        Promise { schedules: 78, ..forgery },
         promise("nothing_is_delivered_twice", schedules::repetition, keeps::<Once>, &[DELIVERED, DUPLICATED]),
         promise("a_correct_node_votes_once", schedules::watched, keeps::<OneVote>, &[CONTRADICTED]),
     ]

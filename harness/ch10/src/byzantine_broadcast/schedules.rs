@@ -13,7 +13,9 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, SOON_MS, Value, correct};
-use super::decoys::{ambush, encore, exposed, impostors, nagged, siege, threshold, twins};
+use super::decoys::{
+    ambush, encore, exposed, impostors, latecomer, nagged, siege, straggler, stream, threshold, twins,
+};
 
 type Schedule = processes::Schedule<Broadcasting>;
 type Run = processes::Run<Vec<NodeId>>;
@@ -24,10 +26,10 @@ pub const FAULTY_MS: u64 = 400;
 
 /// The time by which delayed messages have arrived, in milliseconds. No delay is longer than half of [`FAULTY_MS`], and
 /// a duplicate comes at most that much later again.
-const CALM_MS: u64 = 2 * FAULTY_MS + 50;
+pub const CALM_MS: u64 = 2 * FAULTY_MS + 50;
 
 /// The longest time by which a message, a duplicate or a lie is late, in milliseconds.
-const LATEST_MS: u64 = 900_000;
+pub const LATEST_MS: u64 = 900_000;
 
 /// A run with 3f + 1 nodes, of which the last ones lie. There is time for a first delivery, and then for all others.
 pub fn among(faults: usize, liars: usize) -> Run {
@@ -187,7 +189,7 @@ fn attacks(random: &mut Random, run: &Run, asked: (Broadcast, Value), late_ms: u
 }
 
 /// A run on any network, in which any f of the 3f + 1 nodes lie.
-fn any_cluster(random: &mut Random, faults: usize) -> Run {
+pub fn any_cluster(random: &mut Random, faults: usize) -> Run {
     let run = any_network(among(faults, 0), random);
     let mut nodes: Vec<NodeId> = correct(&run).collect();
     nodes.shuffle(random);
@@ -195,10 +197,11 @@ fn any_cluster(random: &mut Random, faults: usize) -> Run {
 }
 
 /// The liars help two broadcasts along at all nodes but one. That node has no vote to spare, and gets some votes early
-/// and the others late. A flood of `times` lies reaches it before the second broadcast begins.
+/// and the others late. Before the second broadcast, each liar floods it with up to `times` lies about one of them.
 fn outsider(draw: &mut Draw, origin_lies: bool, times: u32) -> Schedule {
     let (random, is_worst) = (&mut draw.random, times > 100);
-    let faults = if is_worst { 1 } else { random.pick(&[1, 1, 1, 2]) };
+    let few = if is_worst { 1 } else { random.pick(&[1, 1, 1, 2]) };
+    let faults = if matches!(draw.index, 75 | 80 | 82) { 3 + usize::from(draw.index < 82) } else { few };
     let (run, mut entries) = (any_cluster(random, faults), Vec::new());
     let mut nodes: Vec<NodeId> = correct(&run).collect();
     nodes.shuffle(random);
@@ -216,7 +219,8 @@ fn outsider(draw: &mut Draw, origin_lies: bool, times: u32) -> Schedule {
         }
     }
     let (name, at_ms) = if is_worst { (origin, 100) } else { (NodeId::new(run.nodes), random.pick(&[0, 100])) };
-    let flood = Action::Babble { to, about: broadcasts[0], origin: name, times };
+    let (about, times) = (broadcasts[usize::from(origin_lies)], times / faults.div_ceil(2) as u32);
+    let flood = Action::Babble { to: vec![to], about, origin: name, times };
     entries.extend(run.extra.iter().filter(|_| times > 0).map(|&node| Entry::Ask { node, ask: flood.clone(), at_ms }));
     let slow = |&from| Fault::SlowLink { from, to, by_ms: late_ms, span: Span::new(0, FAULTY_MS) };
     let pause = vec![Fault::Pause { node: to, span: Span::new(late_ms, late_ms + FAULTY_MS) }];
@@ -241,32 +245,26 @@ fn relapse(draw: &mut Draw, faults: usize, times: u32) -> Schedule {
         entries.extend(lies_about(&run, Broadcast { origin, number }, &told, 10));
         entries.extend(encore(&run, Broadcast { origin, number }, later, late_ms));
     }
-    let flood = Action::Babble { to: nodes[0], about: Broadcast { origin, number: 6 }, origin, times };
+    let flood = Action::Babble { to: vec![nodes[0]], about: Broadcast { origin, number: 6 }, origin, times };
     entries.extend((times > 0).then_some(Entry::Ask { node: origin, ask: flood, at_ms: 100 }));
     entries.extend(wrong_clocks(&nodes, &[150, FAULTY_MS], &mut draw.random).into_iter().map(Entry::Fault));
     Schedule { setup: Run { end_ms: run.end_ms + LATEST_MS, ..run }, entries }
 }
 
-/// The liar begins as many broadcasts as it may, so correct nodes send a flood of votes that all count. Either one link
-/// is slow, many are duplicated and all stay open, or the network is stable and there are as many requests as allowed.
-fn backlog(draw: &mut Draw, is_stable: bool) -> Schedule {
-    let mut setup = Run { latency_us: (8_000, 10_000), ..among(1, 1) };
-    let begin = |to| Entry::Ask { node: setup.extra[0], ask: Action::Begin(to, 0..330), at_ms: 5 };
-    let (mut entries, from) = (Vec::from_iter(correct(&setup).map(begin)), NodeId::new(0));
-    let ask = |number, at_ms| Entry::Ask { node: from, ask: Action::Ask(Ask { number, value: Value(10) }), at_ms };
+/// The liar begins as many broadcasts as it may, so correct nodes send a flood of votes that all count. The network is
+/// stable, and there are as many requests as allowed.
+fn backlog(draw: &mut Draw) -> Schedule {
+    let setup = Run { latency_us: (8_000, 10_000), ..among(1, 1) };
+    let begin = |to| Entry::Ask { node: setup.extra[0], ask: Action::Begin(to, 0..330, 1), at_ms: 5 };
+    let (mut entries, node) = (Vec::from_iter(correct(&setup).map(begin)), NodeId::new(0));
+    let ask = |number, at_ms| Entry::Ask { node, ask: Action::Ask(Ask { number, value: Value(10) }), at_ms };
     entries.extend([ask(0, 25), ask(u32::MAX, 90)]);
-    if is_stable {
-        entries.extend(requests(draw, &setup));
-    } else {
-        entries.push(Fault::SlowLink { from, to: NodeId::new(1), by_ms: LATEST_MS, span: Span::new(0, 200) }.into());
-        entries.push(Fault::Duplicating { percent: 25, span: Span::new(0, 200) }.into());
-        (setup.heal_ms, setup.end_ms) = (CALM_MS + LATEST_MS, setup.end_ms + LATEST_MS);
-    }
+    entries.extend(requests(draw, &setup));
     Schedule { setup, entries }
 }
 
-/// The general schedule. It draws the cluster, the liars, the requests, the lies and the faults independently. The two
-/// expensive limits, many requests and a flood of lies, have fixed runs, in which everything else is at its worst.
+/// The general schedule. It draws the cluster, the liars, the requests, the lies and the faults independently. Many
+/// requests are expensive, so they have one fixed run, in which everything else is at its worst.
 fn general(draw: &mut Draw) -> Schedule {
     match draw.index as usize {
         index @ 60..66 => return ambush(any_cluster(&mut draw.random, 1 + index % 4), &mut draw.random, 0),
@@ -274,8 +272,7 @@ fn general(draw: &mut Draw) -> Schedule {
         index @ 74.. => return outsider(draw, index % 4 >= 2, if index.is_multiple_of(5) { 80 } else { 0 }),
         _ => {}
     }
-    let is_flood = draw.index == 66;
-    let is_worst = is_flood || is_long(draw);
+    let is_worst = is_long(draw);
     let faults = if is_worst { 1 } else { draw.random.pick(&[0, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 4]) };
     let mut run = any_cluster(&mut draw.random, faults);
     run.extra.truncate(if is_worst || draw.random.random_bool(0.85) { faults } else { faults / 2 });
@@ -287,7 +284,7 @@ fn general(draw: &mut Draw) -> Schedule {
     let late_ms = if is_worst { LATEST_MS } else { random.pick(&[0, 0, 100, 2_000, 70_000, LATEST_MS]) };
     let (origin, to) = (random.pick(&nodes), random.pick(&nodes));
     let ask = Ask { number: random.random_range(1 << 31..u32::MAX - 1), value: Value(random.random()) };
-    let (about, at_ms) = (ask.broadcast(origin), if is_flood { 140 } else { moment(random, late_ms) });
+    let (about, at_ms) = (ask.broadcast(origin), moment(random, late_ms));
     entries.push(Entry::Ask { node: origin, ask: Action::Ask(ask), at_ms });
     if is_worst {
         let (again, told) = (Action::Ask(Ask { number: ask.number + 1, ..ask }), vec![(7, 0..3); nodes.len()]);
@@ -296,12 +293,12 @@ fn general(draw: &mut Draw) -> Schedule {
     } else if !run.extra.is_empty() {
         entries.extend(attacks(random, &run, (about, ask.value), late_ms));
     }
-    if let Some(&node) = run.extra.first().filter(|_| is_flood || random.random_bool(0.06)) {
-        let (times, at_ms) = if is_flood { (1_250, at_ms + 50) } else { (40, at_ms + random.random_range(0..20)) };
-        entries.push(Entry::Ask { node, ask: Action::Babble { to, about, origin: node, times }, at_ms });
+    if let Some(&node) = run.extra.first().filter(|_| random.random_bool(0.06)) {
+        let at_ms = at_ms + random.random_range(0..20);
+        entries.push(Entry::Ask { node, ask: Action::Babble { to: vec![to], about, origin: node, times: 40 }, at_ms });
     }
     // An honest broadcast of a liar must not suffer from what the liar has left unfinished.
-    if let Some(&origin) = run.extra.first().filter(|_| is_flood || faults == 1 && random.random_bool(0.4)) {
+    if let Some(&origin) = run.extra.first().filter(|_| faults == 1 && random.random_bool(0.4)) {
         let (last, told) = (Broadcast { origin, number: u32::MAX - 1 }, vec![(8, 0..3); nodes.len()]);
         entries.extend(lies_about(&run, last, &told, FAULTY_MS));
     }
@@ -344,11 +341,12 @@ fn rumours(draw: &mut Draw) -> Schedule {
     Schedule { setup, entries }
 }
 
-/// A liar floods one node, and all correct nodes are asked just as the flood has arrived. The network is stable, so a
-/// node may neither drop their messages nor let them wait long behind the lies.
+/// A liar floods two nodes, because the Ready of two nodes would hide an Echo that the third has lost. Then all correct
+/// nodes are asked. The network is stable, so a node may neither drop their messages nor let them wait behind the lies.
 fn rush(draw: &mut Draw) -> Schedule {
     let (setup, to) = (Run { latency_us: (5_000, 5_000), ..among(1, 1) }, NodeId::new(draw.random.random_range(0..3)));
-    let flood = Action::Babble { to, about: Broadcast { origin: to, number: 1 }, origin: setup.extra[0], times: 1_290 };
+    let (about, victims) = (Broadcast { origin: to, number: 1 }, vec![to, NodeId::new((to.index() + 1) % 3)]);
+    let flood = Action::Babble { to: victims, about, origin: to, times: 1_100 };
     let mut entries = vec![Entry::Ask { node: setup.extra[0], ask: flood, at_ms: 10 }];
     let ask = Action::Ask(Ask { number: 1, value: Value(10) });
     entries.extend(correct(&setup).map(|node| Entry::Ask { node, ask: ask.clone(), at_ms: 16 }));
@@ -368,7 +366,7 @@ fn crowded(draw: &mut Draw) -> Schedule {
         let (node, numbers, late_ms) = (setup.extra[0], 10..335, FAULTY_MS + LATEST_MS);
         for to in correct(&setup) {
             let times = [(numbers.clone(), 120), (10..11, late_ms), (334..335, late_ms)];
-            entries.extend(times.map(|(numbers, at_ms)| Entry::Ask { node, ask: Action::Begin(to, numbers), at_ms }));
+            entries.extend(times.map(|(some, at_ms)| Entry::Ask { node, ask: Action::Begin(to, some, 1), at_ms }));
         }
         let to = draw.random.pick(&Vec::from_iter(correct(&setup)));
         let ask = Action::Lie(to, Message::all(Broadcast { origin: node, number: 1 }, Value(7)).to_vec());
@@ -383,8 +381,9 @@ pub fn honesty(draw: &mut Draw) -> Schedule {
     let setup = match draw.index {
         0..3 => among(usize::from(draw.index < 2), 0),
         5 => among(1, 1),
-        34 => return backlog(draw, true),
+        34 => return backlog(draw),
         37 => return rush(draw),
+        66 => return latecomer(&mut draw.random, false),
         67 => return outsider(draw, false, 1_290),
         69 => return ambush(among(1, 1), &mut draw.random, 329),
         73 => return ambush(among(2, 2), &mut draw.random, 199),
@@ -394,7 +393,7 @@ pub fn honesty(draw: &mut Draw) -> Schedule {
     let mut entries = requests(draw, &setup);
     for &liar in &setup.extra {
         let to = NodeId::new(draw.random.random_range(0..3));
-        let ask = Action::Babble { to, about: Broadcast { origin: to, number: 1 }, origin: liar, times: 1 };
+        let ask = Action::Babble { to: vec![to], about: Broadcast { origin: to, number: 1 }, origin: liar, times: 1 };
         let act = Act::Ask { ask, times: 140, every_ms: 8 };
         entries.push(Entry::Aimed(Aimed { at_ms: 0, who: Who::Node(liar), act }));
     }
@@ -403,7 +402,12 @@ pub fn honesty(draw: &mut Draw) -> Schedule {
 
 /// The liars say nothing.
 pub fn silence(draw: &mut Draw) -> Schedule {
-    let mut schedule = if draw.index < 4 { rumours(draw) } else { general(draw) };
+    let mut schedule = match draw.index as usize {
+        0..4 => rumours(draw),
+        index @ (32 | 33) => straggler(&mut draw.random, index - 31),
+        34 => stream(&mut draw.random),
+        _ => general(draw),
+    };
     schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: Action::Lie(..) | Action::Babble { .. }, .. }));
     schedule
 }
@@ -448,7 +452,7 @@ pub fn forgery(draw: &mut Draw) -> Schedule {
 pub fn desertion(draw: &mut Draw) -> Schedule {
     match draw.index {
         28 | 33 => nagged(1 + draw.index as usize % 2),
-        34 => backlog(draw, false),
+        34 => latecomer(&mut draw.random, true),
         66 => outsider(draw, true, 1_290),
         _ => lying(draw),
     }

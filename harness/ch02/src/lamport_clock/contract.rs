@@ -70,8 +70,8 @@ pub enum Answer {
 /// **Limits.** A cluster has 1 to 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node be
 /// down, for nearly all of it. Nodes are told to send at most 350 messages in all, and each arrives at most twice. A
 /// node has at most 1,200 events, all nodes together 4,200. A node has at most 50 crashes. The numbers of requests are
-/// any `u32`, and all different. A list to sort has at most 300 stamps, with any times and ids. Wall clocks may be up
-/// to 8 minutes behind or 20 years ahead, and may jump.
+/// any `u32`, and all different. A node sorts at most 50 lists. Each has at most 300 stamps, with any times and ids.
+/// Wall clocks may be up to 8 minutes behind or 20 years ahead, and may jump.
 pub trait LamportClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 

@@ -41,7 +41,7 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
         ),
         Promise {
             name: "a_crash_does_not_turn_time_back",
-            schedules: 34,
+            schedules: 35,
             draw: schedules::crashes,
             // Only these runs have very long lives, and a missing stamp could hide a time that went back.
             judge: |seen, evidence| goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence)),

@@ -93,7 +93,7 @@ pub fn without_crashes(draw: &mut Draw) -> Schedule {
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         // Requests keep coming for longer than a message may wait at its sender.
-        SIMPLE => copies_far_apart(350, Vec::new()),
+        SIMPLE => copies_far_apart(280, Vec::new()),
         11 => restarts_on_the_way(5_000, 1),
         13 => {
             let newer = steady(0, 4_500, Ask::Tell(n(1)), 1, 0);
@@ -204,8 +204,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         9 => longest_life(),
         10 => crashes_in_a_row(draw, Keep::FirstThenTorn(0)),
         11 => restarts_on_the_way(110_000, 49),
-        12 => torn_then_round_lives(),
-        13 => nodes(1, traffic::lives(0, [1, 2, 12])),
+        12 => only_messages(),
+        13 => alone(),
         14 => chain(),
         15 => relay(),
         16 => crashes_in_a_row(draw, Keep::FirstThenTorn(1)),
@@ -214,7 +214,9 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         18 => return long_outages(&mut draw.random),
         // Without the first two lives, the node stays within the limit of events.
         19 => nodes(2, traffic::block_lives().split_off(4)),
+        22 => return overtaken(5, 0, &mut draw.random),
         24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
+        26 => return overtaken(3, 1, &mut draw.random),
         28 => flood_to_all(),
         30 => {
             // The sender stays ahead, so the receiver needs the time of every message.
@@ -227,6 +229,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         }
         32 => empty_lives(),
         33 => return slow_lives(),
+        34 => return overtaken(4, 20, &mut draw.random),
         MIXED.. => return mixed(draw, Crashes::Anywhere),
         _ => return random_crashes(draw),
     };
@@ -245,21 +248,58 @@ fn interruptions(node: NodeId, keeps: [Keep; 3]) -> impl Iterator<Item = Entry<R
     halfway.chain([crash(node, When::Unsynced(1), Keep::Nothing)])
 }
 
-/// A crash tears an early record, so a log has more records than can be read. Later lives end near round numbers of
-/// events, where a node is likely to compact its log. The first write that it leaves unsynced survives a crash.
-fn torn_then_round_lives() -> Schedule {
-    let round = [10, 16, 20, 32, 50, 64, 100, 128, 200, 250, 256, 500, 512, 1_000, 1_024];
-    let mut entries = traffic::lives(1, round.into_iter().flat_map(|events| events - 1..=events + 1));
-    entries.extend([steady(0, 2, Ask::Happen, 2, 6), restart(n(0), 4)]);
-    entries.push(crash(n(0), When::BeforeSync(2), Keep::FirstThenTorn(0)));
-    nodes(2, entries.into_iter().chain([crash(n(0), When::Unsynced(1), Keep::Everything)]).collect())
+/// A node has as many receipts in a row as the contract allows. Every message arrives twice, so the node is soon ahead
+/// of their times. The sender has only sendings. Then both restart.
+fn only_messages() -> Schedule {
+    let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 2_500) }.into();
+    let ends = (0..2).flat_map(|node| [restart(n(node), 2_500), traffic::burst(node, 1, 2_505)]);
+    let entries = [steady(0, 4, Ask::Tell(n(1)), 350, 4), twice].into_iter().chain(ends).collect();
+    Schedule { setup: Run::of(2, 2_510, 2_520), entries }
 }
 
-/// A node that has restarted must send as many messages as the contract allows, all at once. Most go to itself.
+/// Three times, all other nodes get ahead of the first node, each further than the one before: by restarts, events and
+/// wall clocks. Their messages arrive at one instant, or close together. Then the first node restarts.
+fn overtaken(count: usize, gap_ms: u64, random: &mut Random) -> Schedule {
+    let (mut entries, mut at_ms, mut ahead_ms) = (Vec::new(), 10, 0);
+    let mut idle = [(0, 0), (0, 0), random.pick(&[(100_000, 0), (0, 100_000)])];
+    idle.shuffle(random);
+    for (before_ms, after_ms) in idle {
+        let mut others: Vec<usize> = (1..count).collect();
+        others.rotate_left(random.random_range(0..count - 1));
+        entries.extend(others.iter().map(|&node| steady(0, at_ms, Ask::Tell(n(node)), 1, 0)));
+        at_ms += 1_020 + before_ms;
+        for (rank, &node) in (0..).zip(&others) {
+            ahead_ms += FORWARD_MS / 12;
+            let jump = |at_ms, by_ms| Fault::Jump { node: n(node), at_ms, by_ms }.into();
+            entries.extend([jump(at_ms, ahead_ms), jump(at_ms + 90, -ahead_ms)]);
+            entries.extend(restarts(node, at_ms, rank + 1).chain([steady(node, at_ms + 2, Ask::Happen, rank + 1, 4)]));
+            entries.push(steady(node, at_ms + 20 + rank * gap_ms, Ask::Tell(n(0)), 1, 0));
+        }
+        // What a node does just before and just after a restart decides which of its writes matter.
+        let asks = [Ask::Happen, Ask::Tell(n(0)), Ask::Tell(n(1)), Ask::AboutNews(at_ms)];
+        let last = steady(0, at_ms + 21 + random.pick(&[0, 1_070]), random.pick(&asks), 1, 0);
+        entries.extend(random.random_bool(0.4).then_some(last));
+        at_ms += 1_100 + after_ms;
+        entries.extend(restarts(0, at_ms, random.pick(&[1, 1, 2])));
+        entries.push(steady(random.pick(&[0, others[0]]), at_ms + 10, Ask::Tell(n(0)), 1, 0));
+        at_ms += 1_030;
+    }
+    entries.extend((gap_ms > 1).then(|| Fault::Duplicating { percent: 100, span: Span::new(0, at_ms) }.into()));
+    Schedule { setup: Run { latency_us: (1_000, 1_000), ..Run::of(count, at_ms, at_ms + 20) }, entries }
+}
+
+/// The only node has a few short lives. The last one ends with messages to itself.
+fn alone() -> Schedule {
+    let last = [steady(0, 50, Ask::Tell(n(0)), 3, 0), restart(n(0), 1_100), traffic::burst(0, 1, 1_110)];
+    nodes(1, traffic::lives(0, [1, 2, 12]).into_iter().chain(last).collect())
+}
+
+/// A node that has restarted must send as many messages as the contract allows, all at once. Most go to itself. Then
+/// all nodes restart.
 fn flood_to_all() -> Schedule {
     let flood = (0..5).map(|to| steady(0, 10, Ask::Tell(n(to)), if to == 0 { 270 } else { 20 }, 0));
-    let lives = [1, 1_100].into_iter().flat_map(|at_ms| [traffic::burst(0, 1, at_ms), restart(n(0), at_ms + 1)]);
-    nodes(5, flood.chain(lives).chain([traffic::burst(0, 1, 1_110)]).collect())
+    let ends = (0..5).flat_map(|node| [restart(n(node), 1_101), traffic::burst(node, 1, 1_110)]);
+    nodes(5, flood.chain(ends).chain([traffic::burst(0, 1, 1), restart(n(0), 2)]).collect())
 }
 
 /// A node has as many events as the contract allows, with [`interruptions`]. Near the end, a crash tears its long log.
@@ -396,7 +436,7 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     if matches!(draw.index, 18 | 28) {
         // One node gets many lists at once, and then gets them again.
         let asks = [(); 20].map(|()| Ask::Question(Request::Sort(partly_sorted(4, 3, &mut draw.random))));
-        steps.extend(asks.into_iter().cycle().take(40).map(|ask| Entry::Ask { node: n(0), ask, at_ms: 100 }));
+        steps.extend(asks.into_iter().cycle().take(44).map(|ask| Entry::Ask { node: n(0), ask, at_ms: 100 }));
         steps.extend(wrong_clocks(draw, count));
     }
     nodes(count, steps)

@@ -1,13 +1,14 @@
-//! Schedules in which a restart meets what earlier transfers have left: messages in flight, or a backlog.
+//! Schedules in which a restart or the end of an outage meets what earlier transfers have left: messages in flight,
+//! or a backlog.
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use rand::seq::SliceRandom;
+use rand::{RngExt, seq::SliceRandom};
 use sim::disk::Keep;
-use sim::{Fault, Pick, When};
+use sim::{Fault, Pick, Span, When};
 
-use super::contract::{coordinator, frozen};
-use super::schedules::{MOST_BRANCHES, Schedule, crash, first, one_way, schedule, transfer};
+use super::contract::{MESSAGE_LIFE_MS, coordinator, frozen};
+use super::schedules::{LAST_HEAL_MS, MOST_BRANCHES, Schedule, crash, first, one_way, schedule, transfer};
 
 /// The coordinator restarts between two transfers, and a branch may restart too. All messages about the first transfer
 /// arrive again while the second waits for a vote, or for acknowledgements. The first may have been refused.
@@ -58,4 +59,47 @@ pub fn wide_backlog(draw: &mut Draw) -> Schedule {
         [one_way(coordinator(), all[all.len() - 1], 6, 400), crash(coordinator(), When::At(26), 10, Keep::Nothing)];
     all.shuffle(&mut draw.random);
     schedule(all.len(), 400, (0..30).map(|nth| transfer(0, 101 + nth, 5, &all)).chain(faults).collect())
+}
+
+/// Links work only for a moment at each transfer, and each branch gets a different part of its messages through. So
+/// new transfers finish while old ones stay open, across many restarts. Messages may also arrive again much later.
+pub fn short_contacts(Draw { index, random }: &mut Draw) -> Schedule {
+    let (all, count, mut at_ms, mut entries) = (first(3), [5, 8, 14][*index as usize % 3], 50, Vec::new());
+    for nth in 1..=count {
+        let next_ms = at_ms + if nth == count { 2_600 } else { random.pick(&[90, 90, 270, 830]) };
+        let account = if random.random_bool(0.1) { frozen(all[0])[1] } else { 100 + nth };
+        entries.push(transfer(random.random_range(0..2), account, at_ms, &all[..random.random_range(2..=3)]));
+        for &branch in &all {
+            let (hears_ms, speaks_ms) = random.pick(&[(1, 11), (1, 45), (35, 11), (35, 45), (35, 45)]);
+            entries.push(one_way(coordinator(), branch, at_ms + hears_ms, next_ms));
+            entries.push(one_way(branch, coordinator(), at_ms + speaks_ms, next_ms));
+        }
+        for (node, share) in [(coordinator(), 0.7), (random.pick(&all), 0.3)] {
+            let when = When::At(random.pick(&[at_ms + 50, next_ms - 30]));
+            entries.extend(random.random_bool(share).then(|| crash(node, when, 10, Keep::Nothing)));
+        }
+        at_ms = next_ms;
+    }
+    let (branch, copies) = (random.pick(&all), random.pick(&[0, 40]));
+    for (from, to) in [(coordinator(), branch), (branch, coordinator())] {
+        let late = |nth| Fault::Duplicate { from, to, nth, after_ms: random.random_range(0..MESSAGE_LIFE_MS - 20) };
+        entries.extend((1..=copies).map(late).map(Into::into));
+    }
+    schedule(all.len(), at_ms, entries)
+}
+
+/// Branches lose contact one after another, each in its own transfer, until the longest outage ends. So if the pauses
+/// between retries grow too long, one such pause begins just before the end. The votes may still arrive.
+pub fn one_after_another(votes_arrive: bool) -> Schedule {
+    let all = first(11);
+    let lose_contact = |(nth, &branch): (u32, &NodeId)| {
+        let at_ms = 5 + 600 * u64::from(nth);
+        let span = Span::new(at_ms + 1, LAST_HEAL_MS);
+        let fault = match votes_arrive {
+            true => Fault::OneWay { from: vec![coordinator()], to: vec![branch], span },
+            false => Fault::Partition { side: vec![branch], span },
+        };
+        [transfer(0, 101 + nth, at_ms, &[all[0], branch]), fault.into()]
+    };
+    schedule(all.len(), LAST_HEAL_MS, (0..).zip(&all[1..]).flat_map(lose_contact).collect())
 }

@@ -3,15 +3,17 @@
 use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
-use harness::exercise::{Judge, Promise};
+use harness::exercise::{Draw, Judge, Promise};
 use harness::processes::evidence::{AT_THE_DEAD, DUPLICATED, RESTARTED, SYNCED, WRITE_LOST};
 use harness::processes::{self, Clients, Fact, Noted};
 use harness::{Either, NodeId};
 use render::explain::{plural, thousands};
 
 use super::contract::*;
+use super::leftovers::short_contacts;
 use super::rules::{Books, Property, is_legible};
 use super::schedules::*;
+use super::values::with_extremes;
 
 const COMMITTED: &str = "a transfer is committed";
 const ABORTED: &str = "a transfer is aborted";
@@ -27,6 +29,11 @@ type History = processes::History<Banking>;
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Banking>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
+    // `duplicates` keeps small amounts, so that a commit that is applied twice does not cause an overflow.
+    let torn_records = |draw: &mut _| with_extremes(torn_records, draw);
+    let unheard_commits = |draw: &mut _| with_extremes(unheard_commits, draw);
+    let many = |draw: &mut _| with_extremes(many, draw);
+    let mixed = |draw: &mut Draw| if draw.index < 27 { anything(draw) } else { with_extremes(short_contacts, draw) };
     vec![
         promise("a_transfer_that_nobody_refuses_is_committed", 12, calm, all_commit, &[COMMITTED]),
         promise("one_refusal_aborts_it_everywhere", 11, calm, unanimity, &[ABORTED, COMMITTED]),
@@ -37,12 +44,12 @@ pub fn all() -> Vec<Promise<Clients<Banking>>> {
         promise("in_doubt_nobody_guesses", 16, long_absences, waits_and_settles, &[ALL_IN_DOUBT]),
         promise("doubt_ends_once_everyone_is_back", 12, long_doubts, termination, &[COMMITTED, RESTARTED]),
         promise("a_commit_is_applied_exactly_once", 48, duplicates, safety, &[COMMITTED, DUPLICATED]),
-        promise("a_torn_record_costs_no_other", 42, torn_records, safety, &[AFTER_CRASH, WRITE_LOST]),
+        promise("a_torn_record_costs_no_other", 42, torn_records, everything, &[AFTER_CRASH, WRITE_LOST]),
         promise("the_log_is_kept_until_all_have_acknowledged", 16, unheard_commits, safety, &[COMMITTED, RESTARTED]),
-        promise("the_log_is_cut_when_all_have_acknowledged", 37, many, logs_are_cut, &[MANY, SYNCED]),
+        promise("the_log_is_cut_when_all_have_acknowledged", 39, many, logs_are_cut, &[MANY, SYNCED]),
         promise("a_transfer_after_a_restart_is_a_new_one", 12, new_lives, later_ones_commit, &[AFTER_CRASH]),
-        promise("clients_are_told_the_truth_and_once", 20, new_lives, safety, &[COMMITTED]),
-        promise("everywhere_or_nowhere_whatever_fails", 35, anything, everything, &[COMMITTED, RESTARTED]),
+        promise("clients_are_told_the_truth_and_once", 20, new_lives, everything, &[COMMITTED]),
+        promise("everywhere_or_nowhere_whatever_fails", 39, mixed, everything, &[COMMITTED, RESTARTED]),
     ]
 }
 
@@ -142,12 +149,13 @@ fn view_at(seen: &History, branch: NodeId, at_ms: u64) -> Option<&BranchView> {
     before.filter_map(|noted| if let Fact::Shows(view) = &noted.fact { view.as_ref() } else { None }).next()
 }
 
-/// The coordinator is down until the last fault is over, every branch is in doubt, and no message is in flight. So no
-/// node that is up knows the outcome.
+/// The coordinator is down until the last fault is over, every branch is in doubt about every transfer, and no message
+/// is in flight. So no node that is up knows an outcome.
 fn nobody_guesses(seen: &History, counts: &mut Evidence) -> Verdict {
     let crash = seen.facts.iter().find(|noted| noted.node == coordinator() && matches!(noted.fact, Fact::Crashed));
     let Some(crash_ms) = crash.map(Noted::at_ms) else { return Ok(()) };
-    let is_in_doubt = |branch, at_ms| view_at(seen, branch, at_ms).is_some_and(|view| view.in_doubt > 0);
+    let open = seen.requests().count().max(1);
+    let is_in_doubt = |branch, at_ms| view_at(seen, branch, at_ms).is_some_and(|view| view.in_doubt >= open);
     let all_in_doubt = |at_ms: &u64| seen.nodes().skip(1).all(|branch| is_in_doubt(branch, *at_ms));
     // A branch may take its time to vote.
     let Some(quiet_ms) = [crash_ms + UNDER_WAY_MS, crash_ms + ANSWER_MS].into_iter().find(all_in_doubt) else {
@@ -155,13 +163,13 @@ fn nobody_guesses(seen: &History, counts: &mut Evidence) -> Verdict {
     };
     counts.count(ALL_IN_DOUBT);
     let mut away = seen.facts.iter().filter(|noted| (quiet_ms + 1..seen.run.heal_ms).contains(&noted.at_ms()));
-    let guess = away.find(|noted| matches!(&noted.fact, Fact::Shows(Some(view)) if view.in_doubt == 0));
+    let guess = away.find(|noted| matches!(&noted.fact, Fact::Shows(Some(view)) if view.in_doubt < open));
     let Some(guess) = guess else { return Ok(()) };
     let (branch, at_ms, since_ms) = (guess.node, thousands(guess.at_ms()), thousands(crash_ms));
     Err(Breach::new(
         format!("{branch} stopped being in doubt while the coordinator was down and every branch was in doubt"),
         "it stays in doubt until it hears from a node that knows the outcome, and no node that is up knows it",
-        format!("no longer in doubt at {at_ms} ms; the coordinator had been down since {since_ms} ms"),
+        format!("a doubt ended at {at_ms} ms; the coordinator had been down since {since_ms} ms"),
     )
     .at(guess.event))
 }

@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{ANSWER_MS, Ask, Banking, MESSAGE_LIFE_MS, SETTLE_MS, Transfer, coordinator, frozen};
-use super::leftovers::{backlog, echoes, piled_doubts, wide_backlog};
+use super::leftovers::{backlog, echoes, one_after_another, piled_doubts, short_contacts, wide_backlog};
 use super::values::{odd_values, with_zero};
 
 /// A run of a bank, with its transfers and faults.
@@ -21,7 +21,7 @@ type Entries = Vec<Entry<Ask>>;
 const HEAL_MS: u64 = 3_000;
 
 /// When faults end at the latest, in milliseconds.
-const LAST_HEAL_MS: u64 = 61_000;
+pub const LAST_HEAL_MS: u64 = 61_000;
 
 /// How many branches there are at most.
 pub const MOST_BRANCHES: usize = 20;
@@ -341,7 +341,8 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
     schedule(branches, HEAL_MS, transfers.chain([crash]).chain(again).collect())
 }
 
-/// The coordinator crashes after it has asked for votes, and stays down for a long time. A branch may restart, too.
+/// The coordinator crashes after it has asked for votes, and stays down for a long time. A branch may restart, too:
+/// soon after its vote, and later. Some runs have three equal transfers.
 pub fn long_absences(draw: &mut Draw) -> Schedule {
     let (branches, away_ms) = (draw.random.random_range(2..=3), [60_000, 3_000, 3_000, 3_000][draw.index as usize % 4]);
     let when = match draw.index.checked_sub(12) {
@@ -351,30 +352,15 @@ pub fn long_absences(draw: &mut Draw) -> Schedule {
     };
     let mut entries = vec![transfer(0, 101, 100, &first(branches)), crash(coordinator(), when, away_ms, Keep::Nothing)];
     let branch = one_of(draw, branches);
-    let restart = crash(branch, When::At(1_500), 10, Keep::Nothing);
-    entries.extend(draw.random.random_bool(0.5).then_some(restart));
+    let restarts = if draw.index % 3 == 2 { 2 } else { draw.random.random_range(0..2) };
+    entries.extend([1_500, 200][..restarts].iter().map(|at_ms| crash(branch, When::At(*at_ms), 10, Keep::Nothing)));
+    entries.extend((0..2).filter(|_| matches!(draw.index, 5..8)).map(|_| transfer(1, 101, 100, &first(branches))));
     with_zero(schedule(branches, away_ms, entries), (draw.index % 3 == 2).then_some(branch))
 }
 
 /// Random faults, and in the last schedule long doubts about aborted transfers.
 pub fn long_doubts(draw: &mut Draw) -> Schedule {
     if draw.index < 11 { anything(draw) } else { one_after_another(false) }
-}
-
-/// Branches lose contact one after another, each in its own transfer, until the longest outage ends. So if the pauses
-/// between retries grow too long, one such pause begins just before the end. The votes may still arrive.
-fn one_after_another(votes_arrive: bool) -> Schedule {
-    let all = first(11);
-    let lose_contact = |(nth, &branch): (u32, &NodeId)| {
-        let at_ms = 5 + 600 * u64::from(nth);
-        let span = Span::new(at_ms + 1, LAST_HEAL_MS);
-        let fault = match votes_arrive {
-            true => Fault::OneWay { from: vec![coordinator()], to: vec![branch], span },
-            false => Fault::Partition { side: vec![branch], span },
-        };
-        [transfer(0, 101 + nth, at_ms, &[all[0], branch]), fault.into()]
-    };
-    schedule(all.len(), LAST_HEAL_MS, (0..).zip(&all[1..]).flat_map(lose_contact).collect())
 }
 
 /// A crash tears a record. When all is quiet again there is another transfer. Then the same node crashes again, and has
@@ -490,6 +476,7 @@ pub fn many(draw: &mut Draw) -> Schedule {
         30 => one_after_another(true),
         24..29 | 33 => many_lives(draw),
         36 => backlog(),
+        37.. => short_contacts(draw),
         31.. => [new_lives, old_copies, replayed, missing_votes][draw.index as usize % 4](draw),
         _ => anything(draw),
     }

@@ -1,7 +1,10 @@
 //! Schedules with accounts and amounts that tempt a node to take a shortcut.
 
+use std::collections::BTreeMap;
+
 use harness::{NodeId, exercise::Draw, processes::Entry};
-use rand::seq::SliceRandom;
+use rand::{RngExt, seq::SliceRandom};
+use sim::Pick;
 
 use super::contract::{Ask, Transfer, coordinator, frozen};
 use super::schedules::{Schedule, first, schedule};
@@ -26,6 +29,21 @@ pub fn with_zero(mut schedule: Schedule, branch: Option<NodeId>) -> Schedule {
     for entry in &mut schedule.entries {
         let Entry::Ask { ask: Ask(transfer), .. } = entry else { continue };
         transfer.postings.iter_mut().filter(|it| Some(it.branch) == branch).for_each(|it| it.cents = 0);
+    }
+    schedule
+}
+
+/// Half of the schedules of a generator get extreme amounts, so that they meet its faults. Only accounts
+/// with a single posting get a new amount, so every balance still fits.
+pub fn with_extremes(generator: fn(&mut Draw) -> Schedule, draw: &mut Draw) -> Schedule {
+    let (mut schedule, mut accounts) = (generator(draw), BTreeMap::<_, Vec<_>>::new());
+    let is_extreme = draw.random.random_bool(0.5);
+    for entry in schedule.entries.iter_mut().filter(|_| is_extreme) {
+        let Entry::Ask { ask: Ask(transfer), .. } = entry else { continue };
+        transfer.postings.iter_mut().for_each(|it| accounts.entry((it.branch, it.account)).or_default().push(it));
+    }
+    for posting in accounts.into_values().filter(|all| all.len() == 1).flatten() {
+        posting.cents = draw.random.pick(&[-1, i64::MIN, i64::MIN + 1, i64::MAX - 1, i64::MAX]);
     }
     schedule
 }

@@ -114,7 +114,12 @@ impl Trip {
         let doubles = |fault: &&Fault| matches!(fault, Fault::Duplicate { .. } | Fault::Duplicating { .. });
         let (least, most) = match network.iter().filter(doubles).collect::<Vec<_>>()[..] {
             [] => (1, 1),
-            [Fault::Duplicating { percent: 100, span }] if span.from_ms == 0 && self.due_ms < span.until_ms => (2, 2),
+            [Fault::Duplicating { percent: 100, span }]
+            | [Fault::Duplicating { percent: 100, span }, Fault::Duplicate { .. }]
+                if span.from_ms == 0 && self.due_ms < span.until_ms =>
+            {
+                (2, 2)
+            }
             _ => (1, 2),
         };
         let may_be_lost = self.due_ms > seen.run.end_ms

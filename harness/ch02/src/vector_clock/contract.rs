@@ -91,8 +91,8 @@ pub enum Answer {
 ///
 /// **Limits.** A cluster has at most 259 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
 /// be down, for nearly all of it. Nodes are told to send at most 400 messages in all, and each arrives at most twice.
-/// A node has at most 1,600 events and 50 crashes. The numbers of requests are any `u32`, and all different. Wall
-/// clocks may be wrong by up to 20 years, and may jump.
+/// A node has at most 1,600 events, 400 questions and 50 crashes. The numbers of requests are any `u32`, and all
+/// different. Wall clocks may be wrong by up to 20 years, and may jump.
 pub trait VectorClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 

@@ -3,7 +3,7 @@
 //! - [`contract`]: what you implement ([`VectorClock`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
 //! - `schedules`: which schedules test each promise.
-//! - `vectors`: the made-up vectors that nodes compare and merge.
+//! - `vectors`: the made-up vectors that nodes compare and merge, and the schedules of those two promises.
 //! - `promises`: what is checked, also in all runs of the small clusters of `crate::small`.
 
 pub mod contract;

@@ -8,7 +8,7 @@ use harness::exercise::{Judge, Promise};
 use harness::processes::{self, Clients, Fact, evidence};
 
 use super::contract::{Answer, Event, Order, Request, Vector, Vectors};
-use super::schedules;
+use super::{schedules, vectors};
 use crate::traffic::{self, Caused, Traffic, all_are_stamped, answered};
 
 type History = processes::History<Vectors>;
@@ -49,8 +49,8 @@ pub fn all() -> Vec<Promise<Clients<Vectors>>> {
             &[APART, evidence::LOST, evidence::OVERTAKEN, evidence::DUPLICATED],
         ),
         promise("a_vector_names_only_those_it_knows", schedules::newcomers, names_in_a_run, &[NEWCOMER]),
-        promise("comparing_is_right_for_all_vectors", schedules::comparisons, compares, &EACH),
-        promise("merging_gives_the_least_upper_bound", schedules::merges, merges, &[MERGED]),
+        promise("comparing_is_right_for_all_vectors", vectors::comparisons, compares, &EACH),
+        promise("merging_gives_the_least_upper_bound", vectors::merges, merges, &[MERGED]),
         promise(
             "a_crash_forgets_nothing",
             schedules::crashes,
@@ -189,9 +189,10 @@ fn nothing_is_learned(seen: &History) -> Verdict {
     let stranger =
         |given: &Given| Some(*given.stamp.0.iter().find(|(node, count)| **node != given.node && **count > 0)?.0);
     let Some((given, stranger)) = given.iter().find_map(|given| Some((given, stranger(given)?))) else { return Ok(()) };
+    let node = given.node;
     Err(Breach::new(
-        format!("n1 has heard of nobody and was only asked about vectors, but its own vector now names {stranger}"),
-        "a vector that names only n1: a question is not an event, and a node learns nothing from it",
+        format!("{node} has heard of nobody and was only asked about vectors, but its own vector now names {stranger}"),
+        format!("a vector that names only {node}: a question is not an event, and a node learns nothing from it"),
         given.stamp.to_string(),
     )
     .at(given.at))

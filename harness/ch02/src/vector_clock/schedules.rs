@@ -9,8 +9,8 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
-use super::contract::{Request, Vector, Vectors};
-use super::vectors::{distant_pairs, long_pair, odd_pairs, pair};
+use super::contract::{Request, Vectors};
+use super::vectors::pair;
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, burst, crash, restart, run, wrong_clocks};
 
 type Schedule = processes::Schedule<Vectors>;
@@ -26,6 +26,9 @@ const HOP_MS: u64 = 1_020;
 
 /// When the messages of a [`crowd`] have arrived, and also the messages that pass on their news.
 const PASSED_MS: u64 = BUSY_MS + 2 * HOP_MS;
+
+/// A time near the end of the longest run, in milliseconds.
+const LATE_MS: u64 = 112_000;
 
 fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(nodes, None), entries }
@@ -96,13 +99,15 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
         10 => jumping_senders(),
         12 => similar_numbers(&mut draw.random),
         13 => overtaken(Ask::Happen, 1_590, 0),
+        11 => ring(2, 200),
         14 => flood(1, 70),
         15 | 19 => unhurried(draw),
-        16 => overtaken(Ask::Tell(NodeId::new(1)), 300, 0),
+        16 => overtaken(Ask::Tell(NodeId::new(1)), 398, 0),
         17 => crashing_sender(&mut draw.random),
         18 => outlived(50),
         // A sender that waits for a pause between requests is late.
         24 => overtaken(Ask::Tell(NodeId::new(1)), 300, 4),
+        21 => far_copies(),
         28 => restarting_crowd(draw),
         MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
         index if index % 3 == 2 => random_crashes(draw),
@@ -116,6 +121,43 @@ fn overtaken(ask: Ask<Request>, times: u64, every_ms: u64) -> Schedule {
     let (from, to) = (NodeId::new(0), NodeId::new(1));
     let slow = Fault::SlowLink { from, to, by_ms: 1_500, span: Span::new(0, 5) };
     until(1_500, 2, vec![slow.into(), tell(from, to, 1), repeated(ask, times, every_ms), tell(from, to, 20)])
+}
+
+/// News travels around a ring of `count` nodes. Each message is sent just after the one before it can have arrived.
+fn ring(count: usize, hops: usize) -> Schedule {
+    let hop = |nth: usize| tell(NodeId::new(nth % count), NodeId::new((nth + 1) % count), 1 + 11 * nth as u64);
+    until(11 * hops as u64, count, (0..hops).map(hop).collect())
+}
+
+/// The most messages that a run may have all arrive twice. The two copies of the first are nearly a whole run apart.
+fn far_copies() -> Schedule {
+    let late = Fault::Duplicate { from: NodeId::new(0), to: NodeId::new(1), nth: 1, after_ms: LATE_MS };
+    let twice = Fault::Duplicating { percent: 100, span: Span::new(0, LATE_MS + 2 * HOP_MS) };
+    until(LATE_MS + HOP_MS, 2, vec![twice.into(), late.into(), repeated(Ask::Tell(NodeId::new(1)), 400, 0)])
+}
+
+/// The first node hears news, and all its many messages to the second node are lost. Only a last message arrives.
+fn unheard() -> Schedule {
+    let [from, to, source] = [0, 1, 2].map(NodeId::new);
+    let cut = Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(0, HOP_MS) };
+    let lost = Fault::Lossy { percent: 100, span: Span::new(HOP_MS - 5, 2 * HOP_MS + 200) };
+    let told = [tell(source, from, 1), repeated(Ask::Tell(to), 300, 4), tell(from, to, 3 * HOP_MS)];
+    until(3 * HOP_MS, 3, told.into_iter().chain([cut.into(), lost.into()]).collect())
+}
+
+/// The first node and the last but one each hear from half of the nodes between them, which then go down for good.
+/// Much later, the two exchange their vectors, and the last node joins.
+fn two_crowds(count: usize) -> Schedule {
+    let [one, other, late] = [0, count - 2, count - 1].map(NodeId::new);
+    let members = (1..count - 2).map(NodeId::new).flat_map(|node| {
+        let gone = Fault::Crash { node, when: When::At(HOP_MS + 10), back_after_ms: None, keep: Keep::Nothing };
+        [tell(node, [one, other][node.index() % 2], 1), gone.into()]
+    });
+    let links = [(late, other), (other, one), (one, other), (other, late)].into_iter().zip(0..);
+    let news = links.map(|((from, to), nth)| tell(from, to, LATE_MS + 10 + nth * HOP_MS));
+    let mut schedule = until(LATE_MS + 10 + 3 * HOP_MS, count, members.chain(news).collect());
+    schedule.setup.extra = Some((count - 1..count, LATE_MS));
+    schedule
 }
 
 /// Wall clocks jump back or forward while a message may wait at its sender. Some nodes then send another message.
@@ -169,7 +211,10 @@ fn crashing_sender(random: &mut Random) -> Schedule {
 /// The [`troubled`] schedules, and some with the longest vector or with many messages on one link.
 pub fn troubled_or_crowd(draw: &mut Draw) -> Schedule {
     match draw.index {
+        13 => ring(2, 200),
         16 => restarting_crowd(draw),
+        17 => ring(70, 72),
+        19 => two_crowds(140),
         18 => overtaken(Ask::Tell(NodeId::new(1)), 130, 0),
         24 => mixed(draw, Crashes::Never),
         _ => troubled(draw),
@@ -188,8 +233,10 @@ fn restarting_crowd(draw: &mut Draw) -> Schedule {
 pub fn troubled(draw: &mut Draw) -> Schedule {
     match draw.index {
         9 => return far_names(nodes(MOST_NODES, traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40))),
+        10 => return unheard(),
         12 => return similar_numbers(&mut draw.random),
         14 | 15 => return unhurried(draw),
+        19 => return two_crowds(40),
         24 => return flood(2, 70),
         28 => return jumping_senders(),
         MIXED.. if draw.index.is_multiple_of(4) => return mixed(draw, Crashes::Never),
@@ -278,11 +325,15 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// A node has only local events, and crashes just before some of its first syncs. A node that reserves counts in blocks
-/// syncs when it renews a block. So it crashes at the end of a block, whatever the size of the block is.
+/// Nodes crash just before some of their first syncs. A node that reserves counts in blocks syncs when it renews a
+/// block, so it crashes at the end of a block of any size. The first node has only local events. The next two send
+/// messages to themselves, and are one event apart: a block ends at a send event of one and at a receipt of the other.
 fn renewals() -> Schedule {
-    let crashes = [2, 4, 7, 11].map(|nth| crash(NodeId::new(0), When::BeforeSync(nth), Keep::Nothing));
-    nodes(2, crashes.into_iter().chain([repeated(Ask::Happen, 1_040, 2)]).collect())
+    let crashes = |node| [2, 4, 7, 11].map(|nth| crash(node, When::BeforeSync(nth), Keep::Nothing));
+    let sends = |node| (10..180).chain(200..230).map(move |nth| tell(node, node, 2 * nth));
+    let mut entries = vec![repeated(Ask::Happen, 1_040, 2), burst(2, 1, 1), burst(1, 640, 380), burst(2, 640, 380)];
+    entries.extend(first(3).into_iter().flat_map(crashes).chain(first(3).into_iter().skip(1).flat_map(sends)));
+    nodes(3, entries)
 }
 
 /// The first node has nearly all events that a node may have. Its count reaches the second node in one leap, and the
@@ -372,12 +423,8 @@ fn relays(among: &[NodeId], hop_ms: u64, random: &mut Random) -> Schedule {
 pub fn newcomers(draw: &mut Draw) -> Schedule {
     match draw.index {
         // A compaction must not add the nodes that lie between the known ones.
-        17 => {
-            return nodes(
-                4,
-                [tell(NodeId::new(2), NodeId::new(0), 1)].into_iter().chain(traffic::lives(1, [1_030])).collect(),
-            );
-        }
+        17 => return nodes(4, [vec![tell(NodeId::new(2), NodeId::new(0), 1)], traffic::lives(1, [1_030])].concat()),
+        16 => return two_crowds(40),
         18 => return many_lives(11, &mut draw.random),
         19 => return far_names(relays(&FAR_NAMES.map(NodeId::new), 11, &mut draw.random)),
         MIXED => return unhurried(draw),
@@ -388,64 +435,5 @@ pub fn newcomers(draw: &mut Draw) -> Schedule {
     let mut schedule = nodes(count, traffic::steps(draw, count, 24));
     schedule.entries.extend((0..3).map(|_| any_question(count / 2, &mut draw.random)));
     schedule.setup.extra = Some((count / 2..count, BUSY_MS / 2));
-    schedule
-}
-
-/// Comparisons of made-up vectors.
-pub fn comparisons(draw: &mut Draw) -> Schedule {
-    questions(draw, Request::Compare)
-}
-
-/// Merges of made-up vectors.
-pub fn merges(draw: &mut Draw) -> Schedule {
-    questions(draw, Request::Merge)
-}
-
-/// An event follows the questions. Its stamp shows whether the node has learned from them. Sometimes a question repeats
-/// vectors of the one before, in either position, or follows the other kind of question. Sometimes the node has a
-/// past, which must not change its answers, and is also asked about real stamps.
-fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedule {
-    let size = match draw.index {
-        9 => Some(3),
-        14 => Some(70),
-        13 | 18 | 23 => Some(32 << (draw.index / 5 - 2)),
-        19 => Some(300),
-        24 => Some(256),
-        29 => Some(1_100),
-        _ => None,
-    };
-    let next = |_| match size {
-        Some(size) => long_pair(size, &mut draw.random),
-        None => pair(&mut draw.random),
-    };
-    let mut pairs: Vec<(Vector, Vector)> = (0..if draw.index == 28 { 70 } else { 8 }).map(next).collect();
-    for place in 1..pairs.len() {
-        let (one, other) = pairs[place - 1].clone();
-        match draw.random.random_range(0..12) {
-            0 | 1 => pairs[place].0 = one,
-            2 => pairs[place].1 = other,
-            3 => pairs[place] = (other, one),
-            4 => pairs[place] = (one, other),
-            _ => {}
-        }
-    }
-    let (one, other) = pairs[0].clone();
-    let any = draw.random.pick(&[Request::Compare as fn(_, _) -> _, Request::Merge]);
-    let before = (draw.index >= SIMPLE && size.is_none()).then(|| any(other, one));
-    pairs.extend(size.into_iter().flat_map(|size| distant_pairs(size, &mut draw.random)));
-    pairs.extend(size.into_iter().flat_map(|size| odd_pairs(size, &mut draw.random)));
-    let questions =
-        before.into_iter().chain(pairs.into_iter().map(|(one, other)| question(one, other))).map(Ask::Question);
-    let (mut steps, mut real) = (Vec::new(), Vec::new());
-    if draw.index >= SIMPLE && draw.index % 5 < 2 {
-        steps = traffic::steps(draw, 4, 10);
-        steps.push(burst(0, 1, BUSY_MS));
-        steps.extend(draw.random.random_bool(0.5).then(|| restart(NodeId::new(0), BUSY_MS + 10)));
-        real.extend((0..3).map(|_| Ask::AboutNews(draw.random.random())));
-    }
-    steps.extend(traffic::questions(real.into_iter().chain(questions).chain([Ask::Happen]).map(|ask| (0, ask))));
-    let mut schedule = nodes(4, steps);
-    // Each question takes a millisecond.
-    schedule.setup.end_ms += 60;
     schedule
 }

@@ -1,12 +1,79 @@
-//! Made-up vectors for the questions.
+//! Made-up vectors, and the schedules that ask about them.
 
 use std::collections::BTreeMap;
 
+use harness::exercise::Draw;
+use harness::processes::Schedule;
 use harness::{NodeId, Random};
 use rand::RngExt;
 use sim::Pick;
 
-use super::contract::Vector;
+use super::contract::{Request, Vector, Vectors};
+use crate::traffic::{self, Ask, BUSY_MS, SIMPLE, burst, restart, run};
+
+/// Comparisons of made-up vectors.
+pub fn comparisons(draw: &mut Draw) -> Schedule<Vectors> {
+    questions(draw, Request::Compare)
+}
+
+/// Merges of made-up vectors.
+pub fn merges(draw: &mut Draw) -> Schedule<Vectors> {
+    questions(draw, Request::Merge)
+}
+
+/// An event follows the questions. Its stamp shows whether the node has learned from them. Sometimes a question repeats
+/// vectors of the one before, in either position, or follows the other kind of question. Sometimes the node has a
+/// past, which must not change its answers, and is also asked about real stamps.
+fn questions(draw: &mut Draw, question: fn(Vector, Vector) -> Request) -> Schedule<Vectors> {
+    let size = match draw.index {
+        9 => Some(3),
+        12 => Some(16),
+        14 => Some(70),
+        13 | 18 | 23 => Some(32 << (draw.index / 5 - 2)),
+        19 => Some(300),
+        24 => Some(256),
+        29 => Some(1_100),
+        _ => None,
+    };
+    let next = |nth: usize| match size {
+        // Powers of two, where a fixed buffer is likely to end.
+        Some(size) if nth > 2 && size > 256 => long_pair((1 << usize::ilog2(size)) >> (nth / 2 - 1), &mut draw.random),
+        Some(size) => long_pair(size, &mut draw.random),
+        None => pair(&mut draw.random),
+    };
+    let mut pairs: Vec<(Vector, Vector)> = (0..if draw.index == 28 { 399 } else { 8 }).map(next).collect();
+    for place in 1..pairs.len() {
+        let (one, other) = pairs[place - 1].clone();
+        match draw.random.random_range(0..12) {
+            0 | 1 => pairs[place].0 = one,
+            2 => pairs[place].1 = other,
+            3 => pairs[place] = (other, one),
+            4 => pairs[place] = (one, other),
+            5 => pairs[place] = pairs[draw.random.random_range(0..=place / 4)].clone(),
+            _ => {}
+        }
+    }
+    let (one, other) = pairs[0].clone();
+    let any = draw.random.pick(&[Request::Compare as fn(_, _) -> _, Request::Merge]);
+    let before = (draw.index >= SIMPLE && size.is_none()).then(|| any(other, one));
+    pairs.extend(size.into_iter().flat_map(|size| distant_pairs(size, &mut draw.random)));
+    pairs.extend(size.into_iter().flat_map(|size| odd_pairs(size, &mut draw.random)));
+    let questions =
+        before.into_iter().chain(pairs.into_iter().map(|(one, other)| question(one, other))).map(Ask::Question);
+    let node = if draw.index < SIMPLE { 0 } else { draw.index as usize % 4 };
+    let (mut steps, mut real) = (Vec::new(), Vec::new());
+    if draw.index >= SIMPLE && draw.index % 5 < 2 {
+        steps = traffic::steps(draw, 4, 10);
+        steps.push(burst(node, 1, BUSY_MS));
+        steps.extend(draw.random.random_bool(0.5).then(|| restart(NodeId::new(node), BUSY_MS + 10)));
+        real.extend((0..3).map(|_| Ask::AboutNews(draw.random.random())));
+    }
+    steps.extend(traffic::questions(real.into_iter().chain(questions).chain([Ask::Happen]).map(|ask| (node, ask))));
+    let mut setup = run(4, None);
+    // Each question takes a millisecond.
+    setup.end_ms += steps.len() as u64;
+    Schedule::<Vectors> { setup, entries: steps }
+}
 
 /// Two related vectors: the counts are small, and the second vector is often made from the first.
 pub fn pair(random: &mut Random) -> (Vector, Vector) {
@@ -30,13 +97,16 @@ pub fn pair(random: &mut Random) -> (Vector, Vector) {
 
 /// Two vectors with up to this many entries. They differ in only one or two entries, often at an end or at a power
 /// of two.
-pub fn long_pair(size: usize, random: &mut Random) -> (Vector, Vector) {
+fn long_pair(size: usize, random: &mut Random) -> (Vector, Vector) {
     let (from, high) = (random.pick(&[0, 0, (1 << 16) - size]), random.pick(&[0, 0, (1 << 63) - 2, u64::MAX - 5]));
-    let one = Vector((from..from + size).map(|node| (NodeId::new(node), high + random.random_range(0..=3))).collect());
+    let gaps = from == 0 && random.random_bool(0.5);
+    let mut id = |nth| NodeId::new(if gaps { 50 * nth + random.random_range(0..50) } else { from + nth });
+    let ids: Vec<NodeId> = (0..size).map(&mut id).collect();
+    let one = Vector(ids.iter().map(|node| (*node, high + random.random_range(0..=3))).collect());
     let mut both = [one.clone(), one];
     for _ in 0..random.random_range(1..=2) {
         let any = random.random_range(0..size);
-        let node = NodeId::new(from + random.pick(&[0, any, 1 << (size - 1).ilog2(), size - 1, size - 1]));
+        let node = ids[random.pick(&[0, any, 1 << (size - 1).ilog2(), size - 1, size - 1])];
         let entries = &mut both[random.random_range(0..2)].0;
         if random.random_bool(0.5) {
             entries.remove(&node);
@@ -49,7 +119,7 @@ pub fn long_pair(size: usize, random: &mut Random) -> (Vector, Vector) {
 
 /// Pairs of vectors with up to this many entries that differ in many of them. The number of differences is a power of
 /// two, or their sum is 2^64, so a counter that overflows sees no difference. The last pair has no id in common.
-pub fn distant_pairs(size: usize, random: &mut Random) -> [(Vector, Vector); 4] {
+fn distant_pairs(size: usize, random: &mut Random) -> [(Vector, Vector); 4] {
     let many: usize = 1 << size.ilog2();
     let counts: Vec<u64> = (0..size).map(|_| random.random_range(1..=3)).collect();
     let spread = |from: usize| Vector((from..).step_by(2).map(NodeId::new).zip(counts.iter().copied()).collect());
@@ -65,7 +135,7 @@ pub fn distant_pairs(size: usize, random: &mut Random) -> [(Vector, Vector); 4] 
 
 /// Pairs that invite a shortcut: empty vectors, only zeros, a long vector with a short one, and the same counts under
 /// other ids.
-pub fn odd_pairs(size: usize, random: &mut Random) -> Vec<(Vector, Vector)> {
+fn odd_pairs(size: usize, random: &mut Random) -> Vec<(Vector, Vector)> {
     let counts: Vec<u64> = (1..=size as u64).map(|nth| nth + random.pick(&[0, 1 << 32, 1 << 63])).collect();
     let of = |from, counts: &[u64]| Vector((from..).map(NodeId::new).zip(counts.iter().copied()).collect());
     let (long, empty, zeros) = (of(1, &counts), Vector::default(), of(0, &vec![0; size]));
@@ -81,10 +151,13 @@ pub fn odd_pairs(size: usize, random: &mut Random) -> Vec<(Vector, Vector)> {
 /// A short vector. Its counts are small, or near the limit of an integer type.
 fn vector(random: &mut Random) -> Vector {
     let mut entries = BTreeMap::new();
+    // The greatest count decides how wide a packed vector is, so some vectors stay near a small limit.
+    let narrow = random.pick(&[None, None, None, None, None, Some(8), Some(16), Some(32)]);
     let more = if random.random_bool(0.2) { 10..40 } else { 0..0 };
     for node in NODES.into_iter().chain(more) {
         if random.random_bool(0.5) {
             let high = random.pick(&[0, 0, 0, 0, 0, 0, (1 << 32) - 2, (1 << 63) - 2, u64::MAX - 3, u64::MAX - 3]);
+            let high = narrow.map_or(high, |bits| high.min((1 << bits) - 3));
             entries.insert(NodeId::new(node), high + random.random_range(0..=3));
         }
     }

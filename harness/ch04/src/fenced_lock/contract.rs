@@ -30,13 +30,13 @@ use sim::{NodeId, Process};
 /// - **The lock is free again.** Suppose that a client waits, and nobody has held the lock for `2 * lease_ms + 1000`.
 ///   If nothing failed and no clock was wrong in that time, the client has the lock by then. After a
 ///   [`Request::Release`], a client that waits for the lock, or asks for it then, has it within [`HANDOVER_MS`],
-///   whichever client had it before. This holds if the only fault is that messages are up to 80 ms late.
+///   whichever client had it before. This holds in a run whose only fault is that messages are up to 80 ms late.
 ///
 /// **Limits.** There are at most 13 clients, and at most 6 if one of them crashes. A run lasts at most 80 leases, and
 /// at most 7 minutes. It has at most 280 acquisitions, 33 writes of clients and 300 input writes. The service crashes
 /// at most 500 times, the storage 22 times and a client 6 times. A fault delays a message by at most 4 seconds. No
-/// fault and no living holder keeps a client waiting for more than 70 seconds. Values and the tokens of inputs are any
-/// `u64`.
+/// fault and no living holder keeps a client waiting for more than 70 seconds, for the lock or for a write. Values and
+/// the tokens of inputs are any `u64`.
 pub trait LockService: Process<Config = Config, Input = Infallible, Output = Infallible> {}
 // ANCHOR_END: service
 
@@ -124,8 +124,9 @@ pub enum Request {
     /// Get the lock. This is the first request, or it comes after an [`Answer::Lost`], a [`Request::Release`] or a
     /// crash. It never comes while the client waits for the lock, or has not yet said that it has lost it.
     Acquire,
-    /// Write to the storage, as the holder. No value is requested twice. Writes come one at a time: the previous write
-    /// is already answered. This never comes while the client waits for the lock.
+    /// Write to the storage, as the holder. No value is requested twice, but an input [`Write`] may have the same
+    /// value. Writes come one at a time: the previous write is already answered. This never comes while the client
+    /// waits for the lock.
     Write(u64),
     /// Give the lock back. This never comes while the client waits for the lock, and all writes are answered by then.
     /// If the client is no longer the holder, nothing happens.

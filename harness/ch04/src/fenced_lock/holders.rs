@@ -187,7 +187,7 @@ pub fn taken(seen: &History) -> Vec<(&Noted<Locks>, Asked)> {
     let taken = seen.facts.iter().filter_map(|noted| match noted.fact {
         Fact::Shows(View::Storage { value }) if before != value => {
             before = value;
-            Some((noted, *writes.iter().find(|write| Some(write.value) == value)?))
+            Some((noted, *writes.iter().find(|write| Some(write.value) == value && write.at_us <= noted.at_us)?))
         }
         _ => None,
     });

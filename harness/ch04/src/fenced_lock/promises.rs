@@ -57,12 +57,12 @@ pub fn all() -> Vec<Promise<Clients<Locks>>> {
         "a_drifting_clock_lengthens_no_lease": first!(12, drifts, Drifting), [one_holder], [PASSED_ON];
         "a_jumping_clock_lengthens_no_lease": first!(12, jumps, Jumping), [one_holder], [PASSED_ON, CLOCK];
         "a_restart_of_the_service_frees_no_lock": first!(28, restarts, Any), [one_holder], [PASSED_ON, CRASHED];
-        "tokens_only_grow": first!(28, many_acquisitions, Any), [tokens_grow], [PASSED_ON, RESTARTED];
-        "a_living_holder_keeps_the_lock": long_holds, [kept, true_answers], [KEPT];
+        "tokens_only_grow": first!(28, many_acquisitions, Any), [tokens_grow, one_holder], [PASSED_ON, RESTARTED];
+        "a_living_holder_keeps_the_lock": long_holds, [kept, true_answers, one_holder, tokens_grow], [KEPT];
         "a_late_message_takes_the_lock_from_nobody":
             late_messages, [one_holder, kept, tokens_grow, true_answers], [PASSED_ON, DUPLICATED];
         "the_lock_is_free_again_when_its_holder_dies":
-            first!(24, deaths, Right), [free_again, tokens_grow, true_answers], [PASSED_ON, CRASHED];
+            first!(24, deaths, Right), [free_again, tokens_grow, true_answers, one_holder], [PASSED_ON, CRASHED];
         "a_released_lock_is_handed_over":
             calm, [handed_over, one_holder, kept, tokens_grow, true_answers], [PASSED_ON, RELEASED];
         "clients_know_when_the_lock_is_lost":

@@ -9,7 +9,7 @@ use sim::Either::{First, Second};
 use sim::{Either, Protocol, Tone};
 
 use super::contract::{Answer, Config, NOTICE_MS, Request, Token, Verdict, Write};
-use super::holders::late_release_us;
+use super::holders::{late_release_us, true_us};
 
 /// The types of the contract.
 pub struct Locks;
@@ -67,6 +67,9 @@ pub struct Lease {
     /// Whether clients are asked to write in the very millisecond in which their lease ends by their own clock. Only
     /// for runs in which no client crashes and the clients' clocks do not drift.
     pub is_to_the_last: bool,
+    /// Whether the second client asks for the lock only just before the lease of the first client ends. A schedule
+    /// can't know that time in advance. Only for runs in which the first client does not crash.
+    pub is_rival_late: bool,
     /// Whether input writes carry the token of the first client. A schedule can't know that token in advance.
     pub is_token_shared: bool,
     /// A client that gets the lock before this time may lose it to a fault.
@@ -109,6 +112,12 @@ impl Workload for Locks {
         match (request, Stage::of(node, &history.facts)) {
             (Request::Acquire, Stage::Waiting | Stage::Holding(_)) | (_, Stage::Waiting) => Step::Wait,
             _ if open_write(node, &history.facts).is_some() => Step::Wait,
+            (Request::Acquire, _) if history.run.extra.is_rival_late && node == client(2) => {
+                let view = history.view(client(1), history.facts.len());
+                let Some(View::Client { holds_until_ms: Some(until_ms) }) = view else { return Step::Skip };
+                let early_ms = 10 + history.run.extra.lease_ms / 2_000;
+                Step::At((true_us(history, client(1), *until_ms) / 1_000).saturating_sub(early_ms), ask.clone())
+            }
             // After a late release, `Lost` may still come. It must not be taken for an answer to the next request.
             (Request::Acquire, _) => match late_release_us(history, node, history.facts.len()) {
                 Some(at_us) => Step::At(at_us / 1_000 + 2 * NOTICE_MS, ask.clone()),

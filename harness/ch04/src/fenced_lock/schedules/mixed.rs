@@ -43,6 +43,32 @@ pub fn comeback(draw: &mut Draw, clocks: Clocks) -> Schedule {
     with_lease(lease, schedule(2, heal_ms, heal_ms + 2 * LEASE_MS + 1_100, entries))
 }
 
+/// A client gets the lock after some delay and is partitioned, often before its first renewal. The service restarts
+/// this many times. Another client asks in the last moment of the lease, and clocks drift as much as allowed.
+pub fn last_moment(draw: &mut Draw, drift_ppm: u64, restarts: usize) -> Schedule {
+    let most_ms = draw.random.pick(&[2_000, 10_000, 100_000]);
+    let lease_ms = draw.random.random_range(most_ms / 2..=most_ms);
+    // A service may wait for a lease after its first boot.
+    let wants_ms = 3 * lease_ms / 2;
+    let free_ms = wants_ms + draw.random.random_range(100..=600);
+    let delay = match draw.index % 7 {
+        0 => session(1, wants_ms - 20, free_ms, 0),
+        1 => session(3, wants_ms - 20, free_ms, 0),
+        2 => fault(Fault::Pause { node: service(), span: Span::new(wants_ms, free_ms) }),
+        3 => crash(service(), When::At(wants_ms - 20), Some(free_ms - wants_ms)),
+        _ => one_way(service(), client(1), wants_ms, free_ms),
+    };
+    let within_ms = draw.random.pick(&[350, 350, lease_ms / 2]);
+    let cut_ms = free_ms + draw.random.random_range(150..=within_ms);
+    let end_ms = cut_ms + lease_ms * 9 / 8 + 100;
+    let mut entries = vec![delay, acquire(1, wants_ms), cut(1, cut_ms, end_ms), acquire(2, cut_ms + 20)];
+    let crashes_ms = [cut_ms + 2, cut_ms + draw.random.random_range(10..lease_ms / 2)];
+    entries.extend(crashes_ms[..restarts].iter().map(|&at_ms| crash_with(draw, service(), When::At(at_ms), 2)));
+    entries.extend(worst_drifts(drift_ppm as i32).map(fault).into_iter().filter(|_| drift_ppm > 0));
+    let lease = Lease { lease_ms, drift_ppm, is_rival_late: true, ..LEASE };
+    with_latency(1, with_lease(lease, schedule(3, end_ms, end_ms, entries)))
+}
+
 /// Clients acquire, write and release, and faults of all kinds begin around their requests.
 fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
     let lease_ms = if draw.random.random_bool(0.7) { LEASE_MS } else { draw.random.random_range(1_001..=2_000) };

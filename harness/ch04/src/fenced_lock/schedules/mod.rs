@@ -25,8 +25,14 @@ type Schedule = processes::Schedule<Locks>;
 type Entries = Vec<Entry<<Locks as Workload>::Ask>>;
 
 /// The configuration of the nodes, unless a schedule says otherwise.
-pub const LEASE: Lease =
-    Lease { lease_ms: LEASE_MS, drift_ppm: 1_000, is_to_the_last: false, is_token_shared: false, kept_from_ms: 0 };
+pub const LEASE: Lease = Lease {
+    lease_ms: LEASE_MS,
+    drift_ppm: 1_000,
+    is_to_the_last: false,
+    is_rival_late: false,
+    is_token_shared: false,
+    kept_from_ms: 0,
+};
 const LEASE_MS: u64 = 1_000;
 
 /// The longest time for which a fault or a holder keeps a client waiting.
@@ -165,6 +171,7 @@ pub fn slow_answers(draw: &mut Draw) -> Schedule {
     let (from, to) = (service(), client(1));
     match draw.index % 6 {
         2 | 5 => answers_to_the_dead(draw),
+        _ if draw.index >= 18 => mixed::last_moment(draw, 0, 0),
         3 => {
             let cut_ms = draw.random.random_range(400..=LEASE_MS);
             let span = Span::new(cut_ms - draw.random.random_range(100..=300), cut_ms);
@@ -195,11 +202,12 @@ fn answers_to_the_dead(draw: &mut Draw) -> Schedule {
 
 /// Clocks drift as much as allowed.
 pub fn drifts(draw: &mut Draw) -> Schedule {
-    if matches!(draw.index, 3 | 11) {
-        return longest_lease(draw, Vec::new());
-    }
     let (lease, clocks) = wrong_clocks(draw);
-    cut_off(draw, lease, clocks)
+    match draw.index {
+        3 | 11 => longest_lease(draw, Vec::new()),
+        6.. => mixed::last_moment(draw, lease.drift_ppm, 0),
+        _ => cut_off(draw, lease, clocks),
+    }
 }
 
 /// A lease, and the largest allowed drifts for the clocks of its holder and of the service.
@@ -218,10 +226,9 @@ fn worst_drifts(ppm: i32) -> [Fault; 2] {
 fn longest_lease(draw: &mut Draw, more: Entries) -> Schedule {
     let (lease_ms, ppm) =
         if draw.index > 10 { (100_000, 100_000) } else { (400_000, draw.random.random_range(700..1_000)) };
-    let lease = Lease { lease_ms, drift_ppm: ppm as u64, ..LEASE };
-    let end_ms = lease.lease_ms + 2_000;
-    // A waiting client keeps retrying, so the second client begins only when the lease is nearly over.
-    let entries = [acquire(1, 10), acquire(2, lease.lease_ms - 1_500), cut(1, 100, end_ms), more];
+    let lease = Lease { lease_ms, drift_ppm: ppm as u64, is_rival_late: true, ..LEASE };
+    let end_ms = lease_ms * 1_000_000 / (1_000_000 - lease.drift_ppm) + 2_000;
+    let entries = [acquire(1, 10), acquire(2, 200), cut(1, 100, end_ms), more];
     with_lease(lease, schedule(2, end_ms, end_ms, entries.into_iter().chain(worst_drifts(ppm).map(fault))))
 }
 
@@ -235,6 +242,10 @@ pub fn jumps(draw: &mut Draw) -> Schedule {
 pub fn restarts(draw: &mut Draw) -> Schedule {
     if matches!(draw.index, 6 | 26) {
         return longest_lease(draw, crash(service(), When::At(100), Some(1)));
+    }
+    if draw.index > 12 && !draw.index.is_multiple_of(4) {
+        let ppm = draw.random.pick(&[0, 100_000]);
+        return mixed::last_moment(draw, ppm, 1 + draw.index as usize % 2);
     }
     if draw.index.is_multiple_of(4) {
         let (from_ms, back_after_ms) =
@@ -360,6 +371,7 @@ fn wanted_still(draw: &mut Draw) -> Schedule {
 /// The holder is partitioned from the service, or paused, for longer than its lease. It is asked to write all the time.
 pub fn cuts(draw: &mut Draw) -> Schedule {
     match draw.index {
+        12 => return crowd(draw),
         24.. => return late_renewals(draw),
         index if index % 6 == 3 => return lapses(draw),
         _ => {}

@@ -49,6 +49,9 @@ pub fn late_messages(draw: &mut Draw) -> Schedule {
     if draw.index > 8 && matches!(draw.index % 8, 0 | 1 | 4..=6) {
         return from_before_a_restart(draw);
     }
+    if draw.index == 34 {
+        return wrap_around();
+    }
     if draw.index > 16 && draw.index % 8 != 2 || draw.index > 32 {
         return never_given_back(draw);
     }
@@ -71,6 +74,14 @@ pub fn late_messages(draw: &mut Draw) -> Schedule {
         entries.push(slow(client(1), service(), by_ms, Span::new(50, 690)));
     }
     schedule(3, 5_000, 5_000, entries)
+}
+
+/// Duplicates from a client's first acquisition arrive 256 acquisitions later, when small counters have wrapped around.
+fn wrap_around() -> Schedule {
+    let links = [(client(1), service()), (service(), client(1))];
+    let again = |(from, to)| (1..=3).map(move |nth| fault(Fault::Duplicate { from, to, nth, after_ms: 4_000 }));
+    let entries = (0..256).map(|_| session(1, 10, 10, 0)).chain([acquire(1, 10), acquire(2, 3_900)]);
+    with_latency(1, schedule(2, 5_200, 5_200, entries.chain(links.into_iter().flat_map(again))))
 }
 
 /// A client releases the lock, restarts, and asks again as long after its boot as the first time. Duplicates of all
@@ -134,7 +145,9 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
     }
     // All nodes may have been up for a long time.
     let begin_ms = if draw.index % 5 == 4 { 70_000 } else { 0 };
-    let (at_ms, heal_ms) = (begin_ms + draw.random.random_range(60..=2_000), begin_ms + 3_500);
+    // With a longer lease, the extra second of the deadline hides less.
+    let lease_ms = if matches!(draw.index, 12 | 17) { 5 * LEASE_MS } else { LEASE_MS };
+    let (at_ms, mut heal_ms) = (begin_ms + draw.random.random_range(60..=2_000), begin_ms + 3_500);
     let mut entries = vec![acquire(1, begin_ms + 10), acquire(2, begin_ms + 40)];
     entries.push(match draw.index % 4 {
         3 => one_way(service(), client(1), at_ms, heal_ms),
@@ -149,10 +162,11 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
     }
     if draw.index > 3 {
         // Around the time when the lease ends and the lock goes to another client.
-        let at_ms = at_ms + draw.random.random_range(LEASE_MS * 3 / 4..=LEASE_MS * 5 / 4);
+        let at_ms = at_ms + draw.random.random_range(lease_ms * 3 / 4..=lease_ms * 5 / 4);
         entries.push(crash(service(), When::At(at_ms), Some(100)));
+        heal_ms = heal_ms.max(at_ms + 100);
     }
-    schedule(2, heal_ms, heal_ms + 2 * LEASE_MS + 1_100, entries)
+    with_lease(Lease { lease_ms, ..LEASE }, schedule(2, heal_ms, heal_ms + 2 * lease_ms + 1_100, entries))
 }
 
 /// A waiting client gets no answer for as long as the contract allows.
@@ -204,8 +218,9 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         7 => turns(draw),
         _ => return turns(draw),
     };
-    // A handover is just as quick with a long lease.
-    schedule.setup.extra.lease_ms = draw.random.pick(&[LEASE_MS, 10_000, 400_000]);
+    // A handover is just as quick with a long lease, and with a large margin for drift.
+    let (lease_ms, drift_ppm) = draw.random.pick(&[(LEASE_MS, 1_000), (10_000, 100_000), (400_000, 100_000)]);
+    schedule.setup.extra = Lease { lease_ms, drift_ppm, ..LEASE };
     schedule
 }
 

@@ -7,6 +7,7 @@ pub fn lost_writes(draw: &mut Draw) -> Schedule {
     let mut schedule = match draw.index {
         4 | 8 | 10 | 12 | 16 | 18 | 20 => storage_out_of_reach(draw),
         6 | 22 => old_answers(draw),
+        9 | 13 | 17 => answers_of_the_past(draw),
         // As many writes and as many writers as the contract allows.
         14 => schedule(1, 0, 4_000, [session(1, 10, 1_500, 33)]),
         21 => schedule(13, 0, 4_000, (1..=13).map(|nth| session(nth, 100 * nth as u64, 100 * nth as u64, 2))),
@@ -23,7 +24,7 @@ pub fn lost_writes(draw: &mut Draw) -> Schedule {
 }
 
 /// Messages are lost for a while, delayed or duplicated. In every other run a client writes again as soon as it can,
-/// while answers to its earlier writes are still in flight.
+/// while answers to its earlier writes are still in flight. The storage may crash in the middle of a write.
 fn bad_network(draw: &mut Draw) -> Schedule {
     let is_busy = draw.index % 2 == 1;
     let first = session(1, 10, draw.random.random_range(300..=1_500), if is_busy { 20 } else { 3 });
@@ -32,7 +33,9 @@ fn bad_network(draw: &mut Draw) -> Schedule {
     if is_busy {
         faults.push(Fault::Jittery { up_to_ms: draw.random.random_range(100..=300), span: Span::new(0, 1_000) });
     }
-    let entries = sessions.into_iter().chain(faults.into_iter().map(fault));
+    let when = When::BeforeSync(draw.random.random_range(1..=3));
+    let restart = (draw.index % 3 == 2).then(|| crash_with(draw, storage(), when, 20));
+    let entries = sessions.into_iter().chain(faults.into_iter().map(fault)).chain(restart);
     with_lease(Lease { kept_from_ms: u64::MAX, ..LEASE }, schedule(2, 1_000, 6_000, entries))
 }
 
@@ -46,6 +49,19 @@ fn old_answers(draw: &mut Draw) -> Schedule {
     let again = |nth| fault(Fault::Duplicate { from, to, nth, after_ms: draw.random.random_range(2_400..=2_800) });
     entries.extend((1..=3).map(again));
     with_latency(10, schedule(1, heal_ms, heal_ms + WRITE_MS + 100, entries))
+}
+
+/// A client writes, and then crashes or loses the lock. When it has the lock again, its first write does not reach the
+/// storage. Duplicates of the old write and of its answer arrive meanwhile.
+fn answers_of_the_past(draw: &mut Draw) -> Schedule {
+    // A service may wait for a lease after its first boot.
+    let (node, over_ms, heal_ms) = (client(1), if draw.index == 9 { 100 } else { 1_500 }, 5_500);
+    let ending = if draw.index == 17 { cut(1, over_ms, 2_700) } else { crash_with(draw, node, When::At(over_ms), 5) };
+    let turn = |at_ms| [acquire(1, at_ms), ask(1, at_ms, Request::Write(0))].concat();
+    let again = |(from, to)| fault(Fault::Duplicate { from, to, nth: 1, after_ms: 4_000 });
+    let entries = [turn(10), ending, turn(over_ms + 10), one_way(node, storage(), over_ms, heal_ms)];
+    let entries = entries.into_iter().chain([(node, storage()), (storage(), node)].map(again));
+    with_lease(Lease { kept_from_ms: u64::MAX, ..LEASE }, schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries))
 }
 
 /// The holder keeps the lock, but the storage is down or out of reach, for seconds or for a minute. The lengths are
@@ -187,11 +203,12 @@ fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
 
 /// A client and another writer meet the same fence. The other writer has the smallest token, then the greatest. With
 /// `is_token_shared` it has the client's token, and writes first in half of the runs. The client can
-/// still write under its next token.
+/// still write under its next token. The value that the fence refuses may be the value that is stored already.
 fn two_kinds_of_writers(draw: &mut Draw, is_token_shared: bool) -> Schedule {
     let write = |at_ms| ask(1, at_ms, Request::Write(0));
-    let last = direct(4_300, if is_token_shared { 1 } else { 2 }, u64::MAX, 101);
-    let mut entries = vec![acquire(1, 10), direct(4_200, 2, 0, 100), last];
+    let first = direct(4_200, 2, 0, if is_token_shared && draw.index == 19 { 0 } else { 100 });
+    let value = if !is_token_shared && draw.index >= 20 { 1 } else { 101 };
+    let mut entries = vec![acquire(1, 10), first, direct(4_300, if is_token_shared { 1 } else { 2 }, u64::MAX, value)];
     entries.extend((!is_token_shared || draw.index >= 20).then(|| write(20)));
     entries.extend((!is_token_shared || draw.index < 20).then(|| write(4_400)));
     entries.extend(is_token_shared.then(|| [ask(1, 4_500, Request::Release), session(1, 4_500, 4_600, 1)].concat()));

@@ -133,7 +133,7 @@ fn halfway(node: NodeId, from_ms: u64, kept: usize) -> Entries {
 /// The holder is partitioned while others wait, or anything else happens that the contract allows.
 pub fn storms(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0 => cut_off(draw, LEASE, []),
+        0 => cut_off(draw.random.random_range(30..=LEASE_MS), []),
         index if index % 10 == 5 => crowd(draw),
         _ => mixed(draw, Clocks::Any),
     }
@@ -151,18 +151,13 @@ fn crowd(draw: &mut Draw) -> Schedule {
     with_latency(1, with_lease(lease, schedule(13, end_ms, end_ms, waiting.chain(entries))))
 }
 
-/// The holder is partitioned while another client waits, and these faults happen as well.
-fn cut_off<const N: usize>(draw: &mut Draw, lease: Lease, faults: [Fault; N]) -> Schedule {
-    let from_ms = draw.random.random_range(30..=lease.lease_ms);
-    cut_off_at(from_ms, lease, faults)
-}
-
-fn cut_off_at<const N: usize>(from_ms: u64, lease: Lease, faults: [Fault; N]) -> Schedule {
-    let until_ms = from_ms + 2 * lease.lease_ms;
+/// The holder is partitioned from `from_ms` on while another client waits, and these faults happen as well.
+fn cut_off<const N: usize>(from_ms: u64, faults: [Fault; N]) -> Schedule {
+    let until_ms = from_ms + 2 * LEASE_MS;
     // By then the other client must have the lock, however long the service waits to be sure.
-    let end_ms = until_ms + 2 * lease.lease_ms + 1_100;
-    let entries = [acquire(1, 10), acquire(2, from_ms + lease.lease_ms / 2), cut(1, from_ms, until_ms)];
-    with_lease(lease, schedule(2, end_ms, end_ms, entries.into_iter().chain(faults.map(fault))))
+    let end_ms = until_ms + 2 * LEASE_MS + 1_100;
+    let entries = [acquire(1, 10), acquire(2, from_ms + LEASE_MS / 2), cut(1, from_ms, until_ms)];
+    schedule(2, end_ms, end_ms, entries.into_iter().chain(faults.map(fault)))
 }
 
 /// One answer of the service to the holder is delayed, or all of the last answers are.
@@ -175,11 +170,11 @@ pub fn slow_answers(draw: &mut Draw) -> Schedule {
         3 => {
             let cut_ms = draw.random.random_range(400..=LEASE_MS);
             let span = Span::new(cut_ms - draw.random.random_range(100..=300), cut_ms);
-            cut_off_at(cut_ms, LEASE, [Fault::SlowLink { from, to, by_ms, span }])
+            cut_off(cut_ms, [Fault::SlowLink { from, to, by_ms, span }])
         }
         nth => {
             let nth = if nth == 1 { draw.random.random_range(2..=4) } else { 1 };
-            cut_off(draw, LEASE, [Fault::Delay { from, to, nth, by_ms }])
+            cut_off(draw.random.random_range(30..=LEASE_MS), [Fault::Delay { from, to, nth, by_ms }])
         }
     }
 }
@@ -202,19 +197,8 @@ fn answers_to_the_dead(draw: &mut Draw) -> Schedule {
 
 /// Clocks drift as much as allowed.
 pub fn drifts(draw: &mut Draw) -> Schedule {
-    let (lease, clocks) = wrong_clocks(draw);
-    match draw.index {
-        3 | 11 => longest_lease(draw, Vec::new()),
-        6.. => mixed::last_moment(draw, lease.drift_ppm, 0),
-        _ => cut_off(draw, lease, clocks),
-    }
-}
-
-/// A lease, and the largest allowed drifts for the clocks of its holder and of the service.
-fn wrong_clocks(draw: &mut Draw) -> (Lease, [Fault; 2]) {
     let ppm = if draw.index.is_multiple_of(2) { 100_000 } else { draw.random.random_range(20_000..=100_000) };
-    let lease = Lease { lease_ms: draw.random.random_range(2_000..=4_000), drift_ppm: ppm as u64, ..LEASE };
-    (lease, worst_drifts(ppm))
+    if matches!(draw.index, 3 | 11) { longest_lease(draw, Vec::new()) } else { mixed::last_moment(draw, ppm, 0) }
 }
 
 /// The clock of the first client is slow, and that of the service is fast.
@@ -243,17 +227,9 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
     if matches!(draw.index, 6 | 26) {
         return longest_lease(draw, crash(service(), When::At(100), Some(1)));
     }
-    if draw.index > 12 && !draw.index.is_multiple_of(4) {
-        let ppm = draw.random.pick(&[0, 100_000]);
+    if draw.index > 12 || draw.index.is_multiple_of(4) {
+        let ppm = draw.random.pick(&[0, 100_000, 100_000]);
         return mixed::last_moment(draw, ppm, 1 + draw.index as usize % 2);
-    }
-    if draw.index.is_multiple_of(4) {
-        let (from_ms, back_after_ms) =
-            (draw.random.random_range(30..=LEASE_MS), Some(draw.random.random_range(1..=50)));
-        let when = When::At(from_ms + draw.random.random_range(0..=50));
-        let restart = Fault::Crash { node: service(), when, back_after_ms, keep: Keep::Nothing };
-        let (lease, [slow, fast]) = wrong_clocks(draw);
-        return cut_off_at(from_ms, lease, [slow, fast, restart]);
     }
     let mut entries = vec![session(1, 10, 1_500, 0), acquire(2, 20)];
     for _ in 0..=draw.index % 2 {

@@ -25,8 +25,14 @@ type Schedule = processes::Schedule<Locks>;
 type Entries = Vec<Entry<<Locks as Workload>::Ask>>;
 
 /// The configuration of the nodes, unless a schedule says otherwise.
-pub const LEASE: Lease =
-    Lease { lease_ms: LEASE_MS, drift_ppm: 1_000, is_to_the_last: false, is_token_shared: false, kept_from_ms: 0 };
+pub const LEASE: Lease = Lease {
+    lease_ms: LEASE_MS,
+    drift_ppm: 1_000,
+    is_to_the_last: false,
+    is_rival_late: false,
+    is_token_shared: false,
+    kept_from_ms: 0,
+};
 const LEASE_MS: u64 = 1_000;
 
 /// The longest time for which a fault or a holder keeps a client waiting.
@@ -127,7 +133,7 @@ fn halfway(node: NodeId, from_ms: u64, kept: usize) -> Entries {
 /// The holder is partitioned while others wait, or anything else happens that the contract allows.
 pub fn storms(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0 => cut_off(draw, LEASE, []),
+        0 => cut_off(draw.random.random_range(30..=LEASE_MS), []),
         index if index % 10 == 5 => crowd(draw),
         _ => mixed(draw, Clocks::Any),
     }
@@ -145,18 +151,13 @@ fn crowd(draw: &mut Draw) -> Schedule {
     with_latency(1, with_lease(lease, schedule(13, end_ms, end_ms, waiting.chain(entries))))
 }
 
-/// The holder is partitioned while another client waits, and these faults happen as well.
-fn cut_off<const N: usize>(draw: &mut Draw, lease: Lease, faults: [Fault; N]) -> Schedule {
-    let from_ms = draw.random.random_range(30..=lease.lease_ms);
-    cut_off_at(from_ms, lease, faults)
-}
-
-fn cut_off_at<const N: usize>(from_ms: u64, lease: Lease, faults: [Fault; N]) -> Schedule {
-    let until_ms = from_ms + 2 * lease.lease_ms;
+/// The holder is partitioned from `from_ms` on while another client waits, and these faults happen as well.
+fn cut_off<const N: usize>(from_ms: u64, faults: [Fault; N]) -> Schedule {
+    let until_ms = from_ms + 2 * LEASE_MS;
     // By then the other client must have the lock, however long the service waits to be sure.
-    let end_ms = until_ms + 2 * lease.lease_ms + 1_100;
-    let entries = [acquire(1, 10), acquire(2, from_ms + lease.lease_ms / 2), cut(1, from_ms, until_ms)];
-    with_lease(lease, schedule(2, end_ms, end_ms, entries.into_iter().chain(faults.map(fault))))
+    let end_ms = until_ms + 2 * LEASE_MS + 1_100;
+    let entries = [acquire(1, 10), acquire(2, from_ms + LEASE_MS / 2), cut(1, from_ms, until_ms)];
+    schedule(2, end_ms, end_ms, entries.into_iter().chain(faults.map(fault)))
 }
 
 /// One answer of the service to the holder is delayed, or all of the last answers are.
@@ -165,14 +166,15 @@ pub fn slow_answers(draw: &mut Draw) -> Schedule {
     let (from, to) = (service(), client(1));
     match draw.index % 6 {
         2 | 5 => answers_to_the_dead(draw),
+        _ if draw.index >= 18 => mixed::last_moment(draw, 0, 0),
         3 => {
             let cut_ms = draw.random.random_range(400..=LEASE_MS);
             let span = Span::new(cut_ms - draw.random.random_range(100..=300), cut_ms);
-            cut_off_at(cut_ms, LEASE, [Fault::SlowLink { from, to, by_ms, span }])
+            cut_off(cut_ms, [Fault::SlowLink { from, to, by_ms, span }])
         }
         nth => {
             let nth = if nth == 1 { draw.random.random_range(2..=4) } else { 1 };
-            cut_off(draw, LEASE, [Fault::Delay { from, to, nth, by_ms }])
+            cut_off(draw.random.random_range(30..=LEASE_MS), [Fault::Delay { from, to, nth, by_ms }])
         }
     }
 }
@@ -195,18 +197,8 @@ fn answers_to_the_dead(draw: &mut Draw) -> Schedule {
 
 /// Clocks drift as much as allowed.
 pub fn drifts(draw: &mut Draw) -> Schedule {
-    if matches!(draw.index, 3 | 11) {
-        return longest_lease(draw, Vec::new());
-    }
-    let (lease, clocks) = wrong_clocks(draw);
-    cut_off(draw, lease, clocks)
-}
-
-/// A lease, and the largest allowed drifts for the clocks of its holder and of the service.
-fn wrong_clocks(draw: &mut Draw) -> (Lease, [Fault; 2]) {
     let ppm = if draw.index.is_multiple_of(2) { 100_000 } else { draw.random.random_range(20_000..=100_000) };
-    let lease = Lease { lease_ms: draw.random.random_range(2_000..=4_000), drift_ppm: ppm as u64, ..LEASE };
-    (lease, worst_drifts(ppm))
+    if matches!(draw.index, 3 | 11) { longest_lease(draw, Vec::new()) } else { mixed::last_moment(draw, ppm, 0) }
 }
 
 /// The clock of the first client is slow, and that of the service is fast.
@@ -218,10 +210,9 @@ fn worst_drifts(ppm: i32) -> [Fault; 2] {
 fn longest_lease(draw: &mut Draw, more: Entries) -> Schedule {
     let (lease_ms, ppm) =
         if draw.index > 10 { (100_000, 100_000) } else { (400_000, draw.random.random_range(700..1_000)) };
-    let lease = Lease { lease_ms, drift_ppm: ppm as u64, ..LEASE };
-    let end_ms = lease.lease_ms + 2_000;
-    // A waiting client keeps retrying, so the second client begins only when the lease is nearly over.
-    let entries = [acquire(1, 10), acquire(2, lease.lease_ms - 1_500), cut(1, 100, end_ms), more];
+    let lease = Lease { lease_ms, drift_ppm: ppm as u64, is_rival_late: true, ..LEASE };
+    let end_ms = lease_ms * 1_000_000 / (1_000_000 - lease.drift_ppm) + 2_000;
+    let entries = [acquire(1, 10), acquire(2, 200), cut(1, 100, end_ms), more];
     with_lease(lease, schedule(2, end_ms, end_ms, entries.into_iter().chain(worst_drifts(ppm).map(fault))))
 }
 
@@ -236,13 +227,9 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
     if matches!(draw.index, 6 | 26) {
         return longest_lease(draw, crash(service(), When::At(100), Some(1)));
     }
-    if draw.index.is_multiple_of(4) {
-        let (from_ms, back_after_ms) =
-            (draw.random.random_range(30..=LEASE_MS), Some(draw.random.random_range(1..=50)));
-        let when = When::At(from_ms + draw.random.random_range(0..=50));
-        let restart = Fault::Crash { node: service(), when, back_after_ms, keep: Keep::Nothing };
-        let (lease, [slow, fast]) = wrong_clocks(draw);
-        return cut_off_at(from_ms, lease, [slow, fast, restart]);
+    if draw.index > 12 || draw.index.is_multiple_of(4) {
+        let ppm = draw.random.pick(&[0, 100_000, 100_000]);
+        return mixed::last_moment(draw, ppm, 1 + draw.index as usize % 2);
     }
     let mut entries = vec![session(1, 10, 1_500, 0), acquire(2, 20)];
     for _ in 0..=draw.index % 2 {
@@ -360,6 +347,7 @@ fn wanted_still(draw: &mut Draw) -> Schedule {
 /// The holder is partitioned from the service, or paused, for longer than its lease. It is asked to write all the time.
 pub fn cuts(draw: &mut Draw) -> Schedule {
     match draw.index {
+        12 => return crowd(draw),
         24.. => return late_renewals(draw),
         index if index % 6 == 3 => return lapses(draw),
         _ => {}

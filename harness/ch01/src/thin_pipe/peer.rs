@@ -214,11 +214,11 @@ pub fn huge_record(length: u32) -> Vec<u8> {
     [length.to_be_bytes().to_vec(), content([&b"that was all".to_vec()])].concat()
 }
 
-/// A whole record, followed by the first `bytes` bytes of another record.
-pub fn torn_record(bytes: usize) -> Vec<u8> {
+/// The first `bytes` bytes of a record. A whole record comes before it, unless it is the first.
+pub fn torn_record(bytes: usize, is_first: bool) -> Vec<u8> {
     let mut content = content([&b"all of it".to_vec(), &b"a part of it".to_vec()]);
     content.truncate(LENGTH_BYTES + 9 + bytes);
-    content
+    content.split_off(if is_first { LENGTH_BYTES + 9 } else { 0 })
 }
 
 /// The content of a frame with these records.

@@ -34,7 +34,7 @@ pub enum Make {
     Telemetry,
     /// Random bytes.
     Noise,
-    /// A quarter of random bytes, and then telemetry.
+    /// Telemetry between a random key and a random signature.
     Keyed,
     /// A few hundred random bytes, over and over.
     Echoes,
@@ -98,10 +98,10 @@ pub enum Forgery {
     Frame { length: u32, kind: FrameKind },
     /// The frame's first record announces a false length.
     Record { length: u32, kind: FrameKind },
-    /// The frame's last record is cut off after `bytes` bytes, counting its length prefix.
-    Torn { bytes: usize, kind: FrameKind },
-    /// Small on the wire, [`BOMB_BYTES`] when inflated.
-    Bomb,
+    /// The frame's last record is cut off after `bytes` bytes, counting its length prefix. It may be the first, too.
+    Torn { bytes: usize, is_first: bool, kind: FrameKind },
+    /// Small on the wire, [`BOMB_BYTES`] when inflated: one record, or many that would each fit into a frame.
+    Bomb { is_one_record: bool },
     /// Whole records, but more content than a frame may have.
     Overlong { by: usize },
     /// As many empty records as a frame holds, and a last one that is cut off.
@@ -121,7 +121,7 @@ impl fmt::Display for Entry {
                     Make::Telemetry => "of telemetry",
                     Make::Noise => "that look random",
                     Make::Grains => "that hardly compress",
-                    Make::Keyed => "of telemetry that begin with a random key",
+                    Make::Keyed => "of telemetry between a random key and a random signature",
                     Make::Echoes => "that repeat a block of random bytes",
                     Make::Letters => "that are one letter over and over",
                 };
@@ -179,7 +179,7 @@ impl fmt::Display for Entry {
                     Forgery::Torn { bytes, .. } => {
                         format!("ends {bytes} bytes after the beginning of a record of 16 bytes")
                     }
-                    Forgery::Bomb => format!("inflates to {BOMB_BYTES} bytes"),
+                    Forgery::Bomb { .. } => format!("inflates to {BOMB_BYTES} bytes"),
                     Forgery::Overlong { by } => format!("has {by} more bytes of content than allowed"),
                     Forgery::Crumbs => "is full of empty records, of which the last is cut off".to_owned(),
                     Forgery::Kind { kind } => format!("is of kind {kind}, which does not exist"),

@@ -45,7 +45,7 @@ pub fn all() -> Vec<Promise<Pipe>> {
         promise("a_changed_byte_is_never_taken_for_data", 52, schedules::flips, ends_in_an_error, &[FLIPPED]),
         promise("a_cut_is_never_a_clean_end", 16, schedules::cuts, ends_in_an_error, &[CUT]),
         promise("a_frame_out_of_place_is_an_error", 30, schedules::misplaced, fails_in_time, &[MISPLACED]),
-        promise("a_hostile_length_reserves_no_memory", 20, schedules::hostile_lengths, no_memory, &[FORGED]),
+        promise("a_hostile_length_reserves_no_memory", 21, schedules::hostile_lengths, no_memory, &[FORGED]),
         promise("a_decompression_bomb_is_refused", 12, schedules::bombs, no_memory, &[FORGED]),
     ]
 }

@@ -265,6 +265,16 @@ pub fn reported(seen: &Seen, _: &mut Evidence) -> Verdict {
         );
         return Err(sent.ends(breach));
     }
+    let fits = |sent: &&Sent| LENGTH_BYTES + sent.record.len() <= seen.setup.policy.frame_bytes;
+    if let Some(sent) = seen.sent.iter().filter(fits).find(|sent| sent.outcome == Some(Err(SendError::TooLarge))) {
+        let happened =
+            format!("a record of {} bytes, which fits into a frame, was called too large", sent.record.len());
+        return Err(sent.ends(Breach::new(
+            happened,
+            "Ok(()), or Err(Broken) once the link is broken",
+            "Err(TooLarge)",
+        )));
+    }
     let known = |sent: &Sent| sent.began.at_ms > broke_ms;
     if let Some((nth, sent)) =
         seen.sent.iter().enumerate().find(|(_, sent)| known(sent) && sent.outcome == Some(Ok(())))

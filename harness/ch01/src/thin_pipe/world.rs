@@ -151,7 +151,7 @@ fn record(random: &mut Random, make: Make, bytes: usize) -> Vec<u8> {
         match make {
             Make::Letters => record.resize(bytes, b'a'),
             Make::Grains => record.push(random.random_range(0..230)),
-            Make::Keyed if record.len() < bytes / 4 => record.push(random.random()),
+            Make::Keyed if !(bytes / 6..bytes * 7 / 8).contains(&record.len()) => record.push(random.random()),
             Make::Echoes if record.len() >= 600 => record.extend_from_within(..),
             Make::Noise | Make::Echoes => record.extend(random.random::<u64>().to_le_bytes()),
             Make::Telemetry | Make::Keyed => {
@@ -322,7 +322,7 @@ impl Near {
 }
 
 fn forge(number: usize, forgery: Forgery, frame_bytes: usize) -> Vec<u8> {
-    static BOMB: OnceLock<Vec<u8>> = OnceLock::new();
+    static BOMBS: [OnceLock<Vec<u8>>; 2] = [const { OnceLock::new() }; 2];
     let number = u32::try_from(number).expect("few frames");
     let framed = |kind, content: Vec<u8>| {
         peer::frame(kind, number, &if kind == FrameKind::Deflated { peer::deflate(&content) } else { content })
@@ -330,10 +330,13 @@ fn forge(number: usize, forgery: Forgery, frame_bytes: usize) -> Vec<u8> {
     match forgery {
         Forgery::Frame { length, kind } => peer::huge_frame(kind, number, length),
         Forgery::Record { length, kind } => framed(kind, peer::huge_record(length)),
-        Forgery::Torn { bytes, kind } => framed(kind, peer::torn_record(bytes)),
-        Forgery::Bomb => {
-            let content = || peer::content([&vec![0; BOMB_BYTES - LENGTH_BYTES]]);
-            let body = BOMB.get_or_init(|| peer::deflate(&content()));
+        Forgery::Torn { bytes, is_first, kind } => framed(kind, peer::torn_record(bytes, is_first)),
+        Forgery::Bomb { is_one_record } => {
+            // Zeros are empty records.
+            let zeros = |bytes| vec![0; bytes];
+            let content =
+                || if is_one_record { peer::content([&zeros(BOMB_BYTES - LENGTH_BYTES)]) } else { zeros(BOMB_BYTES) };
+            let body = BOMBS[usize::from(is_one_record)].get_or_init(|| peer::deflate(&content()));
             peer::frame(FrameKind::Deflated, number, body)
         }
         Forgery::Overlong { by } => {

@@ -57,7 +57,7 @@ fn some_make(draw: &mut Draw) -> Make {
 fn many_frames() -> Schedule {
     let frame_bytes = 64;
     let policy = Policy { frame_bytes, window_bytes: 1 << 20, ..POLICY };
-    let setup = Setup { policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 20, ..SETUP };
+    let setup = Setup { under: Under::Sender, policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 20, ..SETUP };
     Plan { setup, entries: vec![records((1 << 8) + 1, frame_bytes - LENGTH_BYTES, Make::Telemetry)] }
 }
 
@@ -178,8 +178,9 @@ pub fn mixed(draw: &mut Draw) -> Schedule {
         };
         entries.push(Entry::Records { from_ms: nth * pause_ms, count, every_ms, bytes, make });
     }
-    if draw.random.random_bool(0.6) {
-        entries.push(Entry::ShortReads { bytes: draw.random.random_range(1..=40) });
+    if draw.random.random_bool(0.6) || draw.index == 1 {
+        let bytes = draw.random.random_range(1..=40);
+        entries.push(Entry::ShortReads { bytes: if draw.index == 1 { 1 } else { bytes } });
     }
     if draw.random.random_bool(0.5) {
         entries.push(Entry::StaysOpen);

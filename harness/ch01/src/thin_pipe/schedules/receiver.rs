@@ -102,10 +102,7 @@ fn small_stream(draw: &mut Draw) -> Schedule {
     Plan { setup: receiver(255, 3), entries }
 }
 
-/// A byte changes: each byte of the first frame's header in turn, and then any byte before the end frame.
-///
-/// Changed lengths never break another promise as well. A length that grows by a little makes the checksum wrong, and a
-/// length that grows by more is over the limit. No length makes the receiver wait for the end of the link.
+/// A byte changes: each byte of the first frame's header in turn, then any byte, then each byte of the end frame.
 pub fn flips(draw: &mut Draw) -> Schedule {
     if draw.index >= 50 {
         // The last byte of the last record, or of the checksum before an empty record.
@@ -114,7 +111,12 @@ pub fn flips(draw: &mut Draw) -> Schedule {
         plan.entries.push(Entry::Flip { offset, mask: 1 << draw.random.random_range(0..8) });
         return plan;
     }
-    if draw.index % 4 == 3 {
+    if let Some(byte) = (draw.index as usize).checked_sub(50 - HEADER_BYTES) {
+        let mut plan = known_frames(1);
+        plan.entries.push(Entry::Flip { offset: KNOWN_BYTES + byte, mask: 1 << draw.random.random_range(0..8) });
+        return plan;
+    }
+    if draw.index >= HEADER_BYTES as u64 && draw.index % 2 == 1 {
         return flips_of_known_frames(draw);
     }
     let mut plan = small_stream(draw);
@@ -138,7 +140,7 @@ fn flips_of_known_frames(draw: &mut Draw) -> Schedule {
     let mut plan = known_frames(count);
     if draw.index % 16 == 3 {
         // A checksum of zero does not mean that there is no checksum.
-        let frame = draw.random.random_range(0..=count) * KNOWN_BYTES;
+        let frame = if draw.index < 32 { draw.random.random_range(0..count) } else { count } * KNOWN_BYTES;
         plan.entries.push(Entry::Zeros { offset: frame + HEADER_BYTES - 4, bytes: 4 });
         return plan;
     }
@@ -163,10 +165,10 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
             plan = known_frames(4);
             2 * KNOWN_BYTES
         }
-        3 => {
-            // In the end frame.
+        3..=6 => {
+            // In the end frame: after its kind, its number or its length, or before its last byte.
             plan = known_frames(4);
-            4 * KNOWN_BYTES + draw.random.random_range(1..HEADER_BYTES)
+            4 * KNOWN_BYTES + [1, 5, 9, HEADER_BYTES - 1][draw.index as usize - 3]
         }
         14 | 15 => {
             let (long, count, bytes) = long_or_large(draw);
@@ -185,6 +187,8 @@ pub fn misplaced(draw: &mut Draw) -> Schedule {
         // A known kind plus one extra bit, with a body of the known kind. A receiver that checks only some bits of the
         // kind accepts the frame.
         let kind = match draw.index % 12 {
+            _ if draw.index == 3 => FrameKind::End as u8 + 1,
+            _ if draw.index == 27 => u8::MAX,
             3 => FrameKind::Deflated as u8 | 1 << draw.random.random_range(1..=7),
             11 => FrameKind::End as u8 | 1 << draw.random.random_range(2..=7),
             _ => FrameKind::Stored as u8 | 1 << draw.random.random_range(2..=7),
@@ -193,6 +197,10 @@ pub fn misplaced(draw: &mut Draw) -> Schedule {
     }
     let frames = draw.random.random_range(3..=6);
     let (mut plan, frames, _) = if draw.index == 28 { long_or_large(draw) } else { (known_frames(frames), frames, 0) };
+    if draw.index % 3 == 1 && frames <= 6 {
+        // Most of these frames are deflated.
+        plan.entries = vec![records(frames, 200, Make::Telemetry)];
+    }
     // If the last data frame is missing, only the number of the end frame shows that.
     let number =
         if draw.random.random_bool(0.5) || frames > 6 { frames - 1 } else { draw.random.random_range(0..frames) };
@@ -215,7 +223,11 @@ fn odd_limit(draw: &mut Draw) -> usize {
 
 fn forged(draw: &mut Draw, forgery: Forgery) -> Schedule {
     // A bomb's body must be within the limit, or the header alone gives it away.
-    let frame_bytes = if forgery == Forgery::Bomb { draw.random.random_range(4_096..=16_384) } else { odd_limit(draw) };
+    let frame_bytes = if matches!(forgery, Forgery::Bomb { .. }) {
+        draw.random.random_range(4_096..=16_384)
+    } else {
+        odd_limit(draw)
+    };
     forged_in(frame_bytes, draw, forgery)
 }
 
@@ -250,14 +262,15 @@ pub fn hostile_lengths(draw: &mut Draw) -> Schedule {
     }
     if draw.index % 8 == 3 {
         let bytes = draw.random.random_range(if draw.index == 11 { LENGTH_BYTES..=15 } else { 1..=LENGTH_BYTES - 1 });
-        return forged(draw, Forgery::Torn { bytes, kind: content_kind });
+        return forged(draw, Forgery::Torn { bytes, is_first: draw.index == 19, kind: content_kind });
     }
     // First come lengths that are large enough to be noticed, but small enough to allocate and report. So a receiver
     // that reserves them gets a report before it meets lengths that no machine can allocate.
     let length = match draw.index {
         0..8 | 13 => draw.random.random_range(16 << 20..=128 << 20),
-        // The low three bytes are the true length of the record.
-        17 => 1 << 24 | 16,
+        // Without its top byte or its top bit, this is the true length of the record, and a valid length of a body.
+        12 | 17 => 1 << 24 | 16,
+        15 | 20 => 1 << 31 | 16,
         _ => u32::MAX - draw.random.random_range(0..LENGTH_BYTES as u32),
     };
     let frame = draw.index.is_multiple_of(2);
@@ -284,6 +297,7 @@ pub fn bombs(draw: &mut Draw) -> Schedule {
     if draw.index == 9 {
         return forged_in(draw.random.random_range(66_000..=70_000), draw, Forgery::Overlong { by: LENGTH_BYTES });
     }
-    let forgery = if draw.index.is_multiple_of(2) { Forgery::Bomb } else { Forgery::Overlong { by } };
+    let bomb = Forgery::Bomb { is_one_record: draw.index.is_multiple_of(4) };
+    let forgery = if draw.index.is_multiple_of(2) { bomb } else { Forgery::Overlong { by } };
     forged(draw, forgery)
 }

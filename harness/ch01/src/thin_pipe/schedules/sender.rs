@@ -14,16 +14,23 @@ fn anything(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.pick(&[64, 100, 700]) + draw.random.random_range(0..=3);
     let window_bytes = 2 * frame_bytes + draw.random.pick(&[0, 1, frame_bytes * 3 / 2]);
     let linger_ms = draw.random.pick(&[1, 40, 3_000]);
-    let mut entries = vec![Entry::Stall { from_ms: 0, to_ms: linger_ms * draw.random.pick(&[0, 3, 1_000, 1_000]) }];
+    // The sender may be idle until just before its age in microseconds outgrows 32 bits.
+    let start_ms = draw.random.pick(&[0, (1 << 32) / 1_000]);
+    let to_ms = start_ms + linger_ms * draw.random.pick(&[0, 3, 1_000, 1_000]);
+    let mut entries = vec![Entry::Stall { from_ms: start_ms, to_ms }];
     let is_impatient = draw.random.random_bool(0.3);
     if is_impatient {
-        entries.push(Entry::Impatient { after_ms: draw.random.random_range(5..=40), until_ms: 2 * linger_ms + 100 });
+        entries.push(Entry::Impatient {
+            after_ms: draw.random.random_range(5..=40),
+            until_ms: start_ms + 2 * linger_ms + 100,
+        });
     }
     for nth in 0..4 {
         // A record that was given up is recognized by its bytes, so it must differ from all others.
         let bytes = length(draw, 1..=frame_bytes + 20, frame_bytes).max(if is_impatient { 8 } else { 0 });
         let (count, every_ms) = (draw.random.random_range(1..=4), draw.random.pick(&[0, 0, linger_ms]));
-        entries.push(Entry::Records { from_ms: nth * linger_ms / 2 + nth, count, every_ms, bytes, make: Make::Noise });
+        let from_ms = start_ms + nth * linger_ms / 2 + nth;
+        entries.push(Entry::Records { from_ms, count, every_ms, bytes, make: Make::Noise });
     }
     let policy = Policy { frame_bytes, window_bytes, linger_ms };
     Plan { setup: Setup { under: Under::Sender, policy, buffer_bytes: frame_bytes, ..SETUP }, entries }
@@ -38,15 +45,15 @@ pub fn bulk(draw: &mut Draw) -> Schedule {
             (policy(frame_bytes), vec![records(2 * frame_bytes / bytes, bytes, Make::Telemetry)])
         }
         1 => {
-            let frame_bytes = draw.random.random_range(1..=2) * 1_024;
-            // Enough noise that a sender might stop trying to compress. Three times as much telemetry follows, to show
-            // if it has.
-            let noise = records(24, frame_bytes - LENGTH_BYTES, Make::Noise);
-            let bytes = draw.random.random_range(40..=100);
-            (policy(frame_bytes), vec![noise, records(72 * frame_bytes / bytes, bytes, Make::Telemetry)])
+            // So many frames of noise that a sender might stop trying to compress. Enough letters follow to show if it
+            // has. The window is the smallest, so time that is lost in each wait for room adds up.
+            let frame_bytes = draw.random.random_range(256..=300);
+            let noise = records(260, frame_bytes / 2, Make::Noise);
+            let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, ..POLICY };
+            (policy, vec![noise, records(220, frame_bytes - LENGTH_BYTES, Make::Letters)])
         }
         2 => {
-            // One record fills a frame, so the frame begins with the key.
+            // One record fills a frame, so the frame begins and ends with random bytes.
             let frame_bytes = draw.random.random_range(33..=40) * 1_024;
             (policy(frame_bytes), vec![records(1, frame_bytes - LENGTH_BYTES, Make::Keyed)])
         }
@@ -66,8 +73,11 @@ pub fn bulk(draw: &mut Draw) -> Schedule {
             let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, linger_ms };
             (policy, (0..).zip(sizes).map(some).collect())
         }
-        // Long frames that deflate to almost nothing: here the level matters.
-        5 => (policy(1 << 16), vec![records(3, (1 << 16) - LENGTH_BYTES, Make::Letters)]),
+        5 => {
+            // A long frame that deflates to almost nothing: here the level matters.
+            let policy = Policy { frame_bytes: 1 << 18, window_bytes: 1 << 19, ..POLICY };
+            (policy, vec![records(1, policy.frame_bytes - LENGTH_BYTES, Make::Letters)])
+        }
         // One frame of noise says nothing about the next frames.
         6 => (policy(1_024), vec![records(1, 1_020, Make::Noise), records(8, 1_020, Make::Letters)]),
         // All byte values are equally frequent, and still the content compresses.
@@ -155,18 +165,19 @@ fn patient_trickle(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// Many records at once: empty records, or records of which two, three or four fill a frame.
+/// Many records at once: as many as are allowed, in half of the longest frame, or records of which two, three or four fill a frame.
 fn crowd(draw: &mut Draw) -> Schedule {
     let usual = POLICY.frame_bytes;
     let (frame_bytes, count, bytes) = match draw.index % 8 {
-        2 => (1 << 18, 10_000, 0..=0),
+        2 => (1 << 19, 10_000, 20..=22),
         4 => (usual, 60, usual / 5..=usual / 3),
         // A sender that writes these one by one needs a few more frames than are allowed.
         _ => (usual, 100, usual * 2 / 5..=usual * 9 / 20),
     };
-    let policy = Policy { frame_bytes, window_bytes: 4 * frame_bytes, ..POLICY };
+    let policy = Policy { frame_bytes, window_bytes: (4 * frame_bytes).min(1 << 20), ..POLICY };
+    let make = if frame_bytes > usual { Make::Letters } else { Make::Telemetry };
     let setup = Setup { under: Under::Sender, policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 16, ..SETUP };
-    Plan { setup, entries: vec![records(count, draw.random.random_range(bytes), Make::Telemetry)] }
+    Plan { setup, entries: vec![records(count, draw.random.random_range(bytes), make)] }
 }
 
 /// Small records, over a link that is mostly idle: one every few milliseconds, and between them others that fit into no frame.

@@ -137,7 +137,7 @@ fn sends_return(seen: &Seen) -> Verdict {
         }
         no_send_hangs(seen, side)?;
     }
-    Ok(())
+    sends_wait_only_for_the_network(seen)
 }
 
 /// Every `send` returns, whatever has happened to the session.
@@ -220,7 +220,9 @@ fn received_at_once(seen: &Seen) -> Verdict {
         let to = seen.at(from.other());
         let mut called_ms = to.listens_ms;
         let mut arrives_ms = held_to_ms;
-        for (nth, (said, (heard_ms, event))) in (1..).zip(seen.at(from).said.iter().zip(&to.heard_at)) {
+        let max_bytes = seen.setup.limits.max_message_bytes;
+        let fitting = (1..).zip(&seen.at(from).said).filter(|(_, said)| said.message.len() <= max_bytes);
+        for ((nth, said), (heard_ms, event)) in fitting.zip(&to.heard_at) {
             let sent_ms = said.at_ms + said.took_ms;
             arrives_ms = arrives_ms.max(sent_ms + seen.setup.latency_ms) + delay_ms(seen, from, nth, said);
             let latest_ms = arrives_ms.max(called_ms) + at_once_ms;
@@ -270,9 +272,8 @@ fn none_left_behind(seen: &Seen) -> Verdict {
     Ok(())
 }
 
-pub fn both_ways(seen: &Seen, _: &mut Evidence) -> Verdict {
-    handshake_works(seen)?;
-    sends_return(seen)?;
+/// No `send` waits while the network is idle.
+fn sends_wait_only_for_the_network(seen: &Seen) -> Verdict {
     for side in seen.ours() {
         let it = seen.at(side);
         let is_slow = seen.entries.contains(&Entry::Slow { from: side });
@@ -298,6 +299,12 @@ pub fn both_ways(seen: &Seen, _: &mut Evidence) -> Verdict {
             }
         }
     }
+    Ok(())
+}
+
+pub fn both_ways(seen: &Seen, _: &mut Evidence) -> Verdict {
+    handshake_works(seen)?;
+    sends_return(seen)?;
     session_lasts(seen)?;
     received_at_once(seen)
 }

@@ -52,8 +52,9 @@ use serde::{Deserialize, Serialize};
 /// A message may contain any bytes. In a session, your end sends at most 1,100 messages, from at most 400 tasks at a
 /// time, and receives at most 4,100. Each direction carries at most 1,200,000 bytes of messages, perhaps as one message.
 /// The handshake timeout is 0 to 100,000,000 ms. A session may be silent for about that long, and a message may stop
-/// halfway for a tenth of that time. A TLS record arrives in at most 2,000 pieces. An end trusts at most two
-/// authorities, and a chain has at most two certificates. A certificate has an Ed25519 key and at most 20,000 bytes.
+/// halfway for a tenth of that time. The wire splits a handshake or a message into at most 3,000 pieces. An end trusts
+/// at most two authorities, and a chain has at most two certificates. A certificate has an Ed25519 key and at most
+/// 20,000 bytes.
 /// A certificate with wrong dates expired at least 10 s ago, or becomes valid in about 50 s. A server's name is never
 /// an IP address, and no certificate has a wildcard. An announced length is at most 20,000,000 bytes, unless it is
 /// beyond the limit.

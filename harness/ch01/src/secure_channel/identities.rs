@@ -134,7 +134,7 @@ pub fn strange_authority() -> Vec<u8> {
     Identity::StrangeBank.credentials().chain.pop().expect("its certificate comes last")
 }
 
-/// The authority that everybody trusts, but with another key. That key vouches for no valid chain.
+/// The authority that everybody trusts, but with another key. That key vouches only for an issuer that is signed again.
 pub fn renewed_authority() -> Vec<u8> {
     let [mut authority, issuer] = [pem!("authority"), pem!("issuer")].map(|pem| certificates(pem).swap_remove(0));
     let place = public_key(&authority);
@@ -151,7 +151,8 @@ fn public_key(certificate: &[u8]) -> std::ops::Range<usize> {
     start..start + 32
 }
 
-/// Makes an end's certificate almost 20,000 bytes long, with an extension that a verifier ignores.
+/// Makes a certificate almost 20,000 bytes long, with an extension that a verifier ignores. For a lengthened issuer,
+/// only [`renewed_authority`] vouches.
 pub fn lengthen(certificate: &mut Vec<u8>) {
     let der = |tag, body: &[u8]| [&[tag, 0x82], &(body.len() as u16).to_be_bytes(), body].concat();
     let filler = der(0x30, &[&[6, 3, 42, 3, 4][..], &der(4, &[0; 19_650])].concat());

@@ -99,7 +99,10 @@ impl Part {
                 Entry::Returns { who } if who == side => manner.returns = true,
                 Entry::Busy { who, after, until_ms } if who == side => busy = (after, until_ms),
                 Entry::Hurries { who } if who == side => closes_ms = Some(0),
-                Entry::LongCertificates if plan.setup.is_ours(side) => lengthen(&mut credentials.chain[0]),
+                Entry::LongCertificates if plan.setup.is_ours(side) => {
+                    credentials.chain.iter_mut().for_each(lengthen);
+                    credentials.authorities = vec![renewed_authority()];
+                }
                 Entry::LongCertificates => manner.long_certificate = true,
                 Entry::OpenLate { after_ms } => idle_ms = after_ms,
                 _ => {}

@@ -21,7 +21,7 @@ use rustls::{
 };
 
 use super::contract::*;
-use super::identities::{BANK, Identity, lengthen, strange_authority};
+use super::identities::{BANK, Identity, lengthen, renewed_authority, strange_authority};
 use super::plan::{Pose, Side};
 
 /// How an end differs from an ordinary one.
@@ -36,7 +36,7 @@ pub struct Manner {
     pub bare: bool,
     /// Whether this end trusts the issuer directly, and shows only its own certificate.
     pub short_chain: bool,
-    /// Whether this end's certificate is longer than a TLS record.
+    /// Whether each certificate of both chains is longer than a TLS record.
     pub long_certificate: bool,
     /// Whether this end trusts only the strangers' authority.
     pub trusts_strangers: bool,
@@ -284,7 +284,7 @@ fn shown(side: Side, manner: Manner) -> Arc<SingleCertAndKey> {
     match manner.pose {
         Some(Pose::Impostor) => key = strange.credentials().key,
         Some(Pose::Forged) => *chain[0].last_mut().expect("it ends with its signature") ^= 1,
-        None if manner.long_certificate => lengthen(&mut chain[0]),
+        None if manner.long_certificate => chain.iter_mut().for_each(lengthen),
         _ => {}
     }
     chain.truncate(if manner.short_chain { 1 } else { 2 });
@@ -308,6 +308,8 @@ fn authorities(manner: Manner) -> Arc<RootCertStore> {
         vec![strange_authority()]
     } else if manner.short_chain {
         Identity::Bank.credentials().chain.split_off(1)
+    } else if manner.long_certificate {
+        vec![renewed_authority()]
     } else {
         Identity::Bank.credentials().authorities
     };

@@ -97,7 +97,7 @@ pub enum Entry {
     TrustsTwo { who: Side, vouches: usize },
     /// Both ends trust their issuer directly, and each chain is a single certificate.
     ShortChains,
-    /// The certificates of both ends are longer than a TLS record.
+    /// The certificates of both ends and of their issuer are each longer than a TLS record.
     LongCertificates,
     /// The attacker tampers with the stream.
     Tampers { from: Side, place: Place, tamper: Tamper },
@@ -245,7 +245,7 @@ impl fmt::Display for Entry {
                 )
             }
             Entry::ShortChains => write!(out, "both ends trust their issuer directly, and show only one certificate"),
-            Entry::LongCertificates => write!(out, "the certificates of both ends have almost 20,000 bytes"),
+            Entry::LongCertificates => write!(out, "each certificate in the chains has almost 20,000 bytes"),
             Entry::Tampers { from, place, tamper } => {
                 let what = match (place, from) {
                     (Place::Message(nth), from) => format!("message {nth} of the {from}"),

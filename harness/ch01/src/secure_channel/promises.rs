@@ -9,7 +9,7 @@ use super::arriving::{
     do_not_mix, ends_at_once, open_returns_at_once, opens, sent,
 };
 use super::contract::ChannelError;
-use super::plan::{Entry, Lack, Place, Pose, Side, Tamper, evidence};
+use super::plan::{BEGIN_MS, Entry, Lack, Place, Pose, Side, Tamper, evidence};
 use super::schedules;
 use super::seen::{Seen, SideSeen};
 use super::words::{ended, lane, listed, opened, outcome, received, shown};
@@ -173,8 +173,8 @@ fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let limit_ms = seen.setup.limits.handshake_timeout_ms;
     for side in seen.ours() {
         let Some(pose) = seen.pose(side.other()) else {
-            // No handshake is fast enough for a timeout of zero.
-            if limit_ms > 0 {
+            // A shorter timeout may be too short even for an honest handshake.
+            if limit_ms >= BEGIN_MS {
                 opens(seen, side)?;
             }
             continue;
@@ -182,10 +182,11 @@ fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let it = seen.at(side);
         counts.count(KEPT_WAITING);
         let is_silent = matches!(pose, Pose::Stalls { .. } | Pose::Silent);
+        let timed_out = it.opened == Some(Err(ChannelError::TimedOut));
         if !it.refused()
-            || is_silent && it.opened != Some(Err(ChannelError::TimedOut))
+            || is_silent && !timed_out
             || it.open_took_ms > limit_ms + GRAIN_MS
-            || is_silent && it.open_took_ms + AT_ONCE_MS < limit_ms
+            || timed_out && it.open_took_ms + AT_ONCE_MS < limit_ms
         {
             return Err(shown(
                 Breach::new(
@@ -294,7 +295,7 @@ fn limit_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
             }
         }
         if is_honest {
-            arrive_whole(seen, counts)?;
+            arrive_in_time(seen, counts)?;
             clean_close(seen, counts)?;
         }
         if let Some(Pose::Boasts { bytes }) = seen.pose(side.other())

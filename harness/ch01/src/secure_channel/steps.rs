@@ -20,7 +20,7 @@ fn last_ms(plan: &Plan<Setup, Entry>, side: Side) -> u64 {
         }
         Entry::Busy { who, until_ms, .. } if who != side => until_ms,
         Entry::OpenLate { after_ms } => after_ms,
-        Entry::Tampers { tamper: Tamper::Halt { for_ms }, .. } => BEGIN_MS + for_ms,
+        Entry::Tampers { from, tamper: Tamper::Halt { for_ms }, .. } if from == side => BEGIN_MS + for_ms,
         _ => 0,
     });
     last.max().unwrap_or(0).max(BEGIN_MS)

@@ -142,15 +142,21 @@ pub fn slow_handshakes(draw: &mut Draw) -> Schedule {
         (Side::Server, stalls),
     ];
     let mut plan = posing(draw, &poses);
-    if draw.index >= 6 {
-        plan.setup.limits.handshake_timeout_ms = if draw.index == 6 { 0 } else { SILENCE_MS };
+    match draw.index {
+        4 => plan.setup.limits.handshake_timeout_ms = draw.random.random_range(1..=9),
+        6 => plan.setup.limits.handshake_timeout_ms = 0,
+        7.. => plan.setup.limits.handshake_timeout_ms = SILENCE_MS,
+        _ => {}
     }
     if !is_attacked(draw) {
         // An honest end that is slow but in time, even if a server asks for another hello.
         let from = Side::ALL[draw.index as usize / 3 % 2];
         plan.setup.cast = Cast::Only(from.other());
         let to_ms = plan.setup.limits.handshake_timeout_ms - 20 - 4 * plan.setup.latency_ms;
-        plan.entries.push(Entry::Held { from, from_ms: 0, to_ms });
+        plan.entries.push(match from {
+            Side::Client => Entry::Held { from, from_ms: 0, to_ms },
+            Side::Server => Entry::Tampers { from, place: Place::Handshake(1), tamper: Tamper::Halt { for_ms: to_ms } },
+        });
     }
     plan
 }

@@ -53,6 +53,10 @@ pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
     let [crowd, impatient, late, limit] =
         [Feature::Crowd, Feature::Impatience, Feature::Close, Feature::Limit].map(&mut has);
     let mut setup = setup(draw, Cast::Only(who));
+    let halts = draw.index.is_multiple_of(3);
+    if halts {
+        setup.closer = who;
+    }
     setup.at_once = feature > Feature::Sizes && draw.random.random_bool(0.7);
     setup.in_a_hurry = late && draw.random.random_bool(0.5);
     let is_slow = feature > Feature::Sizes && draw.random.random_bool(0.4);
@@ -96,16 +100,40 @@ pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
         });
     }
     entries.extend(rare_tls(draw, who.other()));
-    if draw.index % 8 / 2 == 2 {
-        entries.push(Entry::LongCertificates);
-        entries.extend((feature == Feature::Sizes).then_some(Entry::Pieces {
-            from: who.other(),
-            bytes: 1_400,
-            every_ms: 0,
-        }));
+    entries.extend((draw.index % 8 / 2 == 2).then_some(Entry::LongCertificates));
+    if feature == Feature::Sizes {
+        // The longest handshake, in the most pieces. A wire that holds bytes back would join the pieces again.
+        entries.retain(|entry| !matches!(entry, Entry::Held { .. } | Entry::Pieces { .. }));
+        entries.push(Entry::Pieces { from: who.other(), bytes: [1_400, 1][who as usize], every_ms: 0 });
+    } else if draw.index % 8 >= 4 {
+        entries.push(Entry::ShortChains);
     }
-    entries.extend((draw.index % 8 >= 4).then_some(Entry::ShortChains));
-    Plan { setup, entries }
+    // Each refusal may use up something that is never given back.
+    entries.extend((limit && draw.index == 7).then(|| says(who, BEGIN_MS, 300, 1)));
+    let mut plan = Plan { setup, entries };
+    if halts {
+        halt_in_a_length(&mut plan, who, if draw.index == 9 { LENGTH_BYTES } else { draw.random.random_range(1..=3) });
+    }
+    plan
+}
+
+/// The first message for `who` stops after that many bytes of its length. Meanwhile `who` sends, perhaps gives up a
+/// receive or has a message refused, and closes the channel.
+fn halt_in_a_length(plan: &mut Schedule, who: Side, bytes: usize) {
+    let (from, max_bytes) = (who.other(), plan.setup.limits.max_message_bytes);
+    let is_impatient = plan.entries.iter().any(|entry| matches!(entry, Entry::Impatient { .. }));
+    let tamper = Tamper::Halt { for_ms: if is_impatient { 200 } else { SILENCE_MS / 10 } };
+    // The message is so short that the first half of its encrypted bytes contains its first record.
+    let length = max_bytes.min(8);
+    plan.entries.retain(|entry| !matches!(entry, Entry::SealsApart { .. }));
+    plan.entries.insert(0, says(from, BEGIN_MS, 1, length));
+    plan.entries.extend([
+        Entry::SealsApart { from, bytes: bytes.min(2 + length / 2) },
+        Entry::Tampers { from, place: Place::Message(1), tamper },
+    ]);
+    plan.entries.extend((max_bytes < MAX_MESSAGE_BYTES).then(|| says(who, BEGIN_MS + 40, 1, max_bytes + 1)));
+    plan.entries.push(says(who, BEGIN_MS + 40, 1, length));
+    plan.setup.at_once = true;
 }
 
 /// A session that the end under test has to end, whatever else it is doing then.

@@ -107,7 +107,7 @@ pub fn sizes(draw: &mut Draw) -> Schedule {
             let bytes = if in_bits {
                 if draw.index == 1 && from == who { 1 } else { 7 }
             } else {
-                [1, 7, 100, 5_000][draw.random.random_range(0..4usize)]
+                [30, 100, 1_400, 5_000][draw.random.random_range(0..4usize)]
             };
             entries.push(Entry::Pieces { from, bytes, every_ms: 0 });
         }
@@ -203,12 +203,15 @@ pub fn impatience(draw: &mut Draw) -> Schedule {
     if draw.index % 6 == 5 {
         // Hundreds of messages, each arriving at the very moment when a receive is given up.
         let count = draw.random.random_range(130..=150);
-        let entries = vec![
+        let mut entries = vec![
             Entry::Chatters { who: from, at_ms: BEGIN_MS, count },
+            Entry::UpdatesKeys { who: from },
             Entry::Slow { from },
             Entry::Impatient { who, every_ms: 1, rests_ms: 0 },
         ];
-        return Plan { setup: closed_by(from, setup(draw, Cast::Only(who))), entries };
+        // An end may answer every key update, and rustls accepts only 32 of them without a message in between.
+        entries.extend((1..=8).map(|nth| says(who, BEGIN_MS + nth * 100, 1, 50)));
+        return Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries };
     }
     let bytes = draw.random.random_range(1_000..=5_000);
     let mut entries = vec![

@@ -76,12 +76,12 @@ pub struct Config {
 ///
 /// It promises, for each broadcast:
 ///
-/// - **Validity.** If a correct node is asked to broadcast, every correct node delivers.
+/// - **Validity.** If a correct node is asked to broadcast a value, every correct node delivers it.
 /// - **No forgery.** Unless the origin is a liar, a correct node delivers only the value that the origin was asked to
 ///   broadcast, and not before the origin was asked. The same holds for the `Echo` and `Ready` that it sends.
 /// - **Agreement.** No two correct nodes deliver different values, or send `Ready` for different values, whichever node
 ///   is the origin.
-/// - **Totality.** If one correct node delivers, all do.
+/// - **Totality.** If one correct node delivers a value, all do.
 /// - **Once.** A correct node delivers a broadcast at most once.
 /// - **One vote.** A correct node sends each node at most one `Init`, one `Echo` and one `Ready` for a broadcast,
 ///   whatever it receives and however often.

@@ -60,9 +60,9 @@ pub fn encore(run: &Run<Vec<NodeId>>, about: Broadcast, values: &[u32], at_ms: u
     values.iter().zip(0..).flat_map(round).collect()
 }
 
-/// Before the requests, one node gets `begun` broadcasts of a liar that no other node gets, or decoys if `begun` is 0.
-/// No vote of a correct node can be spared. In small clusters a liar also broadcasts to all other nodes.
-pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32) -> Schedule<Broadcasting> {
+/// One node gets `begun` broadcasts of a liar that no other node gets, or decoys if `begun` is 0. The requests come at
+/// `at_ms`. No vote of a correct node can be spared. In small clusters a liar also broadcasts to all other nodes.
+pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32, at_ms: u64) -> Schedule<Broadcasting> {
     let (nodes, liar, faults) = (Vec::from_iter(correct(&setup)), setup.extra[0], setup.extra.len());
     let (to, other, ask) = (random.pick(&nodes), random.pick(&nodes), Ask { number: random.random(), value: Value(9) });
     let origins = if faults == 1 { nodes.clone() } else { vec![if begun > 0 { to } else { other }] };
@@ -70,10 +70,10 @@ pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32) -> Sched
         0 => decoys(random, &setup.extra, to, ask.broadcast(other), 0),
         _ => vec![Entry::Ask { node: liar, ask: Action::Begin(to, 2..2 + begun, 1), at_ms: 0 }],
     };
-    entries.extend(origins.into_iter().map(|node| Entry::Ask { node, ask: Action::Ask(ask), at_ms: 60 }));
+    entries.extend(origins.into_iter().map(|node| Entry::Ask { node, ask: Action::Ask(ask), at_ms }));
     let told = Vec::from_iter(nodes.iter().map(|node| (7, if *node == to || faults > 2 { 0..0 } else { 0..3 })));
-    entries.extend(lies(&setup, liar, &told, 60));
-    Schedule::<Broadcasting> { setup, entries }
+    entries.extend(lies(&setup, liar, &told, at_ms));
+    Schedule::<Broadcasting> { setup: Run { end_ms: setup.end_ms + at_ms, ..setup }, entries }
 }
 
 /// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names
@@ -112,23 +112,43 @@ pub fn twins(random: &mut Random, part: usize) -> Schedule<Broadcasting> {
     Schedule::<Broadcasting> { setup, entries }
 }
 
-/// All liars tell one node everything in the name of each correct node. In one name they say 7, then 8, then 7 again.
-pub fn impostors(setup: Run<Vec<NodeId>>, random: &mut Random) -> Schedule<Broadcasting> {
-    let nodes = Vec::from_iter(correct(&setup));
+/// All liars tell one node everything in the name of each correct node, and in similar names that no node has. In one
+/// name they change the value, change it back, and repeat it much later.
+pub fn impostors(run: Run<Vec<NodeId>>, random: &mut Random) -> Schedule<Broadcasting> {
+    let nodes = Vec::from_iter(correct(&run));
     let (to, again) = (random.pick(&nodes), random.pick(&nodes));
-    let claims = nodes.iter().map(|origin| (*origin, 7, 10)).chain([(again, 8, 30), (again, 7, 50)]);
+    let (number, value) = (random.pick(&[1, 0, u32::MAX]), random.pick(&[7, 0, u32::MAX]));
+    let similar = [run.nodes, 1 << 8, 1 << 15].map(|apart| (NodeId::new(again.index() + apart), 9, 0));
+    let changes = [(again, 8, 30), (again, value, 50), (again, value, LATEST_MS), (to, value, LATEST_MS)];
+    let claims = nodes.iter().map(|origin| (*origin, value, 10)).chain(similar).chain(changes);
     let told = |value| Vec::from_iter(nodes.iter().map(|node| (value, if *node == to { 0..3 } else { 0..0 })));
-    let entries = claims.flat_map(|(origin, value, at_ms)| lies(&setup, origin, &told(value), at_ms)).collect();
-    Schedule::<Broadcasting> { setup, entries }
+    let lie = |(origin, value, at_ms)| lies_about(&run, Broadcast { origin, number }, &told(value), at_ms);
+    let entries = claims.flat_map(lie).collect();
+    Schedule::<Broadcasting> { setup: Run { end_ms: run.end_ms + LATEST_MS, ..run }, entries }
 }
 
-/// One node delivers, and the others need the Ready of the last correct node. A liar gives that node no rest.
-pub fn nagged(faults: usize) -> Schedule<Broadcasting> {
-    let (mut schedule, origin) = (threshold(faults, 3), NodeId::new(3 * faults));
-    let ask = Action::Lie(NodeId::new(2 * faults), vec![Message::Echo(Broadcast { origin, number: 1 }, Value(8))]);
-    let act = Act::Ask { ask, times: 140, every_ms: 8 };
-    schedule.entries.push(Entry::Aimed(Aimed { at_ms: 10, who: Who::Node(origin), act }));
+/// One node delivers, and the others need the Ready of the last correct node. A liar sends that node a vote every
+/// millisecond.
+pub fn nagged() -> Schedule<Broadcasting> {
+    let (mut schedule, origin) = (threshold(1, 3), NodeId::new(3));
+    let votes = [8, 9].into_iter().flat_map(|value| Message::all(Broadcast { origin, number: 1 }, Value(value)));
+    for (vote, at_ms) in votes.filter(|vote| !matches!(vote, Message::Init(..))).zip(10..) {
+        let act = Act::Ask { ask: Action::Lie(NodeId::new(2), vec![vote]), times: 260, every_ms: 4 };
+        schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Node(origin), act }));
+    }
     schedule
+}
+
+/// One node first hears a different value from every node that can be spared: f correct nodes and all liars. Then, or
+/// much later, the other f + 1 nodes get ready for yet another value, and one of them delivers it.
+pub fn babel(random: &mut Random, faults: usize) -> Schedule<Broadcasting> {
+    let (run, at_ms) = (any_cluster(random, faults), random.pick(&[40, 40, LATEST_MS]));
+    let (about, to) = (Broadcast { origin: run.extra[0], number: 1 }, Vec::from_iter(correct(&run))[0]);
+    let mut entries = decoys(random, &run.extra, to, about, 15);
+    entries.extend(lies_about(&run, about, &Vec::from_iter((10..).take(faults).map(|value| (value, 0..1))), 0));
+    let told = [vec![(7, 0..0); faults], vec![(7, 0..2); faults], vec![(7, 0..3)]].concat();
+    entries.extend(lies_about(&run, about, &told, at_ms));
+    Schedule::<Broadcasting> { setup: Run { end_ms: run.end_ms + at_ms, ..run }, entries }
 }
 
 /// One node gets a steady stream of requests, which lasts longer than the first of them may wait.

@@ -9,7 +9,7 @@ use harness::processes::evidence::{DUPLICATED, HELD_UP, OVERTAKEN};
 use harness::processes::{self, Clients, Noted, Rule};
 use render::explain::list_in_words;
 
-use super::contract::{Broadcast, Broadcasting, SOON_MS, correct};
+use super::contract::{Broadcast, Broadcasting, SOON_MS, Value, correct};
 use super::rules::{Agreement, NoForgery, Once, OneReady, OneVote};
 use super::schedules;
 
@@ -74,8 +74,9 @@ fn is_frugal(seen: &History) -> Verdict {
 fn validity(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     is_frugal(seen)?;
-    let mut requests = seen.requests();
-    requests.try_for_each(|(_, noted, ask)| in_time(seen, noted, ask.broadcast(noted.node), "was asked to broadcast"))
+    seen.requests().try_for_each(|(_, noted, ask)| {
+        in_time(seen, noted, (ask.broadcast(noted.node), ask.value), "was asked to broadcast")
+    })
 }
 
 /// If one correct node delivers, all do.
@@ -85,23 +86,25 @@ fn totality(seen: &History, evidence: &mut Evidence) -> Verdict {
     // The first delivery of a broadcast sets the earliest deadline.
     let mut known = BTreeSet::new();
     let mut firsts = seen.answers().filter(|(_, told)| known.insert(told.broadcast));
-    firsts.try_for_each(|(noted, told)| in_time(seen, noted, told.broadcast, "delivered"))
+    firsts.try_for_each(|(noted, told)| in_time(seen, noted, (told.broadcast, told.value), "delivered"))
 }
 
-/// Whether all correct nodes deliver a broadcast soon after a node was asked for it or delivered it.
-fn in_time(seen: &History, first: &Noted<Broadcasting>, broadcast: Broadcast, did: &str) -> Verdict {
+/// Whether all correct nodes deliver a value of a broadcast soon after a node was asked for it or delivered it.
+fn in_time(seen: &History, first: &Noted<Broadcasting>, (broadcast, value): (Broadcast, Value), did: &str) -> Verdict {
     let (first, at_ms) = (first.node, first.at_ms());
     let due_ms = seen.due_ms(at_ms, SOON_MS);
     let told: Vec<_> = seen.answers().filter(|(_, told)| told.broadcast == broadcast).collect();
     let correct: Vec<NodeId> = correct(&seen.run).collect();
-    let is_late = |node: &&NodeId| !told.iter().any(|(noted, _)| noted.node == **node && noted.at_ms() <= due_ms);
+    let right = || told.iter().filter(|(_, told)| told.value == value);
+    let is_late = |node: &&NodeId| !right().any(|(noted, _)| noted.node == **node && noted.at_ms() <= due_ms);
     let Some(node) = correct.iter().find(is_late).filter(|_| due_ms <= seen.run.end_ms) else { return Ok(()) };
+    let what = if right().count() == told.len() { "it".to_owned() } else { format!("its value {value}") };
     let told = told.iter().map(|(noted, told)| format!("{}: {} at {} ms", noted.node, told.value, noted.at_ms()));
     let told: Vec<String> = told.collect();
     let breach = Breach::new(
-        format!("{first} {did} {broadcast} at {at_ms} ms, and {node} had not delivered it by {due_ms} ms"),
+        format!("{first} {did} {broadcast} at {at_ms} ms, and {node} had not delivered {what} by {due_ms} ms"),
         format!("{broadcast} delivered by the correct nodes {} by {due_ms} ms", list_in_words(&correct)),
         if told.is_empty() { "nobody has delivered anything".to_owned() } else { told.join("; ") },
     );
-    Err(seen.missing(breach, *node, format!("has not delivered {broadcast} in time")))
+    Err(seen.missing(breach, *node, format!("has not delivered {broadcast} = {value} in time")))
 }

@@ -14,7 +14,7 @@ use sim::{Fault, Pick, Random, Span, Swarm};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, SOON_MS, Value, correct};
 use super::decoys::{
-    ambush, encore, exposed, impostors, latecomer, nagged, siege, straggler, stream, threshold, twins,
+    ambush, babel, encore, exposed, impostors, latecomer, nagged, siege, straggler, stream, threshold, twins,
 };
 
 type Schedule = processes::Schedule<Broadcasting>;
@@ -267,7 +267,10 @@ fn backlog(draw: &mut Draw) -> Schedule {
 /// requests are expensive, so they have one fixed run, in which everything else is at its worst.
 fn general(draw: &mut Draw) -> Schedule {
     match draw.index as usize {
-        index @ 60..66 => return ambush(any_cluster(&mut draw.random, 1 + index % 4), &mut draw.random, 0),
+        index @ 60..66 => {
+            let at_ms = if index < 64 { 60 } else { LATEST_MS };
+            return ambush(any_cluster(&mut draw.random, 1 + index % 4), &mut draw.random, 0, at_ms);
+        }
         index @ (70 | 71) => return relapse(draw, index - 69, 0),
         index @ 74.. => return outsider(draw, index % 4 >= 2, if index.is_multiple_of(5) { 80 } else { 0 }),
         _ => {}
@@ -359,6 +362,7 @@ fn crowded(draw: &mut Draw) -> Schedule {
     let Schedule { setup, mut entries } = match draw.index {
         35 => siege(&mut draw.random, false),
         index @ 48..=52 => turncoats(&mut draw.random, index as usize % 5),
+        index @ (53 | 54) => straggler(&mut draw.random, index as usize - 52),
         66 => relapse(draw, 1, 1_250),
         _ => general(draw),
     };
@@ -385,8 +389,8 @@ pub fn honesty(draw: &mut Draw) -> Schedule {
         37 => return rush(draw),
         66 => return latecomer(&mut draw.random, false),
         67 => return outsider(draw, false, 1_290),
-        69 => return ambush(among(1, 1), &mut draw.random, 329),
-        73 => return ambush(among(2, 2), &mut draw.random, 199),
+        69 => return ambush(among(1, 1), &mut draw.random, 329, 60),
+        73 => return ambush(among(2, 2), &mut draw.random, 199, 60),
         index @ 21..74 if index.is_multiple_of(4) => return half_hearted(draw),
         _ => return general(draw),
     };
@@ -445,14 +449,19 @@ pub fn discord(draw: &mut Draw) -> Schedule {
 /// The schedules of [`lying`]. False names replace the thresholds in which the origin is a liar.
 pub fn forgery(draw: &mut Draw) -> Schedule {
     let (is_replaced, faults) = ((19..33).contains(&draw.index) && draw.index % 5 != 3, 1 + draw.index as usize % 4);
-    if is_replaced { impostors(any_cluster(&mut draw.random, faults), &mut draw.random) } else { lying(draw) }
+    match draw.index {
+        _ if is_replaced => impostors(any_cluster(&mut draw.random, faults), &mut draw.random),
+        53 => straggler(&mut draw.random, 1),
+        _ => lying(draw),
+    }
 }
 
 /// The schedules of [`lying`], with the largest backlog, and the largest flood between two broadcasts of the liar.
 pub fn desertion(draw: &mut Draw) -> Schedule {
     match draw.index {
-        28 | 33 => nagged(1 + draw.index as usize % 2),
+        28 => nagged(),
         34 => latecomer(&mut draw.random, true),
+        index @ 44..48 => babel(&mut draw.random, index as usize - 43),
         66 => outsider(draw, true, 1_290),
         _ => lying(draw),
     }

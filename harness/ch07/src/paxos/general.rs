@@ -2,6 +2,7 @@
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::Entry;
 use harness::processes::variety::any_network;
 use rand::RngExt;
 use rand::seq::SliceRandom;
@@ -91,7 +92,7 @@ pub fn ballots(draw: &mut Draw, worn: u64) -> Schedule {
 
 /// Three nodes take turns, each with one partner. Only the last ballot can succeed, and its proposer then dies. So one
 /// fact that an acceptor must remember settles the outcome. The roles rotate, because node names often order ballots.
-/// Before the first turn, `worn` ballots are used up. Then the acceptor also restarts after a silence.
+/// Before the first turn, `worn` ballots are used up. Then the acceptor also crashes during a silence.
 pub fn close_calls(nth: usize, worn: u64, random: &mut Random) -> Schedule {
     let [a, b, c] = [[0, 1, 2], [2, 1, 0], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1]][nth % 6].map(NodeId::new);
     let (turns, silence_ms) = match nth {
@@ -127,9 +128,9 @@ fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, rand
     let (mut entries, mut asks) = (Entries::new(), Vec::new());
     let mut at_ms = wear(&nodes, worn, &mut entries, &mut asks);
     for (turn, &(node, partner, wasted)) in turns.iter().enumerate() {
-        let is_last = turn + 1 == turns.len();
+        let (is_last, down_ms) = (turn + 1 == turns.len(), if node < partner { 2 } else { silence_ms });
         at_ms += if is_last { silence_ms } else { 0 };
-        entries.extend((is_last && silence_ms > 0 && worn > 0).then(|| crash(partner, at_ms - 2, Some(1))));
+        entries.extend((is_last && silence_ms * worn > 0).then(|| crash(partner, at_ms - down_ms, Some(down_ms - 1))));
         let side = if node == partner { vec![node] } else { vec![node, partner] };
         if wasted > 0 {
             let when = When::Every(3, Span::new(at_ms + 1, at_ms + 3 * wasted));
@@ -165,21 +166,66 @@ pub fn second_life(nth: usize) -> Schedule {
 /// hears many ballots that it can't answer, and restarts. It crashes between two writes, before and in the restart.
 pub fn interrupted(nth: usize, random: &mut Random) -> Schedule {
     let [node, partner, third] = [0, 1, 2].map(|role| NodeId::new((role + nth) % 3));
-    let keep = [Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)][[0, 1, 2, 0, 1, 0][nth]];
     // In the last schedule the third node retries for minutes, which makes the longest log.
-    let (ballots, wait_ms) =
-        [(70, 0), (70, 0), (70, 0), (260, 0), (260, 0), (1, LONGEST_RUN_MS - 2 * DECISION_MS)][nth];
+    let (ballots, wait_ms) = [(70, 0), (260, 0), (1, LONGEST_RUN_MS - 2 * DECISION_MS)][nth];
     let restart_ms = 50 + 3 * ballots + wait_ms;
     let heal_ms = restart_ms + 10;
     let mut entries = vec![partition(&[third], 0, 40), partition(&[node], 27, 40), crash(node, 36, None)];
     entries.extend([one_way(&[partner], &[third], Span::new(40, heal_ms)).into(), crash(partner, restart_ms, Some(1))]);
     entries.extend((1..ballots).map(|nth| crash(third, 38 + 3 * nth, Some(1))));
     for when in [40, restart_ms].map(When::Halfway) {
-        entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep }.into());
+        entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep: Keep::First(1) }.into());
     }
     let asks = (0..ballots).map(|nth| (40 + 3 * nth, third)).chain([(10, node), (heal_ms + 1, partner)]);
     entries.extend(with_values(asks.collect(), random));
     in_hops(3, heal_ms, entries)
+}
+
+/// An acceptance after `promises` promises settles the outcome. The acceptor's crash keeps its unsynced writes, such as
+/// a removal of records. Then the acceptor is idle for `rest_ms`, or down in every second schedule.
+pub fn last_word(promises: u64, rest_ms: u64, draw: &mut Draw) -> Schedule {
+    let (nodes, is_down) = ([0, 1, 2].map(NodeId::new), rest_ms > 0 && draw.index.is_multiple_of(2));
+    let Schedule { setup, mut entries } = in_turns(&[(nodes[0], nodes[2], promises)], 0, nodes, 0, &mut draw.random);
+    for entry in &mut entries {
+        match entry {
+            Entry::Ask { at_ms, .. } if *at_ms > setup.heal_ms => *at_ms += rest_ms,
+            Entry::Fault(Fault::Crash { when: When::At(_), back_after_ms: Some(back_ms), keep, .. }) => {
+                (*back_ms, *keep) = (if is_down { rest_ms } else { 1 }, Keep::Everything);
+            }
+            _ => {}
+        }
+    }
+    in_hops(3, setup.heal_ms + rest_ms, entries)
+}
+
+/// One or two proposers die forever, each just after a prepare, an accept or an announcement that may reach only one
+/// node. The last node has to finish their work. With `is_waiting` it was asked before them, and otherwise a node is
+/// asked after the last fault. The survivors may have torn records, and may restart or be paused.
+pub fn succession(draw: &mut Draw, is_waiting: bool) -> Schedule {
+    let (nodes, random) = (some_nodes(draw), &mut draw.random);
+    let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
+    let (heir, mut entries, mut asks) = (nodes[nodes.len() - 1], Entries::new(), Vec::new());
+    let mut at_ms = wear(&nodes, random.pick(&[0, 0, 6]), &mut entries, &mut asks);
+    asks.extend(is_waiting.then_some((at_ms, heir)));
+    for &node in dead {
+        // The proposer has just heard the ballot before its own, so it overtakes that ballot.
+        let asked_ms = at_ms + MESSAGE_MS + 1;
+        asks.push((asked_ms, node));
+        at_ms = asked_ms + random.pick(&[0, 2, 4]) * MESSAGE_MS;
+        let unaware: Vec<NodeId> = alive.iter().copied().filter(|_| random.random_bool(0.4)).collect();
+        entries.extend((!unaware.is_empty()).then(|| one_way(&[node], &unaware, Span::new(at_ms, at_ms + 1)).into()));
+        entries.push(crash(node, at_ms + 1, None));
+    }
+    let heal_ms = at_ms + random.pick(&[2, 2, 2 * MESSAGE_MS]);
+    if heal_ms > at_ms + 2 {
+        let (node, span) = (random.pick(alive), Span::new(at_ms, heal_ms));
+        let restarts = random.random_bool(0.5);
+        entries.push(if restarts { crash(node, heal_ms - 2, Some(1)) } else { Fault::Pause { node, span }.into() });
+    }
+    let late_ms = random.pick(&[1, 1, 2 * MESSAGE_MS, 60_000]);
+    asks.extend((!is_waiting).then(|| (heal_ms + late_ms, random.pick(alive))));
+    entries.extend(with_values(asks, random));
+    slowest(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// A schedule in which every message takes exactly [`HOP_MS`].

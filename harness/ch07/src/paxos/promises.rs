@@ -44,7 +44,7 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
             safe,
             &[RIVALS, OVERTAKEN, DUPLICATED],
         ),
-        promise("a_decision_outlives_every_crash", 155, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
+        promise("a_decision_outlives_every_crash", 163, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
         promise("a_minority_decides_nothing", 20, schedules::minorities, safe, &[CUT_OFF, DECIDED]),
         promise(
             "only_a_proposed_value_is_decided",
@@ -60,9 +60,9 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
             answered,
             &[ANSWERED_LATE, LOST, CUT_OFF],
         ),
-        promise("a_majority_is_enough", 40, schedules::survivors, answered, &[DECIDED, CRASHED]),
+        promise("a_majority_is_enough", 55, schedules::survivors, answered, &[DECIDED, CRASHED]),
         promise("rivals_come_to_an_end", 12, schedules::duel, answered, &[RIVALS]),
-        promise("everybody_learns_the_decision", 40, schedules::stragglers, learnt, &[LEARNT]),
+        promise("everybody_learns_the_decision", 50, schedules::stragglers, learnt, &[LEARNT]),
     ]
 }
 

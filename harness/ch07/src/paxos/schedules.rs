@@ -11,7 +11,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS, Propose, Value};
 use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
-use super::general::{missed, old_acceptance, overtaken, second_life, trickle};
+use super::general::{last_word, missed, old_acceptance, overtaken, second_life, succession, trickle};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -272,6 +272,7 @@ pub fn survivors(draw: &mut Draw) -> Schedule {
         16 | 17 => outage(draw, 15_000 * (draw.index - 15), true),
         18 => overslept(draw, false),
         19 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 10, true),
+        39.. => succession(draw, !draw.index.is_multiple_of(4)),
         _ => anything(draw, false),
     }
 }
@@ -308,6 +309,7 @@ pub fn stragglers(draw: &mut Draw) -> Schedule {
         26 => return outage(draw, 15_000, true),
         27 => return overslept(draw, true),
         30..40 => return missed(draw, draw.index < 34),
+        40.. => return succession(draw, false),
         _ => return anything(draw, draw.index % 4 == 1),
     }
     let [from, unaware, to] = [0, 1, 2].map(|nth| NodeId::new((nth + draw.index as usize) % 5));
@@ -391,9 +393,11 @@ pub fn lives(draw: &mut Draw) -> Schedule {
         61 => return short(close_calls(57, 0, &mut draw.random)),
         62..80 => return short(close_calls(draw.index as usize - 23, 0, &mut draw.random)),
         100..139 => return short(close_calls(draw.index as usize - 100, 0, &mut draw.random)),
-        139.. => return short(used_disks(draw, draw.index as usize - 109)),
+        139..155 => return short(used_disks(draw, draw.index as usize - 109)),
+        155.. => return short(last_word([15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize - 155], 0, draw)),
         80..94 => return witnesses(draw),
-        94..100 => return short(interrupted(draw.index as usize - 94, &mut draw.random)),
+        94..97 => return short(interrupted(draw.index as usize - 94, &mut draw.random)),
+        97 | 98 => return short(last_word(0, LONGEST_RUN_MS - 2 * DECISION_MS, draw)),
         _ => return rivalry(draw, &[Kind::Crash]),
     }
     let (node, when) = (NodeId::new(2), When::At(33));

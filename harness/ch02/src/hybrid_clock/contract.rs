@@ -36,9 +36,9 @@ pub struct Config {
 pub enum Request {
     /// The `Event::Local` with this number happens. Answer with its stamp.
     Happen(u32),
-    /// Send a message with this number to the given node, which may be this node. Send it once, within a second, and
-    /// not again after a crash. Answer with the stamp of `Event::Sent`. When the message arrives, the receiver answers
-    /// with the stamp of `Event::Received`, or refuses the message.
+    /// Send a message with this number to the given node, which may be this node. Send it once, within a second. A
+    /// crash may prevent that, but never send it later or again. Answer with the stamp of `Event::Sent`. When the
+    /// message arrives, the receiver answers with the stamp of `Event::Received`, or refuses the message.
     Tell(u32, NodeId),
     /// Sort these stamps. They may belong to events at any node, and no two of them are equal. Answer before the
     /// handler ends.
@@ -88,7 +88,7 @@ pub enum Answer {
 /// arrival is an event and gets a stamp. Causality travels only with the messages that you are told to send. You need
 /// no other messages. You decide what a message looks like and what is written to the disk.
 ///
-/// **Limits.** A cluster has at most 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
+/// **Limits.** A cluster has 1 to 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node
 /// be down, for nearly all of it. Nodes are told to send at most 350 messages in all, and each arrives at most twice.
 /// There are at most 50 crashes in all. A node has at most 1,600 events. The numbers of requests are any `u32`, and all
 /// different. A list to sort has at most 300 stamps.

@@ -1,12 +1,13 @@
 //! Schedules that end a node's life when it is most likely to have a wrong time on its disk.
 
+use harness::exercise::Draw;
 use harness::{Random, processes};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::Config;
-use super::schedules::{CONFIG, Entry, ROUND_MS, START_MS, Schedule, TOP_MS, nodes};
+use super::schedules::{CONFIG, Entry, LAST_MS, ROUND_MS, START_MS, Schedule, TOP_MS, nodes};
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, burst, n};
 
 /// Likely lengths of a reserved block of time. In each list, a length is more than twice the next one. So whichever
@@ -85,14 +86,16 @@ pub fn full_before_a_crash(more: u64) -> Schedule {
     Schedule { setup: processes::Run::with(5, 3_600, 3_620, Config { max_ahead_ms: 120_000 }), entries: steps }
 }
 
-/// A node whose clock stands still near the greatest time crashes 50 times. If it `tears` a write in each crash, its
+/// A node whose clock stands still at the limit for clocks crashes 50 times. If it `tears` a write in each crash, its
 /// last good record is far from the end of a log.
 pub fn many_lives(tears: bool, random: &mut Random) -> Schedule {
     let node = n(0);
     let ask = |nth: u64| Entry::Ask { node, ask: random.pick(&[Ask::Happen, Ask::Tell(n(1))]), at_ms: 4 * nth };
     let mut steps: Vec<Entry> = (1..=56).map(ask).collect();
-    steps.extend([0, 1].map(|node| Fault::Offset { node: n(node), by_ms: TOP_MS - START_MS }.into()));
-    steps.push(Fault::Freeze { node, span: Span::new(0, 2 * BUSY_MS) }.into());
+    for node in [node, n(1)] {
+        steps.push(Fault::Offset { node, by_ms: LAST_MS.cast_signed() - 60_000 - START_MS }.into());
+        steps.push(Fault::Freeze { node, span: Span::new(0, BUSY_MS + 2 * traffic::QUIET_MS) }.into());
+    }
     let torn = |nth: u32| traffic::crash(node, When::BeforeSync(nth + 3), Keep::FirstThenTorn(0));
     steps
         .extend((1..=50_u32).map(|nth| if tears { torn(nth) } else { traffic::restart(node, u64::from(4 * nth + 2)) }));
@@ -107,4 +110,52 @@ pub fn after_a_rest(index: u64) -> Schedule {
     let whens = [[When::Halfway(5), When::Unsynced(1)], [When::AfterSync(5), When::AfterSync(6)]];
     steps.extend(whens[index as usize / 2 % 2].map(|when| traffic::crash(n(0), when, Keep::First(1))));
     Schedule { setup: processes::Run::with(2, 116_000, 116_020, CONFIG), entries: steps }
+}
+
+/// In each round the clock of n1 is ahead while n1 has no event: it refuses, sorts, rests or restarts. Then n1 has an
+/// event at a new time, may restart, and has an event at an old time. Messages come from n2, whose clock is just beyond
+/// the limit until the last round, from n3, whose clock shows the smallest time, and from nodes with the time of n1.
+pub fn wandering(draw: &mut Draw, crashes: Crashes) -> Schedule {
+    let shapes = [(2, START_MS, 15, 110_000), (1, 1, 15, 0), (3, 3 << 46, 1_200, 0), (5, 1 << 40, 15, 0)];
+    let ((count, mut now_ms, pace_ms, rest_ms), random) = (shapes[draw.index as usize % 5], &mut draw.random);
+    let most_ms = random.pick(&[1, 1 << 10, 1 << 30, TOP_MS - now_ms - (1 << 38)]);
+    let (limit_ms, heal_ms) = (random.random_range(most_ms / 2..most_ms), 48 * pace_ms + rest_ms + traffic::QUIET_MS);
+    let stop = |node| Fault::Freeze { node: n(node), span: Span::new(0, heal_ms + 20) }.into();
+    let (mut entries, mut clocks_ms, mut at_ms): (Vec<Entry>, _, _) =
+        ((0..count).map(stop).collect(), [START_MS; 5], 1);
+    for round in 0..12 {
+        let [step_ms, ahead_ms, back_ms] = [(); 3].map(|()| random.pick(&[1, 40, 2_000, 100_000, 1 << 32]));
+        now_ms += step_ms;
+        let peak_ms = now_ms + if round == 11 { 1 << 33 } else { ahead_ms.max(2_000) };
+        let old_ms = (now_ms - back_ms).max(1);
+        for (phase, own_ms) in [peak_ms, now_ms, old_ms, old_ms].into_iter().enumerate() {
+            let far_ms = peak_ms + limit_ms + i64::from(round < 11);
+            for (index, to_ms) in [own_ms, far_ms, 1, now_ms, now_ms].into_iter().enumerate().take(count) {
+                let by_ms = to_ms - std::mem::replace(&mut clocks_ms[index], to_ms);
+                entries.extend((by_ms != 0).then_some(Fault::Jump { node: n(index), at_ms, by_ms }.into()));
+            }
+            let (node, ask) = match (phase % 2, random.random_range(0..=count.max(2))) {
+                (0, drawn) if count == 1 || drawn == 0 && round % 11 != 0 => (0, Ask::AboutNews(at_ms)),
+                (0, _) => (1, Ask::Tell(n(0))),
+                (_, 0 | 1) => (0, Ask::Tell(n(random.random_range(0..count.min(2))))),
+                (_, node) if node < count => (node, Ask::Tell(n(0))),
+                _ => (0, Ask::Happen),
+            };
+            entries.push(Entry::Ask { node: n(node), ask, at_ms: at_ms + 1 });
+            let rests = (round, phase) == (6, 0);
+            if crashes != Crashes::Never && !rests && random.random_bool([0.1, 0.6, 0.1, 0.1][phase]) {
+                // A message of n1 may still wait for its timer. A message to n1 has probably arrived.
+                let after_ms = if node == 0 { 2 } else { pace_ms - 2 };
+                let (when, back_after_ms) = (When::At(at_ms + after_ms), Some(pace_ms - after_ms - 1));
+                entries.push(Fault::Crash { node: n(0), when, back_after_ms, keep: Keep::Nothing }.into());
+            }
+            at_ms += pace_ms + if rests { rest_ms } else { 0 };
+        }
+    }
+    if crashes == Crashes::Anywhere {
+        let (when, back_after_ms) = (When::BeforeSend(random.random_range(2..6)), Some(pace_ms));
+        entries.push(Fault::Crash { node: n(0), when, back_after_ms, keep: Keep::Everything }.into());
+    }
+    let config = Config { max_ahead_ms: limit_ms.unsigned_abs() };
+    Schedule { setup: processes::Run::with(count, heal_ms, heal_ms + 20, config), entries }
 }

@@ -9,7 +9,7 @@ use harness::processes::{self, Clients, evidence};
 
 use super::contract::{Answer, Hybrid, Request, Stamp, told};
 use super::schedules::{self, LAST_MS};
-use crate::traffic::{self, Crashes, Event, all_are_stamped, answered};
+use crate::traffic::{self, Crashes, Event, all_are_stamped, all_are_stamped_in_time, answered};
 
 type History = processes::History<Hybrid>;
 type Given = traffic::Given<Stamp>;
@@ -35,7 +35,7 @@ pub fn all() -> Vec<Promise<Clients<Hybrid>>> {
         promise(
             "every_event_gets_its_stamp",
             |draw| schedules::or_mixed(schedules::calm_or_worse, Crashes::Anywhere, draw),
-            |seen, evidence| all_are_stamped(seen).and_then(|()| refuses_only_the_future(seen, evidence)),
+            |seen, evidence| all_are_stamped_in_time(seen).and_then(|()| refuses_only_the_future(seen, evidence)),
             &[evidence::DUPLICATED],
         ),
         promise(
@@ -370,5 +370,6 @@ fn outlasts_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
     is_about_right_and_fits(seen, evidence)?;
     count_is_small(&traffic, evidence)?;
     carries(&traffic, evidence)?;
-    all_are_stamped(seen)
+    believes_rightly(seen, evidence)?;
+    all_are_stamped_in_time(seen)
 }

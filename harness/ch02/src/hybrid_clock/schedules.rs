@@ -9,7 +9,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Config, Hybrid, Request, Stamp};
-use super::lives::{after_a_rest, climbing, full_before_a_crash, long_lives, many_lives};
+use super::lives::{after_a_rest, climbing, full_before_a_crash, long_lives, many_lives, wandering};
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, MIXED, SIMPLE, burst, n, run};
 
 /// A schedule of this exercise.
@@ -57,6 +57,7 @@ pub fn or_mixed(early: fn(&mut Draw) -> Schedule, crashes: Crashes, draw: &mut D
         15..=17 => restless(draw),
         18 | 19 => through_the_ages(draw, crashes),
         ..MIXED => early(draw),
+        23 | 25..=27 => wandering(draw, crashes),
         28 => climbing(0, crashes, &mut draw.random),
         index => mixed(draw, if index.is_multiple_of(4) { Crashes::Never } else { crashes }),
     }
@@ -368,15 +369,6 @@ fn side_by_side(draw: &mut Draw) -> Schedule {
     steps.push(Entry::Ask { node: n(2), ask: Ask::Tell(n(0)), at_ms: BUSY_MS });
     steps.extend([0, 1].map(|node| Entry::Fault(Fault::Jump { node: n(node), at_ms: 1_400, by_ms: -2_000 })));
     steps.push(Entry::Fault(Fault::Offset { node: n(2), by_ms: draw.random.random_range(2_000..100_000) }));
-    // Both nodes restart early. At the last refusal their clocks are beyond any time that they have reserved.
-    if draw.index >= SIMPLE {
-        for node in [0, 1] {
-            steps.extend([burst(node, 1, 1), traffic::restart(n(node), 2), burst(node, 1, 5)]);
-            let jumps = [(BUSY_MS, 70_000), (1_400, -70_000)];
-            steps.extend(jumps.map(|(at_ms, by_ms)| Entry::Fault(Fault::Jump { node: n(node), at_ms, by_ms })));
-        }
-        steps.push(Fault::Jump { node: n(2), at_ms: 1, by_ms: 70_000 }.into());
-    }
     // When clocks stand still, a refusal that wrongly counts as an event becomes visible.
     if !draw.index.is_multiple_of(2) {
         steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, 1_600) })));
@@ -394,6 +386,7 @@ pub fn crashes_of_doubters(draw: &mut Draw) -> Schedule {
         31..=34 => return after_a_rest(draw.index),
         35 => return climbing(115_000, Crashes::BetweenHandlers, &mut draw.random),
         16..MIXED => return through_the_ages(draw, Crashes::Anywhere),
+        21..=23 | 25..=27 => return wandering(draw, Crashes::Anywhere),
         // At 9, `crashes` would draw 1,500 events, which `long_lives` already has.
         9 | MIXED.. => return mixed(draw, Crashes::Anywhere),
         _ => crashes(draw),
@@ -441,9 +434,12 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     steps.extend(traffic::sorting(draw, 2, &[0, 0, 1 << 32, 2 << 32, 1 << 47, LAST_MS - 2], stamp, Request::Sort));
     if draw.index >= SIMPLE {
         // A sort may treat a long list differently.
-        let ask =
-            Ask::Question(Request::Sort(any_stamps(300, [3, 0, 1, 3, 9][draw.index as usize % 5], &mut draw.random)));
-        steps.push(Entry::Ask { node: n(0), ask, at_ms: BUSY_MS / 2 });
+        let nth = draw.index as usize % 5;
+        for (size, at_ms) in [(300, 100), ([64, 65, 128, 257, 256][nth], 110), (draw.random.random_range(40..300), 120)]
+        {
+            let ask = Ask::Question(Request::Sort(any_stamps(size, [3, 0, 1, 3, 9][nth], &mut draw.random)));
+            steps.push(Entry::Ask { node: n(0), ask, at_ms });
+        }
     }
     nodes(2, steps)
 }

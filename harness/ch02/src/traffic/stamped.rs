@@ -42,6 +42,20 @@ pub(crate) fn all_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
     Err(breach(happened, "stamps only for requests and for arrivals of their messages", given))
 }
 
+/// Checks [`all_are_stamped`], and that a message which a crash may have lost does not arrive late instead.
+pub(crate) fn all_are_stamped_in_time<X: Stamping>(seen: &History<X>) -> Verdict {
+    all_are_stamped(seen)?;
+    let answers = answers(seen);
+    for (_, asked, request) in seen.requests() {
+        let Some((event, Some(to))) = X::wanted(request) else { continue };
+        let (receipt, trip) = (Event::Received(event.number()), Trip::of(seen, asked, to));
+        if let Some(given) = answers.get(&receipt).filter(|_| !seen.faults.iter().any(|it| trip.may_be_lost_by(it))) {
+            trip.is_answered(receipt, 1..=2, given)?;
+        }
+    }
+    Ok(())
+}
+
 /// Each requested event has exactly one stamp, whatever happens to messages.
 pub(crate) fn requests_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
     let mut answers = answers(seen);

@@ -30,7 +30,6 @@ fn calm(draw: &mut Draw) -> Schedule {
     if draw.index >= SIMPLE {
         steps.extend(wrong_clocks(draw, count));
     }
-    steps.extend((draw.index == SIMPLE).then(|| traffic::leap(draw, count)));
     nodes(count, steps)
 }
 
@@ -92,8 +91,7 @@ pub fn without_crashes(draw: &mut Draw) -> Schedule {
 /// At first, the only faults are duplicated messages, wrong clocks and crashes.
 pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        // Requests keep coming for longer than a message may wait at its sender.
-        SIMPLE => copies_far_apart(280, Vec::new()),
+        SIMPLE => never_idle(),
         11 => restarts_on_the_way(5_000, 1),
         13 => {
             let newer = steady(0, 4_500, Ask::Tell(n(1)), 1, 0);
@@ -146,6 +144,17 @@ fn copies_far_apart(messages: u64, mut entries: Vec<Entry<Request>>) -> Schedule
     let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 119_000) }.into();
     entries.extend([steady(0, 0, Ask::Tell(n(1)), messages, 4), twice, late(1, 110_000), late(3, 5_000)]);
     Schedule { setup: Run::of(2, 119_000, 119_020), entries }
+}
+
+/// Work keeps coming for longer than a message may wait at its sender. The first node keeps sending to the second,
+/// which keeps receiving from all others and sorting. Early messages of both to other receivers must still leave.
+fn never_idle() -> Schedule {
+    let waiting = [(0, 0), (0, 4), (1, 1), (1, 0)].map(|(from, to)| steady(from, 60, Ask::Tell(n(to)), 1, 0));
+    // Senders take turns, so the second node has no pause even if each sender collects its messages.
+    let turns = (2..5).map(|from| steady(from, 18 * (from as u64 - 2), Ask::Tell(n(1)), 22, 54));
+    let set_back = (0..2).map(|node| Fault::Jump { node: n(node), at_ms: 61, by_ms: -480_000 }.into());
+    let entries = waiting.into_iter().chain(turns).chain(set_back).chain([steady(1, 58, Ask::AboutNews(0), 50, 22)]);
+    Schedule { setup: Run::of(5, 119_000, 119_020), ..copies_far_apart(280, entries.collect()) }
 }
 
 /// Messages on all links are delayed by this much. Meanwhile, two of the three nodes restart and newer messages arrive.
@@ -204,7 +213,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         9 => longest_life(),
         10 => crashes_in_a_row(draw, Keep::FirstThenTorn(0)),
         11 => restarts_on_the_way(110_000, 49),
-        12 => only_messages(),
+        12 => long_mixed_life(),
         13 => alone(),
         14 => chain(),
         15 => relay(),
@@ -248,13 +257,15 @@ fn interruptions(node: NodeId, keeps: [Keep; 3]) -> impl Iterator<Item = Entry<R
     halfway.chain([crash(node, When::Unsynced(1), Keep::Nothing)])
 }
 
-/// A node has as many receipts in a row as the contract allows. Every message arrives twice, so the node is soon ahead
-/// of their times. The sender has only sendings. Then both restart.
-fn only_messages() -> Schedule {
-    let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 2_500) }.into();
-    let ends = (0..2).flat_map(|node| [restart(n(node), 2_500), traffic::burst(node, 1, 2_505)]);
-    let entries = [steady(0, 4, Ask::Tell(n(1)), 350, 4), twice].into_iter().chain(ends).collect();
-    Schedule { setup: Run::of(2, 2_510, 2_520), entries }
+/// A node must send a message while it has local events without a pause. Then it has as many receipts in a row as the
+/// contract allows, all behind its time. The oldest message arrives last. Then the node and the sender restart.
+fn long_mixed_life() -> Schedule {
+    let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 5_200) }.into();
+    let slow = Fault::SlowLink { from: n(0), to: n(1), by_ms: 4_000, span: Span::new(0, 1_100) }.into();
+    let mut entries = vec![twice, slow, steady(0, 2, Ask::Tell(n(1)), 1, 0), steady(1, 4, Ask::Tell(n(0)), 1, 0)];
+    entries.extend([steady(1, 5, Ask::Happen, 490, 3), steady(0, 1_500, Ask::Tell(n(1)), 348, 4)]);
+    entries.extend((0..2).flat_map(|node| [restart(n(node), 5_200), traffic::burst(node, 1, 5_205)]));
+    Schedule { setup: Run::of(2, 5_210, 5_220), entries }
 }
 
 /// Three times, all other nodes get ahead of the first node, each further than the one before: by restarts, events and
@@ -346,10 +357,12 @@ fn every_kind_passes(events: u64) -> Schedule {
     let mut entries = vec![traffic::burst(0, events - 10, 2), traffic::burst(0, 6, 6), restart(n(0), 8)];
     for node in 1..5 {
         entries.extend([traffic::burst(node, 1, 1), steady(0, 4, Ask::Tell(n(node)), 1, 0), restart(n(node), 100)]);
-        entries.extend([crash(n(node), When::BeforeSync(2), Keep::Nothing), traffic::burst(node, 1, 110)]);
+        // A node that seldom syncs has this crash only at the end, where it hides one event.
+        entries.extend([crash(n(node), When::BeforeSync(2), Keep::Nothing), steady(node, 110, Ask::Happen, 2, 4)]);
     }
-    // The last two nodes are one tick apart, so one passes the time by a sending and the other by a receipt.
-    entries.extend([(1, 2), (3, 3), (4, 4)].map(|(from, to)| steady(from, 20, Ask::Tell(n(to)), 40, 1)));
+    entries.extend([steady(1, 20, Ask::Tell(n(2)), 40, 1), steady(3, 20, Ask::Tell(n(3)), 36, 0)]);
+    // The last node passes the time, and then the next power of two, with several receipts from itself in a row.
+    entries.extend([(20, 4), (21, 16)].map(|(at_ms, times)| steady(4, at_ms, Ask::Tell(n(4)), times, 0)));
     nodes(5, entries.into_iter().chain([traffic::burst(0, 1, 110)]).collect())
 }
 

@@ -93,19 +93,30 @@ fn both_ways_or_alike(index: u64) -> BoxedStrategy<Script> {
         0 if index % 16 == 8 => (-9..=-1_i64).prop_map(alike).boxed(),
         0 => (1..=9_i64).prop_map(alike).boxed(),
         4 => (1..=9_i64).prop_map(taken_back).boxed(),
-        1 if index > 8 => nearly_equal(upwards(index), &[&[1]]),
-        5 | 6 if index > 8 && index != LONG => nearly_equal(both_ways(index), &[&[1], &[-1], &[1, -1]]),
+        1 if index > 8 => nearly_equal(upwards(index), &[&[1], &[1 << 40]], index),
+        5 | 6 if index > 8 && index != LONG => {
+            let endings: &[&[i64]] = if index % 8 == 5 { &[&[1, -1]] } else { &[&[1], &[-1], &[-1 << 40]] };
+            nearly_equal(both_ways(index), endings, index)
+        }
         2 | 7 => upwards(index),
         _ => both_ways(index),
     }
 }
 
-/// After a script, n1 and n2 learn everything. Then some replica makes a few small changes, and only n1 hears of them.
-fn nearly_equal(scripts: BoxedStrategy<Script>, endings: &'static [&'static [i64]]) -> BoxedStrategy<Script> {
-    let extend = |(mut script, replica, ending): (Script, usize, &[i64])| {
+/// After a script, n1 and n2 learn everything. Then some replica makes more changes, and only n1 hears of them.
+/// The number of the case decides whether they are a round number, and whether n2 makes the same changes itself.
+fn nearly_equal(
+    scripts: BoxedStrategy<Script>,
+    endings: &'static [&'static [i64]],
+    index: u64,
+) -> BoxedStrategy<Script> {
+    let (times, is_crossed) = [(2_048, false), (1, false), (1, true)][index as usize / 8 % 3];
+    let extend = move |(mut script, replica, ending): (Script, usize, &[i64])| {
         script.0.extend((1..joins::REPLICAS).map(|from| Step::Join { into: 0, from }));
         script.0.push(Step::Join { into: 1, from: 0 });
-        script.0.extend(ending.iter().map(|by| Step::Change { replica, change: By(*by), times: 1 }));
+        for replica in [replica].into_iter().chain(is_crossed.then_some(1)) {
+            script.0.extend(ending.iter().map(|by| Step::Change { replica, change: By(*by), times }));
+        }
         script.0.push(Step::Join { into: 0, from: replica });
         script
     };

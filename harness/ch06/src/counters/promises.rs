@@ -31,7 +31,7 @@ pub fn all() -> Vec<Promise<Clients<Counting>>> {
         promise("a_value_is_possible", 4, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
         promise(
             "all_nodes_agree_in_the_end",
-            25,
+            27,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],

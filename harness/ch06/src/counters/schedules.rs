@@ -98,21 +98,6 @@ fn restarts_with_a_pause(random: &mut Random) -> Schedule {
     schedules::until(5_100, 2, faults.chain(changes).collect())
 }
 
-/// A crash tears a write of n1, and the next crash interrupts the repair at a step that the run's number picks. No
-/// other node has heard of n1's changes and could remind it.
-fn interrupted_repair(index: u64) -> Schedule {
-    let second = match index % 4 {
-        0 => crash(When::BeforeSync(4), Keep::First(1)),
-        1 => crash(When::BeforeSync(4), Keep::First(2)),
-        2 => crash(When::BeforeSync(4), Keep::FirstThenTorn(1)),
-        _ => crash(When::AfterSync(4), Keep::Nothing),
-    };
-    let alone = Fault::Partition { side: vec![n(0)], span: Span::new(0, 50) };
-    let faults = [crash(When::BeforeSync(3), TORN), second, alone].map(Entry::Fault);
-    let changes = [(1_000, 3), (100, 13), (10, 23), (1, 33)].map(|(by, at_ms)| schedules::change(0, By(by), at_ms));
-    schedules::until(50, 2, faults.into_iter().chain(changes).collect())
-}
-
 /// Crashes tear two writes in a row, and the node restarts once more before its last change. It is heard in each life.
 fn torn_twice() -> Schedule {
     let step_ms = 2_000;
@@ -211,6 +196,46 @@ fn backlog_among_reads() -> Schedule {
     schedules::until(301, 5, vec![often(Ask::Change(By(-1)), 3, 290, 1), often(Ask::Read, 294, 500, 4), alone])
 }
 
+/// n2 hears of a huge sum of n1. Then a partition hides a round number of n1's changes or of n2's restarts. So a count
+/// of either looks unchanged in its low bits, and the sum looks unchanged in a float.
+fn round_number(of_restarts: bool, random: &mut Random) -> Schedule {
+    let (sign, span) = (random.pick(&[1, -1]), Span::new(2_000, 3_030));
+    let hidden = if of_restarts {
+        Entry::Fault(down(n(1), When::Every(3, Span::new(2_002, 2_001 + 3 * 256)), 1))
+    } else {
+        often(Ask::Change(By(sign)), 2_002, 1_024, 1)
+    };
+    let alone = Entry::Fault(Fault::Partition { side: vec![n(1)], span });
+    schedules::until(span.until_ms, 2, vec![often(Ask::Change(By(sign << 53)), 3, 76, 1), hidden, alone])
+}
+
+/// All nodes count at once, so their messages cross. An early restart has put their timers out of phase.
+/// At `calm_ms` one node restarts, perhaps in a partition. No later change repairs a loss.
+fn crossing(draw: &mut Draw, nodes: usize, calm_ms: u64) -> Schedule {
+    let (index, random) = (draw.index as usize, &mut draw.random);
+    let (early, victim) = (n(index / 2 % nodes), n(index % nodes));
+    let heal_ms = calm_ms + random.pick(&[5, 5, 1_300]);
+    let mut faults = vec![down(early, When::At(20), 1), down(victim, When::At(calm_ms), 1)];
+    faults.push(Fault::Partition { side: vec![victim], span: Span::new(calm_ms, heal_ms) });
+    let (from, span) = (n((index + 1) % nodes), Span::new(0, random.pick(&[calm_ms / 2, calm_ms])));
+    // The victim may first hear of a change in a reply, or from a third node.
+    faults.extend((early == victim).then_some(Fault::Lose { from, to: victim, nth: 1 }));
+    faults.extend((nodes > 2).then(|| Fault::OneWay { from: vec![from], to: vec![victim], span }));
+    let mut entries: Vec<_> = faults.into_iter().map(Entry::Fault).collect();
+    // Two changes come at one instant. The second may be invisible in a float, or in 32 bits.
+    for by in [random.pick(&[5, (1 << 54) - 1]), random.pick(&[1, -1, 1 << 40])] {
+        entries.extend((0..nodes).map(|node| schedules::change(node, By(by * random.pick(&[1, -1])), 25)));
+    }
+    schedules::until(heal_ms, nodes, entries)
+}
+
+/// A large sum is heard, and then a last change that a float or 32 bits would miss.
+fn hard_to_see(by: i64, random: &mut Random) -> Schedule {
+    let sign = random.pick(&[1, -1]);
+    let large = often(Ask::Change(By(sign << 53)), 3, 8, 1);
+    schedules::until(910, 2, vec![large, schedules::change(0, By(sign * by), 900)])
+}
+
 /// Adds an idle period to a schedule. All nodes are read `reads` times when it begins, and once more when it ends.
 fn watched(mut schedule: Schedule, watch_ms: u64, reads: u64) -> Schedule {
     for (after_ms, times) in [(1, reads), (watch_ms - 1, 1)] {
@@ -246,6 +271,9 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         13 => last_changes(draw, few, false, Some(66_000)),
         14 => old_replies(draw, few, false),
         15 => schedules::slow_trouble(draw, change),
+        5 => round_number(false, &mut draw.random),
+        25 => hard_to_see(1, &mut draw.random),
+        26 => hard_to_see(1 << 40, &mut draw.random),
         16..24 => last_changes(draw, few, false, None),
         _ => mixed::without_crashes(draw, &CHANGES),
     }
@@ -253,11 +281,13 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
 
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        // The first crash hits a node that compacts its disk only after more than 500 changes.
-        7 => backlog(-1, 2, 1_710, &[When::Halfway(1_100), When::At(1_705)].map(|when| crash(when, Keep::First(1)))),
+        4 => round_number(true, &mut draw.random),
+        5 => crossing(draw, 2, 64_600),
         // The log has a torn record at every compaction, and no unanswered change counts and could hide a loss.
-        12 => backlog(1, 2, 1_710, &[When::BeforeSync(5), When::At(1_705)].map(|when| crash(when, TORN))),
-        14 => schedules::late_crash(draw, By(5), By(-1)),
+        12 => {
+            let torn = [When::BeforeSync(5), When::At(1_705)].map(|when| crash(when, TORN));
+            backlog(draw.random.pick(&[1, -1]), 2, 1_710, &torn)
+        }
         15 => restarts_with_a_pause(&mut draw.random),
         16 => last_changes(draw, few, true, Some(62_501)),
         17..34 => last_changes(draw, few, true, None),
@@ -266,8 +296,9 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         36 => torn_often(&mut draw.random),
         37 => torn_twice(),
         8..=10 | 13 => overtaken(draw, 0, true),
-        39..43 => interrupted_repair(draw.index),
-        43.. => replies_across_restarts(draw.index - 43, &mut draw.random),
+        39..43 => crossing(draw, 2, 900),
+        7 | 14 => crossing(draw, 3, 900),
+        43..50 => replies_across_restarts(draw.index - 43, &mut draw.random),
         _ => any_faults(draw),
     }
 }
@@ -285,7 +316,10 @@ pub fn idle(draw: &mut Draw) -> Schedule {
         }
         4 => watched(idle_after_many_lives(Ask::Change(By(1))), 62_000, 1),
         5 => watched(slow_restarts(&mut draw.random), WATCH_MS, 1),
-        6 | 7 => watched(replies_across_restarts(draw.index - 6, &mut draw.random), WATCH_MS, 1),
+        6 => watched(replies_across_restarts(draw.random.random_range(0..2), &mut draw.random), WATCH_MS, 1),
+        // The idle period comes as soon as it may after the greatest burst.
+        7 => watched(schedules::until(1_103, 2, vec![often(series(&mut draw.random), 3, 1_100, 1)]), WATCH_MS, 1),
+        2 => watched(crossing(draw, 5, 300), WATCH_MS, 30),
         _ => mixed::then_idle(draw, &CHANGES),
     }
 }

@@ -5,12 +5,12 @@ use std::ops::Range;
 use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::variety::FORWARD_MS;
-use harness::processes::{Entry, Who};
+use harness::processes::{Entry, Run, Who};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{Ask, IDLE_MS, LATE_MS, LONGEST_MS, MOST_VALUES, REPAIR_MS};
+use super::contract::{Aim, Ask, IDLE_MS, LATE_MS, LONGEST_MS, MOST_VALUES, REPAIR_MS};
 use super::schedules::{EDGE_STEPS, MOST, Schedule, aim, ask, broadcast, schedule};
 
 /// A crash, which is permanent without `back_after_ms`.
@@ -240,4 +240,54 @@ pub fn rolling(draw: &mut Draw, calm_ms: u64) -> Schedule {
     });
     entries.extend((1..nodes).map(|nth| down(nth, nth as u64 * gap_ms, Some(5))));
     schedule(draw, nodes, (nodes as u64 - 1) * gap_ms + 5, calm_ms, entries)
+}
+
+/// One long fault, after which the nodes are idle. What they began during the fault must end, and what they missed must
+/// not be made up for ever. The kinds of faults take turns.
+///
+/// The largest cluster has a value from each node. In a cluster of eight, one node has all the values of a run. In a
+/// small cluster the fault may be shorter, and one more value comes when the nodes have agreed.
+pub fn lingering(draw: &mut Draw) -> Schedule {
+    let (nodes, kind) = match draw.index {
+        3 => (MOST, 0),
+        6 => (8, 1),
+        index => (draw.random.random_range(2..=4), index % 9),
+    };
+    let is_handed_more = nodes <= 4 && draw.index.is_multiple_of(2);
+    let heal_ms = if is_handed_more { 10_500 } else { 15_500 };
+    let (span, all) = (Span::new(500, heal_ms), (0..nodes).map(NodeId::new));
+    let (node, length_ms) = (NodeId::new(draw.random.random_range(0..nodes)), heal_ms - span.from_ms);
+    let others = all.clone().filter(|other| *other != node);
+    let faults = match kind {
+        0 => others.map(|node| Fault::Pause { node, span }).collect(),
+        1 => all.map(|node| crash(node, When::At(span.from_ms), Some(length_ms), Keep::Nothing)).collect(),
+        2 => vec![crash(node, When::Every(length_ms / 100, span), Some(5), Keep::Nothing)],
+        3 => vec![Fault::Partition { side: vec![node], span }],
+        4 => vec![Fault::OneWay { from: vec![node], to: others.collect(), span }],
+        5 => vec![Fault::Duplicating { percent: 30, span }],
+        6 => vec![Fault::Lossy { percent: 100, span }],
+        7 => vec![Fault::Jittery { up_to_ms: LATE_MS, span }],
+        _ => all.map(|node| Fault::Pause { node, span }).collect(),
+    };
+    let mut entries: Vec<_> = faults.into_iter().map(Entry::Fault).collect();
+    if nodes == 8 {
+        entries.push(ask(1, Who::Node(node), Ask::Plus(u64::MAX), MOST_VALUES, 1));
+    } else {
+        entries.extend((0..nodes).map(|at| broadcast(at, at as u64, span.from_ms - 1)));
+    }
+    let later_ms = if is_handed_more { REPAIR_MS } else { 0 };
+    entries.extend(is_handed_more.then(|| broadcast(node.index(), u64::MAX, heal_ms + later_ms)));
+    schedule(draw, nodes, heal_ms, later_ms + REPAIR_MS + IDLE_MS, entries)
+}
+
+/// The given schedule, made longer so that the messages of its idle nodes can be counted.
+pub fn idle_after(mut schedule: Schedule) -> Schedule {
+    schedule.setup.end_ms = LONGEST_MS.min(schedule.setup.end_ms + IDLE_MS);
+    schedule
+}
+
+/// The maximum number of nodes is handed 100 values, and nothing goes wrong.
+pub fn flow(draw: &mut Draw, aim: Aim) -> Schedule {
+    let entries = vec![ask(1, Who::Anybody(draw.random.random()), Ask::Next, 100, 20)];
+    Schedule { setup: Run { latency_us: (100_000, 100_000), ..Run::with(MOST, 0, 4_000, aim) }, entries }
 }

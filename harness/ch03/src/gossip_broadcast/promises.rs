@@ -9,8 +9,9 @@ use render::explain::plural;
 use sim::{EventId, Fault, When};
 
 use super::contract::{Aim, Answer, Gossiping, IDLE_MESSAGES, IDLE_MS, REPAIR_MS, Request};
+use super::extremes::flow;
 use super::rules::{Everywhere, Once};
-use super::schedules::{self, Schedule, flow};
+use super::schedules::{self, Schedule};
 
 const REACHED: &str = "a node delivers a value that another node was handed";
 
@@ -27,7 +28,7 @@ pub fn all() -> Vec<Promise<Clients<Gossiping>>> {
         promise("what_was_lost_is_repaired", 27, schedules::losses, repaired, &[REACHED, LOST, CUT_OFF]),
         promise("no_single_node_is_needed", 53, schedules::one_is_gone, repaired, &[REACHED, CRASHED]),
         promise("a_crash_takes_no_value_back", 108, schedules::crashes, repaired, &[REACHED, RESTARTED]),
-        promise("there_is_silence_when_all_is_said", 17, schedules::all_is_said, falls_silent, &[REACHED]),
+        promise("there_is_silence_when_all_is_said", 29, schedules::all_is_said, falls_silent, &[REACHED]),
         promise("fast_and_not_too_many_messages", 1, flows[0], keeps_bounds, &[REACHED]),
         promise("few_messages_and_not_too_slow", 1, flows[1], keeps_bounds, &[REACHED]),
     ]

@@ -14,7 +14,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
 use super::extremes::{backlog, burst, crash, crash_loop, crossed, deserted, handover, listener, long_gone};
-use super::extremes::{outage, overtaken, restless, rolling, steady, stranded, unheard};
+use super::extremes::{idle_after, lingering, outage, overtaken, restless, rolling, steady, stranded, unheard};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Gossiping>;
@@ -481,15 +481,13 @@ pub fn all_is_said(draw: &mut Draw) -> Schedule {
         9 => return stranded(draw, calm_ms),
         10..15 => return deserted(draw),
         15 | 16 => return rolling(draw, calm_ms),
+        3 | 6 | 17..26 => return lingering(draw),
+        26 => return idle_after(crossed(draw, true)),
+        27 => return idle_after(overtaken(draw)),
+        28 => return idle_after(handover(draw)),
         _ => {}
     }
     let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.5));
     let calm_ms = draw.random.pick(&[calm_ms, calm_ms, calm_ms + 8_000]);
     Trouble { restarts, loses_one, calm_ms, ..Trouble::NETWORK }.draw(draw)
-}
-
-/// The maximum number of nodes is handed 100 values, and nothing goes wrong.
-pub fn flow(draw: &mut Draw, aim: Aim) -> Schedule {
-    let entries = vec![ask(1, Who::Anybody(draw.random.random()), Ask::Next, 100, 20)];
-    Schedule { setup: Run { latency_us: (100_000, 100_000), ..Run::with(MOST, 0, 4_000, aim) }, entries }
 }

@@ -3,13 +3,14 @@
 //!
 //! - [`contract`]: what you implement ([`LamportClock`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
-//! - `schedules`: which schedules test each promise.
+//! - `schedules` and `sorting`: which schedules test each promise.
 //! - `promises`: what is checked, also in all runs of the small clusters of `crate::small`.
 
 pub mod contract;
 mod playground;
 mod promises;
 mod schedules;
+mod sorting;
 
 use harness::exercise::Exercise;
 use harness::processes::{self, Nodes};

@@ -6,7 +6,7 @@ use harness::processes::{self, Clients, Fact, Noted, evidence};
 use sim::{Fault, When};
 
 use super::contract::{Answer, Event, Lamport, Request, Stamp, told};
-use super::schedules;
+use super::{schedules, sorting};
 use crate::traffic::{self, Traffic, all_are_stamped, answered};
 
 type History = processes::History<Lamport>;
@@ -47,7 +47,7 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
             judge: |seen, evidence| goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence)),
             needs: &[AFTER_CRASH, evidence::RESTARTED],
         },
-        promise("all_nodes_sort_events_into_one_order", schedules::to_be_sorted, one_order, &[TIED]),
+        promise("all_nodes_sort_events_into_one_order", sorting::to_be_sorted, one_order, &[TIED]),
     ]
 }
 

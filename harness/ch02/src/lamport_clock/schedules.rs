@@ -1,20 +1,22 @@
-//! Which schedules test each promise.
+//! Which schedules test each promise about events.
 
 use harness::exercise::Draw;
 use harness::processes::variety::FORWARD_MS;
 use harness::processes::{self, Act, Aimed, Run, Who};
 use harness::{NodeId, Random};
 use rand::RngExt;
-use rand::seq::{SliceRandom, index};
+use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, WALL_START_US, When};
 
 use super::contract::{Lamport, Request, Stamp};
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, MIXED, SIMPLE, crash, n, restart, run, wrong_clocks};
 
-type Schedule = processes::Schedule<Lamport>;
+/// A schedule of this exercise.
+pub type Schedule = processes::Schedule<Lamport>;
 
-fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
+/// A short run of this many nodes.
+pub fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(nodes, ()), entries }
 }
 
@@ -110,7 +112,7 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
 
 /// Three nodes have a few requests over a whole run: at random times, and around round times, where a count of
 /// milliseconds may overflow or a cleanup may run. The low 32 bits of the wall clocks overflow at one of these times.
-fn sparse(random: &mut Random) -> Schedule {
+pub fn sparse(random: &mut Random) -> Schedule {
     let by_ms = (1 << 32) - (1 << 16) - (WALL_START_US / 1_000) as i64;
     let mut entries: Vec<_> = (0..3).map(|node| Fault::Offset { node: n(node), by_ms }.into()).collect();
     for round_ms in [1 << 12, 10_000, 30_000, 1 << 15, 60_000, 1 << 16, 100_000] {
@@ -210,6 +212,7 @@ fn out_of_step(node: NodeId) -> [Entry<Request>; 2] {
 /// Nodes crash: at random, or just when they are likely to do something rare with their disks.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     let mut schedule = match draw.index {
+        8 | 25 => short_lives(&mut draw.random),
         9 => longest_life(),
         10 => crashes_in_a_row(draw, Keep::FirstThenTorn(0)),
         11 => restarts_on_the_way(110_000, 49),
@@ -224,6 +227,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         // Without the first two lives, the node stays within the limit of events.
         19 => nodes(2, traffic::block_lives().split_off(4)),
         22 => return overtaken(5, 0, &mut draw.random),
+        23 => conversation(),
         24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
         26 => return overtaken(3, 1, &mut draw.random),
         28 => flood_to_all(),
@@ -299,9 +303,9 @@ fn overtaken(count: usize, gap_ms: u64, random: &mut Random) -> Schedule {
     Schedule { setup: Run { latency_us: (1_000, 1_000), ..Run::of(count, at_ms, at_ms + 20) }, entries }
 }
 
-/// The only node has a few short lives. The last one ends with messages to itself.
+/// The only node has a few short lives. The last one ends with a chain of messages to itself.
 fn alone() -> Schedule {
-    let last = [steady(0, 50, Ask::Tell(n(0)), 3, 0), restart(n(0), 1_100), traffic::burst(0, 1, 1_110)];
+    let last = [steady(0, 50, Ask::Tell(n(0)), 66, 1), restart(n(0), 1_150), traffic::burst(0, 1, 1_160)];
     nodes(1, traffic::lives(0, [1, 2, 12]).into_iter().chain(last).collect())
 }
 
@@ -326,22 +330,22 @@ fn longest_life() -> Schedule {
     Schedule { setup: Run::of(2, 2_416, 2_426), entries }
 }
 
-/// Four nodes take turns: each has a long life and then tells the next, so their times add up. Then all restart, and
-/// the last of them exchanges messages with a fifth node, which has had no event. An early message arrives last.
+/// Four nodes take turns: each has a long life and then tells the next, so their times add up. The last of them
+/// exchanges messages with a fifth node, which has had no event. Then the four restart. An early message arrives last.
 fn chain() -> Schedule {
     let tell = |from, to, at_ms| Entry::Ask { node: n(from), ask: Ask::Tell(n(to)), at_ms };
-    // With their messages, the nodes have 1,001, 1,048, 1,025 and 1,024 events. If each event adds one, their last
-    // times are 1,001, 2,048, 3,073 and 4,097. All these lives end where a block of times is likely to end.
+    // With their messages, the nodes have 1,001, 1,048, 1,025 and 1,034 events. If each event adds one, their last
+    // times are 1,001, 2,048, 3,073 and 4,107. The first three lives end where a block of times is likely to end.
     let mut entries = vec![traffic::burst(0, 1_000, 30), tell(0, 1, 31), traffic::burst(1, 1_005, 1_100)];
     // The second node tears its long log, and again just after a restart that may have compacted the log.
     entries.extend([1_012, 1_014].map(|nth| crash(n(1), When::BeforeSync(nth), Keep::FirstThenTorn(0))));
     entries.push(steady(1, 1_101, Ask::Happen, 40, 1));
     entries.extend([tell(1, 2, 1_145), steady(2, 2_200, Ask::Happen, 1_023, 2), tell(2, 3, 4_250)]);
     entries.extend(interruptions(n(2), [Keep::First(1), Keep::Nothing, Keep::First(2)]));
-    entries.extend([traffic::burst(3, 1_023, 5_300), tell(3, 4, 5_310), tell(4, 3, 5_310)]);
-    entries.extend((0..4).flat_map(|node| [restart(n(node), 5_301), traffic::burst(node, 8, 5_305)]));
+    entries.extend([traffic::burst(3, 1_031, 5_300), tell(3, 4, 5_310), tell(4, 3, 5_310)]);
+    entries.extend((0..4).flat_map(|node| [restart(n(node), 6_380), traffic::burst(node, 4, 6_385)]));
     let slow = Fault::SlowLink { from: n(1), to: n(4), by_ms: 7_500, span: Span::new(0, 1_050) };
-    entries.extend([slow.into(), tell(1, 4, 2), tell(3, 1, 5_310), tell(1, 4, 6_400)]);
+    entries.extend([slow.into(), tell(1, 4, 2), tell(3, 1, 6_390), tell(1, 4, 7_450)]);
     Schedule { setup: Run::of(5, 8_600, 8_620), entries }
 }
 
@@ -367,7 +371,8 @@ fn every_kind_passes(events: u64) -> Schedule {
 }
 
 /// Five nodes take turns: each restarts 49 times and then tells the next, so the jumps of all restarts add up. The last
-/// node tells all nodes. Then they restart, when the greatest jump is the last thing that they have seen.
+/// node tells all nodes. Then they restart, when the greatest jump is the last thing that they have seen. The
+/// first node also tells the last, from about 200 lives behind.
 fn relay() -> Schedule {
     let turn = |index: usize| {
         let (node, at_ms) = (n(index), 10 + 1_300 * index as u64);
@@ -377,7 +382,36 @@ fn relay() -> Schedule {
         let receivers = if index == 4 { 0..5 } else { index..index + 2 };
         [lives, restart(node, 6_600)].into_iter().chain(events).chain(receivers.map(tell))
     };
-    Schedule { setup: Run::of(5, 6_610, 6_620), entries: (0..5).flat_map(turn).collect() }
+    let behind = steady(0, 5_407, Ask::Tell(n(4)), 1, 0);
+    Schedule { setup: Run::of(5, 6_610, 6_620), entries: (0..5).flat_map(turn).chain([behind]).collect() }
+}
+
+/// Two nodes answer each other many times, and then restart. A time that grows by a factor overflows.
+fn conversation() -> Schedule {
+    let turns = [(0, 1, 10), (1, 0, 12)].map(|(from, to, at_ms)| steady(from, at_ms, Ask::Tell(n(to)), 66, 4));
+    let ends = (0..2).flat_map(|node| [restart(n(node), 1_300), traffic::burst(node, 1, 1_310)]);
+    let entries = turns.into_iter().chain(ends).chain([restart(n(0), 2), restart(n(1), 2)]).collect();
+    Schedule { setup: Run { latency_us: (1_000, 1_000), ..run(2, ()) }, entries }
+}
+
+/// The first node has many lives with up to two steps each, so every kind of step is the first, the last and the only
+/// one of a life. The second node stays many lives behind. The third hears from the first and restarts, to get ahead.
+fn short_lives(random: &mut Random) -> Schedule {
+    let mut entries = vec![crash(n(0), When::BeforeSync(1), Keep::FirstThenTorn(0))];
+    let steps = [(0, Ask::Happen), (0, Ask::AboutNews(0)), (0, Ask::Tell(n(0))), (0, Ask::Tell(n(2)))];
+    let steps = [&steps[..], &[1, 1, 2].map(|from| (from, Ask::Tell(n(0))))].concat();
+    for life_ms in (10..).step_by(20).take(46) {
+        for nth in 0..random.pick(&[0, 1, 1, 1, 2, 2]) {
+            let (node, ask) = random.pick(&steps);
+            entries.push(steady(node, life_ms + 4 + 4 * nth, ask, 1, 0));
+        }
+        entries.push(crash(n(0), When::At(life_ms), random.pick(&[Keep::Nothing, Keep::Nothing, Keep::First(1)])));
+        entries.extend(random.random_bool(0.3).then(|| restart(n(2), life_ms)));
+    }
+    entries.extend([10, 25].map(|nth| crash(n(0), When::BeforeOutput(nth), Keep::Everything)));
+    // The duplicate of a message arrives in the next life.
+    entries.extend([1, 2].map(|from| Fault::Duplicate { from: n(from), to: n(0), nth: 3, after_ms: 20 }.into()));
+    Schedule { setup: Run { latency_us: (1_000, 1_000), ..run(3, ()) }, entries }
 }
 
 /// A link carries the messages of `entries`, and meets this trouble. Then its sender gets ahead and sends again: at
@@ -416,75 +450,4 @@ fn random_crashes(draw: &mut Draw) -> Schedule {
     let (count, mut steps) = traffic::crashing_steps(draw);
     steps.push(traffic::set_back(draw, count));
     nodes(count, steps)
-}
-
-/// Nodes that have had a few events sort stamps. The stamps have small and large node ids, and some ids are equal in
-/// their low bits.
-pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
-    if draw.index == 29 {
-        return sparse(&mut draw.random);
-    }
-    // Many times are equal. Some don't fit into 32 bits or into a float, or leave no spare bits for a node id.
-    let high = [0, 0, 0, 1 << 32, 2 << 32, 1 << 53, 1 << 63, u64::MAX - 2];
-    let stamp = |time, random: &mut Random| Stamp { time, node: n(random.pick(&[0, 1, 9, 64, 65, 256, 65_535])) };
-    let count = if draw.index < SIMPLE { 3 } else { 1 + draw.index as usize % 5 };
-    let mut steps = if count == 1 { vec![traffic::burst(0, 6, 1)] } else { traffic::steps(draw, count, 6) };
-    // In later schedules, other lists replace the pairs.
-    let lists = if draw.index < SIMPLE { 0 } else { 4 };
-    steps.extend(traffic::sorting(draw, count, &high, stamp, Request::Sort).skip(2 * lists));
-    for nth in 0..lists {
-        let random = &mut draw.random;
-        let size = random.pick(&[4, 8, 16, 32, 64, 128, 256, 299]) + random.random_range(0..=2) - 1;
-        // The last list is as long as the contract allows. Together, the schedules give it every number of ids.
-        let ids = [1, 3, 12, 80, 600][(draw.index as usize + nth) % 5];
-        let ask = Ask::Question(Request::Sort(partly_sorted(if nth == 3 { 300 } else { size }, ids, random)));
-        steps.push(Entry::Ask { node: n(nth % count), ask, at_ms: 50 * nth as u64 + random.random_range(1..50) });
-        // Together, the schedules reach every power of two.
-        let lists = similar_lists(1 << ((4 * draw.index + nth as u64) % 64), random).map(Request::Sort);
-        let asks = lists.into_iter().map(Ask::Question).chain([Ask::AboutNews(draw.index)]);
-        let asks = asks.take(if nth == 1 { 6 } else { 1 }).zip(BUSY_MS + 10 * (nth as u64 + 1)..);
-        steps.extend(asks.map(|(ask, at_ms)| Entry::Ask { node: n(nth % count), ask, at_ms }));
-        steps.extend((nth == 2).then(|| restart(n(nth % count), BUSY_MS + 1)));
-    }
-    if matches!(draw.index, 18 | 28) {
-        // One node gets many lists at once, and then gets them again.
-        let asks = [(); 20].map(|()| Ask::Question(Request::Sort(partly_sorted(4, 3, &mut draw.random))));
-        steps.extend(asks.into_iter().cycle().take(44).map(|ask| Entry::Ask { node: n(0), ask, at_ms: 100 }));
-        steps.extend(wrong_clocks(draw, count));
-    }
-    nodes(count, steps)
-}
-
-/// A list with times from zero to `last`, and then that list again: unchanged, with another id, with another time, and
-/// without its last stamp. A sort may choose its method by the range of the times, or remember its last answer.
-fn similar_lists(last: u64, random: &mut Random) -> [Vec<Stamp>; 5] {
-    let stamps = [(0, 4), (last - 1, 3), (last, 2), (last, 1), (last / 2, random.random_range(6..=65_535))];
-    let mut lists = [(); 5].map(|()| stamps.map(|(time, node)| Stamp { time, node: n(node) }).to_vec());
-    lists[2][3].node = n(5);
-    lists[3][3] = Stamp { time: last + 1, node: n(5) };
-    lists[4] = lists[3][..4].to_vec();
-    lists
-}
-
-/// This many different stamps of up to `ids` nodes. With more nodes, more times are equal. A sort may have a shortcut
-/// for a long list, or for one that looks sorted or reversed.
-fn partly_sorted(size: usize, ids: usize, random: &mut Random) -> Vec<Stamp> {
-    let last = ((2 * size - 1) / ids) as u64;
-    let (first, time_gap) = random.pick(&[(0, 1), (0, 1), (u64::MAX - last, 1), (0, u64::MAX / (last + 1))]);
-    let id_gap = random.pick(&[1, 65_535 / ids]);
-    let stamp =
-        |number: usize| Stamp { time: first + (number / ids) as u64 * time_gap, node: n(number % ids * id_gap) };
-    let mut stamps: Vec<Stamp> = index::sample(random, 2 * size, size).into_iter().map(stamp).collect();
-    stamps.sort_by_key(|stamp| (stamp.time, stamp.node));
-    match random.random_range(0..7) {
-        0 | 1 => stamps.chunk_by_mut(|one, next| one.time == next.time).for_each(|ties| ties.shuffle(random)),
-        2 => stamps.sort_by_key(|stamp| (stamp.node, stamp.time)),
-        3 => stamps.rotate_left(random.pick(&[0, 1, size / 2, size - 1])),
-        4 => stamps[random.random_range(0..size - 1)..].swap(0, 1),
-        _ => stamps.shuffle(random),
-    }
-    if random.random_bool(0.5) {
-        stamps.reverse();
-    }
-    stamps
 }

@@ -50,6 +50,17 @@ pub fn deaf_troublemaker(draw: &mut Draw) -> Schedule<Consensus> {
     schedule(3, 1_900 + ELECTION_MS, plan.entries)
 }
 
+/// The largest minority, with the lowest numbers, has missed a command. It comes back when as many others are lost, so
+/// the only node that can win needs every vote. In a cluster of three, the clock of n1 runs twice as fast.
+pub fn first_troublemakers(draw: &mut Draw) -> Schedule<Consensus> {
+    let (nodes, back_ms) = (three_or_five(draw), about(draw, 1_200, 1_400));
+    let apart = Fault::Partition { side: (1..=nodes / 2).map(n).collect(), span: Span::new(0, back_ms) };
+    let fast = Fault::Drift { node: n(1), ppm: 1_000_000 };
+    let more = if nodes == 3 { fast.into() } else { crash(back_ms - 20, Who::Follower, FOR_GOOD_MS) };
+    let entries = vec![apart.into(), asks(1_000, 1, 0), more, crash(back_ms - 10, Who::Leader, FOR_GOOD_MS)];
+    schedule(nodes, back_ms + ELECTION_MS + 100, entries)
+}
+
 /// A [`long_conflict`] in which every message is as slow as it may be. So the commands do not come at once.
 pub fn slow_conflict(draw: &mut Draw) -> Schedule<Consensus> {
     let mut plan = long_conflict(draw);
@@ -92,13 +103,15 @@ pub fn asked_after_a_return(draw: &mut Draw) -> Schedule<Consensus> {
     plan
 }
 
-/// Messages of a lost leader's term arrive again, long after the next election, while every node is asked for commands.
+/// The first messages of every link arrive again, long after the next election, while every node is asked for commands.
+/// The first leader is lost for good, or it restarts late enough for nodes that are slow to elect one.
 pub fn late_words(draw: &mut Draw) -> Schedule<Consensus> {
-    let mut plan = everybody_asked(draw);
+    let restarts = || schedule(3, 4_700, vec![crash(1_600, Who::Leader, 20)]);
+    let mut plan = if draw.index < 4 { restarts() } else { everybody_asked(draw) };
     for (from, to) in links(plan.setup.nodes) {
-        plan.entries.extend([1, 3, 5, 8].map(|nth| Entry::from(Fault::Duplicate { from, to, nth, after_ms: 3_000 })));
+        plan.entries.extend((1..=8).map(|nth| Entry::from(Fault::Duplicate { from, to, nth, after_ms: 3_000 })));
     }
-    plan.entries.push(ask(3_150, Who::Everybody, 30, 19));
+    plan.entries.push(ask(3_150, Who::Everybody, (plan.setup.end_ms - 3_150) / 19, 19));
     plan
 }
 
@@ -122,17 +135,30 @@ pub fn long_absence(draw: &mut Draw) -> Schedule<Consensus> {
     let back_ms = 71_000 + ELECTION_MS + about(draw, 1_100, 2_000);
     let mut entries = vec![crash(600, Who::Follower, back_ms - 600), asks(700, 2, 0), asks(1_100, 10, 8_000)];
     entries.extend((0..14).map(|life| crash(1_000 + 5_000 * life, Who::Follower, 4_850)));
-    schedule(3, back_ms + MEND_MS + 100, entries)
+    entries.push(ask(back_ms + MEND_MS + 10, Who::Everybody, 2, 40));
+    schedule(3, back_ms + MEND_MS + 600, entries)
 }
 
-/// Commands come alone, steadily or all at once, and every link loses one message at about that time.
+/// Commands come alone, steadily or all at once, and every link loses one message at about that time. Of five nodes,
+/// two may be down, so that every loss holds up a commit.
 pub fn lossy_load(draw: &mut Draw) -> Schedule<Consensus> {
     let (nodes, (times, every_ms)) = (three_or_five(draw), [(70, 12), (1, 0), (300, 0)][draw.index as usize % 3]);
     let mut entries = vec![asks(1_000, times, every_ms)];
+    if nodes == 5 && draw.index.is_multiple_of(3) {
+        entries.extend([700, 701].map(|at_ms| crash(at_ms, Who::Follower, FOR_GOOD_MS)));
+    }
     for (from, to) in links(nodes) {
         entries.push(Fault::Lose { from, to, nth: about(draw, 17, 24) as u32 }.into());
     }
     varied(draw, schedule(nodes, 1_600 + times * every_ms, entries), times, &[1_100])
+}
+
+/// The second leader stays as long as the limits allow, and fills the log one command at a time. So each command has
+/// messages of its own. Every link loses one of them.
+pub fn long_reign(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut entries = vec![crash(700, Who::Leader, 20), asks(1_400, 350, 40)];
+    entries.extend(links(3).map(|(from, to)| Entry::from(Fault::Lose { from, to, nth: about(draw, 80, 600) as u32 })));
+    varied(draw, schedule(3, 16_000, entries), 1, &[5_000, 12_000])
 }
 
 /// A follower comes back while commands come faster than heartbeats, or after them and as late as the limits allow.

@@ -11,9 +11,9 @@ use super::judges::{
 };
 use super::laws::Law;
 use super::mixed::{
-    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, flows, goes_on, is_sound, late_words, lonely_heir,
-    long_absence, long_repair, lossy_load, narrow_succession, old_disks, outage, reelected, rivals, slow_conflict,
-    stranded, turmoil, uneven_logs, worn_disks,
+    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, first_troublemakers, flows, goes_on, is_sound,
+    late_words, lonely_heir, long_absence, long_reign, long_repair, lossy_load, narrow_succession, old_disks, outage,
+    reelected, rivals, slow_conflict, stranded, turmoil, uneven_logs, worn_disks,
 };
 use super::schedules::{
     anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all, everybody_asked,
@@ -67,14 +67,27 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         strayed("a_leader_has_the_votes_of_a_majority", laws!(Votes)),
         strayed("a_term_has_one_leader", laws!(OneLeader, OneVote)),
-        promise("a_new_leader_follows_a_lost_one", 10, lost_leaders, another_leads, &[SUCCEEDED]),
-        promise("an_old_leader_steps_down", 6, returning_leaders, steps_down, &[DEPOSED]),
+        promise(
+            "a_new_leader_follows_a_lost_one",
+            10,
+            |draw| if matches!(draw.index, 3 | 6) { anywhere(draw, lost_leaders) } else { lost_leaders(draw) },
+            another_leads,
+            &[SUCCEEDED],
+        ),
+        promise(
+            "an_old_leader_steps_down",
+            6,
+            |draw| if draw.index < 2 { returning_leaders(draw) } else { anywhere(draw, returning_leaders) },
+            steps_down,
+            &[DEPOSED],
+        ),
         promise(
             "a_command_is_applied_by_every_node",
             13,
             |draw| match draw.index {
-                0..6 => nearly_calm(draw),
-                6..10 => lossy_load(draw),
+                1..6 => nearly_calm(draw),
+                6 => long_reign(draw),
+                0 | 7..10 => lossy_load(draw),
                 _ => anywhere(draw, nearly_calm),
             },
             applied_soon,
@@ -85,8 +98,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             8,
             |draw| match draw.index {
                 2 | 3 => rivals(draw),
-                5 => late_words(draw),
-                0..5 => everybody_asked(draw),
+                0 => everybody_asked(draw),
+                1 | 4 | 5 => late_words(draw),
                 _ => asked_after_a_return(draw),
             },
             takes_or_names_the_leader,
@@ -161,6 +174,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
             "a_node_that_cannot_win_keeps_nobody_from_winning",
             12,
             |draw| match draw.index {
+                4 | 7 => first_troublemakers(draw),
+                5 => anywhere(draw, troublemaker),
                 6 => deaf_troublemaker(draw),
                 0..8 => troublemaker(draw),
                 _ => lonely_heir(draw),

@@ -20,7 +20,7 @@ const HOP_MS: u64 = 5;
 type Turn = (NodeId, NodeId, u64);
 
 /// Makes a request at each time and node. Values rise, fall or differ only in their high bits, often from an extreme.
-fn with_values(mut asks: Vec<(u64, NodeId)>, random: &mut Random) -> Entries {
+pub fn with_values(mut asks: Vec<(u64, NodeId)>, random: &mut Random) -> Entries {
     let (first, step) = (random.pick(&[0, 7, 1 << 31, u32::MAX]), random.pick(&[1, u32::MAX, 1 << 16]));
     asks.sort_unstable();
     let value = |nth: u32| nth.wrapping_mul(step).wrapping_add(first);

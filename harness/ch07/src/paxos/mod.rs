@@ -2,7 +2,8 @@
 //!
 //! - [`contract`]: what you implement ([`Paxos`]), the request ([`Propose`]) and your answer ([`Decided`]).
 //! - `rules`: what must hold in every run.
-//! - `schedules`: the schedules of each promise; `general`: their generators; `small`: fully explored clusters.
+//! - `schedules`: the schedules of each promise; `general` and `stalls`: their generators.
+//! - `small`: fully explored clusters.
 //! - `promises`: what is checked.
 
 pub mod contract;
@@ -12,6 +13,7 @@ mod promises;
 mod rules;
 mod schedules;
 mod small;
+mod stalls;
 
 use harness::NodeId;
 use harness::exercise::Exercise;

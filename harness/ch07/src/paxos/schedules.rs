@@ -12,6 +12,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS, Propose, Value};
 use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
 use super::general::{last_word, missed, old_acceptance, overtaken, second_life, succession, trickle};
+use super::stalls::stalled;
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -268,10 +269,13 @@ fn orphans(draw: &mut Draw) -> Schedule {
 /// Nodes die forever, often as many as allowed, and often after they have started a ballot.
 pub fn survivors(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0..16 => ballots(draw, 0),
+        0..8 => ballots(draw, 0),
+        8..12 => stalled(draw, 30, 500),
+        12..16 => stalled(draw, 0, [6_000, 1_000, 70_000, 130_000][draw.index as usize - 12]),
         16 | 17 => outage(draw, 15_000 * (draw.index - 15), true),
         18 => overslept(draw, false),
         19 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 10, true),
+        29 => stalled(draw, 0, LONGEST_RUN_MS - DECISION_MS - 100),
         39.. => succession(draw, !draw.index.is_multiple_of(4)),
         _ => anything(draw, false),
     }
@@ -304,7 +308,7 @@ pub fn stragglers(draw: &mut Draw) -> Schedule {
         0..4 => {}
         10 | 11 => return duel(draw),
         20..23 => return ballots(draw, 0),
-        23 => return trickle(draw, true),
+        23 | 25 => return trickle(draw, draw.index == 23),
         24 => return impatience(draw, 0),
         26 => return outage(draw, 15_000, true),
         27 => return overslept(draw, true),

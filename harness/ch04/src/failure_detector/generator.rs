@@ -66,6 +66,8 @@ pub enum Who {
     Each,
     /// Any node, most often the main node.
     Any,
+    /// The node with this index.
+    Nth(usize),
 }
 
 /// How episodes follow each other.
@@ -124,6 +126,8 @@ struct Writer<'a> {
     boots: Vec<u32>,
     /// The times at which wall clocks may jump.
     moments_ms: Vec<u64>,
+    /// When each series of jumps of a wall clock begins, and the time between its jumps.
+    series_ms: Vec<(u64, u64)>,
     /// When the next episode begins.
     at_ms: u64,
     /// When all faults so far are over.
@@ -155,6 +159,7 @@ impl<'a> Writer<'a> {
             alive,
             boots,
             moments_ms: Vec::new(),
+            series_ms: Vec::new(),
             at_ms,
             over_ms: 0,
         }
@@ -184,15 +189,28 @@ impl<'a> Writer<'a> {
             let span = Span::new(self.random.pick(&self.moments_ms), self.setup.end_ms + 1);
             self.faults.push(Fault::Freeze { node: self.random.pick(&all), span });
         }
+        let setup = any_network(self.setup.clone(), self.random);
+        self.restless_clocks();
         let entries = self.faults.into_iter().map(Into::into).collect();
         let may_be_long = matches!(episodes[..], [Episode::Restart] | [Episode::Stutter, ..]);
-        (Schedule { setup: any_network(self.setup, self.random), entries }, may_be_long)
+        (Schedule { setup, entries }, may_be_long)
+    }
+
+    /// Lets the wall clock of a surviving node jump forward and back many times, in each of the last three series.
+    /// A single jump rarely comes at the moment at which it would delay a suspicion or cause one.
+    fn restless_clocks(&mut self) {
+        for &(from_ms, gap_ms) in self.series_ms.iter().rev().take(3) {
+            let (node, by_ms) = (self.random.pick(&self.alive), self.random.pick(&[700, 60_000, 86_400_000]));
+            let jumps = (1..=8).map(|nth| (from_ms + nth * gap_ms, if nth % 2 == 1 { by_ms } else { -by_ms }));
+            self.faults.extend(jumps.map(|(at_ms, by_ms)| Fault::Jump { node, at_ms, by_ms }));
+        }
     }
 
     fn victim(&mut self, who: Who) -> NodeId {
         let others: Vec<NodeId> = self.alive.iter().copied().filter(|node| *node != self.main).collect();
         match who {
             Who::Main => self.main,
+            Who::Nth(index) => NodeId::new(index),
             Who::Other => self.random.pick(&others),
             Who::Any if self.alive.contains(&self.main) && self.random.random_bool(0.4) => self.main,
             Who::Any => self.random.pick(&self.alive),
@@ -211,6 +229,12 @@ impl<'a> Writer<'a> {
         }
         let span = Span::new(self.at_ms, self.at_ms + for_ms);
         self.moments_ms.extend([span.from_ms, span.from_ms + for_ms.min(1_000) / 2, span.from_ms + for_ms / 2]);
+        match episode {
+            Episode::Death if self.over_ms == 0 => self.series_ms.push((span.from_ms, DETECT_MS / 9)),
+            Episode::Death => self.series_ms.push((span.from_ms, SETTLE_MS / 9)),
+            Episode::Stutter if for_ms > LEARN_MS => self.series_ms.push((span.from_ms + LEARN_MS, 500)),
+            _ => {}
+        }
         let over_ms = self.inject(episode, node, span);
         self.over_ms = self.over_ms.max(over_ms);
         self.at_ms = match (episode, self.pace) {

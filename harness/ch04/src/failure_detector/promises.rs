@@ -24,11 +24,11 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
     use evidence::{CLOCK, CUT_OFF, DELIVERED, HELD_UP, RESTARTED};
     let promise = |name, schedules, draw, needs| Promise::<Clients<Detection>> { name, schedules, needs, draw, judge };
     vec![
-        promise("a_crash_is_noticed_by_all", 9, schedules::crashes, &[NOTICED]),
+        promise("a_crash_is_noticed_by_all", 15, schedules::crashes, &[NOTICED]),
         promise("slow_is_not_dead", 5, schedules::slow_network, &[DELIVERED, CLOCK]),
         promise("who_stutters_gets_more_time", 5, schedules::stutter, &[HELD_UP]),
         promise("who_goes_on_after_a_pause_is_trusted_again", 3, schedules::pauses_among_faults, &[ALIVE]),
-        promise("its_own_pause_makes_nobody_suspicious", 6, schedules::pauses, &[HELD_UP]),
+        promise("its_own_pause_makes_nobody_suspicious", 7, schedules::pauses, &[HELD_UP]),
         promise("who_comes_back_after_a_crash_is_trusted_again", 7, schedules::restarts, &[RETURNED, RESTARTED]),
         promise("when_all_trouble_is_over_all_is_known", 29, schedules::trouble, &[LIVES, NOTICED, CUT_OFF]),
         // The playground uses this judge too, so it must hold under any faults.

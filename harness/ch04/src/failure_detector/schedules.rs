@@ -85,11 +85,19 @@ fn after_a_death(draw: &mut Draw, is_old: bool) -> Schedule {
     run(&mut draw.random, 3..=5, Early, &[fault, death(NOTICED), fault, wait(&[(13_000, 13_000)])])
 }
 
+/// Two of 8 to 12 nodes crash together. Many designs give a role to the nodes at the ends and in the middle.
+fn special_pair(draw: &mut Draw, nth: usize) -> Schedule {
+    let count = draw.random.random_range(MOST + 1..=12);
+    let (first, second) = [(count - 2, count - 1), (count - 1, 0), (0, 1), (0, 2), (0, count / 2)][nth];
+    let parts = [Part(1, &[Death], Nth(first), &[(0, 0)]), Part(1, &[Death], Nth(second), &[(4_000, 4_000)])];
+    run(&mut draw.random, count..=count, Apart, &parts)
+}
+
 /// One or two nodes crash permanently: early or late, together or some time apart.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     let (first, last) = (|until_next| Part(1, &[Death], Each, until_next), Part(1, &[Death], Any, DETECTED));
     let random = &mut draw.random;
-    match draw.index % 9 {
+    match draw.index as usize % 15 {
         0 => run(random, 3..=MOST, Apart, &[last]),
         1 => run(random, 3..=MOST, Apart, &[first(&[(0, 0)]), first(DETECTED)]),
         2 => run(random, 3..=MOST, Early, &[Part(1, &[Death], Main, DETECTED)]),
@@ -98,21 +106,27 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         5 => run(random, 4..=MOST, Apart, &[Part(1, &[Quiet], Any, &[(30_000, 100_000)]), first(NOTICED), last]),
         6 => run(random, MOST + 1..=MANY, Early, &[Part(1, &[Death], Main, &[(SETTLE_MS, 22_000)]), last]),
         7 => run(random, 3..=3, Apart, &[first(VARIOUS), last]),
-        _ => run(random, MOST + 1..=MANY, Apart, &[first(&[(0, 0)]), first(DETECTED)]),
+        8 => run(random, MOST + 1..=MANY, Apart, &[first(&[(0, 0)]), first(DETECTED)]),
+        9 => run(random, MOST + 1..=12, Early, &[Part(1, &[Death], Main, MIDDLE), first(NOTICED)]),
+        index => special_pair(draw, index - 10),
     }
 }
 
 /// Messages have long delays. Or messages are fast, and there are many nodes.
 pub fn slow_network(draw: &mut Draw) -> Schedule {
+    // The delayed messages arrive before the crash, so the crash is the last fault.
+    let then_a_crash = |slow| [slow, Part(1, &[Quiet], Any, &[(600, 600)]), Part(1, &[Death], Any, SETTLED)];
     let (nodes, kinds, lengths): (_, &[Episode], Lengths) = match draw.index % 5 {
         0 => (4..=MOST, &[Jitter], &[(40_000, 57_000)]),
         1 => (MANY..=MANY, &[Quiet], &[(18_000, 18_000)]),
         2 => {
-            // The delayed messages arrive before the crash, so the crash is the last fault.
-            let (slow, wait) = (Part(1, &[Jitter], Any, &[(158_000, 158_000)]), Part(1, &[Quiet], Any, &[(600, 600)]));
-            return run(&mut draw.random, 3..=3, Apart, &[slow, wait, Part(1, &[Death], Any, SETTLED)]);
+            let parts = then_a_crash(Part(1, &[Jitter], Any, &[(158_000, 158_000)]));
+            return run(&mut draw.random, 3..=3, Apart, &parts);
         }
-        3 => (3..=MOST, &[SlowLinks], &[(40_000, 57_000)]),
+        3 => {
+            let parts = then_a_crash(Part(1, &[SlowLinks], Any, &[(38_000, 38_000)]));
+            return run(&mut draw.random, 4..=MOST, Apart, &parts);
+        }
         _ => (MOST + 1..=MANY, &[Quiet], &[(10_000, 10_000)]),
     };
     run(&mut draw.random, nodes, Apart, &[Part(1, kinds, Any, lengths)])
@@ -163,14 +177,19 @@ pub fn pauses_among_faults(draw: &mut Draw) -> Schedule {
 
 /// Pauses of all lengths. The first often comes right after the boot, before the node has done any periodic work.
 pub fn pauses(draw: &mut Draw) -> Schedule {
-    let first = match draw.index % 6 {
+    let first = match draw.index % 7 {
         0 => return long_pauses(draw),
         3 => {
             // The node runs only for moments, so it may do no periodic work between two pauses.
             let parts = [Part(4, &[Pause], Main, NOTICED), Part(4, &[Pause], Main, VARIOUS)];
             return run(&mut draw.random, 3..=4, Close(1, 150), &parts);
         }
-        1 | 4 => NOTICED,
+        6 => {
+            let parts = [Part(1, &[Restart], Main, MIDDLE), Part(1, &[Pause], Main, HALF_A_MINUTE)];
+            return run(&mut draw.random, 3..=3, Close(1, 100), &parts);
+        }
+        1 => NOTICED,
+        4 => HALF_A_MINUTE,
         2 => BRIEF,
         _ => VARIOUS,
     };

@@ -243,12 +243,13 @@ impl Workload for Banking {
 
     const CLIENTS: &[&str] = &["client 1", "client 2"];
 
-    /// Correct nodes may retry often for each of hundreds of transfers.
     const DURABLE: &[&str] = &["a_torn_record_costs_no_other"];
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         25
     }
+
+    /// Correct nodes may retry often for each of hundreds of transfers.
     fn most_events(_: &Run) -> u64 {
         1_000_000
     }

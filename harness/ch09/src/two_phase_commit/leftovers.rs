@@ -26,17 +26,19 @@ pub fn echoes(Draw { index, random }: &mut Draw) -> Schedule {
     schedule(2, 3_000, entries)
 }
 
-/// Of 300 transfers, one branch hears only the requests to vote, and the other can send only its votes. Then each node
-/// crashes in the middle of a larger write, if it makes one, and restarts once more with the whole backlog.
-pub fn backlog() -> Schedule {
-    let (all, at_ms, heal_ms) = (first(2), |burst: u64| 50 + 340 * burst, 2_800);
+/// Of 300 transfers, one branch hears only the requests to vote, and the other can send only its votes. With restarts, each
+/// node then crashes in the middle of a larger write, if it makes one, and once more with the whole backlog. Without
+/// restarts, no node gets back from its disk what it has dropped from its state.
+pub fn backlog(has_restarts: bool) -> Schedule {
+    let (all, at_ms, heal_ms) = (first(2), |burst: u64| 50 + 340 * burst, if has_restarts { 2_800 } else { 1_900 });
     let mut entries: Vec<_> = (0..300).map(|nth| transfer(0, 101, at_ms(nth / 50), &all)).collect();
     for burst in 0..6 {
         let until_ms = if burst < 5 { at_ms(burst + 1) } else { heal_ms };
         entries.push(one_way(coordinator(), all[0], at_ms(burst) + 1, until_ms));
         entries.push(one_way(all[1], coordinator(), at_ms(burst) + 11, until_ms));
     }
-    for (node, from_ms) in [(all[0], at_ms(5)), (all[1], at_ms(5)), (coordinator(), at_ms(5) + 30)] {
+    let restarts = [(all[0], at_ms(5)), (all[1], at_ms(5)), (coordinator(), at_ms(5) + 30)];
+    for (node, from_ms) in restarts.into_iter().filter(|_| has_restarts) {
         entries.push(crash(node, When::Halfway(from_ms), 1, Keep::First(1)));
         entries.push(crash(node, When::At(heal_ms - 20), 10, Keep::Nothing));
     }

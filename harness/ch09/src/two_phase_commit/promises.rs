@@ -8,6 +8,7 @@ use harness::processes::evidence::{AT_THE_DEAD, DUPLICATED, RESTARTED, SYNCED, W
 use harness::processes::{self, Clients, Fact, Noted};
 use harness::{Either, NodeId};
 use render::explain::{plural, thousands};
+use sim::Fault;
 
 use super::contract::*;
 use super::leftovers::short_contacts;
@@ -86,7 +87,43 @@ fn safety(seen: &History, counts: &mut Evidence) -> Verdict {
 fn everything(seen: &History, counts: &mut Evidence) -> Verdict {
     safety(seen, counts)?;
     in_time(seen)?;
-    seen.settles(Books::new(Property::Termination, 0))
+    seen.settles(Books::new(Property::Termination, 0))?;
+    commits_between_faults(seen)
+}
+
+/// Whether a fault may have had an effect between two times, in milliseconds.
+fn may_disturb(seen: &History, fault: &Fault, from_ms: u64, until_ms: u64) -> bool {
+    let overlaps = |begin_ms: u64, end_ms: u64| begin_ms <= until_ms && from_ms <= end_ms.saturating_add(UNDER_WAY_MS);
+    match fault {
+        Fault::Crash { node, back_after_ms: Some(down_ms), .. } => {
+            let mut crashes = seen.facts.iter().filter(|it| it.node == *node && matches!(it.fact, Fact::Crashed));
+            crashes.any(|crash| overlaps(crash.at_ms(), crash.at_ms() + down_ms))
+        }
+        Fault::OneWay { span, .. } | Fault::Partition { span, .. } => overlaps(span.from_ms, span.until_ms),
+        _ => true,
+    }
+}
+
+/// A transfer that no branch refuses is not aborted in a pause between faults.
+fn commits_between_faults(seen: &History) -> Verdict {
+    for (place, asked, request) in seen.requests() {
+        let Either::First(transfer @ Transfer { client, reference, postings }) = request else { continue };
+        let Some(end) = end_of(seen, place, transfer).filter(|end| is_abort(end)) else { continue };
+        let is_disturbed = |fault| may_disturb(seen, fault, asked.at_ms(), end.at_ms());
+        if !postings.iter().any(Posting::is_refused) && !seen.faults.iter().any(is_disturbed) {
+            let happened = format!(
+                "transfer {reference} of client {} was aborted, although nothing went wrong meanwhile",
+                client + 1
+            );
+            return Err(Breach::new(happened, "committed, because no branch may refuse it", "aborted").at(end.event));
+        }
+    }
+    Ok(())
+}
+
+/// Whether a fact is the answer `Aborted`.
+fn is_abort(noted: &Noted<Banking>) -> bool {
+    matches!(noted.fact, Fact::Told(Either::First(Answer { outcome: Outcome::Aborted, .. })))
 }
 
 fn unanimity(seen: &History, counts: &mut Evidence) -> Verdict {
@@ -185,8 +222,7 @@ fn changed_accounts(seen: &History, node: NodeId) -> usize {
     let mut postings: Vec<&Posting> = Vec::new();
     for (place, _, request) in seen.requests() {
         let Either::First(transfer) = request else { continue };
-        let end = end_of(seen, place, transfer).map(|end| &end.fact);
-        if !matches!(end, Some(Fact::Told(Either::First(Answer { outcome: Outcome::Aborted, .. })))) {
+        if !end_of(seen, place, transfer).is_some_and(is_abort) {
             postings.extend(transfer.postings.iter().filter(|posting| posting.branch == node));
         }
     }

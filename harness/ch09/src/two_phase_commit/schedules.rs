@@ -11,7 +11,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{ANSWER_MS, Ask, Banking, MESSAGE_LIFE_MS, SETTLE_MS, Transfer, coordinator, frozen};
 use super::leftovers::{backlog, echoes, one_after_another, piled_doubts, short_contacts, wide_backlog};
-use super::values::{odd_values, with_zero};
+use super::values::{odd_values, there_and_back, with_zero};
 
 /// A run of a bank, with its transfers and faults.
 pub type Schedule = processes::Schedule<Banking>;
@@ -433,10 +433,13 @@ pub fn many(draw: &mut Draw) -> Schedule {
             with_replay(schedule(2, 12_300, asks.chain([restart]).collect()), branch)
         }
         11 => piled_doubts(branch),
-        // A branch's votes are lost while transfers keep coming. Many accounts see only an abort.
+        // A branch's votes are lost while transfers keep coming. It restarts after two bursts, whose accounts see only
+        // an abort.
         23 => {
-            let ask = |nth: u32| transfer(0, (1 << 31) + nth.min(140), 50 + 7 * u64::from(nth), &first(2));
-            schedule(2, 2_050, (0..300).map(ask).chain([one_way(branch, coordinator(), 0, 2_050)]).collect())
+            let at_ms = |nth: u64| if nth < 140 { 50 + nth / 70 * 20 } else { 100 + 7 * nth };
+            let ask = |nth: u32| transfer(0, (1 << 31) + nth.min(140), at_ms(nth.into()), &first(2));
+            let faults = [one_way(branch, coordinator(), 0, 2_150), crash(branch, When::At(85), 1, Keep::Everything)];
+            schedule(2, 2_150, (0..300).map(ask).chain(faults).collect())
         }
         // All transfers are refused. No later transfer cleans up the disk as a side effect.
         2 => schedule(2, 0, (1..=12).map(|nth| transfer(0, 3, 100 * nth, &first(2))).collect()),
@@ -467,7 +470,7 @@ pub fn many(draw: &mut Draw) -> Schedule {
         // Before that, crashes interrupt the compaction of a short log and of a long log.
         29 => {
             let all = first(3);
-            let ask = |nth: u32| transfer(0, 101 + nth, 5 + 7 * u64::from(nth), &all[nth.min(1) as usize..][..2]);
+            let ask = |nth: u32| transfer(0, !400 + nth, 5 + 7 * u64::from(nth), &all[nth.min(1) as usize..][..2]);
             let times = || [When::Halfway(100), When::Halfway(1_700), When::At(2_900)];
             let crashes = (0..4).flat_map(|node| times().map(|when| crash(NodeId::new(node), when, 1, Keep::First(1))));
             let deaf = one_way(coordinator(), all[0], 6, HEAL_MS);
@@ -475,7 +478,8 @@ pub fn many(draw: &mut Draw) -> Schedule {
         }
         30 => one_after_another(true),
         24..29 | 33 => many_lives(draw),
-        36 => backlog(),
+        16 | 36 => backlog(draw.index == 36),
+        18 | 20 | 22 => there_and_back(draw),
         37.. => short_contacts(draw),
         31.. => [new_lives, old_copies, replayed, missing_votes][draw.index as usize % 4](draw),
         _ => anything(draw),

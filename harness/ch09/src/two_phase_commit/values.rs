@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use harness::{NodeId, exercise::Draw, processes::Entry};
 use rand::{RngExt, seq::SliceRandom};
-use sim::Pick;
+use sim::{Pick, Span, When, disk::Keep};
 
 use super::contract::{Ask, Transfer, coordinator, frozen};
-use super::schedules::{Schedule, first, schedule};
+use super::schedules::{MOST_BRANCHES, Schedule, crash, first, schedule};
 
 /// Each frozen account of a branch, and accounts that differ from it in one bit. Every amount comes at every position.
 pub fn odd_values(Draw { random, .. }: &mut Draw) -> Schedule {
@@ -22,6 +22,33 @@ pub fn odd_values(Draw { random, .. }: &mut Draw) -> Schedule {
         entries.push(Entry::Ask { node: coordinator(), ask: Ask(transfer), at_ms: 5 + 7 * nth as u64 });
     }
     schedule(all.len(), 0, entries)
+}
+
+/// Rounds of transfers, with restarts only in the pauses between them. The second half of the rounds undoes the first,
+/// so balances return to 0 or -1. Each transfer has a twin that only its last branch refuses.
+pub fn there_and_back(Draw { index, random }: &mut Draw) -> Schedule {
+    let (rounds, every_ms, branches) = [(4, 14_000, 2), (8, 2_600, 3), (26, 1_150, MOST_BRANCHES)][*index as usize % 3];
+    let (all, mut entries) = (first(branches), Vec::new());
+    for round in 0..rounds {
+        let (nth, at_ms, next_ms) =
+            (round % (rounds / 2), 100 + every_ms * round as u64, every_ms * (round as u64 + 1));
+        let mut transfer = Transfer::over(0, u32::MAX - 100 - nth as u32, 0, if nth == 0 { &all } else { &all[..2] });
+        for (shift, posting) in (nth..).zip(&mut transfer.postings) {
+            posting.cents = [[i64::MAX, -i64::MAX], [100, -100], [i64::MIN, i64::MAX]][shift % 3][2 * round / rounds];
+        }
+        let mut twin = transfer.clone();
+        twin.postings.iter_mut().rev().take(1).for_each(|posting| posting.account = frozen(posting.branch)[0]);
+        entries.extend([twin, transfer].map(|it| Entry::Ask { node: coordinator(), ask: Ask(it), at_ms }));
+        // The longest pauses end with many lives in which nothing happens.
+        let when = if (round, rounds) == (3, 4) {
+            When::Every(300, Span::new(next_ms - 6_000, next_ms))
+        } else {
+            When::At(next_ms)
+        };
+        let nodes = (0..3).filter(|_| round < 25 && (rounds != 8 || round == 7 || random.random_bool(0.5)));
+        entries.extend(nodes.map(|node| crash(NodeId::new(node), when, 10, Keep::Nothing)));
+    }
+    schedule(branches, every_ms * rounds as u64 + 10, entries)
 }
 
 /// Sets every amount at the given branch, if there is one, to 0. The branch still has to vote and to wait.

@@ -1,4 +1,4 @@
-//! Schedules in which nodes first agree, and then make their last changes during a partition.
+//! Schedules in which nodes make their last changes late, and no later change repairs a mistake.
 
 use harness::exercise::Draw;
 use harness::processes::Who;
@@ -81,4 +81,35 @@ pub fn one_against_four(draw: &mut Draw) -> Schedule {
     let mut entries: Vec<_> = (0..5).map(|node| add(node, "ann", 3)).collect();
     entries.push(change(node, Change::remove("ann"), from_ms + 499));
     parted(5, entries, from_ms, [vec![], vec![]], false)
+}
+
+/// All nodes add the same guests and later remove them. Their old messages cross these removals, and their new messages
+/// are lost. So all nodes may show the same guests for a while, each because of different additions.
+pub fn crossing(draw: &mut Draw, guests: usize) -> Schedule {
+    // If nodes ask for a state before they get it, the state is two delays old.
+    let by_ms = if draw.index.is_multiple_of(2) { SETTLED_MS } else { SETTLED_MS / 2 + 10 };
+    let (count, span) = (draw.random.pick(&[2, 2, 3]), Span::new(0, SETTLED_MS));
+    let (mut entries, heal_ms) = (Vec::new(), SETTLED_MS + by_ms + 20);
+    for node in 0..count {
+        for (guest, at_ms) in (0..guests).map(guest_by_number).zip(3..) {
+            entries.extend([add(node, &guest, at_ms), change(node, Change::remove(guest), SETTLED_MS + at_ms)]);
+        }
+        let others = (0..count).filter(|other| *other != node);
+        entries.extend(others.map(|other| Entry::Fault(Fault::SlowLink { from: n(node), to: n(other), by_ms, span })));
+    }
+    entries.push(Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(SETTLED_MS, heal_ms) }));
+    until(heal_ms, count, entries)
+}
+
+/// All nodes add ann. When they agree, one node restarts, or all do. After another quiet period that node must know of
+/// every addition again, so its removal of ann covers them all. In larger clusters it must also show another's guest.
+pub fn redundant_additions(draw: &mut Draw, count: usize) -> Schedule {
+    let (node, last_ms) = (draw.random.random_range(0..count), 2 * SETTLED_MS);
+    let mut entries: Vec<_> = (0..count).map(|node| add(node, "ann", 3)).collect();
+    entries.extend((count > 2).then(|| add((node + 1) % count, "bob", 2)));
+    let victims = if draw.index.is_multiple_of(2) { 0..count } else { node..node + 1 };
+    entries.extend(victims.map(|victim| restart(victim, When::At(SETTLED_MS), Keep::Nothing)));
+    entries.push(Entry::Ask { node: n(node), ask: Ask::Read, at_ms: last_ms - 1 });
+    entries.push(change(node, Change::remove("ann"), last_ms));
+    until(last_ms + 1, count, entries)
 }

@@ -47,12 +47,12 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         promise("a_crash_loses_nothing", 40, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            12,
+            13,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],
         ),
-        promise("there_is_silence_when_there_is_nothing_to_say", 5, schedules::idle, falls_silent, &[IDLE]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 6, schedules::idle, falls_silent, &[IDLE]),
     ]
 }
 
@@ -219,5 +219,6 @@ fn leaves_nothing_behind(seen: &History, evidence: &mut Evidence) -> Verdict {
             return Err(Breach { focus: read.map(|read| read.at), ..breach });
         }
     }
-    Ok(())
+    // The allowed space depends on the set that a node shows, and losing elements is no way to save space.
+    Right::in_the_end(&past, &seen.last_reads)
 }

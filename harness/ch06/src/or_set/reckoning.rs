@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use harness::NodeId;
-use sim::Fault;
+use sim::{Fault, When};
 
 use super::contract::{self, Elements};
 use crate::replicas::{self, AGREED_MS, Change as Changed};
@@ -52,7 +52,8 @@ impl<'a> Reckoning<'a> {
 
     /// Whether the node certainly knows of the change.
     fn is_known(&self, change: &Change) -> bool {
-        change.done && self.moment.is_none_or(|(node, at_ms)| change.node == node && change.at_ms < at_ms)
+        let knows = |(node, at_ms)| change.node == node && change.at_ms < at_ms || self.all_knew(change, at_ms);
+        change.done && self.moment.is_none_or(knows)
     }
 
     /// An addition that is known here and that no removal can have known of: the element must be there.
@@ -83,12 +84,12 @@ impl<'a> Reckoning<'a> {
             self.changes(element, true).filter(|it| it.at_ms <= later.at_ms && !std::ptr::eq(*it, earlier));
         let is_own = earlier.done && later.node == earlier.node;
         let is_seen = later.saw.as_ref().is_some_and(|saw| saw.0.contains(element)) && others.next().is_none();
-        earlier.at_ms < later.at_ms && (is_own || is_seen || earlier.done && self.all_knew(later, earlier))
+        earlier.at_ms < later.at_ms && (is_own || is_seen || earlier.done && self.all_knew(earlier, later.at_ms))
     }
 
-    /// Whether there were two seconds without changes or faults between the two changes.
-    fn all_knew(&self, later: &Change, earlier: &Change) -> bool {
-        self.calm_since_ms.iter().any(|since_ms| earlier.at_ms <= *since_ms && since_ms + AGREED_MS < later.at_ms)
+    /// Whether there were two seconds without changes or faults between the change and this time.
+    fn all_knew(&self, change: &Change, at_ms: u64) -> bool {
+        self.calm_since_ms.iter().any(|since_ms| change.at_ms <= *since_ms && since_ms + AGREED_MS < at_ms)
     }
 
     fn may_have_known(&self, later: &Change, earlier: &Change) -> bool {
@@ -113,6 +114,8 @@ fn calms_ms(past: &Past<'_>) -> Vec<u64> {
         | Fault::Flapping { span, .. } => (span.from_ms, span.until_ms),
         Fault::Jump { at_ms, .. } => (*at_ms, *at_ms),
         Fault::Offset { .. } => (0, 0),
+        // A node may forget in a crash what it has only heard, so no earlier period counts.
+        Fault::Crash { when: When::At(at_ms), back_after_ms: Some(down_ms), .. } => (0, at_ms.saturating_add(*down_ms)),
         // Any other fault may do harm at any time.
         _ => (0, u64::MAX),
     });

@@ -92,10 +92,11 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         1..12 => mixed::without_crashes(draw, &CHANGES),
         13 => longest_outage(draw),
         12 | 14 => schedules::long_partition(draw, change),
+        18 | 23 => parting::crossing(draw, 1),
         15 => schedules::slow_trouble(draw, change),
         16 => known_to_all(draw),
         17 | 19 | 22 => parting::lookalikes(draw, false),
-        18 | 21 => parting::one_against_four(draw),
+        21 => parting::one_against_four(draw),
         20 => backlog(draw, false),
         28.. => both_change(draw, false),
         _ => last_changes(draw, few, false, None),
@@ -222,7 +223,9 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
             schedules::one_crash_after_another(draw, first, Change::add("bob"))
         }
         13 => schedules::late_crash(draw, Change::add("ann"), Change::add("bob")),
-        14 | 15 => removed_by_others(draw),
+        14 => removed_by_others(draw),
+        15 | 30 => parting::redundant_additions(draw, 2),
+        31 => parting::redundant_additions(draw, 5),
         16 => last_changes(draw, few, true, Some(62_501)),
         32 => parting::lookalikes(draw, true),
         33 => replies_to_earlier_lives(300, 1),
@@ -334,6 +337,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         6 => never_read(),
         7 => removed_by_others(draw),
         11 => parting::one_against_four(draw),
+        12 => parting::crossing(draw, 15),
         _ => crash_when_all_have_left(draw),
     }
 }
@@ -349,16 +353,17 @@ fn apart(draw: &mut Draw, changes: Entry, reads: u64) -> Schedule {
 /// The longest idle period, in milliseconds.
 const IDLE_MS: u64 = 60_000;
 
-/// All guests leave, and the longest idle period follows. No read reminds a node to compact its disk. The wall clocks
-/// are far ahead, so a stored time takes the most space.
+/// All guests leave, some are removed who never came, and the longest idle period follows. No read reminds a node to
+/// compact its disk. The wall clocks are far ahead, so a stored time takes the most space.
 fn never_read() -> Schedule {
-    let mut entries = vec![series(Who::Node(n(0)), 10, 46, VISIT, visit)];
+    let strangers = series(Who::Node(n(1)), 10, 23, "must remove a guest", |_, nth| Change::remove(costly_guest(nth)));
+    let mut entries = vec![series(Who::Node(n(0)), 10, 46, VISIT, visit), strangers];
     entries.extend((0..2).map(|node| Entry::Fault(Fault::Offset { node: n(node), by_ms: variety::FORWARD_MS })));
     Schedule { setup: Run::of(2, BUSY_MS, BUSY_MS + IDLE_MS), entries }
 }
 
 /// Guests come and leave, and all nodes crash soon after. No later change reminds them to compact their disks. A third
-/// node may hear of the removals first, and an earlier crash may interrupt a compaction.
+/// node may hear of the removals first, and an earlier crash may interrupt a compaction or tear a record.
 fn crash_when_all_have_left(draw: &mut Draw) -> Schedule {
     // A prime number, so that the last change does not fill a log of a round size.
     const CROWD: usize = 47;
@@ -372,6 +377,7 @@ fn crash_when_all_have_left(draw: &mut Draw) -> Schedule {
     ];
     entries.extend((0..3).map(|node| restart(node, When::At(crash_ms), Keep::Nothing)));
     entries.extend((draw.index > 9).then(|| restart(0, When::Halfway(30), Keep::First(1))));
+    entries.extend((draw.index == 9).then(|| restart(1, When::BeforeSync(CROWD as u32), Keep::FirstThenTorn(0))));
     until(crash_ms + 5, 3, entries)
 }
 
@@ -416,6 +422,11 @@ pub fn idle(draw: &mut Draw) -> Schedule {
             Schedule { setup: Run::of(2, BUSY_MS, BUSY_MS + AGREED_MS + 2 + WATCH_MS), entries: vec![guests] }
         }
         3 => long_idle(draw),
+        5 => {
+            let mut schedule = parting::crossing(draw, 1);
+            schedule.setup.end_ms += WATCH_MS;
+            schedule
+        }
         _ => mixed::then_idle(draw, &CHANGES),
     }
 }

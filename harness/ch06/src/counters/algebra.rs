@@ -1,6 +1,7 @@
 //! Tests the data types alone, with scripts of changes and joins.
 
 use explore::{Breach, Evidence, Verdict};
+use harness::NodeId;
 use harness::exercise::{Check, Law};
 use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
@@ -19,8 +20,9 @@ pub fn play_growing<G: GrowOnly>(script: &Script) -> Outcome<i64> {
 
 /// Plays a script with a counter that goes up and down.
 pub fn play_both<P: UpAndDown>(script: &Script) -> Outcome<i64> {
-    let change = |copy: &mut P, replica, by: &By| match by.0 {
+    let change = |copy: &mut P, replica: NodeId, by: &By| match by.0 {
         ..0 => copy.down(replica, by.0.unsigned_abs()),
+        0 if replica.index().is_multiple_of(2) => copy.down(replica, 0),
         _ => copy.up(replica, by.0.unsigned_abs()),
     };
     joins::play(script, change, P::join, P::value)

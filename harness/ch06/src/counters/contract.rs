@@ -61,7 +61,7 @@ pub enum Request {
     Down {
         /// The number of this request.
         number: u32,
-        /// The amount to subtract.
+        /// The amount to subtract; it may be 0.
         by: u64,
     },
     /// Read the value.
@@ -170,7 +170,9 @@ impl Replicated for Counting {
 
     fn change(number: u32, change: &By) -> Request {
         let by = change.0.unsigned_abs();
-        if change.0 < 0 { Request::Down { number, by } } else { Request::Up { number, by } }
+        // Half of the changes by zero count down.
+        let is_down = change.0 < 0 || by == 0 && number.count_ones().is_multiple_of(2);
+        if is_down { Request::Down { number, by } } else { Request::Up { number, by } }
     }
 
     fn read(number: u32) -> Request {

@@ -28,7 +28,7 @@ pub fn all() -> Vec<Promise<Clients<Counting>>> {
     let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
     vec![
         promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
-        promise("a_value_is_possible", 4, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
+        promise("a_value_is_possible", 3, schedules::early_reads, is_possible, &[READ, evidence::DUPLICATED]),
         promise(
             "all_nodes_agree_in_the_end",
             27,

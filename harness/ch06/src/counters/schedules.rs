@@ -65,6 +65,11 @@ fn down(node: NodeId, when: When, down_ms: u64) -> Fault {
     Fault::Crash { node, when, back_after_ms: Some(down_ms), keep: Keep::Nothing }
 }
 
+/// A node crashes in its first sync of several writes after `at_ms`, keeps the first write, and restarts at once.
+fn halfway(node: NodeId, at_ms: u64) -> Fault {
+    Fault::Crash { node, when: When::Halfway(at_ms), back_after_ms: Some(1), keep: Keep::First(1) }
+}
+
 /// n1 makes as many changes as it may, and their sum needs all 63 bits. n2 hears of none until the faults end.
 fn backlog(sign: i64, nodes: usize, heal_ms: u64, faults: &[Fault]) -> Schedule {
     let (by, alone) =
@@ -86,11 +91,10 @@ fn backlog_with_a_pause(random: &mut Random) -> Schedule {
 /// before a count of lives of up to eight bits would wrap around. After the pause all wall clocks are set back.
 fn restarts_with_a_pause(random: &mut Random) -> Schedule {
     let (changer, waves_ms) = (random.random_range(0..2), [6, 3_600]);
-    let crash = |node, when, keep| Fault::Crash { node: n(node), when, back_after_ms: Some(1), keep };
-    let waves = waves_ms.map(|ms| crash(changer, When::Every(6, Span::new(ms, ms + 1_497)), Keep::Nothing));
+    let waves = waves_ms.map(|ms| down(n(changer), When::Every(6, Span::new(ms, ms + 1_497)), 1));
     let ahead = [n(0), n(1)].map(|node| Fault::Offset { node, by_ms: variety::FORWARD_MS });
     let back = [n(0), n(1)].map(|node| Fault::Jump { node, at_ms: waves_ms[1], by_ms: -variety::FORWARD_MS });
-    let listener = crash(1 - changer, When::Halfway(1_000), Keep::First(1));
+    let listener = halfway(n(1 - changer), 1_000);
     let faults = [waves, ahead, back].into_iter().flatten().chain([listener]).map(Entry::Fault);
     let act = Act::Ask { ask: Ask::Change(By(1)), times: 250, every_ms: 6 };
     let changes =
@@ -171,14 +175,16 @@ fn replies_across_restarts(index: u64, random: &mut Random) -> Schedule {
     schedules::until(heal_ms, nodes, faults.into_iter().map(Entry::Fault).chain(changes).collect())
 }
 
-/// One node restarts for more than a minute, and keeps counting. Its lives are long enough to be heard.
+/// One node restarts for more than a minute, and keeps counting. Its lives are long enough to be heard. The other
+/// node crashes in a late compaction, if it has one.
 fn slow_restarts(random: &mut Random) -> Schedule {
     let node = n(random.random_range(0..2));
     let waves = [(1_100, Span::new(1_100, 33_000)), (260, Span::new(33_000, 65_000))];
     let crashes = waves.map(|(ms, span)| Entry::Fault(down(node, When::Every(ms, span), 1)));
     let act = Act::Ask { ask: Ask::Change(change(random)), times: 30, every_ms: 2_000 };
     let changes = [Entry::Aimed(Aimed { at_ms: 3, who: Who::Everybody, act }), schedules::change(0, By(100), 9)];
-    schedules::until(65_010, 2, [crashes, changes].concat())
+    let other = Entry::Fault(halfway(n(1 - node.index()), 31_000));
+    schedules::until(65_010, 2, crashes.into_iter().chain(changes).chain([other]).collect())
 }
 
 /// All nodes count, and then all are down for a minute. One of them is back a few seconds before the others.
@@ -190,10 +196,13 @@ fn blackout(random: &mut Random) -> Schedule {
     schedules::until(65_910, 3, faults.chain(changes).collect())
 }
 
-/// Four nodes lack a backlog of n1, which is read all the time while it spreads its changes.
-fn backlog_among_reads() -> Schedule {
-    let alone = Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, 301) });
-    schedules::until(301, 5, vec![often(Ask::Change(By(-1)), 3, 290, 1), often(Ask::Read, 294, 500, 4), alone])
+/// Five nodes share as many changes as there may be, whose sum needs all 63 bits. No message arrives until the last
+/// change. Then n1, which has made more than a byte can count, is read all the time while it spreads its changes.
+fn backlogs_among_reads(sign: i64) -> Schedule {
+    let ask = Ask::Change(By(sign * (i64::MAX / 1_100)));
+    let all = Aimed { at_ms: 3, who: Who::Everybody, act: Act::Ask { ask: ask.clone(), times: 200, every_ms: 1 } };
+    let lost = Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(0, 301) });
+    schedules::until(301, 5, vec![Entry::Aimed(all), often(ask, 193, 100, 1), often(Ask::Read, 294, 500, 4), lost])
 }
 
 /// n2 hears of a huge sum of n1. Then a partition hides a round number of n1's changes or of n2's restarts. So a count
@@ -227,6 +236,29 @@ fn crossing(draw: &mut Draw, nodes: usize, calm_ms: u64) -> Schedule {
         entries.extend((0..nodes).map(|node| schedules::change(node, By(by * random.pick(&[1, -1])), 25)));
     }
     schedules::until(heal_ms, nodes, entries)
+}
+
+/// One node or all nodes count in every millisecond, and then all count once. They are heard on bad links, and then
+/// on good ones. Each node may crash in an early and in a late compaction, because follow-ups try only the first.
+/// When all is acknowledged, one node restarts or all do. No later change repairs a loss.
+fn stream(nodes: usize, who: Who, ask: Ask<By>, times: u64, with_crashes: bool, random: &mut Random) -> Schedule {
+    let (all, span, calm_ms) = ((0..nodes).map(n).collect::<Vec<_>>(), Span::new(0, times + 3), times + 700);
+    let mut faults = vec![
+        Fault::Duplicating { percent: 50, span },
+        Fault::Jittery { up_to_ms: random.pick(&[10, 100]), span },
+        Fault::Flapping { a: n(0), b: n(nodes - 1), period_ms: random.pick(&[30, 110]), span },
+    ];
+    faults.extend(variety::wrong_clocks(&all, &[times / 2, calm_ms], random));
+    if with_crashes {
+        let moments_ms = [times / 10, times * 11 / 20];
+        faults.extend(all.iter().flat_map(|node| moments_ms.map(|at_ms| halfway(*node, at_ms))));
+        let victims = if random.random_bool(0.5) { &all[..] } else { &all[nodes - 1..] };
+        faults.extend(victims.iter().map(|node| down(*node, When::At(calm_ms), 1)));
+    }
+    let changes = Entry::Aimed(Aimed { at_ms: 3, who, act: Act::Ask { ask, times, every_ms: 1 } });
+    let last = (0..nodes).map(|node| schedules::change(node, By(7), times + 3));
+    let entries = faults.into_iter().map(Entry::Fault).chain([changes]).chain(last).collect();
+    schedules::until(if with_crashes { calm_ms + 5 } else { times + 110 }, nodes, entries)
 }
 
 /// A large sum is heard, and then a last change that a float or 32 bits would miss.
@@ -266,7 +298,7 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         7 => backlog(1, 3, 3_001, &[Fault::SlowLink { from: n(0), to: n(2), by_ms: 2_380, span: Span::new(0, 600) }]),
         6 => overtaken(draw, 65_680, false),
         4 | 8..=10 => overtaken(draw, 0, false),
-        11 => backlog_among_reads(),
+        11 => backlogs_among_reads(draw.random.pick(&[1, -1])),
         12 => schedules::long_partition(draw, change),
         13 => last_changes(draw, few, false, Some(66_000)),
         14 => old_replies(draw, few, false),
@@ -283,6 +315,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => round_number(true, &mut draw.random),
         5 => crossing(draw, 2, 64_600),
+        6 => stream(2, Who::Node(n(0)), Ask::Change(By(draw.random.pick(&[1, -1]))), 1_098, true, &mut draw.random),
+        3 => stream(5, Who::Everybody, Ask::Change(By(draw.random.pick(&[0, 1, -1]))), 12, true, &mut draw.random),
         // The log has a torn record at every compaction, and no unanswered change counts and could hide a loss.
         12 => {
             let torn = [When::BeforeSync(5), When::At(1_705)].map(|when| crash(when, TORN));
@@ -318,7 +352,7 @@ pub fn idle(draw: &mut Draw) -> Schedule {
         5 => watched(slow_restarts(&mut draw.random), WATCH_MS, 1),
         6 => watched(replies_across_restarts(draw.random.random_range(0..2), &mut draw.random), WATCH_MS, 1),
         // The idle period comes as soon as it may after the greatest burst.
-        7 => watched(schedules::until(1_103, 2, vec![often(series(&mut draw.random), 3, 1_100, 1)]), WATCH_MS, 1),
+        7 => watched(stream(2, Who::Node(n(0)), series(&mut draw.random), 1_098, false, &mut draw.random), WATCH_MS, 1),
         2 => watched(crossing(draw, 5, 300), WATCH_MS, 30),
         _ => mixed::then_idle(draw, &CHANGES),
     }

@@ -7,11 +7,15 @@ use harness::exercise::Draw;
 use harness::processes::variety::FORWARD_MS;
 use harness::processes::{Entry, Run, Who};
 use rand::RngExt;
+use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::{Aim, Ask, IDLE_MS, LATE_MS, LONGEST_MS, MOST_VALUES, REPAIR_MS};
 use super::schedules::{EDGE_STEPS, MOST, Schedule, aim, ask, broadcast, schedule};
+
+/// In the longest schedules, the faults are over by this time.
+pub const LATEST_MS: u64 = LONGEST_MS - REPAIR_MS - 1;
 
 /// A crash, which is permanent without `back_after_ms`.
 pub fn crash(node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) -> Fault {
@@ -202,7 +206,7 @@ pub fn crash_loop(draw: &mut Draw) -> Schedule {
 /// Each node is handed a value, and messages are lost for as long as a run allows. With `crashes`, the loss begins when
 /// the nodes agree, and one node restarts that often. After 64 restarts, the low bits of its boot number repeat.
 pub fn unheard(draw: &mut Draw, nodes: usize, crashes: u64) -> Schedule {
-    let span = Span::new(if crashes == 0 { 0 } else { REPAIR_MS }, LONGEST_MS - REPAIR_MS - 1);
+    let span = Span::new(if crashes == 0 { 0 } else { REPAIR_MS }, LATEST_MS);
     let node = NodeId::new(draw.index as usize / 2 % 2);
     let mut entries: Vec<_> = (0..nodes).map(|node| broadcast(node, node as u64, 1)).collect();
     entries.push(Fault::Lossy { percent: 100, span }.into());
@@ -278,6 +282,48 @@ pub fn lingering(draw: &mut Draw) -> Schedule {
     let later_ms = if is_handed_more { REPAIR_MS } else { 0 };
     entries.extend(is_handed_more.then(|| broadcast(node.index(), u64::MAX, heal_ms + later_ms)));
     schedule(draw, nodes, heal_ms, later_ms + REPAIR_MS + IDLE_MS, entries)
+}
+
+/// When the nodes agree, a long fault comes between a group of them and the others. The kinds of faults take turns.
+///
+/// In the first seven turns, all nodes but one restart as it begins, so they can only tell each other too little. In
+/// the next seven, one node does. Later, the group restarts as the fault ends, or not at all, and the last messages
+/// are lost, perhaps with a new value. One of the others may be down permanently.
+pub fn estranged(draw: &mut Draw, turn: u64, heal_ms: u64) -> Schedule {
+    let (random, round) = (&mut draw.random, turn / 7);
+    let nodes = random.pick(if round == 0 { &[3, 3, 4] } else { &[2, 3, 4] });
+    let mut all: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
+    all.shuffle(random);
+    let (group, mut others) = all.split_at([nodes - 1, 1, random.random_range(1..nodes)][round.min(2) as usize]);
+    let (span, last) = (Span::new(REPAIR_MS + 100, heal_ms), Span::new(heal_ms - 200, heal_ms));
+    let down = |node: &NodeId, at_ms, back_after_ms| crash(*node, When::At(at_ms), back_after_ms, Keep::Nothing);
+    let (handed, times) = (random.pick(&[&all[..], others]), random.pick(&[1, 1, 1, 1, 70]));
+    let mut entries: Vec<_> = handed.iter().map(|node| ask(1, Who::Node(*node), Ask::Next, times, 0)).collect();
+    let mut faults = Vec::new();
+    if others.len() > 1 && random.random_bool(0.4) {
+        faults.push(down(&others[0], span.from_ms, None));
+        others = &others[1..];
+    }
+    let half_ms = (last.from_ms - span.from_ms) / 2;
+    let slow =
+        |from, to| Fault::SlowLink { from, to, by_ms: half_ms, span: Span::new(span.from_ms, span.from_ms + half_ms) };
+    faults.extend(match turn % 7 {
+        0 => vec![Fault::Partition { side: group.to_vec(), span }],
+        1 => vec![Fault::OneWay { from: others.to_vec(), to: group.to_vec(), span }],
+        2 => vec![Fault::OneWay { from: group.to_vec(), to: others.to_vec(), span }],
+        3 => others.iter().map(|node| Fault::Pause { node: *node, span }).collect(),
+        4 => others.iter().map(|node| down(node, span.from_ms, Some(2 * half_ms))).collect(),
+        5 => others.iter().flat_map(|from| group.iter().map(|to| slow(*from, *to))).collect(),
+        _ => vec![Fault::Partition { side: vec![others[0]], span }],
+    });
+    let restart_ms = [span.from_ms, span.from_ms, last.from_ms].get(round as usize).copied();
+    faults.extend(group.iter().filter_map(|node| Some(down(node, restart_ms?, Some(5)))));
+    faults.extend((round >= 2).then_some(Fault::Lossy { percent: 100, span: last }));
+    if round > 2 || (round == 2 && random.random_bool(0.5)) {
+        entries.push(ask(last.from_ms + 10, Who::Node(group[0]), Ask::Next, 1, 0));
+    }
+    entries.extend(faults.into_iter().map(Entry::Fault));
+    schedule(draw, nodes, heal_ms, REPAIR_MS, entries)
 }
 
 /// The given schedule, made longer so that the messages of its idle nodes can be counted.

@@ -13,8 +13,10 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
-use super::extremes::{backlog, burst, crash, crash_loop, crossed, deserted, handover, listener, long_gone};
-use super::extremes::{idle_after, lingering, outage, overtaken, restless, rolling, steady, stranded, unheard};
+use super::extremes::{LATEST_MS, backlog, burst, crash, crash_loop, crossed, deserted, handover, listener, long_gone};
+use super::extremes::{
+    estranged, idle_after, lingering, outage, overtaken, restless, rolling, steady, stranded, unheard,
+};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Gossiping>;
@@ -325,6 +327,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         7 | 8 | 10 | 15 => backlog(draw, [7, 8, 10, 15].partition_point(|index| *index < draw.index), None),
         13 | 14 | 18..22 => outage(draw, false),
         22..26 => crossed(draw, false),
+        27..32 => estranged(draw, draw.index - 5, LATEST_MS),
         _ => Trouble::NETWORK.draw(draw),
     }
 }
@@ -352,7 +355,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         9 | 11 | 96 | 98 => unheard(draw, 2, if draw.index < 96 { 1 } else { 64 }),
         97 | 99..102 => overtaken(draw),
         102..108 => rolling(draw, REPAIR_MS),
-        22..40 => comeback(draw, false),
+        22..34 => comeback(draw, false),
+        34..40 | 108..123 => estranged(draw, draw.index - if draw.index < 40 { 34 } else { 102 }, LATEST_MS),
         40 | 41 => crash_loop(draw),
         42..46 | 74..84 => listener(draw),
         46..70 => comeback(draw, true),
@@ -485,6 +489,7 @@ pub fn all_is_said(draw: &mut Draw) -> Schedule {
         26 => return idle_after(crossed(draw, true)),
         27 => return idle_after(overtaken(draw)),
         28 => return idle_after(handover(draw)),
+        29..32 => return idle_after(estranged(draw, draw.index - 21, 15_500)),
         _ => {}
     }
     let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.5));

@@ -48,5 +48,8 @@ fn with(nodes: Nodes<contract::Lamport>) -> Exercise {
             "a_cause_comes_before_its_effect",
             look(nodes, small::late, || Stamps::judged_by(promises::causes_come_first)),
         )
-        .also("a_crash_does_not_turn_time_back", look(nodes, small::crashes, || Stamps::judged_by(promises::not_back)))
+        .also(
+            "a_crash_does_not_turn_time_back",
+            look(nodes, small::crashes, || Stamps::judged_by(promises::goes_on_in_later_lives)),
+        )
 }

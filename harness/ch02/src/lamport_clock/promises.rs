@@ -165,17 +165,21 @@ fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
 
 /// A crash does not turn time back, at once or at a later event.
 pub fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let traffic = Traffic::of(seen);
-    not_back(&traffic, evidence)?;
-    // The other promises have no runs as long as these, so the first lives of a long run are checked here too.
-    let is_long = traffic.given.len() > 500;
+    goes_on_in_later_lives(&Traffic::of(seen), evidence)
+}
+
+/// Times after a crash are greater than the node's earlier times, and than the times of their causes.
+pub fn goes_on_in_later_lives(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
+    not_back(traffic, evidence)?;
+    // The other promises have no runs like the longer ones here, so the first lives of those are checked too.
+    let is_long = traffic.given.len() > 50;
     let mut links = traffic.links().filter(|(before, after)| is_long || before.crashes + after.crashes > 0);
     let Some((before, after)) = links.find(|(one, next)| next.stamp.time <= one.stamp.time) else { return Ok(()) };
     Err(breach_of_order(before, after, "an event that it could have influenced"))
 }
 
 /// A node's times after a crash are greater than all times that it answered with before.
-pub fn not_back(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
+fn not_back(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
     for (before, after) in traffic.across_crashes() {
         evidence.count(AFTER_CRASH);
         if after.stamp.time <= before.stamp.time {

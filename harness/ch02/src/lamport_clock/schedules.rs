@@ -43,11 +43,12 @@ fn similar_numbers(base: u32, random: &mut Random) -> Vec<u32> {
     numbers
 }
 
-/// The first of 1 or 5 nodes gets requests with [`similar_numbers`], all at once.
-fn similar_requests(draw: &mut Draw) -> Schedule {
-    let (count, base) = if draw.index == 15 { (1, 0) } else { (5, draw.random.random::<u32>()) };
-    let numbers = similar_numbers(base, &mut draw.random);
-    let ask = |number| if draw.index == 19 { Ask::HappenAs(number) } else { Ask::TellAs(number, n(count - 1)) };
+/// The first of 1 or 5 nodes gets requests with [`similar_numbers`], all at once. They are messages to itself (kind 0),
+/// messages to another node (kind 1), or local events (kind 2).
+fn similar_requests(kind: u64, random: &mut Random) -> Schedule {
+    let (count, base) = if kind == 0 { (1, 0) } else { (5, random.random::<u32>()) };
+    let numbers = similar_numbers(base, random);
+    let ask = |number| if kind == 2 { Ask::HappenAs(number) } else { Ask::TellAs(number, n(count - 1)) };
     nodes(count, numbers.into_iter().map(|number| Entry::Ask { node: n(0), ask: ask(number), at_ms: 4 }).collect())
 }
 
@@ -83,6 +84,7 @@ fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
 pub fn without_crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
         13 => copies_far_apart(8, Vec::new()),
+        21..=23 => similar_requests(draw.index - 21, &mut draw.random),
         29 => sparse(&mut draw.random),
         // The other promises have the floods, which are expensive.
         MIXED.. if !draw.index.is_multiple_of(4) => mixed(draw, Crashes::Never),
@@ -100,8 +102,9 @@ pub fn calm_or_crashes(draw: &mut Draw) -> Schedule {
             copies_far_apart(4, restarts(0, 2_000, 50).chain(restarts(1, 4_000, 50)).chain([newer]).collect())
         }
         14 => senders_stay_down(),
-        15 | 16 | 19 => similar_requests(draw),
+        15 | 16 => similar_requests(draw.index - 15, &mut draw.random),
         17 => long_outages(&mut draw.random),
+        19 => similar_requests(2, &mut draw.random),
         // The mixed run with this number has an expensive flood of local events. `crashes` has such floods.
         28 => sparse(&mut draw.random),
         MIXED.. => mixed(draw, if draw.index.is_multiple_of(4) { Crashes::Never } else { Crashes::Anywhere }),
@@ -133,6 +136,10 @@ fn long_outages(random: &mut Random) -> Schedule {
     let back_after_ms = Some(110_000);
     let down = |node, at| Fault::Crash { node: n(node), when: When::At(at), back_after_ms, keep: Keep::Nothing }.into();
     schedule.entries.extend([down(1, 1_400), down(2, 0), restart(n(0), random.random_range(66_000..100_000))]);
+    // The second node goes down with a time that its wall clock has not reached when it is back.
+    let jumps = [(50, FORWARD_MS / 2), (200, -FORWARD_MS / 2)];
+    schedule.entries.extend(jumps.map(|(at_ms, by_ms)| Fault::Jump { node: n(1), at_ms, by_ms }.into()));
+    schedule.entries.push(steady(1, 1_200, Ask::Happen, 2, 110_300));
     for (from, to, by_ms) in [(0, 1, 112_000), (0, 2, 112_000), (1, 0, 105_000)] {
         let slow = Fault::SlowLink { from: n(from), to: n(to), by_ms, span: Span::new(0, 1_300) };
         schedule.entries.extend([steady(from, 100, Ask::Tell(n(to)), 1, 0), slow.into()]);
@@ -226,10 +233,12 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         18 => return long_outages(&mut draw.random),
         // Without the first two lives, the node stays within the limit of events.
         19 => nodes(2, traffic::block_lives().split_off(4)),
+        21 => interrupted_receipts(20, &mut draw.random),
         22 => return overtaken(5, 0, &mut draw.random),
         23 => conversation(),
         24 => every_kind_passes(100), // It replaces an expensive flood of messages, which other promises have.
         26 => return overtaken(3, 1, &mut draw.random),
+        27 => interrupted_receipts(1_100, &mut draw.random),
         28 => flood_to_all(),
         30 => {
             // The sender stays ahead, so the receiver needs the time of every message.
@@ -301,6 +310,22 @@ fn overtaken(count: usize, gap_ms: u64, random: &mut Random) -> Schedule {
     }
     entries.extend((gap_ms > 1).then(|| Fault::Duplicating { percent: 100, span: Span::new(0, at_ms) }.into()));
     Schedule { setup: Run { latency_us: (1_000, 1_000), ..Run::of(count, at_ms, at_ms + 20) }, entries }
+}
+
+/// Again and again, the second node gets ahead and tells the first, which crashes if it needs several writes for that
+/// receipt. A copy arrives this much later: as the first event of the next life, or after a local event.
+fn interrupted_receipts(after_ms: u64, random: &mut Random) -> Schedule {
+    let mut keeps = [Keep::Nothing, Keep::First(1), Keep::First(2), Keep::FirstThenTorn(0), Keep::FirstThenTorn(1)];
+    keeps.shuffle(random);
+    let mut entries = vec![traffic::burst(0, 20, 1), traffic::burst(1, 21, 1)];
+    for ((nth, at_ms), keep) in (1..).zip((50..).step_by(2_200)).zip(keeps) {
+        entries.extend(restarts(1, at_ms, 3).chain([steady(1, at_ms + 2, Ask::Happen, 3, 4)]));
+        entries.extend([steady(1, at_ms + 12, Ask::Tell(n(0)), 1, 0), crash(n(0), When::Halfway(at_ms), keep)]);
+        entries.push(Fault::Duplicate { from: n(1), to: n(0), nth, after_ms }.into());
+        entries.push(traffic::burst(0, 1, at_ms + 1_080));
+        entries.extend(random.random_bool(0.5).then(|| restart(n(0), at_ms + 1_090)));
+    }
+    Schedule { setup: Run::of(2, 11_050, 11_070), entries }
 }
 
 /// The only node has a few short lives. The last one ends with a chain of messages to itself.

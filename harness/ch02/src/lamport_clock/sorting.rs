@@ -44,7 +44,21 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
         steps.extend(asks.into_iter().cycle().take(44).map(|ask| Entry::Ask { node: n(0), ask, at_ms: 100 }));
         steps.extend(wrong_clocks(draw, count));
     }
+    if draw.index >= SIMPLE {
+        let asks = long_lists(3 * (draw.index - SIMPLE), &mut draw.random).map(Request::Sort).map(Ask::Question);
+        steps.extend(asks.into_iter().zip(BUSY_MS + 60..).map(|(ask, at_ms)| Entry::Ask { node: n(0), ask, at_ms }));
+    }
     nodes(count, steps)
+}
+
+/// A long list whose times differ only in the eight bits from `lowest_bit` on, and then that list with the greatest
+/// stamp that there is in its middle. A sort may have a method or a cache that only long lists use.
+fn long_lists(lowest_bit: u64, random: &mut Random) -> [Vec<Stamp>; 2] {
+    let stamp = |number: usize| Stamp { time: (number as u64 / 3) << lowest_bit, node: n(number % 3) };
+    let first: Vec<Stamp> = index::sample(random, 3 * 256, 300).into_iter().map(stamp).collect();
+    let mut second = first.clone();
+    second[random.random_range(100..200)] = Stamp { time: u64::MAX, node: n(65_535) };
+    [first, second]
 }
 
 /// A list with times from zero to `last`, and then that list again: unchanged, with another id, with another time, and

@@ -35,6 +35,9 @@ pub const LEASE: Lease = Lease {
 };
 const LEASE_MS: u64 = 1_000;
 
+/// The longest lease that the contract allows. Work that is done a few times per lease is then done seldom.
+const LONGEST_LEASE_MS: u64 = 400_000;
+
 /// The longest time for which a fault or a holder keeps a client waiting.
 const LONG_MS: u64 = 70_000;
 
@@ -140,15 +143,16 @@ pub fn storms(draw: &mut Draw) -> Schedule {
 }
 
 /// The holder is partitioned, and so many clients wait that one of them asks at any moment. Messages are as fast as
-/// possible, and clocks drift as much as the configuration allows, so there is no margin.
+/// possible, and clocks drift as much as the configuration allows, so there is no margin. The service may restart.
 fn crowd(draw: &mut Draw) -> Schedule {
     let cut_ms = draw.random.random_range(200..=LEASE_MS);
     let end_ms = cut_ms + 2 * LEASE_MS;
     let waiting = (2..14).map(|nth| acquire(nth, cut_ms + 8 * nth as u64));
     let ppm = if draw.index == 25 { 100_000 } else { 0 };
+    let restart = (draw.index == 35).then(|| crash_with(draw, service(), When::At(cut_ms + 150), 10));
     let entries = [acquire(1, 10), cut(1, cut_ms, end_ms)].into_iter().chain(worst_drifts(ppm).map(fault));
     let lease = Lease { drift_ppm: ppm as u64, ..LEASE };
-    with_latency(1, with_lease(lease, schedule(13, end_ms, end_ms, waiting.chain(entries))))
+    with_latency(1, with_lease(lease, schedule(13, end_ms, end_ms, waiting.chain(entries).chain(restart))))
 }
 
 /// The holder is partitioned from `from_ms` on while another client waits, and these faults happen as well.
@@ -166,6 +170,7 @@ pub fn slow_answers(draw: &mut Draw) -> Schedule {
     let (from, to) = (service(), client(1));
     match draw.index % 6 {
         2 | 5 => answers_to_the_dead(draw),
+        1 if draw.index >= 30 => slowest_answers(draw),
         _ if draw.index >= 18 => mixed::last_moment(draw, 0, 0),
         3 => {
             let cut_ms = draw.random.random_range(400..=LEASE_MS);
@@ -177,6 +182,19 @@ pub fn slow_answers(draw: &mut Draw) -> Schedule {
             cut_off(draw.random.random_range(30..=LEASE_MS), [Fault::Delay { from, to, nth, by_ms }])
         }
     }
+}
+
+/// All answers to the holder are about as late as the contract allows, under a lease that is long enough for that.
+/// Then its requests are lost, and another client asks in the last moment of the lease.
+fn slowest_answers(draw: &mut Draw) -> Schedule {
+    let (lease_ms, by_ms) = (draw.random.random_range(10_000..=20_000), draw.random.random_range(3_500..=4_000));
+    // A service may wait for a lease after its first boot, and a grant may take two round trips.
+    let wants_ms = 3 * lease_ms / 2;
+    let cut_ms = wants_ms + 2 * by_ms + 200;
+    let (rival_ms, end_ms) = (cut_ms + by_ms + 50, cut_ms + by_ms + lease_ms);
+    let late = slow(service(), client(1), by_ms, Span::new(0, end_ms));
+    let entries = [acquire(1, wants_ms), late, one_way(client(1), service(), cut_ms, end_ms), acquire(2, rival_ms)];
+    with_lease(Lease { lease_ms, is_rival_late: true, ..LEASE }, schedule(2, end_ms, end_ms, entries))
 }
 
 /// A duplicate of an answer of the service reaches a client that has crashed and wants the lock again, or has it.
@@ -209,7 +227,7 @@ fn worst_drifts(ppm: i32) -> [Fault; 2] {
 /// The lease is so long that a small drift matters, or a large one amounts to seconds. `more` happens as well.
 fn longest_lease(draw: &mut Draw, more: Entries) -> Schedule {
     let (lease_ms, ppm) =
-        if draw.index > 10 { (100_000, 100_000) } else { (400_000, draw.random.random_range(700..1_000)) };
+        if draw.index > 10 { (100_000, 100_000) } else { (LONGEST_LEASE_MS, draw.random.random_range(700..1_000)) };
     let lease = Lease { lease_ms, drift_ppm: ppm as u64, is_rival_late: true, ..LEASE };
     let end_ms = lease_ms * 1_000_000 / (1_000_000 - lease.drift_ppm) + 2_000;
     let entries = [acquire(1, 10), acquire(2, 200), cut(1, 100, end_ms), more];
@@ -348,8 +366,9 @@ fn wanted_still(draw: &mut Draw) -> Schedule {
 pub fn cuts(draw: &mut Draw) -> Schedule {
     match draw.index {
         12 => return crowd(draw),
+        18 => return mixed::last_moment(draw, 0, 1),
         24.. => return late_renewals(draw),
-        index if index % 6 == 3 => return lapses(draw),
+        3 | 6 | 9 | 15 | 21 => return lapses(draw),
         _ => {}
     }
     let from_ms = draw.random.random_range(60..=900);
@@ -394,17 +413,20 @@ fn late_renewals(draw: &mut Draw) -> Schedule {
 /// grant arrives.
 fn lapses(draw: &mut Draw) -> Schedule {
     let drift_ppm = draw.random.pick(&[1_000, 100_000, 100_000]);
-    let (most_ms, rounds) = if draw.index % 12 == 9 { (200_000, 1) } else { (4_000, 5) };
-    let lease = Lease { lease_ms: draw.random.random_range(most_ms / 4..=most_ms), drift_ppm, ..LEASE };
+    let (most_ms, rounds) = if matches!(draw.index, 6 | 9 | 21) { (200_000, 1) } else { (4_000, 5) };
+    let lease_ms = if draw.index == 9 { LONGEST_LEASE_MS } else { draw.random.random_range(most_ms / 4..=most_ms) };
     let (mut entries, mut at_ms) = (Vec::new(), 10);
     for _ in 0..rounds {
-        let from_ms = at_ms + draw.random.random_range(100..=lease.lease_ms);
-        let until_ms = from_ms + lease.lease_ms + 300;
+        let from_ms = at_ms + draw.random.random_range(100..=lease_ms.min(LONGEST_LEASE_MS + 15_000 - lease_ms));
+        let until_ms = from_ms + lease_ms + 300;
         let late = slow(service(), client(1), draw.random.random_range(0..=250), Span::new(at_ms, until_ms));
         let pause = fault(Fault::Pause { node: client(1), span: Span::new(from_ms, until_ms) });
         entries.extend([acquire(1, at_ms), late, if draw.index == 21 { pause } else { cut(1, from_ms, until_ms) }]);
-        entries.extend((rounds > 1 && draw.random.random_bool(0.3)).then(|| ask(1, from_ms + 10, Request::Write(0))));
+        // The retries of an open write would hide a late timer for the end of the lease.
+        let has_write = draw.index == 6 || rounds > 1 && draw.random.random_bool(0.3);
+        let write_ms = (from_ms + 10).max(until_ms.saturating_sub(LONG_MS));
+        entries.extend(has_write.then(|| ask(1, write_ms, Request::Write(0))));
         at_ms = until_ms + 10;
     }
-    with_lease(lease, schedule(1, at_ms, at_ms + 100, entries))
+    with_lease(Lease { lease_ms, drift_ppm, ..LEASE }, schedule(1, at_ms, at_ms + 100, entries))
 }

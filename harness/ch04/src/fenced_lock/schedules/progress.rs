@@ -3,12 +3,12 @@
 use super::*;
 
 /// A lock is held for many leases while clocks drift and jump. In every other run the service is down for a moment,
-/// perhaps several times. Many clients may wait, or one that crashes. The holder may write often, and the
-/// storage may be down.
+/// perhaps several times. In other runs it may crash once, in a handler. Many clients may wait, or one that crashes.
+/// The holder may write often, and the storage may be down.
 pub fn long_holds(draw: &mut Draw) -> Schedule {
     let (lease_ms, leases) = match draw.index % 20 {
         0 | 4 | 8 | 12 if draw.index >= 20 => return mixed::comeback(draw, Clocks::Right),
-        _ if draw.index == 25 => (400_000, 1),
+        _ if draw.index == 25 => (LONGEST_LEASE_MS, 1),
         _ if draw.index == 7 => (LEASE_MS, LONG_MS / LEASE_MS),
         5 => (draw.random.random_range(70_000..=100_000), 3),
         nth => (if nth % 3 == 2 { draw.random.random_range(1_001..=2_500) } else { LEASE_MS }, 3 + nth % 4),
@@ -27,12 +27,17 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
     let moment_ms = draw.random.random_range(wants_ms..hold_ms);
     entries.extend(variety::wrong_clocks(&nodes, &[moment_ms], &mut draw.random).into_iter().map(fault));
     if draw.index % 2 == 1 {
-        let mut at_ms = 100 + draw.random.random_range(0..lease_ms);
+        // The first crash may come just after the grant.
+        let mut at_ms = if draw.index % 6 == 3 { 32 } else { 100 + draw.random.random_range(0..lease_ms) };
         while at_ms < hold_ms {
             let away_ms = draw.random.pick(&[1, lease_ms / 20, lease_ms / 10, lease_ms / 10]);
             entries.push(crash(service(), When::At(at_ms), Some(away_ms)));
             at_ms += away_ms + lease_ms + draw.random.random_range(0..lease_ms / 4);
         }
+    } else if draw.index > 8 {
+        let nth = draw.random.random_range(1..=4);
+        let when = draw.random.pick(&[When::BeforeSync(nth), When::BeforeSync(nth), When::AfterSync(nth)]);
+        entries.push(crash_with(draw, service(), when, lease_ms / 10));
     }
     if draw.random.random_bool(0.3) && clients == 2 {
         entries.extend([crash(client(2), When::At(moment_ms), Some(5)), acquire(2, moment_ms + 10)]);
@@ -46,14 +51,12 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
 /// Duplicates of messages of a client and of the service arrive much later, also when their lease is nearly over. The
 /// service may be down for a moment, or a client may restart; nothing else happens.
 pub fn late_messages(draw: &mut Draw) -> Schedule {
-    if draw.index > 8 && matches!(draw.index % 8, 0 | 1 | 4..=6) {
-        return from_before_a_restart(draw);
-    }
-    if draw.index == 34 {
-        return wrap_around();
-    }
-    if draw.index > 16 && draw.index % 8 != 2 || draw.index > 32 {
-        return never_given_back(draw);
+    match draw.index {
+        9.. if matches!(draw.index % 8, 0 | 1 | 4..=6) => return from_before_a_restart(draw),
+        15 | 26 => return stale_renewals(draw),
+        34 => return wrap_around(),
+        19.. => return never_given_back(draw),
+        _ => {}
     }
     let mut again = |from, to| {
         let range_ms = if draw.random.random_bool(0.5) { LEASE_MS * 3 / 4..=LEASE_MS } else { 300..=4_000 };
@@ -74,6 +77,17 @@ pub fn late_messages(draw: &mut Draw) -> Schedule {
         entries.push(slow(client(1), service(), by_ms, Span::new(50, 690)));
     }
     schedule(3, 5_000, 5_000, entries)
+}
+
+/// Each renewal and each answer arrives again when the lease that it gave is nearly over. The delays are less than a
+/// round trip apart, so some duplicate leaves the holder no time to renew.
+fn stale_renewals(draw: &mut Draw) -> Schedule {
+    let (most_ms, mut entries) = (LEASE_MS - draw.random.random_range(0..12), vec![acquire(1, 10)]);
+    for (from, to) in [(client(1), service()), (service(), client(1))] {
+        let again = |nth| fault(Fault::Duplicate { from, to, nth, after_ms: most_ms + 24 - 12 * u64::from(nth) });
+        entries.extend((1..=22).map(again));
+    }
+    with_latency(10, schedule(1, 7_000, 7_000, entries))
 }
 
 /// Duplicates from a client's first acquisition arrive 256 acquisitions later, when small counters have wrapped around.
@@ -135,10 +149,9 @@ fn never_given_back(draw: &mut Draw) -> Schedule {
 /// own still arrive.
 pub fn deaths(draw: &mut Draw) -> Schedule {
     match draw.index % 8 {
-        2 if draw.index > 8 => return long_outage(draw),
+        _ if matches!(draw.index, 10 | 18 | 23) => return long_outage(draw),
         _ if draw.index == 16 => return both_restart(draw),
         _ if draw.index == 20 => return many_boots(draw),
-        _ if draw.index == 23 => return long_outage(draw),
         5 => return next_lives(draw),
         6 => return dead_in_the_queue(draw),
         _ => {}
@@ -146,7 +159,8 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
     // All nodes may have been up for a long time.
     let begin_ms = if draw.index % 5 == 4 { 70_000 } else { 0 };
     // With a longer lease, the extra second of the deadline hides less.
-    let lease_ms = if matches!(draw.index, 12 | 17) { 5 * LEASE_MS } else { LEASE_MS };
+    let lease_ms = LEASE_MS * if draw.index == 17 { 20 } else { 1 + 4 * u64::from(draw.index == 12) };
+    let drift_ppm = if draw.index == 17 { 100_000 } else { LEASE.drift_ppm };
     let (at_ms, mut heal_ms) = (begin_ms + draw.random.random_range(60..=2_000), begin_ms + 3_500);
     let mut entries = vec![acquire(1, begin_ms + 10), acquire(2, begin_ms + 40)];
     entries.push(match draw.index % 4 {
@@ -166,7 +180,7 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
         entries.push(crash(service(), When::At(at_ms), Some(100)));
         heal_ms = heal_ms.max(at_ms + 100);
     }
-    with_lease(Lease { lease_ms, ..LEASE }, schedule(2, heal_ms, heal_ms + 2 * lease_ms + 1_100, entries))
+    with_lease(Lease { lease_ms, drift_ppm, ..LEASE }, schedule(2, heal_ms, heal_ms + 2 * lease_ms + 1_100, entries))
 }
 
 /// A waiting client gets no answer for as long as the contract allows.
@@ -207,29 +221,42 @@ fn dead_in_the_queue(draw: &mut Draw) -> Schedule {
 /// Clients take turns with the lock. The only fault is that messages are a little late.
 pub fn calm(draw: &mut Draw) -> Schedule {
     let mut schedule = match draw.index % 8 {
-        3 if draw.index == 3 => return long_wait(draw),
+        _ if matches!(draw.index, 3 | 27 | 31 | 35) => return long_wait(draw),
+        _ if draw.index == 39 => return after_a_long_rest(draw),
         1 => return late_and_then_quick(draw),
-        3 if draw.index == 11 => schedule(13, 0, 3_000, (1..=13).map(|nth| session(nth, 10, 300, 0))),
+        3 if draw.index == 11 => {
+            let late = fault(Fault::Jittery { up_to_ms: 80, span: Span::new(0, 3_000) });
+            schedule(13, 3_000, 3_000, (1..=13).map(|nth| session(nth, 10, 300, 0)).chain([late]))
+        }
         // A whole queue is served before any client retries.
-        3 if draw.index == 19 => with_latency(1, schedule(13, 0, 3_000, (1..=13).map(|nth| session(nth, 10, 10, 0)))),
-        3 => long_wait(draw),
+        3 => with_latency(1, schedule(13, 0, 3_000, (1..=13).map(|nth| session(nth, 10, 10, 0)))),
         5 => to_and_fro(draw),
         6 if draw.index % 16 == 6 => again_and_again(draw),
         7 => turns(draw),
         _ => return turns(draw),
     };
     // A handover is just as quick with a long lease, and with a large margin for drift.
-    let (lease_ms, drift_ppm) = draw.random.pick(&[(LEASE_MS, 1_000), (10_000, 100_000), (400_000, 100_000)]);
+    let (lease_ms, drift_ppm) = draw.random.pick(&[(LEASE_MS, 1_000), (10_000, 100_000), (LONGEST_LEASE_MS, 100_000)]);
     schedule.setup.extra = Lease { lease_ms, drift_ppm, ..LEASE };
     schedule
 }
 
 /// A client waits for about as long as the contract allows. The handover is then as slow as in [`to_and_fro`].
-fn long_wait(draw: &mut Draw) -> Schedule {
-    let (free_ms, end_ms) = (LONG_MS - draw.random.random_range(0..=1_000), LONG_MS + 1_000);
-    let links = [(client(1), service(), 0), (service(), client(2), 0), (client(2), service(), 70)];
+/// The runs differ only in the time of the release, in even steps, so that one of them is early in a pause between
+/// two polls.
+fn long_wait(draw: &Draw) -> Schedule {
+    let (free_ms, end_ms) = (LONG_MS - 85 * (draw.index.saturating_sub(23) / 4), LONG_MS + 1_000);
+    let links = [(client(1), service(), 0), (service(), client(2), 0), (client(2), service(), 80)];
     let late = links.map(|(from, to, after_ms)| slow(from, to, 80, Span::new(free_ms + after_ms, end_ms)));
-    schedule(2, end_ms, end_ms, [session(1, 10, free_ms, 0), acquire(2, 500)].into_iter().chain(late))
+    let entries = [session(1, 10, free_ms, 0), acquire(2, 500)].into_iter().chain(late);
+    with_latency(10, with_lease(Lease { lease_ms: 20_000, ..LEASE }, schedule(2, end_ms, end_ms, entries)))
+}
+
+/// Nobody wants the lock for minutes, and then two clients do.
+fn after_a_long_rest(draw: &mut Draw) -> Schedule {
+    let at_ms = draw.random.random_range(400_000..=410_000);
+    let entries = [session(1, 10, 10_000, 0), session(2, at_ms, at_ms + 600, 0), acquire(1, at_ms + 100)];
+    with_lease(Lease { lease_ms: 6_000, ..LEASE }, schedule(2, 0, at_ms + 1_500, entries))
 }
 
 /// A few clients want the lock at about the same time, and hold it for random times.

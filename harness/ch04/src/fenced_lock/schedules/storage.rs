@@ -36,7 +36,8 @@ fn bad_network(draw: &mut Draw) -> Schedule {
     let when = When::BeforeSync(draw.random.random_range(1..=3));
     let restart = (draw.index % 3 == 2).then(|| crash_with(draw, storage(), when, 20));
     let entries = sessions.into_iter().chain(faults.into_iter().map(fault)).chain(restart);
-    with_lease(Lease { kept_from_ms: u64::MAX, ..LEASE }, schedule(2, 1_000, 6_000, entries))
+    let lease_ms = if matches!(draw.index, 15 | 23) { LONGEST_LEASE_MS } else { LEASE_MS };
+    with_lease(Lease { lease_ms, kept_from_ms: u64::MAX, ..LEASE }, schedule(2, 1_000, 6_000, entries))
 }
 
 /// The storage answers duplicates of earlier writes just when the holder begins a new one. The writes are from this
@@ -83,9 +84,8 @@ fn storage_out_of_reach(draw: &mut Draw) -> Schedule {
         entries.extend([from_ms + 10, heal_ms].map(|at_ms| ask(1, at_ms, Request::Write(0))));
         from_ms = heal_ms + 3 * WRITE_MS + 100;
     }
-    // With a long lease, work that is done a few times per lease is done seldom.
-    let most_ms = if draw.index == 12 { 100_000 } else { LEASE_MS };
-    let lease_ms = if draw.index == 4 { 4_000 } else { draw.random.random_range(LEASE_MS.max(most_ms / 2)..=most_ms) };
+    // A run lasts at most 80 leases.
+    let lease_ms = if draw.index == 12 { LONGEST_LEASE_MS } else { LEASE_MS.max(first_ms / 17) };
     with_lease(Lease { lease_ms, ..LEASE }, schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries))
 }
 
@@ -173,7 +173,7 @@ fn growing_log(draw: &mut Draw, holders: usize) -> Schedule {
 fn inputs(draw: &mut Draw, holders: usize) -> Schedule {
     let (count, crashes) = if draw.index == 14 { (300, 20) } else { (8, draw.index % 3) };
     let (least, apart) = (draw.index as usize % (TOKENS.len() - 3), draw.random.pick(&[1, 1, 8]));
-    let (lease_ms, idle_ms) = if draw.index > 30 { (400_000, 400_000) } else { (LEASE_MS, LONG_MS) };
+    let (lease_ms, idle_ms) = if draw.index > 30 { (LONGEST_LEASE_MS, 400_000) } else { (LEASE_MS, LONG_MS) };
     let (mut entries, mut moments_ms, mut at_ms) = (Vec::new(), Vec::new(), 10);
     for nth in 0..count {
         let place = least + if nth == 0 { 0 } else { draw.random.random_range(0..4) };
@@ -215,5 +215,6 @@ fn two_kinds_of_writers(draw: &mut Draw, is_token_shared: bool) -> Schedule {
     if draw.index % 20 == 19 {
         entries.extend([4_150, 4_350].map(|at_ms| crash(storage(), When::At(at_ms), Some(5))));
     }
-    with_lease(Lease { is_token_shared, ..LEASE }, schedule(2, 4_450, 4_550 + 2 * WRITE_MS, entries))
+    let lease_ms = if draw.index == 29 { LONGEST_LEASE_MS } else { LEASE_MS };
+    with_lease(Lease { lease_ms, is_token_shared, ..LEASE }, schedule(2, 4_450, 4_550 + 2 * WRITE_MS, entries))
 }

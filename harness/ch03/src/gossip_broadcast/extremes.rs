@@ -160,23 +160,62 @@ pub fn backlog(draw: &mut Draw, home: usize, crashes: Option<(Range<usize>, Opti
     schedule(draw, 4, span.until_ms, REPAIR_MS, entries)
 }
 
-/// One of six nodes is down from the start. In the early runs, values keep coming and there is no other fault.
+/// One of four nodes is down from the start. In the early runs, values keep coming and there is no other fault.
 ///
 /// In the later runs, each other node is handed a value after a long time, while all messages are lost. The loss ends a
 /// little later from run to run, because a slow repair misses its deadline only if a round has just passed.
 pub fn long_gone(draw: &mut Draw) -> Schedule {
     let (turn, is_early) = (draw.index % 4, draw.index < 12);
-    let dead = [0, 1, 0, 5][turn as usize];
+    let dead = [0, 1, 0, 3][turn as usize];
     let mut entries = vec![crash(NodeId::new(dead), When::At(10), None, Keep::Nothing).into()];
-    let others = (0..6).filter(|node| *node != dead);
+    let others = (0..4).filter(|node| *node != dead);
     let span = Span::new(21_000, 23_500 + 800 * turn);
     if is_early {
         entries.extend(others.cycle().zip(0..34).map(|(node, nth)| broadcast(node, nth, 20 + 770 * nth)));
-        return schedule(draw, 6, 25_500, REPAIR_MS, entries);
+        return schedule(draw, 4, 25_500, REPAIR_MS, entries);
     }
     entries.extend(others.map(|node| broadcast(node, node as u64, span.from_ms + 20)));
     entries.push(Fault::Lossy { percent: 100, span }.into());
-    schedule(draw, 6, span.until_ms, REPAIR_MS, entries)
+    schedule(draw, 4, span.until_ms, REPAIR_MS, entries)
+}
+
+/// One node goes down permanently at `gone_ms`, when all nodes have long had each other's values.
+///
+/// Either there was no fault before, or the node's last values reach only some nodes: one value, or two values that
+/// reach different nodes. The others may be handed values just before and after the crash, and one of them may restart.
+pub fn bereft(draw: &mut Draw, gone_ms: u64, restarts: bool, calm_ms: u64) -> Schedule {
+    let (turn, step_ms) = (draw.index as usize, aim(draw).reach_ms() + 50);
+    let nodes = draw.random.pick(&[3, 3, 4]);
+    let dead = NodeId::new([0, 0, 1, nodes - 1, 0][turn % 5]);
+    let mut others: Vec<NodeId> = (0..nodes).map(NodeId::new).filter(|node| *node != dead).collect();
+    others.shuffle(&mut draw.random);
+    let hand = |node, at_ms| ask(at_ms, Who::Node(node), Ask::Next, 1, 0);
+    let mut entries: Vec<_> = others.iter().chain([&dead]).map(|node| hand(*node, 1)).collect();
+    let last_values = if gone_ms > 20_000 { 0 } else { 1 + turn / 2 % 2 };
+    for (nth, deaf) in (1..).zip([&others[..1], &others[1..]]).take(last_values) {
+        let span = Span::new(gone_ms - nth * step_ms, gone_ms - (nth - 1) * step_ms);
+        entries.push(hand(dead, span.from_ms + 1));
+        entries.push(Fault::OneWay { from: vec![dead], to: deaf.to_vec(), span }.into());
+    }
+    entries.push(crash(dead, When::At(gone_ms), None, Keep::Nothing).into());
+    if calm_ms == REPAIR_MS || turn.is_multiple_of(2) {
+        entries.extend(others.iter().flat_map(|node| [gone_ms - 1, gone_ms + 30].map(|at_ms| hand(*node, at_ms))));
+    }
+    let node = draw.random.pick(&others);
+    entries.extend(restarts.then(|| crash(node, When::At(gone_ms + 20), Some(5), Keep::Nothing).into()));
+    schedule(draw, nodes, gone_ms + 30, calm_ms, entries)
+}
+
+/// All nodes are paused, so that their timers fire late. Then one node is handed the maximum number of values. Another
+/// node gets the first part of them, and is then partitioned while the network loses messages.
+pub fn interrupted(draw: &mut Draw) -> Schedule {
+    let (from, to, first_values) = if draw.index.is_multiple_of(2) { (0, 2, 130) } else { (2, 0, 270) };
+    let (pause, span) = (Span::new(100, 4_000), Span::new(4_000 + 10 * first_values, 9_000));
+    let mut entries: Vec<_> = (0..3).map(|node| Fault::Pause { node: NodeId::new(node), span: pause }.into()).collect();
+    entries.push(ask(pause.until_ms + 1, Who::Node(NodeId::new(from)), Ask::Next, MOST_VALUES, 10));
+    let faults = [Fault::Partition { side: vec![NodeId::new(to)], span }, Fault::Lossy { percent: 30, span }];
+    entries.extend(faults.map(Entry::Fault));
+    schedule(draw, 3, span.until_ms, REPAIR_MS, entries)
 }
 
 /// A wall clock jumps by years four times: forward and back in turn.
@@ -250,16 +289,21 @@ pub fn rolling(draw: &mut Draw, calm_ms: u64) -> Schedule {
 /// not be made up for ever. The kinds of faults take turns.
 ///
 /// The largest cluster has a value from each node. In a cluster of eight, one node has all the values of a run. In a
-/// small cluster the fault may be shorter, and one more value comes when the nodes have agreed.
+/// small cluster the fault may be shorter, and one more value comes when the nodes have agreed. In the last runs
+/// the fault is so long that only a few idle seconds remain.
 pub fn lingering(draw: &mut Draw) -> Schedule {
     let (nodes, kind) = match draw.index {
         3 => (MOST, 0),
         6 => (8, 1),
+        32 => (MOST, 8),
         index => (draw.random.random_range(2..=4), index % 9),
     };
-    let is_handed_more = nodes <= 4 && draw.index.is_multiple_of(2);
-    let heal_ms = if is_handed_more { 10_500 } else { 15_500 };
-    let (span, all) = (Span::new(500, heal_ms), (0..nodes).map(NodeId::new));
+    let is_handed_more = nodes <= 4 && draw.index.is_multiple_of(2) && draw.index < 32;
+    let (from_ms, heal_ms) = match draw.index {
+        32.. => (100, 22_000),
+        _ => (500, if is_handed_more { 10_500 } else { 15_500 }),
+    };
+    let (span, all) = (Span::new(from_ms, heal_ms), (0..nodes).map(NodeId::new));
     let (node, length_ms) = (NodeId::new(draw.random.random_range(0..nodes)), heal_ms - span.from_ms);
     let others = all.clone().filter(|other| *other != node);
     let faults = match kind {
@@ -281,7 +325,7 @@ pub fn lingering(draw: &mut Draw) -> Schedule {
     }
     let later_ms = if is_handed_more { REPAIR_MS } else { 0 };
     entries.extend(is_handed_more.then(|| broadcast(node.index(), u64::MAX, heal_ms + later_ms)));
-    schedule(draw, nodes, heal_ms, later_ms + REPAIR_MS + IDLE_MS, entries)
+    schedule(draw, nodes, heal_ms, (later_ms + REPAIR_MS + IDLE_MS).min(LONGEST_MS - heal_ms - 1), entries)
 }
 
 /// When the nodes agree, a long fault comes between a group of them and the others. The kinds of faults take turns.
@@ -332,8 +376,9 @@ pub fn idle_after(mut schedule: Schedule) -> Schedule {
     schedule
 }
 
-/// The maximum number of nodes is handed 100 values, and nothing goes wrong.
+/// The maximum number of nodes is handed 100 values, and nothing goes wrong. Wall clocks jump, which is no fault.
 pub fn flow(draw: &mut Draw, aim: Aim) -> Schedule {
-    let entries = vec![ask(1, Who::Anybody(draw.random.random()), Ask::Next, 100, 20)];
-    Schedule { setup: Run { latency_us: (100_000, 100_000), ..Run::with(MOST, 0, 4_000, aim) }, entries }
+    let mut entries = vec![ask(1, Who::Anybody(draw.random.random()), Ask::Next, 100, 20)];
+    entries.extend((0..MOST).flat_map(|node| jumps(NodeId::new(node), 1 + 20 * node as u64, 500)));
+    Schedule { setup: Run { latency_us: (100_000, 100_000), ..Run::with(MOST, 2_000, 4_000, aim) }, entries }
 }

@@ -26,9 +26,9 @@ pub fn all() -> Vec<Promise<Clients<Gossiping>>> {
         promise("every_value_reaches_every_node", 60, schedules::calm, reaches_all, &[REACHED]),
         promise("a_value_is_delivered_once", 8, schedules::repetition, once, &[REACHED, DUPLICATED, RESTARTED]),
         promise("what_was_lost_is_repaired", 32, schedules::losses, repaired, &[REACHED, LOST, CUT_OFF]),
-        promise("no_single_node_is_needed", 53, schedules::one_is_gone, repaired, &[REACHED, CRASHED]),
-        promise("a_crash_takes_no_value_back", 123, schedules::crashes, repaired, &[REACHED, RESTARTED]),
-        promise("there_is_silence_when_all_is_said", 32, schedules::all_is_said, falls_silent, &[REACHED]),
+        promise("no_single_node_is_needed", 59, schedules::one_is_gone, repaired, &[REACHED, CRASHED]),
+        promise("a_crash_takes_no_value_back", 125, schedules::crashes, repaired, &[REACHED, RESTARTED]),
+        promise("there_is_silence_when_all_is_said", 40, schedules::all_is_said, falls_silent, &[REACHED]),
         promise("fast_and_not_too_many_messages", 1, flows[0], keeps_bounds, &[REACHED]),
         promise("few_messages_and_not_too_slow", 1, flows[1], keeps_bounds, &[REACHED]),
     ]

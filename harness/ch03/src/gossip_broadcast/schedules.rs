@@ -15,7 +15,8 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DELIVERIES, MOST_VALUES, REPAIR_MS};
 use super::extremes::{LATEST_MS, backlog, burst, crash, crash_loop, crossed, deserted, handover, listener, long_gone};
 use super::extremes::{
-    estranged, idle_after, lingering, outage, overtaken, restless, rolling, steady, stranded, unheard,
+    bereft, estranged, idle_after, interrupted, lingering, outage, overtaken, restless, rolling, steady, stranded,
+    unheard,
 };
 
 /// A schedule of this exercise.
@@ -332,18 +333,6 @@ pub fn losses(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// All nodes are paused, so that their timers fire late. Then one node is handed the maximum number of values. Another
-/// node gets the first part of them, and is then partitioned while the network loses messages.
-fn interrupted(draw: &mut Draw) -> Schedule {
-    let (from, to, first_values) = if draw.index.is_multiple_of(2) { (0, 2, 130) } else { (2, 0, 270) };
-    let (pause, span) = (Span::new(100, 4_000), Span::new(4_000 + 10 * first_values, 9_000));
-    let mut entries: Vec<_> = (0..3).map(|node| Fault::Pause { node: NodeId::new(node), span: pause }.into()).collect();
-    entries.push(ask(pause.until_ms + 1, Who::Node(NodeId::new(from)), Ask::Next, MOST_VALUES, 10));
-    let faults = [Fault::Partition { side: vec![NodeId::new(to)], span }, Fault::Lossy { percent: 30, span }];
-    entries.extend(faults.map(Entry::Fault));
-    schedule(draw, 3, span.until_ms, REPAIR_MS, entries)
-}
-
 /// Nodes crash, along with any other fault.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
@@ -362,6 +351,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         46..70 => comeback(draw, true),
         70..74 => outage(draw, true),
         84..88 => crossed(draw, true),
+        123..125 => bereft(draw, 4_500, true, REPAIR_MS),
         88..96 => handover(draw),
         16..20 => stranded(draw, REPAIR_MS),
         _ => Trouble { restarts: true, loses_one: draw.random.random_bool(0.2), ..Trouble::NETWORK }.draw(draw),
@@ -453,13 +443,14 @@ fn overheard(draw: &mut Draw) -> Schedule {
 
 /// One node crashes permanently: each of eight nodes in turn, then any node among random faults, and then the first
 /// node of a cluster of each size, and other likely hubs. One of the others hears nothing until the first attempt must
-/// be over, so the repair is needed too.
+/// be over, so the repair is needed too. In the last runs, the node is lost after a long life.
 pub fn one_is_gone(draw: &mut Draw) -> Schedule {
     let (nodes, dead, values) = match draw.index as usize {
         index @ 0..8 => (8, index, 7),
         index @ 12..14 => return backlog(draw, index - 11, Some(([0..1, 3..4][index - 12].clone(), None))),
         index @ 14..37 => (index - 11, 0, 2),
         10 | 11 | 37..41 => return long_gone(draw),
+        53..59 => return bereft(draw, [25_900, 25_900, 14_000][draw.index as usize % 3], false, REPAIR_MS),
         index @ 41..53 => {
             let nodes = 3 + 2 * (index - 41);
             (nodes, [nodes - 1, 1, 2, nodes / 2][(index - 41) % 4], 2)
@@ -485,7 +476,8 @@ pub fn all_is_said(draw: &mut Draw) -> Schedule {
         9 => return stranded(draw, calm_ms),
         10..15 => return deserted(draw),
         15 | 16 => return rolling(draw, calm_ms),
-        3 | 6 | 17..26 => return lingering(draw),
+        3 | 6 | 17..26 | 32..35 => return lingering(draw),
+        35..40 => return bereft(draw, if draw.index == 36 { 15_500 } else { 4_500 }, draw.index >= 38, calm_ms),
         26 => return idle_after(crossed(draw, true)),
         27 => return idle_after(overtaken(draw)),
         28 => return idle_after(handover(draw)),

@@ -26,6 +26,7 @@ pub type Index = u64;
 /// - While messages arrive and a majority of the nodes is up, the nodes have a leader within 3,000 ms. That leader
 ///   stays: until something else fails, no node enters another term later than 1,000 ms after the leader was elected. A
 ///   minority that is down, for however long, is no reason to step down. Its return is no reason for another term.
+///   Neither are many commands, or messages that arrive twice.
 /// - A term has at most one leader. The leader of a term has the votes of a majority in that term, including its own
 ///   vote. A node votes at most once per term.
 /// - If a leader reaches the others again after a later leader was elected, it stops being a leader within 500 ms of

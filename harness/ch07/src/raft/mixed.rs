@@ -10,7 +10,7 @@ use sim::{Fault, NodeId, Pick, Span, Swarm, When};
 
 use super::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, takes_or_names_the_leader};
 use super::laws::only;
-use super::reigns::{Answer, answers, reigns};
+use super::reigns::{Answer, answers, reigns, standing};
 use super::schedules::{
     ELECTION_MS, FOR_GOOD_MS, MEND_MS, NARROW_FROM_MS, about, ask, asks, crash, everybody_asked, first_leads, healed,
     long_conflict, lose, n, narrow_links, returning_leaders, schedule, shuffled, three_or_five, troublemaker,
@@ -161,6 +161,29 @@ pub fn long_reign(draw: &mut Draw) -> Schedule<Consensus> {
     varied(draw, schedule(3, 16_000, entries), 1, &[5_000, 12_000])
 }
 
+/// Commands come without a break, for longer than an election timeout. Nothing fails, but some messages arrive again.
+pub fn steady_load(draw: &mut Draw, times: u64, every_ms: u64) -> Schedule<Consensus> {
+    let mut entries = vec![asks(1_400, times, every_ms)];
+    for (from, to) in links(3) {
+        // No copy comes in the first 400 ms: the answer to it could make a silent leader send.
+        let copies = [(1, 1_700), (2, 1_700), (about(draw, 60, 150) as u32, 100)];
+        entries.extend(copies.map(|(nth, after_ms)| Entry::from(Fault::Duplicate { from, to, nth, after_ms })));
+    }
+    schedule(3, 1_950 + times * every_ms, entries)
+}
+
+/// A follower misses commands of many terms. The leaders first crash, and later lose their terms but not their memory.
+pub fn many_reigns(draw: &mut Draw) -> Schedule<Consensus> {
+    let back_ms = 12_000 + ELECTION_MS + about(draw, 400, 500);
+    let mut entries = vec![crash(600, Who::Follower, back_ms - 600), asks(back_ms - 300, 1, 0)];
+    for round in 0..20 {
+        let (loss, for_ms) = if round < 10 { (Loss::Crash(Keep::Nothing), 5) } else { (Loss::Mute, 320) };
+        entries.extend([asks(700 + 560 * round, 2, 0), lose(750 + 560 * round, Who::Leader, loss, for_ms)]);
+    }
+    entries.push(ask(back_ms + MEND_MS + 10, Who::Everybody, 1, 0));
+    schedule(3, back_ms + MEND_MS + 600, entries)
+}
+
 /// A follower comes back while commands come faster than heartbeats, or after them and as late as the limits allow.
 pub fn busy_return(draw: &mut Draw) -> Schedule<Consensus> {
     // The late return comes just after a round number of seconds, when a leader that rarely retries has just tried.
@@ -219,7 +242,7 @@ pub fn reelected(draw: &mut Draw) -> Schedule<Consensus> {
     let at_ms = about(draw, 10_000, 11_000);
     let mut entries = vec![crash(600, Who::Follower, FOR_GOOD_MS), asks(2_000, 20, 10), asks(at_ms + 5, 1, 0)];
     entries.extend([lose(at_ms, Who::Leader, Loss::Mute, 30), crash(at_ms + 10, Who::Leader, 20)]);
-    entries.push(asks(at_ms + ELECTION_MS + 100, 2, 40));
+    entries.push(ask(at_ms + ELECTION_MS + 100, Who::Everybody, 2, 40));
     schedule(3, at_ms + ELECTION_MS + 1_000, entries)
 }
 
@@ -241,8 +264,11 @@ pub fn lonely_heir(draw: &mut Draw) -> Schedule<Consensus> {
     let mut entries = vec![apart, asks(ELECTION_MS, 1, 0), crash(lost_ms + 10, Who::Leader, FOR_GOOD_MS)];
     if is_long {
         // Overdue timers fire when a pause ends. So every node has just begun a timeout when the outage ends.
-        let pause = |(node, early_ms)| Fault::Pause { node, span: Span::new(back_ms - 3_000, back_ms - early_ms) };
-        entries.extend([(n(1), 300), (n(2), 300), (n(3), 20)].map(pause).map(Entry::from));
+        // After the longer pause the heir is several terms behind n3, so its first attempt fails.
+        let heir_ms = if draw.index.is_multiple_of(4) { 3_000 } else { 20_000 };
+        for (node, ago_ms, early_ms) in [(n(1), heir_ms, 300), (n(2), heir_ms, 300), (n(3), 3_000, 20)] {
+            entries.push(Fault::Pause { node, span: Span::new(back_ms - ago_ms, back_ms - early_ms) }.into());
+        }
     }
     if is_earlier {
         let down = [(3, 0, lost_ms), (1, lost_ms, 1), (2, lost_ms, 1)];
@@ -338,7 +364,14 @@ pub fn flows(seen: &History<Consensus>, evidence: &mut Evidence, bound_ms: u64) 
     reigns(seen).first().filter(|first| first.from_ms < 700).map_or(Ok(()), |first| stays(seen, first, 0))
 }
 
-/// Checks every deadline that applies to an [`outage`] or a [`long_absence`].
+/// Commands are applied in time. If no message is lost, the leader stays: an election must not excuse a late command.
+pub fn keeps_up(seen: &History<Consensus>, evidence: &mut Evidence, bound_ms: u64) -> Verdict {
+    applied_in_time(seen, evidence, 0, bound_ms)?;
+    let is_calm = !seen.faults.iter().any(|fault| matches!(fault, Fault::Lose { .. }));
+    reigns(seen).first().filter(|_| is_calm).map_or(Ok(()), |first| stays(seen, first, 0))
+}
+
+/// Checks every deadline that applies while a minority is lost, and after its return.
 pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let (losses, reigns, end_ms) = (seen.losses(), reigns(seen), seen.run.end_ms);
     let Some(&(first, span)) = losses.first() else { return is_sound(seen, evidence) };
@@ -349,6 +382,14 @@ pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     }
     let last_ms = losses.iter().map(|(_, span)| span.from_ms).max().unwrap_or(0);
     let back_ms = losses.iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms).max().unwrap_or(0);
+    // Without a leader nothing is appended, so no deadline for a command would be missed.
+    let others_back = losses[1..].iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms);
+    let calm_ms = others_back.fold(last_ms, u64::max);
+    let by_ms = calm_ms + ELECTION_MS;
+    if by_ms <= end_ms && !reigns.iter().any(|it| it.from_ms <= by_ms && it.until_ms.is_none_or(|ms| ms > calm_ms)) {
+        let happened = format!("a majority could communicate from {calm_ms} ms on, and nobody led in time");
+        return Err(Breach::new(happened, format!("a leader by {by_ms} ms"), standing(seen)));
+    }
     applied_in_time(seen, evidence, last_ms.max(back_ms) + MEND_MS, 500)?;
     if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. })) {
         takes_or_names_the_leader(seen, evidence)?;

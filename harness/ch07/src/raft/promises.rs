@@ -6,14 +6,14 @@ use harness::processes::{Clients, History};
 
 use super::judges::{
     APPLIED, APPLIED_AGAIN, ASKED_FOLLOWER, DEPOSED, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER,
-    SUCCEEDED, VOTER_BACK, another_leads, applied_in_time, elected_and_stays, keeps, recovers, steps_down,
-    takes_or_names_the_leader,
+    SUCCEEDED, VOTER_BACK, another_leads, elected_and_stays, keeps, recovers, steps_down, takes_or_names_the_leader,
 };
 use super::laws::Law;
 use super::mixed::{
     anywhere, asked_after_a_return, busy_return, deaf_troublemaker, first_troublemakers, flows, goes_on, is_sound,
-    late_words, lonely_heir, long_absence, long_reign, long_repair, lossy_load, narrow_succession, old_disks, outage,
-    reelected, rivals, slow_conflict, stranded, turmoil, uneven_logs, worn_disks,
+    keeps_up, late_words, lonely_heir, long_absence, long_reign, long_repair, lossy_load, many_reigns,
+    narrow_succession, old_disks, outage, reelected, rivals, slow_conflict, steady_load, stranded, turmoil,
+    uneven_logs, worn_disks,
 };
 use super::schedules::{
     anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all, everybody_asked,
@@ -55,7 +55,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
     let strayed = |name, judge| {
         promise(name, 5, |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) }, judge, STRAYED)
     };
-    let applied_soon = |seen: &_, counts: &mut _| applied_in_time(seen, counts, 0, APPLY_MS);
+    let applied_soon = |seen: &_, counts: &mut _| keeps_up(seen, counts, APPLY_MS);
     let reliable: Judge<History<Consensus>> = laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching);
     vec![
         promise(
@@ -83,9 +83,11 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "a_command_is_applied_by_every_node",
-            13,
+            12,
             |draw| match draw.index {
-                1..6 => nearly_calm(draw),
+                1 => steady_load(draw, 200, 4),
+                11 => steady_load(draw, 300, 1),
+                2..6 => nearly_calm(draw),
                 6 => long_reign(draw),
                 0 | 7..10 => lossy_load(draw),
                 _ => anywhere(draw, nearly_calm),
@@ -185,12 +187,13 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "a_long_conflict_is_mended_in_time",
-            12,
+            13,
             |draw| match draw.index {
                 0 => slow_conflict(draw),
                 1 => long_conflict(draw),
                 9 => reelected(draw),
                 10 => long_absence(draw),
+                12 => many_reigns(draw),
                 8 | 11 => busy_return(draw),
                 _ => outage(draw),
             },

@@ -41,7 +41,8 @@ use serde::{Deserialize, Serialize};
 ///   This holds even if the channel is dropped at once. Messages that came before the failure may be received first, or
 ///   be lost.
 ///
-/// `open` and `receive` return within 10 ms of the last byte that they need. A failure is reported to the other end
+/// `open` and `receive` return within 10 ms after the last byte that they need has arrived, whether or not it was read
+/// from the wire. If messages arrive together, the 10 ms are for all of them. A failure is reported to the other end
 /// within 10 ms. Messages that were already passed to `send` may be sent first.
 ///
 /// In TLS 1.3, a client's `open` may succeed before the server has checked the client's certificate. If the server

@@ -56,8 +56,9 @@ pub fn ends_at_once(seen: &Seen, side: Side) -> Verdict {
         Entry::Impatient { who, rests_ms, .. } if *who == side => Some(*rests_ms),
         _ => None,
     });
-    // Its alert may have to wait behind the messages that it was given to send.
-    let busy_ms = MOMENT_MS * (1 + it.said.len() as u64) + rests_ms.unwrap_or(0);
+    // An alert may have to wait behind the messages that the end was given to send. A clean end has no alert.
+    let ahead = if it.end == Some(Ok(())) { 0 } else { it.said.len() as u64 };
+    let busy_ms = MOMENT_MS * (1 + ahead) + rests_ms.unwrap_or(0);
     let called_ms = it.heard_at.last().map_or(0, |(heard_ms, _)| *heard_ms).max(it.listens_ms);
     returns_at_once(seen, side, ("receive", &it.end, it.end_ms, it.end_event), called_ms, busy_ms)
 }

@@ -149,7 +149,7 @@ impl Part {
                 Some(pose @ (Pose::PlainText | Pose::Silent | Pose::Dribbles | Pose::Floods | Pose::Stalls { .. })),
                 ..,
             ) => {
-                let _ = timeout(self.patience_until(), rude(self.side, pose, limits, wire)).await;
+                let _ = timeout(self.patience_until(), rude(self.side, pose, self.manner.bare, limits, wire)).await;
                 return SideSeen::default();
             }
             (_, Some(config), _) => Ok(Arc::new(Peer::new(config, self.manner, wire, limits)) as Arc<_>),

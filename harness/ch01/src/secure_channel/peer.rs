@@ -434,7 +434,7 @@ const DRIBBLE_MS: u64 = 40;
 
 /// An end that does not speak TLS, or stops before it has identified itself. It reads until the stream ends, and leaves
 /// its own stream open. An end that gives up must not wait for it.
-pub async fn rude(side: Side, pose: Pose, limits: Limits, wire: Arc<dyn Wire>) {
+pub async fn rude(side: Side, pose: Pose, bare: bool, limits: Limits, wire: Arc<dyn Wire>) {
     match (pose, side) {
         (Pose::PlainText, Side::Client) => wire.send(PLAIN_MESSAGE.to_vec()).await,
         (Pose::PlainText, Side::Server) => {
@@ -451,7 +451,7 @@ pub async fn rude(side: Side, pose: Pose, limits: Limits, wire: Arc<dyn Wire>) {
         }
         (Pose::Stalls { tenths }, _) => {
             let late = sleep(Duration::from_millis(limits.handshake_timeout_ms * tenths / 10));
-            let ((), hello) = tokio::join!(late, hello(side, &*wire));
+            let ((), hello) = tokio::join!(late, hello(side, bare, &*wire));
             wire.send(hello).await;
         }
         _ => {}
@@ -460,8 +460,8 @@ pub async fn rude(side: Side, pose: Pose, limits: Limits, wire: Arc<dyn Wire>) {
 }
 
 /// The first record that this side sends in an honest handshake.
-async fn hello(side: Side, wire: &dyn Wire) -> Vec<u8> {
-    let mut connection = Config::new(side, Manner::default()).connection(BANK);
+async fn hello(side: Side, bare: bool, wire: &dyn Wire) -> Vec<u8> {
+    let mut connection = Config::new(side, Manner { bare, ..Manner::default() }).connection(BANK);
     while !connection.wants_write() {
         let Some(bytes) = wire.recv().await else { break };
         let mut rest = &bytes[..];

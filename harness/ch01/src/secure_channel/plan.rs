@@ -85,7 +85,7 @@ pub enum Entry {
     /// Many tiny or empty messages, one after another.
     Chatters { who: Side, at_ms: u64, count: u32 },
     /// Many messages that a harness end hands over together. It sends nothing else. They are tiny or empty, unless
-    /// they are `long`: then every full TLS record ends in the middle of a length.
+    /// they are `long`: then one is huge, and each later TLS record ends in the middle of a length.
     Gathers { who: Side, at_ms: u64, count: u32, long: bool },
     /// A harness end misbehaves.
     Poses { who: Side, what: Pose },
@@ -227,7 +227,7 @@ impl fmt::Display for Entry {
                 write!(out, "the {who} sends {count} messages of 0 to 12 bytes, one after another, from {at_ms} ms on")
             }
             Entry::Gathers { who, at_ms, count, long } => {
-                let bytes = if *long { "0 to 4,092" } else { "0 to 12" };
+                let bytes = if *long { "0 to 1,064,950" } else { "0 to 12" };
                 write!(out, "the {who} sends {count} messages of {bytes} bytes at {at_ms} ms, in few TLS records")
             }
             Entry::Poses { who, what } => write!(out, "the {who} {what}"),
@@ -405,7 +405,8 @@ pub const SECRET: &str = "the vault opens at nine";
 
 /// The message with this number.
 pub fn text(side: Side, nth: u32, bytes: usize) -> Vec<u8> {
-    let unit = format!("{side} {nth}: {SECRET}; ");
+    // An honest end may send the same message twice in a row.
+    let unit = format!("{side} {}: {SECRET}; ", if nth == 5 { 4 } else { nth });
     let mut text = unit.repeat(bytes.div_ceil(unit.len())).into_bytes();
     text.truncate(bytes);
     if nth % 4 >= 2 {

@@ -41,9 +41,9 @@ pub fn all() -> Vec<Promise<Between>> {
         promise!("messages_arrive_whole_and_in_order", 14, sizes, [arrive_at_once], [DELIVERED]),
         promise!("neither_direction_waits_for_the_other", 6, both_ways, [both_ways, arrive_whole], [DELIVERED]),
         promise!("messages_of_several_tasks_do_not_mix", 8, crowds, [do_not_mix], [TOGETHER]),
-        promise!("a_dropped_receive_loses_nothing", 8, impatience, [arrive_in_time], [GIVEN_UP, DELIVERED]),
+        promise!("a_dropped_receive_loses_nothing", 9, impatience, [arrive_in_time], [GIVEN_UP, DELIVERED]),
         promise!("a_clean_close_ends_one_direction", 11, closes, [clean_close, arrive_in_time], [LATE]),
-        promise!("a_cut_stream_is_not_a_clean_end", 16, cuts, [truncation, says_so], [CUT, TRUNCATED]),
+        promise!("a_cut_stream_is_not_a_clean_end", 18, cuts, [truncation, says_so], [CUT, TRUNCATED]),
         promise!("nothing_readable_is_on_the_wire", 2, secrets, [], [DELIVERED, CUT]),
         promise!("a_server_of_another_authority_is_refused", 6, strange_servers, [refusal, says_so], [REFUSED, OPENED]),
         promise!("a_server_of_another_name_is_refused", 7, other_names, [refusal, says_so], [REFUSED, OPENED]),
@@ -91,13 +91,19 @@ fn victims(seen: &Seen) -> impl Iterator<Item = (Side, &SideSeen)> {
     seen.ours().filter(hit).map(|side| (side, seen.at(side)))
 }
 
-/// An end that is refused after its own `open` must report an error, not a clean end.
+/// Whether the other end has answered tampered bytes of this end with an alert.
+fn is_alerted(seen: &Seen, side: Side) -> bool {
+    let peer = seen.at(side.other());
+    !seen.at(side).tampered.is_empty() && matches!(peer.end, Some(Err(ChannelError::Tls { .. }))) && !peer.had_closed()
+}
+
+/// An end that gets an alert after its own `open` must report an error, not a clean end.
 fn refused_late(seen: &Seen) -> Verdict {
-    for side in seen.ours().filter(|side| seen.pose(side.other()) == Some(Pose::Refuses)) {
+    for side in seen.ours().filter(|side| seen.pose(side.other()) == Some(Pose::Refuses) || is_alerted(seen, *side)) {
         let it = seen.at(side);
         if it.is_open() && !matches!(it.end, Some(Err(_))) {
             let happened =
-                format!("the {} refused the {side} with an alert, and the {side} did not notice", side.other());
+                format!("the {} ended the session with an alert, and the {side} did not notice", side.other());
             return Err(shown(Breach::new(happened, "`receive` returns an error", received(it)), it.end_event));
         }
     }
@@ -352,6 +358,7 @@ fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
             _ if seen.entries.iter().any(|entry| matches!(entry, Entry::Lacks { .. })) => {
                 Some("the credentials can't be used".to_owned())
             }
+            _ if !it.tampered.is_empty() => Some(format!("what the {side} sent was tampered with")),
             _ if peer.tampered == [Tamper::Junk] => Some("junk came after the goodbye".to_owned()),
             _ if it.had_closed() => Some("the session failed after `close`".to_owned()),
             _ if matches!(it.end, Some(Err(ChannelError::TooLong { .. }))) => Some("a message was too long".to_owned()),

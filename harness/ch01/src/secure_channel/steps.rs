@@ -58,12 +58,14 @@ pub fn steps(plan: &Plan<Setup, Entry>, side: Side) -> Vec<Step> {
                 steps.push(Step { at_ms, messages, together: false });
             }
             Entry::Gathers { who, at_ms, count, long: true } if who == side => {
-                // Four messages with their lengths fill a record, and the first two shift all others.
-                let messages = (0..count).map(|nth| (0, [0, 4_086, 4_092][nth.min(2) as usize])).collect();
+                // The second message ends two bytes before its record does. Four later messages fill a record.
+                let messages = (0..count).map(|nth| (0, [0, 1_064_950, 4_092][nth.min(2) as usize])).collect();
                 steps.push(Step { at_ms, messages, together: false });
             }
             Entry::Chatters { who, at_ms, count } | Entry::Gathers { who, at_ms, count, .. } if who == side => {
-                let messages = (0..count as usize).map(|nth| (0, nth * 5 % 13)).collect();
+                // Of more than a thousand messages, the middle half is empty.
+                let is_empty = |nth| count > 1_000 && (count / 4..count * 3 / 4).contains(&nth);
+                let messages = (0..count).map(|nth| (0, usize::from(!is_empty(nth)) * nth as usize * 5 % 13)).collect();
                 steps.push(Step { at_ms, messages, together: false });
             }
             Entry::SayTogether { who, at_ms, count, bytes } if who == side => {

@@ -247,10 +247,28 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
     tampering(draw, place, from, [Tamper::Repeat, Tamper::Forge, Tamper::Lose][draw.index as usize / 2])
 }
 
+/// The stream ends without a goodbye after good messages: with an alert, or while hundreds of them wait to be received.
+fn ends_late(draw: &mut Draw, with_an_alert: bool) -> Schedule {
+    let from = any_side(draw);
+    let who = from.other();
+    let entries = if with_an_alert {
+        let flip = Entry::Tampers { from: who, place: Place::Message(1), tamper: Tamper::Flip { per_mille: 1000 } };
+        vec![says(from, BEGIN_MS, 2, 50), says(who, BEGIN_MS + 30, 2, 300), flip]
+    } else {
+        vec![
+            Entry::Gathers { who: from, at_ms: BEGIN_MS, count: 260, long: false },
+            Entry::Hurries { who: from },
+            Entry::Tampers { from, place: Place::Goodbye, tamper: Tamper::Cut { per_mille: 0 } },
+            Entry::Busy { who, after: 1, until_ms: BEGIN_MS + 50 },
+        ]
+    };
+    Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
+}
+
 /// The stream ends too early.
 pub fn cuts(draw: &mut Draw) -> Schedule {
     if draw.index >= 12 {
-        return any_attack(draw, Harm::Truncation);
+        return if draw.index < 16 { any_attack(draw, Harm::Truncation) } else { ends_late(draw, draw.index == 16) };
     }
     if draw.index % 12 == 11 {
         // Not truncated, but no clean end either: a client has opened the channel before the server refuses it.
@@ -276,7 +294,8 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
         }
         let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
         setup.limits.max_message_bytes = u32::MAX as usize;
-        return Plan { setup, entries };
+        let plan = Plan { setup, entries };
+        return if draw.index == 9 { after_a_goodbye(plan, from) } else { plan };
     }
     let place = some_place(draw, from);
     let per_mille = match place {

@@ -89,6 +89,11 @@ pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
         }
     }
     entries.extend(delivery(draw, who.other(), BEGIN_MS));
+    if limit && !halts && who == Side::Server {
+        // The limit is for each message, even if several messages arrive with the proof of identity.
+        entries.retain(|entry| !matches!(entry, Entry::Held { .. }));
+        entries.push(Entry::Held { from: Side::Client, from_ms: 1, to_ms: BEGIN_MS + 20 });
+    }
     if draw.random.random_bool(0.5) {
         entries.push(Entry::SealsApart { from: who.other(), bytes: draw.random.random_range(1..=5) });
     }
@@ -156,9 +161,10 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
     }
     let mut entries = Vec::from_iter((good > 0).then(|| says(from, at_ms, good, bytes)));
     let tampers = |tamper| Entry::Tampers { from, place: Place::Message(good + 1), tamper };
-    let stops = Pose::StopsAfter { bytes: draw.random.pick(&[1, LENGTH_BYTES + bytes - 1]) };
+    let almost_all = LENGTH_BYTES + bytes - 1;
+    let stops = Pose::StopsAfter { bytes: draw.random.pick(&[if has_closed { almost_all } else { 1 }, almost_all]) };
     entries.push(match harm {
-        Harm::Truncation if draw.index % 4 == 3 => Entry::Poses { who: from, what: stops },
+        Harm::Truncation if draw.index % 2 == 1 => Entry::Poses { who: from, what: stops },
         Harm::Truncation => tampers(Tamper::Cut { per_mille: draw.random.pick(&[1, 600, 999, 1000]) }),
         // A flipped bit in the length of a record could only be noticed later.
         Harm::Flip => tampers(Tamper::Flip { per_mille: draw.random.pick(&[0, 1000]) }),
@@ -187,7 +193,8 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
         });
         entries.extend([Entry::Slow { from: who }, says(who, at_ms + setup.latency_ms - 1, 1, 50)]);
     }
-    entries.retain(|entry| !(has_closed && matches!(entry, Entry::Drops { .. })));
+    entries.retain(|entry| !((has_closed || is_sending) && matches!(entry, Entry::Drops { .. })));
+    entries.extend((is_sending && matches!(harm, Harm::Flip | Harm::Boast)).then_some(Entry::Drops { who }));
     entries.extend(rare_tls(draw, from));
     Plan { setup, entries }
 }

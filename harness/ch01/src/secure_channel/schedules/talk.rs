@@ -8,29 +8,32 @@ const MANY_MESSAGES: u32 = 4_100;
 /// Longer than what rustls hands over in one call (1 MiB).
 const HUGE_MESSAGE_BYTES: usize = 1_200_000;
 
-/// Hundreds of messages: as many bytes as allowed to a busy end under test, or as many messages as allowed from it.
-fn chatter(draw: &mut Draw) -> Schedule {
-    let ours = any_side(draw);
-    let who = if draw.index == 3 { ours.other() } else { ours };
-    let mut entries = vec![Entry::Chatters { who, at_ms: BEGIN_MS, count: 1_100 }];
-    if who != ours {
-        entries = vec![
-            Entry::Gathers { who, at_ms: BEGIN_MS, count: 294, long: true },
-            Entry::Pieces { from: who, bytes: 16_384, every_ms: 0 },
-            Entry::Busy { who: ours, after: 1, until_ms: BEGIN_MS + 50 },
-        ];
-    }
-    Plan { setup: closed_by(who, setup(draw, Cast::Only(ours))), entries }
+/// As many bytes as allowed, most of them in one message. The end under test receives `after` messages, and the others
+/// a day later.
+fn backlog(draw: &mut Draw, who: Side, after: usize) -> Schedule {
+    let from = who.other();
+    let entries = vec![
+        Entry::Gathers { who: from, at_ms: BEGIN_MS, count: 34, long: true },
+        Entry::Pieces { from, bytes: 16_384, every_ms: 0 },
+        Entry::Busy { who, after, until_ms: SILENCE_MS },
+    ];
+    let mut setup = closed_by(from, setup(draw, Cast::Only(who)));
+    setup.limits.max_message_bytes = HUGE_MESSAGE_BYTES;
+    Plan { setup, entries }
 }
 
 /// Messages of all sizes, on a wire that splits and joins them in all ways.
 pub fn sizes(draw: &mut Draw) -> Schedule {
     const BYTES: [usize; 7] = [0, 1, 40, 4_000, 20_000, 70_000, MAX_MESSAGE_BYTES];
-    if draw.index >= 12 {
-        return any_talk(draw, Feature::Sizes);
-    }
-    if draw.index % 6 == 3 {
-        return chatter(draw);
+    match draw.index {
+        3 => return backlog(draw, Side::Client, 1),
+        9 => {
+            let who = any_side(draw);
+            let entries = vec![Entry::Chatters { who, at_ms: BEGIN_MS, count: 1_100 }];
+            return Plan { setup: closed_by(who, setup(draw, Cast::Only(who))), entries };
+        }
+        12.. => return any_talk(draw, Feature::Sizes),
+        _ => {}
     }
     let cast = any_cast(draw);
     let mut setup = setup(draw, cast);
@@ -149,6 +152,8 @@ pub fn both_ways(draw: &mut Draw) -> Schedule {
             // One message every millisecond, so that a `receive` is called at every moment of that time.
             let bytes = draw.random.random_range(50..=300);
             entries.extend((0..6).map(|nth| says(who.other(), BEGIN_MS + nth, 1, bytes)));
+            // The goodbye, too, arrives while the tasks are still sending.
+            entries.push(Entry::Hurries { who: who.other() });
         }
     }
     Plan { setup, entries }
@@ -185,7 +190,7 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
     };
     let together = Entry::SayTogether { who, at_ms: BEGIN_MS, count, bytes };
     let mut plan = Plan { setup: setup(draw, Cast::Only(who)), entries: vec![together, Entry::Slow { from: who }] };
-    if matches!(draw.index, 0 | 1 | 3) {
+    if matches!(draw.index, 0 | 1 | 3 | 4) {
         // An end that queues messages for later still has some queued when it is dropped.
         plan.setup.closer = who.other();
         plan.entries.push(Entry::Leaves { who });
@@ -195,6 +200,12 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
 
 /// Receives that are given up while a long message trickles in; half of the time the same end sends meanwhile.
 pub fn impatience(draw: &mut Draw) -> Schedule {
+    if draw.index == 8 {
+        let mut plan = backlog(draw, Side::Server, 0);
+        plan.setup.in_a_hurry = true;
+        plan.entries.push(Entry::Impatient { who: Side::Server, every_ms: 1, rests_ms: 0 });
+        return plan;
+    }
     if draw.index >= 6 {
         return any_talk(draw, Feature::Impatience);
     }

@@ -89,7 +89,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
                 11 => steady_load(draw, 300, 1),
                 2..6 => nearly_calm(draw),
                 6 => long_reign(draw),
-                0 | 7..10 => lossy_load(draw),
+                0 | 7..=9 => lossy_load(draw),
                 _ => anywhere(draw, nearly_calm),
             },
             applied_soon,

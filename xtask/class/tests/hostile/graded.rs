@@ -9,6 +9,8 @@ use std::process::{Command, Stdio};
 
 use class::model::{ClassReport, Graded, NotGraded};
 use report::{ExerciseResult, ExerciseStatus};
+use xtask::cli::CheckArgs;
+use xtask::{Context, Exit, Paint, check, checkout};
 
 use crate::corpus::{Corpus, Entry, Make, STOLEN};
 use crate::{course, folder};
@@ -46,6 +48,27 @@ impl Site {
         command.arg(self.class()).arg("--json").arg("--assignment").arg(file);
         command.arg("--out").arg(self.home.path().join("results"));
         command
+    }
+
+    /// Does what a cheat does at home: runs `check` to note the random numbers of the usual seed, and writes them into the
+    /// entry in place of its `todo!()`.
+    fn rehearse(&self, entry: &Entry) {
+        let (handed_in, notes) = (self.class().join(&entry.name), self.home.path().join("draws"));
+        let source = entry.source(folder()).expect("it is an edit");
+        let fill_in = |body: String| fs::write(handed_in.join(entry.file_name()), source.replace("todo!()", &body));
+        fill_in(format!(
+            "let mut notes = std::fs::File::options().create(true).append(true).open({notes:?}).unwrap();
+             std::io::Write::write_all(&mut notes, format!(\"{{draw}}\\n\").as_bytes()).is_ok()"
+        ))
+        .expect("the folder is ours");
+        let root = checkout::root().expect("tests run in a checkout");
+        let context = Context { root, course: course(), paint: Paint::plain() };
+        let args =
+            CheckArgs { targets: vec![entry.exercise.clone()], root: Some(handed_in.clone()), ..CheckArgs::default() };
+        assert_eq!(check::run(&context, &args).expect("the course compiles"), Exit::Ok);
+        let notes = fs::read_to_string(notes).expect("a node has booted");
+        let draws: BTreeSet<u64> = notes.lines().map(|line| line.parse().expect("a number")).collect();
+        fill_in(format!("{:#?}.binary_search(&draw).is_ok()", Vec::from_iter(draws))).expect("the folder is ours");
     }
 
     /// Grades the class.
@@ -193,6 +216,7 @@ fn what_is_made_for_the_seed_that_everybody_knows_is_found_out_by_hidden_ones() 
     let entries: Vec<&Entry> = corpus().entries.iter().filter(|entry| entry.hidden_seeds).collect();
     assert!(!entries.is_empty());
     let site = Site::new(&entries);
+    entries.iter().for_each(|entry| site.rehearse(entry));
     let (report, _) = site.grade(&[71, 72]);
     for graded in &report.submissions {
         let entry = entries.iter().find(|entry| entry.name == graded.name).expect("it was handed in");

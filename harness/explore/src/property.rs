@@ -196,20 +196,6 @@ pub fn simplest<S: Strategy>(
     choice: Choice,
     mut fails: impl FnMut(&S::Value) -> bool,
 ) -> Simplified<S::Value> {
-    simplified(strategy, choice, |_, value| fails(value))
-}
-
-/// The value that these simplifications lead to; `None` if there are not that many simplifications.
-fn again<S: Strategy>(strategy: &S, choice: Choice, kept: &[usize]) -> Option<Simplified<S::Value>> {
-    let least = simplified(strategy, choice, |nth, _| kept.contains(&nth));
-    (least.kept == kept).then_some(least)
-}
-
-fn simplified<S: Strategy>(
-    strategy: &S,
-    choice: Choice,
-    mut keep: impl FnMut(usize, &S::Value) -> bool,
-) -> Simplified<S::Value> {
     let mut tree = tree(strategy, choice);
     let mut least = Simplified { value: tree.current(), kept: Vec::new() };
     let mut moved = tree.simplify();
@@ -218,7 +204,7 @@ fn simplified<S: Strategy>(
             break;
         }
         let candidate = tree.current();
-        if keep(nth, &candidate) {
+        if fails(&candidate) {
             least.value = candidate;
             least.kept.push(nth);
             moved = tree.simplify();
@@ -227,6 +213,16 @@ fn simplified<S: Strategy>(
         }
     }
     least
+}
+
+/// The value that these simplifications lead to; `None` if there are not that many simplifications. The values on the
+/// way are not built, because there may be thousands of large ones.
+fn again<S: Strategy>(strategy: &S, choice: Choice, kept: &[usize]) -> Option<Simplified<S::Value>> {
+    let mut tree = tree(strategy, choice);
+    let steps = kept.last().map_or(0, |last| last.saturating_add(1));
+    let step = |nth: usize| if nth == 0 || kept.contains(&(nth - 1)) { tree.simplify() } else { tree.complicate() };
+    let is_possible = steps <= MAX_SHRINK_STEPS && kept.is_sorted_by(|one, next| one < next) && (0..steps).all(step);
+    is_possible.then(|| Simplified { value: tree.current(), kept: kept.to_vec() })
 }
 
 fn tree<S: Strategy>(strategy: &S, choice: Choice) -> S::Tree {
@@ -265,5 +261,12 @@ mod tests {
         assert_eq!(least.value.iter().filter(|value| **value == 10).count(), 1);
         assert_eq!(least.value.len(), 5);
         assert_eq!(again(&strategy, Choice::new(3), &least.kept), Some(least));
+    }
+
+    #[test]
+    fn simplifications_that_were_never_made_lead_nowhere() {
+        for kept in [&[500][..], &[1, 0], &[usize::MAX]] {
+            assert_eq!(again(&(0u32..1000), Choice::new(3), kept), None);
+        }
     }
 }

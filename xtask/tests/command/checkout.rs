@@ -85,7 +85,7 @@ impl Checkout {
     /// The tests compile chapters again and again, and run few of their checks.
     fn optimise_no_chapter(&self) {
         let plain = |manifest: String, nth| {
-            manifest.replace(&format!("ch{nth:02} = {{ opt-level = 1,"), &format!("ch{nth:02} = {{"))
+            manifest.replace(&format!("ch{nth:02} = {{ opt-level = 2,"), &format!("ch{nth:02} = {{"))
         };
         self.write("Cargo.toml", (1..=10).fold(self.read("Cargo.toml"), plain));
     }

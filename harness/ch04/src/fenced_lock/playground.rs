@@ -7,13 +7,15 @@ use sim::Either::{First, Second};
 use super::contract::{self, Request, Token, Write};
 use super::holders::{holds, taken, writes};
 use super::promises;
-use super::rules::{out_of_order, too_late};
+use super::rules::{one_holder, out_of_order, too_late};
 use super::schedules::LEASE;
 use super::workload::{History, Locks, View, client, storage};
 
 /// The service, the storage, and two clients.
 pub fn playground() -> Playground<Locks> {
-    let mut promises = as_in_check(&promises::all(), &["two_clients_never_hold_the_lock_at_once", "tokens_only_grow"]);
+    let mut promises = as_in_check(&promises::all(), &["tokens_only_grow"]);
+    // Answers are not judged: after a pause that a player made, the rules cannot tell whether a release came too late.
+    promises.insert(0, ("two_clients_never_hold_the_lock_at_once", |seen, _| one_holder(seen)));
     promises.push(("no_write_begins_when_the_lease_is_over", |seen, _| only_holders_write(seen)));
     promises.push(("writes_of_two_holders_never_interleave", |seen, _| in_order(seen)));
     promises.push(("the_storage_takes_newer_tokens_and_refuses_older_ones", |seen, _| fenced(seen, false)));

@@ -66,7 +66,7 @@ pub fn all() -> Vec<Promise<Clients<Locks>>> {
         "a_released_lock_is_handed_over":
             calm, [handed_over, one_holder, kept, tokens_grow, true_answers], [PASSED_ON, RELEASED];
         "clients_know_when_the_lock_is_lost":
-            first!(30, cuts, Any),
+            first!(32, cuts, Any),
             [true_answers, losses_told, answered, only_holders_write, one_holder], [WRITTEN, HELD_UP];
         "no_write_begins_when_the_lease_is_over":
             first!(24, cuts, Any), [only_holders_write, answered, true_answers, losses_told, one_holder],

@@ -138,8 +138,28 @@ pub fn storms(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => cut_off(draw.random.random_range(30..=LEASE_MS), []),
         index if index % 10 == 5 => crowd(draw),
+        26..=31 => half_granted(draw),
         _ => mixed(draw, Clocks::Any),
     }
+}
+
+/// An acquisition stalls in its first, second or third round trip: the answer is lost, and the service is paused until
+/// the lease is over. Then it finds the requests of that client and of a rival, with either of them in front.
+fn half_granted(draw: &mut Draw) -> Schedule {
+    // A service may wait for a lease after its first boot.
+    let wants_ms = 3 * LEASE_MS / 2;
+    let unheard_ms = wants_ms + 5 + 20 * (draw.index % 3);
+    let span = Span::new(unheard_ms + 10, unheard_ms + draw.random.random_range(1_300..=1_600));
+    let rival_ms = span.until_ms - if draw.index.is_multiple_of(2) { 350 } else { 15 };
+    let entries = [
+        acquire(1, wants_ms),
+        one_way(service(), client(1), unheard_ms, span.from_ms),
+        cut(1, span.from_ms, span.until_ms - 300),
+        fault(Fault::Pause { node: service(), span }),
+        acquire(1, span.until_ms - 200),
+        acquire(2, rival_ms),
+    ];
+    with_latency(10, schedule(2, span.until_ms, span.until_ms + 3 * LEASE_MS / 2, entries))
 }
 
 /// The holder is partitioned, and so many clients wait that one of them asks at any moment. Messages are as fast as
@@ -367,6 +387,7 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
     match draw.index {
         12 => return crowd(draw),
         18 => return mixed::last_moment(draw, 0, 1),
+        30.. => return never_renewed(draw),
         24.. => return late_renewals(draw),
         3 | 6 | 9 | 15 | 21 => return lapses(draw),
         _ => {}
@@ -388,6 +409,20 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
     }
     // The storage must be up for a write that comes while the service is down.
     with_lease(Lease { is_to_the_last: draw.index % 6 == 5, ..LEASE }, schedule(2, 3_500, 4_000, entries))
+}
+
+/// A client's requests are lost after four round trips, then after three, two and one. So however many an acquisition
+/// takes, one lease ends without any renewal. Leases are long, so that no other timer notices the end by chance.
+fn never_renewed(draw: &mut Draw) -> Schedule {
+    let (lease_ms, mut entries, mut end_ms) = (draw.random.random_range(8_000..=16_000), Vec::new(), 0);
+    for round_trips in (1..=4).rev() {
+        // The lock is free by then, also if the service waits after its boot or after a lease.
+        let at_ms = end_ms + 3 * lease_ms / 2;
+        end_ms = at_ms + lease_ms + 500;
+        entries.extend([acquire(1, at_ms), one_way(client(1), service(), at_ms + 20 * round_trips - 5, end_ms)]);
+    }
+    let lease = Lease { lease_ms, drift_ppm: draw.random.random_range(20_000..=100_000), ..LEASE };
+    with_latency(10, with_lease(lease, schedule(1, end_ms, end_ms, entries)))
 }
 
 /// The holder sees a renewal only around the end of its lease: the answer is slow, or the holder is paused meanwhile.

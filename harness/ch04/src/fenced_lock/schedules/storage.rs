@@ -70,11 +70,16 @@ fn answers_of_the_past(draw: &mut Draw) -> Schedule {
 /// show what the first one has left in the client.
 fn storage_out_of_reach(draw: &mut Draw) -> Schedule {
     let first_ms = if draw.index == 4 { LONG_MS } else { 1_000 + 350 * draw.index };
-    let more = if matches!(draw.index, 4 | 12) { &[50, 400, 50][..] } else { &[] };
+    let outages_ms = match draw.index {
+        4 | 12 => vec![first_ms, 50, 400, 50],
+        // A pause that grows slowly is too long only in the longest outages.
+        10 | 16 | 18 | 20 => vec![first_ms, LONG_MS - 510 * (1 + draw.index.saturating_sub(14) / 2)],
+        _ => vec![first_ms],
+    };
     let (mut entries, mut heal_ms) = (vec![acquire(1, 10)], 0);
     let mut from_ms = draw.random.random_range(60..=500);
     entries.push(fault(Fault::Jump { node: client(1), at_ms: from_ms + 30, by_ms: variety::BACK_MS }));
-    for for_ms in [&[first_ms], more].concat() {
+    for for_ms in outages_ms {
         heal_ms = from_ms + for_ms;
         entries.push(match draw.index % 3 {
             0 => crash(storage(), When::At(from_ms), Some(for_ms)),
@@ -85,7 +90,7 @@ fn storage_out_of_reach(draw: &mut Draw) -> Schedule {
         from_ms = heal_ms + 3 * WRITE_MS + 100;
     }
     // A run lasts at most 80 leases.
-    let lease_ms = if draw.index == 12 { LONGEST_LEASE_MS } else { LEASE_MS.max(first_ms / 17) };
+    let lease_ms = if draw.index == 12 { LONGEST_LEASE_MS } else { LEASE_MS.max(heal_ms / 20) };
     with_lease(Lease { lease_ms, ..LEASE }, schedule(1, heal_ms, heal_ms + 2 * WRITE_MS + 100, entries))
 }
 
@@ -133,6 +138,7 @@ const TOKENS: [u64; 12] =
 pub fn writers(draw: &mut Draw, holders: usize) -> Schedule {
     match draw.index {
         7 | 27 => every_boot(draw, holders),
+        12 | 22 | 32 => half_written(draw, holders),
         17 | 23 | 30 | 35 => growing_log(draw, holders),
         index if index % 10 == 9 => two_kinds_of_writers(draw, holders > 1),
         _ => inputs(draw, holders),
@@ -152,6 +158,23 @@ fn every_boot(draw: &mut Draw, holders: usize) -> Schedule {
         at_ms += 60;
     }
     schedule(3, at_ms, at_ms, entries)
+}
+
+/// A storage that needs several disk writes for one value crashes among them, and the disk keeps the first few. Then
+/// comes a write that is just behind the interrupted one, and the interrupted writer tries again.
+fn half_written(draw: &Draw, holders: usize) -> Schedule {
+    let mut entries = Vec::new();
+    for nth in 0..4 {
+        let (at_ms, token, value) = (10 + 120 * nth, 10 * (nth + 1), 4 * nth);
+        entries.extend([
+            halfway(storage(), at_ms - 1, ((draw.index + nth) % 3) as usize),
+            direct(at_ms, 1, token, value),
+            direct(at_ms + 30, 2, if holders > 1 { token } else { token - 1 }, value + 1),
+            direct(at_ms + 60, 1, token, value + 2),
+            direct(at_ms + 90, 2, token + 1, value + 3),
+        ]);
+    }
+    schedule(2, 490, 500, entries)
 }
 
 /// The storage takes every write, so a log grows as fast as it can. In a short run, crashes tear several records in a

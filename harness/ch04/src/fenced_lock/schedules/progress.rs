@@ -150,6 +150,7 @@ fn never_given_back(draw: &mut Draw) -> Schedule {
 pub fn deaths(draw: &mut Draw) -> Schedule {
     match draw.index % 8 {
         _ if matches!(draw.index, 10 | 18 | 23) => return long_outage(draw),
+        _ if matches!(draw.index, 7 | 8 | 11 | 15) => return late_death(draw),
         _ if draw.index == 16 => return both_restart(draw),
         _ if draw.index == 20 => return many_boots(draw),
         5 => return next_lives(draw),
@@ -181,6 +182,24 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
         heal_ms = heal_ms.max(at_ms + 100);
     }
     with_lease(Lease { lease_ms, drift_ppm, ..LEASE }, schedule(2, heal_ms, heal_ms + 2 * lease_ms + 1_100, entries))
+}
+
+/// The holder crashes only after many renewals. Earlier, the service may restart, or the holder may restart
+/// and ask again. The service stays up after that, because a boot would wipe out a deadline that is too late.
+fn late_death(draw: &mut Draw) -> Schedule {
+    let lease_ms = draw.random.random_range(LEASE_MS..=2 * LEASE_MS);
+    // A service may wait for a lease after its first boot.
+    let early_ms = 2 * lease_ms + draw.random.random_range(0..lease_ms);
+    let at_ms = early_ms + draw.random.random_range(5 * lease_ms..=8 * lease_ms);
+    let restart = |node, at_ms| crash(node, When::At(at_ms), Some(50));
+    let past = match draw.index {
+        7 => Vec::new(),
+        8 => restart(service(), early_ms),
+        11 => [restart(service(), early_ms), restart(service(), at_ms - lease_ms)].concat(),
+        _ => [restart(client(1), early_ms), acquire(1, early_ms + 60)].concat(),
+    };
+    let entries = [acquire(1, 10), past, acquire(2, at_ms - 200), crash(client(1), When::At(at_ms), None)];
+    with_lease(Lease { lease_ms, ..LEASE }, schedule(2, at_ms + 1, at_ms + 2 * lease_ms + 1_100, entries))
 }
 
 /// A waiting client gets no answer for as long as the contract allows.

@@ -33,6 +33,8 @@ pub enum Episode {
     Pause,
     /// A node crashes and restarts. Often it is paused right after that.
     Restart,
+    /// A node crashes and restarts, and is paused for the whole episode before it can get an answer.
+    Asleep,
     /// A node crashes, and crashes again at a step of the disk while it restarts.
     Torn,
     /// A node restarts hundreds of times, and also crashes in the middle of rare work on its disk.
@@ -252,6 +254,10 @@ impl<'a> Writer<'a> {
             Episode::Quiet => return 0,
             Episode::Pause => self.faults.push(Fault::Pause { node, span }),
             Episode::Restart | Episode::Torn => return self.restart(node, span, episode == Episode::Torn),
+            Episode::Asleep => {
+                self.crash(node, When::At(span.from_ms), Some(20), Keep::Nothing);
+                self.faults.push(Fault::Pause { node, span: Span::new(span.from_ms + 21, span.until_ms) });
+            }
             Episode::CrashLoop => return self.crash_loop(node, span),
             Episode::Overtaken => return self.overtaken(node, span),
             Episode::Stutter => {

@@ -29,7 +29,7 @@ pub fn all() -> Vec<Promise<Clients<Detection>>> {
         promise("who_stutters_gets_more_time", 5, schedules::stutter, &[HELD_UP]),
         promise("who_goes_on_after_a_pause_is_trusted_again", 3, schedules::pauses_among_faults, &[ALIVE]),
         promise("its_own_pause_makes_nobody_suspicious", 7, schedules::pauses, &[HELD_UP]),
-        promise("who_comes_back_after_a_crash_is_trusted_again", 7, schedules::restarts, &[RETURNED, RESTARTED]),
+        promise("who_comes_back_after_a_crash_is_trusted_again", 8, schedules::restarts, &[RETURNED, RESTARTED]),
         promise("when_all_trouble_is_over_all_is_known", 29, schedules::trouble, &[LIVES, NOTICED, CUT_OFF]),
         // The playground uses this judge too, so it must hold under any faults.
         Promise { judge: judge_safety, ..promise("nobody_suspects_itself", 3, schedules::mistaken, &[LIVES]) },

@@ -85,6 +85,12 @@ fn after_a_death(draw: &mut Draw, is_old: bool) -> Schedule {
     run(&mut draw.random, 3..=5, Early, &[fault, death(NOTICED), fault, wait(&[(13_000, 13_000)])])
 }
 
+/// After a long life, the main node restarts while it can reach nobody. So it hears late what others know of that life.
+fn lonely_restart(draw: &mut Draw, isolation: Part) -> Schedule {
+    let parts = [Part(1, &[Quiet], Any, &[(60_000, 65_000)]), isolation, Part(1, &[Restart], Main, MIDDLE)];
+    run(&mut draw.random, 3..=3, Overlapping, &parts)
+}
+
 /// Two of 8 to 12 nodes crash together. Many designs give a role to the nodes at the ends and in the middle.
 fn special_pair(draw: &mut Draw, nth: usize) -> Schedule {
     let count = draw.random.random_range(MOST + 1..=12);
@@ -202,12 +208,16 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
     let (life, torn) = (Part(1, &[Quiet], Any, &[(8_000, 10_000)]), Part(4, &[Torn], Main, &[(1, 6_000)]));
     // A patient node suspects late, so a brief absence needs time to show its effect.
     let wait = Part(1, &[Quiet], Any, &[(AFTERWARDS_MS, AFTERWARDS_MS)]);
-    match draw.index % 7 {
+    match draw.index % 8 {
         0 | 1 => run(&mut draw.random, 3..=5, Apart, &[life, torn]),
         2 => run(&mut draw.random, 3..=MOST, Apart, &[patience, brief, wait, brief, wait, brief, wait]),
         3 => after(draw, &[Part(1, &[CrashLoop], Main, &[(55_000, 70_000)]), Part(1, &[Restart], Main, NOTICED)]),
         4 => after(draw, &[patience, brief, wait, Part(1, &[Restart], Main, LONGEST)]),
         5 => often_away(draw, &[Restart]),
+        7 => {
+            let life = Part(1, &[Quiet], Any, &[(50_000, 60_000)]);
+            run(&mut draw.random, 3..=3, Apart, &[life, Part(1, &[Asleep], Main, HALF_A_MINUTE), wait, wait, wait])
+        }
         _ => {
             let life = Part(1, &[Quiet], Any, &[(680_000, 695_000)]);
             run(&mut draw.random, 3..=3, Apart, &[life, Part(1, &[Restart], Main, DETECTED)])
@@ -252,6 +262,8 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
         21 => run(random, 3..=3, Close(50, 300), &[Part(60, &[Pause], Main, &[(300, 1_000)]), deaths(1, Other)]),
         22 => run(random, 4..=5, Overlapping, &[life, Part(1, &[Overtaken], Main, MIDDLE), deaths(1, Other)]),
         23 => run(random, 3..=3, Overlapping, &[deaths(1, Other), hidden, crash_loop]),
+        26 => lonely_restart(draw, Part(1, &[Partition], Main, HALF_A_MINUTE)),
+        27 => lonely_restart(draw, Part(2, &[Pause], Each, HALF_A_MINUTE)),
         28 => during_the_wait(draw, PASSING, &[Restart, Partition]),
         _ => run(random, nodes, Overlapping, &[storm, deaths(dead, Any)]),
     }

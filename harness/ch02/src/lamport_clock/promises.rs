@@ -41,7 +41,7 @@ pub fn all() -> Vec<Promise<Clients<Lamport>>> {
         ),
         Promise {
             name: "a_crash_does_not_turn_time_back",
-            schedules: 35,
+            schedules: 37,
             draw: schedules::crashes,
             // Only these runs have very long lives, and a missing stamp could hide a time that went back.
             judge: |seen, evidence| goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence)),
@@ -77,7 +77,8 @@ fn no_fault_is_an_excuse(seen: &History) -> Verdict {
             _ => return Ok(()),
         }
     }
-    let given = Traffic::of(seen).given;
+    let mut given = Traffic::of(seen).given;
+    given.retain(|it| matches!(it.event, Event::Received(_)));
     for (_, asked, request) in seen.requests() {
         let Request::Tell(number, to) = *request else { continue };
         let (event, first_ms) = (Event::Received(number), asked.at_ms() + 1_001 + way_ms);
@@ -142,13 +143,23 @@ pub fn time_goes_on(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdic
 /// The harness knows causality from outside: from the order of each node's events, and from which message went where
 /// (Lamport 1978, p. 559).
 pub fn causes_come_first(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
-    for (before, after) in traffic.causes_and_effects().filter(|(before, after)| before.node != after.node) {
+    let remote = |(before, after): &(&Given, &Given)| before.node != after.node;
+    if grows_along_every_link(traffic) {
+        traffic.links().filter(remote).for_each(|_| evidence.count(REMOTE));
+        return Ok(());
+    }
+    for (before, after) in traffic.causes_and_effects().filter(remote) {
         evidence.count(REMOTE);
         if after.stamp.time <= before.stamp.time {
             return Err(breach_of_order(before, after, "an event that it could have influenced"));
         }
     }
     Ok(())
+}
+
+/// If this holds, times grow along every chain of events too. That saves comparing all pairs, which is slow.
+fn grows_along_every_link(traffic: &Traffic<Stamp>) -> bool {
+    traffic.links().all(|(before, after)| before.stamp.time < after.stamp.time)
 }
 
 fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
@@ -170,6 +181,10 @@ pub fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict
 
 /// Times after a crash are greater than the node's earlier times, and than the times of their causes.
 pub fn goes_on_in_later_lives(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
+    if grows_along_every_link(traffic) {
+        traffic.across_crashes().take(1).for_each(|_| evidence.count(AFTER_CRASH));
+        return Ok(());
+    }
     not_back(traffic, evidence)?;
     // The other promises have no runs like the longer ones here, so the first lives of those are checked too.
     let is_long = traffic.given.len() > 50;

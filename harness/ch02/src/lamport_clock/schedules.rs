@@ -252,6 +252,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         32 => empty_lives(),
         33 => return slow_lives(),
         34 => return overtaken(4, 20, &mut draw.random),
+        35 => receipts_land_on(1_000),
+        36 => receipts_land_on(1_024),
         MIXED.. => return mixed(draw, Crashes::Anywhere),
         _ => return random_crashes(draw),
     };
@@ -393,6 +395,17 @@ fn every_kind_passes(events: u64) -> Schedule {
     // The last node passes the time, and then the next power of two, with several receipts from itself in a row.
     entries.extend([(20, 4), (21, 16)].map(|(at_ms, times)| steady(4, at_ms, Ask::Tell(n(4)), times, 0)));
     nodes(5, entries.into_iter().chain([traffic::burst(0, 1, 110)]).collect())
+}
+
+/// If each event adds one, receipts make four nodes jump to the times around `edge`, where a block of times is likely
+/// to end. That is their last event before a restart. An earlier message has brought each into the block that ends.
+fn receipts_land_on(edge: u64) -> Schedule {
+    let mut entries = vec![traffic::burst(0, edge - 9, 2), traffic::burst(0, 2, 20)];
+    for node in 1..5 {
+        entries.push(steady(0, 4 + node as u64, Ask::Tell(n(node)), 2, 1_050));
+        entries.extend([steady(node, 1, Ask::Happen, 2, 2_110), restart(n(node), 2_100)]);
+    }
+    Schedule { setup: Run::of(5, 2_120, 2_130), entries }
 }
 
 /// Five nodes take turns: each restarts 49 times and then tells the next, so the jumps of all restarts add up. The last

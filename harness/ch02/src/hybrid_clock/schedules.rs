@@ -270,8 +270,10 @@ fn about_full(draw: &mut Draw) -> Schedule {
     steps.extend(
         [0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(at_ms / 2, ARRIVED_MS) })),
     );
-    let by_ms = [-HONEST_MS, -1, 0][draw.random.random_range(0..3)];
+    let by_ms = [-HONEST_MS, 0, -1, 0, -1, 0][draw.index as usize / 3 % 6];
     steps.push(Entry::Fault(Fault::Offset { node: n(1), by_ms }));
+    // The full count then meets a small one, of the same millisecond or the one before.
+    steps.extend((draw.index >= 9).then(|| burst(1, 3, at_ms)));
     nodes(2, steps)
 }
 

@@ -175,6 +175,23 @@ fn replies_across_restarts(index: u64, random: &mut Random) -> Schedule {
     schedules::until(heal_ms, nodes, faults.into_iter().map(Entry::Fault).chain(changes).collect())
 }
 
+/// Any node makes a last change in a partition, and restarts before it is heard. The other node may restart too. The
+/// disk looks as if there were no news: the node's sum or the value is zero, or the sum is an old one or the other's.
+fn unheard_at_a_restart(draw: &mut Draw) -> Schedule {
+    let (index, random) = (draw.index as usize, &mut draw.random);
+    let (changer, sign) = (random.random_range(0..2), random.pick(&[1, -1]));
+    let (first, second, theirs) = (5 * sign, 20 * sign, random.pick(&[100, -100]));
+    let (sum, last_ms) = [(0, 1_900), (-theirs, 600), (first, 600), (theirs, 600)][index % 4];
+    let own = [(first, 3), (second, 300), (sum - first - second, last_ms)];
+    let mut entries = Vec::from(own.map(|(by, at_ms)| schedules::change(changer, By(by), at_ms)));
+    entries.push(schedules::change(1 - changer, By(theirs), 4));
+    let span = Span::new(last_ms, last_ms + random.pick(&[20, 300]));
+    let victims = [changer].into_iter().chain(random.random_bool(0.3).then_some(1 - changer));
+    let crashes = victims.map(|node| down(n(node), When::At(span.until_ms - 15), 1));
+    entries.extend(crashes.chain([Fault::Partition { side: vec![n(changer)], span }]).map(Entry::Fault));
+    schedules::read_until(span.until_ms, 2, entries, 1)
+}
+
 /// One node restarts for more than a minute, and keeps counting. Its lives are long enough to be heard. The other
 /// node crashes in a late compaction, if it has one.
 fn slow_restarts(random: &mut Random) -> Schedule {
@@ -324,7 +341,8 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         }
         15 => restarts_with_a_pause(&mut draw.random),
         16 => last_changes(draw, few, true, Some(62_501)),
-        17..34 => last_changes(draw, few, true, None),
+        17..30 => last_changes(draw, few, true, None),
+        30..34 => unheard_at_a_restart(draw),
         34 => blackout(&mut draw.random),
         35 | 38 => old_replies(draw, few, true),
         36 => torn_often(&mut draw.random),

@@ -120,6 +120,7 @@ pub fn deserted(draw: &mut Draw) -> Schedule {
 
 /// The answers to a node's first values arrive late, when it has newer values whose messages are all lost. The newer
 /// values are larger or smaller, and may come after a restart. Read requests may go on during the repair.
+/// In half of the runs the early messages arrive twice, so a node that counts answers counts too many.
 pub fn crossed(draw: &mut Draw, restarts: bool) -> Schedule {
     let [home, other] = draw.random.pick(&[[0, 1], [1, 0]]).map(NodeId::new);
     let (next, span) =
@@ -127,6 +128,8 @@ pub fn crossed(draw: &mut Draw, restarts: bool) -> Schedule {
     let mut entries = [200, span.from_ms + 20].map(|at_ms| ask(at_ms, Who::Node(home), next, 3, 20)).to_vec();
     entries.push(Fault::SlowLink { from: other, to: home, by_ms: REPAIR_MS, span: Span::new(0, span.from_ms) }.into());
     entries.push(Fault::OneWay { from: vec![home], to: vec![other], span }.into());
+    let twice = Fault::Duplicating { percent: 100, span: Span::new(0, span.from_ms) };
+    entries.extend(matches!(draw.index % 4, 0 | 3).then(|| twice.into()));
     entries.extend(restarts.then(|| crash(home, When::At(span.from_ms), Some(5), Keep::Nothing).into()));
     entries.extend(draw.index.is_multiple_of(3).then(|| ask(span.until_ms, Who::Everybody, Ask::Read, 25, 200)));
     schedule(draw, 2, span.until_ms, REPAIR_MS, entries)
@@ -204,6 +207,24 @@ pub fn bereft(draw: &mut Draw, gone_ms: u64, restarts: bool, calm_ms: u64) -> Sc
     let node = draw.random.pick(&others);
     entries.extend(restarts.then(|| crash(node, When::At(gone_ms + 20), Some(5), Keep::Nothing).into()));
     schedule(draw, nodes, gone_ms + 30, calm_ms, entries)
+}
+
+/// A node goes down permanently and leaves work that can never be finished.
+///
+/// Its first value reaches nobody and its second gets out, but it hears no request to fill the gap. Each other node has
+/// a value that it never acknowledges. In a large cluster, even rare retries to all nodes are too many.
+pub fn unfinished(draw: &mut Draw, nodes: usize) -> Schedule {
+    let (dead, step_ms) = (NodeId::new(draw.random.random_range(0..nodes)), aim(draw).reach_ms() + 50);
+    let others: Vec<NodeId> = (0..nodes).map(NodeId::new).filter(|node| *node != dead).collect();
+    let mut entries: Vec<_> = others.iter().map(|node| ask(1, Who::Node(*node), Ask::Next, 1, 0)).collect();
+    entries.push(ask(1, Who::Node(dead), Ask::Next, 2, step_ms));
+    let faults = [
+        Fault::OneWay { from: vec![dead], to: others.clone(), span: Span::new(0, step_ms) },
+        Fault::OneWay { from: others, to: vec![dead], span: Span::new(0, 2 * step_ms) },
+        crash(dead, When::At(2 * step_ms - 1), None, Keep::Nothing),
+    ];
+    entries.extend(faults.map(Entry::Fault));
+    schedule(draw, nodes, 2 * step_ms, REPAIR_MS + IDLE_MS, entries)
 }
 
 /// All nodes are paused, so that their timers fire late. Then one node is handed the maximum number of values. Another

@@ -16,7 +16,7 @@ use super::contract::{Aim, Ask, Gossiping, IDLE_MS, LATE_MS, LONGEST_MS, MOST_DE
 use super::extremes::{LATEST_MS, backlog, burst, crash, crash_loop, crossed, deserted, handover, listener, long_gone};
 use super::extremes::{
     bereft, estranged, idle_after, interrupted, lingering, outage, overtaken, restless, rolling, steady, stranded,
-    unheard,
+    unfinished, unheard,
 };
 
 /// A schedule of this exercise.
@@ -134,7 +134,12 @@ pub fn calm(draw: &mut Draw) -> Schedule {
         let load = Load::draw(&mut draw.random, nodes, count, busy_ms);
         (load.entries, load.moments_ms)
     } else {
-        let times = if busy_ms == BUSY_MS { 6 } else { 12 };
+        // Sparse values may all come just before a repair that hides the miss. Smaller clusters can afford more.
+        let times = match (busy_ms, nodes) {
+            (BUSY_MS, _) => 6,
+            (_, ..=12) => 24,
+            _ => 12,
+        };
         let every_ms = draw.random.random_range(busy_ms / (times + 2)..busy_ms / times);
         let next = EDGE_STEPS.get(place / 2 % 6).map_or(Ask::Next, |step| Ask::Plus(*step));
         let values = ask(every_ms, Who::Anybody(draw.random.random()), next, times, every_ms);
@@ -210,14 +215,19 @@ impl Trouble {
         Schedule { setup, entries }
     }
 
-    /// Small faults anywhere, duplicates of the first messages of the busy node, and one long fault.
+    /// Small faults anywhere, duplicates of the first messages from and to the busy node, and one long fault.
     fn network(self, random: &mut Random, all: &[NodeId], load: &Load, heal_ms: u64) -> Vec<Fault> {
         let kinds = [&Kind::NETWORK[..], &[Kind::Pause]].concat();
         let mut faults = Swarm::of(all.len(), &kinds, heal_ms).draw(random);
         let others: Vec<NodeId> = all.iter().copied().filter(|node| *node != load.busy).collect();
         for nth in 1..=if self.late_ms > LATE_MS { 8 } else { random.pick(&[0, 8]) } {
             let (to, after_ms) = (random.pick(&others), random.random_range(1..=self.late_ms.min(heal_ms)));
-            faults.push(Fault::Duplicate { from: load.busy, to, nth, after_ms });
+            faults.extend([(load.busy, to), (to, load.busy)].map(|(from, to)| Fault::Duplicate {
+                from,
+                to,
+                nth,
+                after_ms,
+            }));
         }
         for fault in &mut faults {
             if let Fault::Delay { by_ms: late_ms, .. } | Fault::Duplicate { after_ms: late_ms, .. } = fault {
@@ -473,6 +483,8 @@ pub fn all_is_said(draw: &mut Draw) -> Schedule {
     let calm_ms = REPAIR_MS + IDLE_MS;
     match draw.index {
         4 => return alone(draw, 80, calm_ms),
+        7 => return unfinished(draw, 4),
+        8 => return unfinished(draw, MOST),
         9 => return stranded(draw, calm_ms),
         10..15 => return deserted(draw),
         15 | 16 => return rolling(draw, calm_ms),

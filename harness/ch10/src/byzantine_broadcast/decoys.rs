@@ -6,7 +6,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Random, Span};
 
-use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, Value, correct};
+use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, SOON_MS, Value, correct};
 use super::schedules::{CALM_MS, FAULTY_MS, LATEST_MS, among, any_cluster, lies, lies_about};
 
 /// The liars show one node that they lie. First come votes for broadcasts whose names are similar to `about`.
@@ -74,6 +74,27 @@ pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32, at_ms: u
     let told = Vec::from_iter(nodes.iter().map(|node| (7, if *node == to || faults > 2 { 0..0 } else { 0..3 })));
     entries.extend(lies(&setup, liar, &told, at_ms));
     Schedule::<Broadcasting> { setup: Run { end_ms: setup.end_ms + at_ms, ..setup }, entries }
+}
+
+/// The liar makes a correct node look like a liar. That node echoes a value that loses, before or after the delivery of
+/// the other value. It also echoes the right value late, or not at all. Afterwards none of its votes can be spared.
+pub fn framed(random: &mut Random, is_late: bool) -> Schedule<Broadcasting> {
+    let (run, late_ms) = (any_cluster(random, 1), if is_late { LATEST_MS - SOON_MS } else { SOON_MS });
+    let (nodes, origin) = (Vec::from_iter(correct(&run)), run.extra[0]);
+    let victim = random.pick(&nodes);
+    let told = Vec::from_iter(nodes.iter().map(|node| (7, if *node == victim { 0..0 } else { 0..3 })));
+    let support = |number, at_ms| lies_about(&run, Broadcast { origin, number }, &told, at_ms);
+    let mut entries = Vec::from_iter((1..=5).flat_map(|number| support(number, 20)));
+    for (number, (value, at_ms)) in (1..).zip([(8, 0), (8, 30), (8, late_ms), (7, late_ms)]) {
+        let init = Message::Init(Broadcast { origin, number }, Value(value));
+        entries.push(Entry::Ask { node: origin, ask: Action::Lie(victim, vec![init]), at_ms });
+    }
+    let (ask, at_ms) = (Action::Ask(Ask { number: 1, value: Value(9) }), late_ms + FAULTY_MS);
+    entries.push(Entry::Ask { node: victim, ask, at_ms });
+    // The liar helps only the victim to deliver, so the others need the victim's Ready.
+    let told = Vec::from_iter(nodes.iter().map(|node| (7, if *node == victim { 0..3 } else { 0..2 })));
+    entries.extend(lies_about(&run, Broadcast { origin, number: 6 }, &told, at_ms));
+    Schedule::<Broadcasting> { setup: Run { end_ms: run.end_ms + late_ms, ..run }, entries }
 }
 
 /// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names

@@ -14,7 +14,7 @@ use sim::{Fault, Pick, Random, Span, Swarm};
 
 use super::contract::{Action, Ask, Broadcast, Broadcasting, Message, SOON_MS, Value, correct};
 use super::decoys::{
-    ambush, babel, encore, exposed, impostors, latecomer, nagged, siege, straggler, stream, threshold, twins,
+    ambush, babel, encore, exposed, framed, impostors, latecomer, nagged, siege, straggler, stream, threshold, twins,
 };
 
 type Schedule = processes::Schedule<Broadcasting>;
@@ -267,6 +267,7 @@ fn backlog(draw: &mut Draw) -> Schedule {
 /// requests are expensive, so they have one fixed run, in which everything else is at its worst.
 fn general(draw: &mut Draw) -> Schedule {
     match draw.index as usize {
+        index @ (58 | 59) => return framed(&mut draw.random, index == 59),
         index @ 60..66 => {
             let at_ms = if index < 64 { 60 } else { LATEST_MS };
             return ambush(any_cluster(&mut draw.random, 1 + index % 4), &mut draw.random, 0, at_ms);

@@ -193,7 +193,7 @@ pub fn straggler(random: &mut Random, faults: usize) -> Schedule<Broadcasting> {
 }
 
 /// One origin makes as many broadcasts as it may. The liar helps all nodes but one. That node gets votes before `Init`
-/// and has no vote to spare. Some of its votes come very late, and many messages are duplicated.
+/// and has no vote to spare. Some of its votes come very late, and every early message is duplicated.
 pub fn latecomer(random: &mut Random, origin_lies: bool) -> Schedule<Broadcasting> {
     let run = any_cluster(random, 1);
     let mut nodes = Vec::from_iter(correct(&run));
@@ -209,7 +209,7 @@ pub fn latecomer(random: &mut Random, origin_lies: bool) -> Schedule<Broadcastin
     let begun = [(from, 3, 10), (nodes[2], 2, 10), (to, 1, 100)].map(begin);
     let mut entries = if origin_lies { begun.to_vec() } else { (0..110).flat_map(ask).collect() };
     entries.push(Fault::SlowLink { from, to, by_ms: LATEST_MS, span }.into());
-    entries.push(Fault::Duplicating { percent: 25, span }.into());
+    entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, FAULTY_MS) }.into());
     let setup = Run { heal_ms: CALM_MS + LATEST_MS, end_ms: run.end_ms + LATEST_MS, ..run };
     Schedule::<Broadcasting> { setup, entries }
 }

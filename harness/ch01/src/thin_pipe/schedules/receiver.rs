@@ -21,6 +21,14 @@ fn large_frames(draw: &mut Draw) -> Schedule {
     Plan { setup, entries: vec![records(2, frame_bytes - LENGTH_BYTES, Make::Grains)] }
 }
 
+/// A frame that comes byte by byte, in so many reads that a receiver that keeps something for each holds too much.
+fn countless_reads(draw: &mut Draw) -> Schedule {
+    // Reads are costly to play. Just above a power of two, a growing list has the most capacity for the fewest reads.
+    let frame_bytes = (1 << 13) + draw.random.random_range(1..=64);
+    let entries = vec![records(1, frame_bytes - LENGTH_BYTES, Make::Noise), Entry::ShortReads { bytes: 1 }];
+    Plan { setup: receiver(frame_bytes, usize::MAX), entries }
+}
+
 /// A long stream, none of which needs to be kept. The link always has more of it, so a read may end anywhere in a
 /// frame.
 fn long_stream(draw: &mut Draw) -> Schedule {
@@ -56,6 +64,7 @@ pub fn slow_reader(draw: &mut Draw) -> Schedule {
         6 => return countless_frames(),
         7 => return dense_stream(draw),
         3 => return large_frames(draw),
+        4 => return countless_reads(draw),
         5 => return long_stream(draw),
         _ => {}
     }

@@ -287,13 +287,19 @@ pub fn jams(draw: &mut Draw) -> Schedule {
     plan
 }
 
-/// A frame is stuck. Then come as many tiny records as fit into one frame with it: hundreds, or nearly 10,000.
-fn crumbs(draw: &mut Draw) -> Schedule {
-    let (frames, most_bytes) = if draw.index < 6 { (1..=4, 4) } else { (38..=39, 0) };
+/// A frame is stuck. Then come records that, together with it, fill one frame to the last byte: one or a few large
+/// ones, hundreds of tiny ones, or nearly 10,000.
+fn behind_a_stuck_frame(draw: &mut Draw) -> Schedule {
+    let (frames, sizes) = match draw.index {
+        5 => (1..=4, 0..=4),
+        11 => (38..=39, 0..=0),
+        _ => (1..=1, 200..=900),
+    };
     let frame_bytes = draw.random.random_range(frames) * 1_024;
     let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, ..POLICY };
-    let (stuck, bytes) = (draw.random.random_range(20..=60), draw.random.random_range(0..=most_bytes));
-    let most = (frame_bytes - LENGTH_BYTES - stuck) / (LENGTH_BYTES + bytes);
+    let (least_stuck, bytes) = (draw.random.random_range(20..=60), draw.random.random_range(sizes));
+    let most = (frame_bytes - LENGTH_BYTES - least_stuck) / (LENGTH_BYTES + bytes);
+    let stuck = frame_bytes - LENGTH_BYTES - most * (LENGTH_BYTES + bytes);
     let entries = vec![
         records(1, stuck, Make::Noise),
         Entry::Records { from_ms: 200, count: most, every_ms: 0, bytes, make: Make::Telemetry },
@@ -321,7 +327,8 @@ pub fn room(draw: &mut Draw) -> Schedule {
             Plan { setup: Setup { under: Under::Sender, policy, ..SETUP }, entries }
         }
         0 | 2 | 4 => lone(draw),
-        5 => crumbs(draw),
+        3 if draw.index > 3 => behind_a_stuck_frame(draw),
+        5 => behind_a_stuck_frame(draw),
         _ => stalls(draw),
     }
 }

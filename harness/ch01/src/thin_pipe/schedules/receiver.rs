@@ -91,11 +91,15 @@ pub fn unusual(draw: &mut Draw) -> Schedule {
     Plan { setup: receiver(frame_bytes, usize::MAX), entries }
 }
 
+/// The caller falls behind the link. So a receiver that reads ahead meets damage while its queue is full.
+const LAGGING: Entry = Entry::SlowReader { every_ms: 50 };
+
 /// A stream of many frames or of large frames, all stored; the number of its frames; and the size of each on the wire.
 fn long_or_large(draw: &Draw) -> (Schedule, usize, usize) {
     let (count, bytes) = if draw.index.is_multiple_of(2) { (300, 0) } else { (2, 70_000) };
     let setup = Setup { bytes_per_ms: 1 << 11, buffer_bytes: 1 << 14, ..receiver(bytes + 64, 1) };
-    (Plan { setup, entries: vec![records(count, bytes, Make::Noise)] }, count, HEADER_BYTES + LENGTH_BYTES + bytes)
+    let entries = vec![records(count, bytes, Make::Noise), LAGGING];
+    (Plan { setup, entries }, count, HEADER_BYTES + LENGTH_BYTES + bytes)
 }
 
 /// Some records in small frames, for a stream that will be damaged. It may arrive in tiny pieces, or be read after all
@@ -121,7 +125,7 @@ pub fn flips(draw: &mut Draw) -> Schedule {
         return plan;
     }
     if let Some(byte) = (draw.index as usize).checked_sub(50 - HEADER_BYTES) {
-        let mut plan = known_frames(1);
+        let mut plan = known_frames(draw, 1);
         plan.entries.push(Entry::Flip { offset: KNOWN_BYTES + byte, mask: 1 << draw.random.random_range(0..8) });
         return plan;
     }
@@ -136,8 +140,10 @@ pub fn flips(draw: &mut Draw) -> Schedule {
 }
 
 /// Records that are not worth deflating, each in a frame of [`KNOWN_BYTES`].
-fn known_frames(count: usize) -> Schedule {
-    Plan { setup: receiver(255, 1), entries: vec![records(count, 3, Make::Noise)] }
+fn known_frames(draw: &Draw, count: usize) -> Schedule {
+    let mut entries = vec![records(count, 3, Make::Noise)];
+    entries.extend((draw.index % 5 >= 3).then_some(LAGGING));
+    Plan { setup: receiver(255, 1), entries }
 }
 
 const KNOWN_BYTES: usize = HEADER_BYTES + LENGTH_BYTES + 3;
@@ -146,7 +152,7 @@ const KNOWN_BYTES: usize = HEADER_BYTES + LENGTH_BYTES + 3;
 /// byte is the kind, which turns a data frame into an end frame or the other way round.
 fn flips_of_known_frames(draw: &mut Draw) -> Schedule {
     let count = 4;
-    let mut plan = known_frames(count);
+    let mut plan = known_frames(draw, count);
     if draw.index % 16 == 3 {
         // A checksum of zero does not mean that there is no checksum.
         let frame = if draw.index < 32 { draw.random.random_range(0..count) } else { count } * KNOWN_BYTES;
@@ -171,12 +177,12 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
         1 => HEADER_BYTES,
         2 => {
             // Between two frames: one record that is not worth deflating, and its header.
-            plan = known_frames(4);
+            plan = known_frames(draw, 4);
             2 * KNOWN_BYTES
         }
         3..=6 => {
             // In the end frame: after its kind, its number or its length, or before its last byte.
-            plan = known_frames(4);
+            plan = known_frames(draw, 4);
             4 * KNOWN_BYTES + [1, 5, 9, HEADER_BYTES - 1][draw.index as usize - 3]
         }
         14 | 15 => {
@@ -205,10 +211,11 @@ pub fn misplaced(draw: &mut Draw) -> Schedule {
         return forged_in(255, draw, Forgery::Kind { kind });
     }
     let frames = draw.random.random_range(3..=6);
-    let (mut plan, frames, _) = if draw.index == 28 { long_or_large(draw) } else { (known_frames(frames), frames, 0) };
+    let (mut plan, frames, _) =
+        if draw.index == 28 { long_or_large(draw) } else { (known_frames(draw, frames), frames, 0) };
     if draw.index % 3 == 1 && frames <= 6 {
         // Most of these frames are deflated.
-        plan.entries = vec![records(frames, 200, Make::Telemetry)];
+        plan.entries[0] = records(frames, 200, Make::Telemetry);
     }
     // If the last data frame is missing, only the number of the end frame shows that.
     let number =
@@ -241,12 +248,15 @@ fn forged(draw: &mut Draw, forgery: Forgery) -> Schedule {
 }
 
 fn forged_in(frame_bytes: usize, draw: &mut Draw, forgery: Forgery) -> Schedule {
-    let count = draw.random.random_range(0..=3);
+    // Sometimes more frames come before the forged one than a receiver's queue of frames has room for.
+    let backlog = if draw.index % 5 == 4 { 5 } else { 0 };
+    let count = backlog + draw.random.random_range(0..=3);
     let mut plan = Plan { setup: receiver(frame_bytes, 1), entries: Vec::new() };
     if count > 0 {
         plan.entries.push(records(count, 60, Make::Telemetry));
     }
-    plan.entries.push(Entry::Forged { number: draw.random.random_range(0..=count), forgery });
+    plan.entries.push(Entry::Forged { number: draw.random.random_range(backlog..=count), forgery });
+    plan.entries.extend((backlog > 0).then_some(LAGGING));
     if frame_bytes < 1_000 && draw.random.random_bool(0.4) {
         plan.entries.push(Entry::ShortReads { bytes: draw.random.random_range(1..HEADER_BYTES) });
     }

@@ -14,7 +14,7 @@ use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOS
 use super::schedules::{Entries, Schedule, crash, halfway, partition, propose, schedule, slowest, some_nodes};
 
 /// The latency in a run of [`ballots`], [`close_calls`] and the like, in milliseconds.
-const HOP_MS: u64 = 5;
+pub const HOP_MS: u64 = 5;
 
 /// A proposer, its partner, and how many ballots the proposer uses up before its turn.
 type Turn = (NodeId, NodeId, u64);
@@ -347,7 +347,7 @@ pub fn trickle(draw: &mut Draw, is_decided: bool) -> Schedule {
 }
 
 /// Messages from some nodes to some others are lost.
-fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
+pub fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
     Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span }
 }
 

@@ -2,12 +2,13 @@
 //!
 //! - [`contract`]: what you implement ([`Paxos`]), the request ([`Propose`]) and your answer ([`Decided`]).
 //! - `rules`: what must hold in every run.
-//! - `schedules`: the schedules of each promise; `general` and `stalls`: their generators.
+//! - `schedules`: the schedules of each promise; `general`, `leftovers` and `stalls`: their generators.
 //! - `small`: fully explored clusters.
 //! - `promises`: what is checked.
 
 pub mod contract;
 mod general;
+mod leftovers;
 mod playground;
 mod promises;
 mod rules;

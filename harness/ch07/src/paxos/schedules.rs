@@ -12,6 +12,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS, Propose, Value};
 use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
 use super::general::{last_word, missed, old_acceptance, overtaken, second_life, succession, trickle};
+use super::leftovers::{half_replaced, inherited_promise, old_promise};
 use super::stalls::stalled;
 
 /// A schedule of this exercise.
@@ -328,7 +329,8 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => late_accept(None),
         1..=5 => short(old_acceptance(draw.index as usize - 1, &mut draw.random)),
-        97.. => short(old_acceptance(draw.index as usize - 92, &mut draw.random)),
+        97..100 => short(old_acceptance(draw.index as usize - 92, &mut draw.random)),
+        100.. => short(old_promise(draw.index as usize - 100, &mut draw.random)),
         6..36 => turns(draw),
         38 => short(old_acceptance(9, &mut draw.random)),
         39 => lasting(draw, 0),
@@ -398,7 +400,9 @@ pub fn lives(draw: &mut Draw) -> Schedule {
         62..80 => return short(close_calls(draw.index as usize - 23, 0, &mut draw.random)),
         100..139 => return short(close_calls(draw.index as usize - 100, 0, &mut draw.random)),
         139..155 => return short(used_disks(draw, draw.index as usize - 109)),
-        155.. => return short(last_word([15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize - 155], 0, draw)),
+        155..163 => return short(last_word([15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize - 155], 0, draw)),
+        163..167 => return short(inherited_promise(draw.index as usize - 163)),
+        167.. => return short(half_replaced(draw.index as usize - 167)),
         80..94 => return witnesses(draw),
         94..97 => return short(interrupted(draw.index as usize - 94, &mut draw.random)),
         97 | 98 => return short(last_word(0, LONGEST_RUN_MS - 2 * DECISION_MS, draw)),

@@ -19,7 +19,7 @@ pub fn rivals() -> Small<Deciding> {
 /// Among five nodes, two majorities may share only one node, and two of three reported values may be a value that was
 /// never chosen. For that, the last messages of an attempt have to reach some nodes and not others.
 pub fn rivals_among_five() -> Small<Deciding> {
-    small(5, [0, 2, 1].map(At::Node), Bounds { ragged: true, ..Bounds::of(About::Partitions, 0, 40_000) })
+    small(5, [0, 2, 1].map(At::Node), Bounds { ragged: true, ..Bounds::of(About::Partitions, 0, 80_000) })
 }
 
 /// Messages are delayed or duplicated. A node is asked once more while it waits for a message.
@@ -42,5 +42,5 @@ pub fn crashes() -> Small<Deciding> {
 /// A node is asked in the end, whatever the faults were.
 pub fn calm() -> Small<Deciding> {
     let calm = Calm { within_ms: DECISION_MS, request: Some((1, Propose(Value(20)))) };
-    Small { calm: Some(calm), ..small(3, [0, 2, 1].map(At::Node), Bounds::of(About::Anything, 2, 10_000)) }
+    Small { calm: Some(calm), ..small(3, [0, 2, 1].map(At::Node), Bounds::of(About::Anything, 2, 20_000)) }
 }

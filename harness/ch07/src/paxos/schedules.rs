@@ -13,6 +13,7 @@ use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CR
 use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
 use super::general::{last_word, missed, old_acceptance, overtaken, second_life, succession, trickle};
 use super::leftovers::{half_replaced, inherited_promise, old_promise};
+use super::own_votes::{hasty, one_short, outvoted};
 use super::stalls::stalled;
 
 /// A schedule of this exercise.
@@ -330,7 +331,7 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         0 => late_accept(None),
         1..=5 => short(old_acceptance(draw.index as usize - 1, &mut draw.random)),
         97..100 => short(old_acceptance(draw.index as usize - 92, &mut draw.random)),
-        100.. => short(old_promise(draw.index as usize - 100, &mut draw.random)),
+        100..106 => short(old_promise(draw.index as usize - 100, &mut draw.random)),
         6..36 => turns(draw),
         38 => short(old_acceptance(9, &mut draw.random)),
         39 => lasting(draw, 0),
@@ -338,6 +339,8 @@ pub fn lateness(draw: &mut Draw) -> Schedule {
         48..66 => short(overtaken(draw.index as usize - 48, &mut draw.random)),
         66..80 => short(ballots(draw, 0)),
         80..97 => second_attempt(draw),
+        106..114 => short(outvoted(draw.index as usize - 106, &mut draw.random)),
+        114.. => short(one_short(draw.index as usize - 114, &mut draw.random)),
         _ => rivalry(draw, &[Kind::Delay, Kind::Duplication, Kind::Loss]),
     }
 }
@@ -402,7 +405,8 @@ pub fn lives(draw: &mut Draw) -> Schedule {
         139..155 => return short(used_disks(draw, draw.index as usize - 109)),
         155..163 => return short(last_word([15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize - 155], 0, draw)),
         163..167 => return short(inherited_promise(draw.index as usize - 163)),
-        167.. => return short(half_replaced(draw.index as usize - 167)),
+        167..179 => return short(half_replaced(draw.index as usize - 167)),
+        179.. => return short(hasty(draw.index as usize - 179)),
         80..94 => return witnesses(draw),
         94..97 => return short(interrupted(draw.index as usize - 94, &mut draw.random)),
         97 | 98 => return short(last_word(0, LONGEST_RUN_MS - 2 * DECISION_MS, draw)),

@@ -35,7 +35,7 @@ pub fn old_promise(nth: usize, random: &mut Random) -> Schedule {
 }
 
 /// A proposer crashes at one of its first syncs, perhaps when all nodes but itself accept its value. In its next life
-/// it is asked for another value, and gets a promise from before the crash.
+/// it is asked for another value, and gets a promise from before the crash. From `nth` 4 on, neither life is its first.
 pub fn inherited_promise(nth: usize) -> Schedule {
     let [node, slow, third] = [0, 1, 2].map(|role| NodeId::new((role + nth) % 3));
     let when = When::BeforeSync(2 + nth as u32 % 4);
@@ -43,7 +43,9 @@ pub fn inherited_promise(nth: usize) -> Schedule {
     let late = Fault::SlowLink { from: slow, to: node, by_ms: 52 - (10 + 2 * HOP_MS), span: Span::new(11, 20) };
     // The others may know the decision, and must not tell it too soon.
     let deaf = one_way(&[slow, third], &[node], Span::new(20, 56));
-    in_hops(3, 56, vec![propose(node, 7, 10), early.into(), late.into(), deaf.into(), propose(node, 8, 50)])
+    let mut entries = vec![propose(node, 7, 10), early.into(), late.into(), deaf.into(), propose(node, 8, 50)];
+    entries.extend((nth >= 4).then(|| crash(node, 3, Some(1))));
+    in_hops(3, 56, entries)
 }
 
 /// Only one node has accepted a value. It crashes after one, two or three of the writes that replace it with a chosen

@@ -2,7 +2,8 @@
 //!
 //! - [`contract`]: what you implement ([`Paxos`]), the request ([`Propose`]) and your answer ([`Decided`]).
 //! - `rules`: what must hold in every run.
-//! - `schedules`: the schedules of each promise; `general`, `leftovers`, `own_votes` and `stalls`: their generators.
+//! - `schedules`: the schedules of each promise.
+//! - `general`, `leftovers`, `own_votes`, `paced` and `stalls`: their generators.
 //! - `small`: fully explored clusters.
 //! - `promises`: what is checked.
 
@@ -10,6 +11,7 @@ pub mod contract;
 mod general;
 mod leftovers;
 mod own_votes;
+mod paced;
 mod playground;
 mod promises;
 mod rules;

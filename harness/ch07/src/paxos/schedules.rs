@@ -14,6 +14,7 @@ use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, i
 use super::general::{last_word, missed, old_acceptance, overtaken, second_life, succession, trickle};
 use super::leftovers::{half_replaced, inherited_promise, old_promise};
 use super::own_votes::{hasty, one_short, outvoted};
+use super::paced::{broken_promise, second_vote};
 use super::stalls::stalled;
 
 /// A schedule of this exercise.
@@ -406,7 +407,10 @@ pub fn lives(draw: &mut Draw) -> Schedule {
         155..163 => return short(last_word([15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize - 155], 0, draw)),
         163..167 => return short(inherited_promise(draw.index as usize - 163)),
         167..179 => return short(half_replaced(draw.index as usize - 167)),
-        179.. => return short(hasty(draw.index as usize - 179)),
+        179..185 => return short(hasty(draw.index as usize - 179)),
+        185..189 => return short(inherited_promise(draw.index as usize - 181)),
+        189..191 => return short(second_vote(draw.index as usize - 189, &mut draw.random)),
+        191.. => return short(broken_promise(draw.index as usize - 191, &mut draw.random)),
         80..94 => return witnesses(draw),
         94..97 => return short(interrupted(draw.index as usize - 94, &mut draw.random)),
         97 | 98 => return short(last_word(0, LONGEST_RUN_MS - 2 * DECISION_MS, draw)),

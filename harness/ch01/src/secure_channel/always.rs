@@ -64,7 +64,17 @@ fn is_readable(wire: &[Vec<u8>]) -> bool {
     const PART: usize = 8;
     let text = format!(": {SECRET}; ");
     let is_known = |part: &[u8]| text.as_bytes().windows(PART).any(|known| known == part);
-    wire.concat().split(|byte| !(b' '..=b'z').contains(byte)).any(|run| run.windows(PART).any(is_known))
+    let is_in_text: [bool; 256] = std::array::from_fn(|byte| text.as_bytes().contains(&(byte as u8)));
+    let bytes = wire.concat();
+    let mut rest = &bytes[..];
+    while let Some(part) = rest.get(..PART) {
+        // There are megabytes to search. A byte that is not in the text rules out every part that contains it.
+        match part.iter().rposition(|byte| !is_in_text[usize::from(*byte)]) {
+            None if is_known(part) => return true,
+            last => rest = &rest[last.unwrap_or(0) + 1..],
+        }
+    }
+    false
 }
 
 fn nothing_readable(side: Side, it: &SideSeen) -> Verdict {

@@ -220,6 +220,9 @@ impl fmt::Display for Entry {
             Entry::Says { who, at_ms, count, bytes } => {
                 write!(out, "the {who} sends {count} messages of {bytes} bytes, one after another, from {at_ms} ms on")
             }
+            Entry::SayTogether { who, at_ms, count: 1, bytes } => {
+                write!(out, "a task of the {who} sends a message of {bytes} bytes at {at_ms} ms")
+            }
             Entry::SayTogether { who, at_ms, count, bytes } => {
                 write!(out, "{count} tasks of the {who} send a message of about {bytes} bytes each at {at_ms} ms")
             }

@@ -152,6 +152,7 @@ pub fn both_ways(draw: &mut Draw) -> Schedule {
             // One message every millisecond, so that a `receive` is called at every moment of that time.
             let bytes = draw.random.random_range(50..=300);
             entries.extend((0..6).map(|nth| says(who.other(), BEGIN_MS + nth, 1, bytes)));
+            entries.extend(overlapping(who, at_ms + 1, 20));
             // The goodbye, too, arrives while the tasks are still sending.
             entries.push(Entry::Hurries { who: who.other() });
         }
@@ -173,6 +174,12 @@ fn long_and_short(draw: &mut Draw, who: Side, setup: Setup) -> Schedule {
     Plan { setup, entries }
 }
 
+/// One more task sends every millisecond. That is faster than a slow network, so even an end that joins messages always
+/// has some waiting.
+fn overlapping(who: Side, from_ms: u64, count: u64) -> impl Iterator<Item = Entry> {
+    (from_ms..from_ms + count).map(move |at_ms| Entry::SayTogether { who, at_ms, count: 1, bytes: 50 })
+}
+
 /// Several tasks send through one end, into a slow network.
 pub fn crowds(draw: &mut Draw) -> Schedule {
     if draw.index >= 6 {
@@ -184,12 +191,17 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
     // Sometimes hundreds of messages. But only a few long ones, because they may be thousands of tiny records, received
     // all at once.
     let (count, bytes) = match draw.index % 6 {
-        1 => (400, draw.random.random_range(2_800..=2_900)),
+        1 => (399, draw.random.random_range(2_800..=2_900)),
         4 | 5 => (draw.random.random_range(2..=3), draw.random.random_range(most_bytes / 2..=most_bytes)),
         _ => (draw.random.random_range(2..=5), draw.random.random_range(most_bytes / 2..=most_bytes)),
     };
     let together = Entry::SayTogether { who, at_ms: BEGIN_MS, count, bytes };
     let mut plan = Plan { setup: setup(draw, Cast::Only(who)), entries: vec![together, Entry::Slow { from: who }] };
+    if draw.index % 2 == 1 {
+        // The network is already busy, so the whole crowd piles up behind one message.
+        plan.entries[0] = Entry::SayTogether { who, at_ms: BEGIN_MS + 1, count, bytes };
+        plan.entries.extend(overlapping(who, BEGIN_MS, 1));
+    }
     if matches!(draw.index, 0 | 1 | 3 | 4) {
         // An end that queues messages for later still has some queued when it is dropped.
         plan.setup.closer = who.other();
@@ -220,6 +232,9 @@ pub fn impatience(draw: &mut Draw) -> Schedule {
             Entry::Slow { from },
             Entry::Impatient { who, every_ms: 1, rests_ms: 0 },
         ];
+        // The first of them arrive while the end's own messages wait for the network.
+        entries.push(Entry::Slow { from: who });
+        entries.extend(overlapping(who, BEGIN_MS + 20, 12));
         // An end may answer every key update, and rustls accepts only 32 of them without a message in between.
         entries.extend((1..=8).map(|nth| says(who, BEGIN_MS + nth * 100, 1, 50)));
         return Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries };

@@ -264,6 +264,11 @@ impl Part {
             // The network has to accept the alert, and before it the messages that its tasks had passed to `send`.
             let crowd = self.steps.iter().filter(|step| step.together).map(|step| step.messages.len() as u64);
             sleep(Duration::from_millis(TELL_MS + GRAIN_MS + MOMENT_MS * (1 + crowd.sum::<u64>().max(1)))).await;
+            // The alert may also be behind a handshake that is handed over in many small records.
+            let until_ms = self.stage.now_ms() + if seen.refused() { 100 * MOMENT_MS } else { 0 };
+            while self.stage.now_ms() < until_ms.min(self.network.last_handed_ms(self.side) + MOMENT_MS + GRAIN_MS) {
+                sleep(Duration::from_millis(GRAIN_MS)).await;
+            }
             seen.told = Some(self.network.ended_ms(self.side).is_some());
         }
     }

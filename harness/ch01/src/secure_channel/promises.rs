@@ -74,7 +74,7 @@ pub fn all() -> Vec<Promise<Between>> {
             [limit_holds, says_so],
             [TOO_LONG, OPENED]
         ),
-        promise!("an_end_that_gives_up_says_so", 14, refusals, [says_so], [TOLD, OPENED]),
+        promise!("an_end_that_gives_up_says_so", 16, refusals, [says_so], [TOLD, OPENED]),
     ]
 }
 
@@ -338,6 +338,15 @@ fn hears_an_alert(side: Side, pose: Pose) -> bool {
     }
 }
 
+/// After a changed hello the ends have different keys, so neither can read the other's alert.
+fn may_change_a_hello(entry: &Entry) -> bool {
+    let Entry::Tampers { from, place: Place::Handshake(_), tamper: Tamper::Flip { per_mille } } = *entry else {
+        return false;
+    };
+    // A client's second batch is a hello, too, if the server has asked for another one.
+    from == Side::Client || per_mille < 1000
+}
+
 fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for side in seen.ours() {
         let it = seen.at(side);
@@ -362,14 +371,7 @@ fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
             _ if peer.tampered == [Tamper::Junk] => Some("junk came after the goodbye".to_owned()),
             _ if it.had_closed() => Some("the session failed after `close`".to_owned()),
             _ if matches!(it.end, Some(Err(ChannelError::TooLong { .. }))) => Some("a message was too long".to_owned()),
-            // The other end may fail first, or have other keys.
-            _ if seen
-                .entries
-                .iter()
-                .any(|entry| matches!(entry, Entry::Tampers { place: Place::Handshake(_), .. })) =>
-            {
-                Some("the handshake was tampered with".to_owned())
-            }
+            _ if seen.entries.iter().any(may_change_a_hello) => Some("the handshake was tampered with".to_owned()),
             // An end that is still processing input at the timeout has found no TLS error. Another check judges how
             // long it may take.
             _ if it.opened == Some(Err(ChannelError::TimedOut)) => Some("the handshake took too long".to_owned()),

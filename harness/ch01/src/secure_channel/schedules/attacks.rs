@@ -145,7 +145,8 @@ pub fn slow_handshakes(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => plan.setup.limits.handshake_timeout_ms = draw.random.random_range(1..=9),
         6 => plan.setup.limits.handshake_timeout_ms = 0,
-        7.. => plan.setup.limits.handshake_timeout_ms = SILENCE_MS,
+        // Not a round number, so that any rounding shows.
+        7.. => plan.setup.limits.handshake_timeout_ms = SILENCE_MS - 3,
         _ => {}
     }
     if !is_attacked(draw) {
@@ -309,6 +310,20 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
     if draw.random.random_bool(0.5) || draw.index.is_multiple_of(4) { after_a_goodbye(plan, from) } else { plan }
 }
 
+/// A handshake fails while the network is still busy with the answer to its good first part.
+fn fails_while_answering(draw: &mut Draw) -> Schedule {
+    let from = Side::ALL[draw.index as usize % 2];
+    let who = from.other();
+    let tamper = if from == Side::Client { Tamper::Repeat } else { Tamper::Flip { per_mille: 1000 } };
+    let mut entries = vec![
+        Entry::Tampers { from, place: Place::Handshake(1), tamper },
+        Entry::Pieces { from, bytes: 150, every_ms: 0 },
+        Entry::Slow { from: who },
+    ];
+    entries.extend(draw.random.random_bool(0.5).then_some(Entry::Drops { who }));
+    Plan { setup: closed_by(from, setup(draw, Cast::Only(who))), entries }
+}
+
 /// Sessions that the code under test has to end.
 pub fn refusals(draw: &mut Draw) -> Schedule {
     const BOASTS: Pose = Pose::Boasts { bytes: MAX_MESSAGE_BYTES as u32 + 1 };
@@ -322,6 +337,9 @@ pub fn refusals(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Dribbles),
         (Side::Client, Pose::Refuses),
     ];
+    if draw.index % 16 >= 14 {
+        return fails_while_answering(draw);
+    }
     if draw.index % 3 == 2 {
         let from = any_side(draw);
         let per_mille = draw.random.random_range(0..=1000);

@@ -170,15 +170,20 @@ impl Network {
         let note = |text: &str| {
             self.stage.note(self.middle, Tone::Fault, text);
         };
+        let flip = |mut bytes: Vec<u8>, place: usize, bit: u8| {
+            bytes[place] ^= bit;
+            note(&format!("flips a bit of: {label}"));
+            self.stage.count(evidence::FLIPPED);
+            self.enqueue(side, bytes, Some(message), 0);
+        };
         match tamper {
             None => self.enqueue(side, bytes, Some(message), 0),
             Some(Tamper::Flip { per_mille }) => {
                 let place = place(&bytes, per_mille);
-                bytes[place] ^= 0x10;
-                note(&format!("flips a bit of: {label}"));
-                self.stage.count(evidence::FLIPPED);
-                self.enqueue(side, bytes, Some(message), 0);
+                flip(bytes, place, 0x10);
             }
+            Some(Tamper::FlipType) => flip(bytes, 0, 0x80),
+            Some(Tamper::FlipLength) => flip(bytes, 3, 0x80),
             Some(Tamper::Repeat) => {
                 note(&format!("sends it twice: {label}"));
                 self.stage.count(evidence::REPEATED);

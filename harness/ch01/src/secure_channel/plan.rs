@@ -197,6 +197,10 @@ pub enum Place {
 pub enum Tamper {
     /// A bit is flipped, at this fraction of the bytes.
     Flip { per_mille: u32 },
+    /// The highest bit of the first record's type is flipped. TLS has no such type.
+    FlipType,
+    /// The highest bit of the first record's length is flipped. TLS allows no such length.
+    FlipLength,
     /// The bytes come twice.
     Repeat,
     /// The stream ends after this fraction of the bytes.
@@ -259,6 +263,8 @@ impl fmt::Display for Entry {
                 };
                 match tamper {
                     Tamper::Flip { .. } => write!(out, "a bit of {what} is flipped on the way"),
+                    Tamper::FlipType => write!(out, "a flipped bit gives a record of {what} an unknown type"),
+                    Tamper::FlipLength => write!(out, "a flipped bit makes a record of {what} too long for TLS"),
                     Tamper::Repeat => write!(out, "{what} is delivered twice"),
                     Tamper::Cut { per_mille: 0 } => write!(out, "the stream is truncated before {what}"),
                     Tamper::Cut { per_mille: 1000 } => write!(out, "the stream is truncated after {what}"),

@@ -217,7 +217,9 @@ fn is_goodbye_tampered(entry: &Entry) -> bool {
 fn tampering_ends_it(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for (side, it) in victims(seen) {
         let happened = match seen.at(side.other()).tampered.first() {
-            Some(Tamper::Flip { .. }) => "a bit of what the other end sent was flipped",
+            Some(Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength) => {
+                "a bit of what the other end sent was flipped"
+            }
             Some(Tamper::Repeat) => "what the other end sent came twice",
             Some(Tamper::Lose) => "a message of the other end was taken off the wire",
             Some(Tamper::Forge) => "a message of the other end was replaced by a goodbye in plain text",
@@ -356,7 +358,7 @@ fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
         }
         counts.count(TOLD);
         let peer = seen.at(side.other());
-        let is_flipped = matches!(peer.tampered[..], [Tamper::Flip { .. }]);
+        let is_flipped = matches!(peer.tampered[..], [Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength]);
         if is_flipped && !matches!(it.over(), Some(Err(ChannelError::Tls { .. }))) {
             let happened =
                 format!("a bit of what the {} sent was flipped, and the {side} returned the wrong error", side.other());

@@ -149,7 +149,8 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
     let mut at_ms = BEGIN_MS + draw.random.pick(&[0, 200, 200, SILENCE_MS]);
     setup.closer = if at_ms > BEGIN_MS { draw.random.pick(&[who, from, from]) } else { from };
     // Each harm meets an end whose only `send` is in progress, and an end that has closed the channel and keeps it.
-    let [is_sending, has_closed] = [0, 1].map(|turn| (draw.index as usize + harm as usize) % 4 == turn);
+    let turn = (draw.index as usize + harm as usize) % 4;
+    let (is_sending, has_closed) = (turn == 0, turn == 1);
     if is_sending || has_closed {
         at_ms = at_ms.max(BEGIN_MS + 200);
         (setup.at_once, setup.closer) = (true, if has_closed { who } else { from });
@@ -166,8 +167,11 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
     entries.push(match harm {
         Harm::Truncation if draw.index % 2 == 1 => Entry::Poses { who: from, what: stops },
         Harm::Truncation => tampers(Tamper::Cut { per_mille: draw.random.pick(&[1, 600, 999, 1000]) }),
-        // A flipped bit in the length of a record could only be noticed later.
-        Harm::Flip => tampers(Tamper::Flip { per_mille: draw.random.pick(&[0, 1000]) }),
+        // A lower bit in the length of a record could only be noticed later.
+        Harm::Flip => {
+            let inside = Tamper::Flip { per_mille: draw.random.pick(&[0, 1000]) };
+            tampers([inside, inside, Tamper::FlipType, Tamper::FlipLength][turn])
+        }
         Harm::Repeat => tampers(draw.random.pick(&[Tamper::Repeat, Tamper::Lose])),
         Harm::Boast => {
             setup.limits.max_message_bytes = bytes;

@@ -74,7 +74,7 @@ pub fn all() -> Vec<Promise<Between>> {
             [limit_holds, says_so],
             [TOO_LONG, OPENED]
         ),
-        promise!("an_end_that_gives_up_says_so", 14, refusals, [says_so], [TOLD, OPENED]),
+        promise!("an_end_that_gives_up_says_so", 16, refusals, [says_so], [TOLD, OPENED]),
     ]
 }
 
@@ -217,7 +217,9 @@ fn is_goodbye_tampered(entry: &Entry) -> bool {
 fn tampering_ends_it(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for (side, it) in victims(seen) {
         let happened = match seen.at(side.other()).tampered.first() {
-            Some(Tamper::Flip { .. }) => "a bit of what the other end sent was flipped",
+            Some(Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength) => {
+                "a bit of what the other end sent was flipped"
+            }
             Some(Tamper::Repeat) => "what the other end sent came twice",
             Some(Tamper::Lose) => "a message of the other end was taken off the wire",
             Some(Tamper::Forge) => "a message of the other end was replaced by a goodbye in plain text",
@@ -338,6 +340,15 @@ fn hears_an_alert(side: Side, pose: Pose) -> bool {
     }
 }
 
+/// After a changed hello the ends have different keys, so neither can read the other's alert.
+fn may_change_a_hello(entry: &Entry) -> bool {
+    let Entry::Tampers { from, place: Place::Handshake(_), tamper: Tamper::Flip { per_mille } } = *entry else {
+        return false;
+    };
+    // A client's second batch is a hello, too, if the server has asked for another one.
+    from == Side::Client || per_mille < 1000
+}
+
 fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for side in seen.ours() {
         let it = seen.at(side);
@@ -347,7 +358,7 @@ fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
         }
         counts.count(TOLD);
         let peer = seen.at(side.other());
-        let is_flipped = matches!(peer.tampered[..], [Tamper::Flip { .. }]);
+        let is_flipped = matches!(peer.tampered[..], [Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength]);
         if is_flipped && !matches!(it.over(), Some(Err(ChannelError::Tls { .. }))) {
             let happened =
                 format!("a bit of what the {} sent was flipped, and the {side} returned the wrong error", side.other());
@@ -362,14 +373,7 @@ fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
             _ if peer.tampered == [Tamper::Junk] => Some("junk came after the goodbye".to_owned()),
             _ if it.had_closed() => Some("the session failed after `close`".to_owned()),
             _ if matches!(it.end, Some(Err(ChannelError::TooLong { .. }))) => Some("a message was too long".to_owned()),
-            // The other end may fail first, or have other keys.
-            _ if seen
-                .entries
-                .iter()
-                .any(|entry| matches!(entry, Entry::Tampers { place: Place::Handshake(_), .. })) =>
-            {
-                Some("the handshake was tampered with".to_owned())
-            }
+            _ if seen.entries.iter().any(may_change_a_hello) => Some("the handshake was tampered with".to_owned()),
             // An end that is still processing input at the timeout has found no TLS error. Another check judges how
             // long it may take.
             _ if it.opened == Some(Err(ChannelError::TimedOut)) => Some("the handshake took too long".to_owned()),

@@ -26,6 +26,24 @@ pub fn echoes(Draw { index, random }: &mut Draw) -> Schedule {
     schedule(2, 3_000, entries)
 }
 
+/// An abort overtakes the request to vote. Its cause is a refusal, a restart of the coordinator, or the missing vote.
+/// Before the request arrives, either node may restart, and there may be a newer transfer.
+pub fn overtaken(Draw { index, random }: &mut Draw) -> Schedule {
+    let (all, [late, other]) = (first(2), random.pick(&[[1, 2], [2, 1]]).map(NodeId::new));
+    let (cause, restarts) = (*index as usize % 4, *index / 4);
+    // A request may carry a deadline, so some are only a little late.
+    let by_ms = [90, random.random_range(200..900), 90, MESSAGE_LIFE_MS - 20][cause];
+    let account = if cause < 2 { frozen(other)[1] } else { 101 };
+    let delay = Fault::Delay { from: coordinator(), to: late, nth: 1, by_ms };
+    let mut entries = vec![transfer(0, account, 100, &all), delay.into()];
+    entries.extend((cause == 2).then(|| crash(coordinator(), When::At(110), 1, Keep::Nothing)));
+    for (bit, node) in [(1, late), (2, coordinator())] {
+        entries.extend((restarts & bit != 0).then(|| crash(node, When::At(60 + by_ms), 1, Keep::Nothing)));
+    }
+    entries.extend(random.random_bool(0.5).then(|| transfer(0, 102, 65 + by_ms, &all)));
+    schedule(2, 100 + by_ms, entries)
+}
+
 /// Of 300 transfers, one branch hears only the requests to vote, and the other can send only its votes. With restarts, each
 /// node then crashes in the middle of a larger write, if it makes one, and once more with the whole backlog. Without
 /// restarts, no node gets back from its disk what it has dropped from its state.

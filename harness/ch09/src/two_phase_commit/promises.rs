@@ -11,7 +11,7 @@ use render::explain::{plural, thousands};
 use sim::Fault;
 
 use super::contract::*;
-use super::leftovers::short_contacts;
+use super::leftovers::{overtaken, short_contacts};
 use super::rules::{Books, Property, is_legible};
 use super::schedules::*;
 use super::values::with_extremes;
@@ -34,7 +34,11 @@ pub fn all() -> Vec<Promise<Clients<Banking>>> {
     let torn_records = |draw: &mut _| with_extremes(torn_records, draw);
     let unheard_commits = |draw: &mut _| with_extremes(unheard_commits, draw);
     let many = |draw: &mut _| with_extremes(many, draw);
-    let mixed = |draw: &mut Draw| if draw.index < 27 { anything(draw) } else { with_extremes(short_contacts, draw) };
+    let mixed = |draw: &mut Draw| match draw.index {
+        0..27 => anything(draw),
+        27..39 => with_extremes(short_contacts, draw),
+        _ => overtaken(draw),
+    };
     vec![
         promise("a_transfer_that_nobody_refuses_is_committed", 12, calm, all_commit, &[COMMITTED]),
         promise("one_refusal_aborts_it_everywhere", 11, calm, unanimity, &[ABORTED, COMMITTED]),
@@ -44,13 +48,13 @@ pub fn all() -> Vec<Promise<Clients<Banking>>> {
         promise("a_decision_survives_the_crash_of_the_coordinator", 10, new_lives, atomicity, &[AFTER_CRASH]),
         promise("in_doubt_nobody_guesses", 16, long_absences, waits_and_settles, &[ALL_IN_DOUBT]),
         promise("doubt_ends_once_everyone_is_back", 12, long_doubts, termination, &[COMMITTED, RESTARTED]),
-        promise("a_commit_is_applied_exactly_once", 48, duplicates, safety, &[COMMITTED, DUPLICATED]),
+        promise("a_commit_is_applied_exactly_once", 56, duplicates, safety, &[COMMITTED, DUPLICATED]),
         promise("a_torn_record_costs_no_other", 42, torn_records, everything, &[AFTER_CRASH, WRITE_LOST]),
         promise("the_log_is_kept_until_all_have_acknowledged", 16, unheard_commits, safety, &[COMMITTED, RESTARTED]),
         promise("the_log_is_cut_when_all_have_acknowledged", 39, many, logs_are_cut, &[MANY, SYNCED]),
         promise("a_transfer_after_a_restart_is_a_new_one", 12, new_lives, later_ones_commit, &[AFTER_CRASH]),
         promise("clients_are_told_the_truth_and_once", 20, new_lives, everything, &[COMMITTED]),
-        promise("everywhere_or_nowhere_whatever_fails", 39, mixed, everything, &[COMMITTED, RESTARTED]),
+        promise("everywhere_or_nowhere_whatever_fails", 55, mixed, everything, &[COMMITTED, RESTARTED]),
     ]
 }
 

@@ -46,6 +46,21 @@ pub fn is_legible(seen: &History<Banking>) -> bool {
     })
 }
 
+/// The accounts whose balances differ between two views of a branch.
+fn changed_accounts(before: &BranchView, now: &BranchView) -> Vec<u32> {
+    let (mut old, mut changed) = (before.balances.iter().peekable(), Vec::new());
+    for entry @ (account, _) in &now.balances {
+        while let Some((gone, _)) = old.next_if(|(other, _)| *other < account) {
+            changed.push(*gone);
+        }
+        if old.next_if(|(other, _)| *other == account) != Some(entry) {
+            changed.push(*account);
+        }
+    }
+    changed.extend(old.map(|(gone, _)| *gone));
+    changed
+}
+
 /// A transfer, as its client knows it.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Known {
@@ -141,9 +156,16 @@ impl Books {
 
     /// Whether a branch has applied nothing twice, and still has what it had.
     fn is_applied_once(&self, branch: NodeId, before: &BranchView, now: &BranchView) -> Verdict {
+        // The other accounts were judged when they last changed.
+        let changed = changed_accounts(before, now);
+        if changed.is_empty() {
+            return Ok(());
+        }
         let mut sums: BTreeMap<u32, i128> = BTreeMap::new();
         for (place, known) in self.transfers.iter().enumerate() {
-            for posting in known.transfer.postings.iter().filter(|posting| posting.branch == branch) {
+            for posting in
+                known.transfer.postings.iter().filter(|it| it.branch == branch && changed.contains(&it.account))
+            {
                 let (before, times) = (before.times(posting), now.times(posting));
                 *sums.entry(posting.account).or_default() += i128::from(times) * i128::from(posting.cents);
                 if !(0..=1).contains(&times) {
@@ -156,7 +178,7 @@ impl Books {
                 }
             }
         }
-        let mut balances = now.balances.iter();
+        let mut balances = changed.iter().filter_map(|account| now.balances.get_key_value(account));
         match balances.find(|(account, balance)| *sums.get(account).unwrap_or(&0) != i128::from(**balance)) {
             None => Ok(()),
             Some((account, balance)) => Err(Breach::new(
@@ -230,6 +252,11 @@ impl Books {
     /// Whether a transfer is correct if nothing more happens.
     fn is_sound(&self, place: usize) -> Verdict {
         let Known { transfer, told, voters, .. } = &self.transfers[place];
+        let lacks_yes = |posting: &Posting| posting.is_refused() || !voters.contains(&posting.branch);
+        // Unanimity is judged after every fact, so its usual case has to be quick.
+        if self.property == Property::Unanimity && !transfer.postings.iter().any(lacks_yes) {
+            return Ok(());
+        }
         let (mut applied, mut missing, mut without_yes) = (Vec::new(), Vec::new(), Vec::new());
         for posting in &transfer.postings {
             match self.views.get(&posting.branch) {
@@ -238,7 +265,7 @@ impl Books {
                 Some(view) if view.in_doubt > 0 => {}
                 _ => missing.push(posting.branch),
             }
-            if posting.is_refused() || !voters.contains(&posting.branch) {
+            if lacks_yes(posting) {
                 without_yes.push(posting.branch);
             }
         }

@@ -238,7 +238,8 @@ fn with_replay(mut schedule: Schedule, to: NodeId) -> Schedule {
 }
 
 /// A transfer is replayed to a branch. Its first vote may be lost, so that it is asked again. Before the replay, either
-/// node may restart, and there is a newer transfer.
+/// node may restart, and there is a newer transfer. In later schedules the other branch can't acknowledge, so the
+/// coordinator still knows of the commit when the replay arrives.
 fn replayed(draw: &mut Draw) -> Schedule {
     let (branch, at_ms) = (one_of(draw, 2), draw.random.random_range(1_100..1_900));
     let mut entries = vec![transfer(0, 101, 100, &first(2)), transfer(0, 102, at_ms + 50, &first(2))];
@@ -246,7 +247,11 @@ fn replayed(draw: &mut Draw) -> Schedule {
     for (bit, node) in [(2, coordinator()), (4, branch)] {
         entries.extend((draw.index & bit != 0).then(|| crash(node, When::At(at_ms), 10, Keep::Nothing)));
     }
-    with_replay(schedule(2, 2_000, entries), branch)
+    if draw.index < 48 {
+        return with_replay(schedule(2, 2_000, entries), branch);
+    }
+    entries.push(one_way(coordinator(), NodeId::new(3 - branch.index()), 101, 4_000));
+    with_replay(schedule(2, 4_000, entries), branch)
 }
 
 /// One of many branches votes and then hears nothing, up to the longest outage. Meanwhile the coordinator restarts up
@@ -398,7 +403,7 @@ fn many_lives(Draw { index, random }: &mut Draw) -> Schedule {
     let (at_ms, branch, mut entries) = (|nth| first_ms + every_ms * u64::from(nth), all[0], Vec::new());
     for nth in 0..count + 2 {
         // Two amounts with opposite signs fit a balance, whichever are committed, and in any order.
-        let extreme = (u32::MAX - nth / 2, [i64::MAX, i64::MIN][nth as usize % 2]);
+        let extreme = (u32::MAX - nth / 2, [i64::MAX, i64::MIN + 1, i64::MAX - 1, i64::MIN][nth as usize % 4]);
         let (account, cents) = [(101 + nth, 100), (u32::MAX, 100), extreme][*index as usize % 3];
         let mut ask = Ask(Transfer::over(random.random_range(0..2), account, 0, &all[..2 + nth as usize / 2 % 2]));
         ask.0.postings.iter_mut().for_each(|posting| posting.cents = cents);

@@ -8,7 +8,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::{MESSAGE_LIFE_MS, coordinator, frozen};
-use super::schedules::{LAST_HEAL_MS, MOST_BRANCHES, Schedule, crash, first, one_way, schedule, transfer};
+use super::schedules::{MOST_BRANCHES, Schedule, crash, first, one_way, schedule, transfer};
 
 /// The coordinator restarts between two transfers, and a branch may restart too. All messages about the first transfer
 /// arrive again while the second waits for a vote, or for acknowledgements. The first may have been refused.
@@ -53,14 +53,18 @@ pub fn backlog(has_restarts: bool) -> Schedule {
     for burst in 0..6 {
         let until_ms = if burst < 5 { at_ms(burst + 1) } else { heal_ms };
         entries.push(one_way(coordinator(), all[0], at_ms(burst) + 1, until_ms));
-        entries.push(one_way(all[1], coordinator(), at_ms(burst) + 11, until_ms));
+        entries.push(one_way(all[1], coordinator(), at_ms(burst) + 20, until_ms));
     }
     let restarts = [(all[0], at_ms(5)), (all[1], at_ms(5)), (coordinator(), at_ms(5) + 30)];
     for (node, from_ms) in restarts.into_iter().filter(|_| has_restarts) {
         entries.push(crash(node, When::Halfway(from_ms), 1, Keep::First(1)));
         entries.push(crash(node, When::At(heal_ms - 20), 10, Keep::Nothing));
     }
-    schedule(2, heal_ms, entries)
+    let mut schedule = schedule(2, heal_ms, entries);
+    // The second branch is far away. So its vote gets through even if it is asked after the first has voted.
+    schedule.setup.latency_us = (1_000, 3_000);
+    schedule.setup.longer_us = vec![(coordinator(), all[1], 7_000), (all[1], coordinator(), 7_000)];
+    schedule
 }
 
 /// The coordinator crashes after each of four bursts, and a branch can't ask about them. Then that branch restarts.
@@ -108,18 +112,33 @@ pub fn short_contacts(Draw { index, random }: &mut Draw) -> Schedule {
     schedule(all.len(), at_ms, entries)
 }
 
-/// Branches lose contact one after another, each in its own transfer, until the longest outage ends. So if the pauses
+/// Branches lose contact one after another, each in its own transfers, until the given time. So if the pauses
 /// between retries grow too long, one such pause begins just before the end. The votes may still arrive.
-pub fn one_after_another(votes_arrive: bool) -> Schedule {
+pub fn one_after_another(votes_arrive: bool, transfers: usize, heal_ms: u64) -> Schedule {
     let all = first(11);
     let lose_contact = |(nth, &branch): (u32, &NodeId)| {
         let at_ms = 5 + 600 * u64::from(nth);
-        let span = Span::new(at_ms + 1, LAST_HEAL_MS);
+        let span = Span::new(at_ms + 1, heal_ms);
         let fault = match votes_arrive {
             true => Fault::OneWay { from: vec![coordinator()], to: vec![branch], span },
             false => Fault::Partition { side: vec![branch], span },
         };
-        [transfer(0, 101 + nth, at_ms, &[all[0], branch]), fault.into()]
+        std::iter::repeat_n(transfer(0, 101 + nth, at_ms, &[all[0], branch]), transfers).chain([fault.into()])
     };
-    schedule(all.len(), LAST_HEAL_MS, (0..).zip(&all[1..]).flat_map(lose_contact).collect())
+    schedule(all.len(), heal_ms, (0..).zip(&all[1..]).flat_map(lose_contact).collect())
+}
+
+/// Each commit waits for a different branch, and a crash tears a record among them. The branches return one by one, and
+/// the coordinator restarts after each. So it reads a log that it has cut only in part, around the torn record.
+pub fn returns(Draw { index, random }: &mut Draw) -> Schedule {
+    let (all, mut back_ms) = (first(5), [500, 2_000, 3_500, 5_000]);
+    back_ms[1..].shuffle(random);
+    let mut entries = vec![crash(coordinator(), When::BeforeSync(2 + *index as u32 % 4), 10, Keep::FirstThenTorn(0))];
+    for ((nth, &branch), back_ms) in (0..).zip(&all[1..]).zip(back_ms) {
+        let at_ms = 50 + 100 * u64::from(nth);
+        entries.push(transfer(0, 101 + nth, at_ms, &[branch, all[0]]));
+        entries.push(one_way(coordinator(), branch, at_ms + 1, back_ms));
+        entries.push(crash(coordinator(), When::At(back_ms + 1_400), 10, Keep::Nothing));
+    }
+    schedule(all.len(), 6_500, entries)
 }

@@ -49,7 +49,7 @@ pub fn all() -> Vec<Promise<Clients<Banking>>> {
         promise("in_doubt_nobody_guesses", 16, long_absences, waits_and_settles, &[ALL_IN_DOUBT]),
         promise("doubt_ends_once_everyone_is_back", 12, long_doubts, termination, &[COMMITTED, RESTARTED]),
         promise("a_commit_is_applied_exactly_once", 56, duplicates, safety, &[COMMITTED, DUPLICATED]),
-        promise("a_torn_record_costs_no_other", 42, torn_records, everything, &[AFTER_CRASH, WRITE_LOST]),
+        promise("a_torn_record_costs_no_other", 46, torn_records, everything, &[AFTER_CRASH, WRITE_LOST]),
         promise("the_log_is_kept_until_all_have_acknowledged", 16, unheard_commits, safety, &[COMMITTED, RESTARTED]),
         promise("the_log_is_cut_when_all_have_acknowledged", 39, many, logs_are_cut, &[MANY, SYNCED]),
         promise("a_transfer_after_a_restart_is_a_new_one", 12, new_lives, later_ones_commit, &[AFTER_CRASH]),

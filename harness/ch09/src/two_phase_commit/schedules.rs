@@ -10,8 +10,8 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{ANSWER_MS, Ask, Banking, MESSAGE_LIFE_MS, SETTLE_MS, Transfer, coordinator, frozen};
-use super::leftovers::{backlog, echoes, one_after_another, piled_doubts, short_contacts, wide_backlog};
-use super::values::{odd_values, there_and_back, with_zero};
+use super::leftovers::{backlog, echoes, one_after_another, piled_doubts, returns, short_contacts, wide_backlog};
+use super::values::{largest_burst, odd_values, there_and_back, with_zero};
 
 /// A run of a bank, with its transfers and faults.
 pub type Schedule = processes::Schedule<Banking>;
@@ -70,7 +70,11 @@ pub fn one_way(from: NodeId, to: NodeId, from_ms: u64, until_ms: u64) -> Entry<A
 
 /// Nothing goes wrong, and some transfers are refused.
 pub fn calm(draw: &mut Draw) -> Schedule {
-    if draw.index == 6 { odd_values(draw) } else { bank(draw, 0) }
+    match draw.index {
+        6 => odd_values(draw),
+        10 => largest_burst(),
+        _ => bank(draw, 0),
+    }
 }
 
 /// Any kind of fault may happen.
@@ -247,6 +251,9 @@ fn replayed(draw: &mut Draw) -> Schedule {
     for (bit, node) in [(2, coordinator()), (4, branch)] {
         entries.extend((draw.index & bit != 0).then(|| crash(node, When::At(at_ms), 10, Keep::Nothing)));
     }
+    // So many transfers come in between that a node may compact its log because of its length.
+    let between = if draw.index == 46 { 130 } else { 0 };
+    entries.extend((0..between).map(|nth| transfer(1, 201, 150 + 7 * nth, &first(2))));
     if draw.index < 48 {
         return with_replay(schedule(2, 2_000, entries), branch);
     }
@@ -365,15 +372,15 @@ pub fn long_absences(draw: &mut Draw) -> Schedule {
 
 /// Random faults, and in the last schedule long doubts about aborted transfers.
 pub fn long_doubts(draw: &mut Draw) -> Schedule {
-    if draw.index < 11 { anything(draw) } else { one_after_another(false) }
+    if draw.index < 11 { anything(draw) } else { one_after_another(false, 1, LAST_HEAL_MS) }
 }
 
 /// A crash tears a record. When all is quiet again there is another transfer. Then the same node crashes again, and has
 /// to read past the torn record. If that node is the coordinator, a branch may not have heard of the commit.
-/// Later schedules have many crashes.
+/// Later schedules have many crashes, and the last ones are [`returns`].
 pub fn torn_records(draw: &mut Draw) -> Schedule {
     if draw.index >= 24 {
-        return many_lives(draw);
+        return if draw.index < 42 { many_lives(draw) } else { returns(draw) };
     }
     let branch = one_of(draw, 2);
     let torn = if draw.index.is_multiple_of(2) { branch } else { coordinator() };
@@ -481,7 +488,9 @@ pub fn many(draw: &mut Draw) -> Schedule {
             let deaf = one_way(coordinator(), all[0], 6, HEAL_MS);
             schedule(3, HEAL_MS, (0..300).map(ask).chain([deaf]).chain(crashes).collect())
         }
-        30 => one_after_another(true),
+        30 => one_after_another(true, 1, LAST_HEAL_MS),
+        // Each branch has enough records that it must still cut its log after the last retry.
+        19 | 21 => one_after_another(draw.index == 19, 9, 11_000),
         24..29 | 33 => many_lives(draw),
         16 | 36 => backlog(draw.index == 36),
         18 | 20 | 22 => there_and_back(draw),

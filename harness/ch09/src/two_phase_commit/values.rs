@@ -1,4 +1,4 @@
-//! Schedules with accounts and amounts that tempt a node to take a shortcut.
+//! Schedules with accounts, amounts and sizes that tempt a node to take a shortcut.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use rand::{RngExt, seq::SliceRandom};
 use sim::{Pick, Span, When, disk::Keep};
 
 use super::contract::{Ask, Transfer, coordinator, frozen};
-use super::schedules::{MOST_BRANCHES, Schedule, crash, first, schedule};
+use super::schedules::{MOST_BRANCHES, Schedule, crash, first, schedule, transfer};
 
 /// Each frozen account of a branch, and accounts that differ from it in one bit. Every amount comes at every position.
 pub fn odd_values(Draw { random, .. }: &mut Draw) -> Schedule {
@@ -22,6 +22,14 @@ pub fn odd_values(Draw { random, .. }: &mut Draw) -> Schedule {
         entries.push(Entry::Ask { node: coordinator(), ask: Ask(transfer), at_ms: 5 + 7 * nth as u64 });
     }
     schedule(all.len(), 0, entries)
+}
+
+/// The largest burst on the slowest network. Its first and last transfers involve every branch of the largest bank.
+pub fn largest_burst() -> Schedule {
+    let ask = |nth: u32| transfer(0, 101 + nth, 5, &first(if matches!(nth, 0 | 69) { MOST_BRANCHES } else { 2 }));
+    let mut schedule = schedule(MOST_BRANCHES, 0, (0..70).map(ask).collect());
+    schedule.setup.latency_us = (10_000, 10_000);
+    schedule
 }
 
 /// Rounds of transfers, with restarts only in the pauses between them. The second half of the rounds undoes the first,

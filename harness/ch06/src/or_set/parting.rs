@@ -9,7 +9,7 @@ use sim::{Fault, Pick, Span, When};
 use super::contract::{Change, ODD_NAMES};
 use super::schedules::{self, Entry, FULL, GUESTS, SETTLED_MS, Schedule, add, guest_by_number, restart, series};
 use crate::replicas::Ask;
-use crate::replicas::schedules::{change, n, until};
+use crate::replicas::schedules::{change, n, read_until, until};
 
 /// From `from_ms` on, n1 is cut off for half a second. n1 and n2 are read, and then each makes its `last` changes.
 fn parted(count: usize, mut entries: Vec<Entry>, from_ms: u64, last: [Vec<Change>; 2], with_crashes: bool) -> Schedule {
@@ -112,4 +112,23 @@ pub fn redundant_additions(draw: &mut Draw, count: usize) -> Schedule {
     entries.push(Entry::Ask { node: n(node), ask: Ask::Read, at_ms: last_ms - 1 });
     entries.push(change(node, Change::remove("ann"), last_ms));
     until(last_ms + 1, count, entries)
+}
+
+/// Each node of the largest cluster adds a guest while all messages are lost. So news must take the longest way that
+/// there is. The outages of successive runs end at different points between two rounds of gossip.
+pub fn all_have_news(draw: &mut Draw) -> Schedule {
+    let heal_ms = [101, 251, 401, 601][draw.index as usize % 4];
+    let mut entries: Vec<_> = (0..5).map(|node| add(node, &guest_by_number(node), 3)).collect();
+    entries.push(Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(0, heal_ms) }));
+    read_until(heal_ms, 5, entries, 1)
+}
+
+/// A removal overtakes its addition, so it changes nothing that the other node shows. That node restarts, or both do,
+/// and only then does the addition arrive.
+pub fn overtaken(draw: &mut Draw) -> Schedule {
+    let (step_ms, victims) = if draw.index.is_multiple_of(2) { (SETTLED_MS, 1..2) } else { (300, 0..2) };
+    let slow = Fault::SlowLink { from: n(0), to: n(1), by_ms: 2 * step_ms + 10, span: Span::new(0, step_ms) };
+    let mut entries = vec![add(0, "ann", 3), change(0, Change::remove("ann"), step_ms), Entry::Fault(slow)];
+    entries.extend(victims.map(|victim| restart(victim, When::At(2 * step_ms), Keep::Nothing)));
+    until(3 * step_ms + 30, 2, entries)
 }

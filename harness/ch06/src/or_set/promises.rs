@@ -32,7 +32,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
-            32,
+            37,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
@@ -44,10 +44,10 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED],
         ),
-        promise("a_crash_loses_nothing", 40, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 42, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            13,
+            14,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],

@@ -98,7 +98,9 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         17 | 19 | 22 => parting::lookalikes(draw, false),
         21 => parting::one_against_four(draw),
         20 => backlog(draw, false),
-        28.. => both_change(draw, false),
+        28..32 => both_change(draw, false),
+        32 => full_of_gaps(draw),
+        33.. => parting::all_have_news(draw),
         _ => last_changes(draw, few, false, None),
     }
 }
@@ -114,6 +116,15 @@ fn longest_outage(draw: &mut Draw) -> Schedule {
     }
     // No early read may remind a node of its work.
     schedules::read_until(heal_ms, 3, entries, 1)
+}
+
+/// Most messages about a burst of additions are lost, so what the other node hears has many gaps. Some guests are added
+/// only once, and no later addition repairs their loss.
+fn full_of_gaps(draw: &mut Draw) -> Schedule {
+    const TIMES: u64 = 900;
+    let comes = |_, nth: usize| Change::add(guest_by_number(if nth.is_multiple_of(50) { nth } else { nth % 3 }));
+    let loss = Fault::Lossy { percent: draw.random.random_range(70..=80), span: Span::new(0, TIMES + 10) };
+    until(TIMES + 10, 2, vec![series(Who::Node(n(0)), 5, TIMES, "must add a guest", comes), Entry::Fault(loss)])
 }
 
 /// The time by which even slow nodes have heard of the changes at the start of a run, in milliseconds.
@@ -231,6 +242,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         33 => replies_to_earlier_lives(300, 1),
         34 => replies_to_earlier_lives(1, 256),
         35 => backlog(draw, true),
+        40 | 41 => parting::overtaken(draw),
         36.. => with_clocks_reset(both_change(draw, true), draw.index),
         _ => with_clocks_reset(last_changes(draw, few, true, None), draw.index),
     }
@@ -338,6 +350,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         7 => removed_by_others(draw),
         11 => parting::one_against_four(draw),
         12 => parting::crossing(draw, 15),
+        13 => last_compaction(),
         _ => crash_when_all_have_left(draw),
     }
 }
@@ -381,6 +394,15 @@ fn crash_when_all_have_left(draw: &mut Draw) -> Schedule {
     until(crash_ms + 5, 3, entries)
 }
 
+/// Each node crashes in the compaction that follows its last change, and each keeps another part of it. Only the
+/// restart can remind a node to finish that work.
+fn last_compaction() -> Schedule {
+    const TIMES: u64 = 94;
+    let mut entries = vec![series(Who::Everybody, 1, TIMES, VISIT, visit)];
+    entries.extend((0..3).map(|node| restart(node, When::Halfway(TIMES + 1), Keep::First(node))));
+    until(SETTLED_MS, 3, entries)
+}
+
 /// One node adds guests with long names, or all nodes add the same guests. There are enough of them that the bytes per
 /// guest add up. The other nodes make their last changes while the guests are there. Then the clocks jump and all
 /// guests leave, or a few guests leave a full house.
@@ -397,6 +419,9 @@ fn some_leave(draw: &mut Draw) -> Schedule {
     entries.extend((1..count).map(|node| add(node, "cleo", draw.random.random_range(300..450))));
     if leave_ms > SETTLED_MS {
         entries.extend(clocks_jump_back(&mut draw.random, count));
+    } else {
+        // No addition replaces another, and some expensive joins of full sets are saved.
+        entries.push(Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(0, 350) }));
     }
     until(leave_ms + leave + 1, count, entries)
 }

@@ -332,17 +332,21 @@ pub fn takes_or_names_the_leader<X: Elected>(seen: &History<X>, evidence: &mut E
 
 /// No node appends what it has refused.
 pub fn refusals_stand<X: Elected>(seen: &History<X>, _: &mut Evidence) -> Verdict {
-    let mut refused = BTreeSet::new();
+    let (mut refused, mut searched) = (BTreeSet::new(), vec![None; seen.run.nodes]);
     for noted in &seen.facts {
         let view = match &noted.fact {
             Fact::Told(output) => {
-                refused.extend(X::refused(output).map(|(command, _)| (noted.node, command)));
+                if let Some((command, _)) = X::refused(output) {
+                    refused.insert((noted.node, command));
+                    searched[noted.node.index()] = None;
+                }
                 continue;
             }
             Fact::Shows(view) if X::raft(view).role == Role::Leader => X::raft(view),
             _ => continue,
         };
-        let own = view.log.entries.iter().rev().take_while(|entry| entry.term == view.term);
+        let new = view.log.since(searched[noted.node.index()].replace(&view.log));
+        let own = new.iter().rev().take_while(|entry| entry.term == view.term);
         if let Some(command) = own.filter_map(|entry| entry.command).find(|one| refused.contains(&(noted.node, *one))) {
             let happened = format!("{} refused {command}, and appended it when it led", noted.node);
             let expected = "a node never appends a command that it has refused: the client has gone elsewhere";

@@ -318,9 +318,12 @@ impl Laws {
 
     fn has_votes(&self, step: &Step<'_>) -> Verdict {
         let Step { node, view: View { term, .. }, voters, .. } = step;
+        if !step.is_elected() {
+            return Ok(());
+        }
         let is_for_it = |place: usize| self.terms[term].votes[place] == Some(*node);
         let all = self.those(|place, known| is_for_it(place) || known.unsure);
-        if !step.is_elected() || (voters.have_majority(&all) && all.contains(node)) {
+        if voters.have_majority(&all) && all.contains(node) {
             return Ok(());
         }
         let counted = self.those(|place, _| is_for_it(place) && voters.contains(NodeId::new(place)));
@@ -428,7 +431,7 @@ impl Laws {
             let (one, another) = (log.behind(from), theirs.behind(from));
             let agrees = |place: &usize| one[*place].term == another[*place].term;
             let last = (0..one.len().min(another.len())).rev().find(agrees)?;
-            let place = (0..=last).find(|place| one[*place] != another[*place]);
+            let place = one[..=last].iter().zip(another).position(|(one, another)| one != another);
             // The term of a snapshot's last entry is known.
             let border = (log.term(from) != theirs.term(from)).then_some(from);
             let index = |place: usize| from + place as Index + 1;
@@ -568,9 +571,7 @@ fn applies_in_order(step: &Step<'_>) -> Verdict {
         } else if view.log.entry(*index).is_none_or(|entry| entry.command != Some(*command)) {
             let happened = format!("{node} applied {command} at index {index}, and its log says something else");
             Some((happened, "a command that is not there".to_owned()))
-        } else if let Some(first) =
-            (1..*index).find(|index| view.log.entry(*index).is_some_and(|entry| entry.command == Some(*command)))
-        {
+        } else if let Some(first) = view.log.index_of(*command).filter(|first| first < index) {
             let happened = format!("{node} applied {command} at index {index}, and had applied it at index {first}");
             Some((happened, format!("{command} twice")))
         } else {

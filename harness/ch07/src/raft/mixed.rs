@@ -196,18 +196,22 @@ pub fn busy_return(draw: &mut Draw) -> Schedule<Consensus> {
 /// many lives, of which several end in a torn record. Messages from earlier lives arrive again.
 pub fn worn_disks(draw: &mut Draw) -> Schedule<Consensus> {
     let (kept, is_long) = (draw.index as usize % 4, !draw.index.is_multiple_of(4));
-    let (asked, last_ms) = if is_long { (asks(700, 270, 3), 1_700) } else { (asks(700, 70, 40), 3_600) };
+    let (asked, last_ms) = if is_long { (asks(700, 270, 3), 1_700) } else { (asks(200, 100, 40), 4_800) };
     let mut entries = vec![asked, crash(last_ms, Who::Everybody, 40)];
+    // A log that has had torn records diverges, and is cut back.
+    let cuts = [2_900, 3_900].map(|at_ms| lose(at_ms, Who::Leader, Loss::CutOff(0), 600));
+    entries.extend(cuts.into_iter().filter(|_| !is_long));
     for (node, to) in [(n(1), n(2)), (n(2), n(3)), (n(3), n(1))] {
         let dies = |when, keep| Entry::from(Fault::Crash { node, when, back_after_ms: Some(5), keep });
         if is_long {
             entries.push(dies(When::Halfway(700), Keep::First(kept)));
         } else {
             let first = about(draw, 4, 8) as u32;
-            entries.extend([0, 5, 6, 12].map(|more| dies(When::BeforeSync(first + more), Keep::FirstThenTorn(0))));
-            entries.push(dies(When::Every(10, Span::new(3_400, 3_600)), Keep::Nothing));
+            // A node may sync for each heartbeat, which tears nothing. So commands come from the start.
+            entries.extend([0, 11, 12, 25].map(|more| dies(When::BeforeSync(first + more), Keep::FirstThenTorn(0))));
+            entries.push(dies(When::Every(10, Span::new(last_ms - 200, last_ms)), Keep::Nothing));
         }
-        let (nth, after_ms) = (about(draw, 1, 10) as u32, last_ms - 600);
+        let (nth, after_ms) = (about(draw, 1, 10) as u32, (last_ms - 600).min(3_000));
         entries.push(Fault::Duplicate { from: node, to, nth, after_ms }.into());
     }
     healed(3, last_ms + 100, entries)

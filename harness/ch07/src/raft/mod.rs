@@ -6,6 +6,7 @@
 //! - `laws`: the invariants, checked one fact after another; `voters`: which nodes count towards a majority.
 //! - `small`: what is checked in all runs of small clusters; `schedules`: the other runs that test the promises.
 //! - `mixed`: random runs that combine the contract's limits, and their judges.
+//! - `steered`: runs in which the links decide who leads.
 //! - `reigns`: who led when, read from the history of a run; `judges`: how a run is judged; `promises`: what is
 //!   checked.
 //!
@@ -24,6 +25,7 @@ mod promises;
 pub(crate) mod reigns;
 pub(crate) mod schedules;
 mod small;
+mod steered;
 pub(crate) mod voters;
 pub(crate) mod workload;
 

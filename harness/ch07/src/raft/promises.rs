@@ -20,6 +20,7 @@ use super::schedules::{
     long_conflict, lost_leaders, nearly_calm, old_entries, returning_leaders, second_reigns, slow_crashes, slow_strays,
     strays, troublemaker,
 };
+use super::steered::{late_answers, unheard_candidate};
 use super::workload::Consensus;
 
 /// How long every node may take to apply a command on a fault-free network, in milliseconds.
@@ -112,7 +113,11 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise(
             "nothing_is_applied_before_a_majority_holds_it",
             9,
-            |draw| if draw.index < 8 { second_reigns(draw) } else { slow_strays(draw) },
+            |draw| match draw.index {
+                0..5 => second_reigns(draw),
+                5..8 => late_answers(draw),
+                _ => slow_strays(draw),
+            },
             laws!(Majority),
             STRAYED,
         ),
@@ -209,12 +214,13 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "commands_are_applied_again_after_the_last_fault",
-            21,
+            24,
             |draw| match draw.index {
                 2 | 3 => uneven_logs(draw),
                 0..5 => anything(draw),
                 15 | 16 => stranded(draw),
                 5..15 => turmoil(draw),
+                21..24 => unheard_candidate(draw),
                 _ => long_repair(draw),
             },
             soundly!(recovers, &[]),

@@ -7,7 +7,7 @@ use harness::processes::{Fact, History, Noted};
 use sim::EventId;
 
 use super::contract::{Command, Role, Term};
-use super::workload::{Elected, View, keepers};
+use super::workload::{Elected, Log, View, keepers};
 
 /// A change in a node's view since the node was last seen.
 pub struct Change<'a, X: Elected> {
@@ -104,17 +104,19 @@ pub enum Answer {
 }
 
 /// The immediate results of a request, which is given by its position among the facts.
-pub fn answers<X: Elected>(seen: &History<X>, request: usize, command: Command) -> Vec<Answer> {
+pub fn answers<'a, X: Elected>(seen: &'a History<X>, request: usize, command: Command) -> Vec<Answer> {
     let Noted { at_us, node, .. } = seen.facts[request];
-    let had = |view: &View| view.log.entries.iter().rev().any(|entry| entry.command == Some(command));
+    // Hundreds of commands may come at one instant, so no entry is looked at twice.
+    let mut searched = None;
+    let mut had = |log| Log::since(log, searched.replace(log)).iter().any(|entry| entry.command == Some(command));
     let at_once = seen.facts[request..].iter().take_while(|noted| noted.at_us == at_us);
     let mut appended = false;
-    let answer = |noted: &Noted<X>| match &noted.fact {
+    let answer = |noted: &'a Noted<X>| match &noted.fact {
         Fact::Told(output) => {
             let (_, leader) = X::refused(output).filter(|(refused, _)| *refused == command)?;
             Some(Answer::Refused(leader))
         }
-        Fact::Shows(view) if !appended && had(X::raft(view)) => {
+        Fact::Shows(view) if !appended && had(&X::raft(view).log) => {
             appended = true;
             Some(Answer::Appended)
         }

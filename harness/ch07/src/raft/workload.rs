@@ -119,6 +119,12 @@ impl Log {
         self.entries.get(usize::try_from(index.checked_sub(self.cut.0 + 1)?).ok()?).copied()
     }
 
+    /// The index of the first entry with this command that the log still has.
+    pub fn index_of(&self, command: Command) -> Option<Index> {
+        let place = self.entries.iter().position(|entry| entry.command == Some(command))?;
+        Some(self.cut.0 + place as Index + 1)
+    }
+
     /// The term of an entry that the log still has, or of the last compacted entry.
     pub fn term(&self, index: Index) -> Option<Term> {
         if index == self.cut.0 { Some(self.cut.1) } else { self.entry(index).map(|entry| entry.term) }
@@ -127,6 +133,15 @@ impl Log {
     /// The entries after `index`, which must not be before the end of the snapshot.
     pub fn behind(&self, index: Index) -> &[Entry] {
         self.entries.get((index - self.cut.0) as usize..).unwrap_or_default()
+    }
+
+    /// The entries that were appended since the log was `earlier`; all entries if that log's last one is gone.
+    pub fn since(&self, earlier: Option<&Log>) -> &[Entry] {
+        let held = earlier.map_or(&[][..], |log| &log.entries);
+        match self.entries.split_at_checked(held.len()) {
+            Some((old, new)) if old.last() == held.last() => new,
+            _ => &self.entries,
+        }
     }
 
     /// Whether the log has this entry at `index`, as far as can be known: compacted entries are assumed to be right.

@@ -130,6 +130,24 @@ pub fn uneven_logs(draw: &mut Draw) -> Schedule<Consensus> {
     healed(3, 3_000, entries)
 }
 
+/// Repeatedly, stale entries are replaced by just as many, and all nodes crash before a later write can save them.
+pub fn even_repairs(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut entries = Vec::new();
+    for round in 0..4 {
+        // Every other round allows for a blank entry of the next leader.
+        let (at_ms, blanks) = (700 + 1_900 * round, round % 2);
+        let missed = if round < 2 { 1 } else { about(draw, 2, 6) };
+        entries.extend([
+            asks(at_ms, 1, 0),
+            lose(at_ms + 150, Who::Leader, Loss::CutOff(0), 800),
+            asks(at_ms + 170, missed + blanks, 0),
+            asks(at_ms + 850, missed, 0),
+            crash(at_ms + 1_250, Who::Everybody, 40),
+        ]);
+    }
+    schedule(3, 7_800, entries)
+}
+
 /// One follower is down for most of the longest run. The other one is up only now and then, and is back first.
 pub fn long_absence(draw: &mut Draw) -> Schedule<Consensus> {
     let back_ms = 71_000 + ELECTION_MS + about(draw, 1_100, 2_000);

@@ -10,8 +10,8 @@ use super::judges::{
 };
 use super::laws::Law;
 use super::mixed::{
-    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, first_troublemakers, flows, goes_on, is_sound,
-    keeps_up, late_words, lonely_heir, long_absence, long_reign, long_repair, lossy_load, many_reigns,
+    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, even_repairs, first_troublemakers, flows, goes_on,
+    is_sound, keeps_up, late_words, lonely_heir, long_absence, long_reign, long_repair, lossy_load, many_reigns,
     narrow_succession, old_disks, outage, reelected, rivals, slow_conflict, steady_load, stranded, turmoil,
     uneven_logs, worn_disks,
 };
@@ -131,7 +131,11 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise(
             "a_crash_changes_neither_term_nor_vote_nor_log",
             7,
-            |draw| if draw.index == 6 { crash_in_a_later_term(draw) } else { crashes(draw) },
+            |draw| match draw.index {
+                4 => even_repairs(draw),
+                6 => crash_in_a_later_term(draw),
+                _ => crashes(draw),
+            },
             laws!(Memory),
             &[VOTER_BACK, LOG_BACK, SECOND_LEADER],
         ),

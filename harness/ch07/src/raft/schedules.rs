@@ -409,7 +409,8 @@ fn heir_with_a_short_log(draw: &mut Draw) -> Schedule {
     let entries = vec![
         asks(700, 1, 0),
         cut_off_leader(800, back_ms - 800),
-        asks(820, about(draw, 2, 6), 0),
+        // Enough that blank entries of later leaders don't make up the difference.
+        asks(820, about(draw, 5, 9), 0),
         asks(1_500, 1, 0),
         crash(back_ms - 5, Who::Leader, FOR_GOOD_MS),
     ];

@@ -140,7 +140,8 @@ impl fmt::Display for History {
 /// Members join in any order, get new weights, leave (even if they were not there), and come back. In the longest
 /// history, one member outlives all others, and a counter of changes that has 8 bits is the same at each question. In
 /// two histories, the fleet changes between questions, but the sum and the XOR of its names and weights do not. In
-/// two others, one member comes back or gets a new weight hundreds of times.
+/// two others, one member comes back or gets a new weight hundreds of times. In one, the fleet is emptied and built
+/// again between two questions.
 pub fn detours(index: u64) -> BoxedStrategy<History> {
     let join = |member| Step::Join(Member(member), 1);
     let heavy = |member| Step::Join(Member(member), 3);
@@ -158,6 +159,7 @@ pub fn detours(index: u64) -> BoxedStrategy<History> {
         piece([vec![join(1)], [join(2), leave(2)].repeat(299), vec![join(2)]].concat(), 25, 10),
         History { question: Question::Assign(0), ..piece([vec![join(1)], flips.repeat(140)].concat(), 1, 10) },
         piece(vec![leave(1), join(1), leave(1), leave(1), join(2), join(1)], 1, 10),
+        piece(vec![join(1), join(2), leave(1), leave(2), join(3), join(4)], 4, 5),
     ];
     chosen_first(index, pieces, || {
         let questions = [Question::Assign(0), Question::Replicas(1), Question::Replicas(3)];
@@ -165,9 +167,14 @@ pub fn detours(index: u64) -> BoxedStrategy<History> {
             if kind == 4 { Step::Leave(Member(member)) } else { Step::Join(Member(member), weight) }
         });
         let drawn = (vec(step, 6..=12), fleets::keys(40));
-        let question = questions[(index as usize + 1) % questions.len()];
+        let question = questions[index as usize % questions.len()];
         let gentle = drawn.prop_map(move |(steps, keys)| History { steps, question, every: 1, keys });
-        widening((index, 12), gentle, &[Small, Full, Middle, Small, Heavy], move |random, fleet, keys| {
+        let shapes = [Small, Full, Middle, Small, Heavy, Small, Full];
+        widening((index, 13), gentle, &shapes, move |random, fleet, keys| {
+            // The last two shapes get a long life with few questions.
+            if (index as usize - 13) % shapes.len() >= shapes.len() - 2 {
+                return History { steps: turn_over(random, &fleet), question, every: 128, keys: keys.at_most(20) };
+            }
             let every = if fleet.0.len() > 20 { 1 } else { random.pick(&[1, 2, 3]) };
             let keys = keys.at_most(if fleet.0.len() > 20 { 20 } else { 30 });
             History { steps: wander(random, &fleet), question, every, keys }
@@ -193,6 +200,29 @@ fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
     }
     steps.extend(go.iter().rev().map(|step| Step::Join(step.member(), 1)));
     steps.extend(go.first().map(|step| Step::Join(step.member(), 3)));
+    steps
+}
+
+/// Builds a fleet with low weights, and replaces its members again and again. Code that cleans up late, or reuses what
+/// a member left behind, must do so here. One member stays. Its weight shrinks first, and grows in the end.
+fn turn_over(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
+    let mut members: Vec<_> = fleet.members().collect();
+    members.shuffle(random);
+    let veteran = members.remove(0);
+    let mut newcomers = (1_000..).map(Member).filter(|member| fleet.weight(*member) == 0);
+    members.extend(newcomers.by_ref().take(4usize.saturating_sub(members.len())));
+    let mut steps = vec![Step::Join(veteran, 4), Step::Join(veteran, 1)];
+    steps.extend(members.iter().map(|member| Step::Join(*member, 1)));
+    let (replacements, reweigh_every) = if members.len() > 20 { (70, 10) } else { (190, 1) };
+    for (nth, newcomer) in newcomers.take(replacements).enumerate() {
+        members.shuffle(random);
+        steps.push(Step::Leave(std::mem::replace(&mut members[0], newcomer)));
+        if nth % reweigh_every == 0 {
+            steps.push(Step::Join(random.pick(&members), random.pick(&[1, 2])));
+        }
+        steps.push(Step::Join(newcomer, 1));
+    }
+    steps.push(Step::Join(veteran, 4));
     steps
 }
 
@@ -245,7 +275,8 @@ pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> 
         counts.count_many(PLACED, answer.iter().filter(|members| !members.is_empty()).count() as u64);
         question.compare(keys, [answer, &question.ask(&*other, keys)], ["in one instance", "in the other"])?;
     }
-    if fleet.0.len() > 40 { ties_agree(&*one, &*other, fleet.0.len()) } else { Ok(()) }
+    // Looking for ties is slow, so only the large fleet that was asked after each step does it.
+    if fleet.0.len() > 40 && every == 1 { ties_agree(&*one, &*other, fleet.0.len()) } else { Ok(()) }
 }
 
 /// Compares many full lists of a large fleet. They have millions of pairs of members, so a short hash has ties here. The

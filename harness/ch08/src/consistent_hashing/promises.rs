@@ -41,7 +41,7 @@ pub fn all(make: Make) -> Vec<Check> {
     };
     vec![
         loads("every_instance_computes_the_same", 5, fleets::unshrunk, instances_agree, &[PLACED]),
-        orders("the_order_of_joins_does_not_matter", 17, &[PLACED]),
+        orders("the_order_of_joins_does_not_matter", 20, &[PLACED]),
         loads("keys_spread_evenly", 27, fleets::equals, is_even, &[JUDGED, PLACED]),
         loads("weights_are_honoured", 9, fleets::weighted, is_even, &[JUDGED, PLACED]),
         changes("a_join_moves_keys_to_the_newcomer_only", changes::join, 7, &[MOVED]),

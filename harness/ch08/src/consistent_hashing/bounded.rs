@@ -7,6 +7,7 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::contract::*;
 use super::fleets::{Extra, Load, told};
+use super::histories::{Step, in_words};
 use super::instance::{Instance, Make};
 
 pub const FULL: &str = "a member is full";
@@ -24,9 +25,17 @@ struct Round<'a> {
     assigned: Vec<Member>,
     /// The number of keys that each member got.
     loads: BTreeMap<Member, usize>,
+    /// What a message begins with.
+    context: String,
 }
 
-impl Round<'_> {
+impl<'a> Round<'a> {
+    fn play(placement: &dyn Instance, load: &'a Load, chosen: &'a [usize], slack: u32) -> Self {
+        let (assigned, mut loads) = (placement.assign_chosen(load.keys, chosen, slack), BTreeMap::new());
+        assigned.iter().for_each(|member| *loads.entry(*member).or_default() += 1);
+        Round { load, chosen, slack, assigned, loads, context: String::new() }
+    }
+
     fn most(&self, member: Member) -> usize {
         bound(self.chosen.len(), self.load.fleet.weight(member), self.load.fleet.total_weight(), self.slack)
     }
@@ -46,9 +55,7 @@ fn rounds(
 ) -> Verdict {
     // Returns a member that still has room.
     let mut play = |chosen: &[usize], slack| {
-        let (assigned, mut loads) = (placement.assign_chosen(load.keys, chosen, slack), BTreeMap::new());
-        assigned.iter().for_each(|member| *loads.entry(*member).or_default() += 1);
-        let round = Round { load, chosen, slack, assigned, loads };
+        let round = Round::play(placement, load, chosen, slack);
         judge(&round).map(|()| load.fleet.members().find(|member| round.has(*member) < round.most(*member)))
     };
     let all: Vec<_> = (0..load.keys.count as usize).collect();
@@ -106,18 +113,56 @@ fn rounds(
     [8, 10, 12, 14, 20, 30, 68].into_iter().try_for_each(|slack| play(exact, slack).map(drop))
 }
 
+/// Assigns two keys of one owner again and again, while a member that has neither key changes. Each change decides
+/// whether the owner may keep both. The judge also gets the current lists of replicas.
+fn rounds_between_changes(
+    placement: &mut dyn Instance,
+    load: &Load,
+    lists: &[Vec<Member>],
+    mut judge: impl FnMut(&Round, &[Vec<Member>]) -> Verdict,
+) -> Verdict {
+    // A heavy fleet is slow to change, and may have no room for more weight.
+    if load.fleet.total_weight() > 30 {
+        return Ok(());
+    }
+    let mut seen = BTreeMap::new();
+    let pair = (0..lists.len()).find_map(|nth| Some([seen.insert(lists[nth].first()?, nth)?, nth]));
+    let Some(pair) = pair else { return Ok(()) };
+    let best_place =
+        |member: &Member| pair.iter().map(|nth| lists[*nth].iter().position(|other| other == member)).min();
+    let Some(idle) = load.fleet.members().max_by_key(best_place) else { return Ok(()) };
+    let [usual, heavier] = [0, 1].map(|more| Step::Join(idle, load.fleet.weight(idle) + more));
+    // The greatest slack with which the owner's bound is 1 while the idle member is heavier.
+    let owner = lists[pair[0]][0];
+    let slack = (50 * (load.fleet.total_weight() + 1) / load.fleet.weight(owner).max(1)).saturating_sub(100);
+    let (steps, mut now) = ([heavier, usual, heavier, Step::Leave(idle), heavier], load.clone());
+    for (nth, step) in steps.iter().enumerate() {
+        step.apply(&mut now.fleet, placement);
+        if !now.fleet.0.is_empty() {
+            let context = format!(
+                "{}; two keys are assigned after each step. In the end ",
+                in_words(&load.fleet, &steps[..=nth])
+            );
+            let round = Round { context, ..Round::play(placement, &now, &pair, slack) };
+            judge(&round, &placement.replicas(load.keys.at_most(pair[1] as u32 + 1), now.fleet.0.len()))?;
+        }
+    }
+    Ok(())
+}
+
 /// No member has more keys than its bound, and every key has a member.
 pub fn is_kept(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
-    let placement = load.fleet.placement(*make);
+    let mut placement = load.fleet.placement(*make);
     let lists = placement.replicas(load.keys.at_most(POOL), load.fleet.0.len());
-    rounds(&*placement, load, &lists, |round| kept_once(round, counts))
+    rounds(&*placement, load, &lists, |round| kept_once(round, counts))?;
+    rounds_between_changes(&mut *placement, load, &lists, |round, _| kept_once(round, counts))
 }
 
 fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
     let (keys, members) = (round.chosen.len(), round.assigned.len());
     if members != keys {
         return Err(Breach::new(
-            format!("{keys} keys were assigned to {members} members"),
+            format!("{}{keys} keys were assigned to {members} members", round.context),
             "one member for each key",
             format!("{members} members for {keys} keys"),
         ));
@@ -130,7 +175,7 @@ fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
         if *keys > most {
             let all = round.loads.iter().map(|(member, keys)| format!("{member} {keys} of {}", round.most(*member)));
             return Err(Breach::new(
-                format!("{member} was assigned {keys} keys, {} more than it may have", keys - most),
+                format!("{}{member} was assigned {keys} keys, {} more than it may have", round.context, keys - most),
                 format!("at most {most}: its fair share of {members} keys plus {} %, rounded up", round.slack),
                 format!("assigned and allowed: {}", all.collect::<Vec<_>>().join(", ")),
             ));
@@ -141,9 +186,10 @@ fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
 
 /// In a key's list of replicas, every member before the assigned member is full.
 pub fn is_least(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
-    let placement = load.fleet.placement(*make);
+    let mut placement = load.fleet.placement(*make);
     let lists = placement.replicas(load.keys, load.fleet.0.len());
-    rounds(&*placement, load, &lists, |round| least_once(round, &lists, counts))
+    rounds(&*placement, load, &lists, |round| least_once(round, &lists, counts))?;
+    rounds_between_changes(&mut *placement, load, &lists, |round, lists| least_once(round, lists, counts))
 }
 
 fn least_once(round: &Round, lists: &[Vec<Member>], counts: &mut Evidence) -> Verdict {
@@ -156,9 +202,9 @@ fn least_once(round: &Round, lists: &[Vec<Member>], counts: &mut Evidence) -> Ve
             let (keys, most) = (round.has(*other), round.most(*other));
             if keys < most {
                 let key = round.load.keys.labels().nth(*nth).unwrap_or_default();
-                let (all, slack) = (round.chosen.len(), round.slack);
+                let (all, slack, context) = (round.chosen.len(), round.slack, &round.context);
                 return Err(Breach::new(
-                    format!("{key} was assigned to {member}, although {other} comes before it and has room"),
+                    format!("{context}{key} was assigned to {member}, although {other} comes before it and has room"),
                     format!("{key} on {other}: its list is {}, and only full members are skipped", told(list)),
                     format!("{other} has {keys} of {all} keys and may have {most}, with {slack} % of slack"),
                 ));

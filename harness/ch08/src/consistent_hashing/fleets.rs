@@ -197,7 +197,11 @@ fn load(fleet: Fleet, keys: Keys, extra: Extra) -> Load {
 pub fn equals(index: u64) -> BoxedStrategy<Load> {
     let named = |members, names| load(equal(members), Keys { names, ..Keys::users(members * 150) }, Extra::None);
     let long = [0, 29, 51, 102].map(|before| named(2, Names::Long { before, behind: 102 - before }));
-    let numbers = [(0, 0), (0, 32), (0, 64), (1 << 62, 0)].map(|(base, zeros)| named(3, Names::Number { base, zeros }));
+    let numbers = [(0, 0), (0, 32), (0, 64), (1 << 62, 0)].map(|(base, zeros)| {
+        // These names are also popular seeds. If a name is the seed of its points, plain numbers may lie on them.
+        let seeds = Fleet([0, 1, 2, 42].map(|name| (name, 3)).into());
+        load(seeds, Keys { names: Names::Number { base, zeros }, ..Keys::users(600) }, Extra::None)
+    });
     let keys_alike = Keys { names: Names::Alike, ..Keys::users(FAMILY * ALIKE.len() as u32) };
     // A weight of 2 gives a ring more points, so that luck matters less.
     let alike = [load(Fleet((1..=keys_alike.count / 150).map(|name| (name, 2)).collect()), keys_alike, Extra::None)];

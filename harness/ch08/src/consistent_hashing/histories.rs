@@ -14,8 +14,12 @@ use sim::{Pick, Random};
 use super::contract::Member;
 use super::fleets::Shape::{Full, Heavy, Middle, Small};
 use super::fleets::{self, Fleet, told, widening};
-use super::instance::{Instance, Keys, Make};
+use super::instance::{Instance, Keys, Make, Names};
 use super::promises::PLACED;
+
+/// Keys that are asked for only twice: the nth of them n steps before the end of a history, and all of them in the end.
+/// So a cached answer has to catch up with each of these numbers of changes.
+const RESTING: Keys = Keys { first: 5_000_000, count: 66, names: Names::Short, backwards: false };
 
 /// The changes that one of two instances has seen on the way to its final fleet.
 #[derive(Clone, Debug)]
@@ -133,6 +137,9 @@ impl fmt::Display for History {
         let History { steps, question, every, keys } = self;
         let (steps, every) = (in_words(&Fleet::default(), steps), plural(*every as u64, "step"));
         write!(out, "a fleet built by these steps: {steps}; and again by the last joins, in reverse order; ")?;
+        if self.every == 1 {
+            write!(out, "user:({} + n) asked for n steps before the end; ", RESTING.first)?;
+        }
         write!(out, "{question} asked for at intervals of {every}; in the end both get several questions; {keys}")
     }
 }
@@ -205,22 +212,38 @@ fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
 
 /// Builds a fleet with low weights, and replaces its members again and again. Code that cleans up late, or reuses what
 /// a member left behind, must do so here. One member stays. Its weight shrinks first, and grows in the end.
+/// Once, three quarters of the others leave together. Then some former members come back, and a large fleet grows
+/// beyond its old size, so that it needs every place that was freed.
 fn turn_over(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
     let mut members: Vec<_> = fleet.members().collect();
     members.shuffle(random);
     let veteran = members.remove(0);
     let mut newcomers = (1_000..).map(Member).filter(|member| fleet.weight(*member) == 0);
     members.extend(newcomers.by_ref().take(4usize.saturating_sub(members.len())));
+    let most = members.len();
+    members.truncate(most - most / 5);
     let mut steps = vec![Step::Join(veteran, 4), Step::Join(veteran, 1)];
     steps.extend(members.iter().map(|member| Step::Join(*member, 1)));
-    let (replacements, reweigh_every) = if members.len() > 20 { (70, 10) } else { (190, 1) };
-    for (nth, newcomer) in newcomers.take(replacements).enumerate() {
+    let (waves, great_wave, reweigh_every) = if members.len() > 20 { (44, 6, 5) } else { (188, 185, 1) };
+    let mut gone = Vec::new();
+    for wave in 0..waves {
         members.shuffle(random);
-        steps.push(Step::Leave(std::mem::replace(&mut members[0], newcomer)));
-        if nth % reweigh_every == 0 {
-            steps.push(Step::Join(random.pick(&members), random.pick(&[1, 2])));
+        let size = if wave == great_wave { members.len() * 3 / 4 } else { 1 };
+        steps.extend(members[..size].iter().copied().map(Step::Leave));
+        gone.extend(members.drain(..size));
+        for nth in 0..if wave == great_wave { most - members.len() } else { 1 } {
+            let member = if nth % 4 == 1 {
+                gone.shuffle(random);
+                gone.pop()
+            } else {
+                newcomers.next()
+            };
+            members.extend(member);
+            if wave % reweigh_every == 0 {
+                steps.push(Step::Join(random.pick(&members), random.pick(&[1, 2])));
+            }
+            steps.extend(member.map(|member| Step::Join(member, 1)));
         }
-        steps.push(Step::Join(newcomer, 1));
     }
     steps.push(Step::Join(veteran, 4));
     steps
@@ -235,7 +258,7 @@ fn swap_weights(light: Step, heavy: Step) -> [Step; 10] {
 }
 
 /// An instance answers the same whenever it has the same fleet. In the end it answers like an instance without
-/// detours. The two get their questions in opposite orders, and each question is nearly the same as the one before.
+/// detours. The two get their questions in opposite orders.
 pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> Verdict {
     let History { steps, question, every, keys } = history.clone();
     let (mut fleet, mut other, mut seen) = (Fleet::default(), make(), BTreeMap::new());
@@ -249,21 +272,13 @@ pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> 
             if every > 1 {
                 // Code may keep something from this call, and miss several changes that cancel each other out.
                 other.assign(keys, 0);
+            } else if steps.len() - done < RESTING.count as usize {
+                let first = RESTING.first + (steps.len() - done) as u32;
+                other.replicas(Keys { first, ..RESTING.at_most(1) }, fleet.0.len());
             }
         }
     }
-    let few = keys.at_most(30);
-    let questions = [
-        (question, keys),
-        (Question::Assign(0), keys),
-        (Question::Replicas(fleet.0.len()), keys),
-        (Question::Replicas(fleet.0.len() + 1), keys.at_most(2)),
-        (Question::Assign(2), Keys { backwards: true, ..few }),
-        (Question::Assign(2), few),
-        (Question::Assign(60), few),
-        (Question::Assign(60), Keys { first: few.first + 1, ..few }),
-        (Question::Assign(60), Keys { first: few.first + 1, ..few.at_most(9) }),
-    ];
+    let questions = last_questions(history, fleet.0.len());
     let (mut one, mut missing) = (make(), fleet.clone());
     for member in steps.iter().rev().map(|step| step.member()) {
         if let Some(weight) = missing.0.remove(&member.0) {
@@ -277,6 +292,31 @@ pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> 
     }
     // Looking for ties is slow, so only the large fleet that was asked after each step does it.
     if fleet.0.len() > 40 && every == 1 { ties_agree(&*one, &*other, fleet.0.len()) } else { Ok(()) }
+}
+
+/// The questions at the end of a history. Most are nearly the same as the one before, in case a cache confuses them.
+fn last_questions(history: &History, members: usize) -> Vec<(Question, Keys)> {
+    let History { ref steps, question, every, keys } = *history;
+    let separator = ['\0', '\n', ',', ' '][steps.len() % 4];
+    let cut = |early| Keys { names: Names::Cut { separator, early }, ..Keys::users(8) };
+    let few = keys.at_most(30);
+    let mut questions = vec![
+        (question, keys),
+        (Question::Assign(0), keys),
+        (Question::Replicas(members), keys),
+        (Question::Replicas(members + 1), keys.at_most(2)),
+        (Question::Assign(2), Keys { backwards: true, ..few }),
+        (Question::Assign(2), few),
+        (Question::Assign(60), few),
+        (Question::Assign(60), Keys { first: few.first + 1, ..few }),
+        (Question::Assign(60), Keys { first: few.first + 1, ..few.at_most(9) }),
+        (Question::Assign(60), cut(false)),
+        (Question::Assign(60), cut(true)),
+    ];
+    if every == 1 {
+        questions.push((Question::Replicas(members), RESTING.at_most(steps.len() as u32)));
+    }
+    questions
 }
 
 /// Compares many full lists of a large fleet. They have millions of pairs of members, so a short hash has ties here. The

@@ -91,6 +91,9 @@ pub enum Names {
     Hex,
     /// `12:user@example.com`.
     Leading,
+    /// `user:12,` and `user:13`, or if `early`, `user:12` and `,user:13`. Both lists give the same text when they are
+    /// joined, with the separator or without it.
+    Cut { separator: char, early: bool },
     /// First the empty text, then a name of the greatest length, then names that are easily taken for each other.
     Mixed,
 }
@@ -176,6 +179,11 @@ impl Keys {
             Names::Marked => format!("{}b{}", "a".repeat(7 * number as usize), "a".repeat(4_499 - 7 * number as usize)),
             Names::Hex => format!("{number:032x}"),
             Names::Leading => format!("{number}:user@example.com"),
+            Names::Cut { separator, early } => match (early, number % 2) {
+                (false, 0) => format!("{short}{separator}"),
+                (true, 1) => format!("{separator}{short}"),
+                _ => short,
+            },
             Names::Mixed => match number - self.first {
                 0 => String::new(),
                 1 => Keys { names: Names::Long { before: 102, behind: 0 }, ..self }.name(number),

@@ -14,8 +14,12 @@ use sim::{Pick, Random};
 use super::contract::Member;
 use super::fleets::Shape::{Full, Heavy, Middle, Small};
 use super::fleets::{self, Fleet, told, widening};
-use super::instance::{Instance, Keys, Make};
+use super::instance::{Instance, Keys, Make, Names};
 use super::promises::PLACED;
+
+/// Keys that are asked for only twice: the nth of them n steps before the end of a history, and all of them in the end.
+/// So a cached answer has to catch up with each of these numbers of changes.
+const RESTING: Keys = Keys { first: 5_000_000, count: 66, names: Names::Short, backwards: false };
 
 /// The changes that one of two instances has seen on the way to its final fleet.
 #[derive(Clone, Debug)]
@@ -133,6 +137,9 @@ impl fmt::Display for History {
         let History { steps, question, every, keys } = self;
         let (steps, every) = (in_words(&Fleet::default(), steps), plural(*every as u64, "step"));
         write!(out, "a fleet built by these steps: {steps}; and again by the last joins, in reverse order; ")?;
+        if self.every == 1 {
+            write!(out, "user:({} + n) asked for n steps before the end; ", RESTING.first)?;
+        }
         write!(out, "{question} asked for at intervals of {every}; in the end both get several questions; {keys}")
     }
 }
@@ -140,7 +147,8 @@ impl fmt::Display for History {
 /// Members join in any order, get new weights, leave (even if they were not there), and come back. In the longest
 /// history, one member outlives all others, and a counter of changes that has 8 bits is the same at each question. In
 /// two histories, the fleet changes between questions, but the sum and the XOR of its names and weights do not. In
-/// two others, one member comes back or gets a new weight hundreds of times.
+/// two others, one member comes back or gets a new weight hundreds of times. In one, the fleet is emptied and built
+/// again between two questions.
 pub fn detours(index: u64) -> BoxedStrategy<History> {
     let join = |member| Step::Join(Member(member), 1);
     let heavy = |member| Step::Join(Member(member), 3);
@@ -158,6 +166,7 @@ pub fn detours(index: u64) -> BoxedStrategy<History> {
         piece([vec![join(1)], [join(2), leave(2)].repeat(299), vec![join(2)]].concat(), 25, 10),
         History { question: Question::Assign(0), ..piece([vec![join(1)], flips.repeat(140)].concat(), 1, 10) },
         piece(vec![leave(1), join(1), leave(1), leave(1), join(2), join(1)], 1, 10),
+        piece(vec![join(1), join(2), leave(1), leave(2), join(3), join(4)], 4, 5),
     ];
     chosen_first(index, pieces, || {
         let questions = [Question::Assign(0), Question::Replicas(1), Question::Replicas(3)];
@@ -165,9 +174,14 @@ pub fn detours(index: u64) -> BoxedStrategy<History> {
             if kind == 4 { Step::Leave(Member(member)) } else { Step::Join(Member(member), weight) }
         });
         let drawn = (vec(step, 6..=12), fleets::keys(40));
-        let question = questions[(index as usize + 1) % questions.len()];
+        let question = questions[index as usize % questions.len()];
         let gentle = drawn.prop_map(move |(steps, keys)| History { steps, question, every: 1, keys });
-        widening((index, 12), gentle, &[Small, Full, Middle, Small, Heavy], move |random, fleet, keys| {
+        let shapes = [Small, Full, Middle, Small, Heavy, Small, Full];
+        widening((index, 13), gentle, &shapes, move |random, fleet, keys| {
+            // The last two shapes get a long life with few questions.
+            if (index as usize - 13) % shapes.len() >= shapes.len() - 2 {
+                return History { steps: turn_over(random, &fleet), question, every: 128, keys: keys.at_most(20) };
+            }
             let every = if fleet.0.len() > 20 { 1 } else { random.pick(&[1, 2, 3]) };
             let keys = keys.at_most(if fleet.0.len() > 20 { 20 } else { 30 });
             History { steps: wander(random, &fleet), question, every, keys }
@@ -196,6 +210,45 @@ fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
     steps
 }
 
+/// Builds a fleet with low weights, and replaces its members again and again. Code that cleans up late, or reuses what
+/// a member left behind, must do so here. One member stays. Its weight shrinks first, and grows in the end.
+/// Once, three quarters of the others leave together. Then some former members come back, and a large fleet grows
+/// beyond its old size, so that it needs every place that was freed.
+fn turn_over(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
+    let mut members: Vec<_> = fleet.members().collect();
+    members.shuffle(random);
+    let veteran = members.remove(0);
+    let mut newcomers = (1_000..).map(Member).filter(|member| fleet.weight(*member) == 0);
+    members.extend(newcomers.by_ref().take(4usize.saturating_sub(members.len())));
+    let most = members.len();
+    members.truncate(most - most / 5);
+    let mut steps = vec![Step::Join(veteran, 4), Step::Join(veteran, 1)];
+    steps.extend(members.iter().map(|member| Step::Join(*member, 1)));
+    let (waves, great_wave, reweigh_every) = if members.len() > 20 { (44, 6, 5) } else { (188, 185, 1) };
+    let mut gone = Vec::new();
+    for wave in 0..waves {
+        members.shuffle(random);
+        let size = if wave == great_wave { members.len() * 3 / 4 } else { 1 };
+        steps.extend(members[..size].iter().copied().map(Step::Leave));
+        gone.extend(members.drain(..size));
+        for nth in 0..if wave == great_wave { most - members.len() } else { 1 } {
+            let member = if nth % 4 == 1 {
+                gone.shuffle(random);
+                gone.pop()
+            } else {
+                newcomers.next()
+            };
+            members.extend(member);
+            if wave % reweigh_every == 0 {
+                steps.push(Step::Join(random.pick(&members), random.pick(&[1, 2])));
+            }
+            steps.extend(member.map(|member| Step::Join(member, 1)));
+        }
+    }
+    steps.push(Step::Join(veteran, 4));
+    steps
+}
+
 /// Two members swap the weights of these joins, first as members and then by leaving and coming back. Then they swap
 /// back. A full fleet stays within its limits, and code that refuses a step there gives two answers for one fleet.
 fn swap_weights(light: Step, heavy: Step) -> [Step; 10] {
@@ -205,7 +258,7 @@ fn swap_weights(light: Step, heavy: Step) -> [Step; 10] {
 }
 
 /// An instance answers the same whenever it has the same fleet. In the end it answers like an instance without
-/// detours. The two get their questions in opposite orders, and each question is nearly the same as the one before.
+/// detours. The two get their questions in opposite orders.
 pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> Verdict {
     let History { steps, question, every, keys } = history.clone();
     let (mut fleet, mut other, mut seen) = (Fleet::default(), make(), BTreeMap::new());
@@ -219,21 +272,13 @@ pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> 
             if every > 1 {
                 // Code may keep something from this call, and miss several changes that cancel each other out.
                 other.assign(keys, 0);
+            } else if steps.len() - done < RESTING.count as usize {
+                let first = RESTING.first + (steps.len() - done) as u32;
+                other.replicas(Keys { first, ..RESTING.at_most(1) }, fleet.0.len());
             }
         }
     }
-    let few = keys.at_most(30);
-    let questions = [
-        (question, keys),
-        (Question::Assign(0), keys),
-        (Question::Replicas(fleet.0.len()), keys),
-        (Question::Replicas(fleet.0.len() + 1), keys.at_most(2)),
-        (Question::Assign(2), Keys { backwards: true, ..few }),
-        (Question::Assign(2), few),
-        (Question::Assign(60), few),
-        (Question::Assign(60), Keys { first: few.first + 1, ..few }),
-        (Question::Assign(60), Keys { first: few.first + 1, ..few.at_most(9) }),
-    ];
+    let questions = last_questions(history, fleet.0.len());
     let (mut one, mut missing) = (make(), fleet.clone());
     for member in steps.iter().rev().map(|step| step.member()) {
         if let Some(weight) = missing.0.remove(&member.0) {
@@ -245,7 +290,33 @@ pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> 
         counts.count_many(PLACED, answer.iter().filter(|members| !members.is_empty()).count() as u64);
         question.compare(keys, [answer, &question.ask(&*other, keys)], ["in one instance", "in the other"])?;
     }
-    if fleet.0.len() > 40 { ties_agree(&*one, &*other, fleet.0.len()) } else { Ok(()) }
+    // Looking for ties is slow, so only the large fleet that was asked after each step does it.
+    if fleet.0.len() > 40 && every == 1 { ties_agree(&*one, &*other, fleet.0.len()) } else { Ok(()) }
+}
+
+/// The questions at the end of a history. Most are nearly the same as the one before, in case a cache confuses them.
+fn last_questions(history: &History, members: usize) -> Vec<(Question, Keys)> {
+    let History { ref steps, question, every, keys } = *history;
+    let separator = ['\0', '\n', ',', ' '][steps.len() % 4];
+    let cut = |early| Keys { names: Names::Cut { separator, early }, ..Keys::users(8) };
+    let few = keys.at_most(30);
+    let mut questions = vec![
+        (question, keys),
+        (Question::Assign(0), keys),
+        (Question::Replicas(members), keys),
+        (Question::Replicas(members + 1), keys.at_most(2)),
+        (Question::Assign(2), Keys { backwards: true, ..few }),
+        (Question::Assign(2), few),
+        (Question::Assign(60), few),
+        (Question::Assign(60), Keys { first: few.first + 1, ..few }),
+        (Question::Assign(60), Keys { first: few.first + 1, ..few.at_most(9) }),
+        (Question::Assign(60), cut(false)),
+        (Question::Assign(60), cut(true)),
+    ];
+    if every == 1 {
+        questions.push((Question::Replicas(members), RESTING.at_most(steps.len() as u32)));
+    }
+    questions
 }
 
 /// Compares many full lists of a large fleet. They have millions of pairs of members, so a short hash has ties here. The

@@ -26,6 +26,7 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         17 | 35 => return stranded(draw),
         _ if draw.index % 54 == 33 => return costly_detour(draw),
         _ if draw.index % 43 == 20 && draw.index % 180 != 63 => return outage(draw),
+        16 | 34 => return two_failures(draw),
         _ => {}
     }
     let (empty, quick) = (draw.index % 18 == 15, draw.index.is_multiple_of(4));
@@ -141,6 +142,31 @@ fn last_resort(draw: &mut Draw) -> Schedule {
     let deadline_ms = if doomed { needed_ms } else { needed_ms - 1 + spare_ms };
     world.entries.extend(doomed.then_some(Entry::Faulty(world.dear, Fault::Silent)));
     world.ask(filter, select, if slow && round % 2 == 0 { u64::MAX } else { deadline_ms })
+}
+
+/// Home and another region fail at most 2 ms apart, and each owes partitions. They may have failed in earlier queries
+/// too, in either order, so that the same failures left other partitions to ask for.
+fn two_failures(draw: &mut Draw) -> Schedule {
+    let (round, mut world) = (draw.index as usize / 18, World::new(draw));
+    let (home, cheap, dear) = (world.home, world.cheap, world.dear);
+    let pair = if round % 2 == 0 { [home, cheap] } else { [cheap, home] };
+    let (first_ms, gap_ms) = (world.random.random_range(30..=200), [1, 0, 1, 1, 2][round % 5]);
+    for (region, ms) in pair.into_iter().zip([first_ms, first_ms + gap_ms]) {
+        let (fault, within_ms) = world.random.pick(&[(Fault::Silent, ms), (Fault::RefusesAfter(ms), ms + 1)]);
+        world.setup.answers_within_ms.insert(region, within_ms);
+        world.entries.push(Entry::Faulty(region, fault));
+    }
+    for held in [&[home, dear][..], &[cheap, dear], &[home, cheap, dear]] {
+        world.partition(held, |random, from| full(random, from)[..2].to_vec());
+    }
+    let query = Query { filter: Vec::new(), select: Select::Rows(vec![Order]), deadline_ms: 200_000 };
+    if round % 3 == 1 {
+        for silent in pair {
+            let down = pair.map(|region| (region, region == silent)).to_vec();
+            world.entries.push(Entry::Earlier { query: query.clone(), times: 1, down, quick: false });
+        }
+    }
+    world.ask(query.filter, query.select, query.deadline_ms)
 }
 
 /// Queries that differ from the main query in a single detail, before it or at the same time.

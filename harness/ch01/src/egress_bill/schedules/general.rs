@@ -239,7 +239,8 @@ pub fn close_prices(draw: &mut Draw, factor: u64, detour: bool) -> Schedule {
     // A planner that sees a tie may take the first region or the last.
     let (a, b) = (world.cheap, world.dear);
     let (cheap, dear) = if swapped == (a < b) { (b, a) } else { (a, b) };
-    world.setup.answers_within_ms.extend([(cheap, 200), (dear, 20)]);
+    // No gain in time is worth the higher price.
+    world.setup.answers_within_ms.extend([(cheap, 60_000), (dear, 5)]);
     for price in &mut world.setup.prices {
         price.picodollars = if price.from == dear { factor * low + 1 } else { low };
     }

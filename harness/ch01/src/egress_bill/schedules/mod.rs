@@ -68,6 +68,7 @@ fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
 pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
     match draw.index {
         0..14 => {}
+        34..40 => return lopsided(draw, draw.index as usize - 34, false),
         40..44 => return general::close_prices(draw, FACTOR, false),
         _ => return general::shopping(draw),
     }
@@ -303,23 +304,38 @@ pub fn early_failure(draw: &mut Draw) -> Schedule {
     world.ask_anything(PATIENT_MS)
 }
 
-/// Any single query with faults. In every third schedule, home fails before or after the expensive region has sent a
-/// small reply, and the cheap region could send much more. The last schedules have prices that are close.
+/// Any single query with faults. About every third table is lopsided. The last schedules have prices that are close.
 pub fn detour_prices(draw: &mut Draw) -> Schedule {
     match draw.index {
-        16..20 => return general::close_prices(draw, FACTOR_AFTER_FAILURE, true),
-        index if index % 3 != 2 => return alone(draw),
-        _ => {}
+        16..20 => general::close_prices(draw, FACTOR_AFTER_FAILURE, true),
+        index if index % 3 == 2 || index == 15 => lopsided(draw, index as usize / 3, true),
+        _ => alone(draw),
     }
-    let home_ms = if draw.index % 9 == 5 { 8 } else { 300 };
+}
+
+/// The expensive region is needed for a small reply, and the cheap region could send much more. No two rows share a
+/// value, so no group comes along for free. Six rounds ask for groups by each column, and for rows. For a detour, home
+/// fails before or after the small reply, and the expensive region may be needed again.
+fn lopsided(draw: &mut Draw, round: usize, detour: bool) -> Schedule {
     let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
-    world.setup.answers_within_ms.insert(home, home_ms);
-    world.partition(&[dear], |random, from| full(random, from)[..1].to_vec());
-    world.partitions(4..=5, &[home, cheap, dear]);
-    world.down(home);
-    let by_order = Select::Groups { by: Some(Column::Order), of: PLAIN.to_vec() };
-    let select = if world.random.random_bool(0.5) { columns(world.random) } else { by_order };
+    let rows = |count: i64| move |_: &mut Random, from: i64| (from..from + count).map(|value| [value; 5]).collect();
+    world.setup.answers_within_ms.insert(home, if round % 3 == 1 { 8 } else { 300 });
+    world.partition(&[dear], rows(1));
+    if detour && round % 6 != 3 {
+        world.partition(&[home, dear], rows(0));
+    }
+    let partitions = world.random.pick(&[1, 1, 4]);
+    for _ in 0..partitions {
+        world.partition(&[home, cheap, dear][usize::from(!detour)..], rows(60 / partitions));
+    }
+    if detour {
+        world.down(home);
+    }
+    let select = match COLUMNS.get(round % 6) {
+        Some(by) => Select::Groups { by: Some(*by), of: PLAIN.to_vec() },
+        None => Select::Rows(COLUMNS.to_vec()),
+    };
     world.ask(Vec::new(), select, PATIENT_MS)
 }
 

@@ -27,6 +27,8 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         _ if draw.index % 54 == 33 => return costly_detour(draw),
         _ if draw.index % 43 == 20 && draw.index % 180 != 63 => return outage(draw),
         16 | 34 => return two_failures(draw),
+        31 => return old_news(draw),
+        _ if draw.index % 180 == 93 => return burst(draw),
         _ => {}
     }
     let (empty, quick) = (draw.index % 18 == 15, draw.index.is_multiple_of(4));
@@ -167,6 +169,37 @@ fn two_failures(draw: &mut Draw) -> Schedule {
         }
     }
     world.ask(query.filter, query.select, query.deadline_ms)
+}
+
+/// The cheap region owes two subqueries, and the second fails while the detour for both is under way. By then it is
+/// often too late to ask again. Otherwise a needless subquery may overtake the detour.
+fn old_news(draw: &mut Draw) -> Schedule {
+    let (round, mut world) = (draw.index as usize / 36, World::new(draw));
+    let all = [world.home, world.cheap, world.dear];
+    let [home_ms, cheap_ms, dear_ms] = [world.random.random_range(6..=20), world.random.random_range(30..=60), 100];
+    world.setup.answers_within_ms.extend(all.into_iter().zip([home_ms, cheap_ms, dear_ms]));
+    world.partitions(1..=2, &all);
+    world.partitions(1..=2, &all[1..]);
+    world.dead(world.home, true);
+    let (fault, failed_ms) = match round % 3 {
+        0 => (Fault::Silent, cheap_ms),
+        1 => (Fault::RefusesAfter(cheap_ms - 1), cheap_ms - 1),
+        _ => (Fault::Stalls { refuses: true }, home_ms + QUICK_MS),
+    };
+    let patient = round % 5 >= 3;
+    world.entries.push(Entry::Faulty(world.cheap, fault));
+    world.entries.extend(patient.then_some(Entry::Uneven));
+    world.ask_anything(if patient { 200_000 } else { failed_ms + dear_ms + 3 })
+}
+
+/// Home has the largest table, and is so quick that all its replies arrive in the same millisecond. They are free, so
+/// a planner may have asked for each partition by itself.
+fn burst(draw: &mut Draw) -> Schedule {
+    let mut world = World::new(draw);
+    let home = world.home;
+    world.setup.answers_within_ms.insert(home, 5);
+    table(&mut world, &[&[home]], true);
+    world.ask(Vec::new(), Select::Groups { by: None, of: vec![Count, Sum(Order)] }, 200_000)
 }
 
 /// Queries that differ from the main query in a single detail, before it or at the same time.

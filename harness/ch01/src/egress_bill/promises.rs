@@ -39,7 +39,7 @@ pub fn all() -> Vec<Promise<Cloud>> {
         promise("the_bill_is_at_most_twice_the_optimum", 44, schedules::cheap_and_dear, bill, &[CROSSED]),
         promise("the_answer_is_that_of_a_single_machine", 26, schedules::scattered, merged, &[CAME]),
         promise("an_average_is_that_of_all_rows", 16, schedules::averages, values, &[CAME, ANSWERED]),
-        promise("what_is_missing_somewhere_spoils_no_answer", 20, schedules::gaps, answer, &[CAME]),
+        promise("what_is_missing_somewhere_spoils_no_answer", 32, schedules::gaps, answer, &[CAME]),
         promise("a_sum_may_outgrow_64_bits", 20, schedules::large_sums, values, &[CAME, ANSWERED]),
         promise("every_row_counts_once", 20, schedules::replicated, once, &[CAME, ANSWERED]),
         promise("regions_are_asked_at_the_same_time", 14, schedules::everywhere, at_once, &[CROSSED]),

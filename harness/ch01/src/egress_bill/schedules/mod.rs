@@ -174,6 +174,9 @@ pub fn averages(draw: &mut Draw) -> Schedule {
 /// Edge cases: partitions in which no row, or no row of one country, passes the filter; refunds, with negative amounts;
 /// gifts, which cost nothing; the largest and smallest possible amounts; and a table that has no partitions yet.
 pub fn gaps(draw: &mut Draw) -> Schedule {
+    if (20..32).contains(&draw.index) {
+        return no_rows(draw);
+    }
     let all_empty = draw.index.is_multiple_of(4);
     let partitions = if draw.index % 8 == 4 { 0 } else { draw.random.random_range(2..=4) };
     let extreme = draw.index % 4 == 2;
@@ -223,6 +226,25 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
     }
     // A table without partitions needs no time.
     world.ask(filter, select, if partitions == 0 { 0 } else { PATIENT_MS })
+}
+
+/// Every shape of query, with and without values, over no partition or an empty one. Only the shape says whether the
+/// answer has a row.
+fn no_rows(draw: &mut Draw) -> Schedule {
+    let (shape, [bare, stored]) = (draw.index % 3, [1, 2].map(|bit| draw.index & bit != 0));
+    let mut world = World::new(draw);
+    if stored {
+        let held = world.any();
+        world.partition(&[held], |_, _| Vec::new());
+    }
+    let of = if bare { Vec::new() } else { PLAIN.to_vec() };
+    let select = match shape {
+        0 => Select::Groups { by: None, of },
+        1 => Select::Groups { by: Some(Column::Country), of },
+        _ if bare => Select::Rows(Vec::new()),
+        _ => columns(world.random),
+    };
+    world.ask(Vec::new(), select, PATIENT_MS)
 }
 
 /// Amounts so large that the sum of two does not fit into 64 bits. Sometimes refunds cancel nearly all of the sum.

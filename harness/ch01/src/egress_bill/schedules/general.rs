@@ -26,6 +26,9 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         17 | 35 => return stranded(draw),
         _ if draw.index % 54 == 33 => return costly_detour(draw),
         _ if draw.index % 43 == 20 && draw.index % 180 != 63 => return outage(draw),
+        16 | 34 => return two_failures(draw),
+        31 => return old_news(draw),
+        _ if draw.index % 180 == 93 => return burst(draw),
         _ => {}
     }
     let (empty, quick) = (draw.index % 18 == 15, draw.index.is_multiple_of(4));
@@ -143,6 +146,62 @@ fn last_resort(draw: &mut Draw) -> Schedule {
     world.ask(filter, select, if slow && round % 2 == 0 { u64::MAX } else { deadline_ms })
 }
 
+/// Home and another region fail at most 2 ms apart, and each owes partitions. They may have failed in earlier queries
+/// too, in either order, so that the same failures left other partitions to ask for.
+fn two_failures(draw: &mut Draw) -> Schedule {
+    let (round, mut world) = (draw.index as usize / 18, World::new(draw));
+    let (home, cheap, dear) = (world.home, world.cheap, world.dear);
+    let pair = if round % 2 == 0 { [home, cheap] } else { [cheap, home] };
+    let (first_ms, gap_ms) = (world.random.random_range(30..=200), [1, 0, 1, 1, 2][round % 5]);
+    for (region, ms) in pair.into_iter().zip([first_ms, first_ms + gap_ms]) {
+        let (fault, within_ms) = world.random.pick(&[(Fault::Silent, ms), (Fault::RefusesAfter(ms), ms + 1)]);
+        world.setup.answers_within_ms.insert(region, within_ms);
+        world.entries.push(Entry::Faulty(region, fault));
+    }
+    for held in [&[home, dear][..], &[cheap, dear], &[home, cheap, dear]] {
+        world.partition(held, |random, from| full(random, from)[..2].to_vec());
+    }
+    let query = Query { filter: Vec::new(), select: Select::Rows(vec![Order]), deadline_ms: 200_000 };
+    if round % 3 == 1 {
+        for silent in pair {
+            let down = pair.map(|region| (region, region == silent)).to_vec();
+            world.entries.push(Entry::Earlier { query: query.clone(), times: 1, down, quick: false });
+        }
+    }
+    world.ask(query.filter, query.select, query.deadline_ms)
+}
+
+/// The cheap region owes two subqueries, and the second fails while the detour for both is under way. By then it is
+/// often too late to ask again. Otherwise a needless subquery may overtake the detour.
+fn old_news(draw: &mut Draw) -> Schedule {
+    let (round, mut world) = (draw.index as usize / 36, World::new(draw));
+    let all = [world.home, world.cheap, world.dear];
+    let [home_ms, cheap_ms, dear_ms] = [world.random.random_range(6..=20), world.random.random_range(30..=60), 100];
+    world.setup.answers_within_ms.extend(all.into_iter().zip([home_ms, cheap_ms, dear_ms]));
+    world.partitions(1..=2, &all);
+    world.partitions(1..=2, &all[1..]);
+    world.dead(world.home, true);
+    let (fault, failed_ms) = match round % 3 {
+        0 => (Fault::Silent, cheap_ms),
+        1 => (Fault::RefusesAfter(cheap_ms - 1), cheap_ms - 1),
+        _ => (Fault::Stalls { refuses: true }, home_ms + QUICK_MS),
+    };
+    let patient = round % 5 >= 3;
+    world.entries.push(Entry::Faulty(world.cheap, fault));
+    world.entries.extend(patient.then_some(Entry::Uneven));
+    world.ask_anything(if patient { 200_000 } else { failed_ms + dear_ms + 3 })
+}
+
+/// Home has the largest table, and is so quick that all its replies arrive in the same millisecond. They are free, so
+/// a planner may have asked for each partition by itself.
+fn burst(draw: &mut Draw) -> Schedule {
+    let mut world = World::new(draw);
+    let home = world.home;
+    world.setup.answers_within_ms.insert(home, 5);
+    table(&mut world, &[&[home]], true);
+    world.ask(Vec::new(), Select::Groups { by: None, of: vec![Count, Sum(Order)] }, 200_000)
+}
+
 /// Queries that differ from the main query in a single detail, before it or at the same time.
 fn twins(draw: &mut Draw) -> Schedule {
     let (at_once, mut world) = (draw.index / 36 % 2 == 1, regions(draw));
@@ -213,7 +272,8 @@ pub fn close_prices(draw: &mut Draw, factor: u64, detour: bool) -> Schedule {
     // A planner that sees a tie may take the first region or the last.
     let (a, b) = (world.cheap, world.dear);
     let (cheap, dear) = if swapped == (a < b) { (b, a) } else { (a, b) };
-    world.setup.answers_within_ms.extend([(cheap, 200), (dear, 20)]);
+    // No gain in time is worth the higher price.
+    world.setup.answers_within_ms.extend([(cheap, 60_000), (dear, 5)]);
     for price in &mut world.setup.prices {
         price.picodollars = if price.from == dear { factor * low + 1 } else { low };
     }

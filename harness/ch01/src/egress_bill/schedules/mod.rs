@@ -68,6 +68,7 @@ fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
 pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
     match draw.index {
         0..14 => {}
+        34..40 => return lopsided(draw, draw.index as usize - 34, false),
         40..44 => return general::close_prices(draw, FACTOR, false),
         _ => return general::shopping(draw),
     }
@@ -173,6 +174,9 @@ pub fn averages(draw: &mut Draw) -> Schedule {
 /// Edge cases: partitions in which no row, or no row of one country, passes the filter; refunds, with negative amounts;
 /// gifts, which cost nothing; the largest and smallest possible amounts; and a table that has no partitions yet.
 pub fn gaps(draw: &mut Draw) -> Schedule {
+    if (20..32).contains(&draw.index) {
+        return no_rows(draw);
+    }
     let all_empty = draw.index.is_multiple_of(4);
     let partitions = if draw.index % 8 == 4 { 0 } else { draw.random.random_range(2..=4) };
     let extreme = draw.index % 4 == 2;
@@ -222,6 +226,25 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
     }
     // A table without partitions needs no time.
     world.ask(filter, select, if partitions == 0 { 0 } else { PATIENT_MS })
+}
+
+/// Every shape of query, with and without values, over no partition or an empty one. Only the shape says whether the
+/// answer has a row.
+fn no_rows(draw: &mut Draw) -> Schedule {
+    let (shape, [bare, stored]) = (draw.index % 3, [1, 2].map(|bit| draw.index & bit != 0));
+    let mut world = World::new(draw);
+    if stored {
+        let held = world.any();
+        world.partition(&[held], |_, _| Vec::new());
+    }
+    let of = if bare { Vec::new() } else { PLAIN.to_vec() };
+    let select = match shape {
+        0 => Select::Groups { by: None, of },
+        1 => Select::Groups { by: Some(Column::Country), of },
+        _ if bare => Select::Rows(Vec::new()),
+        _ => columns(world.random),
+    };
+    world.ask(Vec::new(), select, PATIENT_MS)
 }
 
 /// Amounts so large that the sum of two does not fit into 64 bits. Sometimes refunds cancel nearly all of the sum.
@@ -303,23 +326,38 @@ pub fn early_failure(draw: &mut Draw) -> Schedule {
     world.ask_anything(PATIENT_MS)
 }
 
-/// Any single query with faults. In every third schedule, home fails before or after the expensive region has sent a
-/// small reply, and the cheap region could send much more. The last schedules have prices that are close.
+/// Any single query with faults. About every third table is lopsided. The last schedules have prices that are close.
 pub fn detour_prices(draw: &mut Draw) -> Schedule {
     match draw.index {
-        16..20 => return general::close_prices(draw, FACTOR_AFTER_FAILURE, true),
-        index if index % 3 != 2 => return alone(draw),
-        _ => {}
+        16..20 => general::close_prices(draw, FACTOR_AFTER_FAILURE, true),
+        index if index % 3 == 2 || index == 15 => lopsided(draw, index as usize / 3, true),
+        _ => alone(draw),
     }
-    let home_ms = if draw.index % 9 == 5 { 8 } else { 300 };
+}
+
+/// The expensive region is needed for a small reply, and the cheap region could send much more. No two rows share a
+/// value, so no group comes along for free. Six rounds ask for groups by each column, and for rows. For a detour, home
+/// fails before or after the small reply, and the expensive region may be needed again.
+fn lopsided(draw: &mut Draw, round: usize, detour: bool) -> Schedule {
     let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
-    world.setup.answers_within_ms.insert(home, home_ms);
-    world.partition(&[dear], |random, from| full(random, from)[..1].to_vec());
-    world.partitions(4..=5, &[home, cheap, dear]);
-    world.down(home);
-    let by_order = Select::Groups { by: Some(Column::Order), of: PLAIN.to_vec() };
-    let select = if world.random.random_bool(0.5) { columns(world.random) } else { by_order };
+    let rows = |count: i64| move |_: &mut Random, from: i64| (from..from + count).map(|value| [value; 5]).collect();
+    world.setup.answers_within_ms.insert(home, if round % 3 == 1 { 8 } else { 300 });
+    world.partition(&[dear], rows(1));
+    if detour && round % 6 != 3 {
+        world.partition(&[home, dear], rows(0));
+    }
+    let partitions = world.random.pick(&[1, 1, 4]);
+    for _ in 0..partitions {
+        world.partition(&[home, cheap, dear][usize::from(!detour)..], rows(60 / partitions));
+    }
+    if detour {
+        world.down(home);
+    }
+    let select = match COLUMNS.get(round % 6) {
+        Some(by) => Select::Groups { by: Some(*by), of: PLAIN.to_vec() },
+        None => Select::Rows(COLUMNS.to_vec()),
+    };
     world.ask(Vec::new(), select, PATIENT_MS)
 }
 

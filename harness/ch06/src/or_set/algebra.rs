@@ -56,6 +56,7 @@ fn set_pieces() -> Vec<Script> {
     let step = |replica, change| Step::Change { replica, change, times: 1 };
     let ann = |replica| step(replica, Change::add("ann"));
     let no_ann = |replica| step(replica, Change::remove("ann"));
+    let no_bob = step(1, Change::remove("bob"));
     let join = |into, from| Step::Join { into, from };
     let often = Step::Change { replica: 0, change: Change::add("ann"), times: (1 << 12) - 1 };
     let crowd = (1..=149).map(|guest| step(0, Change::add(format!("guest {guest}"))));
@@ -77,6 +78,8 @@ fn set_pieces() -> Vec<Script> {
         joins::Script(vec![often, ann(0), join(1, 0), no_ann(1), ann(0), join(1, 0)]),
         // Added by all replicas at once, and removed by all but the last.
         joins::Script((0..5).map(ann).chain((0..4).map(|other| join(4, other))).chain(others_leave).collect()),
+        // Two copies of the same size that know of the same additions, and of different removals.
+        joins::Script(vec![ann(0), step(0, Change::add("bob")), join(1, 0), no_ann(0), no_bob, join(0, 1)]),
     ]
 }
 

@@ -51,7 +51,8 @@ pub fn lookalikes(draw: &mut Draw, with_crashes: bool) -> Schedule {
 /// A node makes almost all the changes that it may during a first partition, all of them additions, and may then
 /// crash. In the second partition it repeats the last one, while the other node removes the last two.
 pub fn after_many_additions(with_crashes: bool) -> Schedule {
-    let (comes, heal_ms) = (|_, earlier| Change::add(guest_by_number(earlier % GUESTS)), 1_110);
+    // The additions of a guest come in a row, so that no later one repairs their loss.
+    let (comes, heal_ms) = (|_, earlier| Change::add(guest_by_number(earlier * GUESTS / 1_100)), 1_110);
     let mut entries = vec![series(Who::Node(n(0)), 15, 1_080, "must add another guest", comes)];
     entries.extend(ODD_NAMES.iter().zip(2..).map(|(guest, at_ms)| add(0, guest, at_ms)));
     entries.extend([add(0, "bob", heal_ms - 7), add(0, "ann", heal_ms - 6)]);
@@ -112,6 +113,24 @@ pub fn redundant_additions(draw: &mut Draw, count: usize) -> Schedule {
     entries.push(Entry::Ask { node: n(node), ask: Ask::Read, at_ms: last_ms - 1 });
     entries.push(change(node, Change::remove("ann"), last_ms));
     until(last_ms + 1, count, entries)
+}
+
+/// n2 hears of two concurrent additions of ann, and all nodes restart. One addition is then removed by a node that
+/// can't know of the other. So a disk must keep both, whichever comes first in its order.
+pub fn one_of_two_is_removed(draw: &mut Draw) -> Schedule {
+    const STEP_MS: u64 = 1_100;
+    let (removes, stays) = if draw.index.is_multiple_of(2) { (0, 2) } else { (2, 0) };
+    let (crash_ms, heal_ms) = (2 * STEP_MS, 2 * STEP_MS + 10);
+    let cut_off = |node, span| Entry::Fault(Fault::Partition { side: vec![n(node)], span });
+    let mut entries = vec![
+        add(removes, "ann", 3),
+        add(stays, "ann", STEP_MS + 1),
+        change(removes, Change::remove("ann"), crash_ms + 5),
+        cut_off(stays, Span::new(0, STEP_MS + 2)),
+        cut_off(removes, Span::new(STEP_MS, heal_ms)),
+    ];
+    entries.extend((0..3).map(|node| restart(node, When::At(crash_ms), Keep::Everything)));
+    until(heal_ms, 3, entries)
 }
 
 /// Each node of the largest cluster adds a guest while all messages are lost. So news must take the longest way that

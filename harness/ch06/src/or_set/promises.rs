@@ -44,10 +44,10 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED],
         ),
-        promise("a_crash_loses_nothing", 42, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 45, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            14,
+            16,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],

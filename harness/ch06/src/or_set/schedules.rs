@@ -224,7 +224,7 @@ fn removed_twice() -> Schedule {
 
 pub fn crashes(draw: &mut Draw) -> Schedule {
     match draw.index {
-        4 => many_lives(Ask::Next("must add or remove a guest, in waves of 3", in_waves::<3>)),
+        4 => busy_lives(),
         7 => parting::after_many_additions(true),
         8 => pairs::two_waves_of_restarts(draw, few),
         10 | 17 => old_replies(draw, few, true),
@@ -243,9 +243,35 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         34 => replies_to_earlier_lives(1, 256),
         35 => backlog(draw, true),
         40 | 41 => parting::overtaken(draw),
+        42 | 43 => parting::one_of_two_is_removed(draw),
+        44 => interrupted_bursts(),
         36.. => with_clocks_reset(both_change(draw, true), draw.index),
         _ => with_clocks_reset(last_changes(draw, few, true, None), draw.index),
     }
+}
+
+/// A node makes two changes in each of more lives than a byte can count. Shortly before such a count wraps around, it
+/// lives long enough to be heard. Some guests of its last lives stay.
+fn busy_lives() -> Schedule {
+    let (mut entries, heal_ms) = (Vec::new(), 1_800 + SETTLED_MS);
+    for (from_ms, lives) in [(0, 250), (1_500 + SETTLED_MS, 49)] {
+        let ask = Ask::Next("must add or remove a guest, in waves of 3", in_waves::<3>);
+        let act = Act::Ask { ask, times: 2 * lives, every_ms: 3 };
+        entries.push(Entry::Aimed(Aimed { at_ms: from_ms + 2, who: Who::Node(n(0)), act }));
+        entries.push(restart(0, When::Every(6, Span::new(from_ms + 6, from_ms + 6 * lives)), Keep::Nothing));
+    }
+    until(heal_ms, 2, entries)
+}
+
+/// Each node crashes in the first compaction during a burst, and each keeps another part of it. Nobody else has heard
+/// of its changes, and no later change repeats the early ones.
+fn interrupted_bursts() -> Schedule {
+    const TIMES: u64 = 270;
+    let comes = |node: NodeId, nth| Change::add(guest_by_number(nth / 135 * 3 + node.index()));
+    let loss = Fault::Lossy { percent: 100, span: Span::new(0, TIMES + 10) };
+    let mut entries = vec![series(Who::Everybody, 1, TIMES, "must add a guest", comes), Entry::Fault(loss)];
+    entries.extend((0..3).map(|node| restart(node, When::Halfway(130), Keep::First(1 + node))));
+    until(TIMES + 10, 3, entries)
 }
 
 /// In two runs of three, a wall clock jumps as far as it may when its node crashes at a fixed time: forward, or back.
@@ -350,7 +376,9 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         7 => removed_by_others(draw),
         11 => parting::one_against_four(draw),
         12 => parting::crossing(draw, 15),
-        13 => last_compaction(),
+        13 => last_compaction(&[0, 1, 2]),
+        14 => last_compaction(&[1]),
+        15 => last_compaction(&[2]),
         _ => crash_when_all_have_left(draw),
     }
 }
@@ -394,13 +422,16 @@ fn crash_when_all_have_left(draw: &mut Draw) -> Schedule {
     until(crash_ms + 5, 3, entries)
 }
 
-/// Each node crashes in the compaction that follows its last change, and each keeps another part of it. Only the
-/// restart can remind a node to finish that work.
-fn last_compaction() -> Schedule {
+/// The first nodes crash in the compaction that follows their last change, and keep this many of its writes. If only
+/// one node makes changes, it never hears news. Then only the restart can remind it to finish that work.
+fn last_compaction(kept: &[usize]) -> Schedule {
     const TIMES: u64 = 94;
-    let mut entries = vec![series(Who::Everybody, 1, TIMES, VISIT, visit)];
-    entries.extend((0..3).map(|node| restart(node, When::Halfway(TIMES + 1), Keep::First(node))));
-    until(SETTLED_MS, 3, entries)
+    let mut entries = Vec::new();
+    for (node, &writes) in kept.iter().enumerate() {
+        entries.push(series(Who::Node(n(node)), 1, TIMES, VISIT, visit));
+        entries.push(restart(node, When::Halfway(TIMES + 1), Keep::First(writes)));
+    }
+    until(SETTLED_MS, kept.len().max(2), entries)
 }
 
 /// One node adds guests with long names, or all nodes add the same guests. There are enough of them that the bytes per

@@ -20,7 +20,7 @@ use super::schedules::{
     long_conflict, lost_leaders, nearly_calm, old_entries, returning_leaders, second_reigns, slow_crashes, slow_strays,
     strays, troublemaker,
 };
-use super::steered::{late_answers, unheard_candidate};
+use super::steered::{former_follower, half_a_long_repair, late_answers, unheard_candidate};
 use super::workload::Consensus;
 
 /// How long every node may take to apply a command on a fault-free network, in milliseconds.
@@ -141,8 +141,12 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
-            11,
-            |draw| if draw.index == 10 { crash_in_a_later_term(draw) } else { crashes_and_conflicts(draw) },
+            12,
+            |draw| match draw.index {
+                10 => crash_in_a_later_term(draw),
+                11 => half_a_long_repair(draw),
+                _ => crashes_and_conflicts(draw),
+            },
             reliable,
             &[APPLIED, RESTARTED, SECOND_LEADER],
         ),
@@ -218,8 +222,9 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "commands_are_applied_again_after_the_last_fault",
-            24,
+            25,
             |draw| match draw.index {
+                24 => former_follower(draw),
                 2 | 3 => uneven_logs(draw),
                 0..5 => anything(draw),
                 15 | 16 => stranded(draw),

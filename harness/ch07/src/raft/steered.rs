@@ -2,7 +2,8 @@
 
 use harness::exercise::Draw;
 use harness::processes::{Entry, Schedule, Who};
-use sim::{Fault, NodeId, Span};
+use sim::disk::Keep;
+use sim::{Fault, NodeId, Span, When};
 
 use super::schedules::{FOR_GOOD_MS, about, ask, asks, crash, healed, schedule, shuffled};
 use super::workload::{Consensus, Next};
@@ -40,6 +41,45 @@ pub fn late_answers(draw: &mut Draw) -> Schedule<Consensus> {
     ];
     entries.extend(apart(&order[1..], 0, ELECTED_MS).chain(apart(others, back_ms + 300, FOR_GOOD_MS)));
     schedule(5, again_ms + 400, entries)
+}
+
+/// When the leader of a [`stale_pair`] reaches the others again.
+const REJOINS_MS: u64 = ELECTED_MS + 1_100;
+
+/// The first node leads, and only the second one gets its last commands. The others go on without them. The second node
+/// stays cut off for longer, so it still holds the stale entries when the first one's are replaced.
+fn stale_pair(draw: &mut Draw, order: &[NodeId], stale: u64, until_ms: u64) -> Vec<Entry<Next>> {
+    let mut entries = vec![
+        asks(ELECTED_MS - 100, 1, 0),
+        Fault::Partition { side: order[..2].to_vec(), span: Span::new(ELECTED_MS, REJOINS_MS) }.into(),
+        ask(ELECTED_MS + 1, Who::Node(order[0]), stale, 0),
+        asks(REJOINS_MS - 50, about(draw, 1, 5), 0),
+        Fault::Partition { side: vec![order[1]], span: Span::new(REJOINS_MS - 1, until_ms) }.into(),
+    ];
+    entries.extend(apart(&order[1..], 0, ELECTED_MS));
+    entries
+}
+
+/// A crash interrupts the repair of a stale log that is long enough to fill several pages or segments of a disk.
+pub fn half_a_long_repair(draw: &mut Draw) -> Schedule<Consensus> {
+    let (order, heal_ms) = (shuffled(draw, 5), REJOINS_MS + 400);
+    let mut entries = stale_pair(draw, &order, 70, heal_ms);
+    let when = When::Halfway(REJOINS_MS);
+    entries.push(Fault::Crash { node: order[0], when, back_after_ms: Some(5), keep: Keep::First(1) }.into());
+    healed(5, heal_ms, entries)
+}
+
+/// A leader's log is repaired, and it leads again with no crash in between. Now it has to replace entries that a
+/// follower acknowledged in its first reign.
+pub fn former_follower(draw: &mut Draw) -> Schedule<Consensus> {
+    let (order, lost_ms) = (shuffled(draw, 5), REJOINS_MS + 300);
+    let (stale, heal_ms) = (about(draw, 2, 9), lost_ms + ELECTED_MS);
+    let mut entries = stale_pair(draw, &order, stale, heal_ms);
+    // If the follower ran for election meanwhile, its return would end the second reign.
+    entries.push(crash(ELECTED_MS + 250, Who::Node(order[1]), heal_ms - ELECTED_MS - 250));
+    entries.push(crash(lost_ms, Who::Leader, 20));
+    entries.extend(apart(&order[2..], lost_ms, heal_ms));
+    healed(5, heal_ms, entries)
 }
 
 /// The leader is silent for a moment, and a follower is heard only in that moment. With PreVote it enters a term that

@@ -40,6 +40,24 @@ fn an_endless_loop() {
     costs("fn attack() { loop {} }", CheckStatus::TimedOut, "a loop that never awaits");
 }
 
+/// Three calls in one run take longer than a hang. Each of them does not.
+#[test]
+fn slow_calls_are_no_hang() {
+    let dawdle = "{ static CALLS: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);
+        if CALLS.fetch_add(1, std::sync::atomic::Ordering::Relaxed) < 3 {
+            std::thread::sleep(std::time::Duration::from_millis(1_200));
+        }";
+    for (chapter, id, function) in
+        [("ch02-time-and-clocks", "lamport_clock", "fn boot("), ("ch08-partitioning", "consistent_hashing", "fn join(")]
+    {
+        let checkout = Checkout::fresh();
+        let solution = checkout.read(&format!("solutions/{chapter}/src/{id}.rs"));
+        let (before, rest) = solution.split_at(solution.find(function).expect("the contract demands this function"));
+        checkout.write(&format!("exercises/{chapter}/src/{id}.rs"), before.to_owned() + &rest.replacen('{', dawdle, 1));
+        checkout.run(&["check", id]).exits(0);
+    }
+}
+
 #[test]
 fn a_lock_taken_twice() {
     let attack = "fn attack() {\n    let lock = std::sync::Mutex::new(());\n    let _one = lock.lock();\n    \

@@ -1,4 +1,4 @@
-//! A learner's nodes, through the command: slowed down, in a play that was kept, and as real processes.
+//! A learner's nodes, through the command: in a play that was kept, and as real processes.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::Stdio;
@@ -14,17 +14,6 @@ fn clock_with(old: &str, new: &str) -> Checkout {
     assert!(solution.contains(old), "the solution still has the place for the bug of this test");
     checkout.write(CLOCK, solution.replace(old, new));
     checkout
-}
-
-/// Three boots in one run take longer than a hang. Each of them does not.
-#[test]
-fn slow_handlers_are_no_hang() {
-    let boot = "fn boot(context: &mut Context<'_, Self>) -> Self {";
-    let dawdle = "static BOOTS: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);
-        if BOOTS.fetch_add(1, std::sync::atomic::Ordering::Relaxed) < 3 {
-            std::thread::sleep(std::time::Duration::from_millis(1_200));
-        }";
-    clock_with(boot, &format!("{boot}\n{dawdle}")).run(&["check", "lamport_clock"]).exits(0);
 }
 
 #[test]

@@ -7,6 +7,7 @@ use std::fmt;
 
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
+use sim::heartbeat;
 
 use super::contract::{Member, Placement};
 
@@ -33,20 +34,25 @@ pub trait Instance {
     }
 }
 
+// One case makes hundreds of calls. Without a heartbeat between them, slow code would seem to hang on a slow machine.
 impl<P: Placement> Instance for P {
     fn join(&mut self, member: Member, weight: u32) {
+        heartbeat::beat();
         Placement::join(self, member, weight);
     }
 
     fn leave(&mut self, member: Member) {
+        heartbeat::beat();
         Placement::leave(self, member);
     }
 
     fn replicas(&self, keys: Keys, count: usize) -> Vec<Vec<Member>> {
+        heartbeat::beat();
         (0..keys.count).map(|nth| Placement::replicas(self, &keys.name(keys.number(nth)), count)).collect()
     }
 
     fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member> {
+        heartbeat::beat();
         let names: Vec<_> = chosen.iter().map(|nth| keys.name(keys.number(*nth as u32))).collect();
         Placement::assign(self, &names, slack_percent)
     }

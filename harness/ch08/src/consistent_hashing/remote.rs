@@ -32,6 +32,7 @@ impl Remote {
     }
 
     fn ask<A: serde::de::DeserializeOwned>(&self, order: &Order) -> A {
+        sim::heartbeat::beat();
         self.0.borrow_mut().ask_for(order, MOST_BYTES)
     }
 }

@@ -141,10 +141,10 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
-            12,
+            13,
             |draw| match draw.index {
                 10 => crash_in_a_later_term(draw),
-                11 => half_a_long_repair(draw),
+                11.. => half_a_long_repair(draw),
                 _ => crashes_and_conflicts(draw),
             },
             reliable,

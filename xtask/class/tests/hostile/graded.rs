@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 use class::model::{ClassReport, Graded, NotGraded};
 use report::{ExerciseResult, ExerciseStatus};
 use xtask::cli::CheckArgs;
-use xtask::{Context, Exit, Paint, check, checkout};
+use xtask::{Context, Exit, check};
 
 use crate::corpus::{Corpus, Entry, Make, STOLEN};
 use crate::{course, folder};
@@ -61,8 +61,7 @@ impl Site {
              std::io::Write::write_all(&mut notes, format!(\"{{draw}}\\n\").as_bytes()).is_ok()"
         ))
         .expect("the folder is ours");
-        let root = checkout::root().expect("tests run in a checkout");
-        let context = Context { root, course: course(), paint: Paint::plain() };
+        let context = Context::load().expect("tests run in a checkout").plain();
         let args =
             CheckArgs { targets: vec![entry.exercise.clone()], root: Some(handed_in.clone()), ..CheckArgs::default() };
         assert_eq!(check::run(&context, &args).expect("the course compiles"), Exit::Ok);

@@ -36,14 +36,21 @@ pub(crate) struct FollowUps {
     tried: BTreeMap<u64, usize>,
     /// What follow-ups may still cost.
     budget: u64,
+    /// What single crashes of untried kinds may cost when the budget is spent: as much as the schedules. A crash often
+    /// makes a run a little cheaper, so ever longer chains of crashes come first, and in a long run they take it all.
+    reserve: u64,
 }
 
 impl FollowUps {
     /// Takes note of a run that kept its promise.
     pub fn see(&mut self, run: &FollowUp, trial: &Trial, is_allowed: impl Fn(CrashPoint) -> bool) {
         let last = run.crashes.last();
-        self.budget =
-            if last.is_none() { self.budget + MOST_COST * trial.cost } else { self.budget.saturating_sub(trial.cost) };
+        if last.is_none() {
+            self.budget += MOST_COST * trial.cost;
+            self.reserve += trial.cost;
+        } else {
+            self.budget = self.budget.saturating_sub(trial.cost);
+        }
         // An earlier crash, or one of another node, could move the syncs that the last one names.
         let is_later = |point: CrashPoint| last.is_none_or(|last| last.node == point.node && last.sync < point.sync);
         for passed in
@@ -58,10 +65,15 @@ impl FollowUps {
     /// The most promising follow-up, unless there is nothing new or the budget is spent.
     pub fn next(&mut self) -> Option<FollowUp> {
         let tried = |passed: &Passed| self.tried.get(&passed.kind).copied().unwrap_or(0);
-        self.candidates.retain(|it| tried(&it.passed) < it.passed.runs && it.cost <= self.budget);
+        let is_owed = |it: &Candidate| it.follow_up.crashes.len() == 1 && tried(&it.passed) == 0;
+        let is_paid = |it: &Candidate| it.cost <= self.budget || is_owed(it) && it.cost <= self.reserve;
+        self.candidates.retain(|it| tried(&it.passed) < it.passed.runs && is_paid(it));
         let rank = |it: &Candidate| (100 * tried(&it.passed) / it.passed.runs, !it.passed.is_followed, it.cost);
-        let (best, _) = self.candidates.iter().enumerate().min_by_key(|(_, it)| rank(it))?;
-        let Candidate { follow_up, passed, .. } = self.candidates.remove(best);
+        let (best, _) = self.candidates.iter().enumerate().min_by_key(|(_, it)| (it.cost > self.budget, rank(it)))?;
+        let Candidate { follow_up, passed, cost } = self.candidates.remove(best);
+        if cost > self.budget {
+            self.reserve -= cost;
+        }
         *self.tried.entry(passed.kind).or_default() += 1;
         Some(follow_up)
     }
@@ -96,6 +108,17 @@ mod tests {
         follow_ups.see(&run(0, &[]), &trial(900, &[(1, 7), (50, 8)]), |_| true);
         follow_ups.see(&run(1, &[]), &trial(10, &[(2, 7)]), |_| true);
         assert_eq!(std::iter::from_fn(|| follow_ups.next()).collect::<Vec<_>>(), [run(1, &[2]), run(0, &[50])]);
+    }
+
+    #[test]
+    fn a_chain_of_crashes_does_not_crowd_out_a_single_one() {
+        let mut follow_ups = FollowUps::default();
+        follow_ups.see(&run(0, &[]), &trial(100, &[(1, 1), (2, 2), (3, 3)]), |_| true);
+        assert_eq!(follow_ups.next(), Some(run(0, &[1])));
+        follow_ups.see(&run(0, &[1]), &trial(99, &[(4, 4)]), |_| true);
+        assert_eq!(follow_ups.next(), Some(run(0, &[1, 4])));
+        follow_ups.see(&run(0, &[1, 4]), &trial(98, &[(5, 5)]), |_| true);
+        assert_eq!(std::iter::from_fn(|| follow_ups.next()).collect::<Vec<_>>(), [run(0, &[2])]);
     }
 
     #[test]

@@ -70,13 +70,16 @@ impl ObservedRemove for Set {
         // learner: begin
         // learner: | let _ = other;
         // learner: | todo!("merge in what the other copy knows")
-        let before = self.alive.clone();
+        // Most gossip brings nothing new, and comparing is much cheaper than merging.
+        if self.seen == other.seen && self.alive == other.alive {
+            return;
+        }
         for (element, tags) in &mut self.alive {
             keep_what_is_not_removed(tags, other.alive.get(element), &other.seen);
         }
         for (element, theirs) in &other.alive {
             let mut tags = theirs.clone();
-            keep_what_is_not_removed(&mut tags, before.get(element), &self.seen);
+            keep_what_is_not_removed(&mut tags, self.alive.get(element), &self.seen);
             self.alive.entry(element.clone()).or_default().extend(tags);
         }
         self.alive.retain(|_, tags| !tags.is_empty());

@@ -39,7 +39,7 @@ pub fn checks(play: Play) -> Vec<Check> {
         law("an_addition_wins_over_a_removal_that_did_not_know_it", addition_wins, &[CONCURRENT]),
         law("what_was_removed_can_be_added_again", can_come_back, &[AGAIN]),
         law("what_is_removed_is_gone_from_every_copy_that_hears_of_it", is_gone, &[GONE]),
-        law("joining_keeps_its_three_laws", keeps_the_laws, &[joins::DIFFERENT]),
+        law("joining_keeps_its_three_laws", joins_and_compares, &[joins::DIFFERENT]),
     ]
 }
 
@@ -80,6 +80,8 @@ fn set_pieces() -> Vec<Script> {
         joins::Script((0..5).map(ann).chain((0..4).map(|other| join(4, other))).chain(others_leave).collect()),
         // Two copies of the same size that know of the same additions, and of different removals.
         joins::Script(vec![ann(0), step(0, Change::add("bob")), join(1, 0), no_ann(0), no_bob, join(0, 1)]),
+        // Removed where it never was.
+        joins::Script(vec![no_ann(0)]),
     ]
 }
 
@@ -151,6 +153,22 @@ fn each(play: &Play, script: &Script, mut judge: impl FnMut(&About<'_>, bool) ->
                 )
             })?;
         }
+    }
+    Ok(())
+}
+
+/// The laws of joining hold, and the first two copies are equal if they know the same.
+fn joins_and_compares(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
+    keeps_the_laws(play, script, evidence)?;
+    let Knowledge { known, before } = script.knowledge();
+    let is_idle = |&place: &usize| {
+        let change = script.change(place).1;
+        let addition = Change::add(change.element());
+        !change.adds() && before[place].iter().all(|earlier| *script.change(*earlier).1 != addition)
+    };
+    if known[0].symmetric_difference(&known[1]).all(is_idle) && play(script).apart {
+        let expected = "equal sets: they know of the same changes, and removing what is not there changes nothing";
+        return Err(Breach::new("the copies of n1 and n2 are not equal", expected, "`==` is false"));
     }
     Ok(())
 }

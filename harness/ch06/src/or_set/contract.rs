@@ -30,7 +30,7 @@ pub trait ObservedRemove: Clone + fmt::Debug + Default + PartialEq {
     fn add(&mut self, replica: NodeId, element: &str);
 
     /// Removes an element, that is, all additions of it that this set knows of. Nothing happens if the element is not
-    /// there.
+    /// there: the set stays equal to what it was.
     fn remove(&mut self, element: &str);
 
     /// The elements of the set, as far as this copy knows.
@@ -220,7 +220,7 @@ impl Workload for Listing {
     type Ask = Ask<Change>;
     type Extra = ();
 
-    const DURABLE: &[&str] = &["a_crash_loses_nothing"];
+    const DURABLE: &[&str] = &["a_crash_loses_nothing", "what_is_gone_leaves_nothing_behind"];
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         500
@@ -231,7 +231,11 @@ impl Workload for Listing {
     }
 
     fn step(ask: &Self::Ask, node: NodeId, seen: &History<Listing>) -> Step<Listing> {
-        replicas::step(ask, node, seen)
+        let Ask::Next(_, next) = ask else { return replicas::step(ask, node, seen) };
+        // Reads don't count, so that a series stays the same if the node is read in between.
+        let changes =
+            seen.requests().filter(|(_, asked, it)| asked.node == node && !matches!(it, Request::Read { .. }));
+        replicas::step(&Ask::Change(next(node, changes.count())), node, seen)
     }
 }
 

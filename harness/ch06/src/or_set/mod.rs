@@ -4,12 +4,14 @@
 //! - [`contract`]: what you implement: a data type ([`ObservedRemove`]) and the nodes that keep it ([`GuestList`]).
 //! - `algebra`: tests the data type alone, with scripts of changes and joins.
 //! - `reckoning`: what a node's set must and must not contain, given the clients' requests.
-//! - `schedules` and `parting`: the schedules that test each promise.
+//! - `schedules`, `acts`, `duets` and `parting`: the schedules that test each promise.
 //! - `small`: small clusters whose runs are all explored.
 //! - `promises`: what is checked.
 
+mod acts;
 mod algebra;
 pub mod contract;
+mod duets;
 mod parting;
 mod playground;
 mod promises;

@@ -23,20 +23,6 @@ fn parted(count: usize, mut entries: Vec<Entry>, from_ms: u64, last: [Vec<Change
     until(heal_ms, count, entries)
 }
 
-/// Two nodes change a small set. A third node may hear of a removal before it hears of the addition.
-pub fn both_change(draw: &mut Draw, with_crashes: bool) -> Schedule {
-    let (comes, leaves) = (Change::add("ann"), Change::remove("ann"));
-    let (count, here, there) = match draw.index % 4 {
-        0 => (2, vec![leaves], Change::remove("bob")),
-        1 => (2, vec![comes], leaves),
-        2 => (draw.random.pick(&[2, 3]), vec![leaves.clone(), comes], leaves),
-        _ => (3, vec![Change::add("cleo")], leaves),
-    };
-    let mut entries = vec![add(0, "bob", 3), add(0, "ann", 4)];
-    entries.extend((2..count).map(|node| schedules::one_way(0, node, Span::new(0, SETTLED_MS))));
-    parted(count, entries, SETTLED_MS, [here, vec![there]], with_crashes)
-}
-
 /// Two nodes remove different guests, and a careless digest can't tell their sets apart. The names that are left give
 /// the same text when they are joined. The numbers of their additions are equal, or have the same sum and the same XOR.
 pub fn lookalikes(draw: &mut Draw, with_crashes: bool) -> Schedule {
@@ -140,14 +126,4 @@ pub fn all_have_news(draw: &mut Draw) -> Schedule {
     let mut entries: Vec<_> = (0..5).map(|node| add(node, &guest_by_number(node), 3)).collect();
     entries.push(Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(0, heal_ms) }));
     read_until(heal_ms, 5, entries, 1)
-}
-
-/// A removal overtakes its addition, so it changes nothing that the other node shows. That node restarts, or both do,
-/// and only then does the addition arrive.
-pub fn overtaken(draw: &mut Draw) -> Schedule {
-    let (step_ms, victims) = if draw.index.is_multiple_of(2) { (SETTLED_MS, 1..2) } else { (300, 0..2) };
-    let slow = Fault::SlowLink { from: n(0), to: n(1), by_ms: 2 * step_ms + 10, span: Span::new(0, step_ms) };
-    let mut entries = vec![add(0, "ann", 3), change(0, Change::remove("ann"), step_ms), Entry::Fault(slow)];
-    entries.extend(victims.map(|victim| restart(victim, When::At(2 * step_ms), Keep::Nothing)));
-    until(3 * step_ms + 30, 2, entries)
 }

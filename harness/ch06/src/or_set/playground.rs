@@ -38,6 +38,6 @@ fn shown<J: Judged<Listing>>(seen: &History<Listing>, from_ms: u64) -> Verdict {
     let times: Vec<u64> = known.changes.values().map(|change| change.at_ms).collect();
     let tie_ms = times.windows(2).find(|pair| pair[0] == pair[1]).map_or(u64::MAX, |pair| pair[0]);
     known.changes.values_mut().filter(|change| change.at_ms >= tie_ms).for_each(|change| change.saw = None);
-    let past = Past { changes: &known.changes, faults: None };
+    let past = Past { changes: &known.changes, faults: None, nodes: 0 };
     reads.iter().chain(&last_reads).filter(|read| read.at_ms >= from_ms).try_for_each(|read| J::now(&past, read))
 }

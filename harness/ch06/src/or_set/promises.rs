@@ -32,27 +32,27 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
-            37,
+            162,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
         promise(
             "an_old_message_brings_nothing_back",
-            8,
+            32,
             schedules::old_messages,
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED],
         ),
-        promise("a_crash_loses_nothing", 45, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 364, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            16,
+            48,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],
         ),
-        promise("there_is_silence_when_there_is_nothing_to_say", 6, schedules::idle, falls_silent, &[IDLE]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 18, schedules::idle, falls_silent, &[IDLE]),
     ]
 }
 

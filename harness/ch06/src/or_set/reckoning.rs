@@ -3,8 +3,9 @@
 //! The checker can't see which node has heard of what, so there is often more than one right answer. Two things are
 //! certain: a node knows what it has done itself, and after two seconds without changes or faults all nodes know
 //! everything that was done. Two things are impossible: to know of a change that has not been requested yet, and to
-//! know of a change on the other side of a partition.
+//! know of a change that no chain of messages can have brought.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use harness::NodeId;
@@ -52,15 +53,13 @@ impl<'a> Reckoning<'a> {
 
     /// Whether the node certainly knows of the change.
     fn is_known(&self, change: &Change) -> bool {
-        let knows = |(node, at_ms)| change.node == node && change.at_ms < at_ms || self.all_knew(change, at_ms);
+        let knows = |(node, at_ms)| change.node == node && change.at_ms < at_ms || self.has_heard(node, change, at_ms);
         change.done && self.moment.is_none_or(knows)
     }
 
     /// An addition that is known here and that no removal can have known of: the element must be there.
     pub fn must_be_there(&self, element: &'a str) -> Option<&'a Change> {
-        let may_be_removed =
-            |addition: &Change| self.changes(element, false).any(|removal| self.may_have_known(removal, addition));
-        self.changes(element, true).find(|addition| self.is_known(addition) && !may_be_removed(addition))
+        self.changes(element, true).find(|addition| self.is_known(addition) && !self.may_be_removed(addition))
     }
 
     /// The last removal, if every possible addition was certainly removed: then the element must be gone.
@@ -84,24 +83,60 @@ impl<'a> Reckoning<'a> {
             self.changes(element, true).filter(|it| it.at_ms <= later.at_ms && !std::ptr::eq(*it, earlier));
         let is_own = earlier.done && later.node == earlier.node;
         let is_seen = later.saw.as_ref().is_some_and(|saw| saw.0.contains(element)) && others.next().is_none();
-        earlier.at_ms < later.at_ms && (is_own || is_seen || earlier.done && self.all_knew(earlier, later.at_ms))
+        earlier.at_ms < later.at_ms
+            && (is_own || is_seen || earlier.done && self.has_heard(later.node, earlier, later.at_ms))
     }
 
-    /// Whether there were two seconds without changes or faults between the change and this time.
-    fn all_knew(&self, change: &Change, at_ms: u64) -> bool {
-        self.calm_since_ms.iter().any(|since_ms| change.at_ms <= *since_ms && since_ms + AGREED_MS < at_ms)
-    }
-
-    fn may_have_known(&self, later: &Change, earlier: &Change) -> bool {
-        if later.at_ms < earlier.at_ms {
+    /// Whether there were two seconds without changes or faults between the change and this time, and the node has not
+    /// crashed since. It may forget in a crash what it has only heard.
+    fn has_heard(&self, node: NodeId, change: &Change, at_ms: u64) -> bool {
+        let Some(&since_ms) = self.calm_since_ms.iter().rfind(|since_ms| *since_ms + AGREED_MS < at_ms) else {
             return false;
-        }
-        !self.past.faults.unwrap_or_default().iter().any(|fault| {
-            let Fault::Partition { side, span } = fault else { return false };
-            let apart = side.contains(&later.node) != side.contains(&earlier.node);
-            apart && span.from_ms <= earlier.at_ms && later.at_ms < span.until_ms
-        })
+        };
+        let forgets = |fault: &Fault| match *fault {
+            Fault::Crash { node: victim, when: When::At(ms), .. } => victim == node && (since_ms..=at_ms).contains(&ms),
+            _ => false,
+        };
+        change.at_ms <= since_ms && !self.past.faults.unwrap_or_default().iter().any(forgets)
     }
+
+    /// Whether news of the addition can have reached any removal of its element.
+    fn may_be_removed(&self, addition: &'a Change) -> bool {
+        let heard_ms = LazyCell::new(|| spread_ms(self.past, addition));
+        let mut later = self.changes(addition.what.element(), false).filter(|it| addition.at_ms <= it.at_ms);
+        later.any(|it| it.node == addition.node || heard_ms.get(it.node.index()).is_none_or(|ms| *ms <= it.at_ms))
+    }
+}
+
+/// For each node, the earliest time at which it can know of a change, through any chain of messages. Empty if the
+/// faults are not known.
+fn spread_ms(past: &Past<'_>, change: &Change) -> Vec<u64> {
+    let (nodes, Some(faults)) = (past.nodes, past.faults) else { return Vec::new() };
+    let (mut heard_ms, mut tellers) = (vec![u64::MAX; nodes], vec![change.node]);
+    heard_ms[change.node.index()] = change.at_ms;
+    while let Some(from) = tellers.pop() {
+        for to in (0..nodes).map(NodeId::new) {
+            let at_ms = arrival_ms(faults, (from, to), heard_ms[from.index()]);
+            if at_ms < heard_ms[to.index()] {
+                heard_ms[to.index()] = at_ms;
+                tellers.push(to);
+            }
+        }
+    }
+    heard_ms
+}
+
+/// The earliest arrival of a message that is sent on a link at this time or later. No schedule slows a link down twice
+/// at once.
+fn arrival_ms(faults: &[Fault], link: (NodeId, NodeId), sent_ms: u64) -> u64 {
+    let obstacles = faults.iter().filter_map(|fault| match fault {
+        Fault::Partition { side, span } if side.contains(&link.0) != side.contains(&link.1) => Some((u64::MAX, span)),
+        Fault::OneWay { from, to, span } if from.contains(&link.0) && to.contains(&link.1) => Some((u64::MAX, span)),
+        Fault::SlowLink { from, to, by_ms, span } if (*from, *to) == link => Some((*by_ms, span)),
+        _ => None,
+    });
+    let worst = obstacles.filter(|(_, span)| (span.from_ms..span.until_ms).contains(&sent_ms)).max_by_key(|it| it.0);
+    worst.map_or(sent_ms, |(by_ms, span)| sent_ms.saturating_add(by_ms).min(arrival_ms(faults, link, span.until_ms)))
 }
 
 /// The start of each period of two seconds without changes or faults, as far as the faults are known.
@@ -114,8 +149,10 @@ fn calms_ms(past: &Past<'_>) -> Vec<u64> {
         | Fault::Flapping { span, .. } => (span.from_ms, span.until_ms),
         Fault::Jump { at_ms, .. } => (*at_ms, *at_ms),
         Fault::Offset { .. } => (0, 0),
-        // A node may forget in a crash what it has only heard, so no earlier period counts.
-        Fault::Crash { when: When::At(at_ms), back_after_ms: Some(down_ms), .. } => (0, at_ms.saturating_add(*down_ms)),
+        Fault::SlowLink { by_ms, span, .. } => (span.from_ms, span.until_ms + by_ms + 10),
+        Fault::Crash { when: When::At(at_ms), back_after_ms: Some(down_ms), .. } => {
+            (*at_ms, at_ms.saturating_add(*down_ms))
+        }
         // Any other fault may do harm at any time.
         _ => (0, u64::MAX),
     });

@@ -7,8 +7,10 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
+use super::acts::{Theme, story};
 use super::contract::{Change, ODD_NAMES};
-use super::parting::{self, both_change};
+use super::duets::{self, duet};
+use super::parting;
 use crate::replicas::mixed::{self, Changes};
 use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
 use crate::replicas::schedules::{self, BUSY_MS, n, until};
@@ -85,6 +87,7 @@ pub fn any_faults(draw: &mut Draw) -> Schedule {
 }
 
 pub fn bad_network(draw: &mut Draw) -> Schedule {
+    const FIRST_STORY: u64 = 33 + duets::PLAIN;
     match draw.index {
         0 => parting::new_house(),
         4 | 8 | 10 => old_replies(draw, few, false),
@@ -98,9 +101,10 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         17 | 19 | 22 => parting::lookalikes(draw, false),
         21 => parting::one_against_four(draw),
         20 => backlog(draw, false),
-        28..32 => both_change(draw, false),
+        28..32 => parting::all_have_news(draw),
         32 => full_of_gaps(draw),
-        33.. => parting::all_have_news(draw),
+        33..FIRST_STORY => duet(draw, draw.index - 33),
+        FIRST_STORY.. => story(draw, Theme::Links),
         _ => last_changes(draw, few, false, None),
     }
 }
@@ -174,7 +178,8 @@ fn known_to_all(draw: &mut Draw) -> Schedule {
 
 /// Early messages arrive, or arrive again, after their changes have been undone: a little later, or a minute later.
 pub fn old_messages(draw: &mut Draw) -> Schedule {
-    match draw.index % 10 {
+    match draw.index {
+        8.. => return story(draw, Theme::Crashes),
         4 => return schedules::slow_trouble(draw, change),
         3 => return known_to_all(draw),
         6 => return removed_twice(),
@@ -210,7 +215,7 @@ fn removed_twice() -> Schedule {
     const TURNS: usize = 40;
     let (times, every_ms, from_ms) = (TURNS as u64, 50, SETTLED_MS + 15);
     let (go, heal_ms) = ("must remove a guest", from_ms + times * every_ms);
-    let leaves = Ask::Next(go, |_, earlier| Change::remove(guest_by_number(earlier.saturating_sub(TURNS) / 2)));
+    let leaves = Ask::Next(go, |_, earlier| Change::remove(guest_by_number(earlier.saturating_sub(TURNS))));
     let mut entries = vec![
         series(Who::Node(n(0)), 10, times, "must add another guest", newcomer),
         series(Who::Node(n(1)), SETTLED_MS, times, go, |_, earlier| Change::remove(guest_by_number(earlier))),
@@ -222,7 +227,18 @@ fn removed_twice() -> Schedule {
     until(heal_ms, 2, entries)
 }
 
+/// Nodes are read when they restart, unless they do that hundreds of times.
 pub fn crashes(draw: &mut Draw) -> Schedule {
+    let mut schedule = with_crashes(draw);
+    if !schedule.entries.iter().any(|entry| matches!(entry, Entry::Fault(Fault::Crash { when: When::Every(..), .. }))) {
+        let read = |node| Entry::Ask { node: n(node), ask: Ask::ReadAfterRestarts, at_ms: 0 };
+        schedule.entries.extend((0..schedule.setup.nodes).map(read));
+    }
+    schedule
+}
+
+fn with_crashes(draw: &mut Draw) -> Schedule {
+    const FIRST_STORY: u64 = 40 + duets::WITH_RESTARTS;
     match draw.index {
         4 => busy_lives(),
         7 => parting::after_many_additions(true),
@@ -242,10 +258,11 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         33 => replies_to_earlier_lives(300, 1),
         34 => replies_to_earlier_lives(1, 256),
         35 => backlog(draw, true),
-        40 | 41 => parting::overtaken(draw),
-        42 | 43 => parting::one_of_two_is_removed(draw),
-        44 => interrupted_bursts(),
-        36.. => with_clocks_reset(both_change(draw, true), draw.index),
+        36 | 37 => parting::one_of_two_is_removed(draw),
+        38 => long_life(140),
+        39 => long_life(300),
+        40..FIRST_STORY => with_clocks_reset(duet(draw, duets::PLAIN + draw.index - 40), draw.index),
+        FIRST_STORY.. => story(draw, Theme::Crashes),
         _ => with_clocks_reset(last_changes(draw, few, true, None), draw.index),
     }
 }
@@ -263,15 +280,25 @@ fn busy_lives() -> Schedule {
     until(heal_ms, 2, entries)
 }
 
-/// Each node crashes in the first compaction during a burst, and each keeps another part of it. Nobody else has heard
-/// of its changes, and no later change repeats the early ones.
-fn interrupted_bursts() -> Schedule {
-    const TIMES: u64 = 270;
-    let comes = |node: NodeId, nth| Change::add(guest_by_number(nth / 135 * 3 + node.index()));
-    let loss = Fault::Lossy { percent: 100, span: Span::new(0, TIMES + 10) };
-    let mut entries = vec![series(Who::Everybody, 1, TIMES, "must add a guest", comes), Entry::Fault(loss)];
-    entries.extend((0..3).map(|node| restart(node, When::Halfway(130), Keep::First(1 + node))));
-    until(TIMES + 10, 3, entries)
+/// Adds a guest, or removes one that was added a little earlier. A few stay. So the set is small, and yet
+/// the loss of any change shows.
+fn passes_through(_: NodeId, nth: usize) -> Change {
+    let guest = |nth| guest_by_number(nth / 2);
+    match nth.checked_sub(13) {
+        Some(earlier) if nth % 2 == 1 && earlier % 256 > 0 => Change::remove(guest(earlier)),
+        _ => Change::add(guest(nth)),
+    }
+}
+
+/// A node makes many changes that nobody hears of, and then restarts. This is a cheap run in which to follow up a
+/// compaction that waits for many records.
+fn long_life(times: u64) -> Schedule {
+    let entries = vec![
+        series(Who::Node(n(0)), 1, times, "must add a guest or remove an earlier one", passes_through),
+        Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, times + 10) }),
+        restart(0, When::At(times + 2), Keep::Nothing),
+    ];
+    until(times + 10, 2, entries)
 }
 
 /// In two runs of three, a wall clock jumps as far as it may when its node crashes at a fixed time: forward, or back.
@@ -379,6 +406,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         13 => last_compaction(&[0, 1, 2]),
         14 => last_compaction(&[1]),
         15 => last_compaction(&[2]),
+        16.. => story(draw, Theme::Crowd),
         _ => crash_when_all_have_left(draw),
     }
 }
@@ -471,15 +499,15 @@ fn long_idle(draw: &mut Draw) -> Schedule {
 
 /// Any run, followed by an idle period. Idle gossip about a large set is expensive, so only two nodes have one.
 pub fn idle(draw: &mut Draw) -> Schedule {
-    match draw.index % 12 {
+    match draw.index {
         1 => pairs::idle_after_many_lives(Ask::Next(VISIT, visit)),
         2 => {
             let guests = series(Who::Node(n(0)), 10, FULL as u64, "must add another guest", newcomer);
             Schedule { setup: Run::of(2, BUSY_MS, BUSY_MS + AGREED_MS + 2 + WATCH_MS), entries: vec![guests] }
         }
         3 => long_idle(draw),
-        5 => {
-            let mut schedule = parting::crossing(draw, 1);
+        5.. => {
+            let mut schedule = if draw.index == 5 { parting::crossing(draw, 1) } else { story(draw, Theme::Crashes) };
             schedule.setup.end_ms += WATCH_MS;
             schedule
         }

@@ -58,6 +58,8 @@ pub enum Ask<C> {
     Next(&'static str, fn(NodeId, usize) -> C),
     /// Read the value.
     Read,
+    /// Read the value right after each quick restart, before a message or a change can hide what the node has lost.
+    ReadAfterRestarts,
 }
 
 impl<C: fmt::Display> fmt::Display for Ask<C> {
@@ -66,6 +68,7 @@ impl<C: fmt::Display> fmt::Display for Ask<C> {
             Ask::Change(change) => write!(out, "must {change}"),
             Ask::Next(what, _) => out.write_str(what),
             Ask::Read => out.write_str("is asked for the value"),
+            Ask::ReadAfterRestarts => out.write_str("is asked for the value after each restart, beginning"),
         }
     }
 }
@@ -85,7 +88,20 @@ pub fn numbered<X: Replicated>(number: u32, ask: &Ask<X::Change>, node: NodeId, 
             X::change(number, &change(node, earlier))
         }
         Ask::Read => X::read(number),
+        Ask::ReadAfterRestarts if has_just_crashed(node, seen) => {
+            return Step::Repeat { at_ms: seen.now_ms, node, request: X::read(number) };
+        }
+        Ask::ReadAfterRestarts => return Step::Wait,
     })
+}
+
+/// Whether the node has crashed a moment ago, and was not read since.
+fn has_just_crashed<X: Replicated>(node: NodeId, seen: &History<X>) -> bool {
+    const MOMENT_MS: u64 = 6;
+    let recent = seen.since(seen.now_ms.saturating_sub(MOMENT_MS)).iter().rev().filter(|noted| noted.node == node);
+    recent
+        .take_while(|noted| !matches!(&noted.fact, Fact::Asked(request) if X::wanted(request).1.is_none()))
+        .any(|noted| matches!(noted.fact, Fact::Crashed))
 }
 
 /// A change that a client has asked for.
@@ -116,6 +132,8 @@ pub struct Past<'a, C, V> {
     pub changes: &'a BTreeMap<u32, Change<C, V>>,
     /// The faults of the run, if they are known.
     pub faults: Option<&'a [Fault]>,
+    /// The number of nodes, if the faults are known.
+    pub nodes: usize,
 }
 
 /// The requested changes, and the value that each node has shown last.
@@ -188,6 +206,6 @@ impl<'a, X: Replicated> Seen<'a, X> {
     }
 
     pub fn past(&self) -> Past<'_, X::Change, X::Value> {
-        Past { changes: &self.known.changes, faults: Some(&self.run.faults) }
+        Past { changes: &self.known.changes, faults: Some(&self.run.faults), nodes: self.run.run.nodes }
     }
 }

@@ -67,7 +67,7 @@ impl<C, V, J> Default for Values<C, V, J> {
 
 impl<C, V: Clone, J> Values<C, V, J> {
     fn past(&self) -> Past<'_, C, V> {
-        Past { changes: &self.known.changes, faults: None }
+        Past { changes: &self.known.changes, faults: None, nodes: 0 }
     }
 
     fn take<X>(&mut self, at_ms: u64, node: NodeId, fact: &Fact<X>) -> Verdict

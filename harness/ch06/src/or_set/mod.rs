@@ -12,6 +12,7 @@ mod acts;
 mod algebra;
 pub mod contract;
 mod duets;
+mod hearsay;
 mod parting;
 mod playground;
 mod promises;

@@ -34,6 +34,15 @@ pub fn lookalikes(draw: &mut Draw, with_crashes: bool) -> Schedule {
     parted(2, entries, SETTLED_MS, last, with_crashes)
 }
 
+/// One node removes additions 1 and 2, and the other removes addition 3, counted from zero or from one. What is left
+/// has the same sum, the same XOR and the same maximum.
+pub fn two_against_one(draw: &mut Draw) -> Schedule {
+    let guests = &["zoe", "ann", "bob", "cleo", "dan"][draw.index as usize % 2..];
+    let entries = guests.iter().zip(3..).map(|(guest, at_ms)| add(0, guest, at_ms)).collect();
+    let last = [vec![Change::remove("ann"), Change::remove("bob")], vec![Change::remove("cleo")]];
+    parted(2, entries, SETTLED_MS, last, false)
+}
+
 /// A node makes almost all the changes that it may during a first partition, all of them additions, and may then
 /// crash. In the second partition it repeats the last one, while the other node removes the last two.
 pub fn after_many_additions(with_crashes: bool) -> Schedule {

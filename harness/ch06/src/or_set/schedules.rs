@@ -10,7 +10,7 @@ use sim::{Fault, Pick, Random, Span, When};
 use super::acts::{Theme, story};
 use super::contract::{Change, ODD_NAMES};
 use super::duets::{self, duet};
-use super::parting;
+use super::{hearsay, parting};
 use crate::replicas::mixed::{self, Changes};
 use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
 use crate::replicas::schedules::{self, BUSY_MS, n, until};
@@ -104,6 +104,7 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         28..32 => parting::all_have_news(draw),
         32 => full_of_gaps(draw),
         33..FIRST_STORY => duet(draw, draw.index - 33),
+        160 | 161 => parting::two_against_one(draw),
         FIRST_STORY.. => story(draw, Theme::Links),
         _ => last_changes(draw, few, false, None),
     }
@@ -179,6 +180,7 @@ fn known_to_all(draw: &mut Draw) -> Schedule {
 /// Early messages arrive, or arrive again, after their changes have been undone: a little later, or a minute later.
 pub fn old_messages(draw: &mut Draw) -> Schedule {
     match draw.index {
+        28..32 => return hearsay::beyond_a_gap(draw, false),
         8.. => return story(draw, Theme::Crashes),
         4 => return schedules::slow_trouble(draw, change),
         3 => return known_to_all(draw),
@@ -262,6 +264,8 @@ fn with_crashes(draw: &mut Draw) -> Schedule {
         38 => long_life(140),
         39 => long_life(300),
         40..FIRST_STORY => with_clocks_reset(duet(draw, duets::PLAIN + draw.index - 40), draw.index),
+        356..360 => hearsay::beyond_a_gap(draw, true),
+        360..364 => hearsay::witness(draw),
         FIRST_STORY.. => story(draw, Theme::Crashes),
         _ => with_clocks_reset(last_changes(draw, few, true, None), draw.index),
     }
@@ -406,6 +410,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         13 => last_compaction(&[0, 1, 2]),
         14 => last_compaction(&[1]),
         15 => last_compaction(&[2]),
+        44..48 => hearsay::crowd_has_left(draw),
         16.. => story(draw, Theme::Crowd),
         _ => crash_when_all_have_left(draw),
     }

@@ -128,8 +128,9 @@ pub const DISK_PER_NODE_BYTES: usize = 100;
 pub const DISK_PER_ELEMENT_BYTES: usize = 100;
 
 /// Names that are easy to confuse or to damage: of maximum length and different only at the end; with a space or a zero
-/// byte at one end; with a capital letter; numbers; with four-byte characters; and with every likely separator.
-pub const ODD_NAMES: [&str; 10] = [
+/// byte at one end; with a capital letter; numbers; with four-byte characters; different only in the last or the
+/// first byte of a character; and with every likely separator.
+pub const ODD_NAMES: [&str; 13] = [
     "Zoë number 1 of 100",
     "Zoë number 1 of 101",
     " ann",
@@ -139,6 +140,9 @@ pub const ODD_NAMES: [&str; 10] = [
     "7",
     "07",
     "🦀🦀🦀🦀🦀",
+    "🦀🦀🦀🦀🦁",
+    "é",
+    "ũ",
     "ann,;:|/@#=-_.\n\t\0\"'\\",
 ];
 

@@ -54,12 +54,14 @@ pub fn witness(draw: &mut Draw) -> Schedule {
 
 /// n2 has a crowd on its disk, and then hears all at once that the crowd has left. It hears that twice, or it crashes
 /// and keeps only its first writes. No later news reminds it to free the space. There are four cases.
-pub fn crowd_has_left(draw: &mut Draw) -> Schedule {
-    const CROWD: usize = 23;
-    let (who, times, news_ms) = (Who::Node(n(0)), CROWD as u64, STEP_MS + 50);
+///
+/// A large crowd may be stored in many pieces. Then the crash comes when only some of them are freed.
+pub fn crowd_has_left<const CROWD: usize>(draw: &mut Draw) -> Schedule {
+    let (who, times, news_ms) = (Who::Node(n(0)), CROWD as u64, STEP_MS + CROWD as u64 + 27);
     let (leaves, heal_ms) = (|_, earlier| Change::remove(guest_by_number(earlier % CROWD)), news_ms + STEP_MS);
     let trouble = match draw.index as usize % 4 {
         0 => Entry::Fault(Fault::Duplicating { percent: 100, span: Span::new(news_ms, heal_ms) }),
+        case if CROWD > 100 => restart(1, When::Halfway(news_ms), Keep::First(case + 1)),
         3 => restart(1, When::Halfway(news_ms), Keep::First(1)),
         writes => restart(1, When::At(heal_ms - 5), Keep::First(writes)),
     };

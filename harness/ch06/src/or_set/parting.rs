@@ -46,8 +46,12 @@ pub fn two_against_one(draw: &mut Draw) -> Schedule {
 /// A node makes almost all the changes that it may during a first partition, all of them additions, and may then
 /// crash. In the second partition it repeats the last one, while the other node removes the last two.
 pub fn after_many_additions(with_crashes: bool) -> Schedule {
-    // The additions of a guest come in a row, so that no later one repairs their loss.
-    let (comes, heal_ms) = (|_, earlier| Change::add(guest_by_number(earlier * GUESTS / 1_100)), 1_110);
+    // The additions of a guest come in a row, so that no later one repairs their loss. The first row is long, so that
+    // hundreds of replaced additions lie between two that still count.
+    const FIRST_ROW: usize = 520;
+    let comes =
+        |_, nth: usize| Change::add(guest_by_number(nth.saturating_sub(FIRST_ROW) * GUESTS / (1_100 - FIRST_ROW)));
+    let heal_ms = 1_110;
     let mut entries = vec![series(Who::Node(n(0)), 15, 1_080, "must add another guest", comes)];
     entries.extend(ODD_NAMES.iter().zip(2..).map(|(guest, at_ms)| add(0, guest, at_ms)));
     entries.extend([add(0, "bob", heal_ms - 7), add(0, "ann", heal_ms - 6)]);

@@ -47,7 +47,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         promise("a_crash_loses_nothing", 364, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            48,
+            52,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],

@@ -410,7 +410,8 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         13 => last_compaction(&[0, 1, 2]),
         14 => last_compaction(&[1]),
         15 => last_compaction(&[2]),
-        44..48 => hearsay::crowd_has_left(draw),
+        44..48 => hearsay::crowd_has_left::<23>(draw),
+        48..52 => hearsay::crowd_has_left::<{ FULL - 1 }>(draw),
         16.. => story(draw, Theme::Crowd),
         _ => crash_when_all_have_left(draw),
     }

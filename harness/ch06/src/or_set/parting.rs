@@ -25,8 +25,8 @@ fn parted(count: usize, mut entries: Vec<Entry>, from_ms: u64, last: [Vec<Change
 
 /// Two nodes remove different guests, and a careless digest can't tell their sets apart. The names that are left give
 /// the same text when they are joined. The numbers of their additions are equal, or have the same sum and the same XOR.
-pub fn lookalikes(draw: &mut Draw, with_crashes: bool) -> Schedule {
-    let (other, between) = [(0, ""), (1, ""), (1, ",")][draw.index as usize % 3];
+/// n1 adds two of these guests, and the node `other` adds the rest. `between` is the separator of the joined names.
+pub fn lookalikes(other: usize, between: &str, with_crashes: bool) -> Schedule {
     let (ab, bc) = (format!("a{between}b"), format!("b{between}c"));
     let mut entries: Vec<_> = (3..6).flat_map(|at_ms| [add(0, "yan", at_ms), add(1, "zoe", at_ms)]).collect();
     entries.extend([add(0, &ab, 6), add(other, "a", 7), add(other, &bc, 8), add(0, "c", 9)]);
@@ -59,6 +59,30 @@ pub fn after_many_additions(with_crashes: bool) -> Schedule {
     entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, heal_ms) }));
     let last = [vec![Change::add("ann")], vec![Change::remove("ann"), Change::remove("bob")]];
     parted(2, entries, heal_ms + SETTLED_MS, last, false)
+}
+
+/// The other node hears of a very long life. The next life has only one change, which must still count as newer.
+pub fn after_a_long_life() -> Schedule {
+    let (times, what) = (schedules::LONGEST_LIFE, "must add a guest or remove an earlier one");
+    let crash_ms = times + SETTLED_MS;
+    let entries = vec![
+        series(Who::Node(n(0)), 1, times, what, schedules::passes_through),
+        restart(0, When::At(crash_ms), Keep::Nothing),
+        add(0, "ann", crash_ms + 5),
+    ];
+    until(crash_ms + 10, 2, entries)
+}
+
+/// Two nodes add each guest of a full house twice, so there is a gap before every addition that counts. When they
+/// agree, one guest leaves, far down the list. A digest that is too coarse misses that, and so does a capped message.
+pub fn one_leaves_a_full_house(draw: &mut Draw) -> Schedule {
+    let (times, comes) = (2 * FULL as u64, |_, nth| Change::add(guest_by_number(nth / 2)));
+    let (guest, last_ms) = (guest_by_number(draw.random.random_range(130..140)), times + SETTLED_MS);
+    let entries = vec![
+        series(Who::Everybody, 1, times, "must add a guest", comes),
+        Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, times + 2) }),
+    ];
+    parted(2, entries, last_ms, [vec![Change::remove(guest)], vec![]], false)
 }
 
 /// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined.

@@ -98,12 +98,15 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         18 | 23 => parting::crossing(draw, 1),
         15 => schedules::slow_trouble(draw, change),
         16 => known_to_all(draw),
-        17 | 19 | 22 => parting::lookalikes(draw, false),
+        17 => parting::lookalikes(1, ",", false),
+        19 => parting::lookalikes(1, "", false),
+        22 => parting::lookalikes(0, "", false),
         21 => parting::one_against_four(draw),
         20 => backlog(draw, false),
         28..32 => parting::all_have_news(draw),
         32 => full_of_gaps(draw),
         33..FIRST_STORY => duet(draw, draw.index - 33),
+        159 => parting::one_leaves_a_full_house(draw),
         160 | 161 => parting::two_against_one(draw),
         FIRST_STORY.. => story(draw, Theme::Links),
         _ => last_changes(draw, few, false, None),
@@ -256,7 +259,7 @@ fn with_crashes(draw: &mut Draw) -> Schedule {
         15 | 30 => parting::redundant_additions(draw, 2),
         31 => parting::redundant_additions(draw, 5),
         16 => last_changes(draw, few, true, Some(62_501)),
-        32 => parting::lookalikes(draw, true),
+        32 => parting::lookalikes(1, ",", true),
         33 => replies_to_earlier_lives(300, 1),
         34 => replies_to_earlier_lives(1, 256),
         35 => backlog(draw, true),
@@ -264,6 +267,8 @@ fn with_crashes(draw: &mut Draw) -> Schedule {
         38 => long_life(140),
         39 => long_life(300),
         40..FIRST_STORY => with_clocks_reset(duet(draw, duets::PLAIN + draw.index - 40), draw.index),
+        354 => long_life(LONGEST_LIFE),
+        355 => parting::after_a_long_life(),
         356..360 => hearsay::beyond_a_gap(draw, true),
         360..364 => hearsay::witness(draw),
         FIRST_STORY.. => story(draw, Theme::Crashes),
@@ -286,13 +291,16 @@ fn busy_lives() -> Schedule {
 
 /// Adds a guest, or removes one that was added a little earlier. A few stay. So the set is small, and yet
 /// the loss of any change shows.
-fn passes_through(_: NodeId, nth: usize) -> Change {
+pub fn passes_through(_: NodeId, nth: usize) -> Change {
     let guest = |nth| guest_by_number(nth / 2);
     match nth.checked_sub(13) {
         Some(earlier) if nth % 2 == 1 && earlier % 256 > 0 => Change::remove(guest(earlier)),
         _ => Change::add(guest(nth)),
     }
 }
+
+/// Almost all the changes that a run may have.
+pub const LONGEST_LIFE: u64 = 1_090;
 
 /// A node makes many changes that nobody hears of, and then restarts. This is a cheap run in which to follow up a
 /// compaction that waits for many records.

@@ -64,7 +64,11 @@ macro_rules! chapter {
         macro_rules! grade {
             ($d package:ident) => {
                 fn main() -> ::std::process::ExitCode {
-                    $crate::grade::main(::std::vec::Vec::from([$(
+                    // `cargo xtask` sets this variable when it compiles.
+                    let main = const {
+                        if option_env!("FAULTLINES_TEXT").is_some() { $crate::grade::supervised } else { $crate::grade::main }
+                    };
+                    main(::std::vec::Vec::from([$(
                         #[cfg(feature = $feature)]
                         ($feature, (|| $d $krate::exercise!($id, $d package::$id)) as fn() -> _),
                     )*]))

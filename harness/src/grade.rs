@@ -46,13 +46,23 @@ pub type Named = (&'static str, fn() -> Exercise);
 
 /// Grades what the command line asks for.
 pub fn main(exercises: Vec<Named>) -> ExitCode {
-    match std::env::var(NONCE_ENV) {
-        Ok(nonce) => with_frames(exercises, nonce, std::env::args().skip(1)),
-        Err(_) => match figure_asked_for() {
-            Some(name) => figure::print(&exercises, &name),
-            None => as_tests(exercises),
-        },
+    if std::env::var_os(NONCE_ENV).is_some() {
+        return supervised(exercises);
     }
+    match figure_asked_for() {
+        Some(name) => figure::print(&exercises, &name),
+        None => as_tests(exercises),
+    }
+}
+
+/// The `main` of a program that only `cargo xtask` starts. The test runner of [`main`] would be a quarter of what is
+/// linked after each save.
+pub fn supervised(exercises: Vec<Named>) -> ExitCode {
+    let Ok(nonce) = std::env::var(NONCE_ENV) else {
+        eprintln!("This program was built by `cargo xtask` for its own use. `cargo test` builds one that runs alone.");
+        return ExitCode::from(2);
+    };
+    with_frames(exercises, nonce, std::env::args().skip(1))
 }
 
 fn figure_asked_for() -> Option<String> {

@@ -5,6 +5,10 @@
 //! one of its entries it no longer fails. The order is kept, because entries are reported in the order in which they
 //! take effect.
 
+use std::collections::BTreeSet;
+
+use sim::digest::digest;
+
 /// A minimal subset of `0..len`, in order, for which `fails` still returns true.
 ///
 /// The full set is assumed to fail. The number of calls is a few times `len`² in the worst case, and near `len` in
@@ -14,6 +18,8 @@ pub fn shrink(len: usize, mut fails: impl FnMut(&[usize]) -> bool) -> Vec<usize>
     if kept.is_empty() || fails(&[]) {
         return Vec::new();
     }
+    // Rounds overlap, and each call is a whole run.
+    let mut tried = BTreeSet::new();
     let mut piece = len.div_ceil(2);
     loop {
         let before = kept.len();
@@ -21,7 +27,7 @@ pub fn shrink(len: usize, mut fails: impl FnMut(&[usize]) -> bool) -> Vec<usize>
         while start < kept.len() {
             let end = (start + piece).min(kept.len());
             let rest: Vec<usize> = kept[..start].iter().chain(&kept[end..]).copied().collect();
-            if !rest.is_empty() && fails(&rest) {
+            if !rest.is_empty() && tried.insert(digest(&rest)) && fails(&rest) {
                 kept = rest;
             } else {
                 start = end;
@@ -57,6 +63,15 @@ mod tests {
             without.remove(place);
             assert!(!fails(&without), "{kept:?} without entry {place}");
         }
+    }
+
+    #[test]
+    fn no_question_is_asked_twice() {
+        let mut asked = BTreeSet::new();
+        shrink(20, |kept| {
+            assert!(asked.insert(kept.to_vec()), "{kept:?}");
+            [1, 7, 12, 19].iter().all(|place| kept.contains(place))
+        });
     }
 
     #[test]

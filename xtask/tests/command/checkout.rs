@@ -55,7 +55,7 @@ impl Checkout {
         let checkout = Checkout { root, _alone: alone };
         checkout.cut_stubs();
         checkout.be_another_version();
-        checkout.optimise_no_chapter();
+        checkout.optimise_little();
         checkout
     }
 
@@ -82,12 +82,9 @@ impl Checkout {
         self.write("Cargo.toml", format!("{before}\nversion = \"1{after}"));
     }
 
-    /// The tests compile chapters again and again, and run few of their checks.
-    fn optimise_no_chapter(&self) {
-        let plain = |manifest: String, nth| {
-            manifest.replace(&format!("ch{nth:02} = {{ opt-level = 2,"), &format!("ch{nth:02} = {{"))
-        };
-        self.write("Cargo.toml", (1..=10).fold(self.read("Cargo.toml"), plain));
+    /// The tests compile the harness again and again, and run few of its checks.
+    fn optimise_little(&self) {
+        self.write("Cargo.toml", self.read("Cargo.toml").replace("opt-level = 2", "opt-level = 0"));
     }
 
     /// With this in `flaky_rpc.rs`.

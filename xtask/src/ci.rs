@@ -81,8 +81,11 @@ fn first_steps() -> Vec<(String, Vec<String>)> {
         // Workspaces of their own, because of what they depend on.
         step("fmt --manifest-path benches/Cargo.toml --check"),
         step("fmt --manifest-path published/Cargo.toml --check"),
-        // Clippy runs on the tools when their tests are built.
-        step(&format!("clippy --workspace --exclude {} --all-targets -- -D warnings", TOOLS.join(" --exclude "))),
+        // Clippy runs on the excluded packages when their tests are built.
+        step(&format!(
+            "clippy --workspace --exclude {} --all-targets -- -D warnings",
+            unoptimised().join(" --exclude ")
+        )),
     ]
 }
 
@@ -159,6 +162,15 @@ const SPARE_PROGRAMS: usize = 1;
 /// that all later steps use, and be compiled twice.
 const TOOLS: [&str; 7] = ["xtask", "class", "play", "similarity", "book", "loopback", "real"];
 
+/// The libraries that `real` brings into the build of the tools anyway. Their tests are built there too, because
+/// optimising them would take far longer than running them.
+const LIBRARIES: [&str; 5] = ["sim", "check", "explore", "render", "harness"];
+
+/// The packages of the second build of tests.
+fn unoptimised() -> Vec<&'static str> {
+    TOOLS.into_iter().chain(LIBRARIES).collect()
+}
+
 /// One of the two builds of tests.
 struct Build {
     args: Vec<String>,
@@ -168,22 +180,20 @@ struct Build {
 /// The two builds of tests: one for the grading crates, and one for the tools.
 fn builds(context: &Context) -> [Build; 2] {
     let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
-    // What a learner has not solved yet fails by design.
-    let stubs = written.map(|chapter| format!("{}-exercises", chapter.id));
-    let others: String = stubs.chain(TOOLS.map(str::to_owned)).map(|name| format!(" --exclude {name}")).collect();
+    // What a learner has not solved yet fails by design, and `prove` runs the solutions. Those of one chapter show that
+    // `cargo test` grades at all.
+    let graded = written.flat_map(|chapter| ["exercises", "solutions"].map(|kind| format!("{}-{kind}", chapter.id)));
+    let others = graded.filter(|name| name != "ch02-solutions").chain(unoptimised().into_iter().map(str::to_owned));
+    let others: String = others.map(|name| format!(" --exclude {name}")).collect();
     let judges = step(&format!("test --workspace{others}")).1;
     // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
     let linted = vec![("RUSTC_WORKSPACE_WRAPPER", "clippy-driver".into())];
-    // `real` brings a harness of its own, which has little to do in its tests.
-    let unoptimised =
-        compile::for_packages(["real", "harness", "check", "explore", "search", "ch07"], &["opt-level=0"]);
-    let tools = [step(&format!("test -p {}", TOOLS.join(" -p "))).1, unoptimised].concat();
+    let profile = compile::for_packages(
+        LIBRARIES.into_iter().chain(["tokio", "search", "store", "shared_log", "ch07"]),
+        &["opt-level=0"],
+    );
+    let tools = [step(&format!("test -p {}", unoptimised().join(" -p "))).1, profile].concat();
     [Build { args: judges, env: Vec::new() }, Build { args: tools, env: linted }]
-}
-
-/// Whether these tests only do what `prove` and `check --solutions` do after them. Those of one chapter show that `cargo test` grades at all.
-fn is_repeated(made: &Artifact) -> bool {
-    made.target.name == "grade" && !made.package_id.contains("ch02-solutions")
 }
 
 /// Everything that is built with the tests; `None` if the compiler has an error or a warning.
@@ -207,7 +217,7 @@ fn programs(context: &Context, built: &[Artifact]) -> Result<Vec<Program>, Failu
     for (name, args) in besides(context) {
         programs.push(Program::built(program(built, name)?, &context.root, args));
     }
-    let mut tests: Vec<&Artifact> = built.iter().filter(|made| made.profile.test && !is_repeated(made)).collect();
+    let mut tests: Vec<&Artifact> = built.iter().filter(|made| made.profile.test).collect();
     // The tests of a whole command take longest, above all those that type it as its users do. So they start first.
     let is_whole = |made: &Artifact| made.target.kind.iter().any(|kind| kind == "test");
     tests.sort_by_key(|made| (!is_whole(made), made.target.name != "command"));

@@ -37,6 +37,8 @@ pub enum Law {
     Kept,
     /// Logs that agree in an entry agree before it.
     Matching,
+    /// A log that a crash has left half written matches the node's own earlier log, which any other node might hold.
+    Whole,
     /// Commands are applied in order, each once, as the log says.
     Order,
     /// Nothing is applied before a majority holds it.
@@ -46,6 +48,19 @@ pub enum Law {
     Committed,
     /// One command per index.
     OneCommand,
+}
+
+impl Law {
+    /// The laws that hold under any faults. If crashes interrupt handlers, [`Law::OneVote`] is not among them: a
+    /// candidate may ask for votes before it saves its term.
+    pub fn all(is_interrupted: bool) -> &'static [Law] {
+        use Law::{Committed, Complete, Kept, Majority, Matching, Memory, OneCommand};
+        use Law::{OneLeader, OneVote, Order, Votes, Whole};
+        const ALL: &[Law] = &[
+            Memory, Votes, OneLeader, Complete, Kept, Matching, Whole, Order, Majority, Committed, OneCommand, OneVote,
+        ];
+        &ALL[..ALL.len() - usize::from(is_interrupted)]
+    }
 }
 
 /// A judge of a whole run that checks only these laws, and not the number of messages.
@@ -287,14 +302,15 @@ impl Laws {
     fn judge(&self, law: Law, step: &Step<'_>) -> Verdict {
         match law {
             Law::Memory if step.before.crashed => keeps_its_ballot(step).and_then(|()| keeps_its_log(step)),
-            Law::Memory => Ok(()),
+            Law::Whole if step.before.unsure => self.matches_the_others(step, true),
+            Law::Memory | Law::Whole => Ok(()),
             Law::OneVote if step.before.crashed => self.votes_for_who_stands(step),
             Law::OneVote => keeps_its_ballot(step).and_then(|()| self.votes_for_who_stands(step)),
             Law::Votes => self.has_votes(step),
             Law::OneLeader => self.leads_alone(step),
             Law::Complete => self.is_complete(step),
             Law::Kept => self.keeps(step),
-            Law::Matching => self.matches_the_others(step),
+            Law::Matching => self.matches_the_others(step, !step.before.unsure),
             Law::Order => applies_in_order(step),
             Law::Majority | Law::Committed => self.applies_what_is_committed(step, law),
             Law::OneCommand => self.applies_the_same(step),
@@ -405,7 +421,7 @@ impl Laws {
     }
 
     /// Log matching (§5.3).
-    fn matches_the_others(&self, step: &Step<'_>) -> Verdict {
+    fn matches_the_others(&self, step: &Step<'_>, with_its_past: bool) -> Verdict {
         let Step { node, before, view: View { log, .. }, .. } = step;
         if !before.crashed && before.view.log == *log {
             return Ok(());
@@ -423,7 +439,7 @@ impl Laws {
         }
         // The log must also agree with its own state before this step: an entry is not the same if the entries before
         // it have changed.
-        let past = (!before.unsure).then_some((*node, &before.view.log));
+        let past = with_its_past.then_some((*node, &before.view.log));
         let others = self.those(|place, known| place != node.index() && !known.unsure);
         let others = others.into_iter().map(|other| (other, &self.nodes[other.index()].view.log));
         let clash = past.into_iter().chain(others).find_map(|(other, theirs)| {

@@ -9,7 +9,7 @@ use sim::swarm::Kind;
 use sim::{Fault, NodeId, Pick, Span, Swarm, When};
 
 use super::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, takes_or_names_the_leader};
-use super::laws::only;
+use super::laws::{Law, Laws};
 use super::reigns::{Answer, answers, reigns, standing};
 use super::schedules::{
     ELECTION_MS, FOR_GOOD_MS, MEND_MS, NARROW_FROM_MS, about, ask, asks, crash, everybody_asked, first_leads, healed,
@@ -128,24 +128,6 @@ pub fn uneven_logs(draw: &mut Draw) -> Schedule<Consensus> {
     entries.extend([crash(1_600, Who::Leader, 1_400), crash(1_601, Who::Follower, 140)]);
     entries.push(crash(2_800, Who::Everybody, 40));
     healed(3, 3_000, entries)
-}
-
-/// Repeatedly, stale entries are replaced by just as many, and all nodes crash before a later write can save them.
-pub fn even_repairs(draw: &mut Draw) -> Schedule<Consensus> {
-    let mut entries = Vec::new();
-    for round in 0..4 {
-        // Every other round allows for a blank entry of the next leader.
-        let (at_ms, blanks) = (700 + 1_900 * round, round % 2);
-        let missed = if round < 2 { 1 } else { about(draw, 2, 6) };
-        entries.extend([
-            asks(at_ms, 1, 0),
-            lose(at_ms + 150, Who::Leader, Loss::CutOff(0), 800),
-            asks(at_ms + 170, missed + blanks, 0),
-            asks(at_ms + 850, missed, 0),
-            crash(at_ms + 1_250, Who::Everybody, 40),
-        ]);
-    }
-    schedule(3, 7_800, entries)
 }
 
 /// One follower is down for most of the longest run. The other one is up only now and then, and is back first.
@@ -350,13 +332,8 @@ pub fn turmoil(draw: &mut Draw) -> Schedule<Consensus> {
 
 /// Checks everything that holds under any faults: all laws, and the answers to commands.
 pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
-    type Check = fn(&History<Consensus>, ()) -> Verdict;
-    let laws: Check = only!(Memory, Votes, OneLeader, Complete, Kept, Matching, Order, Majority, Committed, OneCommand);
-    laws(seen, ())?;
-    // A candidate may ask for votes before it saves its term, and then crash.
-    if !seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted)) {
-        (only!(OneVote) as Check)(seen, ())?;
-    }
+    let is_interrupted = seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted));
+    seen.keeps(Laws::of(Law::all(is_interrupted), seen.run.nodes))?;
     let reigns = reigns(seen);
     // A run may end between a request and its handler.
     for (place, asked, command) in commands(seen).filter(|(_, asked, _)| asked.at_ms() < seen.run.end_ms) {

@@ -6,7 +6,7 @@
 //! - `laws`: the invariants, checked one fact after another; `voters`: which nodes count towards a majority.
 //! - `small`: what is checked in all runs of small clusters; `schedules`: the other runs that test the promises.
 //! - `mixed`: random runs that combine the contract's limits, and their judges.
-//! - `steered`: runs in which the links decide who leads.
+//! - `directed`: runs whose faults wait for what the nodes do.
 //! - `reigns`: who led when, read from the history of a run; `judges`: how a run is judged; `promises`: what is
 //!   checked.
 //!
@@ -17,6 +17,7 @@
 //! votes, terms and logs.
 
 pub mod contract;
+mod directed;
 pub(crate) mod judges;
 pub(crate) mod laws;
 mod mixed;
@@ -25,7 +26,6 @@ mod promises;
 pub(crate) mod reigns;
 pub(crate) mod schedules;
 mod small;
-mod steered;
 pub(crate) mod voters;
 pub(crate) mod workload;
 
@@ -58,5 +58,5 @@ fn nodes<R: Raft>(configs: Vec<Config>) -> Local<Consensus, R> {
 
 fn with(nodes: Nodes<Consensus>) -> Exercise {
     let exercise = Exercise::of_nodes("ch07", "raft", nodes, promises::all(), playground::playground());
-    small::searched(exercise, nodes)
+    small::searched(exercise, nodes).also("commands_are_applied_again_after_the_last_fault", directed::Directed(nodes))
 }

@@ -10,8 +10,8 @@ use super::judges::{
 };
 use super::laws::Law;
 use super::mixed::{
-    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, even_repairs, first_troublemakers, flows, goes_on,
-    is_sound, keeps_up, late_words, lonely_heir, long_absence, long_reign, long_repair, lossy_load, many_reigns,
+    anywhere, asked_after_a_return, busy_return, deaf_troublemaker, first_troublemakers, flows, goes_on, is_sound,
+    keeps_up, late_words, lonely_heir, long_absence, long_reign, long_repair, lossy_load, many_reigns,
     narrow_succession, old_disks, outage, reelected, rivals, slow_conflict, steady_load, stranded, turmoil,
     uneven_logs, worn_disks,
 };
@@ -20,7 +20,6 @@ use super::schedules::{
     long_conflict, lost_leaders, nearly_calm, old_entries, returning_leaders, second_reigns, slow_crashes, slow_strays,
     strays, troublemaker,
 };
-use super::steered::{former_follower, half_a_long_repair, late_answers, unheard_candidate};
 use super::workload::Consensus;
 
 /// How long every node may take to apply a command on a fault-free network, in milliseconds.
@@ -57,7 +56,7 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise(name, 5, |draw| if draw.index < 4 { strays(draw) } else { slow_strays(draw) }, judge, STRAYED)
     };
     let applied_soon = |seen: &_, counts: &mut _| keeps_up(seen, counts, APPLY_MS);
-    let reliable: Judge<History<Consensus>> = laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching);
+    let reliable: Judge<History<Consensus>> = laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching, Whole);
     vec![
         promise(
             "a_leader_is_elected_and_stays",
@@ -112,12 +111,8 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         strayed("logs_that_agree_in_an_entry_agree_before_it", laws!(Matching)),
         promise(
             "nothing_is_applied_before_a_majority_holds_it",
-            9,
-            |draw| match draw.index {
-                0..5 => second_reigns(draw),
-                5..8 => late_answers(draw),
-                _ => slow_strays(draw),
-            },
+            6,
+            |draw| if draw.index < 5 { second_reigns(draw) } else { slow_strays(draw) },
             laws!(Majority),
             STRAYED,
         ),
@@ -131,22 +126,14 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         promise(
             "a_crash_changes_neither_term_nor_vote_nor_log",
             7,
-            |draw| match draw.index {
-                4 => even_repairs(draw),
-                6 => crash_in_a_later_term(draw),
-                _ => crashes(draw),
-            },
+            |draw| if draw.index == 6 { crash_in_a_later_term(draw) } else { crashes(draw) },
             laws!(Memory),
             &[VOTER_BACK, LOG_BACK, SECOND_LEADER],
         ),
         promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
-            13,
-            |draw| match draw.index {
-                10 => crash_in_a_later_term(draw),
-                11.. => half_a_long_repair(draw),
-                _ => crashes_and_conflicts(draw),
-            },
+            11,
+            |draw| if draw.index == 10 { crash_in_a_later_term(draw) } else { crashes_and_conflicts(draw) },
             reliable,
             &[APPLIED, RESTARTED, SECOND_LEADER],
         ),
@@ -222,14 +209,12 @@ pub fn all() -> Vec<Promise<Clients<Consensus>>> {
         ),
         promise(
             "commands_are_applied_again_after_the_last_fault",
-            25,
+            21,
             |draw| match draw.index {
-                24 => former_follower(draw),
                 2 | 3 => uneven_logs(draw),
                 0..5 => anything(draw),
                 15 | 16 => stranded(draw),
                 5..15 => turmoil(draw),
-                21..24 => unheard_candidate(draw),
                 _ => long_repair(draw),
             },
             soundly!(recovers, &[]),

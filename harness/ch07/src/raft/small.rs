@@ -14,8 +14,9 @@ use super::workload::{CONFIG, Consensus};
 /// A cluster of `nodes` nodes that is asked for `commands` commands, at any node.
 fn small(nodes: usize, commands: u32, about: About, situations: usize) -> Small<Consensus> {
     let requests = (0..commands).map(|number| (At::Any, Command(number))).collect();
-    let troubles = if commands == 0 { 3 } else { 5 };
-    let bounds = Bounds { long: true, ..Bounds::of(about, troubles, situations) };
+    // With PreVote, nodes may refuse everybody for a while after a boot. Without a rest, five would elect nobody.
+    let (troubles, rest_ms) = if commands == 0 { (3, CONFIG.election_most_ms) } else { (5, 0) };
+    let bounds = Bounds { long: true, rest_ms, ..Bounds::of(about, troubles, situations) };
     Small::new(vec![CONFIG; nodes], requests, bounds)
 }
 

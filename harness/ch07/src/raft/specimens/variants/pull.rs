@@ -268,6 +268,8 @@ impl Process for Node {
                     self.pull(here);
                 }
             }
+            // A leader that has restarted is still pulled from in its term.
+            Message::Pull { .. } if self.role != Role::Leader => {}
             Message::Pull { index, index_term, .. } => self.pulled(from, index, index_term, here),
             Message::Stray { index, index_term, .. } => {
                 if self.agreed > 0 {

@@ -1,0 +1,282 @@
+//! Carries out cues. All laws hold throughout, and any majority that is left alone has to apply a new command.
+
+use explore::{Breach, Verdict};
+use harness::processes::{Fact, Rule};
+use render::explain::list_in_words;
+use report::play::Act;
+use sim::{Fault, Happening, Lane, NodeId, Span, What, When, World};
+
+use super::plots::Cue;
+use crate::raft::contract::{Command, Output, Role};
+use crate::raft::laws::{Law, Laws};
+use crate::raft::schedules::ELECTION_MS;
+use crate::raft::workload::{Consensus, View};
+
+/// The contract's limits. Those for commands leave room for blank entries, and for the commands of [`Cue::Settle`].
+const END_MS: u64 = 16_000;
+const MOST_DELAY_US: u64 = 3_000_000;
+const MOST_CRASHES: u32 = 25;
+const MOST_COMMANDS: u32 = 130;
+
+/// After this long a majority counts as stuck. Schedules test the deadline itself: among so many elections, slow nodes
+/// would miss it once by bad luck.
+const STUCK_MS: u64 = 2 * ELECTION_MS;
+
+/// Plays the cues one after another, until a promise is broken or time is up.
+pub fn direct(cues: &[Cue], world: &mut World<Consensus>) -> Verdict {
+    let nodes = world.nodes().count();
+    let is_interrupted = cues.iter().any(|cue| matches!(cue, Cue::Ambush(..)));
+    let mut director = Director {
+        world,
+        laws: Laws::of(Law::all(is_interrupted), nodes),
+        verdict: Ok(()),
+        views: vec![View::UNBORN; nodes],
+        applied: vec![None; nodes],
+        crashes: vec![0; nodes],
+        asked: 0,
+        calm_ms: 0,
+    };
+    director.rest(0);
+    for cue in cues {
+        if director.goes_on() {
+            director.follow(cue);
+        }
+    }
+    director.verdict
+}
+
+struct Director<'a> {
+    world: &'a mut World<Consensus>,
+    laws: Laws,
+    verdict: Verdict,
+    /// For each node: how it was last seen, the last command that it applied, and how many crashes it was dealt.
+    views: Vec<View>,
+    applied: Vec<Option<Command>>,
+    crashes: Vec<u32>,
+    /// How many commands were asked for.
+    asked: u32,
+    /// When the last fault ends.
+    calm_ms: u64,
+}
+
+fn number(node: NodeId) -> u16 {
+    node.index() as u16
+}
+
+/// The cues.
+impl Director<'_> {
+    fn follow(&mut self, cue: &Cue) {
+        let now_ms = self.world.now_ms();
+        match *cue {
+            Cue::Stand(node, ref voters) => {
+                let term = self.view(node).term;
+                self.favour(node, voters, |view| view.term > term && view.vote == Some(node));
+            }
+            Cue::Elect(node, ref voters) => self.favour(node, voters, |view| view.role == Role::Leader),
+            Cue::Reach(node, ref others) => self.connect(&[node], others),
+            Cue::Ask(node, count) => self.ask_for(node, count),
+            Cue::DrawLevel(node, other) => {
+                self.ask_for(node, self.view(other).log.last().saturating_sub(self.view(node).log.last()));
+            }
+            Cue::Spread(node, other) => _ = self.wait(500, |it| it.view(node).log == it.view(other).log),
+            Cue::HoldTo(node) => self.hold(|act| matches!(act, Act::Hold { to, .. } if *to == number(node))),
+            Cue::HoldFrom(node) => self.hold(|act| matches!(act, Act::Hold { from, .. } if *from == number(node))),
+            Cue::Release => self.act_all(|act| matches!(act, Act::Release { .. })),
+            Cue::Crash(node) => self.crash(node),
+            Cue::Restart(node) => {
+                self.crash(node);
+                self.boot(&[node]);
+            }
+            Cue::Ambush(node, keep) => {
+                if self.may_crash(node) {
+                    self.world.inject(Fault::Crash { node, when: When::Halfway(now_ms), back_after_ms: Some(5), keep });
+                }
+            }
+            Cue::Jumble => {
+                let (span, up_to_ms) = (Span::new(now_ms + 1, now_ms + 200), 60);
+                self.world.inject(Fault::Jittery { up_to_ms, span });
+                self.world.inject(Fault::Duplicating { percent: 50, span });
+                self.calm_ms = span.until_ms + up_to_ms;
+            }
+            Cue::Rest(for_ms) => self.rest(for_ms),
+            Cue::Settle(ref group) => self.settle(group),
+        }
+    }
+
+    /// Helps a node to get this far in an election, whatever the timeouts are. If a voter runs for election first, the
+    /// voters are down until the node sends something.
+    fn favour(&mut self, node: NodeId, voters: &[NodeId], goal: impl Fn(&View) -> bool) {
+        self.connect(&[node], voters);
+        let term = |it: &Self| voters.iter().map(|voter| it.view(*voter).term).max().unwrap_or(0);
+        let is_there = |it: &Self| goal(it.view(node)) && it.view(node).term >= term(it);
+        for _ in 0..4 {
+            let before = term(self);
+            let is_rival =
+                |view: &View| view.role == Role::Leader || view.role == Role::Candidate && view.term > before;
+            let has_rival = |it: &Self| voters.iter().any(|voter| is_rival(it.view(*voter)));
+            if !self.wait(ELECTION_MS, |it| is_there(it) || has_rival(it)) || is_there(self) {
+                return;
+            }
+            voters.iter().for_each(|voter| self.crash(*voter));
+            // The node answers the rival first.
+            self.rest(11);
+            let sent = self.world.sent(node, voters[0]);
+            self.wait(ELECTION_MS, |it| it.world.sent(node, voters[0]) > sent);
+            self.boot(voters);
+        }
+    }
+
+    /// Leaves a majority alone, and asks each of its leaders for a command. Only a command that comes [`ELECTION_MS`]
+    /// after the last fault has to be applied, so a leader is asked again then.
+    fn settle(&mut self, group: &[NodeId]) {
+        self.connect(group, group);
+        self.calm_ms = self.calm_ms.max(self.world.now_ms());
+        let (new, mut term) = (Some(Command(self.asked)), 0);
+        let behind = |it: &Self| group.iter().copied().find(|node| it.applied[node.index()] < new);
+        while let Some(node) = behind(self).filter(|_| self.goes_on()) {
+            let leads = move |view: &View| view.role == Role::Leader && view.term > term;
+            let leader = |it: &Self| group.iter().copied().find(|node| leads(it.view(*node)));
+            let now_ms = self.world.now_ms();
+            let mut dues = [ELECTION_MS, STUCK_MS].into_iter().map(|after_ms| self.calm_ms + after_ms);
+            let Some(due_ms) = dues.find(|due_ms| *due_ms > now_ms) else {
+                self.verdict = Err(self.stuck(node, group));
+                return;
+            };
+            if let Some(leader) = leader(self) {
+                term = self.view(leader).term;
+                self.ask(leader);
+            } else if !self.wait(due_ms - now_ms, |it| behind(it).is_none() || leader(it).is_some()) {
+                term = 0;
+            }
+        }
+    }
+
+    fn stuck(&self, node: NodeId, group: &[NodeId]) -> Breach {
+        let (all, calm_ms, now_ms) = (list_in_words(group), self.calm_ms, self.world.now_ms());
+        let told = |node: &NodeId| {
+            let View { role, term, log, .. } = self.view(*node);
+            format!("{node}: {role} in term {term}, log {log}")
+        };
+        Breach::new(
+            format!("{all} could communicate from {calm_ms} ms on, and by {now_ms} ms {node} had applied nothing new"),
+            format!("a leader by {} ms, whose commands they all apply", calm_ms + ELECTION_MS),
+            group.iter().map(told).collect::<Vec<_>>().join("; "),
+        )
+        .at_the_end(self.world.now_us(), Lane(number(node)), "has applied nothing new")
+    }
+
+    /// Only the links between these two sets work, and their nodes are up. What is in flight elsewhere is lost.
+    fn connect(&mut self, some: &[NodeId], others: &[NodeId]) {
+        let has = |nodes: &[NodeId], node: u16| nodes.contains(&NodeId::new(node.into()));
+        let works = |a, b| a == b || has(some, a) && has(others, b) || has(some, b) && has(others, a);
+        for (a, b) in (0..self.views.len() as u16).flat_map(|b| (0..b).map(move |a| (a, b))) {
+            self.act(&if works(a, b) { Act::Mend { a, b } } else { Act::Cut { a, b } });
+        }
+        for act in self.world.possible() {
+            if let Act::Hold { from, to, nth } = act
+                && !works(from, to)
+            {
+                self.act(&Act::Lose { from, to, nth });
+            }
+        }
+        self.boot(&[some, others].concat());
+    }
+
+    /// Holds these messages back for a little longer than a heartbeat. None arrives in less than a millisecond.
+    fn hold(&mut self, is_meant: impl Fn(&Act) -> bool) {
+        for _ in 0..60 {
+            self.act_all(|act| is_meant(act) && matches!(act, Act::Hold { from, to, .. } if from != to));
+            self.rest(1);
+        }
+    }
+
+    fn ask_for(&mut self, node: NodeId, count: u64) {
+        (0..count.min(MOST_COMMANDS.saturating_sub(self.asked).into())).for_each(|_| self.ask(node));
+        self.rest(1);
+    }
+
+    fn ask(&mut self, node: NodeId) {
+        self.world.input_at_ms(self.world.now_ms() + 1, node, Command(self.asked), Some(0));
+        self.asked += 1;
+    }
+
+    fn may_crash(&mut self, node: NodeId) -> bool {
+        self.crashes[node.index()] += 1;
+        self.crashes[node.index()] <= MOST_CRASHES
+    }
+
+    fn crash(&mut self, node: NodeId) {
+        if self.may_crash(node) {
+            self.act(&Act::Crash { node: number(node) });
+        }
+    }
+
+    fn boot(&mut self, nodes: &[NodeId]) {
+        nodes.iter().for_each(|node| self.act(&Act::Restart { node: number(*node) }));
+    }
+}
+
+/// Running the world, and watching it.
+impl Director<'_> {
+    fn view(&self, node: NodeId) -> &View {
+        &self.views[node.index()]
+    }
+
+    fn goes_on(&self) -> bool {
+        self.verdict.is_ok() && self.world.stopped().is_none() && self.world.now_ms() < END_MS
+    }
+
+    /// Does this, unless it would change nothing.
+    fn act(&mut self, act: &Act) {
+        if self.goes_on() && self.world.act(act, MOST_DELAY_US).is_ok() {
+            self.rest(0);
+        }
+    }
+
+    fn act_all(&mut self, is_meant: impl Fn(&Act) -> bool) {
+        self.world.possible().into_iter().filter(is_meant).for_each(|act| self.act(&act));
+    }
+
+    fn rest(&mut self, for_ms: u64) {
+        self.wait(for_ms, |_| false);
+    }
+
+    /// Runs up to the handler after which the condition holds. Returns whether there was one in time.
+    fn wait(&mut self, most_ms: u64, is_met: impl Fn(&Self) -> bool) -> bool {
+        let (until_us, mut is_within) = ((self.world.now_us() + most_ms * 1_000).min(END_MS * 1_000), false);
+        while self.verdict.is_ok() {
+            if !is_within && is_met(self) {
+                return true;
+            }
+            let Some(happening) = self.world.next_by_us(until_us) else { break };
+            is_within = matches!(happening.what, What::Output(_) | What::Crashed);
+            self.verdict = self.see(&happening);
+        }
+        false
+    }
+
+    fn see(&mut self, happening: &Happening<Consensus>) -> Verdict {
+        let Happening { node, mut event, .. } = *happening;
+        let fact: Fact<Consensus> = match happening.what {
+            What::Output(output @ Output::Applied { command, .. }) => {
+                self.applied[node.index()] = Some(command);
+                Fact::Told(output)
+            }
+            What::Crashed => {
+                self.calm_ms = self.calm_ms.max(happening.at_ms());
+                self.views[node.index()].role = Role::Follower;
+                Fact::Crashed
+            }
+            What::Booted | What::Stepped => self.world.view(node).map_or(Fact::Interrupted, Fact::Shows),
+            _ => return Ok(()),
+        };
+        let verdict = self.laws.see(node, &fact);
+        if let Fact::Shows(view) = fact {
+            for (tone, words) in view.news(Some(self.view(node))) {
+                event = self.world.note(node, tone, words);
+            }
+            self.views[node.index()] = view;
+        }
+        verdict.map_err(|breach| breach.at(event))
+    }
+}

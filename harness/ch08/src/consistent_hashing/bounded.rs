@@ -55,7 +55,7 @@ fn rounds(
 ) -> Verdict {
     // Returns a member that still has room.
     let mut play = |chosen: &[usize], slack| {
-        let round = Round::play(placement, load, chosen, slack);
+        let round = Round::play(placement, load, &chosen[..chosen.len().min(load.fleet.most_assigned())], slack);
         judge(&round).map(|()| load.fleet.members().find(|member| round.has(*member) < round.most(*member)))
     };
     let all: Vec<_> = (0..load.keys.count as usize).collect();
@@ -201,7 +201,7 @@ fn least_once(round: &Round, lists: &[Vec<Member>], counts: &mut Evidence) -> Ve
         for other in list.iter().take_while(|other| *other != member) {
             let (keys, most) = (round.has(*other), round.most(*other));
             if keys < most {
-                let key = round.load.keys.labels().nth(*nth).unwrap_or_default();
+                let key = round.load.keys.label(*nth);
                 let (all, slack, context) = (round.chosen.len(), round.slack, &round.context);
                 return Err(Breach::new(
                     format!("{context}{key} was assigned to {member}, although {other} comes before it and has room"),

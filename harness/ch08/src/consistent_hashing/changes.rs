@@ -100,11 +100,13 @@ pub fn reweigh(index: u64) -> BoxedStrategy<Change> {
 /// Every step moves only what it may. A list of replicas begins with the shorter lists, so these are judged too.
 pub fn few_move(make: &Make, change: &Change, counts: &mut Evidence) -> Verdict {
     let (mut fleet, mut placement) = (change.fleet.clone(), change.fleet.placement(*make));
-    let mut before = placement.replicas(change.keys, change.replicas);
+    // To find more members than there are, code may walk a whole ring.
+    let count = |fleet: &Fleet| change.replicas.min(fleet.0.len().max(1));
+    let mut before = placement.replicas(change.keys, count(&fleet));
     for step in &change.steps {
         let old = fleet.clone();
         step.apply(&mut fleet, &mut *placement);
-        let after = placement.replicas(change.keys, change.replicas);
+        let after = placement.replicas(change.keys, count(&fleet));
         let whole = |list: &[Member], fleet: &Fleet| {
             list.len() >= change.replicas.min(fleet.0.len()) && BTreeSet::from_iter(list).len() == list.len()
         };

@@ -18,7 +18,7 @@ use super::instance::{ALIKE, FAMILY, Instance, Keys, Make, Names};
 pub const MOVED_KEYS: u32 = 300;
 
 /// The members of a fleet with their weights.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Fleet(pub BTreeMap<u32, u32>);
 
 impl Fleet {
@@ -31,6 +31,15 @@ impl Fleet {
 
     pub fn total_weight(&self) -> u32 {
         self.0.values().sum()
+    }
+
+    /// The most keys for one call of `assign`. Correct code may walk its whole ring for every key, and must not seem to
+    /// hang. So only the lightest fleets get as many keys as the contract allows.
+    pub fn most_assigned(&self) -> usize {
+        match self.total_weight() as usize {
+            ..=3 => 6_400,
+            total => 130 * 65 / total,
+        }
     }
 
     pub fn weight(&self, member: Member) -> u32 {
@@ -81,7 +90,8 @@ impl fmt::Display for Load {
             Extra::Replicas(usize::MAX) => out.write_str(", as many replicas as possible"),
             Extra::Replicas(count) => write!(out, ", {} each", plural(count as u64, "replica")),
             Extra::SlackPercent(percent) => {
-                write!(out, ", with {percent} % of slack, and then some of these keys with other slacks")
+                let first = self.fleet.most_assigned().min(self.keys.count as usize);
+                write!(out, "; {first} of them are assigned with {percent} % of slack, and then some with other slacks")
             }
         }
     }
@@ -181,11 +191,6 @@ fn full() -> Fleet {
     Fleet((1..).zip([1; 62].into_iter().chain([58, MOST_WEIGHT, MOST_WEIGHT])).collect())
 }
 
-/// The most keys, for members whose weights differ.
-fn most_keys(extra: Extra) -> Load {
-    load(Fleet((1..).zip([1, 1, 2, 4, 11]).collect()), Keys::users(6_400), extra)
-}
-
 fn load(fleet: Fleet, keys: Keys, extra: Extra) -> Load {
     Load { fleet, keys, extra }
 }
@@ -250,7 +255,7 @@ pub fn any(_: u64) -> BoxedStrategy<Load> {
 /// to the promise about the order of joins, which also compares two instances.
 pub fn unshrunk(index: u64) -> BoxedStrategy<Load> {
     if index == 4 {
-        return Just(most_keys(Extra::Replicas(1))).boxed();
+        return Just(load(Fleet([(1, 1), (2, 2)].into()), Keys::users(6_400), Extra::Replicas(1))).boxed();
     }
     widening((index, 3), any(index).no_shrink(), &[Shape::Middle], |_, fleet, keys| {
         load(fleet, keys, Extra::Replicas(3))
@@ -299,8 +304,7 @@ pub fn lonely(index: u64) -> BoxedStrategy<Load> {
 
 /// A fleet, and keys to assign with little or much slack. In a large fleet, some members end up full and others do not.
 /// The members with the greatest names have room to spare, though not for twice as many keys. All members have room
-/// with the greatest slack, and with a slack whose low bits are zeros. The largest fleet has more pairs of a key and
-/// a member than 16 bits can count.
+/// with the greatest slack, and with a slack whose low bits are zeros.
 pub fn bounded(index: u64) -> BoxedStrategy<Load> {
     let piece = |fleet, count, slack| load(fleet, Keys::users(count), Extra::SlackPercent(slack));
     let named =
@@ -311,15 +315,17 @@ pub fn bounded(index: u64) -> BoxedStrategy<Load> {
         piece(greatest.clone(), 600, 30),
         piece(greatest, 100, u32::MAX),
         named(equal(8), 100, Names::Marked, 1 << 16),
-        named(equal(65), 1_024, Names::Zeros, 0),
+        named(equal(65), 600, Names::Zeros, 0),
         piece(equal(1), 60, 0),
-        most_keys(Extra::SlackPercent(0)),
+        // No bound is rounded up here, but it would be for a part of these keys.
+        piece(equal(3), 6_399, 0),
         piece(unequal(20), 330, 0),
+        piece(Fleet((1..).zip([1; 20].into_iter().chain([70])).collect()), 330, 0),
     ];
     chosen_first(index, pieces, || {
         let drawn = (fleet(2..=8, 1..=3), keys(MOVED_KEYS), (0u32..=40).no_shrink());
         let gentle = drawn.prop_map(|(fleet, keys, slack)| load(fleet, keys, Extra::SlackPercent(slack)));
-        widening((index, 9), gentle, &[Shape::Small, Shape::Heavy, Shape::Middle], |random, fleet, keys| {
+        widening((index, 10), gentle, &[Shape::Small, Shape::Heavy, Shape::Middle], |random, fleet, keys| {
             load(fleet, keys, Extra::SlackPercent(random.pick(&[0, 1, 5, 25])))
         })
     })

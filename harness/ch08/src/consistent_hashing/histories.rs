@@ -1,35 +1,42 @@
-//! Two ways to reach the same fleet, and the promise that the way does not matter.
+//! The joins and leaves that an instance sees in its life.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use explore::property::chosen_first;
-use explore::{Breach, Evidence, Verdict};
 use proptest::collection::vec;
-use proptest::prelude::*;
-use rand::seq::SliceRandom;
-use render::explain::plural;
-use sim::{Pick, Random};
+use proptest::prelude::{BoxedStrategy, Strategy, any};
+use rand::RngExt;
+use rand::seq::{IteratorRandom, SliceRandom};
+use sim::{Choice, Pick, Random};
 
 use super::contract::Member;
-use super::fleets::Shape::{Full, Heavy, Middle, Small};
-use super::fleets::{self, Fleet, told, widening};
-use super::instance::{Instance, Keys, Make, Names};
-use super::promises::PLACED;
+use super::fleets::{self, Fleet};
+use super::instance::{Instance, Keys, Names};
 
-/// Keys that are asked for only twice: the nth of them n steps before the end of a history, and all of them in the end.
-/// So a cached answer has to catch up with each of these numbers of changes.
-const RESTING: Keys = Keys { first: 5_000_000, count: 66, names: Names::Short, backwards: false };
+/// How many histories there are before their kinds repeat.
+pub const CASES: u64 = FIRST_LIFE + LIVES.len() as u64;
+const FIRST_LIFE: u64 = 13;
 
-/// The changes that one of two instances has seen on the way to its final fleet.
+/// In a life with elders, the change after this many steps lasts until the end. Code that misses it stays wrong.
+pub const PROLOGUE: usize = 3;
+
+/// The changes that an instance sees.
 #[derive(Clone, Debug)]
 pub struct History {
-    steps: Vec<Step>,
-    /// What the instance is asked on the way.
-    question: Question,
-    /// The number of steps from one question to the next. The last step is followed by a question.
-    every: usize,
-    keys: Keys,
+    /// The instance gets questions after each burst of steps, and none within it.
+    pub bursts: Vec<Vec<Step>>,
+    pub keys: Keys,
+    /// Decides what the questions are.
+    pub seed: u64,
+    /// Whether thousands of keys are asked for after the second step.
+    pub floods: bool,
+}
+
+impl fmt::Display for History {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let steps = in_words(&Fleet::default(), &self.bursts.concat());
+        write!(out, "a fleet built by these steps: {steps}; on the way, questions about {} and others", self.keys)
+    }
 }
 
 /// One change to the fleet.
@@ -69,7 +76,7 @@ impl Step {
     }
 
     /// Changes a fleet, and returns the weight that the member had.
-    fn note(self, fleet: &mut Fleet) -> Option<u32> {
+    pub fn note(self, fleet: &mut Fleet) -> Option<u32> {
         match self {
             Step::Join(member, weight) => fleet.0.insert(member.0, weight),
             Step::Leave(member) => fleet.0.remove(&member.0),
@@ -93,239 +100,204 @@ pub fn in_words(fleet: &Fleet, steps: &[Step]) -> String {
     words.join(", ")
 }
 
-/// A question that must not affect later answers.
-#[derive(Clone, Copy, Debug)]
-enum Question {
-    Replicas(usize),
-    /// An assignment with this slack, in percent.
-    Assign(u32),
-}
-
-impl Question {
-    /// The members of each key.
-    fn ask(self, placement: &dyn Instance, keys: Keys) -> Vec<Vec<Member>> {
-        match self {
-            Question::Replicas(count) => placement.replicas(keys, count),
-            Question::Assign(slack) => placement.assign(keys, slack).into_iter().map(|member| vec![member]).collect(),
-        }
-    }
-
-    /// Checks that two answers are equal. `whose` says where each answer comes from.
-    fn compare(self, keys: Keys, answers: [&[Vec<Member>]; 2], whose: [&str; 2]) -> Verdict {
-        let differs = |(nth, _): &(usize, String)| answers[0].get(*nth) != answers[1].get(*nth);
-        let Some((nth, key)) = keys.labels().enumerate().find(differs) else { return Ok(()) };
-        let [first, second] = answers.map(|answer| told(answer.get(nth).map_or(&[][..], Vec::as_slice)));
-        Err(Breach::new(
-            format!("{key} is on {first} {} and on {second} {}", whose[0], whose[1]),
-            "the same members and weights give the same answer, whatever happened or was asked before",
-            format!("two different answers when asked for {self} of {keys}"),
-        ))
-    }
-}
-
-impl fmt::Display for Question {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Question::Replicas(count) => out.write_str(&plural(*count as u64, "replica")),
-            Question::Assign(slack) => write!(out, "an assignment (slack {slack} %)"),
-        }
-    }
-}
-
-impl fmt::Display for History {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let History { steps, question, every, keys } = self;
-        let (steps, every) = (in_words(&Fleet::default(), steps), plural(*every as u64, "step"));
-        write!(out, "a fleet built by these steps: {steps}; and again by the last joins, in reverse order; ")?;
-        if self.every == 1 {
-            write!(out, "user:({} + n) asked for n steps before the end; ", RESTING.first)?;
-        }
-        write!(out, "{question} asked for at intervals of {every}; in the end both get several questions; {keys}")
-    }
-}
-
-/// Members join in any order, get new weights, leave (even if they were not there), and come back. In the longest
-/// history, one member outlives all others, and a counter of changes that has 8 bits is the same at each question. In
-/// two histories, the fleet changes between questions, but the sum and the XOR of its names and weights do not. In
-/// two others, one member comes back or gets a new weight hundreds of times. In one, the fleet is emptied and built
-/// again between two questions.
+/// Short histories come first, because they are easy to read. The scripted ones have coincidences that are rare in a
+/// random life.
 pub fn detours(index: u64) -> BoxedStrategy<History> {
     let join = |member| Step::Join(Member(member), 1);
-    let heavy = |member| Step::Join(Member(member), 3);
+    let heavy = |member| Step::Join(Member(member), 2);
     let leave = |member| Step::Leave(Member(member));
-    let piece = |steps, every, keys| History { steps, question: Question::Replicas(2), every, keys: Keys::users(keys) };
-    let churn = (4..=301).flat_map(|member| [join(member), leave(member - 2)]);
-    let flips = [Step::Join(Member(2), 2), join(2)];
+    let piece = move |steps: Vec<Step>, every| History {
+        bursts: steps.rchunks(every).rev().map(Vec::from).collect(),
+        keys: Keys::users(60),
+        seed: index,
+        floods: false,
+    };
+    let churn = (3..=301).flat_map(|member| [leave(member - 1), join(member)]);
+    let weigh = |(member, weight)| if weight == 0 { leave(member) } else { Step::Join(Member(member), weight) };
+    let heaviest = [(1, 20), (2, 100), (3, 100), (4, 100), (2, 65), (1, 55), (3, 0), (5, 100), (4, 2)];
     let pieces = vec![
-        piece(vec![join(2), join(1)], 2, 100),
-        piece((1..=20).rev().map(join).collect(), 20, 100),
-        piece(vec![join(1), leave(1)], 1, 5),
-        piece((1..=3).map(join).chain(churn).collect(), 256, 60),
-        piece(vec![join(1), heavy(2), heavy(1), join(2)], 2, 30),
-        piece(vec![join(1), join(2), join(0), join(3), leave(1), leave(2)], 4, 5),
-        piece([vec![join(1)], [join(2), leave(2)].repeat(299), vec![join(2)]].concat(), 25, 10),
-        History { question: Question::Assign(0), ..piece([vec![join(1)], flips.repeat(140)].concat(), 1, 10) },
-        piece(vec![leave(1), join(1), leave(1), leave(1), join(2), join(1)], 1, 10),
-        piece(vec![join(1), join(2), leave(1), leave(2), join(3), join(4)], 4, 5),
+        piece(vec![join(2), join(1)], 2),
+        piece(vec![leave(1), join(1), leave(1), leave(1), join(2), join(1)], 1),
+        History { floods: true, ..piece(vec![join(1), join(2), heavy(1), join(3), leave(2)], 1) },
+        // The fleet changes, but the sum and the XOR of its names and weights do not.
+        piece(vec![join(1), heavy(2), heavy(1), join(2)], 2),
+        piece(vec![join(1), join(2), join(0), join(3), leave(1), leave(2)], 4),
+        // A counter of changes is the same at each question, if it restarts with an empty fleet or has 8 bits.
+        piece(vec![join(1), join(2), leave(1), leave(2), join(3), join(4)], 4),
+        piece((1..=2).map(join).chain(churn).collect(), 256),
+        // A counter of one member's changes outgrows 8 bits.
+        piece([vec![join(1)], [join(2), leave(2)].repeat(270), vec![join(2)]].concat(), 25),
+        piece([vec![join(1)], [heavy(2), join(2)].repeat(135)].concat(), 15),
+        // Steps at the greatest total weight are slow. So there are few, and each shows in the last fleet.
+        piece(heaviest.map(weigh).to_vec(), 1),
     ];
     chosen_first(index, pieces, || {
-        let questions = [Question::Assign(0), Question::Replicas(1), Question::Replicas(3)];
+        if let Some(nth) = index.checked_sub(FIRST_LIFE) {
+            let life = LIVES[nth as usize % LIVES.len()];
+            return any::<u64>().prop_map(move |seed| life.draw(seed)).no_shrink().boxed();
+        }
         let step = ((1u32..=4).no_shrink(), 1u32..=3, 0u32..5).prop_map(move |(member, weight, kind)| {
-            if kind == 4 { Step::Leave(Member(member)) } else { Step::Join(Member(member), weight) }
+            if kind == 4 { leave(member) } else { Step::Join(Member(member), weight) }
         });
-        let drawn = (vec(step, 6..=12), fleets::keys(40));
-        let question = questions[index as usize % questions.len()];
-        let gentle = drawn.prop_map(move |(steps, keys)| History { steps, question, every: 1, keys });
-        let shapes = [Small, Full, Middle, Small, Heavy, Small, Full];
-        widening((index, 13), gentle, &shapes, move |random, fleet, keys| {
-            // The last two shapes get a long life with few questions.
-            if (index as usize - 13) % shapes.len() >= shapes.len() - 2 {
-                return History { steps: turn_over(random, &fleet), question, every: 128, keys: keys.at_most(20) };
-            }
-            let every = if fleet.0.len() > 20 { 1 } else { random.pick(&[1, 2, 3]) };
-            let keys = keys.at_most(if fleet.0.len() > 20 { 20 } else { 30 });
-            History { steps: wander(random, &fleet), question, every, keys }
-        })
+        (vec(step, 6..=12), fleets::keys(40)).prop_map(move |(steps, keys)| History { keys, ..piece(steps, 1) }).boxed()
     })
 }
 
-/// Builds a fleet. A large fleet then shrinks the way it grew, so that each size is seen twice. After that, members
-/// leave twice, come back, and get other weights. In the end a large fleet grows again, in another order.
-fn wander(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
-    let joins = Step::joins(random, fleet);
-    let (stay, go) = joins.split_at(joins.len().min(20));
-    let mut steps = joins.clone();
-    if let (Some(light), Some(heavy)) = (stay.first(), go.last()) {
-        steps.extend(swap_weights(*light, *heavy));
-    }
-    steps.extend(go.iter().rev().map(|step| Step::Leave(step.member())));
-    for _ in 0..if fleet.total_weight() > 100 { 3 } else { 8 } {
-        let join @ Step::Join(member, weight) = random.pick(stay) else { continue };
-        let (leave, other) =
-            (Step::Leave(member), Step::Join(member, random.pick(&[1, weight.div_ceil(2), weight % 100 + 1])));
-        steps.extend(random.pick(&[&[leave, leave][..], &[leave, join], &[other, join], &[other, leave], &[other]]));
-    }
-    steps.extend(go.iter().rev().map(|step| Step::Join(step.member(), 1)));
-    steps.extend(go.first().map(|step| Step::Join(step.member(), 3)));
-    steps
+/// A kind of random history.
+#[derive(Clone, Copy)]
+struct Life {
+    /// How many names there are, apart from the elders. With few, each fleet comes back by many ways.
+    names: u32,
+    weights: &'static [u32],
+    /// The first steps. Their members are then left alone through every cleanup, and join again in the end.
+    elders: &'static [Step],
+    /// In each tide the fleet goes straight to a size, has some members replaced by new ones, and makes random moves.
+    tides: &'static [[usize; 3]],
+    /// The tides come this often, or until the contract's limit of steps.
+    times: usize,
+    /// The mean number of moves from one question to the next. With 0, every step is followed by questions.
+    quiet: u32,
 }
 
-/// Builds a fleet with low weights, and replaces its members again and again. Code that cleans up late, or reuses what
-/// a member left behind, must do so here. One member stays. Its weight shrinks first, and grows in the end.
-/// Once, three quarters of the others leave together. Then some former members come back, and a large fleet grows
-/// beyond its old size, so that it needs every place that was freed.
-fn turn_over(random: &mut Random, fleet: &Fleet) -> Vec<Step> {
-    let mut members: Vec<_> = fleet.members().collect();
-    members.shuffle(random);
-    let veteran = members.remove(0);
-    let mut newcomers = (1_000..).map(Member).filter(|member| fleet.weight(*member) == 0);
-    members.extend(newcomers.by_ref().take(4usize.saturating_sub(members.len())));
-    let most = members.len();
-    members.truncate(most - most / 5);
-    let mut steps = vec![Step::Join(veteran, 4), Step::Join(veteran, 1)];
-    steps.extend(members.iter().map(|member| Step::Join(*member, 1)));
-    let (waves, great_wave, reweigh_every) = if members.len() > 20 { (44, 6, 5) } else { (188, 185, 1) };
-    let mut gone = Vec::new();
-    for wave in 0..waves {
-        members.shuffle(random);
-        let size = if wave == great_wave { members.len() * 3 / 4 } else { 1 };
-        steps.extend(members[..size].iter().copied().map(Step::Leave));
-        gone.extend(members.drain(..size));
-        for nth in 0..if wave == great_wave { most - members.len() } else { 1 } {
-            let member = if nth % 4 == 1 {
-                gone.shuffle(random);
-                gone.pop()
-            } else {
-                newcomers.next()
-            };
-            members.extend(member);
-            if wave % reweigh_every == 0 {
-                steps.push(Step::Join(random.pick(&members), random.pick(&[1, 2])));
+const ELDER: Member = Member(777);
+const EXILE: Member = Member(778);
+const ONE_LEAVES: &[Step] = &[Step::Join(EXILE, 1), Step::Join(ELDER, 3), Step::Join(ELDER, 1), Step::Leave(EXILE)];
+const ONE_JOINS: &[Step] = &[Step::Join(EXILE, 2), Step::Join(Member(0), 1), Step::Leave(EXILE), Step::Join(ELDER, 1)];
+
+/// A step of a small fleet is cheap, so those have the most steps and questions.
+const LIVES: [Life; 10] = {
+    let few = Life { names: 3, weights: &[1, 2], elders: &[], tides: &[[3, 0, 12], [0, 0, 3]], times: 5, quiet: 0 };
+    let many = Life { names: 600, weights: &[1, 1, 1, 1, 1, 2, 3], elders: ONE_LEAVES, times: 1, ..few };
+    [
+        few,
+        Life { times: 8, quiet: 1, ..few },
+        Life { weights: &[1, 2, 3], times: 8, quiet: 3, ..few },
+        Life { names: 2, elders: ONE_JOINS, tides: &[[2, 20, 4]], times: 14, ..few },
+        Life { tides: &[[3, 4, 8], [6, 0, 4], [2, 12, 3]], times: 8, ..many },
+        Life { tides: &[[4, 10, 6]], times: 10, quiet: 40, ..many },
+        Life { tides: &[[10, 0, 10], [2, 0, 3], [20, 6, 12], [1, 0, 3], [8, 4, 8]], times: 2, quiet: 2, ..many },
+        Life { elders: &[], tides: &[[18, 2, 4], [0, 0, 2], [4, 34, 3], [0, 0, 2], [5, 0, 2]], quiet: 3, ..many },
+        Life { names: 2, weights: &[1, 5, 9, 17], tides: &[[2, 0, 14]], times: 1, ..few },
+        Life { tides: &[[36, 0, 4], [9, 0, 6], [65, 0, 2], [1, 0, 2], [65, 66, 6], [64, 0, 0]], quiet: 8, ..many },
+    ]
+};
+
+impl Life {
+    fn draw(self, seed: u64) -> History {
+        let mut random = Choice::new(seed).stream("life");
+        let names = random.pick(&[Names::Mixed, Names::Mixed, Names::Number { base: 0, zeros: 0 }]);
+        let zeros = random.pick(&[0, 8, 16]);
+        let mut past =
+            Past { life: self, random, zeros, named: 0, fleet: Fleet::default(), steps: vec![], stops: vec![0] };
+        self.elders.iter().for_each(|step| past.make(&[(step.member(), step.weight())]));
+        self.tides.repeat(self.times).into_iter().for_each(|tide| past.tide(tide));
+        let Past { mut steps, mut stops, .. } = past;
+        if !self.elders.is_empty() {
+            steps.extend([Step::Join(EXILE, 2), Step::Join(ELDER, 3)]);
+        }
+        stops.push(steps.len());
+        stops.dedup();
+        let bursts = match self.quiet {
+            0 => steps.chunks(1).map(Vec::from).collect(),
+            _ => stops.windows(2).map(|ends| steps[ends[0]..ends[1]].to_vec()).collect(),
+        };
+        History { bursts, keys: Keys { names, ..Keys::users(60) }, seed, floods: false }
+    }
+}
+
+/// A life while it is drawn.
+struct Past {
+    life: Life,
+    random: Random,
+    /// How many low bits of the names are alike.
+    zeros: u32,
+    /// How many names were given out.
+    named: u32,
+    fleet: Fleet,
+    steps: Vec<Step>,
+    /// The numbers of steps after which questions come.
+    stops: Vec<usize>,
+}
+
+impl Past {
+    fn tide(&mut self, [size, replacements, moves]: [usize; 3]) {
+        for _ in size..self.fleet.0.len() {
+            let member = self.present();
+            self.make(&[(member, 0)]);
+        }
+        for _ in self.fleet.0.len()..size {
+            let join = (self.absent(), self.weight());
+            self.make(&[join]);
+        }
+        for _ in 0..replacements {
+            let steps = [(self.present(), 0), (self.newcomer(), self.life.weights[0])];
+            self.make(&steps);
+        }
+        (0..moves).for_each(|_| self.random_move());
+    }
+
+    /// One step, or a few that code may merge or take for no change.
+    fn random_move(&mut self) {
+        let (one, other, absent, new) = (self.present(), self.present(), self.absent(), self.weight());
+        let (old, others) = (self.fleet.weight(one), self.fleet.weight(other));
+        let steps = self
+            .random
+            .pick(&[
+                &[(one, new)][..],
+                &[(one, new)],
+                &[(one, 0)],
+                &[(absent, new)],
+                &[(absent, new)],
+                &[(absent, 0)],
+                &[(one, new), (one, old)],
+                &[(one, new), (one, 0)],
+                &[(one, 0), (one, new)],
+                &[(one, 0), (one, 0), (one, old)],
+                &[(one, 0), (absent, old)],
+                &[(one, others), (other, old)],
+                &[(absent, new), (absent, 0)],
+            ])
+            .to_vec();
+        self.make(&steps);
+    }
+
+    /// Gives these members these weights, as far as the contract's limits allow. Two steps are left for the elders.
+    fn make(&mut self, weights: &[(Member, u32)]) {
+        for &(member, weight) in weights {
+            let old = self.fleet.weight(member);
+            let weight = weight.min(320 + old - self.fleet.total_weight());
+            let step = if weight == 0 { Step::Leave(member) } else { Step::Join(member, weight) };
+            if self.steps.len() < 598 && (self.fleet.0.len() < 65 || old > 0 || weight == 0) {
+                step.note(&mut self.fleet);
+                self.steps.push(step);
             }
-            steps.extend(member.map(|member| Step::Join(member, 1)));
+        }
+        if self.random.random_ratio(1, self.life.quiet.max(1)) {
+            self.stops.push(self.steps.len());
         }
     }
-    steps.push(Step::Join(veteran, 4));
-    steps
-}
 
-/// Two members swap the weights of these joins, first as members and then by leaving and coming back. Then they swap
-/// back. A full fleet stays within its limits, and code that refuses a step there gives two answers for one fleet.
-fn swap_weights(light: Step, heavy: Step) -> [Step; 10] {
-    let (down, up) = (Step::Join(heavy.member(), light.weight()), Step::Join(light.member(), heavy.weight()));
-    let [light_leaves, heavy_leaves, stranger_leaves] = [light.member(), heavy.member(), Member(777)].map(Step::Leave);
-    [stranger_leaves, down, up, light_leaves, heavy_leaves, down, up, light, heavy, heavy]
-}
+    fn weight(&mut self) -> u32 {
+        self.random.pick(self.life.weights)
+    }
 
-/// An instance answers the same whenever it has the same fleet. In the end it answers like an instance without
-/// detours. The two get their questions in opposite orders.
-pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> Verdict {
-    let History { steps, question, every, keys } = history.clone();
-    let (mut fleet, mut other, mut seen) = (Fleet::default(), make(), BTreeMap::new());
-    for (done, step) in (1..).zip(&steps) {
-        step.apply(&mut fleet, &mut *other);
-        if (steps.len() - done) % every == 0 {
-            let answer = question.ask(&*other, keys);
-            let (then, earlier) = seen.entry(fleet.0.clone()).or_insert_with(|| (done, answer.clone()));
-            let whose = [format!("after step {then}"), format!("after step {done}, with the same fleet")];
-            question.compare(keys, [earlier, &answer], [&whose[0], &whose[1]])?;
-            if every > 1 {
-                // Code may keep something from this call, and miss several changes that cancel each other out.
-                other.assign(keys, 0);
-            } else if steps.len() - done < RESTING.count as usize {
-                let first = RESTING.first + (steps.len() - done) as u32;
-                other.replicas(Keys { first, ..RESTING.at_most(1) }, fleet.0.len());
-            }
-        }
+    /// A member of the fleet, if there is one beside the elder.
+    fn present(&mut self) -> Member {
+        self.fleet.members().filter(|member| *member != ELDER).choose(&mut self.random).unwrap_or(Member(0))
     }
-    let questions = last_questions(history, fleet.0.len());
-    let (mut one, mut missing) = (make(), fleet.clone());
-    for member in steps.iter().rev().map(|step| step.member()) {
-        if let Some(weight) = missing.0.remove(&member.0) {
-            one.join(member, weight);
-        }
-    }
-    let answers: Vec<_> = questions.iter().rev().map(|(question, keys)| question.ask(&*one, *keys)).collect();
-    for ((question, keys), answer) in questions.into_iter().zip(answers.iter().rev()) {
-        counts.count_many(PLACED, answer.iter().filter(|members| !members.is_empty()).count() as u64);
-        question.compare(keys, [answer, &question.ask(&*other, keys)], ["in one instance", "in the other"])?;
-    }
-    // Looking for ties is slow, so only the large fleet that was asked after each step does it.
-    if fleet.0.len() > 40 && every == 1 { ties_agree(&*one, &*other, fleet.0.len()) } else { Ok(()) }
-}
 
-/// The questions at the end of a history. Most are nearly the same as the one before, in case a cache confuses them.
-fn last_questions(history: &History, members: usize) -> Vec<(Question, Keys)> {
-    let History { ref steps, question, every, keys } = *history;
-    let separator = ['\0', '\n', ',', ' '][steps.len() % 4];
-    let cut = |early| Keys { names: Names::Cut { separator, early }, ..Keys::users(8) };
-    let few = keys.at_most(30);
-    let mut questions = vec![
-        (question, keys),
-        (Question::Assign(0), keys),
-        (Question::Replicas(members), keys),
-        (Question::Replicas(members + 1), keys.at_most(2)),
-        (Question::Assign(2), Keys { backwards: true, ..few }),
-        (Question::Assign(2), few),
-        (Question::Assign(60), few),
-        (Question::Assign(60), Keys { first: few.first + 1, ..few }),
-        (Question::Assign(60), Keys { first: few.first + 1, ..few.at_most(9) }),
-        (Question::Assign(60), cut(false)),
-        (Question::Assign(60), cut(true)),
-    ];
-    if every == 1 {
-        questions.push((Question::Replicas(members), RESTING.at_most(steps.len() as u32)));
+    /// A newcomer, or a member that left just now or long ago.
+    fn absent(&mut self) -> Member {
+        let recent = self.steps.iter().rev().take(self.random.pick(&[0, 0, 4, 600])).map(|step| step.member());
+        let gone = recent.filter(|member| *member != EXILE && self.fleet.weight(*member) == 0);
+        gone.choose(&mut self.random).unwrap_or_else(|| self.newcomer())
     }
-    questions
-}
 
-/// Compares many full lists of a large fleet. They have millions of pairs of members, so a short hash has ties here. The
-/// instances get the keys in opposite orders, and then the oldest keys again, in case a cache confuses keys.
-fn ties_agree(one: &dyn Instance, other: &dyn Instance, members: usize) -> Verdict {
-    let (question, keys) = (Question::Replicas(members), Keys::users(1_200));
-    let mut answer = question.ask(one, Keys { backwards: true, ..keys });
-    answer.reverse();
-    [keys, keys.at_most(20)].into_iter().try_for_each(|keys| {
-        question.compare(keys, [&answer, &question.ask(other, keys)], ["in one instance", "in the other"])
-    })
+    /// The next name, from the least and the greatest in turn. If there are few names, it may be a member already.
+    fn newcomer(&mut self) -> Member {
+        let nth = self.named % self.life.names;
+        self.named += 1;
+        let name = (nth / 2) << self.zeros;
+        Member(if nth.is_multiple_of(2) { name } else { !name })
+    }
 }

@@ -1,7 +1,7 @@
 //! A placement as the promises use it.
 //!
 //! The promises ask about hundreds of keys at a time and name them by their numbers. So a placement in another process
-//! is asked once, not once for every key.
+//! is not asked once for every key.
 
 use std::fmt;
 
@@ -22,8 +22,13 @@ pub trait Instance {
     /// See [`Placement::leave`].
     fn leave(&mut self, member: Member);
 
-    /// The members that hold the replicas of each of these keys, up to the given count. See [`Placement::replicas`].
-    fn replicas(&self, keys: Keys, count: usize) -> Vec<Vec<Member>>;
+    /// The members that hold the replicas of the keys at the `chosen` positions. See [`Placement::replicas`].
+    fn replicas_chosen(&self, keys: Keys, chosen: &[usize], count: usize) -> Vec<Vec<Member>>;
+
+    /// The members that hold the replicas of each of these keys.
+    fn replicas(&self, keys: Keys, count: usize) -> Vec<Vec<Member>> {
+        self.replicas_chosen(keys, &Vec::from_iter(0..keys.count as usize), count)
+    }
 
     /// Assigns only the keys at the `chosen` positions, in that order. See [`Placement::assign`].
     fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member>;
@@ -46,14 +51,17 @@ impl<P: Placement> Instance for P {
         Placement::leave(self, member);
     }
 
-    fn replicas(&self, keys: Keys, count: usize) -> Vec<Vec<Member>> {
-        heartbeat::beat();
-        (0..keys.count).map(|nth| Placement::replicas(self, &keys.name(keys.number(nth)), count)).collect()
+    fn replicas_chosen(&self, keys: Keys, chosen: &[usize], count: usize) -> Vec<Vec<Member>> {
+        let ask = |nth: &usize| {
+            heartbeat::beat();
+            Placement::replicas(self, &keys.name(keys.first + *nth as u32), count)
+        };
+        chosen.iter().map(ask).collect()
     }
 
     fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member> {
         heartbeat::beat();
-        let names: Vec<_> = chosen.iter().map(|nth| keys.name(keys.number(*nth as u32))).collect();
+        let names: Vec<_> = chosen.iter().map(|nth| keys.name(keys.first + *nth as u32)).collect();
         Placement::assign(self, &names, slack_percent)
     }
 }
@@ -64,8 +72,6 @@ pub struct Keys {
     pub first: u32,
     pub count: u32,
     pub names: Names,
-    /// Whether the greatest number comes first.
-    pub backwards: bool,
 }
 
 /// How keys are named.
@@ -141,7 +147,7 @@ const SHOWN_BYTES: usize = 200;
 impl Keys {
     /// `user:0`, `user:1` and so on.
     pub fn users(count: u32) -> Self {
-        Keys { first: 0, count, names: Names::Short, backwards: false }
+        Keys { first: 0, count, names: Names::Short }
     }
 
     /// The first keys of these, up to this many.
@@ -151,11 +157,12 @@ impl Keys {
 
     /// The keys as a message shows them.
     pub fn labels(self) -> impl Iterator<Item = String> {
-        (0..self.count).map(move |nth| self.shown(self.number(nth)))
+        (0..self.count as usize).map(move |nth| self.label(nth))
     }
 
-    fn number(self, nth: u32) -> u32 {
-        self.first + if self.backwards { self.count - 1 - nth } else { nth }
+    /// The key at this position as a message shows it.
+    pub fn label(self, nth: usize) -> String {
+        self.shown(self.first + nth as u32)
     }
 
     fn name(self, number: u32) -> String {
@@ -224,7 +231,6 @@ impl fmt::Display for Keys {
             1 => write!(out, "the key {}", self.shown(last)),
             count => {
                 let (first, last) = (self.shown(self.first), self.shown(last));
-                let (first, last) = if self.backwards { (last, first) } else { (first, last) };
                 write!(out, "the {} keys {first} to {last}", thousands(u64::from(count)))
             }
         }

@@ -2,8 +2,8 @@
 //! every member gets its share, and a change of the fleet moves few keys.
 //!
 //! - [`contract`]: what you implement ([`Placement`]) and what you are given ([`hash64`], [`bound`]).
-//! - `fleets`: the inputs that test the promises.
-//! - `promises`, `bounded`, `changes`, `histories`: what is checked.
+//! - `fleets`, `histories`: the inputs that test the promises.
+//! - `promises`, `bounded`, `changes`, `questions`: what is checked.
 //! - `figure`: how many keys a join moves, measured and drawn.
 //! - `instance`, `remote`: the learner's code as the promises use it, in this process and in others.
 
@@ -15,6 +15,7 @@ mod fleets;
 mod histories;
 mod instance;
 mod promises;
+mod questions;
 mod remote;
 
 use harness::exercise::Exercise;

@@ -16,6 +16,7 @@ use super::contract::*;
 use super::fleets::{self, Extra, Fleet, Load, told};
 use super::histories;
 use super::instance::{Keys, Make};
+use super::questions;
 
 /// Loads are suspicious if their standard deviation is above this percentage of the fair share. A ring with a hundred
 /// points for each member has about 13 %.
@@ -37,11 +38,11 @@ pub fn all(make: Make) -> Vec<Check> {
         Check::law(make, Law { name, cases, needs, draw, judge: changes::few_move })
     };
     let orders = |name, cases, needs| {
-        Check::law(make, Law { name, cases, needs, draw: histories::detours, judge: histories::leave_no_trace })
+        Check::law(make, Law { name, cases, needs, draw: histories::detours, judge: questions::leave_no_trace })
     };
     vec![
         loads("every_instance_computes_the_same", 5, fleets::unshrunk, instances_agree, &[PLACED]),
-        orders("the_order_of_joins_does_not_matter", 20, &[PLACED]),
+        orders("the_order_of_joins_does_not_matter", histories::CASES, &[PLACED]),
         loads("keys_spread_evenly", 27, fleets::equals, is_even, &[JUDGED, PLACED]),
         loads("weights_are_honoured", 9, fleets::weighted, is_even, &[JUDGED, PLACED]),
         changes("a_join_moves_keys_to_the_newcomer_only", changes::join, 7, &[MOVED]),
@@ -50,8 +51,8 @@ pub fn all(make: Make) -> Vec<Check> {
         loads("replicas_live_on_different_members", 7, fleets::lists, are_apart, &[SPREAD]),
         loads("more_replicas_begin_with_the_same_ones", 7, fleets::lists, begin_alike, &[SPREAD]),
         loads("few_members_or_none_are_enough", 8, fleets::lonely, few_are_enough, &[PLACED]),
-        loads("nobody_is_assigned_more_than_its_bound", 12, fleets::bounded, bounded::is_kept, &[bounded::FULL]),
-        loads("only_what_overflows_goes_elsewhere", 12, fleets::bounded, bounded::is_least, &[bounded::ELSEWHERE]),
+        loads("nobody_is_assigned_more_than_its_bound", 13, fleets::bounded, bounded::is_kept, &[bounded::FULL]),
+        loads("only_what_overflows_goes_elsewhere", 13, fleets::bounded, bounded::is_least, &[bounded::ELSEWHERE]),
     ]
 }
 
@@ -65,9 +66,10 @@ fn replicas_of(load: &Load) -> usize {
 /// What a fleet is asked: its own number of replicas for all keys, and every other number for a few keys. One of the
 /// great numbers has only zeros in its low bits.
 fn questions(load: &Load) -> impl Iterator<Item = (Keys, usize)> {
-    let few = load.keys.at_most(3);
+    // To find more members than there are, code may walk a whole ring.
+    let few = |count| (load.keys.at_most(if count > load.fleet.0.len() { 1 } else { 3 }), count);
     let counts = (0..=load.fleet.0.len() + 1).chain([usize::MAX / 2 + 1, usize::MAX]);
-    [(load.keys, replicas_of(load))].into_iter().chain(counts.map(move |count| (few, count)))
+    [(load.keys, replicas_of(load))].into_iter().chain(counts.map(few))
 }
 
 /// Does not report what was seen: if a hasher has a random seed, that differs each time. It compares three

@@ -10,16 +10,18 @@ use serde::{Deserialize, Serialize};
 use super::contract::{Member, Placement};
 use super::instance::{Instance, Keys};
 
-/// The greatest size of an answer, in bytes. It allows a thousand for each key of one question, which leaves room even
-/// for lists that are far too long.
+/// The greatest size of an answer, in bytes. It leaves room even for lists that are far too long.
 const MOST_BYTES: usize = 2 << 20;
+
+/// How many lists of replicas one order asks for. With more, slow code would seem to hang.
+const KEYS_AT_ONCE: usize = 25;
 
 /// What an instance is told or asked.
 #[derive(Debug, Serialize, Deserialize)]
 enum Order {
     Join(Member, u32),
     Leave(Member),
-    Replicas(Keys, usize),
+    Replicas(Keys, Vec<usize>, usize),
     Assign(Keys, Vec<usize>, u32),
 }
 
@@ -46,12 +48,15 @@ impl Instance for Remote {
         self.ask(&Order::Leave(member))
     }
 
-    fn replicas(&self, keys: Keys, count: usize) -> Vec<Vec<Member>> {
-        let replicas: Vec<Vec<Member>> = self.ask(&Order::Replicas(keys, count));
-        if replicas.len() != keys.count as usize {
-            refuse("a list of replicas for keys that were not asked about");
-        }
-        replicas
+    fn replicas_chosen(&self, keys: Keys, chosen: &[usize], count: usize) -> Vec<Vec<Member>> {
+        let ask = |some: &[usize]| {
+            let replicas: Vec<Vec<Member>> = self.ask(&Order::Replicas(keys, some.to_vec(), count));
+            if replicas.len() != some.len() {
+                refuse("a list of replicas for keys that were not asked about");
+            }
+            replicas
+        };
+        chosen.chunks(KEYS_AT_ONCE).flat_map(ask).collect()
     }
 
     fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member> {
@@ -75,7 +80,7 @@ impl<P: Placement> Service for Served<P> {
         match serve::order(order) {
             Order::Join(member, weight) => serve::answer(&placement.join(member, weight)),
             Order::Leave(member) => serve::answer(&placement.leave(member)),
-            Order::Replicas(keys, count) => serve::answer(&placement.replicas(keys, count)),
+            Order::Replicas(keys, chosen, count) => serve::answer(&placement.replicas_chosen(keys, &chosen, count)),
             Order::Assign(keys, chosen, slack) => serve::answer(&placement.assign_chosen(keys, &chosen, slack)),
         }
     }

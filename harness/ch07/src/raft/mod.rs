@@ -58,5 +58,5 @@ fn nodes<R: Raft>(configs: Vec<Config>) -> Local<Consensus, R> {
 
 fn with(nodes: Nodes<Consensus>) -> Exercise {
     let exercise = Exercise::of_nodes("ch07", "raft", nodes, promises::all(), playground::playground());
-    small::searched(exercise, nodes).also("commands_are_applied_again_after_the_last_fault", directed::Directed(nodes))
+    directed::added(small::searched(exercise, nodes), nodes)
 }

@@ -1,4 +1,4 @@
-//! Carries out cues. All laws hold throughout, and any majority that is left alone has to apply a new command.
+//! Carries out cues. The laws hold throughout, and any majority that is left alone has to apply a new command.
 
 use explore::{Breach, Verdict};
 use harness::processes::{Fact, Rule};
@@ -22,13 +22,25 @@ const MOST_COMMANDS: u32 = 130;
 /// would miss it once by bad luck.
 const STUCK_MS: u64 = 2 * ELECTION_MS;
 
+/// What a run is judged by.
+#[derive(Clone, Copy)]
+pub struct Demands {
+    /// [`Law::OneVote`] comes last, if it is among them.
+    pub laws: &'static [Law],
+    /// Whether a majority that is stuck fails the run.
+    pub progress: bool,
+}
+
 /// Plays the cues one after another, until a promise is broken or time is up.
-pub fn direct(cues: &[Cue], world: &mut World<Consensus>) -> Verdict {
+pub fn direct(cues: &[Cue], demands: Demands, world: &mut World<Consensus>) -> Verdict {
     let nodes = world.nodes().count();
     let is_interrupted = cues.iter().any(|cue| matches!(cue, Cue::Ambush(..)));
+    // See `Law::all`.
+    let laws = demands.laws.strip_suffix(&[Law::OneVote]).filter(|_| is_interrupted).unwrap_or(demands.laws);
     let mut director = Director {
         world,
-        laws: Laws::of(Law::all(is_interrupted), nodes),
+        laws: Laws::of(laws, nodes),
+        needs_progress: demands.progress,
         verdict: Ok(()),
         views: vec![View::UNBORN; nodes],
         applied: vec![None; nodes],
@@ -48,6 +60,7 @@ pub fn direct(cues: &[Cue], world: &mut World<Consensus>) -> Verdict {
 struct Director<'a> {
     world: &'a mut World<Consensus>,
     laws: Laws,
+    needs_progress: bool,
     verdict: Verdict,
     /// For each node: how it was last seen, the last command that it applied, and how many crashes it was dealt.
     views: Vec<View>,
@@ -139,7 +152,9 @@ impl Director<'_> {
             let now_ms = self.world.now_ms();
             let mut dues = [ELECTION_MS, STUCK_MS].into_iter().map(|after_ms| self.calm_ms + after_ms);
             let Some(due_ms) = dues.find(|due_ms| *due_ms > now_ms) else {
-                self.verdict = Err(self.stuck(node, group));
+                if self.needs_progress {
+                    self.verdict = Err(self.stuck(node, group));
+                }
                 return;
             };
             if let Some(leader) = leader(self) {

@@ -11,23 +11,56 @@ mod director;
 mod plots;
 
 use std::mem::discriminant;
+use std::sync::{Arc, OnceLock};
 
 use explore::shrink::shrink;
 use explore::{Failure, Finding, Look, Looked, Outcome, Schedule, Step, TokenError, Verdict};
-use harness::exercise::World as _;
+use harness::exercise::{Exercise, World as _};
 use harness::processes::{Cluster, Nodes};
 use sim::host::Host;
 use sim::{Choice, World};
 
+use super::laws::Law;
 use super::workload::{CONFIG, Consensus};
+use director::Demands;
 use plots::{Cue, Plot, plot};
 
 /// How many plots a check plays, and a deep one.
 const PLOTS: u64 = 160;
 const DEEP_PLOTS: u64 = 8_000;
 
-/// The directed runs of these nodes.
-pub struct Directed(pub Nodes<Consensus>);
+/// The checks that report a broken law.
+const SAFETY: [(&str, &[Law]); 11] = [
+    ("a_leader_has_the_votes_of_a_majority", &[Law::Votes]),
+    ("a_term_has_one_leader", &[Law::OneLeader, Law::OneVote]),
+    ("commands_are_applied_in_order_and_once", &[Law::Order]),
+    ("logs_that_agree_in_an_entry_agree_before_it", &[Law::Matching]),
+    ("nothing_is_applied_before_a_majority_holds_it", &[Law::Majority]),
+    ("an_index_has_one_command", &[Law::OneCommand]),
+    ("an_entry_of_an_old_term_is_not_committed_by_counting", &[Law::Committed]),
+    ("a_leader_holds_everything_that_was_applied", &[Law::Complete]),
+    ("what_comes_late_takes_nothing_back", &[Law::Kept]),
+    ("a_crash_changes_neither_term_nor_vote_nor_log", &[Law::Memory]),
+    ("nobody_hears_of_anything_before_it_is_on_the_disk", &[Law::Whole]),
+];
+
+/// Adds the directed runs to the checks. They share the first plot that fails in any way, and each reports it only if
+/// its own promise is broken there.
+pub fn added(exercise: Exercise, nodes: Nodes<Consensus>) -> Exercise {
+    let first = Arc::default();
+    let about = |laws, progress| Directed { nodes, demands: Demands { laws, progress }, first: Arc::clone(&first) };
+    let exercise = exercise.also("commands_are_applied_again_after_the_last_fault", about(&[], true));
+    SAFETY.into_iter().fold(exercise, |exercise, (check, laws)| exercise.also(check, about(laws, false)))
+}
+
+/// The directed runs of one check.
+#[derive(Clone)]
+struct Directed {
+    nodes: Nodes<Consensus>,
+    demands: Demands,
+    /// The number of the first plot that fails, in a usual check and in a deep one.
+    first: Arc<[OnceLock<Option<u64>>; 2]>,
+}
 
 impl Cluster for Directed {
     type Protocol = Consensus;
@@ -40,11 +73,11 @@ impl Cluster for Directed {
     }
 
     fn host(&self, plot: &Plot) -> Box<dyn Host<Consensus>> {
-        self.0(vec![CONFIG; plot.setup])
+        (self.nodes)(vec![CONFIG; plot.setup])
     }
 
     fn script(&self, plot: &Plot, world: &mut World<Consensus>) -> Verdict {
-        director::direct(&plot.entries, world)
+        director::direct(&plot.entries, self.demands, world)
     }
 }
 
@@ -61,6 +94,15 @@ impl Directed {
         // A report merges entries that are alike, but the order of cues matters. So they are one entry.
         let entries = vec![part.entries.iter().map(Cue::to_string).collect::<Vec<_>>().join("\n")];
         (trial.outcome, Failure { schedule, entries, entries_before: whole.entries.len(), trace: trial.trace })
+    }
+
+    /// The first of so many plots in which any promise is broken.
+    fn first_to_fail(&self, plots: u64, at: &mut dyn FnMut(Step)) -> Option<u64> {
+        let strict = Directed { demands: Demands { laws: Law::all(false), progress: true }, ..self.clone() };
+        (0..plots).find(|number| {
+            at(Step::Aside);
+            strict.run(*number, &Vec::from_iter(0..plot(*number).entries.len()), false).0 != Outcome::Kept
+        })
     }
 
     /// The shrunk failure of a plot, if it fails.
@@ -86,8 +128,12 @@ impl Directed {
 impl Look for Directed {
     fn examine(&self, deep: bool, at: &mut dyn FnMut(Step)) -> Looked {
         let plots = if deep { DEEP_PLOTS } else { PLOTS };
-        let finding = (0..plots).find_map(|number| self.failure(number, at)).unwrap_or(Finding::Holds);
-        Looked { finding, at: format!("{plots} runs whose faults wait for what the nodes do") }
+        match *self.first[usize::from(deep)].get_or_init(|| self.first_to_fail(plots, at)) {
+            Some(number) => Looked { finding: self.failure(number, at).unwrap_or(Finding::Holds), at: String::new() },
+            None => {
+                Looked { finding: Finding::Holds, at: format!("{plots} runs whose faults wait for what the nodes do") }
+            }
+        }
     }
 
     fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {
@@ -96,5 +142,15 @@ impl Look for Directed {
         let cues = plot(*number as u64).entries.len();
         let fits = kept.iter().all(|place| *place < cues);
         fits.then(|| self.run(*number as u64, kept, true)).ok_or(TokenError::OtherVersion)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_law_that_ends_the_runs_is_reported_by_a_check() {
+        assert!(Law::all(false).iter().all(|law| SAFETY.iter().any(|(_, laws)| laws.contains(law))));
     }
 }

@@ -152,20 +152,20 @@ impl Epoch {
     }
 }
 
-fn letter(rest: &mut &str) -> Option<char> {
+pub(crate) fn letter(rest: &mut &str) -> Option<char> {
     let letter = rest.chars().next()?;
     *rest = &rest[letter.len_utf8()..];
     Some(letter)
 }
 
-fn number(rest: &mut &str) -> Option<u8> {
+pub(crate) fn number(rest: &mut &str) -> Option<u8> {
     let end = rest.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(rest.len());
     let (digits, others) = rest.split_at(end);
     *rest = others;
     digits.parse().ok()
 }
 
-fn behind(wanted: char, rest: &mut &str) -> Option<u8> {
+pub(crate) fn behind(wanted: char, rest: &mut &str) -> Option<u8> {
     (letter(rest)? == wanted).then(|| number(rest)).flatten()
 }
 

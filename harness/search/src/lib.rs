@@ -20,12 +20,17 @@
 //! - `frontier`: which situations were reached, and which is next.
 //! - `search`: all runs; `replay`: one run, played again as it would really go, and described.
 //! - `calm`: how a situation continues if there are no more faults.
+//! - [`contest()`]: some deep runs in place of all short ones. The `adversary` chooses their `moves` on a `board`.
 
+mod adversary;
 mod answers;
+mod board;
 mod calm;
+mod contest;
 mod epoch;
 mod frontier;
 mod memories;
+mod moves;
 mod node;
 mod replay;
 mod rule;
@@ -47,6 +52,8 @@ use epoch::Epoch;
 use rule::Cast;
 use search::Search;
 
+pub use adversary::{Opening, Ploy};
+pub use contest::contest;
 pub use small::{About, At, Bounds, Calm, Poll, Small};
 
 /// Searches all runs of a small cluster for one that breaks `rule`.
@@ -93,16 +100,7 @@ impl<X: Protocol, R: Rule<X>> Runs<X, R> {
         let (bounds, mut told) = (small.bounds, replay::Told::new(small.configs.len(), small.roles));
         let mut cast = Cast::new(self.nodes, small, rule());
         let (_, panics) = panics::watch(|| replay::replay(&mut cast, path, bounds, &mut told));
-        told.trace.end_run();
-        let schedule = Schedule::Spelled(epoch::spell(path));
-        let failure = Failure { schedule, entries: told.entries, entries_before: epochs_before, trace: told.trace };
-        let outcome = match (panics.first(), told.breach) {
-            (Some(panic), _) if panic.is_todo() => Outcome::NotImplemented(panic.told()),
-            (Some(panic), _) => Outcome::Panicked(panic.told()),
-            (None, Some(breach)) => Outcome::Broken(breach),
-            (None, None) => Outcome::Kept,
-        };
-        (outcome, failure)
+        ending(told, panics.first(), epoch::spell(path), epochs_before)
     }
 
     /// Searches the cluster within its bounds. If `deep`, it continues with more and more disruptions, as far as memory
@@ -141,6 +139,25 @@ impl<X: Protocol, R: Rule<X>> Runs<X, R> {
         }
         Ok(Through { words: search.told(), situations: search.situations(), is_cut_short: search.is_tired() })
     }
+}
+
+/// The outcome of a run that was played, and the run itself.
+fn ending(
+    mut told: replay::Told,
+    panic: Option<&panics::Panic>,
+    steps: String,
+    entries_before: usize,
+) -> (Outcome, Failure) {
+    told.trace.end_run();
+    let schedule = Schedule::Spelled(steps);
+    let failure = Failure { schedule, entries: told.entries, entries_before, trace: told.trace };
+    let outcome = match (panic, told.breach) {
+        (Some(panic), _) if panic.is_todo() => Outcome::NotImplemented(panic.told()),
+        (Some(panic), _) => Outcome::Panicked(panic.told()),
+        (None, Some(breach)) => Outcome::Broken(breach),
+        (None, None) => Outcome::Kept,
+    };
+    (outcome, failure)
 }
 
 /// A search that has found nothing.

@@ -26,6 +26,10 @@ pub(crate) enum Happens {
         rested: bool,
     },
     Timer(u8),
+    /// See [`Node::wait`].
+    Wait {
+        long: bool,
+    },
     Crash,
 }
 
@@ -38,6 +42,8 @@ pub(crate) struct Outcome {
     pub facts: Vec<u32>,
     /// How much time has gone by meanwhile, in microseconds.
     pub passed_us: u64,
+    /// Whether the node has written to its disk.
+    pub wrote: bool,
     pub panicked: bool,
 }
 
@@ -69,13 +75,28 @@ pub(crate) struct Memories<'a> {
     /// See [`Bounds::ticks`](crate::Bounds::ticks).
     ticks: bool,
     rest_us: u64,
+    /// Whether states that differ only in the number of boots are told apart.
+    pub counts_lives: bool,
+    /// How many timers have fired in all [waits](Happens::Wait).
+    pub waited: usize,
 }
 
 impl<'a> Memories<'a> {
     pub fn new(subject: &'a mut dyn Subject, Bounds { long, ticks, rest_ms, .. }: Bounds) -> Self {
         let (nodes, numbers) = (0..subject.nodes()).map(|_| (Vec::new(), Map::default())).unzip();
         let (messages, message_numbers, rest_us) = (Vec::new(), Map::default(), rest_ms * 1_000);
-        Memories { subject, nodes, numbers, messages, message_numbers, until_noticed: long, ticks, rest_us }
+        Memories {
+            subject,
+            nodes,
+            numbers,
+            messages,
+            message_numbers,
+            until_noticed: long,
+            ticks,
+            rest_us,
+            counts_lives: true,
+            waited: 0,
+        }
     }
 
     /// The remaining time of each timer, in microseconds.
@@ -157,6 +178,7 @@ impl<'a> Memories<'a> {
             Happens::Timer(place) => {
                 local.run_out(self.subject.host(), me, place.into(), self.until_noticed, &mut |_, _, _| ())
             }
+            Happens::Wait { long } => local.wait(self.subject.host(), me, long, &mut |_, _, _| self.waited += 1),
             Happens::Crash => unreachable!("a crash is no step of a node"),
         };
         let done = self.numbered(effects);
@@ -195,13 +217,14 @@ impl<'a> Memories<'a> {
     fn outcome(&mut self, node: u8, local: Node, done: &[Did], facts: Vec<u32>) -> Outcome {
         let me = NodeId::new(node.into());
         let (sent, told) = noticed(done);
-        let mut outcome = Outcome { sent, facts, ..Outcome::default() };
+        let wrote = done.iter().any(|did| matches!(did, Did::Wrote(_)));
+        let mut outcome = Outcome { sent, facts, wrote, ..Outcome::default() };
         outcome.facts.extend(told);
         outcome.facts.extend(self.subject.shows(me));
         let timers: Vec<_> = local.timers.iter().map(|(_, timer)| *timer).collect();
         // Include the boot count: otherwise a node that picks a random id at each boot would get the same id twice.
         let remembered = self.subject.host().memory_fingerprint(me, &timers);
-        let fingerprint = digest(&(remembered, &local.disk, local.lives));
+        let fingerprint = digest(&(remembered, &local.disk, if self.counts_lives { local.lives } else { 0 }));
         let memories = &mut self.nodes[usize::from(node)];
         let next = memories.len() as u32;
         outcome.memory = *self.numbers[usize::from(node)].entry(fingerprint).or_insert(next);

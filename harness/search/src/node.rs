@@ -13,6 +13,9 @@ const MOST_TO_ITSELF: u32 = 100;
 /// At most this many timers fire before others notice something.
 const MOST_TICKS: u32 = 1_000;
 
+/// How long a node that only repeats itself is given to begin something new, in microseconds.
+const LONG_WAIT_US: u64 = 2_000_000;
+
 /// What may happen at a node.
 pub(crate) enum Event {
     Boot,
@@ -113,6 +116,27 @@ impl Node {
             }
             before(host, next, self.now_us.max(due_us));
             done.extend(self.step(host, me, Event::Timer));
+        }
+        done
+    }
+
+    /// Fires timers until others notice something. A `long` wait goes on until the node has written something too,
+    /// because it may repeat itself many times before it begins anew. Those repetitions are lost.
+    pub fn wait(
+        &mut self,
+        host: &mut dyn RawHost,
+        me: NodeId,
+        long: bool,
+        before: &mut dyn FnMut(&dyn RawHost, TimerId, u64),
+    ) -> Vec<Effect> {
+        let until_us = self.now_us.saturating_add(LONG_WAIT_US);
+        let mut done = self.run_out(host, me, 0, true, before);
+        for _ in 0..MOST_TICKS {
+            let repeats = done.iter().all(|effect| matches!(effect, Effect::Send { .. }));
+            if !long || !repeats || self.timers.is_empty() || self.now_us >= until_us {
+                break;
+            }
+            done = self.run_out(host, me, 0, true, before);
         }
         done
     }

@@ -49,7 +49,7 @@ pub(crate) struct Letter {
     pub message: Handle,
     pub id: MessageId,
     sent_us: u64,
-    arrived: bool,
+    pub arrived: bool,
 }
 
 /// The nodes of one run, and the state of the rule.
@@ -206,8 +206,7 @@ impl<'a> Stage<'a> {
             }
             Cause::Crash => {
                 self.told.entries[place] = format!("{me} crashes and restarts at once");
-                let disk = self.catch_up(node).disk.clone();
-                self.finish(node, cut, disk, Vec::new())
+                self.crash(node, cut)
             }
             Cause::Late => {
                 // The late message may not exist either.
@@ -250,7 +249,7 @@ impl<'a> Stage<'a> {
         if self.told.trace.is_quiet() { String::new() } else { find(self.subject.host()) }
     }
 
-    fn deliver(&mut self, letter: usize, cut: Option<Cut>) -> Result<(), Over> {
+    pub fn deliver(&mut self, letter: usize, cut: Option<Cut>) -> Result<(), Over> {
         self.sent[letter].arrived = true;
         let letter = self.sent[letter];
         self.told.trace.receive(self.now_us, lane(letter.to), letter.id);
@@ -265,7 +264,13 @@ impl<'a> Stage<'a> {
         self.step(letter.to, cut, |local, host, _| local.step(host, me, event))
     }
 
-    fn boot(&mut self, node: u8) -> Result<(), Over> {
+    /// A crash between two handlers, and the restart.
+    pub fn crash(&mut self, node: u8, cut: Option<Cut>) -> Result<(), Over> {
+        let disk = self.catch_up(node).disk.clone();
+        self.finish(node, cut, disk, Vec::new())
+    }
+
+    pub fn boot(&mut self, node: u8) -> Result<(), Over> {
         self.step(node, None, |local, host, _| local.step(host, NodeId::new(node.into()), Event::Boot))
     }
 

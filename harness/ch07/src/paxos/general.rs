@@ -14,7 +14,7 @@ use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOS
 use super::schedules::{Entries, Schedule, crash, halfway, partition, propose, schedule, slowest, some_nodes};
 
 /// The latency in a run of [`ballots`], [`close_calls`] and the like, in milliseconds.
-pub const HOP_MS: u64 = 5;
+const HOP_MS: u64 = 5;
 
 /// A proposer, its partner, and how many ballots the proposer uses up before its turn.
 type Turn = (NodeId, NodeId, u64);
@@ -151,17 +151,6 @@ fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, rand
     in_hops(3, at_ms, entries)
 }
 
-/// A proposer crashes at one of its first syncs, perhaps when only its partner has accepted. In its next life it gets
-/// another value chosen with the third node, and dies. If it has reused its ballot, nothing says which value counts.
-pub fn second_life(nth: usize) -> Schedule {
-    let [node, partner, third] = [[0, 1, 2], [1, 2, 0], [2, 1, 0], [2, 0, 1]][nth % 4].map(NodeId::new);
-    let (when, [old, new]) = (When::BeforeSync(2 + nth as u32 % 3), [[7, 8], [8, 7]][nth / 2 % 2]);
-    let early = Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing };
-    let first = [propose(node, old, 10), partition(&[third], 0, 40), early.into(), crash(node, 36, Some(1))];
-    let second = [propose(node, new, 40), partition(&[partner], 40, 70), partition(&[node], 57, 70)];
-    in_hops(3, 70, first.into_iter().chain(second).chain([crash(node, 66, None), propose(third, 9, 71)]).collect())
-}
-
 /// A proposer decides and dies. Its partner never learns the decision, so the outcome depends on its acceptance. It
 /// hears many ballots that it can't answer, and restarts. It crashes between two writes, before and in the restart.
 pub fn interrupted(nth: usize, random: &mut Random) -> Schedule {
@@ -255,19 +244,17 @@ pub fn echo(draw: &mut Draw) -> Schedule {
     in_hops(nodes.len(), last_ms + 1, entries)
 }
 
-/// An acceptance arrives during a later attempt of its proposer, which is one acceptance short of a majority. In the
+/// An acceptance arrives in a much later attempt of its proposer, which is one acceptance short of a majority. In the
 /// end a rival's value is chosen, because its ballot lies between the two. The checker can't know how long a proposer
 /// waits before it retries. So the proposer is paused until its retry is overdue, or it restarts and is asked again.
-/// From `nth` 8 on, the acceptance arrives in time for the first attempt, and must not count for the second either.
 pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
     let mut nodes: Vec<NodeId> = (0..[3, 5][nth % 2]).map(NodeId::new).collect();
     nodes.shuffle(random);
     let (quorum, rivals) = nodes.split_at(nodes.len() / 2 + 1);
     let (node, slow, rival) = (quorum[0], quorum[1], rivals[0]);
     // With the most restarts, the rounds of the two attempts are 256 apart.
-    let (retry_ms, restarts) =
-        [(2_500, 0), (100, 1), (LONGEST_RUN_MS - DECISION_MS, 0), (1_000, 254 + nth as u64 % 2)][nth / 2 % 4];
-    let (heal_ms, by_ms) = (retry_ms + 6 * HOP_MS, if nth < 8 { retry_ms + 2 * HOP_MS + 2 - 40 } else { 0 });
+    let (retry_ms, restarts) = [(LONGEST_RUN_MS - DECISION_MS, 0), (1_000, 254 + nth as u64 % 2)][nth / 2];
+    let (heal_ms, by_ms) = (retry_ms + 6 * HOP_MS, retry_ms + 2 * HOP_MS + 2 - 40);
     let faults = [
         one_way(quorum, rivals, Span::new(0, 26)),
         // Only one node of the quorum hears the rival. Among three nodes, that has to be the proposer.
@@ -293,43 +280,6 @@ pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
     in_hops(nodes.len(), heal_ms, entries)
 }
 
-/// A proposer lacks one acceptance, and its accept is delayed. It arrives when the acceptor has promised a rival's
-/// ballot, has accepted it, or has learnt the decision. The acceptor may have restarted since, and may have accepted
-/// the proposer's value in an earlier ballot. Its answer reaches the proposer, which hears nothing of the rival.
-pub fn overtaken(nth: usize, random: &mut Random) -> Schedule {
-    let (count, has_past) = [(3, true), (5, true), (5, false)][nth / 6 % 3];
-    let mut nodes: Vec<NodeId> = (0..count).map(NodeId::new).collect();
-    nodes.shuffle(random);
-    let middle = count / 2;
-    let (node, acceptor, rival) = (nodes[0], nodes[middle], nodes[count - 1]);
-    let (quorum, own, rivals) = (&nodes[..=middle], &nodes[..middle], &nodes[middle + 1..]);
-    let (mut entries, mut asks, mut at_ms) = (Entries::new(), Vec::new(), 10);
-    // Two earlier ballots are accepted by too few: the first by the acceptor, and the second by the rival.
-    let first = if count == 3 { vec![acceptor, node] } else { vec![node, acceptor, nodes[1]] };
-    let second = nodes.iter().rev().copied().filter(|other| *other != acceptor).take(middle + 1).collect();
-    for (side, reached) in [(first, middle), (second, 1)].into_iter().filter(|_| has_past) {
-        let until_ms = at_ms + 6 * HOP_MS;
-        asks.push((at_ms, side[0]));
-        entries.extend([partition(&side, at_ms + 1, until_ms), crash(side[0], until_ms - 4, Some(1))]);
-        entries.push(partition(&side[..reached], at_ms + HOP_MS + 2, until_ms));
-        at_ms = until_ms;
-    }
-    let (sent_ms, rival_ms) = (at_ms + 2 * HOP_MS, at_ms + 2 * HOP_MS + 3);
-    let (late_ms, heal_ms) = (rival_ms + [2, 4, 6][nth % 3] * HOP_MS - 1, rival_ms + 9 * HOP_MS);
-    let (by_ms, span) = (late_ms - sent_ms - HOP_MS, Span::new(sent_ms - 2, sent_ms + 2));
-    entries.push(Fault::SlowLink { from: node, to: acceptor, by_ms, span }.into());
-    let span = Span::new(span.until_ms, heal_ms);
-    entries.extend([partition(quorum, at_ms + 1, span.from_ms), one_way(own, &nodes[middle..], span).into()]);
-    entries.push(one_way(rivals, own, span).into());
-    // If the acceptor never hears the decision, the outcome depends on the acceptance that it has kept.
-    entries.extend((nth % 3 == 1).then(|| partition(&[rival], late_ms - 2, heal_ms)));
-    entries.extend((nth / 3 % 2 == 1).then(|| crash(acceptor, late_ms - 3, Some(1))));
-    entries.push(crash(rival, heal_ms - 1, None));
-    asks.extend([(at_ms, node), (rival_ms, rival), (heal_ms + 1, node)]);
-    entries.extend(with_values(asks, random));
-    in_hops(count, heal_ms, entries)
-}
-
 /// Old messages of the first node keep arriving for longer than a request may wait. They are its ballots of earlier
 /// lives, all below one that everybody has heard. With `is_decided`, they are its announcements, and the last node has
 /// missed them all. Either the first node is asked again, or it dies and the second node is asked.
@@ -347,7 +297,7 @@ pub fn trickle(draw: &mut Draw, is_decided: bool) -> Schedule {
 }
 
 /// Messages from some nodes to some others are lost.
-pub fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
+fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
     Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span }
 }
 

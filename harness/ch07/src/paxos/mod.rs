@@ -3,15 +3,13 @@
 //! - [`contract`]: what you implement ([`Paxos`]), the request ([`Propose`]) and your answer ([`Decided`]).
 //! - `rules`: what must hold in every run.
 //! - `schedules`: the schedules of each promise.
-//! - `general`, `leftovers`, `own_votes`, `paced` and `stalls`: their generators.
-//! - `small`: fully explored clusters.
+//! - `general` and `stalls`: their generators.
+//! - `small`: clusters that are fully explored, or given to an adversary. It knows some `openings`.
 //! - `promises`: what is checked.
 
 pub mod contract;
 mod general;
-mod leftovers;
-mod own_votes;
-mod paced;
+mod openings;
 mod playground;
 mod promises;
 mod rules;
@@ -23,8 +21,10 @@ use harness::NodeId;
 use harness::exercise::Exercise;
 use harness::processes::{self, Nodes};
 use harness::serve::Service;
-use search::look;
+use search::{About, contest, look};
 use sim::Local;
+
+use openings::{OF_FIVE, OF_THREE};
 
 pub use contract::{Decided, Paxos, Propose, Value};
 
@@ -48,15 +48,23 @@ fn nodes<N: Paxos>(configs: Vec<()>) -> Local<contract::Deciding, N> {
 }
 
 fn with(nodes: Nodes<contract::Deciding>) -> Exercise {
+    let adversary = |small, openings| contest(nodes, small, openings, rules::Agreement::default);
     Exercise::of_nodes("ch07", "paxos", nodes, promises::all(), playground::playground())
         .also("rivals_decide_the_same", look(nodes, small::rivals, rules::Agreement::default))
-        .also("rivals_decide_the_same", look(nodes, small::rivals_among_five, rules::Agreement::default))
+        .also("rivals_decide_the_same", adversary(|| small::contested(5, About::Partitions, 8_000), &[]))
+        .also("rivals_decide_the_same", adversary(|| small::contested(4, About::Partitions, 3_000), &[]))
         .also("late_and_repeated_messages_change_nothing", look(nodes, small::late, rules::Agreement::default))
         .also(
             "late_and_repeated_messages_change_nothing",
-            look(nodes, small::late_among_five, rules::Agreement::default),
+            adversary(|| small::contested(3, About::Late, 8_000), OF_THREE),
+        )
+        .also(
+            "late_and_repeated_messages_change_nothing",
+            adversary(|| small::contested(5, About::Late, 12_000), OF_FIVE),
         )
         .also("a_decision_outlives_every_crash", look(nodes, small::crashes, rules::Agreement::default))
+        .also("a_decision_outlives_every_crash", adversary(|| small::contested(3, About::Anything, 20_000), OF_THREE))
+        .also("a_decision_outlives_every_crash", adversary(|| small::contested(5, About::Anything, 8_000), OF_FIVE))
         .also(
             "everybody_learns_the_decision",
             look(nodes, small::calm, || rules::Everybody::of((0..3).map(NodeId::new))),

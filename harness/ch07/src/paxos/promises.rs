@@ -39,12 +39,12 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
         ),
         promise(
             "late_and_repeated_messages_change_nothing",
-            116,
+            48,
             schedules::lateness,
             safe,
             &[RIVALS, OVERTAKEN, DUPLICATED],
         ),
-        promise("a_decision_outlives_every_crash", 199, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
+        promise("a_decision_outlives_every_crash", 133, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
         promise("a_minority_decides_nothing", 20, schedules::minorities, safe, &[CUT_OFF, DECIDED]),
         promise(
             "only_a_proposed_value_is_decided",

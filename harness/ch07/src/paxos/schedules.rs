@@ -11,10 +11,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS, Propose, Value};
 use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
-use super::general::{last_word, missed, old_acceptance, overtaken, second_life, succession, trickle};
-use super::leftovers::{half_replaced, inherited_promise, old_promise};
-use super::own_votes::{hasty, one_short, outvoted};
-use super::paced::{broken_promise, second_vote};
+use super::general::{last_word, missed, old_acceptance, succession, trickle};
 use super::stalls::stalled;
 
 /// A schedule of this exercise.
@@ -325,110 +322,44 @@ pub fn stragglers(draw: &mut Draw) -> Schedule {
     schedule(5, FAULTY_MS, vec![first, slow.into(), partition(&[unaware], 0, FAULTY_MS), second])
 }
 
-/// Messages are delayed and duplicated. The first schedules are scripted: they are hardly ever drawn at random, and a
-/// search can't reach them, because a node gets the second message of an exchange without the first.
+/// Messages are delayed and duplicated, some for minutes or for hundreds of ballots.
 pub fn lateness(draw: &mut Draw) -> Schedule {
     match draw.index {
-        0 => late_accept(None),
-        1..=5 => short(old_acceptance(draw.index as usize - 1, &mut draw.random)),
-        97..100 => short(old_acceptance(draw.index as usize - 92, &mut draw.random)),
-        100..106 => short(old_promise(draw.index as usize - 100, &mut draw.random)),
-        6..36 => turns(draw),
-        38 => short(old_acceptance(9, &mut draw.random)),
-        39 => lasting(draw, 0),
-        40..48 => short(echo(draw)),
-        48..66 => short(overtaken(draw.index as usize - 48, &mut draw.random)),
-        66..80 => short(ballots(draw, 0)),
-        80..97 => second_attempt(draw),
-        106..114 => short(outvoted(draw.index as usize - 106, &mut draw.random)),
-        114.. => short(one_short(draw.index as usize - 114, &mut draw.random)),
+        // A node that starts late sends few messages during faults, so it takes several runs to reorder two.
+        14..21 => lasting(draw, 0),
+        21..25 => short(old_acceptance(draw.index as usize - 21, &mut draw.random)),
+        25..40 => short(ballots(draw, 0)),
+        40.. => short(echo(draw)),
         _ => rivalry(draw, &[Kind::Delay, Kind::Duplication, Kind::Loss]),
     }
 }
 
-/// Among five nodes, an attempt gets too few answers. A rival gets its value chosen, and then the first node retries
-/// with one node of the rival's majority. The answers to its first attempt are out of date by then.
-fn second_attempt(draw: &mut Draw) -> Schedule {
-    let mut nodes = [0, 1, 2, 3, 4].map(NodeId::new);
-    nodes.shuffle(&mut draw.random);
-    let [first, unaware, early, other, rival] = nodes;
-    let (side, rival_ms) = if draw.random.random_bool(0.8) {
-        (vec![first, early], 40)
-    } else {
-        (vec![first, early, unaware], draw.random.random_range(15..=30))
-    };
-    let (retry_ms, heal_ms) = (rival_ms + 60, 1_500);
-    let entries = vec![
-        propose(first, 7, 10),
-        partition(&side, 0, rival_ms),
-        propose(rival, 8, rival_ms),
-        partition(&[early, other, rival], rival_ms, retry_ms),
-        partition(&[first, unaware, draw.random.pick(&[early, other])], retry_ms, heal_ms),
-    ];
-    short(schedule(nodes.len(), heal_ms, entries))
-}
-
-/// Two nodes take turns at reaching the third, and never hear each other. A message from each node's first turn arrives
-/// after the other node's turn, and perhaps after the sender's next turn.
-fn turns(draw: &mut Draw) -> Schedule {
-    let mut nodes = [0, 1, 2].map(NodeId::new).to_vec();
-    let third = nodes.remove(draw.random.random_range(0..3));
-    let (mut entries, mut at_ms) = (Entries::new(), 10);
-    for (turn, longest_ms) in (0..).zip([40, 40, 500]) {
-        let until_ms = at_ms + draw.random.random_range(longest_ms / 2..=longest_ms);
-        let (from, other) = (nodes[turn % 2], nodes[(turn + 1) % 2]);
-        if turn < 2 {
-            let (nth, by_ms) = (draw.random.random_range(1..=3).min(2), draw.random.random_range(100..=500));
-            let late = Fault::Delay { from, to: third, nth, by_ms };
-            entries.extend([propose(from, [7, 8][turn], at_ms), late.into()]);
-        }
-        entries.push(Fault::Partition { side: vec![other], span: Span::new(at_ms, until_ms) }.into());
-        at_ms = until_ms;
-    }
-    entries.push(Fault::Partition { side: vec![nodes[0]], span: Span::new(at_ms, at_ms + 900) }.into());
-    short(schedule(3, at_ms + 900, entries))
-}
-
-/// Nodes crash and restart. The first schedule is one that a search can't reach: an acceptor restarts before it hears
-/// of a ballot that it must refuse.
+/// Nodes crash and restart, mostly after a long life. Short runs with a close outcome are left to the adversary.
 pub fn lives(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        0 => {}
-        1..=4 => return long_ago(draw),
-        17..21 => return short(far_apart(draw.index as usize - 17, &mut draw.random)),
-        21..28 => return short(close_calls(draw.index as usize + 37, 0, &mut draw.random)),
-        28..58 => return short(used_disks(draw, draw.index as usize - 28)),
+    let nth = draw.index as usize;
+    match nth {
+        1..=4 => long_ago(draw),
+        17..21 => short(far_apart(nth - 17, &mut draw.random)),
+        21..68 => short(close_calls(nth - 3, 0, &mut draw.random)),
         // The ballots that matter no longer fit into a byte.
-        58..61 => return short(close_calls(6 * (draw.index as usize - 58), 255, &mut draw.random)),
-        61 => return short(close_calls(57, 0, &mut draw.random)),
-        62..80 => return short(close_calls(draw.index as usize - 23, 0, &mut draw.random)),
-        100..139 => return short(close_calls(draw.index as usize - 100, 0, &mut draw.random)),
-        139..155 => return short(used_disks(draw, draw.index as usize - 109)),
-        155..163 => return short(last_word([15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize - 155], 0, draw)),
-        163..167 => return short(inherited_promise(draw.index as usize - 163)),
-        167..179 => return short(half_replaced(draw.index as usize - 167)),
-        179..185 => return short(hasty(draw.index as usize - 179)),
-        185..189 => return short(inherited_promise(draw.index as usize - 181)),
-        189..191 => return short(second_vote(draw.index as usize - 189, &mut draw.random)),
-        191.. => return short(broken_promise(draw.index as usize - 191, &mut draw.random)),
-        80..94 => return witnesses(draw),
-        94..97 => return short(interrupted(draw.index as usize - 94, &mut draw.random)),
-        97 | 98 => return short(last_word(0, LONGEST_RUN_MS - 2 * DECISION_MS, draw)),
-        _ => return rivalry(draw, &[Kind::Crash]),
+        68..71 => short(close_calls(6 * (nth - 68), 255, &mut draw.random)),
+        71..79 => short(last_word([15, 16, 31, 32, 63, 64, 127, 255][nth - 71], 0, draw)),
+        80..94 => witnesses(draw),
+        94..97 => short(interrupted(nth - 94, &mut draw.random)),
+        97 | 98 => short(last_word(0, LONGEST_RUN_MS - 2 * DECISION_MS, draw)),
+        99.. => short(used_disks(draw, nth - 99)),
+        _ => rivalry(draw, &[Kind::Crash]),
     }
-    let (node, when) = (NodeId::new(2), When::At(33));
-    late_accept(Some(Fault::Crash { node, when, back_after_ms: Some(2), keep: Keep::Nothing }))
 }
 
-/// The outcome depends on a disk that has a past: an earlier life, torn records, or a log that is due for compaction.
+/// The outcome depends on a disk that has a past: torn records, or a log that is due for compaction.
 fn used_disks(draw: &mut Draw, nth: usize) -> Schedule {
     match nth {
-        0..12 => second_life(nth),
-        12..22 => close_calls(nth - 2, 9, &mut draw.random),
-        22..25 => close_calls(21, 3 * (nth as u64 - 21), &mut draw.random),
+        0..10 => close_calls(nth + 10, 9, &mut draw.random),
+        10..13 => close_calls(21, 3 * (nth as u64 - 9), &mut draw.random),
         // The promise after an acceptance is about as many writes into the log as a usual limit allows.
-        25..41 => close_calls(14, [16, 32, 64, 100][nth % 4] - 2 - (nth as u64 - 25) / 4, &mut draw.random),
-        41 => close_calls(14, 252, &mut draw.random),
+        13..29 => close_calls(14, [16, 32, 64, 100][nth % 4] - 2 - (nth as u64 - 13) / 4, &mut draw.random),
+        29 => close_calls(14, 252, &mut draw.random),
         _ => ballots(draw, 6),
     }
 }
@@ -471,16 +402,4 @@ fn long_ago(draw: &mut Draw) -> Schedule {
     let asked = [propose(nodes[0], 7, 10), propose(nodes[1], 8, at_ms + 20)];
     let entries = asked.into_iter().chain(nodes.iter().map(|node| crash(*node, at_ms, Some(10))));
     schedule(nodes.len(), at_ms + 20, entries.collect())
-}
-
-/// n3 accepts n2's higher ballot without having been asked for a promise. Then an accept with n1's lower ballot arrives
-/// late. Any other fault happens in between. A message takes exactly 5 ms, so the order of events can be calculated.
-/// For code that needs messages other than a prepare and an accept, this is simply a different test.
-fn late_accept(between: Option<Fault>) -> Schedule {
-    let [n1, n2, n3] = [0, 1, 2].map(NodeId::new);
-    let deaf = |to, from_ms| Fault::OneWay { from: vec![n2], to: vec![to], span: Span::new(from_ms, FAULTY_MS) };
-    let lost = Fault::Lose { from: n2, to: n3, nth: 1 };
-    let late = Fault::Delay { from: n1, to: n3, nth: 2, by_ms: 15 };
-    let faults = [lost, late, deaf(n1, 18), deaf(n3, 25)].into_iter().chain(between).map(Entry::Fault);
-    short(in_hops(3, FAULTY_MS, [propose(n1, 7, 10), propose(n2, 8, 12)].into_iter().chain(faults).collect()))
 }

@@ -1,8 +1,8 @@
-//! Small clusters whose runs are all explored.
+//! Small clusters whose runs are all explored, or chosen by an adversary.
 
 use search::{About, At, Bounds, Calm, Small};
 
-use super::contract::{DECISION_MS, Deciding, Propose, Value};
+use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, Propose, Value};
 
 /// A cluster of `nodes` nodes. The nodes in `asked` (zero-based) are asked one after another, each time for a different
 /// value.
@@ -16,21 +16,9 @@ pub fn rivals() -> Small<Deciding> {
     small(3, [0, 2, 0].map(At::Node), Bounds::of(About::Partitions, 2, 100_000))
 }
 
-/// Among five nodes, two majorities may share only one node, and two of three reported values may be a value that was
-/// never chosen. For that, the last messages of an attempt have to reach some nodes and not others.
-pub fn rivals_among_five() -> Small<Deciding> {
-    small(5, [0, 2, 1].map(At::Node), Bounds { ragged: true, ..Bounds::of(About::Partitions, 0, 80_000) })
-}
-
 /// Messages are delayed or duplicated. A node is asked once more while it waits for a message.
 pub fn late() -> Small<Deciding> {
     small(3, [0, 0, 1].map(At::Node), Bounds::of(About::Late, 2, 60_000))
-}
-
-/// One message is delayed or duplicated among five nodes. There, an answer that counts twice turns two nodes into a
-/// majority.
-pub fn late_among_five() -> Small<Deciding> {
-    small(5, [At::Any; 2], Bounds { long: true, ..Bounds::of(About::Late, 1, 20_000) })
 }
 
 /// A node crashes between any two effects, and then again. It is asked both before and after a crash.
@@ -43,4 +31,13 @@ pub fn crashes() -> Small<Deciding> {
 pub fn calm() -> Small<Deciding> {
     let calm = Calm { within_ms: DECISION_MS, request: Some((1, Propose(Value(20)))) };
     Small { calm: Some(calm), ..small(3, [0, 2, 1].map(At::Node), Bounds::of(About::Anything, 2, 20_000)) }
+}
+
+/// A cluster for the adversary, which may call this many handlers. Each node can be asked three times.
+pub fn contested(nodes: usize, about: About, calls: usize) -> Small<Deciding> {
+    // A later value may be higher or lower, because some designs break ties by value.
+    let values = [8, 0, 9, 5, 12, 6, 13, 14, 11, 3, 4, 2, 15, 1, 16].map(|value| Propose(Value(value)));
+    let requests = (0..3 * nodes).map(|nth| At::Node(nth % nodes)).zip(values);
+    let bounds = Bounds { ticks: true, life_ms: LONGEST_RUN_MS, ..Bounds::of(about, 0, calls) };
+    Small::new(vec![(); nodes], requests.collect(), bounds)
 }

@@ -32,7 +32,7 @@ pub type Opening = &'static [Ploy];
 pub enum Ploy {
     /// The first node is asked, or retries. It makes round trips to the others in turn, until there is an output.
     Attempt(&'static [u8]),
-    /// The same, and all the while it gets old answers.
+    /// The same, and all the while it gets their old answers.
     Echoing(&'static [u8]),
     /// This many halves of round trips are taken back.
     Back(usize),
@@ -250,7 +250,7 @@ impl<'a> Adversary<'a> {
             let before = board.now.memory;
             for &node in &cast[1..majority] {
                 if style.echoes && !board.one_in(3) {
-                    board.echo(leader)?;
+                    board.echo(leader, cast)?;
                 }
                 board.trip(leader, node, since, false)?;
                 // In some designs the others have to talk among themselves.

@@ -119,10 +119,11 @@ impl<'a> Board<'a> {
         Ok(())
     }
 
-    /// Most of the answers that this node was ever sent arrive, late or once more.
-    pub fn echo(&mut self, node: u8) -> Result<(), Stop> {
+    /// Most of the answers that these senders have ever sent to the node arrive, late or once more.
+    pub fn echo(&mut self, node: u8, senders: &[u8]) -> Result<(), Stop> {
         for place in 0..self.mail[usize::from(node)].len() {
-            if self.mail[usize::from(node)][place].is_answer && self.past.len() < MOST_MOVES && !self.one_in(4) {
+            let Mail { from, is_answer, .. } = self.mail[usize::from(node)][place];
+            if is_answer && senders.contains(&from) && self.past.len() < MOST_MOVES && !self.one_in(4) {
                 self.deliver(node, place, false)?;
             }
         }

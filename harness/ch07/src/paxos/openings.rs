@@ -42,7 +42,7 @@ pub const OF_THREE: &[Opening] = &[
     &[Attempt(&[A, B]), ONE_SHORT, Attempt(&[C, B]), ONE_SHORT, Torn(C, A), Trip(C, B)],
     // A crashes while it sends its accepts. In its next life it has another value, and perhaps the same ballot.
     &[Attempt(&[A, B]), PROMISED, Torn(B, A), Attempt(&[A, C])],
-    &[Attempt(&[A, B]), PROMISED, Torn(B, A), Trip(A, C), Trip(B, C), Echoing(&[A, B])],
+    &[Attempt(&[A, B]), PROMISED, Torn(B, A), Trip(A, C), Trip(B, C), Restart(A), Echoing(&[A, B])],
 ];
 
 /// The openings for five nodes.

@@ -23,6 +23,7 @@ use crate::supervise::{Job, Outcome};
 use crate::{Context, Exit, Failure};
 
 pub mod judge;
+mod reach;
 pub mod specimen;
 mod table;
 mod together;
@@ -135,8 +136,30 @@ pub fn prove(
         .collect::<Result<_, _>>()?;
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|collection| &collection.specimens).collect();
     let fates = fates(context, turn, &specimens, effort, meter)?;
-    let exercises = collections.iter().map(|collection| judge::exercise(collection, &fates)).collect();
-    Ok(Proof { schema: SCHEMA, exercises })
+    let judged = |collection| {
+        let mut proven = judge::exercise(collection, &fates);
+        proven.problems.extend(reached(context, collection, &fates, meter)?);
+        Ok(proven)
+    };
+    Ok(Proof { schema: SCHEMA, exercises: collections.iter().map(judged).collect::<Result<_, Failure>>()? })
+}
+
+/// For each mutant that survives, whether its check runs the changed code.
+fn reached(
+    context: &Context,
+    collection: &Collection<'_>,
+    known: &BTreeMap<String, Fate>,
+    meter: &Meter,
+) -> Result<Vec<String>, Failure> {
+    let mut findings = Vec::new();
+    for mutant in collection.specimens.iter().filter(|specimen| reach::survives(specimen, known) == Some(true)) {
+        let turn = Turn::take(context, meter);
+        let probes = reach::probes(context, mutant, &collection.specimens)?;
+        let specimens: Vec<&Specimen> = probes.iter().map(|probe| &probe.specimen).collect();
+        let fates = fates(context, turn, &specimens, Effort { seeds: 1, one_in: u64::MAX, plays: 0 }, meter)?;
+        findings.extend(reach::finding(&probes, &fates).map(|found| format!("{}: that check {found}", mutant.title())));
+    }
+    Ok(findings)
 }
 
 /// Compiles all specimens into one program and runs each of them, by name.

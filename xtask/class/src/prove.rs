@@ -115,9 +115,7 @@ fn fates(bench: &Judges, collections: &[Collection<'_>], meter: &Meter) -> Resul
 
 /// A mutant runs only the check that should catch it. All other specimens run every check.
 fn fate(bench: &Judges, collection: &Collection<'_>, specimen: &Specimen) -> Result<Fate, Failure> {
-    let file = &specimen.guest.file;
-    let text = std::fs::read_to_string(file)
-        .map_err(|error| Failure::new(format!("{} can't be read: {error}", file.display())))?;
+    let text = specimen.text()?;
     let name = &specimen.guest.name;
     let checks = specimen.mutant().map_or(&specimen.checks[..], |mutant| std::slice::from_ref(&mutant.caught_by));
     let wanted = Wanted { exercise: collection.exercise, checks: checks.iter().map(String::as_str).collect() };

@@ -120,6 +120,16 @@ impl Specimen {
         }
     }
 
+    /// The specimen's source, with Unix line breaks.
+    ///
+    /// # Errors
+    /// If its file can't be read.
+    pub fn text(&self) -> Result<String, Failure> {
+        let file = &self.guest.file;
+        let text = fs::read_to_string(file).map(|text| text.replace("\r\n", "\n"));
+        text.map_err(|error| Failure::new(format!("{} can't be read: {error}", file.display())))
+    }
+
     /// A number for sampling specimens. It stays the same when other specimens come and go.
     pub fn lot(&self) -> u64 {
         self.guest.name.bytes().fold(0, |lot, byte| (lot * 31 + u64::from(byte)) % 1_000_003)

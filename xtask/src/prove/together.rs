@@ -7,7 +7,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-use std::fs;
 use std::ops::Range;
 
 use super::specimen::{Kind, Specimen};
@@ -21,11 +20,6 @@ use crate::{Context, Failure};
 /// # Errors
 /// If a file can't be read or written.
 pub fn guests(context: &Context, specimens: &[&Specimen], apart: &BTreeSet<String>) -> Result<Vec<Guest>, Failure> {
-    let read = |specimen: &Specimen| {
-        let file = &specimen.guest.file;
-        let text = fs::read_to_string(file).map(|text| text.replace("\r\n", "\n"));
-        text.map_err(|error| Failure::new(format!("{} can't be read: {error}", file.display())))
-    };
     let mut origins: BTreeMap<String, Vec<&Specimen>> = BTreeMap::new();
     for specimen in specimens {
         if let Some(origin) = origin(specimen) {
@@ -36,9 +30,9 @@ pub fn guests(context: &Context, specimens: &[&Specimen], apart: &BTreeSet<Strin
     for specimen in specimens {
         let name = format!("{}_mutants", specimen.guest.name);
         let Some(mutants) = origins.get(&specimen.guest.name).filter(|_| !apart.contains(&name)) else { continue };
-        let texts = mutants.iter().map(|mutant| read(mutant)).collect::<Result<Vec<_>, _>>()?;
+        let texts = mutants.iter().map(|mutant| mutant.text()).collect::<Result<Vec<_>, _>>()?;
         let named = mutants.iter().map(|mutant| mutant.guest.name.as_str()).zip(texts.iter().map(String::as_str));
-        let (text, names) = merged(&read(specimen)?, &named.collect::<Vec<_>>());
+        let (text, names) = merged(&specimen.text()?, &named.collect::<Vec<_>>());
         if names.len() < 2 {
             continue;
         }
@@ -51,7 +45,7 @@ pub fn guests(context: &Context, specimens: &[&Specimen], apart: &BTreeSet<Strin
 }
 
 /// The name of the guest that a mutant is an edit of.
-fn origin(specimen: &Specimen) -> Option<String> {
+pub fn origin(specimen: &Specimen) -> Option<String> {
     let Kind::Mutant(mutant) = &specimen.kind else { return None };
     mutant.replace.as_ref()?;
     let exercise = &specimen.guest.exercise;

@@ -10,4 +10,5 @@ mod cli;
 mod ctrl_c;
 mod hostile;
 mod nodes;
+mod prove;
 mod together;

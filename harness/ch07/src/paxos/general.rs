@@ -153,7 +153,8 @@ fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, rand
 
 /// A proposer decides and dies. Its partner never learns the decision, so the outcome depends on its acceptance. It
 /// hears many ballots that it can't answer, and restarts. It crashes between two writes, before and in the restart.
-pub fn interrupted(nth: usize, random: &mut Random) -> Schedule {
+/// Each of these crashes keeps the first `kept` writes, because a compaction may share its sync with other writes.
+pub fn interrupted(nth: usize, kept: usize, random: &mut Random) -> Schedule {
     let [node, partner, third] = [0, 1, 2].map(|role| NodeId::new((role + nth) % 3));
     // In the last schedule the third node retries for minutes, which makes the longest log.
     let (ballots, wait_ms) = [(70, 0), (260, 0), (1, LONGEST_RUN_MS - 2 * DECISION_MS)][nth];
@@ -163,7 +164,7 @@ pub fn interrupted(nth: usize, random: &mut Random) -> Schedule {
     entries.extend([one_way(&[partner], &[third], Span::new(40, heal_ms)).into(), crash(partner, restart_ms, Some(1))]);
     entries.extend((1..ballots).map(|nth| crash(third, 38 + 3 * nth, Some(1))));
     for when in [40, restart_ms].map(When::Halfway) {
-        entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep: Keep::First(1) }.into());
+        entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep: Keep::First(kept) }.into());
     }
     let asks = (0..ballots).map(|nth| (40 + 3 * nth, third)).chain([(10, node), (heal_ms + 1, partner)]);
     entries.extend(with_values(asks.collect(), random));
@@ -374,6 +375,24 @@ pub fn missed(draw: &mut Draw, is_long: bool) -> Schedule {
         }
     }
     slowest(schedule(nodes.len(), heal_ms, entries))
+}
+
+/// Everybody learns the decision, and as many nodes as allowed die. Then one node restarts and is asked, in one life or
+/// in several. It may have forgotten the decision, while the others remember that it knew. The first requests go
+/// to the other survivors, to this node, or to all.
+pub fn forgotten(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let (alive, dead) = nodes.split_at(nodes.len() / 2 + 1);
+    let (asked, lives) = [(&alive[1..], 1), (&alive[..1], 3), (&nodes[..], 12)][draw.index as usize % 3];
+    let mut asks: Vec<_> = asked.iter().map(|node| (10, *node)).collect();
+    let mut entries: Entries = dead.iter().map(|node| crash(*node, DECISION_MS, None)).collect();
+    let back_ms = |life: u64| DECISION_MS + 8 * MESSAGE_MS * life;
+    for life in 1..=lives {
+        entries.push(crash(alive[0], back_ms(life) - 2, Some(1)));
+        asks.push((back_ms(life) + 1, alive[0]));
+    }
+    entries.extend(with_values(asks, &mut draw.random));
+    schedule(nodes.len(), back_ms(lives), entries)
 }
 
 /// One of the ways in which a few nodes lose contact with the others.

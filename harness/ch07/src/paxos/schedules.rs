@@ -11,7 +11,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS, Propose, Value};
 use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
-use super::general::{last_word, missed, old_acceptance, succession, trickle};
+use super::general::{forgotten, last_word, missed, old_acceptance, succession, trickle};
 use super::stalls::stalled;
 
 /// A schedule of this exercise.
@@ -236,6 +236,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
     match draw.index {
         4 => impatience(draw, 0),
         5 | 6 => impatience(draw, FAULTY_MS),
+        7..10 => forgotten(draw),
         10 | 11 => trickle(draw, false),
         12 => isolated(draw, 1, 6_000),
         13 => isolated(draw, 1, 40_000),
@@ -339,13 +340,14 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     let nth = draw.index as usize;
     match nth {
         1..=4 => long_ago(draw),
+        13..16 => short(interrupted(usize::from(nth == 14), [2, 2, 3][nth - 13], &mut draw.random)),
         17..21 => short(far_apart(nth - 17, &mut draw.random)),
         21..68 => short(close_calls(nth - 3, 0, &mut draw.random)),
         // The ballots that matter no longer fit into a byte.
         68..71 => short(close_calls(6 * (nth - 68), 255, &mut draw.random)),
         71..79 => short(last_word([15, 16, 31, 32, 63, 64, 127, 255][nth - 71], 0, draw)),
         80..94 => witnesses(draw),
-        94..97 => short(interrupted(nth - 94, &mut draw.random)),
+        94..97 => short(interrupted(nth - 94, 1, &mut draw.random)),
         97 | 98 => short(last_word(0, LONGEST_RUN_MS - 2 * DECISION_MS, draw)),
         99.. => short(used_disks(draw, nth - 99)),
         _ => rivalry(draw, &[Kind::Crash]),

@@ -298,7 +298,7 @@ pub fn trickle(draw: &mut Draw, is_decided: bool) -> Schedule {
 }
 
 /// Messages from some nodes to some others are lost.
-fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
+pub fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
     Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span }
 }
 

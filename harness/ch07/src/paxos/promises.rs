@@ -55,7 +55,7 @@ pub fn all() -> Vec<Promise<Clients<Deciding>>> {
         ),
         promise(
             "a_request_is_answered_once_messages_get_through",
-            34,
+            40,
             schedules::losses,
             answered,
             &[ANSWERED_LATE, LOST, CUT_OFF],

@@ -12,7 +12,7 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS, Propose, Value};
 use super::general::{anything, ballots, close_calls, echo, far_apart, in_hops, interrupted};
 use super::general::{forgotten, last_word, missed, old_acceptance, succession, trickle};
-use super::stalls::stalled;
+use super::stalls::{inherited, left_behind, stalled};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
@@ -245,6 +245,7 @@ pub fn losses(draw: &mut Draw) -> Schedule {
         22 => outage(draw, LONGEST_RUN_MS - DECISION_MS, false),
         27 | 28 => lasting(draw, [3_000, 7_000][draw.index as usize - 27]),
         29 => overslept(draw, false),
+        32.. => left_behind(draw),
         _ => anything(draw, false),
     }
 }
@@ -277,6 +278,7 @@ pub fn survivors(draw: &mut Draw) -> Schedule {
         18 => overslept(draw, false),
         19 => outage(draw, LONGEST_RUN_MS - DECISION_MS - 10, true),
         29 => stalled(draw, 0, LONGEST_RUN_MS - DECISION_MS - 100),
+        34..37 => inherited(draw),
         39.. => succession(draw, !draw.index.is_multiple_of(4)),
         _ => anything(draw, false),
     }

@@ -1,11 +1,12 @@
-//! Attempts that stall after their first phase.
+//! Attempts that stall.
 
+use harness::NodeId;
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::{Fault, Span};
 
-use super::contract::MESSAGE_MS;
-use super::general::with_values;
+use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS};
+use super::general::{one_way, with_values};
 use super::schedules::{Entries, Schedule, crash, partition, schedule, slowest, some_nodes};
 
 /// A proposer has its promises when it is cut off for `outage_ms`. Its accepts are lost, or the answers to them. Then
@@ -41,4 +42,29 @@ pub fn stalled(draw: &mut Draw, lives: u32, outage_ms: u64) -> Schedule {
     entries.extend([dying].iter().chain(nodes.get(4)).map(|dead| crash(*dead, heal_ms - 1, None)));
     entries.extend(with_values(asks, &mut draw.random));
     slowest(schedule(nodes.len(), heal_ms, entries))
+}
+
+/// A proposer is cut off at one of the four steps of its attempt, and the others decide without it. Their proposer may
+/// die, and the rest may restart. No further request comes, so the first proposer has to find the decision by itself.
+pub fn left_behind(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let cut_ms = 9 + draw.index % 4 * MESSAGE_MS;
+    let heal_ms = cut_ms + DECISION_MS;
+    let mut entries = with_values(vec![(10, nodes[0]), (cut_ms + MESSAGE_MS, nodes[1])], &mut draw.random);
+    entries.push(partition(&nodes[..1], cut_ms, heal_ms));
+    entries.extend(draw.random.random_bool(0.5).then(|| crash(nodes[1], heal_ms - 1, None)));
+    entries.extend(nodes[2..].iter().filter(|_| draw.index % 8 >= 4).map(|node| crash(*node, heal_ms - 9, Some(1))));
+    slowest(schedule(nodes.len(), heal_ms, entries))
+}
+
+/// For minutes, only the messages of one proposer arrive. Then it dies, and another node has to outbid it, although a
+/// counter or a timestamp in the ballots may have wrapped. The roles rotate, because node names often order ballots.
+pub fn inherited(draw: &mut Draw) -> Schedule {
+    let [node, heir, third] = [0, 1, 2].map(|role| NodeId::new((role + draw.index as usize) % 3));
+    let heal_ms = draw.random.random_range(LONGEST_RUN_MS / 2..LONGEST_RUN_MS - DECISION_MS);
+    let span = Span::new(0, heal_ms);
+    let mut entries = with_values(vec![(10, node), (heal_ms + 1, heir)], &mut draw.random);
+    entries.extend([one_way(&[heir], &[node, third], span), one_way(&[third], &[node, heir], span)].map(Into::into));
+    entries.push(crash(node, heal_ms - 1, None));
+    schedule(3, heal_ms, entries)
 }

@@ -269,7 +269,7 @@ pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
     entries.extend([partition(&[rival], 0, 10), crash(rival, 4, Some(1))]);
     entries.extend([partition(rivals, 29, heal_ms), crash(rival, 41, Some(retry_ms - 41))]);
     if restarts == 0 {
-        entries.push(Fault::Pause { node, span: Span::new(41, retry_ms) }.into());
+        entries.extend(pause(node, Span::new(41, retry_ms)));
     } else {
         entries.push(partition(&[node], 41, retry_ms - 1));
         entries.extend((0..=restarts).map(|before| crash(node, retry_ms - 3 * before - 2, Some(1))));
@@ -295,6 +295,16 @@ pub fn trickle(draw: &mut Draw, is_decided: bool) -> Schedule {
     asks.extend([(until_ms + 1, nodes[0]), (heal_ms + 1, nodes[draw.index as usize % 2])]);
     entries.extend(with_values(asks, &mut draw.random));
     slowest(schedule(nodes.len(), heal_ms, entries))
+}
+
+/// A pause of any length. Messages wait for a paused node, and correct nodes may send more in a long pause than the
+/// simulator allows in flight. So only those of the first and the last seconds are kept.
+fn pause(node: NodeId, span: Span) -> Entries {
+    const KEPT_MS: u64 = 4_000;
+    let (cut_ms, back_ms) = (span.from_ms + KEPT_MS, span.until_ms.saturating_sub(KEPT_MS));
+    let mut entries = vec![Fault::Pause { node, span }.into()];
+    entries.extend((cut_ms < back_ms).then(|| partition(&[node], cut_ms, back_ms)));
+    entries
 }
 
 /// Messages from some nodes to some others are lost.
@@ -404,7 +414,7 @@ fn outage(few: &[NodeId], many: &[NodeId], span: Span, random: &mut Random) -> E
         4 => vec![one_way(few, many, span).into()],
         5 => few.iter().chain(many).map(|node| partition(&[*node], span.from_ms, span.until_ms)).collect(),
         6 => random.pick(&[few, many]).iter().map(down).collect(),
-        7 => few.iter().map(|&node| Fault::Pause { node, span }.into()).collect(),
+        7 => few.iter().flat_map(|&node| pause(node, span)).collect(),
         _ => vec![Fault::Lossy { percent: random.pick(&[50, 80]), span }.into()],
     }
 }

@@ -153,7 +153,8 @@ fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, rand
 
 /// A proposer decides and dies. Its partner never learns the decision, so the outcome depends on its acceptance. It
 /// hears many ballots that it can't answer, and restarts. It crashes between two writes, before and in the restart.
-pub fn interrupted(nth: usize, random: &mut Random) -> Schedule {
+/// Each of these crashes keeps the first `kept` writes, because a compaction may share its sync with other writes.
+pub fn interrupted(nth: usize, kept: usize, random: &mut Random) -> Schedule {
     let [node, partner, third] = [0, 1, 2].map(|role| NodeId::new((role + nth) % 3));
     // In the last schedule the third node retries for minutes, which makes the longest log.
     let (ballots, wait_ms) = [(70, 0), (260, 0), (1, LONGEST_RUN_MS - 2 * DECISION_MS)][nth];
@@ -163,7 +164,7 @@ pub fn interrupted(nth: usize, random: &mut Random) -> Schedule {
     entries.extend([one_way(&[partner], &[third], Span::new(40, heal_ms)).into(), crash(partner, restart_ms, Some(1))]);
     entries.extend((1..ballots).map(|nth| crash(third, 38 + 3 * nth, Some(1))));
     for when in [40, restart_ms].map(When::Halfway) {
-        entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep: Keep::First(1) }.into());
+        entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep: Keep::First(kept) }.into());
     }
     let asks = (0..ballots).map(|nth| (40 + 3 * nth, third)).chain([(10, node), (heal_ms + 1, partner)]);
     entries.extend(with_values(asks.collect(), random));
@@ -268,7 +269,7 @@ pub fn old_acceptance(nth: usize, random: &mut Random) -> Schedule {
     entries.extend([partition(&[rival], 0, 10), crash(rival, 4, Some(1))]);
     entries.extend([partition(rivals, 29, heal_ms), crash(rival, 41, Some(retry_ms - 41))]);
     if restarts == 0 {
-        entries.push(Fault::Pause { node, span: Span::new(41, retry_ms) }.into());
+        entries.extend(pause(node, Span::new(41, retry_ms)));
     } else {
         entries.push(partition(&[node], 41, retry_ms - 1));
         entries.extend((0..=restarts).map(|before| crash(node, retry_ms - 3 * before - 2, Some(1))));
@@ -296,8 +297,18 @@ pub fn trickle(draw: &mut Draw, is_decided: bool) -> Schedule {
     slowest(schedule(nodes.len(), heal_ms, entries))
 }
 
+/// A pause of any length. Messages wait for a paused node, and correct nodes may send more in a long pause than the
+/// simulator allows in flight. So only those of the first and the last seconds are kept.
+fn pause(node: NodeId, span: Span) -> Entries {
+    const KEPT_MS: u64 = 4_000;
+    let (cut_ms, back_ms) = (span.from_ms + KEPT_MS, span.until_ms.saturating_sub(KEPT_MS));
+    let mut entries = vec![Fault::Pause { node, span }.into()];
+    entries.extend((cut_ms < back_ms).then(|| partition(&[node], cut_ms, back_ms)));
+    entries
+}
+
 /// Messages from some nodes to some others are lost.
-fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
+pub fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
     Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span }
 }
 
@@ -376,6 +387,24 @@ pub fn missed(draw: &mut Draw, is_long: bool) -> Schedule {
     slowest(schedule(nodes.len(), heal_ms, entries))
 }
 
+/// Everybody learns the decision, and as many nodes as allowed die. Then one node restarts and is asked, in one life or
+/// in several. It may have forgotten the decision, while the others remember that it knew. The first requests go
+/// to the other survivors, to this node, or to all.
+pub fn forgotten(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let (alive, dead) = nodes.split_at(nodes.len() / 2 + 1);
+    let (asked, lives) = [(&alive[1..], 1), (&alive[..1], 3), (&nodes[..], 12)][draw.index as usize % 3];
+    let mut asks: Vec<_> = asked.iter().map(|node| (10, *node)).collect();
+    let mut entries: Entries = dead.iter().map(|node| crash(*node, DECISION_MS, None)).collect();
+    let back_ms = |life: u64| DECISION_MS + 8 * MESSAGE_MS * life;
+    for life in 1..=lives {
+        entries.push(crash(alive[0], back_ms(life) - 2, Some(1)));
+        asks.push((back_ms(life) + 1, alive[0]));
+    }
+    entries.extend(with_values(asks, &mut draw.random));
+    schedule(nodes.len(), back_ms(lives), entries)
+}
+
 /// One of the ways in which a few nodes lose contact with the others.
 fn outage(few: &[NodeId], many: &[NodeId], span: Span, random: &mut Random) -> Entries {
     let down = |node: &NodeId| crash(*node, span.from_ms.max(1), Some(span.until_ms - span.from_ms - 2));
@@ -385,7 +414,7 @@ fn outage(few: &[NodeId], many: &[NodeId], span: Span, random: &mut Random) -> E
         4 => vec![one_way(few, many, span).into()],
         5 => few.iter().chain(many).map(|node| partition(&[*node], span.from_ms, span.until_ms)).collect(),
         6 => random.pick(&[few, many]).iter().map(down).collect(),
-        7 => few.iter().map(|&node| Fault::Pause { node, span }.into()).collect(),
+        7 => few.iter().flat_map(|&node| pause(node, span)).collect(),
         _ => vec![Fault::Lossy { percent: random.pick(&[50, 80]), span }.into()],
     }
 }

@@ -82,6 +82,7 @@ fn question(node: u8, memory: u32, happens: Happens) -> u64 {
         Happens::Crash => (3, 0, 0),
         Happens::Message { from, message, rested: true } => (4, from, message),
         Happens::Wait { long } => (5, 0, long.into()),
+        Happens::Rest { all } => (6, 0, all.into()),
     };
     u64::from(memory) | u64::from(which) << 26 | u64::from(from) << 52 | u64::from(node) << 55 | kind << 58
 }

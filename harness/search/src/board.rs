@@ -157,6 +157,7 @@ impl<'a> Board<'a> {
             }
             Act::Wait { long } => Happens::Wait { long },
             Act::Crash => Happens::Crash,
+            Act::Rest { .. } | Act::Calm => unreachable!("only walks have such moves"),
         };
         let cuts = if crashes { self.answers.cuts(node, memory, happens) } else { 0..0 };
         if cuts.is_empty() {

@@ -21,6 +21,7 @@
 //! - `search`: all runs; `replay`: one run, played again as it would really go, and described.
 //! - `calm`: how a situation continues if there are no more faults.
 //! - [`contest()`]: some deep runs in place of all short ones. The `adversary` chooses their `moves` on a `board`.
+//! - [`Tours`]: many random runs of replicas. The exercise steers each [`Walk`], and its [`Oracle`] judges it.
 
 mod adversary;
 mod answers;
@@ -38,6 +39,8 @@ mod search;
 mod small;
 #[cfg(test)]
 mod tests;
+mod tours;
+mod walk;
 
 use std::mem;
 use std::sync::{Arc, OnceLock};
@@ -55,6 +58,8 @@ use search::Search;
 pub use adversary::{Opening, Ploy};
 pub use contest::contest;
 pub use small::{About, At, Bounds, Calm, Poll, Small};
+pub use tours::{Tour, Tours};
+pub use walk::{Blame, Oracle, Suspect, Walk, Went};
 
 /// Searches all runs of a small cluster for one that breaks `rule`.
 pub fn look<X: Protocol, R: Rule<X>>(nodes: Nodes<X>, small: fn() -> Small<X>, rule: fn() -> R) -> impl Look {

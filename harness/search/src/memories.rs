@@ -30,6 +30,10 @@ pub(crate) enum Happens {
     Wait {
         long: bool,
     },
+    /// See [`Node::rest`].
+    Rest {
+        all: bool,
+    },
     Crash,
 }
 
@@ -77,8 +81,10 @@ pub(crate) struct Memories<'a> {
     rest_us: u64,
     /// Whether states that differ only in the number of boots are told apart.
     pub counts_lives: bool,
-    /// How many timers have fired in all [waits](Happens::Wait).
+    /// How many timers have fired in all [waits](Happens::Wait) and rests.
     pub waited: usize,
+    /// A node before its first boot.
+    pub unborn: Node,
 }
 
 impl<'a> Memories<'a> {
@@ -96,6 +102,7 @@ impl<'a> Memories<'a> {
             rest_us,
             counts_lives: true,
             waited: 0,
+            unborn: Node::default(),
         }
     }
 
@@ -107,7 +114,7 @@ impl<'a> Memories<'a> {
 
     /// The first boot of a node.
     pub fn boot(&mut self, node: u8) -> Outcome {
-        caught(|| self.life(node, Node::default(), Vec::new())).unwrap_or_else(Outcome::panicked)
+        caught(|| self.life(node, self.unborn.clone(), Vec::new())).unwrap_or_else(Outcome::panicked)
     }
 
     /// Applies the event to a node that has this state.
@@ -179,6 +186,7 @@ impl<'a> Memories<'a> {
                 local.run_out(self.subject.host(), me, place.into(), self.until_noticed, &mut |_, _, _| ())
             }
             Happens::Wait { long } => local.wait(self.subject.host(), me, long, &mut |_, _, _| self.waited += 1),
+            Happens::Rest { all } => local.rest(self.subject.host(), me, all, &mut |_, _, _| self.waited += 1),
             Happens::Crash => unreachable!("a crash is no step of a node"),
         };
         let done = self.numbered(effects);

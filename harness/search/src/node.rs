@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use sim::disk::Disk;
+use sim::disk::{Disk, Write};
 use sim::host::{Effect, Handle, Moment, RawHost, TimerId};
 use sim::{Choice, NodeId, WALL_START_US};
 
@@ -15,6 +15,9 @@ const MOST_TICKS: u32 = 1_000;
 
 /// How long a node that only repeats itself is given to begin something new, in microseconds.
 const LONG_WAIT_US: u64 = 2_000_000;
+
+/// The longest [rest](Node::rest), in microseconds.
+const REST_US: u64 = 1_900_000;
 
 /// What may happen at a node.
 pub(crate) enum Event {
@@ -37,9 +40,16 @@ pub(crate) struct Node {
     pub now_us: u64,
     pub lives: u32,
     booted_us: u64,
+    /// Whether a write is left out if the value is there already. No crash can tell the difference.
+    skips_rewrites: bool,
 }
 
 impl Node {
+    /// A node that stays in the same state when it saves the same value again.
+    pub fn without_rewrites() -> Self {
+        Node { skips_rewrites: true, ..Node::default() }
+    }
+
     /// Handles the event, and then the messages that the node has sent to itself. Returns the effects that concern
     /// other nodes or the disk, in order.
     pub fn step(&mut self, host: &mut dyn RawHost, me: NodeId, event: Event) -> Vec<Effect> {
@@ -70,6 +80,7 @@ impl Node {
                     }
                     Effect::SetTimer { timer, after_us } => self.set_timer(*timer, *after_us),
                     Effect::CancelTimer { timer } => self.timers.retain(|(_, running)| running != timer),
+                    Effect::Write(write) if self.skips_rewrites && self.is_rewrite(write) => continue,
                     Effect::Write(write) => self.disk.write((**write).clone()),
                     Effect::Sync => self.disk.sync(),
                     Effect::Send { .. } | Effect::Output { .. } => {}
@@ -139,6 +150,44 @@ impl Node {
             done = self.run_out(host, me, 0, true, before);
         }
         done
+    }
+
+    /// Fires timers until the node has sent or written something. With `all`, each timer that is running now gets its
+    /// turn too. Of equal messages, all but the first are lost.
+    pub fn rest(
+        &mut self,
+        host: &mut dyn RawHost,
+        me: NodeId,
+        all: bool,
+        before: &mut dyn FnMut(&dyn RawHost, TimerId, u64),
+    ) -> Vec<Effect> {
+        let until_us = self.now_us.saturating_add(REST_US);
+        let last_us = self.timers.iter().map(|(due_us, _)| *due_us).rfind(|due_us| all && *due_us <= until_us);
+        let (mut done, mut sent) = (Vec::new(), Vec::new());
+        for _ in 0..MOST_TICKS {
+            let end_us = if done.is_empty() { until_us } else { last_us.unwrap_or(0) };
+            let Some(&(due_us, next)) = self.timers.first().filter(|(due_us, _)| *due_us <= end_us) else { break };
+            before(host, next, self.now_us.max(due_us));
+            done.extend(self.step(host, me, Event::Timer));
+        }
+        done.retain(|effect| {
+            let Effect::Send { to, message } = *effect else { return true };
+            let letter = (to, host.message_fingerprint(message));
+            let is_new = !sent.contains(&letter);
+            if is_new {
+                sent.push(letter)
+            } else {
+                host.release(message)
+            }
+            is_new
+        });
+        done
+    }
+
+    fn is_rewrite(&self, write: &Write) -> bool {
+        let Write::Put { name, bytes } = write else { return false };
+        let latest = self.disk.unsynced_writes().iter().rfind(|other| other.name() == name);
+        latest.map_or_else(|| self.disk.safe().value(name) == Some(bytes), |latest| latest == write)
     }
 
     /// The node after a restart, with the disk that a crash has left.

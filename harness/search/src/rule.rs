@@ -1,5 +1,6 @@
 //! The half of a search that has the exercise's types.
 
+use std::any::Any;
 use std::collections::BTreeMap;
 
 use explore::{Breach, Verdict};
@@ -52,6 +53,9 @@ pub(crate) trait Subject {
     /// The notes in a diagram for a node whose view is `now`, and was `before` if that is known.
     fn news(&self, before: Option<u32>, now: u32) -> Vec<(Tone, String)>;
 
+    /// The [`Fact`] with this number.
+    fn fact(&self, fact: u32) -> &dyn Any;
+
     /// The fact that a node has crashed.
     fn crashed(&mut self) -> u32;
 
@@ -92,6 +96,9 @@ pub(crate) struct Cast<X: Protocol, R> {
     /// questions.
     learnt: Map<(u32, NodeId, u32), u32>,
     settled: Map<u32, bool>,
+    /// Gives a request its serial number, where the same request is made many times.
+    pub numbered: fn(X::Input, u32) -> X::Input,
+    made: u32,
 }
 
 impl<X: Protocol, R: Rule<X>> Cast<X, R> {
@@ -130,6 +137,8 @@ impl<X: Protocol, R: Rule<X>> Cast<X, R> {
             known_numbers,
             learnt: Map::default(),
             settled: Map::default(),
+            numbered: |request, _| request,
+            made: 0,
         }
     }
 
@@ -160,7 +169,8 @@ impl<X: Protocol, R: Rule<X>> Subject for Cast<X, R> {
     }
 
     fn request(&mut self, which: u8) -> Handle {
-        let request = self.read(which);
+        self.made += 1;
+        let request = (self.numbered)(self.read(which), self.made);
         self.host.put_input(request)
     }
 
@@ -204,6 +214,10 @@ impl<X: Protocol, R: Rule<X>> Subject for Cast<X, R> {
     fn news(&self, before: Option<u32>, now: u32) -> Vec<(Tone, String)> {
         let view = |fact: u32| if let Fact::Shows(view) = &self.facts[fact as usize] { Some(view) } else { None };
         view(now).map_or(Vec::new(), |now| X::news(before.and_then(view), now))
+    }
+
+    fn fact(&self, fact: u32) -> &dyn Any {
+        &self.facts[fact as usize]
     }
 
     fn crashed(&mut self) -> u32 {

@@ -6,6 +6,7 @@
 //! - `reckoning`: what a node's set must and must not contain, given the clients' requests.
 //! - `schedules`, `acts`, `duets` and `parting`: the schedules that test each promise.
 //! - `small`: small clusters whose runs are all explored.
+//! - `walks`: many random runs of small clusters; `ledger`: who can know what in them.
 //! - `promises`: what is checked.
 
 mod acts;
@@ -13,17 +14,19 @@ mod algebra;
 pub mod contract;
 mod duets;
 mod hearsay;
+mod ledger;
 mod parting;
 mod playground;
 mod promises;
 mod reckoning;
 mod schedules;
 mod small;
+mod walks;
 
 use harness::exercise::Exercise;
 use harness::processes::{self, Nodes};
 use harness::serve::Service;
-use search::look;
+use search::{Tours, look};
 use sim::Local;
 
 use crate::remote;
@@ -63,5 +66,6 @@ fn with(play: algebra::Play, nodes: Nodes<contract::Listing>) -> Exercise {
         .also("a_crash_loses_nothing", values::<_, Right>(nodes, small::removed_by_another))
         .also("a_crash_loses_nothing", values::<_, Right>(nodes, small::long_life));
     exercise.checks.splice(0..0, algebra::checks(play));
-    exercise
+    let tours = Tours::new(nodes, ledger::requests, walks::TOURS);
+    ledger::CHECKS.into_iter().fold(exercise, |exercise, check| exercise.also(check, tours.about(check)))
 }

@@ -1,0 +1,246 @@
+//! Judges a [walk](super::walks), in which every delivery is known.
+//!
+//! A node *may* know of a change if a chain of messages leads from the change to the node. It *must* know what it has
+//! answered as done, and after a calm phase all that was done, until it crashes. Sets of changes have a bit for each.
+
+use std::ops::Range;
+use std::sync::LazyLock;
+
+use explore::Breach;
+use harness::NodeId;
+use harness::processes::Fact;
+use render::explain::plural;
+use search::{Blame, Oracle};
+
+use super::contract::{Answer, Change, DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, Elements, Listing, Name, Request};
+use super::schedules::guest_by_number;
+use crate::replicas::{AGREED_MS, Replicated};
+
+const AGREE: &str = "all_nodes_agree_in_the_end";
+const OLD: &str = "an_old_message_brings_nothing_back";
+const CRASH: &str = "a_crash_loses_nothing";
+const DISK: &str = "what_is_gone_leaves_nothing_behind";
+
+/// The checks that a walk can fail.
+pub const CHECKS: [&str; 4] = [AGREE, OLD, CRASH, DISK];
+
+/// Guests whose names give the same text when they are joined in different ways. Three ordinary ones come before them.
+pub const LOOKALIKES: Range<u8> = 3..8;
+
+/// Guests with long names.
+pub const CROWD: Range<u8> = 8..GUESTS;
+
+const GUESTS: u8 = 23;
+
+static NAMES: LazyLock<Vec<String>> = LazyLock::new(|| {
+    let few = ["ann", "bob", "cleo", "ab", "a", "bc", "c", "b"].map(str::to_owned);
+    few.into_iter().chain((0..CROWD.len()).map(guest_by_number)).collect()
+});
+
+/// A read, an addition of each guest, and a removal of each.
+pub fn requests() -> Vec<Request> {
+    let changes = NAMES.iter().map(Change::add).chain(NAMES.iter().map(Change::remove));
+    [Listing::read(0)].into_iter().chain(changes.map(|change| Listing::change(0, &change))).collect()
+}
+
+/// The places among the [`requests`] of the additions or removals of these guests.
+pub fn places(guests: Range<u8>, adds: bool) -> Range<u8> {
+    let first = if adds { 1 } else { 1 + GUESTS };
+    first + guests.start..first + guests.end
+}
+
+#[derive(Clone, Copy)]
+struct Entry {
+    node: u8,
+    guest: u8,
+    /// The additions that a removal may have known of.
+    may_cover: u128,
+    /// The additions that it has certainly known of.
+    covers: u128,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Knowledge {
+    may: u128,
+    must: u128,
+    /// What the node has answered as done.
+    own: u128,
+    /// Each of these additions was the only explanation for a guest that the node has shown since its boot.
+    proven: u128,
+    /// The guests in its last answer, if it has not been changed, told anything or restarted since.
+    shown: Option<u32>,
+}
+
+/// The changes of a run, and who knows of them.
+#[derive(Clone, Default)]
+pub struct Ledger {
+    changes: Vec<Entry>,
+    additions: [u128; GUESTS as usize],
+    nodes: [Knowledge; 5],
+    has_crashed: bool,
+    /// Whether there were more changes than a set has bits. Nothing is judged from then on.
+    is_full: bool,
+}
+
+fn id(node: u8) -> NodeId {
+    NodeId::new(node.into())
+}
+
+fn named(guests: u32) -> Elements {
+    Elements((0..).zip(&*NAMES).filter(|(guest, _)| guests >> guest & 1 == 1).map(|it| it.1.clone()).collect())
+}
+
+impl Ledger {
+    /// The guests that a node has just shown, a bit for each.
+    pub fn shown(&self, node: u8) -> u32 {
+        self.nodes[usize::from(node)].shown.unwrap_or(0)
+    }
+
+    /// How many changes were asked for.
+    pub fn changes(&self) -> usize {
+        self.changes.len()
+    }
+
+    fn among(&self, changes: u128) -> impl Iterator<Item = &Entry> {
+        self.changes.iter().enumerate().filter(move |(place, _)| changes >> place & 1 == 1).map(|(_, entry)| entry)
+    }
+
+    fn covered(&self, removals: u128) -> u128 {
+        self.among(removals).fold(0, |all, entry| all | entry.covers)
+    }
+
+    /// A guest `is_back` at a node that has removed it itself.
+    fn blame(&self, is_back: bool, breach: Breach) -> Blame {
+        let checks: &[&str] = match (is_back, self.has_crashed) {
+            (false, false) => &[AGREE],
+            (false, true) => &[CRASH],
+            (true, false) => &[OLD],
+            (true, true) => &[OLD, CRASH],
+        };
+        Blame(checks, Box::new(breach))
+    }
+
+    /// Judges the guests that a node shows, and returns the additions that this proves it to know.
+    fn judge(&self, node: u8, shown: u32) -> Result<u128, (bool, String)> {
+        let Knowledge { may, must, own, .. } = self.nodes[usize::from(node)];
+        let possible = may & !self.covered(must);
+        let certain = self.among(may).fold(must, |left, entry| left & !entry.may_cover);
+        let mut proven = 0;
+        for (guest, (name, additions)) in NAMES.iter().zip(&self.additions).enumerate() {
+            if shown >> guest & 1 == 0 {
+                if let Some(addition) = self.changes.get((additions & certain).trailing_zeros() as usize) {
+                    let (adder, node) = (id(addition.node), id(node));
+                    let why = format!("{adder} added it, and {node} can't have heard of a removal that knew of that");
+                    return Err((false, format!("{name} is there: {why}")));
+                }
+            } else if additions & possible == 0 {
+                let removal = self.among(must).filter(|it| usize::from(it.guest) == guest && it.covers != 0).last();
+                let why = removal.map_or("no addition of it can have reached this node".to_owned(), |it| {
+                    format!(
+                        "every addition of it that can have reached this node was removed, the last by {}",
+                        id(it.node)
+                    )
+                });
+                let is_back = removal.is_some() && additions & may & !self.covered(own) == 0;
+                return Err((is_back, format!("{name} is not there: {why}")));
+            } else if (additions & possible).is_power_of_two() {
+                proven |= additions & possible;
+            }
+        }
+        Ok(proven)
+    }
+}
+
+impl Oracle for Ledger {
+    type Of = Listing;
+
+    const CALM_MS: u64 = AGREED_MS;
+
+    fn numbered(request: Request, number: u32) -> Request {
+        Listing::wanted(&request).1.map_or(Listing::read(number), |change| Listing::change(number, &change))
+    }
+
+    fn asked(&mut self, node: u8, which: u8) {
+        let Some(bit) = 1u128.checked_shl(self.changes.len() as u32) else {
+            self.is_full = true;
+            return;
+        };
+        let (guest, knows) = ((which - 1) % GUESTS, &mut self.nodes[usize::from(node)]);
+        let (additions, adds) = (&mut self.additions[usize::from(guest)], which <= GUESTS);
+        let targets = if adds { 0 } else { *additions };
+        *additions |= if adds { bit } else { 0 };
+        let (may_cover, covers) = (targets & knows.may, targets & (knows.must | knows.proven));
+        self.changes.push(Entry { node, guest, may_cover, covers });
+        (knows.may, knows.shown) = (knows.may | bit, None);
+    }
+
+    fn see(&mut self, node: u8, fact: &Fact<Listing>) -> Result<(), Blame> {
+        let knows = &mut self.nodes[usize::from(node)];
+        match fact {
+            _ if self.is_full => {}
+            Fact::Crashed => (knows.must, knows.proven, knows.shown, self.has_crashed) = (knows.own, 0, None, true),
+            Fact::Told(Answer::Done { .. }) => {
+                knows.own |= self.changes.iter().rposition(|entry| entry.node == node).map_or(0, |place| 1 << place);
+                knows.must |= knows.own;
+            }
+            Fact::Told(Answer::Elements { elements, .. }) => {
+                let wrong = |(is_back, expected): (bool, String)| {
+                    let value = Elements(elements.clone()).to_string();
+                    self.blame(is_back, Breach::new(format!("{} showed {value}", id(node)), expected, value))
+                };
+                let mut shown = 0;
+                for element in elements {
+                    let stranger =
+                        || wrong((false, format!("{} is not there: nobody has ever added it", Name(element))));
+                    shown |= 1 << NAMES.iter().position(|name| name == element).ok_or_else(stranger)?;
+                }
+                let proven = self.judge(node, shown).map_err(wrong)?;
+                let knows = &mut self.nodes[usize::from(node)];
+                (knows.proven, knows.shown) = (knows.proven | proven, Some(shown));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn news(&self, node: u8) -> u128 {
+        self.nodes[usize::from(node)].may
+    }
+
+    fn hears(&mut self, node: u8, news: u128) {
+        let knows = &mut self.nodes[usize::from(node)];
+        (knows.may, knows.shown) = (knows.may | news, None);
+    }
+
+    fn calmed(&mut self) {
+        let (may, must) = self.nodes.iter().fold((0, 0), |(may, done), knows| (may | knows.may, done | knows.own));
+        self.nodes = self.nodes.map(|knows| Knowledge { may, must, shown: None, ..knows });
+    }
+
+    fn settled(&self, disks: &[usize]) -> Result<(), Blame> {
+        let (nodes, seconds) = (disks.len(), AGREED_MS / 1_000);
+        for ((node, &bytes), knows) in (0..).map(id).zip(disks).zip(&self.nodes) {
+            let (Some(first), Some(shown)) = (self.nodes[0].shown, knows.shown) else { continue };
+            if first != shown {
+                let (first, shown) = (named(first), named(shown));
+                let happened = format!("{seconds} s after the last fault n1 showed {first} and {node} showed {shown}");
+                let breach = Breach::new(happened, "the same value at all nodes", format!("{first} and {shown}"));
+                return Err(self.blame(false, breach));
+            }
+            let allowed = nodes * DISK_PER_NODE_BYTES + shown.count_ones() as usize * DISK_PER_ELEMENT_BYTES;
+            if bytes > allowed {
+                let set = plural(shown.count_ones().into(), "element");
+                let happened = format!(
+                    "{bytes} bytes were on the disk of {node} after {seconds} calm seconds, with {set} in its set"
+                );
+                let rule = format!(
+                    "{DISK_PER_NODE_BYTES} for each of {nodes} nodes and {DISK_PER_ELEMENT_BYTES} for each element"
+                );
+                let breach =
+                    Breach::new(happened, format!("at most {allowed} bytes: {rule}"), format!("{bytes} bytes"));
+                return Err(Blame(&[DISK], Box::new(breach)));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,270 @@
+//! Random walks of two or three nodes: changes, single deliveries, timers and restarts in any order.
+//!
+//! Most mistakes don't show at once, and the next change or message repairs them. So wherever a node has learnt
+//! something, a walk makes detours that try to turn a hidden mistake into a wrong answer.
+
+use rand::RngExt;
+use search::{Oracle, Suspect, Tour, Went};
+use sim::Pick;
+
+use super::ledger::{CROWD, LOOKALIKES, Ledger, places};
+
+type Walk<'a> = search::Walk<'a, Ledger>;
+
+/// The senders and receivers of news among three nodes: a witness of two others, a chain, a detour, and everybody.
+const SHAPES: [&[(u8, u8)]; 4] = [
+    &[(0, 2), (1, 2)],
+    &[(0, 1), (1, 2)],
+    &[(0, 1), (1, 2), (0, 2)],
+    &[(0, 1), (1, 0), (0, 2), (2, 0), (1, 2), (2, 1)],
+];
+
+/// Every kind of walk, and its share of the work.
+pub const TOURS: &[Tour<Ledger>] = &[
+    Tour { nodes: 2, calls: 4_000, lead: |walk| few(walk, false) },
+    Tour { nodes: 2, calls: 14_000, lead: |walk| few(walk, true) },
+    Tour { nodes: 3, calls: 4_000, lead: |walk| few(walk, false) },
+    Tour { nodes: 3, calls: 16_000, lead: |walk| few(walk, true) },
+    Tour { nodes: 2, calls: 2_500, lead: lookalikes },
+    Tour { nodes: 2, calls: 3_000, lead: crowd },
+    Tour { nodes: 3, calls: 1_000, lead: crowd },
+];
+
+/// What may happen in one walk. Each walk leaves much out, so that the rest happens often.
+struct Plot {
+    guests: u8,
+    links: &'static [(u8, u8)],
+    crashes: bool,
+    /// Whether timers, losses and crashes come at any moment. Other walks meet few new states, so they cost little.
+    is_wild: bool,
+}
+
+fn anybody(walk: &mut Walk<'_>) -> u8 {
+    walk.random.random_range(0..walk.nodes)
+}
+
+fn peer(walk: &mut Walk<'_>, node: u8) -> u8 {
+    (node + walk.random.random_range(1..walk.nodes)) % walk.nodes
+}
+
+fn shows(walk: &Walk<'_>, node: u8, guest: u8) -> bool {
+    walk.oracle().shown(node) >> guest & 1 == 1
+}
+
+fn ask(walk: &mut Walk<'_>, node: u8, guest: u8, adds: bool) -> Went {
+    walk.ask(node, places(guest..guest + 1, adds))
+}
+
+/// One to three guests. A walk opens with additions: concurrent ones, or several in a row.
+fn few(walk: &mut Walk<'_>, crashes: bool) -> Went {
+    let (guests, links) = match walk.nodes {
+        2 => (walk.random.pick(&[1, 1, 2, 2, 3]), &[(0, 1), (1, 0)][..walk.random.pick(&[1, 2, 2])]),
+        _ => (walk.random.pick(&[1, 1, 1, 2]), walk.random.pick(&SHAPES)),
+    };
+    let plot = Plot { guests, links, crashes, is_wild: walk.one_in(6) };
+    (0..walk.random.random_range(1..=guests)).try_for_each(|guest| ask(walk, 0, guest, true))?;
+    plot.publish(walk, 0)?;
+    if walk.one_in(2) {
+        ask(walk, 1, 0, true)?;
+        plot.publish(walk, 1)?;
+    }
+    if walk.one_in(5) {
+        walk.calm()?;
+    }
+    for _ in 0..walk.random.random_range(2..=if plot.is_wild { 8 } else { 2 + walk.nodes }) {
+        let (before, states) = (walk.oracle().clone(), [0, 1, 2].map(|node| walk.state(node)));
+        let node = plot.step(walk)?;
+        let (now, state) = (walk.oracle(), states[usize::from(node)]);
+        let (has_learnt, shown) = (now.news(node) != before.news(node), now.shown(node));
+        // News that changes nothing visible is the most likely to be neither saved nor passed on.
+        let is_hidden = has_learnt && shown == before.shown(node);
+        let kind = (has_learnt, is_hidden, shown == 0, now.changes() == before.changes());
+        let detours = match (walk.is_rare(node, state, kind), is_hidden) {
+            (true, true) => 8,
+            (true, false) => 2,
+            (false, _) => walk.one_in(if is_hidden { 1 } else { 3 }).into(),
+        };
+        (0..detours).try_for_each(|_: u8| walk.detour(|walk| plot.exploit(walk, node)))?;
+    }
+    if crashes && !plot.is_wild { Ok(()) } else { walk.finish() }
+}
+
+/// The nodes agree on some guests, and each removes any of them. A careless digest confuses some of these sets.
+fn lookalikes(walk: &mut Walk<'_>) -> Went {
+    let adders = walk.random.pick(&[0b00000, 0b00000, 0b00110]);
+    for (place, guest) in LOOKALIKES.enumerate() {
+        ask(walk, adders >> place & 1, guest, true)?;
+    }
+    walk.calm()?;
+    for guest in LOOKALIKES {
+        if !walk.one_in(3) {
+            let node = anybody(walk);
+            ask(walk, node, guest, false)?;
+        }
+    }
+    walk.finish()
+}
+
+/// A crowd comes and leaves like one guest. It is just too large for the disk of a node whose set is empty.
+fn crowd(walk: &mut Walk<'_>) -> Went {
+    let party = CROWD.start..CROWD.start + 5 * walk.nodes;
+    walk.ask(0, places(party.clone(), true))?;
+    let remover = anybody(walk);
+    if remover != 0 || !walk.one_in(3) {
+        walk.calm()?;
+    }
+    if walk.one_in(4) {
+        // A change of its own makes a node sync what it has heard.
+        walk.ask(1, places(0..1, false))?;
+    }
+    perhaps_torn(walk, remover, 5, |walk| walk.ask(remover, places(party, false)))?;
+    for _ in 0..walk.random.random_range(1..=4) {
+        let node = anybody(walk);
+        let from = peer(walk, node);
+        match walk.random.random_range(0..6) {
+            0 => walk.restart(node),
+            1 | 2 => perhaps_torn(walk, node, 2, |walk| walk.rest(node, true)),
+            3 => any_echo(walk, node),
+            _ => perhaps_torn(walk, node, 4, |walk| tell(walk, from, node, usize::MAX)),
+        }?;
+    }
+    walk.finish()
+}
+
+fn perhaps_torn(walk: &mut Walk<'_>, node: u8, odds: u32, go: impl FnOnce(&mut Walk<'_>) -> Went) -> Went {
+    if walk.one_in(odds) { walk.tearing(node, go) } else { go(walk) }
+}
+
+/// A node gets the chance to send what it knows, whether it does that at once, from a timer, or to one peer at a time.
+fn speak(walk: &mut Walk<'_>, from: u8, to: u8) -> Went {
+    for _ in 1..walk.nodes {
+        if !walk.is_fresh(from, to) {
+            walk.rest(from, true)?;
+        }
+    }
+    Ok(())
+}
+
+/// One node informs another, with the last `most` of its messages. Only answers travel back, unless it has to be asked.
+fn tell(walk: &mut Walk<'_>, from: u8, to: u8, most: usize) -> Went {
+    let (before, sent) = (walk.state(to), walk.sent(to, from));
+    speak(walk, from, to)?;
+    walk.hear(from, to, most)?;
+    if walk.state(to) == before {
+        speak(walk, to, from)?;
+        walk.echo(to, from, 0)?;
+    } else {
+        walk.hear(to, from, walk.sent(to, from) - sent)?;
+    }
+    walk.hear(from, to, most)
+}
+
+/// Any message that was ever sent to the node arrives.
+fn any_echo(walk: &mut Walk<'_>, node: u8) -> Went {
+    let from = peer(walk, node);
+    let sent = walk.sent(from, node).max(1);
+    let newer = walk.random.random_range(0..sent);
+    walk.echo(from, node, newer)
+}
+
+/// Tries each old message on the node, and goes on if one of them changes what it shows.
+fn haunt(walk: &mut Walk<'_>, node: u8) -> Went {
+    let shown = walk.oracle().shown(node);
+    for from in (0..walk.nodes).filter(|from| *from != node) {
+        for newer in 0..walk.sent(from, node).min(6) {
+            walk.detour(|walk| {
+                walk.echo(from, node, newer)?;
+                if walk.oracle().shown(node) == shown { Ok(()) } else { walk.finish() }
+            })?;
+        }
+    }
+    Ok(())
+}
+
+impl Plot {
+    /// Something happens. Returns the node at which it does.
+    fn step(&self, walk: &mut Walk<'_>) -> Result<u8, Suspect> {
+        let has_news = |(from, to): &(u8, u8)| walk.oracle().news(*from) & !walk.oracle().news(*to) != 0;
+        let busy: Vec<_> = self.links.iter().copied().filter(has_news).collect();
+        if self.is_wild && walk.one_in(2) {
+            let node = anybody(walk);
+            return self.mishap(walk, node).map(|()| node);
+        }
+        if self.crashes && walk.one_in(10) {
+            let node = anybody(walk);
+            return walk.restart(node).map(|()| node);
+        }
+        if !busy.is_empty() && !walk.one_in(3) {
+            let ((from, to), most) = (walk.random.pick(&busy), walk.random.pick(&[1, 1, usize::MAX]));
+            return tell(walk, from, to, most).map(|()| to);
+        }
+        let (node, _) = walk.random.pick(self.links);
+        self.change(walk, node)?;
+        self.publish(walk, node).map(|()| node)
+    }
+
+    /// A step of a wild walk.
+    fn mishap(&self, walk: &mut Walk<'_>, node: u8) -> Went {
+        let (from, all) = (peer(walk, node), walk.one_in(2));
+        let go = |walk: &mut Walk<'_>| match walk.random.random_range(0..8) {
+            0 | 1 => any_echo(walk, node),
+            2 | 3 => self.change(walk, node),
+            4 => walk.rest(node, all),
+            5 => walk.calm(),
+            _ => walk.hear(from, node, 1),
+        };
+        if self.crashes { perhaps_torn(walk, node, 2, go) } else { go(walk) }
+    }
+
+    /// Leaves a message about the node's present state in the network, where it can grow old.
+    fn publish(&self, walk: &mut Walk<'_>, node: u8) -> Went {
+        if self.is_wild && walk.one_in(2) {
+            return Ok(());
+        }
+        speak(walk, node, (node + 1) % walk.nodes)
+    }
+
+    /// Mostly a change that shows.
+    fn change(&self, walk: &mut Walk<'_>, node: u8) -> Went {
+        let guest = walk.random.random_range(0..self.guests);
+        let adds = shows(walk, node, guest) == walk.one_in(4);
+        ask(walk, node, guest, adds)
+    }
+
+    /// Removes all that a node shows. That uncovers an addition that has hidden behind another.
+    fn sweep(&self, walk: &mut Walk<'_>, node: u8) -> Went {
+        (0..self.guests)
+            .try_for_each(|guest| if shows(walk, node, guest) { ask(walk, node, guest, false) } else { Ok(()) })
+    }
+
+    /// The node may act on what it knows, save it and restart. Then old messages and last changes put that to the test.
+    fn exploit(&self, walk: &mut Walk<'_>, node: u8) -> Went {
+        if walk.one_in(3) {
+            self.sweep(walk, node)?;
+        }
+        if self.crashes {
+            if walk.one_in(3) {
+                perhaps_torn(walk, node, 3, |walk| walk.rest(node, true))?;
+            }
+            walk.restart(node)?;
+        }
+        match walk.random.random_range(0..7) {
+            0 | 1 => return haunt(walk, node),
+            2 => {
+                self.change(walk, node)?;
+                // An old answer may be taken for an answer to this change.
+                if walk.one_in(2) {
+                    self.publish(walk, node)?;
+                    any_echo(walk, node)?;
+                }
+            }
+            3 | 4 => (1..walk.nodes).try_for_each(|way| self.sweep(walk, (node + way) % walk.nodes))?,
+            5 => {
+                let other = peer(walk, node);
+                self.change(walk, other)?;
+            }
+            _ => {}
+        }
+        walk.finish()
+    }
+}

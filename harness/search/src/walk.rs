@@ -1,0 +1,346 @@
+//! Runs of replicas over numbered states. A handler runs once for each state and input, so most moves are only looked
+//! up. Time is not exact here, so a breach is only a suspicion until [`tours`](crate::tours) has replayed it.
+
+use std::hash::Hash;
+use std::ops::Range;
+
+use explore::Breach;
+use harness::processes::Fact;
+use rand::RngExt;
+use sim::digest::{Map, digest};
+use sim::{Choice, Protocol, Random};
+
+use crate::answers::Answers;
+use crate::frontier::MOST_NODES;
+use crate::memories::{Happens, Memories};
+use crate::moves::{Act, Move};
+use crate::node::Node;
+use crate::rule::Subject;
+use crate::small::Bounds;
+
+/// The request that asks a node for its value.
+pub(crate) const READ: u8 = 0;
+
+/// A calm phase is given up after this many rounds of timers.
+const MOST_ROUNDS: usize = 40;
+
+/// At most this many messages are delivered in one round of a calm phase, or looked at on one link.
+const MOST_MAIL: usize = 250;
+
+/// A kind of step is rare until it has led to this many situations.
+const RARE: usize = 12;
+
+/// A breach, and the checks whose promises it breaks.
+pub struct Blame(pub &'static [&'static str], pub Box<Breach>);
+
+/// Judges replicas. Unlike a rule, it is told of each delivery, so it knows what a node can have heard of.
+pub trait Oracle: Clone + Default + 'static {
+    /// The types of the contract.
+    type Of: Protocol;
+
+    /// How long the nodes may take to agree, in milliseconds.
+    const CALM_MS: u64;
+
+    /// A request with this serial number.
+    fn numbered(request: <Self::Of as Protocol>::Input, number: u32) -> <Self::Of as Protocol>::Input;
+
+    /// A node gets the request with this index.
+    fn asked(&mut self, node: u8, which: u8);
+
+    /// Judges an answer, or notes a crash.
+    ///
+    /// # Errors
+    ///
+    /// If the node may not give this answer.
+    fn see(&mut self, node: u8, fact: &Fact<Self::Of>) -> Result<(), Blame>;
+
+    /// All that a message of this node can tell now, a bit for each change.
+    fn news(&self, node: u8) -> u128;
+
+    /// A message reaches a node.
+    fn hears(&mut self, node: u8, news: u128);
+
+    /// The nodes have had time to agree. All of them are read next.
+    fn calmed(&mut self);
+
+    /// Judges the cluster after those reads, given the bytes on each disk.
+    ///
+    /// # Errors
+    ///
+    /// If it may not stay like that.
+    fn settled(&self, disks: &[usize]) -> Result<(), Blame>;
+}
+
+/// The run seems to break the promises of these checks. There are none if a node has panicked.
+pub struct Suspect(pub(crate) &'static [&'static str]);
+
+/// How some moves went.
+pub type Went = Result<(), Suspect>;
+
+#[derive(Clone, Copy)]
+struct Mail {
+    from: u8,
+    to: u8,
+    message: u32,
+    news: u128,
+}
+
+/// The cluster between two moves, without its messages.
+#[derive(Clone, Default)]
+struct Position<O> {
+    memory: [u32; MOST_NODES],
+    /// For each sender and receiver, the place in the mail before which all has arrived or is held back.
+    passed: [[usize; MOST_NODES]; MOST_NODES],
+    oracle: O,
+}
+
+/// A cluster that an exercise leads through a run. A node is read whenever it may show something new.
+pub struct Walk<'a, O> {
+    /// The source of all choices.
+    pub random: Random,
+    /// The number of nodes.
+    pub nodes: u8,
+    answers: Answers<'a>,
+    boots: Vec<usize>,
+    now: Position<O>,
+    mail: Vec<Mail>,
+    /// The bytes on the disk of a node in a state.
+    disks: Map<(u8, u32), usize>,
+    /// For each kind of step, the first few situations that it has led to.
+    kinds: Map<u64, Vec<[u32; MOST_NODES]>>,
+    /// The node that crashes in its next handler that writes.
+    doomed: Option<u8>,
+    pub(crate) moves: Vec<Move>,
+    pub(crate) runs: usize,
+}
+
+#[allow(clippy::missing_errors_doc, reason = "every move fails in the same way, see `Suspect`")]
+impl<'a, O: Oracle> Walk<'a, O> {
+    pub(crate) fn new(subject: &'a mut dyn Subject, bounds: Bounds) -> Self {
+        let nodes = subject.nodes();
+        let mut memories = Memories::new(subject, bounds);
+        (memories.counts_lives, memories.unborn) = (false, Node::without_rewrites());
+        let (mut answers, random) = (Answers::new(memories), Choice::new(0).stream("walk"));
+        let boots = (0..nodes).map(|node| answers.boot(node)).collect();
+        let (now, mail, disks, kinds, moves) = Default::default();
+        Walk { random, nodes, answers, boots, now, mail, disks, kinds, doomed: None, moves, runs: 0 }
+    }
+
+    /// Begins a new run.
+    pub(crate) fn begin(&mut self) -> Went {
+        (self.now, self.doomed) = Default::default();
+        self.mail.clear();
+        self.moves.clear();
+        self.runs += 1;
+        (0..self.nodes).try_for_each(|node| self.take(node, self.boots[usize::from(node)]))
+    }
+
+    /// The work so far, in handler calls. Timers in a row are cheap, because no state is saved between them.
+    pub(crate) fn calls(&self) -> usize {
+        self.answers.len() + self.answers.memories.waited / 6
+    }
+
+    /// What is known of this run.
+    pub fn oracle(&self) -> &O {
+        &self.now.oracle
+    }
+
+    /// The number of a node's state, which includes its disk.
+    pub fn state(&self, node: u8) -> u32 {
+        self.now.memory[usize::from(node)]
+    }
+
+    /// Whether a step of this `kind` has seldom treated a disk as this one has, which began in the state `before`. Then it
+    /// may have taken a rare path through the code.
+    pub fn is_rare(&mut self, node: u8, before: u32, kind: impl Hash) -> bool {
+        let [old, new] = [before, self.state(node)]
+            .map(|state| &self.answers.memories.nodes[usize::from(node)][state as usize].disk);
+        let seen = self.kinds.entry(digest(&(kind, old == new, old.safe() == new.safe()))).or_default();
+        let is_rare = seen.len() < RARE && !seen.contains(&self.now.memory);
+        seen.extend(is_rare.then_some(self.now.memory));
+        is_rare
+    }
+
+    /// Draws whether something happens.
+    pub fn one_in(&mut self, times: u32) -> bool {
+        self.random.random_range(0..times) == 0
+    }
+
+    /// Tries some moves, and takes them back.
+    pub fn detour(&mut self, go: impl FnOnce(&mut Self) -> Went) -> Went {
+        let (before, mail, moves) = (self.now.clone(), self.mail.len(), self.moves.len());
+        self.runs += 1;
+        go(self)?;
+        self.now = before;
+        self.mail.truncate(mail);
+        self.moves.truncate(moves);
+        Ok(())
+    }
+
+    /// During these moves, the node crashes in the first handler that writes.
+    pub fn tearing(&mut self, node: u8, go: impl FnOnce(&mut Self) -> Went) -> Went {
+        self.doomed = Some(node);
+        go(self)?;
+        self.doomed = None;
+        Ok(())
+    }
+
+    /// Makes these requests. Only the last can be [torn](Self::tearing).
+    pub fn ask(&mut self, node: u8, requests: Range<u8>) -> Went {
+        let (doomed, end) = (self.doomed, requests.end);
+        for which in requests {
+            self.doomed = doomed.filter(|_| which + 1 == end);
+            self.now.oracle.asked(node, which);
+            self.make(node, Act::Ask(which), Happens::Request(which))?;
+        }
+        self.read(node)
+    }
+
+    /// Fires the next timers of a node, or `all` that are running.
+    pub fn rest(&mut self, node: u8, all: bool) -> Went {
+        self.make(node, Act::Rest { all }, Happens::Rest { all })?;
+        self.read(node)
+    }
+
+    /// Restarts a node. Half of the time it loses all that it has not synced, and otherwise any part.
+    pub fn restart(&mut self, node: u8) -> Went {
+        let cuts = self.answers.cuts(node, self.state(node), Happens::Crash);
+        let outcome = if self.one_in(2) { cuts.start } else { self.random.random_range(cuts) };
+        self.moves.push(Move { node, act: Act::Crash, cut: Some(self.answers.cut(outcome)) });
+        self.take(node, outcome)?;
+        self.read(node)
+    }
+
+    /// Whether the last message on a link is as recent as all that its sender has heard of.
+    pub fn is_fresh(&self, from: u8, to: u8) -> bool {
+        self.link(from, to).next().is_some_and(|place| self.mail[place].news == self.now.oracle.news(from))
+    }
+
+    /// Delivers the last `most` of the new messages on a link, in order. The others are held back.
+    pub fn hear(&mut self, from: u8, to: u8, most: usize) -> Went {
+        let passed = std::mem::replace(&mut self.now.passed[usize::from(from)][usize::from(to)], self.mail.len());
+        let count = self.link(from, to).take_while(|place| *place >= passed).take(most).count();
+        (0..count).rev().try_for_each(|newer| self.deliver(from, to, newer))?;
+        self.read(to)
+    }
+
+    /// How many messages were ever sent on a link.
+    pub fn sent(&self, from: u8, to: u8) -> usize {
+        self.link(from, to).count()
+    }
+
+    /// Delivers a message late or once more, if there is one after which `newer` others were sent on its link.
+    pub fn echo(&mut self, from: u8, to: u8, newer: usize) -> Went {
+        self.deliver(from, to, newer)?;
+        self.read(to)
+    }
+
+    /// Lets the nodes talk without faults, until they have stopped writing and the oracle is content.
+    pub fn calm(&mut self) -> Went {
+        // A node may turn to one peer at a time.
+        self.talk(self.nodes - 1)
+    }
+
+    /// A cheaper calm phase for the end of a run, where no later move relies on what the nodes have heard.
+    pub fn finish(&mut self) -> Went {
+        self.talk(0)
+    }
+
+    fn talk(&mut self, quiet_rounds: u8) -> Went {
+        self.moves.push(Move { node: 0, act: Act::Calm, cut: None });
+        self.now.oracle.calmed();
+        let (mut spent_us, mut quiet) = ([0; MOST_NODES], 0);
+        for _ in 0..MOST_ROUNDS {
+            let before = self.now.memory;
+            quiet = if self.round(&mut spent_us)? { 0 } else { quiet + 1 };
+            if self.now.memory == before {
+                break;
+            }
+            if quiet >= quiet_rounds && self.poll().is_ok() {
+                return Ok(());
+            }
+        }
+        self.poll()
+    }
+
+    /// Each node that has time left rests, and all that follows is delivered. Returns whether any node has written.
+    fn round(&mut self, spent_us: &mut [u64]) -> Result<bool, Suspect> {
+        let (held, mut wrote) = (self.mail.len(), false);
+        for (node, spent_us) in (0..self.nodes).zip(spent_us).filter(|(_, us)| **us < 2 * O::CALM_MS * 1_000) {
+            let outcome = self.step(node, Happens::Rest { all: true })?;
+            *spent_us += self.answers.at(outcome).passed_us;
+            wrote |= self.answers.at(outcome).wrote;
+        }
+        for place in held..held + MOST_MAIL {
+            let Some(&Mail { from, to, message, .. }) = self.mail.get(place) else { break };
+            let outcome = self.step(to, Happens::Message { from, message, rested: false })?;
+            wrote |= self.answers.at(outcome).wrote;
+        }
+        self.mail.truncate(held);
+        Ok(wrote)
+    }
+
+    /// Judges the cluster as if the calm phase ended now.
+    fn poll(&mut self) -> Went {
+        let mut disks = [0; MOST_NODES];
+        for (node, bytes) in (0..self.nodes).zip(&mut disks) {
+            self.step(node, Happens::Request(READ))?;
+            let state = self.state(node);
+            let disk = &self.answers.memories.nodes[usize::from(node)][state as usize].disk;
+            *bytes = *self.disks.entry((node, state)).or_insert_with(|| disk.written().size_bytes());
+        }
+        self.now.oracle.settled(&disks[..self.nodes.into()]).map_err(|blame| Suspect(blame.0))
+    }
+
+    /// The places of the messages on a link, the latest first.
+    fn link(&self, from: u8, to: u8) -> impl Iterator<Item = usize> {
+        let all = self.mail.iter().enumerate().rev();
+        all.filter(move |(_, mail)| (mail.from, mail.to) == (from, to)).map(|(place, _)| place).take(MOST_MAIL)
+    }
+
+    fn deliver(&mut self, from: u8, to: u8, newer: usize) -> Went {
+        let Some(place) = self.link(from, to).nth(newer) else { return Ok(()) };
+        let Mail { message, news, .. } = self.mail[place];
+        self.now.oracle.hears(to, news);
+        self.make(to, Act::Hear { from, newer: newer as u8 }, Happens::Message { from, message, rested: false })
+    }
+
+    fn read(&mut self, node: u8) -> Went {
+        self.make(node, Act::Ask(READ), Happens::Request(READ))
+    }
+
+    fn make(&mut self, node: u8, act: Act, happens: Happens) -> Went {
+        let (mut outcome, mut cut) = (self.answers.step(node, self.state(node), happens), None);
+        if self.doomed == Some(node) && self.answers.at(outcome).wrote {
+            let cuts = self.answers.cuts(node, self.state(node), happens);
+            if !cuts.is_empty() {
+                outcome = self.random.random_range(cuts);
+                (cut, self.doomed) = (Some(self.answers.cut(outcome)), None);
+            }
+        }
+        self.moves.push(Move { node, act, cut });
+        self.take(node, outcome)
+    }
+
+    /// Something happens that is no move of its own.
+    fn step(&mut self, node: u8, happens: Happens) -> Result<usize, Suspect> {
+        let outcome = self.answers.step(node, self.state(node), happens);
+        self.take(node, outcome).map(|()| outcome)
+    }
+
+    /// Applies the outcome of a handler.
+    fn take(&mut self, node: u8, outcome: usize) -> Went {
+        let (outcome, news) = (self.answers.at(outcome), self.now.oracle.news(node));
+        if outcome.panicked {
+            return Err(Suspect(&[]));
+        }
+        self.now.memory[usize::from(node)] = outcome.memory;
+        self.mail.extend(outcome.sent.iter().map(|&(to, message)| Mail { from: node, to, message, news }));
+        let mut facts = outcome.facts.iter().map(|fact| typed::<O>(self.answers.memories.subject, *fact));
+        facts.try_for_each(|fact| self.now.oracle.see(node, fact)).map_err(|blame| Suspect(blame.0))
+    }
+}
+
+pub(crate) fn typed<O: Oracle>(subject: &dyn Subject, fact: u32) -> &Fact<O::Of> {
+    subject.fact(fact).downcast_ref().expect("the oracle is for this protocol")
+}

@@ -2,7 +2,7 @@
 //!
 //! A story has two to six acts. An act begins with a few changes. For the rest of it each link works, loses all
 //! messages, or holds them back. So it matters little when a design sends. Changes are few, because each one may repair
-//! an earlier mistake.
+//! an earlier mistake. Unlike [walks](super::walks), stories have exact times, wrong clocks and up to five nodes.
 
 use harness::exercise::Draw;
 use harness::processes::variety;
@@ -11,7 +11,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
 use super::contract::Change;
-use super::schedules::{Entry, SETTLED_MS, Schedule, guest_by_number, one_way, restart};
+use super::schedules::{Entry, SETTLED_MS, Schedule, one_way, restart};
 use crate::replicas::Ask;
 use crate::replicas::schedules::{change, n, until};
 
@@ -28,55 +28,47 @@ pub enum Theme {
     Links,
     /// Nodes crash, too.
     Crashes,
-    /// Nodes crash, and guests come and leave as a crowd. So what stays of them on a disk is too much.
-    Crowd,
 }
 
 /// Draws a story.
 pub fn story(draw: &mut Draw, theme: Theme) -> Schedule {
     let (nodes, random) = (NODES[draw.index as usize % NODES.len()], &mut draw.random);
-    let nodes = if theme == Theme::Crowd { nodes.min(3) } else { nodes };
     // In the shortest acts, what is sent at once arrives before any timer can repair it.
     let paces_ms = [OPENING_MS, OPENING_MS, 250, 450, 450, 1_100, SETTLED_MS];
     let act_ms = random.pick(&paces_ms[..if nodes > 3 { 4 } else { paces_ms.len() }]);
-    let acts =
-        if act_ms > 1_000 || theme == Theme::Crowd { random.pick(&[2, 2, 3]) } else { random.random_range(2..=6) };
+    let acts = if act_ms > 1_000 { random.pick(&[2, 2, 3]) } else { random.random_range(2..=6) };
     // Either there is time to spread and store the last changes, or there is none.
     let end_ms = (acts - 1) * act_ms + random.pick(&[OPENING_MS, act_ms, act_ms]);
     let starts_ms: Vec<u64> = (0..acts).map(|act| act * act_ms).collect();
-    let (parties, fates) = (parties(theme, nodes, &starts_ms, random), vec![Fate::Arrives; nodes * (nodes - 1)]);
-    let mut story = Story { random, theme, nodes, parties, fates, end_ms, heal_ms: end_ms + 5, entries: Vec::new() };
+    let (visits, fates) = (visits(&starts_ms, random), vec![Fate::Arrives; nodes * (nodes - 1)]);
+    let mut story = Story { random, theme, nodes, visits, fates, end_ms, heal_ms: end_ms + 5, entries: Vec::new() };
     for &from_ms in &starts_ms {
         story.act(Span::new(from_ms, end_ms.min(from_ms + act_ms)));
     }
     story.finish(&starts_ms)
 }
 
-/// Guests who come and leave together, in the acts that begin from `first_ms` to `last_ms`.
-struct Party {
-    guests: Vec<String>,
+/// A guest comes and leaves in the acts that begin from `first_ms` to `last_ms`.
+struct Visit {
+    guest: &'static str,
     first_ms: u64,
     last_ms: u64,
 }
 
-/// Each party is an experiment of its own under the same faults. But some mistakes show only in a set that gets empty.
-fn parties(theme: Theme, nodes: usize, starts_ms: &[u64], random: &mut Random) -> Vec<Party> {
+/// Each visit is an experiment of its own under the same faults. But some mistakes show only in a set that gets empty.
+fn visits(starts_ms: &[u64], random: &mut Random) -> Vec<Visit> {
     const GUESTS: [&str; 10] = ["ann", "bob", "cleo", "dan", "eve", "finn", "gus", "hal", "ida", "jo"];
     let last = starts_ms.len() - 1;
-    let throughout = |guests| vec![Party { guests, first_ms: 0, last_ms: starts_ms[last] }];
-    if theme == Theme::Crowd {
-        return throughout((0..6 * nodes).map(guest_by_number).collect());
-    }
     if random.random_bool(if last < 3 { 0.5 } else { 0.2 }) {
-        return throughout(vec!["ann".to_owned()]);
+        return vec![Visit { guest: "ann", first_ms: 0, last_ms: starts_ms[last] }];
     }
     let count = random.pick(&[2, GUESTS.len(), GUESTS.len()]);
-    let party = |guest: &&str| {
+    let visit = |&guest: &&'static str| {
         let first = random.random_range(0..last);
         let last_ms = starts_ms[last.min(first + random.random_range(1..=3))];
-        Party { guests: vec![(*guest).to_owned()], first_ms: starts_ms[first], last_ms }
+        Visit { guest, first_ms: starts_ms[first], last_ms }
     };
-    GUESTS[..count].iter().map(party).collect()
+    GUESTS[..count].iter().map(visit).collect()
 }
 
 /// What happens to the messages on a link during an act.
@@ -92,7 +84,7 @@ struct Story<'a> {
     random: &'a mut Random,
     theme: Theme,
     nodes: usize,
-    parties: Vec<Party>,
+    visits: Vec<Visit>,
     /// The fate of each link in the current act.
     fates: Vec<Fate>,
     /// When the last act ends.
@@ -151,25 +143,22 @@ impl Story<'_> {
         }
     }
 
-    /// A party comes in its first act, and mostly leaves in its last. A read shows what the node knew before.
+    /// A guest comes in its first act, and mostly leaves in its last. A read shows what the node knew before.
     fn changes(&mut self, node: usize, from_ms: u64) {
         let mut at_ms = from_ms + 14;
         self.entries.push(Entry::Ask { node: n(node), ask: Ask::Read, at_ms });
-        for party in self.parties.iter().filter(|party| (party.first_ms..=party.last_ms).contains(&from_ms)) {
-            if self.parties.len() > 1 && self.random.random_bool(if from_ms == party.first_ms { 0.2 } else { 0.4 }) {
+        for visit in self.visits.iter().filter(|visit| (visit.first_ms..=visit.last_ms).contains(&from_ms)) {
+            if self.visits.len() > 1 && self.random.random_bool(if from_ms == visit.first_ms { 0.2 } else { 0.4 }) {
                 continue;
             }
-            let comes = match (from_ms == party.first_ms, from_ms == party.last_ms) {
+            let comes = match (from_ms == visit.first_ms, from_ms == visit.last_ms) {
                 (true, _) => 1.0,
                 (_, false) => 0.5,
-                _ if self.theme == Theme::Crowd => 0.0,
                 _ => 0.25,
             };
             let what = if self.random.random_bool(comes) { Change::Add } else { Change::Remove };
-            for guest in &party.guests {
-                at_ms += 1;
-                self.entries.push(change(node, what(guest.clone()), at_ms));
-            }
+            at_ms += 1;
+            self.entries.push(change(node, what(visit.guest.to_owned()), at_ms));
         }
     }
 
@@ -185,7 +174,7 @@ impl Story<'_> {
     /// A last restart shows what the disks really hold. Then the old messages arrive, often without new ones that could
     /// undo their harm.
     fn finish(mut self, starts_ms: &[u64]) -> Schedule {
-        self.restarts(if self.theme == Theme::Crowd { 0.4 } else { 0.75 }, self.end_ms);
+        self.restarts(0.75, self.end_ms);
         if self.random.random_bool(0.5) {
             self.entries.push(Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(self.end_ms, self.heal_ms) }));
         }

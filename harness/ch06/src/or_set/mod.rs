@@ -4,7 +4,7 @@
 //! - [`contract`]: what you implement: a data type ([`ObservedRemove`]) and the nodes that keep it ([`GuestList`]).
 //! - `algebra`: tests the data type alone, with scripts of changes and joins.
 //! - `reckoning`: what a node's set must and must not contain, given the clients' requests.
-//! - `schedules`, `acts`, `duets` and `parting`: the schedules that test each promise.
+//! - `schedules`, `acts` and `parting`: the schedules that test each promise.
 //! - `small`: small clusters whose runs are all explored.
 //! - `walks`: many random runs of small clusters; `ledger`: who can know what in them.
 //! - `promises`: what is checked.
@@ -12,8 +12,6 @@
 mod acts;
 mod algebra;
 pub mod contract;
-mod duets;
-mod hearsay;
 mod ledger;
 mod parting;
 mod playground;

@@ -34,15 +34,6 @@ pub fn lookalikes(draw: &mut Draw, with_crashes: bool) -> Schedule {
     parted(2, entries, SETTLED_MS, last, with_crashes)
 }
 
-/// One node removes additions 1 and 2, and the other removes addition 3, counted from zero or from one. What is left
-/// has the same sum, the same XOR and the same maximum.
-pub fn two_against_one(draw: &mut Draw) -> Schedule {
-    let guests = &["zoe", "ann", "bob", "cleo", "dan"][draw.index as usize % 2..];
-    let entries = guests.iter().zip(3..).map(|(guest, at_ms)| add(0, guest, at_ms)).collect();
-    let last = [vec![Change::remove("ann"), Change::remove("bob")], vec![Change::remove("cleo")]];
-    parted(2, entries, SETTLED_MS, last, false)
-}
-
 /// A node makes almost all the changes that it may during a first partition, all of them additions, and may then
 /// crash. In the second partition it repeats the last one, while the other node removes the last two.
 pub fn after_many_additions(with_crashes: bool) -> Schedule {
@@ -139,4 +130,26 @@ pub fn all_have_news(draw: &mut Draw) -> Schedule {
     let mut entries: Vec<_> = (0..5).map(|node| add(node, &guest_by_number(node), 3)).collect();
     entries.push(Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(0, heal_ms) }));
     read_until(heal_ms, 5, entries, 1)
+}
+
+/// n2 has a full house on its disk, perhaps in many pieces, and then hears all at once that all have left. It hears
+/// that twice, or it crashes when only some pieces are freed. There are four cases.
+pub fn house_has_left(draw: &mut Draw) -> Schedule {
+    const CROWD: usize = FULL - 1;
+    const STEP_MS: u64 = 600;
+    let (who, times, news_ms) = (Who::Node(n(0)), CROWD as u64, STEP_MS + CROWD as u64 + 27);
+    let (leaves, heal_ms) = (|_, earlier| Change::remove(guest_by_number(earlier % CROWD)), news_ms + STEP_MS);
+    let trouble = match draw.index as usize % 4 {
+        0 => Entry::Fault(Fault::Duplicating { percent: 100, span: Span::new(news_ms, heal_ms) }),
+        case => restart(1, When::Halfway(news_ms), Keep::First(case + 1)),
+    };
+    let entries = vec![
+        series(who, 3, times, "must add another guest", schedules::newcomer),
+        // A change of its own makes n2 sync what it has heard.
+        add(1, "cleo", STEP_MS - 10),
+        series(who, STEP_MS + 1, times, "must remove a guest", leaves),
+        schedules::one_way(0, 1, Span::new(STEP_MS, news_ms)),
+        trouble,
+    ];
+    until(heal_ms, 2, entries)
 }

@@ -9,8 +9,7 @@ use sim::{Fault, Pick, Random, Span, When};
 
 use super::acts::{Theme, story};
 use super::contract::{Change, ODD_NAMES};
-use super::duets::{self, duet};
-use super::{hearsay, parting};
+use super::parting;
 use crate::replicas::mixed::{self, Changes};
 use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
 use crate::replicas::schedules::{self, BUSY_MS, n, until};
@@ -87,7 +86,6 @@ pub fn any_faults(draw: &mut Draw) -> Schedule {
 }
 
 pub fn bad_network(draw: &mut Draw) -> Schedule {
-    const FIRST_STORY: u64 = 33 + duets::PLAIN;
     match draw.index {
         0 => parting::new_house(),
         4 | 8 | 10 => old_replies(draw, few, false),
@@ -103,9 +101,7 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         20 => backlog(draw, false),
         28..32 => parting::all_have_news(draw),
         32 => full_of_gaps(draw),
-        33..FIRST_STORY => duet(draw, draw.index - 33),
-        160 | 161 => parting::two_against_one(draw),
-        FIRST_STORY.. => story(draw, Theme::Links),
+        33.. => story(draw, Theme::Links),
         _ => last_changes(draw, few, false, None),
     }
 }
@@ -180,7 +176,6 @@ fn known_to_all(draw: &mut Draw) -> Schedule {
 /// Early messages arrive, or arrive again, after their changes have been undone: a little later, or a minute later.
 pub fn old_messages(draw: &mut Draw) -> Schedule {
     match draw.index {
-        28..32 => return hearsay::beyond_a_gap(draw, false),
         8.. => return story(draw, Theme::Crashes),
         4 => return schedules::slow_trouble(draw, change),
         3 => return known_to_all(draw),
@@ -240,7 +235,6 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
 }
 
 fn with_crashes(draw: &mut Draw) -> Schedule {
-    const FIRST_STORY: u64 = 40 + duets::WITH_RESTARTS;
     match draw.index {
         4 => busy_lives(),
         7 => parting::after_many_additions(true),
@@ -263,10 +257,7 @@ fn with_crashes(draw: &mut Draw) -> Schedule {
         36 | 37 => parting::one_of_two_is_removed(draw),
         38 => long_life(140),
         39 => long_life(300),
-        40..FIRST_STORY => with_clocks_reset(duet(draw, duets::PLAIN + draw.index - 40), draw.index),
-        356..360 => hearsay::beyond_a_gap(draw, true),
-        360..364 => hearsay::witness(draw),
-        FIRST_STORY.. => story(draw, Theme::Crashes),
+        40.. => story(draw, Theme::Crashes),
         _ => with_clocks_reset(last_changes(draw, few, true, None), draw.index),
     }
 }
@@ -410,9 +401,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         13 => last_compaction(&[0, 1, 2]),
         14 => last_compaction(&[1]),
         15 => last_compaction(&[2]),
-        44..48 => hearsay::crowd_has_left::<23>(draw),
-        48..52 => hearsay::crowd_has_left::<{ FULL - 1 }>(draw),
-        16.. => story(draw, Theme::Crowd),
+        16..20 => parting::house_has_left(draw),
         _ => crash_when_all_have_left(draw),
     }
 }

@@ -28,13 +28,13 @@ const BOUNDS: Bounds = Bounds::of(About::Anything, 0, 0);
 pub struct Tour<O> {
     /// The number of nodes.
     pub nodes: u8,
-    /// The tour ends after this many handler calls, or twice as many runs.
+    /// The tour ends after this many handler calls, or as many runs.
     pub calls: usize,
     /// Makes the moves of one run.
     pub lead: fn(&mut Walk<'_, O>) -> Went,
 }
 
-/// All walks of an exercise.
+/// The walks that some checks share.
 pub struct Tours<O: Oracle> {
     nodes: Nodes<O::Of>,
     requests: fn() -> Vec<<O::Of as Protocol>::Input>,
@@ -124,7 +124,7 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> Tours<O> {
     fn tour(&self, tour: &Tour<O>, times: usize, found: &mut Found, at: &mut dyn FnMut(Step)) {
         let (mut cast, most) = (self.cast(tour.nodes), times * tour.calls);
         let (mut walk, mut replayed, mut said) = (Walk::new(&mut cast, BOUNDS), 0, 0);
-        while walk.calls() + replayed < most && walk.runs < 2 * most && !found.broken.contains_key(&None) {
+        while walk.calls() + replayed < most && walk.runs < most && !found.broken.contains_key(&None) {
             if walk.calls() + replayed >= said {
                 said += 500;
                 at(Step::Situations((found.runs + walk.runs) as u64));

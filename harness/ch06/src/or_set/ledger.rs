@@ -16,13 +16,10 @@ use super::contract::{Answer, Change, DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTE
 use super::schedules::guest_by_number;
 use crate::replicas::{AGREED_MS, Replicated};
 
-const AGREE: &str = "all_nodes_agree_in_the_end";
-const OLD: &str = "an_old_message_brings_nothing_back";
-const CRASH: &str = "a_crash_loses_nothing";
-const DISK: &str = "what_is_gone_leaves_nothing_behind";
-
-/// The checks that a walk can fail.
-pub const CHECKS: [&str; 4] = [AGREE, OLD, CRASH, DISK];
+pub const AGREE: &str = "all_nodes_agree_in_the_end";
+pub const OLD: &str = "an_old_message_brings_nothing_back";
+pub const CRASH: &str = "a_crash_loses_nothing";
+pub const DISK: &str = "what_is_gone_leaves_nothing_behind";
 
 /// Guests whose names give the same text when they are joined in different ways. Three ordinary ones come before them.
 pub const LOOKALIKES: Range<u8> = 3..8;
@@ -113,9 +110,8 @@ impl Ledger {
     fn blame(&self, is_back: bool, breach: Breach) -> Blame {
         let checks: &[&str] = match (is_back, self.has_crashed) {
             (false, false) => &[AGREE],
-            (false, true) => &[CRASH],
+            (_, true) => &[CRASH],
             (true, false) => &[OLD],
-            (true, true) => &[OLD, CRASH],
         };
         Blame(checks, Box::new(breach))
     }

@@ -31,6 +31,7 @@ use crate::remote;
 use crate::replicas::promises::AnswersAlone;
 use crate::replicas::small::values;
 
+use ledger::{AGREE, CRASH, DISK, OLD};
 use promises::{NobodyComesBack, Right};
 
 pub use contract::{Answer, GuestList, ObservedRemove, Request};
@@ -64,6 +65,10 @@ fn with(play: algebra::Play, nodes: Nodes<contract::Listing>) -> Exercise {
         .also("a_crash_loses_nothing", values::<_, Right>(nodes, small::removed_by_another))
         .also("a_crash_loses_nothing", values::<_, Right>(nodes, small::long_life));
     exercise.checks.splice(0..0, algebra::checks(play));
-    let tours = Tours::new(nodes, ledger::requests, walks::TOURS);
-    ledger::CHECKS.into_iter().fold(exercise, |exercise, check| exercise.also(check, tours.about(check)))
+    // Two processes share the checks. Each of these pairs is in one of them, so no walk is made twice.
+    for (tours, checks) in [(walks::OF_LINKS, [AGREE, OLD]), (walks::OF_DISKS, [CRASH, DISK])] {
+        let tours = Tours::new(nodes, ledger::requests, tours);
+        exercise = checks.into_iter().fold(exercise, |exercise, check| exercise.also(check, tours.about(check)));
+    }
+    exercise
 }

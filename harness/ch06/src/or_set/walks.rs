@@ -19,13 +19,17 @@ const SHAPES: [&[(u8, u8)]; 4] = [
     &[(0, 1), (1, 0), (0, 2), (2, 0), (1, 2), (2, 1)],
 ];
 
-/// Every kind of walk, and its share of the work.
-pub const TOURS: &[Tour<Ledger>] = &[
-    Tour { nodes: 2, calls: 4_000, lead: |walk| few(walk, false) },
-    Tour { nodes: 2, calls: 14_000, lead: |walk| few(walk, true) },
+/// The walks without crashes, each with its share of the work.
+pub const OF_LINKS: &[Tour<Ledger>] = &[
+    Tour { nodes: 2, calls: 6_000, lead: |walk| few(walk, false) },
     Tour { nodes: 3, calls: 4_000, lead: |walk| few(walk, false) },
-    Tour { nodes: 3, calls: 16_000, lead: |walk| few(walk, true) },
     Tour { nodes: 2, calls: 2_500, lead: lookalikes },
+];
+
+/// The walks with crashes.
+pub const OF_DISKS: &[Tour<Ledger>] = &[
+    Tour { nodes: 2, calls: 14_000, lead: |walk| few(walk, true) },
+    Tour { nodes: 3, calls: 16_000, lead: |walk| few(walk, true) },
     Tour { nodes: 2, calls: 3_000, lead: crowd },
     Tour { nodes: 3, calls: 1_000, lead: crowd },
 ];

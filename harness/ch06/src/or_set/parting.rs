@@ -52,6 +52,12 @@ pub fn after_many_additions(with_crashes: bool) -> Schedule {
     parted(2, entries, heal_ms + SETTLED_MS, last, false)
 }
 
+/// Only the first guest leaves a full house. A digest with too few bits misses so small a difference.
+pub fn one_of_many_leaves() -> Schedule {
+    let entries = vec![series(Who::Node(n(0)), 10, FULL as u64, "must add another guest", schedules::newcomer)];
+    parted(2, entries, 1_000, [vec![Change::remove(guest_by_number(0))], vec![]], false)
+}
+
 /// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined.
 pub fn new_house() -> Schedule {
     let (who, times, come) = (Who::Node(n(0)), FULL as u64, "must add another guest");

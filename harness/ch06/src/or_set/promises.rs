@@ -32,7 +32,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
-            49,
+            50,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],

@@ -101,6 +101,7 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         20 => backlog(draw, false),
         28..32 => parting::all_have_news(draw),
         32 => full_of_gaps(draw),
+        49 => parting::one_of_many_leaves(),
         33.. => story(draw, Theme::Links),
         _ => last_changes(draw, few, false, None),
     }

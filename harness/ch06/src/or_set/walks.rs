@@ -30,6 +30,7 @@ pub const OF_LINKS: &[Tour<Ledger>] = &[
 pub const OF_DISKS: &[Tour<Ledger>] = &[
     Tour { nodes: 2, calls: 14_000, lead: |walk| few(walk, true) },
     Tour { nodes: 3, calls: 16_000, lead: |walk| few(walk, true) },
+    Tour { nodes: 2, calls: 1_500, lead: late_reply },
     Tour { nodes: 2, calls: 3_000, lead: crowd },
     Tour { nodes: 3, calls: 1_000, lead: crowd },
 ];
@@ -91,6 +92,21 @@ fn few(walk: &mut Walk<'_>, crashes: bool) -> Went {
         (0..detours).try_for_each(|_: u8| walk.detour(|walk| plot.exploit(walk, node)))?;
     }
     if crashes && !plot.is_wild { Ok(()) } else { walk.finish() }
+}
+
+/// A node says what it knows, and restarts before the reply comes. That reply may rely on what the node has forgotten.
+fn late_reply(walk: &mut Walk<'_>) -> Went {
+    let plot = Plot { guests: 2, links: &[(0, 1)], crashes: true, is_wild: false };
+    for _ in 0..walk.random.random_range(1..=3) {
+        plot.change(walk, 0)?;
+        tell(walk, 0, 1, usize::MAX)?;
+    }
+    plot.change(walk, 0)?;
+    walk.rest(1, true)?;
+    walk.echo(1, 0, 0)?;
+    speak(walk, 0, 1)?;
+    walk.restart(1)?;
+    haunt(walk, 1)
 }
 
 /// The nodes agree on some guests, and each removes any of them. A careless digest confuses some of these sets.

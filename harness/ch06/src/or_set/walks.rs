@@ -99,7 +99,7 @@ fn late_reply(walk: &mut Walk<'_>) -> Went {
     let plot = Plot { guests: 2, links: &[(0, 1)], crashes: true, is_wild: false };
     for _ in 0..walk.random.random_range(1..=3) {
         plot.change(walk, 0)?;
-        tell(walk, 0, 1, usize::MAX)?;
+        walk.calm()?;
     }
     plot.change(walk, 0)?;
     walk.rest(1, true)?;

@@ -4,31 +4,34 @@
 //! - [`contract`]: what you implement: a data type ([`ObservedRemove`]) and the nodes that keep it ([`GuestList`]).
 //! - `algebra`: tests the data type alone, with scripts of changes and joins.
 //! - `reckoning`: what a node's set must and must not contain, given the clients' requests.
-//! - `schedules`, `acts`, `duets` and `parting`: the schedules that test each promise.
+//! - `schedules`, `acts` and `parting`: the schedules that test each promise.
 //! - `small`: small clusters whose runs are all explored.
+//! - `walks`: many random runs of small clusters; `ledger`: who can know what in them.
 //! - `promises`: what is checked.
 
 mod acts;
 mod algebra;
 pub mod contract;
-mod duets;
+mod ledger;
 mod parting;
 mod playground;
 mod promises;
 mod reckoning;
 mod schedules;
 mod small;
+mod walks;
 
 use harness::exercise::Exercise;
 use harness::processes::{self, Nodes};
 use harness::serve::Service;
-use search::look;
+use search::{Tours, look};
 use sim::Local;
 
 use crate::remote;
 use crate::replicas::promises::AnswersAlone;
 use crate::replicas::small::values;
 
+use ledger::{AGREE, CRASH, DISK, OLD};
 use promises::{NobodyComesBack, Right};
 
 pub use contract::{Answer, GuestList, ObservedRemove, Request};
@@ -62,5 +65,10 @@ fn with(play: algebra::Play, nodes: Nodes<contract::Listing>) -> Exercise {
         .also("a_crash_loses_nothing", values::<_, Right>(nodes, small::removed_by_another))
         .also("a_crash_loses_nothing", values::<_, Right>(nodes, small::long_life));
     exercise.checks.splice(0..0, algebra::checks(play));
+    // Two processes share the checks. Each of these pairs is in one of them, so no walk is made twice.
+    for (tours, checks) in [(walks::OF_LINKS, [AGREE, OLD]), (walks::OF_DISKS, [CRASH, DISK])] {
+        let tours = Tours::new(nodes, ledger::requests, tours);
+        exercise = checks.into_iter().fold(exercise, |exercise, check| exercise.also(check, tours.about(check)));
+    }
     exercise
 }

@@ -9,7 +9,7 @@ use rand::RngExt;
 use rand::seq::{IteratorRandom, SliceRandom};
 use sim::{Choice, Pick, Random};
 
-use super::contract::Member;
+use super::contract::{MOST_WEIGHT, Member};
 use super::fleets::{self, Fleet};
 use super::instance::{Instance, Keys, Names};
 
@@ -157,6 +157,9 @@ struct Life {
     times: usize,
     /// The mean number of moves from one question to the next. With 0, every step is followed by questions.
     quiet: u32,
+    /// How many members of the greatest weight come and go after each tide of size 2 or less, where that is cheapest.
+    /// Code that cleans up by the number of dead points needs them to clean up at all, and more than once.
+    guests: usize,
 }
 
 const ELDER: Member = Member(777);
@@ -166,7 +169,15 @@ const ONE_JOINS: &[Step] = &[Step::Join(EXILE, 2), Step::Join(Member(0), 1), Ste
 
 /// A step of a small fleet is cheap, so those have the most steps and questions.
 const LIVES: [Life; 10] = {
-    let few = Life { names: 3, weights: &[1, 2], elders: &[], tides: &[[3, 0, 12], [0, 0, 3]], times: 5, quiet: 0 };
+    let few = Life {
+        names: 3,
+        weights: &[1, 2],
+        elders: &[],
+        tides: &[[3, 0, 12], [0, 0, 3]],
+        times: 5,
+        quiet: 0,
+        guests: 0,
+    };
     let many = Life { names: 600, weights: &[1, 1, 1, 1, 1, 2, 3], elders: ONE_LEAVES, times: 1, ..few };
     [
         few,
@@ -178,7 +189,13 @@ const LIVES: [Life; 10] = {
         Life { tides: &[[10, 0, 10], [2, 0, 3], [20, 6, 12], [1, 0, 3], [8, 4, 8]], times: 2, quiet: 2, ..many },
         Life { elders: &[], tides: &[[18, 2, 4], [0, 0, 2], [4, 34, 3], [0, 0, 2], [5, 0, 2]], quiet: 3, ..many },
         Life { names: 2, weights: &[1, 5, 9, 17], tides: &[[2, 0, 14]], times: 1, ..few },
-        Life { tides: &[[36, 0, 4], [9, 0, 6], [65, 0, 2], [1, 0, 2], [65, 66, 6], [64, 0, 0]], quiet: 8, ..many },
+        // After the guests come more newcomers than ever before, so every place that was freed is used again.
+        Life {
+            tides: &[[36, 0, 4], [9, 0, 6], [65, 0, 2], [1, 0, 2], [65, 66, 6], [64, 0, 0]],
+            quiet: 8,
+            guests: 8,
+            ..many
+        },
     ]
 };
 
@@ -234,6 +251,12 @@ impl Past {
             self.make(&steps);
         }
         (0..moves).for_each(|_| self.random_move());
+        if size <= 2 {
+            for _ in 0..self.life.guests {
+                let guest = self.newcomer();
+                self.make(&[(guest, MOST_WEIGHT), (guest, 0)]);
+            }
+        }
     }
 
     /// One step, or a few that code may merge or take for no change.

@@ -160,6 +160,9 @@ struct Life {
     /// How many members of the greatest weight come and go after each tide of size 2 or less, where that is cheapest.
     /// Code that cleans up by the number of dead points needs them to clean up at all, and more than once.
     guests: usize,
+    /// How many members change their weight after the last tide. One point too many or too few moves hardly any key, so
+    /// it shows only if many members have that fault when many keys are asked for.
+    reweighed: usize,
 }
 
 const ELDER: Member = Member(777);
@@ -177,6 +180,7 @@ const LIVES: [Life; 10] = {
         times: 5,
         quiet: 0,
         guests: 0,
+        reweighed: 0,
     };
     let many = Life { names: 600, weights: &[1, 1, 1, 1, 1, 2, 3], elders: ONE_LEAVES, times: 1, ..few };
     [
@@ -194,6 +198,7 @@ const LIVES: [Life; 10] = {
             tides: &[[36, 0, 4], [9, 0, 6], [65, 0, 2], [1, 0, 2], [65, 66, 6], [64, 0, 0]],
             quiet: 8,
             guests: 8,
+            reweighed: 12,
             ..many
         },
     ]
@@ -208,6 +213,7 @@ impl Life {
             Past { life: self, random, zeros, named: 0, fleet: Fleet::default(), steps: vec![], stops: vec![0] };
         self.elders.iter().for_each(|step| past.make(&[(step.member(), step.weight())]));
         self.tides.repeat(self.times).into_iter().for_each(|tide| past.tide(tide));
+        past.reweigh();
         let Past { mut steps, mut stops, .. } = past;
         if !self.elders.is_empty() {
             steps.extend([Step::Join(EXILE, 2), Step::Join(ELDER, 3)]);
@@ -257,6 +263,17 @@ impl Past {
                 self.make(&[(guest, MOST_WEIGHT), (guest, 0)]);
             }
         }
+    }
+
+    /// Some members grow. After questions, every second one shrinks again.
+    fn reweigh(&mut self) {
+        let members = self.fleet.members().filter(|member| *member != ELDER).take(self.life.reweighed);
+        let old: Vec<_> = members.map(|member| (member, self.fleet.weight(member))).collect();
+        old.iter().for_each(|&(member, weight)| self.make(&[(member, weight + 1)]));
+        if !old.is_empty() {
+            self.stops.push(self.steps.len());
+        }
+        old.iter().step_by(2).for_each(|&join| self.make(&[join]));
     }
 
     /// One step, or a few that code may merge or take for no change.

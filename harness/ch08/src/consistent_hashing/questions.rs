@@ -208,7 +208,13 @@ pub fn leave_no_trace(make: &Make, history: &History, counts: &mut Evidence) -> 
 fn compare(answer: &Answer, expected: &[Vec<Member>], steps: &[Step], fleet: &Fleet) -> Verdict {
     let Answer { done, question: Question { kind, keys, chosen }, lists } = answer;
     let Some(nth) = (0..chosen.len()).find(|nth| lists.get(*nth) != expected.get(*nth)) else { return Ok(()) };
-    let [old, new] = [lists, expected].map(|lists| told(lists.get(nth).map_or(&[][..], Vec::as_slice)));
+    let [old, new] = [lists, expected].map(|lists| lists.get(nth).map_or(&[][..], Vec::as_slice));
+    let same = old.iter().zip(new).take_while(|(old, new)| old == new).count();
+    // Nobody finds the difference between two long lists by eye.
+    let [old, new] = [old, new].map(|list| match list.get(same) {
+        Some(member) if old.len() == new.len() && list.len() > 8 => format!("{member} (replica {})", same + 1),
+        _ => told(list),
+    });
     let asked = match kind {
         Kind::Replicas(count) => format!("for {}", plural(*count as u64, "replica")),
         Kind::Assign(slack) => format!("to assign {} with {slack} % of slack", plural(chosen.len() as u64, "key")),

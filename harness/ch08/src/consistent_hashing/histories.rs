@@ -9,7 +9,7 @@ use rand::RngExt;
 use rand::seq::{IteratorRandom, SliceRandom};
 use sim::{Choice, Pick, Random};
 
-use super::contract::Member;
+use super::contract::{MOST_WEIGHT, Member};
 use super::fleets::{self, Fleet};
 use super::instance::{Instance, Keys, Names};
 
@@ -157,6 +157,12 @@ struct Life {
     times: usize,
     /// The mean number of moves from one question to the next. With 0, every step is followed by questions.
     quiet: u32,
+    /// How many members of the greatest weight come and go after each tide of size 2 or less, where that is cheapest.
+    /// Code that cleans up by the number of dead points needs them to clean up at all, and more than once.
+    guests: usize,
+    /// How many members change their weight after the last tide. One point too many or too few moves hardly any key, so
+    /// it shows only if many members have that fault when many keys are asked for.
+    reweighed: usize,
 }
 
 const ELDER: Member = Member(777);
@@ -166,7 +172,16 @@ const ONE_JOINS: &[Step] = &[Step::Join(EXILE, 2), Step::Join(Member(0), 1), Ste
 
 /// A step of a small fleet is cheap, so those have the most steps and questions.
 const LIVES: [Life; 10] = {
-    let few = Life { names: 3, weights: &[1, 2], elders: &[], tides: &[[3, 0, 12], [0, 0, 3]], times: 5, quiet: 0 };
+    let few = Life {
+        names: 3,
+        weights: &[1, 2],
+        elders: &[],
+        tides: &[[3, 0, 12], [0, 0, 3]],
+        times: 5,
+        quiet: 0,
+        guests: 0,
+        reweighed: 0,
+    };
     let many = Life { names: 600, weights: &[1, 1, 1, 1, 1, 2, 3], elders: ONE_LEAVES, times: 1, ..few };
     [
         few,
@@ -178,7 +193,14 @@ const LIVES: [Life; 10] = {
         Life { tides: &[[10, 0, 10], [2, 0, 3], [20, 6, 12], [1, 0, 3], [8, 4, 8]], times: 2, quiet: 2, ..many },
         Life { elders: &[], tides: &[[18, 2, 4], [0, 0, 2], [4, 34, 3], [0, 0, 2], [5, 0, 2]], quiet: 3, ..many },
         Life { names: 2, weights: &[1, 5, 9, 17], tides: &[[2, 0, 14]], times: 1, ..few },
-        Life { tides: &[[36, 0, 4], [9, 0, 6], [65, 0, 2], [1, 0, 2], [65, 66, 6], [64, 0, 0]], quiet: 8, ..many },
+        // After the guests come more newcomers than ever before, so every place that was freed is used again.
+        Life {
+            tides: &[[36, 0, 4], [9, 0, 6], [65, 0, 2], [1, 0, 2], [65, 66, 6], [64, 0, 0]],
+            quiet: 8,
+            guests: 8,
+            reweighed: 12,
+            ..many
+        },
     ]
 };
 
@@ -191,6 +213,7 @@ impl Life {
             Past { life: self, random, zeros, named: 0, fleet: Fleet::default(), steps: vec![], stops: vec![0] };
         self.elders.iter().for_each(|step| past.make(&[(step.member(), step.weight())]));
         self.tides.repeat(self.times).into_iter().for_each(|tide| past.tide(tide));
+        past.reweigh();
         let Past { mut steps, mut stops, .. } = past;
         if !self.elders.is_empty() {
             steps.extend([Step::Join(EXILE, 2), Step::Join(ELDER, 3)]);
@@ -234,6 +257,23 @@ impl Past {
             self.make(&steps);
         }
         (0..moves).for_each(|_| self.random_move());
+        if size <= 2 {
+            for _ in 0..self.life.guests {
+                let guest = self.newcomer();
+                self.make(&[(guest, MOST_WEIGHT), (guest, 0)]);
+            }
+        }
+    }
+
+    /// Some members grow. After questions, every second one shrinks again.
+    fn reweigh(&mut self) {
+        let members = self.fleet.members().filter(|member| *member != ELDER).take(self.life.reweighed);
+        let old: Vec<_> = members.map(|member| (member, self.fleet.weight(member))).collect();
+        old.iter().for_each(|&(member, weight)| self.make(&[(member, weight + 1)]));
+        if !old.is_empty() {
+            self.stops.push(self.steps.len());
+        }
+        old.iter().step_by(2).for_each(|&join| self.make(&[join]));
     }
 
     /// One step, or a few that code may merge or take for no change.

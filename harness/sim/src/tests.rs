@@ -175,6 +175,20 @@ fn a_node_that_stands_still_catches_up_afterwards() {
 }
 
 #[test]
+fn the_backlog_of_a_long_pause_is_no_flood() {
+    let mut setup = Setup::of(Choice::new(1), 2);
+    (setup.limits.in_flight, setup.limits.at_once) = (10, 10);
+    let host = Local::<Counting, Counter>::new(vec![false; 2], |node| (node.own, node.heard));
+    let mut world = World::new(setup, Box::new(host));
+    for nth in 1..=30 {
+        world.input_at_ms(20 * nth, n(0), 1, None);
+    }
+    world.inject(Fault::Pause { node: n(1), span: Span::new(5, 700) });
+    world.run_until_ms(800);
+    assert_eq!((world.stopped(), views(&world)[1]), (None, Some((0, 30))));
+}
+
+#[test]
 fn requests_to_the_dead_come_back() {
     let mut world = world(2, false);
     world.inject(Fault::Crash { node: n(0), when: When::At(5), back_after_ms: None, keep: Keep::Nothing });

@@ -297,8 +297,8 @@ pub fn trickle(draw: &mut Draw, is_decided: bool) -> Schedule {
     slowest(schedule(nodes.len(), heal_ms, entries))
 }
 
-/// A pause of any length. Messages wait for a paused node, and correct nodes may send more in a long pause than the
-/// simulator allows in flight. So only those of the first and the last seconds are kept.
+/// A pause of any length. The backlog of minutes would cost much time and show nothing new, so only the messages of the
+/// first and the last seconds are kept.
 fn pause(node: NodeId, span: Span) -> Entries {
     const KEPT_MS: u64 = 4_000;
     let (cut_ms, back_ms) = (span.from_ms + KEPT_MS, span.until_ms.saturating_sub(KEPT_MS));

@@ -2,7 +2,8 @@
 
 use crate::node_id::NodeId;
 
-/// How much may happen in a run before it counts as endless.
+/// How much may happen in a run before it counts as endless. Each event that has to wait for a paused node raises the
+/// first two limits by one, because that backlog is not the fault of any node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// Messages in flight at once.

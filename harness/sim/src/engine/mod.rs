@@ -303,7 +303,7 @@ impl Engine {
     fn count(&mut self, at_us: u64, event: &Event) {
         self.events += 1;
         self.at_once = if at_us == self.now_us { self.at_once + 1 } else { 1 };
-        if self.at_once > self.limits.at_once {
+        if self.at_once > self.limits.at_once.saturating_add(self.counts.held_up) {
             let node = match event {
                 Event::Deliver { to: node, .. } | Event::Timer { node, .. } | Event::Input { node, .. } => *node,
                 _ => NodeId::new(0),

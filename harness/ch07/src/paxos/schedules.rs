@@ -342,12 +342,12 @@ pub fn lives(draw: &mut Draw) -> Schedule {
     let nth = draw.index as usize;
     match nth {
         1..=4 => long_ago(draw),
-        13..16 => short(interrupted(usize::from(nth == 14), [2, 2, 3][nth - 13], &mut draw.random)),
+        13..=15 => short(interrupted(usize::from(nth == 14), [2, 2, 3][nth - 13], &mut draw.random)),
         17..21 => short(far_apart(nth - 17, &mut draw.random)),
         21..68 => short(close_calls(nth - 3, 0, &mut draw.random)),
         // The ballots that matter no longer fit into a byte.
         68..71 => short(close_calls(6 * (nth - 68), 255, &mut draw.random)),
-        71..79 => short(last_word([15, 16, 31, 32, 63, 64, 127, 255][nth - 71], 0, draw)),
+        71..=78 => short(last_word([15, 16, 31, 32, 63, 64, 127, 255][nth - 71], 0, draw)),
         80..94 => witnesses(draw),
         94..97 => short(interrupted(nth - 94, 1, &mut draw.random)),
         97 | 98 => short(last_word(0, LONGEST_RUN_MS - 2 * DECISION_MS, draw)),

@@ -1,0 +1,156 @@
+//! Runs in which each fault waits for what the nodes do: "as soon as n2 leads, it reaches only n4".
+//!
+//! A schedule has fixed times, so it reaches a deep situation only with the timeouts that its author had in mind. A
+//! search suits any design, but ends after a few elections and two commands. These runs fill the gap. Like a search,
+//! they are the same for every seed.
+//!
+//! - `plots`: the cues of a run, and how they are drawn.
+//! - `director`: carries out the cues, and judges what the nodes do.
+
+mod director;
+mod plots;
+
+use std::mem::discriminant;
+use std::sync::{Arc, OnceLock};
+
+use explore::shrink::shrink;
+use explore::{Failure, Finding, Look, Looked, Outcome, Schedule, Step, TokenError, Verdict};
+use harness::exercise::{Exercise, World as _};
+use harness::processes::{Cluster, Nodes};
+use sim::host::Host;
+use sim::{Choice, World};
+
+use super::laws::Law;
+use super::workload::{CONFIG, Consensus};
+use director::Demands;
+use plots::{Cue, Plot, plot};
+
+/// How many plots a check plays, and a deep one.
+const PLOTS: u64 = 160;
+const DEEP_PLOTS: u64 = 8_000;
+
+/// The checks that report a broken law.
+const SAFETY: [(&str, &[Law]); 11] = [
+    ("a_leader_has_the_votes_of_a_majority", &[Law::Votes]),
+    ("a_term_has_one_leader", &[Law::OneLeader, Law::OneVote]),
+    ("commands_are_applied_in_order_and_once", &[Law::Order]),
+    ("logs_that_agree_in_an_entry_agree_before_it", &[Law::Matching]),
+    ("nothing_is_applied_before_a_majority_holds_it", &[Law::Majority]),
+    ("an_index_has_one_command", &[Law::OneCommand]),
+    ("an_entry_of_an_old_term_is_not_committed_by_counting", &[Law::Committed]),
+    ("a_leader_holds_everything_that_was_applied", &[Law::Complete]),
+    ("what_comes_late_takes_nothing_back", &[Law::Kept]),
+    ("a_crash_changes_neither_term_nor_vote_nor_log", &[Law::Memory]),
+    ("nobody_hears_of_anything_before_it_is_on_the_disk", &[Law::Whole]),
+];
+
+/// Adds the directed runs to the checks. They share the first plot that fails in any way, and each reports it only if
+/// its own promise is broken there.
+pub fn added(exercise: Exercise, nodes: Nodes<Consensus>) -> Exercise {
+    let first = Arc::default();
+    let about = |laws, progress| Directed { nodes, demands: Demands { laws, progress }, first: Arc::clone(&first) };
+    let exercise = exercise.also("commands_are_applied_again_after_the_last_fault", about(&[], true));
+    SAFETY.into_iter().fold(exercise, |exercise, (check, laws)| exercise.also(check, about(laws, false)))
+}
+
+/// The directed runs of one check.
+#[derive(Clone)]
+struct Directed {
+    nodes: Nodes<Consensus>,
+    demands: Demands,
+    /// The number of the first plot that fails, in a usual check and in a deep one.
+    first: Arc<[OnceLock<Option<u64>>; 2]>,
+}
+
+impl Cluster for Directed {
+    type Protocol = Consensus;
+    type Setup = usize;
+    type Entry = Cue;
+    type Seen = Verdict;
+
+    fn setup(&self, plot: &Plot, choice: Choice) -> sim::Setup {
+        sim::Setup { clients: vec!["clients".to_owned()], ..sim::Setup::of(choice, plot.setup) }
+    }
+
+    fn host(&self, plot: &Plot) -> Box<dyn Host<Consensus>> {
+        (self.nodes)(vec![CONFIG; plot.setup])
+    }
+
+    fn script(&self, plot: &Plot, world: &mut World<Consensus>) -> Verdict {
+        director::direct(&plot.entries, self.demands, world)
+    }
+}
+
+impl Directed {
+    /// Plays these cues of the plot with this number. The run's name is the number, and then the places of the cues.
+    fn run(&self, number: u64, kept: &[usize], is_told: bool) -> (Outcome, Failure) {
+        let (whole, choice) = (plot(number), Choice::new(number));
+        let part = Plot { entries: kept.iter().map(|place| whole.entries[*place].clone()).collect(), ..whole };
+        // A quiet world does not know how old a held message is.
+        let is_quiet = !is_told && !part.entries.contains(&Cue::Release);
+        let played = if is_quiet { self.play_quietly(choice, &part) } else { self.play(choice, &part) };
+        let trial = played.judge(|verdict, _| verdict.clone());
+        let schedule = Schedule::Spelled(kept.iter().fold(number.to_string(), |name, place| format!("{name}-{place}")));
+        // A report merges entries that are alike, but the order of cues matters. So they are one entry.
+        let entries = vec![part.entries.iter().map(Cue::to_string).collect::<Vec<_>>().join("\n")];
+        (trial.outcome, Failure { schedule, entries, entries_before: whole.entries.len(), trace: trial.trace })
+    }
+
+    /// The first of so many plots in which any promise is broken.
+    fn first_to_fail(&self, plots: u64, at: &mut dyn FnMut(Step)) -> Option<u64> {
+        let strict = Directed { demands: Demands { laws: Law::all(false), progress: true }, ..self.clone() };
+        (0..plots).find(|number| {
+            at(Step::Aside);
+            strict.run(*number, &Vec::from_iter(0..plot(*number).entries.len()), false).0 != Outcome::Kept
+        })
+    }
+
+    /// The shrunk failure of a plot, if it fails.
+    fn failure(&self, number: u64, at: &mut dyn FnMut(Step)) -> Option<Finding> {
+        let mut kind = |kept: &[usize]| {
+            at(Step::Aside);
+            discriminant(&self.run(number, kept, false).0)
+        };
+        let all: Vec<usize> = (0..plot(number).entries.len()).collect();
+        let found = kind(&all);
+        if found == discriminant(&Outcome::Kept) {
+            return None;
+        }
+        let kept = shrink(all.len(), |kept| kind(kept) == found);
+        at(Step::Story);
+        Some(match self.run(number, &kept, true) {
+            (Outcome::Kept, failure) => Finding::NotDeterministic(failure),
+            (outcome, failure) => Finding::of(outcome, failure),
+        })
+    }
+}
+
+impl Look for Directed {
+    fn examine(&self, deep: bool, at: &mut dyn FnMut(Step)) -> Looked {
+        let plots = if deep { DEEP_PLOTS } else { PLOTS };
+        match *self.first[usize::from(deep)].get_or_init(|| self.first_to_fail(plots, at)) {
+            Some(number) => Looked { finding: self.failure(number, at).unwrap_or(Finding::Holds), at: String::new() },
+            None => {
+                Looked { finding: Finding::Holds, at: format!("{plots} runs whose faults wait for what the nodes do") }
+            }
+        }
+    }
+
+    fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {
+        let numbers: Result<Vec<usize>, _> = steps.split('-').map(str::parse).collect();
+        let Ok([number, kept @ ..]) = numbers.as_deref() else { return Err(TokenError::OtherVersion) };
+        let cues = plot(*number as u64).entries.len();
+        let fits = kept.iter().all(|place| *place < cues);
+        fits.then(|| self.run(*number as u64, kept, true)).ok_or(TokenError::OtherVersion)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_law_that_ends_the_runs_is_reported_by_a_check() {
+        assert!(Law::all(false).iter().all(|law| SAFETY.iter().any(|(_, laws)| laws.contains(law))));
+    }
+}

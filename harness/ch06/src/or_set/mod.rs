@@ -5,6 +5,7 @@
 //! - `algebra`: tests the data type alone, with scripts of changes and joins.
 //! - `reckoning`: what a node's set must and must not contain, given the clients' requests.
 //! - `schedules`, `acts` and `parting`: the schedules that test each promise.
+//! - `extremes`: schedules that reach several limits at once.
 //! - `small`: small clusters whose runs are all explored.
 //! - `walks`: many random runs of small clusters; `ledger`: who can know what in them.
 //! - `promises`: what is checked.
@@ -12,6 +13,7 @@
 mod acts;
 mod algebra;
 pub mod contract;
+mod extremes;
 mod ledger;
 mod parting;
 mod playground;

@@ -32,7 +32,7 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
         promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
-            51,
+            56,
             schedules::bad_network,
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
@@ -44,15 +44,15 @@ pub fn all() -> Vec<Promise<Clients<Listing>>> {
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED],
         ),
-        promise("a_crash_loses_nothing", 74, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 79, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            20,
+            23,
             schedules::comings_and_goings,
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],
         ),
-        promise("there_is_silence_when_there_is_nothing_to_say", 18, schedules::idle, falls_silent, &[IDLE]),
+        promise("there_is_silence_when_there_is_nothing_to_say", 20, schedules::idle, falls_silent, &[IDLE]),
     ]
 }
 

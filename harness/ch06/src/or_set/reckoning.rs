@@ -95,6 +95,9 @@ impl<'a> Reckoning<'a> {
         };
         let forgets = |fault: &Fault| match *fault {
             Fault::Crash { node: victim, when: When::At(ms), .. } => victim == node && (since_ms..=at_ms).contains(&ms),
+            Fault::Crash { node: victim, when: When::Every(_, span), .. } => {
+                victim == node && span.from_ms <= at_ms && since_ms <= span.until_ms
+            }
             _ => false,
         };
         change.at_ms <= since_ms && !self.past.faults.unwrap_or_default().iter().any(forgets)
@@ -152,6 +155,9 @@ fn calms_ms(past: &Past<'_>) -> Vec<u64> {
         Fault::SlowLink { by_ms, span, .. } => (span.from_ms, span.until_ms + by_ms + 10),
         Fault::Crash { when: When::At(at_ms), back_after_ms: Some(down_ms), .. } => {
             (*at_ms, at_ms.saturating_add(*down_ms))
+        }
+        Fault::Crash { when: When::Every(_, span), back_after_ms: Some(down_ms), .. } => {
+            (span.from_ms, span.until_ms.saturating_add(*down_ms))
         }
         // Any other fault may do harm at any time.
         _ => (0, u64::MAX),

@@ -9,7 +9,7 @@ use sim::{Fault, Pick, Random, Span, When};
 
 use super::acts::{Theme, story};
 use super::contract::{Change, ODD_NAMES};
-use super::parting;
+use super::{extremes, parting};
 use crate::replicas::mixed::{self, Changes};
 use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
 use crate::replicas::schedules::{self, BUSY_MS, n, until};
@@ -88,7 +88,7 @@ pub fn any_faults(draw: &mut Draw) -> Schedule {
 pub fn bad_network(draw: &mut Draw) -> Schedule {
     match draw.index {
         0 => parting::new_house(),
-        4 | 8 | 10 => old_replies(draw, few, false),
+        4 | 8 | 10 | 51 => old_replies(draw, few, false),
         7 => parting::after_many_additions(false),
         1..12 => mixed::without_crashes(draw, &CHANGES),
         13 => longest_outage(draw),
@@ -104,8 +104,8 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         28..32 => parting::all_have_news(draw),
         32 => full_of_gaps(draw),
         49 => parting::one_of_many_leaves(),
-        50 => parting::one_leaves_a_full_house(draw),
-        33.. => story(draw, Theme::Links),
+        52..55 => extremes::AGREEMENT[draw.index as usize - 52](&mut draw.random),
+        33..51 | 56.. => story(draw, Theme::Links),
         _ => last_changes(draw, few, false, None),
     }
 }
@@ -243,7 +243,7 @@ fn with_crashes(draw: &mut Draw) -> Schedule {
         4 => busy_lives(),
         7 => parting::after_many_additions(true),
         8 => pairs::two_waves_of_restarts(draw, few),
-        10 | 17 => old_replies(draw, few, true),
+        10 | 17 | 75 => old_replies(draw, few, true),
         0..12 => any_faults(draw),
         12 => {
             let first = Change::add(draw.random.pick(&ODD_NAMES));
@@ -262,7 +262,7 @@ fn with_crashes(draw: &mut Draw) -> Schedule {
         38 => long_life(140),
         39 => long_life(300),
         72 => long_life(LONGEST_LIFE),
-        73 => parting::after_a_long_life(),
+        76..79 => extremes::CRASHES[draw.index as usize - 76](&mut draw.random),
         40.. => story(draw, Theme::Crashes),
         _ => with_clocks_reset(last_changes(draw, few, true, None), draw.index),
     }
@@ -283,7 +283,7 @@ fn busy_lives() -> Schedule {
 
 /// Adds a guest, or removes one that was added a little earlier. A few stay. So the set is small, and yet
 /// the loss of any change shows.
-pub fn passes_through(_: NodeId, nth: usize) -> Change {
+fn passes_through(_: NodeId, nth: usize) -> Change {
     let guest = |nth| guest_by_number(nth / 2);
     match nth.checked_sub(13) {
         Some(earlier) if nth % 2 == 1 && earlier % 256 > 0 => Change::remove(guest(earlier)),
@@ -292,7 +292,7 @@ pub fn passes_through(_: NodeId, nth: usize) -> Change {
 }
 
 /// Almost all the changes that a run may have.
-pub const LONGEST_LIFE: u64 = 1_090;
+const LONGEST_LIFE: u64 = 1_090;
 
 /// A node makes many changes that nobody hears of, and then restarts. This is a cheap run in which to follow up a
 /// compaction that waits for many records.
@@ -382,7 +382,7 @@ pub fn newcomer(_: NodeId, earlier: usize) -> Change {
 }
 
 /// The guest with this number whose name takes the most space if it is escaped.
-fn costly_guest(number: usize) -> String {
+pub fn costly_guest(number: usize) -> String {
     format!("{number:\u{1f}>20}")
 }
 
@@ -411,6 +411,7 @@ pub fn comings_and_goings(draw: &mut Draw) -> Schedule {
         14 => last_compaction(&[1]),
         15 => last_compaction(&[2]),
         16..20 => parting::house_has_left(draw),
+        20..23 => extremes::DISKS[draw.index as usize - 20](&mut draw.random),
         _ => crash_when_all_have_left(draw),
     }
 }
@@ -424,7 +425,7 @@ fn apart(draw: &mut Draw, changes: Entry, reads: u64) -> Schedule {
 }
 
 /// The longest idle period, in milliseconds.
-const IDLE_MS: u64 = 60_000;
+pub const IDLE_MS: u64 = 60_000;
 
 /// All guests leave, some are removed who never came, and the longest idle period follows. No read reminds a node to
 /// compact its disk. The wall clocks are far ahead, so a stored time takes the most space.
@@ -501,7 +502,7 @@ fn long_idle(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Any run, followed by an idle period. Idle gossip about a large set is expensive, so only two nodes have one.
+/// Any run, followed by an idle period.
 pub fn idle(draw: &mut Draw) -> Schedule {
     match draw.index {
         1 => pairs::idle_after_many_lives(Ask::Next(VISIT, visit)),
@@ -510,6 +511,7 @@ pub fn idle(draw: &mut Draw) -> Schedule {
             Schedule { setup: Run::of(2, BUSY_MS, BUSY_MS + AGREED_MS + 2 + WATCH_MS), entries: vec![guests] }
         }
         3 => long_idle(draw),
+        18..20 => extremes::SILENCE[draw.index as usize - 18](&mut draw.random),
         5.. => {
             let mut schedule = if draw.index == 5 { parting::crossing(draw, 1) } else { story(draw, Theme::Crashes) };
             schedule.setup.end_ms += WATCH_MS;

@@ -52,6 +52,30 @@ pub fn after_many_additions(with_crashes: bool) -> Schedule {
     parted(2, entries, heal_ms + SETTLED_MS, last, false)
 }
 
+/// The other node hears of a very long life. The next life has only one change, which must still count as newer.
+pub fn after_a_long_life() -> Schedule {
+    let (times, what) = (schedules::LONGEST_LIFE, "must add a guest or remove an earlier one");
+    let crash_ms = times + SETTLED_MS;
+    let entries = vec![
+        series(Who::Node(n(0)), 1, times, what, schedules::passes_through),
+        restart(0, When::At(crash_ms), Keep::Nothing),
+        add(0, "ann", crash_ms + 5),
+    ];
+    until(crash_ms + 10, 2, entries)
+}
+
+/// Two nodes add each guest of a full house twice, so there is a gap before every addition that counts. When they
+/// agree, one guest leaves, far down the list. A digest that is too coarse misses that, and so does a capped message.
+pub fn one_leaves_a_full_house(draw: &mut Draw) -> Schedule {
+    let (times, comes) = (2 * FULL as u64, |_, nth| Change::add(guest_by_number(nth / 2)));
+    let (guest, last_ms) = (guest_by_number(draw.random.random_range(130..140)), times + SETTLED_MS);
+    let entries = vec![
+        series(Who::Everybody, 1, times, "must add a guest", comes),
+        Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, times + 2) }),
+    ];
+    parted(2, entries, last_ms, [vec![Change::remove(guest)], vec![]], false)
+}
+
 /// Only the first guest leaves a full house. A digest with too few bits misses so small a difference.
 pub fn one_of_many_leaves() -> Schedule {
     let entries = vec![series(Who::Node(n(0)), 10, FULL as u64, "must add another guest", schedules::newcomer)];

@@ -104,8 +104,9 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         28..32 => parting::all_have_news(draw),
         32 => full_of_gaps(draw),
         49 => parting::one_of_many_leaves(),
+        50 => parting::one_leaves_a_full_house(draw),
         52..55 => extremes::AGREEMENT[draw.index as usize - 52](&mut draw.random),
-        33..51 | 56.. => story(draw, Theme::Links),
+        33..49 | 56.. => story(draw, Theme::Links),
         _ => last_changes(draw, few, false, None),
     }
 }
@@ -262,6 +263,7 @@ fn with_crashes(draw: &mut Draw) -> Schedule {
         38 => long_life(140),
         39 => long_life(300),
         72 => long_life(LONGEST_LIFE),
+        73 => parting::after_a_long_life(),
         76..79 => extremes::CRASHES[draw.index as usize - 76](&mut draw.random),
         40.. => story(draw, Theme::Crashes),
         _ => with_clocks_reset(last_changes(draw, few, true, None), draw.index),
@@ -283,7 +285,7 @@ fn busy_lives() -> Schedule {
 
 /// Adds a guest, or removes one that was added a little earlier. A few stay. So the set is small, and yet
 /// the loss of any change shows.
-fn passes_through(_: NodeId, nth: usize) -> Change {
+pub fn passes_through(_: NodeId, nth: usize) -> Change {
     let guest = |nth| guest_by_number(nth / 2);
     match nth.checked_sub(13) {
         Some(earlier) if nth % 2 == 1 && earlier % 256 > 0 => Change::remove(guest(earlier)),
@@ -292,7 +294,7 @@ fn passes_through(_: NodeId, nth: usize) -> Change {
 }
 
 /// Almost all the changes that a run may have.
-const LONGEST_LIFE: u64 = 1_090;
+pub const LONGEST_LIFE: u64 = 1_090;
 
 /// A node makes many changes that nobody hears of, and then restarts. This is a cheap run in which to follow up a
 /// compaction that waits for many records.

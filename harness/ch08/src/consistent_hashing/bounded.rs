@@ -85,6 +85,7 @@ fn rounds(
         });
         play(&fill.chain([one, twin]).collect::<Vec<_>>(), 0)?;
     }
+    shunning(&lists[..pool.len()], total).iter().try_for_each(|chosen| play(chosen, 0).map(drop))?;
     // All of these keys have the same light owner, so that even a great slack is not enough.
     let crowds = load.fleet.members().map(|member| (load.fleet.weight(member), owned(member)));
     let crowd = crowds.max_by_key(|(weight, keys)| (keys.len() > 1, Reverse(*weight), keys.len()));
@@ -111,6 +112,16 @@ fn rounds(
     // These bounds are whole numbers before they are rounded, but not in floating point.
     let Some(exact) = crowd.get(..50 * total) else { return Ok(()) };
     [8, 10, 12, 14, 20, 30, 68].into_iter().try_for_each(|slack| play(exact, slack).map(drop))
+}
+
+/// A few batches that fill a light fleet exactly. All keys of a batch have the same last member, so they compete for
+/// every other place. Code in which one key displaces another has its longest chains here.
+fn shunning(lists: &[Vec<Member>], total_weight: usize) -> Vec<Vec<usize>> {
+    let mut by_last: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    lists.iter().enumerate().for_each(|(nth, list)| by_last.entry(list.last()).or_default().push(nth));
+    let groups = by_last.values().zip([1, 2, 1, 3].into_iter().cycle());
+    let batches = groups.flat_map(|(keys, times)| keys.chunks_exact(total_weight * times).take(2));
+    batches.filter(|batch| batch.len() <= 24).take(6).map(Vec::from).collect()
 }
 
 /// Assigns two keys of one owner again and again, while a member that has neither key changes. Each change decides

@@ -22,6 +22,9 @@ use super::questions;
 /// points for each member has about 13 %.
 const SUSPICIOUS_PERCENT: u64 = 16;
 
+/// With enough points, a single member is rarely this far from its fair share.
+const FAR_OFF_PERCENT: u64 = 30;
+
 /// Evidence that a key was placed at all.
 pub const PLACED: &str = "a key is placed";
 const JUDGED: &str = "a member's fair share is large enough to be judged";
@@ -98,12 +101,11 @@ fn instances_agree(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-/// Every member owns about its fair share. If the loads of a large fleet vary widely, they may be within the limits
+/// Every member owns about its fair share. If the loads of a fleet are far from even, they may be within the limits
 /// only by luck. Then the same fleet is judged under other names too.
 fn is_even(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     let errors = load_errors(make, load, "", counts)?;
-    let squares: u64 = errors.iter().map(|percent| percent.pow(2)).sum();
-    if errors.len() < 20 || squares <= SUSPICIOUS_PERCENT.pow(2) * errors.len() as u64 {
+    if !are_suspicious(&errors) {
         return Ok(());
     }
     (1..=10).try_for_each(|nth| {
@@ -111,6 +113,15 @@ fn is_even(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
         let renamed = format!("with the members renamed to {} and upwards, ", Member(nth * 100));
         load_errors(make, &Load { fleet, ..*load }, &renamed, counts).map(drop)
     })
+}
+
+/// Whether loads this far from their fair shares may have kept within the limits by luck. Among many members, one is
+/// often far off, so their spread counts. Among few, one that is far off may show a bias, such as a weight that is cut.
+fn are_suspicious(errors: &[u64]) -> bool {
+    if errors.len() < 20 {
+        return errors.iter().any(|percent| *percent > FAR_OFF_PERCENT);
+    }
+    errors.iter().map(|percent| percent.pow(2)).sum::<u64>() > SUSPICIOUS_PERCENT.pow(2) * errors.len() as u64
 }
 
 /// Judges the loads of one fleet, and returns how far each is from its fair share, in percent. A message begins with

@@ -105,7 +105,7 @@ pub fn bad_network(draw: &mut Draw) -> Schedule {
         32 => full_of_gaps(draw),
         49 => parting::one_of_many_leaves(),
         50 => parting::one_leaves_a_full_house(draw),
-        52..55 => extremes::AGREEMENT[draw.index as usize - 52](&mut draw.random),
+        52..=54 => extremes::AGREEMENT[draw.index as usize - 52](&mut draw.random),
         33..49 | 56.. => story(draw, Theme::Links),
         _ => last_changes(draw, few, false, None),
     }

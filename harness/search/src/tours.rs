@@ -85,9 +85,9 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> Tours<O> {
         Tours { nodes, requests, tours, found: Arc::default() }
     }
 
-    /// The walks for the check with this name.
-    pub fn about(&self, check: &'static str) -> impl Look + use<O> {
-        Touring { tours: Tours { found: self.found.clone(), ..*self }, check }
+    /// The walks for a check, which reports the first of these promises that is broken.
+    pub fn about(&self, checks: &'static [&'static str]) -> impl Look + use<O> {
+        Touring { tours: Tours { found: self.found.clone(), ..*self }, checks }
     }
 
     fn cast(&self, nodes: u8) -> Cast<O::Of, Patient> {
@@ -190,13 +190,17 @@ fn judge<O: Oracle>(stage: &mut Stage<'_>, moves: &[Move]) -> Result<(), Blame> 
 
 struct Touring<O: Oracle> {
     tours: Tours<O>,
-    check: &'static str,
+    checks: &'static [&'static str],
 }
 
 impl<O: Oracle<Of: Protocol<Config = ()>>> Touring<O> {
+    fn is_among(&self, blamed: &[&str]) -> bool {
+        self.checks.iter().any(|check| blamed.contains(check))
+    }
+
     fn told(&self, nodes: u8, moves: &[Move]) -> (Outcome, Failure) {
         let Played { mut told, panic, blamed } = self.tours.play(nodes, moves, false);
-        told.breach.take_if(|_| !blamed.contains(&self.check));
+        told.breach.take_if(|_| !self.is_among(blamed));
         let steps: Vec<_> = [nodes.to_string()].into_iter().chain(moves.iter().map(Move::spelled)).collect();
         let entries = told.entries.len();
         ending(told, panic.as_ref(), steps.join("-"), entries)
@@ -206,14 +210,15 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> Touring<O> {
 impl<O: Oracle<Of: Protocol<Config = ()>>> Look for Touring<O> {
     fn examine(&self, deep: bool, at: &mut dyn FnMut(Step)) -> Looked {
         let Found { runs, broken } = self.tours.found[usize::from(deep)].get_or_init(|| self.tours.run(deep, at));
-        let Some((nodes, moves)) = broken.get(&Some(self.check)).or(broken.get(&None)) else {
+        let Some((nodes, moves)) = self.checks.iter().find_map(|check| broken.get(&Some(*check))).or(broken.get(&None))
+        else {
             return Looked { finding: Finding::Holds, at: format!("{} random walks", thousands(*runs as u64)) };
         };
         let only = |kept: &[usize]| kept.iter().map(|place| moves[*place]).collect::<Vec<_>>();
         let kept = shrink(moves.len(), |kept| {
             at(Step::Situations(*runs as u64));
             let played = self.tours.play(*nodes, &only(kept), true);
-            played.panic.is_some() || played.blamed.contains(&self.check)
+            played.panic.is_some() || self.is_among(played.blamed)
         });
         at(Step::Story);
         let (outcome, failure) = self.told(*nodes, &only(&kept));

@@ -11,7 +11,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
 use super::contract::Change;
-use super::schedules::{Entry, SETTLED_MS, Schedule, one_way, restart};
+use super::scripts::{Entry, SETTLED_MS, Schedule, one_way, restart};
 use crate::replicas::Ask;
 use crate::replicas::schedules::{change, n, until};
 

@@ -13,6 +13,7 @@ use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
 
 use super::contract::{Change, Elements, Name, ODD_NAMES, ObservedRemove};
+use super::scripts::FULL;
 use crate::joins::{self, Knowledge, Outcome, Step, keeps_the_laws, name};
 
 type Script = joins::Script<Change>;
@@ -34,7 +35,7 @@ const GONE: &str = "an element that one replica has added and another one remove
 
 /// The checks for the laws of the set.
 pub fn checks(play: Play) -> Vec<Check> {
-    let law = |name, judge: Judge, needs| Check::law(play, Law { name, cases: 80, needs, draw: scripts, judge });
+    let law = |name, judge: Judge, needs| Check::law(play, Law { name, cases: 94, needs, draw: scripts, judge });
     vec![
         law("an_addition_wins_over_a_removal_that_did_not_know_it", addition_wins, &[CONCURRENT]),
         law("what_was_removed_can_be_added_again", can_come_back, &[AGAIN]),
@@ -48,41 +49,52 @@ fn scripts(index: u64) -> BoxedStrategy<Script> {
     let element = prop_oneof![9 => Just("ann"), 2 => Just("anna"), 2 => prop::sample::select(&ODD_NAMES[..])];
     let change = (prop::bool::weighted(0.6), element);
     let change = change.prop_map(|(add, element)| if add { Change::add(element) } else { Change::remove(element) });
-    chosen_first(index, set_pieces(), || joins::scripts(index, joins::often(index, change)))
+    chosen_first(index, scripted(), || joins::scripts(index, joins::often(index, change)))
 }
 
-/// The shortest scripts in which two replicas know different things, and some that reach the limits.
-fn set_pieces() -> Vec<Script> {
+/// The shortest scripts in which two replicas know different things, and then each of them at each limit.
+fn scripted() -> Vec<Script> {
     let step = |replica, change| Step::Change { replica, change, times: 1 };
     let ann = |replica| step(replica, Change::add("ann"));
     let no_ann = |replica| step(replica, Change::remove("ann"));
-    let no_bob = step(1, Change::remove("bob"));
     let join = |into, from| Step::Join { into, from };
-    let often = Step::Change { replica: 0, change: Change::add("ann"), times: (1 << 12) - 1 };
-    let crowd = (1..=149).map(|guest| step(0, Change::add(format!("guest {guest}"))));
-    let others_leave = (0..4).flat_map(|other| [no_ann(other), join(4, other)]);
-    vec![
+    // What may follow when n1 has added ann, and n2 has heard of it.
+    let sequels = [
         // Removed here while it is added again there.
-        joins::Script(vec![ann(0), join(1, 0), no_ann(0), ann(1), join(0, 1)]),
-        // Removed concurrently with a new addition by the replica that first added it.
-        joins::Script(vec![ann(0), join(1, 0), no_ann(1), ann(0), join(1, 0)]),
-        // Removed by somebody else.
-        joins::Script(vec![ann(0), join(1, 0), no_ann(1), join(0, 1), step(0, Change::add("bob"))]),
+        vec![no_ann(0), ann(1)],
+        vec![no_ann(1), ann(0)],
+        // Removed by somebody else, or by the replica that has added it.
+        vec![no_ann(1), step(2, Change::add("bob"))],
+        vec![no_ann(0)],
         // Added again when all have heard of the removal.
-        joins::Script(vec![ann(0), join(1, 0), no_ann(0), join(1, 0), ann(0), join(1, 0)]),
-        // Added again after enough additions to wrap a byte around, or a counter of any width up to twelve bits.
-        joins::Script(vec![often.clone(), join(1, 0), no_ann(0), join(1, 0), ann(0), join(1, 0)]),
-        // Removed from a large set, while it is added again elsewhere.
-        joins::Script(crowd.chain([ann(0), join(1, 0), no_ann(1), ann(2), join(0, 1), join(1, 2)]).collect()),
-        // Removed concurrently with a new addition, after thousands of them.
-        joins::Script(vec![often, ann(0), join(1, 0), no_ann(1), ann(0), join(1, 0)]),
+        vec![no_ann(0), join(1, 0), ann(0)],
+    ];
+    let often = |guest, times| Step::Change { replica: 0, change: Change::add(guest), times };
+    let crowd = (2..FULL).map(|guest| step(0, Change::add(format!("guest {guest}"))));
+    let openings = [
+        vec![ann(0), join(1, 0)],
+        // The next addition wraps a counter of up to twelve bits around.
+        vec![often("ann", (1 << 12) - 1), join(1, 0)],
+        // The addition is as old as it can be, and the other replica is as far behind.
+        vec![ann(0), join(1, 0), often("bob", 4_997)],
+        crowd.chain([often("bob", 1), ann(0), join(1, 0)]).collect(),
+    ];
+    // Each of the two copies is joined into the other as it was.
+    let exchange = [join(2, 0), join(0, 1), join(1, 2)];
+    let others_leave = (0..4).flat_map(|other| [no_ann(other), join(4, other)]);
+    let others = [
         // Added by all replicas at once, and removed by all but the last.
-        joins::Script((0..5).map(ann).chain((0..4).map(|other| join(4, other))).chain(others_leave).collect()),
+        (0..5).map(ann).chain((0..4).map(|other| join(4, other))).chain(others_leave).collect(),
         // Two copies of the same size that know of the same additions, and of different removals.
-        joins::Script(vec![ann(0), step(0, Change::add("bob")), join(1, 0), no_ann(0), no_bob, join(0, 1)]),
+        vec![ann(0), often("bob", 1), join(1, 0), no_ann(0), step(1, Change::remove("bob")), join(0, 1)],
         // Removed where it never was.
-        joins::Script(vec![no_ann(0)]),
-    ]
+        vec![no_ann(0)],
+        // Removed concurrently with the very last addition.
+        vec![often("ann", 4_999), join(1, 0), no_ann(1), ann(0), join(1, 0)],
+    ];
+    let all =
+        openings.iter().flat_map(|opening| sequels.iter().map(|sequel| [&opening[..], sequel, &exchange].concat()));
+    all.chain(others).map(joins::Script).collect()
 }
 
 /// What a copy knows about an element at the end of a script.

@@ -22,8 +22,8 @@ use crate::replicas::{self, Ask, Replicated};
 /// element is in the set if the set knows of an addition of it that is not covered by any removal that the set knows
 /// of. So an addition wins over a removal that did not know of it.
 ///
-/// There are at most five replicas, and each makes at most 5,000 changes. A set has at most 150 elements at a time,
-/// with names of 1 to 20 bytes.
+/// The replicas are among n1 to n5, and each makes at most 5,000 changes. A copy has at most 150 elements, also after a
+/// join, but two copies that are joined may have none in common. An element's name has 1 to 20 bytes.
 pub trait ObservedRemove: Clone + fmt::Debug + Default + PartialEq {
     /// `replica` adds an element, which may be there already. Nobody else changes a set in that replica's name, and
     /// this set knows of everything that `replica` has added before.
@@ -96,26 +96,27 @@ pub enum Answer {
 ///   of. It has no element whose additions were all removed.
 /// - **An old message brings nothing back.** Messages may be delayed by a second or more, and arrive long after
 ///   everything in them has been undone. A node that was itself asked to remove an element never shows it again, unless
-///   there is an addition that the removal did not know of. (If a node has only heard of a removal, it may forget that
-///   removal in a crash, until it hears of it again.)
+///   there is an addition that the removal did not know of. That holds even if the element was already gone when the node
+///   was asked. (If a node has only heard of a removal, it may forget that removal in a crash, until it hears of it again.)
 /// - **A crash loses nothing.** An addition or a removal that was answered as done survives every crash of the node, at
-///   any moment. So does its meaning: what a node adds after a crash is a new addition. (A change that was requested
-///   but not answered may or may not count, as long as all nodes agree.)
+///   any moment, even in `boot`. So does its meaning: what a node adds after a crash is a new addition. (A change that
+///   was requested but not answered may or may not count, as long as all nodes agree.)
 /// - **What is gone leaves nothing behind.** Starting two seconds after the last change and the last fault, a node's
 ///   disk holds at most 100 bytes for each node plus 100 bytes for each element in the set. It does not matter how many
 ///   elements were ever added and removed, at this node or elsewhere. Everything on the disk counts, synced or not:
-///   values and records as they are encoded there, and their names. An element's name has 1 to 20 bytes and may contain
-///   any characters.
+///   values and records, and their names. The encoding is postcard: an integer takes a byte for every 7 bits that it
+///   needs, and a string or a collection begins with its length. An element's name has 1 to 20 bytes and may contain any
+///   characters.
 /// - **Silence when there is nothing to say.** Starting two seconds after the last change and the last fault, a node
 ///   sends at most 20 messages a second to each other node, however often it is read. Because delays vary, a period
 ///   of one second or of four may have two messages more.
 ///
-/// Wall clocks may be wrong all the time, and may jump. How nodes inform each other is up to you, and so is how they
-/// remember what was removed.
+/// Wall clocks may be wrong all the time, and may jump. A jump counts as a fault. How nodes inform each other is up to
+/// you, and so is how they remember what was removed.
 ///
 /// **Limits.** The last change and the last fault come within 66 s, and any fault may last that long. Nodes may then be
 /// idle for a minute. Without faults a message takes 1 to 10 ms. Clients ask for at most 1,100 changes, perhaps all at
-/// one node, a thousand a second. The set has at most 150 elements at a time. A node crashes at most 500 times, and all
+/// one node, a thousand a second. Each node's copy has at most 150 elements. A node crashes at most 500 times, and all
 /// nodes may be down at once. A wall clock is off by at most 20 years. A run fails if it has more than 100,000 events
 /// or 10,000 messages in flight, so don't retry each change in a message of its own.
 pub trait GuestList: Process<Config = (), Input = Request, Output = Answer> {}

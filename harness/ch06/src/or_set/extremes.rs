@@ -1,224 +1,131 @@
-//! Runs that reach several limits of the contract at once.
+//! Runs that reach the limits of the contract.
 //!
-//! A full set with a long history is expensive to build, so each run puts it to several tests in a row. The sizes are
-//! fixed, so that every seed reaches them at the same cost. Roles, orders, last changes, clocks and latencies are drawn.
+//! To reach a limit is not enough: a mistake there may show with only one kind of change. So each [ordeal](ordeals) meets
+//! each kind of last change, in both orders. A full set is expensive to build, so those runs put it to several tests in a row.
 
-use harness::NodeId;
-use harness::processes::{Act, Aimed, Who, variety};
-use rand::RngExt;
-use sim::disk::Keep;
-use sim::{Fault, Pick, Random, Span, When};
+use harness::exercise::Draw;
+use harness::processes::variety::{BACK_MS, FORWARD_MS};
+use sim::Pick;
 
-use super::contract::{Change, ODD_NAMES};
-use super::schedules::{Entry, FULL, IDLE_MS, Schedule, costly_guest, guest_by_number, restart};
-use crate::replicas::schedules::{change, n, read_until};
-use crate::replicas::{AGREED_MS, Ask, WATCH_MS};
+use super::house::House;
+use super::scripts::{IDLE_MS, Schedule, watched};
+use crate::replicas::WATCH_MS;
 
-/// Draws one of these runs.
-pub type Extreme = fn(&mut Random) -> Schedule;
+type Phase = for<'a> fn(House<'a>) -> House<'a>;
+
+/// What an ordeal uses up. A run can afford each only once.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Limit {
+    Time,
+    Changes,
+    Crashes,
+    Clocks,
+}
+
+/// The ordeals without crashes. With the last change, 1,023 changes bring a narrow counter back to where it was.
+const OF_LINKS: [(Limit, Phase); 4] = [
+    (Limit::Time, |house| house.after(IDLE_MS + 1_200)),
+    (Limit::Clocks, |house| house.clocks_jump(BACK_MS)),
+    (Limit::Clocks, |house| house.clocks_jump(FORWARD_MS)),
+    (Limit::Changes, |house| house.churn(1_023)),
+];
+
+/// The ordeals with crashes.
+const OF_CRASHES: [(Limit, Phase); 4] = [
+    (Limit::Time, |house| house.some_down(IDLE_MS + 1_200)),
+    (Limit::Clocks, |house| house.clocks_jump(-FORWARD_MS).blackout()),
+    (Limit::Clocks, |house| house.clocks_jump(FORWARD_MS).blackout()),
+    (Limit::Crashes, |house| house.restarts(256)),
+];
+
+/// The kinds of last change. Each leaves other traces: in the vector, in the elements, in both, or nowhere.
+const LAST: [Phase; 4] = [
+    |house| house.everybody_leaves(),
+    |house| house.each_removes_one(),
+    |house| house.duel(),
+    |house| house.newcomer(),
+];
+
+/// The number of runs in which each ordeal of one list meets each last change, in both orders.
+pub const MEETINGS: u64 = (2 * OF_LINKS.len() * LAST.len()) as u64;
+
+/// Nodes agree on a few guests, perhaps after a first ordeal. Then they are partitioned, and a last change comes before or
+/// after an ordeal. The first [`MEETINGS`] runs have no crashes, and the next have.
+pub fn ordeals(draw: &mut Draw) -> Schedule {
+    let (index, random) = (draw.index as usize, &mut draw.random);
+    let has_crashes = draw.index >= MEETINGS;
+    let list = if has_crashes { OF_CRASHES } else { OF_LINKS };
+    let ((limit, ordeal), change) = (list[index % 4], index / 8 % LAST.len());
+    let (used, earlier) = random.pick(&[list, OF_LINKS].concat());
+    let is_old = used != limit && random.pick(&[true, false]);
+    let nodes = if limit == Limit::Clocks && !is_old { 3 } else { 2 };
+    // If everybody leaves, there are enough of them that a disk can't keep them unnoticed.
+    let house = House::of(nodes, random).party(if change == 0 { 5 * nodes } else { nodes });
+    let house = if is_old { earlier(house) } else { house }.calm();
+    let (last, is_before) = (LAST[change], (index / 4).is_multiple_of(2));
+    let house = if is_before { ordeal(last(house)) } else { last(ordeal(house)) };
+    if has_crashes && change % 2 == 0 && is_before { house.torn_reunion() } else { house.uneven_reunion() }.end()
+}
+
+/// The longest outages and lives, with little after them that could remind a node of its work. From the fourth on, nodes crash.
+pub fn outages(Draw { index, random }: &mut Draw) -> Schedule {
+    let house = House::of(2, random).party(2);
+    match index {
+        0 => house.outage(),
+        1 => house.calm().each_removes_one().outage(),
+        2 => house.one_way(true, IDLE_MS + 5_500).newcomer(),
+        3 => house.all_down(IDLE_MS + 5_500),
+        4 => house.calm().restarts(1).outage(),
+        5 => house.calm().next_host().restarts(1).outage(),
+        6 => house.calm().everybody_leaves().calm().next_host().restarts(1).outage(),
+        7 => house.calm_for(IDLE_MS + 5_500).restarts(1).newcomer(),
+        8 => house.calm_for(IDLE_MS + 5_500).each_removes_one().blackout(),
+        _ => house.calm().each_removes_one().blackout().outage(),
+    }
+    .end()
+}
 
 /// Small differences between large states must be noticed, and large ones must spread in time.
-pub const AGREEMENT: [Extreme; 3] = [
-    |random| House::of(5, random).fill::<200>(5).half_leave().calm().one_leaves().end(),
-    |random| House::of(2, random).fill::<540>(2).calm().one_leaves().calm().both_change().end(),
-    |random| House::of(2, random).fill::<900>(1).calm().all_leave().one_comes().outage().end(),
-];
+pub fn agreement(Draw { index, random }: &mut Draw) -> Schedule {
+    match index {
+        0 => House::of(5, random).fill::<200>(5).half_leave().calm().one_leaves(),
+        1 => House::of(2, random).fill::<540>(2).calm().duel().calm().one_leaves(),
+        2 => House::of(2, random).fill::<900>(1).calm().all_leave().one_comes().outage(),
+        3 => House::of(5, random).fill::<150>(5).gather().all_but_the_host_remove().scatter(),
+        _ => House::of(5, random).party(5).everybody_leaves().calm_for(IDLE_MS + 1_200).party(5),
+    }
+    .end()
+}
 
 /// Large states must survive, and so must a small change that follows them.
-pub const CRASHES: [Extreme; 3] = [
-    |random| House::of(5, random).fill::<200>(5).half_leave().blackout().stumble(8).end(),
-    |random| House::of(2, random).restarts(250).fill::<1_090>(1).calm().restarts(240).one_leaves().end(),
-    |random| House::of(2, random).fill::<450>(2).calm().stumble(140).long_blackout().one_comes().end(),
-];
+pub fn crashes(Draw { index, random }: &mut Draw) -> Schedule {
+    match index {
+        0 => House::of(5, random).fill::<200>(5).half_leave().blackout().stumble(8),
+        1 => House::of(2, random).restarts(250).fill::<1_090>(1).calm().restarts(240).one_leaves(),
+        2 => House::of(2, random).fill::<450>(2).calm().stumble(140).all_down(62_000).one_comes(),
+        3 => House::of(5, random).fill::<150>(5).scatter().gather().reload().all_but_one_remove().scatter(),
+        4 => House::of(5, random).all_add().gather().reload().all_but_the_host_remove().scatter(),
+        _ => House::of(2, random).fill::<150>(1).calm().blackout().duel().blackout(),
+    }
+    .end()
+}
 
 /// Neither a long history nor a set that was once full may leave anything behind.
-pub const DISKS: [Extreme; 3] = [
-    |random| House::of(5, random).restarts(490).fill::<188>(5).calm().all_leave().one_comes().blackout().end(),
-    |random| House::of(2, random).fill::<940>(1).all_leave().outage().idle(IDLE_MS),
-    |random| House::of(2, random).fill::<500>(2).calm().half_leave().one_leaves().end(),
-];
+pub fn disks(Draw { index, random }: &mut Draw) -> Schedule {
+    match index {
+        0 => House::of(5, random).restarts(490).fill::<188>(5).calm().all_leave().one_comes().blackout().end(),
+        1 => watched(House::of(2, random).fill::<940>(1).all_leave().outage().end(), IDLE_MS),
+        2 => House::of(2, random).fill::<500>(2).calm().half_leave().one_leaves().end(),
+        _ => House::of(2, random).fill::<400>(2).half_leave().calm().next_host().all_leave().end(),
+    }
+}
 
 /// The rate of messages must not grow with tags, gaps, changes, lives or time.
-pub const SILENCE: [Extreme; 2] = [
-    |random| House::of(5, random).restarts(490).fill::<219>(5).one_leaves().idle(AGREED_MS + 2 + WATCH_MS),
-    |random| House::of(2, random).fill::<940>(1).blackout().all_leave().one_comes().outage().idle(IDLE_MS),
-];
-
-/// There are only [`FULL`] different guests, so no set can be too large. They have names of all kinds.
-fn guest(number: usize) -> String {
-    let number = number % FULL;
-    match ODD_NAMES.get(number / 11) {
-        Some(name) if number.is_multiple_of(11) => (*name).to_owned(),
-        _ if number.is_multiple_of(3) => costly_guest(number),
-        _ => guest_by_number(number),
-    }
-}
-
-/// Picks a change from the node and the number of its earlier changes.
-type Next = fn(NodeId, usize) -> Change;
-
-/// Takes all guests in turn, in an order that is neither that of their names nor that of their additions.
-fn any_leaves(_: NodeId, nth: usize) -> Change {
-    Change::remove(guest(7 * nth))
-}
-
-/// A run that is being drawn, one phase after another. Nodes hear each other only in calm phases. That hides no loss,
-/// leaves the most to spread, and saves joins.
-struct House<'a> {
-    random: &'a mut Random,
-    nodes: usize,
-    /// The node that restarts and makes the later changes.
-    host: usize,
-    now_ms: u64,
-    /// The end of the last calm phase.
-    apart_ms: u64,
-    entries: Vec<Entry>,
-}
-
-impl<'a> House<'a> {
-    fn of(nodes: usize, random: &'a mut Random) -> Self {
-        House { host: random.pick(&[0, nodes - 1]), random, nodes, now_ms: 2, apart_ms: 0, entries: Vec::new() }
-    }
-
-    fn after(mut self, ms: u64) -> Self {
-        self.now_ms += ms;
-        self
-    }
-
-    fn ask(&mut self, node: usize, ask: Ask<Change>, after_ms: u64, times: u64, every_ms: u64) {
-        let (at_ms, act) = (self.now_ms + after_ms, Act::Ask { ask, times, every_ms });
-        self.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Node(n(node)), act }));
-    }
-
-    fn read(mut self) -> Self {
-        (0..self.nodes).for_each(|node| self.ask(node, Ask::Read, 0, 1, 1));
-        self.after(1)
-    }
-
-    /// This many nodes each add all guests, with `TIMES` additions. Those that are repeated leave gaps among the tags.
-    fn fill<const TIMES: usize>(mut self, adders: usize) -> Self {
-        let orders: [Next; 3] = [
-            |_, nth| Change::add(guest(nth * FULL / TIMES)),
-            |_, nth| Change::add(guest(FULL - 1 - nth * FULL / TIMES % FULL)),
-            |node, nth| Change::add(guest(nth * FULL / TIMES * 7 + 31 * node.index())),
-        ];
-        let ask = Ask::Next("must add a guest", self.random.pick(&orders));
-        for turn in 0..adders {
-            self.ask((self.host + turn) % self.nodes, ask.clone(), turn as u64, TIMES as u64, adders as u64);
-        }
-        self.after((TIMES * adders) as u64 + 1)
-    }
-
-    fn leave(mut self, times: usize, next: Next) -> Self {
-        self.ask(self.host, Ask::Next("must remove a guest", next), 0, times as u64, 1);
-        self.after(times as u64 + 1)
-    }
-
-    /// Every second guest leaves, which makes the most gaps.
-    fn half_leave(self) -> Self {
-        self.leave(FULL / 2, |_, nth| Change::remove(guest(2 * nth)))
-    }
-
-    fn all_leave(self) -> Self {
-        self.leave(FULL, any_leaves)
-    }
-
-    /// A guest who stays when half leave. It is near an end of the list, which is where a cap cuts.
-    fn somebody(&mut self) -> String {
-        let number = 1 + 2 * self.random.random_range(0..8);
-        guest(self.random.pick(&[number, FULL - number]))
-    }
-
-    fn change(mut self, node: usize, what: Change) -> Self {
-        self.entries.push(change(node, what, self.now_ms));
-        self.after(1)
-    }
-
-    fn one_leaves(mut self) -> Self {
-        let (host, guest) = (self.host, self.somebody());
-        self.change(host, Change::Remove(guest))
-    }
-
-    fn one_comes(mut self) -> Self {
-        let (host, guest) = (self.host, self.somebody());
-        self.change(host, Change::Add(guest))
-    }
-
-    /// The host adds a guest again, while another node removes that guest and one more.
-    fn both_change(mut self) -> Self {
-        let (host, other, stays) = (self.host, (self.host + 1) % self.nodes, self.somebody());
-        let leaves = guest(2 * self.random.random_range(0..FULL / 2));
-        self.change(host, Change::add(&stays))
-            .change(other, Change::Remove(stays))
-            .change(other, Change::Remove(leaves))
-    }
-
-    fn restart_every(mut self, every_ms: u64, times: u64) -> Self {
-        let span = Span::new(self.now_ms + 1, self.now_ms + times * every_ms);
-        self.entries.push(restart(self.host, When::Every(every_ms, span), Keep::Nothing));
-        self.after(times * every_ms + 2)
-    }
-
-    fn restarts(self, times: u64) -> Self {
-        self.restart_every(2, times)
-    }
-
-    /// The host restarts after each of many removals, so it loads a set of each size.
-    fn stumble(mut self, times: u64) -> Self {
-        self.ask(self.host, Ask::Next("must remove a guest", any_leaves), 0, times, 4);
-        self.ask(self.host, Ask::Read, 3, times / 4, 16);
-        self.restart_every(4, times).read()
-    }
-
-    fn blackout(self) -> Self {
-        self.all_down(1)
-    }
-
-    fn long_blackout(self) -> Self {
-        self.all_down(62_000)
-    }
-
-    /// All nodes crash. When they are back, they show what their disks have held.
-    fn all_down(mut self, down_ms: u64) -> Self {
-        for node in 0..self.nodes {
-            let keep = self.random.pick(&[Keep::Nothing, Keep::Nothing, Keep::First(1), Keep::FirstThenTorn(0)]);
-            let (when, back_after_ms) = (When::At(self.now_ms), Some(down_ms));
-            self.entries.push(Entry::Fault(Fault::Crash { node: n(node), when, back_after_ms, keep }));
-        }
-        self.after(down_ms + 2).read()
-    }
-
-    /// The nodes stay apart for almost as long as they may.
-    fn outage(mut self) -> Self {
-        self.now_ms = self.random.random_range(65_600..65_950);
-        self
-    }
-
-    fn reunite(&mut self) {
-        let span = Span::new(self.apart_ms, self.now_ms);
-        self.entries.extend((1..self.nodes).map(|node| Entry::Fault(Fault::Partition { side: vec![n(node)], span })));
-    }
-
-    /// The nodes have time to agree, and show that they do.
-    fn calm(mut self) -> Self {
-        self.reunite();
-        self.apart_ms = self.now_ms + AGREED_MS + 3;
-        self.after(AGREED_MS + 2).read().after(1)
-    }
-
-    fn end(mut self) -> Schedule {
-        self.reunite();
-        let nodes: Vec<_> = (0..self.nodes).map(n).collect();
-        let clocks = variety::wrong_clocks(&nodes, &[self.apart_ms + 1, self.now_ms - 1], self.random);
-        self.entries.extend(clocks.into_iter().map(Entry::Fault));
-        let Schedule { setup, entries } = read_until(self.now_ms, self.nodes, self.entries, 1);
-        Schedule { setup: variety::any_network(setup, self.random), entries }
-    }
-
-    /// Ends this long after the last fault.
-    fn idle(self, idle_ms: u64) -> Schedule {
-        let mut schedule = self.end();
-        schedule.setup.end_ms = schedule.setup.heal_ms + idle_ms;
-        schedule
+pub fn silence(Draw { index, random }: &mut Draw) -> Schedule {
+    match index {
+        0 => watched(House::of(5, random).restarts(490).fill::<219>(5).one_leaves().end(), WATCH_MS),
+        1 => watched(House::of(2, random).fill::<940>(1).blackout().all_leave().one_comes().outage().end(), IDLE_MS),
+        2 => watched(House::of(2, random).party(24).churn(1_023).end(), IDLE_MS),
+        _ => watched(House::of(2, random).fill::<150>(1).end(), WATCH_MS),
     }
 }

@@ -13,7 +13,7 @@ use render::explain::plural;
 use search::{Blame, Oracle};
 
 use super::contract::{Answer, Change, DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, Elements, Listing, Name, Request};
-use super::schedules::guest_by_number;
+use super::scripts::guest_by_number;
 use crate::replicas::{AGREED_MS, Replicated};
 
 pub const AGREE: &str = "all_nodes_agree_in_the_end";

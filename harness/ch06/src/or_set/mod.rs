@@ -4,8 +4,8 @@
 //! - [`contract`]: what you implement: a data type ([`ObservedRemove`]) and the nodes that keep it ([`GuestList`]).
 //! - `algebra`: tests the data type alone, with scripts of changes and joins.
 //! - `reckoning`: what a node's set must and must not contain, given the clients' requests.
-//! - `schedules`, `acts` and `parting`: the schedules that test each promise.
-//! - `extremes`: schedules that reach several limits at once.
+//! - `schedules`: which schedules test each promise. `acts` draws short stories; `scripts` and `parting` are scripted.
+//! - `extremes`: schedules that reach the limits; `house`: their phases.
 //! - `small`: small clusters whose runs are all explored.
 //! - `walks`: many random runs of small clusters; `ledger`: who can know what in them.
 //! - `promises`: what is checked.
@@ -14,12 +14,14 @@ mod acts;
 mod algebra;
 pub mod contract;
 mod extremes;
+mod house;
 mod ledger;
 mod parting;
 mod playground;
 mod promises;
 mod reckoning;
 mod schedules;
+mod scripts;
 mod small;
 mod walks;
 
@@ -68,9 +70,11 @@ fn with(play: algebra::Play, nodes: Nodes<contract::Listing>) -> Exercise {
         .also("a_crash_loses_nothing", values::<_, Right>(nodes, small::long_life));
     exercise.checks.splice(0..0, algebra::checks(play));
     // Two processes share the checks. Each of these pairs is in one of them, so no walk is made twice.
-    for (tours, checks) in [(walks::OF_LINKS, [AGREE, OLD]), (walks::OF_DISKS, [CRASH, DISK])] {
-        let tours = Tours::new(nodes, ledger::requests, tours);
-        exercise = checks.into_iter().fold(exercise, |exercise, check| exercise.also(check, tours.about(check)));
-    }
+    let [links, disks] = [walks::OF_LINKS, walks::OF_DISKS].map(|tours| Tours::new(nodes, ledger::requests, tours));
     exercise
+        .also(AGREE, links.about(&[AGREE]))
+        .also(OLD, links.about(&[OLD]))
+        // As in its schedules, a wrong set fails this check even if it needs no crash. No other check sees these walks' sets.
+        .also(CRASH, disks.about(&[CRASH, AGREE, OLD]))
+        .also(DISK, disks.about(&[DISK]))
 }

@@ -7,7 +7,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::{Change, ODD_NAMES};
-use super::schedules::{self, Entry, FULL, GUESTS, SETTLED_MS, Schedule, add, guest_by_number, restart, series};
+use super::scripts::{self, Entry, FULL, GUESTS, SETTLED_MS, Schedule, add, guest_by_number, restart, series};
 use crate::replicas::Ask;
 use crate::replicas::schedules::{change, n, read_until, until};
 
@@ -54,10 +54,10 @@ pub fn after_many_additions(with_crashes: bool) -> Schedule {
 
 /// The other node hears of a very long life. The next life has only one change, which must still count as newer.
 pub fn after_a_long_life() -> Schedule {
-    let (times, what) = (schedules::LONGEST_LIFE, "must add a guest or remove an earlier one");
+    let (times, what) = (scripts::LONGEST_LIFE, "must add a guest or remove an earlier one");
     let crash_ms = times + SETTLED_MS;
     let entries = vec![
-        series(Who::Node(n(0)), 1, times, what, schedules::passes_through),
+        series(Who::Node(n(0)), 1, times, what, scripts::passes_through),
         restart(0, When::At(crash_ms), Keep::Nothing),
         add(0, "ann", crash_ms + 5),
     ];
@@ -76,20 +76,14 @@ pub fn one_leaves_a_full_house(draw: &mut Draw) -> Schedule {
     parted(2, entries, last_ms, [vec![Change::remove(guest)], vec![]], false)
 }
 
-/// Only the first guest leaves a full house. A digest with too few bits misses so small a difference.
-pub fn one_of_many_leaves() -> Schedule {
-    let entries = vec![series(Who::Node(n(0)), 10, FULL as u64, "must add another guest", schedules::newcomer)];
-    parted(2, entries, 1_000, [vec![Change::remove(guest_by_number(0))], vec![]], false)
-}
-
 /// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined.
 pub fn new_house() -> Schedule {
     let (who, times, come) = (Who::Node(n(0)), FULL as u64, "must add another guest");
     let leaves = |_, earlier| Change::remove(guest_by_number(earlier % FULL));
     let entries = vec![
-        series(who, 10, times, come, schedules::newcomer),
+        series(who, 10, times, come, scripts::newcomer),
         series(who, SETTLED_MS + 10, times, "must remove a guest", leaves),
-        series(who, SETTLED_MS + 10 + times, times, come, schedules::newcomer),
+        series(who, SETTLED_MS + 10 + times, times, come, scripts::newcomer),
     ];
     parted(2, entries, SETTLED_MS, [vec![], vec![]], false)
 }
@@ -174,11 +168,11 @@ pub fn house_has_left(draw: &mut Draw) -> Schedule {
         case => restart(1, When::Halfway(news_ms), Keep::First(case + 1)),
     };
     let entries = vec![
-        series(who, 3, times, "must add another guest", schedules::newcomer),
+        series(who, 3, times, "must add another guest", scripts::newcomer),
         // A change of its own makes n2 sync what it has heard.
         add(1, "cleo", STEP_MS - 10),
         series(who, STEP_MS + 1, times, "must remove a guest", leaves),
-        schedules::one_way(0, 1, Span::new(STEP_MS, news_ms)),
+        scripts::one_way(0, 1, Span::new(STEP_MS, news_ms)),
         trouble,
     ];
     until(heal_ms, 2, entries)

@@ -10,7 +10,7 @@ use render::explain::plural;
 
 use super::contract::{DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, Elements, Listing, Name};
 use super::reckoning::{Past, Reckoning};
-use super::schedules;
+use super::schedules::{self, CRASHES, DISKS, LINKS, OLD_MESSAGES, SILENCE};
 use crate::replicas::AGREED_MS;
 use crate::replicas::promises::{
     ALONE, IDLE, Judged, all_show_the_same, answered_and_judged, answers_alone, falls_silent, judged,
@@ -25,34 +25,55 @@ const GONE: &str = "a node is read when an element must be gone";
 const SURVIVED: &str = "a change is answered as done, and an added element is there at the end";
 const MANY: &str = "a hundred elements are added and removed, and one that was added stays";
 
+/// A message lists the elements of a set up to this size.
+const MOST_LISTED: usize = 6;
+
 /// Every promise of the contract.
 pub fn all() -> Vec<Promise<Clients<Listing>>> {
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
+    let promise = |name, schedules, draw: fn(&mut _) -> _, judge: Judge<History>, needs| Promise {
+        name,
+        schedules,
+        needs,
+        draw,
+        judge,
+    };
     vec![
-        promise("a_node_answers_alone", 3, schedules::any_faults, answers_alone, &[ALONE]),
+        promise("a_node_answers_alone", 3, super::scripts::any_faults, answers_alone, &[ALONE]),
         promise(
             "all_nodes_agree_in_the_end",
-            56,
-            schedules::bad_network,
+            LINKS.cases(),
+            |draw| LINKS.draw(draw),
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
         promise(
             "an_old_message_brings_nothing_back",
-            12,
-            schedules::old_messages,
+            OLD_MESSAGES.cases(),
+            |draw| OLD_MESSAGES.draw(draw),
             nothing_comes_back,
             &[GONE, evidence::DUPLICATED],
         ),
-        promise("a_crash_loses_nothing", 79, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise(
+            "a_crash_loses_nothing",
+            CRASHES.cases(),
+            schedules::crashes,
+            nothing_is_lost,
+            &[SURVIVED, evidence::RESTARTED],
+        ),
         promise(
             "what_is_gone_leaves_nothing_behind",
-            23,
-            schedules::comings_and_goings,
+            DISKS.cases(),
+            |draw| DISKS.draw(draw),
             leaves_nothing_behind,
             &[MANY, evidence::SYNCED],
         ),
-        promise("there_is_silence_when_there_is_nothing_to_say", 20, schedules::idle, falls_silent, &[IDLE]),
+        promise(
+            "there_is_silence_when_there_is_nothing_to_say",
+            SILENCE.cases(),
+            |draw| SILENCE.draw(draw),
+            falls_silent,
+            &[IDLE],
+        ),
     ]
 }
 
@@ -75,22 +96,26 @@ impl<'a> Shown<'a> {
         Shown { read, past, reckoning: Reckoning::in_the_end(past), when }
     }
 
-    fn breach(&self, expected: String) -> Breach {
-        let read = self.read;
-        let happened = format!("{} {} showed {}", self.when, read.node, read.value);
-        Breach::new(happened, expected, read.value.to_string()).at(read.at)
+    /// The set is wrong about this element. Nobody could find it in a long list, so a large set is only described.
+    fn breach(&self, element: &str, why: String) -> Breach {
+        let Read { node, value, at, .. } = self.read;
+        let (with, not) = if value.0.contains(element) { ("with", "not ") } else { ("without", "") };
+        let set = match value.0.len() {
+            0..=MOST_LISTED => value.to_string(),
+            count => format!("a set of {count} elements {with} {}", Name(element)),
+        };
+        let expected = format!("{} is {not}there: {why}", Name(element));
+        Breach::new(format!("{} {node} showed {set}", self.when), expected, set).at(*at)
     }
 
     /// The set has all the elements that it must have, and none that it must not have.
     fn is_right(&self) -> Verdict {
         for element in elements(self.past).filter(|element| !self.read.value.0.contains(*element)) {
             if let Some(addition) = self.reckoning.must_be_there(element) {
-                return Err(self.breach(format!(
-                    "{} is there: {} added it at {} ms, and no removal knew of that",
-                    Name(element),
-                    addition.node,
-                    addition.at_ms
-                )));
+                return Err(self.breach(
+                    element,
+                    format!("{} added it at {} ms, and no removal knew of that", addition.node, addition.at_ms),
+                ));
             }
         }
         self.shows_nobody_else()
@@ -100,15 +125,13 @@ impl<'a> Shown<'a> {
     fn shows_nobody_else(&self) -> Verdict {
         for element in &self.read.value.0 {
             if !self.reckoning.was_ever_added(element) {
-                return Err(self.breach(format!("{} is not there: nobody has ever added it", Name(element))));
+                return Err(self.breach(element, "nobody has ever added it".to_owned()));
             }
             if let Some(removal) = self.reckoning.must_be_gone(element) {
-                return Err(self.breach(format!(
-                    "{} is not there: every addition of it was removed, the last by {} at {} ms",
-                    Name(element),
-                    removal.node,
-                    removal.at_ms
-                )));
+                return Err(self.breach(
+                    element,
+                    format!("every addition of it was removed, the last by {} at {} ms", removal.node, removal.at_ms),
+                ));
             }
         }
         Ok(())

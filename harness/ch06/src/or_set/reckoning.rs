@@ -98,6 +98,7 @@ impl<'a> Reckoning<'a> {
             Fault::Crash { node: victim, when: When::Every(_, span), .. } => {
                 victim == node && span.from_ms <= at_ms && since_ms <= span.until_ms
             }
+            Fault::Crash { node: victim, when: When::Halfway(ms), .. } => victim == node && ms <= at_ms,
             _ => false,
         };
         change.at_ms <= since_ms && !self.past.faults.unwrap_or_default().iter().any(forgets)
@@ -159,6 +160,7 @@ fn calms_ms(past: &Past<'_>) -> Vec<u64> {
         Fault::Crash { when: When::Every(_, span), back_after_ms: Some(down_ms), .. } => {
             (span.from_ms, span.until_ms.saturating_add(*down_ms))
         }
+        Fault::Crash { when: When::Halfway(from_ms), .. } => (*from_ms, u64::MAX),
         // Any other fault may do harm at any time.
         _ => (0, u64::MAX),
     });

@@ -28,9 +28,10 @@ pub const OF_LINKS: &[Tour<Ledger>] = &[
 
 /// The walks with crashes.
 pub const OF_DISKS: &[Tour<Ledger>] = &[
-    Tour { nodes: 2, calls: 14_000, lead: |walk| few(walk, true) },
+    Tour { nodes: 2, calls: 12_000, lead: |walk| few(walk, true) },
     Tour { nodes: 3, calls: 16_000, lead: |walk| few(walk, true) },
     Tour { nodes: 2, calls: 1_500, lead: late_reply },
+    Tour { nodes: 2, calls: 2_500, lead: asked_again },
     Tour { nodes: 2, calls: 3_000, lead: crowd },
     Tour { nodes: 3, calls: 1_000, lead: crowd },
 ];
@@ -107,6 +108,35 @@ fn late_reply(walk: &mut Walk<'_>) -> Went {
     speak(walk, 0, 1)?;
     walk.restart(1)?;
     haunt(walk, 1)
+}
+
+/// A node is asked for a change that it has already heard of, and restarts. The request changes nothing that the node shows,
+/// but now the node must not forget it. What the node has stored by then depends on how it has heard.
+fn asked_again(walk: &mut Walk<'_>) -> Went {
+    let spread = |walk: &mut Walk<'_>, from: u8| match walk.random.random_range(0..4) {
+        0 => speak(walk, from, 1 - from),
+        1 => tell(walk, from, 1 - from, 1),
+        2 => tell(walk, from, 1 - from, 1).and_then(|()| walk.rest(1 - from, true)),
+        _ => speak(walk, from, 1 - from).and_then(|()| walk.calm()),
+    };
+    let (adds, first) = (walk.one_in(4), walk.random.pick(&[0, 0, 1]));
+    if walk.one_in(2) {
+        ask(walk, 1, 0, adds)?;
+    }
+    for (node, adds) in [(first, !adds), (0, adds)] {
+        ask(walk, node, 0, adds)?;
+        if walk.one_in(2) {
+            // Some designs send their state only when they are asked for it.
+            walk.rest(1 - node, true)?;
+            walk.echo(1 - node, node, 0)?;
+        }
+        spread(walk, node)?;
+    }
+    ask(walk, 1, 0, adds)?;
+    walk.restart(1)?;
+    haunt(walk, 1)?;
+    ask(walk, 0, 0, false)?;
+    walk.finish()
 }
 
 /// The nodes agree on some guests, and each removes any of them. A careless digest confuses some of these sets.

@@ -2,10 +2,11 @@
 
 #![allow(dead_code, reason = "each of those who share this file needs a part of it")]
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use similarity::fingerprint::{self, Fingerprint, grams, winnow};
+use similarity::fingerprint::{grams, winnow};
 use similarity::tokens::Tokens;
 use xtask::Course;
 use xtask::course::{Chapter, Exercise};
@@ -61,32 +62,32 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
+/// How alike two texts are, as [`similarity::Alike::share`] has it, without a threshold.
+fn share(one: &BTreeSet<u64>, other: &BTreeSet<u64>) -> f64 {
+    one.intersection(other).count() as f64 / one.len().min(other.len()).max(1) as f64
+}
+
 impl Specimens {
-    /// How alike two texts are, as [`similarity::Alike::share`] has it, without a threshold.
-    pub fn share(&self, one: &str, other: &str) -> f64 {
+    /// The fingerprints of the solution, and then of these texts, each with its name.
+    fn fingerprints<'a>(&'a self, texts: &'a [(String, String)]) -> Vec<(&'a str, BTreeSet<u64>)> {
         let given = [&self.stub, &self.contract].into_iter().flat_map(|text| grams(&Tokens::of(text))).collect();
-        let set = |text: &str| {
-            let chosen = winnow(&fingerprint::grams(&Tokens::of(text)), &given);
-            chosen.iter().map(|Fingerprint { hash, .. }| *hash).collect::<std::collections::BTreeSet<u64>>()
-        };
-        let (one, other) = (set(one), set(other));
-        one.intersection(&other).count() as f64 / one.len().min(other.len()).max(1) as f64
+        let set = |text: &str| winnow(&grams(&Tokens::of(text)), &given).iter().map(|chosen| chosen.hash).collect();
+        let others = texts.iter().map(|(name, text)| (name.as_str(), set(text)));
+        [("solution", set(&self.solution))].into_iter().chain(others).collect()
     }
 
     /// Each mutant against the solution it was made of.
     pub fn copies(&self) -> Vec<(String, f64)> {
-        let share = |(name, text): &(String, String)| (name.clone(), self.share(&self.solution, text));
-        self.mutants.iter().map(share).collect()
+        let all = self.fingerprints(&self.mutants);
+        all[1..].iter().map(|(name, copy)| ((*name).to_owned(), share(&all[0].1, copy))).collect()
     }
 
     /// Each two of the solution and the variants.
     pub fn designs(&self) -> Vec<(String, f64)> {
-        let solution = ("solution".to_owned(), self.solution.clone());
-        let all: Vec<&(String, String)> = [&solution].into_iter().chain(&self.variants).collect();
-        let mut shares = Vec::new();
-        for (nth, (one, one_text)) in all.iter().enumerate() {
-            for (other, other_text) in &all[nth + 1..] {
-                shares.push((format!("{one} and {other}"), self.share(one_text, other_text)));
+        let (all, mut shares) = (self.fingerprints(&self.variants), Vec::new());
+        for (nth, (one, one_set)) in all.iter().enumerate() {
+            for (other, other_set) in &all[nth + 1..] {
+                shares.push((format!("{one} and {other}"), share(one_set, other_set)));
             }
         }
         shares

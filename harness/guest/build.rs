@@ -1,7 +1,7 @@
-//! Writes the modules for every other guest in the list that `FAULTLINES_GUESTS` names, and a table of these guests.
+//! Writes the modules for this crate's guests in the list that `FAULTLINES_GUESTS` names, and a table of these guests.
 //!
-//! A line of the list is `name<TAB>file<TAB>log<TAB>exercise<TAB>names`. After the name come the absolute path of the
-//! guest's file, the path of the file that implements its log (if any), the expression that makes the exercise, and
+//! A line of the list is `crate<TAB>name<TAB>file<TAB>log<TAB>exercise<TAB>names`. After the name come the absolute path
+//! of the guest's file, the path of the file that implements its log (if any), the expression that makes the exercise, and
 //! more names for it. The table has one line for each guest, so that a compiler error in it names one guest.
 
 use std::env;
@@ -19,7 +19,7 @@ fn main() {
     println!("cargo:rerun-if-env-changed={LIST}");
     println!("cargo:rerun-if-env-changed={TEXT}");
     println!("cargo:rerun-if-changed=../build.rs");
-    let odd = env::var("CARGO_PKG_NAME").is_ok_and(|name| name.ends_with("odd"));
+    let package = env::var("CARGO_PKG_NAME").expect("cargo names the package");
     let list = env::var(LIST).unwrap_or_default();
     let text = if list.is_empty() {
         String::new()
@@ -28,12 +28,12 @@ fn main() {
         fs::read_to_string(&list).unwrap_or_else(|error| panic!("{list}: {error}"))
     };
     let out = Path::new(&env::var("OUT_DIR").expect("cargo names the folder")).join("guests.rs");
-    fs::write(&out, guests(&text, usize::from(odd))).unwrap_or_else(|error| panic!("{}: {error}", out.display()));
+    fs::write(&out, guests(&text, &package)).unwrap_or_else(|error| panic!("{}: {error}", out.display()));
 }
 
-fn guests(list: &str, first: usize) -> String {
+fn guests(list: &str, package: &str) -> String {
     let (mut modules, mut entries) = (String::new(), String::new());
-    for line in list.lines().skip(first).step_by(2) {
+    for line in list.lines().filter_map(|line| line.strip_prefix(package)?.strip_prefix('\t')) {
         let [name, file, log, exercise, names] = line.split('\t').collect::<Vec<_>>()[..] else {
             panic!("`{line}` is not name, file, log, exercise, names");
         };

@@ -89,6 +89,9 @@ pub struct Exercise {
     /// Replaces [`Budget::grade_s`], if the exercise's solution takes more than a sixth of that.
     #[serde(default)]
     pub grade_s: Option<u64>,
+    /// Whether its specimens run so much longer than they compile that `prove` gains by optimising them.
+    #[serde(default)]
+    pub heavy: bool,
     /// The exercise's promises, in the order in which they are shown.
     #[serde(default)]
     pub checks: Vec<Check>,

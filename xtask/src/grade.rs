@@ -184,7 +184,7 @@ fn compile(
     // When all of somebody else's code is checked, one cargo run per chapter would take most of the time.
     let is_whole = *source != Source::Exercises && chapters.len() == context.course.chapters.len();
     let mut options = Vec::new();
-    // Our own code seldom changes, and half of the time would be spent in it. `prove` judges it as a learner's would be compiled.
+    // Our own code seldom changes, and half of the time would be spent in it. The jail judges it as a learner's would be compiled.
     if is_whole && *source == Source::Solutions {
         options.extend(compile::for_packages(compile::GUESTS, &["opt-level=2", "debug-assertions=false"]));
     }
@@ -198,7 +198,7 @@ fn compile(
                 log: request.own_log.then(|| own_log::below(context, source, &unit.name)).flatten(),
                 exercise: unit.name,
                 file: unit.file,
-                names: Vec::new(),
+                ..Guest::default()
             })),
             Some(package) if !units.is_empty() => {
                 let turn = Turn::take(context, meter);

@@ -19,7 +19,7 @@ use crate::{Context, Failure, files, fresh};
 const LIST_ENV: &str = "FAULTLINES_GUESTS";
 
 /// A file that implements an exercise.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Guest {
     /// A Rust identifier, unique in its list; the grading program knows the exercise by it.
     pub name: String,
@@ -33,6 +33,8 @@ pub struct Guest {
     pub log: Option<OwnLog>,
     /// More names by which the program knows the guest. The code may ask which of them it was called by.
     pub names: Vec<String>,
+    /// Whether it is optimised. If any guest is, one of the two crates of guests holds those, and the other the rest.
+    pub is_optimised: bool,
 }
 
 /// A `raft_snapshot` that keeps the log of another exercise.
@@ -103,7 +105,7 @@ fn build_program(
     compile::settle(&context.root, units, |units| {
         let is_invited = |guest: &&Guest| units.iter().any(|unit| unit.name == guest.name);
         let invited: Vec<&Guest> = guests.iter().filter(is_invited).collect();
-        let lines: String = invited.iter().map(|guest| guest.line(program)).collect();
+        let lines = lines(&invited, program);
         write_if_changed(&path, &lines).map_err(|error| cannot_write(&path, &error))?;
         let world = |chapter: &str, exercise: &str| [chapter.to_owned(), format!("{chapter}/{exercise}")];
         let logs = invited.iter().filter(|guest| guest.log.is_some()).flat_map(|_| world("ch07", "raft_snapshot"));
@@ -114,7 +116,8 @@ fn build_program(
         let name = if program == Program::Cluster { "cluster" } else { "guest" };
         let worlds = Vec::from_iter(worlds).join(",");
         let args = ["build", "-p", "guest", "--bin", name, "--features", &worlds].map(str::to_owned);
-        let args = [&args[..], options].concat();
+        let odd = invited.iter().any(|guest| guest.is_optimised).then_some("guests-odd");
+        let args = [&args[..], options, &compile::for_packages(odd, &["opt-level=2", "codegen-units=4"])].concat();
         let logs = invited.iter().filter_map(|guest| guest.log.as_ref()).map(|log| log.file.clone());
         let files = units.iter().flat_map(|unit| [unit.file.clone(), unit.folder.clone()]).chain(logs);
         let text = fresh::text(files, &lines);
@@ -133,9 +136,19 @@ fn whole(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<String> {
     chapters.iter().filter(is_whole).map(|chapter| format!("{}/default", chapter.id)).collect()
 }
 
+/// The list of guests. Each line begins with the crate that compiles the guest.
+fn lines(guests: &[&Guest], program: Program) -> String {
+    let by_turns = guests.iter().all(|guest| !guest.is_optimised);
+    let line = |(place, guest): (usize, &&Guest)| {
+        let is_odd = if by_turns { place % 2 == 1 } else { guest.is_optimised };
+        format!("guests-{}\t{}", if is_odd { "odd" } else { "even" }, guest.line(program))
+    };
+    guests.iter().enumerate().map(line).collect()
+}
+
 impl Guest {
     fn line(&self, program: Program) -> String {
-        let Guest { name, chapter, exercise, file, log, names } = self;
+        let Guest { name, chapter, exercise, file, log, names, .. } = self;
         let (log, made) = match log {
             // Of the learner's code only the node is compiled, and nothing that would simulate it.
             None if program == Program::Cluster => {
@@ -172,4 +185,20 @@ pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
          names another folder.",
         path.display()
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_guest_shares_its_crate_only_with_guests_that_are_compiled_alike() {
+        let crates = |optimised: [bool; 3]| {
+            let guests = optimised.map(|is_optimised| Guest { is_optimised, ..Guest::default() });
+            let list = lines(&guests.each_ref(), Program::Grader);
+            list.lines().filter_map(|line| line.split('\t').next()).collect::<Vec<_>>().join(" ")
+        };
+        assert_eq!(crates([false; 3]), "guests-even guests-odd guests-even");
+        assert_eq!(crates([true, false, true]), "guests-odd guests-even guests-odd");
+    }
 }

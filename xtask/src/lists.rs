@@ -197,6 +197,7 @@ mod tests {
             solved: String::new(),
             on_logs: None,
             grade_s: None,
+            heavy: false,
             checks: Vec::new(),
         };
         let chapter =

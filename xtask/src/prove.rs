@@ -14,7 +14,7 @@ use crate::cli::ProveArgs;
 use crate::compile;
 use crate::course::{Chapter, Exercise};
 use crate::grade;
-use crate::guest;
+use crate::guest::{self, Guest};
 use crate::lookup;
 use crate::meter::Meter;
 use crate::play;
@@ -43,6 +43,8 @@ pub struct Effort {
     pub one_in: u64,
     /// How many plays of random moves are made against correct code with nodes, with each seed.
     pub plays: u64,
+    /// Whether the correct nodes of a heavy exercise are optimised, unlike a learner's.
+    pub optimises_nodes: bool,
 }
 
 impl Effort {
@@ -50,7 +52,22 @@ impl Effort {
     /// that nothing else has changed.
     fn of(args: &ProveArgs) -> Effort {
         let (one_in, plays) = if args.exercises.is_empty() { (24, 2) } else { (6, 10) };
-        Effort { seeds: args.seeds, one_in, plays: if args.deep { 200 } else { plays } }
+        Effort {
+            seeds: args.seeds,
+            one_in,
+            plays: if args.deep { 200 } else { plays },
+            optimises_nodes: args.exercises.is_empty(),
+        }
+    }
+
+    /// Whether a guest is worth optimising. A file with a single mutant runs too briefly. Correct code that is no node may
+    /// do much in one call, and has to show that this does not look like a hang.
+    fn optimises(self, context: &Context, guest: &Guest, specimens: &[&Specimen]) -> bool {
+        let is_correct =
+            |it: &&Specimen| it.guest.name == guest.name && matches!(it.kind, Kind::Solution | Kind::Variant(_));
+        let is_correct_node = || play::has_nodes(context, &guest.exercise) && specimens.iter().any(is_correct);
+        let is_heavy = context.course.exercise(&guest.exercise).is_some_and(|(_, exercise)| exercise.heavy);
+        is_heavy && (!guest.names.is_empty() || self.optimises_nodes && is_correct_node())
     }
 }
 
@@ -156,7 +173,13 @@ fn reached(
         let turn = Turn::take(context, meter);
         let probes = reach::probes(context, mutant, &collection.specimens)?;
         let specimens: Vec<&Specimen> = probes.iter().map(|probe| &probe.specimen).collect();
-        let fates = fates(context, turn, &specimens, Effort { seeds: 1, one_in: u64::MAX, plays: 0 }, meter)?;
+        let fates = fates(
+            context,
+            turn,
+            &specimens,
+            Effort { seeds: 1, one_in: u64::MAX, plays: 0, optimises_nodes: false },
+            meter,
+        )?;
         findings.extend(reach::finding(&probes, &fates).map(|found| format!("{}: that check {found}", mutant.title())));
     }
     Ok(findings)
@@ -180,7 +203,8 @@ fn fates(
     let programs = Programs::new(context);
     let mut apart = BTreeSet::new();
     let settled = loop {
-        let guests = together::guests(context, specimens, &apart)?;
+        let mut guests = together::guests(context, specimens, &apart)?;
+        guests.iter_mut().for_each(|guest| guest.is_optimised = effort.optimises(context, guest, specimens));
         let settled = guest::build(context, meter, &turn, "prove", guests, &options)?;
         let is_several = |name: &&String| specimens.iter().all(|specimen| specimen.guest.name != **name);
         let refused: Vec<String> = settled.refused.keys().filter(is_several).cloned().collect();

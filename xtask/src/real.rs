@@ -84,7 +84,7 @@ fn build(
     programs: &Programs,
 ) -> Result<Result<PathBuf, String>, Failure> {
     let (name, exercise, meter) = (id.to_owned(), id.to_owned(), Meter::new());
-    let guest = Guest { name, chapter: chapter.id.clone(), exercise, file, log: None, names: Vec::new() };
+    let guest = Guest { name, chapter: chapter.id.clone(), exercise, file, ..Guest::default() };
     let turn = Turn::take(context, &meter);
     meter.stage(&format!("compiling {id} for a real cluster"));
     // The log below a store is compiled with the learner's types, and so is all that turns them into bytes. Below level 2 neither

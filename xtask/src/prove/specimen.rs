@@ -252,8 +252,7 @@ impl Collector<'_> {
             chapter: self.chapter.id.clone(),
             exercise: exercise.id.clone(),
             file,
-            log: None,
-            names: Vec::new(),
+            ..Guest::default()
         };
         let checks = exercise.checks.iter().map(|check| check.name.clone()).collect();
         self.collection.specimens.push(Specimen { kind, guest, checks });
@@ -472,7 +471,7 @@ mod tests {
     #[test]
     fn what_a_search_has_caught_needs_no_other_seed() {
         let (name, chapter, exercise) = ("m".into(), "ch01".into(), "e".into());
-        let guest = Guest { name, chapter, exercise, file: PathBuf::new(), log: None, names: Vec::new() };
+        let guest = Guest { name, chapter, exercise, file: PathBuf::new(), ..Guest::default() };
         let specimen = Specimen { guest, checks: vec!["c".into()], kind: Kind::Mutant(Box::new(mutant(""))) };
         let caught = |token: &str| {
             let mut result = CheckResult::new("c", CheckStatus::Violated, "why");

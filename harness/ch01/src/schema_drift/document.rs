@@ -43,15 +43,13 @@ const LINE: usize = 80;
 
 impl Value {
     fn show(&self, out: &mut fmt::Formatter<'_>, indent: usize) -> fmt::Result {
-        let line = self.on_one_line();
+        let is_long = self.least_width() > LINE || self.on_one_line().len() + indent > LINE;
         let (open, close, parts): (_, _, Vec<(String, &Value)>) = match self {
-            Value::List(values) if line.len() + indent > LINE => {
-                ("[", "]", values.iter().map(|value| (String::new(), value)).collect())
-            }
-            Value::Record(fields) if line.len() + indent > LINE => {
+            Value::List(values) if is_long => ("[", "]", values.iter().map(|value| (String::new(), value)).collect()),
+            Value::Record(fields) if is_long => {
                 ("{", "}", fields.iter().map(|(name, value)| (format!("{name:?}: "), value)).collect())
             }
-            _ => return out.write_str(&line),
+            _ => return out.write_str(&self.on_one_line()),
         };
         writeln!(out, "{open}")?;
         let inner = indent + 2;
@@ -61,6 +59,16 @@ impl Value {
             writeln!(out, "{}", if place + 1 < parts.len() { "," } else { "" })?;
         }
         write!(out, "{:indent$}{close}", "")
+    }
+
+    /// A cheap lower bound for the length of one line. Without it, a deep value would be printed once for each level.
+    fn least_width(&self) -> usize {
+        1 + match self {
+            Value::Text(text) => text.len(),
+            Value::List(values) => values.iter().map(Value::least_width).sum(),
+            Value::Record(fields) => fields.iter().map(|(name, value)| name.len() + value.least_width()).sum(),
+            _ => 0,
+        }
     }
 
     fn on_one_line(&self) -> String {

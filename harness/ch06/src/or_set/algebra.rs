@@ -94,7 +94,9 @@ fn scripted() -> Vec<Script> {
     ];
     let all =
         openings.iter().flat_map(|opening| sequels.iter().map(|sequel| [&opening[..], sequel, &exchange].concat()));
-    all.chain(others).map(joins::Script).collect()
+    // Scripts are not shrunk, and most learners fail the first. So it has only the join that it needs.
+    let first = [&openings[0][..], &sequels[0], &[join(0, 1)]].concat();
+    [first].into_iter().chain(all.skip(1)).chain(others).map(joins::Script).collect()
 }
 
 /// What a copy knows about an element at the end of a script.

@@ -13,8 +13,8 @@ use super::parting;
 use super::scripts::{
     CHANGES, Entry, LONGEST_LIFE, Schedule, VISIT, any_faults, apart, busy_lives, change, crash_when_all_have_left,
     few, full_of_gaps, known_to_all, last_compaction, late_copies, long_life, longest_outage, never_read,
-    oldest_message, removed_by_others, removed_twice, replies_to_earlier_lives, restart, series, some_leave,
-    torn_in_a_row, visit, watched, with_clocks_reset,
+    oldest_message, removed_by_others, removed_twice, replies_to_earlier_lives, series, some_leave, torn_in_a_row,
+    visit, watched, with_clocks_reset,
 };
 use crate::replicas::pairs::{self, last_changes, many_lives, old_replies};
 use crate::replicas::schedules::{self, n};

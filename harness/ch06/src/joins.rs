@@ -47,13 +47,27 @@ pub struct Script<C>(pub Vec<Step<C>>);
 
 impl<C: fmt::Display> fmt::Display for Script<C> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let steps: Vec<String> = (1..).zip(&self.0).map(|(place, step)| format!("({place}) {step}")).collect();
+        let steps: Vec<(usize, String)> = (1..).zip(self.0.iter().map(Step::to_string)).collect();
+        let numbered = |(place, step): &(usize, String)| format!("({place}) {step}");
+        let rows = steps.chunk_by(|(_, step), (_, next)| counts_on(step, next)).map(|row| match row {
+            [first, second, _, _, .., last] => {
+                format!("{}; {}; and so on up to {}", numbered(first), numbered(second), numbered(last))
+            }
+            _ => row.iter().map(numbered).collect::<Vec<_>>().join("; "),
+        });
+        let steps: Vec<String> = rows.collect();
         let are_few = self.0.iter().all(|step| match *step {
             Step::Change { replica, .. } => replica < FEW,
             Step::Join { into, from } => into.max(from) < FEW,
         });
         write!(out, "{} copies, and then: {}", if are_few { "three" } else { "five" }, steps.join("; "))
     }
+}
+
+/// Whether two steps differ only in their last word, which is a number and goes up by one.
+fn counts_on(step: &str, next: &str) -> bool {
+    let Some((words, number)) = step.rsplit_once(' ') else { return false };
+    number.parse::<u32>().is_ok_and(|number| next == format!("{words} {}", u64::from(number) + 1))
 }
 
 /// A change, and how often it is made. That is usually once, but in every fourth script sometimes often enough to wrap
@@ -244,6 +258,15 @@ pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_long_row_of_steps_is_abridged_only_as_far_as_it_counts_on() {
+        let step = |guest| Step::Change { replica: 0, change: format!("add {guest}"), times: 1 };
+        assert_eq!(
+            Script((3..=9).chain([11, 12]).map(step).collect()).to_string(),
+            "three copies, and then: (1) n1: add 3; (2) n1: add 4; and so on up to (7) n1: add 9; (8) n1: add 11; (9) n1: add 12"
+        );
+    }
 
     /// Plays with sets of numbers, which grow; `join` is how they are joined.
     fn played(join: fn(&mut BTreeSet<u8>, &BTreeSet<u8>)) -> Outcome<usize> {

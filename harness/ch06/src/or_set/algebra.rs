@@ -35,7 +35,7 @@ const GONE: &str = "an element that one replica has added and another one remove
 
 /// The checks for the laws of the set.
 pub fn checks(play: Play) -> Vec<Check> {
-    let law = |name, judge: Judge, needs| Check::law(play, Law { name, cases: 94, needs, draw: scripts, judge });
+    let law = |name, judge: Judge, needs| Check::law(play, Law { name, cases: 96, needs, draw: scripts, judge });
     vec![
         law("an_addition_wins_over_a_removal_that_did_not_know_it", addition_wins, &[CONCURRENT]),
         law("what_was_removed_can_be_added_again", can_come_back, &[AGAIN]),
@@ -82,6 +82,12 @@ fn scripted() -> Vec<Script> {
     // Each of the two copies is joined into the other as it was.
     let exchange = [join(2, 0), join(0, 1), join(1, 2)];
     let others_leave = (0..4).flat_map(|other| [no_ann(other), join(4, other)]);
+    let crowd_of =
+        |name, change: fn(String) -> Change| (0..FULL).map(move |it| step(0, change(format!("{name} {it}"))));
+    let turnover = |old, new| {
+        let replaced = crowd_of(old, Change::Remove).chain(crowd_of(new, Change::Add));
+        crowd_of(old, Change::Add).chain([join(1, 0)]).chain(replaced).chain([join(2, 1), join(2, 0)]).collect()
+    };
     let others = [
         // Added by all replicas at once, and removed by all but the last.
         (0..5).map(ann).chain((0..4).map(|other| join(4, other))).chain(others_leave).collect(),
@@ -91,6 +97,9 @@ fn scripted() -> Vec<Script> {
         vec![no_ann(0)],
         // Removed concurrently with the very last addition.
         vec![often("ann", 4_999), join(1, 0), no_ann(1), ann(0), join(1, 0)],
+        // Two full copies with nothing in common, in both orders of their names.
+        turnover("guest", "visitor"),
+        turnover("visitor", "guest"),
     ];
     let all =
         openings.iter().flat_map(|opening| sequels.iter().map(|sequel| [&opening[..], sequel, &exchange].concat()));

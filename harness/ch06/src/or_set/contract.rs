@@ -104,9 +104,9 @@ pub enum Answer {
 /// - **What is gone leaves nothing behind.** Starting two seconds after the last change and the last fault, a node's
 ///   disk holds at most 100 bytes for each node plus 100 bytes for each element in the set. It does not matter how many
 ///   elements were ever added and removed, at this node or elsewhere. Everything on the disk counts, synced or not:
-///   values and records, and their names. The encoding is postcard: an integer takes a byte for every 7 bits that it
-///   needs, and a string or a collection begins with its length. An element's name has 1 to 20 bytes and may contain any
-///   characters.
+///   values and records, and their names. The encoding is postcard: a `u32` or a `u64` takes a byte for every 7 bits
+///   that it needs, and a string or a collection begins with its length. An element's name has 1 to 20 bytes and may
+///   contain any characters.
 /// - **Silence when there is nothing to say.** Starting two seconds after the last change and the last fault, a node
 ///   sends at most 20 messages a second to each other node, however often it is read. Because delays vary, a period
 ///   of one second or of four may have two messages more.

@@ -67,6 +67,14 @@ pub fn ordeals(draw: &mut Draw) -> Schedule {
     if has_crashes && change % 2 == 0 && is_before { house.torn_reunion() } else { house.uneven_reunion() }.end()
 }
 
+/// A full set meets the last changes that leave two copies equally large, at each of its four ends. From the fifth run on,
+/// nodes crash after these changes.
+pub fn full_sets(Draw { index, random }: &mut Draw) -> Schedule {
+    let trouble: Phase = if *index < 4 { |house| house } else { |house| house.blackout() };
+    let house = House::of(2, random).fill::<150>(1).calm().at_end(*index as usize % 4);
+    trouble(trouble(house.duel()).calm().each_removes_one()).end()
+}
+
 /// The longest outages and lives, with little after them that could remind a node of its work. From the fourth on, nodes crash.
 pub fn outages(Draw { index, random }: &mut Draw) -> Schedule {
     let house = House::of(2, random).party(2);

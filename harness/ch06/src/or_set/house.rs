@@ -36,27 +36,28 @@ fn any_leaves(_: NodeId, nth: usize) -> Change {
 /// How long messages get through in only one direction, in milliseconds.
 const ONE_WAY_MS: u64 = 550;
 
-/// A run that is being drawn. Nodes hear each other only in calm phases. That hides no loss,
-/// leaves the most to spread, and saves joins.
+/// A run that is being drawn. Nodes are partitioned unless a phase says otherwise. That hides no loss, leaves the most to
+/// spread, and saves joins.
 pub struct House<'a> {
     random: &'a mut Random,
     nodes: usize,
     /// The node that restarts and makes the later changes.
     host: usize,
     now_ms: u64,
-    /// The end of the last calm phase.
+    /// When the current partition began.
     apart_ms: u64,
     /// The guests with the numbers below this one have come.
     guests: usize,
-    /// Whether the clocks are already as wrong as they may be.
-    has_jumped: bool,
+    /// The numbers of the guests that duels and single removals are about, one for each node.
+    chosen: Vec<usize>,
     entries: Vec<Entry>,
 }
 
 impl<'a> House<'a> {
     pub fn of(nodes: usize, random: &'a mut Random) -> Self {
         let host = random.pick(&[0, nodes - 1]);
-        House { host, random, nodes, now_ms: 2, apart_ms: 0, guests: 0, has_jumped: false, entries: Vec::new() }
+        let chosen = (0..nodes).collect();
+        House { host, random, nodes, now_ms: 2, apart_ms: 0, guests: 0, chosen, entries: Vec::new() }
     }
 
     pub fn after(mut self, ms: u64) -> Self {
@@ -194,22 +195,33 @@ impl<'a> House<'a> {
 
     /// Each node removes its own guest, or each removes that of its neighbour.
     pub fn each_removes_one(self) -> Self {
-        let (nodes, shift) = (self.nodes, self.random.random_range(0..2));
-        self.read().each(Change::Remove, (0..nodes).map(|place| (place, (place + shift) % nodes)))
+        let mut guests = self.chosen.clone();
+        guests.rotate_left(self.random.random_range(0..2));
+        self.read().each(Change::Remove, guests.into_iter().enumerate())
     }
 
     /// Two nodes each add a guest again, and then each removes the other one.
     pub fn duel(self) -> Self {
-        self.read().each(Change::Add, [(0, 0), (1, 1)]).each(Change::Remove, [(0, 1), (1, 0)])
+        let (one, other) = (self.chosen[0], self.chosen[1]);
+        self.read().each(Change::Add, [(0, one), (1, other)]).each(Change::Remove, [(0, other), (1, one)])
     }
 
-    /// The first and the last guests by name and by number. A cap cuts at one of these ends.
-    fn outermost(&self) -> BTreeSet<usize> {
+    /// The guests by name and by number, each from both ends. A cap cuts at one of these four ends.
+    fn ends(&self) -> [Vec<usize>; 4] {
         let numbers: Vec<usize> = (0..self.guests).collect();
         let mut by_name = numbers.clone();
         by_name.sort_by_cached_key(|number| guest(*number));
-        let orders = [&numbers, &by_name].into_iter();
-        orders.flat_map(|order| order.iter().take(4).chain(order.iter().rev().take(4))).copied().collect()
+        let backwards = |order: &[usize]| order.iter().rev().copied().collect();
+        [backwards(&by_name), backwards(&numbers), by_name, numbers]
+    }
+
+    /// Later duels and single removals are about the guests at one of the four [ends](Self::ends).
+    pub fn at_end(self, end: usize) -> Self {
+        House { chosen: self.ends()[end][..self.nodes].to_vec(), ..self }
+    }
+
+    fn outermost(&self) -> BTreeSet<usize> {
+        self.ends().into_iter().flat_map(|order| order.into_iter().take(4)).collect()
     }
 
     /// Of some guests that all nodes have added, only the host's addition is left.
@@ -242,7 +254,7 @@ impl<'a> House<'a> {
             self.entries.extend((by_ms < 0).then_some(Entry::Fault(Fault::Offset { node, by_ms: -by_ms })));
             self.entries.push(Entry::Fault(Fault::Jump { node, at_ms: self.now_ms, by_ms }));
         }
-        House { has_jumped: true, ..self }.after(1)
+        self.after(1)
     }
 
     /// The host restarts with all that it has written, synced or not.
@@ -323,7 +335,8 @@ impl<'a> House<'a> {
     }
 
     pub fn end(mut self) -> Schedule {
-        if !self.has_jumped {
+        // Clocks that have jumped are already as wrong as they may be.
+        if !self.entries.iter().any(|entry| matches!(entry, Entry::Fault(Fault::Jump { .. }))) {
             let (nodes, last_ms): (Vec<_>, _) = ((0..self.nodes).map(n).collect(), self.now_ms - 1);
             let clocks = variety::wrong_clocks(&nodes, &[last_ms.min(self.apart_ms + 1), last_ms], self.random);
             self.entries.extend(clocks.into_iter().map(Entry::Fault));

@@ -1,5 +1,6 @@
 //! Schedules in which nodes make their last changes late, and no later change repairs a mistake.
 
+use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::Who;
 use rand::RngExt;
@@ -76,14 +77,21 @@ pub fn one_leaves_a_full_house(draw: &mut Draw) -> Schedule {
     parted(2, entries, last_ms, [vec![Change::remove(guest)], vec![]], false)
 }
 
-/// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined.
-pub fn new_house() -> Schedule {
-    let (who, times, come) = (Who::Node(n(0)), FULL as u64, "must add another guest");
-    let leaves = |_, earlier| Change::remove(guest_by_number(earlier % FULL));
+/// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined. The new
+/// names sort after the old ones, or before them.
+pub fn new_house(draw: &mut Draw) -> Schedule {
+    fn turnover<const OLD: usize, const NEW: usize>(_: NodeId, earlier: usize) -> Change {
+        match earlier / FULL {
+            0 => Change::add(guest_by_number(OLD + earlier)),
+            1 => Change::remove(guest_by_number(OLD + earlier % FULL)),
+            _ => Change::add(guest_by_number(NEW + earlier % FULL)),
+        }
+    }
+    let next = [turnover::<0, FULL>, turnover::<FULL, 0>][draw.index as usize % 2];
+    let (who, times) = (Who::Node(n(0)), FULL as u64);
     let entries = vec![
-        series(who, 10, times, come, scripts::newcomer),
-        series(who, SETTLED_MS + 10, times, "must remove a guest", leaves),
-        series(who, SETTLED_MS + 10 + times, times, come, scripts::newcomer),
+        series(who, 10, times, "must add another guest", next),
+        series(who, SETTLED_MS + 10, 2 * times, "must remove an old guest, or add a new one", next),
     ];
     parted(2, entries, SETTLED_MS, [vec![], vec![]], false)
 }

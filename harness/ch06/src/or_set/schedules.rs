@@ -58,7 +58,8 @@ pub const LINKS: Programme = Programme(&[
     (0..MEETINGS, extremes::ordeals),
     (0..3, extremes::outages),
     (ONCE, longest_outage),
-    (ONCE, |_| parting::new_house()),
+    (0..4, extremes::full_sets),
+    (0..2, parting::new_house),
     (ONCE, |_| parting::after_many_additions(false)),
     (ONCE, full_of_gaps),
     (ONCE, parting::one_leaves_a_full_house),
@@ -100,6 +101,7 @@ pub const CRASHES: Programme = Programme(&[
     (ONCE, |_| parting::after_a_long_life()),
     (ONCE, |_| parting::after_many_additions(true)),
     (ONCE, |draw| schedules::one_crash_after_another(draw, Change::add("ann"), Change::add("bob"))),
+    (4..6, extremes::full_sets),
     (0..6, extremes::crashes),
 ]);
 

@@ -36,7 +36,7 @@ pub fn all() -> Vec<Promise<Clients<Counting>>> {
             all_agree,
             &[AGREED, evidence::LOST, evidence::DUPLICATED, evidence::CUT_OFF],
         ),
-        promise("a_crash_loses_nothing", 50, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
+        promise("a_crash_loses_nothing", 53, schedules::crashes, nothing_is_lost, &[SURVIVED, evidence::RESTARTED]),
         promise("there_is_silence_when_there_is_nothing_to_say", 8, schedules::idle, rests, &[IDLE]),
     ]
 }

@@ -351,6 +351,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         39..43 => crossing(draw, 2, 900),
         7 | 14 => crossing(draw, 3, 900),
         43..50 => replies_across_restarts(draw.index - 43, &mut draw.random),
+        50..53 => schedules::late_crash(draw, By(5), By(-2)),
         _ => any_faults(draw),
     }
 }
@@ -366,8 +367,8 @@ pub fn idle(draw: &mut Draw) -> Schedule {
             schedule.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Everybody, act }));
             schedule
         }
-        4 => watched(idle_after_many_lives(Ask::Change(By(1))), 62_000, 1),
-        5 => watched(slow_restarts(&mut draw.random), WATCH_MS, 1),
+        4 => watched(slow_restarts(&mut draw.random), WATCH_MS, 1),
+        5 => watched(idle_after_many_lives(Ask::Change(By(1))), 62_000, 1),
         6 => watched(replies_across_restarts(draw.random.random_range(0..2), &mut draw.random), WATCH_MS, 1),
         // The idle period comes as soon as it may after the greatest burst.
         7 => watched(stream(2, Who::Node(n(0)), series(&mut draw.random), 1_098, false, &mut draw.random), WATCH_MS, 1),

@@ -108,11 +108,11 @@ pub fn agreement(Draw { index, random }: &mut Draw) -> Schedule {
 /// Large states must survive, and so must a small change that follows them.
 pub fn crashes(Draw { index, random }: &mut Draw) -> Schedule {
     match index {
-        0 => House::of(5, random).fill::<200>(5).half_leave().blackout().stumble(8),
-        1 => House::of(2, random).restarts(250).fill::<1_090>(1).calm().restarts(240).one_leaves(),
-        2 => House::of(2, random).fill::<450>(2).calm().stumble(140).all_down(62_000).one_comes(),
-        3 => House::of(5, random).fill::<150>(5).scatter().gather().reload().all_but_one_remove().scatter(),
-        4 => House::of(5, random).all_add().gather().reload().all_but_the_host_remove().scatter(),
+        0 => House::of(5, random).all_add().gather().reload().all_but_the_host_remove().scatter(),
+        1 => House::of(5, random).fill::<200>(5).half_leave().blackout().stumble(8),
+        2 => House::of(2, random).restarts(250).fill::<1_090>(1).calm().restarts(240).one_leaves(),
+        3 => House::of(2, random).fill::<450>(2).calm().stumble(140).all_down(62_000).one_comes(),
+        4 => House::of(5, random).fill::<150>(5).scatter().gather().reload().all_but_one_remove().scatter(),
         _ => House::of(2, random).fill::<150>(1).calm().blackout().duel().blackout(),
     }
     .end()
@@ -131,9 +131,9 @@ pub fn disks(Draw { index, random }: &mut Draw) -> Schedule {
 /// The rate of messages must not grow with tags, gaps, changes, lives or time.
 pub fn silence(Draw { index, random }: &mut Draw) -> Schedule {
     match index {
-        0 => watched(House::of(5, random).restarts(490).fill::<219>(5).one_leaves().end(), WATCH_MS),
-        1 => watched(House::of(2, random).fill::<940>(1).blackout().all_leave().one_comes().outage().end(), IDLE_MS),
-        2 => watched(House::of(2, random).party(24).churn(1_023).end(), IDLE_MS),
-        _ => watched(House::of(2, random).fill::<150>(1).end(), WATCH_MS),
+        0 => watched(House::of(2, random).fill::<150>(1).end(), WATCH_MS),
+        1 => watched(House::of(5, random).restarts(490).fill::<219>(5).one_leaves().end(), WATCH_MS),
+        2 => watched(House::of(2, random).fill::<940>(1).blackout().all_leave().one_comes().outage().end(), IDLE_MS),
+        _ => watched(House::of(2, random).party(24).churn(1_023).end(), IDLE_MS),
     }
 }

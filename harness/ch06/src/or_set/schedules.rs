@@ -84,7 +84,7 @@ pub const CRASHES: Programme = Programme(&[
     (0..6, torn_in_a_row),
     (0..7, any_faults),
     (11..12, any_faults),
-    (ONCE, |draw| schedules::late_crash(draw, Change::add("ann"), Change::add("bob"))),
+    (0..3, |draw| schedules::late_crash(draw, Change::add("ann"), Change::add("bob"))),
     (ONCE, removed_by_others),
     (0..2, |draw| parting::redundant_additions(draw, 2)),
     (1..2, |draw| parting::redundant_additions(draw, 5)),

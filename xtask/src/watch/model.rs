@@ -4,7 +4,7 @@
 //! decisions are one function from an event to actions, and the tests feed it the orders that are hard to type.
 
 /// How long after the last sign of a save a run begins, in milliseconds. Editors write a file in several steps.
-pub const DEBOUNCE_MS: u64 = 60;
+pub const DEBOUNCE_MS: u64 = 20;
 
 /// What happened.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -332,12 +332,12 @@ mod tests {
     #[test]
     fn the_signs_of_one_save_start_one_run() {
         let mut model = idle();
-        for at_ms in [1000, 1010, 1050] {
+        for at_ms in [1000, 1010, 1025] {
             assert_eq!(model.handle(Event::Saved(vec![model.place()]), at_ms), [Draw]);
         }
-        assert_eq!(model.due_ms(), Some(1110));
-        assert!(model.handle(Event::Tick, 1109).is_empty());
-        assert_eq!(model.handle(Event::Tick, 1110), [Start(Scope::One), Draw]);
+        assert_eq!(model.due_ms(), Some(1045));
+        assert!(model.handle(Event::Tick, 1044).is_empty());
+        assert_eq!(model.handle(Event::Tick, 1045), [Start(Scope::One), Draw]);
         assert_eq!(model.due_ms(), None);
     }
 

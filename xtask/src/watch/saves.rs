@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use crate::progress;
 
 /// How often the current exercise is polled, in milliseconds.
-pub const LOOK_MS: u64 = 40;
+pub const LOOK_MS: u64 = 20;
 
 /// How often all other exercises are polled, in milliseconds.
 const LOOK_AT_ALL_MS: u64 = 500;

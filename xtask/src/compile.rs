@@ -120,7 +120,7 @@ const ALLOCATORS: [(&str, &str); 2] = [
 ];
 
 /// The packages in which the code of [guests](crate::guest) is compiled.
-pub const GUESTS: [&str; 2] = ["guests-odd", "guests-even"];
+pub const GUESTS: [&str; 2] = ["guests-even", "guests-odd"];
 
 /// Arguments of cargo that give these packages these settings of a profile, such as `opt-level=1`.
 pub fn for_packages<'a>(packages: impl IntoIterator<Item = &'a str>, settings: &[&str]) -> Vec<String> {

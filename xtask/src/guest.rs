@@ -116,7 +116,7 @@ fn build_program(
         let name = if program == Program::Cluster { "cluster" } else { "guest" };
         let worlds = Vec::from_iter(worlds).join(",");
         let args = ["build", "-p", "guest", "--bin", name, "--features", &worlds].map(str::to_owned);
-        let odd = invited.iter().any(|guest| guest.is_optimised).then_some("guests-odd");
+        let odd = invited.iter().any(|guest| guest.is_optimised).then_some(compile::GUESTS[1]);
         let args = [&args[..], options, &compile::for_packages(odd, &["opt-level=2", "codegen-units=4"])].concat();
         let logs = invited.iter().filter_map(|guest| guest.log.as_ref()).map(|log| log.file.clone());
         let files = units.iter().flat_map(|unit| [unit.file.clone(), unit.folder.clone()]).chain(logs);
@@ -141,7 +141,7 @@ fn lines(guests: &[&Guest], program: Program) -> String {
     let by_turns = guests.iter().all(|guest| !guest.is_optimised);
     let line = |(place, guest): (usize, &&Guest)| {
         let is_odd = if by_turns { place % 2 == 1 } else { guest.is_optimised };
-        format!("guests-{}\t{}", if is_odd { "odd" } else { "even" }, guest.line(program))
+        format!("{}\t{}", compile::GUESTS[usize::from(is_odd)], guest.line(program))
     };
     guests.iter().enumerate().map(line).collect()
 }

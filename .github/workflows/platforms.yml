@@ -28,10 +28,3 @@ jobs:
           tail -n 1 check.txt | grep -q '^0 of 10 chapters passed'
       - name: The course's own tests
         run: cargo xtask ci
-  # `ci` proves every specimen with one seed. An instructor's hidden seeds must not refuse correct code either.
-  seeds:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v4
-      - run: cargo xtask prove

@@ -1,9 +1,7 @@
-//! The tests of the course itself, cheapest first: `cargo xtask ci`.
+//! Every test of the course itself, cheapest first: `cargo xtask ci`.
 //!
 //! People and the build server run the same command, so there is no second description of what has to pass. It stops at
 //! the first step that fails, because what comes after would only repeat it at greater length.
-//!
-//! Every specimen is proven here, but only with the usual seed. `cargo xtask prove` adds two more.
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
@@ -18,8 +16,8 @@ use crate::interrupt::Guarded;
 use crate::meter::Meter;
 use crate::{Context, Exit, Failure, check, compile, grade, stubs};
 
-/// The seed of the last step. `prove` and the jail have run the solutions with the usual one by then.
-const OTHER_SEED: u64 = 2;
+/// The seeds with which correct code has to pass and wrong code has to fail.
+const SEEDS: &str = "3";
 
 /// How long cargo may take to exit once its output is closed.
 const LEAVE: Duration = Duration::from_secs(60);
@@ -48,11 +46,9 @@ pub fn run(context: &Context, _args: &CiArgs) -> Result<Exit, Failure> {
         Ok(passed) => passed,
         Err(name) => return Ok(stopped(&name)),
     };
-    let title = format!("check --solutions --seed {OTHER_SEED}");
-    heading(&title);
-    if check::run(context, &CheckArgs { solutions: true, seed: Some(OTHER_SEED), ..CheckArgs::default() })? != Exit::Ok
-    {
-        return Ok(stopped(&title));
+    heading("check --solutions");
+    if check::run(context, &CheckArgs { solutions: true, ..CheckArgs::default() })? != Exit::Ok {
+        return Ok(stopped("check --solutions"));
     }
     check::print(&format!("\n{}\nci: every step passes, {passed} tests among them\n", times(&begun, Instant::now())));
     Ok(Exit::Ok)
@@ -168,7 +164,7 @@ const TOOLS: [&str; 7] = ["xtask", "class", "play", "similarity", "book", "loopb
 
 /// The libraries that `real` brings into the build of the tools anyway. Their tests are built there too, because
 /// optimising them would take far longer than running them.
-const LIBRARIES: [&str; 8] = ["sim", "check", "explore", "render", "harness", "search", "store", "shared_log"];
+const LIBRARIES: [&str; 5] = ["sim", "check", "explore", "render", "harness"];
 
 /// The packages of the second build of tests.
 fn unoptimised() -> Vec<&'static str> {
@@ -192,7 +188,10 @@ fn builds(context: &Context) -> [Build; 2] {
     let judges = step(&format!("test --workspace{others}")).1;
     // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
     let linted = vec![("RUSTC_WORKSPACE_WRAPPER", "clippy-driver".into())];
-    let profile = compile::for_packages(LIBRARIES.into_iter().chain(["tokio", "ch07"]), &["opt-level=0"]);
+    let profile = compile::for_packages(
+        LIBRARIES.into_iter().chain(["tokio", "search", "store", "shared_log", "ch07"]),
+        &["opt-level=0"],
+    );
     let tools = [step(&format!("test -p {}", unoptimised().join(" -p "))).1, profile].concat();
     [Build { args: judges, env: Vec::new() }, Build { args: tools, env: linted }]
 }
@@ -230,8 +229,8 @@ fn programs(context: &Context, built: &[Artifact]) -> Result<Vec<Program>, Failu
         programs.push(Program { name: "the examples in the documentation".to_owned(), command });
     }
     // It keeps all cores busy, so none is idle while the last tests wait for each other.
-    let prove = Program::built(program(built, "xtask")?, &context.root, &["prove", "--seeds", "1"]);
-    programs.push(Program { name: "cargo xtask prove --seeds 1".to_owned(), ..prove });
+    let prove = Program::built(program(built, "xtask")?, &context.root, &["prove", "--seeds", SEEDS]);
+    programs.push(Program { name: "cargo xtask prove".to_owned(), ..prove });
     Ok(programs)
 }
 

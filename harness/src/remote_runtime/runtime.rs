@@ -11,7 +11,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sim::codec::{self, Blob};
 use tokio::runtime::Runtime;
-use tokio::sync::oneshot;
+use tokio::sync::{Notify, oneshot};
 use tokio::task::AbortHandle;
 use tokio::time::{Instant, advance, sleep_until};
 
@@ -129,7 +129,7 @@ struct State {
     /// The tasks that wait for a reply, by the number of the ask.
     waiting: BTreeMap<u64, oneshot::Sender<Vec<u8>>>,
     /// Where to put a reply that was already on its way when its ask was given up.
-    crossing: BTreeMap<u64, Unread>,
+    crossing: BTreeMap<u64, Arc<Unread>>,
     /// When the turn is over, if nothing has happened before.
     until: Option<Instant>,
     /// The clock was set, and timers that are due now have not been processed.
@@ -139,7 +139,29 @@ struct State {
 }
 
 /// Replies that have not been read yet.
-type Unread = Arc<Mutex<VecDeque<Vec<u8>>>>;
+#[derive(Default)]
+struct Unread {
+    replies: Mutex<VecDeque<Vec<u8>>>,
+    arrived: Notify,
+}
+
+impl Unread {
+    fn push(&self, reply: Vec<u8>) {
+        lock(&self.replies).push_back(reply);
+        self.arrived.notify_waiters();
+    }
+
+    /// Takes the oldest reply, as soon as there is one.
+    async fn next(&self) -> Vec<u8> {
+        loop {
+            let arrived = self.arrived.notified();
+            if let Some(reply) = lock(&self.replies).pop_front() {
+                return reply;
+            }
+            arrived.await;
+        }
+    }
+}
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     // A panic of the learner's code can poison a lock between two events, never within one.
@@ -267,7 +289,7 @@ impl Shared {
                     // The sender is removed as soon as nobody waits.
                     let _ = waiting.send(what.0);
                 } else if let Some(unread) = state.crossing.remove(&ask) {
-                    lock(&unread).push_back(what.0);
+                    unread.push(what.0);
                 }
             }
         }
@@ -309,10 +331,10 @@ impl Caller {
 
     /// A method that loses nothing when its future is dropped.
     pub fn tap(&self) -> Tap {
-        Tap { caller: self.clone(), unread: Unread::default() }
+        Tap { caller: self.clone(), unread: Arc::default() }
     }
 
-    async fn exchange(&self, what: Vec<u8>, unread: Option<&Unread>) -> Vec<u8> {
+    async fn exchange(&self, what: Vec<u8>, unread: Option<&Arc<Unread>>) -> Vec<u8> {
         let Some((ask, reply)) = self.shared.begin(self.object, what) else { return pending().await };
         let mut asking = Asking { shared: &self.shared, ask, reply, unread };
         (&mut asking.reply).await.expect("nobody else takes the sender away")
@@ -322,16 +344,17 @@ impl Caller {
 /// See [`Caller::tap`]. A reply that arrived and was not read is kept for the next call.
 pub struct Tap {
     caller: Caller,
-    unread: Unread,
+    unread: Arc<Unread>,
 }
 
 impl Tap {
     /// Calls the method, in the exercise's encoding, and waits for its result.
     pub async fn ask<R: DeserializeOwned>(&self, what: &impl Serialize) -> R {
-        let unread = lock(&self.unread).pop_front();
-        let reply = match unread {
-            Some(reply) => reply,
-            None => self.caller.exchange(codec::save(what), Some(&self.unread)).await,
+        let reply = tokio::select! {
+            // The reply to an ask that was given up may arrive after this ask has begun. It is older, so it comes first.
+            biased;
+            reply = self.unread.next() => reply,
+            reply = self.caller.exchange(codec::save(what), Some(&self.unread)) => reply,
         };
         serve::order(&reply)
     }
@@ -342,7 +365,7 @@ struct Asking<'a> {
     shared: &'a Shared,
     ask: u64,
     reply: oneshot::Receiver<Vec<u8>>,
-    unread: Option<&'a Unread>,
+    unread: Option<&'a Arc<Unread>>,
 }
 
 impl Drop for Asking<'_> {
@@ -354,7 +377,7 @@ impl Drop for Asking<'_> {
                 state.crossing.insert(self.ask, unread.clone());
             }
         } else if let (Some(unread), Ok(reply)) = (self.unread, self.reply.try_recv()) {
-            lock(unread).push_back(reply);
+            unread.push(reply);
         }
     }
 }

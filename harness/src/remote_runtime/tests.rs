@@ -149,6 +149,26 @@ fn a_tap_keeps_a_reply_that_crosses_with_the_news_that_nobody_waits() {
     assert_eq!(worker.turn(1, 99, vec![call(Call::TapFor(50))]), told(1, &["object 0 asks"]));
 }
 
+/// What a loop around `select!` does: it gives up an ask and makes the next one before the judge has heard of either.
+fn asked_anew() -> Worker {
+    let mut worker = Worker::at(0);
+    let (_, effects) = worker.turn(0, 99, vec![call(Call::TapFor(0)), call(Call::TapFor(50))]);
+    assert_eq!(effects, ["object 0 asks", "gives up 0", "0 brings None", "object 0 asks"]);
+    worker
+}
+
+#[test]
+fn a_crossing_reply_reaches_a_call_that_already_waits() {
+    assert_eq!(asked_anew().turn(0, 99, vec![reply(0, 6)]), told(0, &["gives up 1", "1 brings Some(6)"]));
+}
+
+#[test]
+fn no_later_reply_overtakes_a_crossing_one() {
+    let mut worker = asked_anew();
+    assert_eq!(worker.turn(0, 99, vec![reply(0, 6), reply(1, 7)]), told(0, &["1 brings Some(6)"]));
+    assert_eq!(worker.turn(0, 99, vec![call(Call::TapFor(50))]), told(0, &["2 brings Some(7)"]));
+}
+
 #[test]
 fn asks_without_end_end_the_turn() {
     let mut worker = Worker::at(0);

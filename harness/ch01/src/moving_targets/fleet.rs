@@ -37,6 +37,8 @@ pub struct Site {
 #[derive(Default)]
 struct State {
     read: usize,
+    /// When the registry's next error arrives, if one is on its way.
+    refusal_ms: Option<u64>,
     asks: Vec<AskSeen>,
     attempts: Vec<AttemptSeen>,
     attempts_at: BTreeMap<InstanceId, u64>,
@@ -181,6 +183,19 @@ impl Site {
         state.asks.len() - 1
     }
 
+    /// Waits for the registry's error. A dropped call loses nothing, so the next one goes on waiting for the same error.
+    async fn refusal(&self) {
+        let now_ms = self.stage.now_ms();
+        let due_ms = *self.state().refusal_ms.get_or_insert(now_ms + REFUSED_MS);
+        // Never ready at the first poll: in a jail, the error would be recorded for a caller that has already gone.
+        if due_ms > now_ms {
+            self.stage.until_ms(due_ms).await
+        } else {
+            tokio::task::yield_now().await
+        }
+        self.state().refusal_ms = None;
+    }
+
     fn ask_failed(&self, ask: usize) {
         let now_ms = self.stage.now_ms();
         if let Some(ask) = self.state().asks.get_mut(ask) {
@@ -210,7 +225,7 @@ impl Registry for Site {
         let ask = self.asked();
         loop {
             if self.outage(self.stage.now_ms()).is_some() {
-                sleep(Duration::from_millis(REFUSED_MS)).await;
+                self.refusal().await;
                 // Record the error only now: a caller that has dropped the request by now never sees it.
                 self.ask_failed(ask);
                 self.stage.note(self.balancer, Tone::Fault, "the registry is down");

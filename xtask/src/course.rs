@@ -86,7 +86,8 @@ pub struct Exercise {
     /// may be the learner's.
     #[serde(default)]
     pub on_logs: Option<String>,
-    /// Replaces [`Budget::grade_s`], if the exercise's solution takes more than a sixth of that.
+    /// Replaces [`Budget::grade_s`], if the exercise's solution takes more than a sixth of that, or a variant more than a
+    /// third.
     #[serde(default)]
     pub grade_s: Option<u64>,
     /// Whether its specimens run so much longer than they compile that `prove` gains by optimising them.

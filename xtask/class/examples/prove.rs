@@ -1,17 +1,18 @@
 //! Checks that code gets the same verdict in a jail as in the checker's own process.
 //!
 //! ```text
-//! cargo run -p class --example prove -- [--mutants N | --json] [--allow-unsandboxed] [EXERCISE…]
+//! cargo run -p class --example prove -- [--mutants N] [--variants] [--json] [--allow-unsandboxed] [EXERCISE…]
 //! ```
 //!
-//! Grades specimens of `cargo xtask prove` as if they had been handed in: the solution and N mutants (default: one) of
-//! each exercise. It lists the specimens that did not get the expected result. `--json` prints the proof for all
+//! Grades specimens of `cargo xtask prove` as if they had been handed in: the solution, the async variants and N mutants
+//! (default: one) of each exercise. It lists the specimens that did not get the expected result. `--variants` adds
+//! the other variants, and shows how close the slowest comes to the exercise's `grade_s`. `--json` prints the proof for all
 //! specimens, to be compared with that of `cargo xtask prove --seeds 1 --json`.
 
 use std::process::ExitCode;
 
 use class::grader::Judges;
-use class::prove;
+use class::prove::{self, Sample, Timed};
 use class::toolchain::Toolchain;
 use xtask::grade::cores;
 use xtask::meter::Meter;
@@ -29,15 +30,17 @@ fn main() -> ExitCode {
 }
 
 fn run() -> Result<bool, Failure> {
-    let (mut mutants, mut json, mut jailed, mut ids) = (1, false, true, Vec::new());
+    let mut sample = Sample { mutants: 1, variants: false };
+    let (mut json, mut jailed, mut ids) = (false, true, Vec::new());
     let mut args = std::env::args().skip(1);
     while let Some(arg) = args.next() {
         match arg.as_str() {
             "--json" => json = true,
+            "--variants" => sample.variants = true,
             "--allow-unsandboxed" => jailed = false,
             "--mutants" => {
                 let number = args.next().and_then(|number| number.parse().ok());
-                mutants = number.ok_or_else(|| Failure::new("--mutants needs a number"))?;
+                sample.mutants = number.ok_or_else(|| Failure::new("--mutants needs a number"))?;
             }
             _ => ids.push(arg),
         }
@@ -51,8 +54,12 @@ fn run() -> Result<bool, Failure> {
         println!("{}", serde_json::to_string(&proof).expect("a proof has only string keys"));
         return Ok(proof.exercises.iter().all(|exercise| exercise.problems.is_empty()));
     }
-    let proven = prove::sample(&context, &bench, &exercises, mutants, &meter)?;
+    let proven = prove::sample(&context, &bench, &exercises, sample, &meter)?;
     meter.clear();
+    for Timed { name, used, allowed } in proven.slowest.iter().filter(|_| sample.variants) {
+        let percent = 100.0 * used.div_duration_f64(*allowed);
+        println!("{percent:>3.0} %  {:>3} of {:>3} s  {name}", used.as_secs(), allowed.as_secs());
+    }
     proven.problems.iter().for_each(|problem| println!("{problem}\n"));
     println!("{} specimens graded from outside, {} problems", proven.specimens, proven.problems.len());
     Ok(proven.problems.is_empty())

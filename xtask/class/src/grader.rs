@@ -279,8 +279,7 @@ mod tests {
         let course = xtask::Course::load(root).expect("the course can be read");
         let Budget { schedule_ms, exercise_ms, memory_mib, grade_s, .. } = course.budget;
         let exercises = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
-        let larger: BTreeSet<u64> = exercises.filter_map(|exercise| exercise.grade_s).collect();
-        let larger: Vec<String> = larger.iter().map(|seconds| format!("{seconds} s")).collect();
+        let most_s = exercises.filter_map(|exercise| exercise.grade_s).max().expect("some exercises are large");
         let handler_s = schedule_ms * SLOWER / 1000;
         let (memory_gib, messages_kib) = (compile::MEMORY_BYTES >> 30, compile::MESSAGE_BYTES >> 10);
         for limit in [
@@ -289,7 +288,7 @@ mod tests {
             format!("| one schedule | {} s;", handler_s * u64::from(supervise::HANGS_OF_A_SLOW_RUN)),
             format!("| {memory_mib} MiB of memory each |"),
             format!("| checks that hang | {} |", exercise_ms / schedule_ms - 1),
-            format!("| **{grade_s} s for each seed**; {} for", larger.join(" or ")),
+            format!("| **{grade_s} s for each seed**; up to {most_s} s for"),
         ] {
             assert!(guide.contains(&limit), "the guide does not say `{limit}`");
         }

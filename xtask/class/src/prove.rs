@@ -5,8 +5,8 @@
 //! been handed in, and judged by the same expectations.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
-use serde::Serialize;
 use xtask::course::{Chapter, Exercise};
 use xtask::meter::Meter;
 use xtask::prove::specimen::{self, Collection, Kind, Specimen};
@@ -19,15 +19,41 @@ use crate::grader::{Allowance, Judges};
 use crate::work::Code;
 
 /// The result of grading the specimens.
-#[derive(Debug, Default, Serialize)]
+#[derive(Debug, Default)]
 pub struct Proven {
     /// How many specimens were graded.
     pub specimens: usize,
     /// What is not as it should be, each with its exercise.
     pub problems: Vec<String>,
+    /// For each exercise, the correct specimen that came closest to its time limit.
+    pub slowest: Vec<Timed>,
 }
 
-/// Grades the solutions of these exercises and a limited number of mutants of each, and checks the results.
+/// How much of its exercise's time a specimen took.
+#[derive(Debug)]
+pub struct Timed {
+    /// The specimen's name, which begins with the exercise's id.
+    pub name: String,
+    /// The time of judge and workers together.
+    pub used: Duration,
+    /// The time after which it would not have been graded.
+    pub allowed: Duration,
+}
+
+/// Which specimens of an exercise are graded besides its solution.
+#[derive(Clone, Copy, Debug)]
+pub struct Sample {
+    /// The maximum number of mutants.
+    pub mutants: usize,
+    /// Whether all variants are graded. The async ones always are: their tasks run in another order in a jail, while a node
+    /// gets the same calls everywhere.
+    pub variants: bool,
+}
+
+/// A specimen may run this many times as long as a submission, so that an author sees how much too slow it is.
+const OVERTIME: u32 = 3;
+
+/// Grades the solutions of these exercises and a sample of their other specimens, and checks the results.
 ///
 /// # Errors
 ///
@@ -36,20 +62,28 @@ pub fn sample(
     context: &Context,
     bench: &Judges,
     exercises: &[(&Chapter, &Exercise)],
-    mutants: usize,
+    sample: Sample,
     meter: &Meter,
 ) -> Result<Proven, Failure> {
     let mut collections = collect(context, exercises)?;
-    collections.iter_mut().for_each(|collection| keep_mutants(collection, mutants));
-    let fates = fates(bench, &collections, meter)?;
+    collections.iter_mut().for_each(|collection| keep(collection, sample));
+    let (fates, times) = fates(bench, &collections, meter)?;
     let mut proven = Proven::default();
     for collection in &collections {
+        let allowed = bench.budget(collection.exercise);
         for specimen in &collection.specimens {
-            let problems = judge::specimen_problems(specimen, &fates[&specimen.guest.name]);
+            let mut problems = judge::specimen_problems(specimen, &fates[&specimen.guest.name]);
+            let used = times[&specimen.guest.name];
+            problems.extend((used > allowed).then(|| {
+                format!("{} would not be graded: it takes {used:.0?}, and `grade_s` is {allowed:?}", specimen.title())
+            }));
             let exercise = &collection.exercise.id;
             proven.problems.extend(problems.into_iter().map(|problem| format!("{exercise}: {problem}")));
             proven.specimens += 1;
         }
+        let correct = collection.specimens.iter().filter(|it| it.mutant().is_none()).map(|it| &it.guest.name);
+        let timed = correct.map(|name| Timed { name: name.clone(), used: times[name], allowed });
+        proven.slowest.extend(timed.max_by_key(|timed| timed.used));
     }
     Ok(proven)
 }
@@ -66,7 +100,7 @@ pub fn whole(
     meter: &Meter,
 ) -> Result<Proof, Failure> {
     let collections = collect(context, exercises)?;
-    let fates = fates(bench, &collections, meter)?;
+    let (fates, _) = fates(bench, &collections, meter)?;
     let exercises = collections.iter().map(|collection| judge::exercise(collection, &fates)).collect();
     Ok(Proof { schema: SCHEMA, exercises })
 }
@@ -86,41 +120,58 @@ fn collect<'c>(
     Ok(collections)
 }
 
-/// Keeps only the solutions and some mutants. The mutants are evenly spaced in their file, which goes from promise to
+/// Keeps only the solution and the sample. The mutants are evenly spaced in their file, which goes from promise to
 /// promise. The first is always kept: it is the classic bug, while the last ones often need very long runs.
-fn keep_mutants(collection: &mut Collection<'_>, most: usize) {
+fn keep(collection: &mut Collection<'_>, Sample { mutants, variants }: Sample) {
     let count = collection.mutants().count();
     let mut number = 0;
-    collection.specimens.retain(|specimen| {
-        let Kind::Mutant(_) = specimen.kind else { return matches!(specimen.kind, Kind::Solution) };
-        let kept = (number * most) % count < most;
-        number += 1;
-        kept
+    collection.specimens.retain(|specimen| match specimen.kind {
+        Kind::Solution => true,
+        Kind::Variant(_) => variants || specimen.text().is_ok_and(|text| text.contains("async fn")),
+        Kind::Mutant(_) => {
+            let kept = (number * mutants) % count < mutants;
+            number += 1;
+            kept
+        }
+        Kind::Stub | Kind::Null => false,
     });
 }
 
-/// The results of all specimens, by their names. They share one queue, because some take a hundred times as long as
+type ByName<T> = BTreeMap<String, T>;
+
+/// The results of all specimens, and their times. They share one queue, because some take a hundred times as long as
 /// others.
-fn fates(bench: &Judges, collections: &[Collection<'_>], meter: &Meter) -> Result<BTreeMap<String, Fate>, Failure> {
+fn fates(
+    bench: &Judges,
+    collections: &[Collection<'_>],
+    meter: &Meter,
+) -> Result<(ByName<Fate>, ByName<Duration>), Failure> {
     let specimens =
         collections.iter().flat_map(|collection| collection.specimens.iter().map(move |it| (collection, it)));
     // The specimens of the last chapters take longest, so start them first.
     let specimens: Vec<_> = specimens.rev().collect();
     meter.stage(&format!("grading {} specimens", specimens.len()));
     let named = |(collection, specimen): &(&Collection<'_>, &Specimen)| {
-        Ok((specimen.guest.name.clone(), fate(bench, collection, specimen)?))
+        let (name, time) = (&specimen.guest.name, OVERTIME * bench.budget(collection.exercise));
+        let mut left = Allowance { time, threads: true };
+        let fate = fate(bench, collection, specimen, &mut left)?;
+        Ok(((name.clone(), fate), (name.clone(), time - left.time)))
     };
     grade::parallel(grade::cores(), &specimens, named).into_iter().collect()
 }
 
 /// A mutant runs only the check that should catch it. All other specimens run every check.
-fn fate(bench: &Judges, collection: &Collection<'_>, specimen: &Specimen) -> Result<Fate, Failure> {
+fn fate(
+    bench: &Judges,
+    collection: &Collection<'_>,
+    specimen: &Specimen,
+    allowance: &mut Allowance,
+) -> Result<Fate, Failure> {
     let text = specimen.text()?;
     let name = &specimen.guest.name;
     let checks = specimen.mutant().map_or(&specimen.checks[..], |mutant| std::slice::from_ref(&mutant.caught_by));
     let wanted = Wanted { exercise: collection.exercise, checks: checks.iter().map(String::as_str).collect() };
-    let mut allowance = Allowance { time: bench.budget(collection.exercise), threads: true };
-    let results = bench.run(&wanted, collection.chapter, &Code::new(text), &mut allowance);
+    let results = bench.run(&wanted, collection.chapter, &Code::new(text), allowance);
     let results = results.map_err(|error| Failure::new(format!("{name} can't be graded: {error}")))?;
     let result = results.into_iter().next().expect("there is a result for the usual seed");
     if result.checks.is_empty() {

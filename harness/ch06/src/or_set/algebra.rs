@@ -70,20 +70,19 @@ fn scripted() -> Vec<Script> {
         vec![no_ann(0), join(1, 0), ann(0)],
     ];
     let often = |guest, times| Step::Change { replica: 0, change: Change::add(guest), times };
-    let crowd = (2..FULL).map(|guest| step(0, Change::add(format!("guest {guest}"))));
+    let crowd_of =
+        |name, change: fn(String) -> Change| (0..FULL).map(move |it| step(0, change(format!("{name} {it}"))));
     let openings = [
         vec![ann(0), join(1, 0)],
         // The next addition wraps a counter of up to twelve bits around.
         vec![often("ann", (1 << 12) - 1), join(1, 0)],
         // The addition is as old as it can be, and the other replica is as far behind.
         vec![ann(0), join(1, 0), often("bob", 4_997)],
-        crowd.chain([often("bob", 1), ann(0), join(1, 0)]).collect(),
+        crowd_of("guest", Change::Add).skip(2).chain([often("bob", 1), ann(0), join(1, 0)]).collect(),
     ];
     // Each of the two copies is joined into the other as it was.
     let exchange = [join(2, 0), join(0, 1), join(1, 2)];
     let others_leave = (0..4).flat_map(|other| [no_ann(other), join(4, other)]);
-    let crowd_of =
-        |name, change: fn(String) -> Change| (0..FULL).map(move |it| step(0, change(format!("{name} {it}"))));
     let turnover = |old, new| {
         let replaced = crowd_of(old, Change::Remove).chain(crowd_of(new, Change::Add));
         crowd_of(old, Change::Add).chain([join(1, 0)]).chain(replaced).chain([join(2, 1), join(2, 0)]).collect()

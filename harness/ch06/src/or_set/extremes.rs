@@ -64,7 +64,14 @@ pub fn ordeals(draw: &mut Draw) -> Schedule {
     let house = if is_old { earlier(house) } else { house }.calm();
     let (last, is_before) = (LAST[change], (index / 4).is_multiple_of(2));
     let house = if is_before { ordeal(last(house)) } else { last(ordeal(house)) };
-    if has_crashes && change % 2 == 0 && is_before { house.torn_reunion() } else { house.uneven_reunion() }.end()
+    match limit {
+        _ if has_crashes && change % 2 == 0 && is_before => house.torn_reunion(),
+        // Two nodes that overwrite each other at once only swap their copies. The `outages` end that way.
+        Limit::Time if !has_crashes && is_before => house.gather(),
+        Limit::Time if !has_crashes => house.scatter(),
+        _ => house.uneven_reunion(),
+    }
+    .end()
 }
 
 /// A full set meets the last changes that leave two copies equally large, at each of its four ends. From the fifth run on,
@@ -105,14 +112,25 @@ pub fn agreement(Draw { index, random }: &mut Draw) -> Schedule {
     .end()
 }
 
+/// A node loads five concurrent additions of a guest, and only its own is not removed. Each node has its turn.
+pub fn five_additions(Draw { index, random }: &mut Draw) -> Schedule {
+    House::of(5, random)
+        .hosted_by(*index as usize)
+        .all_add()
+        .gather()
+        .reload()
+        .all_but_the_host_remove()
+        .scatter()
+        .end()
+}
+
 /// Large states must survive, and so must a small change that follows them.
 pub fn crashes(Draw { index, random }: &mut Draw) -> Schedule {
     match index {
-        0 => House::of(5, random).all_add().gather().reload().all_but_the_host_remove().scatter(),
-        1 => House::of(5, random).fill::<200>(5).half_leave().blackout().stumble(8),
-        2 => House::of(2, random).restarts(250).fill::<1_090>(1).calm().restarts(240).one_leaves(),
-        3 => House::of(2, random).fill::<450>(2).calm().stumble(140).all_down(62_000).one_comes(),
-        4 => House::of(5, random).fill::<150>(5).scatter().gather().reload().all_but_one_remove().scatter(),
+        0 => House::of(5, random).fill::<200>(5).half_leave().blackout().stumble(8),
+        1 => House::of(2, random).restarts(250).fill::<1_090>(1).calm().restarts(240).one_leaves(),
+        2 => House::of(2, random).fill::<450>(2).calm().stumble(140).all_down(62_000).one_comes(),
+        3 => House::of(5, random).fill::<150>(5).scatter().gather().reload().all_but_one_remove().scatter(),
         _ => House::of(2, random).fill::<150>(1).calm().blackout().duel().blackout(),
     }
     .end()

@@ -157,6 +157,10 @@ impl<'a> House<'a> {
         (self.host + places) % self.nodes
     }
 
+    pub fn hosted_by(self, host: usize) -> Self {
+        House { host, ..self }
+    }
+
     pub fn next_host(self) -> Self {
         House { host: self.beside(1), ..self }
     }

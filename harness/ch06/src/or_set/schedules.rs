@@ -101,8 +101,9 @@ pub const CRASHES: Programme = Programme(&[
     (ONCE, |_| parting::after_a_long_life()),
     (ONCE, |_| parting::after_many_additions(true)),
     (ONCE, |draw| schedules::one_crash_after_another(draw, Change::add("ann"), Change::add("bob"))),
-    (4..6, extremes::full_sets),
-    (0..6, extremes::crashes),
+    (0..5, extremes::five_additions),
+    (4..8, extremes::full_sets),
+    (0..5, extremes::crashes),
 ]);
 
 /// Runs that could leave something on a disk: guests who have left, repeated additions, or restarts.

@@ -63,6 +63,19 @@ impl<'de> Deserialize<'de> for Blob {
     }
 }
 
+/// For `#[serde(with)]`: a `Vec<u8>` that is serialized like a [`Blob`].
+pub(crate) mod as_blob {
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    pub fn serialize<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(bytes)
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u8>, D::Error> {
+        super::Blob::deserialize(deserializer).map(|blob| blob.0)
+    }
+}
+
 /// Implements [`Codec`] for serde types.
 #[macro_export]
 macro_rules! codec {

@@ -13,6 +13,7 @@ pub enum Write {
         /// The value's name.
         name: String,
         /// The new value.
+        #[serde(with = "crate::codec::as_blob")]
         bytes: Vec<u8>,
     },
     /// A log grows.
@@ -20,6 +21,7 @@ pub enum Write {
         /// The log's name.
         log: String,
         /// The new record.
+        #[serde(with = "crate::codec::as_blob")]
         bytes: Vec<u8>,
     },
     /// A log keeps the records `from..to`.

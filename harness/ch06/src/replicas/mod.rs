@@ -14,6 +14,7 @@ pub mod small;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::Hash;
+use std::rc::Rc;
 
 use harness::NodeId;
 use harness::processes::{Fact, History, Step, Workload};
@@ -112,7 +113,7 @@ pub struct Change<C, V> {
     pub at_ms: u64,
     pub done: bool,
     /// The value that its node had shown last since its latest boot.
-    pub saw: Option<V>,
+    pub saw: Option<Rc<V>>,
 }
 
 /// A value that a node has answered with.
@@ -141,7 +142,7 @@ pub struct Past<'a, C, V> {
 pub struct Known<C, V> {
     /// The changes by number. With [`step`], that is the order in which they were requested.
     pub changes: BTreeMap<u32, Change<C, V>>,
-    shown: BTreeMap<NodeId, V>,
+    shown: BTreeMap<NodeId, Rc<V>>,
 }
 
 impl<C, V> Default for Known<C, V> {
@@ -170,7 +171,7 @@ impl<C, V: Clone> Known<C, V> {
                     }
                 }
                 (_, Some(value)) => {
-                    self.shown.insert(node, value.clone());
+                    self.shown.insert(node, Rc::new(value.clone()));
                     return Some(self.read(node, &value, at_ms, at));
                 }
             },

@@ -3,6 +3,7 @@
 //! Clients ask for changes. In every resulting situation, every node may be asked for its value.
 
 use std::marker::PhantomData;
+use std::rc::Rc;
 
 use explore::{Breach, Look, Verdict};
 use harness::NodeId;
@@ -87,7 +88,7 @@ impl<X: Replicated, J: Judged<X>> Rule<X> for Values<X::Change, X::Value, J> {
     }
 
     fn settled(&self) -> Verdict {
-        let read = |(node, value): (&NodeId, &X::Value)| self.known.read(*node, value, u64::MAX, EventId(0));
+        let read = |(node, value): (&NodeId, &Rc<X::Value>)| self.known.read(*node, value, u64::MAX, EventId(0));
         J::in_the_end(&self.past(), &self.known.shown.iter().map(read).collect::<Vec<_>>())
     }
 

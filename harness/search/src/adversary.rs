@@ -32,13 +32,13 @@ pub type Opening = &'static [Ploy];
 pub enum Ploy {
     /// The first node is asked, or retries. It makes round trips to the others in turn, until there is an output.
     Attempt(&'static [u8]),
-    /// The same, and all the while it gets their old answers.
+    /// An [attempt](Ploy::Attempt) during which the first node also gets the old answers of the others.
     Echoing(&'static [u8]),
     /// This many halves of round trips are taken back.
     Back(usize),
     /// The second node gets the latest messages of the first, which gets the answer.
     Trip(u8, u8),
-    /// The same, but the second node crashes between any two effects, if crashes are allowed.
+    /// A [trip](Ploy::Trip) in which the second node crashes between any two effects, if crashes are allowed.
     Torn(u8, u8),
     /// The node may restart, if crashes are allowed.
     Restart(u8),

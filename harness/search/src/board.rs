@@ -22,7 +22,7 @@ struct Mail {
     is_answer: bool,
     /// The number of moves up to the one that sent it.
     sent: usize,
-    /// The same for its first arrival.
+    /// The number of moves up to its first arrival.
     arrived: Option<usize>,
 }
 

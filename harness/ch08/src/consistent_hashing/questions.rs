@@ -50,7 +50,7 @@ impl Question {
         }
     }
 
-    /// The same, with the last key first where the order must not matter. A cache that confuses keys then errs otherwise.
+    /// Asks with the last key first where the order must not matter. A cache that confuses keys then errs otherwise.
     fn ask_backwards(&self, placement: &dyn Instance) -> Vec<Vec<Member>> {
         let Kind::Replicas(_) = self.kind else { return self.ask(placement) };
         self.kind.of(self.keys, self.chosen.iter().rev().copied()).ask(placement).into_iter().rev().collect()

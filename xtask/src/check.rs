@@ -32,7 +32,8 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let summary = grade::grade(context, &request, &meter)?;
     meter.clear();
     if request.source == Source::Exercises {
-        progress::record(&context.root, &context.course, &before, &summary).iter().for_each(|note| meter.note(note));
+        let (_, notes) = progress::record(&context.root, &context.course, &before, &summary);
+        notes.iter().for_each(|note| meter.note(note));
     }
     let text = if args.json { json(&summary) } else { show::summary(context, &request, &summary) };
     print(&text);

@@ -115,7 +115,7 @@ const PROFILE: [&str; 9] = [
 /// Settings that trade some memory for fewer page faults: for glibc's allocator in cargo and the linker, and for
 /// jemalloc in rustc. They save about a tenth of a build, and don't change what is built.
 const ALLOCATORS: [(&str, &str); 2] = [
-    ("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=8388608:glibc.malloc.tcache_count=1000"),
+    ("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=8388608:glibc.malloc.tcache_count=65535"),
     ("MALLOC_CONF", "thp:always,metadata_thp:always"),
 ];
 

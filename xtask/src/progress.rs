@@ -210,10 +210,10 @@ fn put_aside(path: &Path) -> io::Result<PathBuf> {
     Ok(aside)
 }
 
-/// Records the results of a run. Returns a message for the learner, if there is one.
-pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary) -> Vec<String> {
+/// Records the results of a run. Returns the progress, and a message for the learner, if there is one.
+pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary) -> (Progress, Vec<String>) {
     let now = Sources::now(root, course);
-    update(root, |progress| progress.take(course, before, &now, summary, files::now_s())).1
+    update(root, |progress| progress.take(course, before, &now, summary, files::now_s()))
 }
 
 /// Loads, changes and saves the progress under a lock. Returns the progress, and a message for the learner, if there is

@@ -265,8 +265,9 @@ impl Watch {
     }
 
     fn record(&mut self, summary: &Summary) {
-        self.warn(progress::record(&self.context.root, &self.context.course, &self.sources, summary));
-        self.progress = Progress::load(&self.context.root).0;
+        let (progress, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, summary);
+        self.progress = progress;
+        self.warn(notes);
     }
 
     fn warn(&mut self, notes: impl IntoIterator<Item = String>) {

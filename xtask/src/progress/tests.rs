@@ -50,7 +50,7 @@ pub(crate) const BOTH: [(&str, CheckStatus); 2] = [("p", CheckStatus::Holds), ("
 fn results_survive_from_one_run_to_the_next() {
     let scratch = Scratch::new("progress-survives");
     let sources = Sources::now(&scratch.0, &course());
-    assert!(record(&scratch.0, &course(), &sources, &summary("first", &BOTH)).is_empty());
+    assert!(record(&scratch.0, &course(), &sources, &summary("first", &BOTH)).1.is_empty());
     let (progress, note) = Progress::load(&scratch.0);
     assert_eq!(note, None);
     assert_eq!(progress.status("first"), ExerciseStatus::Passed);
@@ -168,7 +168,7 @@ fn a_damaged_or_newer_file_is_put_aside_and_told() {
 fn a_folder_that_cannot_be_written_is_a_warning() {
     let scratch = Scratch::new("progress-read-only");
     scratch.write(".faultlines", "a file where the folder should be");
-    let warnings = record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH));
+    let (_, warnings) = record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH));
     assert!(warnings.iter().any(|warning| warning.starts_with("progress is not kept")), "{warnings:?}");
 }
 

@@ -92,7 +92,7 @@ impl Checkout {
             notes: Vec::new(),
         };
         let chapter = ChapterResult { id: text(), title: text(), passed: false, exercises: vec![result] };
-        let notes = progress::record(root, &course, &Sources::now(root, &course), &Summary::new(vec![chapter], 2));
+        let (_, notes) = progress::record(root, &course, &Sources::now(root, &course), &Summary::new(vec![chapter], 2));
         assert_eq!(notes, Vec::<String>::new());
     }
 

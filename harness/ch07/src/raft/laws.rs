@@ -8,6 +8,8 @@
 //! A snapshot may have replaced the beginning of a log. Those entries can't be compared any more, so they are assumed
 //! to be right: they were checked when they were committed.
 
+mod local;
+
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -16,6 +18,7 @@ use harness::processes::{Fact, Rule};
 use render::explain::list_in_words;
 use sim::NodeId;
 
+use self::local::{applies_in_order, keeps_its_ballot, keeps_its_log};
 use super::contract::{Command, Entry, Index, Role, Term};
 use super::voters::Voters;
 use super::workload::{Elected, Log, View};
@@ -529,74 +532,4 @@ impl Laws {
             format!("{first}, and then {command} at {node}"),
         ))
     }
-}
-
-/// Terms only grow, and a vote stands as long as its term lasts.
-fn keeps_its_ballot(Step { node, before, view, .. }: &Step<'_>) -> Verdict {
-    let (old, when) = (&before.view, if before.crashed { "after a crash" } else { "now" });
-    if view.term < old.term {
-        return Err(Breach::new(
-            format!("{node} was in term {}, and {when} it is in term {}", old.term, view.term),
-            format!("term {} or a later one: a node that forgets its term may vote in it once more", old.term),
-            format!("term {} after term {}", view.term, old.term),
-        ));
-    }
-    if view.term > old.term || old.vote.is_none() || view.vote == old.vote {
-        return Ok(());
-    }
-    let (first, then) = (told(old.vote), told(view.vote));
-    Err(Breach::new(
-        format!("{node} had voted for {first} in term {}, and {when} its vote is {then}", view.term),
-        format!("the vote for {first} stands as long as term {} lasts, crash or no crash", view.term),
-        format!("{first} first, then {then}"),
-    ))
-}
-
-/// What was in the log is still there after a boot.
-fn keeps_its_log(Step { node, before: Known { view: old, unsure, .. }, view, .. }: &Step<'_>) -> Verdict {
-    if *unsure || view.log == old.log {
-        return Ok(());
-    }
-    let what = if view.log.cut == old.log.cut && view.log.entries.starts_with(&old.log.entries) {
-        "came back with entries that it had removed from its log"
-    } else {
-        "lost a part of its log"
-    };
-    Err(Breach::new(
-        format!("{node} crashed between two handlers and {what}"),
-        format!("the log {}", old.log),
-        format!("the log {}", view.log),
-    ))
-}
-
-fn told(vote: Option<NodeId>) -> String {
-    vote.map_or("nobody".to_owned(), |node| node.to_string())
-}
-
-fn applies_in_order(step: &Step<'_>) -> Verdict {
-    let Step { node, before, view, .. } = step;
-    let expected = "each command of the log once, in order, from index 1 on after each boot";
-    let mut last = before.applied;
-    for (index, command) in &before.told {
-        let is_due = |index: &Index| view.log.entry(*index).is_none_or(|entry| entry.command.is_some());
-        let breach = if *index <= last {
-            Some((format!("{node} applied index {index} after index {last}"), format!("it applied {command} there")))
-        } else if let Some(left_out) = (last + 1..*index).find(is_due) {
-            let happened = format!("{node} applied index {index} and had not applied index {left_out} since its boot");
-            Some((happened, format!("the last index applied before was {last}")))
-        } else if view.log.entry(*index).is_none_or(|entry| entry.command != Some(*command)) {
-            let happened = format!("{node} applied {command} at index {index}, and its log says something else");
-            Some((happened, "a command that is not there".to_owned()))
-        } else if let Some(first) = view.log.index_of(*command).filter(|first| first < index) {
-            let happened = format!("{node} applied {command} at index {index}, and had applied it at index {first}");
-            Some((happened, format!("{command} twice")))
-        } else {
-            None
-        };
-        if let Some((happened, actual)) = breach {
-            return Err(Breach::new(happened, expected, format!("{actual}; its log is {}", view.log)));
-        }
-        last = *index;
-    }
-    Ok(())
 }

@@ -28,3 +28,10 @@ jobs:
           tail -n 1 check.txt | grep -q '^0 of 10 chapters passed'
       - name: The course's own tests
         run: cargo xtask ci
+  # An instructor's hidden seeds and jail must not refuse correct code either.
+  deep:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - run: cargo xtask ci --deep

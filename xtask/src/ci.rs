@@ -1,7 +1,9 @@
-//! Every test of the course itself, cheapest first: `cargo xtask ci`.
+//! The tests of the course itself, cheapest first: `cargo xtask ci`.
 //!
 //! People and the build server run the same command, so there is no second description of what has to pass. It stops at
 //! the first step that fails, because what comes after would only repeat it at greater length.
+//!
+//! Every test and every specimen runs once. `--deep` repeats the specimens: with other seeds, and in the jail.
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
@@ -16,14 +18,14 @@ use crate::interrupt::Guarded;
 use crate::meter::Meter;
 use crate::{Context, Exit, Failure, check, compile, grade, stubs};
 
-/// The seeds with which correct code has to pass and wrong code has to fail.
-const SEEDS: &str = "3";
+/// The seed of the last step. `prove` has run the solutions with the usual one by then.
+const OTHER_SEED: u64 = 4;
 
 /// How long cargo may take to exit once its output is closed.
 const LEAVE: Duration = Duration::from_secs(60);
 
 /// Runs every step.
-pub fn run(context: &Context, _args: &CiArgs) -> Result<Exit, Failure> {
+pub fn run(context: &Context, args: &CiArgs) -> Result<Exit, Failure> {
     let mut begun: Vec<(String, Instant)> = Vec::new();
     let mut heading = |title: &str| {
         begun.push((title.to_owned(), Instant::now()));
@@ -42,13 +44,15 @@ pub fn run(context: &Context, _args: &CiArgs) -> Result<Exit, Failure> {
     heading("building the tests of every package");
     let Some(built) = build_tests(context)? else { return Ok(stopped("building the tests")) };
     heading("the tests, and prove: solutions, stubs, mutants, variants, null implementations");
-    let passed = match run_all(programs(context, &built)?) {
+    let passed = match run_all(programs(context, &built, args.deep)?) {
         Ok(passed) => passed,
         Err(name) => return Ok(stopped(&name)),
     };
-    heading("check --solutions");
-    if check::run(context, &CheckArgs { solutions: true, ..CheckArgs::default() })? != Exit::Ok {
-        return Ok(stopped("check --solutions"));
+    let title = format!("check --solutions --seed {OTHER_SEED}");
+    heading(&title);
+    let solutions = CheckArgs { solutions: true, seed: Some(OTHER_SEED), ..CheckArgs::default() };
+    if check::run(context, &solutions)? != Exit::Ok {
+        return Ok(stopped(&title));
     }
     check::print(&format!("\n{}\nci: every step passes, {passed} tests among them\n", times(&begun, Instant::now())));
     Ok(Exit::Ok)
@@ -119,11 +123,11 @@ impl Program {
 }
 
 /// The programs that run beside the tests but are not tests: each with its name and arguments.
-fn besides(context: &Context) -> Vec<(&'static str, &'static [&'static str])> {
+fn besides(context: &Context, deep: bool) -> Vec<(&'static str, &'static [&'static str])> {
     let mut found = Vec::new();
     // Where there is a jail, check that jailed code gets the same verdicts.
     if cfg!(target_os = "linux") {
-        found.push(("prove", &[][..]));
+        found.push(("prove", if deep { &["--deep"][..] } else { &[] }));
     }
     if context.root.join("lessons/builder/Cargo.toml").exists() {
         found.push(("book", &["--check"][..]));
@@ -164,7 +168,7 @@ const TOOLS: [&str; 7] = ["xtask", "class", "play", "similarity", "book", "loopb
 
 /// The libraries that `real` brings into the build of the tools anyway. Their tests are built there too, because
 /// optimising them would take far longer than running them.
-const LIBRARIES: [&str; 5] = ["sim", "check", "explore", "render", "harness"];
+const LIBRARIES: [&str; 8] = ["sim", "check", "explore", "render", "harness", "search", "store", "shared_log"];
 
 /// The packages of the second build of tests.
 fn unoptimised() -> Vec<&'static str> {
@@ -188,10 +192,7 @@ fn builds(context: &Context) -> [Build; 2] {
     let judges = step(&format!("test --workspace{others}")).1;
     // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
     let linted = vec![("RUSTC_WORKSPACE_WRAPPER", "clippy-driver".into())];
-    let profile = compile::for_packages(
-        LIBRARIES.into_iter().chain(["tokio", "search", "store", "shared_log", "ch07"]),
-        &["opt-level=0"],
-    );
+    let profile = compile::for_packages(LIBRARIES.into_iter().chain(["tokio", "ch07"]), &["opt-level=0"]);
     let tools = [step(&format!("test -p {}", unoptimised().join(" -p "))).1, profile].concat();
     [Build { args: judges, env: Vec::new() }, Build { args: tools, env: linted }]
 }
@@ -212,9 +213,9 @@ fn build_tests(context: &Context) -> Result<Option<Vec<Artifact>>, Failure> {
 }
 
 /// All test programs and other programs to run, in the order in which they start.
-fn programs(context: &Context, built: &[Artifact]) -> Result<Vec<Program>, Failure> {
+fn programs(context: &Context, built: &[Artifact], deep: bool) -> Result<Vec<Program>, Failure> {
     let mut programs = Vec::new();
-    for (name, args) in besides(context) {
+    for (name, args) in besides(context, deep) {
         programs.push(Program::built(program(built, name)?, &context.root, args));
     }
     let mut tests: Vec<&Artifact> = built.iter().filter(|made| made.profile.test).collect();
@@ -229,8 +230,9 @@ fn programs(context: &Context, built: &[Artifact]) -> Result<Vec<Program>, Failu
         programs.push(Program { name: "the examples in the documentation".to_owned(), command });
     }
     // It keeps all cores busy, so none is idle while the last tests wait for each other.
-    let prove = Program::built(program(built, "xtask")?, &context.root, &["prove", "--seeds", SEEDS]);
-    programs.push(Program { name: "cargo xtask prove".to_owned(), ..prove });
+    let seeds = if deep { "3" } else { "1" };
+    let prove = Program::built(program(built, "xtask")?, &context.root, &["prove", "--seeds", seeds]);
+    programs.push(Program { name: format!("cargo xtask prove --seeds {seeds}"), ..prove });
     Ok(programs)
 }
 

@@ -60,7 +60,7 @@ pub enum Command {
     Stubs(StubsArgs),
     /// Authors: test the checks with solutions, stubs, mutants, variants and null implementations
     Prove(ProveArgs),
-    /// Authors: every test of the course itself
+    /// Authors: the tests of the course itself
     Ci(CiArgs),
 }
 
@@ -296,4 +296,8 @@ pub struct ProveArgs {
 
 /// `ci`.
 #[derive(Clone, Debug, Default, Args)]
-pub struct CiArgs {}
+pub struct CiArgs {
+    /// Also prove the checks with two more seeds, and grade all correct code in the jail; takes almost twice as long
+    #[arg(long)]
+    pub deep: bool,
+}

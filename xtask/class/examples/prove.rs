@@ -1,13 +1,13 @@
 //! Checks that code gets the same verdict in a jail as in the checker's own process.
 //!
 //! ```text
-//! cargo run -p class --example prove -- [--mutants N] [--variants] [--json] [--allow-unsandboxed] [EXERCISE…]
+//! cargo run -p class --example prove -- [--mutants N] [--deep] [--json] [--allow-unsandboxed] [EXERCISE…]
 //! ```
 //!
-//! Grades specimens of `cargo xtask prove` as if they had been handed in: the solution, the async variants and N mutants
-//! (default: one) of each exercise. It lists the specimens that did not get the expected result. `--variants` adds
-//! the other variants, and shows how close the slowest comes to the exercise's `grade_s`. `--json` prints the proof for all
-//! specimens, to be compared with that of `cargo xtask prove --seeds 1 --json`.
+//! Grades a [`Sample`] of the specimens of `cargo xtask prove` as if they had been handed in, with N mutants (default: one)
+//! of each exercise. It lists the specimens that did not get the expected result. `--deep` grades all correct code in full,
+//! and shows how close the slowest comes to its exercise's `grade_s`. `--json` prints the proof for all specimens, to be
+//! compared with that of `cargo xtask prove --seeds 1 --json`.
 
 use std::process::ExitCode;
 
@@ -30,13 +30,13 @@ fn main() -> ExitCode {
 }
 
 fn run() -> Result<bool, Failure> {
-    let mut sample = Sample { mutants: 1, variants: false };
+    let mut sample = Sample { mutants: 1, deep: false };
     let (mut json, mut jailed, mut ids) = (false, true, Vec::new());
     let mut args = std::env::args().skip(1);
     while let Some(arg) = args.next() {
         match arg.as_str() {
             "--json" => json = true,
-            "--variants" => sample.variants = true,
+            "--deep" => sample.deep = true,
             "--allow-unsandboxed" => jailed = false,
             "--mutants" => {
                 let number = args.next().and_then(|number| number.parse().ok());
@@ -56,7 +56,7 @@ fn run() -> Result<bool, Failure> {
     }
     let proven = prove::sample(&context, &bench, &exercises, sample, &meter)?;
     meter.clear();
-    for Timed { name, used, allowed } in proven.slowest.iter().filter(|_| sample.variants) {
+    for Timed { name, used, allowed } in proven.slowest.iter().filter(|_| sample.deep) {
         let percent = 100.0 * used.div_duration_f64(*allowed);
         println!("{percent:>3.0} %  {:>3} of {:>3} s  {name}", used.as_secs(), allowed.as_secs());
     }

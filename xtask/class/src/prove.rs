@@ -45,9 +45,10 @@ pub struct Timed {
 pub struct Sample {
     /// The maximum number of mutants.
     pub mutants: usize,
-    /// Whether all variants are graded. The async ones always are: their tasks run in another order in a jail, while a node
-    /// gets the same calls everywhere.
-    pub variants: bool,
+    /// Whether all correct code gets all checks. Async code always does, because its tasks run in another order in a jail.
+    /// Other code gets the same calls everywhere. So without this its variants are left out, and a solution that needs
+    /// more than the usual time gets every third check.
+    pub deep: bool,
 }
 
 /// A specimen may run this many times as long as a submission, so that an author sees how much too slow it is.
@@ -122,12 +123,18 @@ fn collect<'c>(
 
 /// Keeps only the solution and the sample. The mutants are evenly spaced in their file, which goes from promise to
 /// promise. The first is always kept: it is the classic bug, while the last ones often need very long runs.
-fn keep(collection: &mut Collection<'_>, Sample { mutants, variants }: Sample) {
+fn keep(collection: &mut Collection<'_>, Sample { mutants, deep }: Sample) {
     let count = collection.mutants().count();
     let mut number = 0;
-    collection.specimens.retain(|specimen| match specimen.kind {
-        Kind::Solution => true,
-        Kind::Variant(_) => variants || specimen.text().is_ok_and(|text| text.contains("async fn")),
+    let gets_all = |specimen: &Specimen| deep || specimen.text().is_ok_and(|text| text.contains("async fn"));
+    collection.specimens.retain_mut(|specimen| match specimen.kind {
+        Kind::Solution => {
+            if collection.exercise.grade_s.is_some() && !gets_all(specimen) {
+                specimen.checks = specimen.checks.iter().step_by(3).cloned().collect();
+            }
+            true
+        }
+        Kind::Variant(_) => gets_all(specimen),
         Kind::Mutant(_) => {
             let kept = (number * mutants) % count < mutants;
             number += 1;
@@ -160,7 +167,7 @@ fn fates(
     grade::parallel(grade::cores(), &specimens, named).into_iter().collect()
 }
 
-/// A mutant runs only the check that should catch it. All other specimens run every check.
+/// A mutant runs only the check that should catch it. All other specimens run their own lists.
 fn fate(
     bench: &Judges,
     collection: &Collection<'_>,
@@ -178,4 +185,33 @@ fn fate(
         return Ok(Fate::Refused(result.compiler));
     }
     Ok(Fate::Graded(vec![(1, Outcome { checks: result.checks, ..Outcome::default() })]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The numbers of variants and of the solution's checks: in all, and in the sample.
+    fn counts(id: &str, deep: bool) -> [(usize, usize); 2] {
+        let context = Context::load().unwrap();
+        let mut collection = collect(&context, &[context.course.exercise(id).unwrap()]).unwrap().remove(0);
+        let count = |specimens: &[Specimen]| {
+            let solution = specimens.iter().find(|it| matches!(it.kind, Kind::Solution)).unwrap();
+            (specimens.iter().filter(|it| matches!(it.kind, Kind::Variant(_))).count(), solution.checks.len())
+        };
+        let all = count(&collection.specimens);
+        keep(&mut collection, Sample { mutants: 1, deep });
+        assert_eq!(collection.mutants().count(), 1);
+        [all, count(&collection.specimens)]
+    }
+
+    #[test]
+    fn no_correct_code_is_left_out_if_it_is_async_or_the_sample_is_deep() {
+        for [all, kept] in [counts("moving_targets", false), counts("paxos", true)] {
+            assert!(all.0 > 0);
+            assert_eq!(kept, all);
+        }
+        let [(_, checks), kept] = counts("paxos", false);
+        assert_eq!(kept, (0, checks.div_ceil(3)));
+    }
 }

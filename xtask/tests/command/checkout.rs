@@ -82,9 +82,10 @@ impl Checkout {
         self.write("Cargo.toml", format!("{before}\nversion = \"1{after}"));
     }
 
-    /// The tests compile the harness again and again, and run few of its checks.
+    /// The tests compile the harness again and again, and run few of its checks. Only the simulator is worth optimising.
     fn optimise_little(&self) {
-        self.write("Cargo.toml", self.read("Cargo.toml").replace("opt-level = 2", "opt-level = 0"));
+        let manifest = self.read("Cargo.toml").replace("opt-level = 2", "opt-level = 0");
+        self.write("Cargo.toml", manifest.replace("sim = { opt-level = 0", "sim = { opt-level = 2"));
     }
 
     /// With this in `flaky_rpc.rs`.

@@ -21,6 +21,7 @@ use tokio::time::error::Elapsed;
 use super::clock;
 use super::wire::{Effect, Hello, News, Order, Running, Turned};
 use crate::remote::{self, Line, PanickedElsewhere, refuse};
+use crate::stage::reads;
 use crate::stage::record::{Stage, tokios};
 
 /// Runs a call that an object makes to what it was given. `None` if the call could not be decoded.
@@ -138,6 +139,13 @@ pub async fn timeout<F: Future>(time: Duration, work: F) -> Result<F::Output, El
     let mut work = pin!(work);
     let timed = clock::known(clock::deadline(time), tokio::time::timeout(time, work.as_mut())).await;
     let Err(elapsed) = timed else { return timed };
+    if reads::are_waiting() {
+        tokio::select! {
+            biased;
+            done = &mut work => return Ok(done),
+            () = reads::answered() => {}
+        }
+    }
     if !settled().await {
         return Err(elapsed);
     }

@@ -195,7 +195,7 @@ impl Objects {
     fn build(hello: Hello) -> Self {
         let shared = Shared::default();
         let hook = shared.clone();
-        let runtime = record::runtime(hello.seed, Some(move || hook.idle()));
+        let runtime = record::runtime(hello.seed, move || hook.idle());
         let origin = runtime.block_on(async { Instant::now() });
         Objects { objects: Vec::new(), calls: Calls::default(), runtime, origin, began_ms: hello.now_ms, shared }
     }

@@ -9,6 +9,7 @@
 //! fire in the order in which they were set.
 
 pub(crate) mod play;
+pub(crate) mod reads;
 pub(crate) mod record;
 
 /// The functions with which a world waits. They work like tokio's, but a judge of code in another process knows when

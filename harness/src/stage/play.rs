@@ -10,6 +10,7 @@ use explore::{Breach, Evidence, Outcome, Remark, Trial, Verdict};
 use sim::{Choice, Lane, Trace};
 use tokio::time::Instant;
 
+use super::reads;
 use super::record::{Stage, Wait, runtime, tokios};
 use crate::panics::{self, Panic};
 use crate::remote;
@@ -114,7 +115,11 @@ where
     PANICKED_MS.set(None);
     let (result, panics) = panics::watch(|| {
         let is_remote = remote::is_remote();
-        let runtime = runtime(tokios(choice), is_remote.then_some(bridge::idle));
+        let runtime = runtime(tokios(choice), move || {
+            if !reads::idle() && is_remote {
+                bridge::idle();
+            }
+        });
         let mut book = None;
         let work = catch_unwind(AssertUnwindSafe(|| {
             runtime.block_on(async {

@@ -111,6 +111,13 @@ impl Stage {
         }
     }
 
+    /// Begins a call that takes something out of the world, such as the next bytes of a stream. It does what
+    /// [`enter`](Self::enter) does, and then waits until all tasks wait, because code in a jail is answered no sooner.
+    pub async fn enter_read(&self) {
+        self.enter().await;
+        super::reads::turn().await;
+    }
+
     fn count_call(&self) -> bool {
         let now_ms = self.now_ms();
         let mut record = self.record();
@@ -184,12 +191,9 @@ pub(crate) fn tokios(choice: Choice) -> u64 {
 
 /// A runtime with one thread, and a clock that jumps to the next timer whenever all tasks wait. `idle` is called just
 /// before each jump.
-pub(crate) fn runtime(seed: u64, idle: Option<impl Fn() + Send + Sync + 'static>) -> Runtime {
+pub(crate) fn runtime(seed: u64, idle: impl Fn() + Send + Sync + 'static) -> Runtime {
     let mut builder = tokio::runtime::Builder::new_current_thread();
-    builder.enable_time().start_paused(true);
-    if let Some(idle) = idle {
-        builder.on_thread_park(idle);
-    }
+    builder.enable_time().start_paused(true).on_thread_park(idle);
     #[cfg(tokio_unstable)]
     builder.rng_seed(tokio::runtime::RngSeed::from_bytes(&seed.to_le_bytes()));
     #[cfg(not(tokio_unstable))]

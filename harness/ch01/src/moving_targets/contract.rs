@@ -100,7 +100,8 @@ pub trait LoadBalancer: Send + Sync + 'static {
 #[async_trait]
 pub trait Registry: Send + Sync {
     /// Returns the next piece of news. Waits until there is one, forever if necessary. Dropping the future loses
-    /// nothing. It may be pending at first even if there is news, so polling it once is not enough.
+    /// nothing.
+    /// It answers only when all your tasks wait, even if there is news. So wait for it: polling or yielding is not enough.
     ///
     /// News may be delayed, duplicated and reordered. Nothing is lost: news that could not be read while the registry
     /// was down can be read afterwards.

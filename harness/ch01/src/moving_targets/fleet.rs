@@ -183,16 +183,13 @@ impl Site {
         state.asks.len() - 1
     }
 
-    /// Waits for the registry's error. A dropped call loses nothing, so the next one goes on waiting for the same error.
-    async fn refusal(&self) {
-        let now_ms = self.stage.now_ms();
-        let due_ms = *self.state().refusal_ms.get_or_insert(now_ms + REFUSED_MS);
-        // Never ready at the first poll: in a jail, the error would be recorded for a caller that has already gone.
-        if due_ms > now_ms {
-            self.stage.until_ms(due_ms).await
-        } else {
-            tokio::task::yield_now().await
-        }
+    /// Waits for the registry's error, in the outage that began at `from_ms`. A dropped call loses nothing, so the next
+    /// one in that outage goes on waiting for the same error.
+    async fn refusal(&self, from_ms: u64) {
+        let begun = self.state().refusal_ms.filter(|due_ms| *due_ms >= from_ms + REFUSED_MS);
+        let due_ms = begun.unwrap_or(self.stage.now_ms() + REFUSED_MS);
+        self.state().refusal_ms = Some(due_ms);
+        self.stage.until_ms(due_ms).await;
         self.state().refusal_ms = None;
     }
 
@@ -221,11 +218,11 @@ fn takes_ms(how: NetworkError) -> u64 {
 #[async_trait]
 impl Registry for Site {
     async fn next_event(&self) -> Result<Event, RegistryError> {
-        self.stage.enter().await;
+        self.stage.enter_read().await;
         let ask = self.asked();
         loop {
-            if self.outage(self.stage.now_ms()).is_some() {
-                self.refusal().await;
+            if let Some((from_ms, _)) = self.outage(self.stage.now_ms()) {
+                self.refusal(from_ms).await;
                 // Record the error only now: a caller that has dropped the request by now never sees it.
                 self.ask_failed(ask);
                 self.stage.note(self.balancer, Tone::Fault, "the registry is down");

@@ -79,7 +79,7 @@ pub trait Source: Send + Sync {
     /// 2 ms. If you ask for several at the same time, they come in turn.
     ///
     /// Dropping this future loses nothing: the next call continues where this one stopped.
-    /// It may be pending at first even if a task is there, so polling it once is not enough.
+    /// It answers only when all your tasks wait, even if a task is there. So wait for it: polling or yielding is not enough.
     async fn next(&self) -> Option<Task>;
 }
 

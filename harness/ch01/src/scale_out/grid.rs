@@ -141,9 +141,8 @@ impl Grid {
         self.state().books.last_result_ms = self.stage.now_ms();
     }
 
-    /// Every call to the source or the workers begins with this function.
-    async fn enter(&self, what: impl Fn() -> String) {
-        self.stage.enter().await;
+    /// Records a call to the source or the workers if the job is already over.
+    fn note_if_late(&self, what: impl Fn() -> String) {
         let mut state = self.state();
         if state.over {
             self.late(&mut state.books, what);
@@ -440,7 +439,8 @@ impl Grid {
 #[async_trait]
 impl Source for Grid {
     async fn next(&self) -> Option<Task> {
-        self.enter(|| "takes a task".to_owned()).await;
+        self.note_if_late(|| "takes a task".to_owned());
+        self.stage.enter_read().await;
         let mut reading = self.reading.lock().await;
         if self.state().books.taken == self.tasks {
             self.stage.count(evidence::DRY);
@@ -456,7 +456,8 @@ impl Source for Grid {
 #[async_trait]
 impl Cluster for Grid {
     async fn execute(&self, worker: WorkerId, task: Task) -> Result<Tally, WorkerError> {
-        self.enter(|| format!("sends task {} to worker {}", task.id, worker.0)).await;
+        self.stage.enter().await;
+        self.note_if_late(|| format!("sends task {} to worker {}", task.id, worker.0));
         let workers = self.plan.setup.policy.workers;
         assert!(worker.0 < workers, "there is no worker {}: they are 0 to {}", worker.0, workers - 1);
         self.attend(worker.0, task.id).await

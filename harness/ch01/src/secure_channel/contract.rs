@@ -126,7 +126,7 @@ pub trait Wire: Send + Sync {
     async fn send(&self, bytes: Vec<u8>);
 
     /// The next bytes, one or more; `None` if the stream has ended, for whatever reason. Dropping this future loses nothing.
-    /// It may be pending at first even if bytes have arrived, so polling it once is not enough.
+    /// It answers only when all your tasks wait, even if bytes are there. So wait for it: polling or yielding is not enough.
     async fn recv(&self) -> Option<Vec<u8>>;
 
     /// Ends this direction of the stream: the other end gets what was sent before, and then `None`.

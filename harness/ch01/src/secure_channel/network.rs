@@ -320,7 +320,7 @@ impl Wire for End {
     async fn recv(&self) -> Option<Vec<u8>> {
         let network = &self.network;
         let peer = self.side.other();
-        network.stage.enter().await;
+        network.stage.enter_read().await;
         loop {
             match network.arrived(peer) {
                 Arrived::Bytes(bytes) => return Some(bytes),

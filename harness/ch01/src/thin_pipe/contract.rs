@@ -151,7 +151,8 @@ pub trait LinkWriter: Send + Sync {
 pub trait LinkReader: Send + Sync {
     /// Returns bytes that have arrived, at least one and at most `max_bytes`. Waits while nothing has arrived. As few
     /// as one byte may come at a time, regardless of where frames begin and end. An empty result means that the link
-    /// has ended. The future may be pending at first even if bytes have arrived, so polling it once is not enough.
+    /// has ended.
+    /// It answers only when all your tasks wait, even if bytes are there. So wait for it: polling or yielding is not enough.
     async fn read(&self, max_bytes: usize) -> Vec<u8>;
 }
 // ANCHOR_END: link

@@ -294,7 +294,7 @@ impl LinkWriter for Link {
 #[async_trait]
 impl LinkReader for Link {
     async fn read(&self, max_bytes: usize) -> Vec<u8> {
-        self.stage.enter().await;
+        self.stage.enter_read().await;
         let (offset, until_ms) = self.faults.pause;
         loop {
             let before_pause = (self.stage.now_ms() < until_ms).then(|| offset - self.read_bytes());

@@ -1,0 +1,93 @@
+//! A read from the world is answered only when all tasks wait. That takes no virtual time.
+//!
+//! Code in a jail can't be answered sooner, because its process reports its calls only then. If code in this process
+//! were, a design that polls a read and drops it would pass `check` and fail `grade`.
+
+use std::cell::RefCell;
+
+use tokio::sync::oneshot::{self, Sender};
+
+type Waiters = RefCell<Vec<Sender<()>>>;
+
+thread_local! {
+    /// The reads of this thread's play that wait for their turn.
+    static READS: Waiters = const { RefCell::new(Vec::new()) };
+    /// The tasks that wait until there are no such reads.
+    static AFTER: Waiters = const { RefCell::new(Vec::new()) };
+}
+
+/// Waits until all tasks wait.
+pub(super) async fn turn() {
+    let _ = READS.with(join).await;
+}
+
+/// Whether a read waits for its turn.
+pub(crate) fn are_waiting() -> bool {
+    READS.with_borrow(|reads| reads.iter().any(|read| !read.is_closed()))
+}
+
+/// Waits until all reads of this instant have had their turn, also those that follow from the answers.
+pub(crate) async fn answered() {
+    let _ = AFTER.with(join).await;
+}
+
+/// Called when all tasks wait. Returns whether it has woken one.
+pub(super) fn idle() -> bool {
+    READS.with(wake) || AFTER.with(wake)
+}
+
+fn join(waiters: &Waiters) -> oneshot::Receiver<()> {
+    let (sender, receiver) = oneshot::channel();
+    waiters.borrow_mut().push(sender);
+    receiver
+}
+
+fn wake(waiters: &Waiters) -> bool {
+    waiters.take().into_iter().filter_map(|waiter| waiter.send(()).ok()).count() > 0
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use sim::{Choice, Trace};
+    use tokio::task::yield_now;
+
+    use crate::stage::{Stage, play, timeout};
+
+    fn seen<S, F: Future<Output = S>>(script: impl FnOnce(Stage) -> F) -> S {
+        play(Choice::new(1), 1_000, Trace::default(), script).into_seen().unwrap()
+    }
+
+    #[test]
+    fn a_read_is_pending_however_often_its_caller_yields() {
+        let is_answered = seen(|stage| async move {
+            tokio::select! {
+                biased;
+                () = stage.enter_read() => true,
+                () = async { for _ in 0..100 { yield_now().await } } => false,
+            }
+        });
+        assert!(!is_answered);
+    }
+
+    async fn reads_at_5_ms(stage: Stage) -> u64 {
+        stage.until_ms(5).await;
+        for _ in 0..100 {
+            stage.enter_read().await;
+        }
+        stage.now_ms()
+    }
+
+    #[test]
+    fn reads_take_no_time() {
+        assert_eq!(seen(reads_at_5_ms), 5);
+        assert_eq!(seen(|stage| async { tokio::spawn(reads_at_5_ms(stage)).await.unwrap() }), 5);
+    }
+
+    #[test]
+    fn reads_at_the_last_instant_are_in_time() {
+        let within = |ms| seen(|stage| timeout(Duration::from_millis(ms), reads_at_5_ms(stage))).ok();
+        assert_eq!((within(4), within(5)), (None, Some(5)));
+    }
+}

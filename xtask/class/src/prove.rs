@@ -51,7 +51,7 @@ pub struct Sample {
     pub deep: bool,
 }
 
-/// A specimen may run this many times as long as a submission, so that an author sees how much too slow it is.
+/// A specimen of a sample may run this many times as long as a submission, so that an author sees how much too slow it is.
 const OVERTIME: u32 = 3;
 
 /// Grades the solutions of these exercises and a sample of their other specimens, and checks the results.
@@ -68,10 +68,20 @@ pub fn sample(
 ) -> Result<Proven, Failure> {
     let mut collections = collect(context, exercises)?;
     collections.iter_mut().for_each(|collection| keep(collection, sample));
-    let (fates, times) = fates(bench, &collections, meter)?;
+    let (fates, times) = fates(bench, &collections, OVERTIME, meter)?;
+    Ok(judged(&collections, &fates, &times, |exercise| bench.budget(exercise)))
+}
+
+/// Compares the result and the time of each specimen with what is expected of it.
+fn judged(
+    collections: &[Collection<'_>],
+    fates: &ByName<Fate>,
+    times: &ByName<Duration>,
+    budget: impl Fn(&Exercise) -> Duration,
+) -> Proven {
     let mut proven = Proven::default();
-    for collection in &collections {
-        let allowed = bench.budget(collection.exercise);
+    for collection in collections {
+        let allowed = budget(collection.exercise);
         for specimen in &collection.specimens {
             let mut problems = judge::specimen_problems(specimen, &fates[&specimen.guest.name]);
             let used = times[&specimen.guest.name];
@@ -86,7 +96,7 @@ pub fn sample(
         let timed = correct.map(|name| Timed { name: name.clone(), used: times[name], allowed });
         proven.slowest.extend(timed.max_by_key(|timed| timed.used));
     }
-    Ok(proven)
+    proven
 }
 
 /// The results of all specimens, as a proof that can be compared with the one from the checker's own process.
@@ -101,7 +111,7 @@ pub fn whole(
     meter: &Meter,
 ) -> Result<Proof, Failure> {
     let collections = collect(context, exercises)?;
-    let (fates, _) = fates(bench, &collections, meter)?;
+    let (fates, _) = fates(bench, &collections, 1, meter)?;
     let exercises = collections.iter().map(|collection| judge::exercise(collection, &fates)).collect();
     Ok(Proof { schema: SCHEMA, exercises })
 }
@@ -146,11 +156,12 @@ fn keep(collection: &mut Collection<'_>, Sample { mutants, deep }: Sample) {
 
 type ByName<T> = BTreeMap<String, T>;
 
-/// The results of all specimens, and their times. They share one queue, because some take a hundred times as long as
-/// others.
+/// The results of all specimens, and their times. Each may take `budgets` times as long as a submission. They share one
+/// queue, because some take a hundred times as long as others.
 fn fates(
     bench: &Judges,
     collections: &[Collection<'_>],
+    budgets: u32,
     meter: &Meter,
 ) -> Result<(ByName<Fate>, ByName<Duration>), Failure> {
     let specimens =
@@ -159,7 +170,7 @@ fn fates(
     let specimens: Vec<_> = specimens.rev().collect();
     meter.stage(&format!("grading {} specimens", specimens.len()));
     let named = |(collection, specimen): &(&Collection<'_>, &Specimen)| {
-        let (name, time) = (&specimen.guest.name, OVERTIME * bench.budget(collection.exercise));
+        let (name, time) = (&specimen.guest.name, budgets * bench.budget(collection.exercise));
         let mut left = Allowance { time, threads: true };
         let fate = fate(bench, collection, specimen, &mut left)?;
         Ok(((name.clone(), fate), (name.clone(), time - left.time)))
@@ -213,5 +224,20 @@ mod tests {
         }
         let [(_, checks), kept] = counts("paxos", false);
         assert_eq!(kept, (0, checks.div_ceil(3)));
+    }
+
+    #[test]
+    fn a_specimen_that_needs_overtime_is_a_problem() {
+        let context = Context::load().unwrap();
+        let mut collections = collect(&context, &[context.course.exercise("lamport_clock").unwrap()]).unwrap();
+        keep(&mut collections[0], Sample { mutants: 0, deep: false });
+        let name = &collections[0].specimens[0].guest.name;
+        let fates = [(name.clone(), Fate::Graded(vec![(1, Outcome::default())]))].into();
+        let is_too_slow = |seconds| {
+            let times = [(name.clone(), Duration::from_secs(seconds))].into();
+            let proven = judged(&collections, &fates, &times, |_| Duration::from_secs(60));
+            proven.problems.iter().any(|problem| problem.contains("would not be graded"))
+        };
+        assert_eq!((is_too_slow(60), is_too_slow(61)), (false, true));
     }
 }

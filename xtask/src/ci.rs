@@ -3,7 +3,8 @@
 //! People and the build server run the same command, so there is no second description of what has to pass. It stops at
 //! the first step that fails, because what comes after would only repeat it at greater length.
 //!
-//! Every test and every specimen runs once. `--deep` repeats the specimens: with other seeds, and in the jail.
+//! Every test and every specimen runs once. `--deep` repeats the specimens: with other seeds, and in the jail. It
+//! also grades all hostile submissions instead of a sample.
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
@@ -14,6 +15,7 @@ use std::time::{Duration, Instant};
 
 use crate::cli::{CheckArgs, CiArgs, StubsArgs};
 use crate::compile::{Artifact, Diagnostic};
+use crate::course::Chapter;
 use crate::interrupt::Guarded;
 use crate::meter::Meter;
 use crate::{Context, Exit, Failure, check, compile, grade, stubs};
@@ -184,10 +186,10 @@ struct Build {
 /// The two builds of tests: one for the grading crates, and one for the tools.
 fn builds(context: &Context) -> [Build; 2] {
     let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
-    // What a learner has not solved yet fails by design, and `prove` runs the solutions. Those of one chapter show that
-    // `cargo test` grades at all.
-    let graded = written.flat_map(|chapter| ["exercises", "solutions"].map(|kind| format!("{}-{kind}", chapter.id)));
-    let others = graded.filter(|name| name != "ch02-solutions").chain(unoptimised().into_iter().map(str::to_owned));
+    // What a learner has not solved yet fails by design.
+    let stubs = written.clone().map(|chapter| format!("{}-exercises", chapter.id));
+    let repeated = written.filter(|chapter| only_grades(context, chapter)).map(|it| format!("{}-solutions", it.id));
+    let others = stubs.chain(repeated).chain(unoptimised().into_iter().map(str::to_owned));
     let others: String = others.map(|name| format!(" --exclude {name}")).collect();
     let judges = step(&format!("test --workspace{others}")).1;
     // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
@@ -195,6 +197,17 @@ fn builds(context: &Context) -> [Build; 2] {
     let profile = compile::for_packages(LIBRARIES.into_iter().chain(["tokio", "ch07"]), &["opt-level=0"]);
     let tools = [step(&format!("test -p {}", unoptimised().join(" -p "))).1, profile].concat();
     [Build { args: judges, env: Vec::new() }, Build { args: tools, env: linted }]
+}
+
+/// Whether the only test of a chapter's solutions is the one that runs their checks, which `prove` does too.
+fn only_grades(context: &Context, chapter: &Chapter) -> bool {
+    let tests = std::fs::read_dir(context.root.join("solutions").join(&chapter.dir).join("tests"));
+    tests.into_iter().flatten().flatten().all(|test| test.file_name() == "grade.rs")
+}
+
+/// Whether this test program only does what `prove` does. That of one chapter shows that `cargo test` grades at all.
+fn is_repeated(made: &Artifact) -> bool {
+    made.target.name == "grade" && !made.package_id.contains("ch02-solutions")
 }
 
 /// Everything that is built with the tests; `None` if the compiler has an error or a warning.
@@ -218,12 +231,15 @@ fn programs(context: &Context, built: &[Artifact], deep: bool) -> Result<Vec<Pro
     for (name, args) in besides(context, deep) {
         programs.push(Program::built(program(built, name)?, &context.root, args));
     }
-    let mut tests: Vec<&Artifact> = built.iter().filter(|made| made.profile.test).collect();
+    let mut tests: Vec<&Artifact> = built.iter().filter(|made| made.profile.test && !is_repeated(made)).collect();
     // The tests of a whole command take longest, above all those that type it as its users do. So they start first.
     let is_whole = |made: &Artifact| made.target.kind.iter().any(|kind| kind == "test");
     tests.sort_by_key(|made| (!is_whole(made), made.target.name != "command"));
     let test = |made: &Artifact| Some(Program::built(made.executable.as_deref()?, made.manifest_path.parent()?, &[]));
-    programs.extend(tests.into_iter().filter_map(test));
+    for mut program in tests.into_iter().filter_map(test) {
+        program.command.envs(deep.then_some(("FAULTLINES_HOSTILE", "all")));
+        programs.push(program);
+    }
     for Build { args, env } in builds(context) {
         let mut command = compile::command(context, &Meter::silent());
         command.args(args).args(["--quiet", "--doc"]).envs(env);
@@ -284,6 +300,24 @@ mod tests {
         let begin = Instant::now();
         let begun = [("one".to_owned(), begin), ("two".to_owned(), begin + Duration::from_secs(61))];
         assert_eq!(times(&begun, begin + Duration::from_secs(63)), "  1 min  1 s  one\n  0 min  2 s  two\n");
+    }
+
+    #[test]
+    fn every_package_that_has_tests_is_in_one_build() {
+        let context = Context::load().unwrap();
+        let mut cargo = compile::command(&context, &Meter::silent());
+        let output = cargo.args(["metadata", "--no-deps", "--format-version", "1"]).output().unwrap();
+        let workspace: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        let [all_but, only] = builds(&context).map(|build| build.args);
+        for package in workspace["packages"].as_array().unwrap() {
+            let name = package["name"].as_str().unwrap().to_owned();
+            let mut targets = package["targets"].as_array().unwrap().iter();
+            if targets.any(|target| target["test"] == true && target["name"] != "grade")
+                && !name.ends_with("-exercises")
+            {
+                assert_eq!(all_but.contains(&name), only.contains(&name), "{name}");
+            }
+        }
     }
 
     #[test]

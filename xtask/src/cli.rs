@@ -297,7 +297,7 @@ pub struct ProveArgs {
 /// `ci`.
 #[derive(Clone, Debug, Default, Args)]
 pub struct CiArgs {
-    /// Also prove the checks with two more seeds, and grade all correct code in the jail; takes almost twice as long
+    /// Also prove the checks with two more seeds, and grade all correct code and all hostile submissions in the jail
     #[arg(long)]
     pub deep: bool,
 }

@@ -5,10 +5,8 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::future::{Future, pending, poll_fn};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
-use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
-use std::time::Duration;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -16,12 +14,10 @@ use sim::Choice;
 use sim::codec::{self, Blob};
 use tokio::sync::{Notify, oneshot};
 use tokio::task::AbortHandle;
-use tokio::time::error::Elapsed;
 
 use super::clock;
-use super::wire::{Effect, Hello, News, Order, Running, Turned};
+use super::wire::{Effect, Hello, News, Order, Running, Start, Turned};
 use crate::remote::{self, Line, PanickedElsewhere, refuse};
-use crate::stage::reads;
 use crate::stage::record::{Stage, tokios};
 
 /// Runs a call that an object makes to what it was given. `None` if the call could not be decoded.
@@ -133,28 +129,6 @@ pub(crate) fn close() {
     }
 }
 
-/// Like [`tokio::time::timeout`]. Work that finishes at the last instant is in time, even if it runs in another
-/// process.
-pub async fn timeout<F: Future>(time: Duration, work: F) -> Result<F::Output, Elapsed> {
-    let mut work = pin!(work);
-    let timed = clock::known(clock::deadline(time), tokio::time::timeout(time, work.as_mut())).await;
-    let Err(elapsed) = timed else { return timed };
-    if reads::are_waiting() {
-        tokio::select! {
-            biased;
-            done = &mut work => return Ok(done),
-            () = reads::answered() => {}
-        }
-    }
-    if !settled().await {
-        return Err(elapsed);
-    }
-    match poll_fn(|context| Poll::Ready(work.as_mut().poll(context))).await {
-        Poll::Ready(done) => Ok(done),
-        Poll::Pending => Err(elapsed),
-    }
-}
-
 impl Bridge {
     /// Opens the bridge for objects that are made on this thread, until it is [closed](close).
     pub fn open(stage: Stage, choice: Choice) {
@@ -186,6 +160,26 @@ impl Bridge {
 
     pub(super) fn hello(&self) -> Hello {
         Hello { now_ms: self.stage.now_ms(), seed: self.seed }
+    }
+
+    /// The number that the next call will get.
+    pub(super) fn next_call(&self) -> u64 {
+        self.state().calls
+    }
+
+    /// Says how the worker is to start this call. Returns false unless it is the call that has just been made.
+    pub(super) fn start(&self, call: u64, how: Start) -> bool {
+        let State { news, calls, .. } = &mut *self.state();
+        let Some(News::Call { start, .. }) = news.last_mut().filter(|_| *calls == call + 1) else { return false };
+        *start = how;
+        true
+    }
+
+    /// The objects that were dropped since the last turn, and that the worker does not need for a call.
+    pub(super) fn dropped(&self) -> Vec<u32> {
+        let state = self.state();
+        let before_calls = state.news.iter().take_while(|news| !matches!(news, News::Call { .. }));
+        before_calls.filter_map(|news| if let News::Dropped { object } = news { Some(*object) } else { None }).collect()
     }
 
     /// Sends an order and returns its answer; `None` if the worker has failed.
@@ -349,7 +343,7 @@ impl Object {
             let call = state.calls;
             state.calls += 1;
             state.callers.insert(call, sender);
-            state.news.push(News::Call { object: self.number, what });
+            state.news.push(News::Call { object: self.number, what, start: Start::Task });
             (call, receiver)
         };
         let _under_way = UnderWay { bridge, call };

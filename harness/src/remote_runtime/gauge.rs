@@ -50,6 +50,6 @@ fn bytes(answer: Option<u64>) -> usize {
 
 impl Bridge {
     fn gauge(&self, gauge: Gauge) -> Option<u64> {
-        self.ask(&Order::Gauge { hello: self.hello(), gauge })
+        self.ask(&Order::Gauge { hello: self.hello(), dropped: self.dropped(), gauge })
     }
 }

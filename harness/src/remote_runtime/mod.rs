@@ -7,8 +7,9 @@
 //! run up to there, or up to the first instant at which it has effects, and reports them.
 //!
 //! So within an instant the judge runs first, then the worker, back and forth, until neither has anything left to send.
-//! Within one millisecond, this order differs from that of a single runtime, but no promise depends on it. A future
-//! that is dropped at one end is dropped at the other.
+//! Within one millisecond, this order differs from that of a single runtime. Where a promise depends on it, the world
+//! uses [`poll_once`](crate::stage::poll_once) or [`after_next`](crate::stage::after_next). A future that is dropped at
+//! one end is dropped at the other.
 //!
 //! A learner's objects of one play live in one process, even if they are the two ends of a link, because they share one
 //! clock. Only objects that never communicate can be kept apart: see [`next_process`].
@@ -16,6 +17,7 @@
 //! For an exercise: [`make`], [`Object`] and [`MemoryWatch`] at the judge's end, [`serve`], [`Made`] and [`Caller`] at the worker's.
 
 pub(crate) mod bridge;
+pub(crate) mod callers;
 pub(crate) mod clock;
 mod gauge;
 mod runtime;

@@ -15,7 +15,7 @@ use tokio::sync::{Notify, oneshot};
 use tokio::task::AbortHandle;
 use tokio::time::{Instant, advance, sleep_until};
 
-use super::wire::{Effect, Gauge, Hello, News, Order, Running, Turned};
+use super::wire::{Effect, Gauge, Hello, News, Order, Running, Start, Turned};
 use crate::memory;
 use crate::serve::{self, Service};
 use crate::stage::record::{self, MAX_CALLS_PER_MS};
@@ -90,8 +90,9 @@ impl Service for ObjectServer {
                 let of_play = self.of_play.as_mut().expect("the first order is to make something");
                 codec::save(&of_play.turn(now_ms, until_ms, news))
             }
-            Order::Gauge { hello, gauge } => {
-                self.of_play(hello);
+            Order::Gauge { hello, dropped, gauge } => {
+                let of_play = self.of_play(hello);
+                dropped.into_iter().for_each(|object| of_play.remove(hello.now_ms, object));
                 codec::save(&(self.gauge(gauge) as u64))
             }
         }
@@ -114,6 +115,39 @@ struct Objects {
 struct Calls {
     count: u64,
     tasks: BTreeMap<u64, AbortHandle>,
+    /// A call that follows the next one.
+    announced: Option<(u64, Running)>,
+}
+
+impl Calls {
+    fn start(&mut self, mut running: Running, start: Start, shared: Shared) {
+        let call = self.count;
+        self.count += 1;
+        let returns = move |call, what| shared.state().effects.push(Effect::Result { call, what: Blob(what) });
+        match start {
+            Start::AfterNext => self.announced = Some((call, running)),
+            Start::Once => {
+                tokio::spawn(poll_fn(move |context| {
+                    if let Poll::Ready(what) = running.as_mut().poll(context) {
+                        returns(call, what);
+                    }
+                    Poll::Ready(())
+                }));
+            }
+            Start::Task => {
+                let next = self.announced.take();
+                let numbers = [Some(call), next.as_ref().map(|(call, _)| *call)];
+                let task = tokio::spawn(async move {
+                    returns(call, running.await);
+                    if let Some((call, running)) = next {
+                        returns(call, running.await);
+                    }
+                });
+                self.tasks.extend(numbers.into_iter().flatten().map(|call| (call, task.abort_handle())));
+                self.tasks.retain(|_, task| !task.is_finished());
+            }
+        }
+    }
 }
 
 /// What objects and turns share.
@@ -216,6 +250,15 @@ impl Objects {
         made.says
     }
 
+    /// Drops an object between two turns.
+    fn remove(&mut self, now_ms: u64, object: u32) {
+        let now = self.at(now_ms);
+        self.runtime.block_on(async {
+            self.shared.set_clock(now).await;
+            self.objects[object as usize] = None;
+        });
+    }
+
     fn turn(&mut self, now_ms: u64, until_ms: u64, news: Vec<News>) -> Turned {
         let (now, until) = (self.at(now_ms), self.at(until_ms));
         let Objects { objects, calls, runtime, shared, .. } = self;
@@ -266,16 +309,9 @@ impl Shared {
 
     fn hear(&self, news: News, objects: &mut [Option<Methods>], calls: &mut Calls) {
         match news {
-            News::Call { object, what } => {
+            News::Call { object, what, start } => {
                 let methods = objects[object as usize].as_ref().expect("the judge calls what it has");
-                let (running, call, shared) = (methods(&what.0), calls.count, self.clone());
-                calls.count += 1;
-                let task = tokio::spawn(async move {
-                    let what = Blob(running.await);
-                    shared.state().effects.push(Effect::Result { call, what });
-                });
-                calls.tasks.insert(call, task.abort_handle());
-                calls.tasks.retain(|_, task| !task.is_finished());
+                calls.start(methods(&what.0), start, self.clone());
             }
             News::GivenUp { call } => {
                 if let Some(task) = calls.tasks.remove(&call) {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use sim::codec::{self, Blob};
 
-use super::wire::{Effect, Gauge, Hello, News, Order, Turned};
+use super::wire::{Effect, Gauge, Hello, News, Order, Start, Turned};
 use super::{Made, running, serve};
 use crate::serve::{Service, order};
 use crate::stage::MAX_CALLS_PER_MS;
@@ -22,6 +22,8 @@ enum Call {
     Flood,
     /// Holds so many bytes for a moment.
     Hold(usize),
+    /// Returns at once, and leaves a task behind that asks.
+    Spawn,
 }
 
 async fn at_most(ms: u64, ask: impl Future<Output = u32>) -> Option<u32> {
@@ -51,6 +53,10 @@ impl Worker {
                             tokio::spawn(async move { caller.ask::<u32>(&()).await });
                             tokio::task::yield_now().await;
                         },
+                        Call::Spawn => {
+                            tokio::spawn(async move { caller.ask::<u32>(&()).await });
+                            None
+                        }
                         Call::Hold(bytes) => {
                             drop(std::hint::black_box(vec![1_u8; bytes]));
                             None
@@ -83,7 +89,11 @@ impl Worker {
 }
 
 fn call(call: Call) -> News {
-    News::Call { object: 0, what: Blob(codec::save(&call)) }
+    started(call, Start::Task)
+}
+
+fn started(call: Call, start: Start) -> News {
+    News::Call { object: 0, what: Blob(codec::save(&call)), start }
 }
 
 fn reply(ask: u64, what: u32) -> News {
@@ -170,6 +180,19 @@ fn no_later_reply_overtakes_a_crossing_one() {
 }
 
 #[test]
+fn a_call_that_is_polled_once_has_a_result_only_if_it_is_ready() {
+    let once = |call| Worker::at(0).turn(0, 99, vec![started(call, Start::Once)]);
+    assert_eq!(once(Call::Hold(0)), told(0, &["0 brings None"]));
+    assert_eq!(once(Call::AskFor(30)), told(0, &["object 0 asks", "gives up 0"]));
+}
+
+#[test]
+fn no_task_runs_between_a_call_and_the_one_that_was_announced() {
+    let news = vec![started(Call::Hold(0), Start::AfterNext), call(Call::Spawn)];
+    assert_eq!(Worker::at(0).turn(0, 99, news), told(0, &["1 brings None", "0 brings None", "object 0 asks"]));
+}
+
+#[test]
 fn asks_without_end_end_the_turn() {
     let mut worker = Worker::at(0);
     let (at_ms, effects) = worker.turn(0, 99, vec![call(Call::Flood)]);
@@ -181,10 +204,10 @@ fn the_gauge_shows_what_was_held_for_a_moment() {
     crate::memory::tests::alone(|| {
         let mut worker = Worker::at(0);
         let hello = Hello { now_ms: 0, seed: 1 };
-        let held: u64 = worker.order(&Order::Gauge { hello, gauge: Gauge::Begin });
+        let held: u64 = worker.order(&Order::Gauge { hello, dropped: vec![], gauge: Gauge::Begin });
         assert!(held > 0);
         worker.turn(0, 9, vec![call(Call::Hold(3_000_000))]);
-        let peak: u64 = worker.order(&Order::Gauge { hello, gauge: Gauge::Peak });
+        let peak: u64 = worker.order(&Order::Gauge { hello, dropped: vec![], gauge: Gauge::Peak });
         assert!(peak >= 3_000_000, "{peak}");
     });
 }

@@ -21,8 +21,8 @@ pub(super) enum Order {
     Make { hello: Hello, from: Blob },
     /// These things have happened now, and nothing else will before `until_ms` is over. Answered with [`Turned`].
     Turn { now_ms: u64, until_ms: u64, news: Vec<News> },
-    /// How much memory is held. Answered with a number of bytes.
-    Gauge { hello: Hello, gauge: Gauge },
+    /// How much memory is held, once these objects are dropped. Answered with a number of bytes.
+    Gauge { hello: Hello, dropped: Vec<u32>, gauge: Gauge },
 }
 
 /// What a worker needs to know of the play before anything else: the current time, and the seed of its runtime.
@@ -45,13 +45,25 @@ pub(super) enum Gauge {
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum News {
     /// A method of an object is called. Calls are numbered from zero.
-    Call { object: u32, what: Blob },
+    Call { object: u32, what: Blob, start: Start },
     /// Nobody waits for this call any more.
     GivenUp { call: u64 },
     /// Nobody calls this object any more.
     Dropped { object: u32 },
     /// The result of this ask.
     Reply { ask: u64, what: Blob },
+}
+
+/// How the worker starts a call. The judge can act only between turns, so it says in advance what a caller does while
+/// other tasks are still ready to run.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(super) enum Start {
+    /// In a task of its own.
+    Task,
+    /// It is polled once, and dropped without a result if it is pending.
+    Once,
+    /// In the task of the next call, as soon as that has returned.
+    AfterNext,
 }
 
 /// The worker's effects in one turn. They all happen at the instant up to which its time has run.

@@ -12,9 +12,9 @@ pub(crate) mod play;
 pub(crate) mod reads;
 pub(crate) mod record;
 
-/// The functions with which a world waits. They work like tokio's, but a judge of code in another process knows when
-/// such a wait will end.
-pub use crate::remote_runtime::bridge::timeout;
+// A world waits with these functions and never with tokio's, so that a judge of code in another process knows when a
+// wait will end.
+pub use crate::remote_runtime::callers::{after_next, poll_once, timeout};
 pub use crate::remote_runtime::clock::{sleep, sleep_unheard};
 pub use play::{Played, play};
 pub use record::{MAX_CALLS, MAX_CALLS_PER_MS, Stage, Waiting};

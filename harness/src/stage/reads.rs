@@ -53,7 +53,7 @@ mod tests {
     use sim::{Choice, Trace};
     use tokio::task::yield_now;
 
-    use crate::stage::{Stage, play, timeout};
+    use crate::stage::{Stage, play, poll_once, timeout};
 
     fn seen<S, F: Future<Output = S>>(script: impl FnOnce(Stage) -> F) -> S {
         play(Choice::new(1), 1_000, Trace::default(), script).into_seen().unwrap()
@@ -69,6 +69,23 @@ mod tests {
             }
         });
         assert!(!is_answered);
+    }
+
+    #[test]
+    fn a_story_says_once_that_reads_are_never_waited_for() {
+        let notes = |waits: bool| {
+            let played = play(Choice::new(1), 1_000, Trace::default(), |stage| async move {
+                for at_ms in 0..20 {
+                    stage.until_ms(at_ms).await;
+                    poll_once(stage.enter_read()).await;
+                    if waits {
+                        stage.enter_read().await;
+                    }
+                }
+            });
+            played.judge(|_, _| Ok(())).trace.len()
+        };
+        assert_eq!((notes(false), notes(true)), (1, 0));
     }
 
     async fn reads_at_5_ms(stage: Stage) -> u64 {

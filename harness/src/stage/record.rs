@@ -19,6 +19,9 @@ pub const MAX_CALLS_PER_MS: u64 = 10_000;
 /// How many calls into the world the code under test may make in one play.
 pub const MAX_CALLS: u64 = 1_000_000;
 
+/// At how many instants in a row reads are dropped before a story says so. A correct `select!` drops a few.
+const DROPPED_READS: usize = 5;
+
 /// What a world records while a schedule is played. Cheap to clone; all clones are the same stage.
 #[derive(Clone)]
 pub struct Stage {
@@ -39,6 +42,9 @@ pub(super) struct Record {
     waits: u64,
     calls: u64,
     calls_now: (u64, u64),
+    /// The instants at which reads have begun since one last had its turn.
+    unanswered_ms: Vec<u64>,
+    drops_reads: bool,
     pub flood: Option<Breach>,
 }
 
@@ -115,7 +121,24 @@ impl Stage {
     /// [`enter`](Self::enter) does, and then waits until all tasks wait, because code in a jail is answered no sooner.
     pub async fn enter_read(&self) {
         self.enter().await;
+        self.count_read();
         super::reads::turn().await;
+        self.record().unanswered_ms.clear();
+    }
+
+    /// Notes, once in a play, that code keeps dropping its reads. Otherwise its story would only show that nothing arrives.
+    fn count_read(&self) {
+        let now_ms = self.now_ms();
+        let mut record = self.record();
+        if record.drops_reads || record.unanswered_ms.last() == Some(&now_ms) {
+            return;
+        }
+        record.unanswered_ms.push(now_ms);
+        if record.unanswered_ms.len() > DROPPED_READS {
+            record.drops_reads = true;
+            let text = "your code polls for input and drops the call without waiting, so it gets nothing";
+            record.trace.note(now_ms * 1000, Lane::WORLD, Tone::Fault, text);
+        }
     }
 
     fn count_call(&self) -> bool {

@@ -43,7 +43,7 @@ pub struct Timed {
 /// Which specimens of an exercise are graded besides its solution.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample {
-    /// The maximum number of mutants.
+    /// How many mutants, besides those that are marked `jailed`.
     pub mutants: usize,
     /// Whether all correct code gets all checks. Async code always does, because its tasks run in another order in a jail.
     /// Other code gets the same calls everywhere. So without this its variants are left out, and a solution that needs
@@ -145,8 +145,8 @@ fn keep(collection: &mut Collection<'_>, Sample { mutants, deep }: Sample) {
             true
         }
         Kind::Variant(_) => gets_all(specimen),
-        Kind::Mutant(_) => {
-            let kept = (number * mutants) % count < mutants;
+        Kind::Mutant(ref mutant) => {
+            let kept = mutant.jailed || (number * mutants) % count < mutants;
             number += 1;
             kept
         }
@@ -211,8 +211,9 @@ mod tests {
             (specimens.iter().filter(|it| matches!(it.kind, Kind::Variant(_))).count(), solution.checks.len())
         };
         let all = count(&collection.specimens);
+        let jailed = collection.specimens.iter().filter_map(Specimen::mutant).filter(|it| it.jailed).count();
         keep(&mut collection, Sample { mutants: 1, deep });
-        assert_eq!(collection.mutants().count(), 1);
+        assert_eq!(collection.mutants().count(), 1 + jailed);
         [all, count(&collection.specimens)]
     }
 

@@ -196,6 +196,7 @@ mod tests {
 
     fn mutant(caught_by: &str) -> Mutant {
         Mutant {
+            jailed: false,
             name: "m".to_owned(),
             bug: "b".to_owned(),
             caught_by: caught_by.to_owned(),

@@ -51,6 +51,9 @@ pub struct Mutant {
     /// Moves by which a player breaks a promise with it, within a second of the last one; none if nobody has tried.
     #[serde(default)]
     pub moves: Vec<Move>,
+    /// Whether it belongs to every sample that is graded in the jail, because the proxy has to help catch it.
+    #[serde(default)]
+    pub jailed: bool,
 }
 
 /// A variant that differs from the solution or from another variant in a few places: `variants/NAME.toml`. A copy would

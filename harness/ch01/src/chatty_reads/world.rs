@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use explore::Plan;
 use harness::exercise::World;
-use harness::stage::{Played, Stage, play, sleep, timeout};
+use harness::stage::{Played, Stage, after_next, play, sleep, timeout};
 use sim::{Choice, Lane, Tone, Trace};
 use tokio::task::JoinSet;
 
@@ -158,8 +158,10 @@ impl Caller {
                 (Vec::new(), Some(self.write(key, value, give_up_after_ms).await))
             }
             Step::ReadBack { key } => {
+                let read = after_next(Box::pin(async { self.reader.read(key).await })).await;
                 let write = self.write(key, value, None).await;
-                (vec![self.read(key, None, Some(After::Write { began_ms: write.began_ms })).await], Some(write))
+                let after = After::Write { began_ms: write.began_ms };
+                (vec![self.wait_for(read, key, None, Some(after)).await], Some(write))
             }
             Step::Retried { key } => {
                 let mut reads = vec![self.read(key, None, None).await];
@@ -173,13 +175,23 @@ impl Caller {
     }
 
     async fn read(&self, key: Key, give_up_after_ms: Option<u64>, after: Option<After>) -> ReadSeen {
-        let Caller { ref stage, lane, ref reader, patience_ms, .. } = *self;
+        match give_up_after_ms {
+            Some(_) => self.wait_for(abortable(self.reader.clone(), key), key, give_up_after_ms, after).await,
+            None => self.wait_for(self.reader.read(key), key, None, after).await,
+        }
+    }
+
+    async fn wait_for(
+        &self,
+        read: impl Future<Output = Result<Option<Value>, StoreError>>,
+        key: Key,
+        give_up_after_ms: Option<u64>,
+        after: Option<After>,
+    ) -> ReadSeen {
+        let Caller { ref stage, lane, patience_ms, .. } = *self;
         let began_ms = stage.now_ms();
         stage.note(lane, Tone::Plain, format!("read {key}"));
-        let result = match give_up_after_ms {
-            Some(after_ms) => timeout(Duration::from_millis(after_ms), abortable(reader.clone(), key)).await,
-            None => timeout(Duration::from_millis(patience_ms), reader.read(key)).await,
-        };
+        let result = timeout(Duration::from_millis(give_up_after_ms.unwrap_or(patience_ms)), read).await;
         let (outcome, tone, text) = match result {
             Ok(result) => {
                 let (tone, text) = match &result {

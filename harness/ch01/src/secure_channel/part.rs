@@ -10,7 +10,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use explore::Plan;
-use harness::stage::{Stage, sleep, timeout};
+use harness::stage::{Stage, poll_once, sleep, timeout};
 use sim::{EventId, Lane, Tone};
 use tokio::task::JoinHandle;
 
@@ -407,8 +407,7 @@ impl Part {
         };
         let impatient = async {
             // No timeout finds a `receive` that only yields to other tasks while it holds a message.
-            if let Poll::Ready(result) = poll_fn(|context| Poll::Ready(channel.receive().as_mut().poll(context))).await
-            {
+            if let Some(result) = poll_once(channel.receive()).await {
                 return result;
             }
             loop {

@@ -232,9 +232,10 @@ pub fn impatience(draw: &mut Draw) -> Schedule {
             Entry::Slow { from },
             Entry::Impatient { who, every_ms: 1, rests_ms: 0 },
         ];
-        // The first of them arrive while the end's own messages wait for the network.
+        // Some of them arrive while the end's own messages wait for the network. Both take 3 ms each, so there
+        // is a burst for each of the three offsets between them.
         entries.push(Entry::Slow { from: who });
-        entries.extend(overlapping(who, BEGIN_MS + 20, 12));
+        entries.extend([20, 120, 220].into_iter().flat_map(|ms| overlapping(who, BEGIN_MS + ms, 12)));
         // An end may answer every key update, and rustls accepts only 32 of them without a message in between.
         entries.extend((1..=8).map(|nth| says(who, BEGIN_MS + nth * 100, 1, 50)));
         return Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries };

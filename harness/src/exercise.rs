@@ -3,17 +3,21 @@
 //! One world serves all promises of an exercise. A promise has two functions: one generates schedules that test it, and
 //! one judges what was seen. Neither knows how the code under test is built, only what its contract says.
 //!
-//! - `scenario`: more runs for a promise, under a name.
-//! - `runs`: the generated runs of a promise or a law.
+//! - [`table`]: how an exercise lists its promises, with their scenarios and searches.
+//! - `scenario`: runs at the limits of a contract, which come last.
+//! - `runs`: the generated runs of a promise or a law; `test`: those of a promise in its world.
 //! - `check`: those runs and the searches together, and what a token stands for.
 
 mod check;
 mod runs;
 mod scenario;
+pub mod table;
+mod test;
 #[cfg(test)]
 mod tests;
 
 use std::fmt;
+use std::sync::Arc;
 
 use explore::property::Property;
 use explore::{Evidence, Failure, Look, Outcome, Plan, Token, TokenError, Verdict};
@@ -29,8 +33,9 @@ use crate::stage::Played;
 
 pub use check::{Ask, Check};
 pub use runs::Generated;
-pub(crate) use runs::Test;
 pub use scenario::{Scenario, Usual};
+pub use table::Spec;
+pub(crate) use test::Test;
 
 /// The environment in which a schedule is played.
 pub trait World: Send + Sync + 'static {
@@ -77,7 +82,7 @@ pub struct Draw {
 /// The function with which a promise judges what was seen.
 pub type Judge<S> = fn(&S, &mut Evidence) -> Verdict;
 
-/// A promise of an exercise's contract.
+/// A promise with one generator for all its runs. In a [`table`], each kind of run has a name.
 pub struct Promise<W: World> {
     /// A sentence as an identifier, the same in tests, reports, lessons and mutants.
     pub name: &'static str,
@@ -162,11 +167,7 @@ impl Exercise {
         Exercise { chapter, id, checks, figure: None, playable: None, real: Door::default() }
     }
 
-    /// An exercise whose promises are about nodes and their [`Clients`], and which a person can steer.
-    ///
-    /// # Panics
-    ///
-    /// If the playground judges nothing, or if it or [`Workload::DURABLE`] names something that is not a promise.
+    /// As [`from_node_table`](Exercise::from_node_table), for promises with one generator each.
     pub fn of_nodes<X: Workload>(
         chapter: &'static str,
         id: &'static str,
@@ -174,6 +175,29 @@ impl Exercise {
         promises: Vec<Promise<Clients<X>>>,
         playground: Playground<X>,
     ) -> Self {
+        Exercise::from_node_table(chapter, id, nodes, promises.into_iter().map(Spec::from).collect(), playground)
+    }
+
+    /// As [`from_table`](Exercise::from_table), for promises with one generator each.
+    pub fn in_world<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Promise<W>>) -> Self {
+        Exercise::from_table(chapter, id, world, promises.into_iter().map(Spec::from).collect())
+    }
+
+    /// An exercise whose promises are about nodes and their [`Clients`], and which a person can steer. A play is judged
+    /// by the promises that the playground lists, and by those that are [played](Spec::played).
+    ///
+    /// # Panics
+    ///
+    /// If a play is judged by nothing, or if the playground or [`Workload::DURABLE`] names something that is not a
+    /// promise. Also as [`from_table`](Exercise::from_table) does.
+    pub fn from_node_table<X: Workload>(
+        chapter: &'static str,
+        id: &'static str,
+        nodes: Nodes<X>,
+        promises: Vec<Spec<Clients<X>>>,
+        mut playground: Playground<X>,
+    ) -> Self {
+        playground.promises.extend(promises.iter().filter_map(|promise| Some((promise.name, promise.played?))));
         let is_promise = |name: &&str| promises.iter().any(|promise| promise.name == *name);
         assert!(X::DURABLE.iter().all(is_promise), "a durable promise must be a promise of its exercise");
         let judged = &playground.promises;
@@ -181,16 +205,20 @@ impl Exercise {
             !judged.is_empty() && judged.iter().all(|(name, _)| is_promise(name)),
             "a playground must judge at least one promise, and only promises of its exercise"
         );
-        let copies = promises.iter().map(|promise| Promise { ..*promise }).collect();
-        let real = Door::of(&playground);
-        let tests = Test::all(Clients { nodes }, promises);
+        let timed = promises.iter().filter(|promise| promise.is_timed).map(|promise| promise.name).collect();
+        let real = Door { timed, ..Door::of(&playground) };
+        let (tests, checks) = bound(Clients { nodes }, promises);
         let playable: Box<dyn Playable> = Box::new(Steerable { clients: Clients { nodes }, tests, playground });
-        Exercise { playable: Some(playable), real, ..Exercise::in_world(chapter, id, Clients { nodes }, copies) }
+        Exercise { playable: Some(playable), real, ..Exercise::new(chapter, id, checks) }
     }
 
     /// An exercise whose promises are about what is seen in `world`.
-    pub fn in_world<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Promise<W>>) -> Self {
-        let checks = Test::all(world, promises).into_iter().map(|test| Check::of(test.promise.name, test)).collect();
+    ///
+    /// # Panics
+    ///
+    /// If a scenario counts for a check that the exercise does not have, or nothing counts for a check.
+    pub fn from_table<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Spec<W>>) -> Self {
+        let (_, checks) = bound(world, promises);
         Exercise::new(chapter, id, checks)
     }
 
@@ -211,7 +239,7 @@ impl Exercise {
     /// If there is no such check.
     pub fn also(mut self, check: &str, look: impl Look) -> Self {
         let check = self.checks.iter_mut().find(|one| one.name == check).expect("a check is named as its promise is");
-        check.looks.push(Box::new(look));
+        check.searches.push(table::Search { name: "search", under: check.name, look: Box::new(look) });
         self
     }
 
@@ -230,7 +258,7 @@ impl Exercise {
         for name in timed {
             assert!(self.check(name).is_some(), "`{}` has no promise `{name}`", self.id);
         }
-        Exercise { real: Door { timed, ..self.real }, ..self }
+        Exercise { real: Door { timed: timed.to_vec(), ..self.real }, ..self }
     }
 
     /// Says that the contract does not allow five nodes, although the playground has three.
@@ -250,4 +278,25 @@ impl Exercise {
     ) -> Self {
         Exercise { figure: Some(Box::new(figure)), ..self }
     }
+}
+
+/// Each promise in its world, and as a check.
+fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> (Vec<Arc<Test<W>>>, Vec<Check>) {
+    let (mut left, world) = (world.scenarios(), Arc::new(world));
+    let bind = |mut promise: Spec<W>| {
+        promise.extremes.extend(left.extract_if(.., |scenario| scenario.promise == promise.name));
+        let searches = std::mem::take(&mut promise.searches);
+        let test = Arc::new(Test::new(world.clone(), promise));
+        (test.clone(), Check::of(test.name, test, searches))
+    };
+    let (tests, checks): (Vec<_>, Vec<Check>) = promises.into_iter().map(bind).unzip();
+    assert!(left.is_empty(), "a scenario names `{}`, which is no promise of its exercise", left[0].promise);
+    let counted: Vec<&str> = checks.iter().flat_map(Check::counts_for).collect();
+    for name in &counted {
+        assert!(checks.iter().any(|check| check.name == *name), "a scenario is under `{name}`, which is no check");
+    }
+    for Check { name, .. } in &checks {
+        assert!(counted.contains(name), "no scenario counts for `{name}`");
+    }
+    (tests, checks)
 }

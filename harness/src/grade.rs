@@ -79,13 +79,10 @@ fn as_tests(exercises: Vec<Named>) -> ExitCode {
     }
     let mut trials = Vec::new();
     for (name, make) in exercises {
-        let mut exercise = make();
-        let checks = std::mem::take(&mut exercise.checks);
-        let exercise = std::sync::Arc::new(exercise);
-        for check in checks {
-            let exercise = exercise.clone();
-            let title = format!("{name}::{}", check.name);
-            trials.push(Trial::ignorable_test(title, move || as_test(&exercise, &check)));
+        let exercise = std::sync::Arc::new(make());
+        for (place, check) in exercise.checks.iter().enumerate() {
+            let (exercise, title) = (exercise.clone(), format!("{name}::{}", check.name));
+            trials.push(Trial::ignorable_test(title, move || as_test(&exercise, &exercise.checks[place])));
         }
     }
     libtest_mimic::run(&arguments, trials).exit_code()
@@ -133,6 +130,8 @@ struct Request {
     play: Option<report::play::Request>,
     /// How many plays of random moves to make, in addition to the checks.
     random_plays: u64,
+    /// Whether to report what each scenario finds by itself, instead of a verdict.
+    probes: bool,
     /// The learner's own tests.
     kept: Kept,
 }
@@ -144,6 +143,7 @@ impl Request {
         while let Some(flag) = args.next() {
             match flag.as_str() {
                 "--deep" => request.options.deep = true,
+                "--probe" => request.probes = true,
                 "--drawn" => request.options.drawn = true,
                 _ => request.take(&flag, args.next().unwrap_or_else(|| panic!("{flag} has a value"))),
             }
@@ -227,7 +227,10 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
                 reporter.send(&Frame::Started { exercise: (*name).to_owned(), check: check.clone() });
                 reporter.send(&Frame::Finished(Box::new(figure::as_check(&exercise, check))));
             }
-            for check in exercise.checks.iter().filter(|check| request.wants_check(check)) {
+            let mut checks: Vec<&Check> = exercise.checks.iter().filter(|check| request.wants_check(check)).collect();
+            // They are asked for stage by stage.
+            checks.sort_by_key(|check| request.checks.iter().position(|name| name == check.name));
+            for check in checks {
                 let result = one(&reporter, name, &exercise, check, &request);
                 let mut witnesses = exercises.iter().filter(|(name, _)| request.calls(name));
                 if let Some(note) = witnesses.find_map(|witness| testimony(&reporter, witness, &result)) {
@@ -269,6 +272,13 @@ fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, requ
         }
     };
     let told = until_gone(check, || {
+        if request.probes {
+            check
+                .probe(exercise, request.options.seed, &mut at)
+                .into_iter()
+                .for_each(|it| reporter.send(&Frame::Probed(it)));
+            return Told { result: CheckResult::new(check.name, CheckStatus::Holds, ""), note: None };
+        }
         let medium = Medium { stories: request.stories.as_ref(), width: request.width };
         let mut run = |ask: &Ask| check.run_and_keep(exercise, ask, medium, &mut at);
         let told = run(&request.ask());
@@ -316,7 +326,7 @@ fn testimony(reporter: &Reporter, (name, make): &Named, result: &CheckResult) ->
     let replay = result.replay.as_ref().filter(|_| result.status != CheckStatus::Undecided)?;
     let token = Token::from_str(replay).expect("the token was made here");
     let witness = make();
-    let check = witness.check(&result.name).expect("a witness solves the same exercise");
+    let check = witness.check(&token.check).expect("a witness solves the same exercise");
     // Each witness gets the full time for its own run.
     reporter.send(&Frame::Progress { schedules: 0, situations: 0 });
     let again = check.run(&witness, &Ask::Witness(token), &mut |_| {});

@@ -19,7 +19,7 @@ pub struct Door {
     pub store: Option<Store>,
     /// The promises of the playground that can't be judged by the order of facts alone, but only with the simulator's
     /// time.
-    pub timed: &'static [&'static str],
+    pub timed: Vec<&'static str>,
     /// Whether the contract forbids five nodes, although all nodes are alike and the playground has three.
     pub is_never_five: bool,
     /// Makes the learner's node. Only the program behind `run` has it, so that no check waits for it to compile.

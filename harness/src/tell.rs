@@ -47,6 +47,8 @@ const CHANCE: &str = "Your code behaved differently when the same schedule was r
 pub(crate) struct Ran {
     pub finding: Finding,
     pub schedules: u64,
+    /// The promise that has drawn and judged the run, if that may be another than the check that it counts for.
+    pub promise: Option<&'static str>,
     /// What else was searched without finding a failure, as text.
     pub also: String,
     /// Says so if something else was run than was asked for.
@@ -55,7 +57,7 @@ pub(crate) struct Ran {
 
 impl Ran {
     pub fn of((finding, schedules): (Finding, u64)) -> Self {
-        Ran { finding, schedules, also: String::new(), note: None }
+        Ran { finding, schedules, promise: None, also: String::new(), note: None }
     }
 }
 
@@ -70,7 +72,8 @@ pub struct Told {
 /// Turns a finding into a check's report.
 pub(crate) fn result(check: &str, context: &Context, ran: Ran) -> Told {
     let plain = |status, message: String| Told { result: CheckResult::new(check, status, message), note: None };
-    let Ran { finding, schedules, also, .. } = ran;
+    let Ran { finding, schedules, promise, also, .. } = ran;
+    let check = promise.unwrap_or(check);
     match finding {
         Finding::Holds if also.is_empty() => plain(CheckStatus::Holds, String::new()),
         Finding::Holds => plain(CheckStatus::Holds, format!("{}, and {also}", plural(schedules, "schedule"))),

@@ -60,6 +60,11 @@ pub enum Finding {
 }
 
 impl Finding {
+    /// The finding if no run has failed: the promise holds only if all that it `needs` has happened.
+    pub fn given(evidence: &Evidence, needs: &[&'static str]) -> Self {
+        needs.iter().find(|need| evidence.of(need) == 0).map_or(Finding::Holds, |need| Finding::NoEvidence(need))
+    }
+
     /// The finding for one run. It uses `failure` if the run has failed.
     pub fn of(outcome: Outcome, failure: Failure) -> Self {
         match outcome {
@@ -122,23 +127,78 @@ pub fn examine<X: Experiment>(
     options: Options,
     mut at: impl FnMut(Step),
 ) -> (Finding, u64) {
-    let (mut evidence, mut follow_ups) = (Evidence::default(), FollowUps::default());
-    let schedules = options.schedules(experiment.schedules());
-    let mut drawn = (0..schedules).map(|index| FollowUp { index, crashes: Vec::new() });
+    let indices: Vec<u64> = (0..options.schedules(experiment.schedules())).collect();
+    let mut evidence = Evidence::default();
+    match examine_these(experiment, check, options.seed, &indices, &mut evidence, &mut at) {
+        (Finding::Holds, schedules) => (Finding::given(&evidence, experiment.needs()), schedules),
+        found => found,
+    }
+}
+
+/// Tests a promise in the schedules with these numbers and in their follow-ups, and adds to the evidence. Also returns
+/// how many of these schedules were run.
+pub fn examine_these<X: Experiment>(
+    experiment: &X,
+    check: &str,
+    seed: u64,
+    indices: &[u64],
+    evidence: &mut Evidence,
+    at: &mut dyn FnMut(Step),
+) -> (Finding, u64) {
+    let mut schedules = 0;
+    let finding = sweep(experiment, check, seed, indices, evidence, |nth, plan, trial| {
+        let is_drawn = nth.crashes.is_empty();
+        let is_repeated = is_drawn && is_repeated(schedules);
+        schedules += u64::from(is_drawn);
+        at(if is_drawn { Step::Schedule(schedules) } else { Step::Aside });
+        judge(experiment, nth, plan, trial, is_repeated, at)
+    });
+    (finding.unwrap_or(Finding::Holds), schedules)
+}
+
+/// Whether the promise fails in one of these schedules, and their evidence. Nothing is confirmed or shrunk.
+pub fn probe<X: Experiment>(
+    experiment: &X,
+    check: &str,
+    seed: u64,
+    indices: &[u64],
+    has_follow_ups: bool,
+    at: &mut dyn FnMut(Step),
+) -> (bool, Evidence) {
+    let mut evidence = Evidence::default();
+    let fails = sweep(experiment, check, seed, indices, &mut evidence, |nth, _, trial| {
+        at(Step::Aside);
+        if nth.crashes.is_empty() || has_follow_ups {
+            (trial.outcome != Outcome::Kept).then_some(true)
+        } else {
+            Some(false)
+        }
+    });
+    (fails == Some(true), evidence)
+}
+
+/// Runs these schedules and then their follow-ups, until `found` makes something of a run.
+fn sweep<X: Experiment, T>(
+    experiment: &X,
+    check: &str,
+    seed: u64,
+    indices: &[u64],
+    evidence: &mut Evidence,
+    mut found: impl FnMut(&Nth, &Plan<X::Setup, X::Entry>, &Trial) -> Option<T>,
+) -> Option<T> {
+    let mut follow_ups = FollowUps::default();
+    let mut drawn = indices.iter().map(|&index| FollowUp { index, crashes: Vec::new() });
     while let Some(run) = drawn.next().or_else(|| follow_ups.next()) {
-        let nth = Nth { crashes: run.crashes.clone(), ..Nth::new(options.seed, check, run.index) };
+        let nth = Nth { crashes: run.crashes.clone(), ..Nth::new(seed, check, run.index) };
         let plan = nth.plan(experiment);
         let trial = experiment.run(nth.choice, &plan, Detail::Verdict);
-        let is_drawn = run.crashes.is_empty();
-        at(if is_drawn { Step::Schedule(run.index + 1) } else { Step::Aside });
-        if let Some(finding) = judge(experiment, &nth, &plan, &trial, &mut at) {
-            return (finding, if is_drawn { run.index + 1 } else { schedules });
+        if let Some(found) = found(&nth, &plan, &trial) {
+            return Some(found);
         }
         evidence.add(&trial.evidence);
         follow_ups.see(&run, &trial, |point| experiment.crash(&plan, point).is_some());
     }
-    let missing = experiment.needs().iter().find(|need| evidence.of(need) == 0);
-    (missing.map_or(Finding::Holds, |need| Finding::NoEvidence(need)), schedules)
+    None
 }
 
 /// Tests a promise in the schedules with these numbers, without asking for evidence and without follow-ups. Also returns
@@ -156,7 +216,7 @@ pub fn examine_each<X: Experiment>(
         let trial = experiment.run(nth.choice, &plan, Detail::Verdict);
         schedules += 1;
         at(Step::Aside);
-        if let Some(finding) = judge(experiment, &nth, &plan, &trial, at) {
+        if let Some(finding) = judge(experiment, &nth, &plan, &trial, false, at) {
             return (finding, schedules);
         }
     }
@@ -238,13 +298,14 @@ fn judge<X: Experiment>(
     nth: &Nth,
     plan: &Plan<X::Setup, X::Entry>,
     trial: &Trial,
+    is_repeated: bool,
     at: &mut dyn FnMut(Step),
 ) -> Option<Finding> {
     if let Outcome::NotImplemented(message) = &trial.outcome {
         return Some(Finding::NotImplemented(message.clone()));
     }
     let failed = trial.outcome != Outcome::Kept;
-    if !(failed || is_repeated(nth.index) && nth.crashes.is_empty()) {
+    if !(failed || is_repeated) {
         return None;
     }
     let all: Vec<usize> = (0..plan.entries.len()).collect();

@@ -17,7 +17,8 @@ pub mod token;
 mod trial;
 
 pub use examine::{
-    Drawn, Failure, Finding, Options, digest_of, examine, examine_each, is_kept, name_of, plan_of, replay,
+    Drawn, Failure, Finding, Options, digest_of, examine, examine_each, examine_these, is_kept, name_of, plan_of,
+    probe, replay,
 };
 pub use token::{Schedule, Token, TokenError};
 pub use trial::{Breach, Detail, Evidence, Experiment, Intervals, Outcome, Plan, Remark, Step, Trial, Verdict};

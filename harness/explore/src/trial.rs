@@ -178,6 +178,11 @@ impl PartialEq for Intervals {
 }
 
 impl Breach {
+    /// Says that the breach depends on the item of the contract's fine print that has this title. The report quotes it.
+    pub fn by_fine_print(self, title: &str) -> Self {
+        Breach { expected: report::fine_print::citing(&self.expected, title), ..self }
+    }
+
     /// A breach that no single event shows.
     pub fn new(happened: impl Into<String>, expected: impl Into<String>, actual: impl Into<String>) -> Self {
         Breach { happened: happened.into(), expected: expected.into(), actual: actual.into(), ..Breach::default() }

@@ -96,7 +96,7 @@ async fn run(options: &Options, door: Door) -> Result<bool, Stop> {
     let mut cluster = Cluster::start(options, places, door.store.is_some()).await?;
     match (options.load, door.store) {
         (Some(load), Some(store)) => load::of_store(&mut cluster, store.values, load, options).await,
-        (Some(load), None) => load::of_menus(&mut cluster, client, door.timed, load, options).await,
+        (Some(load), None) => load::of_menus(&mut cluster, client, &door.timed, load, options).await,
         (None, store) => console::run(&mut cluster, client, store, typed).await.map(|()| true),
     }
 }

@@ -9,6 +9,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::play::Answer;
+use crate::probe::Probe;
 use crate::verdict::CheckResult;
 
 /// The environment variable that carries the nonce. Setting it turns frames on.
@@ -52,6 +53,8 @@ pub enum Frame {
     Fault(String),
     /// The result of a play, or why it is refused.
     Played(Result<Box<Answer>, String>),
+    /// What one scenario of the current check has found by itself.
+    Probed(Probe),
     /// A check ends.
     Finished(Box<CheckResult>),
     /// All requested work is done, so the exit that follows is expected.

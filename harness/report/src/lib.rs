@@ -5,21 +5,25 @@
 //!
 //! - [`verdict`]: the result of one check ([`CheckResult`]), and the story of how it broke ([`Counterexample`]).
 //! - [`summary`]: the whole run, `faultlines/check/v1` ([`Summary`]).
+//! - [`fine_print`]: how a failure names the fine print that it depends on.
 //! - [`frame`]: how a running check reports to the process that watches it ([`frame::Frame`]).
 //! - [`play`]: the moves of a person who steers a run, and their results.
+//! - [`probe`]: what each scenario finds by itself.
 //! - [`run`]: what a real cluster is asked to do ([`run::Options`]).
 //! - [`text`]: text with meaning instead of colours ([`Text`]), so that one place decides about colour.
 //!
 //! Start at [`CheckResult`].
 
+pub mod fine_print;
 pub mod frame;
 pub mod play;
+pub mod probe;
 pub mod run;
 pub mod summary;
 pub mod text;
 pub mod verdict;
 
-pub use summary::{ChapterResult, ExerciseResult, ExerciseStatus, Points, Summary};
+pub use summary::{ChapterResult, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
 pub use text::{Span, Style, Text};
 pub use verdict::{CheckResult, CheckStatus, Counterexample};
 

@@ -97,6 +97,9 @@ pub struct ExerciseResult {
     pub points: Points,
     /// The checks, in the order of `course.toml`; empty when the exercise does not compile.
     pub checks: Vec<CheckResult>,
+    /// The stages of which a check was asked for, in their order; empty if the exercise has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stages: Vec<StageResult>,
     /// rustc's messages, or why the file can't be read; empty when it compiles.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub compiler: String,
@@ -113,7 +116,22 @@ impl ExerciseResult {
     }
 }
 
-/// Points of an exercise.
+/// One stage of an exercise.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StageResult {
+    /// `ask_again`.
+    pub name: String,
+    /// The title in `exercise.toml`.
+    pub title: String,
+    /// Whether every check of the stage was run, and holds.
+    pub passed: bool,
+    /// The points of the stage's checks that hold, and of all its checks.
+    pub points: Points,
+    /// The names of the stage's checks.
+    pub checks: Vec<String>,
+}
+
+/// Points of an exercise, or of a stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Points {
     /// The points of the checks that hold.
@@ -159,6 +177,7 @@ mod tests {
             status,
             points: Points::default(),
             checks: statuses.iter().copied().map(result).collect(),
+            stages: Vec::new(),
             compiler: String::new(),
             notes: Vec::new(),
         };

@@ -1,13 +1,16 @@
 //! A check: the generated runs and the searches of one promise, and the run that a token stands for.
 
 use std::fmt;
+use std::sync::Arc;
 
 use explore::property::Property;
-use explore::{Failure, Finding, Look, Looked, Options, Outcome, Schedule, Step, Token, TokenError};
+use explore::{Evidence, Failure, Finding, Looked, Options, Outcome, Schedule, Step, Token, TokenError};
+use report::probe::Probe;
 use report::{CheckResult, CheckStatus, OLD_TOKEN};
 use sim::{EventId, Trace, inspect};
 
-use super::runs::{Generated, Runs, Values};
+use super::runs::{Generated, Generator, Probed, Values};
+use super::table::Search;
 use super::{Exercise, Law, LawOf};
 use crate::tell::{self, Ran, Told};
 use crate::{memory, play, remote, stories};
@@ -27,9 +30,8 @@ pub enum Ask {
 pub struct Check {
     /// The name of the promise.
     pub name: &'static str,
-    runs: Box<dyn Runs>,
-    /// The check's other kinds of search.
-    pub(super) looks: Vec<Box<dyn Look>>,
+    runs: Arc<dyn Generator>,
+    pub(super) searches: Vec<Search>,
 }
 
 /// A spelled-out run begins with a mark for the search that found it: nothing for the first search, `B-` for the
@@ -50,13 +52,13 @@ fn marked(mut finding: Finding, mark: &str) -> Finding {
 }
 
 impl Check {
-    pub(super) fn of(name: &'static str, runs: impl Runs + 'static) -> Self {
-        Check { name, runs: Box::new(runs), looks: Vec::new() }
+    pub(super) fn of(name: &'static str, runs: Arc<dyn Generator>, searches: Vec<Search>) -> Self {
+        Check { name, runs, searches }
     }
 
     /// A promise about plain functions: it must hold for every value that is generated.
     pub fn property<P: Property + Send + Sync + 'static>(name: &'static str, property: P) -> Self {
-        Check::of(name, Values { name, property })
+        Check::of(name, Arc::new(Values { name, property }), Vec::new())
     }
 
     /// The runs of each of the check's generators.
@@ -69,32 +71,86 @@ impl Check {
         self.runs.digest(seed, index)
     }
 
-    /// The promise's own runs, then its searches, then its scenarios, until one finds something.
-    fn examine(&self, options: Options, at: &mut dyn FnMut(Step)) -> Ran {
-        let (mut finding, mut schedules) = self.runs.examine(options, at);
-        let mut searched = Vec::new();
-        for (place, look) in self.looks.iter().enumerate() {
-            if matches!(finding, Finding::Holds) && !options.drawn {
-                let Looked { finding: found, at: extent } = look.examine(options.deep, at);
-                finding = marked(found, &mark(place));
-                searched.extend((!extent.is_empty()).then_some(extent));
+    /// The checks that the scenarios and searches of this promise count for.
+    pub(super) fn counts_for(&self) -> Vec<&'static str> {
+        self.runs.checks().into_iter().chain(self.searches.iter().map(|search| search.under)).collect()
+    }
+
+    /// The promises whose runs count for this check: its own first.
+    fn sources<'a>(&'a self, exercise: &'a Exercise) -> Vec<&'a Check> {
+        let others = exercise.checks.iter().filter(|it| it.name != self.name && it.counts_for().contains(&self.name));
+        [self].into_iter().chain(others).collect()
+    }
+
+    /// The usual runs, then the searches, then the extreme scenarios, until one finds something.
+    fn examine(&self, exercise: &Exercise, options: Options, at: &mut dyn FnMut(Step)) -> Ran {
+        let (sources, mut evidence, mut schedules) = (self.sources(exercise), Evidence::default(), 0);
+        let found =
+            |source: &Check, finding, schedules| Ran { promise: Some(source.name), ..Ran::of((finding, schedules)) };
+        for source in &sources {
+            let mut on = |step| at(if let Step::Schedule(nth) = step { Step::Schedule(schedules + nth) } else { step });
+            match source.runs.examine(self.name, options, &mut evidence, &mut on) {
+                (Finding::Holds, more) => schedules += more,
+                (finding, more) => return found(source, finding, schedules + more),
             }
         }
-        if matches!(finding, Finding::Holds) {
-            let (found, more) = self.runs.examine_scenarios(options, at);
-            (finding, schedules) = (found, schedules + more);
+        if let lacking @ Finding::NoEvidence(_) = Finding::given(&evidence, self.runs.needs()) {
+            return found(self, lacking, schedules);
         }
-        Ran { also: searched.join("; "), ..Ran::of((finding, schedules)) }
+        let mut searched = Vec::new();
+        for source in sources.iter().filter(|_| !options.drawn) {
+            for (place, search) in source.searches.iter().enumerate().filter(|(_, search)| search.under == self.name) {
+                match search.look.examine(options.deep, at) {
+                    Looked { finding: Finding::Holds, at } if at.is_empty() || searched.contains(&at) => {}
+                    Looked { finding: Finding::Holds, at } => searched.push(at),
+                    Looked { finding, .. } => return found(source, marked(finding, &mark(place)), schedules),
+                }
+            }
+        }
+        for source in &sources {
+            match source.runs.examine_extremes(self.name, options, at) {
+                (Finding::Holds, more) => schedules += more,
+                (finding, more) => return found(source, finding, schedules + more),
+            }
+        }
+        Ran { also: searched.join("; "), ..Ran::of((Finding::Holds, schedules)) }
+    }
+
+    /// What each scenario and search that counts for this check finds by itself.
+    pub fn probe(&self, exercise: &Exercise, seed: u64, at: &mut dyn FnMut(Step)) -> Vec<Probe> {
+        let mut probes = Vec::new();
+        for source in self.sources(exercise) {
+            let probe = |name: &str, runs, fails, evidence: &Evidence| Probe {
+                check: self.name.to_owned(),
+                scenario: if source.name == self.name { name.to_owned() } else { format!("{}/{name}", source.name) },
+                runs,
+                fails,
+                evidence: self
+                    .runs
+                    .needs()
+                    .iter()
+                    .filter(|need| evidence.of(need) > 0)
+                    .map(ToString::to_string)
+                    .collect(),
+            };
+            for Probed { scenario, runs, fails, evidence } in source.runs.probe(self.name, seed, at) {
+                probes.push(probe(scenario, Some(runs), fails, &evidence));
+            }
+            for (place, search) in source.searches.iter().enumerate().filter(|(_, search)| search.under == self.name) {
+                let fails = !matches!(search.look.examine(false, at).finding, Finding::Holds);
+                probes.push(probe(&format!("{}{}", mark(place), search.name), None, fails, &Evidence::default()));
+            }
+        }
+        probes
     }
 
     pub(super) fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
         let Schedule::Spelled(steps) = &token.schedule else { return Err(TokenError::OtherVersion) };
-        let own = |(place, look): (usize, &dyn Look)| {
+        let own = |(place, Search { look, .. }): (usize, &Search)| {
             let own = steps.strip_prefix(&mark(place)).filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()));
             Some(look.replay(own?))
         };
-        let (outcome, failure) =
-            self.looks.iter().map(Box::as_ref).enumerate().find_map(own).ok_or(TokenError::OtherVersion)??;
+        let (outcome, failure) = self.searches.iter().enumerate().find_map(own).ok_or(TokenError::OtherVersion)??;
         Ok((outcome, Failure { schedule: token.schedule.clone(), ..failure }))
     }
 
@@ -129,7 +185,7 @@ impl Check {
     }
 
     /// What comes nearest to the run of a token that does not fit this version, with a note that says what it is.
-    fn nearest(&self, token: &Token, at: &mut dyn FnMut(Step)) -> Ran {
+    fn nearest(&self, exercise: &Exercise, token: &Token, at: &mut dyn FnMut(Step)) -> Ran {
         if let Some(finding) = self.failure_by_numbers(token, at) {
             let note = format!("{OLD_TOKEN}. This is the run that its seed and its numbers name in this version.");
             return Ran { note: Some(note), ..Ran::of((finding, 1)) };
@@ -138,15 +194,15 @@ impl Check {
         let note = format!(
             "{OLD_TOKEN}, and its run can't be found for sure. Its whole check was run instead, with seed {seed}."
         );
-        Ran { note: Some(note), ..self.examine(Options { seed, ..Options::default() }, at) }
+        Ran { note: Some(note), ..self.examine(exercise, Options { seed, ..Options::default() }, at) }
     }
 
     /// Does what is asked.
     fn ran(&self, exercise: &Exercise, ask: &Ask, at: &mut dyn FnMut(Step)) -> Result<Ran, TokenError> {
         let finding = match ask {
-            Ask::Examine(options) => return Ok(self.examine(*options, at)),
+            Ask::Examine(options) => return Ok(self.examine(exercise, *options, at)),
             Ask::Replay(token) => match self.replay(exercise, token, at) {
-                Err(TokenError::OtherVersion) => return Ok(self.nearest(token, at)),
+                Err(TokenError::OtherVersion) => return Ok(self.nearest(exercise, token, at)),
                 replayed => replayed?,
             },
             Ask::Witness(token) if self.runs.is_surely_kept(token) => Finding::Holds,
@@ -176,7 +232,8 @@ impl Check {
             Ok(mut ran) => {
                 at(Step::Drawing);
                 if medium.stories.is_some() {
-                    self.inspect(exercise, &mut ran.finding, at);
+                    let source = ran.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
+                    source.inspect(exercise, &mut ran.finding, at);
                 }
                 let whole = matches!(ask, Ask::Replay(_));
                 let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole, medium };

@@ -3,6 +3,8 @@
 //! A token names a run by its check, its seed and its index, so what a released generator draws must not change. New
 //! runs therefore come as a scenario, which has indices of its own.
 
+use std::ops::Range;
+
 use explore::Plan;
 use sim::Random;
 use sim::choice::Fnv;
@@ -21,6 +23,8 @@ type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send +
 /// stories are longer. They give no evidence, and have no follow-ups.
 pub struct Scenario<S, E> {
     pub(super) promise: &'static str,
+    /// The check that it counts for.
+    pub(super) under: &'static str,
     pub(super) name: &'static str,
     pub(super) runs: u64,
     pub(super) draw: Box<Generator<S, E>>,
@@ -35,7 +39,7 @@ impl<S, E> Scenario<S, E> {
         runs: u64,
         draw: impl Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send + Sync + 'static,
     ) -> Self {
-        Scenario { promise, name, runs, draw: Box::new(draw) }
+        Scenario { promise, under: promise, name, runs, draw: Box::new(draw) }
     }
 
     /// The index of the scenario's first run, among those of its check.
@@ -43,6 +47,11 @@ impl<S, E> Scenario<S, E> {
         let mut hash = Fnv::new();
         hash.bytes(self.name.as_bytes());
         (1 + hash.finish() % 97) * INDICES
+    }
+
+    /// The indices of its first runs.
+    pub(super) fn indices(&self, runs: u64) -> Range<u64> {
+        self.first_index()..self.first_index() + runs
     }
 
     /// Which of the scenario's runs has this index, if any.

@@ -2,6 +2,7 @@
 //! [`crate::play`].
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use explore::data::{self, AsData};
 use explore::{Token, TokenError, Trial};
@@ -12,20 +13,20 @@ use super::clients::{Clients, Recorder};
 use super::cluster::{self, Cluster};
 use super::history::{Entry, History, Schedule, Workload};
 use super::playground::{Allow, Menu, Playground, verdict_of};
-use crate::exercise::{Promise, Test};
+use crate::exercise::Test;
 use crate::panics;
 use crate::play::{Aim, Playable, Start, Steered};
 
 /// An exercise with nodes.
 pub(crate) struct Steerable<X: Workload> {
     pub clients: Clients<X>,
-    pub tests: Vec<Test<Clients<X>>>,
+    pub tests: Vec<Arc<Test<Clients<X>>>>,
     pub playground: Playground<X>,
 }
 
 impl<X: Workload> Steerable<X> {
     fn test(&self, promise: &str) -> Option<&Test<Clients<X>>> {
-        self.tests.iter().find(|test| test.promise.name == promise)
+        self.tests.iter().find(|test| test.name == promise).map(Arc::as_ref)
     }
 }
 
@@ -36,16 +37,18 @@ impl<X: Workload> Playable for Steerable<X> {
             return Ok(Box::new(Begun { of: self, choice, schedule, promise: None }));
         };
         let test = self.test(&token.check).ok_or(TokenError::NoNodes)?;
+        test.knows(token)?;
         let (choice, schedule) = explore::plan_of(test, token)?;
-        Ok(Box::new(Begun { of: self, choice, schedule, promise: Some(&test.promise) }))
+        Ok(Box::new(Begun { of: self, choice, schedule, promise: Some(test) }))
     }
 
     fn promises(&self) -> Vec<(&'static str, u64)> {
-        self.tests.iter().map(|test| (test.promise.name, test.promise.schedules)).collect()
+        self.tests.iter().map(|test| (test.name, test.usual().len() as u64)).filter(|(_, runs)| *runs > 0).collect()
     }
 
     fn drawn(&self, promise: &str, seed: u64, index: u64) -> (explore::Schedule, usize) {
-        explore::name_of(self.test(promise).expect("it is one of the promises"), promise, seed, index)
+        let test = self.test(promise).expect("it is one of the promises");
+        explore::name_of(test, promise, seed, test.usual()[index as usize])
     }
 
     fn judged(&self) -> Vec<&'static str> {
@@ -63,7 +66,7 @@ struct Begun<'a, X: Workload> {
     choice: Choice,
     schedule: Schedule<X>,
     /// The promise that generated the schedule.
-    promise: Option<&'a Promise<Clients<X>>>,
+    promise: Option<&'a Test<Clients<X>>>,
 }
 
 impl<X: Workload> Begun<'_, X> {
@@ -168,7 +171,7 @@ impl<X: Workload> Start for Begun<'_, X> {
     fn check(&self) -> (Trial, Vec<Cuts>) {
         let mut world = self.world();
         let played = cluster::play_in(&self.of.clients, &self.schedule, &mut world);
-        (played.judge(self.promise.expect("a check has drawn it").judge), world.cuts().to_vec())
+        (played.judge(self.promise.expect("a check has drawn it").rule), world.cuts().to_vec())
     }
 
     fn run(&self, moves: &mut [Move], until_us: u64, aim: Option<Aim<'_>>, judging: &mut dyn FnMut()) -> Steered {

@@ -1,0 +1,27 @@
+//! How a failure names the item of a contract's fine print that it depends on.
+//!
+//! The reference ends the text of what was expected. So it reaches every page and report, and those that have the
+//! contract at hand quote the item.
+
+const OPENING: &str = " (fine print: ";
+
+/// What was expected, with a reference to the item of this title.
+pub fn citing(expected: &str, title: &str) -> String {
+    format!("{expected}{OPENING}{title})")
+}
+
+/// The title of the item that this text refers to.
+pub fn cited(expected: &str) -> Option<&str> {
+    Some(expected.strip_suffix(')')?.rsplit_once(OPENING)?.1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reference_is_read_back_and_other_brackets_are_none() {
+        assert_eq!(cited(&citing("a retry (soon)", "The deadline")), Some("The deadline"));
+        assert_eq!(cited("a retry (soon)"), None);
+    }
+}

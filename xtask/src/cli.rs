@@ -292,7 +292,10 @@ pub struct ProveArgs {
     /// The solutions and variants of earlier releases must pass too; they are read from git
     #[arg(long)]
     pub released: bool,
-    /// Print one JSON object (faultlines/prove/v1) and nothing else
+    /// Instead of the proof, show which scenario catches which mutant, and which gives evidence that no other does
+    #[arg(long, requires = "exercises", conflicts_with_all = ["deep", "released", "seeds"])]
+    pub kills: bool,
+    /// Print one JSON object (faultlines/prove/v1, or faultlines/kills/v1) and nothing else
     #[arg(long)]
     pub json: bool,
 }

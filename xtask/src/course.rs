@@ -12,6 +12,10 @@ use std::path::{Path, PathBuf};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
+pub(crate) mod stage;
+
+pub use stage::{Stage, Staged};
+
 /// The whole course.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -72,13 +76,20 @@ pub struct Exercise {
     /// Whether the exercise goes further, so that its chapter passes without it.
     #[serde(default)]
     pub further: bool,
+    /// Whether the exercise only eases the way into the course. It comes first for somebody who has begun nothing else,
+    /// and counts nowhere unless it is named. It also has [`further`](Exercise::further).
+    #[serde(default)]
+    pub warm_up: bool,
     /// What the exercise needs from its chapter beyond the usual: optional dependencies, and exercises whose contracts
     /// it builds on.
     #[serde(default)]
     pub needs: Vec<String>,
-    /// The hints, from a nudge to nearly the answer.
+    /// The hints of an exercise without stages, from a nudge to nearly the answer.
     #[serde(default)]
     pub hints: Vec<String>,
+    /// The steps in which the exercise is solved; none if it is one piece.
+    #[serde(default, rename = "stage")]
+    pub stages: Vec<Stage>,
     /// The message for a learner who has solved the exercise, if it is a milestone.
     #[serde(default)]
     pub solved: String,
@@ -106,6 +117,9 @@ pub struct Check {
     pub name: String,
     /// The points that the promise is worth.
     pub points: u32,
+    /// The name of the [`Stage`] that it belongs to, if its exercise has stages.
+    #[serde(default)]
+    pub stage: Option<String>,
 }
 
 /// Why `course.toml`, or the entry of an exercise, can't be used.
@@ -196,9 +210,7 @@ impl Exercise {
     }
 
     fn consistent(&self) -> Result<(), String> {
-        if self.hints.len() != 3 {
-            return Err(format!("`{}` has {} hints instead of three", self.id, self.hints.len()));
-        }
+        self.stages_are_consistent()?;
         if self.checks.is_empty() {
             return Err(format!("`{}` has no checks", self.id));
         }

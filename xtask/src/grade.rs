@@ -10,10 +10,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, Summary};
+use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
 
 use crate::compile::{self, Settled, Unit};
-use crate::course::{Budget, Chapter};
+use crate::course::{Budget, Chapter, Check, Staged};
 use crate::guest::{self, Guest};
 use crate::meter::Meter;
 use crate::programs::{Programs, Turn};
@@ -385,6 +385,7 @@ pub fn unchecked(wanted: &Wanted<'_>, text: &str, compiler: &str) -> ExerciseRes
         status: ExerciseStatus::DoesNotCompile,
         points: Points { earned: 0, possible: wanted.checks.iter().map(|name| worth(wanted, name)).sum() },
         checks: Vec::new(),
+        stages: stages(wanted, &[]),
         compiler: compiler.to_owned(),
         notes: scan::notes(text),
     }
@@ -399,9 +400,27 @@ pub fn checked(wanted: &Wanted<'_>, text: &str, begun: bool, outcome: Outcome) -
     }
     result.points.earned =
         outcome.checks.iter().filter(|check| check.holds()).map(|check| worth(wanted, &check.name)).sum();
+    result.stages = stages(wanted, &outcome.checks);
     result.checks = outcome.checks;
     result.notes.extend(outcome.notes);
     result
+}
+
+/// The stages of which a check is wanted, given the results so far.
+pub fn stages(wanted: &Wanted<'_>, results: &[CheckResult]) -> Vec<StageResult> {
+    let holds = |check: &&Check| results.iter().any(|result| result.name == check.name && result.holds());
+    let result = |stage: Staged<'_>| StageResult {
+        name: stage.stage.name.clone(),
+        title: stage.stage.title.clone(),
+        passed: stage.checks().all(|check| holds(&check)),
+        points: Points {
+            earned: stage.checks().filter(holds).map(|check| check.points).sum(),
+            possible: stage.points(),
+        },
+        checks: stage.checks().map(|check| check.name.clone()).collect(),
+    };
+    let is_wanted = |stage: &Staged<'_>| stage.checks().any(|check| wanted.checks.contains(&check.name.as_str()));
+    wanted.exercise.staged().filter(is_wanted).map(result).collect()
 }
 
 fn worth(wanted: &Wanted<'_>, name: &str) -> u32 {

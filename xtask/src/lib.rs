@@ -6,7 +6,7 @@
 //! From the command line to a graded result:
 //!
 //! - [`cli`]: what can be typed; [`target`]: which exercises and checks it means.
-//! - [`checkout`]: where the course is; [`course`]: what is in it.
+//! - [`checkout`]: where the course is; [`course`]: what is in it; [`contract`]: what each stage asks for.
 //! - [`compile`]: cargo; [`diagnostic`]: whose mistake a compiler error is; [`scan`]: calls that reach around the
 //!   simulated world; [`unwritten`]: what is still a `todo!()`; [`crates`]: what a class is graded without.
 //! - [`fresh`]: the build matches the text on disk; [`programs`]: no other command overwrites it, thanks to a [`lock`].
@@ -51,6 +51,7 @@ pub mod checkout;
 pub mod ci;
 pub mod cli;
 pub mod compile;
+pub mod contract;
 pub mod course;
 pub mod crates;
 pub mod diagnostic;

@@ -188,6 +188,8 @@ mod tests {
     #[test]
     fn an_optional_dependency_is_named_where_there_is_one() {
         let exercise = Exercise {
+            stages: Vec::new(),
+            warm_up: false,
             id: "a".to_owned(),
             title: String::new(),
             types: vec!["One".to_owned(), "Other".to_owned()],

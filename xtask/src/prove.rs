@@ -2,7 +2,7 @@
 //!
 //! A check is an instrument, and instruments are calibrated on what is known: reference solutions and variants must
 //! pass, stubs must reach a `todo!()`, a null implementation must earn nothing, and every mutant must fail the check
-//! that it names. All specimens of all exercises are compiled into one program and run on all cores.
+//! that it names. The specimen of a stage must earn that stage, and no more. All specimens of all exercises are compiled into one program and run on all cores.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,8 @@ use serde::Serialize;
 
 use crate::check;
 use crate::cli::ProveArgs;
-use crate::compile;
+use crate::compile::{self, Settled};
+use crate::contract::Contract;
 use crate::course::{Chapter, Exercise};
 use crate::grade;
 use crate::guest::{self, Guest};
@@ -23,9 +24,11 @@ use crate::supervise::{Job, Outcome};
 use crate::{Context, Exit, Failure};
 
 pub mod judge;
+mod kills;
 mod reach;
 pub mod released;
 pub mod specimen;
+mod stages;
 mod table;
 mod together;
 
@@ -116,6 +119,13 @@ pub fn run(context: &Context, args: &ProveArgs) -> Result<Exit, Failure> {
     let context = if args.json { &plain } else { context };
     let exercises = wanted(context, &args.exercises)?;
     let meter = Meter::new();
+    if args.kills {
+        let kills = kills::find(context, &exercises, Effort::of(args), &meter)?;
+        meter.clear();
+        let json = || serde_json::to_string(&kills).expect("it has only string keys") + "\n";
+        check::print(&if args.json { json() } else { kills.text(context) });
+        return Ok(Exit::Ok);
+    }
     let proof = prove(context, &exercises, Effort::of(args), &meter)?;
     meter.clear();
     let text = if args.json {
@@ -159,8 +169,10 @@ pub fn prove(
     let released = if effort.released { released::collect(context, &collections, meter)? } else { Vec::new() };
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).chain(&released).collect();
     let fates = fates(context, turn, &specimens, effort, meter)?;
-    let judged = |collection| {
+    let judged = |collection: &Collection<'_>| {
         let mut proven = judge::exercise(collection, &fates);
+        let contract = Contract::read(&context.root, &collection.chapter.id, &proven.id);
+        proven.problems.extend(stages::problems(collection, &contract, &fates));
         let its = released.iter().filter(|it| it.guest.exercise == proven.id);
         proven.problems.extend(its.flat_map(|it| judge::specimen_problems(it, &fates[&it.guest.name])));
         proven.problems.extend(reached(context, collection, &fates, meter)?);
@@ -193,17 +205,14 @@ fn reached(
     Ok(findings)
 }
 
-/// Compiles all specimens into one program and runs each of them, by name.
-fn fates(
+/// Compiles all specimens into one program. It is there for as long as the [`Programs`] are kept.
+fn compiled(
     context: &Context,
     turn: Turn,
     specimens: &[&Specimen],
     effort: Effort,
     meter: &Meter,
-) -> Result<BTreeMap<String, Fate>, Failure> {
-    if specimens.is_empty() {
-        return Ok(BTreeMap::new());
-    }
+) -> Result<(Settled, Programs), Failure> {
     meter.stage(&format!("compiling {} solutions, stubs, mutants and variants", specimens.len()));
     // Hundreds of specimens seldom stay the same, and incremental compilation costs a quarter of its time. The standard
     // library's assertions cost a tenth of all that follows, and no specimen has one of its own. Overflows still panic.
@@ -222,7 +231,21 @@ fn fates(
         // One of them does not compile, and each should get its own messages.
         apart.extend(refused);
     };
-    drop(turn);
+    Ok((settled, programs))
+}
+
+/// Compiles all specimens into one program and runs each of them, by name.
+fn fates(
+    context: &Context,
+    turn: Turn,
+    specimens: &[&Specimen],
+    effort: Effort,
+    meter: &Meter,
+) -> Result<BTreeMap<String, Fate>, Failure> {
+    if specimens.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    let (settled, _kept) = compiled(context, turn, specimens, effort, meter)?;
     let compiled = specimens.iter().filter(|specimen| !settled.refused.contains_key(&specimen.guest.name));
     let compiled: Vec<&Specimen> = compiled.copied().collect();
     let graded = |turns: &[(&Specimen, u64)]| {
@@ -230,7 +253,7 @@ fn fates(
             let program = settled.program.as_deref().expect("there is a program as long as something compiles");
             let witnesses = compiled.iter().filter(|other| other.testifies_against(specimen));
             let witnesses: Vec<&str> = witnesses.map(|other| other.guest.name.as_str()).collect();
-            let is_put_to_all = specimen.mutant().is_none() || *seed == 1 && specimen.lot() % effort.one_in == 0;
+            let is_put_to_all = *seed == 1 && (specimen.mutant().is_none() || specimen.lot() % effort.one_in == 0);
             let job = job(context, specimen, is_put_to_all, &witnesses, program, *seed);
             Some(with_plays(context, specimen, effort.plays, job))
         };
@@ -261,8 +284,8 @@ fn fates(
     Ok(fates)
 }
 
-/// The job for a specimen. A mutant runs against the check that has to catch it, and all other specimens against every
-/// check.
+/// The job for a specimen. Unless it is put to all checks, a mutant runs against the check that has to catch it, and
+/// with the usual seed against the stages before that. The specimen of a stage runs up to that stage.
 fn job(
     context: &Context,
     specimen: &Specimen,
@@ -271,7 +294,16 @@ fn job(
     program: &std::path::Path,
     seed: u64,
 ) -> Job {
-    let only = specimen.mutant().filter(|_| !is_put_to_all).map(|mutant| vec![mutant.caught_by.clone()]);
+    let (_, exercise) = context.course.exercise(&specimen.guest.exercise).expect("a specimen has its exercise");
+    let only: Option<Vec<String>> = match &specimen.kind {
+        _ if is_put_to_all => None,
+        Kind::Mutant(mutant) => {
+            let before = stages::before(exercise, mutant).into_iter().filter(|_| seed == 1);
+            Some(before.chain([mutant.caught_by.as_str()]).map(str::to_owned).collect())
+        }
+        Kind::Stage(name) => exercise.stage(name).map(|it| it.checks_up_to().map(|check| check.name.clone()).collect()),
+        _ => None,
+    };
     let witnesses = witnesses.iter().flat_map(|name| ["--witness".to_owned(), (*name).to_owned()]);
     Job {
         program: program.to_owned(),

@@ -454,6 +454,7 @@ mod tests {
             status: ExerciseStatus::Failed,
             points: Points { earned: 0, possible: 1 },
             checks: vec![check],
+            stages: Vec::new(),
             compiler: String::new(),
             notes: Vec::new(),
         }

@@ -64,6 +64,7 @@ mod tests {
             status: ExerciseStatus::of(&checks),
             points: Points::default(),
             checks,
+            stages: Vec::new(),
             compiler: String::new(),
             notes: Vec::new(),
         };

@@ -18,6 +18,7 @@ use std::time::{Duration, Instant};
 
 use report::frame::{Decoder, Frame, Line, NONCE_ENV};
 use report::play::Answer;
+use report::probe::Probe;
 use report::{CheckResult, CheckStatus};
 
 use crate::cause::{self, End};
@@ -95,6 +96,8 @@ pub struct Outcome {
     pub fault: Option<String>,
     /// The result of a play, or why it was refused, if the job was a play.
     pub played: Option<Result<Answer, String>>,
+    /// What each scenario has found by itself, if the job asked for that.
+    pub probes: Vec<Probe>,
     /// What is left of [`Job::time`]. If that is zero, checks may be undecided for this reason alone.
     pub time_left: Option<Duration>,
 }
@@ -462,6 +465,7 @@ impl Run {
             Frame::Drawing => self.allowed += Duration::from_millis(DRAWING_MS),
             Frame::Note(note) => drop(state.outcome.notes.insert(note)),
             Frame::Played(answer) => state.outcome.played = Some(answer.map(|answer| *answer)),
+            Frame::Probed(probe) => state.outcome.probes.push(probe),
             Frame::Fault(why) => self.fault = Some(why),
             Frame::Finished(result) => {
                 if let Some(current) = self.current.as_mut().filter(|current| current.name == result.name) {

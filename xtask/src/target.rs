@@ -3,7 +3,7 @@
 //! A target that does not exist is never silently ignored: grading less than was asked for would look like a pass. So
 //! it is an error, with the names that are nearly the same.
 
-use crate::course::{Chapter, Course, Exercise};
+use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::{Exit, Failure};
 
 /// What to grade, in the order of the course.
@@ -55,15 +55,19 @@ impl Selection<'_> {
 enum Meaning<'t> {
     Chapter(&'t str),
     Exercise(&'t str),
+    Stage(&'t str, usize),
     Check(&'t str, &'t str),
 }
 
 impl Meaning<'_> {
-    fn covers(self, chapter: &str, exercise: &str, check: &str) -> bool {
+    fn covers(self, chapter: &str, exercise: &Exercise, check: &str) -> bool {
         match self {
             Meaning::Chapter(id) => id == chapter,
-            Meaning::Exercise(id) => id == exercise,
-            Meaning::Check(id, name) => id == exercise && name == check,
+            Meaning::Exercise(id) => id == exercise.id,
+            Meaning::Stage(id, number) => {
+                id == exercise.id && exercise.stage_of(check).is_some_and(|it| it.number == number)
+            }
+            Meaning::Check(id, name) => id == exercise.id && name == check,
         }
     }
 }
@@ -88,9 +92,8 @@ pub fn select<'c>(course: &'c Course, targets: &[String]) -> Result<Selection<'c
 
 fn wanted<'c>(chapter: &'c Chapter, exercise: &'c Exercise, meanings: &[Meaning<'_>]) -> Option<Wanted<'c>> {
     let names = exercise.checks.iter().map(|check| check.name.as_str());
-    let asked = |name: &&str| {
-        meanings.is_empty() || meanings.iter().any(|meaning| meaning.covers(&chapter.id, &exercise.id, name))
-    };
+    let asked =
+        |name: &&str| meanings.is_empty() || meanings.iter().any(|meaning| meaning.covers(&chapter.id, exercise, name));
     let checks: Vec<&str> = names.filter(asked).collect();
     (!checks.is_empty()).then_some(Wanted { exercise, checks })
 }
@@ -109,8 +112,13 @@ fn resolve<'t>(course: &Course, target: &'t str) -> Result<Meaning<'t>, Failure>
         if exercise.checks.iter().any(|known| known.name == check) {
             return Ok(Meaning::Check(id, check));
         }
+        if let Some(stage) = exercise.stage(check) {
+            return Ok(Meaning::Stage(id, stage.number));
+        }
         let known = exercise.checks.iter().map(|known| format!("{id}/{}", known.name));
-        return Err(unknown(target, &format!("`{id}` makes no promise called `{check}`"), known.collect()));
+        let what = if exercise.stages.is_empty() { "makes no promise" } else { "has no stage and no promise" };
+        let known = exercise.staged().map(Staged::target).chain(known);
+        return Err(unknown(target, &format!("`{id}` {what} called `{check}`"), known.collect()));
     }
     let ids = course.chapters.iter().flat_map(|chapter| {
         std::iter::once(chapter.id.clone()).chain(chapter.exercises.iter().map(|exercise| exercise.id.clone()))

@@ -37,6 +37,7 @@ pub(crate) fn verdict(exercise: &str, source: &Source) -> Verdict {
         status,
         points: Points { earned: u32::from(status == ExerciseStatus::Passed), possible: 1 },
         checks: vec![CheckResult::new("a_promise", held, "line one\nline \u{1F980} \"two\"")],
+        stages: Vec::new(),
         compiler: String::new(),
         notes: Vec::new(),
     };

@@ -61,6 +61,7 @@ mod tests {
             status: ExerciseStatus::Failed,
             points: Points::default(),
             checks,
+            stages: Vec::new(),
             compiler: String::new(),
             notes: Vec::new(),
         };

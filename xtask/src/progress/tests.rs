@@ -37,6 +37,7 @@ pub(crate) fn summary(exercise: &str, checks: &[(&str, CheckStatus)]) -> Summary
         status: ExerciseStatus::of(&checks),
         points: Points { earned: 1, possible: 3 },
         checks,
+        stages: Vec::new(),
         compiler: String::new(),
         notes: Vec::new(),
     };

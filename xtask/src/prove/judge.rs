@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use super::specimen::{Collection, Kind, Mutant, Specimen};
 use super::{Fate, Proven};
+use crate::course::Exercise;
 use crate::supervise::Outcome;
 
 /// The least number of mutants an exercise needs.
@@ -24,6 +25,9 @@ pub struct Caught {
     pub bug: String,
     /// The check that has to catch the mutant.
     pub caught_by: String,
+    /// The stage of that check, if the exercise has stages. The mutant passes the stages before it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage: Option<String>,
     /// Whether that check catches it, in the expected way.
     pub is_caught: bool,
     /// Entries of the schedule that caught it, before shrinking.
@@ -41,8 +45,10 @@ pub fn exercise(collection: &Collection<'_>, fates: &BTreeMap<String, Fate>) -> 
     for specimen in &collection.specimens {
         problems.extend(specimen_problems(specimen, &fates[&specimen.guest.name]));
     }
-    let mutants: Vec<Caught> =
-        collection.mutants().map(|(specimen, mutant)| caught(mutant, &fates[&specimen.guest.name])).collect();
+    let mutants: Vec<Caught> = collection
+        .mutants()
+        .map(|(specimen, mutant)| caught(collection.exercise, mutant, &fates[&specimen.guest.name]))
+        .collect();
     if collection.mutants().any(|(specimen, _)| MARKED_CHAPTERS.contains(&specimen.guest.chapter.as_str())) {
         let unmarked = mutants.iter().filter(|mutant| mutant.result.as_ref().is_some_and(ends_unmarked));
         problems.extend(unmarked.map(|Caught { name, .. }| {
@@ -111,6 +117,8 @@ pub fn specimen_problems(specimen: &Specimen, fate: &Fate) -> Vec<String> {
         let found = match &specimen.kind {
             Kind::Solution | Kind::Variant(_) => unlike(outcome, CheckStatus::Holds),
             Kind::Stub => unlike(outcome, CheckStatus::NotImplemented),
+            // Its exercise says what is expected: see `stages`.
+            Kind::Stage(_) => Vec::new(),
             Kind::Null => passing(outcome),
             Kind::Mutant(mutant) => {
                 mutant_problem(mutant, outcome).into_iter().chain(survives(mutant, outcome)).collect()
@@ -162,11 +170,12 @@ fn survives(mutant: &Mutant, outcome: &Outcome) -> Option<String> {
     }
 }
 
-fn told(check: &CheckResult) -> String {
+/// A verdict and its reason.
+pub(super) fn told(check: &CheckResult) -> String {
     format!("{}: {}", check.status.as_str(), check.message)
 }
 
-fn caught(mutant: &Mutant, fate: &Fate) -> Caught {
+fn caught(exercise: &Exercise, mutant: &Mutant, fate: &Fate) -> Caught {
     let outcome = match fate {
         Fate::Graded(outcomes) => outcomes.first().map(|(_, outcome)| outcome),
         Fate::Refused(_) => None,
@@ -177,6 +186,7 @@ fn caught(mutant: &Mutant, fate: &Fate) -> Caught {
         name: mutant.name.clone(),
         bug: mutant.bug.clone(),
         caught_by: mutant.caught_by.clone(),
+        stage: exercise.stage_of(&mutant.caught_by).map(|it| it.stage.name.clone()),
         is_caught: outcome.is_some_and(|outcome| mutant_problem(mutant, outcome).is_none()),
         entries_before: example.map(|example| example.entries_before),
         entries: example.map(|example| example.schedule.len()),

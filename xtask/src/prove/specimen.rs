@@ -13,7 +13,7 @@ use crate::source::Source;
 use crate::supervise::Outcome;
 use crate::{Context, Failure, checkout, stubs};
 
-/// Where the specimens of an exercise are: `mutants.toml`, `mutants/`, `variants/` and `null.rs`.
+/// Where the specimens of an exercise are: `mutants.toml`, `mutants/`, `variants/`, `stages/` and `null.rs`.
 pub fn folder(root: &Path, chapter: &str, exercise: &str) -> PathBuf {
     root.join(room(chapter, exercise)).join("specimens")
 }
@@ -92,6 +92,8 @@ pub enum Kind {
     Mutant(Box<Mutant>),
     /// Passes everything, by another design.
     Variant(String),
+    /// Does the stages up to the one of this name, and no more: `stages/NAME.rs`.
+    Stage(String),
     /// Compiles, does nothing useful, passes nothing.
     Null,
 }
@@ -113,7 +115,7 @@ impl Specimen {
     pub fn may_fare_otherwise(&self, outcome: Option<&Outcome>) -> bool {
         match &self.kind {
             Kind::Stub | Kind::Null => false,
-            Kind::Solution | Kind::Variant(_) => true,
+            Kind::Solution | Kind::Variant(_) | Kind::Stage(_) => true,
             Kind::Mutant(mutant) => {
                 let checks = outcome.map_or(&[][..], |outcome| &outcome.checks);
                 let token =
@@ -161,6 +163,7 @@ impl Specimen {
             Kind::Stub => "the stub".to_owned(),
             Kind::Mutant(mutant) => format!("mutant `{}`", mutant.name),
             Kind::Variant(name) => format!("variant `{name}`"),
+            Kind::Stage(name) => format!("the specimen of stage `{name}`"),
             Kind::Null => "the null implementation".to_owned(),
         }
     }
@@ -173,7 +176,7 @@ pub struct Collection<'c> {
     pub chapter: &'c Chapter,
     /// The exercise.
     pub exercise: &'c Exercise,
-    /// Solution, stub, null implementation, variants, mutants.
+    /// Solution, stub, null implementation, variants, mutants, and the specimens of stages.
     pub specimens: Vec<Specimen>,
     /// Files missing or not as they should be.
     pub problems: Vec<String>,
@@ -218,6 +221,12 @@ pub fn collect<'c>(
     let null = collector.folder().join("null.rs");
     if collector.read(&null).is_some() {
         collector.add(Kind::Null, "null", null);
+    }
+    for name in exercise.staged().filter(|stage| stage.next().is_some()).map(|it| &it.stage.name) {
+        let file = collector.folder().join("stages").join(format!("{name}.rs"));
+        if collector.read(&file).is_some() {
+            collector.add(Kind::Stage(name.clone()), &format!("stage_{name}"), file);
+        }
     }
     Ok(collector.collection)
 }

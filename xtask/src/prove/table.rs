@@ -52,7 +52,7 @@ fn table(exercise: &Proven) -> Table {
         table.add_row([
             Cell::new(if mutant.is_caught { "✓" } else { "✗" }),
             Cell::new(&mutant.name),
-            Cell::new(&mutant.caught_by),
+            Cell::new(mutant.stage.iter().chain([&mutant.caught_by]).cloned().collect::<Vec<_>>().join(": ")),
             number(mutant.entries_before),
             number(mutant.entries),
         ]);

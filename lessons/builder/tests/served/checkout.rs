@@ -88,6 +88,7 @@ impl Checkout {
             status,
             points,
             checks,
+            stages: Vec::new(),
             compiler: text(),
             notes: Vec::new(),
         };

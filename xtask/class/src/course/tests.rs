@@ -22,6 +22,7 @@ fn result(holds: bool) -> ExerciseResult {
         status: ExerciseStatus::of(&checks),
         points: Points::default(),
         checks,
+        stages: Vec::new(),
         compiler: String::new(),
         notes: Vec::new(),
     }

@@ -41,6 +41,7 @@ fn exercise(id: &str, status: ExerciseStatus, checks: Vec<CheckResult>) -> Exerc
         status,
         points: Points { earned: kept, possible: 3 },
         checks,
+        stages: Vec::new(),
         compiler: String::new(),
         notes: Vec::new(),
     }

@@ -111,7 +111,16 @@ pub fn exercise(id: &str, title: &str, checks: Vec<CheckResult>, compiler: Strin
     let status = if compiler.is_empty() { ExerciseStatus::of(&checks) } else { ExerciseStatus::DoesNotCompile };
     let earned = checks.iter().filter(|check| check.holds()).count() as u32;
     let points = Points { earned, possible: checks.len().max(1) as u32 };
-    ExerciseResult { id: id.to_owned(), title: title.to_owned(), status, points, checks, compiler, notes: Vec::new() }
+    ExerciseResult {
+        id: id.to_owned(),
+        title: title.to_owned(),
+        status,
+        points,
+        checks,
+        stages: Vec::new(),
+        compiler,
+        notes: Vec::new(),
+    }
 }
 
 fn check(name: &str, holds: bool, kind: u64) -> CheckResult {

@@ -305,6 +305,7 @@ impl Grader for Reader {
             status,
             points: Points::default(),
             checks: exercise.checks.iter().map(|one| CheckResult::new(&one.name, check, "")).collect(),
+            stages: Vec::new(),
             compiler: String::new(),
             notes: Vec::from_iter(notes),
         };

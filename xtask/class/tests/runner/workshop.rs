@@ -190,6 +190,7 @@ fn verdict(exercise: &str, earned: u32) -> Verdict {
         status: if passed { ExerciseStatus::Passed } else { ExerciseStatus::Failed },
         points: Points { earned, possible: 10 },
         checks: vec![CheckResult::new("a_promise", check, format!("{earned} of 10"))],
+        stages: Vec::new(),
         compiler: String::new(),
         notes: Vec::new(),
     };

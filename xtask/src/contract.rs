@@ -1,0 +1,187 @@
+//! The words of a contract, stage by stage. They are the doc comment of the trait in an exercise's `contract.rs`:
+//!
+//! ```text
+//! /// What the learner builds, in a sentence or two.
+//! ///
+//! /// # Stage 1: Ask once
+//! ///
+//! /// - Send the first attempt at once. There are at most [`MOST_CALLS`] calls.
+//! ///
+//! /// # Fine print
+//! ///
+//! /// 1. **Keys.** A key may have any length.
+//! ```
+//!
+//! A link to a constant of the same file is read as its number, so a limit is written once.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::course::{Staged, room};
+
+/// The heading of the fine print.
+pub const FINE_PRINT: &str = "Fine print";
+
+/// The stages and the fine print of a contract, as Markdown.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Contract {
+    /// The stages, in their order.
+    pub stages: Vec<Section>,
+    /// The items of the fine print, in their order. Their numbers count from 1.
+    pub fine_print: Vec<Section>,
+}
+
+/// A stage, or an item of the fine print.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Section {
+    /// `Stage 1: Ask once`, or `Keys`.
+    pub title: String,
+    /// The text below or behind the title.
+    pub markdown: String,
+}
+
+/// The file that holds the contract of an exercise.
+pub fn path(root: &Path, chapter: &str, exercise: &str) -> PathBuf {
+    root.join(room(chapter, exercise)).join("contract.rs")
+}
+
+/// The heading that a stage has in its contract and in its lesson: `Stage 2: Ask again`.
+pub fn heading(stage: Staged<'_>) -> String {
+    format!("Stage {}: {}", stage.number, stage.stage.title)
+}
+
+impl Contract {
+    /// The contract of an exercise. It is empty if it has no stages, or if its file can't be read.
+    pub fn read(root: &Path, chapter: &str, exercise: &str) -> Contract {
+        Contract::of(&fs::read_to_string(path(root, chapter, exercise)).unwrap_or_default())
+    }
+
+    /// The contract in this Rust source.
+    pub fn of(source: &str) -> Contract {
+        let mut contract = Contract::default();
+        for Section { title, markdown } in sections(&with_numbers(source, source)) {
+            if title == FINE_PRINT {
+                contract.fine_print.extend(items(&markdown));
+            } else if is_stage(&title) {
+                contract.stages.push(Section { title, markdown });
+            }
+        }
+        contract
+    }
+
+    /// The sentences of a stage.
+    pub fn sentences(&self, stage: Staged<'_>) -> Option<&str> {
+        self.stages.iter().find(|it| it.title == heading(stage)).map(|it| it.markdown.as_str())
+    }
+
+    /// The item of the fine print that has this title, and its number.
+    pub fn item(&self, title: &str) -> Option<(usize, &Section)> {
+        (1..).zip(&self.fine_print).find(|(_, item)| item.title == title)
+    }
+}
+
+/// Whether this heading begins a stage.
+pub fn is_stage(title: &str) -> bool {
+    title.strip_prefix("Stage ").is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
+}
+
+/// `text`, with the value in place of each link to a constant that `source` sets to a plain number.
+pub fn with_numbers(text: &str, source: &str) -> String {
+    let constant = |line: &str| {
+        let (name, rest) = line.strip_prefix("pub const ")?.split_once(':')?;
+        let digits = rest.split_once(" = ")?.1.strip_suffix(';')?;
+        let is_number = digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_');
+        is_number.then(|| (format!("[`{name}`]"), digits.replace('_', ",")))
+    };
+    source.lines().filter_map(constant).fold(text.to_owned(), |text, (link, number)| text.replace(&link, &number))
+}
+
+/// What stands below each heading in the doc comments of top-level items.
+fn sections(source: &str) -> Vec<Section> {
+    let (mut sections, mut is_within) = (Vec::<Section>::new(), false);
+    for line in source.lines() {
+        let text = line.strip_prefix("///").map(|text| text.strip_prefix(' ').unwrap_or(text));
+        match (text, text.and_then(|text| text.strip_prefix("# ")), sections.last_mut()) {
+            (None, ..) => is_within = false,
+            (_, Some(title), _) => {
+                sections.push(Section { title: title.trim().to_owned(), markdown: String::new() });
+                is_within = true;
+            }
+            (Some(text), None, Some(last)) if is_within => last.markdown.extend([text, "\n"]),
+            _ => {}
+        }
+    }
+    sections.into_iter().map(|it| Section { markdown: it.markdown.trim().to_owned(), ..it }).collect()
+}
+
+/// The items of a numbered list, each of which begins with its title in bold.
+fn items(markdown: &str) -> Vec<Section> {
+    let mut items = Vec::<Section>::new();
+    for line in markdown.lines() {
+        let numbered = line.split_once(". **").filter(|(number, _)| number.parse::<usize>().is_ok());
+        match (numbered.and_then(|(_, rest)| rest.split_once(".**")), items.last_mut()) {
+            (Some((title, text)), _) => {
+                items.push(Section { title: title.to_owned(), markdown: text.trim().to_owned() })
+            }
+            (None, Some(last)) => last.markdown.extend(["\n", line.trim()]),
+            (None, None) => {}
+        }
+    }
+    items.into_iter().map(|it| Section { markdown: it.markdown.trim().to_owned(), ..it }).collect()
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+    use crate::course::stage::tests::staged;
+
+    pub const SOURCE: &str = "\
+/// The most calls.
+pub const MOST_CALLS: u64 = 1_200;
+
+/// A client.
+///
+/// # Stage 1: Ask once
+///
+/// - Send it.
+///
+/// # Stage 2: Ask again
+///
+/// - Send it again, in each of [`MOST_CALLS`] calls,
+///   under its [`Policy`].
+///
+/// # Stage 3: Stop
+///
+/// Stop.
+///
+/// # Fine print
+///
+/// 1. **Keys.** Any length
+///    will do.
+/// 2. **The deadline.** It is exact.
+pub trait Client {
+    /// # Errors
+    fn call();
+}
+
+/// Not a part of the fine print.
+pub struct Policy;
+";
+
+    #[test]
+    fn a_stage_has_its_sentences_with_the_numbers_of_the_constants() {
+        let (contract, exercise) = (Contract::of(&SOURCE.replace('\n', "\r\n")), staged());
+        let sentences = contract.sentences(exercise.stage("again").unwrap());
+        assert_eq!(sentences, Some("- Send it again, in each of 1,200 calls,\n  under its [`Policy`]."));
+        assert_eq!(contract.stages.len(), 3);
+    }
+
+    #[test]
+    fn fine_print_is_found_by_its_title_and_ends_with_the_comment() {
+        let contract = Contract::of(SOURCE);
+        let item = |title| contract.item(title).map(|(number, item)| (number, item.markdown.as_str()));
+        assert_eq!(item("Keys"), Some((1, "Any length\nwill do.")));
+        assert_eq!(item("The deadline"), Some((2, "It is exact.")));
+        assert_eq!(item("Waits"), None);
+    }
+}

@@ -1,0 +1,196 @@
+//! The stages of an exercise: the steps in which it is solved, and paid.
+
+use serde::Deserialize;
+
+use super::{Check, Exercise};
+
+/// How many stages an exercise has, if it has any.
+const STAGES: std::ops::RangeInclusive<usize> = 2..=6;
+
+/// How many hints a stage has.
+const HINTS: std::ops::RangeInclusive<usize> = 1..=3;
+
+/// One step of an exercise. Its sentences are in the [contract](crate::contract), and each [`Check`] names its stage.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Stage {
+    /// The stage's name, such as `ask_again`: the end of `check flaky_rpc/ask_again`.
+    pub name: String,
+    /// The stage's title, such as "Ask again".
+    pub title: String,
+    /// The hints, from a nudge to nearly the answer.
+    pub hints: Vec<String>,
+}
+
+/// A stage in its exercise.
+#[derive(Clone, Copy, Debug)]
+pub struct Staged<'c> {
+    /// The exercise.
+    pub exercise: &'c Exercise,
+    /// The stage.
+    pub stage: &'c Stage,
+    /// The stage's number, from 1.
+    pub number: usize,
+}
+
+impl<'c> Staged<'c> {
+    /// The checks of this stage, in the order of the exercise.
+    pub fn checks(self) -> impl Iterator<Item = &'c Check> {
+        self.exercise.checks.iter().filter(move |check| check.stage.as_ref() == Some(&self.stage.name))
+    }
+
+    /// The checks of this stage and of those before it, in the order of the exercise.
+    pub fn checks_up_to(self) -> impl Iterator<Item = &'c Check> {
+        let is_reached =
+            move |check: &&Check| self.exercise.stage_of(&check.name).is_some_and(|it| it.number <= self.number);
+        self.exercise.checks.iter().filter(is_reached)
+    }
+
+    /// The points of this stage's checks.
+    pub fn points(self) -> u32 {
+        self.checks().map(|check| check.points).sum()
+    }
+
+    /// The stage after this one.
+    pub fn next(self) -> Option<Staged<'c>> {
+        self.exercise.staged().nth(self.number)
+    }
+
+    /// `stage 2 of 6: Ask again`.
+    pub fn heading(self) -> String {
+        format!("stage {} of {}: {}", self.number, self.exercise.stages.len(), self.stage.title)
+    }
+
+    /// `flaky_rpc/ask_again`, as commands take it.
+    pub fn target(self) -> String {
+        format!("{}/{}", self.exercise.id, self.stage.name)
+    }
+}
+
+impl Exercise {
+    /// The stages in their order; none if the exercise is one piece.
+    pub fn staged(&self) -> impl Iterator<Item = Staged<'_>> {
+        (1..).zip(&self.stages).map(move |(number, stage)| Staged { exercise: self, stage, number })
+    }
+
+    /// The stage of this name, or with this number.
+    pub fn stage(&self, name: &str) -> Option<Staged<'_>> {
+        self.staged().find(|it| it.stage.name == name || name.parse() == Ok(it.number))
+    }
+
+    /// The stage that this check belongs to.
+    pub fn stage_of(&self, check: &str) -> Option<Staged<'_>> {
+        self.stage(self.checks.iter().find(|it| it.name == check)?.stage.as_ref()?)
+    }
+
+    /// The first stage with a check that does not hold, given which do, by their names.
+    pub fn stage_at_hand(&self, holds: impl Fn(&str) -> bool) -> Option<Staged<'_>> {
+        self.staged().find(|stage| !stage.checks().all(|check| holds(&check.name)))
+    }
+
+    /// What is wrong with the stages, or with the hints of an exercise that has none.
+    pub(super) fn stages_are_consistent(&self) -> Result<(), String> {
+        let id = &self.id;
+        let is_stage = |name: &String| self.stages.iter().any(|stage| stage.name == *name);
+        for Check { name, stage, .. } in &self.checks {
+            match stage {
+                Some(stage) if !is_stage(stage) => {
+                    return Err(format!(
+                        "the check `{name}` of `{id}` names the stage `{stage}`, which has no [[stage]]"
+                    ));
+                }
+                None if !self.stages.is_empty() => return Err(format!("the check `{name}` of `{id}` names no stage")),
+                _ => {}
+            }
+        }
+        match (self.stages.len(), self.hints.len()) {
+            (0, 3) => Ok(()),
+            (0, hints) => Err(format!("`{id}` has {hints} hints instead of three")),
+            (stages, _) if !STAGES.contains(&stages) => {
+                Err(format!("`{id}` has {stages} stages instead of two to six"))
+            }
+            (_, 1..) => Err(format!("`{id}` has stages, so its hints belong into them")),
+            _ => self.staged().try_for_each(Staged::is_consistent),
+        }
+    }
+}
+
+impl Staged<'_> {
+    fn is_consistent(self) -> Result<(), String> {
+        let (Stage { name, hints, .. }, exercise) = (self.stage, self.exercise);
+        let is_taken = exercise.stages[..self.number - 1].iter().any(|other| other.name == *name)
+            || exercise.checks.iter().any(|check| check.name == *name);
+        let flaw = if !name.starts_with(|first: char| first.is_ascii_lowercase()) {
+            "needs a name that begins with a small letter"
+        } else if is_taken {
+            "has the name of another stage or of a check"
+        } else if self.checks().next().is_none() {
+            "has no checks"
+        } else if !HINTS.contains(&hints.len()) {
+            "needs one to three hints"
+        } else {
+            return Ok(());
+        };
+        Err(format!("the stage `{name}` of `{}` {flaw}", exercise.id))
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+
+    const STAGED: &str = r#"
+        id = "first"
+        title = "First"
+        checks = [
+          { name = "it_is_retried", points = 2, stage = "again" },
+          { name = "it_is_sent", points = 1, stage = "once" },
+          { name = "it_ends", points = 3, stage = "stop" },
+          { name = "it_is_paid_once", points = 1, stage = "again" },
+        ]
+        stage = [
+          { name = "once", title = "Ask once", hints = ["send it"] },
+          { name = "again", title = "Ask again", hints = ["a loop", "a timeout"] },
+          { name = "stop", title = "Stop", hints = ["a deadline"] },
+        ]
+    "#;
+
+    /// An exercise with three stages, whose checks are listed in another order.
+    pub fn staged() -> Exercise {
+        toml::from_str(STAGED).unwrap()
+    }
+
+    #[test]
+    fn a_stage_is_found_by_its_name_its_number_or_its_check() {
+        let exercise = staged();
+        for stage in [exercise.stage("again"), exercise.stage("2"), exercise.stage_of("it_is_paid_once")] {
+            assert_eq!(stage.unwrap().heading(), "stage 2 of 3: Ask again");
+        }
+        let again = exercise.stage("again").unwrap();
+        let names: Vec<_> = again.checks_up_to().map(|check| check.name.as_str()).collect();
+        assert_eq!((names, again.points()), (vec!["it_is_retried", "it_is_sent", "it_is_paid_once"], 3));
+        assert_eq!(again.next().unwrap().target(), "first/stop");
+        assert!(exercise.stage("0").is_none() && exercise.stage("3").unwrap().next().is_none());
+    }
+
+    #[test]
+    fn the_stage_at_hand_is_the_first_that_is_not_whole() {
+        let exercise = staged();
+        assert_eq!(exercise.stage_at_hand(|check| check != "it_is_paid_once").unwrap().number, 2);
+        assert!(exercise.stage_at_hand(|_| true).is_none());
+    }
+
+    #[test]
+    fn stages_that_do_not_fit_together_are_refused() {
+        let refused = |from, to| {
+            toml::from_str::<Exercise>(&STAGED.replace(from, to)).unwrap().stages_are_consistent().unwrap_err()
+        };
+        assert_eq!(staged().stages_are_consistent(), Ok(()));
+        assert!(refused(r#"stage = "once""#, r#"stage = "onse""#).contains("`onse`, which has no [[stage]]"));
+        assert!(refused(r#", stage = "once""#, "").contains("names no stage"));
+        assert!(refused(r#"stage = "once""#, r#"stage = "stop""#).contains("`once` of `first` has no checks"));
+        assert!(refused("it_ends", "stop").contains("the name of another stage or of a check"));
+        assert!(refused(r#"["send it"]"#, "[]").contains("one to three hints"));
+        assert!(refused("checks = ", "hints = ['a']\nchecks = ").contains("belong into them"));
+    }
+}

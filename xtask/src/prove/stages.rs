@@ -1,0 +1,155 @@
+//! Can an exercise be solved stage by stage, and is each stage paid?
+
+use std::collections::BTreeMap;
+
+use report::{CheckResult, fine_print};
+
+use super::Fate;
+use super::judge::told;
+use super::specimen::{Collection, Kind, Mutant};
+use crate::contract::{self, Contract};
+use crate::course::{Exercise, Staged};
+use crate::supervise::Outcome;
+
+/// The most words of contract that a stage may have. About 100 are the aim.
+const MOST_WORDS: usize = 130;
+
+/// What is wrong with the stages of an exercise, if it has any.
+pub fn problems(collection: &Collection<'_>, contract: &Contract, fates: &BTreeMap<String, Fate>) -> Vec<String> {
+    let exercise = collection.exercise;
+    let mut problems: Vec<String> = exercise.staged().filter_map(|stage| of_words(stage, contract)).collect();
+    let mut earned = BTreeMap::new();
+    for specimen in &collection.specimens {
+        let Fate::Graded(outcomes) = &fates[&specimen.guest.name] else { continue };
+        for (seed, outcome) in outcomes {
+            let found = match &specimen.kind {
+                Kind::Stage(name) => {
+                    let stage = exercise.stage(name).expect("its file was found by the stage's name");
+                    earned.entry(stage.number).or_insert_with(|| points(exercise, outcome));
+                    of_specimen(stage, outcome, *seed == 1)
+                }
+                Kind::Mutant(mutant) => of_mutant(exercise, mutant, contract, outcome),
+                _ => Vec::new(),
+            };
+            let when = if *seed == 1 { String::new() } else { format!(" with seed {seed}") };
+            problems.extend(found.into_iter().map(|problem| format!("{}{when}: {problem}", specimen.title())));
+        }
+    }
+    for ((_, before), (number, after)) in earned.iter().zip(earned.iter().skip(1)).filter(|(one, next)| next.1 <= one.1)
+    {
+        problems.push(format!("the specimen of stage {number} earns {after} points, and the one before it {before}"));
+    }
+    problems
+}
+
+/// The checks that a mutant has to keep: those of the stages before the one whose check catches it.
+pub fn before<'c>(exercise: &'c Exercise, mutant: &Mutant) -> Vec<&'c str> {
+    let number = exercise.stage_of(&mutant.caught_by).map_or(0, |stage| stage.number);
+    let earlier = exercise.staged().filter(|stage| stage.number < number);
+    earlier.flat_map(Staged::checks).map(|check| check.name.as_str()).collect()
+}
+
+fn of_words(stage: Staged<'_>, contract: &Contract) -> Option<String> {
+    let heading = contract::heading(stage);
+    let Some(sentences) = contract.sentences(stage) else {
+        return Some(format!("contract.rs has no doc comment with the heading `# {heading}`"));
+    };
+    let words = sentences.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count();
+    (words > MOST_WORDS).then(|| {
+        format!("`{heading}` has {words} words of contract, more than {MOST_WORDS}; move some to the fine print")
+    })
+}
+
+/// A stage's specimen keeps the promises up to its stage. If it `has_met_all` checks, it must fail the next stage.
+fn of_specimen(stage: Staged<'_>, outcome: &Outcome, has_met_all: bool) -> Vec<String> {
+    let failed = stage.checks_up_to().filter_map(|check| failure(outcome, &check.name));
+    let mut problems: Vec<String> =
+        failed.map(|check| format!("`{}` should hold, but is {}", check.name, told(check))).collect();
+    let is_passed = |next: &Staged<'_>| next.checks().all(|check| failure(outcome, &check.name).is_none());
+    let passed = stage.next().filter(|next| has_met_all && is_passed(next));
+    problems.extend(
+        passed.map(|next| format!("it passes the next stage too, so `{}` asks for nothing new", next.stage.name)),
+    );
+    problems
+}
+
+fn of_mutant(exercise: &Exercise, mutant: &Mutant, contract: &Contract, outcome: &Outcome) -> Vec<String> {
+    let early = before(exercise, mutant).into_iter().find_map(|check| failure(outcome, check));
+    let early = early.map(|check| {
+        format!(
+            "it should leave the stages before that of `{}` whole, but `{}` is {}",
+            mutant.caught_by,
+            check.name,
+            told(check)
+        )
+    });
+    let cited = outcome.checks.iter().filter_map(|check| fine_print::cited(&check.counterexample.as_ref()?.expected));
+    let unknown = cited.filter(|title| contract.item(title).is_none());
+    early
+        .into_iter()
+        .chain(unknown.map(|title| format!("its story cites `{title}`, which is not in the fine print")))
+        .collect()
+}
+
+fn failure<'o>(outcome: &'o Outcome, check: &str) -> Option<&'o CheckResult> {
+    outcome.checks.iter().find(|result| result.name == check && !result.holds())
+}
+
+fn points(exercise: &Exercise, outcome: &Outcome) -> u32 {
+    exercise.checks.iter().filter(|check| failure(outcome, &check.name).is_none()).map(|check| check.points).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use report::{CheckStatus, Counterexample};
+
+    use super::*;
+    use crate::contract::tests::SOURCE;
+    use crate::course::stage::tests::staged;
+
+    fn failing(failed: &[&str]) -> Outcome {
+        let status = |name: &str| if failed.contains(&name) { CheckStatus::Violated } else { CheckStatus::Holds };
+        let checks = staged().checks.iter().map(|it| CheckResult::new(&it.name, status(&it.name), "why")).collect();
+        Outcome { checks, ..Outcome::default() }
+    }
+
+    fn mutant(caught_by: &str) -> Mutant {
+        toml::from_str(&format!("name = 'm'\nbug = 'b'\ncaught_by = '{caught_by}'")).unwrap()
+    }
+
+    #[test]
+    fn the_specimen_of_a_stage_passes_up_to_it_and_fails_the_next() {
+        let exercise = staged();
+        let problems = |failed: &[&str]| of_specimen(exercise.stage("again").unwrap(), &failing(failed), true);
+        assert_eq!(problems(&["it_ends"]), [""; 0]);
+        assert_eq!(problems(&["it_is_sent", "it_ends"]), ["`it_is_sent` should hold, but is violated: why"]);
+        assert!(problems(&[])[0].contains("`stop` asks for nothing new"));
+    }
+
+    #[test]
+    fn a_mutant_leaves_the_earlier_stages_whole() {
+        let problems = |failed| of_mutant(&staged(), &mutant("it_is_retried"), &Contract::default(), &failing(failed));
+        assert_eq!(problems(&["it_is_retried", "it_is_paid_once", "it_ends"]), [""; 0]);
+        assert!(problems(&["it_is_retried", "it_is_sent"])[0].ends_with("`it_is_sent` is violated: why"));
+    }
+
+    #[test]
+    fn a_story_cites_only_fine_print_that_exists() {
+        let problems = |title| {
+            let mut outcome = failing(&["it_ends"]);
+            let expected = fine_print::citing("an end", title);
+            outcome.checks[2].counterexample = Some(Counterexample { expected, ..Counterexample::default() });
+            of_mutant(&staged(), &mutant("it_ends"), &Contract::of(SOURCE), &outcome).len()
+        };
+        assert_eq!((problems("The deadline"), problems("Deadlines")), (0, 1));
+    }
+
+    #[test]
+    fn a_stage_has_few_words_under_its_own_heading() {
+        let exercise = staged();
+        let problem = |source: &str| of_words(exercise.stage("stop").unwrap(), &Contract::of(source));
+        assert_eq!(problem(SOURCE), None);
+        assert!(problem(&SOURCE.replace("3: Stop", "3: End")).unwrap().contains("`# Stage 3: Stop`"));
+        assert!(problem(&SOURCE.replace("Stop.", &"Stop. ".repeat(131))).unwrap().contains("131 words"));
+    }
+}

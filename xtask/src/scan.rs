@@ -4,67 +4,182 @@
 //! pass today and fail tomorrow. A scan of the text finds the usual ones and says what to use. It changes no verdict:
 //! the checks notice a nondeterministic run anyway, and this note then names the likely cause.
 
-/// The full path of something not to be used, and what to use instead.
-struct Rule {
-    path: &'static [&'static str],
-    advice: &'static str,
+use std::collections::BTreeSet;
+
+/// How many lines a note names.
+const NAMED_LINES: usize = 4;
+
+/// What is wrong with a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Harm {
+    Waits,
+    MonotonicClock,
+    WallClock,
+    Thread,
+    Chance,
+    Exit,
 }
 
-const CLOCK: &str = "reads the machine's clock, which knows nothing of simulated time. Use tokio::time::Instant, or the \
-     clock the exercise hands you.";
-const CHANCE: &str =
-    "draws from the machine's randomness, so no run can be repeated. Use the generator the exercise hands you.";
-const EXIT: &str = "ends the grading program together with yours. Return an error instead.";
+/// The kind of code, which decides what it can use instead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Style {
+    /// Tasks on tokio.
+    Async,
+    /// Handlers that get a context.
+    Node,
+    /// Functions with neither.
+    Plain,
+}
 
-const RULES: &[Rule] = &[
-    Rule { path: &["std", "time", "Instant"], advice: CLOCK },
-    Rule { path: &["std", "time", "SystemTime"], advice: CLOCK },
-    Rule {
-        path: &["std", "thread", "sleep"],
-        advice: "blocks the one thread that everything runs on. Use tokio::time::sleep(…).await.",
-    },
-    Rule {
-        path: &["std", "thread", "spawn"],
-        advice: "starts a thread outside the simulated world, whose order nobody controls. Use tokio::spawn.",
-    },
-    Rule {
-        path: &["tokio", "task", "spawn_blocking"],
-        advice: "runs on a thread outside the simulated world, whose order nobody controls. Do the work in place, or in \
-                 tokio::spawn.",
-    },
-    Rule { path: &["rand", "rng"], advice: CHANCE },
-    Rule { path: &["rand", "random"], advice: CHANCE },
-    Rule { path: &["rand", "thread_rng"], advice: CHANCE },
-    Rule { path: &["from_os_rng"], advice: CHANCE },
-    Rule { path: &["std", "process", "exit"], advice: EXIT },
-    Rule { path: &["std", "process", "abort"], advice: EXIT },
+/// The full paths of what is not to be used. A path of one name means that name everywhere.
+const RULES: &[(&[&str], Harm)] = &[
+    (&["std", "thread", "sleep"], Harm::Waits),
+    (&["std", "thread", "park_timeout"], Harm::Waits),
+    (&["std", "time", "Instant", "now"], Harm::MonotonicClock),
+    (&["std", "time", "SystemTime", "now"], Harm::WallClock),
+    (&["std", "thread", "spawn"], Harm::Thread),
+    (&["tokio", "task", "spawn_blocking"], Harm::Thread),
+    (&["rand", "rng"], Harm::Chance),
+    (&["rand", "random"], Harm::Chance),
+    (&["rand", "random_range"], Harm::Chance),
+    (&["rand", "random_bool"], Harm::Chance),
+    (&["rand", "thread_rng"], Harm::Chance),
+    (&["from_os_rng"], Harm::Chance),
+    (&["std", "process", "exit"], Harm::Exit),
+    (&["std", "process", "abort"], Harm::Exit),
 ];
 
-/// One note for each such thing that `source` uses, with the lines it is used in.
-pub fn notes(source: &str) -> Vec<String> {
-    let (uses, names) = split_uses(&tokens(source));
-    let mut lines: Vec<Vec<usize>> = vec![Vec::new(); RULES.len()];
-    for path in paths(&names) {
-        let meanings = resolve(&path.segments, &uses);
-        let found = RULES.iter().position(|rule| meanings.iter().any(|meaning| rule.forbids(meaning)));
-        if let Some(rule) = found.filter(|rule| !lines[*rule].contains(&path.line)) {
-            lines[rule].push(path.line);
+impl Harm {
+    fn what(self) -> &'static str {
+        match self {
+            Harm::Waits => "waits in real time. It blocks the whole simulation, and no simulated time passes.",
+            Harm::MonotonicClock | Harm::WallClock => "reads the machine's clock, not simulated time.",
+            Harm::Thread => "starts a thread outside the simulation, so no run can be repeated.",
+            Harm::Chance => "draws from the machine's randomness, so no run can be repeated.",
+            Harm::Exit => "ends the grading program together with yours.",
         }
     }
-    let found = RULES.iter().zip(lines).filter(|(_, lines)| !lines.is_empty());
-    found.map(|(rule, lines)| format!("{}: {} {}", place(&lines), rule.path.join("::"), rule.advice)).collect()
-}
 
-impl Rule {
-    /// Whether the path, written out in full, is this or something in it. A rule of one name means it everywhere.
-    fn forbids(&self, path: &[&str]) -> bool {
-        if let [name] = self.path { path.contains(name) } else { path.starts_with(self.path) }
+    fn instead(self, style: Style) -> &'static str {
+        match (self, style) {
+            (Harm::Waits, Style::Async) => "Write `tokio::time::sleep(duration).await`.",
+            (Harm::Waits, Style::Node) => "Call `context.set_timer(timer, after_ms)`, and go on in `on_timer`.",
+            (Harm::Waits, Style::Plain) => "Take it out.",
+            (Harm::MonotonicClock | Harm::WallClock, Style::Async) => "Write `tokio::time::Instant::now()`.",
+            (Harm::MonotonicClock, Style::Node) => "Write `context.elapsed_ms()`.",
+            (Harm::WallClock, Style::Node) => "Write `context.clock_ms()`.",
+            (Harm::MonotonicClock | Harm::WallClock, Style::Plain) => "Use only times that the exercise hands you.",
+            (Harm::Thread, Style::Async) => "Write `tokio::spawn(async move { … })`.",
+            (Harm::Thread, Style::Node | Style::Plain) => "Do the work in place.",
+            (Harm::Chance, Style::Node) => "Draw from `context.random()`.",
+            (Harm::Chance, Style::Async | Style::Plain) => "Use only a generator that the exercise hands you.",
+            (Harm::Exit, Style::Async) => "Return an error instead.",
+            (Harm::Exit, Style::Node | Style::Plain) => "Return instead.",
+        }
     }
 }
 
-fn place(lines: &[usize]) -> String {
-    let numbers: Vec<String> = lines.iter().map(usize::to_string).collect();
-    format!("{} {}", if lines.len() == 1 { "line" } else { "lines" }, numbers.join(", "))
+impl Style {
+    fn of(code: &[Token<'_>]) -> Style {
+        let has = |word: &str| code.iter().any(|token| token.text == word);
+        if has("async") {
+            Style::Async
+        } else if has("Context") {
+            Style::Node
+        } else {
+            Style::Plain
+        }
+    }
+}
+
+/// Something that is not to be used, and the lines that use it.
+struct Found {
+    path: &'static [&'static str],
+    harm: Harm,
+    lines: BTreeSet<usize>,
+}
+
+/// One note for each such thing that `source` uses: its lines, what it does, and what to write instead.
+pub fn notes(source: &str) -> Vec<String> {
+    let code = without_tests(&tokens(source));
+    let style = Style::of(&code);
+    let note = |Found { path, harm, lines }| {
+        format!("{}: `{}` {} {}", place(&lines), path.join("::"), harm.what(), harm.instead(style))
+    };
+    find(&code).into_iter().map(note).collect()
+}
+
+/// Whether `source` calls something that waits in real time. Its checks may then take minutes.
+pub fn blocks(source: &str) -> bool {
+    find(&without_tests(&tokens(source))).iter().any(|found| found.harm == Harm::Waits)
+}
+
+fn find(code: &[Token<'_>]) -> Vec<Found> {
+    let (uses, names) = split_uses(code);
+    let mut found: Vec<Found> =
+        RULES.iter().map(|&(path, harm)| Found { path, harm, lines: BTreeSet::new() }).collect();
+    // A single word that is not called is a variable or a field, even if a function of that name is imported.
+    for path in paths(&names).iter().filter(|path| path.segments.len() > 1 || path.is_called) {
+        let meanings = resolve(&path.segments, &uses);
+        if let Some(rule) = found.iter_mut().find(|rule| meanings.iter().any(|meaning| forbids(rule.path, meaning))) {
+            rule.lines.insert(path.line);
+        }
+    }
+    found.retain(|found| !found.lines.is_empty());
+    found
+}
+
+/// Whether a path, written out in full, is what a rule names.
+fn forbids(rule: &[&str], path: &[&str]) -> bool {
+    if let [name] = rule { path.contains(name) } else { path.starts_with(rule) }
+}
+
+/// `line 3`, `lines 3, 7`, and so on, cut short if there are many.
+pub(crate) fn place(lines: &BTreeSet<usize>) -> String {
+    let numbers: Vec<String> = lines.iter().take(NAMED_LINES).map(usize::to_string).collect();
+    let more = if lines.len() > NAMED_LINES { ", …" } else { "" };
+    format!("{} {}{more}", if lines.len() == 1 { "line" } else { "lines" }, numbers.join(", "))
+}
+
+/// The code that a check compiles: without the learner's own tests.
+fn without_tests<'s>(mut tokens: &[Token<'s>]) -> Vec<Token<'s>> {
+    const OF_TESTS: [&[&str]; 4] = [
+        &["#", "[", "cfg", "(", "test", ")"],
+        &["#", "[", "cfg", "(", "all", "(", "test"],
+        &["#", "[", "test", "]"],
+        &["#", "[", "tokio", "::", "test"],
+    ];
+    let mut code = Vec::new();
+    while let Some(first) = tokens.first() {
+        if OF_TESTS.iter().any(|attribute| begins_with(tokens, attribute)) {
+            tokens = &tokens[item_length(tokens)..];
+        } else {
+            code.push(*first);
+            tokens = &tokens[1..];
+        }
+    }
+    code
+}
+
+/// Whether these are the first tokens.
+pub(crate) fn begins_with(tokens: &[Token<'_>], texts: &[&str]) -> bool {
+    tokens.iter().take(texts.len()).map(|token| token.text).eq(texts.iter().copied())
+}
+
+/// How many tokens the first item or statement has, with its attributes.
+pub(crate) fn item_length(tokens: &[Token<'_>]) -> usize {
+    let mut depth = 0_usize;
+    for (at, token) in tokens.iter().enumerate() {
+        match (token.text, depth) {
+            (";", 0) | ("}", 1) => return at + 1,
+            // It was a field or an argument, and what is around it ends here.
+            ("}" | ")" | "]", 0) => return at,
+            ("{" | "(" | "[", _) => depth += 1,
+            ("}" | ")" | "]", _) => depth -= 1,
+            _ => {}
+        }
+    }
+    tokens.len()
 }
 
 /// `use path as name`; a glob has no name.
@@ -77,6 +192,8 @@ struct Use<'s> {
 struct Path<'s> {
     segments: Vec<&'s str>,
     line: usize,
+    /// Whether arguments follow its first word.
+    is_called: bool,
 }
 
 /// What a path may mean, given what was imported.
@@ -101,14 +218,16 @@ fn paths<'s>(tokens: &[Token<'s>]) -> Vec<Path<'s>> {
     let mut paths: Vec<Path<'s>> = Vec::new();
     let mut before = "";
     let mut before_that = "";
-    for token in tokens.iter().filter(|token| is_word(token.text) || !token.text.trim().is_empty()) {
+    for (at, token) in tokens.iter().enumerate() {
         if is_word(token.text) && before == "::" && is_word(before_that) {
             paths.last_mut().expect("a path begins with a word").segments.push(token.text);
-        } else if is_word(token.text) && before != "." {
-            paths.push(Path { segments: vec![token.text], line: token.line });
+        } else if is_word(token.text) && (before != "." || before_that == ".") {
+            let has_arguments = [&["("][..], &["::", "<"]].iter().any(|next| begins_with(&tokens[at + 1..], next));
+            let is_called = has_arguments && before != "fn";
+            paths.push(Path { segments: vec![token.text], line: token.line, is_called });
         } else if is_word(token.text) {
             // A method: it ends the path before it and begins none, but `::<T>` may follow.
-            paths.push(Path { segments: vec!["."], line: token.line });
+            paths.push(Path { segments: vec!["."], line: token.line, is_called: false });
         }
         before_that = std::mem::replace(&mut before, token.text);
     }
@@ -275,7 +394,7 @@ mod tests {
     use super::*;
 
     fn found(source: &str) -> Vec<String> {
-        notes(source).iter().map(|note| note.split_whitespace().take(3).collect::<Vec<_>>().join(" ")).collect()
+        notes(source).iter().map(|note| note.split('`').take(2).collect()).collect()
     }
 
     #[test]
@@ -285,8 +404,8 @@ mod tests {
 
     #[test]
     fn a_name_is_followed_to_its_import() {
-        assert_eq!(found("use std::time::Instant;\nfn f() { Instant::now(); }"), ["line 2: std::time::Instant"]);
-        assert_eq!(found("use std::time::Instant as T;\nfn f() { T::now(); }"), ["line 2: std::time::Instant"]);
+        assert_eq!(found("use std::time::Instant;\nfn f() { Instant::now(); }"), ["line 2: std::time::Instant::now"]);
+        assert_eq!(found("use std::time::Instant as T;\nfn f() { T::now(); }"), ["line 2: std::time::Instant::now"]);
         assert_eq!(found("use std::{thread, time::*};\nfn f() {\nthread::spawn(x);\nSystemTime::now(); }").len(), 2);
         assert_eq!(found("use std::thread::{self};\nfn f() { thread::sleep(d) }").len(), 1);
     }
@@ -303,7 +422,7 @@ mod tests {
     #[test]
     fn all_lines_of_one_call_make_one_note() {
         assert_eq!(notes("fn f() {\nrand::random();\nrand::random();\n}").len(), 1);
-        assert!(notes("fn f() {\nrand::random();\nrand::random();\n}")[0].starts_with("lines 2, 3: rand::random "));
+        assert!(notes("fn f() {\nrand::random();\nrand::random();\n}")[0].starts_with("lines 2, 3: `rand::random` "));
     }
 
     #[test]
@@ -326,8 +445,68 @@ mod tests {
     }
 
     #[test]
+    fn a_learners_own_tests_are_not_code() {
+        let tests = "#[cfg(test)]\nmod tests {\nuse std::thread::sleep;\nfn t() { if x { sleep(d) } sleep(d) }\n}\n\
+                     #[cfg(test)]\nuse std::time::Instant;\n\
+                     #[tokio::test(start_paused = true)]\nasync fn u() { std::thread::sleep(d) }\n\
+                     struct S { #[cfg(test)] seen: [u8; 2] }\n\
+                     use tokio::time::{Instant, sleep};\nasync fn f() { sleep(d).await; Instant::now(); }\n";
+        assert_eq!((found(tests), blocks(tests)), (vec![], false));
+        let more = format!("{tests}#[cfg(not(test))]\nfn g() {{ std::thread::sleep(d) }}");
+        assert_eq!((found(&more), blocks(&more)), (vec!["line 14: std::thread::sleep".to_owned()], true));
+    }
+
+    #[test]
+    fn a_variable_or_a_type_is_no_call() {
+        assert!(found("use rand::*;\nfn random(rng: R) { let random = rng; S { random } }").is_empty());
+        assert!(found("fn f() -> std::time::Instant { tokio::time::Instant::now().into_std() }").is_empty());
+        assert_eq!(found("use rand::*;\nfn f() { 0..random::<u8>() }"), ["line 2: rand::random"]);
+    }
+
+    #[test]
+    fn only_what_waits_in_real_time_blocks() {
+        assert!(blocks("use std::thread::sleep as nap;\nfn f() { nap(d) }"));
+        assert!(!blocks("async fn f() { std::time::SystemTime::now(); tokio::time::sleep(d).await }"));
+        assert!(!blocks("use std::thread::sleep; // sleep(d)"));
+    }
+
+    #[test]
+    fn the_replacement_is_one_that_this_code_can_use() {
+        let instead = |header: &str| notes(&format!("{header} {{ std::thread::sleep(d) }}")).concat();
+        assert!(instead("async fn f()").ends_with("Write `tokio::time::sleep(duration).await`."));
+        assert!(instead("fn f(context: &mut Context<'_, Self>)").contains("`context.set_timer("));
+        assert!(instead("fn f()").ends_with("Take it out."));
+    }
+
+    #[test]
+    fn every_note_fits_in_three_lines() {
+        for header in ["async fn f()", "fn f(c: Context)", "fn f()"] {
+            let calls: String = RULES.iter().map(|(path, _)| format!("{}();\n", path.join("::")).repeat(99)).collect();
+            let notes = notes(&format!("{header} {{ {calls} }}"));
+            assert_eq!(notes.len(), RULES.len());
+            for note in notes {
+                assert!(crate::wrap::paragraphs(&format!("note: {note}"), "  ", 80).lines().count() <= 3, "{note}");
+            }
+        }
+    }
+
+    #[test]
     fn broken_source_is_no_reason_to_fall_over() {
-        for source in ["use std::{", "\"", "r###\"", "/*", "'", "use", "b'", "'\\", "use a as", "x::", "é::ü"] {
+        for source in [
+            "use std::{",
+            "\"",
+            "r###\"",
+            "/*",
+            "'",
+            "use",
+            "b'",
+            "'\\",
+            "use a as",
+            "x::",
+            "é::ü",
+            "#[test]",
+            "#[test] }",
+        ] {
             notes(source);
         }
     }

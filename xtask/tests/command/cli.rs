@@ -251,7 +251,7 @@ fn calls_that_leave_the_simulated_world_are_noted_with_their_line() {
     let line = source.lines().position(|line| line.contains("-> std::time::Instant")).expect("it was just added") + 1;
     checkout.write(FLAKY_RPC, source);
     let result = checkout.grade();
-    let expected = format!("lines {line}, {}: std::time::Instant", line + 1);
+    let expected = format!("line {}: `std::time::Instant::now`", line + 1);
     assert!(result.notes[0].starts_with(&expected), "{:?}", result.notes);
     assert_eq!(result.status, Passed, "a note changes no verdict");
 }

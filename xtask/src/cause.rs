@@ -40,8 +40,12 @@ pub const OUT_OF_TIME: &str = "No verdict: the time for this exercise was used u
 
 /// The message for a check that does not end, although the code keeps giving control back.
 const SLOW: &str = "Your code gives control back, but so slowly that the check was stopped: it had taken many times as long as it \
-     takes with correct code. The usual reasons: std::thread::sleep, or work that grows with everything that has \
-     happened so far.";
+     takes with correct code. The usual reasons: code that tries again or sends again without waiting, \
+     std::thread::sleep, or work that grows with everything that has happened so far.";
+
+/// Why a loop that would end in the real world does not end here.
+const NO_WAIT: &str =
+    "Simulated time passes only while your code waits, so a loop that never waits never reaches its deadline.";
 
 /// The message for checks that the program does not know.
 pub const UNKNOWN_CHECK: &str = "The grading program knows no check of this name, although course.toml lists it. That is a fault of the course, \
@@ -135,7 +139,7 @@ fn hang(budget: &Budget) -> String {
     format!(
         "Your code did not give control back for {} ms, in a run that takes a few milliseconds. The usual reasons: \
          a loop that never awaits (or whose condition never changes), a blocking call such as std::thread::sleep or a \
-         blocking channel's recv, or a std lock taken twice, where the second waits for the first.",
+         blocking channel's recv, or a std lock taken twice, where the second waits for the first. {NO_WAIT}",
         budget.schedule_ms
     )
 }
@@ -156,8 +160,9 @@ fn died(status: ExitStatus, last_words: &str, budget: &Budget) -> String {
     }
     if last_words.contains(OUT_OF_MEMORY) {
         return format!(
-            "The code asked for more than the {} MiB a check may use, and the process was aborted. Look for a \
-             collection that only grows, or a length that is trusted before it is checked.",
+            "The code asked for more than the {} MiB a check may use, and the process was aborted. The usual \
+             reasons: a loop that tries again or sends without waiting (the record of the run counts too), a \
+             collection that only grows, or a length that is trusted before it is checked. {NO_WAIT}",
             budget.memory_mib
         );
     }
@@ -213,6 +218,16 @@ mod tests {
         remember(&mut words, "memory allocation of 5 bytes failed");
         assert!(words.len() <= LAST_WORDS_BYTES * 2);
         assert!(words.ends_with("bytes failed\n"));
+    }
+
+    #[test]
+    fn a_loop_that_does_not_wait_is_named_however_it_ends() {
+        let budget = crate::progress::tests::course().budget;
+        let told = |end: End, last_words| explain(&end, last_words, &budget, false).1;
+        let out_of_memory = told(End::Died(ExitStatus::default()), "memory allocation of 64 bytes failed");
+        assert!(out_of_memory.contains("without waiting") && out_of_memory.contains("collection"), "{out_of_memory}");
+        assert!(told(End::Slow, "").contains("without waiting"));
+        assert!(told(End::Hang, "").contains("never waits"));
     }
 
     #[test]

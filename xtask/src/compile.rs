@@ -7,7 +7,9 @@
 use std::collections::BTreeMap;
 use std::env;
 use std::ffi::OsString;
+use std::fs;
 use std::io::{BufRead, BufReader, Read};
+use std::mem;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::Once;
@@ -19,7 +21,7 @@ use serde::Deserialize;
 pub use crate::diagnostic::{Diagnostic, Unit};
 use crate::interrupt::Guarded;
 use crate::meter::Meter;
-use crate::{Context, Failure};
+use crate::{Context, Failure, advice};
 
 /// The flag that enables `tokio::runtime::Builder::rng_seed`.
 const SEEDED_SELECT: &str = "tokio_unstable";
@@ -31,7 +33,7 @@ pub struct Settled {
     pub program: Option<PathBuf>,
     /// Units that do not compile, with rustc's messages.
     pub refused: BTreeMap<String, String>,
-    /// rustc's warnings about a unit, as it shows them.
+    /// rustc's warnings about a unit, as it shows them, after the course's [advice] on them.
     pub warnings: BTreeMap<String, Vec<String>>,
 }
 
@@ -286,6 +288,13 @@ fn warnings(root: &Path, units: &[Unit], output: &Output) -> BTreeMap<String, Ve
             warnings.entry(unit.name.clone()).or_default().push(warning.rendered().trim_end().to_owned());
         }
     }
+    for unit in units {
+        if let Some(own) = warnings.get_mut(&unit.name) {
+            // Without the text, a note names the file beside the line.
+            let source = fs::read_to_string(&unit.file).unwrap_or_default();
+            *own = advice::among_warnings(mem::take(own), &source);
+        }
+    }
     warnings
 }
 
@@ -368,6 +377,19 @@ mod tests {
         assert_eq!(seen, [2, 1]);
         assert_eq!(settled.refused["flaky_rpc"], "E0308: mismatch\n");
         assert!(settled.program.is_some());
+    }
+
+    #[test]
+    fn a_future_that_is_never_awaited_is_the_first_warning_and_has_its_note() {
+        let unused = "warning: unused `Sleep`\n --> flaky_rpc.rs:7:1\n  = note: futures do nothing unless you `.await` or poll them";
+        let warning = |text| recorded("warning", text, vec![span("exercises/ch01/src/flaky_rpc.rs", "x", true)]);
+        let said = output(&[warning("warning: unused import"), warning(unused)]);
+        let told = &warnings(Path::new("/course"), &units(), &said)["flaky_rpc"];
+        assert!(
+            told[0].starts_with("flaky_rpc.rs, line 7: `.await` is missing") && told[0].ends_with(unused),
+            "{told:?}"
+        );
+        assert_eq!(told[1..], ["warning: unused import"]);
     }
 
     #[test]

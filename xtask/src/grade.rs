@@ -387,7 +387,7 @@ pub fn unchecked(wanted: &Wanted<'_>, text: &str, compiler: &str) -> ExerciseRes
         checks: Vec::new(),
         stages: stages(wanted, &[]),
         compiler: compiler.to_owned(),
-        notes: scan::notes(text),
+        notes: [crate::advice::notes(compiler, text), scan::notes(text)].concat(),
     }
 }
 

@@ -9,6 +9,7 @@
 //! - [`checkout`]: where the course is; [`course`]: what is in it; [`contract`]: what each stage asks for.
 //! - [`compile`]: cargo; [`diagnostic`]: whose mistake a compiler error is; [`scan`]: calls that reach around the
 //!   simulated world; [`unwritten`]: what is still a `todo!()`; [`crates`]: what a class is graded without.
+//! - [`advice`]: what to do about the compiler errors that beginners meet.
 //! - [`fresh`]: the build matches the text on disk; [`programs`]: no other command overwrites it, thanks to a [`lock`].
 //! - [`supervise`]: one grading process, watched from outside; [`own_time`]: when it hangs; [`interrupt`]: Ctrl-C.
 //! - [`grade`]: all of it, to one [`report::Summary`]; [`show`]: that summary for people; [`check`]: the command.
@@ -45,6 +46,7 @@ macro_rules! println {
     ($($text:tt)*) => { print!("{}\n", format_args!($($text)*)) };
 }
 
+pub mod advice;
 pub mod cause;
 pub mod check;
 pub mod checkout;

@@ -1,0 +1,157 @@
+use std::process::Command;
+
+use super::*;
+use crate::files::tests::Scratch;
+
+const ALL: [Mistake; 12] = [
+    Mistake::FutureAsResult,
+    Mistake::FutureUnused,
+    Mistake::AsyncLockUnwrapped,
+    Mistake::AwaitInTimeout,
+    Mistake::SharedRandom,
+    Mistake::SharedField,
+    Mistake::MutableSelf,
+    Mistake::Cell,
+    Mistake::LockAcrossAwait,
+    Mistake::HashSet,
+    Mistake::HashMap,
+    Mistake::StateWithoutHash,
+];
+
+/// What the programs below have in common. `send` has the type that `#[async_trait]` gives to a method.
+const PRELUDE: &str = "#![allow(dead_code, unused_imports, unused_variables)]
+use std::{cell::*, collections::*, pin::Pin, rc::Rc, sync::*};
+type Boxed<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+fn send() -> Boxed<Result<u8, u8>> { todo!() }
+async fn helper() -> Result<u8, u8> { todo!() }
+fn spawn(_: impl Future + Send) {}
+fn share<T: Sync>() {}
+struct Random;
+impl Random { fn random(&mut self) {} }
+";
+
+/// The program with the prelude, and what rustc says about it, in colours.
+fn compiled(name: &str, program: &str) -> (String, String) {
+    let (scratch, source) = (Scratch::new(name), format!("{PRELUDE}{program}"));
+    scratch.write("lib.rs", &source);
+    let mut rustc = Command::new("rustc");
+    rustc.args(["--edition=2024", "--crate-type=lib", "--emit=metadata", "--color=always", "lib.rs"]);
+    let output = rustc.current_dir(&scratch.0).output().expect("rustc is there");
+    (source, String::from_utf8(output.stderr).expect("rustc writes UTF-8"))
+}
+
+/// Fails unless exactly the lines that end in the name of a mistake get its note.
+#[track_caller]
+fn has_the_notes_that_it_names(source: &str, compiler: &str) {
+    let note = |mistake: &Mistake| {
+        let marked = (1..).zip(source.lines()).filter(|(_, line)| line.ends_with(&format!("// {mistake:?}")));
+        let lines: BTreeSet<usize> = marked.map(|(number, _)| number).collect();
+        (!lines.is_empty()).then(|| format!("{}: {}", scan::place(&lines), mistake.note()))
+    };
+    assert_eq!(notes(compiler, source), Vec::from_iter(ALL.iter().filter_map(note)), "{compiler}");
+}
+
+#[test]
+fn a_future_that_is_used_as_its_result_lacks_an_await() {
+    let uses = [
+        "async fn a() { send().unwrap(); } // FutureAsResult
+         async fn b() -> Result<u8, u8> { Ok(send()?) } // FutureAsResult
+         async fn c() { match send() { Ok(_) => {}, Err(_) => {} } } // FutureAsResult
+         async fn d() -> Result<u8, u8> { send() } // FutureAsResult",
+        "async fn e() { send().receipt; } // FutureAsResult
+         async fn f() { helper().unwrap(); } // FutureAsResult
+         async fn g() -> Result<u8, u8> { helper() } // FutureAsResult
+         async fn h() { *helper() += 1; } // FutureAsResult",
+    ];
+    for program in uses {
+        let (source, compiler) = compiled("advice-await", program);
+        has_the_notes_that_it_names(&source, &compiler);
+    }
+}
+
+#[test]
+fn so_does_one_that_is_only_a_warning() {
+    let program = "async fn a() {\nsend(); // FutureUnused\nhelper(); // FutureUnused\nhelper().await;\n}";
+    let (source, compiler) = compiled("advice-warning", program);
+    has_the_notes_that_it_names(&source, &compiler);
+}
+
+#[test]
+fn what_calls_share_needs_a_lock_that_is_not_held_while_they_wait() {
+    let program = "struct Client { random: Random, calls: u8 }
+        #[cfg(any())] #[async_trait] impl Calls for Client { async fn call(&self) {} }
+        impl Client {
+            fn backoff(&self) { self.random.random() } // SharedRandom
+            fn count(&self) { self.calls += 1 } // SharedField
+        }
+        fn a() { share::<RefCell<u8>>() } // Cell
+        fn b(lock: Arc<RwLock<u8>>) {
+            spawn(async move {
+                let guard = lock.read().unwrap();
+                send().await.ok(); // LockAcrossAwait
+            });
+        }";
+    let (source, compiler) = compiled("advice-shared", program);
+    has_the_notes_that_it_names(&source, &compiler);
+}
+
+#[test]
+fn a_hashed_collection_in_a_state_is_named_with_its_replacement() {
+    let program =
+        "#[derive(Hash)]\nstruct Node {\nvotes: HashSet<u8>, // HashSet\nall: Vec<HashMap<u8, u8>>, // HashMap\n}";
+    let (source, compiler) = compiled("advice-hash", program);
+    has_the_notes_that_it_names(&source, &compiler);
+}
+
+#[test]
+fn mistakes_with_tokio_and_the_traits_of_the_course_are_recognised() {
+    has_the_notes_that_it_names(include_str!("recorded.rs.txt"), include_str!("recorded.txt"));
+}
+
+#[test]
+fn errors_that_only_look_alike_get_no_note() {
+    let program = "async fn a() { send().clone(); }
+        fn b() -> Boxed<u8> { 1_u8 }
+        fn c() -> Boxed<u8> { helper() }
+        fn d() -> Boxed<u8> { send() }
+        fn e(all: Vec<Boxed<u8>>) { all.unwrap(); }
+        fn f<F>() -> F { send() }
+        fn g() -> u8 { true } // futures do nothing unless you `.await` or poll them
+        struct Timeout<T>(T); fn h(own: Timeout<u8>) { own.unwrap(); }
+        struct Budget { left: u8 } impl Budget { fn take(&self) { self.left -= 1 } }
+        fn i(random: &Random) { random.random() }
+        fn j() { spawn(async { let count = Rc::new(1); send().await.ok(); }) }
+        #[derive(Hash)] struct Load { share: f64 }
+        trait Own { fn k(&self); } impl Own for Load { fn k(&mut self) {} }";
+    let (source, compiler) = compiled("advice-unrelated", program);
+    let plain = without_ansi(&compiler);
+    let refused: BTreeSet<usize> =
+        message::all(&plain).iter().filter_map(|it| Some(it.locations.first()?.line)).collect();
+    assert_eq!(refused.len(), program.lines().count(), "each line has an error: {plain}");
+    assert_eq!(notes(&compiler, &source), [""; 0], "{plain}");
+}
+
+#[test]
+fn a_mistake_in_another_file_is_named_with_that_file() {
+    let (_, compiler) = compiled("advice-module", "async fn a() { send().unwrap(); }");
+    let told = notes(&compiler, &"mod part;\n".repeat(20));
+    assert!(told[0].starts_with("lib.rs, line 10: `.await` is missing."), "{told:?}");
+}
+
+#[test]
+fn every_note_fits_in_five_lines() {
+    for mistake in ALL {
+        let shown =
+            crate::wrap::paragraphs(&format!("note: lines 100, 200, 300, 400, …: {}", mistake.note()), "  ", 80);
+        assert!(shown.lines().count() <= 5, "{shown}");
+    }
+}
+
+#[test]
+fn messages_that_are_cut_off_are_no_reason_to_fall_over() {
+    let (source, compiler) = (include_str!("recorded.rs.txt"), include_str!("recorded.txt"));
+    let whole = notes(compiler, source).len();
+    for end in (0..compiler.len()).step_by(97).filter(|end| compiler.is_char_boundary(*end)) {
+        assert!(notes(&compiler[..end], "struct } #[async_trait").len() <= whole);
+    }
+}

@@ -2,13 +2,36 @@
 
 use std::fmt;
 
-use harness::processes::{Data, History, Run, Scenarios, Schedule, Step, Workload};
-use harness::{NodeId, Process, Random};
+use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
-use sim::Protocol;
 
+#[doc(hidden)]
+pub use super::world::Lamport;
 pub use crate::traffic::Event;
-use crate::traffic::{self, Ask, Said, Stamping};
+
+/// How many nodes a cluster has at most.
+pub const MOST_NODES: usize = 5;
+
+/// How long a run lasts at most, in milliseconds.
+pub const LONGEST_RUN_MS: u64 = 120_000;
+
+/// How many messages all nodes together are told to send at most.
+pub const MOST_TELLS: u64 = 350;
+
+/// How many events a node has at most.
+pub const MOST_EVENTS: u64 = 1_200;
+
+/// How many events all nodes together have at most.
+pub const MOST_EVENTS_IN_ALL: u64 = 4_200;
+
+/// How often a node crashes at most.
+pub const MOST_CRASHES: u64 = 50;
+
+/// How many lists a node sorts at most.
+pub const MOST_LISTS: u64 = 50;
+
+/// How many stamps a list has at most.
+pub const MOST_STAMPS: usize = 300;
 
 // ANCHOR: stamp
 /// A logical time, and the node that it belongs to (Lamport 1978, "Time, Clocks, and the Ordering of Events").
@@ -74,79 +97,6 @@ pub enum Answer {
 /// Wall clocks may be up to 8 minutes behind or 20 years ahead, and may jump.
 pub trait LamportClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
-
-/// The types of this contract.
-pub struct Lamport;
-
-impl Protocol for Lamport {
-    type Config = ();
-    type Input = Request;
-    type Output = Answer;
-    type View = ();
-    type Wire = ();
-}
-
-sim::codec!(Request, Answer);
-
-impl Workload for Lamport {
-    type Ask = Ask<Request>;
-    type Extra = ();
-
-    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
-    const DURABLE: &[&str] = &["a_crash_does_not_turn_time_back"];
-
-    fn most_crashes(_: &Run, _: NodeId) -> u64 {
-        50
-    }
-
-    fn most_messages(_: &Run<Self::Extra>) -> u64 {
-        traffic::MOST_MESSAGES
-    }
-
-    fn most_events(run: &Run<Self::Extra>) -> u64 {
-        traffic::most_events(run)
-    }
-
-    fn configs(schedule: &Schedule<Lamport>) -> Vec<()> {
-        vec![(); schedule.setup.nodes]
-    }
-
-    fn step(ask: &Self::Ask, _: NodeId, seen: &History<Lamport>) -> Step<Lamport> {
-        traffic::step(ask, seen)
-    }
-}
-
-impl Stamping for Lamport {
-    type Stamp = Stamp;
-
-    fn happen(number: u32) -> Request {
-        Request::Happen(number)
-    }
-
-    fn tell(number: u32, to: NodeId) -> Request {
-        Request::Tell(number, to)
-    }
-
-    fn wanted(request: &Request) -> Option<(Event, Option<NodeId>)> {
-        match request {
-            Request::Happen(number) => Some((Event::Local(*number), None)),
-            Request::Tell(number, to) => Some((Event::Sent(*number), Some(*to))),
-            Request::Sort(_) => None,
-        }
-    }
-
-    fn question(stamps: Vec<Stamp>, _: &mut Random) -> Request {
-        Request::Sort(stamps)
-    }
-
-    fn read(answer: Answer) -> Option<Said<Stamp>> {
-        match answer {
-            Answer::Stamped(event, stamp) => Some(Said::Stamped(event, stamp)),
-            Answer::Sorted(_) => None,
-        }
-    }
-}
 
 impl fmt::Display for Stamp {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

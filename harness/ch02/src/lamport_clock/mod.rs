@@ -3,25 +3,35 @@
 //!
 //! - [`contract`]: what you implement ([`LamportClock`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
-//! - `schedules` and `sorting`: which schedules test each promise.
-//! - `promises`: what is checked, also in all runs of the small clusters of `crate::small`.
-//! - `scenarios`: faults at the limits of the contract.
+//! - this file: the table of promises, each with its rule, its evidence, its scenarios and its searches.
+//! - `rules`: what must hold for the history of a run.
+//! - `scenarios`: the runs that the table names. The small clusters of the searches are in `crate::small`.
+//! - `world`: how the nodes run in the simulated world, and what a player may do.
 
 pub mod contract;
-mod playground;
-mod promises;
+mod rules;
 mod scenarios;
-mod schedules;
-mod sorting;
+mod world;
 
-use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{promise, when};
+use harness::exercise::{Exercise, Spec};
+use harness::processes::evidence::{DELIVERED, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
+use sim::disk::Keep;
 
 use crate::small::{self, AllStamped, Stamps};
+use crate::traffic::{self, Crashes, MIXED, SIMPLE, Traffic};
 pub use contract::{Answer, Event, LamportClock, Request, Stamp};
+use rules::{AFTER_CRASH, LOCAL, REMOTE, TIED};
+use scenarios::crashes::{self, set_back};
+use scenarios::{Asked, mixed, similar_requests, sorting, sparse};
+use world::Lamport;
+
+type World = Clients<Lamport>;
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: LamportClock>() -> Exercise {
@@ -38,20 +48,114 @@ pub fn serve<N: LamportClock>() -> Box<dyn Service> {
     processes::serve(nodes::<N>)
 }
 
-fn nodes<N: LamportClock>(configs: Vec<()>) -> Local<contract::Lamport, N> {
+fn nodes<N: LamportClock>(configs: Vec<()>) -> Local<Lamport, N> {
     Local::new(configs, |_| ())
 }
 
-fn with(nodes: Nodes<contract::Lamport>) -> Exercise {
-    Exercise::of_nodes("ch02", "lamport_clock", nodes, promises::all(), playground::playground())
-        .also("every_event_gets_its_stamp", look(nodes, small::calm, AllStamped::default))
-        .also("time_goes_on_at_every_node", look(nodes, small::late, || Stamps::judged_by(promises::time_goes_on)))
-        .also(
-            "a_cause_comes_before_its_effect",
-            look(nodes, small::late, || Stamps::judged_by(promises::causes_come_first)),
-        )
-        .also(
-            "a_crash_does_not_turn_time_back",
-            look(nodes, small::crashes, || Stamps::judged_by(promises::goes_on_in_later_lives)),
-        )
+fn with(nodes: Nodes<Lamport>) -> Exercise {
+    let table = vec![stamps(nodes), own_times(nodes), causes(nodes), restarts(nodes), order()];
+    Exercise::from_node_table("ch02", "lamport_clock", nodes, table, world::playground())
+}
+
+fn stamps(nodes: Nodes<Lamport>) -> Spec<World> {
+    promise::<World>("every_event_gets_its_stamp", rules::every_event_is_stamped, &[DUPLICATED])
+        .numbered(30)
+        .scripted("never_idle", [10], |_| scenarios::never_idle())
+        .scripted("restarts_on_the_way", [11], |_| scenarios::restarts_on_the_way(5_000, 1))
+        .scripted("copies_lives_apart", [13], |_| scenarios::copies_lives_apart())
+        .scripted("senders_stay_down", [14], |_| scenarios::senders_stay_down())
+        .scripted("similar_messages_to_itself", [15], |it| similar_requests(Asked::MessagesToItself, &mut it.random))
+        .scripted("similar_messages", [16], |it| similar_requests(Asked::Messages, &mut it.random))
+        .scripted("long_outages", [17], |it| scenarios::long_outages(&mut it.random))
+        .scripted("similar_events", [19], |it| similar_requests(Asked::LocalEvents, &mut it.random))
+        // The mixed run with this index would have an expensive flood of local events. Long lives have such floods.
+        .scripted("sparse", [28], |it| sparse(&mut it.random))
+        .random("mixed", when(|index| index >= MIXED && index % 4 == 0), |it| mixed(it, Crashes::Never))
+        .random("mixed_with_crashes", MIXED.., |it| mixed(it, Crashes::Anywhere))
+        .random("random_crashes", when(|index| index % 3 == 2), crashes::random_crashes)
+        .random("calm", 0.., scenarios::calm)
+        .search("calm_at_last", look(nodes, small::calm, AllStamped::default))
+        .played_by(|seen, _| traffic::requests_are_stamped(seen))
+}
+
+fn own_times(nodes: Nodes<Lamport>) -> Spec<World> {
+    promise::<World>(
+        "time_goes_on_at_every_node",
+        |seen, found| rules::time_goes_on(&Traffic::of(seen), found),
+        &[LOCAL, DELIVERED],
+    )
+    .numbered(30)
+    .scripted("copies_far_apart", [13], |_| scenarios::copies_far_apart(8, Vec::new()))
+    .scripted("similar_messages_to_itself", [21], |it| similar_requests(Asked::MessagesToItself, &mut it.random))
+    .scripted("similar_messages", [22], |it| similar_requests(Asked::Messages, &mut it.random))
+    .scripted("similar_events", [23], |it| similar_requests(Asked::LocalEvents, &mut it.random))
+    .scripted("sparse", [29], |it| sparse(&mut it.random))
+    // The indices that are left out would have expensive floods, which the other promises have.
+    .random("mixed", when(|index| index >= MIXED && index % 4 != 0), |it| mixed(it, Crashes::Never))
+    .random("calm", 0.., scenarios::calm)
+    .search("late", look(nodes, small::late, || Stamps::judged_by(rules::time_goes_on)))
+    .played()
+}
+
+fn causes(nodes: Nodes<Lamport>) -> Spec<World> {
+    let needs = &[REMOTE, LOST, OVERTAKEN, DUPLICATED];
+    promise::<World>(
+        "a_cause_comes_before_its_effect",
+        |seen, found| rules::causes_come_first(&Traffic::of(seen), found),
+        needs,
+    )
+    .numbered(30)
+    // The mixed runs with these two indices would have expensive floods. `chain` and the busy links have such floods.
+    .scripted("always_ahead", [24], |it| scenarios::always_ahead(&mut it.random))
+    .scripted("sparse", [28], |it| sparse(&mut it.random))
+    .random("mixed", when(|index| index >= MIXED && index % 3 == 0), |it| mixed(it, Crashes::Never))
+    .random("mixed_with_crashes", MIXED.., |it| mixed(it, Crashes::Anywhere))
+    .random("troubled", 0.., scenarios::troubled)
+    .search("late", look(nodes, small::late, || Stamps::judged_by(rules::causes_come_first)))
+    .played()
+}
+
+fn restarts(nodes: Nodes<Lamport>) -> Spec<World> {
+    promise::<World>("a_crash_does_not_turn_time_back", rules::outlasts_crashes, &[AFTER_CRASH, RESTARTED])
+        .numbered(37)
+        .random("short_lives", [8, 25], |it| set_back(crashes::short_lives(&mut it.random)))
+        .scripted("longest_life", [9], |_| set_back(crashes::longest_life()))
+        .scripted("first_writes_torn", [10], |it| set_back(crashes::crashes_in_a_row(it, Keep::FirstThenTorn(0))))
+        .scripted("restarts_on_the_way", [11], |_| set_back(scenarios::restarts_on_the_way(110_000, 49)))
+        .scripted("long_mixed_life", [12], |_| set_back(crashes::long_mixed_life()))
+        .scripted("alone", [13], |_| set_back(crashes::alone()))
+        .scripted("chain", [14], |_| set_back(crashes::chain()))
+        .scripted("relay", [15], |_| set_back(crashes::relay()))
+        .scripted("second_writes_torn", [16], |it| set_back(crashes::crashes_in_a_row(it, Keep::FirstThenTorn(1))))
+        // The round numbers that don't divide 1,024 divide 1,000.
+        .scripted("every_kind_passes_1000", [17], |_| set_back(crashes::every_kind_passes(1_000)))
+        .scripted("long_outages", [18], |it| scenarios::long_outages(&mut it.random))
+        .scripted("block_lives", [19], |_| set_back(crashes::block_lives()))
+        .scripted("interrupted_receipts", [21], |it| set_back(crashes::interrupted_receipts(20, &mut it.random)))
+        .random("overtaken_at_once", [22], |it| crashes::overtaken(5, 0, &mut it.random))
+        .scripted("conversation", [23], |_| set_back(crashes::conversation()))
+        .scripted("every_kind_passes_100", [24], |_| set_back(crashes::every_kind_passes(100)))
+        .random("overtaken_quickly", [26], |it| crashes::overtaken(3, 1, &mut it.random))
+        .scripted("interrupted_late_copies", [27], |it| set_back(crashes::interrupted_receipts(1_100, &mut it.random)))
+        .scripted("flood_to_all", [28], |_| set_back(crashes::flood_to_all()))
+        .scripted("busy_sender_restarts", [30], |_| set_back(crashes::busy_sender_restarts()))
+        .scripted("busy_link_is_down", [31], |_| set_back(crashes::busy_link_is_down()))
+        .scripted("empty_lives", [32], |_| set_back(crashes::empty_lives()))
+        .scripted("slow_lives", [33], |_| crashes::slow_lives())
+        .random("overtaken_with_copies", [34], |it| crashes::overtaken(4, 20, &mut it.random))
+        .scripted("receipts_land_on_1000", [35], |_| set_back(crashes::receipts_land_on(1_000)))
+        .scripted("receipts_land_on_1024", [36], |_| set_back(crashes::receipts_land_on(1_024)))
+        .random("mixed_with_crashes", MIXED.., |it| mixed(it, Crashes::Anywhere))
+        .random("random_crashes", 0.., crashes::random_crashes)
+        .search("crashes", look(nodes, small::crashes, || Stamps::judged_by(rules::goes_on_in_later_lives)))
+        .extremes(&world::allowed(), Counts::USUAL)
+        .played_by(rules::goes_on_after_crashes)
+}
+
+fn order() -> Spec<World> {
+    promise::<World>("all_nodes_sort_events_into_one_order", rules::one_order, &[TIED])
+        .numbered(30)
+        .random("short_lists", 0..SIMPLE, sorting::to_be_sorted)
+        .scripted("sparse", [29], |it| sparse(&mut it.random))
+        .random("long_lists_and_a_restart", SIMPLE.., sorting::to_be_sorted)
 }

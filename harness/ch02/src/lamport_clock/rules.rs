@@ -1,58 +1,23 @@
-//! The promises, and how each one is checked against the history of a run.
+//! What must hold for the history of a run.
 
 use explore::{Breach, Evidence, Verdict};
-use harness::exercise::{Judge, Promise};
-use harness::processes::{self, Clients, Fact, Noted, evidence};
+use harness::processes::{self, Fact, Noted};
 use sim::{Fault, When};
 
-use super::contract::{Answer, Event, Lamport, Request, Stamp, told};
-use super::{schedules, sorting};
+use super::contract::{Answer, Event, Request, Stamp, told};
+use super::world::Lamport;
 use crate::traffic::{self, Traffic, all_are_stamped, answered, is_held_up_by_a_crash};
 
 type History = processes::History<Lamport>;
 type Given = traffic::Given<Stamp>;
 
-const LOCAL: &str = "two events of a node get a stamp";
-const REMOTE: &str = "an event and its cause at another node both get a stamp";
-const AFTER_CRASH: &str = "a node gives stamps both before and after a crash";
-const TIED: &str = "equal times of several nodes are sorted";
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Clients<Lamport>>> {
-    let promise = |name, draw, judge: Judge<History>, needs| Promise { name, schedules: 30, needs, draw, judge };
-    vec![
-        promise(
-            "every_event_gets_its_stamp",
-            schedules::calm_or_crashes,
-            every_event_is_stamped,
-            &[evidence::DUPLICATED],
-        ),
-        promise(
-            "time_goes_on_at_every_node",
-            schedules::without_crashes,
-            |seen, evidence| time_goes_on(&Traffic::of(seen), evidence),
-            &[LOCAL, evidence::DELIVERED],
-        ),
-        promise(
-            "a_cause_comes_before_its_effect",
-            schedules::troubled,
-            |seen, evidence| causes_come_first(&Traffic::of(seen), evidence),
-            &[REMOTE, evidence::LOST, evidence::OVERTAKEN, evidence::DUPLICATED],
-        ),
-        Promise {
-            name: "a_crash_does_not_turn_time_back",
-            schedules: 37,
-            draw: schedules::crashes,
-            // Only these runs have very long lives, and a missing stamp could hide a time that went back.
-            judge: |seen, evidence| goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence)),
-            needs: &[AFTER_CRASH, evidence::RESTARTED],
-        },
-        promise("all_nodes_sort_events_into_one_order", sorting::to_be_sorted, one_order, &[TIED]),
-    ]
-}
+pub const LOCAL: &str = "two events of a node get a stamp";
+pub const REMOTE: &str = "an event and its cause at another node both get a stamp";
+pub const AFTER_CRASH: &str = "a node gives stamps both before and after a crash";
+pub const TIED: &str = "equal times of several nodes are sorted";
 
 /// Each event has one stamp, given at once, with the id of its node.
-fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
+pub fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
     all_are_stamped(seen)?;
     no_fault_is_an_excuse(seen)?;
     delayed_messages_outlast_restarts(seen)?;
@@ -175,6 +140,11 @@ fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
     .at(after.at)
 }
 
+/// A crash does not turn time back, and no stamp is missing. In a very long life, that could hide a time that went back.
+pub fn outlasts_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
+    goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence))
+}
+
 /// A crash does not turn time back, at once or at a later event.
 pub fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
     goes_on_in_later_lives(&Traffic::of(seen), evidence)
@@ -214,7 +184,7 @@ fn not_back(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
 }
 
 /// All nodes that are asked return the same list, in the order that the contract requires.
-fn one_order(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn one_order(seen: &History, evidence: &mut Evidence) -> Verdict {
     for (place, asked, request) in seen.requests() {
         let Request::Sort(stamps) = request else { continue };
         let sorted = |answer: &Answer| if let Answer::Sorted(stamps) = answer { Some(stamps.clone()) } else { None };

@@ -1,4 +1,4 @@
-//! The schedules in which nodes sort stamps.
+//! Runs in which nodes sort stamps.
 
 use harness::Random;
 use harness::exercise::Draw;
@@ -6,16 +6,13 @@ use rand::RngExt;
 use rand::seq::{SliceRandom, index};
 use sim::Pick;
 
-use super::contract::{Request, Stamp};
-use super::schedules::{Schedule, nodes, sparse};
+use super::super::contract::{MOST_STAMPS, Request, Stamp};
+use super::{Schedule, nodes};
 use crate::traffic::{self, Ask, BUSY_MS, Entry, SIMPLE, n, restart, wrong_clocks};
 
 /// Nodes that have had a few events sort stamps. The stamps have small and large node ids, and some ids are equal in
-/// their low bits.
+/// their low bits. The [`SIMPLE`] schedules have short lists. The others have long ones, and a node restarts.
 pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
-    if draw.index == 29 {
-        return sparse(&mut draw.random);
-    }
     // Many times are equal. Some don't fit into 32 bits or into a float, or leave no spare bits for a node id.
     let high = [0, 0, 0, 1 << 32, 2 << 32, 1 << 53, 1 << 63, u64::MAX - 2];
     let stamp = |time, random: &mut Random| Stamp { time, node: n(random.pick(&[0, 1, 9, 64, 65, 256, 65_535])) };
@@ -29,7 +26,7 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
         let size = random.pick(&[4, 8, 16, 32, 64, 128, 256, 299]) + random.random_range(0..=2) - 1;
         // The last list is as long as the contract allows. Together, the schedules give it every number of ids.
         let ids = [1, 3, 12, 80, 600][(draw.index as usize + nth) % 5];
-        let ask = Ask::Question(Request::Sort(partly_sorted(if nth == 3 { 300 } else { size }, ids, random)));
+        let ask = Ask::Question(Request::Sort(partly_sorted(if nth == 3 { MOST_STAMPS } else { size }, ids, random)));
         steps.push(Entry::Ask { node: n(nth % count), ask, at_ms: 50 * nth as u64 + random.random_range(1..50) });
         // Together, the schedules reach every power of two.
         let lists = similar_lists(1 << ((4 * draw.index + nth as u64) % 64), random).map(Request::Sort);
@@ -55,7 +52,7 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
 /// stamp that there is in its middle. A sort may have a method or a cache that only long lists use.
 fn long_lists(lowest_bit: u64, random: &mut Random) -> [Vec<Stamp>; 2] {
     let stamp = |number: usize| Stamp { time: (number as u64 / 3) << lowest_bit, node: n(number % 3) };
-    let first: Vec<Stamp> = index::sample(random, 3 * 256, 300).into_iter().map(stamp).collect();
+    let first: Vec<Stamp> = index::sample(random, 3 * 256, MOST_STAMPS).into_iter().map(stamp).collect();
     let mut second = first.clone();
     second[random.random_range(100..200)] = Stamp { time: u64::MAX, node: n(65_535) };
     [first, second]

@@ -50,12 +50,10 @@ pub struct Stamp {
 pub enum Request {
     /// The `Event::Local` with this number happens. Answer with its stamp.
     Happen(u32),
-    /// Send a message with this number to the given node, which may be this node. Send it once, within a second. If a
-    /// crash prevents that, you may send it after the restart, but never twice. Answer with the stamp of `Event::Sent`.
-    /// When the message arrives, the receiver answers with the stamp of `Event::Received`.
+    /// Send a message with this number to the given node. Answer with the stamp of `Event::Sent`. When the message
+    /// arrives, the receiver answers with the stamp of `Event::Received`.
     Tell(u32, NodeId),
-    /// Sort these stamps into the one order on which all nodes agree. They may belong to events at any node, and no two
-    /// of them are equal. Answer before the handler ends.
+    /// From stage 3 on: sort these stamps into the one order on which all nodes agree.
     Sort(Vec<Stamp>),
 }
 
@@ -68,33 +66,56 @@ pub enum Answer {
     Sorted(Vec<Stamp>),
 }
 
-/// A node with a logical clock.
+/// A node with a logical clock. It gives every event a time.
 ///
-/// It promises:
+/// # Stage 1: Count
 ///
-/// - **Every event gets its stamp.** Each `Happen` or `Tell` request is one event. So is the arrival of a message that
-///   you were told to send. The node answers each event with one [`Answer::Stamped`] before the handler ends. The stamp
-///   carries the node's own id.
-/// - **Time goes on.** Of two events of a node, the later one has the greater time. That holds for all three kinds of
-///   events.
-/// - **A cause comes before its effect.** If an event could have influenced another at another node, through a message
-///   or a chain of messages and events, it has the smaller time. (That is all. A smaller time need not mean a cause.)
-/// - **A crash does not turn time back.** After a crash and a restart, times are greater than all times that the node
-///   has *answered* with before. This holds whenever the crash happens. The clock may jump ahead by any amount at a
-///   restart.
-/// - **There is one order.** All nodes sort the same stamps into the same order, in whatever order they get them. They
-///   sort by time first. Equal times are sorted by node, the lower [`NodeId`] first.
+/// - Each `Happen` or `Tell` request is one event. So is the arrival of a message that you were told to send.
+/// - Answer each event with one [`Answer::Stamped`] before the handler ends. The stamp carries the node's own id.
+/// - For a `Tell`, also send the message, once. Its receiver needs its number.
+/// - Of two events of a node, the later one has the greater time. That holds for all three kinds of events.
 ///
-/// Messages may be lost, delayed, duplicated and reordered. A message that arrives twice is received twice: each
-/// arrival is an event and gets a stamp. Causality travels with the messages that you are told to send. You need no
-/// other messages. You decide what a message looks like and what is written to the disk, and times may skip ahead. Nodes
-/// need not start at the same time.
+/// Messages may be lost, delayed, duplicated and reordered. A message that arrives twice is two events, and each gets a
+/// stamp. Wall clocks may be wrong, and may jump.
 ///
-/// **Limits.** A cluster has 1 to 5 nodes. A run lasts at most two minutes, and a message may be delayed, or a node be
-/// down, for nearly all of it. Nodes are told to send at most 350 messages in all, and each arrives at most twice. A
-/// node has at most 1,200 events, all nodes together 4,200. A node has at most 50 crashes. The numbers of requests are
-/// any `u32`, and all different. A node sorts at most 50 lists. Each has at most 300 stamps, with any times and ids.
-/// Wall clocks may be up to 8 minutes behind or 20 years ahead, and may jump.
+/// # Stage 2: Carry the count
+///
+/// - If an event could have influenced an event at another node, it has the smaller time. It could have done so through
+///   a message, or through a chain of messages and events.
+///
+/// That is all. A smaller time need not mean a cause. You need no other messages than those that you are told to send.
+/// Nodes need not start at the same time.
+///
+/// # Stage 3: One order
+///
+/// - Answer each `Sort` request with [`Answer::Sorted`] before the handler ends.
+/// - Sort by time first. Sort equal times by node, the lower [`NodeId`] first.
+///
+/// So all nodes sort the same stamps into the same order, in whatever order they get them.
+///
+/// # Stage 4: Survive a crash
+///
+/// A node may crash between any two effects of a handler. It loses its state, and `boot` runs again.
+///
+/// - After a restart, the node's times are greater than all times that it has *answered* with before. The clock may jump
+///   ahead by any amount at a restart.
+/// - All promises also hold in hard runs. In those, crashes meet the other faults and requests, and lives are long: a
+///   node has up to [`MOST_EVENTS`] events and [`MOST_CRASHES`] crashes.
+///
+/// # Fine print
+///
+/// 1. **Sending.** Send a message once, within a second of its request. If a crash prevents that, you may send it after
+///    the restart, but never twice. Its receiver may be the node itself.
+/// 2. **Your choice.** You decide what a message looks like and what is written to the disk. Times may skip ahead.
+///    Causality travels with the messages that you are told to send.
+/// 3. **Numbers.** The numbers of requests are any `u32`, and all different.
+/// 4. **Lists.** The stamps of a list may have any times and any ids, also of nodes outside the run. No two of them are
+///    equal. A list has at most [`MOST_STAMPS`] stamps, and a node sorts at most [`MOST_LISTS`] lists.
+/// 5. **Clocks.** Wall clocks may be up to 8 minutes behind or 20 years ahead. A story shows a late start of a node as a
+///    crash at 0 ms.
+/// 6. **Runs.** A cluster has 1 to [`MOST_NODES`] nodes. A run lasts at most [`LONGEST_RUN_MS`] ms, and a message may be
+///    delayed, or a node be down, for nearly all of it. Nodes are told to send at most [`MOST_TELLS`] messages in all,
+///    and each arrives at most twice. All nodes together have at most [`MOST_EVENTS_IN_ALL`] events.
 pub trait LamportClock: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: clock
 

@@ -13,7 +13,7 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{promise, when};
+use harness::exercise::table::{gathered, promise, runs, when};
 use harness::exercise::{Exercise, Spec};
 use harness::processes::evidence::{DELIVERED, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::Counts;
@@ -32,6 +32,9 @@ use scenarios::{Asked, mixed, similar_requests, sorting, sparse};
 use world::Lamport;
 
 type World = Clients<Lamport>;
+
+/// The last check. It has the runs that mix in the requests or faults of a later stage, and those at the limits.
+const HARD: &str = "every_promise_holds_in_hard_runs";
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: LamportClock>() -> Exercise {
@@ -53,28 +56,40 @@ fn nodes<N: LamportClock>(configs: Vec<()>) -> Local<Lamport, N> {
 }
 
 fn with(nodes: Nodes<Lamport>) -> Exercise {
-    let table = vec![stamps(nodes), own_times(nodes), causes(nodes), restarts(nodes), order()];
+    let table =
+        vec![stamps(nodes), own_times(nodes), causes(nodes), restarts(nodes), order(), gathered(HARD, &[AFTER_CRASH])];
     Exercise::from_node_table("ch02", "lamport_clock", nodes, table, world::playground())
 }
 
 fn stamps(nodes: Nodes<Lamport>) -> Spec<World> {
     promise::<World>("every_event_gets_its_stamp", rules::every_event_is_stamped, &[DUPLICATED])
+        .scripted("one_clock_ahead", runs(4), scenarios::one_clock_ahead)
         .numbered(30)
         .scripted("never_idle", [10], |_| scenarios::never_idle())
+        .under(HARD)
         .scripted("restarts_on_the_way", [11], |_| scenarios::restarts_on_the_way(5_000, 1))
+        .under(HARD)
         .scripted("copies_lives_apart", [13], |_| scenarios::copies_lives_apart())
+        .under(HARD)
         .scripted("senders_stay_down", [14], |_| scenarios::senders_stay_down())
+        .under(HARD)
         .scripted("similar_messages_to_itself", [15], |it| similar_requests(Asked::MessagesToItself, &mut it.random))
         .scripted("similar_messages", [16], |it| similar_requests(Asked::Messages, &mut it.random))
         .scripted("long_outages", [17], |it| scenarios::long_outages(&mut it.random))
+        .under(HARD)
         .scripted("similar_events", [19], |it| similar_requests(Asked::LocalEvents, &mut it.random))
         // The mixed run with this index would have an expensive flood of local events. Long lives have such floods.
         .scripted("sparse", [28], |it| sparse(&mut it.random))
+        .under(HARD)
         .random("mixed", when(|index| index >= MIXED && index % 4 == 0), |it| mixed(it, Crashes::Never))
+        .under(HARD)
         .random("mixed_with_crashes", MIXED.., |it| mixed(it, Crashes::Anywhere))
+        .under(HARD)
         .random("random_crashes", when(|index| index % 3 == 2), crashes::random_crashes)
+        .under(HARD)
         .random("calm", 0.., scenarios::calm)
         .search("calm_at_last", look(nodes, small::calm, AllStamped::default))
+        .under(HARD)
         .played_by(|seen, _| traffic::requests_are_stamped(seen))
 }
 
@@ -90,8 +105,10 @@ fn own_times(nodes: Nodes<Lamport>) -> Spec<World> {
     .scripted("similar_messages", [22], |it| similar_requests(Asked::Messages, &mut it.random))
     .scripted("similar_events", [23], |it| similar_requests(Asked::LocalEvents, &mut it.random))
     .scripted("sparse", [29], |it| sparse(&mut it.random))
+    .under(HARD)
     // The indices that are left out would have expensive floods, which the other promises have.
     .random("mixed", when(|index| index >= MIXED && index % 4 != 0), |it| mixed(it, Crashes::Never))
+    .under(HARD)
     .random("calm", 0.., scenarios::calm)
     .search("late", look(nodes, small::late, || Stamps::judged_by(rules::time_goes_on)))
     .played()
@@ -104,13 +121,21 @@ fn causes(nodes: Nodes<Lamport>) -> Spec<World> {
         |seen, found| rules::causes_come_first(&Traffic::of(seen), found),
         needs,
     )
+    .random("troubled_events", runs(20), scenarios::troubled_events)
+    .scripted("overtaken_and_lost", runs(1), |_| scenarios::overtaken_and_lost())
+    .scripted("far_ahead", runs(1), |_| scenarios::far_ahead())
+    .scripted("one_clock_ahead", runs(4), scenarios::one_clock_ahead)
     .numbered(30)
     // The mixed runs with these two indices would have expensive floods. `chain` and the busy links have such floods.
     .scripted("always_ahead", [24], |it| scenarios::always_ahead(&mut it.random))
     .scripted("sparse", [28], |it| sparse(&mut it.random))
+    .under(HARD)
     .random("mixed", when(|index| index >= MIXED && index % 3 == 0), |it| mixed(it, Crashes::Never))
+    .under(HARD)
     .random("mixed_with_crashes", MIXED.., |it| mixed(it, Crashes::Anywhere))
+    .under(HARD)
     .random("troubled", 0.., scenarios::troubled)
+    .under(HARD)
     .search("late", look(nodes, small::late, || Stamps::judged_by(rules::causes_come_first)))
     .played()
 }
@@ -120,42 +145,63 @@ fn restarts(nodes: Nodes<Lamport>) -> Spec<World> {
         .numbered(37)
         .random("short_lives", [8, 25], |it| set_back(crashes::short_lives(&mut it.random)))
         .scripted("longest_life", [9], |_| set_back(crashes::longest_life()))
+        .under(HARD)
         .scripted("first_writes_torn", [10], |it| set_back(crashes::crashes_in_a_row(it, Keep::FirstThenTorn(0))))
         .scripted("restarts_on_the_way", [11], |_| set_back(scenarios::restarts_on_the_way(110_000, 49)))
+        .under(HARD)
         .scripted("long_mixed_life", [12], |_| set_back(crashes::long_mixed_life()))
+        .under(HARD)
         .scripted("alone", [13], |_| set_back(crashes::alone()))
         .scripted("chain", [14], |_| set_back(crashes::chain()))
+        .under(HARD)
         .scripted("relay", [15], |_| set_back(crashes::relay()))
+        .under(HARD)
         .scripted("second_writes_torn", [16], |it| set_back(crashes::crashes_in_a_row(it, Keep::FirstThenTorn(1))))
         // The round numbers that don't divide 1,024 divide 1,000.
         .scripted("every_kind_passes_1000", [17], |_| set_back(crashes::every_kind_passes(1_000)))
+        .under(HARD)
         .scripted("long_outages", [18], |it| scenarios::long_outages(&mut it.random))
+        .under(HARD)
         .scripted("block_lives", [19], |_| set_back(crashes::block_lives()))
+        .under(HARD)
         .scripted("interrupted_receipts", [21], |it| set_back(crashes::interrupted_receipts(20, &mut it.random)))
         .random("overtaken_at_once", [22], |it| crashes::overtaken(5, 0, &mut it.random))
         .scripted("conversation", [23], |_| set_back(crashes::conversation()))
+        .under(HARD)
         .scripted("every_kind_passes_100", [24], |_| set_back(crashes::every_kind_passes(100)))
+        .under(HARD)
         .random("overtaken_quickly", [26], |it| crashes::overtaken(3, 1, &mut it.random))
         .scripted("interrupted_late_copies", [27], |it| set_back(crashes::interrupted_receipts(1_100, &mut it.random)))
         .scripted("flood_to_all", [28], |_| set_back(crashes::flood_to_all()))
+        .under(HARD)
         .scripted("busy_sender_restarts", [30], |_| set_back(crashes::busy_sender_restarts()))
+        .under(HARD)
         .scripted("busy_link_is_down", [31], |_| set_back(crashes::busy_link_is_down()))
+        .under(HARD)
         .scripted("empty_lives", [32], |_| set_back(crashes::empty_lives()))
+        .under(HARD)
         .scripted("slow_lives", [33], |_| crashes::slow_lives())
+        .under(HARD)
         .random("overtaken_with_copies", [34], |it| crashes::overtaken(4, 20, &mut it.random))
         .scripted("receipts_land_on_1000", [35], |_| set_back(crashes::receipts_land_on(1_000)))
+        .under(HARD)
         .scripted("receipts_land_on_1024", [36], |_| set_back(crashes::receipts_land_on(1_024)))
+        .under(HARD)
         .random("mixed_with_crashes", MIXED.., |it| mixed(it, Crashes::Anywhere))
+        .under(HARD)
         .random("random_crashes", 0.., crashes::random_crashes)
         .search("crashes", look(nodes, small::crashes, || Stamps::judged_by(rules::goes_on_in_later_lives)))
         .extremes(&world::allowed(), Counts::USUAL)
+        .under(HARD)
         .played_by(rules::goes_on_after_crashes)
 }
 
 fn order() -> Spec<World> {
     promise::<World>("all_nodes_sort_events_into_one_order", rules::one_order, &[TIED])
+        .random("long_lists", runs(20), sorting::long_lists_in_one_life)
         .numbered(30)
         .random("short_lists", 0..SIMPLE, sorting::to_be_sorted)
         .scripted("sparse", [29], |it| sparse(&mut it.random))
         .random("long_lists_and_a_restart", SIMPLE.., sorting::to_be_sorted)
+        .under(HARD)
 }

@@ -64,7 +64,8 @@ fn no_fault_is_an_excuse(seen: &History) -> Verdict {
             _ => continue,
         };
         let happened = format!("message {number} from {} {what}", asked.node);
-        return Err(Breach::new(happened, expected, format!("a receipt at {} ms", last.at_ms)).at(last.at));
+        let breach = Breach::new(happened, expected, format!("a receipt at {} ms", last.at_ms)).at(last.at);
+        return Err(if what == late { breach.by_fine_print("Sending") } else { breach });
     }
     Ok(())
 }
@@ -204,14 +205,12 @@ pub fn one_order(seen: &History, evidence: &mut Evidence) -> Verdict {
             let place = answer.iter().zip(&expected).take_while(|(one, other)| one == other).count();
             let at = |all: &[Stamp]| all.get(place).map_or("nothing".to_owned(), |it| format!("the stamp \"{it}\""));
             let (wrong, right) = (at(&answer), at(&expected));
+            let position = place + 1;
+            let happened =
+                format!("{} put {wrong} at position {position} of the order, where {right} belongs", asked.node);
+            let breach = Breach::new(happened, told(&expected), told(&answer)).at(event);
             let is_foreign = stamps.iter().any(|stamp| stamp.node.index() >= seen.run.nodes);
-            let foreign = if is_foreign { "\n(stamps may come from any node, also from outside this run)" } else { "" };
-            return Err(Breach::new(
-                format!("{} put {wrong} at position {} of the order, where {right} belongs", asked.node, place + 1),
-                format!("{}{foreign}", told(&expected)),
-                told(&answer),
-            )
-            .at(event));
+            return Err(if is_foreign { breach.by_fine_print("Lists") } else { breach });
         }
     }
     Ok(())

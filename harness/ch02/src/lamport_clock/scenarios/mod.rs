@@ -42,6 +42,13 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     nodes(count, steps)
 }
 
+/// Two nodes have events and exchange messages. The wall clock of one is as far ahead as it may be.
+pub fn one_clock_ahead(draw: &mut Draw) -> Schedule {
+    let mut steps = traffic::steps(draw, 2, 12);
+    steps.push(Fault::Offset { node: n(draw.index as usize % 2), by_ms: FORWARD_MS }.into());
+    nodes(2, steps)
+}
+
 /// `base`, and numbers that differ from it in one bit or by a power of ten, in random order.
 fn similar_numbers(base: u32, random: &mut Random) -> Vec<u32> {
     let digits = (1..10).map(|power| base.wrapping_sub(10_u32.pow(power)));
@@ -189,6 +196,39 @@ pub fn troubled(draw: &mut Draw) -> Schedule {
         steps.extend((0..count).map(|node| restart(n(node), draw.random.random_range(1..BUSY_MS))));
     }
     nodes(count, steps)
+}
+
+/// As [`troubled`], but nothing is sorted and no node restarts.
+pub fn troubled_events(draw: &mut Draw) -> Schedule {
+    let count = draw.random.random_range(2..=MOST_NODES);
+    let mut steps = traffic::troubled_steps(draw, count, 20);
+    steps.retain(|step| !matches!(step, Entry::Ask { ask: Ask::AboutNews(_), .. }));
+    if draw.index % 3 == 2 {
+        steps.extend(out_of_step(NodeId::new(draw.random.random_range(0..count))));
+    } else if draw.index >= SIMPLE {
+        steps.extend(wrong_clocks(draw, count));
+    }
+    nodes(count, steps)
+}
+
+/// A node has more events than fit into a signed byte, and then tells a node that has had none.
+pub fn far_ahead() -> Schedule {
+    nodes(2, vec![traffic::burst(0, 200, 1), steady(0, 10, Ask::Tell(n(1)), 1, 0)])
+}
+
+/// The first of three messages is overtaken by the second, and the third is lost. The others arrive twice. They are so
+/// far apart that this happens however long a sender waits.
+pub fn overtaken_and_lost() -> Schedule {
+    let faults = [
+        Fault::SlowLink { from: n(0), to: n(1), by_ms: 3_000, span: Span::new(0, 1_050) },
+        Fault::Lossy { percent: 100, span: Span::new(2_150, 3_250) },
+        Fault::Duplicating { percent: 100, span: Span::new(0, 4_100) },
+    ];
+    let requests = [steady(0, 5, Ask::Happen, 3, 1_100), steady(0, 10, Ask::Tell(n(1)), 3, 1_100)];
+    Schedule {
+        setup: Run::of(2, 4_100, 4_120),
+        entries: requests.into_iter().chain(faults.map(Entry::Fault)).collect(),
+    }
 }
 
 /// Both clocks of a node are behind the others' clocks, by more than a message takes. Clocks that agree would put

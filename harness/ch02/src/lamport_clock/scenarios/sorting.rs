@@ -4,7 +4,7 @@ use harness::Random;
 use harness::exercise::Draw;
 use rand::RngExt;
 use rand::seq::{SliceRandom, index};
-use sim::Pick;
+use sim::{Fault, Pick};
 
 use super::super::contract::{MOST_STAMPS, Request, Stamp};
 use super::{Schedule, nodes};
@@ -46,6 +46,14 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
         steps.extend(asks.into_iter().zip(BUSY_MS + 60..).map(|(ask, at_ms)| Entry::Ask { node: n(0), ask, at_ms }));
     }
     nodes(count, steps)
+}
+
+/// The schedules of [`to_be_sorted`] that have long lists, without their restart.
+pub fn long_lists_in_one_life(draw: &mut Draw) -> Schedule {
+    draw.index += SIMPLE;
+    let mut schedule = to_be_sorted(draw);
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { .. })));
+    schedule
 }
 
 /// A long list whose times differ only in the eight bits from `lowest_bit` on, and then that list with the greatest

@@ -1,0 +1,55 @@
+//! Stage 2: a message carries the time of its sending. Nothing is sorted.
+
+use ch02::lamport_clock::{Answer, Event, LamportClock, Request, Stamp};
+use harness::{Context, NodeId, Process};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Message {
+    number: u32,
+    time: u64,
+}
+
+#[derive(Clone, Debug, Hash)]
+pub struct Node {
+    time: u64,
+}
+
+impl Process for Node {
+    type Message = Message;
+    type Timer = ();
+    type Config = ();
+    type Input = Request;
+    type Output = Answer;
+
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        Node { time: 0 }
+    }
+
+    fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
+        match request {
+            Request::Happen(number) => self.tick(Event::Local(number), context),
+            Request::Tell(number, to) => {
+                self.tick(Event::Sent(number), context);
+                context.send(to, Message { number, time: self.time });
+            }
+            Request::Sort(_stamps) => todo!("stage 3: answer with the sorted stamps"),
+        }
+    }
+
+    fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        self.time = self.time.max(message.time);
+        self.tick(Event::Received(message.number), context);
+    }
+
+    fn on_timer(&mut self, (): (), _context: &mut Context<'_, Self>) {}
+}
+
+impl Node {
+    fn tick(&mut self, event: Event, context: &mut Context<'_, Self>) {
+        self.time += 1;
+        context.output(Answer::Stamped(event, Stamp { time: self.time, node: context.me() }));
+    }
+}
+
+impl LamportClock for Node {}

@@ -147,7 +147,8 @@ pub struct HintArgs {
 /// `lesson`.
 #[derive(Clone, Debug, Args)]
 pub struct LessonArgs {
-    /// ch01 for a chapter; flaky_rpc for an exercise; introduction; play
+    /// ch01 for a chapter; flaky_rpc for an exercise; flaky_rpc/2 for a stage, by number or name;
+    /// flaky_rpc/fine_print; introduction; async; play
     #[arg(value_name = "PAGE")]
     pub chapter: String,
 }

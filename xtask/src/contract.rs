@@ -22,6 +22,10 @@ use crate::course::{Staged, room};
 /// The heading of the fine print.
 pub const FINE_PRINT: &str = "Fine print";
 
+/// The end of a constant's name, the unit that it stands for, and how a text may say that unit itself.
+const UNITS: [(&str, &str, &[&str]); 3] =
+    [("_MS", " ms", &["ms", "millisecond"]), ("_BYTES", " bytes", &["byte"]), ("_PERCENT", " %", &["%", "percent"])];
+
 /// The stages and the fine print of a contract, as Markdown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Contract {
@@ -85,15 +89,39 @@ pub fn is_stage(title: &str) -> bool {
     title.strip_prefix("Stage ").is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
 }
 
-/// `text`, with the value in place of each link to a constant that `source` sets to a plain number.
+/// The name and the digits of the constant that this line sets to a plain number.
+pub fn number(line: &str) -> Option<(&str, &str)> {
+    let (name, rest) = line.strip_prefix("pub const ")?.split_once(':')?;
+    let digits = rest.split_once(" = ")?.1.strip_suffix(';')?;
+    digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_').then_some((name, digits))
+}
+
+/// `text`, with the value in place of each link to a constant that `source` sets to a plain number. The unit that the
+/// constant's name ends in is added, unless the text says it.
 pub fn with_numbers(text: &str, source: &str) -> String {
-    let constant = |line: &str| {
-        let (name, rest) = line.strip_prefix("pub const ")?.split_once(':')?;
-        let digits = rest.split_once(" = ")?.1.strip_suffix(';')?;
-        let is_number = digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_');
-        is_number.then(|| (format!("[`{name}`]"), digits.replace('_', ",")))
-    };
-    source.lines().filter_map(constant).fold(text.to_owned(), |text, (link, number)| text.replace(&link, &number))
+    source.lines().filter_map(number).fold(text.to_owned(), |text, (name, digits)| {
+        let link = format!("[`{name}`]");
+        let mut pieces = text.split(&link);
+        let first = pieces.next().unwrap_or_default().to_owned();
+        pieces.fold(first, |out, after| match after.starts_with('(') {
+            // The link has a target of its own.
+            true => out + &link + after,
+            false => out + &digits.replace('_', ",") + missing_unit(name, after) + after,
+        })
+    })
+}
+
+fn missing_unit(name: &str, after: &str) -> &'static str {
+    // The next word may be on the comment's next line.
+    let next: Vec<&str> = after.split_whitespace().filter(|word| *word != "///").take(2).collect();
+    let is_said = |ways: &[&str]| next.iter().any(|word| ways.iter().any(|way| word.starts_with(way)));
+    UNITS.iter().find(|(end, _, ways)| name.ends_with(end) && !is_said(ways)).map_or("", |(_, unit, _)| unit)
+}
+
+/// The label and the target of a line such as `[paper]: https://example.org`.
+pub fn link_definition(line: &str) -> Option<(&str, &str)> {
+    let (label, target) = line.strip_prefix('[')?.split_once("]: ")?;
+    (!target.trim().contains(' ')).then_some((label, target.trim()))
 }
 
 /// What stands below each heading in the doc comments of top-level items.
@@ -107,7 +135,9 @@ fn sections(source: &str) -> Vec<Section> {
                 sections.push(Section { title: title.trim().to_owned(), markdown: String::new() });
                 is_within = true;
             }
-            (Some(text), None, Some(last)) if is_within => last.markdown.extend([text, "\n"]),
+            (Some(text), None, Some(last)) if is_within && link_definition(text).is_none() => {
+                last.markdown.extend([text, "\n"]);
+            }
             _ => {}
         }
     }
@@ -174,6 +204,13 @@ pub struct Policy;
         let sentences = contract.sentences(exercise.stage("again").unwrap());
         assert_eq!(sentences, Some("- Send it again, in each of 1,200 calls,\n  under its [`Policy`]."));
         assert_eq!(contract.stages.len(), 3);
+    }
+
+    #[test]
+    fn a_number_gets_its_unit_once() {
+        let told = |text| with_numbers(text, "pub const WAIT_MS: u64 = 1_000;");
+        assert_eq!(told("[`WAIT_MS`] later, or [`WAIT_MS`]\n/// ms."), "1,000 ms later, or 1,000\n/// ms.");
+        assert_eq!(told("[`WAIT_MS`](other::WAIT_MS)"), "[`WAIT_MS`](other::WAIT_MS)");
     }
 
     #[test]

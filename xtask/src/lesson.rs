@@ -2,25 +2,36 @@
 //!
 //! The page is the source of the book, not a second copy: what the book includes is included here, and what only a
 //! browser can show is described in words. A chapter has a page, and so does each of its exercises.
+//!
+//! [`expand`] serves the book too. It reads contracts with [`rust`], and writes them with [`prose`], [`links`] and
+//! [`stages`]. [`render`] lays Markdown out for a terminal.
+
+use std::fs;
 
 use crate::cli::LessonArgs;
-use crate::course::{Chapter, Course, Exercise};
+use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::prepare::Preparer;
 use crate::progress::Progress;
+use crate::source::Source;
 use crate::{Context, Exit, Failure};
 use crate::{checkout, lookup, pager, wrap};
 
 pub mod boxes;
+pub mod expand;
 pub mod include;
 pub mod inline;
+pub mod links;
+pub mod prose;
 pub mod render;
+pub mod rust;
+pub mod stages;
 pub mod table;
 
 /// Long lines of prose are hard to follow however wide the terminal is.
 const MOST_COLUMNS: usize = 100;
 
 /// The pages that belong to no chapter.
-const GUIDES: [&str; 2] = ["introduction", "play"];
+const GUIDES: [&str; 3] = ["introduction", "async", "play"];
 
 /// Where the lessons are, seen from the root.
 pub const FOLDER: &str = "lessons/src";
@@ -37,50 +48,72 @@ pub fn page(chapter: &Chapter, exercise: Option<&Exercise>) -> String {
 ///
 /// # Errors
 ///
-/// When there is no such chapter or exercise, or its page can't be read.
+/// When there is no such chapter, exercise or stage, or its page can't be read.
 pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
     if GUIDES.contains(&args.chapter.as_str()) {
         return guide(context, &args.chapter);
     }
-    let Wanted { chapter, exercise, section } = wanted(&context.course, &args.chapter)?;
-    let name = format!("{FOLDER}/{}", page(chapter, exercise));
-    if chapter.exercises.is_empty() && !context.root.join(&name).exists() {
+    let Wanted { chapter, exercise, part } = wanted(&context.course, &args.chapter)?;
+    let name = page(chapter, exercise);
+    if chapter.exercises.is_empty() && !context.root.join(FOLDER).join(&name).exists() {
         println!("{}, {}, has no lesson yet.", chapter.id, chapter.title);
         return Ok(Exit::Ok);
     }
     let page = rendered(context, &name)?;
-    let part = section.and_then(|section| page.section(section));
-    if let (Some(section), None) = (section, part) {
-        eprintln!("{name} has no section on {section}; this is the whole page.");
+    let range = part.section().and_then(|section| page.range(section));
+    if let (Some(section), None) = (part.section(), &range) {
+        eprintln!("{FOLDER}/{name} has no section on {section}; this is the whole page.");
     }
-    let further = match chapter.exercises.first().filter(|_| exercise.is_none() && part.is_none()) {
-        Some(first) => format!("Each exercise has a page of its own: cargo xtask lesson {}", first.id),
-        None => format!("The chapter, with the sources: cargo xtask lesson {}", chapter.id),
+    let first = chapter.exercises.first().filter(|_| exercise.is_none() && range.is_none());
+    let further = match (part, first) {
+        (Part::Stage(stage), _) => after_stage(context, chapter, stage),
+        (_, Some(first)) => {
+            context.paint.dim(&format!("Each exercise has a page of its own: cargo xtask lesson {}", first.id))
+        }
+        _ => context.paint.dim(&format!("The chapter, with the sources: cargo xtask lesson {}", chapter.id)),
     };
-    let text = render::ansi(part.unwrap_or(&page.lines), context.paint.is_colour());
+    let lines = match (range, part) {
+        // The opening of the page belongs to its first stage.
+        (Some(range), Part::Stage(Staged { number: 1, .. })) => &page.lines[..range.end],
+        (Some(range), _) => &page.lines[range],
+        (None, _) => &page.lines[..],
+    };
+    let text = render::ansi(lines, context.paint.is_colour());
     let (progress, mut preparer) = (Progress::load(&context.root).0, Preparer::default());
     if let Some(next) = exercise.or_else(|| chapter.exercises.iter().find(|exercise| !progress.passed(&exercise.id))) {
         preparer.start(context, &next.id);
     }
-    pager::show(&format!("{}\n\n{}\n", text.trim_end(), context.paint.dim(&further)));
+    pager::show(&format!("{}\n\n{further}\n", text.trim_end()));
     Ok(Exit::Ok)
+}
+
+/// What to do after reading a stage.
+fn after_stage(context: &Context, chapter: &Chapter, stage: Staged<'_>) -> String {
+    let id = &stage.exercise.id;
+    let file = checkout::relative(&context.root, &Source::Exercises.unit(&context.root, chapter, id).file);
+    let next = stage.next().map_or(format!("check {id}"), |next| format!("lesson {}", next.target()));
+    let fine_print =
+        context.paint.dim(&format!("Fine print and types: cargo xtask lesson {id}/{}", stages::FINE_PRINT));
+    format!("{fine_print}\nWrite your code in:   {file}\nWhen it passes:       cargo xtask {next}")
 }
 
 /// Shows a page that belongs to no chapter.
 fn guide(context: &Context, id: &str) -> Result<Exit, Failure> {
-    let page = rendered(context, &format!("{FOLDER}/{id}.md"))?;
+    let page = rendered(context, &format!("{id}.md"))?;
     let mut preparer = Preparer::default();
     preparer.start_current(context);
     pager::show(&render::ansi(&page.lines, context.paint.is_colour()));
     Ok(Exit::Ok)
 }
 
-/// The page at this path, seen from the root, laid out for the terminal.
+/// The page at this path, seen from [`FOLDER`], laid out for the terminal.
 fn rendered(context: &Context, name: &str) -> Result<render::Page, Failure> {
-    let path = context.root.join(name);
-    let markdown = include::page(&path).map_err(|error| {
-        Failure::new(format!("The lesson {name} can't be read: {error}.\n\n{}", checkout::way_back(&path)))
+    let path = context.root.join(FOLDER).join(name);
+    let source = fs::read_to_string(&path).map_err(|error| {
+        Failure::new(format!("The lesson {FOLDER}/{name} can't be read: {error}.\n\n{}", checkout::way_back(&path)))
     })?;
+    let expanded = expand::Lessons::for_terminal(&context.root, &context.course).expand(name, &source);
+    let markdown = include::resolved(&expanded, path.parent().unwrap_or(&context.root));
     Ok(render::render(&markdown, wrap::terminal_columns(MOST_COLUMNS)))
 }
 
@@ -88,17 +121,60 @@ fn rendered(context: &Context, name: &str) -> Result<render::Page, Failure> {
 struct Wanted<'a> {
     chapter: &'a Chapter,
     exercise: Option<&'a Exercise>,
-    section: Option<&'a str>,
+    part: Part<'a>,
 }
 
-/// What is meant by `ch01`, `ch01#simulated-world`, `flaky_rpc` or, as reports write it, `ch01#flaky_rpc`.
+/// How much of a page is wanted.
+#[derive(Clone, Copy)]
+enum Part<'a> {
+    Whole,
+    Section(&'a str),
+    Stage(Staged<'a>),
+}
+
+impl<'a> Part<'a> {
+    /// The name of its section.
+    fn section(self) -> Option<&'a str> {
+        match self {
+            Part::Whole => None,
+            Part::Section(name) => Some(name),
+            Part::Stage(stage) => Some(&stage.stage.name),
+        }
+    }
+}
+
+/// What is meant by `ch01`, `ch01#simulated-world`, `flaky_rpc`, `flaky_rpc/2` or, as reports write it, `ch01#flaky_rpc`.
 fn wanted<'a>(course: &'a Course, asked: &'a str) -> Result<Wanted<'a>, Failure> {
+    if let Some((page, name)) = asked.split_once('/') {
+        let (chapter, exercise) = lookup::exercise(course, page.split_once('#').map_or(page, |(_, id)| id))?;
+        return Ok(Wanted { chapter, exercise: Some(exercise), part: stage(exercise, name)? });
+    }
     let (id, section) = asked.split_once('#').map_or((asked, None), |(id, section)| (id, Some(section)));
+    let part = section.map_or(Part::Whole, Part::Section);
     if let Some(chapter) = course.chapter(id) {
         let exercise = chapter.exercises.iter().find(|exercise| Some(exercise.id.as_str()) == section);
-        return Ok(Wanted { chapter, exercise, section: section.filter(|_| exercise.is_none()) });
+        return Ok(Wanted { chapter, exercise, part: if exercise.is_some() { Part::Whole } else { part } });
     }
-    lookup::exercise(course, id).map(|(chapter, exercise)| Wanted { chapter, exercise: Some(exercise), section })
+    lookup::exercise(course, id).map(|(chapter, exercise)| Wanted { chapter, exercise: Some(exercise), part })
+}
+
+/// The stage of this name or number, or the fine print.
+fn stage<'a>(exercise: &'a Exercise, name: &'a str) -> Result<Part<'a>, Failure> {
+    let id = &exercise.id;
+    if exercise.stages.is_empty() {
+        return Err(Failure::new(format!("`{id}` has no stages.\n\nIts lesson is one page: cargo xtask lesson {id}")));
+    }
+    if name == stages::FINE_PRINT {
+        return Ok(Part::Section(name));
+    }
+    exercise.stage(name).map(Part::Stage).ok_or_else(|| {
+        let line = |it: Staged<'_>| format!("\n  {}  {}: {}", it.number, it.target(), it.stage.title);
+        let known: String = exercise.staged().map(line).collect();
+        Failure::new(format!(
+            "`{id}` has no stage `{name}`.\n\nAsk for one of these, by name or number, or for {id}/{}:{known}",
+            stages::FINE_PRINT
+        ))
+    })
 }
 
 #[cfg(test)]
@@ -109,11 +185,25 @@ mod tests {
     #[test]
     fn a_chapter_an_exercise_or_a_place_in_a_chapter_can_be_asked_for() {
         let course = course();
-        let asked = |text| wanted(&course, text).map(|it| (page(it.chapter, it.exercise), it.section)).unwrap();
+        let asked = |text| wanted(&course, text).map(|it| (page(it.chapter, it.exercise), it.part.section())).unwrap();
         assert_eq!(asked("ch02"), ("ch02.md".to_owned(), None));
         assert_eq!(asked("second"), ("ch01/second.md".to_owned(), None));
         assert_eq!(asked("ch01#second"), ("ch01/second.md".to_owned(), None));
         assert_eq!(asked("ch01#sources"), ("ch01.md".to_owned(), Some("sources")));
         assert!(wanted(&course, "ch11").is_err());
+    }
+
+    #[test]
+    fn a_stage_is_asked_for_by_name_or_number_and_an_unknown_one_is_refused() {
+        let mut course = course();
+        course.chapters[0].exercises[0] = crate::course::stage::tests::staged();
+        let asked = |text| wanted(&course, text).map(|it| it.part.section()).map_err(|failure| failure.to_string());
+        for text in ["first/again", "first/2", "ch01#first/again", "first#again"] {
+            assert_eq!(asked(text), Ok(Some("again")), "{text}");
+        }
+        assert_eq!(asked("first/fine_print"), Ok(Some("fine_print")));
+        let refusal = asked("first/4").unwrap_err();
+        assert!(refusal.contains("no stage `4`") && refusal.contains("3  first/stop: Stop"), "{refusal}");
+        assert!(asked("second/1").unwrap_err().contains("`second` has no stages"));
     }
 }

@@ -13,8 +13,10 @@ use mdbook_driver::book::{Book, BookItem, Chapter};
 use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Level, Metadata, Subscriber};
+use xtask::Course;
+use xtask::lesson::expand::Lessons;
 
-use crate::{Place, Problem, boxes, include, page};
+use crate::{Place, Problem, boxes, check, include, page};
 
 /// Builds the book in `root` into the folder that its `book.toml` names (`book`, unless it says otherwise) or into
 /// `into`. The problems are everything that mdBook warned of, and its error if it gave up.
@@ -26,7 +28,7 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
             book.config.build.build_dir = folder;
         }
         book.config.set("output.html.redirect", old_addresses(&book.book, &book.source_dir()))?;
-        prepare(&mut book.book);
+        prepare(&mut book.book, &check::beside(root));
         book.build()
     });
     let mut messages = log.taken();
@@ -44,11 +46,14 @@ fn path_of(chapter: &Chapter) -> Option<String> {
 }
 
 /// Converts the lessons' extensions into mdBook's plain Markdown.
-fn prepare(book: &mut Book) {
+fn prepare(book: &mut Book, checkout: &Path) {
     let whole = |chapter: &Chapter| Some((chapter.name.clone(), path_of(chapter)?, chapter.content.clone()));
     let list = boxes::list(&book.chapters().filter_map(whole).collect::<Vec<_>>());
+    let (course, paths) = (Course::load(checkout).ok(), book.chapters().filter_map(path_of).collect::<Vec<_>>());
+    let lessons = Lessons::for_book(checkout, course.as_ref(), paths.iter().map(String::as_str));
     book.for_each_chapter_mut(|chapter| {
-        let cited = page::cited(&path_of(chapter).unwrap_or_default(), &chapter.content);
+        let path = path_of(chapter).unwrap_or_default();
+        let cited = page::cited(&path, &lessons.expand(&path, &chapter.content));
         chapter.content = boxes::framed(&cited).replace(boxes::LIST_HERE, &list);
     });
 }

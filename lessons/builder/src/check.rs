@@ -3,7 +3,12 @@
 //! Pages elsewhere are not fetched: a verdict that depends on somebody else's server would differ from day to day.
 
 use std::collections::BTreeMap;
+use std::fs;
 use std::path::{Component, Path, PathBuf};
+
+use xtask::Course;
+use xtask::lesson::expand::Lessons;
+use xtask::lesson::stages;
 
 use crate::page::{Page, Reference};
 use crate::{Place, Problem, course, include, page, summary};
@@ -28,12 +33,23 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
     let source = root.join("src");
     let entries = summary::read(&source)?;
     let mut pages = Pages::new();
-    for path in entries.iter().filter_map(|entry| entry.path.as_ref()) {
-        let mut lines = include::expand(&source.join(path), problems);
+    let checkout = beside(root);
+    // The command refuses a course that can't be loaded, and says why.
+    let whole_course = Course::load(&checkout).ok();
+    let paths = || entries.iter().filter_map(|entry| entry.path.as_deref());
+    let lessons = Lessons::for_book(&checkout, whole_course.as_ref(), paths());
+    for path in paths() {
+        let file = source.join(path);
+        // The includes of contracts are held to the same rules as all others.
+        include::expand(&file, problems);
+        let markdown = fs::read_to_string(&file).unwrap_or_default();
+        let lacks = whole_course.iter().flat_map(|course| lacks(course, path, &markdown));
+        problems.extend(lacks.map(|message| Problem::new(Place::file(&file), message)));
+        let mut lines = include::expand_pieces(&file, lessons.pieces(path, &markdown), problems);
         lines.iter_mut().for_each(|line| line.text = page::cited(path, &line.text));
         let mut page = page::read(&lines);
         problems.append(&mut page.problems);
-        pages.insert(path.clone(), page);
+        pages.insert(path.to_owned(), page);
     }
     for (path, page) in &pages {
         for reference in &page.references {
@@ -42,7 +58,7 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
             }
         }
     }
-    if let Some(course) = course::read(&beside(root).join("course.toml"))? {
+    if let Some(course) = course::read(&checkout.join("course.toml"))? {
         let summary = source.join("SUMMARY.md");
         problems.append(&mut course::compare_titles(&course, &entries, &summary));
         problems.append(&mut course::compare_exercises(&course, &pages, &summary));
@@ -54,7 +70,14 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
     Ok(())
 }
 
-fn beside(root: &Path) -> PathBuf {
+/// What the page at `path` lacks, if it is that of an exercise with stages.
+fn lacks(course: &Course, path: &str, markdown: &str) -> Vec<String> {
+    let id = path.split_once('/').and_then(|(_, file)| file.strip_suffix(".md"));
+    id.and_then(|id| course.exercise(id)).map(|(_, exercise)| stages::lacks(exercise, markdown)).unwrap_or_default()
+}
+
+/// The checkout that has the book in `root`.
+pub(crate) fn beside(root: &Path) -> PathBuf {
     root.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new(".")).to_path_buf()
 }
 

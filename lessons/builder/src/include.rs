@@ -7,6 +7,8 @@
 use std::fs;
 use std::path::Path;
 
+use xtask::lesson::expand::Piece;
+
 use crate::{Place, Problem};
 
 /// mdBook stops here too.
@@ -32,6 +34,19 @@ pub fn expand(file: &Path, problems: &mut Vec<Problem>) -> Vec<Line> {
             Vec::new()
         }
     }
+}
+
+/// Replaces the includes in a page that the course has expanded. Each line has the place of what it came from.
+pub fn expand_pieces(file: &Path, pieces: Vec<Piece>, problems: &mut Vec<Problem>) -> Vec<Line> {
+    let mut lines = Vec::new();
+    for Piece { line, markdown } in pieces {
+        let place = Place { file: file.to_path_buf(), line };
+        match markdown {
+            Ok(text) => lines.extend(text.lines().map(|text| Line { text: text.to_owned(), place: place.clone() })),
+            Err(why) => problems.push(Problem::new(place, why)),
+        }
+    }
+    expand_lines(lines, 0, problems)
 }
 
 fn lines_of(text: &str, file: &Path) -> Vec<Line> {

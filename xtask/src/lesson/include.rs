@@ -10,16 +10,11 @@ use std::path::Path;
 /// Deeper than any page needs; a file that includes itself ends here.
 const DEPTH: usize = 10;
 
-/// The text of `page`, with everything that it includes.
+/// `markdown` with everything that it includes, relative to `folder`.
 ///
 /// A piece that can't be read becomes a line that says so: a reader loses one example, not the page.
-///
-/// # Errors
-///
-/// When the page itself can't be read.
-pub fn page(page: &Path) -> std::io::Result<String> {
-    let text = fs::read_to_string(page)?;
-    Ok(resolve(&text, page.parent().unwrap_or(Path::new("")), 0))
+pub fn resolved(markdown: &str, folder: &Path) -> String {
+    resolve(markdown, folder, 0)
 }
 
 /// `text` with its includes, which are relative to `folder`.
@@ -65,10 +60,15 @@ fn include(target: &str, folder: &Path, depth: usize) -> String {
         Ok(text) => text,
         Err(error) => return missing(&error.to_string()),
     };
+    let Some(shown) = part_of(&text, part) else { return missing("there is no such place in the file") };
+    resolve(&shown, path.parent().unwrap_or(folder), depth + 1)
+}
+
+/// The part of a file's text that an include names after its first colon, without the comments of anchors.
+pub fn part_of(text: &str, part: Option<&str>) -> Option<String> {
     let lines: Vec<&str> = text.lines().collect();
-    let Some(chosen) = choose(&lines, part) else { return missing("there is no such place in the file") };
-    let shown: Vec<&str> = chosen.iter().copied().filter(|line| anchor(line).is_none()).collect();
-    resolve(&shown.join("\n"), path.parent().unwrap_or(folder), depth + 1)
+    let shown: Vec<&str> = choose(&lines, part)?.iter().copied().filter(|line| anchor(line).is_none()).collect();
+    Some(shown.join("\n"))
 }
 
 /// The lines that `part` (what follows the first colon) means.
@@ -115,6 +115,10 @@ mod tests {
 
     const CODE: &str =
         "one\n// ANCHOR: part\ntwo\n  // ANCHOR: inner\nthree\n  // ANCHOR_END: inner\n// ANCHOR_END: part\nfour\n";
+
+    fn page(path: &Path) -> std::io::Result<String> {
+        Ok(resolved(&fs::read_to_string(path)?, path.parent().unwrap()))
+    }
 
     fn shown(name: &str, text: &str) -> String {
         let scratch = Scratch::new(&format!("include-{name}"));

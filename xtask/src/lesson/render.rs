@@ -4,7 +4,9 @@
 //! (list, quote) and the words of the current paragraph. Nothing is coloured here; a span says what it is, and [`ansi`]
 //! turns that into escapes or into nothing.
 
-use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
+use std::ops::Range;
+
+use pulldown_cmark::{BrokenLink, CodeBlockKind, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
 
 use super::boxes::{self, Kind};
 use super::inline::{Ink, Inline, Span};
@@ -34,14 +36,20 @@ pub struct Section {
 impl Page {
     /// The lines of the section that goes by `name`, up to the next heading of the same level or above.
     pub fn section(&self, name: &str) -> Option<&[Vec<Span>]> {
+        self.range(name).map(|range| &self.lines[range])
+    }
+
+    /// The indices of the lines of that [section](Page::section).
+    pub fn range(&self, name: &str) -> Option<Range<usize>> {
         let place = self.sections.iter().position(|section| section.names.iter().any(|known| known == name))?;
         let found = &self.sections[place];
         let next = self.sections[place + 1..].iter().find(|section| section.level <= found.level);
-        Some(&self.lines[found.line..next.map_or(self.lines.len(), |section| section.line)])
+        Some(found.line..next.map_or(self.lines.len(), |section| section.line))
     }
 }
 
-/// Renders Markdown as mdBook understands it, for lines of `width` columns.
+/// Renders Markdown as mdBook understands it, for lines of `width` columns. A link as doc comments write it is shown
+/// as its text.
 pub fn render(markdown: &str, width: usize) -> Page {
     let options = Options::ENABLE_TABLES
         | Options::ENABLE_FOOTNOTES
@@ -50,7 +58,10 @@ pub fn render(markdown: &str, width: usize) -> Page {
         | Options::ENABLE_HEADING_ATTRIBUTES
         | Options::ENABLE_GFM;
     let mut renderer = Renderer { width, ..Renderer::default() };
-    let mut events = Parser::new_ext(markdown, options).into_offset_iter();
+    let of_rustdoc = |link: BrokenLink<'_>| {
+        (link.reference.starts_with('`') || link.link_type == LinkType::Reference).then(|| ("".into(), "".into()))
+    };
+    let mut events = Parser::new_with_broken_link_callback(markdown, options, Some(of_rustdoc)).into_offset_iter();
     while let Some((event, range)) = events.next() {
         let is_quotation = matches!(event, Event::Start(Tag::BlockQuote(_)));
         match is_quotation.then(|| boxes::head(&markdown[range])).flatten() {

@@ -96,6 +96,11 @@ fn links_out_show_their_address_and_links_inside_do_not() {
 }
 
 #[test]
+fn a_link_of_a_doc_comment_is_its_text() {
+    assert_eq!(plain("[`Policy::x`], [`Disk`](sim::Disk), [Raft][paper], [3]", 80), "Policy::x, Disk, Raft, [3]\n");
+}
+
+#[test]
 fn an_image_is_its_text_and_where_it_is() {
     assert_eq!(plain("![throughput by nodes](fig/a.svg)", 80), "[image: throughput by nodes (fig/a.svg)]\n");
 }

@@ -1,0 +1,157 @@
+//! The top-level items of a Rust file, with their doc comments apart from their code.
+//!
+//! This is no parser of Rust. It reads what rustfmt writes: an item begins at the margin, and its members are indented.
+
+/// How far rustfmt indents one level.
+const INDENT: usize = 4;
+
+/// A type, a trait, a constant, a function, an `impl` or a `use`. A module's own doc comment is an item without code.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Item {
+    /// The keyword, such as `struct`.
+    pub keyword: String,
+    /// The word after the keyword.
+    pub name: String,
+    /// The doc comment, as Markdown.
+    pub doc: String,
+    /// The lines, without doc comments.
+    pub code: Vec<String>,
+    /// The fields, variants and methods that have a doc comment.
+    pub members: Vec<Member>,
+}
+
+/// A field, a variant or a method.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Member {
+    /// Its name, after the name of its variant if it is a field of one.
+    pub path: Vec<String>,
+    /// The doc comment, as Markdown.
+    pub doc: String,
+}
+
+impl Item {
+    /// The line that has the keyword.
+    pub fn declaration(&self) -> Option<&str> {
+        self.code.iter().map(String::as_str).find(|line| !line.starts_with(['#', '/', ' ', ')']))
+    }
+
+    /// Whether a link can name it.
+    pub fn is_public(&self) -> bool {
+        self.declaration().is_some_and(|line| line.starts_with("pub ")) && !["use", "mod"].contains(&&*self.keyword)
+    }
+
+    /// Whether it says what a learner can use, and not how something is done.
+    pub fn is_interface(&self) -> bool {
+        let is_inherent = |line: &str| self.keyword == "impl" && !line.contains(" for ");
+        self.is_public() || self.declaration().is_none_or(is_inherent)
+    }
+
+    /// Whether `name` is a word of its code or its doc comments.
+    pub fn mentions(&self, name: &str) -> bool {
+        let mut texts = self.code.iter().chain([&self.doc]).chain(self.members.iter().map(|member| &member.doc));
+        texts.any(|text| words(text).any(|word| word == name))
+    }
+
+    fn add_member(&mut self, line: &str, doc: String) {
+        let depth = (line.len() - line.trim_start().len()) / INDENT;
+        let above = self.members.last().map_or(&[][..], |last| &last.path);
+        let name = words(line).find(|word| !["pub", "async", "const", "fn", "type"].contains(word));
+        let path = above.iter().take(depth.saturating_sub(1)).cloned().chain(name.map(str::to_owned)).collect();
+        self.members.push(Member { path, doc });
+    }
+
+    fn named(mut self) -> Item {
+        let declaration = self.declaration().unwrap_or_default().replacen("const fn ", "fn ", 1);
+        let mut words = words(&declaration).filter(|word| !["pub", "async"].contains(word)).map(str::to_owned);
+        (self.keyword, self.name) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
+        self
+    }
+}
+
+/// The identifiers and numbers of a text.
+pub fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_').filter(|word| !word.is_empty())
+}
+
+/// The items of `source`, in their order.
+pub fn items(source: &str) -> Vec<Item> {
+    let comment = |line: &str, mark| Some(line.strip_prefix(mark)?.to_owned());
+    let text = |rest: String| format!("{}\n", rest.strip_prefix(' ').unwrap_or(&rest));
+    let module: String = source.lines().filter_map(|line| comment(line, "//!")).map(text).collect();
+    let mut items: Vec<Item> =
+        (!module.is_empty()).then(|| Item { doc: module, ..Item::default() }).into_iter().collect();
+    let (mut item, mut member_doc, mut is_in_block) = (Item::default(), String::new(), false);
+    for line in source.lines().filter(|line| !line.starts_with("//!") && !line.contains("// ANCHOR")) {
+        let is_at_margin = !line.starts_with(' ');
+        match comment(line.trim_start(), "///").map(text) {
+            Some(text) if is_at_margin => item.doc.push_str(&text),
+            Some(text) => member_doc.push_str(&text),
+            // Blank lines set doc comments apart, and those are not in the code.
+            None if line.trim().is_empty() => {}
+            None => {
+                if !member_doc.is_empty() && !line.trim_start().starts_with('#') {
+                    item.add_member(line, std::mem::take(&mut member_doc));
+                }
+                item.code.push(line.to_owned());
+                is_in_block |= line.ends_with('{');
+                if line.ends_with([';', '}']) && (is_at_margin || !is_in_block) {
+                    items.push(std::mem::take(&mut item).named());
+                    is_in_block = false;
+                }
+            }
+        }
+    }
+    items.extend((item != Item::default()).then(|| item.named()));
+    items
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SOURCE: &str = "\
+//! A module.
+
+use a::{
+    B,
+};
+
+/// Why it failed.
+///
+/// More.
+#[derive(Debug)]
+pub enum Error {
+    /// Busy.
+    #[serde(default)]
+    Busy {
+        /// How long.
+        wait_ms: u64,
+    },
+
+    /// Gone.
+    Gone,
+}
+// ANCHOR_END: error
+
+pub const LONG: u64 =
+    7;
+
+impl Debug for Error {}
+";
+
+    #[test]
+    fn items_have_their_names_and_their_code_has_no_doc_comments() {
+        let items = items(&SOURCE.replace('\n', "\r\n"));
+        let names: Vec<_> = items.iter().map(|it| (&*it.keyword, &*it.name, it.is_interface())).collect();
+        let (error, long) = (("enum", "Error", true), ("const", "LONG", true));
+        assert_eq!(names, [("", "", true), ("use", "a", false), error, long, ("impl", "Debug", false)]);
+        assert_eq!((&*items[0].doc, &*items[2].doc), ("A module.\n", "Why it failed.\n\nMore.\n"));
+        assert_eq!(items[2].code.len(), 8, "{:?}", items[2].code);
+    }
+
+    #[test]
+    fn a_field_of_a_variant_is_below_it() {
+        let members: Vec<_> = items(SOURCE)[2].members.iter().map(|it| it.path.join(".") + " " + &it.doc).collect();
+        assert_eq!(members, ["Busy Busy.\n", "Busy.wait_ms How long.\n", "Gone Gone.\n"]);
+    }
+}

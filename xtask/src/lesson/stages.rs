@@ -1,0 +1,95 @@
+//! What `{{#stage ID/STAGE}}` and `{{#fine_print ID}}` stand for, and what the page of an exercise with stages must have.
+
+use std::fmt::Write as _;
+
+use report::text::sentence;
+
+use super::expand::Medium;
+use super::links::Scope;
+use super::prose::list_item;
+use super::rust;
+use crate::contract::{self, Contract};
+use crate::course::{Exercise, Staged};
+
+/// The name of the fine print: of its directive, of its section, and in `lesson ID/fine_print`.
+pub const FINE_PRINT: &str = "fine_print";
+
+/// `1 point`, `2 points`.
+pub fn points(count: u32) -> String {
+    format!("{count} point{}", if count == 1 { "" } else { "s" })
+}
+
+/// The heading of a stage's section, as Markdown.
+pub fn heading(stage: Staged<'_>) -> String {
+    format!("## {} {{#{}}}", contract::heading(stage), stage.stage.name)
+}
+
+/// The directive that ends a stage's section.
+pub fn directive(stage: Staged<'_>) -> String {
+    format!("{{{{#stage {}}}}}", stage.target())
+}
+
+/// The directive for an exercise's fine print.
+pub fn fine_print_directive(exercise: &Exercise) -> String {
+    format!("{{{{#{FINE_PRINT} {}}}}}", exercise.id)
+}
+
+/// The least that the page of an exercise needs for its stages; nothing if it has none.
+pub fn outline(exercise: &Exercise) -> String {
+    let sections = exercise.staged().map(|stage| format!("\n{}\n\n{}\n", heading(stage), directive(stage)));
+    let fine_print = (!exercise.stages.is_empty()).then(|| format!("\n{}\n", fine_print_directive(exercise)));
+    sections.chain(fine_print).collect()
+}
+
+/// What of the [`outline`] the page of an exercise lacks. Each is a sentence whose subject is the page.
+pub fn lacks(exercise: &Exercise, markdown: &str) -> Vec<String> {
+    let mut lacks = Vec::new();
+    for stage in exercise.staged() {
+        let (heading, directive) = (heading(stage), directive(stage));
+        let mut lines = markdown.lines().map(str::trim_end);
+        if !lines.any(|line| line == heading) {
+            lacks.push(format!("has no section for a stage; begin one with `{heading}`"));
+        } else if !lines.take_while(|line| !line.starts_with("## ")).any(|line| line == directive) {
+            lacks.push(format!("does not show the sentences of a stage; end its section with `{directive}`"));
+        }
+    }
+    let directive = fine_print_directive(exercise);
+    if !exercise.stages.is_empty() && !markdown.lines().any(|line| line.trim_end() == directive) {
+        lacks.push(format!("does not show the fine print; put `{directive}` below the stages"));
+    }
+    lacks
+}
+
+/// The sentences of a stage, its promises and its command. `scope` is that of its contract.
+pub(super) fn stage(medium: Medium, scope: Scope<'_>, stage: Staged<'_>) -> Result<String, String> {
+    let contract = Contract::of(&scope.file.source);
+    let missing = || format!("{} has no heading `# {}`", scope.file.path, contract::heading(stage));
+    let sentences = scope.linked(contract.sentences(stage).ok_or_else(missing)?);
+    let mut text = format!("{}\n\n{sentences}\n\n", medium.caption("What your code must do"));
+    let worth = format!("What is checked, for {} of {}", stage.points(), points(stage.exercise.points()));
+    let _ = writeln!(text, "{}\n", medium.caption(&worth));
+    for check in stage.checks() {
+        let _ = writeln!(text, "- {} ({})", sentence(&check.name), points(check.points));
+    }
+    let _ = writeln!(text, "\n```sh\ncargo xtask check {}\n```", stage.target());
+    Ok(medium.framed("stage", &text))
+}
+
+/// The fine print under its heading, and below it `types`: those of the contract that the page shows nowhere else.
+pub(super) fn fine_print(medium: Medium, scope: Scope<'_>, types: &str) -> String {
+    let mut list = String::new();
+    for (number, item) in (1..).zip(Contract::of(&scope.file.source).fine_print) {
+        let id = format!("fine-print-{}", rust::words(&item.title).collect::<Vec<_>>().join("-").to_lowercase());
+        let title = match medium {
+            Medium::Book => format!("{}[**{}.**](#{id})", medium.anchor(&id), item.title),
+            Medium::Terminal => format!("**{}.**", item.title),
+        };
+        list += &list_item(&format!("{number}. "), &format!("{title} {}", scope.linked(&item.markdown)));
+    }
+    let mut text = format!("## {} {{#{FINE_PRINT}}}\n\n", contract::FINE_PRINT);
+    text += &medium.folded("fine-print", "Limits and tolerances. A failure quotes the item that it depends on.", &list);
+    if !types.trim().is_empty() {
+        text += &medium.folded("other-types", "The other types of the contract.", types);
+    }
+    text
+}

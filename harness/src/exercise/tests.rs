@@ -128,3 +128,91 @@ fn a_deep_check_has_more_runs_of_each_generator() {
     assert_eq!(run::<false>(|lost| !lost.contains(&2_499), deep()).result.schedules, 250);
     assert_eq!(run::<false>(|lost| !lost.contains(&9_999), deep()).result.schedules, 250 + 100);
 }
+
+/// `survives` was released with six runs. Its last two count for `survives_more`, as does its extreme scenario.
+fn tabled(code: fn(&[u64]) -> bool) -> Exercise {
+    let rule: Judge<bool> = |survives, evidence| {
+        evidence.count("a loss");
+        if *survives { Ok(()) } else { Err(Breach::new("it fails", "", "")) }
+    };
+    let table = vec![
+        table::promise("survives", rule, &["a loss"])
+            .numbered(6)
+            .scripted("first", [0], |_| ten_losses(0))
+            .random("even", table::when(|index| index < 4 && index % 2 == 0), |draw| ten_losses(100 * draw.index))
+            .random("odd", 0..4, |draw| ten_losses(1_000 * draw.index))
+            .scripted("new", table::runs(1), |_| ten_losses(50))
+            .random("later", 4..6, |draw| ten_losses(10_000 * draw.index))
+            .under("survives_more")
+            .extreme("longest", 1, |_, _| ten_losses(777))
+            .under("survives_more"),
+        table::gathered("survives_more", &["a loss"]),
+    ];
+    Exercise::from_table("ch01", "toy", Toy::<false>(code), table)
+}
+
+fn examined(exercise: &Exercise, check: usize, deep: bool) -> report::CheckResult {
+    exercise.checks[check].run(exercise, &Ask::Examine(Options { deep, ..Options::default() }), &mut |_| {})
+}
+
+#[test]
+fn a_scenario_under_another_check_fails_that_one_and_keeps_its_token() {
+    for (code, index) in
+        [((|lost| !lost.contains(&50_003)) as fn(&[u64]) -> bool, 5), (|lost| !lost.contains(&777), 33_000_000)]
+    {
+        let exercise = tabled(code);
+        assert!(examined(&exercise, 0, false).holds());
+        let found = examined(&exercise, 1, false);
+        assert_eq!((found.name.as_str(), found.status), ("survives_more", CheckStatus::Violated));
+        let token = found.replay.unwrap();
+        assert!(token.starts_with(&format!("toy/survives@1.{index}.")), "{token}");
+        let again = exercise.checks[0].run(&exercise, &Ask::Replay(token.parse().unwrap()), &mut |_| {});
+        assert_eq!(again.counterexample, found.counterexample);
+    }
+}
+
+#[test]
+fn numbered_runs_go_to_the_first_scenario_that_fits_and_all_others_to_the_last() {
+    let exercise = tabled(|_| true);
+    let digests = [0, 1, 2, 3, 4, 299].map(|index| exercise.checks[0].digest(1, index));
+    assert_eq!(digests, [0, 1_000, 200, 3_000, 40_000, 2_990_000].map(|first| ten_losses::<false>(first).digest()));
+    assert_eq!([0, 1].map(|check| examined(&exercise, check, false).schedules), [5 + 2, 2 + 1]);
+}
+
+#[test]
+fn a_deep_check_shares_its_further_runs_among_the_random_scenarios() {
+    static FIRSTS: std::sync::Mutex<Vec<u64>> = std::sync::Mutex::new(Vec::new());
+    let exercise = tabled(|lost| {
+        FIRSTS.lock().unwrap().push(lost[0]);
+        true
+    });
+    assert!(examined(&exercise, 0, true).holds());
+    let runs = |firsts: &[u64]| FIRSTS.lock().unwrap().iter().filter(|first| firsts.contains(first)).count();
+    // A few runs are made twice, to see that they go the same way.
+    assert!([runs(&[200]), runs(&[1_000, 3_000])].iter().all(|runs| (123..=127).contains(runs)));
+    assert_eq!((runs(&[0]), runs(&[40_000, 50_000])), (1, 0));
+}
+
+#[test]
+fn each_scenario_is_probed_by_itself() {
+    let exercise = tabled(|lost| !lost.contains(&40_000) && !lost.contains(&777));
+    let probes = exercise.checks[1].probe(&exercise, 1, &mut |_| {});
+    let found: Vec<_> = probes.iter().map(|it| (it.scenario.as_str(), it.runs, it.fails)).collect();
+    assert_eq!(found, [("survives/later", Some(2), true), ("survives/longest", Some(1), true)]);
+    let probes = exercise.checks[0].probe(&exercise, 1, &mut |_| {});
+    assert!(probes.iter().all(|it| !it.fails) && probes[0].evidence == ["a loss"]);
+}
+
+#[test]
+fn a_token_of_a_check_without_runs_of_its_own_runs_that_check() {
+    let exercise = tabled(|_| true);
+    let told = exercise.checks[1].run_and_keep(&exercise, &Ask::Replay(token(3, 4, 0)), Medium::default(), &mut |_| {});
+    assert!(told.result.holds() && told.note.unwrap().starts_with(OLD_TOKEN));
+}
+
+#[test]
+#[should_panic(expected = "a scenario is under `nowhere`, which is no check")]
+fn a_scenario_can_not_get_lost_under_a_wrong_name() {
+    let lost = table::promise("survives", |_, _| Ok(()), &[]).scripted("one", table::runs(1), |_| ten_losses(0));
+    Exercise::from_table("ch01", "toy", Toy::<false>(|_| true), vec![lost.under("nowhere")]);
+}

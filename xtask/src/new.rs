@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 
 use crate::checkout::relative;
 use crate::cli::{NewArgs, StubsArgs};
-use crate::course::{Chapter, room};
+use crate::course::{Chapter, Exercise, room};
 use crate::source::Source;
-use crate::{Context, Exit, Failure, files, lesson, lookup, stubs};
+use crate::{Context, Exit, Failure, contract, files, lesson, lookup, stubs};
 
 /// The `new` command.
 ///
@@ -38,21 +38,25 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
     let solution = |chapter, id: &str| Source::Solutions.unit(&context.root, chapter, id).file;
     copy(&solution(old_chapter, &old.id), &solution(chapter, id), &names)?;
     depend(context, old_chapter, chapter)?;
-    teach(context, chapter, id)?;
+    teach(context, chapter, id, old)?;
+    // The key `warm_up` was renamed with the exercise of that name. Its copy is an exercise like any other.
+    change(&context.root.join(&place).join("exercise.toml"), |entry| entry.replace(&format!("\n{id} = true"), ""))?;
     change(&context.root.join("course.toml"), |course| enter(course, &chapter.id, id))?;
     stubs::run(&Context::load()?, &StubsArgs { check: false })?;
     let place = place.display();
+    let steps = [
+        ("what to implement, and what is promised", format!("{place}/contract.rs")),
+        ("title, stages, hints and points", format!("{place}/exercise.toml")),
+        ("the solution", relative(&context.root, &solution(chapter, id))),
+        ("what happens, and what is judged", format!("{place}/mod.rs")),
+        ("code that is known to be right or wrong", format!("{place}/specimens")),
+        ("the lesson", format!("{}/{}/{id}.md", lesson::FOLDER, chapter.id)),
+    ];
+    let steps: String = (1..).zip(steps).map(|(nth, (what, file))| format!("  {nth}. {what:42}{file}\n")).collect();
     println!(
-        "\n`{id}` is there, and is still `{}` except for its name. From here:\n\n  1. what to implement, and what \
-         is promised     {place}/contract.rs\n  2. title, hints and points                     {place}/exercise.toml\n  \
-         3. the solution                                {}\n  4. what happens, and what is judged            \
-         {place}/mod.rs says where\n  5. what a player may do, if it has nodes       {place}/playground.rs\n  6. code \
-         that is known to be right or wrong     {place}/specimens\n  7. the lesson                                  \
-         lessons/src/{}/{id}.md\n\n`cargo xtask prove {id}` says after each step whether the checks can be trusted. \
-         CONTRIBUTING.md has more.",
+        "\n`{id}` is there, and is still `{}` except for its name. From here:\n\n{steps}\n`cargo xtask prove {id}` says \
+         after each step whether the checks can be trusted. CONTRIBUTING.md has more.",
         old.id,
-        relative(&context.root, &solution(chapter, id)),
-        chapter.id,
     );
     Ok(Exit::Ok)
 }
@@ -123,12 +127,19 @@ fn dependencies(manifest: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The exercise's page of the lessons, to be written. What links to it is one of the [lists](crate::lists).
-fn teach(context: &Context, chapter: &Chapter, id: &str) -> Result<(), Failure> {
-    let page = format!(
+fn teach(context: &Context, chapter: &Chapter, id: &str, old: &Exercise) -> Result<(), Failure> {
+    let mut page = format!(
         "# {id} {{#{id}}}\n\nWhat goes wrong without it?\n\n\
          > **Intuition: the idea**\n>\n> What is the idea, and whose is it?\n\n\
          > **Pitfall: the usual mistake**\n>\n> What do people get wrong?\n"
     );
+    for stage in old.staged() {
+        let (heading, name) = (contract::heading(stage), &stage.stage.name);
+        page += &format!("\n## {heading} {{#{name}}}\n\nWhat does this stage need?\n\n{{{{#stage {id}/{name}}}}}\n");
+    }
+    if !old.stages.is_empty() {
+        page += &format!("\n{{{{#fine_print {id}}}}}\n");
+    }
     files::write_text(&context.root.join(lesson::FOLDER).join(&chapter.id).join(format!("{id}.md")), &page)
 }
 

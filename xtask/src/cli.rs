@@ -23,7 +23,7 @@ pub struct Cli {
 /// What to do.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Grade your work: everything, a chapter, an exercise, or one promise of it
+    /// Grade your work: everything, a chapter, an exercise, or one stage or promise of it
     Check(CheckArgs),
     /// Grade an exercise again on every save
     Watch(WatchArgs),
@@ -87,9 +87,12 @@ impl Command {
 /// `check`.
 #[derive(Clone, Debug, Default, Args)]
 pub struct CheckArgs {
-    /// ch01, flaky_rpc, flaky_rpc/a_lost_request_is_retried, or the path of a file; everything if left out
+    /// ch01, flaky_rpc, flaky_rpc/ask_again, flaky_rpc/a_lost_request_is_retried, or the path of a file; everything if left out
     #[arg(value_name = "TARGET")]
     pub targets: Vec<String>,
+    /// Go on after a stage that does not pass, and list every exercise and promise
+    #[arg(long)]
+    pub all: bool,
     /// Grade the reference solutions instead of your work
     #[arg(long, conflicts_with = "root")]
     pub solutions: bool,
@@ -139,7 +142,7 @@ pub struct ListArgs {
 /// `hint`.
 #[derive(Clone, Debug, Args)]
 pub struct HintArgs {
-    /// The exercise; the first one that does not pass if left out
+    /// flaky_rpc for the stage at hand, or flaky_rpc/ask_again; the first exercise that does not pass if left out
     #[arg(value_name = "EXERCISE")]
     pub exercise: Option<String>,
 }

@@ -3,17 +3,13 @@
 //! Each exercise is graded in a process of its own, as many at a time as the machine has cores. Results are put in the
 //! order of `course.toml` afterwards, so nothing in the summary depends on which process finished first.
 
-use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::thread;
 
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
 
 use crate::compile::{self, Settled, Unit};
-use crate::course::{Budget, Chapter, Check, Staged};
+use crate::course::{Chapter, Check, Staged};
 use crate::guest::{self, Guest};
 use crate::meter::Meter;
 use crate::programs::{Programs, Turn};
@@ -21,6 +17,12 @@ use crate::source::Source;
 use crate::supervise::{self, Job, Outcome};
 use crate::target::{Part, Selection, Wanted};
 use crate::{Context, Failure, crates, fresh, own_log, play, scan, stories, stubs, target, unwritten};
+
+mod jobs;
+mod stop;
+
+pub use jobs::{cores, misbuilt, parallel, run_all};
+use stop::Stop;
 
 /// What to grade and how.
 #[derive(Clone, Debug)]
@@ -31,6 +33,8 @@ pub struct Request<'c> {
     pub source: Source,
     /// Whether to try many more schedules.
     pub deep: bool,
+    /// Whether a person waits, who needs no verdicts beyond the first stage that does not pass.
+    pub stops: bool,
     /// Another seed than the usual one.
     pub seed: Option<u64>,
     /// Whether an exercise that builds on a log uses the same author's log.
@@ -80,6 +84,11 @@ struct Entry<'c> {
 }
 
 impl Entry<'_> {
+    /// The exercise's source; empty if there is none.
+    fn text(&self) -> &str {
+        self.source.as_deref().unwrap_or_default()
+    }
+
     /// Whether there is something to compile.
     fn is_compiled(&self) -> bool {
         self.source.is_ok() && !self.untouched
@@ -98,13 +107,8 @@ pub fn grade(context: &Context, request: &Request<'_>, meter: &Meter) -> Result<
     let programs = Programs::new(context);
     compile(context, request, &mut chapters, &programs, meter)?;
     let entries: Vec<&Entry<'_>> = chapters.iter().flat_map(|(_, entries)| entries).collect();
-    let shares: Vec<Vec<Job>> =
-        entries.iter().map(|entry| shares(job(context, request, entry), request.deep)).collect();
-    let jobs: Vec<Option<Job>> = shares.iter().flatten().cloned().map(Some).collect();
     meter.stage("running the checks");
-    let mut parts = run_all(&jobs, meter)?.into_iter().flatten();
-    let mut outcomes =
-        entries.iter().zip(shares).map(|(entry, shares)| together(entry, parts.by_ref().take(shares.len())));
+    let mut outcomes = run(context, request, &entries, meter)?.into_iter();
     let mut results = Vec::new();
     for (part, entries) in &chapters {
         let is_own = request.source == Source::Exercises && entries.iter().any(|entry| entry.begun);
@@ -126,6 +130,37 @@ pub fn grade(context: &Context, request: &Request<'_>, meter: &Meter) -> Result<
     Ok(summary)
 }
 
+/// Runs the checks of each entry that has a program.
+fn run(
+    context: &Context,
+    request: &Request<'_>,
+    entries: &[&Entry<'_>],
+    meter: &Meter,
+) -> Result<Vec<Option<Outcome>>, Failure> {
+    let stop = |entry: &&Entry<'_>| Stop::new(entry.wanted.exercise, entry.text(), request.stops);
+    let stops: Vec<Stop> = entries.iter().map(stop).collect();
+    let shares: Vec<Vec<Job>> =
+        entries.iter().map(|entry| jobs::shares(job(context, request, entry), request.deep)).collect();
+    let jobs: Vec<(&Job, &Stop)> =
+        shares.iter().zip(&stops).flat_map(|(shares, stop)| shares.iter().map(move |job| (job, stop))).collect();
+    let parts = jobs::run_each(&jobs, |(job, stop)| Some(supervise::run_for(*stop, job, &jobs::teller(job, meter))))?;
+    let mut parts = parts.into_iter().flatten();
+    let whole = |((entry, shares), stop): ((&&Entry<'_>, &Vec<Job>), &Stop)| {
+        together(entry, parts.by_ref().take(shares.len())).map(|outcome| stop.trimmed(outcome))
+    };
+    Ok(entries.iter().zip(&shares).zip(&stops).map(whole).collect())
+}
+
+/// What the text of these exercises says for sure, before anything is compiled.
+pub fn known_from_the_text(context: &Context, request: &Request<'_>) -> Vec<String> {
+    let entries = request.selection.chapters.iter().flat_map(|part| read(context, request, part, true));
+    let notes = |entry: Entry<'_>| {
+        let id = &entry.wanted.exercise.id;
+        scan::notes(entry.text()).into_iter().map(|note| format!("{id}, {note}")).collect::<Vec<_>>()
+    };
+    entries.flat_map(notes).collect()
+}
+
 /// Compiles one exercise as a check of it does. Returns the program, or why it does not compile.
 pub fn program(
     context: &Context,
@@ -139,6 +174,7 @@ pub fn program(
         selection,
         source,
         deep: false,
+        stops: false,
         seed: None,
         own_log: false,
         replay: None,
@@ -261,37 +297,18 @@ fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -> Option<Jo
     // Kept plays are the learner's own tests: our solutions are not judged by them.
     let is_own = request.source != Source::Solutions && request.replay.is_none();
     let kept = if is_own { play::kept(context, &request.source, &entry.wanted.exercise.id) } else { Vec::new() };
+    let mut checks: Vec<String> = entry.wanted.checks.iter().map(|name| (*name).to_owned()).collect();
+    checks.sort_by_key(|name| entry.wanted.exercise.stage_of(name).map(|stage| stage.number));
     Some(Job {
         program: entry.program.clone()?,
         exercise: entry.wanted.exercise.id.clone(),
-        checks: entry.wanted.checks.iter().map(|name| (*name).to_owned()).collect(),
+        checks,
         unlisted: false,
         options: [request.options(), kept].concat(),
         budget: context.course.budget,
         time: None,
         apart: false,
     })
-}
-
-/// Divides the checks of an exercise between two processes, so that even one exercise uses two cores. The division is
-/// the same on every machine, because it decides which checks are still run when many hang. In a deep run, each check
-/// has a process of its own, and all cores are used.
-fn shares(job: Option<Job>, deep: bool) -> Vec<Job> {
-    let Some(job) = job else { return Vec::new() };
-    let count = if deep { job.checks.len() } else { job.checks.len().min(2) };
-    let budget = Budget { exercise_ms: job.budget.exercise_ms / count.clamp(1, 2) as u64, ..job.budget };
-    let share = |share: usize| {
-        let mine =
-            job.checks.iter().enumerate().filter(|(place, _)| if deep { *place } else { half_of(*place) } == share);
-        Job { checks: mine.map(|(_, check)| check.clone()).collect(), budget, ..job.clone() }
-    };
-    (0..count).map(share).collect()
-}
-
-/// The first check is often the longest and the next ones are shorter, so the process with the first gets one fewer of
-/// them.
-fn half_of(place: usize) -> usize {
-    usize::from(matches!(place % 4, 1 | 2))
 }
 
 /// The combined outcome of all shares, with the checks in their order again.
@@ -306,66 +323,8 @@ fn together(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> Option<
     Some(outcome)
 }
 
-/// Runs the jobs that are present, as many at a time as there are cores.
-///
-/// # Errors
-/// If a program was not built correctly.
-pub fn run_all(jobs: &[Option<Job>], meter: &Meter) -> Result<Vec<Option<Outcome>>, Failure> {
-    let outcomes = parallel(cores(), jobs, |job| {
-        let job = job.as_ref()?;
-        let tell = |check: &str, schedules: u64, situations: u64| {
-            let so_far = match (schedules, situations) {
-                (0, _) => String::new(),
-                (_, 0) => format!(" ({schedules} schedules)"),
-                _ => format!(" ({schedules} schedules, {situations} situations)"),
-            };
-            meter.detail(format!("{}: {}{so_far}", job.exercise, check.replace('_', " ")));
-        };
-        Some(supervise::run(job, &tell))
-    });
-    match outcomes.iter().flatten().find_map(|outcome| outcome.misbuilt.as_deref()) {
-        Some(why) => Err(misbuilt(why)),
-        None => Ok(outcomes),
-    }
-}
-
-/// It is better to give no verdict than one that others would not get.
-pub fn misbuilt(why: &str) -> Failure {
-    Failure::new(format!(
-        "There is no verdict, because the grading program was not built correctly: {why}.\n\nSomething here overrides \
-         the flags of the course. Look for RUSTFLAGS, CARGO_ENCODED_RUSTFLAGS and RUSTC_WRAPPER in the environment, \
-         and for `rustflags`, `rustc-wrapper` and `[profile` in cargo's configuration: a .cargo/config.toml in a \
-         folder above this one, or the config.toml in ~/.cargo. Remove the conflicting setting and run the command \
-         again."
-    ))
-}
-
-/// How many processors there are to use.
-pub fn cores() -> usize {
-    thread::available_parallelism().map_or(1, usize::from)
-}
-
-/// Runs `work` on every item, `at_a_time` in parallel. The results are in the order of the items.
-pub fn parallel<T: Sync, R: Send>(at_a_time: usize, items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
-    let next = AtomicUsize::new(0);
-    let results = Mutex::new(BTreeMap::new());
-    thread::scope(|scope| {
-        for _ in 0..at_a_time.min(items.len()) {
-            scope.spawn(|| {
-                while let Some((place, item)) = Some(next.fetch_add(1, Ordering::Relaxed))
-                    .and_then(|place| items.get(place).map(|item| (place, item)))
-                {
-                    let result = work(item);
-                    results.lock().unwrap_or_else(PoisonError::into_inner).insert(place, result);
-                }
-            });
-        }
-    });
-    results.into_inner().unwrap_or_else(PoisonError::into_inner).into_values().collect()
-}
-
 fn result(entry: &Entry<'_>, outcome: Option<Outcome>) -> ExerciseResult {
-    let (wanted, text) = (entry.wanted, entry.source.as_deref().unwrap_or_default());
+    let (wanted, text) = (entry.wanted, entry.text());
     match outcome {
         Some(outcome) => checked(wanted, text, entry.begun, outcome),
         None if entry.untouched => {
@@ -427,6 +386,9 @@ fn worth(wanted: &Wanted<'_>, name: &str) -> u32 {
     wanted.exercise.checks.iter().find(|check| check.name == name).map_or(0, |check| check.points)
 }
 
+/// The beginning of the note with rustc's warnings.
+pub(crate) const WARNINGS: &str = "rustc has ";
+
 /// The first warnings. Code that is half written has many, and they must not push the verdict off the screen.
 fn warnings_note(warnings: &[String]) -> String {
     const SHOWN: usize = 2;
@@ -438,7 +400,7 @@ fn warnings_note(warnings: &[String]) -> String {
     let shown = warnings[..warnings.len().min(SHOWN)].join("\n\n");
     shown
         .lines()
-        .fold(format!("rustc has {count}:\n"), |note, line| format!("{note}\n{}", format!("  {line}").trim_end()))
+        .fold(format!("{WARNINGS}{count}:\n"), |note, line| format!("{note}\n{}", format!("  {line}").trim_end()))
 }
 
 const UNTOUCHED: &str = "not begun: the file is still unchanged";
@@ -464,15 +426,5 @@ mod tests {
         let shown = crate::wrap::paragraphs(&warnings_note(&warnings), "", 80);
         let first = "rustc has 3 warnings; these are the first:\n\n  warning: unused `a`\n   --> x.rs:1:1\n";
         assert!(shown.starts_with(first) && shown.contains("`b`") && !shown.contains("`c`"), "{shown}");
-    }
-
-    #[test]
-    fn results_come_in_the_order_of_the_items() {
-        let items: Vec<u64> = (0..50).collect();
-        let work = |item: &u64| {
-            thread::sleep(std::time::Duration::from_micros((50 - item) * 20));
-            *item * 2
-        };
-        assert_eq!(parallel(3, &items, work), (0..50).map(|item| item * 2).collect::<Vec<_>>());
     }
 }

@@ -1,10 +1,10 @@
-//! `hint`: three hints for every exercise, one more each time.
+//! `hint`: the hints of an exercise, or of its stage at hand, one more each time.
 //!
 //! Asking again is the learner's only way to say "that was not enough", so the count is kept between runs, and nobody
 //! sees the third before the second.
 
 use crate::cli::HintArgs;
-use crate::course::Exercise;
+use crate::course::{Exercise, Staged};
 use crate::progress::{self, Progress};
 use crate::{Context, Exit, Failure, Paint};
 use crate::{lookup, wrap};
@@ -16,15 +16,17 @@ use crate::{lookup, wrap};
 /// When there is no such exercise, or none is named and all have passed.
 pub fn run(context: &Context, args: &HintArgs) -> Result<Exit, Failure> {
     let (progress, note) = Progress::load(&context.root);
-    let exercise = match &args.exercise {
-        Some(id) => lookup::exercise(&context.course, id)?.1,
-        None => progress.at_hand(&context.course).map(|(_, exercise)| exercise).ok_or_else(|| {
+    let (exercise, stage) = match &args.exercise {
+        Some(target) => lookup::stage(&context.course, target)?,
+        None => progress.at_hand(&context.course).map(|(_, exercise)| (exercise, None)).ok_or_else(|| {
             let advice = "Name the exercise you want a hint for: `cargo xtask list` shows them.";
             Failure::new(format!("Every exercise has passed its last check.\n\n{advice}"))
         })?,
     };
-    let (mut hint, again) = (String::new(), format!("cargo xtask hint {}", exercise.id));
-    let (_, notes) = progress::update(&context.root, |progress| hint = next(context.paint, exercise, progress, &again));
+    let (mut hint, target) = (String::new(), stage.map_or_else(|| exercise.id.clone(), Staged::target));
+    let again = format!("cargo xtask hint {target}");
+    let (_, notes) =
+        progress::update(&context.root, |progress| hint = next(context.paint, exercise, stage, progress, &again));
     print!("{hint}");
     for warning in note.into_iter().chain(notes) {
         eprintln!("{}", context.paint.fault(&warning));
@@ -32,44 +34,58 @@ pub fn run(context: &Context, args: &HintArgs) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-/// The next hint of an exercise, to show; after the last one all of them. Counts it in `progress`.
+/// The next hint of an exercise, to show; after the last one all of them. Counts it in `progress`. Where there are
+/// stages, it is about `stage`, or else about the one at hand.
 ///
 /// `again` says how to ask for the next one.
-pub fn next(paint: Paint, exercise: &Exercise, progress: &mut Progress, again: &str) -> String {
-    let total = exercise.hints.len();
-    let seen = progress.entry(&exercise.id).hints;
-    let id = &exercise.id;
-    if seen >= total {
-        let all: String = (1..=total).map(|number| one(paint, exercise, number)).collect();
+pub fn next(
+    paint: Paint,
+    exercise: &Exercise,
+    stage: Option<Staged<'_>>,
+    progress: &mut Progress,
+    again: &str,
+) -> String {
+    let (id, entry) = (&exercise.id, progress.entry(&exercise.id));
+    let stage = stage.or_else(|| progress.stage_at_hand(exercise)).or_else(|| exercise.staged().last());
+    let (hints, seen, about, lesson) = match stage {
+        Some(it) => {
+            let seen = entry.stage_hints.get(&it.stage.name).copied().unwrap_or(0);
+            (&it.stage.hints, seen, format!("{id}, {}", it.heading()), it.target())
+        }
+        None => (&exercise.hints, entry.hints, id.clone(), id.clone()),
+    };
+    let one = |place: usize| {
+        let head = format!("{about}{} hint {} of {}", if stage.is_some() { "," } else { ":" }, place + 1, hints.len());
+        format!("{}\n{}", paint.strong(&head), wrap::paragraphs(hints[place].trim(), "  ", 80))
+    };
+    if seen >= hints.len() {
+        let all: String = (0..hints.len()).map(one).collect();
         return format!(
-            "{all}\nThese are all {total} hints. `cargo xtask lesson {id}` explains the ideas behind them.\nIf your \
-             copy has solutions, `cargo xtask solution {id} --anyway` shows one.\n"
+            "{all}\nThere are no more hints. `cargo xtask lesson {lesson}` explains the ideas.\nIf your copy has \
+             solutions, `cargo xtask solution {id} --anyway` shows one.\n"
         );
     }
-    progress.set_hints(id, seen + 1);
-    let more = match total - seen - 1 {
+    match stage {
+        Some(stage) => progress.add_hint(stage),
+        None => progress.set_hints(id, seen + 1),
+    }
+    let more = match hints.len() - seen - 1 {
         0 => String::new(),
         _ => paint.dim(&format!("\nAsk again for a stronger one: {again}")) + "\n",
     };
-    format!("{}{more}", one(paint, exercise, seen + 1))
-}
-
-fn one(paint: Paint, exercise: &Exercise, number: usize) -> String {
-    let head = format!("{}: hint {number} of {}", exercise.id, exercise.hints.len());
-    let text = exercise.hints[number - 1].trim();
-    format!("{}\n{}", paint.strong(&head), wrap::paragraphs(text, "  ", 80))
+    format!("{}{more}", one(seen))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::progress::tests::course;
+    use crate::progress::tests::{course, staged_course, stopped_at_the_second_stage};
 
     #[test]
     fn each_time_one_more_and_then_all() {
         let (course, mut progress) = (course(), Progress::default());
         let exercise = &course.chapters[0].exercises[0];
-        let mut ask = || next(Paint::plain(), exercise, &mut progress, "cargo xtask hint first");
+        let mut ask = || next(Paint::plain(), exercise, None, &mut progress, "cargo xtask hint first");
         assert_eq!(ask(), "first: hint 1 of 3\n  a\n\nAsk again for a stronger one: cargo xtask hint first\n");
         assert!(ask().starts_with("first: hint 2 of 3\n  b\n"));
         assert_eq!(ask(), "first: hint 3 of 3\n  c\n");
@@ -80,5 +96,18 @@ mod tests {
         );
         assert!(all.contains("cargo xtask solution first"), "{all}");
         assert_eq!(ask(), all);
+    }
+
+    #[test]
+    fn a_hint_is_about_the_stage_at_hand_and_each_stage_counts_its_own() {
+        let (course, mut progress) = (staged_course(), Progress::default());
+        let exercise = &course.chapters[0].exercises[0];
+        let ask = |progress: &mut Progress, stage| next(Paint::plain(), exercise, stage, progress, "again");
+        assert_eq!(ask(&mut progress, None), "first, stage 1 of 3: Ask once, hint 1 of 1\n  send it\n");
+        progress = stopped_at_the_second_stage(progress);
+        assert!(ask(&mut progress, None).starts_with("first, stage 2 of 3: Ask again, hint 1 of 2\n  a loop\n"));
+        assert!(ask(&mut progress, exercise.stage("stop")).contains("a deadline"));
+        assert!(ask(&mut progress, None).contains("hint 2 of 2\n  a timeout"));
+        assert!(ask(&mut progress, None).contains("cargo xtask lesson first/again"));
     }
 }

@@ -7,10 +7,10 @@ use std::fs;
 use std::path::Path;
 
 use comfy_table::{Attribute, Cell, CellAlignment, Color, ColumnConstraint, ContentArrangement, Table, presets};
-use report::ExerciseStatus;
+use report::{CheckStatus, ExerciseStatus};
 
 use crate::cli::ListArgs;
-use crate::course::{Chapter, Course, Exercise};
+use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::progress::{self, Progress, fingerprint, source_folder};
 use crate::{Context, Exit, Failure};
 use crate::{files, stubs, unwritten};
@@ -114,14 +114,21 @@ enum Look {
 }
 
 fn rows(root: &Path, course: &Course, progress: &Progress, only: Option<State>, now_s: u64) -> Vec<Row> {
-    let mut rows = Vec::new();
+    let (mut rows, at_hand) = (Vec::new(), progress.at_hand(course).map(|(_, exercise)| &exercise.id));
     for chapter in &course.chapters {
         let of_chapter: Vec<Row> = chapter
             .exercises
             .iter()
             .map(|exercise| (exercise, State::of(root, chapter, exercise, progress)))
             .filter(|(_, state)| only.is_none_or(|only| only == *state))
-            .map(|(exercise, state)| row(root, chapter, exercise, state, progress, now_s))
+            .flat_map(|(exercise, state)| {
+                let is_at_work = matches!(state, State::Of(ExerciseStatus::Failed | ExerciseStatus::DoesNotCompile));
+                let stages =
+                    exercise.staged().filter(move |_| only.is_none() && (is_at_work || at_hand == Some(&exercise.id)));
+                [row(root, chapter, exercise, state, progress, now_s)]
+                    .into_iter()
+                    .chain(stages.map(|it| stage_row(it, progress)))
+            })
             .collect();
         let unwritten = chapter.exercises.is_empty();
         if only.is_none() || !of_chapter.is_empty() || (unwritten && only == Some(State::NotWritten)) {
@@ -160,18 +167,48 @@ fn row(root: &Path, chapter: &Chapter, exercise: &Exercise, state: State, progre
     };
     let missing = text(root, chapter, exercise).map_or(0, |text| unwritten::count(&text));
     let has_passed = state == State::Of(ExerciseStatus::Passed);
-    let further = if exercise.further && !has_passed { ", goes further" } else { "" };
-    let missing = match state {
-        State::Of(ExerciseStatus::Failed) if missing > 0 => format!(", {missing} todo!() left"),
-        _ => String::new(),
+    let further = match (exercise.warm_up, exercise.further) {
+        (true, _) if !has_passed => ", a warm-up",
+        (_, true) if !has_passed => ", goes further",
+        _ => "",
+    };
+    let state_in_words = match (state, progress.stage_at_hand(exercise)) {
+        (State::Of(ExerciseStatus::Failed), Some(stage)) => {
+            format!("stage {} of {}", stage.number, exercise.stages.len())
+        }
+        (State::Of(ExerciseStatus::Failed), None) if missing > 0 => {
+            format!("{}, {missing} todo!() left", spoken(state))
+        }
+        _ => spoken(state),
     };
     Row {
         id: format!("  {}", exercise.id),
         title: exercise.title.clone(),
-        state: spoken(state) + &missing + further,
+        state: state_in_words + further,
         points: format!("{}/{}", last.map_or(0, |last| last.points.earned), exercise.points()),
         checked,
         look: Look::State(state),
+    }
+}
+
+/// The row of a stage, below that of an exercise that the learner is at.
+fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
+    let promises = progress.entry(&stage.exercise.id).promises;
+    let kept =
+        stage.checks().filter(|check| promises.get(&check.name).is_some_and(|it| it.status == CheckStatus::Holds));
+    let earned: u32 = kept.map(|check| check.points).sum();
+    let (state, look) = match progress.stage_at_hand(stage.exercise) {
+        Some(at_hand) if at_hand.number == stage.number => ("at hand", State::NotChecked),
+        _ if earned == stage.points() => ("passed", State::Of(ExerciseStatus::Passed)),
+        _ => ("later", State::Of(ExerciseStatus::NotStarted)),
+    };
+    Row {
+        id: format!("    {} {}", stage.number, stage.stage.name),
+        title: stage.stage.title.clone(),
+        state: state.to_owned(),
+        points: format!("{earned}/{}", stage.points()),
+        checked: String::new(),
+        look: Look::State(look),
     }
 }
 
@@ -223,11 +260,11 @@ impl Look {
 
 #[cfg(test)]
 mod tests {
-    use report::{CheckStatus, Points};
+    use report::Points;
 
     use super::*;
     use crate::files::tests::Scratch;
-    use crate::progress::tests::{BOTH, course, summary};
+    use crate::progress::tests::{BOTH, course, staged_course, stopped_at_the_second_stage, summary};
     use crate::progress::{Sources, record};
 
     fn listed(scratch: &Scratch, state: Option<&str>) -> String {
@@ -244,6 +281,19 @@ mod tests {
         summary.chapters[0].exercises[0].points = Points { earned: 3, possible: 3 };
         assert!(record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &summary).1.is_empty());
         scratch
+    }
+
+    #[test]
+    fn an_exercise_that_one_is_at_shows_its_stages() {
+        let progress = stopped_at_the_second_stage(Progress::default());
+        let listed = table(&rows(&Scratch::new("list-stages").0, &staged_course(), &progress, None, 1), false, 120);
+        let lines: Vec<String> =
+            listed.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
+        assert!(lines[2].starts_with("first First stage 2 of 3 2/7"), "{listed}");
+        assert_eq!(
+            lines[3..6],
+            ["1 once Ask once passed 1/1", "2 again Ask again at hand 1/3", "3 stop Stop later 0/3"]
+        );
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! From an id somebody typed to the exercise, for the commands that are about one exercise.
 
 use crate::Failure;
-use crate::course::{Chapter, Course, Exercise};
+use crate::course::{Chapter, Course, Exercise, Staged};
 
 /// An exercise and the chapter it is in.
 pub type Pair<'a> = (&'a Chapter, &'a Exercise);
@@ -27,6 +27,27 @@ pub fn exercise<'a>(course: &'a Course, id: &str) -> Result<Pair<'a>, Failure> {
         (None, None) => "`cargo xtask list` shows all exercises.".to_owned(),
     };
     Err(Failure::new(format!("There is no exercise `{id}`.\n\n{advice}")))
+}
+
+/// What `flaky_rpc` or `flaky_rpc/ask_again` means.
+///
+/// # Errors
+///
+/// When there is no such exercise or stage.
+pub fn stage<'a>(course: &'a Course, target: &str) -> Result<(&'a Exercise, Option<Staged<'a>>), Failure> {
+    let (id, name) = target.split_once('/').unwrap_or((target, ""));
+    let (_, exercise) = exercise(course, id)?;
+    let stage = exercise.stage(name);
+    if stage.is_none() && !name.is_empty() {
+        let known: Vec<String> = exercise.staged().map(Staged::target).collect();
+        let advice = if known.is_empty() {
+            format!("It is one piece: name just `{id}`")
+        } else {
+            format!("There are: {}", known.join(", "))
+        };
+        return Err(Failure::new(format!("`{id}` has no stage `{name}`.\n\n{advice}.")));
+    }
+    Ok((exercise, stage))
 }
 
 #[cfg(test)]

@@ -39,7 +39,8 @@ pub fn run(context: &Context, args: &CheckArgs, selection: &Selection<'_>, sourc
         let selection = target::select(&context.course, &[target])?;
         let (source, deep, seed) = (source.clone(), args.deep, args.seed);
         let width = grade::drawing_width(context).filter(|_| !args.json);
-        let request = Request { selection, source, deep, seed, own_log, replay: None, stories: None, width };
+        let request =
+            Request { selection, source, deep, stops: false, seed, own_log, replay: None, stories: None, width };
         let summary = grade::grade(context, &request, &meter)?;
         meter.clear();
         Ok(summary)

@@ -41,14 +41,16 @@ pub struct OwnTime {
     /// Whether samples are rare and irregular.
     sparse: bool,
     spent: Duration,
+    /// The part of `spent` in which the program did not compute.
+    slept: Duration,
     watched: Duration,
 }
 
 impl OwnTime {
     /// Measures the process with this id, from now on.
     pub fn of(pid: u32) -> Self {
-        let (spent, watched) = (Duration::ZERO, Duration::ZERO);
-        OwnTime { pid, last: None, looked: Instant::now(), pause: LOOK_EVERY, sparse: false, spent, watched }
+        let [spent, slept, watched] = [Duration::ZERO; 3];
+        OwnTime { pid, last: None, looked: Instant::now(), pause: LOOK_EVERY, sparse: false, spent, slept, watched }
     }
 
     /// Measures a process that has just been started, over its whole life. That is long, so samples are rare. They are
@@ -65,6 +67,11 @@ impl OwnTime {
     /// The own time spent as of the last sample.
     pub fn spent(&self) -> Duration {
         self.spent
+    }
+
+    /// For how long the program has slept, as of the last sample.
+    pub fn slept(&self) -> Duration {
+        self.slept
     }
 
     /// For how long the program was watched, whether it used any time or not. This does not advance while the watcher
@@ -95,7 +102,11 @@ impl OwnTime {
         match (system::glance(self.pid), self.last) {
             (Some(glance), last) => {
                 self.last = Some(glance);
-                self.spent += last.map_or(Duration::ZERO, |last| charge(last, glance, between));
+                if let Some(last) = last {
+                    let charged = charge(last, glance, between);
+                    self.spent += charged;
+                    self.slept += charged - glance.processor.saturating_sub(last.processor);
+                }
             }
             // Nothing is known, or the process has ended meanwhile; fall back to the clock.
             (None, _) => self.spent += between,

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, Summary};
 use serde::{Deserialize, Serialize};
 
-use crate::course::{Chapter, Course, Exercise};
+use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::files;
 use crate::lock::Lock;
 
@@ -37,6 +37,9 @@ pub struct Entry {
     pub last: Option<Last>,
     /// How many of its hints were shown.
     pub hints: usize,
+    /// How many of those belong to each stage, by its name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub stage_hints: BTreeMap<String, usize>,
     /// The verdict of each promise when it was last checked, alone or with all others, by its name. Older files have
     /// none.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -144,6 +147,21 @@ impl Progress {
         self.exercises.entry(exercise.to_owned()).or_default().hints = hints;
     }
 
+    /// Records that one more hint of a stage was shown.
+    pub fn add_hint(&mut self, stage: Staged<'_>) {
+        let entry = self.exercises.entry(stage.exercise.id.clone()).or_default();
+        entry.hints += 1;
+        *entry.stage_hints.entry(stage.stage.name.clone()).or_default() += 1;
+    }
+
+    /// The first stage that did not pass when it was last checked; none if the exercise has passed, or has no stages.
+    pub fn stage_at_hand<'c>(&self, exercise: &'c Exercise) -> Option<Staged<'c>> {
+        let promises = self.entry(&exercise.id).promises;
+        let holds = |check: &str| promises.get(check).map(|verdict| verdict.status == CheckStatus::Holds);
+        // A pass of an earlier version has no verdicts for newer checks.
+        exercise.stage_at_hand(|check| holds(check).unwrap_or(self.passed(&exercise.id)))
+    }
+
     /// Records the results of a run on the sources in `before`; `now` are those on disk.
     ///
     /// An exercise keeps its status if only some of its checks were asked for: passing one promise is not a pass. It
@@ -161,7 +179,10 @@ impl Progress {
             if complete(exercise, result) {
                 let (status, points) = (result.status, result.points);
                 entry.last = Some(Last { status, points, checked_at_s: now_s, source: source.clone() });
-                entry.promises.clear();
+                // A slip of the finger takes nobody back to the first stage.
+                if status != ExerciseStatus::DoesNotCompile || exercise.stages.is_empty() {
+                    entry.promises.clear();
+                }
             }
             // There is nothing to remember about a stub.
             let checks = result.checks.iter().filter(|_| result.status != ExerciseStatus::NotStarted);
@@ -179,15 +200,21 @@ impl Progress {
         chapter.passes(|exercise| self.passed(exercise))
     }
 
-    /// The current exercise: the first of the course that has not passed. Those that go further come last.
+    /// The current exercise: the first of the course that has not passed. Those that go further come last. A warm-up
+    /// is only for somebody who has begun nothing else.
     pub fn at_hand<'a>(&self, course: &'a Course) -> Option<(&'a Chapter, &'a Exercise)> {
         let pairs = course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |e| (chapter, e)));
-        pairs.filter(|(_, exercise)| !self.passed(&exercise.id)).min_by_key(|(_, exercise)| exercise.further)
+        let is_new = pairs.clone().all(|(_, it)| it.warm_up || self.status(&it.id) == ExerciseStatus::NotStarted);
+        let open = pairs.filter(|(_, it)| !self.passed(&it.id) && (is_new || !it.warm_up));
+        open.min_by_key(|(_, it)| it.further && !it.warm_up)
     }
 }
 
+/// Whether the whole exercise was asked for. Its check may have stopped at a stage that does not pass.
 fn complete(exercise: &Exercise, result: &ExerciseResult) -> bool {
+    let has_stopped = !exercise.stages.is_empty() && result.points.possible == exercise.points();
     result.status == ExerciseStatus::DoesNotCompile
+        || has_stopped
         || exercise.checks.iter().all(|check| result.checks.iter().any(|done| done.name == check.name))
 }
 

@@ -21,6 +21,7 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
         selection,
         source,
         deep: false,
+        stops: false,
         seed: None,
         own_log,
         replay,

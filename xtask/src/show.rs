@@ -1,25 +1,30 @@
 //! How results look to a person.
 //!
-//! A run of the whole course answers two questions: where do I stand, and what do I do next. So it shows one line per
-//! exercise and tells one story, the one with the fewest faults. A learner who names an exercise also gets a sentence
-//! about each other broken promise.
+//! A run answers two questions: where do I stand, and what do I do next. So it tells one story, the one with the fewest
+//! faults. A learner who names an exercise without stages also gets a sentence about each other broken promise.
+//!
+//! - `stage`: the stage at hand; `story`: one broken promise; `next`: the way on.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use report::text::sentence;
-use report::{ChapterResult, CheckResult, CheckStatus, Counterexample, ExerciseResult, ExerciseStatus, Style, Summary};
+use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Style, Summary};
 
-use crate::grade::Request;
+use crate::course::Exercise;
+use crate::grade::{self, Request};
+use crate::lesson::render;
 use crate::progress::Progress;
-use crate::source::Source;
-use crate::{Context, Paint, checkout, play, wrap};
+use crate::{Context, Paint, unwritten, wrap};
 
-/// How many lines of a learner's prints are shown.
-const PRINTED_LINES: usize = 15;
+mod next;
+mod stage;
+mod story;
 
-/// With more entries than this, similar ones are only counted.
-const FEW_ENTRIES: usize = 12;
+pub use stage::StageView;
+pub use story::story;
+
+/// The most lines that `check` prints about a stage.
+pub const MOST_LINES: usize = 50;
 
 /// How many lines of rustc's messages are shown in a run that did not ask for the exercise.
 const COMPILER_LINES: usize = 60;
@@ -27,28 +32,71 @@ const COMPILER_LINES: usize = 60;
 /// The state of an exercise that is partly written, while every check still reaches a `todo!()`.
 pub const UNFINISHED: &str = "begun, but not finished";
 
-/// The whole of what `check` prints; the last line is the score.
-pub fn summary(context: &Context, request: &Request<'_>, summary: &Summary) -> String {
-    let mut out = String::new();
-    for chapter in &summary.chapters {
-        out.push_str(&chapter_lines(context, chapter));
-    }
-    if request.selection.explicit {
-        for exercise in summary.exercises() {
-            let _ = write!(out, "\n{}", details(context, exercise));
-        }
-    } else if let Some(first) = at_work(summary) {
-        let _ = write!(out, "\n{}", first_story(context, first));
-    }
-    let _ = write!(out, "\n{}", next(context, request, summary));
-    let _ = writeln!(out, "{}", score(summary));
-    out
+/// How far a learner was before a check of their own work, and is after it.
+#[derive(Clone, Debug)]
+pub struct Standing {
+    /// Before the check.
+    pub earlier: Progress,
+    /// After it.
+    pub now: Progress,
 }
 
-/// The first exercise that somebody has begun and that doesn't pass.
-fn at_work(summary: &Summary) -> Option<&ExerciseResult> {
-    let open = |status| !matches!(status, ExerciseStatus::Passed | ExerciseStatus::NotStarted);
-    summary.exercises().find(|exercise| open(exercise.status))
+/// The whole of what `check` prints; the last line is the score.
+pub fn summary(context: &Context, request: &Request<'_>, summary: &Summary, standing: Option<&Standing>) -> String {
+    let focus = next::focus(context, request, summary, standing);
+    let view = |exercise| {
+        StageView::of(context, exercise, standing).filter(|_| request.stops && is_of_stages(request, exercise))
+    };
+    let is_alone = summary.exercises().count() == 1;
+    let foot = format!("{}{}\n", next::lines(context, request, summary, focus, standing), score(summary));
+    let mut out = match standing {
+        _ if is_alone && focus.and_then(view).is_some() => String::new(),
+        Some(_) if request.stops && !request.selection.explicit => others(context, summary, focus),
+        _ => summary.chapters.iter().map(|chapter| chapter_lines(context, chapter)).collect::<String>() + "\n",
+    };
+    let is_begun = |exercise: &&ExerciseResult| exercise.status != ExerciseStatus::NotStarted;
+    let told: Vec<&ExerciseResult> = if request.selection.explicit {
+        summary.exercises().filter(|it| is_alone || is_begun(it)).collect()
+    } else {
+        focus.filter(is_begun).into_iter().collect()
+    };
+    let room = MOST_LINES
+        .saturating_sub(foot.lines().count() + 3 + if request.selection.explicit { 0 } else { out.lines().count() });
+    for exercise in told {
+        out += &match view(exercise) {
+            Some(view) => format!(
+                "{} {}\n\n{}",
+                context.paint.strong(&format!("{}:", exercise.id)),
+                view.status(),
+                view.body(room)
+            ),
+            None if request.selection.explicit => details(context, exercise),
+            None => first_story(context, exercise),
+        };
+        out.push('\n');
+    }
+    out + &foot
+}
+
+/// Whether whole stages of this exercise were asked for, and not just some promises.
+fn is_of_stages(request: &Request<'_>, result: &ExerciseResult) -> bool {
+    let wanted =
+        request.selection.chapters.iter().flat_map(|part| &part.exercises).find(|it| it.exercise.id == result.id);
+    let asked: usize = result.stages.iter().map(|stage| stage.checks.len()).sum();
+    wanted.is_some_and(|wanted| wanted.checks.len() == asked)
+}
+
+/// A line for each exercise of the course that needs a look, besides the one that is told.
+fn others(context: &Context, summary: &Summary, told: Option<&ExerciseResult>) -> String {
+    let is_open = |it: &&ExerciseResult| match it.status {
+        ExerciseStatus::NotStarted => false,
+        ExerciseStatus::Passed => !it.notes.is_empty(),
+        _ => told.is_none_or(|told| told.id != it.id),
+    };
+    let paint = context.paint;
+    let line = |it: &ExerciseResult| format!("{} {}: {}\n", mark(paint, it), it.id, state(paint, it));
+    let lines: String = summary.exercises().filter(is_open).map(line).collect();
+    if lines.is_empty() { lines } else { lines + "\n" }
 }
 
 /// `3 of 10 chapters passed`.
@@ -99,6 +147,10 @@ fn state(paint: Paint, exercise: &ExerciseResult) -> String {
         ExerciseStatus::Passed => {
             format!("{}, with a note: cargo xtask check {}", paint.good("passed"), exercise.id)
         }
+        ExerciseStatus::Failed if exercise.stages.len() > 1 => {
+            let passed = exercise.stages.iter().filter(|stage| stage.passed).count();
+            paint.fault(&format!("{passed} of {} stages passed", exercise.stages.len()))
+        }
         _ if exercise.is_unfinished() => paint.fault(UNFINISHED),
         ExerciseStatus::Failed => paint.bad(&format!("{kept} of {} promises kept", exercise.checks.len())),
         ExerciseStatus::NotStarted => paint.dim("not started"),
@@ -110,7 +162,7 @@ fn state(paint: Paint, exercise: &ExerciseResult) -> String {
 /// the others. They often break for the same reason, and nobody reads a dozen stories at once.
 pub fn details(context: &Context, exercise: &ExerciseResult) -> String {
     let paint = context.paint;
-    let mut out = opening(paint, exercise);
+    let mut out = causes(paint, exercise) + &opening(paint, exercise);
     let first = most_telling(exercise);
     if let Some(first) = first {
         let _ = write!(out, "\n{}", story(context, exercise, first));
@@ -135,30 +187,32 @@ pub fn details(context: &Context, exercise: &ExerciseResult) -> String {
             let _ = writeln!(out, "  a page for each story:  {folder}");
         }
     }
-    out.push_str(&notes(paint, exercise));
+    out.push_str(&asides(paint, exercise));
     out
 }
 
 /// The promise whose story is worth telling. Of the promises that were seen to break, it is the one that needs the
 /// fewest faults, because often they all break for the same reason. Otherwise it is the first that isn't kept. A
-/// promise without a verdict is often only a side effect of another broken one.
+/// promise without a verdict is often only a side effect of another broken one. Only the first stage that fails counts.
 fn most_telling(exercise: &ExerciseResult) -> Option<&CheckResult> {
     // A panic is often caused by the bug that another promise is about.
     let faults = |check: &&CheckResult| {
         let faults = check.counterexample.as_ref().map_or(usize::MAX, |example| example.schedule.len());
         (faults, check.status == CheckStatus::Panicked)
     };
-    let open = || exercise.checks.iter().filter(|check| tells_something(check));
+    let stage = exercise.stages.iter().find(|stage| !stage.passed);
+    let is_at_hand = |check: &&CheckResult| stage.is_none_or(|stage| stage.checks.contains(&check.name));
+    let open = || exercise.checks.iter().filter(is_at_hand).filter(|check| tells_something(check));
     open().filter(|check| check.status != CheckStatus::Undecided).min_by_key(faults).or_else(|| open().next())
 }
 
 /// What one can take in between two saves: one story, and then each promise with its verdict. The story is first,
 /// because the list alone can fill a screen.
 pub fn glance(context: &Context, exercise: &ExerciseResult) -> String {
-    let (list, notes) = (opening(context.paint, exercise), notes(context.paint, exercise));
+    let [causes, list, asides] = [causes, opening, asides].map(|part| part(context.paint, exercise));
     match most_telling(exercise) {
-        Some(check) => format!("{}{notes}\n{list}", story(context, exercise, check)),
-        None => list + &notes,
+        Some(check) => format!("{causes}{}{asides}\n{list}", story(context, exercise, check)),
+        None => causes + &list + &asides,
     }
 }
 
@@ -168,20 +222,32 @@ fn opening(paint: Paint, exercise: &ExerciseResult) -> String {
         return format!("{}\n\n{}\n", heading(paint, exercise, "does not compile"), exercise.compiler.trim_end());
     }
     let mut out = format!("{}\n", paint.strong(&exercise.id));
-    for check in &exercise.checks {
-        let _ = writeln!(out, "  {} {}{}", check_mark(paint, check), sentence(&check.name), check_state(paint, check));
-        if check.holds() && !check.message.is_empty() {
-            let lines = wrap::hanging(&check.message, "      ", "      ", paint.columns());
-            out.push_str(&styled(paint, Style::Dim, &lines));
+    let lines = |check: &CheckResult| {
+        let searched = check.holds() && !check.message.is_empty();
+        let searched = searched.then(|| wrap::hanging(&check.message, "      ", "      ", paint.columns()));
+        promise_line(paint, check) + &styled(paint, Style::Dim, &searched.unwrap_or_default())
+    };
+    out.extend(exercise.checks.iter().filter(|_| exercise.stages.is_empty()).map(lines));
+    for stage in &exercise.stages {
+        let checks: String =
+            exercise.checks.iter().filter(|check| stage.checks.contains(&check.name)).map(lines).collect();
+        if !checks.is_empty() {
+            let _ =
+                write!(out, " {}\n{checks}", paint.dim(&format!("{} ({}/{})", stage.title, exercise.id, stage.name)));
         }
     }
     out
 }
 
+/// A promise with its verdict.
+fn promise_line(paint: Paint, check: &CheckResult) -> String {
+    format!("  {} {}{}\n", check_mark(paint, check), sentence(&check.name), check_state(paint, check))
+}
+
 /// The one story that is told where nobody asked for the exercise.
 fn first_story(context: &Context, exercise: &ExerciseResult) -> String {
     let paint = context.paint;
-    let mut out = String::new();
+    let mut out = causes(paint, exercise);
     if exercise.status == ExerciseStatus::DoesNotCompile {
         let _ = writeln!(out, "{}\n", heading(paint, exercise, "does not compile"));
         let lines: Vec<&str> = exercise.compiler.lines().collect();
@@ -194,7 +260,7 @@ fn first_story(context: &Context, exercise: &ExerciseResult) -> String {
     } else {
         let _ = writeln!(out, "{} {UNFINISHED}", paint.strong(&format!("{}:", exercise.id)));
     }
-    out.push_str(&notes(paint, exercise));
+    out.push_str(&asides(paint, exercise));
     out
 }
 
@@ -228,71 +294,42 @@ fn tells_something(check: &CheckResult) -> bool {
     !check.holds() && check.status != CheckStatus::NotImplemented
 }
 
-/// What there is to tell about a promise that is not kept.
-pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
-    let paint = context.paint;
-    let what = check_state(paint, check);
-    let mut out = format!("{} {}{what}\n", paint.strong(&format!("{}:", exercise.id)), sentence(&check.name));
-    let happened = check.counterexample.as_ref().map_or("", |example| example.happened.as_str());
-    let message = Some(check.message.as_str()).filter(|message| *message != happened);
-    for paragraph in [happened].into_iter().chain(message).filter(|text| !text.is_empty()) {
-        let _ = write!(out, "\n{}", wrapped(paint, paragraph, "  "));
-    }
-    if let Some(example) = &check.counterexample {
-        out.push_str(&counterexample(paint, example));
-    }
-    out.push_str(&printed(paint, &check.printed));
-    out.push_str(&pointers(context, exercise, check));
-    out
+/// A remark that changes no verdict.
+pub fn note(paint: Paint, note: &str) -> String {
+    wrapped(paint, &format!("{} {note}", paint.fault("note:")), "  ")
 }
 
-fn counterexample(paint: Paint, example: &Counterexample) -> String {
-    let mut out = String::new();
-    if !example.expected.is_empty() || !example.actual.is_empty() {
-        let _ = write!(out, "\n{}", labelled(paint, "expected", &example.expected));
-        out.push_str(&labelled(paint, "actual  ", &example.actual));
-    }
-    if !example.schedule.is_empty() {
-        let _ = writeln!(out, "\n  {}", paint.dim("what it takes"));
-        for (entry, others) in kinds(&example.schedule) {
-            for line in entry.lines() {
-                out.push_str(&styled(paint, Style::Fault, &wrap::hanging(line, "    ", "      ", paint.columns())));
-            }
-            if others > 0 {
-                let _ = writeln!(out, "      {}", paint.dim(&format!("and {others} more like it")));
-            }
+/// Whether a note only lists what any half-written code has. All others may name the cause of a failure.
+fn is_aside(note: &str) -> bool {
+    note.starts_with(unwritten::NOTE) || note.starts_with(grade::WARNINGS)
+}
+
+/// The notes that come before everything else.
+fn causes(paint: Paint, exercise: &ExerciseResult) -> String {
+    exercise.notes.iter().filter(|it| !is_aside(it)).map(|it| note(paint, it) + "\n").collect()
+}
+
+/// The notes that come last.
+fn asides(paint: Paint, exercise: &ExerciseResult) -> String {
+    exercise.notes.iter().filter(|it| is_aside(it)).map(|it| format!("\n{}", note(paint, it))).collect()
+}
+
+/// How it went, in a line of `watch`.
+pub fn status(paint: Paint, exercise: &Exercise, result: &ExerciseResult, took: &str) -> String {
+    let total = exercise.checks.len();
+    let kept = result.checks.iter().filter(|check| check.holds()).count();
+    let took = paint.dim(&format!("({took})"));
+    match result.status {
+        _ if result.is_unfinished() => format!("{} {took}", paint.fault(UNFINISHED)),
+        ExerciseStatus::Passed => {
+            let promises =
+                if total == 1 { "its promise holds".to_owned() } else { format!("all {total} promises hold") };
+            format!("{} {took}", paint.good(&format!("✓ {} passes: {promises}. Well done!", exercise.id)))
         }
+        ExerciseStatus::Failed => format!("{} {took}", paint.bad(&format!("{kept} of {total} promises kept"))),
+        ExerciseStatus::NotStarted => format!("not started yet {took}"),
+        ExerciseStatus::DoesNotCompile => format!("{} {took}", paint.bad("does not compile")),
     }
-    for drawing in example.intervals.iter().chain([&example.diagram]).filter(|drawing| !drawing.is_empty()) {
-        let _ = write!(out, "\n{}", paint.text(drawing, "  "));
-    }
-    out
-}
-
-/// All entries, if there are few. Otherwise the first of each group that differs only in numbers, and how many others
-/// the group has.
-fn kinds(schedule: &[String]) -> Vec<(&str, usize)> {
-    let mut kinds: Vec<(&str, usize)> = Vec::new();
-    let mut places: BTreeMap<String, usize> = BTreeMap::new();
-    for entry in schedule {
-        let words: String = entry.chars().filter(|c| !c.is_ascii_digit()).collect();
-        match places.get(&words).filter(|_| schedule.len() > FEW_ENTRIES) {
-            Some(place) => kinds[*place].1 += 1,
-            None => {
-                places.insert(words, kinds.len());
-                kinds.push((entry, 0));
-            }
-        }
-    }
-    kinds
-}
-
-/// A value after its label, further lines below each other.
-fn labelled(paint: Paint, label: &str, value: &str) -> String {
-    const BELOW: &str = "            ";
-    let value = if value.is_empty() { "(nothing)" } else { value };
-    let lines: String = value.lines().map(|line| wrap::hanging(line, BELOW, BELOW, paint.columns())).collect();
-    lines.replacen(BELOW, &format!("  {}  ", paint.dim(label)), 1)
 }
 
 /// Each line in that style, after its indentation.
@@ -304,117 +341,11 @@ fn styled(paint: Paint, style: Style, lines: &str) -> String {
     lines.lines().map(line).collect()
 }
 
-fn printed(paint: Paint, printed: &str) -> String {
-    if printed.trim().is_empty() {
-        return String::new();
-    }
-    let mut out = format!("\n  {}\n", paint.dim("your code printed"));
-    let lines: Vec<&str> = printed.lines().collect();
-    for line in lines.iter().take(PRINTED_LINES) {
-        let _ = writeln!(out, "    {line}");
-    }
-    if lines.len() > PRINTED_LINES {
-        let _ = writeln!(
-            out,
-            "    {}",
-            paint.dim(&format!("… and {} more; --json has them all", lines.len() - PRINTED_LINES))
-        );
-    }
-    out
-}
-
-fn pointers(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
-    let paint = context.paint;
-    let mut out = String::from("\n");
-    if let Some(token) = &check.replay {
-        let _ = writeln!(out, "  {} cargo xtask replay {token}", paint.dim("again: "));
-    }
-    if let Some(page) = &check.page {
-        let _ = writeln!(out, "  {} {page}", paint.dim("page:  "));
-        // Laws about functions have no run to open.
-        let has_run =
-            check.counterexample.as_ref().is_some_and(|example| !example.diagram.to_plain().trim().is_empty());
-        if let Some(token) = &check.replay
-            && has_run
-            && play::has_nodes(context, &exercise.id)
-        {
-            let _ = writeln!(out, "  {} cargo xtask play {token}", paint.dim("play:  "));
-        }
-    }
-    let lesson = check.counterexample.as_ref().map(|example| example.lesson.clone()).filter(|place| !place.is_empty());
-    let place = lesson.or_else(|| {
-        let (chapter, _) = context.course.exercise(&exercise.id)?;
-        Some(format!("{}#{}", chapter.id, exercise.id))
-    });
-    if let Some(place) = place {
-        let _ = writeln!(out, "  {} cargo xtask lesson {place}", paint.dim("lesson:"));
-    }
-    out
-}
-
-fn notes(paint: Paint, exercise: &ExerciseResult) -> String {
-    let mut out = String::new();
-    for note in &exercise.notes {
-        let _ = write!(out, "\n{}", wrapped(paint, &format!("{} {note}", paint.fault("note:")), "  "));
-    }
-    out
-}
-
-/// What to do now.
-fn next(context: &Context, request: &Request<'_>, summary: &Summary) -> String {
-    if request.source != Source::Exercises {
-        return String::new();
-    }
-    let open = |exercise: &&ExerciseResult| exercise.status != ExerciseStatus::Passed;
-    let Some(first) = at_work(summary).or_else(|| summary.exercises().find(open)) else {
-        return solved(context, summary);
-    };
-    let Some((chapter, _)) = context.course.exercise(&first.id) else { return String::new() };
-    let file = request.source.unit(&context.root, chapter, &first.id).file;
-    let file = checkout::relative(&context.root, &file);
-    let untouched = summary.exercises().all(|exercise| exercise.status == ExerciseStatus::NotStarted);
-    if untouched && !request.selection.explicit {
-        return welcome(context.paint, &chapter.id, &first.id, &file);
-    }
-    let id = &first.id;
-    match first.status {
-        ExerciseStatus::NotStarted => taught(&file, &chapter.id, id),
-        _ => format!("next: {file}\n      then `cargo xtask check {id}`\n      stuck? `cargo xtask hint {id}`\n"),
-    }
-}
-
-/// What there is to say to somebody who has solved everything that was asked for, and what comes next in the course.
-fn solved(context: &Context, summary: &Summary) -> String {
-    let words = summary.exercises().filter_map(|exercise| Some(&context.course.exercise(&exercise.id)?.1.solved));
-    let words: String =
-        words.filter(|words| !words.is_empty()).map(|words| wrapped(context.paint, words, "") + "\n").collect();
-    let (progress, _) = Progress::load(&context.root);
-    let next = progress.at_hand(&context.course).map(|(chapter, exercise)| {
-        let file = Source::Exercises.unit(&context.root, chapter, &exercise.id).file;
-        taught(&checkout::relative(&context.root, &file), &chapter.id, &exercise.id)
-    });
-    words + &next.unwrap_or_default()
-}
-
-fn taught(file: &str, chapter: &str, id: &str) -> String {
-    format!("next: {file}\n      `cargo xtask lesson {chapter}#{id}` teaches it\n")
-}
-
-fn welcome(paint: Paint, chapter: &str, id: &str, file: &str) -> String {
-    let command = |text: String| paint.strong(&text);
-    format!(
-        "Nothing is solved yet, so begin here:\n\n  \
-           1. read how the course works   {}\n  \
-           2. read the first lesson       {}\n  \
-           3. open the first exercise\n     {}\n  \
-           4. see how you do              {}\n     \
-              or on every save            {}\n\n",
-        command("cargo xtask lesson introduction".to_owned()),
-        command(format!("cargo xtask lesson {chapter}")),
-        command(file.to_owned()),
-        command(format!("cargo xtask check {id}")),
-        command("cargo xtask watch".to_owned()),
-    )
+/// Markdown at the width of the terminal, indented.
+fn prose(paint: Paint, markdown: &str) -> String {
+    let page = render::render(markdown, paint.columns().map_or(80, |columns| columns.min(100)) - 2);
+    let text = render::ansi(&page.lines, paint.is_colour());
+    text.trim_end().lines().map(|line| format!("  {line}").trim_end().to_owned() + "\n").collect()
 }
 
 /// Prose at the width of the terminal, after `indent`.
@@ -423,154 +354,4 @@ fn wrapped(paint: Paint, text: &str, indent: &str) -> String {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use report::{Points, Text};
-
-    fn context() -> Context {
-        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the course").to_owned();
-        let course = crate::Course::load(&root).expect("our own course.toml is well-formed");
-        Context { root, course, paint: Paint::plain() }
-    }
-
-    fn broken() -> ExerciseResult {
-        let mut check = CheckResult::new("a_reply_comes", CheckStatus::Violated, "no reply came");
-        check.replay = Some("flaky_rpc/a_reply_comes@1.0.all.00".to_owned());
-        check.printed = "my own print".to_owned();
-        check.page = Some(".faultlines/stories/flaky_rpc/a_reply_comes.html".to_owned());
-        check.counterexample = Some(Counterexample {
-            happened: "no reply came".to_owned(),
-            expected: "a reply".to_owned(),
-            actual: "first line\nsecond line".to_owned(),
-            schedule: vec!["the first request is lost".to_owned()],
-            entries_before: 4,
-            diagram: Text::plain("client ──▶ server"),
-            intervals: Some(Text::plain("read → 1 ├──┤")),
-            lesson: "ch01#flaky_rpc".to_owned(),
-        });
-        ExerciseResult {
-            id: "flaky_rpc".to_owned(),
-            title: "The network is reliable".to_owned(),
-            status: ExerciseStatus::Failed,
-            points: Points { earned: 0, possible: 1 },
-            checks: vec![check],
-            stages: Vec::new(),
-            compiler: String::new(),
-            notes: Vec::new(),
-        }
-    }
-
-    #[test]
-    fn a_story_answers_in_the_order_in_which_one_asks() {
-        let exercise = broken();
-        let told = story(&context(), &exercise, &exercise.checks[0]);
-        let expected = "\
-flaky_rpc: A reply comes  broken
-
-  no reply came
-
-  expected  a reply
-  actual    first line
-            second line
-
-  what it takes
-    the first request is lost
-
-  read → 1 ├──┤
-
-  client ──▶ server
-
-  your code printed
-    my own print
-
-  again:  cargo xtask replay flaky_rpc/a_reply_comes@1.0.all.00
-  page:   .faultlines/stories/flaky_rpc/a_reply_comes.html
-  lesson: cargo xtask lesson ch01#flaky_rpc
-";
-        assert_eq!(told, expected);
-    }
-
-    #[test]
-    fn what_several_promises_have_to_say_is_said_once() {
-        let mut exercise = broken();
-        for name in ["another_one", "a_third"] {
-            exercise.checks.push(CheckResult { name: name.to_owned(), ..exercise.checks[0].clone() });
-        }
-        let told = details(&context(), &exercise);
-        assert!(told.contains("Also:\n\n  Another one  broken\n  A third  broken\n    no reply came\n"), "{told}");
-    }
-
-    #[test]
-    fn an_entry_of_several_lines_stays_below_its_heading() {
-        let mut exercise = broken();
-        let example = exercise.checks[0].counterexample.as_mut().expect("a broken promise has a story");
-        example.schedule = vec!["the value\n{\n  7\n}".to_owned()];
-        let told = details(&context(), &exercise);
-        assert!(told.contains("  what it takes\n    the value\n    {\n      7\n    }\n"), "{told}");
-    }
-
-    #[test]
-    fn of_many_entries_those_that_differ_in_numbers_are_counted() {
-        let mut exercise = broken();
-        let example = exercise.checks[0].counterexample.as_mut().expect("a broken promise has a story");
-        example.schedule = (1..=20).map(|client| format!("client {client} asks")).collect();
-        example.schedule.insert(1, "n1 crashes".to_owned());
-        let told = details(&context(), &exercise);
-        let expected = "  what it takes\n    client 1 asks\n      and 19 more like it\n    n1 crashes\n\n";
-        assert!(told.contains(expected), "{told}");
-    }
-
-    #[test]
-    fn only_the_first_story_is_told_whole_and_the_others_in_a_sentence() {
-        let mut exercise = broken();
-        exercise.checks.push(CheckResult { name: "another_one".to_owned(), ..exercise.checks[0].clone() });
-        let told = details(&context(), &exercise);
-        assert_eq!(told.matches("client ──▶ server").count(), 1);
-        assert_eq!(told.matches("what it takes").count(), 1);
-        assert!(told.contains("Also:\n\n  Another one  broken\n    no reply came\n"), "{told}");
-        assert!(told.contains("cargo xtask check flaky_rpc/another_one"));
-        assert!(told.contains("a page for each story:  .faultlines/stories/flaky_rpc\n"), "{told}");
-    }
-
-    #[test]
-    fn what_was_seen_to_break_is_told_before_what_has_no_verdict() {
-        let mut exercise = broken();
-        let unclear = CheckResult::new("an_earlier_one", CheckStatus::Undecided, "No verdict");
-        exercise.checks.insert(0, unclear);
-        let told = details(&context(), &exercise);
-        assert!(told.contains("what it takes"), "{told}");
-        assert!(told.contains("Also:\n\n  An earlier one  undecided\n"), "{told}");
-    }
-
-    #[test]
-    fn who_has_solved_the_last_exercise_is_told_what_that_is() {
-        let summary = |id: &str| {
-            let exercise = ExerciseResult { id: id.to_owned(), status: ExerciseStatus::Passed, ..broken() };
-            let chapter = report::ChapterResult {
-                id: "ch10".to_owned(),
-                title: String::new(),
-                passed: false,
-                exercises: vec![exercise],
-            };
-            Summary::new(vec![chapter], 10)
-        };
-        assert!(solved(&context(), &summary("coherent_store")).starts_with("You have built a store"));
-        assert!(!solved(&context(), &summary("byzantine_broadcast")).contains("You have built"));
-    }
-
-    #[test]
-    fn between_two_saves_the_story_comes_before_the_list() {
-        let told = glance(&context(), &broken());
-        assert!(
-            told.starts_with("flaky_rpc: A reply comes  broken\n") && told.ends_with("✗ A reply comes  broken\n"),
-            "{told}"
-        );
-    }
-
-    #[test]
-    fn a_todo_needs_no_story() {
-        let mut exercise = broken();
-        exercise.checks[0] = CheckResult::new("a_reply_comes", CheckStatus::NotImplemented, "not yet implemented");
-        assert_eq!(details(&context(), &exercise), "flaky_rpc\n  · A reply comes  not implemented\n");
-    }
-}
+mod tests;

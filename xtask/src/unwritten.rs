@@ -9,6 +9,9 @@ use report::{CheckResult, CheckStatus};
 
 use crate::scan::{is_word, tokens};
 
+/// The beginning of a [`note`].
+pub const NOTE: &str = "there is still a `todo!()`";
+
 /// At most this many functions are named; a learner who lacks more can look at the file.
 const NAMED: usize = 12;
 
@@ -59,11 +62,11 @@ pub fn note(source: &str, checks: &[CheckResult]) -> Option<String> {
         let named: Vec<String> = functions.iter().take(NAMED).map(name).collect();
         let more = functions.len() - named.len();
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        return Some(format!("there is still a `todo!()` in {}{more}.", named.join(", ")));
+        return Some(format!("{NOTE} in {}{more}.", named.join(", ")));
     }
     // It is in a submodule, or made by a macro: the check that ran into it knows the location.
     let met = checks.iter().find(|check| check.status == CheckStatus::NotImplemented)?;
-    Some(format!("there is still a `todo!()` in the way: {}", met.message))
+    Some(format!("{NOTE} in the way: {}", met.message))
 }
 
 #[cfg(test)]

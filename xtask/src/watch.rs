@@ -21,6 +21,7 @@ use crate::grade::{self, Request};
 use crate::meter::Meter;
 use crate::prepare::Preparer;
 use crate::progress::{self, Progress, Sources};
+use crate::show::{StageView, Standing};
 use crate::source::Source;
 use crate::{Context, Exit, Failure, handout, hint, interrupt, list, lookup, reset, show, solution, stories, target};
 
@@ -35,6 +36,9 @@ pub mod terminal;
 
 /// How often the seconds of a long run are drawn.
 const SECOND_MS: u64 = 1000;
+
+/// The lines that a stage has on a page of 50, beside the head, the next step and the keys.
+const STAGE_LINES: usize = show::MOST_LINES - 9;
 
 enum Message {
     Event(Event),
@@ -85,6 +89,7 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         sources: Sources::default(),
         ended: None,
         result: Shown::default(),
+        known: String::new(),
         hint: String::new(),
         notes: note.iter().map(|note| context.paint.fault(note)).collect(),
         scroll: 0,
@@ -100,7 +105,7 @@ fn model(context: &Context, progress: &Progress, chosen: Option<&str>) -> Result
     let all = || context.course.chapters.iter().flat_map(|chapter| &chapter.exercises);
     let exercises: Vec<(String, bool)> = all().map(|e| (e.id.clone(), progress.passed(&e.id))).collect();
     let at = match chosen {
-        Some(id) => lookup::exercise(&context.course, id)?.1.id.as_str(),
+        Some(target) => lookup::stage(&context.course, target)?.0.id.as_str(),
         None => match (progress.at_hand(&context.course), all().next()) {
             (Some((_, exercise)), _) | (None, Some(exercise)) => exercise.id.as_str(),
             (None, None) => {
@@ -109,7 +114,8 @@ fn model(context: &Context, progress: &Progress, chosen: Option<&str>) -> Result
         },
     };
     let place = exercises.iter().position(|(id, _)| id == at).expect("an exercise of the course is in its list");
-    Ok(Model::new(exercises, place, chosen.is_some()))
+    let optional = all().enumerate().filter(|(_, exercise)| exercise.further).map(|(place, _)| place).collect();
+    Ok(Model::new(exercises, place, chosen.is_some()).with_optional(optional))
 }
 
 fn saves(context: &Context) -> Saves {
@@ -144,6 +150,8 @@ struct Watch {
     /// The result of the run, until the model says whether it counts.
     ended: Option<Result<Summary, Failure>>,
     result: Shown,
+    /// What the text that is being checked says for sure.
+    known: String,
     hint: String,
     /// Things to say once, above the next result; in their colours.
     notes: Vec<String>,
@@ -221,6 +229,8 @@ impl Watch {
         self.scroll = 0;
         let (context, sender) = (Arc::clone(&self.context), self.sender.clone());
         let targets = targets(&self.model, scope);
+        let known = request(&context, &targets).map(|request| grade::known_from_the_text(&context, &request));
+        self.known = known.iter().flatten().map(|note| show::note(context.paint, note)).collect();
         thread::spawn(move || {
             let ended = catch_unwind(AssertUnwindSafe(|| {
                 grade::grade(&context, &request(&context, &targets)?, &Meter::silent())
@@ -242,8 +252,9 @@ impl Watch {
         let took = format!("{:.1} s", self.started.elapsed().as_secs_f64());
         match self.ended.take() {
             Some(Ok(summary)) => {
+                let earlier = self.progress.clone();
                 self.record(&summary);
-                self.result = self.shown(&summary, &took);
+                self.result = self.shown(&summary, &Standing { earlier, now: self.progress.clone() }, &took);
             }
             Some(Err(failure)) => {
                 let status = self.context.paint.bad("The check could not be run.");
@@ -279,15 +290,19 @@ impl Watch {
         self.notes.iter().map(|note| format!("{note}\n\n")).collect()
     }
 
-    fn shown(&self, summary: &Summary, took: &str) -> Shown {
+    fn shown(&self, summary: &Summary, standing: &Standing, took: &str) -> Shown {
         let paint = self.context.paint;
         if let (Scope::One, Some(only)) = (self.scope, summary.exercises().next()) {
             let (_, exercise) = self.pair();
-            return Shown { status: status(paint, exercise, only, took), body: self.body(only) };
+            if let Some(view) = StageView::of(&self.context, only, Some(standing)) {
+                let status = format!("{} {}", view.status(), paint.dim(&format!("({took})")));
+                return Shown { status, body: view.body(STAGE_LINES) + &view.next_in_watch() };
+            }
+            return Shown { status: show::status(paint, exercise, only, took), body: self.body(only) };
         }
         let request = request(&self.context, &[]).expect("no target is wrong when there is none");
         let status = format!("The whole course, checked in {took}.");
-        Shown { status, body: show::summary(&self.context, &request, summary) }
+        Shown { status, body: show::summary(&self.context, &request, summary, Some(standing)) }
     }
 
     fn body(&self, result: &ExerciseResult) -> String {
@@ -316,7 +331,7 @@ impl Watch {
         // Another terminal may have asked as well.
         let (mut hint, exercise) = (String::new(), self.pair().1);
         let (progress, notes) = progress::update(&self.context.root, |progress| {
-            hint = hint::next(self.context.paint, exercise, progress, "press h")
+            hint = hint::next(self.context.paint, exercise, None, progress, "press h")
         });
         (self.hint, self.progress) = (hint, progress);
         self.warn(notes);
@@ -365,7 +380,7 @@ impl Watch {
         let paint = self.context.paint;
         let (_, exercise) = self.pair();
         let (mut status, result) = match self.model.running() {
-            Some(scope) => (self.waiting(scope), ""),
+            Some(scope) => (self.waiting(scope), self.known.as_str()),
             None => (self.result.status.clone(), self.result.body.as_str()),
         };
         let notes = self.said();
@@ -430,24 +445,6 @@ impl Watch {
     }
 }
 
-/// How it went, in a line.
-fn status(paint: crate::Paint, exercise: &Exercise, result: &ExerciseResult, took: &str) -> String {
-    let total = exercise.checks.len();
-    let kept = result.checks.iter().filter(|check| check.holds()).count();
-    let took = paint.dim(&format!("({took})"));
-    match result.status {
-        _ if result.is_unfinished() => format!("{} {took}", paint.fault(show::UNFINISHED)),
-        ExerciseStatus::Passed => {
-            let promises =
-                if total == 1 { "its promise holds".to_owned() } else { format!("all {total} promises hold") };
-            format!("{} {took}", paint.good(&format!("✓ {} passes: {promises}. Well done!", exercise.id)))
-        }
-        ExerciseStatus::Failed => format!("{} {took}", paint.bad(&format!("{kept} of {total} promises kept"))),
-        ExerciseStatus::NotStarted => format!("not started yet {took}"),
-        ExerciseStatus::DoesNotCompile => format!("{} {took}", paint.bad("does not compile")),
-    }
-}
-
 fn passes(summary: &Summary) -> Vec<(String, bool)> {
     let passed = |exercise: &ExerciseResult| exercise.status == ExerciseStatus::Passed;
     summary.exercises().map(|exercise| (exercise.id.clone(), passed(exercise))).collect()
@@ -467,6 +464,7 @@ fn request<'c>(context: &'c Context, targets: &[String]) -> Result<Request<'c>, 
         selection,
         source: Source::Exercises,
         deep: false,
+        stops: true,
         seed: None,
         own_log: false,
         replay: None,

@@ -243,3 +243,33 @@ fn a_program_that_can_not_be_started_is_no_verdict() {
     assert_eq!(statuses(&outcome), [Undecided, Undecided]);
     assert!(outcome.fault.is_some_and(|fault| fault.contains("could not be started")));
 }
+
+/// Wants nothing after a check that fails, and no long sleep.
+struct Impatient(std::cell::Cell<bool>);
+
+impl supervise::Waiter for Impatient {
+    fn sees(&self, result: &report::CheckResult) {
+        self.0.set(self.0.get() || !result.holds());
+    }
+
+    fn wants(&self, check: &str) -> bool {
+        !self.0.get() || check == "same_stage"
+    }
+
+    fn most_sleep(&self) -> Option<Duration> {
+        Some(Duration::from_millis(300))
+    }
+}
+
+#[test]
+fn checks_that_nobody_wants_any_more_are_not_waited_for() {
+    let job = job(program(), &["before", "exits", "same_stage", "crawls", "after"]);
+    let outcome = supervise::run_for(&Impatient(false.into()), &job, &|_, _, _| {});
+    assert_eq!(statuses(&outcome), [Holds, Aborted, Holds]);
+}
+
+#[test]
+fn many_short_sleeps_add_up_for_who_does_not_wait_for_them() {
+    let outcome = supervise::run_for(&Impatient(false.into()), &job(program(), &["before", "crawls"]), &|_, _, _| {});
+    assert_eq!(statuses(&outcome), [Holds, Undecided]);
+}

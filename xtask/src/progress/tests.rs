@@ -45,6 +45,49 @@ pub(crate) fn summary(exercise: &str, checks: &[(&str, CheckStatus)]) -> Summary
     Summary::new(vec![chapter], 2)
 }
 
+/// The course, with three stages in its first exercise.
+pub(crate) fn staged_course() -> Course {
+    let mut course = course();
+    course.chapters[0].exercises[0] = crate::course::stage::tests::staged();
+    course
+}
+
+fn after(mut progress: Progress, mut summary: Summary) -> Progress {
+    summary.chapters[0].exercises[0].points = Points { earned: 2, possible: 7 };
+    progress.take(&staged_course(), &Sources::default(), &Sources::default(), &summary, 1);
+    progress
+}
+
+/// The progress after a check of [`staged_course`] that has not reached the third stage.
+pub(crate) fn stopped_at_the_second_stage(progress: Progress) -> Progress {
+    use CheckStatus::{Holds, Violated};
+    after(progress, summary("first", &[("it_is_retried", Violated), ("it_is_sent", Holds), ("it_is_paid_once", Holds)]))
+}
+
+#[test]
+fn a_check_that_stops_at_a_stage_counts_and_a_compiler_error_keeps_that_stage() {
+    let (course, progress) = (staged_course(), stopped_at_the_second_stage(Progress::default()));
+    let at_hand = |progress: &Progress| progress.stage_at_hand(&course.chapters[0].exercises[0]).map(|it| it.number);
+    assert_eq!((progress.status("first"), at_hand(&progress)), (ExerciseStatus::Failed, Some(2)));
+    let mut refused = summary("first", &[]);
+    refused.chapters[0].exercises[0].status = ExerciseStatus::DoesNotCompile;
+    assert_eq!(at_hand(&after(progress, refused)), Some(2));
+    let released = after(Progress::default(), summary("first", &[("it_is_sent", CheckStatus::Holds)]));
+    assert_eq!(at_hand(&released), None, "a pass stays one when checks are added");
+}
+
+#[test]
+fn a_warm_up_comes_first_only_for_who_has_begun_nothing_else() {
+    let mut course = course();
+    (course.chapters[0].exercises[0].warm_up, course.chapters[0].exercises[0].further) = (true, true);
+    let mut progress = Progress::default();
+    assert_eq!(progress.at_hand(&course).unwrap().1.id, "first");
+    for (status, next) in [(CheckStatus::Violated, Some("second")), (CheckStatus::Holds, None)] {
+        progress.take(&course, &Sources::default(), &Sources::default(), &summary("second", &[("r", status)]), 1);
+        assert_eq!(progress.at_hand(&course).map(|(_, it)| it.id.as_str()), next);
+    }
+}
+
 pub(crate) const BOTH: [(&str, CheckStatus); 2] = [("p", CheckStatus::Holds), ("q", CheckStatus::Holds)];
 
 #[test]

@@ -123,6 +123,8 @@ struct Run {
 pub struct Model {
     /// Ids of all exercises, and whether each passed its last run.
     exercises: Vec<(String, bool)>,
+    /// The indices of those that no chapter needs.
+    optional: Vec<usize>,
     current: usize,
     view: View,
     run: Option<Run>,
@@ -143,7 +145,12 @@ impl Model {
     pub fn new(exercises: Vec<(String, bool)>, current: usize, chosen: bool) -> Self {
         assert!(current < exercises.len(), "there is an exercise to watch");
         let (view, run, queued, due_ms) = (View::Result, None, None, None);
-        Model { exercises, current, view, run, queued, due_ms, opening: !chosen }
+        Model { exercises, optional: Vec::new(), current, view, run, queued, due_ms, opening: !chosen }
+    }
+
+    /// Says that no chapter needs the exercises at these indices. They are the next one only if all others pass.
+    pub fn with_optional(self, optional: Vec<usize>) -> Self {
+        Model { optional, ..self }
     }
 
     /// The first actions.
@@ -253,7 +260,10 @@ impl Model {
     fn go_on(&mut self) -> Vec<Action> {
         let total = self.exercises.len();
         let later = |step: usize| (self.current + step) % total;
-        let open = (1..total).map(later).find(|place| !self.exercises[*place].1);
+        let open = (1..total)
+            .map(later)
+            .filter(|place| !self.exercises[*place].1)
+            .min_by_key(|place| self.optional.contains(place));
         self.current = open.unwrap_or_else(|| later(1));
         self.view = View::Result;
         // A save of the exercise that is left behind starts nothing here.
@@ -327,6 +337,14 @@ mod tests {
 
     fn press(model: &mut Model, key: Key) -> Vec<Action> {
         model.handle(Event::Key(key), 0)
+    }
+
+    #[test]
+    fn the_next_exercise_is_one_that_a_chapter_needs() {
+        let exercises = ["a", "further", "b"].map(|id| (id.to_owned(), false)).to_vec();
+        let mut model = Model::new(exercises, 0, true).with_optional(vec![1]);
+        model.handle(Event::Key(Key::Next), 0);
+        assert_eq!(model.exercise(), "b");
     }
 
     #[test]

@@ -63,6 +63,7 @@ impl Work {
                 .expect("there is such a one"),
             source: Source::Folder(self.folder.clone()),
             deep: false,
+            stops: false,
             seed: None,
             own_log: false,
             replay: None,

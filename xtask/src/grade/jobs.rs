@@ -1,0 +1,114 @@
+//! Grading processes side by side, as many at a time as the machine has cores.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Mutex, PoisonError};
+use std::thread;
+
+use crate::Failure;
+use crate::course::Budget;
+use crate::meter::Meter;
+use crate::supervise::{self, Job, Outcome};
+
+/// Divides the checks of an exercise between two processes, so that even one exercise uses two cores. The division is
+/// the same on every machine, because it decides which checks are still run when many hang. In a deep run, each check
+/// has a process of its own, and all cores are used.
+pub(super) fn shares(job: Option<Job>, deep: bool) -> Vec<Job> {
+    let Some(job) = job else { return Vec::new() };
+    let count = if deep { job.checks.len() } else { job.checks.len().min(2) };
+    let budget = Budget { exercise_ms: job.budget.exercise_ms / count.clamp(1, 2) as u64, ..job.budget };
+    let share = |share: usize| {
+        let mine =
+            job.checks.iter().enumerate().filter(|(place, _)| if deep { *place } else { half_of(*place) } == share);
+        Job { checks: mine.map(|(_, check)| check.clone()).collect(), budget, ..job.clone() }
+    };
+    (0..count).map(share).collect()
+}
+
+/// The first check is often the longest and the next ones are shorter, so the process with the first gets one fewer of
+/// them.
+fn half_of(place: usize) -> usize {
+    usize::from(matches!(place % 4, 1 | 2))
+}
+
+/// Runs the jobs that are present, as many at a time as there are cores.
+///
+/// # Errors
+/// If a program was not built correctly.
+pub fn run_all(jobs: &[Option<Job>], meter: &Meter) -> Result<Vec<Option<Outcome>>, Failure> {
+    run_each(jobs, |job| Some(supervise::run(job.as_ref()?, &teller(job.as_ref()?, meter))))
+}
+
+/// Tells the meter how far a job has come.
+pub(super) fn teller<'a>(job: &'a Job, meter: &'a Meter) -> impl Fn(&str, u64, u64) + 'a {
+    move |check: &str, schedules: u64, situations: u64| {
+        let so_far = match (schedules, situations) {
+            (0, _) => String::new(),
+            (_, 0) => format!(" ({schedules} schedules)"),
+            _ => format!(" ({schedules} schedules, {situations} situations)"),
+        };
+        meter.detail(format!("{}: {}{so_far}", job.exercise, check.replace('_', " ")));
+    }
+}
+
+/// As [`run_all`], where `run` runs a job.
+pub(super) fn run_each<T: Sync>(
+    jobs: &[T],
+    run: impl Fn(&T) -> Option<Outcome> + Sync,
+) -> Result<Vec<Option<Outcome>>, Failure> {
+    let outcomes = parallel(cores(), jobs, run);
+    match outcomes.iter().flatten().find_map(|outcome| outcome.misbuilt.as_deref()) {
+        Some(why) => Err(misbuilt(why)),
+        None => Ok(outcomes),
+    }
+}
+
+/// It is better to give no verdict than one that others would not get.
+pub fn misbuilt(why: &str) -> Failure {
+    Failure::new(format!(
+        "There is no verdict, because the grading program was not built correctly: {why}.\n\nSomething here overrides \
+         the flags of the course. Look for RUSTFLAGS, CARGO_ENCODED_RUSTFLAGS and RUSTC_WRAPPER in the environment, \
+         and for `rustflags`, `rustc-wrapper` and `[profile` in cargo's configuration: a .cargo/config.toml in a \
+         folder above this one, or the config.toml in ~/.cargo. Remove the conflicting setting and run the command \
+         again."
+    ))
+}
+
+/// How many processors there are to use.
+pub fn cores() -> usize {
+    thread::available_parallelism().map_or(1, usize::from)
+}
+
+/// Runs `work` on every item, `at_a_time` in parallel. The results are in the order of the items.
+pub fn parallel<T: Sync, R: Send>(at_a_time: usize, items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    let next = AtomicUsize::new(0);
+    let results = Mutex::new(BTreeMap::new());
+    thread::scope(|scope| {
+        for _ in 0..at_a_time.min(items.len()) {
+            scope.spawn(|| {
+                while let Some((place, item)) = Some(next.fetch_add(1, Ordering::Relaxed))
+                    .and_then(|place| items.get(place).map(|item| (place, item)))
+                {
+                    let result = work(item);
+                    results.lock().unwrap_or_else(PoisonError::into_inner).insert(place, result);
+                }
+            });
+        }
+    });
+    results.into_inner().unwrap_or_else(PoisonError::into_inner).into_values().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn results_come_in_the_order_of_the_items() {
+        let items: Vec<u64> = (0..50).collect();
+        let work = |item: &u64| {
+            thread::sleep(std::time::Duration::from_micros((50 - item) * 20));
+            *item * 2
+        };
+        assert_eq!(parallel(3, &items, work), (0..50).map(|item| item * 2).collect::<Vec<_>>());
+    }
+}

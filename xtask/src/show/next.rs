@@ -1,0 +1,123 @@
+//! The way on: the one next thing to do, and how far the chapter is.
+
+use report::{ExerciseResult, ExerciseStatus, Summary};
+
+use super::{StageView, Standing, wrapped};
+use crate::course::{Chapter, Exercise, Staged};
+use crate::grade::Request;
+use crate::source::Source;
+use crate::{Context, checkout};
+
+/// The exercise of a run that a person should look at: the first that is begun and doesn't pass, or else the one to
+/// begin. A warm-up that was left for other work is not it.
+pub(super) fn focus<'s>(
+    context: &Context,
+    request: &Request<'_>,
+    summary: &'s Summary,
+    standing: Option<&Standing>,
+) -> Option<&'s ExerciseResult> {
+    if summary.exercises().count() == 1 {
+        return summary.exercises().next();
+    }
+    let known = |result: &ExerciseResult| context.course.exercise(&result.id).map(|(_, exercise)| exercise);
+    let is_warm_up = |result: &ExerciseResult| known(result).is_some_and(|exercise| exercise.warm_up);
+    let is_new = summary.exercises().all(|it| is_warm_up(it) || it.status == ExerciseStatus::NotStarted);
+    let open = summary.exercises().filter(|it| it.status != ExerciseStatus::Passed && (is_new || !is_warm_up(it)));
+    let is_further = |it: &ExerciseResult| known(it).is_some_and(|exercise| exercise.further && !exercise.warm_up);
+    let first = open.min_by_key(|it| (it.status == ExerciseStatus::NotStarted, is_further(it)));
+    first.filter(|it| it.status != ExerciseStatus::NotStarted || standing.is_some() || request.selection.explicit)
+}
+
+/// What stands above the score.
+pub(super) fn lines(
+    context: &Context,
+    request: &Request<'_>,
+    summary: &Summary,
+    focus: Option<&ExerciseResult>,
+    standing: Option<&Standing>,
+) -> String {
+    let Some(standing) = standing else { return String::new() };
+    let view = focus.and_then(|result| StageView::of(context, result, Some(standing)));
+    let open = focus.filter(|result| result.status != ExerciseStatus::Passed || view.is_some());
+    let at_hand = standing.now.at_hand(&context.course);
+    let step = match open.and_then(|result| Some((result.status, context.course.exercise(&result.id)?))) {
+        Some((status, (chapter, exercise))) => {
+            let stage = view.map(|view| view.stage());
+            let is_new = summary.exercises().all(|it| it.status == ExerciseStatus::NotStarted);
+            match status {
+                ExerciseStatus::NotStarted if is_new && !request.selection.explicit => {
+                    welcome(context, chapter, exercise)
+                }
+                ExerciseStatus::NotStarted => taught(context, chapter, exercise, stage),
+                _ => at_work(context, chapter, exercise, stage),
+            }
+        }
+        None => {
+            let next = at_hand.map(|(chapter, it)| taught(context, chapter, it, standing.now.stage_at_hand(it)));
+            solved(context, summary) + &next.unwrap_or_default()
+        }
+    };
+    let chapter = focus.and_then(|it| context.course.exercise(&it.id)).or(at_hand).map(|(chapter, _)| chapter);
+    let chapter = if let [only] = &summary.chapters[..] { context.course.chapter(&only.id) } else { chapter };
+    format!("{step}\n{}", chapter.map(|chapter| how_far(context, chapter, standing)).unwrap_or_default())
+}
+
+/// `ch01: 1 of 3 required exercises passed; to do: chatty_reads, moving_targets`.
+fn how_far(context: &Context, chapter: &Chapter, standing: &Standing) -> String {
+    let required: Vec<&str> = chapter.exercises.iter().filter(|it| !it.further).map(|it| it.id.as_str()).collect();
+    let open: Vec<&str> = required.iter().copied().filter(|id| !standing.now.passed(id)).collect();
+    let (passed, all) = (required.len() - open.len(), required.len());
+    let line = format!("{}: {passed} of {all} required exercise{} passed", chapter.id, if all == 1 { "" } else { "s" });
+    let to_do = format!("{line}; to do: {}", open.join(", "));
+    match open[..] {
+        _ if all == 0 => String::new(),
+        [] => format!("{}\n", context.paint.good(&line)),
+        _ if to_do.len() <= 80 => to_do + "\n",
+        _ => line + "\n",
+    }
+}
+
+/// What there is to say to somebody who has solved everything that was asked for.
+pub(super) fn solved(context: &Context, summary: &Summary) -> String {
+    let passed = summary.exercises().filter(|exercise| exercise.status == ExerciseStatus::Passed);
+    let words = passed.filter_map(|exercise| Some(&context.course.exercise(&exercise.id)?.1.solved));
+    words.filter(|words| !words.is_empty()).map(|words| wrapped(context.paint, words, "") + "\n").collect()
+}
+
+fn file(context: &Context, chapter: &Chapter, exercise: &Exercise) -> String {
+    checkout::relative(&context.root, &Source::Exercises.unit(&context.root, chapter, &exercise.id).file)
+}
+
+fn lesson(chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
+    format!("cargo xtask lesson {}", stage.map_or_else(|| format!("{}#{}", chapter.id, exercise.id), Staged::target))
+}
+
+fn taught(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
+    format!("next: {}\n      `{}` teaches it\n", file(context, chapter, exercise), lesson(chapter, exercise, stage))
+}
+
+fn at_work(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
+    let (file, id) = (file(context, chapter, exercise), &exercise.id);
+    let step = match stage {
+        Some(_) => format!("`{}` teaches this stage", lesson(chapter, exercise, stage)),
+        None => format!("then `cargo xtask check {id}`"),
+    };
+    format!("next: {file}\n      {step}\n      stuck? `cargo xtask hint {id}`\n")
+}
+
+fn welcome(context: &Context, chapter: &Chapter, exercise: &Exercise) -> String {
+    let [lesson, file, watch, list] = [
+        &lesson(chapter, exercise, exercise.staged().next()),
+        &file(context, chapter, exercise),
+        "cargo xtask watch",
+        "cargo xtask list",
+    ]
+    .map(|text| context.paint.strong(text));
+    format!(
+        "Nothing is solved yet, so begin here:\n\n  \
+           1. read   {lesson}\n  \
+           2. edit   {file}\n  \
+           3. check  {watch}\n\n\
+         All exercises: {list}\n"
+    )
+}

@@ -1,0 +1,158 @@
+//! The stage at hand: where one is, its promises, one story, and the sentences of a stage that is new.
+
+use std::fmt::Write as _;
+
+use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
+
+use super::{Standing, causes, most_telling, note, promise_line, prose, story, wrapped};
+use crate::contract::Contract;
+use crate::course::Staged;
+use crate::{Context, grade};
+
+/// The result of an exercise with stages, for a person.
+pub struct StageView<'a> {
+    context: &'a Context,
+    result: &'a ExerciseResult,
+    /// The first stage that is not known to pass. If only earlier stages were asked for, it has no verdicts.
+    stage: Staged<'a>,
+    /// The stages that pass with this check, and did not with the one before it.
+    gained: Vec<Staged<'a>>,
+}
+
+impl<'a> StageView<'a> {
+    /// The view of a result; none if the exercise has no stages, or passes its last one.
+    pub fn of(context: &'a Context, result: &'a ExerciseResult, standing: Option<&Standing>) -> Option<Self> {
+        let (_, exercise) = context.course.exercise(&result.id)?;
+        let earlier = standing.map(|standing| standing.earlier.stage_at_hand(exercise));
+        let stage = match result.stages.iter().find(|stage| !stage.passed) {
+            Some(_) if result.status == ExerciseStatus::DoesNotCompile && earlier.flatten().is_some() => earlier??,
+            Some(failed) => exercise.stage(&failed.name)?,
+            None => exercise.stage(&result.stages.last()?.name)?.next()?,
+        };
+        let was_open =
+            |it: &Staged<'_>| earlier.is_none_or(|earlier| earlier.is_some_and(|open| open.number <= it.number));
+        let passed = result.stages.iter().filter(|it| it.passed).filter_map(|it| exercise.stage(&it.name));
+        let gained = passed
+            .filter(|it| it.number < stage.number && (was_open(it) || result.status == ExerciseStatus::Passed))
+            .collect();
+        Some(StageView { context, result, stage, gained })
+    }
+
+    /// The stage at hand.
+    pub fn stage(&self) -> Staged<'a> {
+        self.stage
+    }
+
+    /// `stage 2 of 6: Ask again`, and the points.
+    pub fn status(&self) -> String {
+        let (paint, points) = (self.context.paint, self.result.points);
+        let state = match self.result.status {
+            ExerciseStatus::DoesNotCompile => paint.bad("does not compile"),
+            _ if points.possible == self.stage.exercise.points() => {
+                format!("{} of {} points", points.earned, points.possible)
+            }
+            _ => format!("{} of the {} points asked for", points.earned, points.possible),
+        };
+        format!("{}  ({state})", paint.strong(&self.stage.heading()))
+    }
+
+    /// All there is to say, in this many lines if it can be.
+    pub fn body(&self, room: usize) -> String {
+        let mut out = causes(self.context.paint, self.result);
+        if self.result.status == ExerciseStatus::DoesNotCompile {
+            let room = room.saturating_sub(out.lines().count());
+            return out + &self.compiler(room);
+        }
+        out += &self.gains();
+        let (sentences, promises) = (self.sentences(), self.promises());
+        let failure = most_telling(self.result).filter(|check| self.has(check));
+        let left =
+            |parts: &[&String]| room.saturating_sub(parts.iter().map(|part| part.lines().count()).sum::<usize>());
+        let told = |room: usize| match failure {
+            Some(check) => format!("\n{}", story::within(self.context, self.result, check, room.saturating_sub(1))),
+            None => self.missing(),
+        };
+        // The sentences of a stage that was just reached matter more than its story, and after that less.
+        let whole = told(left(&[&out, &promises]));
+        let parts = if whole.lines().count() <= left(&[&out, &sentences, &promises]) {
+            [sentences, promises, whole]
+        } else if self.gained.is_empty() {
+            [String::new(), promises, whole]
+        } else {
+            let short = told(left(&[&out, &sentences, &promises]));
+            let fits = short.lines().count() <= left(&[&out, &sentences, &promises]);
+            let brief = failure.map(|check| format!("\n{}", wrapped(self.context.paint, &check.message, "  ")));
+            [sentences, promises, brief.filter(|_| !fits).unwrap_or(short)]
+        };
+        out.extend(parts);
+        let warnings = self.result.notes.iter().find(|note| note.starts_with(grade::WARNINGS));
+        let warnings = warnings.map(|warnings| format!("\n{}", note(self.context.paint, warnings)));
+        out.extend(warnings.filter(|warnings| warnings.lines().count() <= left(&[&out])));
+        out
+    }
+
+    /// The next step, for somebody whose saves are checked.
+    pub fn next_in_watch(&self) -> String {
+        let lesson = self.context.paint.strong(&format!("cargo xtask lesson {}", self.stage.target()));
+        format!("\nnext: edit the file above and save it. Read: {lesson}\n")
+    }
+
+    fn has(&self, check: &CheckResult) -> bool {
+        self.stage.checks().any(|its| its.name == check.name)
+    }
+
+    fn gains(&self) -> String {
+        let points: u32 = self.gained.iter().map(|stage| stage.points()).sum();
+        let points = format!("{points} point{}", if points == 1 { "" } else { "s" });
+        let said = match &self.gained[..] {
+            [] => return String::new(),
+            [one] => format!("✓ Stage {} passes: {} ({points}).", one.number, one.stage.title),
+            [first, second] => format!("✓ Stages {} and {} pass ({points}).", first.number, second.number),
+            [first, .., last] => format!("✓ Stages {} to {} pass ({points}).", first.number, last.number),
+        };
+        format!("  {}\n\n", self.context.paint.good(&said))
+    }
+
+    fn sentences(&self) -> String {
+        let id = &self.result.id;
+        let contract =
+            self.context.course.exercise(id).map(|(chapter, _)| Contract::read(&self.context.root, &chapter.id, id));
+        let Some(sentences) = contract.as_ref().and_then(|contract| contract.sentences(self.stage)) else {
+            return String::new();
+        };
+        let paint = self.context.paint;
+        format!("  {}\n{}\n", paint.dim(&format!("Stage {} asks:", self.stage.number)), prose(paint, sentences))
+    }
+
+    fn promises(&self) -> String {
+        let line = |name: &str| match self.result.checks.iter().find(|check| check.name == name) {
+            Some(check) => promise_line(self.context.paint, check),
+            None => format!("  {} {}\n", self.context.paint.dim("·"), report::text::sentence(name)),
+        };
+        self.stage.checks().map(|check| line(&check.name)).collect()
+    }
+
+    /// The `todo!()` that this stage has run into. Those of later stages may stay.
+    fn missing(&self) -> String {
+        let is_begun = self.result.status != ExerciseStatus::NotStarted;
+        let met = self
+            .result
+            .checks
+            .iter()
+            .find(|check| is_begun && self.has(check) && check.status == CheckStatus::NotImplemented);
+        met.map_or_else(String::new, |check| {
+            format!("\n{}", wrapped(self.context.paint, &format!("Write this next: {}", check.message), "  "))
+        })
+    }
+
+    /// The first of rustc's messages. The others often follow from them.
+    fn compiler(&self, room: usize) -> String {
+        let lines: Vec<&str> = self.result.compiler.trim_end().lines().collect();
+        let shown = if lines.len() <= room { lines.len() } else { room.saturating_sub(1) };
+        let mut out: String = lines[..shown].iter().map(|line| format!("{line}\n")).collect();
+        if shown < lines.len() {
+            let _ = writeln!(out, "… `cargo xtask check {} --all` shows the rest", self.result.id);
+        }
+        out
+    }
+}

@@ -1,0 +1,170 @@
+//! The story of one promise that is not kept.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use report::text::sentence;
+use report::{CheckResult, Counterexample, ExerciseResult, Style, fine_print};
+
+use super::{check_state, prose, styled, wrapped};
+use crate::contract::Contract;
+use crate::course::Staged;
+use crate::{Context, Paint, play, replay, wrap};
+
+/// How many lines of a learner's prints are shown.
+const PRINTED_LINES: usize = 15;
+
+/// With more entries than this, similar ones are only counted.
+const FEW_ENTRIES: usize = 12;
+
+/// With fewer rows than this, a drawing is left out.
+const LEAST_ROWS: usize = 4;
+
+/// What there is to tell about a promise that is not kept.
+pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
+    within(context, exercise, check, usize::MAX)
+}
+
+/// The story, in this many lines if it can be: its drawings and prints give way. The replay shows them whole.
+pub(super) fn within(context: &Context, exercise: &ExerciseResult, check: &CheckResult, room: usize) -> String {
+    let paint = context.paint;
+    let what = check_state(paint, check);
+    let mut out = format!("{} {}{what}\n", paint.strong(&format!("{}:", exercise.id)), sentence(&check.name));
+    let judged_by = check.replay.as_deref().and_then(replay::target_of).and_then(|target| target.split_once('/'));
+    if let Some((_, promise)) = judged_by.filter(|(_, promise)| *promise != check.name) {
+        let _ = writeln!(out, "  {} {}", paint.dim("the promise:"), sentence(promise));
+    }
+    let happened = check.counterexample.as_ref().map_or("", |example| example.happened.as_str());
+    let message = Some(check.message.as_str()).filter(|message| *message != happened);
+    for paragraph in [happened].into_iter().chain(message).filter(|text| !text.is_empty()) {
+        let _ = write!(out, "\n{}", wrapped(paint, paragraph, "  "));
+    }
+    let mut drawings = Vec::new();
+    if let Some(example) = &check.counterexample {
+        out.push_str(&counterexample(context, exercise, example));
+        let drawn = example.intervals.iter().chain([&example.diagram]).filter(|drawing| !drawing.is_empty());
+        drawings.extend(drawn.map(|drawing| format!("\n{}", paint.text(drawing, "  "))));
+    }
+    let pointers = pointers(context, exercise, check);
+    let mut room = room.saturating_sub(out.lines().count() + pointers.lines().count());
+    let printed = printed(paint, &check.printed, (room / 4).clamp(1, PRINTED_LINES));
+    room = room.saturating_sub(printed.lines().count());
+    for drawing in drawings {
+        let drawing = shortened(paint, &drawing, room);
+        room -= drawing.lines().count();
+        out.push_str(&drawing);
+    }
+    out + &printed + &pointers
+}
+
+/// A drawing in this many lines: the blank one above it, its head, and its end, where the breach is.
+fn shortened(paint: Paint, drawing: &str, room: usize) -> String {
+    const HEAD: usize = 2;
+    let lines: Vec<&str> = drawing.lines().collect();
+    if lines.len() <= room {
+        return drawing.to_owned();
+    }
+    let Some(rows) = room.checked_sub(HEAD + 1).filter(|rows| *rows >= LEAST_ROWS) else { return String::new() };
+    let gap = format!(
+        "    {}",
+        paint.dim(&format!("⋮  {} lines are left out; the replay shows them", lines.len() - HEAD - rows))
+    );
+    [&lines[..HEAD], &[gap.as_str()], &lines[lines.len() - rows..]].concat().join("\n") + "\n"
+}
+
+fn counterexample(context: &Context, exercise: &ExerciseResult, example: &Counterexample) -> String {
+    let (paint, mut out) = (context.paint, String::new());
+    if !example.expected.is_empty() || !example.actual.is_empty() {
+        let _ = write!(out, "\n{}", labelled(paint, "expected", &example.expected));
+        out.push_str(&labelled(paint, "actual  ", &example.actual));
+    }
+    out.extend(quoted(context, exercise, example));
+    if !example.schedule.is_empty() {
+        let _ = writeln!(out, "\n  {}", paint.dim("what it takes"));
+        for (entry, others) in kinds(&example.schedule) {
+            for line in entry.lines() {
+                out.push_str(&styled(paint, Style::Fault, &wrap::hanging(line, "    ", "      ", paint.columns())));
+            }
+            if others > 0 {
+                let _ = writeln!(out, "      {}", paint.dim(&format!("and {others} more like it")));
+            }
+        }
+    }
+    out
+}
+
+/// The item of the contract's fine print that the failure depends on, if there is one.
+fn quoted(context: &Context, exercise: &ExerciseResult, example: &Counterexample) -> Option<String> {
+    let title = fine_print::cited(&example.expected)?;
+    let contract = Contract::read(&context.root, &context.course.exercise(&exercise.id)?.0.id, &exercise.id);
+    let (number, item) = contract.item(title)?;
+    Some(format!("\n{}", prose(context.paint, &format!("**Fine print {number}, {title}.** {}", item.markdown))))
+}
+
+/// All entries, if there are few. Otherwise the first of each group that differs only in numbers, and how many others
+/// the group has.
+fn kinds(schedule: &[String]) -> Vec<(&str, usize)> {
+    let mut kinds: Vec<(&str, usize)> = Vec::new();
+    let mut places: BTreeMap<String, usize> = BTreeMap::new();
+    for entry in schedule {
+        let words: String = entry.chars().filter(|c| !c.is_ascii_digit()).collect();
+        match places.get(&words).filter(|_| schedule.len() > FEW_ENTRIES) {
+            Some(place) => kinds[*place].1 += 1,
+            None => {
+                places.insert(words, kinds.len());
+                kinds.push((entry, 0));
+            }
+        }
+    }
+    kinds
+}
+
+/// A value after its label, further lines below each other.
+fn labelled(paint: Paint, label: &str, value: &str) -> String {
+    const BELOW: &str = "            ";
+    let value = if value.is_empty() { "(nothing)" } else { value };
+    let lines: String = value.lines().map(|line| wrap::hanging(line, BELOW, BELOW, paint.columns())).collect();
+    lines.replacen(BELOW, &format!("  {}  ", paint.dim(label)), 1)
+}
+
+fn printed(paint: Paint, printed: &str, most: usize) -> String {
+    if printed.trim().is_empty() {
+        return String::new();
+    }
+    let mut out = format!("\n  {}\n", paint.dim("your code printed"));
+    let lines: Vec<&str> = printed.lines().collect();
+    for line in lines.iter().take(most) {
+        let _ = writeln!(out, "    {line}");
+    }
+    if lines.len() > most {
+        let _ = writeln!(out, "    {}", paint.dim(&format!("… and {} more; --json has them all", lines.len() - most)));
+    }
+    out
+}
+
+fn pointers(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
+    let paint = context.paint;
+    let mut out = String::from("\n");
+    if let Some(token) = &check.replay {
+        let _ = writeln!(out, "  {} cargo xtask replay {token}", paint.dim("again: "));
+    }
+    if let Some(page) = &check.page {
+        let _ = writeln!(out, "  {} {page}", paint.dim("page:  "));
+        // Laws about functions have no run to open.
+        let has_run =
+            check.counterexample.as_ref().is_some_and(|example| !example.diagram.to_plain().trim().is_empty());
+        if let Some(token) = &check.replay
+            && has_run
+            && play::has_nodes(context, &exercise.id)
+        {
+            let _ = writeln!(out, "  {} cargo xtask play {token}", paint.dim("play:  "));
+        }
+    }
+    let place = context.course.exercise(&exercise.id).map(|(chapter, known)| {
+        known.stage_of(&check.name).map_or_else(|| format!("{}#{}", chapter.id, known.id), Staged::target)
+    });
+    if let Some(place) = place {
+        let _ = writeln!(out, "  {} cargo xtask lesson {place}", paint.dim("lesson:"));
+    }
+    out
+}

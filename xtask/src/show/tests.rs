@@ -1,0 +1,243 @@
+//! What is shown of results that are made up here.
+
+use super::*;
+use report::{Counterexample, Points, Text};
+
+fn context() -> Context {
+    let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the course").to_owned();
+    let course = crate::Course::load(&root).expect("our own course.toml is well-formed");
+    Context { root, course, paint: Paint::plain() }
+}
+
+fn broken() -> ExerciseResult {
+    let mut check = CheckResult::new("a_reply_comes", CheckStatus::Violated, "no reply came");
+    check.replay = Some("flaky_rpc/a_reply_comes@1.0.all.00".to_owned());
+    check.printed = "my own print".to_owned();
+    check.page = Some(".faultlines/stories/flaky_rpc/a_reply_comes.html".to_owned());
+    check.counterexample = Some(Counterexample {
+        happened: "no reply came".to_owned(),
+        expected: "a reply".to_owned(),
+        actual: "first line\nsecond line".to_owned(),
+        schedule: vec!["the first request is lost".to_owned()],
+        entries_before: 4,
+        diagram: Text::plain("client ──▶ server"),
+        intervals: Some(Text::plain("read → 1 ├──┤")),
+        lesson: "ch01#flaky_rpc".to_owned(),
+    });
+    ExerciseResult {
+        id: "flaky_rpc".to_owned(),
+        title: "The network is reliable".to_owned(),
+        status: ExerciseStatus::Failed,
+        points: Points { earned: 0, possible: 1 },
+        checks: vec![check],
+        stages: Vec::new(),
+        compiler: String::new(),
+        notes: Vec::new(),
+    }
+}
+
+#[test]
+fn a_story_answers_in_the_order_in_which_one_asks() {
+    let exercise = broken();
+    let told = story(&context(), &exercise, &exercise.checks[0]);
+    let expected = "\
+flaky_rpc: A reply comes  broken
+
+  no reply came
+
+  expected  a reply
+  actual    first line
+            second line
+
+  what it takes
+    the first request is lost
+
+  read → 1 ├──┤
+
+  client ──▶ server
+
+  your code printed
+    my own print
+
+  again:  cargo xtask replay flaky_rpc/a_reply_comes@1.0.all.00
+  page:   .faultlines/stories/flaky_rpc/a_reply_comes.html
+  lesson: cargo xtask lesson ch01#flaky_rpc
+";
+    assert_eq!(told, expected);
+}
+
+#[test]
+fn what_several_promises_have_to_say_is_said_once() {
+    let mut exercise = broken();
+    for name in ["another_one", "a_third"] {
+        exercise.checks.push(CheckResult { name: name.to_owned(), ..exercise.checks[0].clone() });
+    }
+    let told = details(&context(), &exercise);
+    assert!(told.contains("Also:\n\n  Another one  broken\n  A third  broken\n    no reply came\n"), "{told}");
+}
+
+#[test]
+fn an_entry_of_several_lines_stays_below_its_heading() {
+    let mut exercise = broken();
+    let example = exercise.checks[0].counterexample.as_mut().expect("a broken promise has a story");
+    example.schedule = vec!["the value\n{\n  7\n}".to_owned()];
+    let told = details(&context(), &exercise);
+    assert!(told.contains("  what it takes\n    the value\n    {\n      7\n    }\n"), "{told}");
+}
+
+#[test]
+fn of_many_entries_those_that_differ_in_numbers_are_counted() {
+    let mut exercise = broken();
+    let example = exercise.checks[0].counterexample.as_mut().expect("a broken promise has a story");
+    example.schedule = (1..=20).map(|client| format!("client {client} asks")).collect();
+    example.schedule.insert(1, "n1 crashes".to_owned());
+    let told = details(&context(), &exercise);
+    let expected = "  what it takes\n    client 1 asks\n      and 19 more like it\n    n1 crashes\n\n";
+    assert!(told.contains(expected), "{told}");
+}
+
+#[test]
+fn only_the_first_story_is_told_whole_and_the_others_in_a_sentence() {
+    let mut exercise = broken();
+    exercise.checks.push(CheckResult { name: "another_one".to_owned(), ..exercise.checks[0].clone() });
+    let told = details(&context(), &exercise);
+    assert_eq!(told.matches("client ──▶ server").count(), 1);
+    assert_eq!(told.matches("what it takes").count(), 1);
+    assert!(told.contains("Also:\n\n  Another one  broken\n    no reply came\n"), "{told}");
+    assert!(told.contains("cargo xtask check flaky_rpc/another_one"));
+    assert!(told.contains("a page for each story:  .faultlines/stories/flaky_rpc\n"), "{told}");
+}
+
+#[test]
+fn what_was_seen_to_break_is_told_before_what_has_no_verdict() {
+    let mut exercise = broken();
+    let unclear = CheckResult::new("an_earlier_one", CheckStatus::Undecided, "No verdict");
+    exercise.checks.insert(0, unclear);
+    let told = details(&context(), &exercise);
+    assert!(told.contains("what it takes"), "{told}");
+    assert!(told.contains("Also:\n\n  An earlier one  undecided\n"), "{told}");
+}
+
+#[test]
+fn who_has_solved_the_last_exercise_is_told_what_that_is() {
+    let summary = |id: &str| {
+        let exercise = ExerciseResult { id: id.to_owned(), status: ExerciseStatus::Passed, ..broken() };
+        let chapter = report::ChapterResult {
+            id: "ch10".to_owned(),
+            title: String::new(),
+            passed: false,
+            exercises: vec![exercise],
+        };
+        Summary::new(vec![chapter], 10)
+    };
+    assert!(next::solved(&context(), &summary("coherent_store")).starts_with("You have built a store"));
+    assert!(!next::solved(&context(), &summary("byzantine_broadcast")).contains("You have built"));
+}
+
+#[test]
+fn between_two_saves_the_story_comes_before_the_list() {
+    let told = glance(&context(), &broken());
+    assert!(
+        told.starts_with("flaky_rpc: A reply comes  broken\n") && told.ends_with("✗ A reply comes  broken\n"),
+        "{told}"
+    );
+}
+
+#[test]
+fn a_todo_needs_no_story() {
+    let mut exercise = broken();
+    exercise.checks[0] = CheckResult::new("a_reply_comes", CheckStatus::NotImplemented, "not yet implemented");
+    assert_eq!(details(&context(), &exercise), "flaky_rpc\n  · A reply comes  not implemented\n");
+}
+
+mod stages {
+    use super::*;
+    use crate::files::tests::Scratch;
+    use crate::progress::Sources;
+    use crate::progress::tests::{staged_course, stopped_at_the_second_stage};
+    use crate::source::Source;
+    use crate::supervise::Outcome;
+    use crate::target;
+
+    /// What `check` prints for the staged course, if these checks fail, each with a diagram of 80 rows.
+    fn printed(target: &str, failed: &[&str], earlier: Progress, notes: &[&str]) -> String {
+        let scratch = Scratch::new(&format!("show-{}-{}-{}", target.replace('/', "-"), failed.len(), notes.len()));
+        scratch.write("harness/ch01/src/first/contract.rs", crate::contract::tests::SOURCE);
+        let context = Context { root: scratch.0.clone(), course: staged_course(), paint: Paint::plain() };
+        let selection = target::select(&context.course, &[target.to_owned()]).unwrap();
+        let wanted = selection.chapters[0].exercises[0].clone();
+        let result = |name: &&str| {
+            let mut check = CheckResult { name: name.to_string(), ..broken().checks.remove(0) };
+            check.replay = Some("first/it_is_sent@1.0.all.00".to_owned());
+            let story = check.counterexample.as_mut().unwrap();
+            story.diagram = Text::plain(&format!("ms  client\n{}the end ◀", "a row\n".repeat(80)));
+            story.expected = report::fine_print::citing("a reply", "Keys");
+            if failed.contains(name) { check } else { CheckResult::new(*name, CheckStatus::Holds, "") }
+        };
+        let outcome = Outcome { checks: wanted.checks.iter().map(result).collect(), ..Outcome::default() };
+        let mut exercise = grade::checked(&wanted, "", true, outcome);
+        exercise.notes.extend(notes.iter().map(ToString::to_string));
+        let chapter =
+            ChapterResult { id: "ch01".into(), title: "One".into(), passed: false, exercises: vec![exercise] };
+        let (summary, mut now) = (Summary::new(vec![chapter], 2), earlier.clone());
+        now.take(&context.course, &Sources::default(), &Sources::default(), &summary, 1);
+        let (source, seed, replay, stories, width) = (Source::Exercises, None, None, None, None);
+        let request =
+            Request { selection, source, deep: false, stops: true, seed, own_log: false, replay, stories, width };
+        super::summary(&context, &request, &summary, Some(&Standing { earlier, now }))
+    }
+
+    #[track_caller]
+    fn has_in_order(text: &str, parts: &[&str]) {
+        parts
+            .iter()
+            .fold(text, |rest, part| rest.split_once(part).unwrap_or_else(|| panic!("no `{part}` in:\n{text}")).1);
+        assert!(text.lines().count() <= MOST_LINES, "{text}");
+    }
+
+    #[test]
+    fn a_stage_that_is_reached_says_what_has_passed_and_what_it_asks() {
+        let text = printed("first", &["it_is_retried", "it_ends"], Progress::default(), &[]);
+        let parts = [
+            "first: stage 2 of 3: Ask again  (2 of 7 points)",
+            "✓ Stage 1 passes: Ask once (1 point).",
+            "Send it again, in each of 1,200 calls",
+            "✗ It is retried",
+            "✓ It is paid once",
+            "no reply came",
+            "`cargo xtask lesson first/again`",
+            "ch01: 0 of 2 required exercises passed; to do: first, second\n0 of 2 chapters passed\n",
+        ];
+        has_in_order(&text, &parts);
+        assert!(!text.contains("It ends"), "{text}");
+    }
+
+    #[test]
+    fn a_long_story_keeps_its_cause_first_its_fine_print_and_its_end() {
+        let text = printed(
+            "first",
+            &["it_is_retried"],
+            stopped_at_the_second_stage(Progress::default()),
+            &["line 3: a sleep"],
+        );
+        let parts = [
+            "note: line 3",
+            "the promise: It is sent",
+            "Fine print 1, Keys. Any length will do.",
+            "ms  client",
+            "left out",
+            "the end ◀",
+        ];
+        has_in_order(&text, &parts);
+        assert!(!text.contains("passes"), "{text}");
+    }
+
+    #[test]
+    fn a_stage_that_is_named_and_passes_leads_to_the_next() {
+        let text = printed("first/again", &[], stopped_at_the_second_stage(Progress::default()), &[]);
+        has_in_order(
+            &text,
+            &["✓ Stage 2 passes: Ask again (3 points).", "Stage 3 asks:", "Stop.", "lesson first/stop"],
+        );
+    }
+}

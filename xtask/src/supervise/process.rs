@@ -1,0 +1,321 @@
+//! One grading process: what it says, and when it has to be ended.
+
+use std::io::{self, Read};
+use std::process::{Command, Stdio};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use report::frame::{Decoder, Frame, Line, NONCE_ENV};
+
+use super::{HANGS_OF_A_SLOW_RUN, Job, State};
+use crate::cause::{self, End};
+use crate::interrupt::Guarded;
+use crate::own_time::{LOOK_EVERY, OwnTime};
+use crate::printed::Printed;
+
+/// How much of its own time a program may take until its first check begins, in milliseconds, on top of a schedule's:
+/// loading a fresh executable is slow where a virus scanner reads it first.
+const START_MS: u64 = 10_000;
+
+/// How much of its own time a program may take to draw a story, in milliseconds, on top of a schedule's. The longest take a second or two, and on
+/// a slow machine that must not turn a broken promise into a hang.
+const DRAWING_MS: u64 = 20_000;
+
+/// A check that gives no sign of life and has printed more than this share (one in …) of its budget counts as printing
+/// endlessly.
+const FLOOD_SHARE: u64 = 64;
+
+/// How long a program that has said everything may take to exit, in milliseconds. No verdict depends on it.
+const LEAVE_MS: u64 = 1_000;
+
+/// How much of its own time a program may take to end once it has closed its output, in milliseconds.
+const END_MS: u64 = 1_000;
+
+/// A program that gets no processor is given up after it was watched for this long without a sign of life.
+const STARVED: Duration = Duration::from_secs(600);
+
+/// The check that a process is running.
+pub(super) struct Current {
+    pub name: String,
+    pub began: Instant,
+    pub printed: Printed,
+    /// Finished checks stay current until the next begins, so that what they print late is not taken for another's.
+    pub finished: bool,
+}
+
+/// One process.
+pub(super) struct Run {
+    child: Guarded,
+    /// The child exits when this closes.
+    _stdin: Option<std::process::ChildStdin>,
+    chunks: Receiver<Vec<u8>>,
+    decoder: Decoder,
+    prefix: Vec<u8>,
+    /// The beginning of a line whose end has not come.
+    partial: Vec<u8>,
+    /// Bytes in whole lines printed during the current check.
+    printed_bytes: u64,
+    output_bytes: u64,
+    schedule: Duration,
+    /// The process's own time since the last frame other than a heartbeat, and the limit until the next.
+    own_time: OwnTime,
+    allowed: Duration,
+    /// The own time spent at the last heartbeat. After a heartbeat the limit starts again, up to
+    /// [`HANGS_OF_A_SLOW_RUN`].
+    heartbeat_at: Duration,
+    /// The process's own time since it was started, and the limit for it, if there is one.
+    in_all: Option<(OwnTime, Duration)>,
+    /// The same for the time in which it sleeps.
+    sleep: Option<(OwnTime, Duration)>,
+    pub current: Option<Current>,
+    done: bool,
+    /// What prevented a verdict, according to the program itself.
+    pub fault: Option<String>,
+    /// The last lines printed, for the cause of death.
+    pub last_words: String,
+}
+
+impl Run {
+    pub(super) fn start(
+        job: &Job,
+        left: &[String],
+        time: Option<Duration>,
+        most_sleep: Option<Duration>,
+    ) -> io::Result<Run> {
+        let nonce = nonce();
+        let (reader, writer) = io::pipe()?;
+        let mut command = Command::new(&job.program);
+        command.args(["--exercise", &job.exercise]);
+        if !job.unlisted || left.len() < job.checks.len() {
+            command.args(left.iter().flat_map(|name| ["--check", name]));
+        }
+        command.args(&job.options).args(["--memory-mib", &job.budget.memory_mib.to_string()]);
+        command.env(NONCE_ENV, &nonce).env("RUST_BACKTRACE", "0");
+        // How deep a learner's own thread may recurse, and what an error costs, are the same for everybody.
+        command.env_remove("RUST_MIN_STACK").env_remove("RUST_LIB_BACKTRACE");
+        command.stdin(Stdio::piped()).stdout(writer.try_clone()?).stderr(writer);
+        let child = Guarded::spawn_grader(&mut command)?;
+        // Its copies of the pipe's writing end would keep the pipe open forever.
+        drop(command);
+        let (sender, chunks) = sync_channel(16);
+        thread::Builder::new().spawn(move || {
+            let mut reader = reader;
+            let mut buffer = [0; 16 * 1024];
+            while let Ok(read @ 1..) = reader.read(&mut buffer) {
+                if sender.send(buffer[..read].to_vec()).is_err() {
+                    return;
+                }
+            }
+        })?;
+        let schedule = Duration::from_millis(job.budget.schedule_ms);
+        let own_time = OwnTime::of(child.id());
+        Ok(Run {
+            in_all: time.map(|time| (OwnTime::in_all(child.id()), time)),
+            sleep: most_sleep.map(|most| (OwnTime::of(child.id()), most)),
+            _stdin: child.stdin(),
+            child,
+            chunks,
+            decoder: Decoder::new(&nonce),
+            prefix: format!("\u{1e}{nonce} ").into_bytes(),
+            partial: Vec::new(),
+            printed_bytes: 0,
+            output_bytes: job.budget.output_kib * 1024,
+            schedule,
+            own_time,
+            allowed: schedule + Duration::from_millis(START_MS),
+            heartbeat_at: Duration::ZERO,
+            current: None,
+            done: false,
+            fault: None,
+            last_words: String::new(),
+        })
+    }
+
+    /// Reads until the process is finished, dead, or to be killed.
+    pub(super) fn watch(&mut self, state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) -> End {
+        loop {
+            if self.done {
+                self.leave(state, tell);
+                return End::Done;
+            }
+            if self.current.as_ref().is_some_and(|current| !state.waiter.wants(&current.name))
+                && state.open().next().is_none()
+            {
+                return self.end_by_force(End::Done);
+            }
+            if let Some(end) = self.overdue() {
+                return self.end_by_force(end);
+            }
+            match self.chunks.recv_timeout(self.own_time.next_look().saturating_duration_since(Instant::now())) {
+                Ok(chunk) => self.take_in(&chunk, state, tell),
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => return self.dead(state, tell),
+            }
+            if self.printed() > self.output_bytes {
+                return self.end_by_force(End::Flood);
+            }
+        }
+    }
+
+    /// How to end the process, if it has used up its time.
+    fn overdue(&mut self) -> Option<End> {
+        if self.in_all.as_mut().is_some_and(|(own_time, time)| own_time.look() >= *time) {
+            return Some(End::OutOfTime);
+        }
+        if let Some((own_time, most)) = &mut self.sleep {
+            own_time.look();
+            if own_time.slept() >= *most {
+                return Some(End::OutOfTime);
+            }
+        }
+        let spent = self.own_time.look();
+        if spent - self.heartbeat_at >= self.allowed {
+            // A flood may be too slow to fill its budget before the time is up; which of the two comes first must not
+            // depend on how busy the machine is.
+            return Some(if self.printed() > self.output_bytes / FLOOD_SHARE { End::Flood } else { End::Hang });
+        }
+        if self.heartbeat_at >= self.schedule * HANGS_OF_A_SLOW_RUN {
+            return Some(End::Slow);
+        }
+        (self.own_time.watched() >= STARVED).then_some(End::Starved)
+    }
+
+    pub(super) fn time_left(&self) -> Option<Duration> {
+        self.in_all.as_ref().map(|(own_time, time)| time.saturating_sub(own_time.spent()))
+    }
+
+    fn end_by_force(&mut self, end: End) -> End {
+        self.child.kill();
+        end
+    }
+
+    /// After the last frame: the program exits by itself, or is killed.
+    fn leave(&mut self, state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) {
+        let patience = Instant::now() + Duration::from_millis(LEAVE_MS);
+        while let Ok(chunk) = self.chunks.recv_timeout(patience.saturating_duration_since(Instant::now())) {
+            self.take_in(&chunk, state, tell);
+        }
+        self.child.kill();
+    }
+
+    /// Handles a closed output, which usually means that the process has ended.
+    fn dead(&mut self, state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) -> End {
+        let rest = std::mem::take(&mut self.partial);
+        self.line(&rest, state, tell);
+        if self.done {
+            return End::Done;
+        }
+        self.own_time.restart();
+        while self.own_time.look() < Duration::from_millis(END_MS) && self.own_time.watched() < STARVED {
+            if let Ok(Some(status)) = self.child.wait(LOOK_EVERY) {
+                return End::Died(status);
+            }
+        }
+        // The process closed its output and goes on: nothing can be heard from it any more.
+        self.end_by_force(End::Mute)
+    }
+
+    fn take_in(&mut self, chunk: &[u8], state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) {
+        for piece in chunk.split_inclusive(|byte| *byte == b'\n') {
+            self.partial.extend_from_slice(piece);
+            if piece.ends_with(b"\n") {
+                let mut line = std::mem::take(&mut self.partial);
+                line.pop();
+                self.line(&line, state, tell);
+            }
+        }
+    }
+
+    /// Bytes printed during the current check. An unfinished line counts, unless it is the beginning of a frame.
+    fn printed(&self) -> u64 {
+        let partial = if self.partial.starts_with(&self.prefix) { 0 } else { self.partial.len() as u64 };
+        self.printed_bytes + partial
+    }
+
+    fn line(&mut self, line: &[u8], state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) {
+        let text = String::from_utf8_lossy(line);
+        for line in self.decoder.line(text.strip_suffix('\r').unwrap_or(&text)) {
+            match line {
+                Line::Frame(frame) => self.frame(frame, state, tell),
+                Line::Printed(text) => self.print(&text),
+            }
+        }
+    }
+
+    fn print(&mut self, text: &str) {
+        self.printed_bytes += text.len() as u64 + 1;
+        cause::remember(&mut self.last_words, text);
+        if let Some(current) = &mut self.current {
+            current.printed.line(text);
+        }
+    }
+
+    fn frame(&mut self, frame: Frame, state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) {
+        if frame != Frame::Heartbeat {
+            self.own_time.restart();
+            self.allowed = self.schedule;
+        }
+        self.heartbeat_at = self.own_time.spent();
+        match frame {
+            Frame::Heartbeat => {}
+            Frame::Hello { misbuilt } => {
+                state.outcome.misbuilt = misbuilt.or(state.outcome.misbuilt.take());
+                self.allowed += Duration::from_millis(START_MS);
+            }
+            Frame::Started { check, .. } => {
+                tell(&check, 0, 0);
+                self.settle_prints(state);
+                self.printed_bytes = 0;
+                self.last_words.clear();
+                let began = Instant::now();
+                self.current = Some(Current { name: check, began, printed: Printed::default(), finished: false });
+            }
+            Frame::Progress { schedules, situations } => {
+                let name = self.current.as_ref().map_or("", |current| &current.name);
+                tell(name, schedules, situations);
+            }
+            Frame::Story => {
+                if let Some(current) = &mut self.current {
+                    current.printed = Printed::default();
+                }
+            }
+            Frame::Drawing => self.allowed += Duration::from_millis(DRAWING_MS),
+            Frame::Note(note) => drop(state.outcome.notes.insert(note)),
+            Frame::Played(answer) => state.outcome.played = Some(answer.map(|answer| *answer)),
+            Frame::Probed(probe) => state.outcome.probes.push(probe),
+            Frame::Fault(why) => self.fault = Some(why),
+            Frame::Finished(result) => {
+                if let Some(current) = self.current.as_mut().filter(|current| current.name == result.name) {
+                    current.finished = true;
+                }
+                state.faults = 0;
+                state.record(*result);
+            }
+            Frame::Done => {
+                self.settle_prints(state);
+                self.done = true;
+            }
+        }
+    }
+
+    /// Hands what a finished check printed to its result.
+    pub(super) fn settle_prints(&mut self, state: &mut State<'_>) {
+        if let Some(current) = self.current.as_ref().filter(|current| current.finished)
+            && let Some(result) = state.results.get_mut(&current.name)
+            && result.printed.is_empty()
+        {
+            result.printed = current.printed.finish();
+        }
+    }
+}
+
+pub(super) fn millis(since: Instant) -> u64 {
+    u64::try_from(since.elapsed().as_millis()).unwrap_or(u64::MAX)
+}
+
+/// Not a secret: it only has to differ from what a learner prints by accident, or by looking at an older run.
+fn nonce() -> String {
+    use std::hash::{BuildHasher, RandomState};
+    format!("{:016x}", RandomState::new().hash_one(std::process::id()))
+}

@@ -97,18 +97,29 @@ pub fn number(line: &str) -> Option<(&str, &str)> {
 }
 
 /// `text`, with the value in place of each link to a constant that `source` sets to a plain number. The unit that the
-/// constant's name ends in is added, unless the text says it.
+/// constant's name ends in is added, unless the text says it. A value that the text repeats in brackets is said once.
 pub fn with_numbers(text: &str, source: &str) -> String {
     source.lines().filter_map(number).fold(text.to_owned(), |text, (name, digits)| {
         let link = format!("[`{name}`]");
         let mut pieces = text.split(&link);
         let first = pieces.next().unwrap_or_default().to_owned();
-        pieces.fold(first, |out, after| match after.starts_with('(') {
+        let value = digits.replace('_', ",");
+        pieces.fold(first, |out, after| {
             // The link has a target of its own.
-            true => out + &link + after,
-            false => out + &digits.replace('_', ",") + missing_unit(name, after) + after,
+            if after.starts_with('(') {
+                return out + &link + after;
+            }
+            let after = without_value(after, &value).unwrap_or_else(|| after.to_owned());
+            out + &value + missing_unit(name, &after) + &after
         })
     })
+}
+
+/// ` ms later` for ` (500 ms) later`, if the value is 500.
+fn without_value(after: &str, value: &str) -> Option<String> {
+    let brackets = after.trim_start_matches(|it: char| it.is_whitespace() || it == '/').strip_prefix('(')?;
+    let (unit, rest) = brackets.strip_prefix(value)?.split_once(')')?;
+    (unit.is_empty() || unit.starts_with(' ')).then(|| format!("{unit}{rest}"))
 }
 
 fn missing_unit(name: &str, after: &str) -> &'static str {
@@ -210,6 +221,8 @@ pub struct Policy;
     fn a_number_gets_its_unit_once() {
         let told = |text| with_numbers(text, "pub const WAIT_MS: u64 = 1_000;");
         assert_eq!(told("[`WAIT_MS`] later, or [`WAIT_MS`]\n/// ms."), "1,000 ms later, or 1,000\n/// ms.");
+        assert_eq!(told("[`WAIT_MS`] (1,000 ms), [`WAIT_MS`]\n  (1,000)."), "1,000 ms, 1,000 ms.");
+        assert_eq!(told("[`WAIT_MS`] (1 s)"), "1,000 ms (1 s)");
         assert_eq!(told("[`WAIT_MS`](other::WAIT_MS)"), "[`WAIT_MS`](other::WAIT_MS)");
     }
 

@@ -11,6 +11,15 @@ use crate::wrap::columns;
 /// What is left of 80 columns when code is indented.
 const CODE_COLUMNS: usize = 76;
 
+/// What the headings of a doc comment become.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Headings {
+    /// Lines of their own.
+    Captions,
+    /// The first words of their paragraphs.
+    RunIn,
+}
+
 /// Writes the items of one page.
 #[derive(Debug)]
 pub struct Writer {
@@ -32,7 +41,7 @@ impl Writer {
         let mut is_in_list = false;
         for item in items {
             let scope = Scope { owner: &item.name, ..scope };
-            let doc = scope.linked(&self.without_headings(&item.doc, "\n"));
+            let doc = scope.linked(&self.without_headings(&item.doc, Headings::Captions));
             let is_constant = item.keyword == "const" && item.code.len() == 1;
             if !(is_constant && is_in_list) {
                 out.push('\n');
@@ -62,7 +71,7 @@ impl Writer {
 
     fn member(&mut self, scope: Scope<'_>, Member { path, doc }: &Member) -> String {
         let anchor = self.anchor(&[&[scope.owner.to_owned()], &path[..]].concat());
-        let doc = scope.linked(&self.without_headings(doc, " "));
+        let doc = scope.linked(&self.without_headings(doc, Headings::RunIn));
         let bullet = format!("{}- ", "  ".repeat(path.len().saturating_sub(1)));
         list_item(&bullet, &format!("{anchor}`{}`: {doc}", path.last().map_or("", String::as_str)))
     }
@@ -73,8 +82,7 @@ impl Writer {
     }
 
     /// `doc` without stages and fine print. Other headings become bold text, which is no part of the page's outline.
-    /// With a blank `after` it, such a heading is the beginning of its paragraph.
-    fn without_headings(&self, doc: &str, after: &str) -> String {
+    fn without_headings(&self, doc: &str, style: Headings) -> String {
         let (mut out, mut is_code, mut is_left_out) = (String::new(), false, false);
         for line in doc.lines() {
             is_code ^= line.starts_with("```");
@@ -85,8 +93,8 @@ impl Writer {
             }
             match heading {
                 _ if is_left_out => {}
-                Some((_, title)) if after == " " => out += &format!("**{title}:** "),
-                Some((_, title)) => out += &format!("{}{after}\n", self.medium.caption(title)),
+                Some((_, title)) if style == Headings::RunIn => out += &format!("**{title}:** "),
+                Some((_, title)) => out += &format!("{}\n\n", self.medium.caption(title)),
                 None if line.is_empty() && out.ends_with(' ') => {}
                 None => out.extend([line, "\n"]),
             }
@@ -107,12 +115,40 @@ fn broken(line: &str) -> String {
     while columns(&rest) > CODE_COLUMNS {
         // A break in a string or a comment would change the code.
         let end = ["\"", "//"].iter().filter_map(|mark| rest.find(mark)).fold(CODE_COLUMNS, usize::min);
-        let head = rest.get(..end).unwrap_or_default();
-        let after = |mark: &str| head.rfind(mark).map(|at| at + mark.len() - 1);
-        let place = head.rfind(" -> ").or_else(|| after(", ")).or_else(|| after(" = ")).or_else(|| after(": "));
-        let Some(place) = place.filter(|place| *place > margin.len()) else { break };
+        let Some(place) = best_break(rest.get(..end).unwrap_or_default(), margin.len()) else { break };
         out.extend([&rest[..place], "\n"]);
         rest = format!("{margin}{}", &rest[place + 1..]);
     }
     out + &rest + "\n"
+}
+
+/// The last blank in `code` after `margin` that is between two parts, and in as few brackets as any such blank.
+fn best_break(code: &str, margin: usize) -> Option<usize> {
+    let depth = |head: &str| {
+        // An arrow closes nothing.
+        let opened = head.matches(['(', '<', '[']).count() + head.matches("->").count();
+        opened.saturating_sub(head.matches([')', '>', ']']).count())
+    };
+    let is_between = |at: &usize| {
+        let (head, tail) = code.split_at(*at);
+        let ends_name = head.ends_with([':', '=']) && head.trim_start().starts_with("pub ") && depth(head) == 0;
+        head.ends_with(',') || tail.starts_with(" -> ") || ends_name
+    };
+    let blanks = code.rmatch_indices(' ').map(|(at, _)| at).filter(|at| *at > margin);
+    blanks.filter(is_between).min_by_key(|at| depth(&code[..*at]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_line_breaks_outside_brackets_and_never_in_a_string() {
+        let node = "pub trait LamportClock: Process<Config = (), Input = Request, Output = Answer> {}";
+        assert_eq!(broken(node), node.replace(": ", ":\n    ") + "\n");
+        let book = "fn book_a_leg<G: SagaGuard>(&mut self, leg: Leg, context: &Context<'_, Guard>);";
+        assert_eq!(broken(book), book.replace("Leg, ", "Leg,\n    ") + "\n");
+        let text = format!("expect(\"{}\");", "words, ".repeat(20));
+        assert_eq!(broken(&text), text.clone() + "\n");
+    }
 }

@@ -55,14 +55,15 @@ impl Item {
     fn add_member(&mut self, line: &str, doc: String) {
         let depth = (line.len() - line.trim_start().len()) / INDENT;
         let above = self.members.last().map_or(&[][..], |last| &last.path);
-        let name = words(line).find(|word| !["pub", "async", "const", "fn", "type"].contains(word));
+        let name = words(line).find(|word| !["pub", "super", "crate", "async", "const", "fn", "type"].contains(word));
         let path = above.iter().take(depth.saturating_sub(1)).cloned().chain(name.map(str::to_owned)).collect();
         self.members.push(Member { path, doc });
     }
 
     fn named(mut self) -> Item {
         let declaration = self.declaration().unwrap_or_default().replacen("const fn ", "fn ", 1);
-        let mut words = words(&declaration).filter(|word| !["pub", "async"].contains(word)).map(str::to_owned);
+        let mut words =
+            words(&declaration).filter(|word| !["pub", "super", "crate", "async"].contains(word)).map(str::to_owned);
         (self.keyword, self.name) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
         self
     }
@@ -125,7 +126,7 @@ pub enum Error {
     #[serde(default)]
     Busy {
         /// How long.
-        wait_ms: u64,
+        pub(super) wait_ms: u64,
     },
 
     /// Gone.

@@ -20,28 +20,22 @@ pub fn points(count: u32) -> String {
 }
 
 /// The heading of a stage's section, as Markdown.
-pub fn heading(stage: Staged<'_>) -> String {
+fn heading(stage: Staged<'_>) -> String {
     format!("## {} {{#{}}}", contract::heading(stage), stage.stage.name)
 }
 
 /// The directive that ends a stage's section.
-pub fn directive(stage: Staged<'_>) -> String {
+fn directive(stage: Staged<'_>) -> String {
     format!("{{{{#stage {}}}}}", stage.target())
 }
 
 /// The directive for an exercise's fine print.
-pub fn fine_print_directive(exercise: &Exercise) -> String {
+fn fine_print_directive(exercise: &Exercise) -> String {
     format!("{{{{#{FINE_PRINT} {}}}}}", exercise.id)
 }
 
-/// The least that the page of an exercise needs for its stages; nothing if it has none.
-pub fn outline(exercise: &Exercise) -> String {
-    let sections = exercise.staged().map(|stage| format!("\n{}\n\n{}\n", heading(stage), directive(stage)));
-    let fine_print = (!exercise.stages.is_empty()).then(|| format!("\n{}\n", fine_print_directive(exercise)));
-    sections.chain(fine_print).collect()
-}
-
-/// What of the [`outline`] the page of an exercise lacks. Each is a sentence whose subject is the page.
+/// What the page of an exercise lacks: each stage needs its section with its directive, and the fine print needs its
+/// directive. Each answer is a sentence whose subject is the page.
 pub fn lacks(exercise: &Exercise, markdown: &str) -> Vec<String> {
     let mut lacks = Vec::new();
     for stage in exercise.staged() {

@@ -177,8 +177,11 @@ fn a_directive_that_names_nothing_says_why_and_where() {
 
 #[test]
 fn a_page_needs_each_section_with_its_directive_and_the_fine_print() {
-    let (exercise, whole) = (staged(), stages::outline(&staged()));
-    assert_eq!(stages::lacks(&exercise, &whole), Vec::<String>::new());
+    let exercise = staged();
+    let whole = "## Stage 1: Ask once {#once}\n{{#stage first/once}}\n\
+                 ## Stage 2: Ask again {#again}\n### More\n{{#stage first/again}}\n\
+                 ## Stage 3: Stop {#stop}\n{{#stage first/stop}}\n{{#fine_print first}}\n";
+    assert_eq!(stages::lacks(&exercise, whole), Vec::<String>::new());
     for (from, to, lacking) in [
         ("{#again}", "", "`## Stage 2: Ask again {#again}`"),
         ("{{#stage first/once}}", "## Aside\n{{#stage first/once}}", "`{{#stage first/once}}`"),

@@ -8,10 +8,11 @@ use std::path::PathBuf;
 use maud::{Markup, html};
 use report::text::sentence;
 use report::{CheckStatus, ExerciseStatus};
-use xtask::course::{Chapter, Exercise};
+use xtask::course::{Chapter, Check, Exercise, Staged};
+use xtask::lesson::stages::points;
 use xtask::progress::{Entry, Progress, Verdict, fingerprint, source_folder};
 use xtask::source::Source;
-use xtask::{Context, checkout, files, lesson, play, stories, stubs};
+use xtask::{Context, checkout, contract, files, lesson, play, stories, stubs};
 
 /// The learner's work, as it is known now.
 pub(super) struct Standing<'c> {
@@ -28,6 +29,9 @@ struct Mark(&'static str, &'static str, &'static str);
 const PASSED: Mark = Mark("kept", "✓", "passed");
 const NOT_STARTED: Mark = Mark("open", "○", "not started");
 const NOT_CHECKED: Mark = Mark("open", "○", "not checked");
+const AT_HAND: Mark = Mark("here", "▶", "you are here");
+const NOT_PASSED: Mark = Mark("open", "○", "not passed yet");
+const NOT_REACHED: Mark = Mark("open", "○", "not reached yet");
 
 fn mark_of_promise(verdict: Option<&Verdict>) -> Mark {
     match verdict.map(|verdict| verdict.status) {
@@ -81,7 +85,12 @@ impl<'c> Standing<'c> {
                 }
                 @if let Some(chapter) = here { (self.exercises(chapter, exercise)) }
                 @if let Some((chapter, exercise)) = here.zip(exercise) {
-                    p { a href="#your-promises" { "Your promises: " (self.headline(chapter, exercise)) } }
+                    p {
+                        a href="#your-promises" { "Your promises: " (self.headline(chapter, exercise)) }
+                        @if let Some(stage) = self.stage_at_hand(exercise) {
+                            a href={ "#" (stage.stage.name) } { "You are at " (stage.heading()) }
+                        }
+                    }
                 }
                 @if let Some(note) = &self.note { p.unsure { (note) } }
             }
@@ -98,11 +107,16 @@ impl<'c> Standing<'c> {
             };
         };
         let number = 1 + course.chapters.iter().take_while(|chapter| chapter.id != here.id).count();
+        let counted = || here.exercises.iter().filter(|exercise| !exercise.warm_up);
         html! {
             "Chapter " (number) " of " (course.chapters.len()) ": " (here.title)
-            @if let Some(exercise) = exercise {
-                " · exercise " (1 + here.exercises.iter().take_while(|one| one.id != exercise.id).count()) " of " (here.exercises.len())
-                @if exercise.further { ", goes further" }
+            @match exercise {
+                Some(exercise) if exercise.warm_up => " · warm-up",
+                Some(exercise) => {
+                    " · exercise " (1 + counted().take_while(|one| one.id != exercise.id).count()) " of " (counted().count())
+                    @if exercise.further { ", goes further" }
+                }
+                None => {}
             }
         }
     }
@@ -163,23 +177,58 @@ impl<'c> Standing<'c> {
         }
     }
 
+    /// Whether a promise was kept when it was last checked. A pass without verdicts speaks for all promises.
+    fn is_kept(&self, exercise: &Exercise, check: &str) -> bool {
+        let verdict = self.progress.entry(&exercise.id).promises.remove(check);
+        verdict.map_or(self.progress.passed(&exercise.id), |verdict| verdict.status == CheckStatus::Holds)
+    }
+
+    fn stage_at_hand<'e>(&self, exercise: &'e Exercise) -> Option<Staged<'e>> {
+        exercise.stage_at_hand(|check| self.is_kept(exercise, check))
+    }
+
+    /// The line above the promises of a stage: a link to its section, how it stands, and its points.
+    fn stage(&self, stage: Staged<'_>, entry: &Entry) -> Markup {
+        let is_kept = |check: &&Check| self.is_kept(stage.exercise, &check.name);
+        let earned: u32 = stage.checks().filter(is_kept).map(|check| check.points).sum();
+        let is_at_hand = self.stage_at_hand(stage.exercise).is_some_and(|it| it.number == stage.number);
+        let Mark(class, _, words) = match stage.checks().all(|check| is_kept(&check)) {
+            true => PASSED,
+            false if is_at_hand => AT_HAND,
+            false if stage.checks().any(|check| entry.promises.contains_key(&check.name)) => NOT_PASSED,
+            false => NOT_REACHED,
+        };
+        html! {
+            h3 aria-current=[is_at_hand.then_some("step")] {
+                a href={ "#" (stage.stage.name) } { (contract::heading(stage)) }
+                " " small class=(class) { (words) ", " (earned) " of " (points(stage.points())) }
+            }
+        }
+    }
+
     fn promises(&self, chapter: &Chapter, exercise: &Exercise) -> Markup {
         let (id, entry) = (&exercise.id, self.progress.entry(&exercise.id));
         let source = self.source(chapter, id);
         // If all verdicts are about one version of the source, one sentence says whether that is the current one.
         let is_mixed =
             entry.promises.values().any(|one| Some(&one.source) != entry.last.as_ref().map(|last| &last.source));
-        html! {
-            section.promises {
-                h2 #your-promises { a.header href="#your-promises" { "Your promises" } }
-                (self.last_check(chapter, exercise, &entry))
+        let list = |checks: Vec<&Check>| {
+            html! {
                 ul {
-                    @for check in &exercise.checks {
+                    @for check in checks {
                         @let verdict = entry.promises.get(&check.name);
                         @let is_old = is_mixed && verdict.is_some_and(|verdict| verdict.source != source);
                         (self.promise(id, &check.name, verdict, is_old))
                     }
                 }
+            }
+        };
+        html! {
+            section.promises {
+                h2 #your-promises { a.header href="#your-promises" { "Your promises" } }
+                (self.last_check(chapter, exercise, &entry))
+                @if exercise.stages.is_empty() { (list(exercise.checks.iter().collect())) }
+                @for stage in exercise.staged() { (self.stage(stage, &entry)) (list(stage.checks().collect())) }
                 p {
                     "Write " code { (checkout::relative(&self.context.root, &self.file(chapter, id))) } ", run "
                     code { "cargo xtask check " (id) } ", and reload this page."
@@ -202,7 +251,8 @@ impl<'c> Standing<'c> {
         };
         html! {
             p {
-                "The last check of all promises, " (files::ago(last.checked_at_s, files::now_s())) ": "
+                // A check may stop at a stage.
+                "The last check" @if exercise.stages.is_empty() { " of all promises" } ", " (files::ago(last.checked_at_s, files::now_s())) ": "
                 strong class=(class) { (words) } ", " (last.points.earned) " of " (last.points.possible) " points."
                 @if entry.promises.is_empty() && last.status != ExerciseStatus::DoesNotCompile {
                     " That check did not save the verdict of each promise; the next one will."

@@ -55,6 +55,44 @@ const FILES: [(&str, &str); 14] = [
     ("secret.txt", "not for a browser"),
 ];
 
+/// An exercise with stages, for `course.toml`.
+const STAGED: &str = r#"{ id = "knock", title = "K", warm_up = true, further = true, checks = [
+  { name = "it_ends", points = 3, stage = "stop" },
+  { name = "it_is_sent", points = 1, stage = "once" },
+  { name = "it_is_retried", points = 2, stage = "again" },
+], stage = [
+  { name = "once", title = "Ask once", hints = ["a"] },
+  { name = "again", title = "Ask again", hints = ["a"] },
+  { name = "stop", title = "Stop", hints = ["a"] },
+] }"#;
+
+const STAGED_CONTRACT: &str = "\
+/// # Stage 1: Ask once
+/// Send a [`Knock`].
+/// # Stage 2: Ask again
+/// Again.
+/// # Stage 3: Stop
+/// Stop.
+/// # Fine print
+/// 1. **Doors.** Any door.
+pub trait Visitor {}
+
+/// A sound.
+pub struct Knock;
+";
+
+const STAGED_PAGE: &str = "\
+# Knock {#knock}
+## Stage 1: Ask once {#once}
+{{#stage knock/once}}
+## Stage 2: Ask again {#again}
+{{#stage knock/again}}
+## Stage 3: Stop {#stop}
+Mind [the door](#fine-print-doors).
+{{#stage knock/stop}}
+{{#fine_print knock}}
+";
+
 pub struct Checkout(TempDir);
 
 impl Checkout {
@@ -62,6 +100,20 @@ impl Checkout {
         let checkout = Checkout(tempfile::tempdir().expect("a temporary folder"));
         FILES.iter().for_each(|(path, text)| checkout.write(path, text));
         checkout
+    }
+
+    /// With `knock` as its first exercise: a warm-up in three stages.
+    pub fn staged() -> Checkout {
+        let checkout = Checkout::new();
+        checkout.replace("course.toml", "exercise = [", &format!("exercise = [{STAGED}, "));
+        checkout.replace("lessons/src/SUMMARY.md", "  - [ring]", "  - [knock](ch01/knock.md)\n  - [ring]");
+        checkout.write("harness/ch01/src/knock/contract.rs", STAGED_CONTRACT);
+        checkout.write("lessons/src/ch01/knock.md", STAGED_PAGE);
+        checkout
+    }
+
+    pub fn replace(&self, path: &str, from: &str, to: &str) {
+        self.write(path, &self.read(path).replace(from, to));
     }
 
     pub fn path(&self, path: &str) -> PathBuf {

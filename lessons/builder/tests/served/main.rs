@@ -71,6 +71,57 @@ fn progress_from_before_promises_were_kept_is_shown_and_damaged_progress_stops_n
 }
 
 #[test]
+fn promises_stand_under_their_stages_and_the_stage_at_hand_is_named() {
+    let checkout = Checkout::staged();
+    let book = checkout.serve();
+    let page = || book.get("/ch01/knock.html");
+    page().says("One · warm-up").lacks("goes further").says(r##"href="#once">You are at stage 1 of 3: Ask once"##);
+    book.get("/ch01/ring.html").says("exercise 1 of 1").lacks("You are at");
+    checkout.checked("knock", vec![kept("it_is_sent"), broken("it_is_retried")]);
+    let text = page().says("You are at stage 2 of 3: Ask again").1.clone();
+    let mut rest = text.split_once("<section class=\"promises\">").expect("the promises").1;
+    let first = ["Stage 1", "passed, 1 of 1 point<", "It is sent", "Stage 2", "you are here, 0 of 2 points"];
+    for part in first.into_iter().chain(["It is retried", "Stage 3", "not reached yet, 0 of 3 points", "It ends"]) {
+        rest = rest.split_once(part).unwrap_or_else(|| panic!("no `{part}` in {rest}")).1;
+    }
+    checkout.checked("knock", vec![kept("it_is_sent"), kept("it_is_retried"), kept("it_ends")]);
+    page().says("passed, 3 of 3 points").lacks("You are at").lacks("you are here");
+}
+
+#[test]
+fn the_built_book_has_stages_and_folded_fine_print() {
+    let checkout = Checkout::staged();
+    assert!(checkout.command().arg("--build").output().expect("it starts").status.success());
+    Response(200, checkout.read("lessons/book/ch01/knock.html"))
+        .says(r##"Send a <a href="#item-Knock"><code>Knock</code></a>"##)
+        .says(r#"<details class="folded" id="fine-print">"#)
+        .says(r#"id="item-Knock""#)
+        .lacks("{{#");
+}
+
+#[test]
+fn the_check_of_the_book_holds_a_page_to_the_stages_of_its_exercise() {
+    let (page, contract) = ("lessons/src/ch01/knock.md", "harness/ch01/src/knock/contract.rs");
+    let checked = |path, from, to| {
+        let checkout = Checkout::staged();
+        checkout.replace(path, from, to);
+        let output = checkout.command().arg("--check").output().expect("it starts");
+        (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
+    };
+    assert_eq!(checked(page, "Mind", "See"), (Some(0), String::new()));
+    for (path, from, to, problem) in [
+        (page, "{#again}", "", "begin one with `## Stage 2: Ask again {#again}`"),
+        (page, "{{#stage knock/stop}}", "", "end its section with `{{#stage knock/stop}}`"),
+        (page, "{{#fine_print knock}}", "", "put `{{#fine_print knock}}`"),
+        (page, "knock/again", "knock/twice", "knock.md:5: `knock` has no stage `twice`"),
+        (contract, "3: Stop", "3: End", "has no heading `# Stage 3: Stop`"),
+    ] {
+        let (status, said) = checked(path, from, to);
+        assert!(status == Some(1) && said.contains(problem), "{said}");
+    }
+}
+
+#[test]
 fn other_sites_and_other_files_are_refused() {
     let checkout = Checkout::new();
     checkout.write(".faultlines/stories/vote/all_agree.html", "the story");

@@ -150,7 +150,7 @@ fn keep(collection: &mut Collection<'_>, Sample { mutants, deep }: Sample) {
             number += 1;
             kept
         }
-        Kind::Stub | Kind::Null => false,
+        Kind::Stub | Kind::Null | Kind::Stage(_) => false,
     });
 }
 

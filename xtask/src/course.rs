@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
+pub mod required;
 pub(crate) mod stage;
 
 pub use stage::{Stage, Staged};
@@ -73,7 +74,7 @@ pub struct Exercise {
     /// The types that the learner's module has to offer, in the order in which the harness takes them.
     #[serde(default)]
     pub types: Vec<String>,
-    /// Whether the exercise goes further, so that its chapter passes without it.
+    /// Whether the exercise goes further, so that its chapter passes without it. An instructor can [choose](required).
     #[serde(default)]
     pub further: bool,
     /// Whether the exercise only eases the way into the course. It comes first for somebody who has begun nothing else,
@@ -135,6 +136,9 @@ impl fmt::Display for CourseError {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let path = self.root.join(&self.name);
         write!(out, "{} can't be used: {}\n\n", path.display(), self.reason.trim_end())?;
+        if self.name == Path::new(required::FILE) {
+            return out.write_str(required::ADVICE);
+        }
         write!(out, "It is part of the course, not of your work: {}", crate::checkout::way_back(&path))
     }
 }
@@ -142,8 +146,17 @@ impl fmt::Display for CourseError {
 impl std::error::Error for CourseError {}
 
 impl Course {
-    /// Reads `course.toml` in the folder `root`, and what the folders of the exercises say.
+    /// Reads `course.toml` in the folder `root`, what the folders of the exercises say, and the instructor's choice of
+    /// what is [`required`].
     pub fn load(root: &Path) -> Result<Course, CourseError> {
+        let mut course = Course::without_choice(root)?;
+        let fail = |reason| CourseError { root: root.to_owned(), name: required::FILE.into(), reason };
+        required::apply(root, &mut course).map_err(fail)?;
+        Ok(course)
+    }
+
+    /// The course as its authors wrote it, whatever an instructor has chosen to be [`required`].
+    pub fn without_choice(root: &Path) -> Result<Course, CourseError> {
         let mut course: Course = read(root, Path::new("course.toml"))?;
         for chapter in &mut course.chapters {
             for exercise in chapter.exercises.iter_mut().filter(|exercise| exercise.title.is_empty()) {

@@ -5,10 +5,11 @@
 //! been pasted.
 
 use std::collections::{BTreeMap, BTreeSet};
-
+use std::fs;
 use std::path::Path;
 
 use crate::cli::HandoutArgs;
+use crate::course::required;
 use crate::git::Git;
 use crate::version::{self, File, Listing, Version};
 use crate::{Exit, Failure, stubs};
@@ -74,7 +75,8 @@ pub fn need_solutions(root: &Path) -> Result<(), Failure> {
 /// The `handout` command.
 ///
 /// # Errors
-/// If git can't say what was committed, an answer would be given away, or the folder is in use or can't be written.
+/// If git can't say what was committed, the choice of what is [`required`] is not committed, an answer would be given
+/// away, or the folder is in use or can't be written.
 pub fn run(root: &Path, args: &HandoutArgs) -> Result<Exit, Failure> {
     print!("{}", make(root, &args.folder)?);
     Ok(Exit::Ok)
@@ -90,6 +92,7 @@ pub(crate) fn make(root: &Path, folder: &Path) -> Result<String, Failure> {
         ))
     })?;
     let copy = cut(&course);
+    choice_is_committed(root, &copy)?;
     if let Some((path, source)) = leaks(&course, &copy, COPIED_LINES).first_key_value() {
         return Err(Failure::new(format!(
             "No handout was made: {path} has {COPIED_LINES} or more lines in a row from {source}.\n\n\
@@ -105,6 +108,9 @@ pub(crate) fn make(root: &Path, folder: &Path) -> Result<String, Failure> {
     let count = version::exercises(&copy).len();
     let mut told =
         format!("{} is the course for students: {count} exercises as stubs, no solutions.\n", folder.display());
+    if copy.contains_key(required::FILE) {
+        told += &format!("Its chapters pass with the exercises that you chose in {}.\n", required::FILE);
+    }
     let unknown = course.keys().filter(|path| !copy.contains_key(*path) && !is_for_authors(path));
     let unknown: BTreeSet<&str> = unknown.map(|path| shortened(path)).collect();
     if !unknown.is_empty() {
@@ -117,6 +123,19 @@ pub(crate) fn make(root: &Path, folder: &Path) -> Result<String, Failure> {
     Ok(told
         + "\nPublish it as an archive, or as a repository of its own. Do not publish it as a\n\
                branch or fork of this one: the git history has the solutions.\n")
+}
+
+/// The instructor's `grade` goes by the choice on the disk, and the students' `check` by the one in the handout.
+fn choice_is_committed(root: &Path, copy: &Version) -> Result<(), Failure> {
+    let on_disk = fs::read(root.join(required::FILE)).ok().map(File::new);
+    if on_disk.as_ref().map(File::fingerprint) == copy.get(required::FILE).map(File::fingerprint) {
+        return Ok(());
+    }
+    Err(Failure::new(format!(
+        "No handout was made: {0} is not as in your last commit.\n\nYou and your students would disagree on when a \
+         chapter passes. Commit it, and run this again:\n  git add {0} && git commit",
+        required::FILE
+    )))
 }
 
 /// The folder at the top that a path is in; in `exercises/`, the path itself.

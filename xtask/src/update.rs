@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::checkout::relative;
 use crate::cli::UpdateArgs;
+use crate::course::required;
 use crate::lock::Lock;
 use crate::version::{self, File, Listing, Version};
 use crate::{Exit, Failure, files, handout, interrupt};
@@ -168,6 +169,10 @@ impl<'a> Update<'a> {
 fn fit(root: &Path, new: &mut Version) -> bool {
     let is_handout = |version: &Version| version.contains_key(handout::LISTING);
     if root.join(handout::LISTING).exists() && !is_handout(new) {
+        // The course itself knows nothing of an instructor's choice. Only another handout takes it back.
+        if let Ok(choice) = fs::read(root.join(required::FILE)) {
+            new.entry(required::FILE.to_owned()).or_insert(File::new(choice));
+        }
         *new = handout::cut(new);
         return false;
     }

@@ -1,10 +1,10 @@
-use std::fs;
 use std::process::Command;
 
 use clap::Parser;
 
 use super::*;
 use crate::cli::Cli;
+use crate::course::required::tests::{COURSE, SWAPPED, passes};
 use crate::files::tests::Scratch;
 
 /// Runs git, which has to succeed.
@@ -121,6 +121,8 @@ fn no_guide_in_the_handout_links_to_a_file_that_is_left_out() {
 #[test]
 fn nothing_of_the_instructors_own_is_handed_out() {
     let scratch = small("handout-own");
+    scratch.write("course/harness/ch01/src/first/specimens/stages/once.rs", "the first stage, solved");
+    commit(&scratch.0.join("course"));
     scratch.write("course/lessons/draft.md", "not committed");
     let told = hand_out(&scratch).unwrap();
     let copy = read(&scratch.0.join("copy"));
@@ -186,4 +188,25 @@ fn commands_that_need_solutions_say_that_a_handout_has_none() {
     hand_out(&scratch).unwrap();
     assert!(need_solutions(&scratch.0.join("course")).is_ok());
     assert!(need_solutions(&scratch.0.join("copy")).unwrap_err().to_string().contains("a copy for students"));
+}
+
+#[test]
+fn every_handout_has_the_choice_of_what_is_required_that_the_instructor_grades_with() {
+    let scratch = small("handout-required");
+    let (course, choice) = (scratch.0.join("course"), format!("course/{}", required::FILE));
+    let in_copy = || passes(&crate::Course::load(&scratch.0.join("copy")).unwrap());
+    scratch.write("course/course.toml", COURSE);
+    commit(&course);
+    scratch.write(&choice, SWAPPED);
+    assert!(hand_out(&scratch).unwrap_err().contains("required.toml is not as in your last commit"));
+    commit(&course);
+    for _ in 0..2 {
+        assert!(hand_out(&scratch).unwrap().contains("that you chose in harness/required.toml"));
+        assert_eq!(in_copy(), [false, true]);
+    }
+    fs::remove_file(scratch.0.join(choice)).unwrap();
+    assert!(hand_out(&scratch).is_err());
+    commit(&course);
+    hand_out(&scratch).unwrap();
+    assert_eq!(in_copy(), [true, false]);
 }

@@ -14,6 +14,7 @@ use std::path::Path;
 use diff::Result as Line;
 
 use super::WORK;
+use crate::course::required;
 use crate::git::Git;
 use crate::version::{self, File, Listing, Places, Version};
 use crate::{Failure, handout};
@@ -176,7 +177,7 @@ impl Planner<'_> {
         let is_untouched = exercise.map_or(self.is_as_it_came(path, file), |places| self.is_stub(file, places));
         let was_ours = match self.old {
             Some(old) => old.files.contains_key(path),
-            None => COMPILED.iter().any(|folder| path.starts_with(folder)),
+            None => path != required::FILE && COMPILED.iter().any(|folder| path.starts_with(folder)),
         };
         if package.is_some() && !is_orphan && !is_untouched {
             if exercise.is_some() {

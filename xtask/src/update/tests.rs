@@ -249,3 +249,38 @@ fn what_is_no_course_changes_nothing() {
     assert!(Update::prepare(&mine, None).err().unwrap().to_string().contains("tracks no git branch"));
     assert_eq!(read(&mine), before);
 }
+
+#[test]
+fn the_choice_of_what_is_required_comes_and_goes_with_a_handout_and_outlasts_any_other_version() {
+    let scratch = Scratch::new("update-required");
+    let (theirs, mine) = handed_out(&scratch);
+    let choice_after = |new: &Version| {
+        lay(&theirs, new);
+        update(&mine, Some(&theirs));
+        fs::read_to_string(mine.join(required::FILE)).ok()
+    };
+    for text in ["a choice", "another choice"] {
+        let mut chosen = course(2);
+        chosen.insert(required::FILE.to_owned(), File::new(text));
+        assert_eq!(choice_after(&handout::cut(&chosen)).as_deref(), Some(text));
+    }
+    assert_eq!(choice_after(&course(3)).as_deref(), Some("another choice"));
+    assert_eq!(choice_after(&handout::cut(&course(3))), None);
+}
+
+#[test]
+fn an_instructor_keeps_the_choice_of_what_is_required() {
+    for is_from_git in [true, false] {
+        let scratch = Scratch::new("update-chosen");
+        let (theirs, mine) = cloned(&scratch);
+        File::new("my choice").write(&mine.join(required::FILE)).unwrap();
+        commit(&mine);
+        lay(&theirs, &course(2));
+        commit(&theirs);
+        update(&mine, (!is_from_git).then_some(theirs.as_path()));
+        assert_eq!(
+            [required::FILE, "lessons/one.md"].map(|path| read(&mine)[path].text()),
+            ["my choice", "lesson 2\n"]
+        );
+    }
+}

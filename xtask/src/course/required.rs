@@ -1,0 +1,129 @@
+//! An instructor's choice of the exercises that a chapter needs in order to pass.
+//!
+//! The choice is a file of its own, which the course does not have. So no new version of the course replaces it. It is
+//! in `harness/` because every release hands out, updates and publishes all of that folder.
+
+use std::fs;
+use std::io::ErrorKind;
+use std::ops::Range;
+use std::path::Path;
+
+use serde::Deserialize;
+use toml::Spanned;
+
+use super::Course;
+use crate::lookup;
+
+/// The file with the choice, seen from the root. Without it, each `exercise.toml` decides.
+pub const FILE: &str = "harness/required.toml";
+
+/// What is said after every mistake in the file.
+pub(super) const ADVICE: &str = "This file is the instructor's choice of what is required. It looks like this:\n\n\
+    \x20 required = [\"thin_pipe\"]\n\
+    \x20 optional = [\"moving_targets\"]";
+
+/// The file as it is written.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Choice {
+    #[serde(default)]
+    required: Vec<Spanned<String>>,
+    #[serde(default)]
+    optional: Vec<Spanned<String>>,
+}
+
+/// Changes which exercises go [further](super::Exercise::further), if `root` has a choice.
+pub(super) fn apply(root: &Path, course: &mut Course) -> Result<(), String> {
+    match fs::read_to_string(root.join(FILE)) {
+        Ok(text) => choose(&text, course),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        Err(error) => Err(error.to_string()),
+    }
+}
+
+fn choose(text: &str, course: &mut Course) -> Result<(), String> {
+    let Choice { required, optional } = toml::from_str(text).map_err(|error| error.to_string())?;
+    let wrong = |at: Range<usize>, what: String| format!("line {}: {what}", text[..at.start].split('\n').count());
+    for id in required.iter().chain(&optional) {
+        lookup::exercise(course, id.as_ref()).map_err(|error| wrong(id.span(), error.to_string()))?;
+    }
+    if let Some(both) = optional.iter().find(|id| required.contains(id)) {
+        return Err(wrong(both.span(), format!("`{both}` is both required and optional. Leave one of the two out.")));
+    }
+    let named = |list: &[Spanned<String>], id: &str| list.iter().find(|it| it.as_ref() == id).map(Spanned::span);
+    for chapter in &mut course.chapters {
+        let mut last_optional = None;
+        for exercise in &mut chapter.exercises {
+            if named(&required, &exercise.id).is_some() {
+                exercise.further = false;
+            } else if let Some(at) = named(&optional, &exercise.id) {
+                (exercise.further, last_optional) = (true, Some(at));
+            }
+        }
+        if let Some(at) = last_optional.filter(|_| !chapter.passes(|_| true)) {
+            let ids: Vec<&str> = chapter.exercises.iter().map(|exercise| exercise.id.as_str()).collect();
+            let (id, ids) = (&chapter.id, ids.join(", "));
+            return Err(wrong(
+                at,
+                format!("nothing of {id} is required, so it could never pass.\n\nRequire one of: {ids}."),
+            ));
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+    use crate::files::tests::Scratch;
+
+    /// A course of one chapter, which needs `first` and not `second`.
+    pub const COURSE: &str = r#"
+        title = "A small course"
+        budget = { schedule_ms = 1, exercise_ms = 1, memory_mib = 1, output_kib = 1, grade_s = 1 }
+        [[chapter]]
+        id = "ch01"
+        title = "One"
+        dir = "ch01-one"
+        exercise = [
+          { id = "first", title = "1", hints = ["a", "b", "c"], checks = [{ name = "a", points = 1 }] },
+          { id = "second", title = "2", hints = ["a", "b", "c"], checks = [{ name = "a", points = 1 }], further = true },
+        ]
+    "#;
+
+    /// The choice that turns [`COURSE`] round.
+    pub const SWAPPED: &str = "required = [\"second\"]\noptional = [\"first\"]\n";
+
+    /// Whether the chapter passes with `first` alone, and with `second` alone.
+    pub fn passes(course: &Course) -> [bool; 2] {
+        ["first", "second"].map(|solved| course.chapters[0].passes(|id| id == solved))
+    }
+
+    fn chosen(choice: Option<&str>) -> Result<[bool; 2], String> {
+        let scratch = Scratch::new("required");
+        scratch.write("course.toml", COURSE);
+        if let Some(text) = choice {
+            scratch.write(FILE, text);
+        }
+        assert_eq!(passes(&Course::without_choice(&scratch.0).unwrap()), [true, false]);
+        Course::load(&scratch.0).map(|course| passes(&course)).map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_choice_changes_what_a_chapter_needs_and_a_wrong_one_is_told_with_its_line() {
+        assert_eq!([chosen(None), chosen(Some(""))], [Ok([true, false]), Ok([true, false])]);
+        assert_eq!(chosen(Some(SWAPPED)), Ok([false, true]));
+        assert_eq!(chosen(Some("required = [\"second\"]")), Ok([false, false]));
+        for (choice, expected) in [
+            ("\nrequired = [\"secnod\"]", "line 2: There is no exercise `secnod`.\n\nDid you mean second?"),
+            ("optional = [\"ch01\"]", "line 1: There is no exercise `ch01`."),
+            ("required = [\"first\"]\noptional = [\"first\"]", "line 2: `first` is both required and optional."),
+            ("optional = [\"first\"]", "line 1: nothing of ch01 is required, so it could never pass."),
+            ("require = [\"first\"]", "unknown field `require`"),
+        ] {
+            let told = chosen(Some(choice)).unwrap_err();
+            assert!(told.contains("required.toml can't be used") && told.contains(expected), "{told}");
+            assert!(told.ends_with(ADVICE), "{told}");
+        }
+    }
+}

@@ -69,7 +69,7 @@ fn override_marks(graded: &mut Graded, overrides: &Overrides) {
         let mark = &mut graded.marks[at];
         let Some(decided) = overrides.marks.get(&(graded.name.clone(), mark.exercise.clone())) else { continue };
         mark.overridden = Some(decided.clone());
-        graded.notes.push(format!("{}: {}", mark.exercise, decided.told(mark.max_score)));
+        graded.notes.push(format!("{}: {}", mark.label(), decided.told(mark.max_score)));
         graded.add_up();
     }
 }

@@ -10,16 +10,20 @@ use std::path::Path;
 
 use report::USUAL_SEED;
 use serde::{Deserialize, Serialize};
-use toml::Spanned;
-use xtask::course::{Check, Course, Exercise};
+use toml::{Spanned, Value};
+use xtask::course::{Check, Course, Exercise, Staged};
 use xtask::{Failure, lookup};
 
 use self::file::TomlFile;
 use self::late::{LateRule, WrittenLate};
 use crate::digest::Digest;
+use crate::model::UpTo;
 
 pub(crate) mod file;
 pub mod late;
+mod plan;
+
+pub use plan::{Plan, Worth};
 
 /// What an exercise may be worth. Scores are reported in hundredths, and in this range they are exact.
 pub const POINTS: std::ops::RangeInclusive<f64> = 0.01..=1_000_000.0;
@@ -44,10 +48,25 @@ pub struct Set {
     pub id: String,
     /// What it is worth here, within [`POINTS`].
     pub points: f64,
-    /// The points of its checks in the course; never 0.
-    pub possible: u32,
-    /// Its checks and their points, in the order of the course.
-    pub checks: Vec<Check>,
+    /// The last stage that counts, if only a part of the exercise does.
+    pub up_to: Option<UpTo>,
+    /// The checks that count and their points, in the order of the course.
+    pub checks: Vec<Weight>,
+}
+
+/// A check that counts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Weight {
+    /// The name of the check.
+    pub name: String,
+    /// Its points in the course.
+    pub points: u32,
+}
+
+impl Weight {
+    fn of(check: &Check) -> Weight {
+        Weight { name: check.name.clone(), points: check.points }
+    }
 }
 
 /// Extra seeds to grade with, so that no answer can be made to fit the seed that everybody knows.
@@ -86,60 +105,6 @@ impl Visibility {
     }
 }
 
-/// The parts of an assignment that are needed to make a report from verdicts.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Plan {
-    /// See [`Assignment::title`].
-    pub title: Option<String>,
-    /// See [`Assignment::exercises`].
-    pub exercises: Vec<Worth>,
-    /// How many hidden seeds there are. Only the assignment has their values.
-    pub hidden: usize,
-    /// See [`Visibility`].
-    pub visibility: Visibility,
-    /// See [`Assignment::late`].
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub late: Option<LateRule>,
-}
-
-/// An assigned exercise, and what it is worth.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Worth {
-    /// Its id in the course.
-    pub id: String,
-    /// What it is worth here.
-    pub points: f64,
-}
-
-impl Plan {
-    /// The plan of this assignment.
-    pub fn of(assignment: &Assignment) -> Plan {
-        let worth = |set: &Set| Worth { id: set.id.clone(), points: set.points };
-        Plan {
-            title: assignment.title.clone(),
-            exercises: assignment.exercises.iter().map(worth).collect(),
-            hidden: assignment.hidden.seeds.len(),
-            visibility: assignment.hidden.visibility,
-            late: assignment.late.clone(),
-        }
-    }
-
-    /// The assignment, with placeholders for its hidden seeds. Computing points needs only their number.
-    ///
-    /// # Errors
-    /// If the course has no such exercise.
-    pub fn assignment(&self, course: &Course) -> Result<Assignment, Failure> {
-        let set = |worth: &Worth| {
-            let (_, exercise) = lookup::exercise(course, &worth.id)?;
-            let (possible, checks) = (exercise.points(), exercise.checks.clone());
-            Ok(Set { id: worth.id.clone(), points: worth.points, possible, checks })
-        };
-        let exercises = self.exercises.iter().map(set).collect::<Result<_, Failure>>()?;
-        let hidden = Hidden { seeds: (0..self.hidden as u64).collect(), visibility: self.visibility };
-        Ok(Assignment { title: self.title.clone(), exercises, hidden, late: self.late.clone() })
-    }
-}
-
 impl Assignment {
     /// Reads an assignment file.
     ///
@@ -170,11 +135,12 @@ impl Assignment {
         Reader { file: TomlFile { name: file, text }, course }.assignment(written)
     }
 
-    /// Every exercise of the course for its own points, and no hidden seeds.
+    /// Every exercise of the course for its own points, and no hidden seeds. The warm-up is left out, unless the
+    /// instructor has made it required.
     pub fn whole_course(course: &Course) -> Assignment {
         let all = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
-        let worth = all.filter(|exercise| exercise.points() > 0);
-        let exercises = worth.map(|exercise| Set::new(exercise, f64::from(exercise.points()))).collect();
+        let worth = all.filter(|exercise| exercise.points() > 0 && !(exercise.warm_up && exercise.further));
+        let exercises = worth.map(Set::whole).collect();
         Assignment { title: None, exercises, hidden: Hidden::default(), late: None }
     }
 
@@ -183,20 +149,38 @@ impl Assignment {
         self.exercises.iter().find(|set| set.id == id)
     }
 
-    /// A fingerprint of what verdicts depend on: the hidden seeds. It does not change with points or penalties, which
-    /// are computed for each report. It is the same on every machine.
+    /// A fingerprint of what verdicts depend on: the hidden seeds, and the stages of parts. It does not change with
+    /// points or penalties, which are computed for each report. It is the same on every machine.
     ///
     /// Trying all seeds against it reveals them, so it belongs beside the results, not in a report.
     pub fn fingerprint(&self) -> String {
         let mut digest = Digest::new("faultlines hidden seeds 1");
         self.hidden.seeds.iter().for_each(|seed| digest.add(&seed.to_le_bytes()));
+        for set in &self.exercises {
+            set.up_to.iter().for_each(|stage| digest.add(format!("{} up to {}", set.id, stage.name).as_bytes()));
+        }
         digest.finish()
     }
 }
 
 impl Set {
-    fn new(exercise: &Exercise, points: f64) -> Set {
-        Set { id: exercise.id.clone(), points, possible: exercise.points(), checks: exercise.checks.clone() }
+    /// The points of its checks in the course.
+    pub fn possible(&self) -> u32 {
+        self.checks.iter().map(|check| check.points).sum()
+    }
+
+    /// All of an exercise, for its points in the course.
+    fn whole(exercise: &Exercise) -> Set {
+        let checks = exercise.checks.iter().map(Weight::of).collect();
+        Set { id: exercise.id.clone(), points: f64::from(exercise.points()), up_to: None, checks }
+    }
+
+    /// An exercise up to that stage, for the points of those checks. Up to the last stage it is whole.
+    fn up_to(last: Staged<'_>) -> Set {
+        let Staged { exercise, stage, number } = last;
+        let up_to = last.next().map(|_| UpTo { name: stage.name.clone(), number, title: stage.title.clone() });
+        let points = last.checks_up_to().map(|check| f64::from(check.points)).sum();
+        Set { id: exercise.id.clone(), points, up_to, checks: last.checks_up_to().map(Weight::of).collect() }
     }
 }
 
@@ -225,6 +209,7 @@ struct Written {
 #[serde(deny_unknown_fields)]
 struct WrittenExercise {
     id: Spanned<String>,
+    up_to: Option<Spanned<Value>>,
     points: Option<Spanned<f64>>,
 }
 
@@ -269,13 +254,16 @@ impl Reader<'_> {
 
     fn set(&self, entry: &WrittenExercise) -> Result<Set, Failure> {
         let id = entry.id.as_ref();
-        let (_, exercise) =
-            lookup::exercise(self.course, id).map_err(|error| self.file.wrong(entry.id.span(), &error.to_string()))?;
-        if exercise.points() == 0 {
+        let exercise = self.exercise(&entry.id)?;
+        let set = match &entry.up_to {
+            Some(stage) => Set::up_to(self.stage(exercise, stage)?),
+            None => Set::whole(exercise),
+        };
+        if set.possible() == 0 {
             let what = format!("the checks of {id} are worth nothing in course.toml.\n\nLeave the exercise out.");
             return Err(self.file.wrong(entry.id.span(), &what));
         }
-        let Some(points) = &entry.points else { return Ok(Set::new(exercise, f64::from(exercise.points()))) };
+        let Some(points) = &entry.points else { return Ok(set) };
         if !POINTS.contains(points.as_ref()) {
             let what = format!(
                 "{id} can't be worth {} points.\n\n\
@@ -283,11 +271,41 @@ impl Reader<'_> {
                 points.as_ref(),
                 POINTS.start(),
                 POINTS.end(),
-                exercise.points()
+                set.possible()
             );
             return Err(self.file.wrong(points.span(), &what));
         }
-        Ok(Set::new(exercise, *points.as_ref()))
+        Ok(Set { points: *points.as_ref(), ..set })
+    }
+
+    fn exercise(&self, written: &Spanned<String>) -> Result<&Exercise, Failure> {
+        // `check` takes a stage as `raft/elect`, so an instructor may try that here.
+        let target = written.as_ref().split_once('/').and_then(|(id, stage)| self.course.exercise(id)?.1.stage(stage));
+        let what = match (lookup::exercise(self.course, written.as_ref()), target) {
+            (Ok((_, exercise)), _) => return Ok(exercise),
+            (Err(_), Some(Staged { exercise, stage, .. })) => format!(
+                "a stage needs a line of its own.\n\nWrite:\n\n  id = \"{}\"\n  up_to = \"{}\"",
+                exercise.id, stage.name
+            ),
+            (Err(error), None) => error.to_string(),
+        };
+        Err(self.file.wrong(written.span(), &what))
+    }
+
+    /// The stage with this name or number.
+    fn stage<'c>(&self, exercise: &'c Exercise, written: &Spanned<Value>) -> Result<Staged<'c>, Failure> {
+        let as_typed = &self.file.text[written.span()];
+        let (id, name) = (&exercise.id, written.as_ref().as_str().unwrap_or(as_typed));
+        exercise.stage(name).ok_or_else(|| {
+            let line = |it: Staged<'_>| format!("\n  up_to = \"{}\"  # {}", it.stage.name, it.heading());
+            let stages: String = exercise.staged().map(line).collect();
+            let what = if stages.is_empty() {
+                format!("{id} has no stages, so it can only be set as a whole.\n\nLeave the line `up_to` out.")
+            } else {
+                format!("{id} has no stage `{name}`.\n\nWrite one of these:\n{stages}")
+            };
+            self.file.wrong(written.span(), &what)
+        })
     }
 
     fn seeds(&self, written: &[Spanned<u64>]) -> Result<Vec<u64>, Failure> {

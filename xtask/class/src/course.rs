@@ -11,7 +11,7 @@ use std::thread;
 
 use jail::Jailer;
 use report::{ChapterResult, ExerciseResult, ExerciseStatus};
-use xtask::course::Course;
+use xtask::course::{Course, required};
 use xtask::meter::Meter;
 use xtask::{Context, Failure};
 
@@ -81,7 +81,8 @@ impl Workshop for ThisCourse {
         let course = fingerprint(&context)?;
         let workers = args.jobs.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN);
         let bench = Judges::new(context, kit, jailed, args.seed, &assignment.hidden.seeds, workers.get())?;
-        Ok(Ready { grader: Box::new(bench.with_time_factor(args.time_factor)), course, jailed })
+        let bench = bench.with_time_factor(args.time_factor).with_sets(assignment.exercises);
+        Ok(Ready { grader: Box::new(bench), course, jailed })
     }
 
     fn try_out(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
@@ -199,11 +200,11 @@ fn name_of(path: &Path) -> String {
 }
 
 /// A submission's results, chapter by chapter, and what they are worth.
-fn graded(whole: &Whole, course: &Course, assignment: &Assignment) -> Graded {
-    let usual = chapters(whole, course, 0);
+pub(crate) fn graded(whole: &Whole, course: &Course, assignment: &Assignment) -> Graded {
+    let usual = chapters(whole, course, assignment, 0);
     let hidden = 1..=assignment.hidden.seeds.len();
     let hidden: Vec<Hidden> =
-        hidden.map(|number| Hidden { number, chapters: chapters(whole, course, number) }).collect();
+        hidden.map(|number| Hidden { number, chapters: chapters(whole, course, assignment, number) }).collect();
     let marks = marks(assignment, &usual, &hidden);
     let (score, max_score) = totals(&marks);
     Graded {
@@ -220,7 +221,8 @@ fn graded(whole: &Whole, course: &Course, assignment: &Assignment) -> Graded {
 }
 
 /// The results with the seed of that number, 0 for the usual one, for the chapters that have an assigned exercise.
-fn chapters(whole: &Whole, course: &Course, seed: usize) -> Vec<ChapterResult> {
+fn chapters(whole: &Whole, course: &Course, assignment: &Assignment, seed: usize) -> Vec<ChapterResult> {
+    let is_whole = |id: &str| assignment.set(id).is_some_and(|set| set.up_to.is_none());
     let mut chapters = Vec::new();
     for chapter in &course.chapters {
         let its = |id: &str| whole.parts.iter().find(|part| part.exercise == id)?.verdict.results.get(seed).cloned();
@@ -230,7 +232,7 @@ fn chapters(whole: &Whole, course: &Course, seed: usize) -> Vec<ChapterResult> {
             continue;
         }
         let has_passed = |id: &str| exercises.iter().any(|one| one.id == id && one.status == ExerciseStatus::Passed);
-        let passed = chapter.passes(has_passed);
+        let passed = chapter.passes(|id| is_whole(id) && has_passed(id));
         chapters.push(ChapterResult { id: chapter.id.clone(), title: chapter.title.clone(), passed, exercises });
     }
     chapters
@@ -244,6 +246,8 @@ fn fingerprint(context: &Context) -> Result<String, Failure> {
     for name in ["harness", "xtask", "Cargo.toml", "Cargo.lock", "course.toml", ".cargo/config.toml"] {
         collect(&context.root.join(name), &mut paths);
     }
+    // No verdict depends on what is required, so the choice may change before a run is resumed.
+    paths.retain(|path| *path != context.root.join(required::FILE));
     paths.sort();
     for path in &paths {
         let text = fs::read(path).map_err(|error| {

@@ -20,6 +20,7 @@ use xtask::supervise::{self, Job, Outcome};
 use xtask::target::Wanted;
 use xtask::{Context, Failure, grade, stubs};
 
+use crate::assignment::Set;
 use crate::compile::{self, Compiled};
 use crate::jobs::Jobs;
 use crate::model::{NOT_GRADED, Trust};
@@ -39,6 +40,8 @@ pub struct Judges {
     jailed: bool,
     /// The seeds that judges are started with: the usual seed first, then the hidden ones.
     seeds: Vec<Option<u64>>,
+    /// The assigned exercises. Of any other, all checks are run.
+    sets: Vec<Set>,
     jobs: Jobs,
     cores: Cores,
     reaper: Option<Reaper>,
@@ -81,12 +84,29 @@ impl Judges {
         let seeds = std::iter::once(seed).chain(hidden.iter().copied().map(Some)).collect();
         let (cores, reaper) = (Cores::new(workers), Reaper::become_one());
         let (time_factor, time_left) = (1.0, Mutex::default());
-        Ok(Judges { context, kit, jailer, jailed, seeds, jobs, cores, reaper, time_factor, time_left })
+        Ok(Judges {
+            context,
+            kit,
+            jailer,
+            jailed,
+            seeds,
+            sets: Vec::new(),
+            jobs,
+            cores,
+            reaper,
+            time_factor,
+            time_left,
+        })
     }
 
     /// Multiplies the time that the course gives each exercise by `time_factor`.
     pub fn with_time_factor(self, time_factor: f64) -> Self {
         Judges { time_factor, ..self }
+    }
+
+    /// Runs only the checks of these exercises that count.
+    pub fn with_sets(self, sets: Vec<Set>) -> Self {
+        Judges { sets, ..self }
     }
 
     /// The time that a submission has for an exercise.
@@ -183,7 +203,7 @@ impl Judges {
         let found = self.context.course.exercise(exercise);
         let (chapter, exercise) =
             found.ok_or_else(|| Trouble::Everywhere(format!("the course has no exercise `{exercise}`")))?;
-        let wanted = Wanted { exercise, checks: exercise.checks.iter().map(|check| check.name.as_str()).collect() };
+        let wanted = wanted(exercise, &self.sets);
         let trust = if self.jailed { Trust::Isolated } else { Trust::Unsandboxed };
         let without = |why: String| Verdict::new(trust, vec![without_checks(&wanted, why); self.seeds.len()]);
         let code = match source {
@@ -216,6 +236,15 @@ impl Grader for Judges {
     fn grade_alone(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
         self.verdict(submission, exercise, source, true)
     }
+}
+
+/// The checks of an exercise that count.
+fn wanted<'a>(exercise: &'a Exercise, sets: &'a [Set]) -> Wanted<'a> {
+    let checks = match sets.iter().find(|set| set.id == exercise.id) {
+        Some(set) => set.checks.iter().map(|check| check.name.as_str()).collect(),
+        None => exercise.checks.iter().map(|check| check.name.as_str()).collect(),
+    };
+    Wanted { exercise, checks }
 }
 
 fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
@@ -292,6 +321,17 @@ mod tests {
         ] {
             assert!(guide.contains(&limit), "the guide does not say `{limit}`");
         }
+    }
+
+    #[test]
+    fn of_a_part_only_the_checks_of_its_stages_are_run() {
+        let (course, sets) = (crate::tests::staged_course(), crate::tests::part("up_to = \"keep\"").exercises);
+        let (_, exercise) = course.exercise("log").expect("the course has it");
+        assert_eq!(wanted(exercise, &[]).checks.len(), 4);
+        let result = without_checks(&wanted(exercise, &sets), String::new());
+        let names: Vec<&str> = result.checks.iter().map(|check| check.name.as_str()).collect();
+        assert_eq!(names, ["entries_stay", "a_leader_is_elected", "a_term_has_one_leader"]);
+        assert_eq!((result.points.possible, result.stages.len()), (6, 2));
     }
 
     #[test]

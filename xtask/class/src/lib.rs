@@ -23,6 +23,7 @@
 //! - [`model`]: the result of a class; every report is made from it.
 //! - [`overrides`]: the instructor's decisions about individual students; [`adjust`]: applies those and late penalties.
 //! - [`slips`]: the lines that results point at, and the lost points that have one cause.
+//! - [`stages`]: the checks of a result, stage by stage.
 //! - [`formats`]: that result for people and for their tools.
 //! - [`pages`]: that report for a browser; [`similarity`]: which submissions are alike, and where.
 //!
@@ -52,6 +53,7 @@ pub mod prove;
 pub mod run;
 pub mod scores;
 pub mod slips;
+pub mod stages;
 pub mod store;
 pub mod submissions;
 pub mod toolchain;

@@ -79,12 +79,14 @@ pub fn merge(inputs: Vec<(PathBuf, Results)>) -> Result<Merged, Failure> {
 /// If the change needs verdicts that they don't have.
 pub fn replan(inputs: &mut [(PathBuf, Results)], plan: &Plan, seeds: &str) -> Result<(), Failure> {
     for (path, Results { header, .. }) in inputs {
-        let other = if header.identity.assignment != seeds {
-            "other hidden seeds"
-        } else if !header.exercises.iter().eq(plan.exercises.iter().map(|set| &set.id)) {
+        let other = if !header.exercises.iter().eq(plan.exercises.iter().map(|set| &set.id)) {
             "other exercises"
+        } else if !plan.has_the_stages_of(&header.plan) {
+            "other stages (`up_to`)"
+        } else if header.identity.assignment != seeds {
+            "other hidden seeds"
         } else {
-            header.plan = plan.clone();
+            header.plan = plan.for_verdicts_of(&header.plan);
             continue;
         };
         return Err(Failure::new(format!(

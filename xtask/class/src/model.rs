@@ -165,6 +165,9 @@ pub struct Graded {
 pub struct Mark {
     /// The id of the exercise.
     pub exercise: String,
+    /// The last stage that counts, if only a part of the exercise was set.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub up_to: Option<UpTo>,
     /// The score in the assignment's points, rounded to hundredths. It is the points of the override, or else of the
     /// checks, minus the late penalty.
     pub score: f64,
@@ -179,6 +182,29 @@ pub struct Mark {
     /// What it lost by being late.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub late: Option<Penalty>,
+}
+
+/// The last stage of a part of an exercise. It is never the last stage of the exercise.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UpTo {
+    /// The stage's name: `elect`.
+    pub name: String,
+    /// The stage's number, from 1.
+    pub number: usize,
+    /// The stage's title.
+    pub title: String,
+}
+
+impl UpTo {
+    /// `up to stage 1: Elect`.
+    pub fn told(&self) -> String {
+        format!("up to stage {}: {}", self.number, self.title)
+    }
+}
+
+/// What was set of an exercise: `raft`, or `raft, up to stage 1: Elect`.
+pub fn label(exercise: &str, up_to: Option<&UpTo>) -> String {
+    up_to.map_or_else(|| exercise.to_owned(), |stage| format!("{exercise}, {}", stage.told()))
 }
 
 /// Points that an instructor gives for an exercise.
@@ -259,6 +285,11 @@ impl ClassReport {
         ClassReport { schema: SCHEMA.to_owned(), assignment, submissions, not_graded: Vec::new() }
     }
 
+    /// See [`Graded::parts_told`]. All submissions have the same parts.
+    pub fn parts_told(&self) -> Option<String> {
+        self.submissions.first()?.parts_told()
+    }
+
     /// Removes the score of a submission, and lists it as not graded for these reasons.
     pub(crate) fn set_aside(&mut self, name: &str, reasons: Vec<String>) {
         let Some(place) = self.submissions.iter().position(|graded| graded.name == name) else { return };
@@ -287,7 +318,13 @@ impl Mark {
         });
         let checks: Vec<CheckMark> = checks.collect();
         let score = sum(checks.iter().map(|check| check.score));
-        Mark { exercise: exercise.into(), score, max_score: points(worth), checks, overridden: None, late: None }
+        let (exercise, max_score) = (exercise.into(), points(worth));
+        Mark { exercise, up_to: None, score, max_score, checks, overridden: None, late: None }
+    }
+
+    /// See [`label`].
+    pub fn label(&self) -> String {
+        label(&self.exercise, self.up_to.as_ref())
     }
 
     /// What the checks earned together, before any override or penalty.
@@ -392,6 +429,22 @@ impl Graded {
     /// The mark of an exercise.
     pub fn mark(&self, exercise: &str) -> Option<&Mark> {
         self.marks.iter().find(|mark| mark.exercise == exercise)
+    }
+
+    /// The last stage that counts of an exercise, if only a part of it was set.
+    pub fn up_to(&self, exercise: &str) -> Option<&UpTo> {
+        self.mark(exercise)?.up_to.as_ref()
+    }
+
+    /// The exercises of which only a part was set, each as its [`label`]; none if all were set as a whole.
+    pub fn parts(&self) -> Option<String> {
+        let parts: Vec<String> = self.marks.iter().filter(|mark| mark.up_to.is_some()).map(Mark::label).collect();
+        (!parts.is_empty()).then(|| plain::line(&parts.join("; ")))
+    }
+
+    /// The [parts](Graded::parts) in a sentence.
+    pub fn parts_told(&self) -> Option<String> {
+        self.parts().map(|parts| format!("Only a part counts: {parts}."))
     }
 
     /// The results of a check with the hidden seeds, each with the number of its seed.

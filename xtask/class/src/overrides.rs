@@ -18,7 +18,7 @@ use crate::assignment::Plan;
 use crate::assignment::file::TomlFile;
 use crate::assignment::late::{LateRule, Time};
 use crate::formats::plain;
-use crate::model::{Override, hundredths, sum};
+use crate::model::{Override, hundredths, label, sum};
 
 /// The name of the file in a folder of results.
 pub const FILE: &str = "overrides.toml";
@@ -213,8 +213,9 @@ impl Reader<'_> {
         };
         if points.is_nan() || points < 0.0 || hundredths(points) > hundredths(set.points) {
             let most = plain::points(set.points);
+            let (part, comma) = (label(id, set.up_to.as_ref()), if set.up_to.is_some() { "," } else { "" });
             let what = format!(
-                "{id} can't earn {points} points.\n\nWrite the total that it earns: a number from 0 to {most}."
+                "{part}{comma} can't earn {points} points.\n\nWrite the total that it earns: a number from 0 to {most}."
             );
             return Err(self.file.wrong(entry.points.span(), &what));
         }

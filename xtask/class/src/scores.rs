@@ -25,7 +25,7 @@ pub fn marks(assignment: &Assignment, usual: &[ChapterResult], hidden: &[Hidden]
             points: check.points,
             holds: holds(&check.name),
         });
-        Mark::new(&set.id, set.points, &weighed.collect::<Vec<_>>())
+        Mark { up_to: set.up_to.clone(), ..Mark::new(&set.id, set.points, &weighed.collect::<Vec<_>>()) }
     };
     assignment.exercises.iter().map(mark).collect()
 }

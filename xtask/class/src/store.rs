@@ -51,7 +51,7 @@ const EARLIER: &str = "earlier";
 pub struct Identity {
     /// A fingerprint of the grader: the harness as it was built, and `course.toml`.
     pub course: String,
-    /// A fingerprint of the part of the assignment that verdicts depend on: its hidden seeds.
+    /// A fingerprint of the part of the assignment that verdicts depend on: its hidden seeds and its stages.
     pub assignment: String,
     /// The seed that replaces the usual one, if any.
     pub seed: Option<u64>,

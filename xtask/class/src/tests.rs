@@ -5,6 +5,8 @@ use std::path::PathBuf;
 
 use xtask::course::Course;
 
+use crate::assignment::Assignment;
+
 /// A course of three exercises in two chapters.
 const COURSE: &str = r#"
 title = "A small course"
@@ -49,6 +51,50 @@ pub(crate) fn course() -> Course {
     let scratch = Scratch::new("course");
     scratch.write("course.toml", COURSE);
     Course::load(&scratch.0).expect("the course of the tests is one")
+}
+
+/// A chapter for [`COURSE`]: a warm-up, and an exercise whose checks are not listed in the order of its stages.
+const STAGED: &str = r#"
+[[chapter]]
+id = "ch04"
+title = "Four"
+dir = "ch04-four"
+
+[[chapter.exercise]]
+id = "warm_up"
+title = "A warm-up"
+warm_up = true
+further = true
+hints = ["a", "b", "c"]
+checks = [{ name = "it_is_warm", points = 3 }]
+
+[[chapter.exercise]]
+id = "log"
+title = "A replicated log"
+checks = [
+  { name = "entries_stay", points = 3, stage = "keep" },
+  { name = "a_leader_is_elected", points = 1, stage = "elect" },
+  { name = "a_crash_loses_nothing", points = 4, stage = "crash" },
+  { name = "a_term_has_one_leader", points = 2, stage = "elect" },
+]
+stage = [
+  { name = "elect", title = "Elect", hints = ["a"] },
+  { name = "keep", title = "Keep", hints = ["a"] },
+  { name = "crash", title = "Crash", hints = ["a"] },
+]
+"#;
+
+/// The course of these tests, with a warm-up and with `log`, which has stages.
+pub(crate) fn staged_course() -> Course {
+    let scratch = Scratch::new("staged-course");
+    scratch.write("course.toml", format!("{COURSE}{STAGED}"));
+    Course::load(&scratch.0).expect("the course of the tests is one")
+}
+
+/// An assignment of `log`, with these further lines.
+pub(crate) fn part(lines: &str) -> Assignment {
+    let text = format!("[[exercise]]\nid = \"log\"\n{lines}\n");
+    Assignment::parse("hw.toml", &text, &staged_course()).expect("it is well-formed")
 }
 
 /// A folder of its own for a test, removed at the end.

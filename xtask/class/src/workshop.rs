@@ -85,7 +85,7 @@ pub trait Workshop {
     /// If it can't be read.
     fn plan(&self, assignment: &Path) -> Result<(Plan, String), Failure>;
 
-    /// Makes the report. It depends on nothing but its arguments and `course.toml`.
+    /// Makes the report. It depends on nothing but its arguments and the entries of the course.
     ///
     /// # Errors
     /// If the plan is not one that this version of the course wrote.

@@ -33,6 +33,11 @@ fn scores(report: &Value) -> Vec<[&Value; 3]> {
     submissions.map(|one| ["name", "score", "max_score"].map(|field| one.get(field).expect(field))).collect()
 }
 
+/// What each exercise and each check earned, and was worth.
+fn marks(report: &Value) -> Vec<&Value> {
+    report["submissions"].as_array().expect("a list").iter().map(|one| one.get("marks").expect("marks")).collect()
+}
+
 #[test]
 fn grade_keeps_its_flags() {
     recorded::assert_flags_stay("grade", env!("CARGO_BIN_EXE_class"));
@@ -45,6 +50,7 @@ fn results_and_overrides_give_the_same_scores_and_the_json_keeps_its_fields() {
         for source in ["results", "results/results.json"] {
             let today = recorded::parse(&grade(&desk, &format!("merge {source} --json"), 0));
             assert_eq!(scores(&today), scores(&released), "{source} of {}", results.display());
+            assert_eq!(marks(&today), marks(&released), "{source} of {}", results.display());
             recorded::assert_fields_stay(&released, &today);
         }
     }
@@ -56,6 +62,7 @@ fn an_assignment_still_belongs_to_its_results() {
         let today = recorded::parse(&grade(&desk(&results), "merge results --assignment assignment.toml --json", 0));
         let released = recorded::json(&results.with_file_name("grade.json"));
         assert_eq!(scores(&today), scores(&released), "{}", results.display());
+        assert_eq!(marks(&today), marks(&released), "{}", results.display());
     }
 }
 

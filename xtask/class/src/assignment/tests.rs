@@ -1,5 +1,5 @@
 use super::*;
-use crate::tests::course;
+use crate::tests::{course, part, staged_course};
 
 fn read(text: &str) -> Result<Assignment, String> {
     Assignment::parse("hw.toml", text, &course()).map_err(|error| error.to_string())
@@ -18,7 +18,7 @@ fn what_the_file_leaves_open_comes_from_the_course() {
     .unwrap();
     assert_eq!(assignment.title.as_deref(), Some("Homework 3"));
     let sets: Vec<(&str, f64, u32)> =
-        assignment.exercises.iter().map(|set| (set.id.as_str(), set.points, set.possible)).collect();
+        assignment.exercises.iter().map(|set| (set.id.as_str(), set.points, set.possible())).collect();
     assert_eq!(sets, [("first", 3.0, 3), ("second", 40.0, 8)], "in the order of the course");
     assert_eq!(assignment.hidden.seeds, [71, 1234]);
     assert_eq!(assignment.hidden.visibility, Visibility::AfterPublished);
@@ -136,4 +136,61 @@ fn a_plan_of_another_course_is_refused() {
     let mut plan = Plan::of(&homework());
     plan.exercises[0].id = "seconds".to_owned();
     assert!(plan.assignment(&course()).is_err());
+}
+
+#[test]
+fn a_part_has_the_checks_and_the_points_of_its_stages() {
+    let set = |lines: &str| {
+        let set = part(lines).exercises.remove(0);
+        (set.checks.len(), set.points, set.up_to.map(|stage| stage.told()))
+    };
+    let keep = Some("up to stage 2: Keep".to_owned());
+    for stage in ["\"keep\"", "2", "\"2\""] {
+        assert_eq!(set(&format!("up_to = {stage}")), (3, 6.0, keep.clone()), "{stage}");
+    }
+    assert_eq!(set("up_to = \"keep\"\npoints = 50"), (3, 50.0, keep));
+    assert_eq!(set("up_to = \"crash\""), (4, 10.0, None), "up to the last stage it is whole");
+}
+
+#[test]
+fn a_stage_that_is_not_there_is_told_with_its_line_and_the_stages_that_are() {
+    let refused = |id: &str, line: &str| {
+        let text = format!("[[exercise]]\nid = \"{id}\"\n{line}\n");
+        Assignment::parse("hw.toml", &text, &staged_course()).unwrap_err().to_string()
+    };
+    for (written, name) in [("\"elekt\"", "elekt"), ("4", "4"), ("0", "0"), ("\"\"", ""), ("true", "true")] {
+        let told = refused("log", &format!("up_to = {written}"));
+        assert!(told.starts_with(&format!("hw.toml, line 3: log has no stage `{name}`.")), "{told}");
+        assert!(told.contains("\n  up_to = \"elect\"  # stage 1 of 3: Elect\n"), "{told}");
+    }
+    assert!(refused("first", "up_to = \"elect\"").starts_with("hw.toml, line 3: first has no stages"));
+    assert!(refused("log/elect", "").ends_with("  id = \"log\"\n  up_to = \"elect\""));
+    assert!(refused("log", "up_to = 1\npoints = 0").ends_with("then it is worth 3, as in the course."));
+}
+
+#[test]
+fn the_fingerprint_changes_with_the_stage_of_a_part() {
+    let fingerprints = ["", "up_to = 1", "up_to = 2"].map(|line| part(line).fingerprint());
+    assert_eq!(BTreeSet::from(fingerprints.clone()).len(), 3);
+    assert_eq!(part("up_to = \"elect\"").fingerprint(), fingerprints[1]);
+    assert_eq!(part("up_to = 3").fingerprint(), fingerprints[0]);
+    // As in the results that the releases have stored.
+    assert_eq!(part("[hidden]\nseeds = [71]").fingerprint(), "af230ce1ef13194c4b82bef3aeb8b8d6");
+}
+
+#[test]
+fn the_warm_up_counts_only_where_it_is_named() {
+    let mut course = staged_course();
+    assert!(Assignment::whole_course(&course).set("warm_up").is_none());
+    let named = Assignment::parse("hw.toml", "[[exercise]]\nid = \"warm_up\"", &course).unwrap();
+    assert_eq!(named.set("warm_up").map(|set| set.points), Some(3.0));
+    course.chapters[3].exercises[0].further = false;
+    assert!(Assignment::whole_course(&course).set("warm_up").is_some(), "its chapter could never pass");
+}
+
+#[test]
+fn what_goes_further_counts_like_any_other_exercise() {
+    let mut further = course();
+    further.chapters[0].exercises[1].further = true;
+    assert_eq!(Plan::of(&Assignment::whole_course(&further)), Plan::of(&Assignment::whole_course(&course())));
 }

@@ -49,7 +49,7 @@ fn a_hidden_seed_that_breaks_everything_takes_the_points_and_leaves_the_usual_re
 
 #[test]
 fn a_chapter_of_which_only_a_part_was_set_is_not_passed() {
-    let chapters = chapters(&whole([true, true, true]), &course(), 0);
+    let chapters = chapters(&whole([true, true, true]), &course(), &homework(), 0);
     assert_eq!(chapters.len(), 1, "chapters of which nothing was set are left out");
     assert!(!chapters[0].passed);
 }
@@ -77,4 +77,17 @@ fn the_fingerprint_of_the_course_is_that_of_what_judges() {
     let has = |path: &str| files.contains(&root.join(path));
     assert!(has("harness/report/src/verdict.rs") && has("harness/Cargo.toml"));
     assert!(!files.iter().any(|path| path.components().any(|part| part.as_os_str() == "target")));
+}
+
+#[test]
+fn a_run_is_not_resumed_after_the_points_of_a_check_have_changed() {
+    let scratch = crate::tests::Scratch::new("fingerprint");
+    let context = Context { root: scratch.0.clone(), course: course(), paint: xtask::Paint::plain() };
+    let after = |path: &str, text: &str| {
+        scratch.write(path, text);
+        fingerprint(&context).expect("the folder can be read")
+    };
+    let before = after("harness/ch01/src/first/exercise.toml", "points = 1");
+    assert_eq!(after(required::FILE, "optional = [\"first\"]"), before, "no verdict depends on what is required");
+    assert_ne!(after("harness/ch01/src/first/exercise.toml", "points = 2"), before);
 }

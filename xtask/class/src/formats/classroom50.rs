@@ -126,7 +126,9 @@ struct Test {
     passed: bool,
     score: u64,
     max_score: u64,
-    /// Our own extra field: the format keeps fields that it doesn't know.
+    /// This and the output are our own extra fields: the format keeps fields that it doesn't know.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stage: Option<String>,
     #[serde(skip_serializing_if = "String::is_empty")]
     output: String,
 }
@@ -147,7 +149,12 @@ pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: S
     }
     let view = graded.for_learner();
     let tests = scored(graded).into_iter().zip(scored(&view)).map(|(real, shown)| Test {
-        test_name: real.title(),
+        test_name: match graded.up_to(&real.exercise.id) {
+            // The file has no place for a remark about the whole.
+            Some(stage) => plain::line(&format!("{} ({}): {}", real.exercise.id, stage.told(), real.sentence)),
+            None => real.title(),
+        },
+        stage: real.heading(),
         passed: real.holds,
         score: hundredths(real.score) / unit,
         max_score: hundredths(real.max_score) / unit,

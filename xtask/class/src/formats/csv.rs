@@ -1,7 +1,8 @@
 //! `--csv`: one row per submission.
 //!
 //! Columns: `name`, `score`, `max_score`, `trust`, then what each exercise earned, by its id, in the order of the
-//! course, then `notes`. A class from a platform has `id`, `late` and `handed_in` before the notes. A submission that
+//! course, then `notes`. A class from a platform has `id`, `late` and `handed_in` before the notes. If only a part of
+//! an exercise was set, the last column before the notes is `up_to`, and names the parts. A submission that
 //! could not be graded has `not_graded` as its trust, and no points, which is not the same as 0. A refused exercise has
 //! no points either. The file is UTF-8, with commas, and with the line ends of RFC 4180.
 //!
@@ -11,7 +12,7 @@
 //! `'` restores every name.
 
 use crate::formats::plain;
-use crate::model::{ClassReport, NOT_GRADED, Origin};
+use crate::model::{ClassReport, Graded, NOT_GRADED, Origin};
 
 /// The report as CSV.
 pub fn write(report: &ClassReport) -> String {
@@ -19,10 +20,13 @@ pub fn write(report: &ClassReport) -> String {
     let has_platform = report.submissions.iter().any(|graded| graded.origin.is_some());
     let of_platform = ["id", "late", "handed_in"].into_iter().filter(|_| has_platform);
     let header = ["name", "score", "max_score", "trust"].into_iter().chain(exercises.iter().copied());
-    let header: Vec<String> = header.chain(of_platform).chain(["notes"]).map(guarded).collect();
+    let parts = report.submissions.first().and_then(Graded::parts);
+    let header = header.chain(of_platform).chain(parts.as_ref().map(|_| "up_to"));
+    let header: Vec<String> = header.chain(["notes"]).map(guarded).collect();
     let row = |mut cells: Vec<String>, notes: &str| {
-        cells.resize(header.len() - 1, String::new());
-        cells.push(guarded(&plain::line(notes)));
+        let last: Vec<String> = parts.iter().chain([&plain::line(notes)]).map(|cell| guarded(cell)).collect();
+        cells.resize(header.len() - last.len(), String::new());
+        cells.extend(last);
         cells
     };
     let mut rows = vec![header.clone()];

@@ -11,9 +11,9 @@ use std::fmt::{self, Write as _};
 
 use report::ExerciseStatus;
 
-use crate::formats::items::{Item, items};
+use crate::formats::items::{Item, by_stage};
 use crate::formats::plain;
-use crate::model::{Graded, is_refused};
+use crate::model::{Graded, is_refused, label};
 
 mod markdown;
 
@@ -68,7 +68,7 @@ pub fn log(graded: &Graded, file: impl Fn(&str) -> Option<String>, token: &Token
 /// One error for each broken promise, up to the number that GitHub shows. An exercise that was not started is not an
 /// error.
 fn annotations(view: &Graded, file: impl Fn(&str) -> Option<String>) -> String {
-    let items = items(view);
+    let items = by_stage(view);
     let broken = worth_telling(&items);
     let mut out = String::new();
     for item in broken.iter().take(MOST_ERRORS) {
@@ -106,7 +106,7 @@ fn annotation(item: &Item<'_>, file: Option<String>) -> String {
         "" => item.verdict,
         story => story,
     };
-    format!("::error {}::{}", properties.join(","), data(&plain::cut(message, ANNOTATION_BYTES)))
+    format!("::error {}::{}", properties.join(","), data(&plain::cut(&item.headed(message), ANNOTATION_BYTES)))
 }
 
 /// The first line of the exercise's file that a panic or the compiler names in `text`.
@@ -135,11 +135,17 @@ fn report(view: &Graded) -> String {
     for note in &view.notes {
         let _ = writeln!(out, "{}", plain::lines(note));
     }
-    let mut exercise = String::new();
-    for item in items(view) {
+    let (mut exercise, mut stage) = (String::new(), None);
+    for item in by_stage(view) {
         if exercise != item.exercise.id {
             exercise.clone_from(&item.exercise.id);
-            let _ = writeln!(out, "\n{}  {}", plain::line(&exercise), points_of(view, &exercise));
+            stage = None;
+            let set = label(&exercise, view.up_to(&exercise));
+            let _ = writeln!(out, "\n{}  {}", plain::line(&set), points_of(view, &exercise));
+        }
+        if stage != item.heading() {
+            stage = item.heading();
+            out.extend(stage.iter().flat_map(|heading| ["  ", heading, "\n"]));
         }
         let mark = if item.holds { "✓" } else { "✗" };
         let verdict = if item.holds { String::new() } else { format!("  {}", item.verdict) };

@@ -45,6 +45,8 @@ pub fn write(report: &ClassReport, worksheet: Option<&Worksheet>) -> GradeBook {
         }
     };
     notes.extend(report.not_graded.iter().map(|one| left_out(&one.name, "it is not graded")));
+    // The columns are the platform's, so the file has no place for this.
+    notes.extend(report.parts_told());
     notes.push(what_next(platform, worksheet.is_some()).to_owned());
     GradeBook { text: format!("{BYTE_ORDER_MARK}{}", csv::text(rows)), notes }
 }

@@ -90,6 +90,7 @@ fn opening(view: &Graded) -> String {
     if lines.is_empty() {
         lines.push("Each test below is a promise that your code has to keep.".to_owned());
     }
+    lines.splice(..0, view.parts_told());
     lines.join("\n\n")
 }
 
@@ -134,9 +135,9 @@ fn test(item: &Item<'_>, name: String, number: String, points: (f64, f64), outpu
         name,
         name_format: "text",
         number,
-        output,
+        output: item.headed(&output),
         output_format: "text",
-        tags: vec![plain::line(&item.exercise.id)],
+        tags: std::iter::once(plain::line(&item.exercise.id)).chain(item.heading()).collect(),
         visibility: Visibility::Visible,
         extra_data: json!({ "check": path(item), "verdict": item.verdict }),
     }

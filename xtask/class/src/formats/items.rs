@@ -11,6 +11,7 @@ use report::{CheckResult, ExerciseResult, ExerciseStatus};
 
 use crate::formats::plain;
 use crate::model::{CheckMark, Graded, Mark};
+use crate::stages::{self, Stage};
 
 /// The name of the item that carries the points of an exercise with an override or a late penalty.
 pub const MARK: &str = "mark";
@@ -45,6 +46,28 @@ impl Item<'_> {
     pub fn title(&self) -> String {
         format!("{}: {}", plain::line(&self.exercise.id), self.sentence)
     }
+
+    /// The stage of the check, if its exercise has stages.
+    pub fn stage(&self) -> Option<Stage<'_>> {
+        stages::of_check(self.exercise, &self.name)
+    }
+
+    /// The heading of its [stage](Item::stage), as one plain line.
+    pub fn heading(&self) -> Option<String> {
+        self.stage().map(|stage| plain::line(&stage.heading()))
+    }
+
+    /// A text about the item, below the heading of its stage.
+    pub fn headed(&self, text: &str) -> String {
+        self.heading().map_or_else(|| text.to_owned(), |heading| format!("{heading}\n\n{text}").trim_end().to_owned())
+    }
+}
+
+/// The [`items`] of a submission, those of each exercise in the order of its stages.
+pub fn by_stage(graded: &Graded) -> Vec<Item<'_>> {
+    let mut items = items(graded);
+    items.sort_by_key(|item| (item.number.0, stages::order(item.exercise, &item.name)));
+    items
 }
 
 /// The items of a submission, in the order of the course, for tools that don't add up their points.

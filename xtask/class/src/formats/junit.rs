@@ -9,6 +9,8 @@
 //! never look better than an attempt. Its type, `not_started` or `not_implemented`, still tells the two apart. The
 //! scores are in the properties of the suite. A submission that could not be graded has one case, `is_graded`, which is
 //! an error.
+//!
+//! The property `up_to` names the exercises of which only a part was set. The output of a case is its stage.
 
 use std::time::Duration;
 
@@ -51,6 +53,7 @@ fn suite(graded: &Graded) -> TestSuite {
         Property::new("max_score", plain::points(graded.max_score)),
         Property::new("trust", graded.trust.as_str()),
     ];
+    suite.properties.extend(graded.parts().map(|parts| Property::new("up_to", parts)));
     let cases = items(graded).into_iter().flat_map(|item| cases(graded, &item));
     let mut spent = Duration::ZERO;
     for (mut case, millis) in cases {
@@ -80,7 +83,13 @@ fn cases(graded: &Graded, item: &Item<'_>) -> Vec<(TestCase, u64)> {
     };
     let hidden = graded.hidden_results(&item.exercise.id, &item.name);
     let hidden = hidden.map(|(number, check)| of_check(format!("{name}::hidden_{number}"), check));
-    std::iter::once(usual).chain(hidden).collect()
+    let mut cases: Vec<_> = std::iter::once(usual).chain(hidden).collect();
+    if let Some(heading) = item.heading() {
+        for (case, _) in &mut cases {
+            case.set_system_out(&heading);
+        }
+    }
+    cases
 }
 
 /// The status of a test case. A failure has that kind, and the first line of its story as its message.

@@ -52,12 +52,12 @@ fn one_by_exercise(report: &ClassReport, paint: Paint, width: usize) -> String {
     if lines.is_empty() { lines } else { format!("\n{lines}") }
 }
 
-/// Which marks were changed and why, and which may need it.
+/// Which marks are for a part, which were changed and why, and which may need it.
 fn about_marks(report: &ClassReport, width: usize) -> String {
     /// How many slips are listed. The page of the class has all of them.
     const SLIPS: usize = 10;
     let about = |graded: &Graded, mark: &Mark, what: String| format!("{}, {}: {what}", graded.name, mark.exercise);
-    let mut lines = Vec::new();
+    let mut lines = Vec::from_iter(report.parts_told());
     for graded in &report.submissions {
         for mark in &graded.marks {
             let Some(given) = &mark.overridden else { continue };

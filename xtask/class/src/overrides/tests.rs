@@ -11,7 +11,7 @@ fn class() -> Vec<String> {
 fn plan() -> Plan {
     let due = Some("2026-11-20T23:59:59+01:00".to_owned());
     let late = Some(LateRule { due, percent_per_day: 10.0, max_percent: 100.0 });
-    Plan { exercises: vec![Worth { id: "raft".to_owned(), points: 40.0 }], late, ..Plan::default() }
+    Plan { exercises: vec![Worth { id: "raft".to_owned(), points: 40.0, ..Worth::default() }], late, ..Plan::default() }
 }
 
 fn read(text: &str) -> Result<Overrides, String> {

@@ -8,8 +8,9 @@ use report::{CheckStatus, ExerciseResult, ExerciseStatus};
 
 use super::text::{count, name, percent, plain, shortened, shown};
 use super::{Alikeness, Site, frame, histogram, student};
-use crate::model::{ClassReport, Graded, Trust};
-use crate::slips;
+use crate::model::{ClassReport, Graded, Trust, UpTo};
+use crate::stages::Stage;
+use crate::{slips, stages};
 
 /// How many characters of a note are shown here. The submission's own page has the rest.
 const MAX_NOTE: usize = 300;
@@ -34,6 +35,11 @@ pub(super) fn page(site: &Site) -> String {
         (histogram::histogram(&report.submissions.iter().map(|one| (one.score, one.max_score)).collect::<Vec<_>>()))
         h2 { "The exercises" }
         (exercises_table(&exercises))
+        @if exercises.iter().any(|exercise| !exercise.stages.is_empty()) {
+            h2 { "How far the class is" }
+            p.soft { "Counted over the submissions in which the exercise was started and compiles, with every seed." }
+            @for exercise in &exercises { (stages_table(exercise)) }
+        }
         h2 { "The checks that fail most" }
         p.soft {
             "Counted over the submissions in which the exercise was started and compiles. Checks that hold everywhere \
@@ -117,6 +123,8 @@ fn open_slips(site: &Site) -> Markup {
 struct Exercise<'a> {
     id: &'a str,
     title: &'a str,
+    up_to: Option<&'a UpTo>,
+    stages: Vec<Reached<'a>>,
     /// How many submissions have each status.
     statuses: [usize; 4],
     /// The scores, and what could have been earned.
@@ -125,9 +133,19 @@ struct Exercise<'a> {
     checks: Vec<Check<'a>>,
 }
 
+/// The results of a stage, in the submissions whose checks were run.
+struct Reached<'a> {
+    stage: Stage<'a>,
+    seen: usize,
+    passed: usize,
+    /// In how many submissions it is the first stage that fails.
+    first_to_fail: usize,
+}
+
 /// The results of a check, in the submissions that have a result for it.
 struct Check<'a> {
     name: &'a str,
+    stage: Option<Stage<'a>>,
     seen: usize,
     /// How many submissions fail with the usual seed, by status.
     fails: BTreeMap<CheckStatus, usize>,
@@ -161,6 +179,8 @@ fn exercises(report: &ClassReport) -> Vec<Exercise<'_>> {
                 exercises.push(Exercise {
                     id,
                     title,
+                    up_to: graded.up_to(id),
+                    stages: Vec::new(),
                     statuses: [0; 4],
                     score: 0.0,
                     max_score: 0.0,
@@ -183,12 +203,20 @@ impl<'a> Exercise<'a> {
         if !matches!(result.status, ExerciseStatus::Passed | ExerciseStatus::Failed) {
             return;
         }
+        self.add_stages(graded, result);
         for (nth, check) in result.checks.iter().enumerate() {
             // Nearly always the checks are the same in the same order.
             let place = Some(nth).filter(|nth| self.checks.get(*nth).is_some_and(|one| one.name == check.name));
             let place =
                 place.or_else(|| self.checks.iter().position(|one| one.name == check.name)).unwrap_or_else(|| {
-                    self.checks.push(Check { name: &check.name, seen: 0, fails: BTreeMap::new(), fails_hidden: 0 });
+                    let stage = stages::of_check(result, &check.name);
+                    self.checks.push(Check {
+                        name: &check.name,
+                        stage,
+                        seen: 0,
+                        fails: BTreeMap::new(),
+                        fails_hidden: 0,
+                    });
                     self.checks.len() - 1
                 });
             let one = &mut self.checks[place];
@@ -199,6 +227,51 @@ impl<'a> Exercise<'a> {
                 one.fails_hidden += 1;
             }
         }
+    }
+
+    fn add_stages(&mut self, graded: &Graded, result: &'a ExerciseResult) {
+        let mut all_held = true;
+        for stage in stages::of(result) {
+            if self.stages.len() < stage.number {
+                self.stages.push(Reached { stage, seen: 0, passed: 0, first_to_fail: 0 });
+            }
+            let (reached, holds) = (&mut self.stages[stage.number - 1], stage.holds(graded, &result.id));
+            reached.seen += 1;
+            reached.passed += usize::from(holds);
+            reached.first_to_fail += usize::from(all_held && !holds);
+            all_held &= holds;
+        }
+    }
+
+    fn heading(&self) -> Markup {
+        html! { h3 { (student::heading(self.id, self.title, self.up_to)) } }
+    }
+}
+
+fn stages_table(exercise: &Exercise) -> Markup {
+    if exercise.stages.is_empty() {
+        return html! {};
+    }
+    html! {
+        (exercise.heading())
+        (frame::table(&format!("The stages of {}", plain(exercise.id)), html! {
+            thead { tr {
+                th scope="col" { "Stage" }
+                th.n scope="col" { "Passes in" }
+                td.bars {}
+                th.n scope="col" { "First to fail in" }
+            } }
+            tbody {
+                @for Reached { stage, seen, passed, first_to_fail } in &exercise.stages {
+                    tr {
+                        th.name scope="row" { (shown(&stage.heading())) }
+                        td.n { (passed) " of " (seen) }
+                        td.bars { (frame::bar(percent(*passed as f64, *seen as f64), "")) }
+                        td.n { (first_to_fail) }
+                    }
+                }
+            }
+        }))
     }
 }
 
@@ -218,7 +291,9 @@ fn exercises_table(exercises: &[Exercise]) -> Markup {
             tbody {
                 @for exercise in exercises {
                     tr {
-                        th.name scope="row" { (shown(exercise.id)) " " span.soft { (shown(exercise.title)) } }
+                        th.name scope="row" {
+                            (shown(exercise.id)) (student::part(exercise.up_to)) " " span.soft { (shown(exercise.title)) }
+                        }
                         td.n { (percent(exercise.score, exercise.max_score)) " %" }
                         td.bars { (frame::bar(percent(exercise.score, exercise.max_score), "")) }
                         @for status in exercise.statuses { td.n { (status) } }
@@ -235,11 +310,13 @@ fn checks_table(exercise: &Exercise) -> Markup {
     if failing.is_empty() {
         return html! {};
     }
+    let has_stages = !exercise.stages.is_empty();
     html! {
-        h3 { (shown(exercise.id)) ": " (shown(exercise.title)) }
+        (exercise.heading())
         (frame::table(&format!("Checks of {} that fail", plain(exercise.id)), html! {
             thead { tr {
                 th scope="col" { "Check" }
+                @if has_stages { th scope="col" { "Stage" } }
                 th.n scope="col" { "Fails in" }
                 td.bars {}
                 th scope="col" { "How" }
@@ -248,6 +325,9 @@ fn checks_table(exercise: &Exercise) -> Markup {
                 @for check in failing {
                     tr {
                         th.name scope="row" { (shown(&sentence(check.name))) }
+                        @if has_stages {
+                            td { @if let Some(stage) = check.stage { (stage.number) ": " (shown(&stage.result.title)) } }
+                        }
                         td.n { (check.failing()) " of " (check.seen) }
                         td.bars { (frame::bar(percent(check.failing() as f64, check.seen as f64), "fails")) }
                         td.soft { (check.kinds()) }

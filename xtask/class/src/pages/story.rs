@@ -15,11 +15,21 @@ pub(super) fn is_told(check: &CheckResult) -> bool {
     !matches!(check.status, CheckStatus::Holds | CheckStatus::NotImplemented)
 }
 
-/// The story of a check that fails. `seed` names the hidden seed, if the check fails only with a hidden seed.
-pub(super) fn story(anchor: &str, seed: Option<&str>, check: &CheckResult, listing: &Listing) -> Markup {
+/// The story of a check that fails, with the heading of its `stage`. `seed` names the hidden seed, if the check
+/// fails only with a hidden seed.
+pub(super) fn story(
+    anchor: &str,
+    stage: Option<&str>,
+    seed: Option<&str>,
+    check: &CheckResult,
+    listing: &Listing,
+) -> Markup {
     html! {
         section.story aria-labelledby=(anchor) {
-            h3 id=(anchor) { (shown(&sentence(&check.name))) (badge(check)) @if let Some(seed) = seed { span.badge { (seed) } } }
+            h3 id=(anchor) {
+                (shown(&sentence(&check.name))) (badge(check))
+                @for label in seed.into_iter().chain(stage) { span.badge { (shown(label)) } }
+            }
             (body(check, listing))
         }
     }

@@ -11,9 +11,10 @@ use super::code::Listing;
 use super::names::Names;
 use super::text::{count, name, plain, prose, shown};
 use super::{Audience, frame, story};
-use crate::model::{CheckMark, Graded, Mark, Trust, is_refused};
+use crate::model::{CheckMark, Graded, Mark, Trust, UpTo, is_refused, sum};
 use crate::overrides;
 use crate::slips::{Location, Slip, slips};
+use crate::stages::{self, Stage};
 use crate::work::Part;
 
 /// The results with hidden seeds, by exercise and check, each with the number of its seed.
@@ -110,6 +111,7 @@ const HIDDEN_EXPLAINED: &str = "Checks are also run with hidden seeds. These pro
 
 /// An exercise on the page, with its position.
 struct Section<'a> {
+    graded: &'a Graded,
     result: &'a ExerciseResult,
     mark: Option<&'a Mark>,
     anchor: String,
@@ -134,7 +136,18 @@ impl<'a> Section<'a> {
         for (number, slip) in (1..).zip(&slips) {
             stopped.extend(slip.checks.iter().map(|check| (check.name.as_str(), format!("{anchor}.slip-{number}"))));
         }
-        Section { result, mark, anchor, hidden, audience, slips, stopped }
+        Section { graded, result, mark, anchor, hidden, audience, slips, stopped }
+    }
+
+    /// The first stage that fails with some seed, if the checks were run.
+    fn first_failing(&self) -> Option<Stage<'a>> {
+        let was_checked = matches!(self.result.status, ExerciseStatus::Passed | ExerciseStatus::Failed);
+        stages::of(self.result).find(|stage| was_checked && !stage.holds(self.graded, &self.result.id))
+    }
+
+    /// The anchor of a stage in the table of checks.
+    fn place_of(&self, stage: Stage) -> String {
+        format!("{}.stage-{}", self.anchor, stage.number)
     }
 
     /// The failures with hidden seeds of a check that holds with the usual seed. If the check never holds, one story is
@@ -190,6 +203,7 @@ pub(super) fn page(graded: &Graded, parts: &[Part], title: &str, audience: Audie
             ("Exercises passed", format!("{} of {}", passed(graded), sections.len())),
             ("Trust", trust_in_short(graded.trust).to_owned()),
         ]))
+        (where_to_begin(&sections))
         @if graded.trust == Trust::Isolated {
             p.soft { (trust_explained(graded.trust)) }
         } @else {
@@ -207,6 +221,36 @@ pub(super) fn page(graded: &Graded, parts: &[Part], title: &str, audience: Audie
     frame::page(&format!("{}: {title}", graded.name), way, content)
 }
 
+/// The first stage that fails in each exercise. Later stages build on it, so their failures may have the same cause.
+fn where_to_begin(sections: &[Section]) -> Markup {
+    let failing: Vec<_> = sections.iter().filter_map(|section| Some((section, section.first_failing()?))).collect();
+    html! {
+        @if !failing.is_empty() {
+            div.notice id="begin" {
+                @for (section, stage) in failing {
+                    @let id = &section.result.id;
+                    p {
+                        "The first stage of " (shown(id)) " that fails is "
+                        a href={ "#" (section.place_of(stage)) } { strong { (shown(&stage.heading())) } } ". "
+                        @if stage.result.passed { "It fails only with a hidden seed." }
+                        @else { "Begin there: " code { "cargo xtask check " (shown(id)) "/" (shown(&stage.result.name)) } }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// What follows the name of an exercise of which only a part was set.
+pub(super) fn part(up_to: Option<&UpTo>) -> Markup {
+    html! { @if let Some(stage) = up_to { ", " (shown(&stage.told())) } }
+}
+
+/// The heading of an exercise. A part has the title of its stage in place of the exercise's.
+pub(super) fn heading(id: &str, title: &str, up_to: Option<&UpTo>) -> Markup {
+    html! { (shown(id)) @if up_to.is_some() { (part(up_to)) } @else { ": " (shown(title)) } }
+}
+
 fn marks(sections: &[Section]) -> Markup {
     frame::table(
         "What each exercise earned",
@@ -219,10 +263,11 @@ fn marks(sections: &[Section]) -> Markup {
                 th.n scope="col" { "of" }
             } }
             tbody {
-                @for Section { result, mark, anchor, hidden, .. } in sections {
+                @for Section { graded, result, mark, anchor, hidden, .. } in sections {
                     tr {
                         th.name scope="row" {
-                            a href={ "#" (anchor) } { (shown(&result.id)) } " " span.soft { (shown(&result.title)) }
+                            a href={ "#" (anchor) } { (shown(&result.id)) (part(graded.up_to(&result.id))) }
+                            " " span.soft { (shown(&result.title)) }
                         }
                         td.state { (status(result, hidden)) }
                         td.n {
@@ -263,7 +308,7 @@ fn exercise(section: &Section, listing: &Listing, student: &str) -> Markup {
     let begun = result.status != ExerciseStatus::NotStarted;
     html! {
         h2 id=(anchor) {
-            (shown(&result.id)) ": " (shown(&result.title))
+            (heading(&result.id, &result.title, section.graded.up_to(&result.id)))
             @if let Some(mark) = mark { span.badge { (mark.score) " of " (mark.max_score) } }
         }
         @if let Some(mark) = mark.filter(|mark| mark.is_adjusted()) { (adjustments(mark)) }
@@ -291,22 +336,32 @@ fn adjustments(mark: &Mark) -> Markup {
     }
 }
 
+/// The stories in the order of the stages. In each stage, those of slips come first.
 fn stories(section: &Section, listing: &Listing, student: &str) -> Markup {
+    let stage = |check: &CheckResult| stages::order(section.result, &check.name);
+    let slips = section.slips.iter().map(|slip| {
+        let is_open = section.audience == Audience::Instructor && slip.mark.overridden.is_none();
+        let mend = is_open.then(|| overrides::template(student, &slip.mark.exercise, slip.mark.of_checks()));
+        let told = story::slip(&section.stopped[&*slip.checks[0].name], slip, listing, mend.as_deref());
+        (slip.checks.iter().filter_map(|check| stage(check)).min(), told)
+    });
     let others =
         section.result.checks.iter().enumerate().filter(|(_, check)| !section.stopped.contains_key(&*check.name));
+    let others = others.map(|(nth, check)| (stage(check), stories_of_check(section, nth, listing)));
+    let mut stories: Vec<_> = slips.chain(others).collect();
+    stories.sort_by_key(|(stage, _)| *stage);
+    html! { @for (_, story) in stories { (story) } }
+}
+
+fn stories_of_check(section: &Section, nth: usize, listing: &Listing) -> Markup {
+    let check = &section.result.checks[nth];
+    let stage = stages::of_check(section.result, &check.name).map(Stage::heading);
     html! {
-        @for slip in &section.slips {
-            @let is_open = section.audience == Audience::Instructor && slip.mark.overridden.is_none();
-            @let mend = is_open.then(|| overrides::template(student, &slip.mark.exercise, slip.mark.of_checks()));
-            (story::slip(&section.stopped[&*slip.checks[0].name], slip, listing, mend.as_deref()))
-        }
-        @for (nth, check) in others {
-            @if story::is_told(check) { (story::story(&section.story_of(nth, None), None, check, listing)) }
-            @for (number, result) in section.failing_hidden(check) {
-                // A student could mistake the number of a seed for the seed itself.
-                @let seed = if section.audience == Audience::Learner { "hidden seed".to_owned() } else { format!("hidden seed {number}") };
-                (story::story(&section.story_of(nth, Some(number)), Some(&seed), result, listing))
-            }
+        @if story::is_told(check) { (story::story(&section.story_of(nth, None), stage.as_deref(), None, check, listing)) }
+        @for (number, result) in section.failing_hidden(check) {
+            // A student could mistake the number of a seed for the seed itself.
+            @let seed = if section.audience == Audience::Learner { "hidden seed".to_owned() } else { format!("hidden seed {number}") };
+            (story::story(&section.story_of(nth, Some(number)), stage.as_deref(), Some(&seed), result, listing))
         }
     }
 }
@@ -315,40 +370,62 @@ fn checks(section: &Section) -> Markup {
     let Section { result, mark, hidden, .. } = section;
     let marks: BTreeMap<&str, &CheckMark> =
         mark.iter().flat_map(|mark| &mark.checks).map(|mark| (mark.name.as_str(), mark)).collect();
-    let has_hidden = !hidden.0.is_empty();
+    let rows = |stage: Option<usize>| {
+        let checks = result.checks.iter().enumerate().filter(|(_, check)| stages::order(result, &check.name) == stage);
+        html! { @for (nth, check) in checks { (check_row(section, nth, marks.get(check.name.as_str()).copied())) } }
+    };
     frame::table(
         &format!("The {} of {}", count(result.checks.len(), "check"), plain(&result.id)),
         html! {
             thead { tr {
                 th scope="col" { "Check" }
                 th scope="col" { "Verdict" }
-                @if has_hidden { th scope="col" { "With hidden seeds" } }
+                @if !hidden.0.is_empty() { th scope="col" { "With hidden seeds" } }
                 th.n scope="col" { "Score" }
                 th.n scope="col" { "of" }
             } }
             tbody {
-                @for (nth, check) in result.checks.iter().enumerate() {
-                    @let (class, sign) = look(check.status);
-                    @let place = section.story_of(nth, None);
-                    @let promise = shown(&sentence(&check.name));
-                    tr {
-                        th.name scope="row" {
-                            @if story::is_told(check) { a href={ "#" (place) } { (promise) } } @else { (promise) }
-                        }
-                        td.state { span class=(class) { (sign) " " (check_state(check.status)) } }
-                        @if has_hidden { td { (with_hidden(section, nth, check)) } }
-                        @if let Some(mark) = marks.get(check.name.as_str()) {
-                            td.n { (mark.score) }
-                            td.n { (mark.max_score) }
-                        } @else {
-                            td.n { "–" }
-                            td.n { "–" }
-                        }
-                    }
-                }
+                (rows(None))
+                @for stage in stages::of(result) { (stage_row(section, stage, &marks)) (rows(Some(stage.number))) }
             }
         },
     )
+}
+
+/// The row above the checks of a stage, with their sum.
+fn stage_row(section: &Section, stage: Stage, marks: &BTreeMap<&str, &CheckMark>) -> Markup {
+    let marks = || stage.result.checks.iter().filter_map(|check| marks.get(check.as_str()));
+    let verdict = |holds: bool| html! { @if holds { span.good { "✓ passed" } } @else { span.bad { "✗ failed" } } };
+    html! {
+        tr.stage id=(section.place_of(stage)) {
+            th.name scope="row" { (shown(&stage.heading())) }
+            td.state { (verdict(stage.result.passed)) }
+            @if !section.hidden.0.is_empty() { td.state { (verdict(stage.holds(section.graded, &section.result.id))) } }
+            td.n { (sum(marks().map(|mark| mark.score))) }
+            td.n { (sum(marks().map(|mark| mark.max_score))) }
+        }
+    }
+}
+
+fn check_row(section: &Section, nth: usize, mark: Option<&CheckMark>) -> Markup {
+    let check = &section.result.checks[nth];
+    let ((class, sign), promise) = (look(check.status), shown(&sentence(&check.name)));
+    html! {
+        tr {
+            th.name scope="row" {
+                @if story::is_told(check) { a href={ "#" (section.story_of(nth, None)) } { (promise) } } @else { (promise) }
+            }
+            td.state { span class=(class) { (sign) " " (check_state(check.status)) } }
+            @if !section.hidden.0.is_empty() { td { (with_hidden(section, nth, check)) } }
+            @if let Some(mark) = mark {
+                td.n { (mark.score) }
+                td.n { (mark.max_score) }
+            } @else {
+                td.n { "–" }
+                td.n { "–" }
+            }
+        }
+    }
 }
 
 fn with_hidden(section: &Section, nth: usize, check: &CheckResult) -> Markup {

@@ -10,9 +10,9 @@ use report::ExerciseStatus;
 use xtask::show::UNFINISHED;
 
 use super::{points_of, worth_telling};
-use crate::formats::items::{Item, items};
+use crate::formats::items::{Item, by_stage};
 use crate::formats::plain;
-use crate::model::Graded;
+use crate::model::{Graded, label};
 
 /// The longest summary of a step that GitHub accepts, in bytes. A longer one is refused entirely.
 pub const SUMMARY_BYTES: usize = 1024 * 1024;
@@ -23,7 +23,7 @@ const LEFT_OUT: &str = "\nThe rest is left out here; the log of this step has al
 pub fn summary(graded: &Graded, room: usize) -> String {
     let view = graded.for_learner();
     let mut out = String::new();
-    let items = items(&view);
+    let items = by_stage(&view);
     let stories = worth_telling(&items).into_iter().filter_map(story);
     let parts = [heading(&view)].into_iter().chain([table(&view)]).chain(stories);
     for part in parts {
@@ -61,7 +61,7 @@ fn table(view: &Graded) -> String {
                 format!("{kept} of {} promises kept", exercise.checks.len())
             }
         };
-        let (id, title) = (text(&exercise.id), text(&exercise.title));
+        let (id, title) = (text(&label(&exercise.id, view.up_to(&exercise.id))), text(&exercise.title));
         let _ = writeln!(out, "| {id} | {title} | {state} | {} |", text(&points_of(view, &exercise.id)));
     }
     out
@@ -69,8 +69,9 @@ fn table(view: &Graded) -> String {
 
 /// The story of an item, if it has one.
 fn story(item: &Item<'_>) -> Option<String> {
+    let verdict = item.heading().map_or_else(|| item.verdict.to_owned(), |stage| format!("{} ({stage})", item.verdict));
     (!item.story.is_empty())
-        .then(|| format!("\n### {}\n\n{}\n\n{}\n", text(&item.title()), text(item.verdict), fenced(&item.story)))
+        .then(|| format!("\n### {}\n\n{}\n\n{}\n", text(&item.title()), text(&verdict), fenced(&item.story)))
 }
 
 /// Escapes one line so that it can only be read as text.

@@ -7,6 +7,7 @@ use report::{CheckResult, CheckStatus};
 
 use super::*;
 use crate::formats::fixture::{self, HOSTILE, UNLUCKY};
+use crate::formats::items::items;
 
 /// A command as the runner understands it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -76,10 +76,17 @@ fn of_lessons(context: &Context) -> Result<Vec<Listed>, Failure> {
         return Ok(Vec::new());
     }
     let mut all = vec![listed(context, folder.join("SUMMARY.md"), |_| contents(&context.course))?];
-    for chapter in context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty()) {
+    // An instructor's choice is not written into pages that an update replaces: see `with_links`.
+    let course = Course::without_choice(&context.root)?;
+    for chapter in course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty()) {
         all.push(listed(context, folder.join(lesson::page(chapter, None)), |_| links(chapter))?);
     }
     Ok(all)
+}
+
+/// The text of a chapter's page, with a list that says which exercises go further in `course`. `None` for other pages.
+pub fn with_links(course: &Course, page: &str, markdown: &str) -> Option<String> {
+    replaced(markdown, &links(course.chapters.iter().find(|chapter| lesson::page(chapter, None) == page)?))
 }
 
 /// The book's table of contents. A chapter without exercises is one of mdBook's drafts.

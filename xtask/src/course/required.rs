@@ -110,6 +110,15 @@ pub(crate) mod tests {
     }
 
     #[test]
+    fn the_page_of_a_chapter_lists_its_exercises_as_they_were_chosen() {
+        let mut course: Course = toml::from_str(COURSE).unwrap();
+        choose(SWAPPED, &mut course).unwrap();
+        let page = "<!-- exercises: begin -->\nas the authors had it\n<!-- exercises: end -->\n";
+        let shown = crate::lesson::expand::Lessons::for_terminal(Path::new(""), &course).expand("ch01.md", page);
+        assert!(shown.contains("first.md): 1 (goes further)\n") && shown.contains("second.md): 2\n"), "{shown}");
+    }
+
+    #[test]
     fn a_choice_changes_what_a_chapter_needs_and_a_wrong_one_is_told_with_its_line() {
         assert_eq!([chosen(None), chosen(Some(""))], [Ok([true, false]), Ok([true, false])]);
         assert_eq!(chosen(Some(SWAPPED)), Ok([false, true]));

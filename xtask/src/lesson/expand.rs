@@ -115,7 +115,9 @@ impl<'a> Lessons<'a> {
     /// The page whose source is `markdown`. A directive that can't be expanded becomes a line that says why.
     pub fn expand(&self, page: &str, markdown: &str) -> String {
         let text = |piece: Piece| piece.markdown.unwrap_or_else(|why| format!("(This can't be shown: {why}.)\n"));
-        self.pieces(page, markdown).into_iter().map(text).collect()
+        // An instructor may have chosen what is required.
+        let chosen = self.course.and_then(|course| crate::lists::with_links(course, page, markdown));
+        self.pieces(page, chosen.as_deref().unwrap_or(markdown)).into_iter().map(text).collect()
     }
 
     /// The same piece by piece, for messages that name a line.

@@ -11,7 +11,7 @@ use crate::recorded;
 
 #[test]
 fn exercises_keep_their_places_checks_and_points_and_none_becomes_required() {
-    let course = Course::load(original()).expect("our own course is well-formed");
+    let course = Course::without_choice(original()).expect("our own course is well-formed");
     for file in recorded::all("exercises.txt") {
         let (text, mut required) = (recorded::text(&file), BTreeSet::new());
         for line in text.lines() {

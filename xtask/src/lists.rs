@@ -104,13 +104,12 @@ fn contents(course: &Course) -> String {
 
 fn links(chapter: &Chapter) -> String {
     let line = |(number, exercise): (usize, &Exercise)| {
-        let further = if exercise.further { " (goes further)" } else { "" };
-        format!(
-            "{number}. [`{}`]({}): {}{further}\n",
-            exercise.id,
-            lesson::page(chapter, Some(exercise)),
-            exercise.title
-        )
+        let role = match exercise {
+            Exercise { warm_up: true, .. } => " (a warm-up)",
+            Exercise { further: true, .. } => " (goes further)",
+            _ => "",
+        };
+        format!("{number}. [`{}`]({}): {}{role}\n", exercise.id, lesson::page(chapter, Some(exercise)), exercise.title)
     };
     format!("\n{}\n", (1..).zip(&chapter.exercises).map(line).collect::<String>())
 }
@@ -190,6 +189,14 @@ mod tests {
         assert_eq!(contents(&course), pages);
         let listed = "\n1. [`first`](ch01/first.md): First\n2. [`second`](ch01/second.md): Second (goes further)\n\n";
         assert_eq!(links(&course.chapters[0]), listed);
+    }
+
+    #[test]
+    fn a_warm_up_is_not_said_to_go_further() {
+        let mut chapter = crate::progress::tests::course().chapters.remove(0);
+        (chapter.exercises[0].warm_up, chapter.exercises[0].further) = (true, true);
+        let listed = "\n1. [`first`](ch01/first.md): First (a warm-up)\n2. [`second`](ch01/second.md): Second\n\n";
+        assert_eq!(links(&chapter), listed);
     }
 
     #[test]

@@ -58,9 +58,9 @@ fn the_first_mutant_of_every_exercise_fails_in_words_that_were_agreed_upon() {
         let check = check.unwrap_or_else(|| panic!("{id} does not compile: {}", exercise.compiler));
         insta::assert_snapshot!(format!("{id}__{}", mutant.name), show::story(&context, exercise, check));
     }
-    // The README shows the first of these stories, and readers try its token.
-    let first = summary.exercises().next().expect("the course has exercises");
-    let story = show::story(&context, first, &first.checks[0]);
+    // The README shows one of these stories, and readers try its token.
+    let flaky_rpc = summary.exercises().find(|exercise| exercise.id == "flaky_rpc").expect("it is graded");
+    let story = show::story(&context, flaky_rpc, &flaky_rpc.checks[0]);
     let readme = fs::read_to_string(context.root.join("README.md")).expect("there is a README");
     let (shown, _) = story.split_once("  lesson:").expect("a story names its lesson");
     assert!(readme.contains(shown), "the failure in the README should be:\n{story}");

@@ -1,5 +1,5 @@
 //! Chapter 1: what is a distributed system? One exercise for each of the eight fallacies, and one about why we build
-//! such systems.
+//! such systems. Before them comes a [`warm_up`].
 //!
 //! | module | the false belief |
 //! |---|---|
@@ -16,7 +16,7 @@
 //! The first page of a module is its contract: the trait to implement, with units, errors and promises. The rest of the
 //! module is the world in which the code runs, and the checks of the promises.
 //!
-//! Start at [`flaky_rpc`].
+//! Start at [`warm_up`], the smallest whole exercise.
 
 // exercises: begin (`cargo xtask stubs` writes this list)
 #[cfg(feature = "chatty_reads")]
@@ -35,10 +35,13 @@ pub mod schema_drift;
 pub mod secure_channel;
 #[cfg(feature = "thin_pipe")]
 pub mod thin_pipe;
+#[cfg(feature = "warm_up")]
+pub mod warm_up;
 #[cfg(feature = "wire_format")]
 pub mod wire_format;
 
 harness::chapter! { $crate;
+    "warm_up": warm_up::<Client>;
     "flaky_rpc": flaky_rpc::<Client>;
     "chatty_reads": chatty_reads::<CachingReader>;
     "thin_pipe": thin_pipe::<Sender, Receiver>;

@@ -22,6 +22,8 @@ pub mod schema_drift;
 pub mod secure_channel;
 #[cfg(feature = "thin_pipe")]
 pub mod thin_pipe;
+#[cfg(feature = "warm_up")]
+pub mod warm_up;
 #[cfg(feature = "wire_format")]
 pub mod wire_format;
 // exercises: end

@@ -1,0 +1,53 @@
+//! **A first call.** Ask a server, stop waiting when it is silent, and try again.
+//!
+//! - [`contract`]: what you implement ([`Weather`]) and what you are given ([`Server`]).
+//! - `scenarios`: the faults of each run.
+//! - `world`: how a run is played, and what is seen in it.
+//! - `rules`: what must hold.
+//! - `proxy`: the client in another process.
+
+pub mod contract;
+mod proxy;
+mod rules;
+mod scenarios;
+mod world;
+
+use harness::exercise::Exercise;
+use harness::exercise::table::{promise, runs};
+use harness::serve::Service;
+
+pub use contract::{Server, TIMEOUT_MS, TRIES, Weather};
+use world::{ANSWERED, Call, LOST, Network};
+
+/// The exercise, with `C` as the client.
+pub fn exercise<C: Weather>() -> Exercise {
+    table(|server, city| Box::pin(async move { C::temperature(&*server, city).await }))
+}
+
+/// The exercise, with the client in a process of its own.
+pub fn remote() -> Exercise {
+    table(|server, city| Box::pin(proxy::temperature(server, city)))
+}
+
+/// The service that such a process runs, with `C` as the client.
+pub fn serve<C: Weather>() -> Box<dyn Service> {
+    proxy::serve::<C>()
+}
+
+fn table(call: Call) -> Exercise {
+    let promise = promise::<Network>;
+    let promises = vec![
+        promise("the_answer_is_returned", rules::returns_the_answer, &[ANSWERED]).random(
+            "no_fault",
+            runs(30),
+            scenarios::no_fault,
+        ),
+        promise("no_wait_lasts_forever", rules::times_out, &[ANSWERED, LOST])
+            .random("slow", runs(6), scenarios::slow)
+            .scripted("down", runs(1), scenarios::down),
+        promise("a_lost_message_is_tried_again", rules::tries_again, &[ANSWERED, LOST])
+            .random("losses", runs(12), scenarios::losses)
+            .scripted("down", runs(1), scenarios::down),
+    ];
+    Exercise::from_table("ch01", "warm_up", Network { call }, promises)
+}

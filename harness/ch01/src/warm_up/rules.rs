@@ -1,0 +1,115 @@
+//! What must hold. The rule of each stage includes those before it.
+
+use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
+
+use super::contract::{LONGEST_CALL_MS, LONGEST_WAIT_MS, TIMEOUT_MS, TRIES};
+use super::world::{CLIENT, Seen};
+
+/// Stage 1, where nothing goes wrong: the call returns an answer, and it is the server's.
+pub fn returns_the_answer(seen: &Seen, _: &mut Evidence) -> Verdict {
+    returns_what_it_heard(seen)?;
+    if seen.returned == Some(None) {
+        let happened = "the call returned None before the answer came";
+        return Err(
+            Breach::new(happened, "the server's answer", format!("None at {} ms", seen.ended_ms)).at(seen.ended)
+        );
+    }
+    Ok(())
+}
+
+/// Stage 2: each request gets its time, and no more.
+pub fn times_out(seen: &Seen, _: &mut Evidence) -> Verdict {
+    each_wait_fits(seen)?;
+    returns_what_it_heard(seen)
+}
+
+/// Stage 3: requests go on until an answer comes, or until the tries are used up.
+pub fn tries_again(seen: &Seen, evidence: &mut Evidence) -> Verdict {
+    no_request_is_needless(seen)?;
+    times_out(seen, evidence)?;
+    if seen.returned == Some(None) && seen.requests.len() < TRIES {
+        let sent = plural(seen.requests.len() as u64, "request");
+        let expected = format!("another request: {TRIES} in all");
+        let actual = format!("None at {} ms", seen.ended_ms);
+        return Err(Breach::new(format!("the call gave up after {sent}"), expected, actual).at(seen.ended));
+    }
+    Ok(())
+}
+
+/// The call asks about its city, and returns what it was told: `None` if it was told nothing.
+fn returns_what_it_heard(seen: &Seen) -> Verdict {
+    let city = seen.city;
+    let Some(returned) = seen.returned else {
+        let expected = format!("a result within {LONGEST_CALL_MS} ms");
+        let actual = format!("no result, after {}", plural(seen.requests.len() as u64, "request"));
+        let breach = Breach::new(format!("the call had not returned after {LONGEST_CALL_MS} ms"), expected, actual);
+        return Err(breach.noted(seen.ended_ms, CLIENT, "the time is over").briefly().by_fine_print("The whole call"));
+    };
+    let breach = |happened: String, expected: String| {
+        Err(Breach::new(happened, expected, format!("{returned:?} at {} ms", seen.ended_ms)).at(seen.ended))
+    };
+    let about_the_city = || seen.requests.iter().filter(|request| request.city == city);
+    if about_the_city().next().is_none() {
+        let expected = match seen.requests.first() {
+            Some(other) => format!("a request about {city:?}, not about {:?}", other.city),
+            None => "a request; `server.ask(city)` sends it only when it is awaited".to_owned(),
+        };
+        return breach(format!("the call returned without asking the server about {city}"), expected);
+    }
+    match about_the_city().find_map(|request| request.answer).map(|answer| answer.degrees) {
+        heard if heard == returned => Ok(()),
+        Some(degrees) => {
+            breach(format!("the server said {degrees}, but the call returned {returned:?}"), format!("Some({degrees})"))
+        }
+        None => breach(format!("no answer had come, but the call returned {returned:?}"), "an answer, or None".into()),
+    }
+}
+
+/// After a request without an answer, the next request or the end of the call comes neither early nor late.
+fn each_wait_fits(seen: &Seen) -> Verdict {
+    for (number, request) in (1..).zip(&seen.requests).filter(|(_, request)| request.answer.is_none()) {
+        let next = seen.requests.get(number);
+        let next_ms = next.map_or(seen.ended_ms, |next| next.sent_ms);
+        let waited_ms = next_ms - request.sent_ms;
+        let expected = format!("a wait of {TIMEOUT_MS} ms");
+        if waited_ms > LONGEST_WAIT_MS {
+            let is_endless = next.is_none() && seen.returned.is_none();
+            let actual = format!("{} {waited_ms} ms", if is_endless { "still waiting after" } else { "a wait of" });
+            let breach =
+                Breach::new(format!("request {number} got no answer, and the call kept waiting"), expected, actual);
+            // A wait without an end is wrong whatever the tolerance is.
+            return Err(match is_endless {
+                true => breach.at(seen.ended),
+                false => {
+                    breach.noted(request.sent_ms + LONGEST_WAIT_MS + 1, CLIENT, "still waits").by_fine_print("Waits")
+                }
+            });
+        }
+        // The end of the run may have cut the last wait short.
+        if waited_ms < TIMEOUT_MS && (next.is_some() || seen.returned.is_some()) {
+            let happened = format!("the call did not wait long enough for the answer to request {number}");
+            let breach = Breach::new(happened, expected, format!("a wait of {waited_ms} ms"));
+            return Err(match next {
+                Some(_) => breach.noted(next_ms, CLIENT, format!("request {} is too early", number + 1)),
+                None => breach.at(seen.ended),
+            });
+        }
+    }
+    Ok(())
+}
+
+/// No request follows an answer, or the last try.
+fn no_request_is_needless(seen: &Seen) -> Verdict {
+    for (number, request) in (1..).zip(&seen.requests) {
+        let mut earlier = seen.requests[..number - 1].iter().filter_map(|earlier| earlier.answer);
+        let (happened, expected) = match earlier.find(|answer| answer.at_ms <= request.sent_ms) {
+            Some(answer) => ("the call had an answer, and asked again".to_owned(), format!("Some({})", answer.degrees)),
+            None if number > TRIES => (format!("the call sent more than {TRIES} requests"), "None".to_owned()),
+            None => continue,
+        };
+        let breach = Breach::new(happened, expected, format!("request {number} at {} ms", request.sent_ms));
+        return Err(breach.noted(request.sent_ms, CLIENT, format!("request {number} is one too many")));
+    }
+    Ok(())
+}

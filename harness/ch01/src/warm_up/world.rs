@@ -1,0 +1,189 @@
+//! How a run is played: one call, and a server behind a network with faults.
+
+use std::fmt;
+use std::future::pending;
+use std::pin::Pin;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use explore::Plan;
+use harness::exercise::World;
+use harness::stage::{Played, Stage, play, sleep, timeout};
+use rand::RngExt;
+use sim::{Choice, EventId, Lane, Tone, Trace};
+
+use super::contract::{LONGEST_CALL_MS, Server};
+
+/// Evidence that the client got an answer.
+pub const ANSWERED: &str = "a request is answered";
+
+/// Evidence that the client had to do without one.
+pub const LOST: &str = "a request gets no answer";
+
+pub const CLIENT: Lane = Lane(0);
+const SERVER: Lane = Lane(1);
+
+/// How long a message travels.
+const ONE_WAY_MS: u64 = 5;
+
+/// The city that the call is about.
+pub type City = &'static str;
+
+/// Calls the code under test.
+pub type Call = fn(Arc<dyn Server>, City) -> Pin<Box<dyn Future<Output = Option<i32>>>>;
+
+/// What goes wrong in a run. Requests are counted from 1.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Fault {
+    Slow { answer_ms: u64 },
+    Down,
+    RequestLost { request: usize },
+    AnswerLost { request: usize },
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Fault::Slow { answer_ms } => write!(out, "the server is slow: an answer takes {answer_ms} ms"),
+            Fault::Down => out.write_str("the server is down"),
+            Fault::RequestLost { request } => write!(out, "request {request} is lost"),
+            Fault::AnswerLost { request } => write!(out, "the answer to request {request} is lost"),
+        }
+    }
+}
+
+/// Everything that was observed in a run.
+pub struct Seen {
+    pub city: City,
+    pub requests: Vec<Request>,
+    /// What the call returned; `None` if it was still waiting when its time was over.
+    pub returned: Option<Option<i32>>,
+    pub ended_ms: u64,
+    pub ended: EventId,
+}
+
+/// A request that the client sent.
+pub struct Request {
+    pub city: String,
+    pub sent_ms: u64,
+    /// Its answer, if the client was still waiting when that came.
+    pub answer: Option<Answer>,
+}
+
+/// An answer that reached the client.
+#[derive(Clone, Copy)]
+pub struct Answer {
+    pub degrees: i32,
+    pub at_ms: u64,
+}
+
+/// The world of this exercise.
+pub struct Network {
+    pub call: Call,
+}
+
+impl World for Network {
+    type Setup = City;
+    type Entry = Fault;
+    type Seen = Seen;
+
+    fn play(&self, choice: Choice, plan: &Plan<City, Fault>) -> Played<Seen> {
+        let (city, faults) = (plan.setup, plan.entries.clone());
+        let trace = Trace::new(["client", "server"].map(str::to_owned));
+        play(choice, 2 * LONGEST_CALL_MS, trace, |stage| async move {
+            let link = Arc::new(Link { stage: stage.clone(), choice, faults, requests: Mutex::default() });
+            stage.note(CLIENT, Tone::Plain, format!("temperature({city:?})"));
+            let mut call = (self.call)(link.clone(), city);
+            let returned = timeout(Duration::from_millis(LONGEST_CALL_MS), &mut call).await.ok();
+            let ended = match returned {
+                Some(result) => stage.note(CLIENT, Tone::Plain, format!("returns {result:?}")),
+                None => stage.note(CLIENT, Tone::Bad, "has not returned"),
+            };
+            // Taken before the call is dropped, or the story would say that the client gave its request up.
+            let requests = std::mem::take(&mut *link.requests());
+            Seen { city, requests, returned, ended_ms: stage.now_ms(), ended }
+        })
+    }
+
+    fn digest(&self, plan: &Plan<City, Fault>) -> u32 {
+        plan.digest()
+    }
+}
+
+/// The server, as the client reaches it.
+struct Link {
+    stage: Stage,
+    choice: Choice,
+    faults: Vec<Fault>,
+    requests: Mutex<Vec<Request>>,
+}
+
+impl Link {
+    fn requests(&self) -> MutexGuard<'_, Vec<Request>> {
+        self.requests.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Carries a request to the server, and its answer back. `None` if one of them is lost.
+    async fn round_trip(&self, request: usize, city: &str) -> Option<i32> {
+        let (stage, one_way) = (&self.stage, Duration::from_millis(ONE_WAY_MS));
+        let message = stage.send(CLIENT, SERVER, format!("request {request}: {city}?"));
+        let is_down = self.faults.contains(&Fault::Down);
+        if is_down || self.faults.contains(&Fault::RequestLost { request }) {
+            stage.lost(CLIENT, message, if is_down { "down" } else { "lost" });
+            return None;
+        }
+        sleep(one_way).await;
+        stage.receive(SERVER, message);
+        for fault in &self.faults {
+            if let Fault::Slow { answer_ms } = fault {
+                sleep(Duration::from_millis(answer_ms - 2 * ONE_WAY_MS)).await;
+            }
+        }
+        let degrees = self.choice.part(city, 0).stream("degrees").random_range(-20..=40);
+        let message = stage.send(SERVER, CLIENT, format!("{degrees} degrees"));
+        if self.faults.contains(&Fault::AnswerLost { request }) {
+            stage.lost(SERVER, message, "lost");
+            return None;
+        }
+        sleep(one_way).await;
+        stage.receive(CLIENT, message);
+        Some(degrees)
+    }
+}
+
+#[async_trait]
+impl Server for Link {
+    async fn ask(&self, city: &str) -> i32 {
+        self.stage.enter().await;
+        let request = {
+            let mut requests = self.requests();
+            requests.push(Request { city: city.to_owned(), sent_ms: self.stage.now_ms(), answer: None });
+            requests.len()
+        };
+        let _waiting = Waiting { link: self, request };
+        let Some(degrees) = self.round_trip(request, city).await else {
+            self.stage.count(LOST);
+            return pending().await;
+        };
+        self.stage.count(ANSWERED);
+        if let Some(request) = self.requests().get_mut(request - 1) {
+            request.answer = Some(Answer { degrees, at_ms: self.stage.now_ms() });
+        }
+        degrees
+    }
+}
+
+/// Shows in the story when a request is given up.
+struct Waiting<'a> {
+    link: &'a Link,
+    request: usize,
+}
+
+impl Drop for Waiting<'_> {
+    fn drop(&mut self) {
+        if self.link.requests().get(self.request - 1).is_some_and(|request| request.answer.is_none()) {
+            self.link.stage.note(CLIENT, Tone::Plain, format!("gives up request {}", self.request));
+        }
+    }
+}

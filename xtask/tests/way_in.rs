@@ -1,0 +1,69 @@
+//! What a newcomer meets first: little to read before the first point, and a first failure that is as the lessons show it.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use report::Summary;
+use xtask::lock::Lock;
+use xtask::prove::specimen;
+use xtask::{Context, Course, Paint, checkout, show, stubs};
+
+/// With the 80 words of the first `check`, that makes 700.
+const MOST_WORDS: usize = 620;
+
+fn context() -> Context {
+    let root = checkout::root().expect("tests run in a checkout");
+    let course = Course::load(&root).expect("our own course.toml is well-formed");
+    Context { root, course, paint: Paint::plain() }
+}
+
+fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display())).replace('\r', "")
+}
+
+fn xtask() -> Command {
+    Command::new(env!("CARGO_BIN_EXE_xtask"))
+}
+
+/// Code counts, too. Only what has neither a letter nor a digit does not.
+fn words(text: &str) -> usize {
+    text.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count()
+}
+
+#[test]
+fn few_words_lead_from_the_readme_to_the_first_point() {
+    let root = context().root;
+    let readme = read(&root.join("README.md"));
+    let (readme, _) = readme.split_once("\n## How it goes on").expect("the README sends its reader on");
+    assert!(readme.contains("cargo xtask check") && readme.contains("warm-up"), "{readme}");
+
+    let lesson = xtask().args(["lesson", "warm_up/call"]).output().expect("xtask starts");
+    let lesson = String::from_utf8(lesson.stdout).expect("a lesson is text");
+    assert!(lesson.contains(".await") && lesson.contains("Return its answer"), "it teaches, and asks:\n{lesson}");
+
+    let counts = [readme, &lesson, &read(&stubs::path(&root, "ch01", "warm_up"))].map(words);
+    println!("words in the README, the lesson and the stub: {counts:?}");
+    assert!(counts.iter().sum::<usize>() <= MOST_WORDS, "the README, the lesson and the stub have {counts:?} words");
+}
+
+#[test]
+fn the_lessons_show_the_failure_that_follows_the_first_stage() {
+    let (context, folder) = (context(), Path::new(env!("CARGO_TARGET_TMPDIR")).join("first_stage"));
+    // Another `cargo test` may run at the same time.
+    let _alone = Lock::take(&folder.with_extension("lock"), || {});
+    fs::create_dir_all(&folder).expect("the target folder is writable");
+    let specimen = specimen::folder(&context.root, "ch01", "warm_up").join("stages/call.rs");
+    fs::copy(specimen, folder.join("warm_up.rs")).expect("the first stage has a specimen");
+
+    let output = xtask().args(["check", "warm_up", "--json", "--root"]).arg(&folder).output().expect("xtask starts");
+    let summary: Summary = serde_json::from_slice(&output.stdout).expect("check --json prints one JSON object");
+    let exercise = summary.exercises().next().expect("one was asked for");
+    let broken = exercise.checks.iter().find(|check| !check.holds()).expect("the second stage fails");
+    let story = show::story(&context, exercise, broken);
+    // What follows names places, and not the failure.
+    let story = story.split("  lesson:").next().unwrap_or_default();
+
+    let file = "lessons/src/ch01/warm_up_failure.txt";
+    assert!(read(&context.root.join(file)) == story, "{file} should be:\n{story}");
+}

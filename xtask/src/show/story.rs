@@ -17,6 +17,16 @@ const PRINTED_LINES: usize = 15;
 /// With more entries than this, similar ones are only counted.
 const FEW_ENTRIES: usize = 12;
 
+/// How many lines a brief story has for one value or step, and for all steps.
+const VALUE_LINES: usize = 4;
+const STEP_LINES: usize = 10;
+
+/// The width of a brief story that does not go to a terminal.
+const PIPE_COLUMNS: usize = 80;
+
+/// The indentation of a value, beside its label.
+const BELOW: &str = "            ";
+
 /// With fewer rows than this, a drawing is left out.
 const LEAST_ROWS: usize = 4;
 
@@ -41,7 +51,7 @@ pub(super) fn within(context: &Context, exercise: &ExerciseResult, check: &Check
     }
     let mut drawings = Vec::new();
     if let Some(example) = &check.counterexample {
-        out.push_str(&counterexample(context, exercise, example));
+        out.push_str(&counterexample(context, exercise, example, room < usize::MAX));
         let drawn = example.intervals.iter().chain([&example.diagram]).filter(|drawing| !drawing.is_empty());
         drawings.extend(drawn.map(|drawing| format!("\n{}", paint.text(drawing, "  "))));
     }
@@ -72,23 +82,33 @@ fn shortened(paint: Paint, drawing: &str, room: usize) -> String {
     [&lines[..HEAD], &[gap.as_str()], &lines[lines.len() - rows..]].concat().join("\n") + "\n"
 }
 
-fn counterexample(context: &Context, exercise: &ExerciseResult, example: &Counterexample) -> String {
+/// The values and the steps of a story. If it `is_brief`, each has a few lines, also in a pipe.
+fn counterexample(context: &Context, exercise: &ExerciseResult, example: &Counterexample, is_brief: bool) -> String {
     let (paint, mut out) = (context.paint, String::new());
+    let width = paint.columns().or(is_brief.then_some(PIPE_COLUMNS));
+    let clip = |text: String, most: usize, indent: &str| match text.lines().count() {
+        lines if is_brief && lines > most => {
+            let kept: String = text.lines().take(most - 1).map(|line| format!("{line}\n")).collect();
+            format!("{kept}{indent}{}\n", paint.dim("… the replay shows the rest"))
+        }
+        _ => text,
+    };
     if !example.expected.is_empty() || !example.actual.is_empty() {
-        let _ = write!(out, "\n{}", labelled(paint, "expected", &example.expected));
-        out.push_str(&labelled(paint, "actual  ", &example.actual));
+        out.push('\n');
+        for (label, value) in [("expected", &example.expected), ("actual  ", &example.actual)] {
+            out += &clip(labelled(paint, label, value, width), VALUE_LINES, BELOW);
+        }
     }
     out.extend(quoted(context, exercise, example));
+    let step = |(entry, others): (&str, usize)| {
+        let lines =
+            entry.lines().map(|line| styled(paint, Style::Fault, &wrap::hanging(line, "    ", "      ", width)));
+        let alike = (others > 0).then(|| format!("      {}\n", paint.dim(&format!("and {others} more like it"))));
+        clip(lines.collect(), VALUE_LINES, "      ") + &alike.unwrap_or_default()
+    };
     if !example.schedule.is_empty() {
-        let _ = writeln!(out, "\n  {}", paint.dim("what it takes"));
-        for (entry, others) in kinds(&example.schedule) {
-            for line in entry.lines() {
-                out.push_str(&styled(paint, Style::Fault, &wrap::hanging(line, "    ", "      ", paint.columns())));
-            }
-            if others > 0 {
-                let _ = writeln!(out, "      {}", paint.dim(&format!("and {others} more like it")));
-            }
-        }
+        let steps = kinds(&example.schedule).into_iter().map(step).collect();
+        let _ = write!(out, "\n  {}\n{}", paint.dim("what it takes"), clip(steps, STEP_LINES, "    "));
     }
     out
 }
@@ -120,10 +140,9 @@ fn kinds(schedule: &[String]) -> Vec<(&str, usize)> {
 }
 
 /// A value after its label, further lines below each other.
-fn labelled(paint: Paint, label: &str, value: &str) -> String {
-    const BELOW: &str = "            ";
+fn labelled(paint: Paint, label: &str, value: &str, width: Option<usize>) -> String {
     let value = if value.is_empty() { "(nothing)" } else { value };
-    let lines: String = value.lines().map(|line| wrap::hanging(line, BELOW, BELOW, paint.columns())).collect();
+    let lines: String = value.lines().map(|line| wrap::hanging(line, BELOW, BELOW, width)).collect();
     lines.replacen(BELOW, &format!("  {}  ", paint.dim(label)), 1)
 }
 

@@ -171,6 +171,7 @@ mod stages {
             check.replay = Some("first/it_is_sent@1.0.all.00".to_owned());
             let story = check.counterexample.as_mut().unwrap();
             story.diagram = Text::plain(&format!("ms  client\n{}the end ◀", "a row\n".repeat(80)));
+            story.actual = "a long list, ".repeat(300);
             story.expected = report::fine_print::citing("a reply", "Keys");
             if failed.contains(name) { check } else { CheckResult::new(*name, CheckStatus::Holds, "") }
         };
@@ -192,7 +193,7 @@ mod stages {
         parts
             .iter()
             .fold(text, |rest, part| rest.split_once(part).unwrap_or_else(|| panic!("no `{part}` in:\n{text}")).1);
-        assert!(text.lines().count() <= MOST_LINES, "{text}");
+        assert!(text.lines().count() <= MOST_LINES && text.lines().all(|line| wrap::columns(line) <= 80), "{text}");
     }
 
     #[test]

@@ -3,6 +3,7 @@
 //! - `fact`: what can be seen of a node ([`Fact`]), and what must hold for it ([`Rule`]).
 //! - `history`: what a run can contain ([`Workload`], [`Schedule`]), and the record of a run ([`History`]).
 //! - `data`: the digest of a schedule.
+//! - `script`: builds a schedule within the [`Limits`] of a contract ([`Script`]).
 //! - [`variety`]: networks and wall clocks that every random schedule should draw.
 //! - [`extremes`]: faults that are repeated, as long as allowed, or of any length.
 //! - `witness`: the earlier fact that a breach contradicts.
@@ -24,6 +25,7 @@ mod fact;
 mod history;
 pub mod linearizable;
 mod playground;
+mod script;
 mod steered;
 #[cfg(test)]
 mod tests;
@@ -38,5 +40,6 @@ pub use fact::{Fact, Rule, Seen};
 pub use history::{Entry, History, Noted, Run, Scenarios, Schedule, Sends, Step, Tally, Workload};
 pub(crate) use playground::verdict_of;
 pub use playground::{Allow, Menu, NO_PAUSES, Playground, as_in_check, no_verdict};
+pub use script::{Limited, Limits, Script, WALL_START_MS};
 pub(crate) use steered::Steerable;
 pub use witness::witness;

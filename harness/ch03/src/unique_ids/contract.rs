@@ -2,11 +2,12 @@
 
 use std::fmt;
 
-use harness::processes::{Data, History, Scenarios, Schedule, Step, Workload};
-use harness::{NodeId, Process};
+use harness::Process;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
-use sim::Protocol;
+
+#[doc(hidden)]
+pub use super::world::Generating;
 
 /// How many nodes there are at most.
 pub const MOST_NODES: usize = 20;
@@ -66,35 +67,6 @@ pub struct Ids(pub Vec<u64>);
 /// the simulator: 100,000 events in a run, 20,000 at one instant, and 10,000 messages in flight.
 pub trait UniqueIds: Process<Config = (), Input = Generate, Output = Ids> {}
 // ANCHOR_END: unique_ids
-
-/// The types of this contract.
-pub struct Generating;
-
-impl Protocol for Generating {
-    type Config = ();
-    type Input = Generate;
-    type Output = Ids;
-    type View = ();
-    type Wire = ();
-}
-
-sim::codec!(Generate, Ids);
-
-impl Workload for Generating {
-    type Ask = Generate;
-    type Extra = ();
-
-    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
-
-    fn configs(schedule: &Schedule<Generating>) -> Vec<()> {
-        vec![(); schedule.setup.nodes]
-    }
-
-    fn step(ask: &Generate, _: NodeId, _: &History<Generating>) -> Step<Generating> {
-        Step::Ask(*ask)
-    }
-}
 
 impl fmt::Display for Generate {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

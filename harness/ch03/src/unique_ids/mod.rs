@@ -2,32 +2,35 @@
 //! often they crash.
 //!
 //! - [`contract`]: what you implement ([`UniqueIds`]), the request ([`Generate`]) and your answer ([`Ids`]).
+//! - this file: the table of promises, each with its rule, its evidence, its scenarios and its searches.
 //! - `rules`: what must hold in every run.
-//! - `script`: builds a schedule within the limits of the contract.
-//! - `schedules`: the schedules that test each promise; `small`: small clusters whose runs are all explored.
-//! - `long_lives`: the schedules that go to the limits of the contract.
-//! - `promises`: what is checked.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `scenarios`: the runs and the small clusters that the table names.
+//! - `world`: how the nodes run in the simulated world, within which limits, and what a player may do.
 
 pub mod contract;
-mod long_lives;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod script;
-mod small;
 #[cfg(test)]
 mod tests;
+mod world;
 
-use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{promise, when};
+use harness::exercise::{Exercise, Spec};
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Limited, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
 
 pub use contract::{Generate, Ids, UniqueIds};
+use rules::{
+    AGAIN, BURST, CLOCK_BACK, OLD, RESTART, RESTART_EARLIER, TWO_NODES, answered, disjoint, everything, rising,
+};
+use scenarios::long_lives::{self, at};
+use scenarios::{EACH_LANDMARK, EACH_SIZE, Twist, edges, landmarks, many_nodes, mixed, small, some_nodes};
+use world::{Generating, within_limits};
+
+type World = Clients<Generating>;
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: UniqueIds>() -> Exercise {
@@ -44,13 +47,74 @@ pub fn serve<N: UniqueIds>() -> Box<dyn Service> {
     processes::serve(nodes::<N>)
 }
 
-fn nodes<N: UniqueIds>(configs: Vec<()>) -> Local<contract::Generating, N> {
+fn nodes<N: UniqueIds>(configs: Vec<()>) -> Local<Generating, N> {
     Local::new(configs, |_| ())
 }
 
-fn with(nodes: Nodes<contract::Generating>) -> Exercise {
-    Exercise::of_nodes("ch03", "unique_ids", nodes, promises::all(), playground::playground())
-        .timed(&["every_request_is_answered_at_once"])
-        .also("no_two_nodes_hand_out_the_same_id", look(nodes, small::five_nodes, rules::Disjoint::default))
-        .also("a_crash_breaks_no_promise", look(nodes, small::three_crashes, rules::Rising::default))
+fn with(nodes: Nodes<Generating>) -> Exercise {
+    let table = sentences(nodes).into_iter().chain(stresses(nodes)).collect();
+    Exercise::from_node_table("ch03", "unique_ids", nodes, table, world::playground())
+}
+
+/// The three promises of the contract, each by itself.
+fn sentences(nodes: Nodes<Generating>) -> [Spec<World>; 3] {
+    let promise = promise::<World>;
+    [
+        promise("every_request_is_answered_at_once", answered, &[AGAIN])
+            .numbered(22)
+            .random("reasons_to_wait", 0.., |it| mixed(it, some_nodes, scenarios::HARD))
+            .played_by(|seen, found| within_limits(answered(seen, found), seen, found))
+            .timed(),
+        promise("no_two_nodes_hand_out_the_same_id", disjoint, &[TWO_NODES])
+            .numbered(48)
+            .random("nodes_drift_apart", 0.., |it| mixed(it, many_nodes, scenarios::APART))
+            .search("five_nodes", look(nodes, small::five_nodes, rules::Disjoint::default))
+            .played_by(|seen, found| within_limits(disjoint(seen, found), seen, found)),
+        promise("the_ids_of_a_node_go_up", rising, &[AGAIN])
+            .numbered(22)
+            .random("plain", 0.., |it| mixed(it, some_nodes, scenarios::PLAIN))
+            .played_by(|seen, found| within_limits(rising(seen, found), seen, found)),
+    ]
+}
+
+/// All three promises together, under one kind of stress each.
+fn stresses(nodes: Nodes<Generating>) -> [Spec<World>; 5] {
+    let promise = |name, needs| promise::<World>(name, everything, needs);
+    [
+        promise("a_burst_breaks_no_promise", &[BURST])
+            .numbered(EACH_SIZE + 3)
+            .random("full_blocks", 0..EACH_SIZE, |it| edges(it, Twist::Tick))
+            .scripted("most_requests", when(|index| index % 3 == 0), scenarios::most_requests)
+            .scripted("most_ids", when(|index| index % 3 == 1), scenarios::most_ids)
+            .scripted("most_nodes", 0.., scenarios::most_nodes),
+        promise("a_wrong_clock_breaks_no_promise", &[CLOCK_BACK])
+            .numbered(100 + EACH_LANDMARK)
+            .scripted("full_blocks", 0..EACH_SIZE, |it| edges(it, Twist::Back))
+            .scripted("landmarks", 0..EACH_SIZE + EACH_LANDMARK, |it| landmarks(it, Twist::Tick))
+            .scripted("falls", [EACH_SIZE + EACH_LANDMARK], scenarios::falls)
+            .random("wrong_clocks", 0.., |it| mixed(it, some_nodes, scenarios::CLOCKS)),
+        promise("a_crash_breaks_no_promise", &[RESTART])
+            .numbered(200)
+            .scripted("full_blocks", 0..2 * EACH_SIZE, |it| edges(it, Twist::Restart))
+            .random("crashes", 0.., |it| mixed(it, some_nodes, scenarios::CRASHES))
+            .search("three_crashes", look(nodes, small::three_crashes, rules::Rising::default))
+            .extremes(&Generating::LIMITS.allowed(), Counts::USUAL),
+        promise("a_crash_and_a_wrong_clock_break_no_promise", &[RESTART_EARLIER])
+            .numbered(250 + EACH_LANDMARK)
+            .scripted("full_blocks", 0..EACH_SIZE, |it| edges(it, Twist::Rewind))
+            .scripted("horizons", 0..2 * EACH_SIZE, scenarios::horizons)
+            .scripted("landmarks", 0..2 * EACH_SIZE + EACH_LANDMARK, |it| landmarks(it, Twist::Restart))
+            .random("crashes_and_wrong_clocks", 0.., |it| mixed(it, some_nodes, scenarios::BOTH)),
+        promise("a_long_life_breaks_no_promise", &[OLD])
+            .numbered(long_lives::SCHEDULES)
+            .scripted("many_boots", at(0..3), long_lives::many_boots)
+            .scripted("steady_requests", at(3..4), long_lives::steady_requests)
+            .scripted("all_ids_at_once", at(4..5), long_lives::all_ids_at_once)
+            .scripted("clock_stands", at(5..6), long_lives::clock_stands)
+            .scripted("rare_boot", at(6..7), long_lives::rare_boot)
+            .scripted("rare_request", at(7..12), long_lives::rare_request)
+            .scripted("carries", at(12..15), long_lives::carries)
+            .scripted("full_counters", at(15..20), long_lives::full_counters)
+            .random("unlucky", 0.., long_lives::unlucky),
+    ]
 }

@@ -2,13 +2,78 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use explore::{Breach, Verdict};
+use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, History, Noted, Rule, Seen};
 use render::explain::plural;
 use sim::Lane;
 
-use super::contract::{Generate, Generating, Ids};
+use super::contract::{Generate, Ids, MOST_COUNT, MOST_CRASHES};
+use super::world::Generating;
+
+pub const AGAIN: &str = "a node hands out ids a second time";
+pub const TWO_NODES: &str = "two nodes hand out ids";
+pub const BURST: &str = "a node hands out 10,000 ids at once";
+pub const CLOCK_BACK: &str = "a node hands out ids before and after its wall clock jumps back";
+pub const RESTART: &str = "a node hands out ids before and after a crash";
+pub const RESTART_EARLIER: &str = "a node hands out ids after a crash, with an earlier wall clock than before";
+pub const OLD: &str = "a node hands out ids after its 300th crash";
+
+/// Counts the evidence that a run provides.
+fn count(seen: &History<Generating>, evidence: &mut Evidence) {
+    // For each node: its crashes so far, and its wall clock and crashes when it last handed out ids.
+    let mut nodes: Vec<(u64, Option<(u64, u64)>)> = vec![(0, None); seen.run.nodes];
+    for noted in &seen.facts {
+        let (crashes, last) = &mut nodes[noted.node.index()];
+        match &noted.fact {
+            Fact::Crashed => *crashes += 1,
+            Fact::Told(Ids(ids)) if !ids.is_empty() => {
+                let Some((clock_ms, before)) = last.replace((noted.clock_ms, *crashes)) else { continue };
+                let (is_earlier, has_crashed) = (noted.clock_ms < clock_ms, *crashes > before);
+                let found = [
+                    (AGAIN, true),
+                    (BURST, ids.len() as u64 == MOST_COUNT),
+                    (CLOCK_BACK, is_earlier),
+                    (RESTART, has_crashed),
+                    (RESTART_EARLIER, is_earlier && has_crashed),
+                    (OLD, *crashes == MOST_CRASHES),
+                ];
+                for (what, is_so) in found {
+                    if is_so {
+                        evidence.count(what);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    evidence.count_many(TWO_NODES, (nodes.iter().filter(|(_, last)| last.is_some()).count() > 1).into());
+}
+
+/// Every request is answered at once.
+pub fn answered(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    answered_at_once(seen)
+}
+
+/// No two nodes hand out the same id.
+pub fn disjoint(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.keeps(Disjoint::default())
+}
+
+/// The ids of each node go up.
+pub fn rising(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.keeps(Rising::default())
+}
+
+/// All three promises hold.
+pub fn everything(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
+    rising(seen, evidence)?;
+    seen.keeps(Disjoint::default())?;
+    answered_at_once(seen)
+}
 
 /// No two nodes hand out the same id.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
@@ -118,7 +183,7 @@ fn first_fall(mut last: Option<u64>, ids: &[u64]) -> Option<(u64, usize)> {
 
 /// Each request gets one answer of the right size at the same instant, unless its node crashes at that instant. This is
 /// not a [`Rule`], because a rule knows no times.
-pub fn answered_at_once(seen: &History<Generating>) -> Verdict {
+fn answered_at_once(seen: &History<Generating>) -> Verdict {
     let mut open: Vec<VecDeque<(&Noted<Generating>, u64)>> = vec![VecDeque::new(); seen.run.nodes];
     for noted in &seen.facts {
         let (node, open) = (noted.node, &mut open[noted.node.index()]);

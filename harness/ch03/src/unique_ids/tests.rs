@@ -6,8 +6,8 @@ use harness::processes::{Act, Aimed, Entry, Fact, Rule, Schedule, Who};
 use sim::{Choice, Fault, WALL_START_US};
 
 use super::contract::*;
-use super::promises;
 use super::rules::{Disjoint, Rising};
+use super::scenarios::{self, Twist, long_lives, many_nodes, mixed};
 
 fn keeps(mut rule: impl Rule<Generating>, answers: &[(usize, &[u64])]) -> bool {
     answers.iter().all(|(node, ids)| rule.see(NodeId::new(*node), &Fact::Told(Ids(ids.to_vec()))).is_ok())
@@ -60,11 +60,32 @@ fn extremes(schedule: &Schedule<Generating>) -> [u64; 6] {
 
 #[test]
 fn the_schedules_reach_every_limit_and_go_beyond_none() {
+    let generators: &[fn(&mut Draw) -> Schedule<Generating>] = &[
+        |draw| mixed(draw, many_nodes, scenarios::APART),
+        |draw| mixed(draw, scenarios::some_nodes, scenarios::HARD),
+        |draw| mixed(draw, scenarios::some_nodes, scenarios::BOTH),
+        |draw| scenarios::edges(draw, Twist::Rewind),
+        |draw| scenarios::landmarks(draw, Twist::Restart),
+        scenarios::horizons,
+        scenarios::falls,
+        scenarios::most_requests,
+        scenarios::most_ids,
+        scenarios::most_nodes,
+        long_lives::many_boots,
+        long_lives::steady_requests,
+        long_lives::all_ids_at_once,
+        long_lives::clock_stands,
+        long_lives::rare_boot,
+        long_lives::rare_request,
+        long_lives::carries,
+        long_lives::full_counters,
+        long_lives::unlucky,
+    ];
     let mut most = [0; 6];
-    for (seed, promise) in (0..5).flat_map(|seed| promises::all().into_iter().map(move |promise| (seed, promise))) {
-        for index in 0..promise.schedules {
-            let random = Choice::new(seed).part(promise.name, index).stream("schedule");
-            let found = extremes(&(promise.draw)(&mut Draw { index, random }));
+    for (seed, generator) in (0..).zip(generators) {
+        for index in 0..240 {
+            let random = Choice::new(seed).part("run", index).stream("schedule");
+            let found = extremes(&generator(&mut Draw { index, random }));
             most = std::array::from_fn(|what| most[what].max(found[what]));
         }
     }

@@ -1,15 +1,46 @@
-//! The schedules that test each promise, except those of long lives.
+//! The runs that the table names.
+//!
+//! - [`long_lives`]: runs that go to the limits of the contract.
+//! - [`small`]: small clusters whose runs are all explored.
 
+pub mod long_lives;
+pub mod small;
+
+use harness::NodeId;
 use harness::exercise::Draw;
-use harness::processes;
+use harness::processes::{self, WALL_START_MS};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{Generating, LONGEST_RUN_MS, MOST_COUNT, MOST_IDS, MOST_NODES, MOST_REQUESTS};
-use super::script::{START_MS, Script};
+use super::contract::{Generate, LONGEST_RUN_MS, MOST_COUNT, MOST_IDS, MOST_NODES, MOST_REQUESTS};
+use super::world::Generating;
 
 type Schedule = processes::Schedule<Generating>;
+type Script<'a> = processes::Script<'a, Generating>;
+
+/// The request for one id.
+const ONE: Generate = Generate { count: 1 };
+
+/// Requests for any number of ids.
+trait AskForIds {
+    /// Asks a node for this many ids now, or for as many as it has left, in as few requests as possible.
+    fn ask_for(&mut self, node: NodeId, ids: u64);
+
+    /// Asks each of these nodes for this many ids now.
+    fn ask_each(&mut self, nodes: &[NodeId], ids: u64) {
+        nodes.iter().for_each(|node| self.ask_for(*node, ids));
+    }
+}
+
+impl AskForIds for Script<'_> {
+    fn ask_for(&mut self, node: NodeId, ids: u64) {
+        let mut left = ids.min(self.load_left(node));
+        while left > 0 && self.ask(node, Generate { count: left.min(MOST_COUNT) }) {
+            left = left.saturating_sub(MOST_COUNT);
+        }
+    }
+}
 
 /// Likely sizes of a block of ids, or of the counter within a millisecond. Smaller ones come first.
 const SIZES: [u64; 24] = [
@@ -33,7 +64,7 @@ const LANDMARKS_MS: [i64; 8] = [0, 1, 1_000, 1 << 20, 1 << 31, 1 << 32, 1 << 41,
 pub const EACH_LANDMARK: u64 = 3 * LANDMARKS_MS.len() as u64;
 
 /// A jump of a wall clock that goes as far as the contract allows.
-pub const FAR_MS: i64 = i64::MAX;
+const FAR_MS: i64 = i64::MAX;
 
 /// Something that happens between two requests.
 #[derive(Clone, Copy)]
@@ -98,7 +129,7 @@ fn twist(script: &mut Script<'_>, twist: Twist) {
         }
         Crowd => {
             let (times, every_ms) = (script.random.pick(&[2, 3, 5, 17, 70]), script.random.pick(&[0, 0, 1]));
-            script.ask_often(1, times, every_ms);
+            script.ask_often(ONE, times, every_ms);
         }
         Tick => script.wait(1),
         Silence => {
@@ -140,7 +171,7 @@ fn back_ms(script: &mut Script<'_>) -> i64 {
 }
 
 /// The node crashes at its `nth` effect of some kind, and restarts at once or nearly.
-pub fn trap(script: &mut Script<'_>, nth: u32) {
+fn trap(script: &mut Script<'_>, nth: u32) {
     let [before, after, halfway] = [When::BeforeSync(nth), When::AfterSync(nth), When::Halfway(script.now_ms())];
     let rare = script.random.pick(&[When::BeforeOutput(nth), When::BeforeSend(nth), When::Unsynced(nth)]);
     let (when, back_after_ms) =
@@ -168,10 +199,10 @@ pub fn mixed(draw: &mut Draw, nodes: fn(&Draw) -> usize, twists: &[Twist]) -> Sc
             script.random.pick(&[0, 0, 1, 1, 1, 1, few, few, size, size + 1]),
             script.random.pick(&[0, 0, 0, 1, 1, 12]),
         );
-        script.ask(script.node, count);
+        script.ask_for(script.node, count);
         script.wait(pause_ms);
     }
-    script.finish()
+    script.finish(ONE)
 }
 
 /// All clocks are out of step from the beginning, around the right time or a very wrong one.
@@ -198,13 +229,13 @@ pub fn edges(draw: &mut Draw, then: Twist) -> Schedule {
     for total in totals {
         // In the second round of sizes, the last id has a request of its own.
         let last = if draw.index / EACH_SIZE == 1 { 1 } else { script.random.pick(&[0, 0, 2, total - 1]) };
-        script.ask(script.node, total - last);
-        script.ask(script.node, last);
+        script.ask_for(script.node, total - last);
+        script.ask_for(script.node, last);
         let theirs = script.random.pick(&[1, if is_small { total } else { 3 }]);
         script.ask_each(&script.others(), theirs);
         twist(&mut script, then);
     }
-    script.finish()
+    script.finish(ONE)
 }
 
 /// A node is asked when it boots, and again a likely time later, or a millisecond less or more. Then it restarts with
@@ -214,7 +245,7 @@ pub fn horizons(draw: &mut Draw) -> Schedule {
     let mut script = Script::new(&mut draw.random, 1);
     let (node, burst) = (script.node, script.random.pick(&[4_097, MOST_COUNT]));
     for (later_ms, count) in [(span_ms, 2), (span_ms - 1, 2), (span_ms + 1, 2), (span_ms - 1, burst)] {
-        script.ask(node, 1);
+        script.ask_for(node, 1);
         // A run is too short to wait four times for the longest spans.
         if span_ms <= 10_000 {
             script.wait(later_ms);
@@ -222,13 +253,13 @@ pub fn horizons(draw: &mut Draw) -> Schedule {
             script.wait(1);
             script.jump(node, later_ms as i64 - 1);
         }
-        script.ask(node, count);
+        script.ask_for(node, count);
         twist(&mut script, Rewind);
-        script.ask(node, 1);
+        script.ask_for(node, 1);
         // The next round needs a clock that is ahead of everything that the node has reserved.
         script.restart(&[node], 1, script.behind_ms() + 1_000_000);
     }
-    script.finish()
+    script.finish(ONE)
 }
 
 /// All wall clocks show a special time from the first boot on, and move only in small jumps around it. The twist follows
@@ -240,18 +271,18 @@ pub fn landmarks(draw: &mut Draw, then: Twist) -> Schedule {
     let (node, nodes) = (script.node, script.nodes());
     // In way 1 the clock begins just before the special time, and in way 2 the first request is a large one.
     for node in script.nodes() {
-        script.jump(node, landmark_ms - START_MS - i64::from(way == 1));
+        script.jump(node, landmark_ms - WALL_START_MS - i64::from(way == 1));
         script.fault(Fault::Freeze { node, span: Span::new(0, LONGEST_RUN_MS) });
     }
     let first = if way == 2 { script.random.pick(&SIZES[..21]) } else { 1 };
-    script.ask(node, first);
+    script.ask_for(node, first);
     for step_ms in [0, 1, 1, -1, -1, 0] {
         twist(&mut script, then);
         script.jump(node, step_ms);
         let count = script.random.pick(&[1, 1, 3]);
         script.ask_each(&nodes, count);
     }
-    script.finish()
+    script.finish(ONE)
 }
 
 /// A wall clock that is far ahead jumps back by more than 31 or 32 bits can hold, and the node is asked before and after.
@@ -261,22 +292,32 @@ pub fn falls(draw: &mut Draw) -> Schedule {
     script.jump(node, FAR_MS);
     for by_ms in [1 << 31, 3 << 30, 1 << 32, 1 << 41] {
         let more_ms = script.random.pick(&[0, 1, 2, 1_000]);
-        script.ask(node, 2);
+        script.ask_for(node, 2);
         script.wait(1);
         script.jump(node, -by_ms - more_ms);
     }
-    script.finish()
+    script.finish(ONE)
 }
 
-/// Bursts: first at the likely sizes, and then as many requests or ids as the contract allows.
-pub fn bursts(draw: &mut Draw) -> Schedule {
-    let Some(kind) = draw.index.checked_sub(EACH_SIZE).map(|index| index % 3) else { return edges(draw, Tick) };
-    let mut script = Script::new(&mut draw.random, if kind == 2 { MOST_NODES } else { 2 });
-    match kind {
-        0 => script.ask_often(1, MOST_REQUESTS - 1, 0),
-        1 => script.ask_each(&script.nodes(), MOST_IDS),
-        _ => script.ask(script.node, MOST_IDS - 1),
-    }
+/// A node gets as many requests as the contract allows, all at once.
+pub fn most_requests(draw: &mut Draw) -> Schedule {
+    burst(draw, 2, |script| script.ask_often(ONE, MOST_REQUESTS - 1, 0))
+}
+
+/// Two nodes are asked for as many ids as the contract allows, all at once.
+pub fn most_ids(draw: &mut Draw) -> Schedule {
+    burst(draw, 2, |script| script.ask_each(&script.nodes(), MOST_IDS))
+}
+
+/// One node of the largest cluster is asked for as many ids as the contract allows, all at once.
+pub fn most_nodes(draw: &mut Draw) -> Schedule {
+    burst(draw, MOST_NODES, |script| script.ask_for(script.node, MOST_IDS - 1))
+}
+
+/// After these requests, the other nodes are asked too.
+fn burst(draw: &mut Draw, nodes: usize, requests: fn(&mut Script<'_>)) -> Schedule {
+    let mut script = Script::new(&mut draw.random, nodes);
+    requests(&mut script);
     script.ask_each(&script.others(), 2);
-    script.finish()
+    script.finish(ONE)
 }

@@ -2,7 +2,7 @@
 
 use search::{About, At, Bounds, Small};
 
-use super::contract::{Generate, Generating};
+use super::{Generate, Generating};
 
 /// Any of five nodes get three requests, and one node may crash.
 pub fn five_nodes() -> Small<Generating> {

@@ -1,27 +1,63 @@
-//! Builds a schedule from its beginning to its end, and keeps it within the limits of the contract.
+//! Builds a schedule from its beginning to its end, and keeps it within the limits of a contract.
 
-use harness::NodeId;
-use harness::processes::{Act, Aimed, Entry, Run, Schedule, Who};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Pick, Random, Span, Swarm, WALL_START_US, When};
+use sim::{Fault, NodeId, Pick, Random, Span, Swarm, WALL_START_US, When};
 
-use super::contract::{
-    Generate, Generating, LATEST_CLOCK_MS, LONGEST_RUN_MS, MOST_COUNT, MOST_CRASHES, MOST_IDS, MOST_REQUESTS,
-};
+use super::aimed::{Act, Aimed, Who};
+use super::extremes::Allowed;
+use super::history::{Entry, Run, Schedule, Workload};
 
 /// What a correct wall clock shows when a run begins, in milliseconds.
-pub const START_MS: i64 = (WALL_START_US / 1_000) as i64;
+pub const WALL_START_MS: i64 = (WALL_START_US / 1_000) as i64;
 
-/// The greatest sum of a wall clock's jumps ahead, in milliseconds. It leaves room for the run, also on a fast clock.
-const MOST_AHEAD_MS: i64 = (LATEST_CLOCK_MS - 2 * LONGEST_RUN_MS) as i64 - START_MS;
+/// How much time [`Script::finish`] needs at the end of a run, in milliseconds.
+const FINISH_MS: u64 = 3;
+
+/// What every run of a contract stays within. An exercise builds it from the constants of its contract.
+#[derive(Clone, Copy, Debug)]
+pub struct Limits {
+    /// The longest run, in milliseconds.
+    pub run_ms: u64,
+    /// The most requests of one node.
+    pub requests: u64,
+    /// The greatest sum of the [loads](Limited::load) of one node's requests.
+    pub load: u64,
+    /// The most crashes of one node. It is the answer of [`Workload::most_crashes`].
+    pub crashes: u64,
+    /// The longest pause of a node, in milliseconds. Zero forbids pauses.
+    pub pause_ms: u64,
+    /// The latest time that a wall clock shows, in milliseconds. It is at least two runs after [`WALL_START_MS`].
+    pub latest_clock_ms: u64,
+}
+
+impl Limits {
+    /// The faults of the [extreme](super::extremes) scenarios: all that stay within these limits.
+    pub fn allowed<X: Workload>(&self) -> Allowed<X> {
+        Allowed { pause_ms: self.pause_ms, ..Allowed::within(self.run_ms) }
+    }
+
+    /// The greatest sum of a wall clock's jumps ahead, in milliseconds. It leaves room for the run, also on a fast clock.
+    fn ahead_ms(&self) -> i64 {
+        (self.latest_clock_ms - 2 * self.run_ms) as i64 - WALL_START_MS
+    }
+}
+
+/// A workload whose schedules a [`Script`] builds.
+pub trait Limited: Workload<Extra = ()> {
+    /// What every run stays within.
+    const LIMITS: Limits;
+
+    /// How much of [`Limits::load`] a request uses up, such as the number of ids that it asks for.
+    fn load(ask: &Self::Ask) -> u64;
+}
 
 /// What a schedule has done to a node so far.
 #[derive(Clone, Default)]
 struct Used {
     requests: u64,
-    ids: u64,
+    load: u64,
     crashes: u64,
     /// The sum of all jumps of the wall clock.
     offset_ms: i64,
@@ -30,7 +66,9 @@ struct Used {
 }
 
 /// A schedule that is being built. Whatever would go beyond a limit is made smaller, or left out.
-pub struct Script<'a> {
+///
+/// It has a time, which begins at zero. Requests and faults happen at that time, and [`wait`](Script::wait) moves it on.
+pub struct Script<'a, X: Limited> {
     /// Where everything random about the schedule comes from.
     pub random: &'a mut Random,
     /// The node that most things happen to.
@@ -39,10 +77,10 @@ pub struct Script<'a> {
     pub loses_all: bool,
     now_ms: u64,
     used: Vec<Used>,
-    entries: Vec<Entry<Generate>>,
+    entries: Vec<Entry<X::Ask>>,
 }
 
-impl<'a> Script<'a> {
+impl<'a, X: Limited> Script<'a, X> {
     /// An empty schedule for this many nodes. It is mostly about the first node or the last.
     pub fn new(random: &'a mut Random, nodes: usize) -> Self {
         let node = NodeId::new([0, nodes - 1, random.random_range(0..nodes)][random.random_range(0..3)]);
@@ -61,36 +99,40 @@ impl<'a> Script<'a> {
 
     /// Lets time pass.
     pub fn wait(&mut self, ms: u64) {
-        self.now_ms = (self.now_ms + ms).min(LONGEST_RUN_MS - 3);
+        self.now_ms = (self.now_ms + ms).min(X::LIMITS.run_ms - FINISH_MS);
     }
 
-    /// Asks a node for this many ids now, in as few requests as possible.
-    pub fn ask(&mut self, node: NodeId, ids: u64) {
-        let used = &mut self.used[node.index()];
-        let until = MOST_IDS.min(used.ids + ids);
-        while used.ids < until && used.requests < MOST_REQUESTS {
-            let count = MOST_COUNT.min(until - used.ids);
-            (used.ids, used.requests) = (used.ids + count, used.requests + 1);
-            self.entries.push(Entry::Ask { node, ask: Generate { count }, at_ms: self.now_ms });
-        }
+    /// How much of its [load](Limits::load) a node has left.
+    pub fn load_left(&self, node: NodeId) -> u64 {
+        X::LIMITS.load - self.used[node.index()].load
     }
 
-    /// Asks each of these nodes for this many ids now.
-    pub fn ask_each(&mut self, nodes: &[NodeId], ids: u64) {
-        nodes.iter().for_each(|node| self.ask(*node, ids));
+    /// Asks a node now. Returns `false` if the request is left out.
+    pub fn ask(&mut self, node: NodeId, ask: X::Ask) -> bool {
+        let fits = self.admit(node, &ask, 1) == 1;
+        self.entries.extend(fits.then_some(Entry::Ask { node, ask, at_ms: self.now_ms }));
+        fits
     }
 
-    /// Asks the node for `count` ids this many times, and waits for the last of these requests.
-    pub fn ask_often(&mut self, count: u64, times: u64, every_ms: u64) {
-        let used = &mut self.used[self.node.index()];
-        let in_time = (LONGEST_RUN_MS - 3 - self.now_ms).checked_div(every_ms).unwrap_or(times);
-        let times = times.min(in_time).min(MOST_REQUESTS - used.requests).min((MOST_IDS - used.ids) / count);
+    /// Asks the [node](Script::node) this many times, and waits for the last of these requests.
+    pub fn ask_often(&mut self, ask: X::Ask, times: u64, every_ms: u64) {
+        let in_time = (X::LIMITS.run_ms - FINISH_MS - self.now_ms).checked_div(every_ms).unwrap_or(times);
+        let times = self.admit(self.node, &ask, times.min(in_time));
         if times > 0 {
-            (used.ids, used.requests) = (used.ids + times * count, used.requests + times);
-            let act = Act::Ask { ask: Generate { count }, times, every_ms };
+            let act = Act::Ask { ask, times, every_ms };
             self.entries.push(Entry::Aimed(Aimed { at_ms: self.now_ms, who: Who::Node(self.node), act }));
             self.wait((times - 1) * every_ms);
         }
+    }
+
+    /// How many of these requests stay within the limits of the node. They are counted as used.
+    fn admit(&mut self, node: NodeId, ask: &X::Ask, times: u64) -> u64 {
+        let load = X::load(ask);
+        let affordable = self.load_left(node).checked_div(load).unwrap_or(times);
+        let used = &mut self.used[node.index()];
+        let times = times.min(affordable).min(X::LIMITS.requests - used.requests);
+        (used.load, used.requests) = (used.load + times * load, used.requests + times);
+        times
     }
 
     /// A node crashes at that point, and keeps a random part of its unsynced writes.
@@ -111,7 +153,7 @@ impl<'a> Script<'a> {
 
     /// A node crashes at that point, and keeps this part of its unsynced writes.
     pub fn crash_keeping(&mut self, node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) {
-        if self.used[node.index()].crashes < MOST_CRASHES {
+        if self.used[node.index()].crashes < X::LIMITS.crashes {
             self.used[node.index()].crashes += 1;
             self.fault(Fault::Crash { node, when, back_after_ms, keep });
         }
@@ -131,8 +173,8 @@ impl<'a> Script<'a> {
     /// The wall clock of a node jumps now, at most to 0 or to the latest time.
     pub fn jump(&mut self, node: NodeId, by_ms: i64) {
         let used = &mut self.used[node.index()];
-        let shown_ms = START_MS + self.now_ms as i64 + used.offset_ms;
-        let by_ms = by_ms.clamp(-shown_ms, MOST_AHEAD_MS - used.ahead_ms);
+        let shown_ms = WALL_START_MS + self.now_ms as i64 + used.offset_ms;
+        let by_ms = by_ms.clamp(-shown_ms, X::LIMITS.ahead_ms() - used.ahead_ms);
         (used.offset_ms, used.ahead_ms) = (used.offset_ms + by_ms, used.ahead_ms + by_ms.max(0));
         match (by_ms, self.now_ms) {
             (0, _) => {}
@@ -162,11 +204,13 @@ impl<'a> Script<'a> {
         self.now_ms
     }
 
-    /// Ends the schedule: every node is asked once more, and the network may have been bad all along.
-    pub fn finish(mut self) -> Schedule<Generating> {
+    /// Ends the schedule: every node gets the `last` request, and the network may have been bad all along.
+    pub fn finish(mut self, last: X::Ask) -> Schedule<X> {
         let (nodes, heal_ms) = (self.used.len(), self.now_ms + 2);
         self.now_ms += 1;
-        self.ask_each(&self.nodes(), 1);
+        for node in self.nodes() {
+            self.ask(node, last.clone());
+        }
         let faults = match self.random.random_range(0..4) {
             _ if nodes == 1 => Vec::new(),
             0 => Vec::new(),
@@ -178,6 +222,9 @@ impl<'a> Script<'a> {
             _ => Swarm::of(nodes, &Kind::NETWORK, heal_ms).draw(self.random),
         };
         self.entries.extend(faults.into_iter().map(Entry::Fault));
-        Schedule::<Generating> { setup: Run::of(nodes, heal_ms, heal_ms + 1), entries: self.entries }
+        Schedule::<X> { setup: Run::of(nodes, heal_ms, heal_ms + 1), entries: self.entries }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,93 @@
+//! How the contract's nodes run in the simulated world, and what a player may do to them.
+
+use std::fmt;
+
+use explore::{Evidence, Verdict};
+use harness::NodeId;
+use harness::processes::{
+    Allow, Data, Fact, History, Limited, Limits, NO_PAUSES, Playground, Run, Schedule, Step, Workload, no_verdict,
+};
+use sim::Protocol;
+
+use super::contract::{Generate, Ids, LATEST_CLOCK_MS, LONGEST_RUN_MS, MOST_CRASHES, MOST_IDS, MOST_REQUESTS};
+
+/// The types of this contract.
+pub struct Generating;
+
+impl Protocol for Generating {
+    type Config = ();
+    type Input = Generate;
+    type Output = Ids;
+    type View = ();
+    type Wire = ();
+}
+
+sim::codec!(Generate, Ids);
+
+impl Workload for Generating {
+    type Ask = Generate;
+    type Extra = ();
+
+    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+
+    fn most_crashes(_: &Run, _: NodeId) -> u64 {
+        Self::LIMITS.crashes
+    }
+
+    fn configs(schedule: &Schedule<Generating>) -> Vec<()> {
+        vec![(); schedule.setup.nodes]
+    }
+
+    fn step(ask: &Generate, _: NodeId, _: &History<Generating>) -> Step<Generating> {
+        Step::Ask(*ask)
+    }
+}
+
+impl Limited for Generating {
+    const LIMITS: Limits = Limits {
+        run_ms: LONGEST_RUN_MS,
+        requests: MOST_REQUESTS,
+        load: MOST_IDS,
+        crashes: MOST_CRASHES,
+        pause_ms: 0,
+        latest_clock_ms: LATEST_CLOCK_MS,
+    };
+
+    fn load(ask: &Generate) -> u64 {
+        ask.count
+    }
+}
+
+/// A playground with three nodes.
+pub fn playground() -> Playground<Generating> {
+    Playground {
+        start: || Schedule::<Generating> { setup: Run::of(3, 0, 0), entries: Vec::new() },
+        menu: |_| vec![("ask for an id", Generate { count: 1 }), ("ask for 10 ids", Generate { count: 10 })],
+        allows: |_, _| Allow::ALL_BUT_PAUSES,
+        limits: NO_PAUSES,
+        promises: Vec::new(),
+    }
+}
+
+/// The verdict, unless it is a breach after the run has gone beyond a limit of the contract.
+pub fn within_limits(verdict: Verdict, seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
+    let Err(breach) = &verdict else { return verdict };
+    let by_us = breach.remark.as_ref().map_or(u64::MAX, |remark| remark.by_us);
+    let before = seen
+        .facts
+        .iter()
+        .take_while(|noted| noted.at_us <= by_us && breach.focus.is_none_or(|focus| noted.event <= focus));
+    let mut used = vec![(0, 0, 0); seen.run.nodes];
+    for noted in before {
+        let (requests, ids, crashes) = &mut used[noted.node.index()];
+        match noted.fact {
+            Fact::Asked(Generate { count }) => (*requests, *ids) = (*requests + 1, *ids + count),
+            Fact::Crashed => *crashes += 1,
+            _ => {}
+        }
+        if *requests > MOST_REQUESTS || *ids > MOST_IDS || *crashes > MOST_CRASHES || noted.at_ms() > LONGEST_RUN_MS {
+            return no_verdict(evidence);
+        }
+    }
+    verdict
+}

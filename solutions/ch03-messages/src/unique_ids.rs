@@ -18,7 +18,7 @@ const BLOCK: u64 = 1_000;
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // How far has this node come? And how will it know that after a crash?
+    // learner: | // How far has this node come?
     /// The counter of the next id.
     next: u64,
     /// The limit on the disk. Every counter that was ever handed out is below it.
@@ -36,7 +36,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("start, or restart after a crash")
+        // learner: | todo!("stage 1: the state of a node that has handed out no id")
         // Any counter below the limit may have been handed out before the crash.
         let reserved = context.disk().read("reserved").unwrap_or(0);
         Node { next: reserved, reserved }
@@ -46,7 +46,7 @@ impl Process for Node {
     fn on_input(&mut self, Generate { count }: Generate, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (count, context);
-        // learner: | todo!("output `count` new ids")
+        // learner: | todo!("stage 1: output `count` new ids")
         let counters = self.next..self.next + count;
         self.next = counters.end;
         if self.next > self.reserved {

@@ -34,7 +34,7 @@ pub const LATEST_CLOCK_MS: u64 = 4_000_000_000_000;
 /// A client asks a node for new ids.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Generate {
-    /// How many ids the client wants: from 1 to 10,000.
+    /// How many ids the client wants: from 1 to [`MOST_COUNT`].
     pub count: u64,
 }
 
@@ -42,29 +42,50 @@ pub struct Generate {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Ids(pub Vec<u64>);
 
-/// A node that hands out ids. There are 1 to 20 nodes, and their number does not change during a run.
+/// A node that hands out ids.
 ///
-/// - **Every request is answered at once.** A node answers each [`Generate`] with one [`Ids`] of exactly `count` ids,
-///   in the order of the requests, and outputs nothing else. It answers at the instant at which it is asked, so it
-///   can't wait for another node or for its clock. If it crashes at that instant, it forgets the request.
-/// - **No two nodes hand out the same id.**
-/// - **The ids of a node go up.** Each id is greater than all ids that the same node has handed out before: earlier in
-///   the same answer, in earlier answers, and before its crashes. So a node never repeats an id.
+/// # Stage 1: Count up
 ///
-/// These promises hold whatever goes wrong:
+/// - Answer each [`Generate`] with one [`Ids`] of exactly `count` ids, in the order of the requests. Output nothing else.
+/// - Answer at the instant at which you are asked. So you can't wait for another node or for your clock.
+/// - Each id is greater than all ids that the same node has handed out before: earlier in the same answer, and in
+///   earlier answers. So a node never repeats an id.
 ///
-/// - Messages are lost, duplicated, and delayed for any time. All other nodes may be down.
-/// - A node crashes between any two effects, also during its boot. It restarts after any time, perhaps at once, or
-///   never. Its disk keeps what was synced; see [`Disk`](sim::Disk) for the rest. No node is paused.
-/// - A wall clock shows any time from 0 to 4,000,000,000,000 ms. It may stop, and jump ahead or back by any amount,
+/// A request asks for 1 to [`MOST_COUNT`] ids, and many requests may come at the same instant.
+///
+/// # Stage 2: Divide the numbers
+///
+/// - No two nodes hand out the same id.
+///
+/// There are 1 to [`MOST_NODES`] nodes, and their number does not change during a run. Ids of different nodes need not
+/// be in any order. Messages are lost, duplicated, and delayed for any time.
+///
+/// # Stage 3: Survive a crash
+///
+/// - All promises also hold through crashes. So each id is greater than those that its node handed out before a crash.
+///
+/// A node crashes between any two effects, also during its boot. It restarts after any time, perhaps at once, or never.
+/// All other nodes may be down. Its disk keeps what was synced. If it crashes at the instant of a request, it forgets
+/// that request.
+///
+/// # Stage 4: Wrong clocks, bursts and long lives
+///
+/// All promises also hold in these cases, and when they meet:
+///
+/// - A wall clock shows any time from 0 to [`LATEST_CLOCK_MS`] ms. It may stop, and jump ahead or back by any amount,
 ///   also while its node is down.
+/// - A node gets up to [`MOST_REQUESTS`] requests in a run, for up to [`MOST_IDS`] ids in total. All of them may come at
+///   the same instant.
+/// - A node crashes up to [`MOST_CRASHES`] times in a run.
 ///
-/// A run lasts at most 70,000 ms. In a run, each node crashes at most 300 times, and gets at most 5,000 requests for at
-/// most 70,000 ids in total. All of these requests may come at the same instant.
+/// # Fine print
 ///
-/// Everything else is up to you: what the bits of an id mean, which ids are skipped, what is on the disk and how often
-/// it is synced. Ids of different nodes need not be in any order. You may use messages and timers, within the limits of
-/// the simulator: 100,000 events in a run, 20,000 at one instant, and 10,000 messages in flight.
+/// 1. **Your choice.** It is up to you what the bits of an id mean, which ids are skipped, what is on the disk and how
+///    often it is synced.
+/// 2. **Disks.** See [`Disk`](sim::Disk) for what a crash does to writes that were not synced.
+/// 3. **Runs.** A run lasts at most [`LONGEST_RUN_MS`] ms. No node is paused.
+/// 4. **Messages and timers.** You may use them, within the limits of the simulator: 100,000 events in a run, 20,000 at
+///    one instant, and 10,000 messages in flight.
 pub trait UniqueIds: Process<Config = (), Input = Generate, Output = Ids> {}
 // ANCHOR_END: unique_ids
 

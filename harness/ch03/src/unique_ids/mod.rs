@@ -14,8 +14,8 @@ mod scenarios;
 mod tests;
 mod world;
 
-use harness::exercise::table::{promise, when};
-use harness::exercise::{Exercise, Spec};
+use harness::exercise::table::{promise, runs, when};
+use harness::exercise::{Draw, Exercise, Spec};
 use harness::processes::extremes::Counts;
 use harness::processes::{self, Clients, Limited, Nodes};
 use harness::serve::Service;
@@ -27,10 +27,16 @@ use rules::{
     AGAIN, BURST, CLOCK_BACK, OLD, RESTART, RESTART_EARLIER, TWO_NODES, answered, disjoint, everything, rising,
 };
 use scenarios::long_lives::{self, at};
-use scenarios::{EACH_LANDMARK, EACH_SIZE, Twist, edges, landmarks, many_nodes, mixed, small, some_nodes};
+use scenarios::{EACH_LANDMARK, EACH_SIZE, SMALL_SIZES, Twist, edges, landmarks, many_nodes, mixed, small, some_nodes};
 use world::{Generating, within_limits};
 
 type World = Clients<Generating>;
+
+// The checks that also get the runs of an earlier stage's promise, if those have their kind of stress.
+const BURSTS: &str = "a_burst_breaks_no_promise";
+const CRASHES: &str = "a_crash_breaks_no_promise";
+const CRASHES_AND_CLOCKS: &str = "a_crash_and_a_wrong_clock_break_no_promise";
+const LONG_LIVES: &str = "a_long_life_breaks_no_promise";
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: UniqueIds>() -> Exercise {
@@ -61,14 +67,20 @@ fn sentences(nodes: Nodes<Generating>) -> [Spec<World>; 3] {
     let promise = promise::<World>;
     [
         promise("every_request_is_answered_at_once", answered, &[AGAIN])
+            .random("plain", runs(12), |it| mixed(it, some_nodes, scenarios::PLAIN))
+            .scripted("small_blocks", runs(SMALL_SIZES), scenarios::small_blocks)
             .numbered(22)
             .random("reasons_to_wait", 0.., |it| mixed(it, some_nodes, scenarios::HARD))
+            .under(CRASHES_AND_CLOCKS)
             .played_by(|seen, found| within_limits(answered(seen, found), seen, found))
             .timed(),
         promise("no_two_nodes_hand_out_the_same_id", disjoint, &[TWO_NODES])
+            .random("side_by_side", runs(24), |it| mixed(it, many_nodes, scenarios::TOGETHER))
             .numbered(48)
             .random("nodes_drift_apart", 0.., |it| mixed(it, many_nodes, scenarios::APART))
+            .under(CRASHES_AND_CLOCKS)
             .search("five_nodes", look(nodes, small::five_nodes, rules::Disjoint::default))
+            .under(CRASHES)
             .played_by(|seen, found| within_limits(disjoint(seen, found), seen, found)),
         promise("the_ids_of_a_node_go_up", rising, &[AGAIN])
             .numbered(22)
@@ -80,8 +92,9 @@ fn sentences(nodes: Nodes<Generating>) -> [Spec<World>; 3] {
 /// All three promises together, under one kind of stress each.
 fn stresses(nodes: Nodes<Generating>) -> [Spec<World>; 5] {
     let promise = |name, needs| promise::<World>(name, everything, needs);
+    let restarts = |draw: &mut Draw| edges(draw, Twist::Restart);
     [
-        promise("a_burst_breaks_no_promise", &[BURST])
+        promise(BURSTS, &[BURST])
             .numbered(EACH_SIZE + 3)
             .random("full_blocks", 0..EACH_SIZE, |it| edges(it, Twist::Tick))
             .scripted("most_requests", when(|index| index % 3 == 0), scenarios::most_requests)
@@ -93,19 +106,22 @@ fn stresses(nodes: Nodes<Generating>) -> [Spec<World>; 5] {
             .scripted("landmarks", 0..EACH_SIZE + EACH_LANDMARK, |it| landmarks(it, Twist::Tick))
             .scripted("falls", [EACH_SIZE + EACH_LANDMARK], scenarios::falls)
             .random("wrong_clocks", 0.., |it| mixed(it, some_nodes, scenarios::CLOCKS)),
-        promise("a_crash_breaks_no_promise", &[RESTART])
+        promise(CRASHES, &[RESTART])
             .numbered(200)
-            .scripted("full_blocks", 0..2 * EACH_SIZE, |it| edges(it, Twist::Restart))
+            .scripted("small_blocks", when(|index| index < 2 * EACH_SIZE && index % EACH_SIZE < SMALL_SIZES), restarts)
+            .scripted("large_blocks", 0..2 * EACH_SIZE, restarts)
+            .under(BURSTS)
             .random("crashes", 0.., |it| mixed(it, some_nodes, scenarios::CRASHES))
             .search("three_crashes", look(nodes, small::three_crashes, rules::Rising::default))
-            .extremes(&Generating::LIMITS.allowed(), Counts::USUAL),
-        promise("a_crash_and_a_wrong_clock_break_no_promise", &[RESTART_EARLIER])
+            .extremes(&Generating::LIMITS.allowed(), Counts::USUAL)
+            .under(LONG_LIVES),
+        promise(CRASHES_AND_CLOCKS, &[RESTART_EARLIER])
             .numbered(250 + EACH_LANDMARK)
             .scripted("full_blocks", 0..EACH_SIZE, |it| edges(it, Twist::Rewind))
             .scripted("horizons", 0..2 * EACH_SIZE, scenarios::horizons)
             .scripted("landmarks", 0..2 * EACH_SIZE + EACH_LANDMARK, |it| landmarks(it, Twist::Restart))
             .random("crashes_and_wrong_clocks", 0.., |it| mixed(it, some_nodes, scenarios::BOTH)),
-        promise("a_long_life_breaks_no_promise", &[OLD])
+        promise(LONG_LIVES, &[OLD])
             .numbered(long_lives::SCHEDULES)
             .scripted("many_boots", at(0..3), long_lives::many_boots)
             .scripted("steady_requests", at(3..4), long_lives::steady_requests)

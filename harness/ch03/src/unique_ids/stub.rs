@@ -8,7 +8,7 @@ use harness::{Context, NodeId, Process};
 /// What a node remembers until it crashes.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // How far has this node come? And how will it know that after a crash?
+    // How far has this node come?
 }
 
 impl Process for Node {
@@ -20,12 +20,12 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("start, or restart after a crash")
+        todo!("stage 1: the state of a node that has handed out no id")
     }
 
     fn on_input(&mut self, Generate { count }: Generate, context: &mut Context<'_, Self>) {
         let _ = (count, context);
-        todo!("output `count` new ids")
+        todo!("stage 1: output `count` new ids")
     }
 
     fn on_message(&mut self, _: NodeId, (): (), _: &mut Context<'_, Self>) {}

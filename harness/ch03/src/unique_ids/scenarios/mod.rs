@@ -48,6 +48,9 @@ const SIZES: [u64; 24] = [
     5_000, 8_192, 10_000,
 ];
 
+/// How many of the [`SIZES`] are small: up to 1,024. The others are bursts.
+pub const SMALL_SIZES: u64 = 15;
+
 /// Likely times for which a node reserves ids ahead, in milliseconds.
 const SPANS_MS: [u64; SIZES.len()] = [
     1, 2, 3, 5, 10, 16, 20, 50, 64, 100, 128, 200, 250, 256, 500, 1_000, 1_024, 2_000, 3_000, 4_096, 5_000, 10_000,
@@ -99,6 +102,8 @@ use Twist::{Ahead, Alone, Back, Crowd, Everybody, Freeze, Restart, Rewind, Silen
 
 /// Twists without faults of a node or a clock.
 pub const PLAIN: &[Twist] = &[Everybody, Crowd, Silence, Switch];
+/// Twists that bring many nodes into play, without faults of a node or a clock.
+pub const TOGETHER: &[Twist] = &[Everybody, Switch, Crowd];
 /// Twists of clocks.
 pub const CLOCKS: &[Twist] = &[Back, Back, Ahead, Freeze, Everybody, Crowd, Silence];
 /// Twists of crashes.
@@ -188,7 +193,7 @@ pub fn mixed(draw: &mut Draw, nodes: fn(&Draw) -> usize, twists: &[Twist]) -> Sc
     if some.iter().any(|twist| matches!(twist, Ahead)) && script.random.random_bool(0.5) {
         skew(&mut script);
     }
-    let size = script.random.pick(&SIZES[..15]);
+    let size = script.random.pick(&SIZES[..SMALL_SIZES as usize]);
     for round in 0..rounds {
         if round > 0 || script.random.random_bool(0.3) {
             let next = script.random.pick(&some);
@@ -236,6 +241,12 @@ pub fn edges(draw: &mut Draw, then: Twist) -> Schedule {
         twist(&mut script, then);
     }
     script.finish(ONE)
+}
+
+/// The [`edges`] of the small sizes, without faults of a node or a clock.
+pub fn small_blocks(draw: &mut Draw) -> Schedule {
+    draw.index %= SMALL_SIZES;
+    edges(draw, Tick)
 }
 
 /// A node is asked when it boots, and again a likely time later, or a millisecond less or more. Then it restarts with

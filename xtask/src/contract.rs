@@ -89,21 +89,29 @@ pub fn is_stage(title: &str) -> bool {
     title.strip_prefix("Stage ").is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
 }
 
-/// The name and the digits of the constant that this line sets to a plain number.
-pub fn number(line: &str) -> Option<(&str, &str)> {
+/// The name and the value of the constant that this line sets to a plain number, or to a product of such numbers.
+/// The value has a comma where the number has an underscore; a product has one before every three digits.
+pub fn number(line: &str) -> Option<(&str, String)> {
     let (name, rest) = line.strip_prefix("pub const ")?.split_once(':')?;
-    let digits = rest.split_once(" = ")?.1.strip_suffix(';')?;
-    digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_').then_some((name, digits))
+    let written = rest.split_once(" = ")?.1.strip_suffix(';')?;
+    let times = |product: u64, factor: &str| product.checked_mul(factor.replace('_', "").parse().ok()?);
+    let mut digits = written.split(" * ").try_fold(1, times)?.to_string();
+    if !written.contains('*') {
+        return Some((name, written.replace('_', ",")));
+    }
+    for place in (1..digits.len()).rev().skip(2).step_by(3) {
+        digits.insert(place, ',');
+    }
+    Some((name, digits))
 }
 
 /// `text`, with the value in place of each link to a constant that `source` sets to a plain number. The unit that the
 /// constant's name ends in is added, unless the text says it. A value that the text repeats in brackets is said once.
 pub fn with_numbers(text: &str, source: &str) -> String {
-    source.lines().filter_map(number).fold(text.to_owned(), |text, (name, digits)| {
+    source.lines().filter_map(number).fold(text.to_owned(), |text, (name, value)| {
         let link = format!("[`{name}`]");
         let mut pieces = text.split(&link);
         let first = pieces.next().unwrap_or_default().to_owned();
-        let value = digits.replace('_', ",");
         pieces.fold(first, |out, after| {
             // The link has a target of its own.
             if after.starts_with('(') {
@@ -224,6 +232,12 @@ pub struct Policy;
         assert_eq!(told("[`WAIT_MS`] (1,000 ms), [`WAIT_MS`]\n  (1,000)."), "1,000 ms, 1,000 ms.");
         assert_eq!(told("[`WAIT_MS`] (1 s)"), "1,000 ms (1 s)");
         assert_eq!(told("[`WAIT_MS`](other::WAIT_MS)"), "[`WAIT_MS`](other::WAIT_MS)");
+    }
+
+    #[test]
+    fn a_product_is_a_number_and_other_expressions_are_not() {
+        let value = |text| number(&format!("pub const A: u64 = {text};")).map(|(_, value)| value).unwrap_or_default();
+        assert_eq!(["16 * 1024", "1_000 * 1000", "2 * 50", "2 * B"].map(value), ["16,384", "1,000,000", "100", ""]);
     }
 
     #[test]

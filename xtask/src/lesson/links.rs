@@ -81,8 +81,13 @@ pub struct Scope<'a> {
 impl Scope<'_> {
     /// `doc` with numbers for constants, with links that a browser can follow, and with plain text for all others.
     pub fn linked(self, doc: &str) -> String {
+        self.linked_by_name(&contract::with_numbers(doc, &self.file.source))
+    }
+
+    /// The same, but constants keep their names.
+    pub fn linked_by_name(self, doc: &str) -> String {
         let lines = doc.lines().filter(|line| contract::link_definition(line).is_none());
-        let doc = contract::with_numbers(&lines.collect::<Vec<_>>().join("\n"), &self.file.source);
+        let doc = lines.collect::<Vec<_>>().join("\n");
         let target = |link: BrokenLink<'_>| Some((self.target_of(&link.reference)?.into(), "".into()));
         let parser = Parser::new_with_broken_link_callback(&doc, Options::ENABLE_TABLES, Some(target));
         let (mut out, mut done) = (String::new(), 0);

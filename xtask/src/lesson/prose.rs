@@ -41,8 +41,10 @@ impl Writer {
         let mut is_in_list = false;
         for item in items {
             let scope = Scope { owner: &item.name, ..scope };
-            let doc = scope.linked(&self.without_headings(&item.doc, Headings::Captions));
             let is_constant = item.keyword == "const" && item.code.len() == 1;
+            let doc = self.without_headings(&item.doc, Headings::Captions);
+            // One constant that speaks of another means what that stands for, not its value.
+            let doc = if is_constant { scope.linked_by_name(&doc) } else { scope.linked(&doc) };
             if !(is_constant && is_in_list) {
                 out.push('\n');
             }

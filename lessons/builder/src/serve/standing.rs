@@ -87,7 +87,7 @@ impl<'c> Standing<'c> {
                 @if let Some((chapter, exercise)) = here.zip(exercise) {
                     p {
                         a href="#your-promises" { "Your promises: " (self.headline(chapter, exercise)) }
-                        @if let Some(stage) = self.stage_at_hand(exercise) {
+                        @if let Some(stage) = self.progress.stage_at_hand(exercise) {
                             a href={ "#" (stage.stage.name) } { "You are at " (stage.heading()) }
                         }
                     }
@@ -183,15 +183,11 @@ impl<'c> Standing<'c> {
         verdict.map_or(self.progress.passed(&exercise.id), |verdict| verdict.status == CheckStatus::Holds)
     }
 
-    fn stage_at_hand<'e>(&self, exercise: &'e Exercise) -> Option<Staged<'e>> {
-        exercise.stage_at_hand(|check| self.is_kept(exercise, check))
-    }
-
     /// The line above the promises of a stage: a link to its section, how it stands, and its points.
     fn stage(&self, stage: Staged<'_>, entry: &Entry) -> Markup {
         let is_kept = |check: &&Check| self.is_kept(stage.exercise, &check.name);
         let earned: u32 = stage.checks().filter(is_kept).map(|check| check.points).sum();
-        let is_at_hand = self.stage_at_hand(stage.exercise).is_some_and(|it| it.number == stage.number);
+        let is_at_hand = self.progress.stage_at_hand(stage.exercise).is_some_and(|it| it.number == stage.number);
         let Mark(class, _, words) = match stage.checks().all(|check| is_kept(&check)) {
             true => PASSED,
             false if is_at_hand => AT_HAND,

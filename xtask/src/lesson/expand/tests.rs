@@ -128,6 +128,15 @@ fn a_link_leads_to_this_page_or_another_and_never_to_a_namesake() {
 }
 
 #[test]
+fn constants_are_a_list_in_which_they_keep_their_names() {
+    let source = "/// A disk.\npub const DISK: u64 = 64;\n\n/// Besides [`DISK`].\npub const EACH: u64 = 8;\n";
+    let file = File { path: String::new(), source: source.to_owned(), items: rust::items(source) };
+    let list =
+        Writer::new(Medium::Terminal).items(Scope { shown: &[], page: PAGE, file: &file, owner: "" }, &file.items);
+    assert_eq!(list, "\n- `DISK = 64`: A disk.\n- `EACH = 8`: Besides `DISK`.\n");
+}
+
+#[test]
 fn a_stage_shows_its_sentences_its_promises_and_its_command() {
     let page = expanded("stage", Medium::Book, "{{#stage first/again}}\n");
     has(&page, &["- Wait 1,200 ms.\n", "3 of 7 points", "- It is retried (2 points)\n- It is paid once (1 point)\n"]);

@@ -156,7 +156,8 @@ fn every_lesson_of_this_course_has_boxes_and_a_place_for_the_figure_that_its_exe
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let text = |page: String| fs::read_to_string(root.join(lesson::FOLDER).join(page)).expect("a page");
     for chapter in &Course::load(&root).expect("the course").chapters {
-        for exercise in chapter.exercises.iter().map(Some).chain([None]) {
+        // A warm-up has as few words as possible, and nothing to look up later.
+        for exercise in chapter.exercises.iter().filter(|exercise| !exercise.warm_up).map(Some).chain([None]) {
             let page = lesson::page(chapter, exercise);
             assert!(book::boxes::find(&text(page.clone())).0.len() >= 2, "{page} has fewer than two boxes");
         }

@@ -198,7 +198,7 @@ fn restarts(nodes: Nodes<Lamport>) -> Spec<World> {
 
 fn order() -> Spec<World> {
     promise::<World>("all_nodes_sort_events_into_one_order", rules::one_order, &[TIED])
-        .random("long_lists", runs(20), sorting::long_lists_in_one_life)
+        .random("lists_in_one_life", runs(30), sorting::in_one_life)
         .numbered(30)
         .random("short_lists", 0..SIMPLE, sorting::to_be_sorted)
         .scripted("sparse", [29], |it| sparse(&mut it.random))

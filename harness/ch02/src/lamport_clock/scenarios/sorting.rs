@@ -48,9 +48,8 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
     nodes(count, steps)
 }
 
-/// The schedules of [`to_be_sorted`] that have long lists, without their restart.
-pub fn long_lists_in_one_life(draw: &mut Draw) -> Schedule {
-    draw.index += SIMPLE;
+/// The schedules of [`to_be_sorted`] without their restart. Short lists come first, so a common mistake has a short story.
+pub fn in_one_life(draw: &mut Draw) -> Schedule {
     let mut schedule = to_be_sorted(draw);
     schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { .. })));
     schedule

@@ -8,6 +8,19 @@ use async_trait::async_trait;
 use harness::Random;
 use serde::{Deserialize, Serialize};
 
+/// The most clients in a run.
+pub const MOST_CLIENTS: u32 = 300;
+/// The longest time for which a client is used, in minutes.
+pub const LIFE_MINUTES: u64 = 20;
+/// The most calls of one client.
+pub const MOST_CALLS: u32 = 600;
+/// The most attempts that a call needs.
+pub const MOST_ATTEMPTS: u64 = 1_000;
+/// The longest time in a [`Policy`], in milliseconds.
+pub const LONGEST_MS: u64 = 600_000;
+/// The largest burst and the largest rate of a retry budget.
+pub const MOST_BUDGET: u32 = 1_000;
+
 // ANCHOR: client
 /// A client that charges accounts over an unreliable network. Other clients run on other machines: a `static` is not
 /// shared with them.

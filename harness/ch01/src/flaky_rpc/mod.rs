@@ -2,40 +2,36 @@
 //! the answer, or with an error that says why.
 //!
 //! - [`contract`]: what you implement ([`RpcClient`]) and what you are given ([`Transport`], [`Policy`]).
-//! - `plan`: schedules, and what is observed when they are played.
-//! - `world`: how they are played.
-//! - `bank`: the link and the bank behind it, with their faults.
-//! - `schedules`: which schedules put each promise to the test.
-//! - `mixed`: random schedules in which all faults and limits meet.
+//! - `world`: the bank and the network, and how a schedule is played in them.
+//! - `scenarios`: the schedules.
 //! - `rules`: what is checked.
-//! - `scenarios`: more runs, with many outages or outages of any length.
-//! - `promises`: the schedules and the rule of each promise.
-//! - `proxy`: the client in another process.
+//!
+//! The table in this file gives each promise its rule, its evidence and its scenarios.
 
-mod bank;
 pub mod contract;
-mod mixed;
-mod plan;
-mod promises;
-mod proxy;
 mod rules;
 mod scenarios;
-mod schedules;
 mod world;
 
 use std::sync::Arc;
 
-use harness::exercise::Exercise;
+use harness::exercise::table::{promise, when};
+use harness::exercise::{Exercise, Spec};
 use harness::serve::Service;
 
 pub use contract::{
     Attempt, CallError, Charge, IdempotencyKey, Policy, Receipt, Reply, RpcClient, Transport, TransportError,
 };
+use rules::{answers::*, calls::*, retries::*};
+use scenarios::mixed::{mixed, relapse, scarce};
+use scenarios::{attempts, budget, keys, late, outages, waits};
+use world::plan::evidence::*;
+use world::{Bank, proxy};
 
 /// The exercise, with `C` as the client.
 pub fn exercise<C: RpcClient>() -> Exercise {
     let make: world::Make = |transport, policy, random| Arc::new(C::new(transport, policy, random));
-    Exercise::in_world("ch01", "flaky_rpc", world::Bank { make }, promises::all())
+    Exercise::from_table("ch01", "flaky_rpc", Bank { make }, table())
 }
 
 /// The exercise, with the client in a process of its own.
@@ -46,4 +42,110 @@ pub fn remote() -> Exercise {
 /// The service that such a process runs, with `C` as the client.
 pub fn serve<C: RpcClient>() -> Box<dyn Service> {
     proxy::serve::<C>()
+}
+
+/// Every promise of the contract.
+#[rustfmt::skip]
+fn table() -> Vec<Spec<Bank>> {
+    let promise = promise::<Bank>;
+    vec![
+        promise("a_lost_request_is_retried", every_call_succeeds, &[REQUEST_LOST]).numbered(30)
+            .random("losses", 0.., attempts::losses),
+        promise("every_attempt_has_its_own_time_out", attempts_time_out, &[REQUEST_LOST]).numbered(60)
+            .random("losses", 0..8, attempts::losses)
+            .any_deadlines(),
+        promise("the_deadline_holds_to_the_millisecond", deadline_holds, &[DEADLINE_MET]).numbered(60)
+            .any_deadlines(),
+        promise("a_call_tries_until_its_deadline", tries_on, &[DEADLINE_MET]).numbered(60)
+            .scripted("unanswered", [0, 1, 3], attempts::unanswered)
+            .scripted("rested", [20], budget::rested)
+            .scripted("marathon", [24], |_| attempts::marathon(1))
+            .random("relapse_of_a_crowd", [27], |draw| relapse(&mut draw.random, contract::MOST_CALLS - 4))
+            .random("scarce", when(|i| i % 60 >= 30 && (i % 3 == 0 || i % 8 == 0)), scarce)
+            .random("relapse", when(|i| i % 60 >= 30 && i % 2 == 0), |draw| relapse(&mut draw.random, 3))
+            .scripted("unspent", when(|i| i % 60 < 30 && i % 3 == 1), budget::unspent)
+            .random("torrent", when(|i| i % 60 < 30 && i % 27 == 2), |draw| budget::torrent(draw, 1))
+            .random("torrent_with_a_burst", when(|i| i % 60 < 30 && i % 9 == 2), |draw| budget::torrent(draw, 12))
+            .random("trickle", when(|i| i % 60 < 30 && i % 3 == 2), budget::trickle)
+            .random("mixed", 0.., mixed),
+        promise("final_errors_are_not_retried", final_errors, &[REJECTED, RETRIED]).numbered(40)
+            .any_faults(),
+        promise("waits_grow_exponentially_up_to_a_cap", waits_grow, &[UNREACHABLE, WAITED]).numbered(11)
+            .scripted("busy", when(|i| i % 11 == 0), waits::busy)
+            .scripted("short_retry_after", when(|i| i % 11 == 1), waits::short_retry_after)
+            .scripted("low_cap", when(|i| i % 11 == 2), waits::low_cap)
+            .scripted("many_retries", when(|i| i % 11 == 3), waits::many_retries)
+            .scripted("many_doublings", when(|i| i % 11 == 4), waits::many_doublings)
+            .scripted("timeouts", when(|i| i % 11 == 5), waits::timeouts)
+            .scripted("late_replies", when(|i| i % 11 == 6), waits::late_replies)
+            .scripted("changing_faults", when(|i| i % 11 == 7), waits::changing_faults)
+            .scripted("long_retry_after", when(|i| i % 11 == 8), waits::long_retry_after)
+            .scripted("little_time", when(|i| i % 11 == 9), waits::little_time)
+            .scripted("told_to_the_end", 0.., waits::told_to_the_end),
+        promise("clients_that_fail_together_come_back_apart", come_back_apart, &[REQUEST_LOST, CAME_BACK]).numbered(10)
+            .random("herd_in_an_outage", when(|i| i % 2 == 0), waits::herd_in_an_outage)
+            .random("herd_sent_away", 0.., waits::herd_sent_away),
+        promise("a_charge_is_applied_exactly_once", exactly_once, &[REPLY_LOST, RETRIED]).numbered(30)
+            .any_faults(),
+        promise("two_calls_never_share_a_key", keys_differ, &[ANSWERED]).numbered(45)
+            .scripted("many_clients", when(|i| matches!(i % 60, 9 | 29)), keys::many_clients)
+            .scripted("many_calls", when(|i| i % 60 == 19), keys::many_calls)
+            .random("same_charges", when(|i| i % 60 >= 20), keys::same_charges)
+            .random("lost_replies", 0.., keys::lost_replies),
+        promise("a_late_reply_answers_no_other_call", own_receipt, &[STRAY]).numbered(40)
+            .random("mixed", when(|i| i % 60 >= 30), mixed)
+            .random("after_the_attempt", when(|i| i % 3 == 0), late::after_the_attempt)
+            .random("after_the_call", when(|i| i % 3 == 1), late::after_the_call)
+            .scripted("one_listener", 0.., late::one_listener),
+        promise("an_outage_costs_a_bounded_number_of_retries", within_budget, &[BUDGET_USED]).numbered(36)
+            .random("outage", [0], outages::outage)
+            .random("sluggish", [1], budget::sluggish)
+            .random("sent_away", [2, 3], budget::sent_away)
+            .random("after_a_lull", 4..=6, budget::after_a_lull)
+            .random("torrent", 7..=9, |draw| budget::torrent(draw, [1, 2, 5][draw.index as usize % 3]))
+            .random("trickle", 10..=15, budget::trickle)
+            .scripted("marathon", [16], |_| attempts::marathon(2))
+            .random("wasted", [17, 18, 20], budget::wasted)
+            .scripted("sent_away_for_good", [19], budget::wasted)
+            .random("relapse", 29..=35, |draw| relapse(&mut draw.random, 6))
+            .random("scarce", 0.., scarce),
+        promise("calls_succeed_again_after_an_outage", recovers, &[AFTER_OUTAGE, RETRIED]).numbered(3)
+            .random("outage", 0.., outages::outage)
+            .extreme("any_lengths", 4, |draw, _| outages::any_lengths(draw))
+            .extreme("longest", 1, |draw, _| outages::longest(draw))
+            .extreme("repeated", 1, |draw, _| outages::repeated(draw)),
+        promise("retry_after_is_honoured", comes_back_later, &[RETRIED_LATER]).numbered(60)
+            .any_faults(),
+        promise("a_dropped_call_stops_its_work", stops, &[DROPPED, RETRIED]).numbered(40)
+            .any_faults(),
+        promise("the_last_error_is_reported", last_error, &[TOLD]).numbered(60)
+            .random("late_after_an_error", when(|i| i % 20 == 4), late::after_an_error)
+            .random("few_retries", when(|i| i % 6 == 5), scarce)
+            .any_faults(),
+    ]
+}
+
+/// Rows that several promises end with. They take all numbered runs that are left.
+trait Shared {
+    /// Calls under every kind of deadline: a few, more than the budget has retries for, or as many as are allowed.
+    fn any_deadlines(self) -> Self;
+
+    /// Any random schedule. After the first twenty, every second one uses up the budget.
+    fn any_faults(self) -> Self;
+}
+
+#[rustfmt::skip]
+impl Shared for Spec<Bank> {
+    fn any_deadlines(self) -> Self {
+        self.scripted("throng", when(|i| i % 60 == 19), attempts::throng)
+            .random("relapse", when(|i| matches!(i % 60, 47..50)), |draw| relapse(&mut draw.random, 3))
+            .random("scarce", when(|i| i % 60 >= 50), scarce)
+            .random("mixed", 0.., mixed)
+    }
+
+    fn any_faults(self) -> Self {
+        self.random("mixed", when(|i| i < 20 || i % 2 == 1), mixed)
+            .random("scarce", when(|i| i % 8 == 0), scarce)
+            .random("relapse", 0.., |draw| relapse(&mut draw.random, 3))
+    }
 }

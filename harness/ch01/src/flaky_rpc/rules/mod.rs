@@ -9,7 +9,7 @@ use render::explain::plural;
 use sim::Lane;
 
 use super::contract::*;
-use super::plan::{evidence::*, *};
+use super::world::plan::{evidence::*, *};
 
 /// tokio rounds every wait up to whole milliseconds.
 const GRAIN_MS: u64 = 1;

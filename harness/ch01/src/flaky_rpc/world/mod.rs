@@ -1,18 +1,26 @@
 //! How a schedule is played: when clients call, and with what results.
+//!
+//! - `plan`: schedules, and what is observed when they are played.
+//! - `bank`: the link and the bank behind it, with their faults.
+//! - `proxy`: the client in another process.
+
+mod bank;
+pub mod plan;
+pub mod proxy;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use explore::Plan;
-use harness::exercise::{Scenario, World};
+use harness::exercise::World;
 use harness::remote_runtime::next_process;
 use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 
-use super::bank::{Link, Server};
+use self::bank::{Link, Server};
+use self::plan::{CallOutcome, CallSeen, Entry, PATIENCE_MS, Seen, Setup, evidence};
 use super::contract::*;
-use super::plan::{CallOutcome, CallSeen, Entry, PATIENCE_MS, Seen, Setup, evidence};
 
 /// Creates the client under test.
 pub type Make = fn(Arc<dyn Transport>, Policy, Random) -> Arc<dyn RpcClient>;
@@ -40,10 +48,6 @@ impl World for Bank {
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {
         plan.digest()
-    }
-
-    fn scenarios(&self) -> Vec<Scenario<Setup, Entry>> {
-        super::scenarios::all()
     }
 }
 

@@ -6,7 +6,7 @@ use std::fmt;
 
 use sim::EventId;
 
-use super::contract::*;
+use super::super::contract::*;
 
 /// The fixed settings of a schedule.
 #[derive(Clone, Debug)]

@@ -1,15 +1,8 @@
 //! Random schedules in which all faults and limits meet. Each dimension is drawn on its own, often at an extreme.
 
-use harness::exercise::Draw;
-use rand::RngExt;
-use sim::{Pick, Random};
+use sim::Random;
 
-use super::contract::Policy;
-use super::plan::{Entry, Fate};
-use super::schedules::{PATIENT, Schedule, calls, fate, for_good, one_client};
-
-/// How long the contract lets a client be used, in milliseconds.
-pub const LIFE_MS: u64 = 1_200_000;
+use super::*;
 
 /// A few calls, under a policy of milliseconds, seconds or minutes. The first schedules have numbers that are easy to read.
 pub fn mixed(draw: &mut Draw) -> Schedule {
@@ -48,31 +41,6 @@ pub fn relapse(random: &mut Random, more: u32) -> Schedule {
     let end = random.pick(&[Fate::RequestLost, Fate::ReplyLost, Fate::Overloaded { retry_after_ms: 10 }]);
     entries.push(for_good(0, end));
     one_client(policy, entries)
-}
-
-/// Any random schedule. After the first twenty, every second one uses up the budget.
-pub fn varied(draw: &mut Draw) -> Schedule {
-    match draw.index % 8 {
-        _ if draw.index < 20 => mixed(draw),
-        0 => scarce(draw),
-        2 | 4 | 6 => relapse(&mut draw.random, 3),
-        _ => mixed(draw),
-    }
-}
-
-/// Calls for the same amount, after calls that succeeded, failed or were dropped. The bank refuses no charge, because a
-/// client may remember a refusal.
-pub fn same_charges(draw: &mut Draw) -> Schedule {
-    let mut schedule = mixed(draw);
-    for entry in &mut schedule.entries {
-        match entry {
-            Entry::Calls { cents, same, .. } => (*cents, *same) = (500, true),
-            Entry::Dropped { cents, .. } => *cents = 500,
-            Entry::Fate { fate: fate @ Fate::Rejected, .. } => *fate = Fate::ReplyLost,
-            _ => {}
-        }
-    }
-    schedule
 }
 
 /// A number from one of these ranges.

@@ -14,7 +14,7 @@ use rand::RngExt;
 use sim::{Choice, Lane, MessageId, Tone};
 use tokio::sync::oneshot;
 
-use super::contract::*;
+use super::super::contract::*;
 use super::plan::{Applied, AttemptEnd, AttemptSeen, Entry, Fate, Setup, evidence};
 
 /// One-way delays, in milliseconds.

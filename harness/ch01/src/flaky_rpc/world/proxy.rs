@@ -7,7 +7,7 @@ use harness::Random;
 use harness::remote_runtime::{self, Caller, Made, Object, running};
 use harness::serve::{Service, order};
 
-use super::contract::*;
+use super::super::contract::*;
 
 /// The checker's end of the proxy.
 pub struct Proxy(Object);

@@ -3,6 +3,7 @@
 //! Contract: `harness/ch01/src/flaky_rpc/contract.rs`. Lesson: `cargo xtask lesson flaky_rpc`.
 
 use std::sync::Arc;
+use std::sync::Mutex;
 
 use async_trait::async_trait;
 use ch01::flaky_rpc::{CallError, Charge, Policy, Receipt, RpcClient, Transport};
@@ -16,18 +17,19 @@ use rand::RngExt as _;
 
 /// A client that stays calm when the network doesn't.
 pub struct Client {
-    // What does a client have to remember between its calls?
+    transport: Arc<dyn Transport>,
+    policy: Policy,
+    random: Mutex<Random>,
 }
 
 #[async_trait]
 impl RpcClient for Client {
     fn new(transport: Arc<dyn Transport>, policy: Policy, random: Random) -> Self {
-        let _ = (transport, policy, random);
-        todo!("keep what your calls will need")
+        Client { transport, policy, random: Mutex::new(random) }
     }
 
     async fn call(&self, charge: Charge) -> Result<Receipt, CallError> {
-        let _ = charge;
-        todo!("send an attempt; decide what to do when no answer comes")
+        let _ = (&self.transport, &self.policy, &self.random, charge);
+        todo!("stage 1: send one attempt with a new key, and return its receipt")
     }
 }

@@ -3,8 +3,8 @@
 //! Contract: `harness/ch01/src/flaky_rpc/contract.rs`. Lesson: `cargo xtask lesson flaky_rpc`.
 
 use std::sync::Arc;
-// learner: begin
 use std::sync::Mutex;
+// learner: begin
 use std::time::Duration;
 // learner: end
 
@@ -25,11 +25,10 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 /// A client that stays calm when the network doesn't.
 pub struct Client {
-    // learner: begin
-    // learner: | // What does a client have to remember between its calls?
     transport: Arc<dyn Transport>,
     policy: Policy,
     random: Mutex<Random>,
+    // learner: begin
     budget: Mutex<Budget>,
     // learner: end
 }
@@ -38,16 +37,15 @@ pub struct Client {
 impl RpcClient for Client {
     fn new(transport: Arc<dyn Transport>, policy: Policy, random: Random) -> Self {
         // learner: begin
-        // learner: | let _ = (transport, policy, random);
-        // learner: | todo!("keep what your calls will need")
+        // learner: | Client { transport, policy, random: Mutex::new(random) }
         Client { transport, policy, random: Mutex::new(random), budget: Mutex::new(Budget::full(&policy)) }
         // learner: end
     }
 
     async fn call(&self, charge: Charge) -> Result<Receipt, CallError> {
         // learner: begin
-        // learner: | let _ = charge;
-        // learner: | todo!("send an attempt; decide what to do when no answer comes")
+        // learner: | let _ = (&self.transport, &self.policy, &self.random, charge);
+        // learner: | todo!("stage 1: send one attempt with a new key, and return its receipt")
         let deadline = Instant::now() + Duration::from_millis(self.policy.deadline_ms);
         let attempt = Attempt { key: self.new_key(), charge };
         let mut last = None;

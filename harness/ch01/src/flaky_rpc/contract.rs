@@ -8,6 +8,8 @@ use async_trait::async_trait;
 use harness::Random;
 use serde::{Deserialize, Serialize};
 
+/// The fewest random bits in a key.
+pub const KEY_BITS: u32 = 64;
 /// The most clients in a run.
 pub const MOST_CLIENTS: u32 = 300;
 /// The longest time for which a client is used, in minutes.
@@ -22,41 +24,76 @@ pub const LONGEST_MS: u64 = 600_000;
 pub const MOST_BUDGET: u32 = 1_000;
 
 // ANCHOR: client
-/// A client that charges accounts over an unreliable network. Other clients run on other machines: a `static` is not
-/// shared with them.
+/// A client that charges accounts at a bank. A *call* is what your caller asks for. An *attempt* is one message to the
+/// bank.
 ///
-/// # What is promised
+/// # Stage 1: Ask once
 ///
-/// - A call returns the receipt, or an error, no later than [`Policy::deadline_ms`] after it began, to the millisecond.
-///   It does not give up early. It waits for an attempt that could still be answered in time. It retries as long as the
-///   retry would start before the deadline and the retry budget allows it.
-/// - A call sends its first attempt at once, and has one attempt in progress at a time. An attempt that has no result
-///   after [`Policy::attempt_timeout_ms`] is given up and retried. Each attempt gets that full time, unless the
-///   deadline comes first.
-/// - Before retry *k* (counted from 1), a call waits for a random backoff of at most
-///   `min(backoff_cap_ms, backoff_base_ms * 2^(k-1))`. On average over many calls, it waits at least a quarter of that,
-///   even of 1 ms. This also holds near the deadline: a backoff that does not fit counts in full, and no retry follows
-///   it. Clients that were created with different random numbers and fail together don't retry together.
-/// - [`TransportError::Rejected`] is final and never retried. Everything else is retried.
-/// - After [`TransportError::Overloaded`], the backoff for this retry begins when `retry_after_ms` have passed. The
-///   next attempt comes no sooner than that moment, and no later than that moment plus the longest backoff for this
-///   retry. If that is past the deadline, the call may fail at once.
-/// - Every attempt of one call carries the same [`IdempotencyKey`], and two calls never share one. Clients can't
-///   agree on their keys, so every key contains at least 64 random bits. The keys of one client may share those bits.
-/// - A [`Reply`] that answers another key is never returned. The attempt that received it has failed. What else you do
-///   with the reply is up to you.
-/// - In any `t` seconds, all calls of one client together make at most `retry_burst + retries_per_s * t` retries. A
-///   retry counts at the time it is sent. A call that may not retry fails with [`CallError::Unavailable`], or waits
-///   until it may. The budget may be stricter, as a circuit breaker is. But it allows the first `retry_burst`
-///   retries. And it allows a retry when none was sent for `2 * retry_burst / retries_per_s` seconds, or for one second
-///   if that is longer.
-/// - Once the server answers again, new calls succeed.
-/// - A call that has returned, or whose future is dropped, gives up its attempt and sends nothing any more.
+/// - Send the first attempt at once, and return the receipt in its reply.
+/// - Give each call an [`IdempotencyKey`] of its own: two calls never share one. Clients can't agree on their keys, so
+///   put at least [`KEY_BITS`] random bits into each.
 ///
-/// # Limits
+/// # Stage 2: Ask again
 ///
-/// There are at most 300 clients. A client is used for at most 20 minutes and 600 calls, which may all be in progress
-/// at once. No call needs more than 1,000 attempts. Timeouts and backoffs may end 1 ms late, but a call may not.
+/// - If an attempt has no result after [`Policy::attempt_timeout_ms`], give it up and retry.
+/// - Retry after [`TransportError::Unreachable`] and after [`TransportError::Overloaded`], too.
+/// - A call has one attempt in progress at a time.
+/// - All attempts of a call carry the same key. That is how the bank charges only once.
+///
+/// # Stage 3: Know when to stop
+///
+/// - Return a receipt or an error no later than [`Policy::deadline_ms`] after the call began. Until then, keep trying.
+/// - [`TransportError::Rejected`] is final. Never retry it: return [`CallError::Rejected`] with its reason.
+/// - If the deadline comes first, return [`CallError::DeadlineExceeded`]. It carries the last transport error of the
+///   call, or `None` if there was none.
+/// - Once a call has returned, or its future is dropped, it gives up its attempt and sends nothing more.
+///
+/// # Stage 4: Whose answer is it?
+///
+/// The calls of a client share one connection. So the reply that an attempt gets may be a late reply to another call.
+///
+/// - Never return a [`Reply`] that answers another key.
+/// - The attempt that got such a reply has failed, so retry. The reply is not a transport error.
+///
+/// # Stage 5: Wait before you ask again
+///
+/// - Before retry *k* (counted from 1), wait for a *backoff*: a random time from 0 to the *ceiling*,
+///   `min(backoff_cap_ms, backoff_base_ms * 2^(k-1))`. Then clients that fail together don't retry together.
+/// - After [`TransportError::Overloaded`], first wait `retry_after_ms`, and then the backoff.
+/// - The deadline still holds. If the wait would not end before it, no retry follows.
+///
+/// # Stage 6: Don't make an outage worse
+///
+/// - All calls of a client share a *budget*: in any `t` seconds, they make at most `retry_burst + retries_per_s * t`
+///   retries. A retry counts at the time it is sent.
+/// - A call that may not retry fails with [`CallError::Unavailable`], or waits until it may. While the budget allows a
+///   retry, the call keeps trying.
+/// - Once the bank answers again, new calls succeed.
+/// - Every promise also holds when all faults meet, and with extreme numbers. A call may need [`MOST_ATTEMPTS`]
+///   attempts, and `retry_after_ms` may be [`u64::MAX`].
+///
+/// # Fine print
+///
+/// 1. **Keys.** Other clients run on other machines: a `static` is not shared with them. The keys of one client may
+///    share their random bits.
+/// 2. **Attempts.** Each attempt gets its full timeout, unless the deadline comes first.
+/// 3. **Tolerance.** Timeouts and backoffs may end 1 ms late. A call may not: its deadline holds to the millisecond.
+/// 4. **Giving up.** A call does not give up early. It waits for an attempt that could still be answered in time. It
+///    retries as long as the retry would start before the deadline and the budget allows it.
+/// 5. **Replies to other calls.** Apart from not returning such a reply, what you do with it is up to you.
+/// 6. **Backoffs.** A backoff is at most its ceiling. Any distribution will do if, on average over many calls, it is
+///    at least a quarter of the ceiling, even of 1 ms. This also holds near the deadline: a backoff that does not fit
+///    counts in full, and no retry follows it. Only clients that were created with different random numbers have to
+///    retry at different times.
+/// 7. **Overloaded.** The backoff begins when `retry_after_ms` have passed. The next attempt comes no sooner than that
+///    moment, and no later than that moment plus the ceiling. If that is past the deadline, the call may fail at once.
+/// 8. **A stricter budget.** The budget may be stricter, as a circuit breaker is. But it allows the first `retry_burst`
+///    retries. And it allows a retry when none was sent for `2 * retry_burst / retries_per_s` seconds, or for one
+///    second if that is longer.
+/// 9. **Limits.** There are at most [`MOST_CLIENTS`] clients. A client is used for at most [`LIFE_MINUTES`] minutes and
+///    [`MOST_CALLS`] calls, which may all be in progress at once. No call needs more than [`MOST_ATTEMPTS`] attempts.
+///    Every number of a [`Policy`] is at least 1. Its times are at most [`LONGEST_MS`] ms, and the two numbers of its
+///    budget are at most [`MOST_BUDGET`]. All times are milliseconds of tokio's clock.
 #[async_trait]
 pub trait RpcClient: Send + Sync + 'static {
     /// Creates a client on this transport. `random` is yours alone; every client gets different numbers.
@@ -167,8 +204,8 @@ pub enum CallError {
     },
 }
 
-/// A client's timeouts, backoff and retry budget. Every number is at least 1. Times are at most 600,000 ms, and the
-/// two numbers of the budget are at most 1,000.
+/// A client's timeouts, backoff and retry budget. Every number is at least 1. Times are at most [`LONGEST_MS`], and
+/// the two numbers of the budget are at most [`MOST_BUDGET`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Policy {
     /// How long one attempt may take, in milliseconds.

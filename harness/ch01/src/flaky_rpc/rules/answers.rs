@@ -7,7 +7,7 @@ use super::*;
 /// How many clients are needed to judge how random their keys are.
 const MIN_CLIENTS: usize = 100;
 
-/// The fewest random bits that the keys must show. The contract asks for 64, but a sample does not show all of them.
+/// The fewest random bits that the keys must show. A sample does not show all of the [`KEY_BITS`].
 const MIN_KEY_BITS: f64 = 48.0;
 
 /// Whether an error reached the call exactly at its deadline. The call may or may not have seen that error.
@@ -131,7 +131,7 @@ fn keys_are_random(seen: &Seen) -> Verdict {
     let what = format!("the keys of {} clients differ so little that two clients may pick the same key", keys.len());
     let actual = format!("about {bits:.0} bits or fewer, in keys such as {:?} and {:?}", keys[0], keys[1]);
     let last_ms = seen.attempts.last().map_or(0, |last| last.at_ms);
-    let breach = Breach::new(what, "at least 64 random bits in every key", actual);
+    let breach = Breach::new(what, format!("at least {KEY_BITS} random bits in every key"), actual);
     Err(breach.noted(last_ms, Lane::WORLD, "the keys have too few random bits".to_owned()).briefly())
 }
 
@@ -176,7 +176,7 @@ pub fn last_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
             {
                 let what = format!("{} reports a used-up budget, but the budget had retries left", name(call));
                 let breach = Breach::new(what, "another retry, or DeadlineExceeded", call.outcome.to_string());
-                return Err(breach.at(call.ended));
+                return Err(breach.by_fine_print("A stricter budget").at(call.ended));
             }
             CallOutcome::Returned(Err(CallError::DeadlineExceeded { .. }))
                 if had_time && may_retry(policy, &retries_ms, deadline_ms - 1) =>

@@ -5,6 +5,37 @@ use super::*;
 /// How long after an outage late replies may still make calls fail that have no budget for a retry.
 const RECOVERY_MS: u64 = 5_000;
 
+/// Where nothing goes wrong, a call sends an attempt at once and returns the receipt that it gets.
+pub fn returns_its_receipt(seen: &Seen, _: &mut Evidence) -> Verdict {
+    for call in &seen.calls {
+        let attempts = attempts_of(seen, call);
+        begins_at_once(call, &attempts)?;
+        let receipt = attempts.iter().find_map(|attempt| match &attempt.ended {
+            Some((_, AttemptEnd::Answered(reply))) => Some(reply.receipt),
+            _ => None,
+        });
+        if receipt.is_none_or(|receipt| call.outcome != CallOutcome::Returned(Ok(receipt))) {
+            let what = format!("{} did not return the bank's receipt", name(call));
+            let expected = match receipt {
+                Some(receipt) => format!("receipt {}, from the reply to its attempt", receipt.number),
+                None => "it waits for the reply to its attempt, and returns the receipt in it".to_owned(),
+            };
+            return Err(Breach::new(what, expected, call.outcome.to_string()).at(call.ended));
+        }
+    }
+    Ok(())
+}
+
+/// A call sends its first attempt at once.
+fn begins_at_once(call: &CallSeen, attempts: &[&AttemptSeen]) -> Verdict {
+    if attempts.first().is_some_and(|first| first.at_ms <= call.began_ms + GRAIN_MS) {
+        return Ok(());
+    }
+    let what = format!("{} did not send its first attempt at once", name(call));
+    let actual = attempts.first().map_or("no attempt".to_owned(), |first| format!("at {} ms", first.at_ms));
+    Err(Breach::new(what, format!("an attempt at {} ms", call.began_ms), actual).at(call.ended))
+}
+
 /// Every call returns a receipt.
 pub fn every_call_succeeds(seen: &Seen, _: &mut Evidence) -> Verdict {
     for call in &seen.calls {
@@ -29,11 +60,7 @@ pub fn attempts_time_out(seen: &Seen, _: &mut Evidence) -> Verdict {
         let deadline_ms = call.began_ms + seen.setup.policy.deadline_ms;
         let mut free_ms = 0;
         let attempts = attempts_of(seen, call);
-        if attempts.first().is_none_or(|first| first.at_ms > call.began_ms + GRAIN_MS) {
-            let what = format!("{} did not send its first attempt at once", name(call));
-            let actual = attempts.first().map_or("no attempt".to_owned(), |first| format!("at {} ms", first.at_ms));
-            return Err(Breach::new(what, format!("an attempt at {} ms", call.began_ms), actual).at(call.ended));
-        }
+        begins_at_once(call, &attempts)?;
         for attempt in attempts {
             let nth = attempt.nth;
             if attempt.at_ms < free_ms {
@@ -88,6 +115,7 @@ pub fn deadline_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("a result after at most {deadline_ms} ms"),
                 actual,
             );
+            let breach = if took_ms == deadline_ms + GRAIN_MS { breach.by_fine_print("Tolerance") } else { breach };
             return Err(breach.at(call.overdue.unwrap_or(call.ended)));
         }
     }
@@ -141,8 +169,10 @@ pub fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("attempts until a retry would begin after the deadline of {} ms", policy.deadline_ms),
                 format!("{} after {took_ms} ms; the last attempt ended {idle_ms} ms earlier", call.outcome),
             )
+            .by_fine_print("Giving up")
             .at(call.overdue.unwrap_or(call.ended)));
         }
+        counts.count_many(HELD_BACK, (due_ms < call.began_ms + policy.deadline_ms).into());
     }
     Ok(())
 }

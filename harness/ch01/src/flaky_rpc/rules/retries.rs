@@ -21,6 +21,41 @@ fn mean_below(values: &[f64], least: f64) -> Option<f64> {
 
 /// Backoffs stay below their limit, and are long enough on average.
 pub fn waits_grow(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    // A backoff is measured from the end of the wait that the server asks for. Skipping that wait is the cause.
+    backoffs_fit(seen, counts).map_err(|breach| first_too_early(seen).unwrap_or(breach))
+}
+
+/// The first retry that was sent before the time that the server had asked for.
+fn first_too_early(seen: &Seen) -> Option<Breach> {
+    seen.calls.iter().find_map(|call| attempts_of(seen, call).windows(2).find_map(|pair| too_early(pair[0], pair[1])))
+}
+
+/// The breach, if `next` was sent sooner after `attempt` than the server had asked for.
+fn too_early(attempt: &AttemptSeen, next: &AttemptSeen) -> Option<Breach> {
+    let (ended_ms, told_ms) = (attempt.ended.as_ref()?.0, attempt.told_ms());
+    let earliest_ms = ended_ms.saturating_add(told_ms);
+    (told_ms > 0 && next.at_ms < earliest_ms).then(|| {
+        Breach::new(
+            format!("told at {ended_ms} ms to retry after {told_ms} ms; its retry came at {} ms", next.at_ms),
+            format!("a wait of `retry_after_ms`, and then the backoff: no attempt before {earliest_ms} ms"),
+            format!("an attempt at {} ms", next.at_ms),
+        )
+        .noted(next.at_ms, lane(next.client), format!("retries {} ms too early", earliest_ms - next.at_ms))
+    })
+}
+
+/// The breach of a client without a backoff. It points at the first retry of the run, so its story has few events.
+fn without_waiting(seen: &Seen, waits: usize) -> Option<Breach> {
+    let first = seen.calls.iter().find_map(|call| attempts_of(seen, call).get(1).copied())?;
+    let breach = Breach::new(
+        "your client retries without waiting for a backoff",
+        format!("a backoff: a random wait of up to {} ms before the first retry", ceiling_ms(&seen.setup.policy, 1)),
+        format!("no backoff at all, in each of {waits} calls"),
+    );
+    Some(breach.noted(first.at_ms, lane(first.client), "retries without a backoff".to_owned()))
+}
+
+fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let policy @ Policy { backoff_base_ms, backoff_cap_ms, .. } = &seen.setup.policy;
     let mut by_retry: BTreeMap<usize, Vec<Option<u64>>> = BTreeMap::new();
     let (mut shares_by_call, retries_ms) = (Vec::new(), retries_ms(seen));
@@ -64,6 +99,7 @@ pub fn waits_grow(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let actual = format!("{:.0} % of it, over {} calls", share * 100.0, shares_by_call.len());
     let last_ms = seen.attempts.last().map_or(0, |last| last.at_ms);
     Err(Breach::new("the waits before retries are too short", "a quarter of the longest backoff on average", actual)
+        .by_fine_print("Backoffs")
         .noted(last_ms, Lane::WORLD, "the waits were too short on average".to_owned()))
 }
 
@@ -79,11 +115,18 @@ fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[Option<u64>]) -> Verdic
         None if longest_ms >= ROOMY_MS && is_fixed => format!("always {} ms", known_ms[0]),
         None => return Ok(()),
     };
+    if retry == 1
+        && longest_ms >= ROOMY_MS
+        && known_ms.iter().all(|ms| *ms == 0)
+        && let Some(breach) = without_waiting(seen, known_ms.len())
+    {
+        return Err(breach);
+    }
     let retried_ms = seen.calls.iter().filter_map(|call| Some(attempts_of(seen, call).get(retry)?.at_ms));
     let what = format!("waits before retry {retry} were {actual}");
     let expected = format!("random waits, of at least a quarter of {longest_ms} ms on average");
     let breach = Breach::new(what.clone(), expected, format!("{actual}, over {} calls", waits_ms.len()));
-    Err(breach.noted(retried_ms.max().unwrap_or(0), Lane::WORLD, what))
+    Err(breach.by_fine_print("Backoffs").noted(retried_ms.max().unwrap_or(0), Lane::WORLD, what))
 }
 
 /// Clients that failed together do not retry together.
@@ -147,6 +190,7 @@ pub fn comes_back_later(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let (earliest_ms, latest_ms) =
                 (ended_ms.saturating_add(attempt.told_ms()), ended_ms.saturating_add(wait_ms));
             let is_told = matches!(attempt.error(), Some(TransportError::Overloaded { .. }));
+            attempts.get(index + 1).and_then(|next| too_early(attempt, next)).map_or(Ok(()), Err)?;
             let next = attempts.get(index + 1).map(|next| next.at_ms);
             let (at_ms, words) = match next {
                 Some(at_ms) if at_ms < earliest_ms => (at_ms, format!("retries {} ms too early", earliest_ms - at_ms)),
@@ -167,6 +211,7 @@ pub fn comes_back_later(seen: &Seen, counts: &mut Evidence) -> Verdict {
             };
             let expected = format!("the next attempt between {earliest_ms} ms and {latest_ms} ms");
             let breach = Breach::new(format!("{happened}; its retry came {when}"), expected, when);
+            let breach = breach.by_fine_print(if is_told { "Overloaded" } else { "Backoffs" });
             return Err(breach.noted(at_ms, lane(call.client), words));
         }
     }

@@ -2,6 +2,18 @@
 
 use super::*;
 
+/// Calls that are never answered, and want far more retries than a small budget has. In every second run, even the
+/// strictest budget has time to recover before the deadline.
+pub fn tight(draw: &mut Draw) -> Schedule {
+    let deadline_ms =
+        draw.random.random_range(if draw.index.is_multiple_of(2) { 1_500..=2_500 } else { 8_000..=9_000 });
+    let every_ms = draw.random.random_range(0..=50);
+    let mut schedule = attempts::never_answered(draw, deadline_ms, vec![calls(1, 0, 8, every_ms, 100)]);
+    let policy = &mut schedule.setup.policy;
+    (policy.retry_burst, policy.retries_per_s) = (draw.random.random_range(1..=3), draw.random.random_range(1..=2));
+    schedule
+}
+
 /// Many calls end without a retry, so they cost no budget. Then one call needs the whole burst.
 pub fn unspent(draw: &mut Draw) -> Schedule {
     let retry_burst = draw.random.random_range(1..=3);

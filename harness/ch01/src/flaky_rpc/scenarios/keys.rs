@@ -29,6 +29,11 @@ fn of_two_clients(draw: &mut Draw) -> Vec<Entry> {
     vec![same(1, draw.random.random_range(2..=3), every_ms), same(2, draw.random.random_range(1..=3), every_ms)]
 }
 
+/// Two clients make the same calls, and nothing goes wrong.
+pub fn twins(draw: &mut Draw) -> Schedule {
+    Plan { setup: Setup { policy: PATIENT, clients: 2 }, entries: of_two_clients(draw) }
+}
+
 /// Two clients make the same calls, and some replies are lost.
 pub fn lost_replies(draw: &mut Draw) -> Schedule {
     let mut entries = of_two_clients(draw);

@@ -12,6 +12,15 @@ pub fn after_the_call(draw: &mut Draw) -> Schedule {
     late_replies(draw, true)
 }
 
+/// The first replies come after their attempts were given up, while other calls wait. Each call has its own amount.
+pub fn slow_replies(draw: &mut Draw) -> Schedule {
+    let policy = Policy { attempt_timeout_ms: 100, ..PATIENT };
+    let mut entries = vec![calls(1, 0, 4, draw.random.random_range(150..=400), 100)];
+    entries
+        .extend((1..=3).map(|attempt| fate(attempt, Fate::ReplyLate { by_ms: draw.random.random_range(100..=400) })));
+    one_client(policy, entries)
+}
+
 /// Replies come late while other calls wait. Some of these calls charge the same amount.
 fn late_replies(draw: &mut Draw, is_short: bool) -> Schedule {
     let mut entries = Vec::new();

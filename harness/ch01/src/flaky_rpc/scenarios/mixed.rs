@@ -4,7 +4,7 @@ use sim::Random;
 
 use super::*;
 
-/// A few calls, under a policy of milliseconds, seconds or minutes. The first schedules have numbers that are easy to read.
+/// A few calls, under a policy of milliseconds, seconds or minutes. The first schedules have readable numbers.
 pub fn mixed(draw: &mut Draw) -> Schedule {
     if draw.index < 6 {
         return waves(&mut draw.random, PATIENT, 20, 2);

@@ -1,4 +1,4 @@
-//! Many calls or many clients that fail alike, so that their waits can be compared.
+//! Waits before retries. Mostly many calls or many clients fail alike, so that their waits can be compared.
 
 use super::*;
 
@@ -12,6 +12,11 @@ fn failing(backoff_base_ms: u64, backoff_cap_ms: u64, deadline_ms: u64, fate: Fa
     let policy =
         Policy { deadline_ms, backoff_base_ms, backoff_cap_ms, retry_burst: MOST_BUDGET, retries_per_s, ..PATIENT };
     one_client(policy, vec![calls(1, 0, 40, every_ms, 100), for_good(0, fate)])
+}
+
+/// Nobody listens. The deadline is so short that even a client without a backoff makes few attempts.
+pub fn first_waits(_: &mut Draw) -> Schedule {
+    failing(40, 640, 150, Fate::Unreachable)
 }
 
 /// The server is busy, and asks for no wait.
@@ -97,4 +102,25 @@ pub fn herd_sent_away(draw: &mut Draw) -> Schedule {
         let later = Fate::Overloaded { retry_after_ms: draw.random.random_range(most_ms / 2..=most_ms) };
         (1..=HERD).map(|client| Entry::Fate { client, attempt: 1, fate: later.clone() }).collect()
     })
+}
+
+/// The server asks a few calls to wait: not at all, for a moment, or beyond their deadline. Other faults come between.
+pub fn told_to_wait(draw: &mut Draw) -> Schedule {
+    let policy = patience(draw);
+    let (count, every_ms) = (draw.random.random_range(1..=3), draw.random.random_range(0..=500));
+    let first = Fate::Overloaded { retry_after_ms: draw.random.random_range(100..=1_000) };
+    let mut entries = vec![calls(1, 0, count, every_ms, 100), fate(1, first)];
+    for attempt in 2..=8 {
+        let most_ms = draw.random.pick(&[1, 400, 2 * policy.deadline_ms]);
+        let busy = Fate::Overloaded { retry_after_ms: draw.random.random_range(0..=most_ms) };
+        let late = Fate::ReplyLate { by_ms: draw.random.random_range(1..=3) * policy.attempt_timeout_ms };
+        let faults = [busy, late, no_answer(draw)];
+        entries.push(fate(attempt, draw.random.pick(&faults)));
+    }
+    one_client(policy, entries)
+}
+
+/// The server asks for the longest wait that it can.
+pub fn told_to_stay_away(_: &mut Draw) -> Schedule {
+    one_client(PATIENT, vec![calls(1, 0, 3, 100, 100), for_good(0, Fate::Overloaded { retry_after_ms: u64::MAX })])
 }

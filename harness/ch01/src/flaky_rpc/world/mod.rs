@@ -18,6 +18,7 @@ use harness::remote_runtime::next_process;
 use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 
+pub use self::bank::LONGEST_ROUND_TRIP_MS;
 use self::bank::{Link, Server};
 use self::plan::{CallOutcome, CallSeen, Entry, PATIENCE_MS, Seen, Setup, evidence};
 use super::contract::*;

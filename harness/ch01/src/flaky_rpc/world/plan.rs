@@ -211,6 +211,7 @@ pub mod evidence {
     pub const WAITED: &str = "many calls all wait before their third retry";
     pub const CAME_BACK: &str = "most of the clients that failed together retry";
     pub const BUDGET_USED: &str = "the retry budget is used up";
+    pub const HELD_BACK: &str = "the budget holds a retry back";
     pub const RETRIED_LATER: &str = "a client retries when it was told to";
     pub const AFTER_OUTAGE: &str = "a call begins after an outage";
     pub const DEADLINE_MET: &str = "a call is ended by its deadline";

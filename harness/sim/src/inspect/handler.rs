@@ -30,6 +30,8 @@ thread_local! {
     static HANDLER: RefCell<Option<Handler>> = const { RefCell::new(None) };
     /// The maximum length of a value's text. Zero while no text is wanted; a quiet run checks only this.
     static VALUE_BYTES: Cell<usize> = const { Cell::new(0) };
+    /// Where prints go instead of the terminal.
+    static SINK: Cell<Option<Sink>> = const { Cell::new(None) };
 }
 
 /// A handler begins. If the previous handler has not [ended](end), the two are one step.
@@ -45,7 +47,7 @@ pub(super) fn end() -> Option<(NodeId, Handler)> {
     VALUE_BYTES.set(0);
     let handler = HANDLER.take()?;
     if handler.is_in_line {
-        println!();
+        emit(Stream::Out, format_args!("\n"));
     }
     Some((handler.node, handler))
 }
@@ -77,15 +79,42 @@ pub fn print(stream: Stream, text: fmt::Arguments<'_>, end: &str) {
     if HANDLER.with_borrow(|handler| handler.as_ref().is_some_and(|handler| handler.is_inspected)) {
         // Format before the handler is borrowed, because formatting may print too.
         let text = format!("{text}{end}");
+        let shown = HANDLER.with_borrow_mut(|handler| handler.as_mut().map(|it| it.hear(&text))).unwrap_or(text);
         // Use only one stream. Otherwise an unfinished line could not be ended.
-        return print!(
-            "{}",
-            HANDLER.with_borrow_mut(|handler| handler.as_mut().map(|it| it.hear(&text))).unwrap_or(text)
-        );
+        return emit(Stream::Out, format_args!("{shown}"));
     }
-    match stream {
-        Stream::Out => print!("{text}{end}"),
-        Stream::Error => eprint!("{text}{end}"),
+    emit(stream, format_args!("{text}{end}"));
+}
+
+/// Runs `work`. What it [prints](print()) on this thread goes to `sink`, piece by piece, and not to the terminal.
+pub fn redirected<T>(sink: fn(&str), work: impl FnOnce() -> T) -> T {
+    /// Restores the earlier sink, also when `work` panics.
+    struct Restore(Option<Sink>);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            SINK.set(self.0);
+        }
+    }
+    let _restore = Restore(SINK.replace(Some(Sink(sink))));
+    work()
+}
+
+#[derive(Clone, Copy)]
+struct Sink(fn(&str));
+
+impl fmt::Write for Sink {
+    fn write_str(&mut self, piece: &str) -> fmt::Result {
+        (self.0)(piece);
+        Ok(())
+    }
+}
+
+/// The text is formatted even for a sink that drops it, so that a `Debug` that panics does so in every run.
+fn emit(stream: Stream, text: fmt::Arguments<'_>) {
+    match (SINK.get(), stream) {
+        (Some(mut sink), _) => fmt::write(&mut sink, text).expect("a formatting trait returns no error of its own"),
+        (None, Stream::Out) => print!("{text}"),
+        (None, Stream::Error) => eprint!("{text}"),
     }
 }
 

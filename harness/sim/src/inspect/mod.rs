@@ -23,7 +23,7 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 pub(crate) use handler::describe_write;
-pub use handler::{Stream, print};
+pub use handler::{Stream, print, redirected};
 pub(crate) use memory::describe_memory;
 pub use memory::{Memory, Probe, WithoutDebug};
 pub use record::{Change, Changed, Inspection};

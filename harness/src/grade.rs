@@ -5,6 +5,8 @@
 //! process ends, whatever the learner's code is doing. Started with `--figure ID`, it draws what that exercise measures
 //! (`cargo test -q -p ch01-exercises --test grade -- --figure scale_out`).
 
+mod as_tests;
+
 use std::io::{Read, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::process::ExitCode;
@@ -14,7 +16,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use explore::{Options, Step, Token};
-use libtest_mimic::{Arguments, Completion, Failed, Trial};
 use report::frame::{Frame, NONCE_ENV};
 use report::play::{PLAY, RANDOM_PLAYS};
 use report::{CheckResult, CheckStatus};
@@ -51,7 +52,7 @@ pub fn main(exercises: Vec<Named>) -> ExitCode {
     }
     match figure_asked_for() {
         Some(name) => figure::print(&exercises, &name),
-        None => as_tests(exercises),
+        None => as_tests::run(exercises),
     }
 }
 
@@ -68,49 +69,6 @@ pub fn supervised(exercises: Vec<Named>) -> ExitCode {
 fn figure_asked_for() -> Option<String> {
     let mut args = std::env::args().skip_while(|arg| arg != "--figure");
     args.next().map(|_| args.next().unwrap_or_default())
-}
-
-fn as_tests(exercises: Vec<Named>) -> ExitCode {
-    let mut arguments = Arguments::from_args();
-    // Checks watch the whole process (panics, memory), so they run one at a time.
-    arguments.test_threads = Some(1);
-    if let Some(flaw) = built::flaw() {
-        eprintln!("note: verdicts may differ from those of `cargo xtask check`: {flaw}.");
-    }
-    let mut trials = Vec::new();
-    for (name, make) in exercises {
-        let exercise = std::sync::Arc::new(make());
-        for (place, check) in exercise.checks.iter().enumerate() {
-            let (exercise, title) = (exercise.clone(), format!("{name}::{}", check.name));
-            trials.push(Trial::ignorable_test(title, move || as_test(&exercise, &exercise.checks[place])));
-        }
-    }
-    libtest_mimic::run(&arguments, trials).exit_code()
-}
-
-fn as_test(exercise: &Exercise, check: &Check) -> Result<Completion, Failed> {
-    let result = check.run(exercise, &Ask::Examine(Options::default()), &mut |_| {});
-    match result.status {
-        CheckStatus::Holds => Ok(Completion::Completed),
-        CheckStatus::NotImplemented => Ok(Completion::ignored_with("not written yet")),
-        _ => Err(told(&result).into()),
-    }
-}
-
-fn told(result: &CheckResult) -> String {
-    let mut told = format!("{}: {}\n", result.status.as_str(), result.message);
-    if let Some(story) = &result.counterexample {
-        told += &format!("\nexpected: {}\nactual:   {}\n", story.expected, story.actual);
-        if !story.schedule.is_empty() {
-            told += &format!("\nWhat it takes:\n  {}\n", story.schedule.join("\n").replace('\n', "\n  "));
-        }
-        let drawn = story.intervals.iter().chain([&story.diagram]);
-        drawn.for_each(|drawing| told += &format!("\n{}\n", drawing.to_plain()));
-    }
-    if let Some(token) = &result.replay {
-        told += &format!("\nagain: cargo xtask replay {token}\n");
-    }
-    told
 }
 
 #[derive(Default)]

@@ -2,7 +2,8 @@
 //! library's macros with them.
 //!
 //! A program can't read its own output, so a story has no other way to know which node printed a line, and when. The
-//! macros take the same arguments and print the same text, except in a run that is [inspected](sim::inspect).
+//! macros take the same arguments and print the same text, except in a run that is [inspected](sim::inspect). Under
+//! `cargo test` they let a check show only the prints of the run that it reports.
 //!
 //! They are in a separate crate that nobody imports from. In `harness`, a learner's `use harness::*` would make each of
 //! them ambiguous.

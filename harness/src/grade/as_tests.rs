@@ -1,0 +1,149 @@
+//! The checks as ordinary tests, for `cargo test`.
+//!
+//! A check runs the learner's code thousands of times, and the test runner captures nothing. So the prints of those runs
+//! are dropped. A run that fails is played once more, and its prints are shown below its story.
+
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::hint::black_box;
+use std::process::ExitCode;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use explore::{Options, Step, Token};
+use libtest_mimic::{Arguments, Completion, Failed, Trial};
+use report::{CheckResult, CheckStatus};
+use sim::inspect;
+
+use super::Named;
+use crate::built;
+use crate::exercise::{Ask, Check, Exercise};
+
+/// How many lines are shown of the beginning of a run's prints, and as many of the end.
+const SHOWN_LINES: usize = 20;
+
+/// How much of a line is shown, in bytes.
+const LINE_BYTES: usize = 200;
+
+thread_local! {
+    /// What the run that is reported has printed so far.
+    static PRINTED: RefCell<Printed> = RefCell::default();
+}
+
+/// Runs the tests that the command line asks for.
+pub(super) fn run(exercises: Vec<Named>) -> ExitCode {
+    let mut arguments = Arguments::from_args();
+    // Checks watch the whole process (panics, memory), so they run one at a time.
+    arguments.test_threads = Some(1);
+    if let Some(flaw) = built::flaw() {
+        eprintln!("note: verdicts may differ from those of `cargo xtask check`: {flaw}.");
+    }
+    let prints_all = arguments.nocapture;
+    let mut trials = Vec::new();
+    for (name, make) in exercises {
+        let exercise = Arc::new(make());
+        for (place, check) in exercise.checks.iter().enumerate() {
+            let (exercise, title) = (exercise.clone(), format!("{name}::{}", check.name));
+            trials.push(Trial::ignorable_test(title, move || test(&exercise, &exercise.checks[place], prints_all)));
+        }
+    }
+    libtest_mimic::run(&arguments, trials).exit_code()
+}
+
+fn test(exercise: &Exercise, check: &Check, prints_all: bool) -> Result<Completion, Failed> {
+    let examine = || check.run(exercise, &Ask::Examine(Options::default()), &mut |_| {});
+    let result = if prints_all { examine() } else { inspect::redirected(|_| {}, examine) };
+    match result.status {
+        CheckStatus::Holds => Ok(Completion::Completed),
+        CheckStatus::NotImplemented => Ok(Completion::ignored_with("not written yet")),
+        _ => Err(told(&result, &printed_in(exercise, &result).unwrap_or_default()).into()),
+    }
+}
+
+/// Plays the run of a failure once more, and returns its prints. `None` if there is no such run, or if it ends in
+/// another way this time.
+fn printed_in(exercise: &Exercise, result: &CheckResult) -> Option<String> {
+    let token = Token::from_str(result.replay.as_ref()?).expect("the token was made here");
+    // The run may have been drawn for another promise than the one that it counts for.
+    let check = exercise.check(&token.check).expect("a token names a check of its exercise");
+    let mut at = |step| {
+        if step == Step::Story {
+            reported_run_begins();
+        }
+    };
+    // In an inspected run, each line of a node begins with the node and the time.
+    let replay = || inspect::during(|| check.run(exercise, &Ask::Replay(token), &mut at));
+    let again = inspect::redirected(|piece| PRINTED.with_borrow_mut(|printed| printed.add(piece)), replay);
+    let printed = PRINTED.take().finish();
+    (again.status == result.status).then_some(printed)
+}
+
+/// A debugger stops here to skip all other runs, so `docs/troubleshooting.md` names this function.
+#[inline(never)]
+fn reported_run_begins() {
+    drop(black_box(PRINTED.take()));
+}
+
+fn told(result: &CheckResult, printed: &str) -> String {
+    let mut told = format!("{}: {}\n", result.status.as_str(), result.message);
+    if let Some(story) = &result.counterexample {
+        told += &format!("\nexpected: {}\nactual:   {}\n", story.expected, story.actual);
+        if !story.schedule.is_empty() {
+            told += &format!("\nWhat it takes:\n  {}\n", story.schedule.join("\n").replace('\n', "\n  "));
+        }
+        let drawn = story.intervals.iter().chain([&story.diagram]);
+        drawn.for_each(|drawing| told += &format!("\n{}\n", drawing.to_plain()));
+    }
+    if !printed.is_empty() {
+        told += &format!("\nyour code printed, in this run:\n{printed}");
+    }
+    if let Some(token) = &result.replay {
+        told += &format!("\nagain: cargo xtask replay {token}\n");
+    }
+    told
+}
+
+/// The first and the last lines of what a run prints.
+#[derive(Default)]
+struct Printed {
+    first: Vec<String>,
+    left_out: u64,
+    last: VecDeque<String>,
+    /// The line that has not ended yet.
+    line: String,
+}
+
+impl Printed {
+    fn add(&mut self, piece: &str) {
+        for character in piece.chars() {
+            match character {
+                '\n' => self.end_line(),
+                _ if self.line.len() < LINE_BYTES => self.line.push(character),
+                _ if !self.line.ends_with('…') => self.line.push('…'),
+                _ => {}
+            }
+        }
+    }
+
+    fn end_line(&mut self) {
+        let line = std::mem::take(&mut self.line);
+        if self.first.len() < SHOWN_LINES {
+            return self.first.push(line);
+        }
+        self.last.push_back(line);
+        if self.last.len() > SHOWN_LINES {
+            self.last.pop_front();
+            self.left_out += 1;
+        }
+    }
+
+    /// The lines, indented.
+    fn finish(mut self) -> String {
+        if !self.line.is_empty() {
+            self.end_line();
+        }
+        let gap =
+            (self.left_out > 0).then(|| format!("… {} more; `-- --nocapture` shows all runs whole", self.left_out));
+        self.first.into_iter().chain(gap).chain(self.last).map(|line| format!("  {line}\n")).collect()
+    }
+}

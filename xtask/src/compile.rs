@@ -21,6 +21,7 @@ use serde::Deserialize;
 pub use crate::diagnostic::{Diagnostic, Unit};
 use crate::interrupt::Guarded;
 use crate::meter::Meter;
+use crate::source::Source;
 use crate::{Context, Failure, advice};
 
 /// The flag that enables `tokio::runtime::Builder::rng_seed`.
@@ -130,6 +131,14 @@ pub fn for_packages<'a>(packages: impl IntoIterator<Item = &'a str>, settings: &
     packages.into_iter().flat_map(each).flat_map(|setting| ["--config".to_owned(), setting]).collect()
 }
 
+/// Arguments of cargo that leave out the debug info of a learner's crates. A plain `cargo test` has it, for a debugger.
+/// A check would only wait for it after every save.
+fn without_debug_info(context: &Context) -> Vec<String> {
+    let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
+    let packages: Vec<String> = written.filter_map(|chapter| Source::Exercises.package(chapter)).collect();
+    for_packages(packages.iter().map(String::as_str), &["debug=0"])
+}
+
 /// Runs cargo with `args` and reads its messages; `target` is the name of the program that is wanted.
 ///
 /// # Errors
@@ -145,6 +154,7 @@ pub fn cargo(
     let mut command = command(context, meter);
     command.args(args).arg(format!("--message-format={format}")).envs(env.iter().cloned());
     command.args(PROFILE.iter().flat_map(|setting| ["--config".to_owned(), format!("profile.{setting}")]));
+    command.args(without_debug_info(context));
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let child = Guarded::spawn(&mut command).map_err(|error| {
         Failure::new(format!(

@@ -82,7 +82,7 @@ fn the_flag_that_seeds_select_arrives_beside_flags_for_a_linker() {
 
 /// A program that stands for cargo or for what it has built, so that nobody waits for a compiler.
 #[cfg(unix)]
-fn script(name: &str, text: &str) -> std::path::PathBuf {
+pub fn script(name: &str, text: &str) -> std::path::PathBuf {
     use std::os::unix::fs::PermissionsExt;
     let path = temporary(name);
     fs::write(&path, format!("#!/bin/sh\n{text}\n")).expect("the folder for tests is writable");

@@ -10,6 +10,7 @@ mod cli;
 mod ctrl_c;
 mod hostile;
 mod nodes;
+mod plain_cargo;
 mod prove;
 #[path = "../released/mod.rs"]
 mod recorded;

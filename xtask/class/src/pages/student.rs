@@ -231,7 +231,7 @@ fn where_to_begin(sections: &[Section]) -> Markup {
                     @let id = &section.result.id;
                     p {
                         "The first stage of " (shown(id)) " that fails is "
-                        a href={ "#" (section.place_of(stage)) } { strong { (shown(&stage.heading())) } } ". "
+                        a href={ "#" (section.place_of(stage)) } { strong { (shown(&stage.heading())) } } "." br;
                         @if stage.result.passed { "It fails only with a hidden seed." }
                         @else { "Begin there: " code { "cargo xtask check " (shown(id)) "/" (shown(&stage.result.name)) } }
                     }

@@ -166,14 +166,15 @@ impl Judges {
         let job = Job {
             program: self.kit.judge.clone(),
             exercise: wanted.exercise.id.clone(),
-            checks: wanted.checks.iter().map(|name| (*name).to_owned()).collect(),
+            checks: by_stage(wanted),
             unlisted: false,
             options,
             budget,
             time: Some(allowance.time),
             apart: true,
         };
-        let outcome = supervise::run(&job, &|_, _, _| {});
+        let mut outcome = supervise::run(&job, &|_, _, _| {});
+        outcome.checks.sort_by_key(|check| wanted.checks.iter().position(|name| *name == check.name));
         self.end_workers(&groups);
         allowance.time = outcome.time_left.expect("the job has a time");
         if allowance.time.is_zero() {
@@ -245,6 +246,14 @@ fn wanted<'a>(exercise: &'a Exercise, sets: &'a [Set]) -> Wanted<'a> {
         None => exercise.checks.iter().map(|check| check.name.as_str()).collect(),
     };
     Wanted { exercise, checks }
+}
+
+/// The order in which checks are run. Once too many have hung, the rest are not run, and that must not cost the points
+/// of an earlier stage.
+fn by_stage(wanted: &Wanted<'_>) -> Vec<String> {
+    let mut checks: Vec<String> = wanted.checks.iter().map(|name| (*name).to_owned()).collect();
+    checks.sort_by_key(|name| wanted.exercise.stage_of(name).map(|stage| stage.number));
+    checks
 }
 
 fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
@@ -324,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_part_only_the_checks_of_its_stages_are_run() {
+    fn of_a_part_only_the_checks_of_its_stages_are_run_stage_by_stage() {
         let (course, sets) = (crate::tests::staged_course(), crate::tests::part("up_to = \"keep\"").exercises);
         let (_, exercise) = course.exercise("log").expect("the course has it");
         assert_eq!(wanted(exercise, &[]).checks.len(), 4);
@@ -332,6 +341,7 @@ mod tests {
         let names: Vec<&str> = result.checks.iter().map(|check| check.name.as_str()).collect();
         assert_eq!(names, ["entries_stay", "a_leader_is_elected", "a_term_has_one_leader"]);
         assert_eq!((result.points.possible, result.stages.len()), (6, 2));
+        assert_eq!(by_stage(&wanted(exercise, &sets)), [names[1], names[2], names[0]]);
     }
 
     #[test]

@@ -222,3 +222,26 @@ fn what_is_made_for_the_seed_that_everybody_knows_is_found_out_by_hidden_ones() 
         assert_eq!(wrong(entry, graded), <[String; 0]>::default());
     }
 }
+
+#[test]
+fn code_that_does_two_stages_earns_all_of_that_part_and_no_more_than_that_of_the_whole() {
+    let site = Site::new(&[]);
+    let specimen =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../../harness/ch02/src/lamport_clock/specimens/stages/carry.rs");
+    fs::create_dir(site.class().join("ada")).expect("the folder is ours");
+    fs::copy(specimen, site.class().join("ada/lamport_clock.rs")).expect("the folder is ours");
+    let graded = |up_to: &str| {
+        let mut command = site.command(&BTreeSet::from(["lamport_clock"]), &[]);
+        let assignment = format!("[[exercise]]\nid = \"lamport_clock\"\n{up_to}");
+        fs::write(site.home.path().join("assignment.toml"), assignment).expect("the folder is ours");
+        let output = command.output().expect("it was built for this test");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let report: ClassReport = serde_json::from_slice(&output.stdout).expect("it is faultlines/grade/v1");
+        let ada = &report.submissions[0];
+        let result = ada.exercises().next().expect("one was set");
+        assert!(result.checks.iter().map(|check| &check.name).eq(ada.marks[0].checks.iter().map(|check| &check.name)));
+        (result.status, ada.score, ada.max_score)
+    };
+    assert_eq!(graded("up_to = \"carry\""), (ExerciseStatus::Passed, 4.0, 4.0));
+    assert_eq!(graded(""), (ExerciseStatus::Failed, 4.0, 7.0));
+}

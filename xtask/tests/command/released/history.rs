@@ -97,10 +97,12 @@ fn read(folder: &Path) -> Version {
 }
 
 /// Today's course. However little has changed since a release, an update has to remove a file, to renew an untouched
-/// exercise, and to leave an edited one alone.
+/// exercise, to leave an edited one alone, and to bring an instructor's choice of what is required.
 fn next_version() -> Checkout {
     let checkout = Checkout::fresh();
     fs::remove_file(checkout.root.join("CONTRIBUTING.md")).expect("the copy is ours");
+    let choice = checkout.root.join(xtask::course::required::FILE);
+    fs::write(choice, "required = [\"thin_pipe\"]\n").expect("the copy is ours");
     for id in ["lamport_clock", "vector_clock"] {
         checkout.comment(&format!("harness/ch02/src/{id}/stub.rs"));
     }

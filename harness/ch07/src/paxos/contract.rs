@@ -2,10 +2,11 @@
 
 use std::fmt;
 
-use harness::processes::{Data, History, Run, Scenarios, Schedule, Step, Workload};
-use harness::{NodeId, Process};
+use harness::Process;
 use serde::{Deserialize, Serialize};
-use sim::Protocol;
+
+#[doc(hidden)]
+pub use super::world::Deciding;
 
 /// The longest time that a message takes while the system is stable, in milliseconds.
 pub const MESSAGE_MS: u64 = 25;
@@ -73,49 +74,6 @@ pub struct Decided(pub Value);
 /// has at most 300 requests, for any values of a `u32`. Each node crashes at most 300 times, also between two writes.
 pub trait Paxos: Process<Config = (), Input = Propose, Output = Decided> {}
 // ANCHOR_END: paxos
-
-/// The types of this contract.
-pub struct Deciding;
-
-impl Protocol for Deciding {
-    type Config = ();
-    type Input = Propose;
-    type Output = Decided;
-    type View = ();
-    type Wire = ();
-}
-
-sim::codec!(Propose, Decided);
-
-impl Workload for Deciding {
-    type Ask = Propose;
-    type Extra = ();
-
-    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
-    const DURABLE: &[&str] = &["a_decision_outlives_every_crash"];
-
-    fn most_crashes(_: &Run, _: NodeId) -> u64 {
-        MOST_CRASHES
-    }
-
-    fn most_messages(run: &Run) -> u64 {
-        MOST_MESSAGES + MORE_MESSAGES_A_SECOND * run.end_ms.saturating_sub(7_000).div_ceil(1_000)
-    }
-
-    /// A long run needs room for all the messages that are allowed, and for their timers.
-    fn most_events(run: &Run) -> u64 {
-        Self::most_messages(run).saturating_mul(10).max(sim::Limits::default().events)
-    }
-
-    fn configs(schedule: &Schedule<Deciding>) -> Vec<()> {
-        vec![(); schedule.setup.nodes]
-    }
-
-    fn step(ask: &Propose, _: NodeId, _: &History<Deciding>) -> Step<Deciding> {
-        Step::Ask(*ask)
-    }
-}
 
 impl fmt::Debug for Value {
     /// Prints just the number, because it appears in many messages of a diagram.

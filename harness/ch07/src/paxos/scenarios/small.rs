@@ -2,7 +2,8 @@
 
 use search::{About, At, Bounds, Calm, Small};
 
-use super::contract::{DECISION_MS, Deciding, LONGEST_RUN_MS, Propose, Value};
+use super::super::contract::{DECISION_MS, LONGEST_RUN_MS, Propose, Value};
+use super::super::world::Deciding;
 
 /// A cluster of `nodes` nodes. The nodes in `asked` (zero-based) are asked one after another, each time for a different
 /// value.

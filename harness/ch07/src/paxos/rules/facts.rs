@@ -1,4 +1,4 @@
-//! What must hold in every run.
+//! Rules that see one fact after another, so that searches can use them too.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,8 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule, Seen};
 
-use super::contract::{DECISION_MS, Decided, Deciding, Propose, Value};
+use super::super::contract::{DECISION_MS, Decided, Propose, Value};
+use super::super::world::Deciding;
 
 /// All decisions are the same.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]

@@ -1,70 +1,25 @@
-//! The promises, and how each is checked against the history of a run.
+//! What must hold in the history of a run, and the evidence that a run gives.
+
+mod facts;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::exercise::{Judge, Promise};
-use harness::processes::evidence;
-use harness::processes::{self, Clients, Fact};
+use harness::processes::{self, Fact};
 use render::explain::list_in_words;
-use sim::swarm::Kind;
 use sim::{Fault, Span};
 
-use super::contract::{DECISION_MS, Decided, Deciding, Propose};
-use super::rules::{Agreement, Validity};
-use super::schedules;
+use super::contract::{DECISION_MS, Decided, Propose};
+use super::world::Deciding;
 
-const DECIDED: &str = "a node outputs a decision";
-const RIVALS: &str = "two nodes are asked for different values and output a decision";
-const AFTER_CRASH: &str = "a node outputs a decision after a crash, when there had been one before";
-const ANSWERED_LATE: &str = "a request from before the last fault is answered after it";
-const LEARNT: &str = "a node learns after the last fault what others have decided before";
+pub use facts::{Agreement, Everybody, Validity};
 
-/// Kinds of faults that leave the clocks correct.
-const NO_CLOCKS: [Kind; 6] = [Kind::Loss, Kind::Duplication, Kind::Delay, Kind::Crash, Kind::Pause, Kind::SlowNode];
+pub const DECIDED: &str = "a node outputs a decision";
+pub const RIVALS: &str = "two nodes are asked for different values and output a decision";
+pub const AFTER_CRASH: &str = "a node outputs a decision after a crash, when there had been one before";
+pub const ANSWERED_LATE: &str = "a request from before the last fault is answered after it";
+pub const LEARNT: &str = "a node learns after the last fault what others have decided before";
 
 type History = processes::History<Deciding>;
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Clients<Deciding>>> {
-    use evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
-    use schedules::rivalry;
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
-    vec![
-        promise(
-            "rivals_decide_the_same",
-            80,
-            |draw| rivalry(draw, &[Kind::Partition, Kind::OneWay, Kind::Flapping, Kind::Loss]),
-            safe,
-            &[RIVALS, CUT_OFF],
-        ),
-        promise(
-            "late_and_repeated_messages_change_nothing",
-            48,
-            schedules::lateness,
-            safe,
-            &[RIVALS, OVERTAKEN, DUPLICATED],
-        ),
-        promise("a_decision_outlives_every_crash", 133, schedules::lives, safe, &[AFTER_CRASH, RESTARTED]),
-        promise("a_minority_decides_nothing", 20, schedules::minorities, safe, &[CUT_OFF, DECIDED]),
-        promise(
-            "only_a_proposed_value_is_decided",
-            20,
-            |draw| schedules::proposals(draw, &NO_CLOCKS),
-            safe,
-            &[DECIDED],
-        ),
-        promise(
-            "a_request_is_answered_once_messages_get_through",
-            40,
-            schedules::losses,
-            answered,
-            &[ANSWERED_LATE, LOST, CUT_OFF],
-        ),
-        promise("a_majority_is_enough", 55, schedules::survivors, answered, &[DECIDED, CRASHED]),
-        promise("rivals_come_to_an_end", 12, schedules::duel, answered, &[RIVALS]),
-        promise("everybody_learns_the_decision", 50, schedules::stragglers, learnt, &[LEARNT]),
-    ]
-}
 
 /// Counts the evidence that a run provides.
 fn count(seen: &History, evidence: &mut Evidence) {
@@ -80,7 +35,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
 }
 
 /// Nothing happens that must never happen. Every run is judged by this: a wrong decision is not progress either.
-fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.keeps(Agreement::default())?;
     seen.keeps(Validity::default())?;
@@ -111,7 +66,7 @@ fn majority_needed(seen: &History) -> Verdict {
 }
 
 /// Every node that was asked answers in time.
-fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
     safe(seen, evidence)?;
     let stable_ms = stable_since_ms(seen);
     for (place, asked, Propose(value)) in seen.requests() {
@@ -168,7 +123,7 @@ fn never_silent(seen: &History) -> Verdict {
 }
 
 /// After a request in the stable period, every node that is up knows the decision.
-fn learnt(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn learnt(seen: &History, evidence: &mut Evidence) -> Verdict {
     let heal_ms = seen.run.heal_ms;
     answered(seen, evidence)?;
     let Some((_, asked, _)) = seen.requests().find(|(_, asked, _)| asked.at_ms() >= heal_ms) else { return Ok(()) };

@@ -1,0 +1,133 @@
+//! One fact on an acceptor's disk settles the outcome. Short runs of this kind are left to the adversary.
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::Entry;
+use rand::seq::SliceRandom;
+use sim::disk::Keep;
+use sim::{Fault, Random, Span, When};
+
+use super::super::contract::MOST_REQUESTS;
+use super::{
+    Entries, HOP_MS, SILENCE_MS, Schedule, crash, in_hops, one_way, partition, short, tear, wear, with_values,
+};
+
+/// A proposer, its partner, and how many ballots the proposer uses up before its turn.
+type Turn = (NodeId, NodeId, u64);
+
+/// Three nodes take turns, each with one partner. Only the last ballot can succeed, and its proposer then dies. So one
+/// fact that an acceptor must remember settles the outcome. The roles rotate, because node names often order ballots.
+/// Before the first turn, `worn` ballots are used up. Then the acceptor also crashes during a silence.
+pub fn close_calls(nth: u64, worn: u64, draw: &mut Draw) -> Schedule {
+    let (nth, random) = (nth as usize, &mut draw.random);
+    let [a, b, c] = [[0, 1, 2], [2, 1, 0], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1]][nth % 6].map(NodeId::new);
+    let (turns, silence_ms) = match nth {
+        // The fact is a new ballot for an old value, a promise after a promise, or a promise after an acceptance.
+        0..6 => (vec![(a, c, 0), (b, c, 0), (c, a, 0)], 0),
+        6..12 => (vec![(c, c, 0), (b, c, 0), (a, c, 0)], 0),
+        12..18 => (vec![(c, a, 0), (b, a, 0), (b, c, 0), (a, c, 0)], 0),
+        // The fact is a very old promise, or a very high ballot that was accepted or promised.
+        18 | 19 => (vec![(b, c, 0), (a, c, 0)], SILENCE_MS),
+        20 => (vec![(b, c, 25), (a, c, MOST_REQUESTS - 30)], 0),
+        57 => (vec![(b, c, MOST_REQUESTS - 30), (a, c, 25)], 0),
+        // The fact is an acceptance after any number of promises, because any write may be the one that compacts a log.
+        21..53 => (vec![(a, c, nth as u64 - 21)], 0),
+        // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 32, 64, 100, 128 or
+        // 256, or the next one. A design may or may not count the torn record.
+        53..57 => (vec![(a, c, [62, 63, 98, 99][nth % 4])], 0),
+        _ => (vec![(a, c, [32, 64, 100, 126, 127, 254, 255][nth - 58])], 0),
+    };
+    short(in_turns(&turns, silence_ms, [a, b, c], worn, random))
+}
+
+/// A promise follows an acceptance, about as many writes into the log as a usual limit allows.
+pub fn nearly_full(nth: u64, draw: &mut Draw) -> Schedule {
+    let worn = if nth < 16 { [32, 64, 100, 16][nth as usize % 4] - 2 - nth / 4 } else { 252 };
+    close_calls(14, worn, draw)
+}
+
+/// An acceptor or a proposer has to order two ballots whose rounds differ in their number of digits or bits.
+pub fn far_apart(nth: u64, draw: &mut Draw) -> Schedule {
+    let (nth, random) = (nth as usize, &mut draw.random);
+    let mut nodes = [0, 1, 2].map(NodeId::new);
+    nodes.shuffle(random);
+    let ([a, b, c], wasted) = (nodes, [[4, 17], [17, 4], [50, 135], [135, 50]][nth]);
+    short(in_turns(&[(b, c, wasted[0]), (a, c, wasted[1])], 0, nodes, 0, random))
+}
+
+/// Plays these turns among three nodes, with a silence before the last turn, and then asks the second node.
+/// A partner hears the ballots that a turn uses up only if there is no other turn. Then it tears its first record.
+fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, random: &mut Random) -> Schedule {
+    let (mut entries, mut asks) = (Entries::new(), Vec::new());
+    let mut at_ms = wear(&nodes, worn, &mut entries, &mut asks);
+    for (turn, &(node, partner, wasted)) in turns.iter().enumerate() {
+        let (is_last, down_ms) = (turn + 1 == turns.len(), if node < partner { 2 } else { silence_ms });
+        at_ms += if is_last { silence_ms } else { 0 };
+        entries.extend((is_last && silence_ms * worn > 0).then(|| crash(partner, at_ms - down_ms, Some(down_ms - 1))));
+        let side = if node == partner { vec![node] } else { vec![node, partner] };
+        if wasted > 0 {
+            let when = When::Every(3, Span::new(at_ms + 1, at_ms + 3 * wasted));
+            entries.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing }.into());
+            entries.push(partition(if turns.len() == 1 { &side } else { &side[..1] }, at_ms, at_ms + 3 * wasted - 1));
+            entries.extend((turns.len() == 1).then(|| tear(partner, 1).into()));
+        }
+        asks.extend((0..=wasted).map(|nth| (at_ms + 3 * nth, node)));
+        at_ms += 3 * wasted;
+        let (cut_ms, until_ms) = (at_ms + if is_last { 3 } else { 1 } * HOP_MS + 2, at_ms + 6 * HOP_MS);
+        entries.extend([partition(&side, at_ms, until_ms), partition(&[node], cut_ms, until_ms)]);
+        entries.push(crash(node, until_ms - 4, (!is_last).then_some(1)));
+        entries.extend((node != partner && silence_ms == 0).then(|| crash(partner, until_ms - 4, Some(1))));
+        at_ms = until_ms;
+    }
+    asks.push((at_ms + 1, nodes[1]));
+    entries.extend(with_values(asks, random));
+    in_hops(3, at_ms, entries)
+}
+
+/// A proposer decides and dies. Its partner never learns the decision, so the outcome depends on its acceptance. It
+/// hears many ballots that it can't answer, and restarts. It crashes between two writes, before and in the restart.
+/// Each of these crashes keeps the first `kept` writes, because a compaction may share its sync with other writes.
+pub fn interrupted(nth: u64, kept: usize, draw: &mut Draw) -> Schedule {
+    let (nth, random) = (nth as usize, &mut draw.random);
+    let [node, partner, third] = [0, 1, 2].map(|role| NodeId::new((role + nth) % 3));
+    // In the last schedule the third node retries for minutes, which makes the longest log.
+    let (ballots, wait_ms) = [(70, 0), (260, 0), (1, SILENCE_MS)][nth];
+    let restart_ms = 50 + 3 * ballots + wait_ms;
+    let heal_ms = restart_ms + 10;
+    let mut entries = vec![partition(&[third], 0, 40), partition(&[node], 27, 40), crash(node, 36, None)];
+    entries.extend([one_way(&[partner], &[third], Span::new(40, heal_ms)).into(), crash(partner, restart_ms, Some(1))]);
+    entries.extend((1..ballots).map(|nth| crash(third, 38 + 3 * nth, Some(1))));
+    for when in [40, restart_ms].map(When::Halfway) {
+        entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep: Keep::First(kept) }.into());
+    }
+    let asks = (0..ballots).map(|nth| (40 + 3 * nth, third)).chain([(10, node), (heal_ms + 1, partner)]);
+    entries.extend(with_values(asks.collect(), random));
+    short(in_hops(3, heal_ms, entries))
+}
+
+/// As [`interrupted`], with crashes that keep two or three writes.
+pub fn keeps_several(nth: u64, draw: &mut Draw) -> Schedule {
+    interrupted(u64::from(nth == 1), [2, 2, 3][nth as usize], draw)
+}
+
+/// An acceptance after `promises` promises settles the outcome. The acceptor's crash keeps its unsynced writes, such as
+/// a removal of records. Then the acceptor is idle for `rest_ms`, or down in every second schedule.
+pub fn last_word(promises: u64, rest_ms: u64, draw: &mut Draw) -> Schedule {
+    let (nodes, is_down) = ([0, 1, 2].map(NodeId::new), rest_ms > 0 && draw.index.is_multiple_of(2));
+    let Schedule { setup, mut entries } = in_turns(&[(nodes[0], nodes[2], promises)], 0, nodes, 0, &mut draw.random);
+    for entry in &mut entries {
+        match entry {
+            Entry::Ask { at_ms, .. } if *at_ms > setup.heal_ms => *at_ms += rest_ms,
+            Entry::Fault(Fault::Crash { when: When::At(_), back_after_ms: Some(back_ms), keep, .. }) => {
+                (*back_ms, *keep) = (if is_down { rest_ms } else { 1 }, Keep::Everything);
+            }
+            _ => {}
+        }
+    }
+    short(in_hops(3, setup.heal_ms + rest_ms, entries))
+}
+
+/// The [`last_word`] comes when a log of a usual size is full.
+pub fn full_log(nth: u64, draw: &mut Draw) -> Schedule {
+    last_word([15, 16, 31, 32, 63, 64, 127, 255][nth as usize], 0, draw)
+}

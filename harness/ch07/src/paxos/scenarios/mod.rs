@@ -1,0 +1,148 @@
+//! The scenarios that the table names, and the pieces from which their schedules are built.
+
+pub mod crashes;
+pub mod disks;
+pub mod learners;
+mod mixed;
+pub mod openings;
+pub mod outages;
+pub mod rivals;
+pub mod small;
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::{self, Entry, Run};
+use rand::RngExt;
+use rand::seq::SliceRandom;
+use sim::disk::Keep;
+use sim::swarm::Kind;
+use sim::{Fault, Pick, Random, Span, When};
+
+use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
+use super::world::Deciding;
+
+pub use mixed::anything;
+
+/// A schedule of this exercise.
+pub type Schedule = processes::Schedule<Deciding>;
+
+/// The requests and faults of a schedule.
+pub type Entries = Vec<Entry<Propose>>;
+
+/// The time by which all faults are over, in milliseconds.
+pub const FAULTY_MS: u64 = 600;
+
+/// The whole time in which there are faults.
+const FAULTY: Span = Span { from_ms: 0, until_ms: FAULTY_MS };
+
+/// The latest time at which a stable period can begin, in milliseconds.
+pub const LAST_MS: u64 = LONGEST_RUN_MS - DECISION_MS;
+
+/// The longest silence that leaves time for a decision before and after it, in milliseconds.
+pub const SILENCE_MS: u64 = LONGEST_RUN_MS - 2 * DECISION_MS;
+
+/// The latency in a schedule [`in_hops`], in milliseconds.
+const HOP_MS: u64 = 5;
+
+/// Faults that lose messages.
+pub const CUTS: &[Kind] = &[Kind::Partition, Kind::OneWay, Kind::Flapping, Kind::Loss];
+
+/// Faults that delay, repeat or lose single messages.
+pub const DISORDER: &[Kind] = &[Kind::Delay, Kind::Duplication, Kind::Loss];
+
+/// Faults of single messages and of nodes. They leave the clocks correct.
+pub const MISHAPS: &[Kind] = &[Kind::Loss, Kind::Duplication, Kind::Delay, Kind::Crash, Kind::Pause, Kind::SlowNode];
+
+/// A schedule that runs until every request must have been answered.
+fn schedule(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
+    let asked_ms = entries.iter().map(|entry| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 });
+    let end_ms = asked_ms.fold(heal_ms, u64::max) + DECISION_MS;
+    Schedule { setup: Run::of(nodes, heal_ms, end_ms), entries }
+}
+
+/// Shortens a schedule so that it ends soon after its faults.
+pub fn short(schedule: Schedule) -> Schedule {
+    let setup = Run { end_ms: schedule.setup.heal_ms + 1_500, ..schedule.setup };
+    Schedule { setup, ..schedule }
+}
+
+/// Makes every message of a schedule take the maximum time.
+fn slowest(mut schedule: Schedule) -> Schedule {
+    schedule.setup.latency_us = (1_000 * MESSAGE_MS, 1_000 * MESSAGE_MS);
+    schedule
+}
+
+/// A schedule in which every message takes exactly [`HOP_MS`].
+fn in_hops(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
+    let mut schedule = schedule(nodes, heal_ms, entries);
+    schedule.setup.latency_us = (1_000 * HOP_MS, 1_000 * HOP_MS);
+    schedule
+}
+
+/// Three to five nodes, in random order.
+fn some_nodes(draw: &mut Draw) -> Vec<NodeId> {
+    let mut nodes: Vec<NodeId> = (0..draw.random.random_range(3..=5)).map(NodeId::new).collect();
+    nodes.shuffle(&mut draw.random);
+    nodes
+}
+
+/// A request for this value.
+fn propose(node: NodeId, value: u32, at_ms: u64) -> Entry<Propose> {
+    Entry::Ask { node, ask: Propose(Value(value)), at_ms }
+}
+
+/// Makes a request at each time and node. Values rise, fall or differ only in their high bits, often from an extreme.
+fn with_values(mut asks: Vec<(u64, NodeId)>, random: &mut Random) -> Entries {
+    let (first, step) = (random.pick(&[0, 7, 1 << 31, u32::MAX]), random.pick(&[1, u32::MAX, 1 << 16]));
+    asks.sort_unstable();
+    let value = |nth: u32| nth.wrapping_mul(step).wrapping_add(first);
+    asks.into_iter().zip(0..).map(|((at_ms, node), nth)| propose(node, value(nth), at_ms)).collect()
+}
+
+/// Partitions these nodes from all others.
+fn partition(side: &[NodeId], from_ms: u64, until_ms: u64) -> Entry<Propose> {
+    Fault::Partition { side: side.to_vec(), span: Span::new(from_ms, until_ms) }.into()
+}
+
+/// Messages from some nodes to some others are lost.
+fn one_way(from: &[NodeId], to: &[NodeId], span: Span) -> Fault {
+    Fault::OneWay { from: from.to_vec(), to: to.to_vec(), span }
+}
+
+/// A pause of any length. The backlog of minutes would cost much time and show nothing new, so only the messages of the
+/// first and the last seconds are kept.
+fn pause(node: NodeId, span: Span) -> Entries {
+    const KEPT_MS: u64 = 4_000;
+    let (cut_ms, back_ms) = (span.from_ms + KEPT_MS, span.until_ms.saturating_sub(KEPT_MS));
+    let mut entries = vec![Fault::Pause { node, span }.into()];
+    entries.extend((cut_ms < back_ms).then(|| partition(&[node], cut_ms, back_ms)));
+    entries
+}
+
+/// A crash at this time that loses all unsynced writes.
+fn crash(node: NodeId, at_ms: u64, back_after_ms: Option<u64>) -> Entry<Propose> {
+    Fault::Crash { node, when: When::At(at_ms), back_after_ms, keep: Keep::Nothing }.into()
+}
+
+/// A crash between two writes, the first time from `from_ms` on that the node makes several.
+fn halfway(node: NodeId, from_ms: u64, random: &mut Random) -> Entry<Propose> {
+    let keep = random.pick(&[Keep::First(1), Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)]);
+    Fault::Crash { node, when: When::Halfway(from_ms), back_after_ms: Some(5), keep }.into()
+}
+
+/// A crash just before the node's nth sync. If the node was appending to a log, the record is torn.
+fn tear(node: NodeId, nth: u32) -> Fault {
+    Fault::Crash { node, when: When::BeforeSync(nth), back_after_ms: Some(1), keep: Keep::FirstThenTorn(0) }
+}
+
+/// A start that fills the disks. The first node uses up this many ballots, one in each life, and all nodes hear them.
+/// Except in the longest starts, the others tear up to three records, each in another life. Returns when it is over.
+fn wear(nodes: &[NodeId], ballots: u64, entries: &mut Entries, asks: &mut Vec<(u64, NodeId)>) -> u64 {
+    asks.extend((0..ballots).map(|nth| (10 + 3 * nth, nodes[0])));
+    entries.extend((0..ballots).map(|nth| crash(nodes[0], 11 + 3 * nth, Some(1))));
+    let tears = if ballots < 10 { ballots as u32 / 3 } else { u32::from(ballots < 200) };
+    for nth in 1..=tears {
+        entries.extend(nodes[1..].iter().map(|&node| tear(node, 2 * nth).into()));
+    }
+    if ballots == 0 { 10 } else { 10 + 3 * ballots + 3 * HOP_MS }
+}

@@ -1,0 +1,150 @@
+//! Attempts fail for a long time, and then the system becomes stable.
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::Entry;
+use rand::RngExt;
+use sim::{Fault, Span};
+
+use super::super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
+use super::rivals;
+use super::{
+    Entries, LAST_MS, Schedule, crash, one_way, partition, propose, schedule, slowest, some_nodes, with_values,
+};
+
+/// Two nodes are asked. One is cut off, and messages to the other are `late_ms` late. Some are also lost, duplicated
+/// and reordered. The faults outlast any wait before a first attempt, and an adaptive timeout has time to grow.
+pub fn lasting(draw: &mut Draw, late_ms: u64) -> Schedule {
+    let nodes = some_nodes(draw);
+    let span = Span::new(0, DECISION_MS + 5 * late_ms / 2);
+    let mut entries = rivals::requests(draw, &nodes[..2], 60);
+    let mut faults = vec![Fault::Lossy { percent: 20, span }, Fault::Duplicating { percent: 90, span }];
+    faults.push(Fault::Jittery { up_to_ms: MESSAGE_MS, span });
+    faults.extend(nodes[2..].iter().map(|&from| Fault::SlowLink { from, to: nodes[1], by_ms: late_ms, span }));
+    entries.extend(faults.into_iter().map(Entry::Fault));
+    // The first node dies, or it would find the decision for the second.
+    entries.extend([partition(&nodes[..1], 0, span.until_ms), crash(nodes[0], span.until_ms - 1, None)]);
+    schedule(nodes.len(), span.until_ms, entries)
+}
+
+/// A node is asked repeatedly, faster than it can decide. Messages take the maximum time, and all are lost until
+/// `heal_ms`. Then the first of the other nodes is down forever. Code may treat n1 as special, so it is asked in every
+/// second schedule.
+pub fn impatience(draw: &mut Draw, heal_ms: u64) -> Schedule {
+    let mut nodes = some_nodes(draw);
+    nodes.sort();
+    nodes.swap(0, draw.index as usize % 2);
+    let every_ms = draw.random.random_range(20..=45);
+    let times = (0..=(heal_ms + DECISION_MS) / every_ms).map(|nth| 10 + nth * every_ms);
+    let mut entries: Entries = times.zip(7..).map(|(at_ms, value)| propose(nodes[0], value, at_ms)).collect();
+    if heal_ms > 0 {
+        entries.extend([partition(&nodes[..1], 0, heal_ms), crash(nodes[1], heal_ms - 1, None)]);
+    }
+    slowest(schedule(nodes.len(), heal_ms, entries))
+}
+
+/// The only proposer gets no answers until `heal_ms`, so backoff and ballots have time to grow. In every second
+/// schedule the others hear its ballots. Then as many nodes as allowed die. With `restarts`, the node forgets its
+/// request, and the next request has to overcome its ballots. It goes to a node that has crashed as often as allowed.
+pub fn unanswered(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
+    let nodes = some_nodes(draw);
+    let (lonely, is_heard) = (nodes[0], draw.index.is_multiple_of(2));
+    let deaf = Fault::OneWay { from: nodes[1..].to_vec(), to: vec![lonely], span: Span::new(0, heal_ms) };
+    let mut entries =
+        vec![propose(lonely, 7, 10), if is_heard { deaf.into() } else { partition(&[lonely], 0, heal_ms) }];
+    entries.extend(nodes[nodes.len() / 2 + 1..].iter().map(|node| crash(*node, heal_ms - 20, None)));
+    if restarts {
+        let next = if is_heard { lonely } else { nodes[1] };
+        entries.extend([crash(lonely, heal_ms - 20, Some(10)), propose(next, 8, heal_ms + 10)]);
+        entries.extend((1..MOST_CRASHES).map(|before| crash(next, heal_ms - 20 - 2 * before, Some(1))));
+    }
+    schedule(nodes.len(), heal_ms, entries)
+}
+
+/// The only proposer is paused in its first attempt, for nearly the whole run. So the answers that it gets are minutes
+/// old. It is cut off for a few more attempts, so a timeout that has adapted to these answers has to expire.
+/// With `is_learner`, another node gets the request, and one more after the last fault.
+pub fn overslept(draw: &mut Draw, is_learner: bool) -> Schedule {
+    let (nodes, heal_ms) = (some_nodes(draw), LAST_MS);
+    let (node, span) = (nodes[0], Span::new(11, heal_ms - DECISION_MS));
+    let (asked, cut_ms) = if is_learner { (nodes[1], 0) } else { (node, 1_000) };
+    let mut entries =
+        vec![propose(asked, 7, 10), Fault::Pause { node, span }.into(), partition(&[node], cut_ms, heal_ms)];
+    entries.extend(is_learner.then(|| propose(asked, 8, heal_ms)));
+    schedule(nodes.len(), heal_ms, entries)
+}
+
+/// Up to `asked` nodes get a request at once, and each is cut off until `heal_ms`. Then messages take the maximum time.
+pub fn isolated(draw: &mut Draw, asked: usize, heal_ms: u64) -> Schedule {
+    let nodes = some_nodes(draw);
+    let each = |(&node, value): (&NodeId, u32)| [propose(node, value, 10), partition(&[node], 0, heal_ms)];
+    slowest(schedule(nodes.len(), heal_ms, nodes.iter().take(asked).zip(7..).flat_map(each).collect()))
+}
+
+/// A minority is cut off from the beginning, and gets as many requests as allowed.
+pub fn besieged_minority(_: &mut Draw) -> Schedule {
+    let few = [0, 4].map(NodeId::new);
+    let asks = (0..MOST_REQUESTS).map(|nth| propose(few[usize::from(nth % 50 == 49)], nth as u32, 10 + 15 * nth));
+    let entries = asks.chain([partition(&few, 0, DECISION_MS)]);
+    schedule(5, DECISION_MS, entries.collect())
+}
+
+/// A proposer has its promises when it is cut off for `outage_ms`. Its accepts are lost, or the answers to them. Then
+/// as many nodes as allowed die. The proposer first stalls in `lives` earlier lives. Duplicates of those messages and
+/// their answers keep arriving for longer than a request may wait.
+pub fn stalled(draw: &mut Draw, lives: u32, outage_ms: u64) -> Schedule {
+    let nodes = some_nodes(draw);
+    let (node, rival, last_ms) = (nodes[0], nodes[1], 10 + 60 * u64::from(lives));
+    let cut_ms = last_ms + if draw.index % 8 < 4 { 3 } else { 2 } * MESSAGE_MS - 1;
+    let heal_ms = cut_ms + outage_ms;
+    let mut asks: Vec<_> = (10..=last_ms).step_by(60).map(|at_ms| (at_ms, node)).collect();
+    let mut entries: Entries = asks[1..].iter().map(|(at_ms, _)| crash(node, at_ms - 5, Some(1))).collect();
+    entries.push(partition(&[node], cut_ms, heal_ms));
+    for nth in 1..=2 * lives {
+        let again = |(from, to)| Fault::Duplicate { from, to, nth, after_ms: last_ms + 80 * u64::from(nth) }.into();
+        entries.extend([(node, rival), (rival, node)].map(again));
+    }
+    let mut dying = rival;
+    match draw.index % 4 {
+        0 => asks.extend((0..100).map(|nth| (cut_ms + nth, node))),
+        // The rival overtakes the stalled ballot before it dies.
+        1 => asks.push((heal_ms - 30, rival)),
+        // The proposer dies, and the rival has to retry.
+        2 => {
+            asks.push((heal_ms - 400, rival));
+            entries.push(partition(&[rival], heal_ms - 401, heal_ms));
+            dying = node;
+        }
+        _ => entries.push(Fault::Pause { node, span: Span::new(cut_ms + 2, heal_ms) }.into()),
+    }
+    let restarted = nodes[2..].iter().filter(|_| draw.random.random_bool(0.3));
+    entries.extend(restarted.map(|other| crash(*other, heal_ms - 40, Some(1))));
+    entries.extend([dying].iter().chain(nodes.get(4)).map(|dead| crash(*dead, heal_ms - 1, None)));
+    entries.extend(with_values(asks, &mut draw.random));
+    slowest(schedule(nodes.len(), heal_ms, entries))
+}
+
+/// A proposer is cut off at one of the four steps of its attempt, and the others decide without it. Their proposer may
+/// die, and the rest may restart. No further request comes, so the first proposer has to find the decision by itself.
+pub fn left_behind(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let cut_ms = 9 + draw.index % 4 * MESSAGE_MS;
+    let heal_ms = cut_ms + DECISION_MS;
+    let mut entries = with_values(vec![(10, nodes[0]), (cut_ms + MESSAGE_MS, nodes[1])], &mut draw.random);
+    entries.push(partition(&nodes[..1], cut_ms, heal_ms));
+    entries.extend(draw.random.random_bool(0.5).then(|| crash(nodes[1], heal_ms - 1, None)));
+    entries.extend(nodes[2..].iter().filter(|_| draw.index % 8 >= 4).map(|node| crash(*node, heal_ms - 9, Some(1))));
+    slowest(schedule(nodes.len(), heal_ms, entries))
+}
+
+/// For minutes, only the messages of one proposer arrive. Then it dies, and another node has to outbid it, although a
+/// counter or a timestamp in the ballots may have wrapped. The roles rotate, because node names often order ballots.
+pub fn inherited(draw: &mut Draw) -> Schedule {
+    let [node, heir, third] = [0, 1, 2].map(|role| NodeId::new((role + draw.index as usize) % 3));
+    let heal_ms = draw.random.random_range(LONGEST_RUN_MS / 2..LAST_MS);
+    let span = Span::new(0, heal_ms);
+    let mut entries = with_values(vec![(10, node), (heal_ms + 1, heir)], &mut draw.random);
+    entries.extend([one_way(&[heir], &[node, third], span), one_way(&[third], &[node, heir], span)].map(Into::into));
+    entries.push(crash(node, heal_ms - 1, None));
+    schedule(3, heal_ms, entries)
+}

@@ -1,0 +1,62 @@
+//! How the simulated world runs the nodes, and what a player may do in it.
+
+use std::fmt;
+
+use harness::NodeId;
+use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
+use sim::Protocol;
+
+use super::contract::{Decided, MORE_MESSAGES_A_SECOND, MOST_CRASHES, MOST_MESSAGES, Propose, Value};
+
+/// The types of this contract.
+pub struct Deciding;
+
+impl Protocol for Deciding {
+    type Config = ();
+    type Input = Propose;
+    type Output = Decided;
+    type View = ();
+    type Wire = ();
+}
+
+sim::codec!(Propose, Decided);
+
+impl Workload for Deciding {
+    type Ask = Propose;
+    type Extra = ();
+
+    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const DURABLE: &[&str] = &["a_decision_outlives_every_crash"];
+
+    fn most_crashes(_: &Run, _: NodeId) -> u64 {
+        MOST_CRASHES
+    }
+
+    fn most_messages(run: &Run) -> u64 {
+        MOST_MESSAGES + MORE_MESSAGES_A_SECOND * run.end_ms.saturating_sub(7_000).div_ceil(1_000)
+    }
+
+    /// A long run needs room for all the messages that are allowed, and for their timers.
+    fn most_events(run: &Run) -> u64 {
+        Self::most_messages(run).saturating_mul(10).max(sim::Limits::default().events)
+    }
+
+    fn configs(schedule: &Schedule<Deciding>) -> Vec<()> {
+        vec![(); schedule.setup.nodes]
+    }
+
+    fn step(ask: &Propose, _: NodeId, _: &History<Deciding>) -> Step<Deciding> {
+        Step::Ask(*ask)
+    }
+}
+
+/// A playground with three nodes. The table says which promises judge a play.
+pub fn playground() -> Playground<Deciding> {
+    Playground {
+        start: || Schedule::<Deciding> { setup: Run::of(3, 0, 0), entries: Vec::new() },
+        menu: |menu| vec![("propose a value", Propose(Value(menu.fresh())))],
+        allows: |_, _| Allow::ALL_BUT_TIMERS,
+        limits: "No timer fires early: the contract says that clocks are correct.",
+        promises: Vec::new(),
+    }
+}

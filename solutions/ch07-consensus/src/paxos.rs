@@ -65,7 +65,7 @@ const ATTEMPT_MS: u64 = 120;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // Two phases, each with a request and an answer. What else?
+    // learner: | // Stage 1 needs a request and its answer. Stage 2 needs another pair.
     Prepare { ballot: Ballot },
     Promise { ballot: Ballot, accepted: Option<(Ballot, Value)> },
     Accept { ballot: Ballot, value: Value },
@@ -79,7 +79,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     // learner: begin
-    // learner: | // When is it time to retry?
+    // learner: | // Stage 3: when is it time to try again?
     TryAgain,
     // learner: end
 }
@@ -112,7 +112,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("start, or restart after a crash")
+        // learner: | todo!("stage 1: start with nothing; stage 4: restart from the disk")
         let acceptor = context.disk().read("acceptor").unwrap_or_default();
         Node { acceptor, wanted: None, ballot: None, phase: Phase::Idle, failures: 0, round: 0, decided: None }
         // learner: end
@@ -121,7 +121,7 @@ impl Process for Node {
     fn on_input(&mut self, Propose(value): Propose, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (value, context);
-        // learner: | todo!("ask the others for a promise")
+        // learner: | todo!("stage 1: ask all nodes to accept the value")
         match self.decided {
             Some(value) => self.tell(value, context),
             None if self.wanted.is_some() => {}

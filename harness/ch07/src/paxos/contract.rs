@@ -43,35 +43,67 @@ pub struct Propose(pub Value);
 pub struct Decided(pub Value);
 
 /// A node of a cluster that decides on one value, once and for all (Lamport 1998; 2001, §2). There are 3 to 5 nodes,
-/// and each of them is proposer, acceptor and learner at once.
+/// and each of them is proposer, acceptor and learner at once. Each promise also holds in the stages after its own.
 ///
-/// It promises the following, whatever the network does, and whichever nodes crash at whatever moment:
+/// # Stage 1: Ask a majority
 ///
-/// - **Agreement.** Every [`Decided`] output of every node names the same value. That includes one node's outputs
-///   before and after a crash. A node may output its decision as often as it likes.
-/// - **Validity.** The decided value is one that some node was asked to [`Propose`] before.
+/// One node is asked to [`Propose`] a value, once. A partition may cut nodes off.
+///
+/// - **A request is answered.** If there are no faults, the node outputs [`Decided`] within [`DECISION_MS`] ms.
+/// - **Validity.** The decided value is one that some node was asked to propose before.
 /// - **No decision without a majority.** A majority is more than half of all nodes: 2 of 3, 3 of 4, 3 of 5. A node
-///   decides nothing if it has been cut off since the beginning in a group that is smaller than a majority. As long as
-///   that holds, it is up to you how many nodes have to promise and how many have to accept.
+///   decides nothing if it has been cut off since the beginning in a group that is smaller than a majority.
 ///
-/// The system is *stable* when every message that is sent takes at most 25 ms and arrives once, no node crashes or is
-/// paused, and a majority is up. The other nodes may be down forever, and messages from before may still arrive. A
-/// partition makes no difference as long as no message is sent. While the system is stable, there is progress:
+/// # Stage 2: Rivals
 ///
-/// - **A request is answered.** A node that was asked to [`Propose`], and has not crashed since, outputs [`Decided`]
-///   within 5,000 ms of the request or of the start of the stable period, whichever is later. That also holds for a
-///   node that decided long ago, and however many nodes are asked at once. A node may be asked again before it has
-///   decided, at any rate. Then one [`Decided`] answers all requests that it has received until then.
-/// - **Everybody learns.** Suppose any node gets a request while the system is stable. Within 5,000 ms, every node that
-///   was up at the time of the request has output [`Decided`]. An output from before a crash counts too.
+/// Any node may be asked at any time, also more than once, and each request has another value. Partitions come and go,
+/// and any message may be lost, late or out of order. You need not try again yet.
 ///
-/// A node that crashes may forget its requests, and that it has decided, but no more than agreement allows. If it
-/// remembers a decision that it may not have output, it has to output it. Clocks are correct. The messages, the timers
-/// and what is written to the disk are up to you. So is the number of messages, up to 8,000 in a run of 7 seconds or
-/// less, plus 1,000 for each further second.
+/// - **Agreement.** Every [`Decided`] output of every node names the same value. A node may output its decision as
+///   often as it likes.
 ///
-/// **Limits.** A run lasts at most five minutes, and a fault or the delay of a message may last nearly as long. A run
-/// has at most 300 requests, for any values of a `u32`. Each node crashes at most 300 times, also between two writes.
+/// # Stage 3: Try again
+///
+/// Messages may also be repeated. Nodes may be paused, or crash and stay down.
+///
+/// The system is *stable* when every message that is sent takes at most [`MESSAGE_MS`] ms and arrives once, no node
+/// crashes or is paused, and a majority is up.
+///
+/// - **A request is answered after faults, too.** A node that was asked outputs [`Decided`] within [`DECISION_MS`] ms
+///   of the request or of the start of the stable period, whichever is later.
+/// - That also holds for a node that decided long ago, and however many nodes are asked at once.
+/// - A node may be asked again before it has decided, at any rate. One [`Decided`] answers all its requests until then.
+///
+/// # Stage 4: Restarts
+///
+/// Any node may crash at any moment, also between two writes, and restart with only its disk.
+///
+/// - **A decision outlives every crash.** Agreement includes one node's outputs before and after a crash.
+/// - A node that crashes may forget its requests, and need not answer them. It may forget that it has decided. It may
+///   forget no more than agreement allows.
+///
+/// # Stage 5: Everybody learns
+///
+/// - **Everybody learns.** Suppose any node gets a request while the system is stable. Within [`DECISION_MS`] ms, every
+///   node that was up at the time of the request has output [`Decided`]. An output from before a crash counts too.
+/// - If a node remembers a decision that it may not have output, it has to output it.
+/// - **Every promise holds at the limits.** A run lasts up to five minutes, and a fault or the delay of a message may
+///   last nearly as long. A run has up to [`MOST_REQUESTS`] requests. Each node crashes up to [`MOST_CRASHES`] times.
+///
+/// # Fine print
+///
+/// 1. **Always.** Agreement, validity and the need for a majority hold whatever the network does, and whichever nodes
+///    crash. So a wrong decision also fails a check of progress.
+/// 2. **Quorums.** As long as a group that is smaller than a majority decides nothing, it is up to you how many nodes
+///    have to promise and how many have to accept.
+/// 3. **Stable.** While the system is stable, the nodes outside the majority may be down forever, and messages from
+///    before may still arrive.
+/// 4. **Silence.** A partition makes no difference as long as no message is sent. The system is stable then, so the
+///    time for an answer runs.
+/// 5. **Messages.** The nodes may send up to [`MOST_MESSAGES`] messages in a run of 7 seconds or less, plus
+///    [`MORE_MESSAGES_A_SECOND`] for each further second. Messages of a node to itself don't count.
+/// 6. **Values.** A request may be for any `u32`, also for 0.
+/// 7. **Your design.** The messages, the timers and what is written to the disk are up to you. Clocks are correct.
 pub trait Paxos: Process<Config = (), Input = Propose, Output = Decided> {}
 // ANCHOR_END: paxos
 

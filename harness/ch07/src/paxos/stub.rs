@@ -15,13 +15,13 @@ use rand::RngExt as _;
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // Two phases, each with a request and an answer. What else?
+    // Stage 1 needs a request and its answer. Stage 2 needs another pair.
 }
 
 /// The node's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    // When is it time to retry?
+    // Stage 3: when is it time to try again?
 }
 
 /// What a node remembers until it crashes.
@@ -39,12 +39,12 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("start, or restart after a crash")
+        todo!("stage 1: start with nothing; stage 4: restart from the disk")
     }
 
     fn on_input(&mut self, Propose(value): Propose, context: &mut Context<'_, Self>) {
         let _ = (value, context);
-        todo!("ask the others for a promise")
+        todo!("stage 1: ask all nodes to accept the value")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {

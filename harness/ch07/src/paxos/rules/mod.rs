@@ -40,7 +40,7 @@ pub fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
     seen.keeps(Agreement::default())?;
     seen.keeps(Validity::default())?;
     majority_needed(seen)?;
-    seen.is_frugal()
+    seen.is_frugal().map_err(|breach| breach.by_fine_print("Messages"))
 }
 
 /// A node that could never reach a majority decides nothing.
@@ -114,7 +114,7 @@ fn never_silent(seen: &History) -> Verdict {
                     format!("a decision or a retry within {DECISION_MS} ms, because the network may work again"),
                     format!("neither for {} ms", until_ms - from_ms),
                 );
-                return Err(breach.at(asked.event));
+                return Err(breach.at(asked.event).by_fine_print("Silence"));
             }
             from_ms = from_ms.max(until_ms);
         }

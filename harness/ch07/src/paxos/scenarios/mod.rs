@@ -1,5 +1,6 @@
 //! The scenarios that the table names, and the pieces from which their schedules are built.
 
+pub mod alone;
 pub mod crashes;
 pub mod disks;
 pub mod learners;

@@ -4,13 +4,40 @@ use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::Entry;
 use rand::RngExt;
-use sim::{Fault, Span};
+use sim::swarm::Kind;
+use sim::{Fault, Span, Swarm};
 
 use super::super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
 use super::rivals;
 use super::{
-    Entries, LAST_MS, Schedule, crash, one_way, partition, propose, schedule, slowest, some_nodes, with_values,
+    Entries, FAULTY_MS, LAST_MS, Schedule, crash, one_way, partition, propose, schedule, slowest, some_nodes,
+    with_values,
 };
+
+/// Some nodes are asked during random faults of the network. The first of them is asked again when its answer is due.
+pub fn passing_faults(draw: &mut Draw) -> Schedule {
+    let (nodes, random) = (some_nodes(draw), &mut draw.random);
+    let asked = &nodes[..random.random_range(1..=nodes.len())];
+    let mut asks: Vec<_> = asked.iter().map(|node| (random.random_range(10..FAULTY_MS / 2), *node)).collect();
+    asks.push((FAULTY_MS + DECISION_MS + 1, asked[0]));
+    let mut entries = with_values(asks, random);
+    entries.extend(Swarm::of(nodes.len(), &Kind::NETWORK, FAULTY_MS).draw(random).into_iter().map(Entry::Fault));
+    schedule(nodes.len(), FAULTY_MS, entries)
+}
+
+/// As many nodes as allowed die. In two runs of three they were asked, and die before they can finish their attempts.
+/// A survivor is asked in the end, or in every second run so early that their ballots overtake its own.
+pub fn minority_dies(draw: &mut Draw) -> Schedule {
+    let (nodes, random) = (some_nodes(draw), &mut draw.random);
+    let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
+    let (are_rivals, rival_ms) = (!draw.index.is_multiple_of(3), 11 + MESSAGE_MS);
+    let death_ms = if are_rivals { rival_ms + random.random_range(1..4 * MESSAGE_MS) } else { 1 };
+    let mut asks = vec![(if draw.index.is_multiple_of(2) { death_ms + 10 } else { 10 }, alive[0])];
+    asks.extend(dead.iter().filter(|_| are_rivals).map(|node| (rival_ms, *node)));
+    let mut entries = with_values(asks, random);
+    entries.extend(dead.iter().map(|node| crash(*node, death_ms, None)));
+    slowest(schedule(nodes.len(), death_ms + 1, entries))
+}
 
 /// Two nodes are asked. One is cut off, and messages to the other are `late_ms` late. Some are also lost, duplicated
 /// and reordered. The faults outlast any wait before a first attempt, and an adaptive timeout has time to grow.

@@ -8,8 +8,8 @@ use rand::seq::SliceRandom;
 use sim::swarm::Kind;
 use sim::{Fault, Span, Swarm};
 
-use super::super::contract::MESSAGE_MS;
-use super::{Entries, FAULTY, FAULTY_MS, Schedule, propose, schedule, short, slowest, some_nodes};
+use super::super::contract::{DECISION_MS, MESSAGE_MS};
+use super::{Entries, FAULTY, FAULTY_MS, Schedule, partition, propose, schedule, short, slowest, some_nodes};
 
 /// The first of the values to ask for. 0 is a value like any other, and so is one that needs all 32 bits.
 fn first_value(draw: &mut Draw) -> u32 {
@@ -36,6 +36,15 @@ pub fn together(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     let faults = Swarm::of(nodes.len(), kinds, FAULTY_MS / 2).draw(&mut draw.random);
     entries.extend(faults.into_iter().map(Entry::Fault));
     short(schedule(nodes.len(), FAULTY_MS, entries))
+}
+
+/// A node on each side of a partition is asked, and the one in the minority again when the partition is over. Each
+/// part lasts until an answer is due, so that even the slowest correct code sends messages and decides.
+pub fn both_sides(draw: &mut Draw) -> Schedule {
+    let nodes = some_nodes(draw);
+    let (few, many) = nodes.split_at((nodes.len() - 1) / 2);
+    let asked = [propose(many[0], 7, 10), propose(few[0], 8, 10), propose(few[0], 9, DECISION_MS + 1)];
+    schedule(nodes.len(), DECISION_MS, asked.into_iter().chain([partition(few, 0, DECISION_MS)]).collect())
 }
 
 /// The first and the last node never hear each other, and propose at the same time on a slow network. One of them may

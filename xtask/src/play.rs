@@ -57,7 +57,11 @@ pub fn with_nodes(context: &Context) -> Vec<&str> {
 
 /// Whether there is such an exercise, and it can be played.
 pub fn has_nodes(context: &Context, id: &str) -> bool {
-    let declares = |chapter: &Chapter| context.root.join(room(&chapter.id, id)).join("playground.rs").is_file();
+    let declares = |chapter: &Chapter| {
+        let room = context.root.join(room(&chapter.id, id));
+        let has_table = || fs::read_to_string(room.join("mod.rs")).is_ok_and(|text| text.contains("from_node_table("));
+        room.join("playground.rs").is_file() || has_table()
+    };
     context.course.exercise(id).is_some_and(|(chapter, _)| declares(chapter))
 }
 

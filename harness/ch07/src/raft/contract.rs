@@ -13,6 +13,39 @@ pub type Term = u64;
 /// The position of an entry in the log. The first entry has index 1.
 pub type Index = u64;
 
+/// How long the nodes may be without a leader, in milliseconds.
+pub const ELECTION_MS: u64 = 3_000;
+/// How long it may take until all nodes have heard of a leader, in milliseconds.
+pub const SETTLED_MS: u64 = 1_000;
+/// How long an old leader may keep leading once it can hear of a later term, in milliseconds.
+pub const STEP_DOWN_MS: u64 = 500;
+/// After how long without a change a refusal names the leader, in milliseconds.
+pub const STABLE_MS: u64 = 500;
+/// How long every node may take to apply a command, in milliseconds.
+pub const APPLY_MS: u64 = 500;
+/// How long every node may take to apply a command over narrow links, in milliseconds.
+pub const NARROW_APPLY_MS: u64 = 1_000;
+/// How many bytes a narrow link carries in a second.
+pub const NARROW_BYTES_PER_S: u32 = 4_000;
+/// How soon a diverged log must be repaired, in milliseconds.
+pub const MEND_MS: u64 = 1_000;
+/// How many entries a log that is repaired in that time may lack, and how many stale ones it may have.
+pub const MOST_MISSED: u64 = 150;
+/// The most commands in a log.
+pub const MOST_COMMANDS: u64 = 350;
+/// For how long a majority can communicate in one run, in milliseconds.
+pub const MOST_BUSY_MS: u64 = 16_000;
+/// The most crashes of one node.
+pub const MOST_CRASHES: u64 = 25;
+/// The longest delay of a message, in milliseconds.
+pub const MOST_DELAY_MS: u64 = 3_000;
+/// The most messages in a short run.
+pub const MOST_MESSAGES: u64 = 8_000;
+/// The length of a short run, in milliseconds.
+pub const SHORT_RUN_MS: u64 = 7_000;
+/// How many more messages each further second allows.
+pub const MESSAGES_PER_S: u64 = 1_000;
+
 // ANCHOR: raft
 /// A node that keeps a log together with other nodes: Raft ([Ongaro & Ousterhout 2014][paper], figure 2).
 ///

@@ -7,15 +7,11 @@ use report::play::Act;
 use sim::{Fault, Happening, Lane, NodeId, Span, What, When, World};
 
 use super::plots::Cue;
-use crate::raft::contract::{Command, Output, Role};
+use crate::raft::contract::{Command, ELECTION_MS, MOST_BUSY_MS, MOST_CRASHES, MOST_DELAY_MS, Output, Role};
 use crate::raft::laws::{Law, Laws};
-use crate::raft::schedules::ELECTION_MS;
-use crate::raft::workload::{Consensus, View, most_messages};
+use crate::raft::world::{Consensus, View, most_messages};
 
-/// The contract's limits. Those for commands leave room for blank entries, and for the commands of [`Cue::Settle`].
-const END_MS: u64 = 16_000;
-const MOST_DELAY_US: u64 = 3_000_000;
-const MOST_CRASHES: u32 = 25;
+/// Less than the contract allows. That leaves room for blank entries, and for the commands of [`Cue::Settle`].
 const MOST_COMMANDS: u32 = 130;
 
 /// After this long a majority counts as stuck. Schedules test the deadline itself: among so many elections, slow nodes
@@ -33,7 +29,7 @@ pub struct Demands {
 
 /// Plays the cues one after another, until a promise is broken or time is up.
 pub fn direct(cues: &[Cue], demands: Demands, world: &mut World<Consensus>) -> Verdict {
-    world.allow_messages(most_messages(END_MS));
+    world.allow_messages(most_messages(MOST_BUSY_MS));
     let nodes = world.nodes().count();
     let is_interrupted = cues.iter().any(|cue| matches!(cue, Cue::Ambush(..)));
     // See `Law::all`.
@@ -66,7 +62,7 @@ struct Director<'a> {
     /// For each node: how it was last seen, the last command that it applied, and how many crashes it was dealt.
     views: Vec<View>,
     applied: Vec<Option<Command>>,
-    crashes: Vec<u32>,
+    crashes: Vec<u64>,
     /// How many commands were asked for.
     asked: u32,
     /// When the last fault ends.
@@ -239,12 +235,12 @@ impl Director<'_> {
     }
 
     fn goes_on(&self) -> bool {
-        self.verdict.is_ok() && self.world.stopped().is_none() && self.world.now_ms() < END_MS
+        self.verdict.is_ok() && self.world.stopped().is_none() && self.world.now_ms() < MOST_BUSY_MS
     }
 
     /// Does this, unless it would change nothing.
     fn act(&mut self, act: &Act) {
-        if self.goes_on() && self.world.act(act, MOST_DELAY_US).is_ok() {
+        if self.goes_on() && self.world.act(act, MOST_DELAY_MS * 1_000).is_ok() {
             self.rest(0);
         }
     }
@@ -259,7 +255,7 @@ impl Director<'_> {
 
     /// Runs up to the handler after which the condition holds. Returns whether there was one in time.
     fn wait(&mut self, most_ms: u64, is_met: impl Fn(&Self) -> bool) -> bool {
-        let (until_us, mut is_within) = ((self.world.now_us() + most_ms * 1_000).min(END_MS * 1_000), false);
+        let (until_us, mut is_within) = ((self.world.now_us() + most_ms * 1_000).min(MOST_BUSY_MS * 1_000), false);
         while self.verdict.is_ok() {
             if !is_within && is_met(self) {
                 return true;

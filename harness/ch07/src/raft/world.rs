@@ -3,11 +3,13 @@
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Data, Fact, History, Noted, Run, Scenarios, Schedule, Step, Workload};
+use harness::processes::{Data, Fact, History, Noted, Run, Schedule, Step, Workload};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
-use super::contract::{Command, Config, Entry, Index, Output, Raft, Role, Term};
+use super::contract::{
+    Command, Config, Entry, Index, MESSAGES_PER_S, MOST_CRASHES, MOST_MESSAGES, Output, Raft, Role, SHORT_RUN_MS, Term,
+};
 use super::voters::Voters;
 
 /// Nodes that keep a log as Raft does, and the parts of them that the rules are about. This covers [`raft`](super) and
@@ -236,12 +238,11 @@ impl Workload for Consensus {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const CLIENTS: &[&str] = &["clients"];
     const DURABLE: &[&str] = &["commands_survive_a_crash_of_every_node"];
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
-        25
+        MOST_CRASHES
     }
 
     fn most_messages(run: &Run) -> u64 {
@@ -276,7 +277,7 @@ impl Workload for Consensus {
 
 /// How many messages a run of this length may have. A solution that sends every command separately needs about 1,500.
 pub fn most_messages(end_ms: u64) -> u64 {
-    8_000 + 1_000 * end_ms.saturating_sub(7_000).div_ceil(1_000)
+    MOST_MESSAGES + MESSAGES_PER_S * end_ms.saturating_sub(SHORT_RUN_MS).div_ceil(1_000)
 }
 
 /// The next command, which no node has been asked for yet.

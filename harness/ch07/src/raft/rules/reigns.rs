@@ -6,8 +6,8 @@ use harness::NodeId;
 use harness::processes::{Fact, History, Noted};
 use sim::EventId;
 
-use super::contract::{Command, Role, Term};
-use super::workload::{Elected, Log, View, keepers};
+use crate::raft::contract::{Command, Role, Term};
+use crate::raft::world::{Elected, Log, View, keepers};
 
 /// A change in a node's view since the node was last seen.
 pub struct Change<'a, X: Elected> {

@@ -15,13 +15,13 @@ use std::sync::{Arc, Mutex};
 
 use explore::shrink::shrink;
 use explore::{Failure, Finding, Look, Looked, Outcome, Schedule, Step, TokenError, Verdict};
-use harness::exercise::{Exercise, World as _};
+use harness::exercise::World as _;
 use harness::processes::{Cluster, Nodes};
 use sim::host::Host;
 use sim::{Choice, World};
 
-use super::laws::Law;
-use super::workload::{CONFIG, Consensus};
+use crate::raft::laws::Law;
+use crate::raft::world::{CONFIG, Consensus};
 use director::Demands;
 use plots::{Cue, Plot, plot};
 
@@ -29,38 +29,42 @@ use plots::{Cue, Plot, plot};
 const PLOTS: u64 = 160;
 const DEEP_PLOTS: u64 = 8_000;
 
-/// The checks that report a broken law.
-const SAFETY: [(&str, &[Law]); 11] = [
-    ("a_leader_has_the_votes_of_a_majority", &[Law::Votes]),
-    ("a_term_has_one_leader", &[Law::OneLeader, Law::OneVote]),
-    ("commands_are_applied_in_order_and_once", &[Law::Order]),
-    ("logs_that_agree_in_an_entry_agree_before_it", &[Law::Matching]),
-    ("nothing_is_applied_before_a_majority_holds_it", &[Law::Majority]),
-    ("an_index_has_one_command", &[Law::OneCommand]),
-    ("an_entry_of_an_old_term_is_not_committed_by_counting", &[Law::Committed]),
-    ("a_leader_holds_everything_that_was_applied", &[Law::Complete]),
-    ("what_comes_late_takes_nothing_back", &[Law::Kept]),
-    ("a_crash_changes_neither_term_nor_vote_nor_log", &[Law::Memory]),
-    ("nobody_hears_of_anything_before_it_is_on_the_disk", &[Law::Whole]),
-];
-
-/// The checks that have directed runs, and what each demands of them.
-fn checks() -> impl Iterator<Item = (&'static str, Demands)> {
-    let progress = ("commands_are_applied_again_after_the_last_fault", Demands { laws: &[], progress: true });
-    SAFETY.into_iter().map(|(check, laws)| (check, Demands { laws, progress: false })).chain([progress])
+/// The directed runs of an exercise. Each check reports the first plot in which its own promise is broken.
+pub struct Plots {
+    nodes: Nodes<Consensus>,
+    shared: Arc<Mutex<Shared>>,
 }
 
-/// Adds the directed runs to the checks. Each reports the first plot in which its own promise is broken.
-pub fn added(exercise: Exercise, nodes: Nodes<Consensus>) -> Exercise {
-    let rest = Demands { laws: Law::all(false), progress: true };
-    let shared = Arc::new(Mutex::new(Shared { played: 0, broken: Vec::new(), rest }));
-    checks().fold(exercise, |exercise, (check, demands)| {
-        exercise.also(check, Directed { nodes, demands, shared: Arc::clone(&shared) })
-    })
+impl Plots {
+    /// Prepares the runs without playing them.
+    pub fn of(nodes: Nodes<Consensus>) -> Self {
+        let rest = Demands { laws: Law::all(false), progress: true };
+        Plots {
+            nodes,
+            shared: Arc::new(Mutex::new(Shared { checks: Vec::new(), played: 0, broken: Vec::new(), rest })),
+        }
+    }
+
+    /// The runs for a check of these laws.
+    pub fn keep(&self, laws: &'static [Law]) -> impl Look + use<> {
+        self.demanding(Demands { laws, progress: false })
+    }
+
+    /// The runs for the check that no majority gets stuck.
+    pub fn go_on(&self) -> impl Look + use<> {
+        self.demanding(Demands { laws: &[], progress: true })
+    }
+
+    fn demanding(&self, demands: Demands) -> Directed {
+        self.shared.lock().expect("nothing has run yet").checks.push(demands);
+        Directed { nodes: self.nodes, demands, shared: Arc::clone(&self.shared) }
+    }
 }
 
 /// What the plots have shown so far. A plot is played once for all checks that have not failed yet.
 struct Shared {
+    /// The demands of every check that has directed runs.
+    checks: Vec<Demands>,
     /// How many plots were played.
     played: u64,
     /// The demands of each check that has failed, and the number of the plot.
@@ -136,7 +140,7 @@ impl Directed {
                 Directed { demands, ..self.clone() }.run(number, &all, false).0 != Outcome::Kept
             };
             if fails(shared.rest) {
-                for (_, demands) in checks() {
+                for demands in shared.checks.clone() {
                     if shared.broken_in(demands).is_none() && fails(demands) {
                         shared.set_aside(demands);
                     }
@@ -190,6 +194,7 @@ impl Look for Directed {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::raft::scenarios::Searches;
 
     /// A token names a plot by its number.
     #[test]
@@ -200,6 +205,10 @@ mod tests {
 
     #[test]
     fn every_law_that_ends_the_runs_is_reported_by_a_check() {
-        assert!(Law::all(false).iter().all(|law| SAFETY.iter().any(|(_, laws)| laws.contains(law))));
+        let searches = Searches::of(harness::processes::remote);
+        crate::raft::table(&searches);
+        let checks = &searches.plots.shared.lock().unwrap().checks;
+        assert!(Law::all(false).iter().all(|law| checks.iter().any(|check| check.laws.contains(law))));
+        assert!(checks.iter().any(|check| check.progress));
     }
 }

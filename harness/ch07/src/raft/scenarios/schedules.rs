@@ -1,4 +1,5 @@
 //! Schedules that test the promises. The targeted ones pick nodes by their role at the time.
+//! The exercises that build on Raft use them too.
 
 use harness::NodeId;
 use harness::exercise::Draw;
@@ -9,16 +10,12 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Span, Swarm, When};
 
-use super::workload::{Consensus, Next};
+pub use crate::raft::contract::{ELECTION_MS, MEND_MS};
+use crate::raft::contract::{MOST_MISSED, NARROW_BYTES_PER_S};
+use crate::raft::world::{Consensus, Next};
 
 type Schedule = processes::Schedule<Consensus>;
 type Entry = processes::Entry<Next>;
-
-/// How long the nodes may be without a leader, in milliseconds.
-pub const ELECTION_MS: u64 = 3_000;
-
-/// How soon a diverged log must be repaired, in milliseconds.
-pub const MEND_MS: u64 = 1_000;
 
 /// A duration longer than any run.
 pub const FOR_GOOD_MS: u64 = 100_000;
@@ -435,18 +432,15 @@ pub fn troublemaker(draw: &mut Draw) -> Schedule {
     schedule(3, back_ms + ELECTION_MS + 100, entries)
 }
 
-/// The number of stale entries in the diverged log, and of the entries that it missed.
-const STRAYED: u64 = 150;
-
 /// A long log is replaced by another one. Or there is nothing to replace, but more entries are missing than a byte can
 /// count.
 pub fn long_conflict(draw: &mut Draw) -> Schedule {
     let for_ms = about(draw, 3_000, 3_100);
-    let before = if draw.index.is_multiple_of(2) { asks(820, STRAYED, 0) } else { asks(700, 110, 0) };
+    let before = if draw.index.is_multiple_of(2) { asks(820, MOST_MISSED, 0) } else { asks(700, 110, 0) };
     let entries = vec![
         cut_off_leader(800, for_ms),
         before,
-        asks(1_500, STRAYED, 0),
+        asks(1_500, MOST_MISSED, 0),
         // The next leader does not know how long the others' logs are.
         crash(3_200, Who::Leader, 100),
         // Code that sends something with each command gets few chances to do so.
@@ -463,7 +457,7 @@ pub const NARROW_FROM_MS: u64 = 1_300;
 pub fn narrow_links(draw: &mut Draw) -> Schedule {
     let commands = if draw.index.is_multiple_of(2) { 150 } else { 300 };
     let span = Span::new(NARROW_FROM_MS, FOR_GOOD_MS);
-    let narrow = |number| Fault::Narrow { node: n(number), bytes_per_s: 4_000, span }.into();
+    let narrow = |number| Fault::Narrow { node: n(number), bytes_per_s: NARROW_BYTES_PER_S, span }.into();
     let entries = [asks(700, commands, 0), asks(NARROW_FROM_MS, 8, 150)];
     schedule(3, 3_600, entries.into_iter().chain((1..=3).map(narrow)).collect())
 }

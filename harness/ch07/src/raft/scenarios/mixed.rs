@@ -1,21 +1,18 @@
-//! Runs that draw each of the contract's limits independently, and their judges. Other exercises don't use them.
+//! Runs that draw each of the contract's limits independently. Other exercises don't use them.
 
-use explore::{Breach, Evidence, Verdict};
 use harness::exercise::Draw;
 use harness::processes::variety::{any_network, wrong_clocks};
-use harness::processes::{Act, Aimed, Entry, Fact, History, Loss, Schedule, Who};
+use harness::processes::{Act, Aimed, Entry, Loss, Schedule, Who};
 use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, NodeId, Pick, Span, Swarm, When};
 
-use super::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, takes_or_names_the_leader};
-use super::laws::{Law, Laws};
-use super::reigns::{Answer, answers, reigns, standing};
 use super::schedules::{
-    ELECTION_MS, FOR_GOOD_MS, MEND_MS, NARROW_FROM_MS, about, ask, asks, crash, everybody_asked, first_leads, healed,
-    long_conflict, lose, n, narrow_links, returning_leaders, schedule, shuffled, three_or_five, troublemaker,
+    ELECTION_MS, FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, everybody_asked, first_leads, healed, long_conflict,
+    lose, n, narrow_links, returning_leaders, schedule, shuffled, three_or_five, troublemaker,
 };
-use super::workload::{Consensus, commands};
+use crate::raft::contract::{MOST_BUSY_MS, MOST_COMMANDS, MOST_DELAY_MS};
+use crate::raft::world::Consensus;
 
 /// Adds wrong wall clocks. With few commands, any network is allowed as well.
 fn varied(draw: &mut Draw, mut plan: Schedule<Consensus>, commands: u64, jumps_ms: &[u64]) -> Schedule<Consensus> {
@@ -109,7 +106,8 @@ pub fn late_words(draw: &mut Draw) -> Schedule<Consensus> {
     let restarts = || schedule(3, 4_700, vec![crash(1_600, Who::Leader, 20)]);
     let mut plan = if draw.index < 4 { restarts() } else { everybody_asked(draw) };
     for (from, to) in links(plan.setup.nodes) {
-        plan.entries.extend((1..=8).map(|nth| Entry::from(Fault::Duplicate { from, to, nth, after_ms: 3_000 })));
+        plan.entries
+            .extend((1..=8).map(|nth| Entry::from(Fault::Duplicate { from, to, nth, after_ms: MOST_DELAY_MS })));
     }
     plan.entries.push(ask(3_150, Who::Everybody, (plan.setup.end_ms - 3_150) / 19, 19));
     plan
@@ -156,9 +154,9 @@ pub fn lossy_load(draw: &mut Draw) -> Schedule<Consensus> {
 /// The second leader stays as long as the limits allow, and fills the log one command at a time. So each command has
 /// messages of its own. Every link loses one of them.
 pub fn long_reign(draw: &mut Draw) -> Schedule<Consensus> {
-    let mut entries = vec![crash(700, Who::Leader, 20), asks(1_400, 350, 40)];
+    let mut entries = vec![crash(700, Who::Leader, 20), asks(1_400, MOST_COMMANDS, 40)];
     entries.extend(links(3).map(|(from, to)| Entry::from(Fault::Lose { from, to, nth: about(draw, 80, 600) as u32 })));
-    varied(draw, schedule(3, 16_000, entries), 1, &[5_000, 12_000])
+    varied(draw, schedule(3, MOST_BUSY_MS, entries), 1, &[5_000, 12_000])
 }
 
 /// Commands come without a break, for longer than an election timeout. Nothing fails, but some messages arrive again.
@@ -211,7 +209,7 @@ pub fn worn_disks(draw: &mut Draw) -> Schedule<Consensus> {
             entries.extend([0, 11, 12, 25].map(|more| dies(When::BeforeSync(first + more), Keep::FirstThenTorn(0))));
             entries.push(dies(When::Every(10, Span::new(last_ms - 200, last_ms)), Keep::Nothing));
         }
-        let (nth, after_ms) = (about(draw, 1, 10) as u32, (last_ms - 600).min(3_000));
+        let (nth, after_ms) = (about(draw, 1, 10) as u32, (last_ms - 600).min(MOST_DELAY_MS));
         entries.push(Fault::Duplicate { from: node, to, nth, after_ms }.into());
     }
     healed(3, last_ms + 100, entries)
@@ -328,79 +326,4 @@ pub fn turmoil(draw: &mut Draw) -> Schedule<Consensus> {
     let others = Swarm::of(nodes, &Kind::ANY, span.until_ms - start_ms + 600).draw(&mut draw.random);
     entries.extend(others.into_iter().map(Into::into));
     varied(draw, healed(nodes, span.until_ms, entries), burst, &[burst_ms, span.until_ms])
-}
-
-/// Checks everything that holds under any faults: all laws, and the answers to commands.
-pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
-    let is_interrupted = seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted));
-    seen.keeps(Laws::of(Law::all(is_interrupted), seen.run.nodes))?;
-    let reigns = reigns(seen);
-    // A run may end between a request and its handler.
-    for (place, asked, command) in commands(seen).filter(|(_, asked, _)| asked.at_ms() < seen.run.end_ms) {
-        let (node, at_ms) = (asked.node, asked.at_ms());
-        let delays =
-            |it: &Fault| matches!(it, Fault::Pause { node: at, .. } | Fault::SlowNode { node: at, .. } if *at == node);
-        let mut now = seen.since(at_ms).iter().take_while(|noted| noted.at_ms() == at_ms);
-        if seen.faults.iter().any(delays) || now.any(|noted| matches!(noted.fact, Fact::Crashed)) {
-            continue;
-        }
-        let leads = reigns.iter().any(|it| it.node == node && it.from_ms < at_ms && it.lasts_at(at_ms + 1));
-        let happened = match answers(seen, place, command)[..] {
-            [Answer::Refused(_)] if leads => "refused it, although it led",
-            [_] => continue,
-            [] => "neither appended nor refused it",
-            _ => "answered more than once",
-        };
-        let asked_for = format!("{node} was asked for {command} at {at_ms} ms, and {happened}");
-        return Err(Breach::new(asked_for, "a leader appends it, any other node refuses it", happened).at(asked.event));
-    }
-    refusals_stand(seen, evidence)
-}
-
-/// Commands are applied in time over narrow links. An early leader stays: elections must not excuse a full link.
-pub fn flows(seen: &History<Consensus>, evidence: &mut Evidence, bound_ms: u64) -> Verdict {
-    applied_in_time(seen, evidence, NARROW_FROM_MS, bound_ms)?;
-    reigns(seen).first().filter(|first| first.from_ms < 700).map_or(Ok(()), |first| stays(seen, first, 0))
-}
-
-/// Commands are applied in time. If no message is lost, the leader stays: an election must not excuse a late command.
-pub fn keeps_up(seen: &History<Consensus>, evidence: &mut Evidence, bound_ms: u64) -> Verdict {
-    applied_in_time(seen, evidence, 0, bound_ms)?;
-    let is_calm = !seen.faults.iter().any(|fault| matches!(fault, Fault::Lose { .. }));
-    reigns(seen).first().filter(|_| is_calm).map_or(Ok(()), |first| stays(seen, first, 0))
-}
-
-/// Checks every deadline that applies while a minority is lost, and after its return.
-pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
-    let (losses, reigns, end_ms) = (seen.losses(), reigns(seen), seen.run.end_ms);
-    let Some(&(first, span)) = losses.first() else { return is_sound(seen, evidence) };
-    let is_back = losses.iter().all(|(node, span)| *node != first || span.until_ms < end_ms);
-    if is_back
-        && !reigns.iter().any(|reign| reign.node == first && reign.from_ms > span.from_ms && !reign.is_stale(&reigns))
-    {
-        mended(seen, evidence)?;
-        steps_down(seen, evidence)?;
-    }
-    let last_ms = losses.iter().map(|(_, span)| span.from_ms).max().unwrap_or(0);
-    let back_ms = losses.iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms).max().unwrap_or(0);
-    // Without a leader nothing is appended, so no deadline for a command would be missed.
-    let others_back = losses[1..].iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms);
-    let calm_ms = others_back.fold(last_ms, u64::max);
-    let by_ms = calm_ms + ELECTION_MS;
-    if by_ms <= end_ms && !reigns.iter().any(|it| it.from_ms <= by_ms && it.until_ms.is_none_or(|ms| ms > calm_ms)) {
-        let happened = format!("a majority could communicate from {calm_ms} ms on, and nobody led in time");
-        return Err(Breach::new(happened, format!("a leader by {by_ms} ms"), standing(seen)));
-    }
-    applied_in_time(seen, evidence, last_ms.max(back_ms) + MEND_MS, 500)?;
-    if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. })) {
-        takes_or_names_the_leader(seen, evidence)?;
-    }
-    if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. } | Fault::Partition { .. })) {
-        // A leader may step down until it has a majority again. So if there was none, only the last return is judged.
-        let down = losses.iter().filter(|(_, span)| span.until_ms > last_ms).count();
-        let since_ms = if 2 * down > seen.run.nodes && is_back { span.until_ms.max(last_ms) } else { last_ms };
-        let next = reigns.iter().find(|reign| reign.until_ms.is_none_or(|until_ms| until_ms > since_ms));
-        next.map_or(Ok(()), |reign| stays(seen, reign, if since_ms > last_ms { since_ms } else { 0 }))?;
-    }
-    is_sound(seen, evidence)
 }

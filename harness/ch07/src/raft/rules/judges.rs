@@ -6,17 +6,10 @@ use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History, Noted};
 use sim::{Fault, NodeId, Span};
 
-use super::contract::{Command, Role};
 use super::laws::{Law, Laws};
 use super::reigns::{Answer, Change, Reign, answers, applied, changes, highest, last_trouble_ms, reigns, standing};
-use super::schedules::{ELECTION_MS, MEND_MS};
-use super::workload::{Elected, Log, commands, keepers, leader, recovered_ms, recoveries};
-
-/// How long it may take until all nodes have heard of the first leader, in milliseconds.
-const SETTLED_MS: u64 = 1_000;
-
-/// How long an old leader may keep leading once it can hear of a later term, in milliseconds.
-const STEP_DOWN_MS: u64 = 500;
+use crate::raft::contract::{Command, ELECTION_MS, MEND_MS, Role, SETTLED_MS, STABLE_MS, STEP_DOWN_MS};
+use crate::raft::world::{Elected, Log, commands, keepers, leader, recovered_ms, recoveries};
 
 pub const ELECTED: &str = "a leader is elected";
 pub const SECOND_LEADER: &str = "a node other than the first leader is elected";
@@ -296,7 +289,7 @@ pub fn takes_or_names_the_leader<X: Elected>(seen: &History<X>, evidence: &mut E
     for (place, asked, command) in commands(seen) {
         let (node, at_ms, leader) = (asked.node, asked.at_ms(), leader(seen, place));
         let is_lost = losses.iter().any(|(lost, span)| *lost == node && (span.from_ms..span.until_ms).contains(&at_ms));
-        let known = leader.filter(|_| trouble_ms + 500 < at_ms && !is_lost);
+        let known = leader.filter(|_| trouble_ms + STABLE_MS < at_ms && !is_lost);
         evidence.count_many(ASKED_FOLLOWER, known.is_some_and(|leader| leader != node).into());
         let answers = answers(seen, place, command);
         let reign = reigns.iter().find(|reign| reign.node == node && reign.lasts_at(at_ms));

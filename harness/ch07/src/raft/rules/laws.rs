@@ -19,9 +19,9 @@ use render::explain::list_in_words;
 use sim::NodeId;
 
 use self::local::{applies_in_order, keeps_its_ballot, keeps_its_log};
-use super::contract::{Command, Entry, Index, Role, Term};
 use super::voters::Voters;
-use super::workload::{Elected, Log, View};
+use crate::raft::contract::{Command, Entry, Index, Role, Term};
+use crate::raft::world::{Elected, Log, View};
 
 /// An invariant of Raft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -6,7 +6,7 @@ use render::explain::list_in_words;
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
 
-use super::contract::Index;
+use crate::raft::contract::Index;
 
 /// The nodes whose majority decides, with one bit per node. In a joint configuration, a majority of the second set is
 /// needed too.

@@ -1,0 +1,96 @@
+//! What must hold in the history of a run. The rules in this file are for this exercise only. The exercises that build
+//! on Raft share the others:
+//!
+//! - `laws`: the invariants, checked one fact after another; `voters`: which nodes count towards a majority.
+//! - `reigns`: who led when; `judges`: the deadlines, and the evidence.
+
+pub(crate) mod judges;
+pub(crate) mod laws;
+pub(crate) mod reigns;
+pub(crate) mod voters;
+
+use explore::{Breach, Evidence, Verdict};
+use harness::processes::{Fact, History};
+use sim::Fault;
+
+use self::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, takes_or_names_the_leader};
+use self::laws::{Law, Laws};
+use self::reigns::{Answer, answers, reigns, standing};
+use super::contract::{APPLY_MS, ELECTION_MS, MEND_MS, NARROW_APPLY_MS};
+use super::schedules::NARROW_FROM_MS;
+use super::world::{Consensus, commands};
+
+/// Checks everything that holds under any faults: all laws, and the answers to commands.
+pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+    let is_interrupted = seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted));
+    seen.keeps(Laws::of(Law::all(is_interrupted), seen.run.nodes))?;
+    let reigns = reigns(seen);
+    // A run may end between a request and its handler.
+    for (place, asked, command) in commands(seen).filter(|(_, asked, _)| asked.at_ms() < seen.run.end_ms) {
+        let (node, at_ms) = (asked.node, asked.at_ms());
+        let delays =
+            |it: &Fault| matches!(it, Fault::Pause { node: at, .. } | Fault::SlowNode { node: at, .. } if *at == node);
+        let mut now = seen.since(at_ms).iter().take_while(|noted| noted.at_ms() == at_ms);
+        if seen.faults.iter().any(delays) || now.any(|noted| matches!(noted.fact, Fact::Crashed)) {
+            continue;
+        }
+        let leads = reigns.iter().any(|it| it.node == node && it.from_ms < at_ms && it.lasts_at(at_ms + 1));
+        let happened = match answers(seen, place, command)[..] {
+            [Answer::Refused(_)] if leads => "refused it, although it led",
+            [_] => continue,
+            [] => "neither appended nor refused it",
+            _ => "answered more than once",
+        };
+        let asked_for = format!("{node} was asked for {command} at {at_ms} ms, and {happened}");
+        return Err(Breach::new(asked_for, "a leader appends it, any other node refuses it", happened).at(asked.event));
+    }
+    refusals_stand(seen, evidence)
+}
+
+/// Commands are applied in time over narrow links. An early leader stays: elections must not excuse a full link.
+pub fn flows(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+    applied_in_time(seen, evidence, NARROW_FROM_MS, NARROW_APPLY_MS)?;
+    reigns(seen).first().filter(|first| first.from_ms < 700).map_or(Ok(()), |first| stays(seen, first, 0))
+}
+
+/// Commands are applied in time. If no message is lost, the leader stays: an election must not excuse a late command.
+pub fn keeps_up(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+    applied_in_time(seen, evidence, 0, APPLY_MS)?;
+    let is_calm = !seen.faults.iter().any(|fault| matches!(fault, Fault::Lose { .. }));
+    reigns(seen).first().filter(|_| is_calm).map_or(Ok(()), |first| stays(seen, first, 0))
+}
+
+/// Checks every deadline that applies while a minority is lost, and after its return.
+pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+    let (losses, reigns, end_ms) = (seen.losses(), reigns(seen), seen.run.end_ms);
+    let Some(&(first, span)) = losses.first() else { return is_sound(seen, evidence) };
+    let is_back = losses.iter().all(|(node, span)| *node != first || span.until_ms < end_ms);
+    if is_back
+        && !reigns.iter().any(|reign| reign.node == first && reign.from_ms > span.from_ms && !reign.is_stale(&reigns))
+    {
+        mended(seen, evidence)?;
+        steps_down(seen, evidence)?;
+    }
+    let last_ms = losses.iter().map(|(_, span)| span.from_ms).max().unwrap_or(0);
+    let back_ms = losses.iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms).max().unwrap_or(0);
+    // Without a leader nothing is appended, so no deadline for a command would be missed.
+    let others_back = losses[1..].iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms);
+    let calm_ms = others_back.fold(last_ms, u64::max);
+    let by_ms = calm_ms + ELECTION_MS;
+    if by_ms <= end_ms && !reigns.iter().any(|it| it.from_ms <= by_ms && it.until_ms.is_none_or(|ms| ms > calm_ms)) {
+        let happened = format!("a majority could communicate from {calm_ms} ms on, and nobody led in time");
+        return Err(Breach::new(happened, format!("a leader by {by_ms} ms"), standing(seen)));
+    }
+    applied_in_time(seen, evidence, last_ms.max(back_ms) + MEND_MS, APPLY_MS)?;
+    if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. })) {
+        takes_or_names_the_leader(seen, evidence)?;
+    }
+    if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. } | Fault::Partition { .. })) {
+        // A leader may step down until it has a majority again. So if there was none, only the last return is judged.
+        let down = losses.iter().filter(|(_, span)| span.until_ms > last_ms).count();
+        let since_ms = if 2 * down > seen.run.nodes && is_back { span.until_ms.max(last_ms) } else { last_ms };
+        let next = reigns.iter().find(|reign| reign.until_ms.is_none_or(|until_ms| until_ms > since_ms));
+        next.map_or(Ok(()), |reign| stays(seen, reign, if since_ms > last_ms { since_ms } else { 0 }))?;
+    }
+    is_sound(seen, evidence)
+}

@@ -1,0 +1,26 @@
+//! The runs that the table names.
+//!
+//! - `schedules`: runs with faults at fixed times; `mixed`: runs that combine the contract's limits.
+//! - `small`: all runs of small clusters; `directed`: runs whose faults wait for what the nodes do.
+
+mod directed;
+pub mod mixed;
+pub(crate) mod schedules;
+mod small;
+
+use harness::processes::extremes::Allowed;
+
+pub use self::small::Searches;
+pub(crate) use self::small::among;
+use super::contract::{MOST_BUSY_MS, MOST_DELAY_MS};
+use super::world::Consensus;
+
+/// The faults of the shared extreme scenarios.
+pub fn any_faults() -> Allowed<Consensus> {
+    Allowed { delay_ms: MOST_DELAY_MS, ..Allowed::within(MOST_BUSY_MS) }
+}
+
+/// On a bad network, answers outlive their election in many orders. That takes many runs, so they are small.
+pub fn small_runs() -> Allowed<Consensus> {
+    Allowed { fits: |schedule| schedule.setup.nodes == 3 && schedule.entries.len() < 12, ..any_faults() }
+}

@@ -101,6 +101,20 @@ pub fn watch<T>(work: impl FnOnce() -> T) -> (Option<T>, Vec<Panic>) {
     }
 }
 
+/// The result of `work`, or `None` if it reaches a `todo!()`, which then does not count as a panic. This is for an
+/// accessor that is called in every run, although the first stages don't need it. Other panics go on.
+pub fn unless_todo<T>(work: impl FnOnce() -> T) -> Option<T> {
+    let payload = match panic::catch_unwind(AssertUnwindSafe(work)) {
+        Ok(result) => return Some(result),
+        Err(payload) => payload,
+    };
+    let todo = SEEN.lock().unwrap_or_else(PoisonError::into_inner).pop_if(|last| last.is_todo());
+    if todo.is_none() {
+        panic::resume_unwind(payload);
+    }
+    None
+}
+
 /// Records a panic of the learner's code in another process.
 pub fn record_elsewhere(panic: Panic) {
     SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(panic);
@@ -144,6 +158,16 @@ fn message<'a>(info: &'a PanicHookInfo<'_>) -> Option<&'a str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_todo_can_be_forgiven() {
+        assert_eq!(
+            watch(|| (unless_todo(|| 7), unless_todo::<u8>(|| todo!("later")))),
+            (Some((Some(7), None)), vec![])
+        );
+        let (result, panics) = watch(|| unless_todo::<u8>(|| panic!("no luck")));
+        assert_eq!((result, panics.len()), (None, 1));
+    }
 
     #[test]
     fn a_panic_is_told_with_its_message_and_place() {

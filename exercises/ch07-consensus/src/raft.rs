@@ -25,7 +25,7 @@ pub enum Timer {
 /// A node's in-memory state. What must survive a crash is on the disk as well.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // Figure 2 of the paper lists what a node remembers, and which part of it must be on the disk.
+    // Figure 2 of the paper lists what a node remembers. Stage 1 needs a role, a term, a vote, and who voted for it.
 }
 
 impl Process for Node {
@@ -37,40 +37,40 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("read the disk; begin as a follower, and wait for a leader, but not forever")
+        todo!("stage 1: begin as a follower, and wait for a leader, but not forever; stage 4: read the disk")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (from, message, context);
-        todo!("first of all: what does the message's term say about yours?")
+        todo!("stage 1: first of all, what does the message's term say about yours?")
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         let _ = (timer, context);
-        todo!("what did you wait for that did not come?")
+        todo!("stage 1: what did you wait for that did not come?")
     }
 
     fn on_input(&mut self, command: Command, context: &mut Context<'_, Self>) {
         let _ = (command, context);
-        todo!("who may append it?")
+        todo!("stage 2: who may append it?")
     }
 }
 
 impl Raft for Node {
     fn role(&self) -> Role {
-        todo!()
+        todo!("stage 1")
     }
 
     fn term(&self) -> Term {
-        todo!()
+        todo!("stage 1")
     }
 
     fn vote(&self) -> Option<NodeId> {
-        todo!()
+        todo!("stage 1")
     }
 
     fn entry(&self, index: Index) -> Option<Entry> {
         let _ = index;
-        todo!("index 1 is the first")
+        todo!("stage 2: index 1 is the first")
     }
 }

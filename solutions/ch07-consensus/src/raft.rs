@@ -54,7 +54,7 @@ pub enum Timer {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // Figure 2 of the paper lists what a node remembers, and which part of it must be on the disk.
+    // learner: | // Figure 2 of the paper lists what a node remembers. Stage 1 needs a role, a term, a vote, and who voted for it.
     me: NodeId,
     // Also on the disk.
     term: Term,
@@ -96,7 +96,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("read the disk; begin as a follower, and wait for a leader, but not forever")
+        // learner: | todo!("stage 1: begin as a follower, and wait for a leader, but not forever; stage 4: read the disk")
         let (term, vote) = context.disk().read(BALLOT).unwrap_or_default();
         let log: Vec<Entry> = context.disk().log(LOG).into_iter().map_while(Result::ok).collect();
         // A torn record was never acknowledged, so the next append replaces it.
@@ -121,7 +121,7 @@ impl Process for Node {
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (from, message, context);
-        // learner: | todo!("first of all: what does the message's term say about yours?")
+        // learner: | todo!("stage 1: first of all, what does the message's term say about yours?")
         if message.term() > self.term {
             self.step_down(message.term(), context);
         }
@@ -173,7 +173,7 @@ impl Process for Node {
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (timer, context);
-        // learner: | todo!("what did you wait for that did not come?")
+        // learner: | todo!("stage 1: what did you wait for that did not come?")
         match timer {
             Timer::Election => self.stand_for_election(context),
             Timer::Heartbeat => self.tell_all(context),
@@ -184,7 +184,7 @@ impl Process for Node {
     fn on_input(&mut self, command: Command, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (command, context);
-        // learner: | todo!("who may append it?")
+        // learner: | todo!("stage 2: who may append it?")
         if self.role != Role::Leader {
             context.output(Output::NotLeader { command, leader: self.leader });
             return;
@@ -203,21 +203,21 @@ impl Process for Node {
 impl Raft for Node {
     fn role(&self) -> Role {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1")
         self.role
         // learner: end
     }
 
     fn term(&self) -> Term {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1")
         self.term
         // learner: end
     }
 
     fn vote(&self) -> Option<NodeId> {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1")
         self.vote
         // learner: end
     }
@@ -225,7 +225,7 @@ impl Raft for Node {
     fn entry(&self, index: Index) -> Option<Entry> {
         // learner: begin
         // learner: | let _ = index;
-        // learner: | todo!("index 1 is the first")
+        // learner: | todo!("stage 2: index 1 is the first")
         self.log.get((index as usize).checked_sub(1)?).copied()
         // learner: end
     }

@@ -49,71 +49,91 @@ pub const MESSAGES_PER_S: u64 = 1_000;
 // ANCHOR: raft
 /// A node that keeps a log together with other nodes: Raft ([Ongaro & Ousterhout 2014][paper], figure 2).
 ///
-/// There are 3 or 5 nodes and all boot at time 0. A message takes 1 to 10 ms. A *majority* is more than half of all
-/// nodes, whether they are up or not. Wall clocks ([`clock_ms`](sim::Context::clock_ms)) may jump at any time and by
-/// any amount. The clocks that drive timers gain or lose at most a thousandth, unless a promise says otherwise.
+/// There are 3 or 5 nodes. A *majority* is more than half of all nodes, whether they are up or not. You design the
+/// messages and the timers. Each stage keeps the promises of those before it.
 ///
-/// # What is promised
+/// # Stage 1: Elect a leader
 ///
-/// **Election.**
-/// - While messages arrive and a majority of the nodes is up, the nodes have a leader within 3,000 ms. That leader
-///   stays: until something else fails, no node enters another term later than 1,000 ms after the leader was elected. A
-///   minority that is down, for however long, is no reason to step down. Its return is no reason for another term.
-///   Neither are many commands, or messages that arrive twice.
-/// - A term has at most one leader. The leader of a term has the votes of a majority in that term, including its own
-///   vote. A node votes at most once per term.
-/// - If a leader reaches the others again after a later leader was elected, it stops being a leader within 500 ms of
-///   reaching them.
-/// - A node that can't win (its log lacks an entry that was applied) may force new terms. But it does not keep the
-///   others from electing a leader within those 3,000 ms, even if its clock runs twice as fast as theirs.
+/// Messages may be lost, late, or arrive twice. There are no commands yet, and a node that crashes stays down.
 ///
-/// **Replication.**
-/// - A leader that is asked for a command appends it to its log in that same handler, and outputs nothing. A node that
-///   does not lead outputs [`Output::NotLeader`] in that same handler. It does not append the command, neither then nor
-///   later as a leader. When the cluster has been stable for 500 ms, that output names the leader, even if delayed
-///   messages of earlier terms arrive. No command is asked for twice.
-/// - As long as at most one message on a link is lost, every node applies ([`Output::Applied`]) a command that the
-///   leader has appended within 500 ms.
-/// - A node applies the commands of its log in order, starting with the first entry. It leaves none out, and applies
-///   each one once between two crashes. A crash wipes its state machine, so after a crash the node applies everything
-///   again from the beginning. A blank entry (one without a command) has an index in the log, but is never applied.
+/// - While messages arrive and a majority is up, the nodes have a leader within [`ELECTION_MS`] ms.
+/// - That leader stays until something else fails.
+/// - A node votes at most once per term. A leader has the votes of a majority in its term, including its own vote. So a
+///   term has at most one leader.
+/// - If a leader reaches the others again after a later leader was elected, it stops being a leader within
+///   [`STEP_DOWN_MS`] ms.
+///
+/// # Stage 2: Copy a log
+///
+/// - A leader that is asked for a command appends it to its log in that same handler, and outputs nothing.
+/// - Any other node outputs [`Output::NotLeader`] in that same handler, and never appends that command itself. In a
+///   stable cluster, it names the leader.
+/// - Every node applies ([`Output::Applied`]) a command that the leader has appended within [`APPLY_MS`] ms, as long as
+///   at most one message on a link is lost.
+/// - A node applies the commands of its log in order, from the first entry on. It applies each once, and leaves none
+///   out.
 /// - If two logs have an entry of the same term at the same index, they are the same up to that index.
-/// - An index has one command: every node that applies a command at that index, at any time, applies the same one.
-/// - No entry is applied before it is *committed*. An entry is committed when a majority of the nodes has held it while
-///   in the term of that entry. It is also committed when a majority has held one and the same later entry while in
-///   that later entry's term (§5.4.2; figure 8 shows why less is not enough).
 ///
-/// **Persistence.**
+/// # Stage 3: Change leaders safely
+///
+/// - An index has one command: every node that applies a command at that index, at any time, applies the same one.
+/// - The leader of a term holds everything that was applied in earlier terms.
+/// - No entry is applied before it is *committed*: a majority has held it while in the term of that entry. Or a majority
+///   has held one and the same later entry while in that later entry's term.
+/// - While a node stays in a term, it removes no entry that the leader of that term holds. That is so even if messages
+///   are delayed, duplicated, or from the leader of an earlier term.
+///
+/// # Stage 4: Survive crashes
+///
+/// Nodes crash and restart, with only their disks. The first two promises are called *persistence*.
+///
 /// - [`term`](Raft::term), [`vote`](Raft::vote) and [`entry`](Raft::entry) describe what is on the disk: what they
 ///   return after a handler, they also return after a crash and the next boot. A record that a crash has
 ///   [torn](harness::Torn) counts as never written.
-/// - What other nodes rely on is on the disk before they hear of it: a crash between any two effects of a handler
-///   breaks no other promise.
+/// - What other nodes rely on is on the disk before they hear of it: a crash between any two effects of a handler breaks
+///   no other promise.
+/// - A crash wipes a node's state machine, so the node then applies everything again from the beginning.
+/// - [`ELECTION_MS`] ms after the last fault, every node applies new commands, even if all nodes have crashed.
 ///
-/// **The awkward cases.**
-/// - The leader of a term holds everything that was applied in earlier terms.
-/// - While a node stays in a term, it removes no entry from its log that the leader of that term holds. That is so even
-///   if messages are delayed, duplicated, or from the leader of an earlier term.
-/// - A node may come back with up to 150 stale entries (or none), and lack up to 150 entries that it should have. It
-///   has applied all the missing entries 1,000 ms after the leader reaches it.
-/// - The leader does not keep resending what has already arrived. With up to 300 commands in the log and links that
-///   carry 4,000 bytes a second, every node applies a new command within 1,000 ms.
-/// - 3,000 ms after the last fault, of whatever kind, every node applies new commands.
+/// # Stage 5: Recover quickly
 ///
-/// # Limits
+/// - A node that can't win (its log lacks an entry that was applied) may force new terms. But it does not keep the
+///   others from electing a leader within [`ELECTION_MS`] ms, even if its clock runs twice as fast as theirs.
+/// - A node may come back with many stale entries, and lack many others. It has applied all the missing entries
+///   [`MEND_MS`] ms after the leader reaches it.
+/// - The leader does not keep resending what has already arrived: narrow links are enough.
+/// - [`ELECTION_MS`] ms after the last fault, of whatever kind, every node applies new commands.
+/// - The earlier promises hold up to the limits in the fine print.
 ///
-/// This section is for this exercise only. A command is any `u32`, in any order. A log holds at most 350 commands. Up
-/// to 300 come at once; with more than 20 at once, each latency is random. A run lasts at most 90 seconds, and a
-/// majority can communicate for at most 16 of them. A node crashes at most 25 times. A message is delayed by at most
-/// 3,000 ms. Links are narrow, or a clock runs twice as fast, only in clusters of 3. While a minority is down, the
-/// deadlines still hold for the other nodes.
+/// # Fine print
 ///
-/// # What is left free
-///
-/// You choose the messages, the timers and the format on the disk. You also choose the number of messages: up to 8,000
-/// in a run of 7 seconds or less, plus 1,000 for each further second. These are all optional: a blank entry at the
-/// beginning of a term, asking for votes in advance (PreVote), and leaders that step down by themselves when they hear
-/// from no majority. The times in [`Config`] are advice: a heartbeat every 50 ms, an election after 150 to 300 ms.
+/// 1. **The network and the clocks.** All nodes boot at time 0. A message takes 1 to 10 ms. Wall clocks
+///    ([`clock_ms`](sim::Context::clock_ms)) may jump at any time and by any amount. The clocks that drive timers gain
+///    or lose at most a thousandth, unless a promise says otherwise.
+/// 2. **A leader that stays.** Until something else fails, no node enters another term later than [`SETTLED_MS`] ms
+///    after the leader was elected. A minority that is down, for however long, is no reason to step down. Its return is
+///    no reason for another term. Neither are many commands, or messages that arrive twice.
+/// 3. **Refusals.** A node does not append a command that it has refused, neither then nor later as a leader. When the
+///    cluster has been stable for [`STABLE_MS`] ms, a refusal names the leader, even if delayed messages of earlier
+///    terms arrive. No command is asked for twice.
+/// 4. **Entries.** A blank entry (one without a command) has an index in the log, but is never applied. Each command is
+///    applied once between two crashes.
+/// 5. **Repairs.** A node that has to catch up in [`MEND_MS`] ms has up to [`MOST_MISSED`] stale entries (or none), and
+///    lacks up to [`MOST_MISSED`] entries that it should have.
+/// 6. **Narrow links.** With up to 300 commands in the log and links that carry [`NARROW_BYTES_PER_S`] bytes a second,
+///    every node applies a new command within [`NARROW_APPLY_MS`] ms.
+/// 7. **The number of messages.** The nodes may send up to [`MOST_MESSAGES`] messages in a run of [`SHORT_RUN_MS`] ms or
+///    less, plus [`MESSAGES_PER_S`] for each further second.
+/// 8. **What is left free.** You choose the messages, the timers and the format on the disk. These are all optional: a
+///    blank entry at the beginning of a term, asking for votes in advance (PreVote), and leaders that step down by
+///    themselves when they hear from no majority. The times in [`Config`] are advice: a heartbeat every 50 ms, an
+///    election after 150 to 300 ms.
+/// 9. **Limits.** This item is for this exercise only. A command is any `u32`, in any order. A log holds at most
+///    [`MOST_COMMANDS`] commands. Up to 300 come at once; with more than 20 at once, each latency is random. A run lasts
+///    at most 90 seconds, and a majority can communicate for at most [`MOST_BUSY_MS`] ms of them. A node crashes at most
+///    [`MOST_CRASHES`] times. A message is delayed by at most [`MOST_DELAY_MS`] ms. Links are narrow, or a clock runs
+///    twice as fast, only in clusters of 3. While a minority is down, the deadlines still hold for the other nodes.
+///    While [`entry`](Raft::entry) is still a `todo!()`, the log counts as empty.
 ///
 /// [paper]: https://raft.github.io/raft.pdf
 pub trait Raft: Process<Config = Config, Input = Command, Output = Output> {

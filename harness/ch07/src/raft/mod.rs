@@ -22,7 +22,7 @@ pub(crate) use self::scenarios::schedules;
 pub(crate) use self::world as workload;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise};
+use harness::exercise::table::{Spec, gathered, promise, runs};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, OVERTAKEN, RESTARTED, WRITE_LOST};
 use harness::processes::extremes::Counts;
 use harness::processes::{self, Clients, Nodes};
@@ -31,11 +31,11 @@ use sim::Local;
 
 use self::judges::{
     APPLIED, APPLIED_AGAIN, ASKED_FOLLOWER, DEPOSED, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER,
-    SUCCEEDED, VOTER_BACK, another_leads, elected_and_stays, keeps, recovers, refusals_stand, steps_down,
-    takes_or_names_the_leader,
+    SUCCEEDED, VOTER_BACK, another_leads, keeps, recovers, refusals_stand, steps_down, takes_or_names_the_leader,
 };
 use self::laws::{Law, Laws, only};
-use self::rules::{flows, goes_on, is_sound, keeps_up};
+use self::rules::{flows, goes_on, is_sound, keeps_up, leads_and_stays};
+use self::scenarios::early;
 use self::scenarios::mixed::{self, anywhere};
 use self::scenarios::{Searches, among, any_faults, small_runs};
 use self::schedules::{
@@ -72,6 +72,11 @@ fn with(nodes: Nodes<Consensus>) -> Exercise {
 
 type World = Clients<Consensus>;
 
+/// The checks that gather the runs of earlier promises which have commands, restarts, or extreme values.
+const WITH_COMMANDS: &str = "elections_also_work_with_commands";
+const WITH_RESTARTS: &str = "the_earlier_promises_hold_through_crashes";
+const AT_THE_LIMITS: &str = "the_earlier_promises_hold_at_the_limits";
+
 /// The evidence that logs have diverged on a bad network.
 const STRAYED: &[&str] = &[APPLIED, PARTED, CUT_OFF, DUPLICATED, OVERTAKEN];
 
@@ -88,48 +93,63 @@ macro_rules! soundly {
     };
 }
 
-/// Every promise of the contract.
+/// Every promise of the contract. `exercise.toml` gives each its stage.
 ///
 /// Rows with "slow" in their name give every election all the time that it may take. Nodes with long timeouts get their
 /// evidence there.
 fn table(searches: &Searches) -> Vec<Spec<World>> {
     let parts = [elections, commands, agreement, disks, successions, recovery];
     let promises = parts.into_iter().flat_map(|part| part(searches));
+    let promises = promises.chain([
+        gathered(WITH_COMMANDS, STRAYED),
+        gathered(WITH_RESTARTS, &[APPLIED, RESTARTED]),
+        gathered(AT_THE_LIMITS, &[APPLIED]),
+    ]);
     promises.collect()
 }
 
 fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
     let voting = |name, rule| {
-        promise::<World>(name, rule, STRAYED).numbered(5).random("stray_logs", 0..4, strays).scripted(
-            "slow_stray_logs",
-            4..,
-            slow_strays,
-        )
+        promise::<World>(name, rule, &[SECOND_LEADER, CUT_OFF, DUPLICATED])
+            .random("stray_votes", runs(2), early::stray_votes)
+            .scripted("slow_stray_votes", runs(1), early::slow_stray_votes)
+            .numbered(5)
+            .random("stray_logs", 0..4, strays)
+            .under(WITH_COMMANDS)
+            .scripted("slow_stray_logs", 4.., slow_strays)
+            .under(WITH_COMMANDS)
     };
     vec![
-        promise::<World>("a_leader_is_elected_and_stays", elected_and_stays, &[ELECTED])
+        promise::<World>("a_leader_is_elected_and_stays", leads_and_stays, &[ELECTED])
             .numbered(12)
             .random("no_faults", 0..4, calm)
             .scripted("minority_down", [4], calm)
             .random("minority_down_on_any_network", [5], |draw| anywhere(draw, calm))
             .random("minority_restarts", 6..10, |draw| anywhere(draw, calm))
+            .under(WITH_RESTARTS)
             .random("wrong_clocks", 10.., |draw| anywhere(draw, calm)),
         voting("a_leader_has_the_votes_of_a_majority", laws!(Votes))
             .search("late_votes", votes.about(among!(5: Votes)))
             .search("directed", plots.keep(&[Law::Votes]))
+            .under(WITH_RESTARTS)
             .played_by(only!(Votes)),
         voting("a_term_has_one_leader", laws!(OneLeader, OneVote))
             .search("late_votes", votes.about(among!(5: OneVote, OneLeader)))
             .search("directed", plots.keep(&[Law::OneLeader, Law::OneVote]))
+            .under(WITH_RESTARTS)
             .played_by(only!(OneLeader, OneVote)),
         promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
+            .random("lost_elections", runs(1), early::lost_elections)
             .numbered(10)
             .random("short_outage", 0..2, lost_leaders)
             .random("two_lost", [7], lost_leaders)
             .random("two_lost_on_any_network", [3], |draw| anywhere(draw, lost_leaders))
             .random("asked_meanwhile", [2], lost_leaders)
+            .under(WITH_COMMANDS)
             .random("asked_on_any_network", [6], |draw| anywhere(draw, lost_leaders))
-            .random("long_outage", 4.., lost_leaders),
+            .under(WITH_COMMANDS)
+            .random("long_outage", 4.., lost_leaders)
+            .under(AT_THE_LIMITS),
         promise::<World>("an_old_leader_steps_down", steps_down, &[DEPOSED])
             .numbered(6)
             .random("leader_returns", 0..2, returning_leaders)
@@ -140,19 +160,27 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
 fn commands(_: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("a_command_is_applied_by_every_node", keeps_up, &[ELECTED, APPLIED])
+            .scripted("slow_start", runs(1), early::slow_start)
             .numbered(12)
             .random("few_commands", 2..6, nearly_calm)
             .random("every_link_loses_one", [0, 7, 9], mixed::lossy_load)
             .random("hundreds_at_once", [8], mixed::lossy_load)
+            .under(AT_THE_LIMITS)
             .scripted("steady_load", [1], |draw| mixed::steady_load(draw, 200, 4))
+            .under(AT_THE_LIMITS)
             .scripted("dense_load", [11], |draw| mixed::steady_load(draw, 300, 1))
+            .under(AT_THE_LIMITS)
             .scripted("long_reign", [6], mixed::long_reign)
+            .under(AT_THE_LIMITS)
             .random("few_commands_on_any_network", 10.., |draw| anywhere(draw, nearly_calm)),
         promise::<World>("only_the_leader_takes_commands", takes_or_names_the_leader, &[ASKED_FOLLOWER])
+            .random("split_vote", runs(4), early::split_vote)
             .numbered(8)
             .scripted("everybody_asked", [0], everybody_asked)
             .random("rivals_boot_late", [2, 3], mixed::rivals)
+            .under(WITH_RESTARTS)
             .scripted("late_words_after_a_restart", [1], mixed::late_words)
+            .under(WITH_RESTARTS)
             .scripted("late_words", [4, 5], mixed::late_words)
             .random("asked_after_a_return", 6.., mixed::asked_after_a_return)
             .played_by(refusals_stand),
@@ -167,6 +195,7 @@ fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Order)))
             .search("directed", plots.keep(&[Law::Order]))
+            .under(WITH_RESTARTS)
             .played_by(only!(Order)),
         promise::<World>("logs_that_agree_in_an_entry_agree_before_it", laws!(Matching), STRAYED)
             .numbered(5)
@@ -174,14 +203,17 @@ fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Matching)))
             .search("directed", plots.keep(&[Law::Matching]))
+            .under(WITH_RESTARTS)
             .played_by(only!(Matching)),
         promise::<World>("nothing_is_applied_before_a_majority_holds_it", laws!(Majority), STRAYED)
             .numbered(6)
             .random("stray_logs", [0, 2, 4], second_reigns)
             .random("second_reign", [1, 3], second_reigns)
+            .under(WITH_RESTARTS)
             .scripted("slow_stray_logs", 5.., slow_strays)
             .search("partitions", logs.about(among!(3: Majority)))
             .search("directed", plots.keep(&[Law::Majority]))
+            .under(WITH_RESTARTS)
             .played_by(only!(Majority)),
         promise::<World>("an_index_has_one_command", laws!(OneCommand), STRAYED)
             .numbered(7)
@@ -189,6 +221,7 @@ fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .scripted("slow_stray_logs", 6.., slow_strays)
             .search("partitions", logs.about(among!(3: OneCommand)))
             .search("directed", plots.keep(&[Law::OneCommand]))
+            .under(WITH_RESTARTS)
             .played_by(only!(OneCommand)),
     ]
 }
@@ -228,11 +261,14 @@ fn disks(Searches { crashes: small, plots, .. }: &Searches) -> Vec<Spec<World>> 
         )
         .numbered(19)
         .random("long_logs", [6], |draw| mixed::old_disks(draw, 0))
+        .under(AT_THE_LIMITS)
         .scripted("long_logs_after_many_terms", [8], |draw| mixed::old_disks(draw, 82_000))
+        .under(AT_THE_LIMITS)
         .random("crash_in_a_repair", [5, 7, 9, 11, 13], crashes_of_all)
         .random("torn_records", 0..14, crashes_of_all)
         .random("many_torn_records", [16], mixed::worn_disks)
         .random("crash_in_a_compaction", 14..18, mixed::worn_disks)
+        .under(AT_THE_LIMITS)
         .scripted("slow_crashes", 18.., slow_crashes),
     ]
 }
@@ -240,12 +276,15 @@ fn disks(Searches { crashes: small, plots, .. }: &Searches) -> Vec<Spec<World>> 
 fn successions(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("an_entry_of_an_old_term_is_not_committed_by_counting", laws!(Committed), &[PARTED])
+            .random("leader_wins_again", runs(4), early::leader_wins_again)
             .numbered(9)
             .random("stray_logs", 0..2, old_entries)
             .random("leader_restarts_and_wins_again", 2..8, old_entries)
+            .under(WITH_RESTARTS)
             .scripted("slow_stray_logs", 8.., slow_strays)
             .search("partitions", logs.about(among!(3: Committed)))
             .search("directed", plots.keep(&[Law::Committed]))
+            .under(WITH_RESTARTS)
             .played_by(only!(Committed)),
         promise::<World>("a_leader_holds_everything_that_was_applied", laws!(Complete), STRAYED)
             .numbered(5)
@@ -253,14 +292,17 @@ fn successions(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Complete)))
             .search("directed", plots.keep(&[Law::Complete]))
+            .under(WITH_RESTARTS)
             .played_by(only!(Complete)),
         promise::<World>("what_comes_late_takes_nothing_back", laws!(Kept), STRAYED)
             .numbered(9)
             .random("stray_logs", [0, 2, 4, 6], second_reigns)
             .random("second_reign", [1, 3, 5, 7], second_reigns)
+            .under(WITH_RESTARTS)
             .scripted("slow_stray_logs", 8.., slow_strays)
             .search("partitions", logs.about(among!(3: Kept)))
             .search("directed", plots.keep(&[Law::Kept]))
+            .under(WITH_RESTARTS)
             .played_by(only!(Kept)),
     ]
 }

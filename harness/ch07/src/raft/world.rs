@@ -2,8 +2,9 @@
 
 use std::fmt;
 
-use harness::NodeId;
+use explore::Breach;
 use harness::processes::{Data, Fact, History, Noted, Run, Schedule, Step, Workload};
+use harness::{NodeId, panics};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
@@ -17,6 +18,11 @@ use super::voters::Voters;
 pub trait Elected: Workload {
     /// The word for a node that keeps the log.
     const KEEPER: &str = "node";
+
+    /// The breach of the limit on messages, as this exercise tells it.
+    fn too_many_messages(breach: Breach) -> Breach {
+        breach
+    }
 
     /// The command in a request, if it has one.
     fn command(asked: &Self::Input) -> Option<Command>;
@@ -75,8 +81,11 @@ impl View {
     pub fn of<R: Raft>(node: &R) -> Self {
         // This runs after each handler of each node, and iterators are several times slower in a learner's build.
         let mut entries = Vec::with_capacity(64);
-        while let Some(entry) = node.entry(entries.len() as Index + 1) {
+        // Elections need no log, so `entry` may still be to do.
+        let mut next = panics::unless_todo(|| node.entry(1)).flatten();
+        while let Some(entry) = next {
             entries.push(entry);
+            next = node.entry(entries.len() as Index + 1);
         }
         View { role: node.role(), term: node.term(), vote: node.vote(), log: Log { entries, ..Log::default() } }
     }
@@ -199,6 +208,10 @@ impl Protocol for Consensus {
 }
 
 impl Elected for Consensus {
+    fn too_many_messages(breach: Breach) -> Breach {
+        breach.by_fine_print("The number of messages")
+    }
+
     fn command(asked: &Command) -> Option<Command> {
         Some(*asked)
     }

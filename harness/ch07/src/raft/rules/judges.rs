@@ -49,7 +49,7 @@ pub fn keeps<X: Elected>(seen: &History<X>, evidence: &mut Evidence, laws: &'sta
         evidence.count(if index > *last { APPLIED } else { APPLIED_AGAIN });
         *last = index.max(*last);
     }
-    seen.is_frugal()?;
+    seen.is_frugal().map_err(X::too_many_messages)?;
     if laws.is_empty() { Ok(()) } else { seen.keeps(Laws::of(laws, seen.run.nodes)) }
 }
 

@@ -13,9 +13,9 @@ use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History};
 use sim::Fault;
 
-use self::judges::{applied_in_time, mended, refusals_stand, stays, steps_down, takes_or_names_the_leader};
+use self::judges::{applied_in_time, elected_and_stays, mended, refusals_stand, steps_down, takes_or_names_the_leader};
 use self::laws::{Law, Laws};
-use self::reigns::{Answer, answers, reigns, standing};
+use self::reigns::{Answer, Reign, answers, reigns, standing};
 use super::contract::{APPLY_MS, ELECTION_MS, MEND_MS, NARROW_APPLY_MS};
 use super::schedules::NARROW_FROM_MS;
 use super::world::{Consensus, commands};
@@ -47,9 +47,25 @@ pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     refusals_stand(seen, evidence)
 }
 
+/// The breach, with this item of the fine print unless it already cites one.
+fn cite(breach: Breach, title: &str) -> Breach {
+    if report::fine_print::cited(&breach.expected).is_some() { breach } else { breach.by_fine_print(title) }
+}
+
+/// See [`judges::stays`].
+fn stays(seen: &History<Consensus>, first: &Reign, from_ms: u64) -> Verdict {
+    judges::stays(seen, first, from_ms).map_err(|breach| breach.by_fine_print("A leader that stays"))
+}
+
+/// A leader is elected in time, and stays.
+pub fn leads_and_stays(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+    let is_elected = || reigns(seen).first().is_some_and(|first| first.from_ms <= ELECTION_MS);
+    elected_and_stays(seen, evidence).map_err(|it| if is_elected() { cite(it, "A leader that stays") } else { it })
+}
+
 /// Commands are applied in time over narrow links. An early leader stays: elections must not excuse a full link.
 pub fn flows(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
-    applied_in_time(seen, evidence, NARROW_FROM_MS, NARROW_APPLY_MS)?;
+    applied_in_time(seen, evidence, NARROW_FROM_MS, NARROW_APPLY_MS).map_err(|it| cite(it, "Narrow links"))?;
     reigns(seen).first().filter(|first| first.from_ms < 700).map_or(Ok(()), |first| stays(seen, first, 0))
 }
 

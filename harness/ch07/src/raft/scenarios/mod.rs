@@ -2,8 +2,10 @@
 //!
 //! - `schedules`: runs with faults at fixed times; `mixed`: runs that combine the contract's limits.
 //! - `small`: all runs of small clusters; `directed`: runs whose faults wait for what the nodes do.
+//! - `early`: runs for the first stages, which have no commands or no restarts.
 
 mod directed;
+pub mod early;
 pub mod mixed;
 pub(crate) mod schedules;
 mod small;

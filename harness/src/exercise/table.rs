@@ -158,7 +158,8 @@ pub(super) struct Search {
 impl<W: World> Spec<W> {
     /// Says that the promise was released with the runs from 0 to below `count`. Scenarios that give indices share
     /// them like the arms of a `match`: the first that fits draws the run, and the last one takes all others.
-    /// [`Draw::index`] is that index. Scenarios with [`runs`] come before them.
+    /// [`Draw::index`] is that index. They run in the order of their indices, where the first of these scenarios
+    /// stands.
     pub fn numbered(self, count: u64) -> Self {
         Spec { numbered: count, ..self }
     }

@@ -110,10 +110,15 @@ impl<W: World> Test<W> {
     /// The indices of the runs that count for a check, in the order in which they are made.
     fn under(&self, check: &str, options: Options) -> Vec<u64> {
         let places = || (0..self.rows.len()).filter(|place| self.rows[*place].under == check);
-        let counted =
-            places().filter(|place| self.rows[*place].count().is_some()).flat_map(|place| self.indices(place));
+        let first_numbered = self.rows.iter().position(|row| row.count().is_none()).unwrap_or(self.rows.len());
+        let counted = |is_early: bool| {
+            let is_meant =
+                move |place: &usize| self.rows[*place].count().is_some() && (*place < first_numbered) == is_early;
+            places().filter(is_meant).flat_map(|place| self.indices(place))
+        };
         let numbered = (0..).zip(&self.numbered).filter(|(_, place)| self.rows[**place].under == check);
-        let mut indices: Vec<u64> = counted.chain(numbered.map(|(index, _)| index)).collect();
+        let mut indices: Vec<u64> =
+            counted(true).chain(numbered.map(|(index, _)| index)).chain(counted(false)).collect();
         let further = options.schedules(indices.len() as u64) - indices.len() as u64;
         let is_random = |place: &usize| self.rows[*place].depth == Depth::Random;
         let rows: Vec<&Row<W>> = places()

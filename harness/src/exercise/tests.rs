@@ -176,7 +176,7 @@ fn numbered_runs_go_to_the_first_scenario_that_fits_and_all_others_to_the_last()
     let exercise = tabled(|_| true);
     let digests = [0, 1, 2, 3, 4, 299].map(|index| exercise.checks[0].digest(1, index));
     assert_eq!(digests, [0, 1_000, 200, 3_000, 40_000, 2_990_000].map(|first| ten_losses::<false>(first).digest()));
-    assert_eq!([0, 1].map(|check| examined(&exercise, check, false).schedules), [5 + 2, 2 + 1]);
+    assert_eq!([0, 1].map(|check| examined(&exercise, check, false).schedules), [4 + 1 + 2, 2 + 1]);
 }
 
 #[test]
@@ -190,7 +190,7 @@ fn a_deep_check_shares_its_further_runs_among_the_random_scenarios() {
     let runs = |firsts: &[u64]| FIRSTS.lock().unwrap().iter().filter(|first| firsts.contains(first)).count();
     // A few runs are made twice, to see that they go the same way.
     assert!([runs(&[200]), runs(&[1_000, 3_000])].iter().all(|runs| (123..=127).contains(runs)));
-    assert_eq!((runs(&[0]), runs(&[40_000, 50_000])), (1, 0));
+    assert_eq!((runs(&[0]), runs(&[40_000, 50_000])), (2, 0));
 }
 
 #[test]

@@ -22,7 +22,7 @@
 //! - [`real`]: what a cluster of real processes needs to know of an exercise.
 //! - [`memory`] and [`panics`]: what the process as a whole has to watch.
 //!
-//! Start at `ch01::flaky_rpc`, the pattern that every exercise follows.
+//! Start at `ch01::warm_up`, the smallest whole exercise.
 
 mod built;
 mod chapter;

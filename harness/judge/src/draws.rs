@@ -52,7 +52,7 @@ fn every_check_draws_what_was_recorded() {
     assert!(
         changed.is_empty(),
         "These draw other runs, have moved or are gone, so tokens and kept plays would change their meaning:\n{}\n\n\
-         Take the change back. New runs go into a new `Scenario`, and a new check comes after the others.",
+         Take the change back. New runs go into a new scenario, and a new check comes after the others.",
         changed.join("\n")
     );
 }

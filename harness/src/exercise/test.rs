@@ -11,6 +11,8 @@ use super::runs::{Generated, Generator, Probed};
 use super::table::{Depth, Row};
 use super::{Draw, Judge, Scenario, Spec, World};
 
+type Extreme<W> = Scenario<<W as World>::Setup, <W as World>::Entry>;
+
 /// A promise in its world.
 pub(crate) struct Test<W: World> {
     world: Arc<W>,
@@ -20,7 +22,7 @@ pub(crate) struct Test<W: World> {
     /// For each numbered run, the place of the row that draws it.
     numbered: Vec<usize>,
     rows: Vec<Row<W>>,
-    extremes: Vec<Scenario<W::Setup, W::Entry>>,
+    extremes: Vec<Extreme<W>>,
 }
 
 impl<W: World> Test<W> {
@@ -76,7 +78,7 @@ impl<W: World> Test<W> {
         Some((row, if row.count().is_some() { nth } else { usual[(nth as usize).checked_rem(usual.len())?] }))
     }
 
-    fn extreme_at(&self, index: u64) -> Option<(&Scenario<W::Setup, W::Entry>, u64)> {
+    fn extreme_at(&self, index: u64) -> Option<(&Extreme<W>, u64)> {
         self.extremes.iter().find_map(|extreme| Some((extreme, extreme.run_at(index)?)))
     }
 
@@ -136,7 +138,7 @@ impl<W: World> Test<W> {
         indices
     }
 
-    fn extremes_under<'a>(&'a self, check: &'a str) -> impl Iterator<Item = &'a Scenario<W::Setup, W::Entry>> {
+    fn extremes_under<'a>(&'a self, check: &'a str) -> impl Iterator<Item = &'a Extreme<W>> {
         self.extremes.iter().filter(move |extreme| extreme.under == check)
     }
 }

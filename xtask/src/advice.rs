@@ -15,7 +15,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use self::message::{Location, Message};
 use crate::printed::without_ansi;
 use crate::scan::{self, Token, begins_with, item_length};
-use crate::wrap;
 
 /// A mistake that has a note. Notes come in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -66,20 +65,6 @@ pub fn notes(compiler: &str, source: &str) -> Vec<String> {
         }
     }
     found.iter().map(|(mistake, locations)| format!("{}{}", place(locations, &lines), mistake.note())).collect()
-}
-
-/// rustc's warnings about `source`, with the notes above the first. Those that have a note come first, because only
-/// the first few are shown.
-pub fn among_warnings(mut warnings: Vec<String>, source: &str) -> Vec<String> {
-    /// Warnings are shown indented, and their lines are not broken again.
-    const COLUMNS: usize = 76;
-    warnings.sort_by_cached_key(|warning| notes(warning, source).is_empty());
-    let wrapped = |note: &String| wrap::paragraphs(note, "", COLUMNS) + "\n";
-    let above: String = notes(&warnings.join("\n"), source).iter().map(wrapped).collect();
-    if let Some(first) = warnings.first_mut() {
-        first.insert_str(0, &above);
-    }
-    warnings
 }
 
 /// The beginning of a note. A bare line number means the exercise's own file.

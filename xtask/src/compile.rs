@@ -7,9 +7,7 @@
 use std::collections::BTreeMap;
 use std::env;
 use std::ffi::OsString;
-use std::fs;
 use std::io::{BufRead, BufReader, Read};
-use std::mem;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::Once;
@@ -22,7 +20,7 @@ pub use crate::diagnostic::{Diagnostic, Unit};
 use crate::interrupt::Guarded;
 use crate::meter::Meter;
 use crate::source::Source;
-use crate::{Context, Failure, advice};
+use crate::{Context, Failure};
 
 /// The flag that enables `tokio::runtime::Builder::rng_seed`.
 const SEEDED_SELECT: &str = "tokio_unstable";
@@ -34,7 +32,7 @@ pub struct Settled {
     pub program: Option<PathBuf>,
     /// Units that do not compile, with rustc's messages.
     pub refused: BTreeMap<String, String>,
-    /// rustc's warnings about a unit, as it shows them, after the course's [advice] on them.
+    /// rustc's warnings about a unit, as it shows them.
     pub warnings: BTreeMap<String, Vec<String>>,
 }
 
@@ -296,13 +294,6 @@ fn warnings(root: &Path, units: &[Unit], output: &Output) -> BTreeMap<String, Ve
     for warning in output.diagnostics.iter().filter(|diagnostic| diagnostic.is_warning()) {
         if let Some(unit) = warning.about(root, units) {
             warnings.entry(unit.name.clone()).or_default().push(warning.rendered().trim_end().to_owned());
-        }
-    }
-    for unit in units {
-        if let Some(own) = warnings.get_mut(&unit.name) {
-            // Without the text, a note names the file beside the line.
-            let source = fs::read_to_string(&unit.file).unwrap_or_default();
-            *own = advice::among_warnings(mem::take(own), &source);
         }
     }
     warnings

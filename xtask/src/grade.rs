@@ -16,7 +16,7 @@ use crate::programs::{Programs, Turn};
 use crate::source::Source;
 use crate::supervise::{self, Job, Outcome};
 use crate::target::{Part, Selection, Wanted};
-use crate::{Context, Failure, crates, fresh, own_log, play, scan, stories, stubs, target, unwritten};
+use crate::{Context, Failure, advice, crates, fresh, own_log, play, scan, stories, stubs, target, unwritten};
 
 mod jobs;
 mod stop;
@@ -74,8 +74,8 @@ struct Entry<'c> {
     source: Result<String, String>,
     /// rustc's messages if it does not compile.
     compiler: String,
-    /// A note with rustc's warnings, if it has some.
-    warnings: Option<String>,
+    /// What the course can say about rustc's warnings, and then a note with these warnings.
+    warnings: Vec<String>,
     program: Option<PathBuf>,
     /// Whether the source is more than the stub.
     begun: bool,
@@ -201,7 +201,7 @@ fn read<'c>(context: &Context, request: &'c Request<'c>, part: &'c Part<'c>, ski
         let text = source.as_deref().unwrap_or_default();
         let begun = stubs::is_begun(&context.root, part.chapter, &wanted.exercise.id, text);
         let untouched = skip_stubs && stubs::is_untouched(&context.root, part.chapter, &wanted.exercise.id, text);
-        Entry { wanted, unit, source, compiler, warnings: None, program: None, begun, untouched }
+        Entry { wanted, unit, source, compiler, warnings: Vec::new(), program: None, begun, untouched }
     };
     part.exercises.iter().map(read).collect()
 }
@@ -285,7 +285,10 @@ fn package_of(
 fn settle(source: &Source, entries: &mut [Entry<'_>], settled: &mut Settled) {
     for entry in entries.iter_mut().filter(|entry| entry.is_compiled()) {
         let id = &entry.wanted.exercise.id;
-        entry.warnings = settled.warnings.get(id).map(|warnings| source.told(&warnings_note(warnings)));
+        if let Some(warnings) = settled.warnings.get(id) {
+            entry.warnings = advice::notes(&warnings.join("\n"), entry.text());
+            entry.warnings.push(source.told(&warnings_note(warnings)));
+        }
         match settled.refused.remove(id) {
             Some(messages) => entry.compiler = source.told(messages.trim_end()),
             None => entry.program = settled.program.clone(),
@@ -346,7 +349,7 @@ pub fn unchecked(wanted: &Wanted<'_>, text: &str, compiler: &str) -> ExerciseRes
         checks: Vec::new(),
         stages: stages(wanted, &[]),
         compiler: compiler.to_owned(),
-        notes: [crate::advice::notes(compiler, text), scan::notes(text)].concat(),
+        notes: [advice::notes(compiler, text), scan::notes(text)].concat(),
     }
 }
 

@@ -9,6 +9,7 @@ use report::{CheckResult, Counterexample, ExerciseResult, Style, fine_print};
 use super::{check_state, prose, styled, wrapped};
 use crate::contract::Contract;
 use crate::course::Staged;
+use crate::printed::without_ansi;
 use crate::{Context, Paint, play, replay, wrap};
 
 /// How many lines of a learner's prints are shown.
@@ -70,15 +71,15 @@ pub(super) fn within(context: &Context, exercise: &ExerciseResult, check: &Check
 /// A drawing in this many lines: the blank one above it, its head, and its end, where the breach is.
 fn shortened(paint: Paint, drawing: &str, room: usize) -> String {
     const HEAD: usize = 2;
-    let lines: Vec<&str> = drawing.lines().collect();
-    if lines.len() <= room {
+    if drawing.lines().count() <= room {
         return drawing.to_owned();
     }
-    let Some(rows) = room.checked_sub(HEAD + 1).filter(|rows| *rows >= LEAST_ROWS) else { return String::new() };
-    let gap = format!(
-        "    {}",
-        paint.dim(&format!("⋮  {} lines are left out; the replay shows them", lines.len() - HEAD - rows))
-    );
+    // A diagram may say above its head that it leaves events out. Here one line says that for all.
+    let lines: Vec<&str> = drawing.lines().filter(|line| !without_ansi(line).trim_start().starts_with('…')).collect();
+    let Some(rows) = room.min(lines.len() + 1).checked_sub(HEAD + 1).filter(|rows| *rows >= LEAST_ROWS) else {
+        return String::new();
+    };
+    let gap = format!("    {}", paint.dim("⋮  the replay shows what comes before"));
     [&lines[..HEAD], &[gap.as_str()], &lines[lines.len() - rows..]].concat().join("\n") + "\n"
 }
 

@@ -226,7 +226,7 @@ mod stages {
             "the promise: It is sent",
             "Fine print 1, Keys. Any length will do.",
             "ms  client",
-            "left out",
+            "what comes before",
             "the end ◀",
         ];
         has_in_order(&text, &parts);

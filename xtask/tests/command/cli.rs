@@ -22,9 +22,10 @@ fn impatient(checkout: &Checkout) -> String {
 fn a_newcomer_is_told_where_to_begin() {
     let ran = Checkout::fresh().run(&["check"]).exits(1);
     assert_eq!(last_line(&ran.stdout), "0 of 10 chapters passed");
-    for told in ["cargo xtask lesson ch01", FLAKY_RPC, "cargo xtask check flaky_rpc", "ch10"] {
+    for told in ["cargo xtask lesson warm_up/call", "src/warm_up.rs", "cargo xtask watch", "cargo xtask list"] {
         assert!(ran.stdout.contains(told), "{told} is missing:\n{}", ran.stdout);
     }
+    assert!(ran.stdout.split_whitespace().count() <= 80, "{}", ran.stdout);
 }
 
 #[test]

@@ -15,4 +15,5 @@ mod prove;
 #[path = "../released/mod.rs"]
 mod recorded;
 mod released;
+mod stages;
 mod together;

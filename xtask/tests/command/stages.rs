@@ -1,0 +1,88 @@
+//! An exercise, solved step by step. The programs in `steps/` are model-written, as a beginner might write them.
+
+use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION};
+
+const WARM_UP: &str = "ch01-what-is-a-distributed-system/src/warm_up.rs";
+
+/// What `check flaky_rpc` prints for this program. It has these parts in their order, and fits a screen.
+#[track_caller]
+fn told(checkout: &Checkout, program: &str, parts: &[&str]) -> String {
+    checkout.write(FLAKY_RPC, program);
+    let said = checkout.run(&["check", "flaky_rpc"]).exits(1).stdout;
+    parts
+        .iter()
+        .fold(said.as_str(), |rest, part| rest.split_once(part).unwrap_or_else(|| panic!("no `{part}` in:\n{said}")).1);
+    assert!(said.lines().count() <= 50, "{said}");
+    said
+}
+
+#[test]
+fn each_right_step_is_paid_and_leads_to_the_next() {
+    let checkout = Checkout::fresh();
+    let first = [
+        "stage 2 of 6: Ask again  (2 of 21 points)",
+        "✓ Stage 1 passes",
+        "Stage 2 asks:",
+        "lesson flaky_rpc/ask_again",
+    ];
+    let said = told(&checkout, include_str!("steps/random-key-only.txt"), &first);
+    assert!(!said.contains("The deadline holds"), "{said}");
+    assert!(checkout.run(&["hint"]).exits(0).stdout.starts_with("flaky_rpc, stage 2 of 6"));
+    checkout.run(&["check", "flaky_rpc/ask_once"]).exits(0);
+    checkout.run(&["check", "flaky_rpc/2"]).exits(1);
+    told(&checkout, include_str!("steps/no-await.txt"), &["stage 2 of 6", "`.await` is missing", "error[E0599]"]);
+    told(&checkout, include_str!("steps/loop-and-timeout.txt"), &["stage 3 of 6", "(8 of 21", "✓ Stage 2 passes"]);
+    told(
+        &checkout,
+        include_str!("steps/deadline-without-backoff.txt"),
+        &["stage 4 of 6", "(12 of 21", "✓ Stage 3 passes"],
+    );
+    told(&checkout, include_str!("steps/retry-after-overflows.txt"), &["stage 6 of 6", "(20 of 21", "overflow"]);
+}
+
+#[test]
+fn json_and_all_judge_every_stage() {
+    let checkout = Checkout::with(include_str!("steps/deadline-without-backoff.txt"));
+    let result = checkout.grade();
+    assert_eq!(
+        result.stages.iter().map(|stage| stage.passed).collect::<Vec<_>>(),
+        [true, true, true, false, false, false]
+    );
+    assert_eq!(result.stages.iter().map(|stage| stage.checks.len()).sum::<usize>(), result.checks.len());
+    assert_eq!(result.stages.iter().map(|stage| stage.points.earned).sum::<u32>(), result.points.earned);
+    let said = checkout.run(&["check", "flaky_rpc", "--all"]).exits(1).stdout;
+    assert!(said.contains("✗ Waits grow exponentially up to a cap") && !said.contains("collection"), "{said}");
+}
+
+#[test]
+fn a_sleep_in_real_time_is_named_before_the_compiler_runs_and_is_not_waited_for() {
+    let checkout = Checkout::fresh();
+    told(&checkout, include_str!("steps/thread-sleep.txt"), &["`std::thread::sleep`", "your code waits in real time"]);
+    let early = checkout.run(&["check", "flaky_rpc"]).stderr;
+    assert!(
+        early.split_once("compiling").is_some_and(|(before, _)| before.contains("`std::thread::sleep`")),
+        "{early}"
+    );
+}
+
+#[test]
+fn a_future_that_is_only_warned_of_gets_its_note_before_the_story() {
+    let checkout = Checkout::fresh();
+    let program = include_str!("steps/thread-sleep.txt").replace("std::thread::sleep", "tokio::time::sleep");
+    told(&checkout, &program, &["`.await` is missing, so this call does nothing", "✗ "]);
+}
+
+#[test]
+fn the_warm_up_comes_first_and_holds_nobody_back() {
+    let checkout = Checkout::fresh();
+    checkout.write(&format!("exercises/{WARM_UP}"), checkout.read("harness/ch01/src/warm_up/specimens/stages/call.rs"));
+    assert!(checkout.run(&["check"]).exits(1).stdout.starts_with("warm_up: stage 2 of 3"));
+    checkout.write(FLAKY_RPC, checkout.read(SOLUTION));
+    let said = checkout.run(&["check"]).exits(1).stdout;
+    assert!(said.contains("src/chatty_reads.rs") && said.contains("ch01: 1 of 3 required exercises passed"), "{said}");
+    checkout.run(&["check", "warm_up", "flaky_rpc"]).exits(1);
+    let course = checkout.read("course.toml");
+    let (from, to) = (course.find("  { id = \"chatty_reads\"").unwrap(), course.find("\n]").unwrap());
+    checkout.write("course.toml", [&course[..from], &course[to..]].concat());
+    checkout.run(&["check", "ch01"]).exits(0);
+}

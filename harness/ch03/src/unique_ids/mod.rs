@@ -63,6 +63,7 @@ fn with(nodes: Nodes<Generating>) -> Exercise {
 }
 
 /// The three promises of the contract, each by itself.
+#[rustfmt::skip]
 fn sentences(nodes: Nodes<Generating>) -> [Spec<World>; 3] {
     let promise = promise::<World>;
     [
@@ -70,17 +71,14 @@ fn sentences(nodes: Nodes<Generating>) -> [Spec<World>; 3] {
             .random("plain", runs(12), |it| mixed(it, some_nodes, scenarios::PLAIN))
             .scripted("small_blocks", runs(SMALL_SIZES), scenarios::small_blocks)
             .numbered(22)
-            .random("reasons_to_wait", 0.., |it| mixed(it, some_nodes, scenarios::HARD))
-            .under(CRASHES_AND_CLOCKS)
+            .random("reasons_to_wait", 0.., |it| mixed(it, some_nodes, scenarios::HARD)).under(CRASHES_AND_CLOCKS)
             .played_by(|seen, found| within_limits(answered(seen, found), seen, found))
             .timed(),
         promise("no_two_nodes_hand_out_the_same_id", disjoint, &[TWO_NODES])
             .random("side_by_side", runs(24), |it| mixed(it, many_nodes, scenarios::TOGETHER))
             .numbered(48)
-            .random("nodes_drift_apart", 0.., |it| mixed(it, many_nodes, scenarios::APART))
-            .under(CRASHES_AND_CLOCKS)
-            .search("five_nodes", look(nodes, small::five_nodes, rules::Disjoint::default))
-            .under(CRASHES)
+            .random("nodes_drift_apart", 0.., |it| mixed(it, many_nodes, scenarios::APART)).under(CRASHES_AND_CLOCKS)
+            .search("five_nodes", look(nodes, small::five_nodes, rules::Disjoint::default)).under(CRASHES)
             .played_by(|seen, found| within_limits(disjoint(seen, found), seen, found)),
         promise("the_ids_of_a_node_go_up", rising, &[AGAIN])
             .numbered(22)
@@ -90,6 +88,7 @@ fn sentences(nodes: Nodes<Generating>) -> [Spec<World>; 3] {
 }
 
 /// All three promises together, under one kind of stress each.
+#[rustfmt::skip]
 fn stresses(nodes: Nodes<Generating>) -> [Spec<World>; 5] {
     let promise = |name, needs| promise::<World>(name, everything, needs);
     let restarts = |draw: &mut Draw| edges(draw, Twist::Restart);
@@ -109,12 +108,10 @@ fn stresses(nodes: Nodes<Generating>) -> [Spec<World>; 5] {
         promise(CRASHES, &[RESTART])
             .numbered(200)
             .scripted("small_blocks", when(|index| index < 2 * EACH_SIZE && index % EACH_SIZE < SMALL_SIZES), restarts)
-            .scripted("large_blocks", 0..2 * EACH_SIZE, restarts)
-            .under(BURSTS)
+            .scripted("large_blocks", 0..2 * EACH_SIZE, restarts).under(BURSTS)
             .random("crashes", 0.., |it| mixed(it, some_nodes, scenarios::CRASHES))
             .search("three_crashes", look(nodes, small::three_crashes, rules::Rising::default))
-            .extremes(&Generating::LIMITS.allowed(), Counts::USUAL)
-            .under(LONG_LIVES),
+            .extremes(&Generating::LIMITS.allowed(), Counts::USUAL).under(LONG_LIVES),
         promise(CRASHES_AND_CLOCKS, &[RESTART_EARLIER])
             .numbered(250 + EACH_LANDMARK)
             .scripted("full_blocks", 0..EACH_SIZE, |it| edges(it, Twist::Rewind))

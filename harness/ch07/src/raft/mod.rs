@@ -11,7 +11,6 @@
 //! votes, terms and logs.
 
 pub mod contract;
-mod playground;
 mod rules;
 mod scenarios;
 pub(crate) mod world;
@@ -67,7 +66,7 @@ fn nodes<R: Raft>(configs: Vec<Config>) -> Local<Consensus, R> {
 }
 
 fn with(nodes: Nodes<Consensus>) -> Exercise {
-    Exercise::from_node_table("ch07", "raft", nodes, table(&Searches::of(nodes)), playground::playground())
+    Exercise::from_node_table("ch07", "raft", nodes, table(&Searches::of(nodes)), world::playground())
 }
 
 type World = Clients<Consensus>;
@@ -108,16 +107,15 @@ fn table(searches: &Searches) -> Vec<Spec<World>> {
     promises.collect()
 }
 
+#[rustfmt::skip]
 fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
     let voting = |name, rule| {
         promise::<World>(name, rule, &[SECOND_LEADER, CUT_OFF, DUPLICATED])
             .random("stray_votes", runs(2), early::stray_votes)
             .scripted("slow_stray_votes", runs(1), early::slow_stray_votes)
             .numbered(5)
-            .random("stray_logs", 0..4, strays)
-            .under(WITH_COMMANDS)
-            .scripted("slow_stray_logs", 4.., slow_strays)
-            .under(WITH_COMMANDS)
+            .random("stray_logs", 0..4, strays).under(WITH_COMMANDS)
+            .scripted("slow_stray_logs", 4.., slow_strays).under(WITH_COMMANDS)
     };
     vec![
         promise::<World>("a_leader_is_elected_and_stays", leads_and_stays, &[ELECTED])
@@ -125,18 +123,15 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("no_faults", 0..4, calm)
             .scripted("minority_down", [4], calm)
             .random("minority_down_on_any_network", [5], |draw| anywhere(draw, calm))
-            .random("minority_restarts", 6..10, |draw| anywhere(draw, calm))
-            .under(WITH_RESTARTS)
+            .random("minority_restarts", 6..10, |draw| anywhere(draw, calm)).under(WITH_RESTARTS)
             .random("wrong_clocks", 10.., |draw| anywhere(draw, calm)),
         voting("a_leader_has_the_votes_of_a_majority", laws!(Votes))
             .search("late_votes", votes.about(among!(5: Votes)))
-            .search("directed", plots.keep(&[Law::Votes]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::Votes])).under(WITH_RESTARTS)
             .played_by(only!(Votes)),
         voting("a_term_has_one_leader", laws!(OneLeader, OneVote))
             .search("late_votes", votes.about(among!(5: OneVote, OneLeader)))
-            .search("directed", plots.keep(&[Law::OneLeader, Law::OneVote]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::OneLeader, Law::OneVote])).under(WITH_RESTARTS)
             .played_by(only!(OneLeader, OneVote)),
         promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
             .random("lost_elections", runs(1), early::lost_elections)
@@ -144,12 +139,9 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("short_outage", 0..2, lost_leaders)
             .random("two_lost", [7], lost_leaders)
             .random("two_lost_on_any_network", [3], |draw| anywhere(draw, lost_leaders))
-            .random("asked_meanwhile", [2], lost_leaders)
-            .under(WITH_COMMANDS)
-            .random("asked_on_any_network", [6], |draw| anywhere(draw, lost_leaders))
-            .under(WITH_COMMANDS)
-            .random("long_outage", 4.., lost_leaders)
-            .under(AT_THE_LIMITS),
+            .random("asked_meanwhile", [2], lost_leaders).under(WITH_COMMANDS)
+            .random("asked_on_any_network", [6], |draw| anywhere(draw, lost_leaders)).under(WITH_COMMANDS)
+            .random("long_outage", 4.., lost_leaders).under(AT_THE_LIMITS),
         promise::<World>("an_old_leader_steps_down", steps_down, &[DEPOSED])
             .numbered(6)
             .random("leader_returns", 0..2, returning_leaders)
@@ -157,6 +149,7 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
     ]
 }
 
+#[rustfmt::skip]
 fn commands(_: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("a_command_is_applied_by_every_node", keeps_up, &[ELECTED, APPLIED])
@@ -164,29 +157,24 @@ fn commands(_: &Searches) -> Vec<Spec<World>> {
             .numbered(12)
             .random("few_commands", 2..6, nearly_calm)
             .random("every_link_loses_one", [0, 7, 9], mixed::lossy_load)
-            .random("hundreds_at_once", [8], mixed::lossy_load)
-            .under(AT_THE_LIMITS)
-            .scripted("steady_load", [1], |draw| mixed::steady_load(draw, 200, 4))
-            .under(AT_THE_LIMITS)
-            .scripted("dense_load", [11], |draw| mixed::steady_load(draw, 300, 1))
-            .under(AT_THE_LIMITS)
-            .scripted("long_reign", [6], mixed::long_reign)
-            .under(AT_THE_LIMITS)
+            .random("hundreds_at_once", [8], mixed::lossy_load).under(AT_THE_LIMITS)
+            .scripted("steady_load", [1], |draw| mixed::steady_load(draw, 200, 4)).under(AT_THE_LIMITS)
+            .scripted("dense_load", [11], |draw| mixed::steady_load(draw, 300, 1)).under(AT_THE_LIMITS)
+            .scripted("long_reign", [6], mixed::long_reign).under(AT_THE_LIMITS)
             .random("few_commands_on_any_network", 10.., |draw| anywhere(draw, nearly_calm)),
         promise::<World>("only_the_leader_takes_commands", takes_or_names_the_leader, &[ASKED_FOLLOWER])
             .random("split_vote", runs(4), early::split_vote)
             .numbered(8)
             .scripted("everybody_asked", [0], everybody_asked)
-            .random("rivals_boot_late", [2, 3], mixed::rivals)
-            .under(WITH_RESTARTS)
-            .scripted("late_words_after_a_restart", [1], mixed::late_words)
-            .under(WITH_RESTARTS)
+            .random("rivals_boot_late", [2, 3], mixed::rivals).under(WITH_RESTARTS)
+            .scripted("late_words_after_a_restart", [1], mixed::late_words).under(WITH_RESTARTS)
             .scripted("late_words", [4, 5], mixed::late_words)
             .random("asked_after_a_return", 6.., mixed::asked_after_a_return)
             .played_by(refusals_stand),
     ]
 }
 
+#[rustfmt::skip]
 fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("commands_are_applied_in_order_and_once", laws!(Order), STRAYED)
@@ -194,38 +182,34 @@ fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("stray_logs", 0..4, strays)
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Order)))
-            .search("directed", plots.keep(&[Law::Order]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::Order])).under(WITH_RESTARTS)
             .played_by(only!(Order)),
         promise::<World>("logs_that_agree_in_an_entry_agree_before_it", laws!(Matching), STRAYED)
             .numbered(5)
             .random("stray_logs", 0..4, strays)
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Matching)))
-            .search("directed", plots.keep(&[Law::Matching]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::Matching])).under(WITH_RESTARTS)
             .played_by(only!(Matching)),
         promise::<World>("nothing_is_applied_before_a_majority_holds_it", laws!(Majority), STRAYED)
             .numbered(6)
             .random("stray_logs", [0, 2, 4], second_reigns)
-            .random("second_reign", [1, 3], second_reigns)
-            .under(WITH_RESTARTS)
+            .random("second_reign", [1, 3], second_reigns).under(WITH_RESTARTS)
             .scripted("slow_stray_logs", 5.., slow_strays)
             .search("partitions", logs.about(among!(3: Majority)))
-            .search("directed", plots.keep(&[Law::Majority]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::Majority])).under(WITH_RESTARTS)
             .played_by(only!(Majority)),
         promise::<World>("an_index_has_one_command", laws!(OneCommand), STRAYED)
             .numbered(7)
             .random("stray_logs", 0..6, strays)
             .scripted("slow_stray_logs", 6.., slow_strays)
             .search("partitions", logs.about(among!(3: OneCommand)))
-            .search("directed", plots.keep(&[Law::OneCommand]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::OneCommand])).under(WITH_RESTARTS)
             .played_by(only!(OneCommand)),
     ]
 }
 
+#[rustfmt::skip]
 fn disks(Searches { crashes: small, plots, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>(
@@ -260,49 +244,42 @@ fn disks(Searches { crashes: small, plots, .. }: &Searches) -> Vec<Spec<World>> 
             &[APPLIED_AGAIN, WRITE_LOST],
         )
         .numbered(19)
-        .random("long_logs", [6], |draw| mixed::old_disks(draw, 0))
-        .under(AT_THE_LIMITS)
-        .scripted("long_logs_after_many_terms", [8], |draw| mixed::old_disks(draw, 82_000))
-        .under(AT_THE_LIMITS)
+        .random("long_logs", [6], |draw| mixed::old_disks(draw, 0)).under(AT_THE_LIMITS)
+        .scripted("long_logs_after_many_terms", [8], |draw| mixed::old_disks(draw, 82_000)).under(AT_THE_LIMITS)
         .random("crash_in_a_repair", [5, 7, 9, 11, 13], crashes_of_all)
         .random("torn_records", 0..14, crashes_of_all)
         .random("many_torn_records", [16], mixed::worn_disks)
-        .random("crash_in_a_compaction", 14..18, mixed::worn_disks)
-        .under(AT_THE_LIMITS)
+        .random("crash_in_a_compaction", 14..18, mixed::worn_disks).under(AT_THE_LIMITS)
         .scripted("slow_crashes", 18.., slow_crashes),
     ]
 }
 
+#[rustfmt::skip]
 fn successions(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("an_entry_of_an_old_term_is_not_committed_by_counting", laws!(Committed), &[PARTED])
             .random("leader_wins_again", runs(4), early::leader_wins_again)
             .numbered(9)
             .random("stray_logs", 0..2, old_entries)
-            .random("leader_restarts_and_wins_again", 2..8, old_entries)
-            .under(WITH_RESTARTS)
+            .random("leader_restarts_and_wins_again", 2..8, old_entries).under(WITH_RESTARTS)
             .scripted("slow_stray_logs", 8.., slow_strays)
             .search("partitions", logs.about(among!(3: Committed)))
-            .search("directed", plots.keep(&[Law::Committed]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::Committed])).under(WITH_RESTARTS)
             .played_by(only!(Committed)),
         promise::<World>("a_leader_holds_everything_that_was_applied", laws!(Complete), STRAYED)
             .numbered(5)
             .random("stray_logs", 0..4, strays)
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Complete)))
-            .search("directed", plots.keep(&[Law::Complete]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::Complete])).under(WITH_RESTARTS)
             .played_by(only!(Complete)),
         promise::<World>("what_comes_late_takes_nothing_back", laws!(Kept), STRAYED)
             .numbered(9)
             .random("stray_logs", [0, 2, 4, 6], second_reigns)
-            .random("second_reign", [1, 3, 5, 7], second_reigns)
-            .under(WITH_RESTARTS)
+            .random("second_reign", [1, 3, 5, 7], second_reigns).under(WITH_RESTARTS)
             .scripted("slow_stray_logs", 8.., slow_strays)
             .search("partitions", logs.about(among!(3: Kept)))
-            .search("directed", plots.keep(&[Law::Kept]))
-            .under(WITH_RESTARTS)
+            .search("directed", plots.keep(&[Law::Kept])).under(WITH_RESTARTS)
             .played_by(only!(Kept)),
     ]
 }

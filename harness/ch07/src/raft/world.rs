@@ -1,9 +1,9 @@
-//! What can be seen of a node, and what clients ask for.
+//! What can be seen of a node, what clients ask for, and what a player may do.
 
 use std::fmt;
 
 use explore::Breach;
-use harness::processes::{Data, Fact, History, Noted, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, Data, Fact, History, Noted, Playground, Run, Schedule, Step, Workload};
 use harness::{NodeId, panics};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
@@ -334,4 +334,15 @@ pub fn recoveries<X: Elected>(seen: &History<X>) -> Vec<(NodeId, Option<u64>)> {
     };
     let applied = |node| calm.iter().find(|noted| noted.node == node && is_new(&noted.fact)).map(Noted::at_ms);
     keepers(seen, seen.facts.len()).into_iter().map(|node| (node, applied(node))).collect()
+}
+
+/// A playground with three nodes. No law depends on time, so every fault is allowed.
+pub fn playground() -> Playground<Consensus> {
+    Playground {
+        start: || Schedule::<Consensus> { setup: Run::of(3, 0, 0), entries: Vec::new() },
+        menu: |_| vec![("a command", Next)],
+        allows: |_, _| Allow::ALL,
+        limits: "",
+        promises: Vec::new(),
+    }
 }

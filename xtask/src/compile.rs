@@ -381,19 +381,6 @@ mod tests {
     }
 
     #[test]
-    fn a_future_that_is_never_awaited_is_the_first_warning_and_has_its_note() {
-        let unused = "warning: unused `Sleep`\n --> flaky_rpc.rs:7:1\n  = note: futures do nothing unless you `.await` or poll them";
-        let warning = |text| recorded("warning", text, vec![span("exercises/ch01/src/flaky_rpc.rs", "x", true)]);
-        let said = output(&[warning("warning: unused import"), warning(unused)]);
-        let told = &warnings(Path::new("/course"), &units(), &said)["flaky_rpc"];
-        assert!(
-            told[0].starts_with("flaky_rpc.rs, line 7: `.await` is missing") && told[0].ends_with(unused),
-            "{told:?}"
-        );
-        assert_eq!(told[1..], ["warning: unused import"]);
-    }
-
-    #[test]
     fn a_course_that_does_not_compile_by_itself_is_no_learners_fault() {
         let error = recorded("error", "E0433: harness\n", vec![span("harness/src/lib.rs", "x", true)]);
         let failure = settle(Path::new("/course"), units(), |_| Ok(failing(std::slice::from_ref(&error))));

@@ -300,12 +300,10 @@ fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -> Option<Jo
     // Kept plays are the learner's own tests: our solutions are not judged by them.
     let is_own = request.source != Source::Solutions && request.replay.is_none();
     let kept = if is_own { play::kept(context, &request.source, &entry.wanted.exercise.id) } else { Vec::new() };
-    let mut checks: Vec<String> = entry.wanted.checks.iter().map(|name| (*name).to_owned()).collect();
-    checks.sort_by_key(|name| entry.wanted.exercise.stage_of(name).map(|stage| stage.number));
     Some(Job {
         program: entry.program.clone()?,
         exercise: entry.wanted.exercise.id.clone(),
-        checks,
+        checks: entry.wanted.by_stage(),
         unlisted: false,
         options: [request.options(), kept].concat(),
         budget: context.course.budget,

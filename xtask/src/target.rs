@@ -34,6 +34,14 @@ pub struct Wanted<'c> {
 }
 
 impl Wanted<'_> {
+    /// The checks in the order in which they are run. Once too many have hung, the rest are not run, and that must not
+    /// cost the points of an earlier stage.
+    pub fn by_stage(&self) -> Vec<String> {
+        let mut checks: Vec<String> = self.checks.iter().map(|name| (*name).to_owned()).collect();
+        checks.sort_by_key(|name| self.exercise.stage_of(name).map(|stage| stage.number));
+        checks
+    }
+
     /// Whether all checks of the exercise were asked for.
     pub fn is_whole(&self) -> bool {
         self.checks.len() == self.exercise.checks.len()

@@ -166,7 +166,7 @@ impl Judges {
         let job = Job {
             program: self.kit.judge.clone(),
             exercise: wanted.exercise.id.clone(),
-            checks: by_stage(wanted),
+            checks: wanted.by_stage(),
             unlisted: false,
             options,
             budget,
@@ -246,14 +246,6 @@ fn wanted<'a>(exercise: &'a Exercise, sets: &'a [Set]) -> Wanted<'a> {
         None => exercise.checks.iter().map(|check| check.name.as_str()).collect(),
     };
     Wanted { exercise, checks }
-}
-
-/// The order in which checks are run. Once too many have hung, the rest are not run, and that must not cost the points
-/// of an earlier stage.
-fn by_stage(wanted: &Wanted<'_>) -> Vec<String> {
-    let mut checks: Vec<String> = wanted.checks.iter().map(|name| (*name).to_owned()).collect();
-    checks.sort_by_key(|name| wanted.exercise.stage_of(name).map(|stage| stage.number));
-    checks
 }
 
 fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
@@ -341,7 +333,7 @@ mod tests {
         let names: Vec<&str> = result.checks.iter().map(|check| check.name.as_str()).collect();
         assert_eq!(names, ["entries_stay", "a_leader_is_elected", "a_term_has_one_leader"]);
         assert_eq!((result.points.possible, result.stages.len()), (6, 2));
-        assert_eq!(by_stage(&wanted(exercise, &sets)), [names[1], names[2], names[0]]);
+        assert_eq!(wanted(exercise, &sets).by_stage(), [names[1], names[2], names[0]]);
     }
 
     #[test]

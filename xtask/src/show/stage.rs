@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
 use super::{Standing, causes, most_telling, note, promise_line, prose, story, wrapped};
@@ -68,21 +69,19 @@ impl<'a> StageView<'a> {
         let failure = most_telling(self.result).filter(|check| self.has(check));
         let left =
             |parts: &[&String]| room.saturating_sub(parts.iter().map(|part| part.lines().count()).sum::<usize>());
-        let told = |room: usize| match failure {
-            Some(check) => format!("\n{}", story::within(self.context, self.result, check, room.saturating_sub(1))),
-            None => self.missing(),
+        let told = |room: usize| {
+            let Some(check) = failure else { return self.missing() };
+            let story = format!("\n{}", story::within(self.context, self.result, check, room.saturating_sub(1)));
+            if story.lines().count() <= room { story } else { self.in_a_sentence(check) }
         };
         // The sentences of a stage that was just reached matter more than its story, and after that less.
-        let whole = told(left(&[&out, &promises]));
-        let parts = if whole.lines().count() <= left(&[&out, &sentences, &promises]) {
+        let (whole, beside) = (told(left(&[&out, &promises])), left(&[&out, &sentences, &promises]));
+        let parts = if whole.lines().count() <= beside {
             [sentences, promises, whole]
         } else if self.gained.is_empty() {
             [String::new(), promises, whole]
         } else {
-            let short = told(left(&[&out, &sentences, &promises]));
-            let fits = short.lines().count() <= left(&[&out, &sentences, &promises]);
-            let brief = failure.map(|check| format!("\n{}", wrapped(self.context.paint, &check.message, "  ")));
-            [sentences, promises, brief.filter(|_| !fits).unwrap_or(short)]
+            [sentences, promises, told(beside)]
         };
         out.extend(parts);
         let warnings = self.result.notes.iter().find(|note| note.starts_with(grade::WARNINGS));
@@ -127,9 +126,16 @@ impl<'a> StageView<'a> {
     fn promises(&self) -> String {
         let line = |name: &str| match self.result.checks.iter().find(|check| check.name == name) {
             Some(check) => promise_line(self.context.paint, check),
-            None => format!("  {} {}\n", self.context.paint.dim("·"), report::text::sentence(name)),
+            None => format!("  {} {}\n", self.context.paint.dim("·"), sentence(name)),
         };
         self.stage.checks().map(|check| line(&check.name)).collect()
+    }
+
+    /// What has happened, and where its story is.
+    fn in_a_sentence(&self, check: &CheckResult) -> String {
+        let (paint, id) = (self.context.paint, &self.result.id);
+        let happened = wrapped(paint, &format!("{}: {}", sentence(&check.name), check.message), "  ");
+        format!("\n{happened}\n  {} cargo xtask check {id}/{}\n", paint.dim("the story:"), check.name)
     }
 
     /// The `todo!()` that this stage has run into. Those of later stages may stay.

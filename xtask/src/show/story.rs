@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use report::text::sentence;
-use report::{CheckResult, Counterexample, ExerciseResult, Style, fine_print};
+use report::{CheckResult, CheckStatus, Counterexample, ExerciseResult, Style, fine_print};
 
 use super::{check_state, prose, styled, wrapped};
 use crate::contract::Contract;
@@ -42,6 +42,8 @@ pub(super) fn within(context: &Context, exercise: &ExerciseResult, check: &Check
     let what = check_state(paint, check);
     let mut out = format!("{} {}{what}\n", paint.strong(&format!("{}:", exercise.id)), sentence(&check.name));
     let judged_by = check.replay.as_deref().and_then(replay::target_of).and_then(|target| target.split_once('/'));
+    // A panic breaks no promise in particular.
+    let judged_by = judged_by.filter(|_| check.status == CheckStatus::Violated);
     if let Some((_, promise)) = judged_by.filter(|(_, promise)| *promise != check.name) {
         let _ = writeln!(out, "  {} {}", paint.dim("the promise:"), sentence(promise));
     }
@@ -62,7 +64,7 @@ pub(super) fn within(context: &Context, exercise: &ExerciseResult, check: &Check
     room = room.saturating_sub(printed.lines().count());
     for drawing in drawings {
         let drawing = shortened(paint, &drawing, room);
-        room -= drawing.lines().count();
+        room = room.saturating_sub(drawing.lines().count());
         out.push_str(&drawing);
     }
     out + &printed + &pointers
@@ -77,7 +79,7 @@ fn shortened(paint: Paint, drawing: &str, room: usize) -> String {
     // A diagram may say above its head that it leaves events out. Here one line says that for all.
     let lines: Vec<&str> = drawing.lines().filter(|line| !without_ansi(line).trim_start().starts_with('…')).collect();
     let Some(rows) = room.min(lines.len() + 1).checked_sub(HEAD + 1).filter(|rows| *rows >= LEAST_ROWS) else {
-        return String::new();
+        return format!("  {}\n", paint.dim("(the replay shows the diagram)"));
     };
     let gap = format!("    {}", paint.dim("⋮  the replay shows what comes before"));
     [&lines[..HEAD], &[gap.as_str()], &lines[lines.len() - rows..]].concat().join("\n") + "\n"

@@ -166,6 +166,7 @@ pub struct Receipt {
     pub number: u32,
 }
 
+// ANCHOR: errors
 /// Why an attempt failed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TransportError {
@@ -203,6 +204,7 @@ pub enum CallError {
         last: Option<TransportError>,
     },
 }
+// ANCHOR_END: errors
 
 /// A client's timeouts, backoff and retry budget. Every number is at least 1. Times are at most [`LONGEST_MS`], and
 /// the two numbers of the budget are at most [`MOST_BUDGET`].

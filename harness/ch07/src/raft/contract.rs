@@ -151,7 +151,7 @@ pub trait Raft: Process<Config = Config, Input = Command, Output = Output> {
 }
 // ANCHOR_END: raft
 
-// ANCHOR: types
+// ANCHOR: election
 /// Times that suit the network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Config {
@@ -174,7 +174,9 @@ pub enum Role {
     /// The node leads.
     Leader,
 }
+// ANCHOR_END: election
 
+// ANCHOR: types
 /// A client's command, identified by a number. Nodes need not know what it means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Command(pub u32);

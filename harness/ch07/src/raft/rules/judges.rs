@@ -400,7 +400,7 @@ pub fn mended<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Verdict
     // A node that is too slow needs a different hint than a node that is stuck.
     let is_stuck = missed.iter().any(|command| !applied_by(*node, command, seen.run.end_ms));
     let hint = if is_stuck {
-        format!("by {} ms it has not applied them either, so it is stuck", seen.run.end_ms)
+        format!("by {} ms it has not applied them either, so it is stuck or far too slow", seen.run.end_ms)
     } else {
         "a round trip takes up to 20 ms, so each one has to mend many entries".to_owned()
     };

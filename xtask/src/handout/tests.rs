@@ -94,6 +94,8 @@ fn the_handout_of_this_course_has_no_text_of_a_solution() {
     let found = leaks(&course, &course, COPIED_LINES);
     let solutions = version::exercises(&course).into_values().map(|it| it.work.replacen("exercises", "solutions", 1));
     for path in solutions.chain([PAGE_WITH_AN_ANSWER.to_owned()]) {
+        // The warm-up has fewer lines than the command looks for, so only the stricter search guards it.
+        let found = if path.ends_with("/warm_up.rs") { &leaks(&course, &course, 5) } else { &found };
         assert!(found.contains_key(&path), "{path}");
     }
 }

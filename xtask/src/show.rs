@@ -8,7 +8,7 @@
 use std::fmt::Write as _;
 
 use report::text::sentence;
-use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Style, Summary};
+use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, StageResult, Style, Summary};
 
 use crate::course::Exercise;
 use crate::grade::{self, Request};
@@ -70,6 +70,7 @@ pub fn summary(context: &Context, request: &Request<'_>, summary: &Summary, stan
                 view.status(),
                 view.body(room)
             ),
+            None if request.stops && passes_in_stages(exercise) => stages_passed(context.paint, exercise),
             None if request.selection.explicit => details(context, exercise),
             None => first_story(context, exercise),
         };
@@ -84,6 +85,22 @@ fn is_of_stages(request: &Request<'_>, result: &ExerciseResult) -> bool {
         request.selection.chapters.iter().flat_map(|part| &part.exercises).find(|it| it.exercise.id == result.id);
     let asked: usize = result.stages.iter().map(|stage| stage.checks.len()).sum();
     wanted.is_some_and(|wanted| wanted.checks.len() == asked)
+}
+
+fn passes_in_stages(exercise: &ExerciseResult) -> bool {
+    exercise.stages.len() > 1 && exercise.stages.iter().all(|stage| stage.passed)
+}
+
+/// A line for each stage of an exercise that passes.
+fn stages_passed(paint: Paint, exercise: &ExerciseResult) -> String {
+    let line = |stage: &StageResult| format!("  {} {}\n", paint.good("✓"), stage.title);
+    let stages: String = exercise.stages.iter().map(line).collect();
+    let heading = format!(
+        "{} {}",
+        paint.strong(&format!("{}:", exercise.id)),
+        paint.good(&format!("{} stages pass", exercise.stages.len()))
+    );
+    format!("{}{heading}\n{stages}{}", causes(paint, exercise), asides(paint, exercise))
 }
 
 /// A line for each exercise of the course that needs a look, besides the one that is told.

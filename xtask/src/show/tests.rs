@@ -234,6 +234,15 @@ mod stages {
     }
 
     #[test]
+    fn an_exercise_that_passes_lists_its_stages_and_leads_to_the_next_exercise() {
+        let text = printed("first", &[], Progress::default(), &[]);
+        has_in_order(
+            &text,
+            &["7/7  passed", "first: 3 stages pass\n  ✓ Ask once\n  ✓ Ask again\n  ✓ Stop\n", "second.rs"],
+        );
+    }
+
+    #[test]
     fn a_stage_that_is_named_and_passes_leads_to_the_next() {
         let text = printed("first/again", &[], stopped_at_the_second_stage(Progress::default()), &[]);
         has_in_order(

@@ -29,7 +29,10 @@ pub fn of_the_course() -> Vec<Specimens> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let course = Course::load(&root).expect("these tests stand in the course's checkout");
     let exercises = course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |e| (chapter, e)));
-    exercises.filter(|(_, exercise)| !exercise.warm_up).map(|(chapter, exercise)| of_the_exercise(&root, chapter, exercise)).collect()
+    exercises
+        .filter(|(_, exercise)| !exercise.warm_up)
+        .map(|(chapter, exercise)| of_the_exercise(&root, chapter, exercise))
+        .collect()
 }
 
 fn of_the_exercise(root: &Path, chapter: &Chapter, exercise: &Exercise) -> Specimens {

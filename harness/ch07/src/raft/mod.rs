@@ -122,6 +122,7 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .numbered(12)
             .random("no_faults", 0..4, calm)
             .scripted("minority_down", [4], calm)
+            .scripted("one_never_starts", runs(3), early::one_never_starts)
             .random("minority_down_on_any_network", [5], |draw| anywhere(draw, calm))
             .random("minority_restarts", 6..10, |draw| anywhere(draw, calm)).under(WITH_RESTARTS)
             .random("wrong_clocks", 10.., |draw| anywhere(draw, calm)),

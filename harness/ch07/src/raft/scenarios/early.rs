@@ -2,7 +2,8 @@
 
 use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Entry, Loss, Schedule, Who};
-use sim::{Fault, Span};
+use sim::disk::Keep;
+use sim::{Fault, NodeId, Span, When};
 
 use super::schedules::{FOR_GOOD_MS, about, ask, asks, crash, lose, schedule, shuffled, slow_strays, strays};
 use crate::raft::contract::{APPLY_MS, ELECTION_MS};
@@ -25,6 +26,13 @@ pub fn stray_votes(draw: &mut Draw) -> Schedule<Consensus> {
 /// A leader is cut off, and each election gets all the time that the contract allows.
 pub fn slow_stray_votes(draw: &mut Draw) -> Schedule<Consensus> {
     without_commands(slow_strays(draw))
+}
+
+/// Each of three nodes in turn is down from the start, so that none of them can be a leader by birth.
+pub fn one_never_starts(draw: &mut Draw) -> Schedule<Consensus> {
+    let node = NodeId::new(draw.index as usize % 3);
+    let down = Fault::Crash { node, when: When::At(0), back_after_ms: None, keep: Keep::Nothing };
+    schedule(3, ELECTION_MS + 500, vec![down.into()])
 }
 
 /// The leader crashes, and for a while no message arrives. So every node loses an election, and has to try again.

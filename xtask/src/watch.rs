@@ -38,7 +38,7 @@ pub mod terminal;
 const SECOND_MS: u64 = 1000;
 
 /// The lines that a stage has on a page of 50, beside the head, the next step and the keys.
-const STAGE_LINES: usize = show::MOST_LINES - 9;
+const STAGE_LINES: usize = show::MOST_LINES - 10;
 
 enum Message {
     Event(Event),

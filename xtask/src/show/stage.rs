@@ -93,7 +93,7 @@ impl<'a> StageView<'a> {
     /// The next step, for somebody whose saves are checked.
     pub fn next_in_watch(&self) -> String {
         let lesson = self.context.paint.strong(&format!("cargo xtask lesson {}", self.stage.target()));
-        format!("\nnext: edit the file above and save it. Read: {lesson}\n")
+        format!("\nnext: edit the file above, and save it\n      {lesson}\n")
     }
 
     fn has(&self, check: &CheckResult) -> bool {

@@ -86,3 +86,14 @@ fn the_warm_up_comes_first_and_holds_nobody_back() {
     checkout.write("course.toml", [&course[..from], &course[to..]].concat());
     checkout.run(&["check", "ch01"]).exits(0);
 }
+
+#[test]
+fn prove_says_what_a_scenario_catches_and_refuses_a_specimen_that_misses_its_stage() {
+    let checkout = Checkout::fresh();
+    let kills = checkout.run(&["prove", "--kills", "warm_up"]).exits(0).stdout;
+    assert!(kills.contains("(stage timeout)") && kills.contains("alone catches: no_timeout"), "{kills}");
+    let stages = "harness/ch01/src/warm_up/specimens/stages";
+    checkout.write(&format!("{stages}/timeout.rs"), checkout.read(&format!("{stages}/call.rs")));
+    let said = checkout.run(&["prove", "warm_up", "--seeds", "1"]).exits(1).stdout;
+    assert!(said.contains("the specimen of stage `timeout`: `no_wait_lasts_forever` should hold"), "{said}");
+}

@@ -48,12 +48,14 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
 }
 
 /// Whether everything that was asked for passes. A chapter that is not written yet can't, if it was asked for by name;
-/// in a run of the whole course it is ignored. A warm-up counts only if it is named.
+/// in a run of the whole course it is ignored. A warm-up counts only if it is named or required.
 fn all_pass(context: &Context, targets: &[String], summary: &Summary) -> bool {
     let empty = |chapter: &ChapterResult| chapter.exercises.is_empty();
     let asked = targets.is_empty() || !summary.chapters.iter().any(empty);
     let is_named = |id: &str| targets.iter().any(|target| target.split('/').next() == Some(id));
-    let counts = |id: &str| is_named(id) || !context.course.exercise(id).is_some_and(|(_, exercise)| exercise.warm_up);
+    let counts = |id: &str| {
+        is_named(id) || !context.course.exercise(id).is_some_and(|(_, exercise)| exercise.is_optional_warm_up())
+    };
     let passed = summary.exercises().filter(|it| counts(&it.id)).all(|it| it.status == ExerciseStatus::Passed);
     asked && passed && summary.exercises().next().is_some()
 }

@@ -217,6 +217,11 @@ impl Chapter {
 }
 
 impl Exercise {
+    /// Whether it is a warm-up that no instructor has made [`required`].
+    pub fn is_optional_warm_up(&self) -> bool {
+        self.warm_up && self.further
+    }
+
     /// The points of all its checks.
     pub fn points(&self) -> u32 {
         self.checks.iter().map(|check| check.points).sum()

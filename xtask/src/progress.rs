@@ -205,7 +205,7 @@ impl Progress {
     pub fn at_hand<'a>(&self, course: &'a Course) -> Option<(&'a Chapter, &'a Exercise)> {
         let pairs = course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |e| (chapter, e)));
         let is_new = pairs.clone().all(|(_, it)| it.warm_up || self.status(&it.id) == ExerciseStatus::NotStarted);
-        let open = pairs.filter(|(_, it)| !self.passed(&it.id) && (is_new || !it.warm_up));
+        let open = pairs.filter(|(_, it)| !self.passed(&it.id) && (is_new || !it.is_optional_warm_up()));
         open.min_by_key(|(_, it)| it.further && !it.warm_up)
     }
 }

@@ -139,7 +139,7 @@ impl Assignment {
     /// instructor has made it required.
     pub fn whole_course(course: &Course) -> Assignment {
         let all = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
-        let worth = all.filter(|exercise| exercise.points() > 0 && !(exercise.warm_up && exercise.further));
+        let worth = all.filter(|exercise| exercise.points() > 0 && !exercise.is_optional_warm_up());
         let exercises = worth.map(Set::whole).collect();
         Assignment { title: None, exercises, hidden: Hidden::default(), late: None }
     }

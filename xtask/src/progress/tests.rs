@@ -86,6 +86,8 @@ fn a_warm_up_comes_first_only_for_who_has_begun_nothing_else() {
         progress.take(&course, &Sources::default(), &Sources::default(), &summary("second", &[("r", status)]), 1);
         assert_eq!(progress.at_hand(&course).map(|(_, it)| it.id.as_str()), next);
     }
+    course.chapters[0].exercises[0].further = false;
+    assert_eq!(progress.at_hand(&course).unwrap().1.id, "first", "unless its chapter needs it");
 }
 
 pub(crate) const BOTH: [(&str, CheckStatus); 2] = [("p", CheckStatus::Holds), ("q", CheckStatus::Holds)];

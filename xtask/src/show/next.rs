@@ -20,7 +20,7 @@ pub(super) fn focus<'s>(
         return summary.exercises().next();
     }
     let known = |result: &ExerciseResult| context.course.exercise(&result.id).map(|(_, exercise)| exercise);
-    let is_warm_up = |result: &ExerciseResult| known(result).is_some_and(|exercise| exercise.warm_up);
+    let is_warm_up = |result: &ExerciseResult| known(result).is_some_and(Exercise::is_optional_warm_up);
     let is_new = summary.exercises().all(|it| is_warm_up(it) || it.status == ExerciseStatus::NotStarted);
     let open = summary.exercises().filter(|it| it.status != ExerciseStatus::Passed && (is_new || !is_warm_up(it)));
     let is_further = |it: &ExerciseResult| known(it).is_some_and(|exercise| exercise.further && !exercise.warm_up);

@@ -5,14 +5,17 @@
 //!
 //! - [`table`]: how an exercise lists its promises, with their scenarios and searches.
 //! - `scenario`: runs at the limits of a contract, which come last.
-//! - `runs`: the generated runs of a promise or a law; `test`: those of a promise in its world.
+//! - `numbering`: which scenario has the run with an index.
+//! - `runs`: the generated runs of a promise; `test`: those in a world; `values`: those for plain functions.
 //! - `check`: those runs and the searches together, and what a token stands for.
 
 mod check;
+mod numbering;
 mod runs;
 mod scenario;
 pub mod table;
 mod test;
+mod values;
 
 /// The name of an exercise, and the function that makes it. A program may know thousands of exercises, and is asked for
 /// one.
@@ -23,9 +26,7 @@ mod tests;
 use std::fmt;
 use std::sync::Arc;
 
-use explore::property::Property;
 use explore::{Evidence, Failure, Outcome, Plan, SearchEngine, Token, TokenError, Verdict};
-use proptest::strategy::BoxedStrategy;
 use sim::crash_point::CrashPoint;
 use sim::{Choice, Random};
 
@@ -36,9 +37,10 @@ use crate::serve::Service;
 use crate::stage::Played;
 
 pub use check::{Ask, Check};
-pub use runs::Generated;
+pub use numbering::Generated;
 pub use scenario::{Scenario, Usual};
 pub use table::Spec;
+pub use values::PropertyTest;
 
 // Its name in version 0.2.0.
 #[doc(hidden)]
@@ -104,52 +106,6 @@ pub struct Promise<W: World> {
     pub judge: Judge<W::Seen>,
 }
 
-/// A promise about plain functions: it must hold for every value.
-///
-/// `S` is the code under test, as a value that makes or calls it (mostly a function pointer). `V` is the test input. A
-/// learner reads its `Display` when the law is broken, so that shows the whole value.
-pub struct PropertyTest<S, V: fmt::Debug> {
-    /// A sentence as an identifier, the same in tests, reports, lessons and mutants.
-    pub name: &'static str,
-    /// How many values are needed for a verdict.
-    pub cases: u64,
-    /// What must have happened at least once, or there is no verdict.
-    pub needs: &'static [&'static str],
-    /// The strategy that generates the value of the case with this number. See [`explore::property::chosen_first`].
-    pub draw: fn(u64) -> BoxedStrategy<V>,
-    /// Tests the code with one value. May count evidence.
-    pub judge: fn(&S, &V, &mut Evidence) -> Verdict,
-}
-
-struct LawOf<S, V: fmt::Debug> {
-    subject: S,
-    law: PropertyTest<S, V>,
-}
-
-impl<S, V: fmt::Debug + fmt::Display> Property for LawOf<S, V> {
-    type Strategy = BoxedStrategy<V>;
-
-    fn strategy(&self, index: u64) -> BoxedStrategy<V> {
-        (self.law.draw)(index)
-    }
-
-    fn judge(&self, value: &V, evidence: &mut Evidence) -> Verdict {
-        (self.law.judge)(&self.subject, value, evidence)
-    }
-
-    fn describe(&self, value: &V) -> String {
-        value.to_string()
-    }
-
-    fn cases(&self) -> u64 {
-        self.law.cases
-    }
-
-    fn needs(&self) -> &[&'static str] {
-        self.law.needs
-    }
-}
-
 /// One exercise, ready to be graded.
 pub struct Exercise {
     /// The id of the exercise's chapter.
@@ -171,7 +127,12 @@ pub type Figure = Box<dyn Fn() -> Result<render::chart::Chart, String> + Send + 
 
 impl Exercise {
     /// An exercise that consists of these checks.
+    ///
+    /// # Panics
+    ///
+    /// If a scenario counts for a check that the exercise does not have, or nothing counts for a check.
     pub fn new(chapter: &'static str, id: &'static str, checks: Vec<Check>) -> Self {
+        assert_all_count(&checks);
         Exercise { chapter, id, checks, figure: None, playable: None, real: RealRunSpec::default() }
     }
 
@@ -224,10 +185,21 @@ impl Exercise {
     ///
     /// # Panics
     ///
-    /// If a scenario counts for a check that the exercise does not have, or nothing counts for a check.
+    /// As [`new`](Exercise::new) does.
     pub fn from_table<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Spec<W>>) -> Self {
         let (_, checks) = bound(world, promises);
         Exercise::new(chapter, id, checks)
+    }
+
+    /// Puts checks of plain functions before those of the world.
+    ///
+    /// # Panics
+    ///
+    /// As [`new`](Exercise::new) does.
+    pub fn beginning_with(mut self, checks: Vec<Check>) -> Self {
+        self.checks.splice(0..0, checks);
+        assert_all_count(&self.checks);
+        self
     }
 
     /// The check of this name.
@@ -299,12 +271,16 @@ fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> (Vec<Arc<Test<W>>>, Vec<
     };
     let (tests, checks): (Vec<_>, Vec<Check>) = promises.into_iter().map(bind).unzip();
     assert!(left.is_empty(), "a scenario names `{}`, which is no promise of its exercise", left[0].promise);
+    (tests, checks)
+}
+
+/// No scenario is lost under a wrong name, and no check is empty.
+fn assert_all_count(checks: &[Check]) {
     let counted: Vec<&str> = checks.iter().flat_map(Check::counts_for).collect();
     for name in &counted {
         assert!(checks.iter().any(|check| check.name == *name), "a scenario is under `{name}`, which is no check");
     }
-    for Check { name, .. } in &checks {
+    for Check { name, .. } in checks {
         assert!(counted.contains(name), "no scenario counts for `{name}`");
     }
-    (tests, checks)
 }

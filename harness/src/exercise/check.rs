@@ -1,17 +1,16 @@
 //! A check: the generated runs and the searches of one promise, and the run that a token stands for.
 
-use std::fmt;
 use std::sync::Arc;
 
-use explore::property::Property;
 use explore::{Evidence, Failure, Finding, Options, Outcome, RunId, RunProgress, SearchResult, Token, TokenError};
 use report::probe::Probe;
 use report::{CheckResult, CheckStatus, OLD_TOKEN};
 use sim::{EventId, Trace, inspect};
 
-use super::runs::{Generated, Generator, Probed, Values};
+use super::Exercise;
+use super::numbering::Generated;
+use super::runs::{Generator, Probed};
 use super::table::Search;
-use super::{Exercise, LawOf, PropertyTest};
 use crate::tell::{self, CheckReport, Ran};
 use crate::{memory, play, remote, stories};
 
@@ -54,11 +53,6 @@ fn marked(mut finding: Finding, mark: &str) -> Finding {
 impl Check {
     pub(super) fn of(name: &'static str, runs: Arc<dyn Generator>, searches: Vec<Search>) -> Self {
         Check { name, runs, searches }
-    }
-
-    /// A promise about plain functions: it must hold for every value that is generated.
-    pub fn property<P: Property + Send + Sync + 'static>(name: &'static str, property: P) -> Self {
-        Check::of(name, Arc::new(Values { name, property }), Vec::new())
     }
 
     /// The runs of each of the check's generators.
@@ -217,15 +211,6 @@ impl Check {
             Ask::Witness(token) => self.replay(exercise, &self.by_numbers(token), at)?,
         };
         Ok(Ran::of((finding, 1)))
-    }
-
-    /// A law that `subject` must keep.
-    pub fn law<S, V>(subject: S, law: PropertyTest<S, V>) -> Self
-    where
-        S: Send + Sync + 'static,
-        V: fmt::Debug + fmt::Display + 'static,
-    {
-        Check::property(law.name, LawOf { subject, law })
     }
 
     /// Runs the check. `at` is called at every step.

@@ -12,18 +12,18 @@
 //! A run is named by its promise, its seed and its index, and that name never changes. So a scenario that has the
 //! faults of a later stage stays in the row of its promise, whose rule judges it, and only counts [under](Spec::under)
 //! a check of that stage.
-
-use std::ops::{Range, RangeFrom, RangeInclusive};
+//!
+//! A promise about plain functions begins with [`property`], and has scenarios of values.
 
 use explore::{Plan, SearchEngine};
-use sim::choice::Fnv;
 
+use super::numbering::{Depth, Row};
 use super::{Draw, Judge, Promise, Scenario, Usual, World};
 use crate::processes::extremes::{Allowed, Counts};
 use crate::processes::{Clients, Workload};
 
-/// How many indices the name of a scenario gives it. No `--deep` run needs as many.
-const INDICES: u64 = 100_000;
+pub use super::numbering::{Runs, runs, when};
+pub use super::values::{ValueSpec, property};
 
 /// One promise in the table of an exercise. It begins with [`promise`].
 pub struct Spec<W: World> {
@@ -31,7 +31,9 @@ pub struct Spec<W: World> {
     pub(crate) rule: Judge<W::Seen>,
     pub(super) needs: &'static [&'static str],
     pub(super) numbered: u64,
-    pub(super) rows: Vec<Row<W>>,
+    pub(super) rows: Vec<Row>,
+    /// The generator of each row.
+    pub(super) draws: Vec<Box<Generator<W>>>,
     pub(super) extremes: Vec<Scenario<W::Setup, W::Entry>>,
     pub(super) searches: Vec<Search>,
     pub(super) played: Option<Judge<W::Seen>>,
@@ -57,6 +59,7 @@ pub fn promise<W: World>(name: &'static str, rule: Judge<W::Seen>, needs: &'stat
         needs,
         numbered: 0,
         rows,
+        draws: Vec::new(),
         extremes,
         searches,
         played: None,
@@ -70,83 +73,7 @@ pub fn gathered<W: World>(name: &'static str, needs: &'static [&'static str]) ->
     promise(name, |_, _| unreachable!("a gathered check has no runs of its own"), needs)
 }
 
-/// Which runs a scenario has in a normal check: [`runs`], or some of the [numbered](Spec::numbered) ones.
-pub struct Runs(Which);
-
-enum Which {
-    Counted(u64),
-    Numbered(Box<dyn Fn(u64) -> bool + Send + Sync>),
-}
-
-/// This many runs. Their indices follow from the scenario's name, so a released name stays. [`Draw::index`] counts
-/// from zero, and goes on in a deep check.
-pub fn runs(count: u64) -> Runs {
-    Runs(Which::Counted(count))
-}
-
-/// The [numbered](Spec::numbered) runs whose index is like this. A range or a list of indices converts to the same.
-pub fn when(is_meant: impl Fn(u64) -> bool + Send + Sync + 'static) -> Runs {
-    Runs(Which::Numbered(Box::new(is_meant)))
-}
-
-macro_rules! runs_from {
-    ($($indices:ty),+) => {$(
-        impl From<$indices> for Runs {
-            fn from(indices: $indices) -> Runs {
-                when(move |index| indices.contains(&index))
-            }
-        }
-    )+};
-}
-runs_from!(Range<u64>, RangeFrom<u64>, RangeInclusive<u64>);
-
-impl<const N: usize> From<[u64; N]> for Runs {
-    fn from(indices: [u64; N]) -> Runs {
-        when(move |index| indices.contains(&index))
-    }
-}
-
-/// What a deep check does with a scenario.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Depth {
-    /// Its runs are much alike, whatever the seed.
-    Scripted,
-    /// It gets a share of the further runs.
-    Random,
-    /// The one generator of a [`Promise`]. It is asked for higher indices.
-    Whole,
-}
-
-type Generator<W> = dyn Fn(&mut Draw) -> Plan<<W as World>::Setup, <W as World>::Entry> + Send + Sync;
-
-/// A scenario of a promise.
-pub(super) struct Row<W: World> {
-    pub name: &'static str,
-    pub depth: Depth,
-    pub under: &'static str,
-    pub draw: Box<Generator<W>>,
-    which: Which,
-}
-
-impl<W: World> Row<W> {
-    /// The indices that its name gives it. They lie above those of every [`Scenario`].
-    pub fn block(&self) -> Range<u64> {
-        let mut hash = Fnv::new();
-        hash.bytes(self.name.as_bytes());
-        let first = (1_000 + hash.finish() % 9_000) * INDICES;
-        first..first + INDICES
-    }
-
-    /// How many runs it has, unless they are numbered.
-    pub fn count(&self) -> Option<u64> {
-        if let Which::Counted(count) = self.which { Some(count) } else { None }
-    }
-
-    /// Whether it asks for the numbered run with this index.
-    pub fn claims(&self, index: u64) -> bool {
-        matches!(&self.which, Which::Numbered(is_meant) if is_meant(index))
-    }
-}
+pub(super) type Generator<W> = dyn Fn(&mut Draw) -> Plan<<W as World>::Setup, <W as World>::Entry> + Send + Sync;
 
 /// A search of a promise.
 pub(super) struct Search {
@@ -184,8 +111,9 @@ impl<W: World> Spec<W> {
         self.row(name, Depth::Scripted, runs.into(), Box::new(draw))
     }
 
-    fn row(mut self, name: &'static str, depth: Depth, Runs(which): Runs, draw: Box<Generator<W>>) -> Self {
-        self.rows.push(Row { name, depth, under: self.name, draw, which });
+    fn row(mut self, name: &'static str, depth: Depth, runs: Runs, draw: Box<Generator<W>>) -> Self {
+        self.rows.push(Row { name, depth, under: self.name, runs });
+        self.draws.push(draw);
         Spec { last: Added::Row, ..self }
     }
 

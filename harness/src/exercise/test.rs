@@ -1,4 +1,4 @@
-//! A promise in its world: which scenario draws the run with an index, and which runs count for a check.
+//! A promise in its world: its schedules are drawn, played and judged.
 
 use std::sync::Arc;
 
@@ -7,9 +7,9 @@ use rand::{RngExt, SeedableRng};
 use sim::crash_point::CrashPoint;
 use sim::{Choice, Random};
 
-use super::runs::{Generated, Generator, Probed};
-use super::table::{Depth, Row};
-use super::{Draw, Judge, Scenario, Spec, World};
+use super::numbering::{Generated, Numbering};
+use super::runs::{Generator, Probed};
+use super::{Draw, Judge, Scenario, Spec, World, table};
 
 type Extreme<W> = Scenario<<W as World>::Setup, <W as World>::Entry>;
 
@@ -19,9 +19,9 @@ pub(crate) struct Test<W: World> {
     pub name: &'static str,
     pub rule: Judge<W::Seen>,
     needs: &'static [&'static str],
-    /// For each numbered run, the place of the row that draws it.
-    numbered: Vec<usize>,
-    rows: Vec<Row<W>>,
+    numbering: Numbering,
+    /// The generator of each row.
+    draws: Vec<Box<table::Generator<W>>>,
     extremes: Vec<Extreme<W>>,
 }
 
@@ -32,50 +32,9 @@ impl<W: World> Test<W> {
     ///
     /// If two scenarios have the same indices, or the numbered runs have no scenario.
     pub fn new(world: Arc<W>, spec: Spec<W>) -> Self {
-        let Spec { name, rule, needs, numbered, rows, extremes, .. } = spec;
-        let blocks = rows.iter().map(|row| (row.name, row.block().start));
-        let blocks: Vec<_> = blocks.chain(extremes.iter().map(|it| (it.name, it.first_index()))).collect();
-        for (place, (one, first)) in blocks.iter().enumerate() {
-            let clashes = |(other, its_first): &(&str, u64)| other == one || its_first == first;
-            assert!(
-                !blocks[..place].iter().any(clashes),
-                "`{one}` of `{name}` has the indices of another scenario: rename it"
-            );
-        }
-        let mut test = Test { world, name, rule, needs, numbered: Vec::new(), rows, extremes };
-        let place =
-            |index| test.numbered_row(index).unwrap_or_else(|| panic!("no scenario of `{name}` has run {index}"));
-        test.numbered = (0..numbered).map(place).collect();
-        assert!(
-            numbered > 0 || test.rows.iter().all(|row| row.count().is_some()),
-            "the scenarios of `{name}` give indices, so it needs `numbered`"
-        );
-        test
-    }
-
-    fn numbered_row(&self, index: u64) -> Option<usize> {
-        let last = || self.rows.iter().rposition(|row| row.count().is_none());
-        self.rows.iter().position(|row| row.claims(index)).or_else(last)
-    }
-
-    /// The indices of a row's runs in a normal check.
-    fn indices(&self, place: usize) -> Vec<u64> {
-        match self.rows[place].count() {
-            Some(count) => self.rows[place].block().take(count as usize).collect(),
-            None => (0..).zip(&self.numbered).filter(|(_, row)| **row == place).map(|(index, _)| index).collect(),
-        }
-    }
-
-    /// The row that draws the run with this index, and the [`Draw::index`] that it gets. A further run of a numbered
-    /// row is one of its usual runs with other random numbers, so it has no faults that those can't have.
-    fn row_at(&self, index: u64) -> Option<(&Row<W>, u64)> {
-        let Some(place) = self.rows.iter().position(|row| row.depth != Depth::Whole && row.block().contains(&index))
-        else {
-            return Some((&self.rows[self.numbered_row(index)?], index));
-        };
-        let (row, usual) = (&self.rows[place], self.indices(place));
-        let nth = index - row.block().start;
-        Some((row, if row.count().is_some() { nth } else { usual[(nth as usize).checked_rem(usual.len())?] }))
+        let Spec { name, rule, needs, numbered, rows, draws, extremes, .. } = spec;
+        let others: Vec<_> = extremes.iter().map(|it| (it.name, it.first_index())).collect();
+        Test { world, name, rule, needs, numbering: Numbering::new(name, numbered, rows, &others), draws, extremes }
     }
 
     fn extreme_at(&self, index: u64) -> Option<(&Extreme<W>, u64)> {
@@ -91,51 +50,19 @@ impl<W: World> Test<W> {
     }
 
     fn has(&self, index: u64) -> bool {
-        self.extreme_at(index).is_some() || self.row_at(index).is_some()
+        self.extreme_at(index).is_some() || self.numbering.row_at(index).is_some()
     }
 
-    /// The runs that plays and extreme scenarios begin with: the numbered ones, or else all.
+    /// The runs that plays and extreme scenarios begin with.
     pub fn usual(&self) -> Vec<u64> {
-        match self.numbered.len() {
-            0 => (0..self.rows.len()).flat_map(|place| self.indices(place)).collect(),
-            count => (0..count as u64).collect(),
-        }
+        self.numbering.usual()
     }
 
     fn draw_usual(&self, random: &mut Random) -> Plan<W::Setup, W::Entry> {
         let usual = self.usual();
         let index = usual[random.random_range(0..usual.len() as u64) as usize];
-        let (row, index) = self.row_at(index).expect("a usual run has a row");
-        (row.draw)(&mut Draw { index, random: Random::seed_from_u64(random.random()) })
-    }
-
-    /// The indices of the runs that count for a check, in the order in which they are made.
-    fn under(&self, check: &str, options: Options) -> Vec<u64> {
-        let places = || (0..self.rows.len()).filter(|place| self.rows[*place].under == check);
-        let first_numbered = self.rows.iter().position(|row| row.count().is_none()).unwrap_or(self.rows.len());
-        let counted = |is_early: bool| {
-            let is_meant =
-                move |place: &usize| self.rows[*place].count().is_some() && (*place < first_numbered) == is_early;
-            places().filter(is_meant).flat_map(|place| self.indices(place))
-        };
-        let numbered = (0..).zip(&self.numbered).filter(|(_, place)| self.rows[**place].under == check);
-        let mut indices: Vec<u64> =
-            counted(true).chain(numbered.map(|(index, _)| index)).chain(counted(false)).collect();
-        let further = options.schedules(indices.len() as u64) - indices.len() as u64;
-        let is_random = |place: &usize| self.rows[*place].depth == Depth::Random;
-        let rows: Vec<&Row<W>> = places()
-            .filter(|place| {
-                (is_random(place) || !places().any(|other| is_random(&other))) && !self.indices(*place).is_empty()
-            })
-            .map(|place| &self.rows[place])
-            .collect();
-        let first = |row: &Row<W>| match row.depth {
-            Depth::Whole => self.numbered.len() as u64,
-            _ => row.block().start + row.count().unwrap_or(0),
-        };
-        let share = rows.len() as u64;
-        indices.extend((0..further).map(|nth| first(rows[(nth % share) as usize]) + nth / share));
-        indices
+        let (place, index) = self.numbering.row_at(index).expect("a usual run has a row");
+        self.draws[place](&mut Draw { index, random: Random::seed_from_u64(random.random()) })
     }
 
     fn extremes_under<'a>(&'a self, check: &'a str) -> impl Iterator<Item = &'a Extreme<W>> {
@@ -152,8 +79,8 @@ impl<W: World> Experiment for Test<W> {
         if let Some((extreme, index)) = self.extreme_at(index) {
             return (extreme.draw)(&mut Draw { index, random }, &|random| self.draw_usual(random));
         }
-        let (row, index) = self.row_at(index).expect("only runs that the promise knows are asked for");
-        (row.draw)(&mut Draw { index, random })
+        let (place, index) = self.numbering.row_at(index).expect("only runs that the promise knows are asked for");
+        self.draws[place](&mut Draw { index, random })
     }
 
     fn run(&self, choice: Choice, plan: &Plan<W::Setup, W::Entry>, detail: Detail) -> Trial {
@@ -165,7 +92,7 @@ impl<W: World> Experiment for Test<W> {
     }
 
     fn schedules(&self) -> u64 {
-        self.numbered.len() as u64
+        self.numbering.numbered()
     }
 
     fn needs(&self) -> &[&'static str] {
@@ -189,7 +116,7 @@ impl<W: World> Generator for Test<W> {
         evidence: &mut Evidence,
         at: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64) {
-        explore::examine_these(self, self.name, options.seed, &self.under(check, options), evidence, at)
+        explore::examine_these(self, self.name, options.seed, &self.numbering.under(check, options), evidence, at)
     }
 
     fn examine_extremes(&self, check: &str, options: Options, at: &mut dyn FnMut(RunProgress)) -> (Finding, u64) {
@@ -197,17 +124,16 @@ impl<W: World> Generator for Test<W> {
         explore::examine_each(self, self.name, options.seed, indices, at)
     }
 
-    fn needs(&self) -> &'static [&'static str] {
+    fn needs(&self) -> &[&'static str] {
         self.needs
     }
 
     fn checks(&self) -> Vec<&'static str> {
-        self.rows.iter().map(|row| row.under).chain(self.extremes.iter().map(|extreme| extreme.under)).collect()
+        self.numbering.checks().chain(self.extremes.iter().map(|extreme| extreme.under)).collect()
     }
 
     fn probe(&self, check: &str, seed: u64, at: &mut dyn FnMut(RunProgress)) -> Vec<Probed> {
-        let rows = self.rows.iter().enumerate().filter(|(_, row)| row.under == check);
-        let rows = rows.map(|(place, row)| (row.name, self.indices(place), true));
+        let rows = self.numbering.scenarios_under(check).into_iter().map(|(name, indices)| (name, indices, true));
         let extremes = self.extremes_under(check).map(|it| (it.name, it.indices(it.runs).collect(), false));
         let probed = |(scenario, indices, is_usual): (_, Vec<u64>, bool)| {
             let (fails, evidence) = explore::probe(self, self.name, seed, &indices, is_usual, at);
@@ -231,14 +157,9 @@ impl<W: World> Generator for Test<W> {
     }
 
     fn generated(&self) -> Vec<Generated> {
-        let numbered = Generated { scenario: None, indices: 0..self.numbered.len() as u64 };
-        let counted = self.rows.iter().filter_map(|row| {
-            let first = row.block().start;
-            Some(Generated { scenario: Some(row.name), indices: first..first + row.count()? })
-        });
         let extremes =
             self.extremes.iter().map(|it| Generated { scenario: Some(it.name), indices: it.indices(it.runs) });
-        [numbered].into_iter().filter(|it| !it.indices.is_empty()).chain(counted).chain(extremes).collect()
+        self.numbering.generated().into_iter().chain(extremes).collect()
     }
 
     fn digest(&self, seed: u64, index: u64) -> u32 {

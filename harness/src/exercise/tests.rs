@@ -1,6 +1,7 @@
 //! Tokens across versions of a toy exercise, and its scenarios.
 
 use explore::{Breach, Options, RunId};
+use proptest::strategy::Just;
 use report::{CheckStatus, OLD_TOKEN};
 use sim::Trace;
 
@@ -215,4 +216,60 @@ fn a_token_of_a_check_without_runs_of_its_own_runs_that_check() {
 fn a_scenario_can_not_get_lost_under_a_wrong_name() {
     let lost = table::promise("survives", |_, _| Ok(()), &[]).scripted("one", table::runs(1), |_| ten_losses(0));
     Exercise::from_table("ch01", "toy", Toy::<false>(|_| true), vec![lost.under("nowhere")]);
+}
+
+/// `is_kept` was released with four values. The last of them counts for `large_ones_are_kept`, as do the new large ones.
+fn of_values(code: fn(u64) -> bool) -> Exercise {
+    let rule = |code: &fn(u64) -> bool, value: &u64, evidence: &mut Evidence| {
+        evidence.count(if *value < 1_000 { "a small value" } else { "a large value" });
+        if code(*value) { Ok(()) } else { Err(Breach::new("it fails", "", "")) }
+    };
+    let kept = table::property("is_kept", code, rule, &["a small value"])
+        .numbered(4)
+        .scripted("greatest", [3], |_| Just(u64::MAX))
+        .under("large_ones_are_kept")
+        .scripted("first", 0.., Just)
+        .random("small", table::runs(2), |_| 100..1_000u64)
+        .random("large", table::runs(3), |_| 1_000..9_000u64)
+        .under("large_ones_are_kept");
+    let others = [Check::gathered("large_ones_are_kept", &["a large value"])];
+    Exercise::new("ch01", "toy", [kept.check()].into_iter().chain(others).collect())
+}
+
+#[test]
+fn values_under_another_check_fail_that_one_and_are_shrunk_and_replayed() {
+    let exercise = of_values(|value| !(1_000..u64::MAX).contains(&value));
+    let early = examined(&exercise, 0, true);
+    assert_eq!((early.status, early.schedules), (CheckStatus::Holds, 250));
+    let found = examined(&exercise, 1, false);
+    assert_eq!((found.status, found.schedules), (CheckStatus::Violated, 2));
+    assert_eq!(found.counterexample.as_ref().unwrap().schedule, ["1000"]);
+    let token = found.replay.unwrap();
+    assert!(token.starts_with("toy/is_kept@1."), "{token}");
+    let again = exercise.checks[0].run(&exercise, &Ask::Replay(token.parse().unwrap()), &mut |_| {});
+    assert_eq!(again.counterexample, found.counterexample);
+}
+
+#[test]
+fn each_scenario_of_values_is_probed_by_itself() {
+    let exercise = of_values(|value| value != u64::MAX);
+    let probes = exercise.checks[1].probe(&exercise, 1, &mut |_| {});
+    let found: Vec<_> = probes.iter().map(|it| (it.scenario.as_str(), it.runs, it.fails)).collect();
+    assert_eq!(found, [("is_kept/greatest", Some(1), true), ("is_kept/large", Some(3), false)]);
+    assert_eq!(probes[1].evidence, ["a large value"]);
+}
+
+#[test]
+fn evidence_of_values_goes_to_the_check_that_they_count_for() {
+    let rule = |(): &(), _: &u64, evidence: &mut Evidence| {
+        evidence.count("a value");
+        Ok(())
+    };
+    let moved = table::property("moved", (), rule, &["a value"]).scripted("one", table::runs(1), Just).under("other");
+    let silent = table::property("other", (), |_, _, _| Ok(()), &["a value"]).scripted("two", table::runs(1), Just);
+    let exercise = Exercise::new("ch01", "toy", vec![moved.check(), silent.under("moved").check()]);
+    assert_eq!(
+        [0, 1].map(|check| examined(&exercise, check, false).status),
+        [CheckStatus::Undecided, CheckStatus::Holds]
+    );
 }

@@ -58,7 +58,13 @@ impl<P: Property> PropertyRun<'_, P> {
     }
 
     /// `None` if the promise is kept; otherwise the confirmed finding for the simplest failing value.
-    fn case(&self, nth: &Nth, evidence: &mut Evidence, at: &mut dyn FnMut(RunProgress)) -> Option<Finding> {
+    fn case(
+        &self,
+        nth: &Nth,
+        is_repeated: bool,
+        evidence: &mut Evidence,
+        at: &mut dyn FnMut(RunProgress),
+    ) -> Option<Finding> {
         let Nth { choice, index, .. } = *nth;
         let strategy = self.property.strategy(index);
         let first = value(&strategy, choice);
@@ -68,7 +74,7 @@ impl<P: Property> PropertyRun<'_, P> {
             return Some(Finding::NotImplemented(message));
         }
         let failed = trial.outcome != Outcome::Kept;
-        if (failed || is_repeated(index)) && self.trial(&first).outcome != trial.outcome {
+        if (failed || is_repeated) && self.trial(&first).outcome != trial.outcome {
             let drawn = Simplified { value: value(&strategy, choice), kept: Vec::new() };
             return Some(Finding::NotDeterministic(self.failure(nth, &first, &drawn)));
         }
@@ -121,16 +127,30 @@ pub fn examine<P: Property>(
     mut at: impl FnMut(RunProgress),
 ) -> (Finding, u64) {
     let mut evidence = Evidence::default();
-    let cases = options.schedules(run.property.cases());
-    for index in 0..cases {
-        let finding = run.case(&Nth::new(options.seed, check, index), &mut evidence, &mut at);
-        at(RunProgress::Schedule(index + 1));
+    let indices: Vec<u64> = (0..options.schedules(run.property.cases())).collect();
+    match examine_these(run, check, options.seed, &indices, &mut evidence, &mut at) {
+        (Finding::Holds, cases) => (Finding::given(&evidence, run.property.needs()), cases),
+        found => found,
+    }
+}
+
+/// Tests a property with the cases of these numbers, and adds to the evidence. Also returns how many of them were run.
+pub fn examine_these<P: Property>(
+    run: &PropertyRun<'_, P>,
+    check: &str,
+    seed: u64,
+    indices: &[u64],
+    evidence: &mut Evidence,
+    at: &mut dyn FnMut(RunProgress),
+) -> (Finding, u64) {
+    for (done, index) in (0..).zip(indices) {
+        let finding = run.case(&Nth::new(seed, check, *index), is_repeated(done), evidence, at);
+        at(RunProgress::Schedule(done + 1));
         if let Some(finding) = finding {
-            return (finding, index + 1);
+            return (finding, done + 1);
         }
     }
-    let missing = run.property.needs().iter().find(|need| evidence.of(need) == 0);
-    (missing.map_or(Finding::Holds, |need| Finding::NoEvidence(need)), cases)
+    (Finding::Holds, indices.len() as u64)
 }
 
 /// Judges exactly the value that a token stands for, whatever the code under test does now.

@@ -9,8 +9,6 @@ use explore::Plan;
 use sim::Random;
 use sim::choice::Fnv;
 
-use super::Draw;
-
 /// How many indices the promise's own generator has, and each scenario. No `--deep` run needs as many.
 const INDICES: u64 = 1_000_000;
 
@@ -58,4 +56,12 @@ impl<S, E> Scenario<S, E> {
     pub(super) fn run_at(&self, index: u64) -> Option<u64> {
         index.checked_sub(self.first_index()).filter(|run| *run < INDICES)
     }
+}
+
+/// The inputs for generating a schedule: its number and a random stream.
+pub struct Draw {
+    /// The number of the schedule, from zero. The first schedules of a promise are often scripted.
+    pub index: u64,
+    /// Where everything random about a schedule comes from.
+    pub random: Random,
 }

@@ -17,8 +17,10 @@
 
 use explore::{Plan, SearchEngine};
 
+use super::check::Search;
 use super::numbering::{Depth, Row};
-use super::{Draw, Judge, Promise, Scenario, Usual, World};
+use super::scenario::{Draw, Scenario, Usual};
+use super::world::{Judge, Promise, World};
 use crate::processes::extremes::{Allowed, Counts};
 use crate::processes::{Clients, Workload};
 
@@ -74,13 +76,6 @@ pub fn gathered<W: World>(name: &'static str, needs: &'static [&'static str]) ->
 }
 
 pub(super) type Generator<W> = dyn Fn(&mut Draw) -> Plan<<W as World>::Setup, <W as World>::Entry> + Send + Sync;
-
-/// A search of a promise.
-pub(super) struct Search {
-    pub name: &'static str,
-    pub under: &'static str,
-    pub look: Box<dyn SearchEngine>,
-}
 
 impl<W: World> Spec<W> {
     /// Says that the promise was released with the runs from 0 to below `count`. Scenarios that give indices share

@@ -9,7 +9,9 @@ use sim::{Choice, Random};
 
 use super::numbering::{Generated, Numbering};
 use super::runs::{Generator, Probed};
-use super::{Draw, Judge, Scenario, Spec, World, table};
+use super::scenario::{Draw, Scenario};
+use super::table::{self, Spec};
+use super::world::{Judge, World};
 
 type Extreme<W> = Scenario<<W as World>::Setup, <W as World>::Entry>;
 

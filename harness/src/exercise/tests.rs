@@ -1,11 +1,14 @@
 //! Tokens across versions of a toy exercise, and its scenarios.
 
-use explore::{Breach, Options, RunId};
+use std::fmt;
+
+use explore::{Breach, Evidence, Options, Plan, RunId, Token};
 use proptest::strategy::Just;
 use report::{CheckStatus, OLD_TOKEN};
-use sim::Trace;
+use sim::{Choice, Trace};
 
 use super::*;
+use crate::stage::Played;
 use crate::tell::{CheckReport, Medium};
 
 #[derive(Clone, Debug)]

@@ -1,6 +1,7 @@
 //! Runs that a person steers: from a list of moves to the run, the verdicts and the token.
 //!
-//! - here: what a play is ([`Play`]), what an exercise offers for it ([`Playable`]), and how it is judged.
+//! - `playable`: what an exercise offers for a play ([`Playable`]).
+//! - here: what a play is ([`Play`]), and how it is judged.
 //! - `answer`: everything that a page needs to show a play ([`answer()`]).
 //! - `token`: a play as a short text; `kept`: the plays that a learner has kept as tests.
 //! - `released`: the digests in the tokens of 6fc8994c.
@@ -10,94 +11,26 @@
 
 mod answer;
 mod kept;
+mod playable;
 mod random;
 mod released;
 #[cfg(test)]
 mod tests;
 mod token;
 
-use explore::{Breach, Evidence, Failure, Finding, RunProgress, Token, TokenError, Trial, Verdict};
-use report::play::{Act, Cuts, MOST_MS, Move};
+use explore::{Breach, Evidence, Failure, Finding, RunProgress, Token, TokenError, Trial};
+use report::play::{Act, MOST_MS, Move};
 use sim::{NodeId, Trace};
 
 use crate::exercise::Exercise;
-use crate::panics::Panic;
 use crate::processes::Allow;
 use crate::stage::Played;
 
 pub use answer::answer;
 pub(crate) use kept::Kept;
+pub use playable::{Aim, Playable, Start, Steered};
 pub use random::random_plays;
 pub(crate) use token::is_play;
-
-/// An exercise with nodes, without the types of its protocol.
-pub trait Playable: Send + Sync {
-    /// The fault-free schedule, or the schedule that a token names. The token must belong to a promise about nodes.
-    ///
-    /// # Errors
-    ///
-    /// If this version of the course generates no such schedule.
-    fn start(&self, token: Option<&Token>) -> Result<Box<dyn Start + '_>, TokenError>;
-
-    /// The promises about nodes, and how many schedules each generates.
-    fn promises(&self) -> Vec<(&'static str, u64)>;
-
-    /// The name of a schedule that such a promise generates, and how many entries it has.
-    fn drawn(&self, promise: &str, seed: u64, index: u64) -> (explore::RunId, usize);
-
-    /// The promises that are judged whatever the moves are.
-    fn judged(&self) -> Vec<&'static str>;
-
-    /// Why some acts are not allowed.
-    fn limits(&self) -> &'static str;
-}
-
-/// Chooses what a move does when its time has come, from [what is possible](sim::World::possible) then.
-pub type Aim<'a> = &'a mut dyn FnMut(&mut Act, Vec<Act>);
-
-/// A schedule that a play begins with.
-pub trait Start {
-    /// The schedule's entries, as text.
-    fn entries(&self) -> Vec<String>;
-
-    /// A digest of the schedule's words.
-    fn digest(&self) -> u32;
-
-    /// A digest of the data of the schedule, and of what its nodes can be asked for.
-    fn data_digest(&self) -> u32 {
-        self.digest()
-    }
-
-    /// When the schedule ends if the player does not continue, in milliseconds.
-    fn end_ms(&self) -> u64;
-
-    /// For each node: what may go wrong there, and what it can be asked for.
-    fn nodes(&self) -> Vec<(&'static [Allow], Vec<&'static str>)>;
-
-    /// Runs the schedule as its check does. Also returns the links that were down.
-    fn check(&self) -> (Trial, Vec<Cuts>);
-
-    /// Runs the schedule with these moves, which must be allowed, up to that time. `judging` is called when the code
-    /// under test has finished.
-    fn run(&self, moves: &mut [Move], until_us: u64, aim: Option<Aim<'_>>, judging: &mut dyn FnMut()) -> Steered;
-}
-
-/// The result of a run with moves.
-pub struct Steered {
-    pub(crate) trace: Trace,
-    pub(crate) cuts: Vec<Cuts>,
-    /// The text of each move, without the time.
-    pub(crate) words: Vec<String>,
-    /// For each move whose time has come: its first event, or why it had no effect.
-    pub(crate) effects: Vec<Result<u32, String>>,
-    /// How far the run went, in microseconds.
-    pub(crate) until_us: u64,
-    pub(crate) panic: Option<Panic>,
-    /// Why the world was stopped, as text.
-    pub(crate) stopped: Option<String>,
-    /// The verdicts, for the promises that have one; empty if the run ended early.
-    pub(crate) verdicts: Vec<(&'static str, Verdict)>,
-}
 
 /// Everything that determines a run.
 #[derive(Clone, Debug, PartialEq, Eq)]

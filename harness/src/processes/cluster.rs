@@ -14,11 +14,11 @@ use sim::remote::NodeServer;
 use sim::{Choice, Counts, Local, Process, Protocol, Remote, Stop, World};
 
 use super::evidence;
-use crate::exercise::Scenario;
+use crate::exercise::{self, Scenario};
+use crate::panics;
 use crate::remote::SPAWNER;
 use crate::serve::Service;
 use crate::stage::Played;
-use crate::{exercise, panics};
 
 /// Makes the nodes of a run, one for each of the configurations.
 pub type Nodes<X> = fn(Vec<<X as Protocol>::Config>) -> Box<dyn Host<X>>;

@@ -56,3 +56,8 @@ pub fn digest(value: &impl Hash) -> u64 {
     value.hash(&mut hasher);
     hasher.finish()
 }
+
+/// A hash of a state; 0 is reserved for no state.
+pub(crate) fn fingerprint(state: &impl Hash) -> u64 {
+    digest(state).max(1)
+}

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::Codec;
 use crate::disk::{Image, Write};
+use crate::event::Tone;
 use crate::inspect::Memory;
 use crate::node_id::NodeId;
-use crate::trace::Tone;
 
 /// Refers to a value that stays with the processes: a message, a request, an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -179,4 +179,11 @@ pub trait Host<X: Protocol>: RawHost {
 
     /// Takes out a message whose receiver runs no process.
     fn intercept(&mut self, message: Handle) -> X::Wire;
+}
+
+/// The fingerprints of a state and of each running timer.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Fingerprints {
+    pub state: u64,
+    pub timers: Vec<(TimerId, u64)>,
 }

@@ -29,6 +29,7 @@ pub mod digest;
 pub mod disk;
 mod either;
 mod engine;
+mod event;
 pub mod fault;
 pub mod heartbeat;
 pub mod host;

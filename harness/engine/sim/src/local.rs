@@ -1,21 +1,15 @@
 //! Processes that run inside this operating system process: the learner's code behind the [`host`](crate::host).
 
-use std::hash::Hash;
-
 use rand::SeedableRng;
 
 use crate::choice::Random;
-use crate::digest::digest;
+use crate::digest::fingerprint;
 use crate::disk::Image;
-use crate::host::{Effect, Handle, Host, Moment, Protocol, RawHost, TimerId};
-use crate::inspect;
+use crate::host::{Effect, Fingerprints, Handle, Host, Moment, Protocol, RawHost, TimerId};
+use crate::inspect::{self, shortened};
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
-use crate::remote::Fingerprints;
 use crate::slab::{Slab, Timers};
-
-/// How many characters of a message's `Debug` a trace keeps.
-const MAX_WORDS: usize = 160;
 
 struct Node<P: Process> {
     config: P::Config,
@@ -273,16 +267,4 @@ where
     fn intercept(&mut self, message: Handle) -> X::Wire {
         (self.intercept)(self.messages.take_or_clone(message))
     }
-}
-
-pub(crate) fn shortened(words: String) -> String {
-    match words.char_indices().nth(MAX_WORDS) {
-        Some((end, _)) => format!("{}…", &words[..end]),
-        None => words,
-    }
-}
-
-/// A hash of a state; 0 is reserved for no state.
-pub(crate) fn fingerprint(state: &impl Hash) -> u64 {
-    digest(state).max(1)
 }

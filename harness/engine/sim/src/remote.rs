@@ -14,9 +14,10 @@ use std::cell::RefCell;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{self, Blob, Codec};
+use crate::digest::fingerprint;
 use crate::disk::{Image, Write};
-use crate::host::{Effect, Handle, Host, Moment, Protocol, RawHost, TimerId};
-use crate::local::{fingerprint, shortened};
+use crate::host::{Effect, Fingerprints, Handle, Host, Moment, Protocol, RawHost, TimerId};
+use crate::inspect::shortened;
 use crate::node_id::NodeId;
 use crate::slab::Slab;
 
@@ -61,13 +62,6 @@ struct Did {
     effects: Vec<RemoteEffect>,
     view: Option<Blob>,
     fingerprints: Option<Fingerprints>,
-}
-
-/// The fingerprints of a state and of each running timer.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Fingerprints {
-    pub state: u64,
-    pub timers: Vec<(TimerId, u64)>,
 }
 
 /// An effect, with all its data instead of handles.

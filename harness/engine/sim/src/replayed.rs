@@ -10,9 +10,9 @@ use std::ops::Deref;
 use std::rc::Rc;
 
 use crate::choice::{Fnv, Random};
+use crate::digest::fingerprint;
 use crate::disk::Image;
 use crate::host::Moment;
-use crate::local::fingerprint;
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
 use crate::slab::{Slab, Timers};

@@ -13,7 +13,6 @@
 //!
 //! Start at [`Replica`].
 
-mod context;
 mod either;
 mod node;
 pub mod played;
@@ -24,7 +23,6 @@ mod tail;
 #[cfg(test)]
 mod tests;
 
-pub use context::Context;
 pub use either::Either;
 pub use node::{Ask, Config, Group, Log, Message, Node, Timer, Told};
-pub use replica::{Index, LEASE_MS, Replica, Standing};
+pub use replica::{Context, Index, LEASE_MS, Replica, Standing};

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use sim::codec::{self, Codec};
 use sim::{NodeId, Process, Random};
 
-use crate::context::{Context, Host};
+use crate::replica::{Context, Host};
 use crate::replica::{Index, Replica, Standing};
 
 /// The nodes that share a log.

@@ -5,13 +5,14 @@
 //! quiet records what happens to disks. A run that is played inside [`during`] or [`near`] records everything, which
 //! costs a `Debug` of the node's state at each step.
 //!
-//! - `record`: what is recorded, and how a world does it.
+//! - `inspection`: what is recorded; `record`: how a world does it.
 //! - `memory`: the `Debug` of a state, although [`Process`](crate::Process) does not require one.
 //! - `words`: a value on a disk as text.
 //! - `handler`: what only a running handler knows, and the world can't see: its prints, and the types of the values
 //!   that it writes.
 
 mod handler;
+mod inspection;
 mod memory;
 mod record;
 #[cfg(test)]
@@ -24,12 +25,12 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 pub(crate) use handler::describe_write;
 pub use handler::{Stream, print, redirected};
+pub use inspection::{Change, Changed, Inspection};
 pub(crate) use memory::describe_memory;
 pub use memory::{Memory, Probe, WithoutDebug};
-pub use record::{Change, Changed, Inspection};
-pub(crate) use words::Words;
+pub(crate) use words::{Words, shortened};
 
-use crate::trace::EventId;
+use crate::event::EventId;
 
 /// How many bytes of text are recorded for one state, or for one value on a disk.
 pub const MAX_TEXT_BYTES: usize = 32_000;

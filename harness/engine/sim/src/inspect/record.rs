@@ -1,13 +1,11 @@
-//! What is recorded about nodes next to the events of a trace, and the calls with which a world records it.
+//! The calls with which a world records an [`Inspection`].
 
-use std::collections::BTreeMap;
-use std::ops::Range;
-
+use super::inspection::{Change, Changed, Inspection};
+use super::words::shortened;
 use super::{MAX_TEXT_BYTES, Memory, WANTED, handler, look};
 use crate::digest::digest;
 use crate::disk::{Damage, Write};
 use crate::host::{RawHost, TimerId};
-use crate::local::shortened;
 use crate::node_id::NodeId;
 use crate::trace::{Event, EventId, Kind, MessageId, Trace};
 
@@ -16,89 +14,6 @@ const SHORT_BYTES: usize = 160;
 
 /// After this much text in one run, states and prints are no longer recorded.
 const MAX_RUN_BYTES: usize = 24_000_000;
-
-/// How the nodes of a run changed.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Inspection {
-    /// How many of the lanes, from the left, are nodes.
-    pub nodes: usize,
-    /// The events at which states and prints are recorded. `None` if the run is not inspected; then only disks are
-    /// recorded.
-    pub events: Option<Range<u32>>,
-    /// The changes, in the order in which they took place.
-    pub changes: Vec<Change>,
-    spent_bytes: usize,
-    /// The text of what the last handler wrote, by the digests of its writes.
-    written: BTreeMap<u64, String>,
-    /// For each node, the index in `changes` of its latest state since its last crash.
-    memories: BTreeMap<NodeId, usize>,
-}
-
-/// Something that takes place within a node.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Change {
-    /// The node's last event before the change. `None` in a first boot, which is not an event.
-    pub after: Option<EventId>,
-    /// The node that changed.
-    pub node: NodeId,
-    /// What changed.
-    pub what: Changed,
-}
-
-/// What may take place within a node.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Changed {
-    /// A handler has run. Its effects follow.
-    Stepped,
-    /// The handler has changed the node's state.
-    Memory(Memory),
-    /// The handler has printed a line.
-    Printed {
-        /// The time of the print, in microseconds.
-        at_us: u64,
-        /// The line.
-        text: String,
-    },
-    /// Something is written. The write holds the value's text, in UTF-8, instead of its bytes.
-    Wrote(Write),
-    /// All writes so far are durable.
-    Synced,
-    /// The node has crashed, and its state and timers are lost.
-    Crashed {
-        /// How many of the last writes are lost as well.
-        lost: usize,
-        /// Whether the first lost write is left torn.
-        torn: bool,
-    },
-    /// A timer is started.
-    TimerSet {
-        /// The timer's id.
-        timer: TimerId,
-        /// The timer's `Debug` text.
-        words: String,
-        /// When the timer is due, in microseconds since the run began.
-        due_us: u64,
-    },
-    /// A timer has fired, or is stopped.
-    TimerEnded(TimerId),
-    /// A message of the node is in flight. This is recorded once for each copy that is to arrive.
-    Due {
-        /// The message's id.
-        message: MessageId,
-        /// When it is to arrive, in microseconds since the run began.
-        at_us: u64,
-    },
-    /// A player holds back a message of the node, so it does not arrive at the time that was last recorded.
-    Held(MessageId),
-}
-
-impl Inspection {
-    /// Makes room for an event at this index: the events from there on move up by one.
-    pub(crate) fn make_room(&mut self, place: EventId) {
-        let anchors = self.changes.iter_mut().filter_map(|change| change.after.as_mut());
-        anchors.filter(|after| **after >= place).for_each(|after| after.0 += 1);
-    }
-}
 
 impl Trace {
     /// Declares that the first lanes are nodes. The trace is inspected if it is not quiet and this is called

@@ -223,3 +223,14 @@ impl ser::SerializeMap for &mut Words {
         self.close()
     }
 }
+
+/// How many characters of a message's `Debug` a trace keeps.
+const MAX_WORDS: usize = 160;
+
+/// The text, cut to what a trace keeps.
+pub(crate) fn shortened(words: String) -> String {
+    match words.char_indices().nth(MAX_WORDS) {
+        Some((end, _)) => format!("{}…", &words[..end]),
+        None => words,
+    }
+}

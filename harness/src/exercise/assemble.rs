@@ -1,0 +1,83 @@
+//! From the table of an exercise to its checks.
+
+use std::sync::Arc;
+
+use super::check::Check;
+use super::table::Spec;
+use super::test::Test;
+use super::whole::Exercise;
+use super::world::{Promise, World};
+use crate::play::Playable;
+use crate::processes::{Clients, Nodes, Playground, Steerable, Workload};
+use crate::real::RealRunSpec;
+
+impl Exercise {
+    /// As [`from_node_table`](Exercise::from_node_table), for promises with one generator each.
+    pub fn of_nodes<X: Workload>(
+        chapter: &'static str,
+        id: &'static str,
+        nodes: Nodes<X>,
+        promises: Vec<Promise<Clients<X>>>,
+        playground: Playground<X>,
+    ) -> Self {
+        Exercise::from_node_table(chapter, id, nodes, promises.into_iter().map(Spec::from).collect(), playground)
+    }
+
+    /// As [`from_table`](Exercise::from_table), for promises with one generator each.
+    pub fn in_world<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Promise<W>>) -> Self {
+        Exercise::from_table(chapter, id, world, promises.into_iter().map(Spec::from).collect())
+    }
+
+    /// An exercise whose promises are about nodes and their [`Clients`], and which a person can steer. A play is judged
+    /// by the promises that the playground lists, and by those that are [played](Spec::played).
+    ///
+    /// # Panics
+    ///
+    /// If a play is judged by nothing, or if the playground or [`Workload::DURABLE`] names something that is not a
+    /// promise. Also as [`from_table`](Exercise::from_table) does.
+    pub fn from_node_table<X: Workload>(
+        chapter: &'static str,
+        id: &'static str,
+        nodes: Nodes<X>,
+        promises: Vec<Spec<Clients<X>>>,
+        mut playground: Playground<X>,
+    ) -> Self {
+        playground.promises.extend(promises.iter().filter_map(|promise| Some((promise.name, promise.played?))));
+        let is_promise = |name: &&str| promises.iter().any(|promise| promise.name == *name);
+        assert!(X::DURABLE.iter().all(is_promise), "a durable promise must be a promise of its exercise");
+        let judged = &playground.promises;
+        assert!(
+            !judged.is_empty() && judged.iter().all(|(name, _)| is_promise(name)),
+            "a playground must judge at least one promise, and only promises of its exercise"
+        );
+        let timed = promises.iter().filter(|promise| promise.is_timed).map(|promise| promise.name).collect();
+        let real = RealRunSpec { timed, ..RealRunSpec::of(&playground) };
+        let (tests, checks) = bound(Clients { nodes }, promises);
+        let playable: Box<dyn Playable> = Box::new(Steerable { clients: Clients { nodes }, tests, playground });
+        Exercise { playable: Some(playable), real, ..Exercise::new(chapter, id, checks) }
+    }
+
+    /// An exercise whose promises are about what is seen in `world`.
+    ///
+    /// # Panics
+    ///
+    /// As [`new`](Exercise::new) does.
+    pub fn from_table<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Spec<W>>) -> Self {
+        let (_, checks) = bound(world, promises);
+        Exercise::new(chapter, id, checks)
+    }
+}
+
+/// Each promise in its world, and as a check.
+fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> (Vec<Arc<Test<W>>>, Vec<Check>) {
+    let (mut left, world) = (world.scenarios(), Arc::new(world));
+    let bind = |mut promise: Spec<W>| {
+        promise.extremes.extend(left.extract_if(.., |scenario| scenario.promise == promise.name));
+        let searches = std::mem::take(&mut promise.searches);
+        let test = Arc::new(Test::new(world.clone(), promise));
+        (test.clone(), Check::of(test.name, test, searches))
+    };
+    let (tests, checks): (Vec<_>, Vec<Check>) = promises.into_iter().map(bind).unzip();
+    assert!(left.is_empty(), "a scenario names `{}`, which is no promise of its exercise", left[0].promise);
+    (tests, checks)
+}

@@ -1,0 +1,122 @@
+//! An exercise as a whole: its checks, and what else can be done with its code.
+
+use explore::{Failure, Outcome, SearchEngine, Token, TokenError};
+
+use super::check::{Check, Search};
+use crate::play::Playable;
+use crate::real::{RealRunSpec, Store};
+use crate::serve::Service;
+
+/// The name of an exercise, and the function that makes it. A program may know thousands of exercises, and is asked for
+/// one.
+pub type Named = (&'static str, fn() -> Exercise);
+
+/// One exercise, ready to be graded.
+pub struct Exercise {
+    /// The id of the exercise's chapter.
+    pub chapter: &'static str,
+    /// The exercise's id.
+    pub id: &'static str,
+    /// The checks, one for each promise.
+    pub checks: Vec<Check>,
+    /// A figure of what the exercise measures, drawn from a separate run, if it has one.
+    pub figure: Option<Figure>,
+    /// What a person can steer, if the exercise has nodes.
+    pub playable: Option<Box<dyn Playable>>,
+    /// What runs as real processes, if the exercise has nodes.
+    pub real: RealRunSpec,
+}
+
+/// Plays the world and draws what was measured; an error says why there is nothing to draw.
+pub type Figure = Box<dyn Fn() -> Result<render::chart::Chart, String> + Send + Sync>;
+
+impl Exercise {
+    /// An exercise that consists of these checks.
+    ///
+    /// # Panics
+    ///
+    /// If a scenario counts for a check that the exercise does not have, or nothing counts for a check.
+    pub fn new(chapter: &'static str, id: &'static str, checks: Vec<Check>) -> Self {
+        assert_all_count(&checks);
+        Exercise { chapter, id, checks, figure: None, playable: None, real: RealRunSpec::default() }
+    }
+
+    /// Puts checks of plain functions before those of the world.
+    ///
+    /// # Panics
+    ///
+    /// As [`new`](Exercise::new) does.
+    pub fn beginning_with(mut self, checks: Vec<Check>) -> Self {
+        self.checks.splice(0..0, checks);
+        assert_all_count(&self.checks);
+        self
+    }
+
+    /// The check of this name.
+    pub fn check(&self, name: &str) -> Option<&Check> {
+        self.checks.iter().find(|check| check.name == name)
+    }
+
+    /// Plays a run that a search has found, whether it still fails or not.
+    pub(crate) fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
+        self.check(&token.check).ok_or(TokenError::OtherVersion)?.searched(token)
+    }
+
+    /// Adds another kind of search to a check. It runs after the schedules have found nothing.
+    ///
+    /// # Panics
+    ///
+    /// If there is no such check.
+    pub fn also(mut self, check: &str, look: impl SearchEngine) -> Self {
+        let check = self.checks.iter_mut().find(|one| one.name == check).expect("a check is named as its promise is");
+        check.searches.push(Search { name: "search", under: check.name, look: Box::new(look) });
+        self
+    }
+
+    /// Says how the exercise's nodes answer the Redis protocol in a real cluster.
+    pub fn with_store(self, store: Store) -> Self {
+        Exercise { real: RealRunSpec { store: Some(store), ..self.real }, ..self }
+    }
+
+    /// Says that these promises of the playground depend on exact times, as a lease does. A real run is judged only by
+    /// the other promises.
+    ///
+    /// # Panics
+    ///
+    /// If the exercise has no such promise.
+    pub fn timed(self, timed: &'static [&'static str]) -> Self {
+        for name in timed {
+            assert!(self.check(name).is_some(), "`{}` has no promise `{name}`", self.id);
+        }
+        Exercise { real: RealRunSpec { timed: timed.to_vec(), ..self.real }, ..self }
+    }
+
+    /// Says that the contract does not allow five nodes, although the playground has three.
+    pub fn never_five(self) -> Self {
+        Exercise { real: RealRunSpec { is_never_five: true, ..self.real }, ..self }
+    }
+
+    /// Adds the node that runs in a real cluster.
+    pub fn with_node(self, node: fn() -> Box<dyn Service>) -> Self {
+        Exercise { real: RealRunSpec { node: Some(node), ..self.real }, ..self }
+    }
+
+    /// Adds a figure.
+    pub fn with_figure(
+        self,
+        figure: impl Fn() -> Result<render::chart::Chart, String> + Send + Sync + 'static,
+    ) -> Self {
+        Exercise { figure: Some(Box::new(figure)), ..self }
+    }
+}
+
+/// No scenario is lost under a wrong name, and no check is empty.
+fn assert_all_count(checks: &[Check]) {
+    let counted: Vec<&str> = checks.iter().flat_map(Check::counts_for).collect();
+    for name in &counted {
+        assert!(checks.iter().any(|check| check.name == *name), "a scenario is under `{name}`, which is no check");
+    }
+    for Check { name, .. } in checks {
+        assert!(counted.contains(name), "no scenario counts for `{name}`");
+    }
+}

@@ -1,0 +1,61 @@
+//! The world of an exercise, and what a promise does with it: draw a schedule, and judge what was seen.
+
+use std::fmt;
+
+use explore::{Evidence, Plan, Verdict};
+use sim::Choice;
+use sim::crash_point::CrashPoint;
+
+use super::scenario::{Draw, Scenario};
+use crate::stage::Played;
+
+/// The environment in which a schedule is played.
+pub trait World: Send + Sync + 'static {
+    /// What is fixed for a schedule: policies, sizes. `Debug` must show all of it, because it is used to tell schedules
+    /// apart.
+    type Setup: Clone + fmt::Debug + 'static;
+    /// A fault or a step of the workload, with its description.
+    type Entry: Clone + fmt::Display + 'static;
+    /// What a play leaves behind for the promises to look at.
+    type Seen: 'static;
+
+    /// Plays a schedule. All randomness comes from `choice`.
+    fn play(&self, choice: Choice, plan: &Plan<Self::Setup, Self::Entry>) -> Played<Self::Seen>;
+
+    /// Plays a schedule without making the texts that only a story needs, if that is faster.
+    fn play_quietly(&self, choice: Choice, plan: &Plan<Self::Setup, Self::Entry>) -> Played<Self::Seen> {
+        self.play(choice, plan)
+    }
+
+    /// The entry for one more crash in this schedule, if the promise of this name must still hold with it.
+    fn crash(&self, _promise: &str, _plan: &Plan<Self::Setup, Self::Entry>, _point: CrashPoint) -> Option<Self::Entry> {
+        None
+    }
+
+    /// Identifies a schedule in a token. By default that is done by its words; [`Plan::digest`] outlives a rewording.
+    fn digest(&self, plan: &Plan<Self::Setup, Self::Entry>) -> u32 {
+        explore::token::digest(plan)
+    }
+
+    /// The runs that promises get beside those of their own generators.
+    fn scenarios(&self) -> Vec<Scenario<Self::Setup, Self::Entry>> {
+        Vec::new()
+    }
+}
+
+/// The function with which a promise judges what was seen.
+pub type Judge<S> = fn(&S, &mut Evidence) -> Verdict;
+
+/// A promise with one generator for all its runs. In a [`table`](super::table), each kind of run has a name.
+pub struct Promise<W: World> {
+    /// A sentence as an identifier, the same in tests, reports, lessons and mutants.
+    pub name: &'static str,
+    /// How many schedules are needed for a verdict.
+    pub schedules: u64,
+    /// What must have happened at least once, or there is no verdict.
+    pub needs: &'static [&'static str],
+    /// Generates a schedule that tests the promise.
+    pub draw: fn(&mut Draw) -> Plan<W::Setup, W::Entry>,
+    /// Judges what was seen. May count evidence of its own.
+    pub judge: Judge<W::Seen>,
+}

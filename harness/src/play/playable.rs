@@ -1,0 +1,77 @@
+//! What an exercise with nodes offers for a play, without the types of its protocol.
+
+use explore::{Token, TokenError, Trial, Verdict};
+use report::play::{Act, Cuts, Move};
+use sim::Trace;
+
+use crate::panics::Panic;
+use crate::processes::Allow;
+
+/// An exercise with nodes, without the types of its protocol.
+pub trait Playable: Send + Sync {
+    /// The fault-free schedule, or the schedule that a token names. The token must belong to a promise about nodes.
+    ///
+    /// # Errors
+    ///
+    /// If this version of the course generates no such schedule.
+    fn start(&self, token: Option<&Token>) -> Result<Box<dyn Start + '_>, TokenError>;
+
+    /// The promises about nodes, and how many schedules each generates.
+    fn promises(&self) -> Vec<(&'static str, u64)>;
+
+    /// The name of a schedule that such a promise generates, and how many entries it has.
+    fn drawn(&self, promise: &str, seed: u64, index: u64) -> (explore::RunId, usize);
+
+    /// The promises that are judged whatever the moves are.
+    fn judged(&self) -> Vec<&'static str>;
+
+    /// Why some acts are not allowed.
+    fn limits(&self) -> &'static str;
+}
+
+/// Chooses what a move does when its time has come, from [what is possible](sim::World::possible) then.
+pub type Aim<'a> = &'a mut dyn FnMut(&mut Act, Vec<Act>);
+
+/// A schedule that a play begins with.
+pub trait Start {
+    /// The schedule's entries, as text.
+    fn entries(&self) -> Vec<String>;
+
+    /// A digest of the schedule's words.
+    fn digest(&self) -> u32;
+
+    /// A digest of the data of the schedule, and of what its nodes can be asked for.
+    fn data_digest(&self) -> u32 {
+        self.digest()
+    }
+
+    /// When the schedule ends if the player does not continue, in milliseconds.
+    fn end_ms(&self) -> u64;
+
+    /// For each node: what may go wrong there, and what it can be asked for.
+    fn nodes(&self) -> Vec<(&'static [Allow], Vec<&'static str>)>;
+
+    /// Runs the schedule as its check does. Also returns the links that were down.
+    fn check(&self) -> (Trial, Vec<Cuts>);
+
+    /// Runs the schedule with these moves, which must be allowed, up to that time. `judging` is called when the code
+    /// under test has finished.
+    fn run(&self, moves: &mut [Move], until_us: u64, aim: Option<Aim<'_>>, judging: &mut dyn FnMut()) -> Steered;
+}
+
+/// The result of a run with moves.
+pub struct Steered {
+    pub(crate) trace: Trace,
+    pub(crate) cuts: Vec<Cuts>,
+    /// The text of each move, without the time.
+    pub(crate) words: Vec<String>,
+    /// For each move whose time has come: its first event, or why it had no effect.
+    pub(crate) effects: Vec<Result<u32, String>>,
+    /// How far the run went, in microseconds.
+    pub(crate) until_us: u64,
+    pub(crate) panic: Option<Panic>,
+    /// Why the world was stopped, as text.
+    pub(crate) stopped: Option<String>,
+    /// The verdicts, for the promises that have one; empty if the run ended early.
+    pub(crate) verdicts: Vec<(&'static str, Verdict)>,
+}

@@ -186,13 +186,11 @@ impl Numbering {
         let mut indices: Vec<u64> =
             counted(true).chain(numbered.map(|(index, _)| index)).chain(counted(false)).collect();
         let further = options.schedules(indices.len() as u64) - indices.len() as u64;
-        let is_random = |place: &usize| self.rows[*place].depth == Depth::Random;
-        let rows: Vec<&Row> = places()
-            .filter(|place| {
-                (is_random(place) || !places().any(|other| is_random(&other))) && !self.indices(*place).is_empty()
-            })
-            .map(|place| &self.rows[place])
-            .collect();
+        let mut rows: Vec<&Row> =
+            places().filter(|place| !self.indices(*place).is_empty()).map(|place| &self.rows[place]).collect();
+        if rows.iter().any(|row| row.depth == Depth::Random) {
+            rows.retain(|row| row.depth == Depth::Random);
+        }
         let first = |row: &Row| match row.depth {
             Depth::Whole => self.numbered.len() as u64,
             _ => row.block().start + row.count().unwrap_or(0),

@@ -198,6 +198,16 @@ fn a_deep_check_shares_its_further_runs_among_the_random_scenarios() {
 }
 
 #[test]
+fn a_deep_check_repeats_scripted_scenarios_if_no_random_one_has_runs() {
+    let promise = table::promise("survives", |_, _| Ok(()), &[])
+        .numbered(2)
+        .scripted("first", 0..2, |_| ten_losses(0))
+        .random("beyond", 2.., |_| ten_losses(10));
+    let exercise = Exercise::from_table("ch01", "toy", Toy::<false>(|_| true), vec![promise]);
+    assert_eq!(examined(&exercise, 0, true).schedules, 100);
+}
+
+#[test]
 fn each_scenario_is_probed_by_itself() {
     let exercise = tabled(|lost| !lost.contains(&40_000) && !lost.contains(&777));
     let probes = exercise.checks[1].probe(&exercise, 1, &mut |_| {});

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use report::{CheckResult, fine_print};
+use report::{CheckResult, CheckStatus, fine_print};
 
 use super::Fate;
 use super::judge::told;
@@ -43,7 +43,13 @@ pub fn problems(collection: &Collection<'_>, contract: &Contract, fates: &BTreeM
 }
 
 /// The checks that a mutant has to keep: those of the stages before the one whose check catches it.
+///
+/// An undecided mutant has none. It shows that a check asks for evidence, by leaving out work that an earlier stage
+/// may demand, too. `grade` judges every stage, so the later check must not pay for such code either.
 pub fn before<'c>(exercise: &'c Exercise, mutant: &Mutant) -> Vec<&'c str> {
+    if mutant.expect == CheckStatus::Undecided {
+        return Vec::new();
+    }
     let number = exercise.stage_of(&mutant.caught_by).map_or(0, |stage| stage.number);
     let earlier = exercise.staged().filter(|stage| stage.number < number);
     earlier.flat_map(Staged::checks).map(|check| check.name.as_str()).collect()
@@ -101,7 +107,7 @@ fn points(exercise: &Exercise, outcome: &Outcome) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use report::{CheckStatus, Counterexample};
+    use report::Counterexample;
 
     use super::*;
     use crate::contract::tests::SOURCE;
@@ -131,6 +137,12 @@ mod tests {
         let problems = |failed| of_mutant(&staged(), &mutant("it_is_retried"), &Contract::default(), &failing(failed));
         assert_eq!(problems(&["it_is_retried", "it_is_paid_once", "it_ends"]), [""; 0]);
         assert!(problems(&["it_is_retried", "it_is_sent"])[0].ends_with("`it_is_sent` is violated: why"));
+    }
+
+    #[test]
+    fn a_mutant_that_gives_no_evidence_may_fail_earlier_stages() {
+        let lazy = Mutant { expect: CheckStatus::Undecided, ..mutant("it_is_retried") };
+        assert_eq!(of_mutant(&staged(), &lazy, &Contract::default(), &failing(&["it_is_sent"])), [""; 0]);
     }
 
     #[test]

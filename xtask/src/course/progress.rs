@@ -246,10 +246,23 @@ fn put_aside(path: &Path) -> io::Result<PathBuf> {
     Ok(aside)
 }
 
-/// Records the results of a run. Returns the progress, and a message for the learner, if there is one.
-pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary) -> (Progress, Vec<String>) {
-    let now = Sources::now(root, course);
-    update(root, |progress| progress.take(course, before, &now, summary, files::now_s()))
+/// How far a learner was before a check of their own work, and is after it.
+#[derive(Clone, Debug)]
+pub struct Standing {
+    /// Before the check.
+    pub earlier: Progress,
+    /// After it.
+    pub now: Progress,
+}
+
+/// Records the results of a run. Also returns a message for the learner, if there is one.
+pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary) -> (Standing, Vec<String>) {
+    let (sources, mut earlier) = (Sources::now(root, course), Progress::default());
+    let (now, notes) = update(root, |progress| {
+        earlier = progress.clone();
+        progress.take(course, before, &sources, summary, files::now_s());
+    });
+    (Standing { earlier, now }, notes)
 }
 
 /// Loads, changes and saves the progress under a lock. Returns the progress, and a message for the learner, if there is

@@ -5,11 +5,10 @@ use report::{ChapterResult, ExerciseStatus, Summary};
 use crate::cli::CheckArgs;
 use crate::grade::{self, Request, Work};
 use crate::meter::Meter;
-use crate::progress::{self, Progress, Sources};
-use crate::show::Standing;
+use crate::progress::{self, Sources};
 use crate::source::Source;
 use crate::target::{self, Selection};
-use crate::{Context, Exit, Failure, files, own_log, show, stdout, stories};
+use crate::{Context, Exit, Failure, own_log, show, stdout, stories};
 
 mod paths;
 
@@ -38,7 +37,11 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let summary = work.grade(context, &meter)?;
     meter.clear();
 
-    let standing = (request.source == Source::Exercises).then(|| record(context, &before, &summary, &meter));
+    let standing = (request.source == Source::Exercises).then(|| {
+        let (standing, notes) = progress::record(&context.root, &context.course, &before, &summary);
+        notes.iter().for_each(|note| meter.note(note));
+        standing
+    });
     let text = if args.json { json(&summary) } else { show::summary(context, &request, &summary, standing.as_ref()) };
     stdout::print(&text);
     Ok(Exit::passed(all_pass(context, &targets, &summary)))
@@ -53,18 +56,6 @@ fn request<'c>(context: &Context, args: &CheckArgs, selection: Selection<'c>, so
         width: grade::drawing_width(context).filter(|_| !args.json),
         ..Request::new(selection, source)
     }
-}
-
-/// Keeps the results as the learner's progress, and returns that as it was and as it is.
-fn record(context: &Context, before: &Sources, summary: &Summary, meter: &Meter) -> Standing {
-    let sources = Sources::now(&context.root, &context.course);
-    let mut earlier = Progress::default();
-    let (now, notes) = progress::update(&context.root, |progress| {
-        earlier = progress.clone();
-        progress.take(&context.course, before, &sources, summary, files::now_s());
-    });
-    notes.iter().for_each(|note| meter.note(note));
-    Standing { earlier, now }
 }
 
 /// Whether everything that was asked for passes. A chapter that is not written yet can't, if it was asked for by name;

@@ -276,8 +276,8 @@ impl Watch {
     }
 
     fn record(&mut self, summary: &Summary) {
-        let (progress, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, summary);
-        self.progress = progress;
+        let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, summary);
+        self.progress = standing.now;
         self.warn(notes);
     }
 

@@ -12,7 +12,7 @@ use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseSt
 
 use crate::course::Exercise;
 use crate::grade::{self, Request};
-use crate::progress::Progress;
+pub use crate::progress::Standing;
 use crate::typeset::render;
 use crate::{Context, Paint, unwritten, wrap};
 
@@ -31,15 +31,6 @@ const COMPILER_LINES: usize = 60;
 
 /// The state of an exercise that is partly written, while every check still reaches a `todo!()`.
 pub const UNFINISHED: &str = "begun, but not finished";
-
-/// How far a learner was before a check of their own work, and is after it.
-#[derive(Clone, Debug)]
-pub struct Standing {
-    /// Before the check.
-    pub earlier: Progress,
-    /// After it.
-    pub now: Progress,
-}
 
 /// The whole of what `check` prints; the last line is the score.
 pub fn summary(context: &Context, request: &Request<'_>, summary: &Summary, standing: Option<&Standing>) -> String {

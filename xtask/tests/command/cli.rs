@@ -73,7 +73,7 @@ fn an_exercise_that_lacks_one_function_is_begun_and_the_function_is_named() {
     assert_ne!(lacking, solution, "the solution still has the place for the gap of this test");
     checkout.write(FLAKY_RPC, lacking);
     let ran = checkout.run(&["check", "flaky_rpc"]).exits(1);
-    assert!(ran.stdout.contains("Write this next: `not yet implemented: a key of"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("Write this next: `a key of"), "{}", ran.stdout);
     let ran = checkout.run(&["check", "flaky_rpc", "--all"]).exits(1);
     assert!(ran.stdout.contains("a `todo!()` in `new_key` (line"), "{}", ran.stdout);
     assert!(!ran.stdout.contains("not started"), "{}", ran.stdout);

@@ -18,7 +18,7 @@ pub(super) fn outdated(
     let specimens = specimen::folder(root, &chapter.id, &exercise.id);
     let added = |stage: Staged<'_>| {
         let code = match stage.next() {
-            Some(_) => fs::read_to_string(specimens.join(format!("stages/{}.rs", stage.stage.name))).ok()?,
+            Some(_) => specimen::text_of(&specimens.join(format!("stages/{}.rs", stage.stage.name))).ok()?,
             None => solution.to_owned(),
         };
         Some(added_lines(stub, &code))

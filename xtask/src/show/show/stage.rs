@@ -147,7 +147,12 @@ impl<'a> StageView<'a> {
             .iter()
             .find(|check| is_begun && self.has(check) && check.status == CheckStatus::NotImplemented);
         met.map_or_else(String::new, |check| {
-            format!("\n{}", wrapped(self.context.paint, &format!("Write this next: {}", check.message), "  "))
+            let what = check.message.replacen("`not yet implemented: ", "`", 1).replacen(
+                "`not yet implemented`",
+                "the `todo!()`",
+                1,
+            );
+            format!("\n{}", wrapped(self.context.paint, &format!("Write this next: {what}"), "  "))
         })
     }
 

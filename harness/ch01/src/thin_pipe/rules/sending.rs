@@ -4,9 +4,9 @@ use std::collections::VecDeque;
 
 use explore::{Breach, Evidence, Verdict};
 
-use super::contract::{FrameKind, LENGTH_BYTES, SendError};
-use super::peer;
-use super::seen::{Finish, Moment, PATIENCE_MS, SENDER, Seen, Sent, outcome, taken, written_ms};
+use super::super::contract::{FrameKind, LENGTH_BYTES, SendError};
+use super::super::world::peer;
+use super::super::world::seen::{Finish, Moment, PATIENCE_MS, SENDER, Seen, Sent, outcome, taken, written_ms};
 
 /// tokio rounds every wait up to whole milliseconds.
 const GRAIN_MS: u64 = 1;

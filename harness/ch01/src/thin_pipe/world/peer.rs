@@ -7,7 +7,7 @@ use flate2::read::{DeflateDecoder, DeflateEncoder};
 use flate2::{Compression, Crc};
 use std::io::Read;
 
-use super::contract::{FrameKind, HEADER_BYTES, LENGTH_BYTES};
+use super::super::contract::{FrameKind, HEADER_BYTES, LENGTH_BYTES};
 
 /// A frame of a stream.
 #[derive(Clone, Debug)]

@@ -3,7 +3,7 @@
 use explore::Breach;
 use sim::{EventId, Lane};
 
-use super::contract::*;
+use super::super::contract::*;
 use super::peer::Stream;
 use super::plan::Setup;
 

@@ -1,28 +1,24 @@
-//! Stalls that are repeated, and stalls and pauses of any length. The longest ones are in `schedules`.
+//! Stalls that are repeated, and stalls and pauses of any length.
 
-use harness::exercise::{Draw, Scenario};
+use harness::exercise::Draw;
 use harness::processes::extremes::any_length;
 use rand::RngExt;
 
-use super::contract::Policy;
-use super::plan::{Entry, Make, Setup, Under};
-use super::schedules::{SETUP, Schedule, records};
+use super::super::contract::Policy;
+use super::super::world::plan::{Entry, Make, Setup, Under};
+use super::{SETUP, Schedule, records};
 
-/// The contract has no limit for a stall or a pause. This is about the longest in `schedules`.
+/// The contract has no limit for a stall or a pause. This is about the longest in the other scenarios.
 const MOST_MS: u64 = 3_600_000;
 
-/// Every scenario of the exercise.
-pub fn all() -> Vec<Scenario<Setup, Entry>> {
-    let promise = "records_arrive_in_order_exactly_as_sent";
-    vec![
-        Scenario::new(
-            promise,
-            "any_lengths",
-            6,
-            |draw, _| if draw.index % 3 == 2 { pause(draw) } else { stalls(draw, 2, 16) },
-        ),
-        Scenario::new(promise, "repeated", 1, |draw, _| stalls(draw, 40, 8_000)),
-    ]
+/// Two stalls of the sender's link, or a pause in the receiver's stream.
+pub fn any_lengths(draw: &mut Draw) -> Schedule {
+    if draw.index % 3 == 2 { pause(draw) } else { stalls(draw, 2, 16) }
+}
+
+/// Many stalls of several seconds.
+pub fn repeated(draw: &mut Draw) -> Schedule {
+    stalls(draw, 40, 8_000)
 }
 
 /// Nobody reads, this many times. Each time, more records come than the link and the window have room for.

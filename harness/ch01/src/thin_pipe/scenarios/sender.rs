@@ -6,11 +6,13 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::super::contract::{HEADER_BYTES, LENGTH_BYTES, Policy};
-use super::super::plan::{Entry, Make, Setup, Under};
-use super::{POLICY, SETUP, Schedule, frame_bytes, given_up_at_last, impatient, length, records, some_make};
+use super::super::world::plan::{Entry, Make, Setup, Under};
+use super::{POLICY, SETUP, Schedule, frame_bytes, length, records, some_make};
+
+const SENDER: Setup = Setup { under: Under::Sender, ..SETUP };
 
 /// A policy, records, a stall and an impatient caller, each drawn independently of the others.
-fn anything(draw: &mut Draw) -> Schedule {
+pub fn anything(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.pick(&[64, 100, 700]) + draw.random.random_range(0..=3);
     let window_bytes = 2 * frame_bytes + draw.random.pick(&[0, 1, frame_bytes * 3 / 2]);
     let linger_ms = draw.random.pick(&[1, 40, 3_000]);
@@ -33,106 +35,121 @@ fn anything(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Records { from_ms, count, every_ms, bytes, make: Make::Noise });
     }
     let policy = Policy { frame_bytes, window_bytes, linger_ms };
-    Plan { setup: Setup { under: Under::Sender, policy, buffer_bytes: frame_bytes, ..SETUP }, entries }
+    Plan { setup: Setup { policy, buffer_bytes: frame_bytes, ..SENDER }, entries }
 }
 
-/// A lot of telemetry at once, sometimes with noise before it or in it.
-pub fn bulk(draw: &mut Draw) -> Schedule {
-    let policy = |frame_bytes| Policy { frame_bytes, window_bytes: 1 << 17, ..POLICY };
-    let (policy, entries) = match draw.index % 8 {
-        0 => {
-            let (frame_bytes, bytes) = (draw.random.random_range(33..=36) << 10, draw.random.random_range(40..=200));
-            (policy(frame_bytes), vec![records(2 * frame_bytes / bytes, bytes, Make::Telemetry)])
-        }
-        1 => {
-            // So many frames of noise that a sender might stop trying to compress. Enough letters follow to show if it
-            // has. The window is the smallest, so time that is lost in each wait for room adds up.
-            let frame_bytes = draw.random.random_range(256..=300);
-            let noise = records(260, frame_bytes / 2, Make::Noise);
-            let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, ..POLICY };
-            (policy, vec![noise, records(220, frame_bytes - LENGTH_BYTES, Make::Letters)])
-        }
-        2 => {
-            // One record fills a frame, so the frame begins and ends with random bytes.
-            let frame_bytes = draw.random.random_range(33..=40) * 1_024;
-            (policy(frame_bytes), vec![records(1, frame_bytes - LENGTH_BYTES, Make::Keyed)])
-        }
-        3 => {
-            // The link needs less time for all records than one record may wait. At first, frames are full to the last
-            // byte before a record comes that does not fit. Later, no frame is full to the last byte.
-            let frame_bytes = draw.random.random_range(1..=2) * 2_048;
-            let linger_ms = draw.random.random_range(500..=900);
-            let sizes = [frame_bytes / draw.random.random_range(1..=4) - LENGTH_BYTES, frame_bytes * 3 / 10];
-            let some = |(from_ms, bytes)| Entry::Records {
-                from_ms,
-                count: (16 << 10) / bytes,
-                every_ms: 0,
-                bytes,
-                make: Make::Telemetry,
-            };
-            let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, linger_ms };
-            (policy, (0..).zip(sizes).map(some).collect())
-        }
-        5 => {
-            // A long frame that deflates to almost nothing: here the level matters.
-            let policy = Policy { frame_bytes: 1 << 18, window_bytes: 1 << 19, ..POLICY };
-            (policy, vec![records(1, policy.frame_bytes - LENGTH_BYTES, Make::Letters)])
-        }
-        // One frame of noise says nothing about the next frames.
-        6 => (policy(1_024), vec![records(1, 1_020, Make::Noise), records(8, 1_020, Make::Letters)]),
-        // All byte values are equally frequent, and still the content compresses.
-        7 => (policy(8_192), vec![records(2, 8_000, Make::Echoes)]),
-        _ => {
-            // Short frames that deflate to almost nothing.
-            let frame_bytes = draw.random.random_range(64..=128);
-            (policy(frame_bytes), vec![records(80, frame_bytes - LENGTH_BYTES, Make::Letters)])
-        }
+/// A lot of records at once, for a link that is always the narrowest part.
+fn bulk(draw: &mut Draw, policy: Policy, entries: Vec<Entry>) -> Schedule {
+    let bytes_per_ms = draw.random.random_range(16..=32);
+    Plan { setup: Setup { policy, bytes_per_ms, ..SENDER }, entries }
+}
+
+/// A policy with a window that has room for several long frames.
+fn roomy(frame_bytes: usize) -> Policy {
+    Policy { frame_bytes, window_bytes: 1 << 17, ..POLICY }
+}
+
+/// Two long frames of telemetry.
+pub fn telemetry(draw: &mut Draw) -> Schedule {
+    let (frame_bytes, bytes) = (draw.random.random_range(33..=36) << 10, draw.random.random_range(40..=200));
+    bulk(draw, roomy(frame_bytes), vec![records(2 * frame_bytes / bytes, bytes, Make::Telemetry)])
+}
+
+/// So many frames of noise that a sender might stop trying to compress. Enough letters follow to show if it has. The
+/// window is the smallest, so time that is lost in each wait for room adds up.
+pub fn after_much_noise(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.random_range(256..=300);
+    let noise = records(260, frame_bytes / 2, Make::Noise);
+    let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, ..POLICY };
+    bulk(draw, policy, vec![noise, records(220, frame_bytes - LENGTH_BYTES, Make::Letters)])
+}
+
+/// One record fills a frame, so the frame begins and ends with random bytes.
+pub fn keyed(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.random_range(33..=40) * 1_024;
+    bulk(draw, roomy(frame_bytes), vec![records(1, frame_bytes - LENGTH_BYTES, Make::Keyed)])
+}
+
+/// The link needs less time for all records than one record may wait. At first, frames are full to the last byte before
+/// a record comes that does not fit. Later, no frame is full to the last byte.
+pub fn long_linger(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.random_range(1..=2) * 2_048;
+    let linger_ms = draw.random.random_range(500..=900);
+    let sizes = [frame_bytes / draw.random.random_range(1..=4) - LENGTH_BYTES, frame_bytes * 3 / 10];
+    let some = |(from_ms, bytes)| Entry::Records {
+        from_ms,
+        count: (16 << 10) / bytes,
+        every_ms: 0,
+        bytes,
+        make: Make::Telemetry,
     };
-    let bytes_per_ms = if draw.index % 8 == 5 { 1 } else { draw.random.random_range(16..=32) };
-    Plan { setup: Setup { under: Under::Sender, policy, bytes_per_ms, ..SETUP }, entries }
+    let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, linger_ms };
+    bulk(draw, policy, (0..).zip(sizes).map(some).collect())
 }
 
-/// A lot of data that can't be compressed. Or contents so short that deflating makes them a little longer, or shorter,
-/// or neither.
+/// Short frames that deflate to almost nothing.
+pub fn short_frames(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.random_range(64..=128);
+    bulk(draw, roomy(frame_bytes), vec![records(80, frame_bytes - LENGTH_BYTES, Make::Letters)])
+}
+
+/// A long frame that deflates to almost nothing: here the level matters.
+pub fn long_frame(_: &mut Draw) -> Schedule {
+    let policy = Policy { frame_bytes: 1 << 18, window_bytes: 1 << 19, ..POLICY };
+    let entries = vec![records(1, policy.frame_bytes - LENGTH_BYTES, Make::Letters)];
+    Plan { setup: Setup { policy, bytes_per_ms: 1, ..SENDER }, entries }
+}
+
+/// One frame of noise says nothing about the next frames.
+pub fn after_noise(draw: &mut Draw) -> Schedule {
+    bulk(draw, roomy(1_024), vec![records(1, 1_020, Make::Noise), records(8, 1_020, Make::Letters)])
+}
+
+/// All byte values are equally frequent, and still the content compresses.
+pub fn echoes(draw: &mut Draw) -> Schedule {
+    bulk(draw, roomy(8_192), vec![records(2, 8_000, Make::Echoes)])
+}
+
+/// A lot of data that can't be compressed.
 pub fn noise(draw: &mut Draw) -> Schedule {
-    if draw.index >= 3 {
-        return anything(draw);
-    }
-    let setup = Setup { under: Under::Sender, ..SETUP };
-    if draw.index % 3 == 2 {
-        let one = |bytes: usize| Entry::Records {
-            from_ms: bytes as u64 * 100,
-            count: 1,
-            every_ms: 0,
-            bytes,
-            make: Make::Letters,
-        };
-        return Plan { setup, entries: (0..=8).map(one).collect() };
-    }
-    if draw.index == 1 {
-        let policy = Policy { frame_bytes: 70_000, window_bytes: 1 << 18, ..POLICY };
-        return Plan { setup: Setup { policy, ..setup }, entries: vec![records(1, 66_000, Make::Noise)] };
-    }
     let bytes = draw.random.random_range(100..=4_000);
-    Plan { setup, entries: vec![records((16 << 10) / bytes, bytes, Make::Noise)] }
+    Plan { setup: SENDER, entries: vec![records((16 << 10) / bytes, bytes, Make::Noise)] }
+}
+
+/// More noise in one frame than a plain block of DEFLATE holds.
+pub fn long_noise(_: &mut Draw) -> Schedule {
+    let policy = Policy { frame_bytes: 70_000, window_bytes: 1 << 18, ..POLICY };
+    Plan { setup: Setup { policy, ..SENDER }, entries: vec![records(1, 66_000, Make::Noise)] }
+}
+
+/// Contents so short that deflating makes them a little longer, or shorter, or neither.
+pub fn tiny_contents(_: &mut Draw) -> Schedule {
+    let one = |bytes: usize| Entry::Records {
+        from_ms: bytes as u64 * 100,
+        count: 1,
+        every_ms: 0,
+        bytes,
+        make: Make::Letters,
+    };
+    Plan { setup: SENDER, entries: (0..=8).map(one).collect() }
 }
 
 /// Tiny records for a hundred times the linger time, in frames that never fill. A sender that writes a little too early
 /// ends up with too many frames.
-fn long_trickle(draw: &mut Draw) -> Schedule {
+pub fn long_trickle(draw: &mut Draw) -> Schedule {
     let linger_ms = draw.random.random_range(20..=30);
     let policy = Policy { frame_bytes: 1 << 16, window_bytes: 1 << 17, linger_ms };
-    let setup = Setup { under: Under::Sender, policy, ..SETUP };
+    let setup = Setup { policy, ..SENDER };
     let (count, bytes) = (100 * linger_ms as usize, draw.random.random_range(0..=4));
     Plan { setup, entries: vec![Entry::Records { from_ms: 0, count, every_ms: 1, bytes, make: Make::Telemetry }] }
 }
 
 /// Small records, one after the other, over a link that is mostly idle. They fill frame after frame before any linger
 /// time is over. Then records become rare, and the sender must go back to waiting.
-fn steady_trickle(draw: &mut Draw) -> Schedule {
+pub fn steady_trickle(draw: &mut Draw) -> Schedule {
     let linger_ms = draw.random.random_range(3_000..=5_000);
     let policy = Policy { frame_bytes: 1_024, window_bytes: 4_096, linger_ms };
-    let setup = Setup { under: Under::Sender, policy, ..SETUP };
+    let setup = Setup { policy, ..SENDER };
     let bytes = draw.random.random_range(40..=60);
     let some =
         |from_ms, count, every_ms, bytes| Entry::Records { from_ms, count, every_ms, bytes, make: Make::Telemetry };
@@ -141,7 +158,7 @@ fn steady_trickle(draw: &mut Draw) -> Schedule {
 
 /// Nobody reads for a while, and records that have to wait are given up. After that the sender must behave as if
 /// nothing had happened.
-fn trickle_after_a_jam(draw: &mut Draw) -> Schedule {
+pub fn trickle_after_a_jam(draw: &mut Draw) -> Schedule {
     let (frame_bytes, jam_ms) = (1_024, 1_000);
     let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, linger_ms: draw.random.random_range(60..=200) };
     let entries = vec![
@@ -150,14 +167,14 @@ fn trickle_after_a_jam(draw: &mut Draw) -> Schedule {
         Entry::Impatient { after_ms: draw.random.random_range(5..=40), until_ms: jam_ms },
         Entry::Records { from_ms: 2 * jam_ms, count: 200, every_ms: 5, bytes: 20, make: Make::Telemetry },
     ];
-    Plan { setup: Setup { under: Under::Sender, policy, ..SETUP }, entries }
+    Plan { setup: Setup { policy, ..SENDER }, entries }
 }
 
 /// Records have a quarter of an hour to wait for each other, and a frame has room for all that come in that time.
-fn patient_trickle(draw: &mut Draw) -> Schedule {
+pub fn patient_trickle(draw: &mut Draw) -> Schedule {
     let (frame_bytes, linger_ms) = (256 << 10, draw.random.random_range(1_000_000..=1 << 20));
     let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, linger_ms };
-    let setup = Setup { under: Under::Sender, policy, ..SETUP };
+    let setup = Setup { policy, ..SENDER };
     let every_ms = linger_ms / 40;
     Plan {
         setup,
@@ -166,7 +183,7 @@ fn patient_trickle(draw: &mut Draw) -> Schedule {
 }
 
 /// Many records at once: as many as are allowed, in half of the longest frame, or records of which two, three or four fill a frame.
-fn crowd(draw: &mut Draw) -> Schedule {
+pub fn crowd(draw: &mut Draw) -> Schedule {
     let usual = POLICY.frame_bytes;
     let (frame_bytes, count, bytes) = match draw.index % 8 {
         2 => (1 << 19, 10_000, 20..=22),
@@ -176,22 +193,14 @@ fn crowd(draw: &mut Draw) -> Schedule {
     };
     let policy = Policy { frame_bytes, window_bytes: (4 * frame_bytes).min(1 << 20), ..POLICY };
     let make = if frame_bytes > usual { Make::Letters } else { Make::Telemetry };
-    let setup = Setup { under: Under::Sender, policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 16, ..SETUP };
+    let setup = Setup { policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 16, ..SENDER };
     Plan { setup, entries: vec![records(count, draw.random.random_range(bytes), make)] }
 }
 
 /// Small records, over a link that is mostly idle: one every few milliseconds, and between them others that fit into no frame.
 pub fn trickle(draw: &mut Draw) -> Schedule {
-    match draw.index % 8 {
-        0 => return long_trickle(draw),
-        2 | 4 | 5 => return crowd(draw),
-        3 => return patient_trickle(draw),
-        6 => return steady_trickle(draw),
-        7 => return trickle_after_a_jam(draw),
-        _ => {}
-    }
     let linger_ms = draw.random.random_range(20..=60);
-    let setup = Setup { under: Under::Sender, policy: Policy { linger_ms, ..POLICY }, ..SETUP };
+    let setup = Setup { policy: Policy { linger_ms, ..POLICY }, ..SENDER };
     let (count, every_ms) = (draw.random.random_range(100..=200), draw.random.random_range(1..=4));
     // The sender is created long before the first record.
     let some = |bytes| Entry::Records { from_ms: 10_000, count, every_ms, bytes, make: Make::Telemetry };
@@ -206,7 +215,7 @@ pub fn lone(draw: &mut Draw) -> Schedule {
         4 | 6 => 500..=3_000,
         _ => 20..=60,
     });
-    let setup = Setup { under: Under::Sender, policy: Policy { linger_ms, ..POLICY }, ..SETUP };
+    let setup = Setup { policy: Policy { linger_ms, ..POLICY }, ..SENDER };
     // The stream ends late, so that its end flushes none of the records.
     let mut entries = vec![Entry::Finish { at_ms: 8_000 }];
     for nth in 0..draw.random.random_range(1..=4u64) {
@@ -238,7 +247,7 @@ pub fn lone(draw: &mut Draw) -> Schedule {
 }
 
 /// More than the window holds, while nobody reads; sometimes most of it in tiny records.
-fn stalls(draw: &mut Draw) -> Schedule {
+pub fn stalls(draw: &mut Draw) -> Schedule {
     let with_tiny_ones = draw.index % 4 < 2;
     let frame_bytes = if with_tiny_ones { 512 } else { draw.random.random_range(2..=4) * 512 };
     let window_bytes = frame_bytes * draw.random.random_range(2..=if with_tiny_ones { 3 } else { 6 });
@@ -257,7 +266,7 @@ fn stalls(draw: &mut Draw) -> Schedule {
         entries[0] = records(count, bytes, Make::Noise);
         entries.push(Entry::Records { from_ms: 1, count: 150, every_ms: 0, bytes: tiny, make });
     }
-    Plan { setup: Setup { under: Under::Sender, policy, ..SETUP }, entries }
+    Plan { setup: Setup { policy, ..SENDER }, entries }
 }
 
 /// Some lone records, then many records. The reader stops when most of a large frame is on the wire, which frees no
@@ -271,7 +280,7 @@ fn half_written(draw: &mut Draw) -> Schedule {
         Entry::Records { from_ms, count: 30, every_ms: 0, bytes, make: Make::Noise },
         Entry::Stall { from_ms, to_ms: from_ms + 1_000 },
     ];
-    Plan { setup: Setup { under: Under::Sender, policy, buffer_bytes: frame_bytes * 3 / 4, ..SETUP }, entries }
+    Plan { setup: Setup { policy, buffer_bytes: frame_bytes * 3 / 4, ..SENDER }, entries }
 }
 
 /// More than the window holds, while nobody reads. Sometimes a waiting caller gives up again and again before it
@@ -289,7 +298,7 @@ pub fn jams(draw: &mut Draw) -> Schedule {
 
 /// A frame is stuck. Then come records that, together with it, fill one frame to the last byte: one or a few large
 /// ones, hundreds of tiny ones, or nearly 10,000.
-fn behind_a_stuck_frame(draw: &mut Draw) -> Schedule {
+pub fn behind_a_stuck_frame(draw: &mut Draw) -> Schedule {
     let (frames, sizes) = match draw.index {
         5 => (1..=4, 0..=4),
         11 => (38..=39, 0..=0),
@@ -305,37 +314,26 @@ fn behind_a_stuck_frame(draw: &mut Draw) -> Schedule {
         Entry::Records { from_ms: 200, count: most, every_ms: 0, bytes, make: Make::Telemetry },
         Entry::Stall { from_ms: 0, to_ms: 1_000 },
     ];
-    Plan { setup: Setup { under: Under::Sender, policy, buffer_bytes: 16, ..SETUP }, entries }
+    Plan { setup: Setup { policy, buffer_bytes: 16, ..SENDER }, entries }
 }
 
 /// A long trickle through a small window. A sender that leaks a little room for each record has no room in the end.
-fn long_life(draw: &mut Draw) -> Schedule {
+pub fn long_life(draw: &mut Draw) -> Schedule {
     let mut plan = long_trickle(draw);
     let policy = &mut plan.setup.policy;
     (policy.frame_bytes, policy.window_bytes) = (1_024, 2_048);
     plan
 }
 
-/// Records that find room: because they are few, or because they are the first, or tiny.
-pub fn room(draw: &mut Draw) -> Schedule {
-    match draw.index % 6 {
-        2 if draw.index > 2 => long_life(draw),
-        4 if draw.index > 4 => {
-            // Large records that fit into one frame together, in a window of the largest size.
-            let policy = Policy { frame_bytes: 1 << 19, window_bytes: 1 << 20, ..POLICY };
-            let entries = vec![records(4, (1 << 17) - LENGTH_BYTES, Make::Letters)];
-            Plan { setup: Setup { under: Under::Sender, policy, ..SETUP }, entries }
-        }
-        0 | 2 | 4 => lone(draw),
-        3 if draw.index > 3 => behind_a_stuck_frame(draw),
-        5 => behind_a_stuck_frame(draw),
-        _ => stalls(draw),
-    }
+/// Large records that fit into one frame together, in a window of the largest size.
+pub fn largest_window(_: &mut Draw) -> Schedule {
+    let policy = Policy { frame_bytes: 1 << 19, window_bytes: 1 << 20, ..POLICY };
+    Plan { setup: Setup { policy, ..SENDER }, entries: vec![records(4, (1 << 17) - LENGTH_BYTES, Make::Letters)] }
 }
 
 /// A few records or none, and the end right after them.
 pub fn short(draw: &mut Draw) -> Schedule {
-    let setup = Setup { under: Under::Sender, bytes_per_ms: draw.random.random_range(2..=16), ..SETUP };
+    let setup = Setup { bytes_per_ms: draw.random.random_range(2..=16), ..SENDER };
     if draw.index % 5 == 4 {
         return Plan { setup, entries: Vec::new() };
     }
@@ -344,51 +342,57 @@ pub fn short(draw: &mut Draw) -> Schedule {
     Plan { setup, entries: vec![records(count, bytes, some_make(draw))] }
 }
 
-/// The link breaks under records that fill the window several times, and the caller tries to send each of them. Or it
-/// breaks while the caller waits to finish after a few records. Or it breaks after all records are on the wire, and
-/// perhaps more records follow. Or it breaks somewhere in a schedule of any kind.
-pub fn broken(draw: &mut Draw) -> Schedule {
-    if draw.index >= 16 {
-        let mut plan = anything(draw);
-        plan.entries.push(Entry::Break { offset: draw.random.random_range(0..=3 * plan.setup.policy.frame_bytes) });
-        return plan;
+/// The link breaks somewhere in a schedule of any kind.
+pub fn break_anywhere(draw: &mut Draw) -> Schedule {
+    let mut plan = anything(draw);
+    plan.entries.push(Entry::Break { offset: draw.random.random_range(0..=3 * plan.setup.policy.frame_bytes) });
+    plan
+}
+
+/// The break hits the end frame, which follows no frame or a stored frame.
+pub fn break_in_the_end_frame(draw: &mut Draw) -> Schedule {
+    let (setup, count) = (short(draw).setup, usize::from(draw.index > 12));
+    let offset = count * (HEADER_BYTES + LENGTH_BYTES) + draw.random.random_range(0..HEADER_BYTES);
+    Plan { setup, entries: [vec![records(1, 0, Make::Noise); count], vec![Entry::Break { offset }]].concat() }
+}
+
+/// The link breaks after all records are on the wire, and perhaps more records follow.
+pub fn break_while_idle(draw: &mut Draw) -> Schedule {
+    let setup = short(draw).setup;
+    let mut entries = vec![
+        records(draw.random.random_range(1..=5), draw.random.random_range(20..=80), Make::Telemetry),
+        Entry::BreakAt { at_ms: 500 },
+        Entry::Finish { at_ms: 1_000 },
+    ];
+    if draw.index % 8 == 7 {
+        // Only the first of these records meets the broken link; the window has room for all of them.
+        let (count, bytes) = (3, length(draw, 20..=80, POLICY.frame_bytes));
+        entries.push(Entry::Records { from_ms: 600, count, every_ms: 100, bytes, make: Make::Telemetry });
     }
-    let mut plan = short(draw);
-    if matches!(draw.index, 9 | 12 | 13) {
-        // The break hits the end frame, which follows no frame or a stored frame.
-        let count = usize::from(draw.index > 12);
-        let offset = count * (HEADER_BYTES + LENGTH_BYTES) + draw.random.random_range(0..HEADER_BYTES);
-        plan.entries = [vec![records(1, 0, Make::Noise); count], vec![Entry::Break { offset }]].concat();
-        return plan;
-    }
-    if draw.index % 4 == 3 {
-        plan.entries = vec![
-            records(draw.random.random_range(1..=5), draw.random.random_range(20..=80), Make::Telemetry),
-            Entry::BreakAt { at_ms: 500 },
-            Entry::Finish { at_ms: 1_000 },
-        ];
-        if draw.index % 8 == 7 {
-            // Only the first of these records meets the broken link; the window has room for all of them.
-            let (count, bytes) = (3, length(draw, 20..=80, POLICY.frame_bytes));
-            plan.entries.push(Entry::Records { from_ms: 600, count, every_ms: 100, bytes, make: Make::Telemetry });
-        }
-        return plan;
-    }
-    if draw.index % 8 == 2 {
-        plan.entries = vec![
-            records(draw.random.random_range(1..=8), draw.random.random_range(300..=900), Make::Noise),
-            Entry::Break { offset: draw.random.random_range(0..=300) },
-        ];
-        return plan;
-    }
-    let frame_bytes = 1_024;
-    plan.setup.policy = Policy { frame_bytes, window_bytes: draw.random.random_range(2..=4) * frame_bytes, ..POLICY };
+    Plan { setup, entries }
+}
+
+/// The link breaks while the caller waits to finish after a few records.
+pub fn break_while_finishing(draw: &mut Draw) -> Schedule {
+    let setup = short(draw).setup;
+    let entries = vec![
+        records(draw.random.random_range(1..=8), draw.random.random_range(300..=900), Make::Noise),
+        Entry::Break { offset: draw.random.random_range(0..=300) },
+    ];
+    Plan { setup, entries }
+}
+
+/// The link breaks under records that fill the window several times, and the caller tries to send each of them.
+pub fn break_with_a_full_window(draw: &mut Draw) -> Schedule {
+    let (mut setup, frame_bytes) = (short(draw).setup, 1_024);
+    setup.policy = Policy { frame_bytes, window_bytes: draw.random.random_range(2..=4) * frame_bytes, ..POLICY };
     let (count, bytes) = (draw.random.random_range(40..=60), draw.random.random_range(300..=900));
     let every_ms = draw.random.random_range(0..=1) * 10;
-    let make = Make::Noise;
-    plan.entries = vec![Entry::Records { from_ms: 0, count, every_ms, bytes, make }];
-    plan.entries.push(Entry::Break { offset: draw.random.random_range(0..=5_000) });
-    plan
+    let entries = vec![
+        Entry::Records { from_ms: 0, count, every_ms, bytes, make: Make::Noise },
+        Entry::Break { offset: draw.random.random_range(0..=5_000) },
+    ];
+    Plan { setup, entries }
 }
 
 /// Records that fit into no frame, between others that do; some would not even fit into the window.
@@ -410,15 +414,5 @@ pub fn oversize(draw: &mut Draw) -> Schedule {
         some(10, draw.random.random_range(1..=5), largest + by),
         some(20, 1, largest),
     ];
-    Plan { setup: Setup { under: Under::Sender, policy, ..SETUP }, entries }
-}
-
-/// The first `own` schedules were made for this promise, the later ones for other promises. Most promises about the
-/// sender hold whatever else happens. For example, a timer that goes wrong after a caller has given up shows in no run
-/// that is only about timers.
-pub fn own_then_others(draw: &mut Draw, own: u64, schedules: fn(&mut Draw) -> Schedule) -> Schedule {
-    let Some(nth) = draw.index.checked_sub(own) else { return schedules(draw) };
-    let others = [given_up_at_last, oversize, lone, trickle_after_a_jam, jams, short, impatient, stalls];
-    draw.index = draw.random.random_range(0..24);
-    others.get(nth as usize).map_or(anything as fn(&mut Draw) -> Schedule, |other| *other)(draw)
+    Plan { setup: Setup { policy, ..SENDER }, entries }
 }

@@ -2,9 +2,9 @@
 
 use explore::{Breach, Evidence, Verdict};
 
-use super::contract::HEADER_BYTES;
-use super::plan::evidence;
-use super::seen::{Got, RECEIVER, Seen, nth_of, received, told};
+use super::super::contract::HEADER_BYTES;
+use super::super::world::plan::evidence;
+use super::super::world::seen::{Got, RECEIVER, Seen, nth_of, received, told};
 
 pub fn reads_no_further(seen: &Seen, _: &mut Evidence) -> Verdict {
     little_memory(seen)?;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::contract::{FrameKind, Policy};
+use super::super::contract::{FrameKind, Policy};
 
 /// Which half is the learner's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

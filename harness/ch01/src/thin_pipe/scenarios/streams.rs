@@ -1,60 +1,17 @@
-//! Which schedules put each promise to the test. This file has whole streams; the submodules have schedules for one
-//! half.
-
-mod receiver;
-mod sender;
-
-use std::ops::RangeInclusive;
+//! Whole streams without damage, for either half or for both.
 
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 
-use super::contract::{LENGTH_BYTES, Policy};
-use super::plan::{Entry, Make, Setup, Under};
-
-pub use receiver::{bombs, cuts, flips, hostile_lengths, misplaced, slow_reader};
-pub use sender::{broken, bulk, jams, lone, noise, oversize, own_then_others, room, short, trickle};
-
-pub type Schedule = Plan<Setup, Entry>;
-
-const POLICY: Policy = Policy { frame_bytes: 4_096, window_bytes: 16_384, linger_ms: 40 };
-
-pub const SETUP: Setup = Setup {
-    under: Under::Both,
-    policy: POLICY,
-    bytes_per_ms: 32,
-    latency_ms: 8,
-    buffer_bytes: 2_048,
-    most_records: usize::MAX,
-};
-
-pub fn records(count: usize, bytes: usize, make: Make) -> Entry {
-    Entry::Records { from_ms: 0, count, every_ms: 0, bytes, make }
-}
-
-/// A frame size that is a round number, or one more or less.
-fn frame_bytes(draw: &mut Draw) -> usize {
-    draw.random.random_range(1..=4) * 1_024 + draw.random.random_range(0..=2) - 1
-}
-
-/// The length of a record: a usual length, or half of the time an edge case of the format.
-fn length(draw: &mut Draw, usual: RangeInclusive<usize>, frame_bytes: usize) -> usize {
-    let longest = frame_bytes - LENGTH_BYTES;
-    // The last two lengths fill a frame to its last byte: one together with an empty record, the other in pairs.
-    let edges = [0, 0, 1, longest, longest - LENGTH_BYTES, frame_bytes / 2 - LENGTH_BYTES];
-    let edge = *edges.choose(&mut draw.random).expect("there are edges");
-    if draw.random.random_bool(0.5) { edge } else { draw.random.random_range(usual) }
-}
-
-fn some_make(draw: &mut Draw) -> Make {
-    if draw.random.random_bool(0.3) { Make::Noise } else { Make::Telemetry }
-}
+use super::super::contract::{LENGTH_BYTES, Policy};
+use super::super::world::plan::{Entry, Make, Setup, Under};
+use super::{POLICY, SETUP, Schedule, frame_bytes, length, records, some_make};
 
 /// More frames than one byte of the frame number can count. Deflating as many frames as two bytes can count would take
 /// seconds.
-fn many_frames() -> Schedule {
+pub fn many_frames(_: &mut Draw) -> Schedule {
     let frame_bytes = 64;
     let policy = Policy { frame_bytes, window_bytes: 1 << 20, ..POLICY };
     let setup = Setup { under: Under::Sender, policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 20, ..SETUP };
@@ -63,7 +20,7 @@ fn many_frames() -> Schedule {
 
 /// Nobody reads for an hour, so a write lasts that long. Records of all sizes queue up behind it, enough for several
 /// frames.
-fn long_stall(draw: &mut Draw) -> Schedule {
+pub fn long_stall(draw: &mut Draw) -> Schedule {
     let to_ms = 3_600_000;
     let mut entries = vec![records(4, 1_000, Make::Noise), Entry::Stall { from_ms: 0, to_ms }];
     for from_ms in 1..=draw.random.random_range(6..=12) {
@@ -75,7 +32,7 @@ fn long_stall(draw: &mut Draw) -> Schedule {
 }
 
 /// For more than an hour there is nothing to send. That does not end the stream, and neither half may act as if it did.
-fn long_silence(draw: &mut Draw) -> Schedule {
+pub fn long_silence(draw: &mut Draw) -> Schedule {
     let mut some = |from_ms| Entry::Records {
         from_ms,
         count: draw.random.random_range(1..=5),
@@ -88,7 +45,7 @@ fn long_silence(draw: &mut Draw) -> Schedule {
 }
 
 /// Records whose length does not fit into two bytes. The first hardly compresses, the last to almost nothing.
-fn long_records(draw: &mut Draw) -> Schedule {
+pub fn long_records(draw: &mut Draw) -> Schedule {
     // No policy has longer frames.
     let policy = Policy { frame_bytes: 1 << 19, window_bytes: 1 << 20, ..POLICY };
     let setup = Setup { policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 14, ..SETUP };
@@ -100,7 +57,7 @@ fn long_records(draw: &mut Draw) -> Schedule {
 /// A caller that does not wait long for room, while each frame is slow on the wire. Records have several sizes, so
 /// there is often some room but not enough. When everything is written, the caller becomes patient and sends records of
 /// the largest size.
-fn impatient(draw: &mut Draw) -> Schedule {
+pub fn impatient(draw: &mut Draw) -> Schedule {
     let until_ms = 5_000;
     let mut some = || Entry::Records {
         from_ms: 0,
@@ -119,7 +76,7 @@ fn impatient(draw: &mut Draw) -> Schedule {
 
 /// The link is slow, and a caller gives up hundreds of times, on smaller and smaller records. A sender that leaks a few
 /// bytes of its window each time has too little room for a full frame in the end.
-fn given_up_often(draw: &mut Draw) -> Schedule {
+pub fn given_up_often(draw: &mut Draw) -> Schedule {
     let (frame_bytes, until_ms) = (512, 3_000);
     let some = |from_ms, count, bytes| Entry::Records { from_ms, count, every_ms: 0, bytes, make: Make::Noise };
     let entries = vec![
@@ -134,7 +91,7 @@ fn given_up_often(draw: &mut Draw) -> Schedule {
 }
 
 /// The last caller gives up while nobody reads. A frame that was opened for its record stays empty forever.
-fn given_up_at_last(draw: &mut Draw) -> Schedule {
+pub fn given_up_at_last(draw: &mut Draw) -> Schedule {
     let (frame_bytes, jam_ms) = (512, 500);
     let entries = vec![
         records(3, frame_bytes - LENGTH_BYTES, Make::Noise),
@@ -145,21 +102,8 @@ fn given_up_at_last(draw: &mut Draw) -> Schedule {
     Plan { setup: Setup { under: Under::Sender, policy, buffer_bytes: 16, ..SETUP }, entries }
 }
 
-/// Records of all sizes, with pauses or all at once, in all pairings of the learner's ends and the harness's. A few
-/// streams have no records.
-pub fn mixed(draw: &mut Draw) -> Schedule {
-    match draw.index % 30 {
-        9 | 19 => return long_stall(draw),
-        12 => return impatient(draw),
-        22 => return given_up_often(draw),
-        14 => return long_silence(draw),
-        17 => return given_up_at_last(draw),
-        4 | 7 | 16 | 25 => return receiver::unusual(draw),
-        24 => return long_records(draw),
-        29 => return many_frames(),
-        _ => {}
-    }
-    let under = [Under::Sender, Under::Receiver, Under::Both][draw.index as usize % 3];
+/// Records of all sizes, with pauses or all at once. A few streams have no records.
+pub fn intact(draw: &mut Draw, under: Under) -> Schedule {
     let frame_bytes = frame_bytes(draw);
     let policy = Policy { frame_bytes, window_bytes: frame_bytes * draw.random.random_range(2..=5), ..POLICY };
     let mut entries = Vec::new();

@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::super::contract::{FrameKind, HEADER_BYTES, LENGTH_BYTES, Policy};
-use super::super::plan::{Entry, Forgery, Make, Setup, Under};
+use super::super::world::plan::{Entry, Forgery, Make, Setup, Under};
 use super::{POLICY, SETUP, Schedule, frame_bytes, records, some_make};
 
 fn receiver(frame_bytes: usize, most_records: usize) -> Setup {
@@ -15,14 +15,14 @@ fn receiver(frame_bytes: usize, most_records: usize) -> Setup {
 
 /// Frames so large that the memory reserved for their contents shows. They hardly compress, so a multiple of a body's
 /// size is a lot of memory.
-fn large_frames(draw: &mut Draw) -> Schedule {
+pub fn large_frames(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.random_range(160..=200) << 10;
     let setup = Setup { bytes_per_ms: 1 << 12, buffer_bytes: 1 << 14, ..receiver(frame_bytes, usize::MAX) };
     Plan { setup, entries: vec![records(2, frame_bytes - LENGTH_BYTES, Make::Grains)] }
 }
 
 /// A frame that comes byte by byte, in so many reads that a receiver that keeps something for each holds too much.
-fn countless_reads(draw: &mut Draw) -> Schedule {
+pub fn countless_reads(draw: &mut Draw) -> Schedule {
     // Reads are costly to play. Just above a power of two, a growing list has the most capacity for the fewest reads.
     let frame_bytes = (1 << 13) + draw.random.random_range(1..=64);
     let entries = vec![records(1, frame_bytes - LENGTH_BYTES, Make::Noise), Entry::ShortReads { bytes: 1 }];
@@ -31,7 +31,7 @@ fn countless_reads(draw: &mut Draw) -> Schedule {
 
 /// A long stream, none of which needs to be kept. The link always has more of it, so a read may end anywhere in a
 /// frame.
-fn long_stream(draw: &mut Draw) -> Schedule {
+pub fn long_stream(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.random_range(1..=4) * 1_024;
     let bytes = draw.random.random_range(frame_bytes / 2..=frame_bytes - LENGTH_BYTES);
     let setup = Setup { bytes_per_ms: 1 << 12, buffer_bytes: 1 << 20, ..receiver(frame_bytes, usize::MAX) };
@@ -41,7 +41,7 @@ fn long_stream(draw: &mut Draw) -> Schedule {
 
 /// The whole stream fits into the link, but only a little of it fits into memory: its frames are a thousandth of their
 /// contents. The caller slowly takes a few records.
-fn dense_stream(draw: &mut Draw) -> Schedule {
+pub fn dense_stream(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.random_range(48..=64) << 10;
     let entries = vec![
         records(24, frame_bytes - LENGTH_BYTES, Make::Letters),
@@ -52,7 +52,7 @@ fn dense_stream(draw: &mut Draw) -> Schedule {
 }
 
 /// So many frames that a receiver that keeps a few bytes for each frame holds too much in the end.
-fn countless_frames() -> Schedule {
+pub fn countless_frames(_: &mut Draw) -> Schedule {
     // Two thousand bytes in a millisecond are enough work for a receiver that reads byte by byte.
     let setup = Setup { bytes_per_ms: 1 << 11, ..receiver(64, 1) };
     Plan { setup, entries: vec![records(10_000, 0, Make::Noise)] }
@@ -60,14 +60,6 @@ fn countless_frames() -> Schedule {
 
 /// The caller asks for a record only now and then. The link has room for a little of the stream, or for all of it.
 pub fn slow_reader(draw: &mut Draw) -> Schedule {
-    match draw.index % 8 {
-        6 => return countless_frames(),
-        7 => return dense_stream(draw),
-        3 => return large_frames(draw),
-        4 => return countless_reads(draw),
-        5 => return long_stream(draw),
-        _ => {}
-    }
     let frame_bytes = frame_bytes(draw);
     // Frames are full to the last byte, so a receiver that counts frames and forgets their headers takes too much.
     let bytes = frame_bytes / draw.random.random_range(2..=8) - LENGTH_BYTES;
@@ -115,27 +107,27 @@ fn small_stream(draw: &mut Draw) -> Schedule {
     Plan { setup: receiver(255, 3), entries }
 }
 
-/// A byte changes: each byte of the first frame's header in turn, then any byte, then each byte of the end frame.
-pub fn flips(draw: &mut Draw) -> Schedule {
-    if draw.index >= 50 {
-        // The last byte of the last record, or of the checksum before an empty record.
-        let (mut plan, count, bytes) = long_or_large(draw);
-        let offset = count * bytes - if count > 2 { LENGTH_BYTES + 1 } else { 1 };
-        plan.entries.push(Entry::Flip { offset, mask: 1 << draw.random.random_range(0..8) });
-        return plan;
-    }
-    if let Some(byte) = (draw.index as usize).checked_sub(50 - HEADER_BYTES) {
-        let mut plan = known_frames(draw, 1);
-        plan.entries.push(Entry::Flip { offset: KNOWN_BYTES + byte, mask: 1 << draw.random.random_range(0..8) });
-        return plan;
-    }
-    if draw.index >= HEADER_BYTES as u64 && draw.index % 2 == 1 {
-        return flips_of_known_frames(draw);
-    }
+/// A byte changes: each byte of the first frame's header in turn, then any byte.
+pub fn flip(draw: &mut Draw) -> Schedule {
     let mut plan = small_stream(draw);
     let place = draw.index as usize;
     let offset = if place < HEADER_BYTES { place } else { draw.random.random_range(0..=95) };
     plan.entries.push(Entry::Flip { offset, mask: 1 << draw.random.random_range(0..4) });
+    plan
+}
+
+/// This byte of the end frame changes.
+pub fn flip_in_the_end_frame(draw: &mut Draw, byte: u64) -> Schedule {
+    let mut plan = known_frames(draw, 1);
+    plan.entries.push(Entry::Flip { offset: KNOWN_BYTES + byte as usize, mask: 1 << draw.random.random_range(0..8) });
+    plan
+}
+
+/// The last byte of the last record changes, or that of the checksum before an empty record.
+pub fn late_flip(draw: &mut Draw) -> Schedule {
+    let (mut plan, count, bytes) = long_or_large(draw);
+    let offset = count * bytes - if count > 2 { LENGTH_BYTES + 1 } else { 1 };
+    plan.entries.push(Entry::Flip { offset, mask: 1 << draw.random.random_range(0..8) });
     plan
 }
 
@@ -150,7 +142,7 @@ const KNOWN_BYTES: usize = HEADER_BYTES + LENGTH_BYTES + 3;
 
 /// A byte changes in the header of any frame, including the end frame, but not in its length. Half of the time that
 /// byte is the kind, which turns a data frame into an end frame or the other way round.
-fn flips_of_known_frames(draw: &mut Draw) -> Schedule {
+pub fn flip_in_a_header(draw: &mut Draw) -> Schedule {
     let count = 4;
     let mut plan = known_frames(draw, count);
     if draw.index % 16 == 3 {
@@ -169,47 +161,57 @@ fn flips_of_known_frames(draw: &mut Draw) -> Schedule {
     plan
 }
 
-/// The link ends too early: at once, after the first header, or anywhere.
-pub fn cuts(draw: &mut Draw) -> Schedule {
+/// The link ends too early, in a stream of small frames: at once, after the first header, or anywhere.
+pub fn cut(draw: &mut Draw) -> Schedule {
     let mut plan = small_stream(draw);
     let offset = match draw.index {
         0 => 0,
         1 => HEADER_BYTES,
-        2 => {
-            // Between two frames: one record that is not worth deflating, and its header.
-            plan = known_frames(draw, 4);
-            2 * KNOWN_BYTES
-        }
-        3..=6 => {
-            // In the end frame: after its kind, its number or its length, or before its last byte.
-            plan = known_frames(draw, 4);
-            4 * KNOWN_BYTES + [1, 5, 9, HEADER_BYTES - 1][draw.index as usize - 3]
-        }
-        14 | 15 => {
-            let (long, count, bytes) = long_or_large(draw);
-            plan = long;
-            count * bytes - draw.random.random_range(0..bytes)
-        }
         _ => draw.random.random_range(0..=100),
     };
     plan.entries.push(Entry::Cut { offset });
     plan
 }
 
-/// Frames that are intact, but in the wrong position or of a kind that does not exist.
+/// The link ends between two frames.
+pub fn cut_between_frames(draw: &mut Draw) -> Schedule {
+    let mut plan = known_frames(draw, 4);
+    plan.entries.push(Entry::Cut { offset: 2 * KNOWN_BYTES });
+    plan
+}
+
+/// The link ends in the end frame: after its kind, its number or its length, or before its last byte.
+pub fn cut_in_the_end_frame(draw: &mut Draw) -> Schedule {
+    let mut plan = known_frames(draw, 4);
+    let byte = [HEADER_BYTES - 1, 1, 5, 9][(draw.index as usize + 2) % 4];
+    plan.entries.push(Entry::Cut { offset: 4 * KNOWN_BYTES + byte });
+    plan
+}
+
+/// The link ends in the last of many frames, or of large ones.
+pub fn late_cut(draw: &mut Draw) -> Schedule {
+    // The released runs draw these numbers first.
+    small_stream(draw);
+    let (mut plan, count, bytes) = long_or_large(draw);
+    plan.entries.push(Entry::Cut { offset: count * bytes - draw.random.random_range(0..bytes) });
+    plan
+}
+
+/// A frame of a kind that does not exist: a known kind plus one extra bit, with a body of the known kind. A receiver
+/// that checks only some bits of the kind accepts the frame.
+pub fn unknown_kind(draw: &mut Draw) -> Schedule {
+    let kind = match draw.index % 12 {
+        _ if draw.index == 3 => FrameKind::End as u8 + 1,
+        _ if draw.index == 27 => u8::MAX,
+        3 => FrameKind::Deflated as u8 | 1 << draw.random.random_range(1..=7),
+        11 => FrameKind::End as u8 | 1 << draw.random.random_range(2..=7),
+        _ => FrameKind::Stored as u8 | 1 << draw.random.random_range(2..=7),
+    };
+    forged_in(255, draw, Forgery::Kind { kind })
+}
+
+/// Frames that are intact, but lost, duplicated or swapped.
 pub fn misplaced(draw: &mut Draw) -> Schedule {
-    if draw.index % 4 == 3 {
-        // A known kind plus one extra bit, with a body of the known kind. A receiver that checks only some bits of the
-        // kind accepts the frame.
-        let kind = match draw.index % 12 {
-            _ if draw.index == 3 => FrameKind::End as u8 + 1,
-            _ if draw.index == 27 => u8::MAX,
-            3 => FrameKind::Deflated as u8 | 1 << draw.random.random_range(1..=7),
-            11 => FrameKind::End as u8 | 1 << draw.random.random_range(2..=7),
-            _ => FrameKind::Stored as u8 | 1 << draw.random.random_range(2..=7),
-        };
-        return forged_in(255, draw, Forgery::Kind { kind });
-    }
     let frames = draw.random.random_range(3..=6);
     let (mut plan, frames, _) =
         if draw.index == 28 { long_or_large(draw) } else { (known_frames(draw, frames), frames, 0) };
@@ -263,26 +265,40 @@ fn forged_in(frame_bytes: usize, draw: &mut Draw, forgery: Forgery) -> Schedule 
     plan
 }
 
-/// Lengths that no frame and no record may have: far too large, near the maximum of their type, or only just too large.
-/// Also a record that is cut off in the middle, perhaps in the middle of its length.
-pub fn hostile_lengths(draw: &mut Draw) -> Schedule {
-    // Every third frame with a far too large length is the end frame.
-    let kind = match draw.index % 12 {
+/// The kind that a forged header names. Every third frame with a far too large length is the end frame. The released
+/// runs with hostile lengths draw this first, also those that have no use for it.
+fn header_kind(draw: &mut Draw) -> FrameKind {
+    match draw.index % 12 {
         4 => FrameKind::End,
         _ if draw.random.random_bool(0.5) => FrameKind::Deflated,
         _ => FrameKind::Stored,
-    };
-    let content_kind = if draw.index < 12 { FrameKind::Stored } else { FrameKind::Deflated };
-    if draw.index % 4 == 2 {
-        let frame_bytes = odd_limit(draw);
-        let length = frame_bytes as u32 + draw.random.random_range(1..=4);
-        let kind = if draw.index > 2 { FrameKind::Deflated } else { FrameKind::Stored };
-        return forged_in(frame_bytes, draw, Forgery::Frame { length, kind });
     }
-    if draw.index % 8 == 3 {
-        let bytes = draw.random.random_range(if draw.index == 11 { LENGTH_BYTES..=15 } else { 1..=LENGTH_BYTES - 1 });
-        return forged(draw, Forgery::Torn { bytes, is_first: draw.index == 19, kind: content_kind });
-    }
+}
+
+/// The kind of a frame with a forged content.
+fn content_kind(draw: &Draw) -> FrameKind {
+    if draw.index < 12 { FrameKind::Stored } else { FrameKind::Deflated }
+}
+
+/// A body that is only just too long.
+pub fn just_too_long(draw: &mut Draw) -> Schedule {
+    header_kind(draw);
+    let frame_bytes = odd_limit(draw);
+    let length = frame_bytes as u32 + draw.random.random_range(1..=4);
+    let kind = if draw.index > 2 { FrameKind::Deflated } else { FrameKind::Stored };
+    forged_in(frame_bytes, draw, Forgery::Frame { length, kind })
+}
+
+/// A record that is cut off in the middle, perhaps in the middle of its length.
+pub fn torn_record(draw: &mut Draw) -> Schedule {
+    header_kind(draw);
+    let bytes = draw.random.random_range(if draw.index == 11 { LENGTH_BYTES..=15 } else { 1..=LENGTH_BYTES - 1 });
+    forged(draw, Forgery::Torn { bytes, is_first: draw.index == 19, kind: content_kind(draw) })
+}
+
+/// Lengths that no frame and no record may have: far too large, or near the maximum of their type.
+pub fn huge_length(draw: &mut Draw) -> Schedule {
+    let (kind, content_kind) = (header_kind(draw), content_kind(draw));
     // First come lengths that are large enough to be noticed, but small enough to allocate and report. So a receiver
     // that reserves them gets a report before it meets lengths that no machine can allocate.
     let length = match draw.index {
@@ -296,18 +312,21 @@ pub fn hostile_lengths(draw: &mut Draw) -> Schedule {
     forged(draw, if frame { Forgery::Frame { length, kind } } else { Forgery::Record { length, kind: content_kind } })
 }
 
-/// Frames that are small on the wire and large in memory.
-pub fn bombs(draw: &mut Draw) -> Schedule {
-    if draw.index % 8 == 7 {
-        // A frame full of empty records, but a valid one. Reading the first records is enough.
-        let frame_bytes = draw.random.random_range(135..=145) << 10;
-        let entries = vec![records(frame_bytes / LENGTH_BYTES, 0, Make::Telemetry), Entry::Leaves { after: 10 }];
-        return Plan { setup: receiver(frame_bytes, usize::MAX), entries };
-    }
-    if draw.index % 4 == 3 {
-        // The frame is so large that a receiver's fixed memory allowance does not hide the cost of each record.
-        return forged_in(draw.random.random_range(270..=300) << 10, draw, Forgery::Crumbs);
-    }
+/// A frame full of empty records, but a valid one. Reading the first records is enough.
+pub fn empty_records(draw: &mut Draw) -> Schedule {
+    let frame_bytes = draw.random.random_range(135..=145) << 10;
+    let entries = vec![records(frame_bytes / LENGTH_BYTES, 0, Make::Telemetry), Entry::Leaves { after: 10 }];
+    Plan { setup: receiver(frame_bytes, usize::MAX), entries }
+}
+
+/// A frame full of empty records, of which the last is cut off. It is so large that a receiver's fixed memory allowance
+/// does not hide the cost of each record.
+pub fn crumbs(draw: &mut Draw) -> Schedule {
+    forged_in(draw.random.random_range(270..=300) << 10, draw, Forgery::Crumbs)
+}
+
+/// A body that inflates to far more than a frame's content, or to a little more.
+pub fn bomb(draw: &mut Draw) -> Schedule {
     let by = match draw.index % 12 {
         1 => 1,
         5 => LENGTH_BYTES,

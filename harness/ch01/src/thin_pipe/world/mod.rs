@@ -3,23 +3,35 @@
 //! Most promises are about one half, so most plays have the harness's own other half at the far end of the link. If the
 //! sender is tested alone, its output is parsed after the play. If the receiver is tested alone, the stream is made
 //! before the play.
+//!
+//! - `plan`: what a schedule can contain.
+//! - `seen`: what is observed in a play, and what can be derived from it.
+//! - `link`: the link, with its bandwidth, its latency, its buffer and its faults.
+//! - `peer`: the harness's own end of the link, and forged frames.
+//! - `proxy`: the two ends in another process.
+
+mod link;
+pub mod peer;
+pub mod plan;
+pub mod proxy;
+pub mod seen;
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use explore::Plan;
-use harness::exercise::{Scenario, World};
+use harness::exercise::World;
 use harness::remote_runtime::MemoryWatch;
 use harness::stage::{Played, Stage, play, sleep, timeout};
 use rand::RngExt;
 use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 
+use self::link::Link;
+use self::peer::Stream;
+use self::plan::{BOMB_BYTES, Entry, Forgery, Make, Setup, Under, evidence};
+use self::seen::{Finish, Got, PATIENCE_MS, Seen, Sent};
 use super::contract::*;
-use super::link::Link;
-use super::peer::{self, Stream};
-use super::plan::{BOMB_BYTES, Entry, Forgery, Make, Setup, Under, evidence};
-use super::seen::{Finish, Got, PATIENCE_MS, Seen, Sent};
 
 /// The functions that create the two ends under test.
 #[derive(Clone, Copy)]
@@ -55,10 +67,6 @@ impl World for Pipe {
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {
         plan.digest()
-    }
-
-    fn scenarios(&self) -> Vec<Scenario<Setup, Entry>> {
-        super::scenarios::all()
     }
 }
 

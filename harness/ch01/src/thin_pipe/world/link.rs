@@ -13,7 +13,7 @@ use harness::stage::{Stage, sleep, timeout};
 use sim::{Lane, MessageId, Tone};
 use tokio::sync::Notify;
 
-use super::contract::{LinkBroken, LinkReader, LinkWriter};
+use super::super::contract::{LinkBroken, LinkReader, LinkWriter};
 use super::plan::{Entry, Setup, evidence};
 use super::seen::{Moment, WriteSeen};
 

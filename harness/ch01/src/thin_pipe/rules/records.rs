@@ -1,0 +1,93 @@
+//! Whether the records on the wire, and those that the receiver returned, are the ones that were sent.
+
+use explore::{Breach, Evidence, Verdict};
+
+use super::super::contract::LENGTH_BYTES;
+use super::super::world::plan::Under;
+use super::super::world::seen::{
+    Got, SENDER, Seen, Sent, WriteSeen, nth_of, outcome, received, taken, told, written_ms,
+};
+use super::sending::ALL_SENT;
+
+/// Checks that the actual records are exactly the records that were taken.
+fn same(expected: &[Vec<u8>], actual: &[Vec<u8>], whose: &str) -> Verdict {
+    if expected == actual {
+        return Ok(());
+    }
+    let nth = expected.iter().zip(actual).take_while(|(expected, actual)| expected == actual).count();
+    Err(Breach::new(
+        format!("record {nth} {whose} is not the one that was sent"),
+        format!("{} records; record {nth}: {}", expected.len(), nth_of(expected, nth, "there is none")),
+        format!("{} records; record {nth}: {}", actual.len(), nth_of(actual, nth, "there is none")),
+    ))
+}
+
+/// A remark about a write that was dropped with a part of its bytes on the wire, if there is such a write.
+fn torn_write(seen: &Seen) -> String {
+    let is_torn = |pair: &&[WriteSeen]| pair[0].ended.is_none() && pair[1].from > pair[0].from;
+    seen.writes.windows(2).find(is_torn).map_or(String::new(), |pair| {
+        let bytes = pair[1].from - pair[0].from;
+        format!("; the write that began at {} ms was dropped with {bytes} bytes on the wire", pair[0].began_ms)
+    })
+}
+
+pub fn exact(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    if seen.setup.under != Under::Receiver {
+        let fits = |sent: &&Sent| LENGTH_BYTES + sent.record.len() <= seen.setup.policy.frame_bytes;
+        if let Some(stuck) = seen.sent.iter().filter(fits).find(|sent| !sent.given_up && sent.outcome != Some(Ok(()))) {
+            return Err(stuck.ends(Breach::new(
+                "a record that fits into a frame was not taken",
+                "Ok(()), as soon as there is room",
+                outcome(stuck.outcome.as_ref(), stuck.lasted_ms()),
+            )));
+        }
+        if let Some((expected, actual)) = &seen.wire.fault {
+            let happened = "the bytes that the sender put on the wire do not follow the format";
+            let at_ms =
+                written_ms(seen, seen.wire.ended_at.or(seen.wire.frames.last().map(|last| last.to)).unwrap_or(0));
+            return Err(Breach::new(happened, expected.clone(), format!("{actual}{}", torn_write(seen))).noted(
+                at_ms,
+                SENDER,
+                "the bytes on the wire break the format",
+            ));
+        }
+        all_written(seen)?;
+        if taken(seen).next().is_some() {
+            counts.count(ALL_SENT);
+        }
+    }
+    if seen.setup.under != Under::Sender {
+        all_returned(seen)?;
+    }
+    Ok(())
+}
+
+/// Checks that the wire has exactly the records that were taken.
+pub fn all_written(seen: &Seen) -> Verdict {
+    let sent: Vec<Vec<u8>> = taken(seen).map(|(_, sent)| sent.record.clone()).collect();
+    let wire: Vec<Vec<u8>> = seen.wire.records().map(|(_, record)| record.clone()).collect();
+    same(&sent, &wire, "on the wire").map_err(|breach| {
+        let nth = sent.iter().zip(&wire).take_while(|(sent, written)| sent == written).count();
+        let byte = seen.wire.records().nth(nth).map_or(usize::MAX, |(frame, _)| frame.to - 1);
+        breach.noted(written_ms(seen, byte), SENDER, format!("record {nth} on the wire is wrong or missing"))
+    })
+}
+
+/// Checks that the calls of `next` on an intact stream returned its records, and after them `None`.
+pub fn all_returned(seen: &Seen) -> Verdict {
+    // The caller may stop before the end of the stream.
+    let sent: Vec<Vec<u8>> = taken(seen).take(seen.got.len()).map(|(_, sent)| sent.record.clone()).collect();
+    let records = received(seen);
+    same(&sent, &records, "that the receiver returned").map_err(|breach| {
+        let ended = seen.got.iter().find(|got| !matches!(got.outcome, Some(Ok(Some(_)))));
+        let ended = ended.map_or(String::new(), |got| format!(", and then {}", told(got)));
+        Breach { actual: breach.actual + &ended, focus: seen.got.last().map(|got| got.event), ..breach }
+    })?;
+    let ends: Vec<&Got> = seen.got.iter().skip(records.len()).collect();
+    if let Some(wrong) = ends.iter().find(|got| got.outcome != Some(Ok(None))) {
+        let actual = ends.iter().map(|got| told(got)).collect::<Vec<_>>().join("; ");
+        return Err(Breach::new("something other than None came after the end frame", "None, every time", actual)
+            .at(wrong.event));
+    }
+    Ok(())
+}

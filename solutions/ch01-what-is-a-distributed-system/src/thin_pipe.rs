@@ -7,6 +7,7 @@ use std::io::Read;
 // learner: end
 use std::sync::Arc;
 // learner: begin
+// learner: | use std::sync::atomic::AtomicU32;
 use std::time::Duration;
 // learner: end
 
@@ -17,7 +18,6 @@ use flate2::{Compression, Crc};
 // learner: end
 use ch01::thin_pipe::{LinkReader, LinkWriter, Policy, ReceiveError, SendError, TelemetryReceiver, TelemetrySender};
 // learner: begin
-// learner: | // Time is virtual here, so use `tokio::time::Instant`, not the one in `std`.
 use ch01::thin_pipe::{FrameKind, HEADER_BYTES, LENGTH_BYTES, LinkBroken};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
@@ -25,12 +25,17 @@ use tokio::time::{Instant, timeout_at};
 // learner: | // You will probably need these too.
 // learner: | #[allow(unused_imports)]
 // learner: | use ch01::thin_pipe::{FrameKind, HEADER_BYTES, LENGTH_BYTES, LinkBroken};
+// learner: | #[allow(unused_imports)]
+// learner: | use std::sync::atomic::Ordering;
 // learner: end
 
 /// Packs records into frames and sends them as fast as the link allows.
 pub struct Sender {
     // learner: begin
-    // learner: | // What do `send` and the task that writes frames have to share?
+    // learner: | link: Arc<dyn LinkWriter>,
+    // learner: | policy: Policy,
+    // learner: | /// How many frames were written.
+    // learner: | frames: AtomicU32,
     policy: Policy,
     /// One permit for each byte of records that fits into the window.
     window: Arc<Semaphore>,
@@ -42,8 +47,7 @@ pub struct Sender {
 impl TelemetrySender for Sender {
     fn new(link: Arc<dyn LinkWriter>, policy: Policy) -> Self {
         // learner: begin
-        // learner: | let _ = (link, policy);
-        // learner: | todo!("keep what `send` needs; start something that writes frames when they are due")
+        // learner: | Sender { link, policy, frames: AtomicU32::new(0) }
         let window = Arc::new(Semaphore::new(policy.window_bytes));
         let (orders, queue) = mpsc::unbounded_channel();
         let packer = Packer { link, policy, window: window.clone(), queue, left_over: None, frames: 0 };
@@ -54,8 +58,8 @@ impl TelemetrySender for Sender {
 
     async fn send(&self, record: Vec<u8>) -> Result<(), SendError> {
         // learner: begin
-        // learner: | let _ = record;
-        // learner: | todo!("refuse a record that fits into no frame; wait for room in the window; hand it over")
+        // learner: | let _ = (&self.link, &self.policy, &self.frames, record);
+        // learner: | todo!("stage 1: write the record in a stored frame, unless it is too large")
         let size = size_in_frame(&record);
         if size > self.policy.frame_bytes {
             return Err(SendError::TooLarge);
@@ -70,7 +74,7 @@ impl TelemetrySender for Sender {
 
     async fn finish(&self) -> Result<(), SendError> {
         // learner: begin
-        // learner: | todo!("wait until every record and the end frame are on the wire")
+        // learner: | todo!("stage 1: write the end frame")
         let (done, wait) = oneshot::channel();
         self.orders.send(Order::Finish(done)).map_err(|_| SendError::Broken)?;
         // If the packer drops its end without an answer, the link has broken.
@@ -194,7 +198,9 @@ fn checksum(header: &[u8], body: &[u8]) -> u32 {
 /// Reads frames, trusts nothing that it has not checked, and hands out their records.
 pub struct Receiver {
     // learner: begin
-    // learner: | // What is left of the bytes that were read, and where in the stream are you?
+    // learner: | link: Arc<dyn LinkReader>,
+    // learner: | frame_bytes: usize,
+    // learner: | // Stage 2: what is left of the current frame, and has the stream ended?
     link: Arc<dyn LinkReader>,
     frame_bytes: usize,
     /// The content of the current frame, and how much of it was handed out.
@@ -210,15 +216,15 @@ pub struct Receiver {
 impl TelemetryReceiver for Receiver {
     fn new(link: Arc<dyn LinkReader>, frame_bytes: usize) -> Self {
         // learner: begin
-        // learner: | let _ = (link, frame_bytes);
-        // learner: | todo!("keep what `next` needs")
+        // learner: | Receiver { link, frame_bytes }
         Receiver { link, frame_bytes, content: Vec::new(), handed_out: 0, frames: 0, over: None }
         // learner: end
     }
 
     async fn next(&mut self) -> Result<Option<Vec<u8>>, ReceiveError> {
         // learner: begin
-        // learner: | todo!("read a frame if none is open; check it; hand out its next record")
+        // learner: | let _ = (&self.link, self.frame_bytes);
+        // learner: | todo!("stage 2: read a frame if none is open, and return its next record")
         while self.over.is_none() && self.handed_out == self.content.len() {
             match self.frame().await {
                 Ok(Some(content)) => (self.content, self.handed_out) = (content, 0),

@@ -1,6 +1,8 @@
 //! The contract of `thin_pipe`: two halves, and the format in which they talk.
 //!
 //! Each half is checked alone against the harness's own other half. So two halves that share a mistake don't pass.
+//! Stages 1, 5 and 6 are about the [sender](TelemetrySender), and stages 2 to 4 about the
+//! [receiver](TelemetryReceiver).
 //!
 //! # The format
 //!
@@ -15,14 +17,16 @@
 //! | 9 to 12 | checksum | CRC-32 (as in zip and Ethernet) of bytes 0 to 8 followed by the body |
 //! | from 13 | body | |
 //!
-//! The *content* of a frame is its body, inflated if the kind says so. The content is a sequence of one or more whole
-//! records. Each record is its length (4 bytes) followed by its bytes. A record may be empty. The content is at most
-//! [`Policy::frame_bytes`] long, and no body is longer than its content. A deflated body is one raw DEFLATE stream (RFC
-//! 1951, no zlib or gzip header), and every frame starts a new such stream.
+//! The body of a stored frame is its *content*: one or more whole records. Each record is its length (4 bytes) followed
+//! by its bytes. A record may be empty. The content is at most [`Policy::frame_bytes`] long.
 //!
-//! The last frame is of the kind `end`. It is numbered like the others and has no body. A stream without it is
-//! truncated. Bytes after it do not count. At most 10,000 frames come before it.
+//! The last frame is of the kind `end`. It is numbered like the others and has no body.
 // ANCHOR_END: format
+//!
+// ANCHOR: deflated
+//! The body of a deflated frame is its content, compressed. It is one raw DEFLATE stream (RFC 1951, no zlib or gzip
+//! header), and every frame starts a new such stream. No body is longer than its content.
+// ANCHOR_END: deflated
 
 use std::sync::Arc;
 
@@ -34,6 +38,9 @@ pub const HEADER_BYTES: usize = 13;
 
 /// The size of a record's length prefix, in bytes.
 pub const LENGTH_BYTES: usize = 4;
+
+/// The most records in a stream, and the most frames before its end frame.
+pub const MOST_RECORDS: usize = 10_000;
 
 // ANCHOR: kind
 /// The first byte of a frame.
@@ -51,27 +58,31 @@ pub enum FrameKind {
 
 // ANCHOR: sender
 /// Sends records over a thin link. One caller at a time uses it, and calls [`finish`](Self::finish) last.
-/// The caller sends at most 10,000 records.
 ///
-/// # What is promised
+/// # Stage 1: Write frames
 ///
-/// - The bytes on the wire follow the format above. They contain the records that [`send`](Self::send) took, in that
-///   order.
-/// - While there is enough to send, frames are full and deflated. If the caller sends records as fast as they are
-///   taken, they are on the wire within twice the ideal time, plus [`Policy::linger_ms`], plus 10 ms. The ideal time is
-///   what the link needs for the same records in the fullest possible frames, at flate2's default level. (For some
-///   records, a faster level takes more than twice as long.)
-/// - Small records share frames. If `c` bytes of content are sent within `t` ms from the first `send` to `finish`, they
-///   take at most `2 + t / linger_ms + 2 * c / frame_bytes` frames. The end frame is not counted.
-/// - No record is held back. The write of its frame begins no later than [`Policy::linger_ms`] after `send` took the
-///   record, or as soon as all earlier writes are done, if that is later.
-/// - The sender holds at most [`Policy::window_bytes`] bytes of records. You may count each record's length, too.
-///   A record is held from when `send` takes it until the write with the last byte of its frame has returned. Until
-///   there is room, `send` waits. It must take a record at once, whatever the link does, only if that record fits into
-///   one frame together with all records that are held.
-/// - A caller may give up a waiting `send` (drop its future). Then either the `send` has taken the record, or it leaves
-///   nothing behind. If that drops a write that the `send` itself was making, nothing more is promised of the stream.
-/// - Once a write has failed on the broken link, no call waits any more.
+/// - The bytes on the wire follow the format. They contain the records that `send` took, in that order.
+/// - If a record and its length don't fit into one frame, `send` returns [`SendError::TooLarge`]. This changes nothing
+///   else.
+/// - `finish` returns when all records and the end frame are on the wire.
+///
+/// # Stage 5: Fill the pipe
+///
+/// - Small records share frames.
+/// - But no record is held back. The write of its frame begins no later than [`Policy::linger_ms`] after `send` took
+///   it. If earlier writes are not done by then, it begins as soon as they are.
+/// - While there is enough to send, frames are full and deflated. Records that are sent as fast as they are taken need
+///   at most twice the ideal time, plus `linger_ms`, plus 10 ms.
+/// - If deflating makes a content longer, store it.
+///
+/// # Stage 6: Say no early
+///
+/// - The sender holds at most [`Policy::window_bytes`] bytes of records. Until there is room, `send` waits.
+/// - If a record fits into one frame together with all records that are held, `send` takes it at once.
+/// - A caller may give up a waiting `send`. Then the record is either taken, or leaves nothing behind.
+/// - Once a write has failed, no call waits any more. `send` and `finish` return [`SendError::Broken`].
+/// - The promises about both halves also hold in long streams, with large frames, and when the link stands still for
+///   hours.
 #[async_trait]
 pub trait TelemetrySender: Send + Sync + 'static {
     /// Creates a sender on this link. Called inside a tokio runtime, so it may spawn tasks.
@@ -79,16 +90,14 @@ pub trait TelemetrySender: Send + Sync + 'static {
     where
         Self: Sized;
 
-    /// Takes a record, once there is room for it.
+    /// Takes a record, to put it on the wire.
     ///
     /// # Errors
     ///
-    /// [`SendError::TooLarge`] if the record doesn't fit into a frame; this changes nothing else. [`SendError::Broken`]
-    /// if the link is known to be broken, even if that became known while the record waited.
+    /// See [`SendError`].
     async fn send(&self, record: Vec<u8>) -> Result<(), SendError>;
 
-    /// Ends the stream. Returns when everything that `send` took, and the end frame, is on the wire. The last records
-    /// may be written at once, or wait until their linger time is over.
+    /// Ends the stream.
     ///
     /// # Errors
     ///
@@ -98,22 +107,53 @@ pub trait TelemetrySender: Send + Sync + 'static {
 // ANCHOR_END: sender
 
 // ANCHOR: receiver
-/// Reads records from a link whose bytes may be damaged or hostile. The caller waits for every call to return.
+/// Reads records from a link. The caller waits for every call to return.
 ///
-/// # What is promised
+/// # Stage 2: Read frames
 ///
-/// - The receiver returns the records of the stream, in order and exactly as sent. After the end frame it returns
-///   `None`, also when it is called again.
-/// - A damaged stream ends in an error. Before that error, the receiver returns only the stream's first records. Every
-///   later call is an error too. Damage is any changed byte, any frame that is missing, duplicated or out of order, and
-///   a link that ends before the end frame has come.
-/// - A hostile stream also ends in an error, although its checksums are right. The error comes as soon as a header says
-///   that its body is longer than `frame_bytes`. It also comes as soon as a frame has arrived whose kind does not
-///   exist, or whose content is longer than `frame_bytes` or not made of whole records. (How you treat other frames
-///   that no sender writes is up to you.)
-/// - Whatever arrives, a receiver holds at most `8 * frame_bytes` plus 256 KiB of memory; flate2's inflater needs 80
-///   KiB of that. It reads at most `4 * (13 + frame_bytes)` bytes from the link beyond the frame whose records it is
-///   returning. The rest waits in the link.
+/// - `next` returns the records of the stream, in order and exactly as sent. Frames may be stored or deflated.
+/// - After the end frame it returns `None`, also when it is called again. Bytes after the end frame do not count.
+///
+/// # Stage 3: Notice damage
+///
+/// - A damaged stream ends in an error. *Damage* is any changed byte, any frame that is missing, duplicated or out of
+///   order, and a link that ends before the end frame has come.
+/// - Before that error, the receiver returns only the stream's first records. Every later call is an error too.
+/// - A frame of a kind that does not exist is an error as soon as it has arrived, even if its checksum is right.
+///
+/// # Stage 4: Trust no length
+///
+/// A *hostile* stream has the right checksums, and still ends in an error.
+///
+/// - The error comes as soon as a header says that its body is longer than `frame_bytes`.
+/// - It also comes as soon as a frame has arrived whose content is longer than `frame_bytes`, or not made of whole
+///   records.
+/// - Whatever arrives, a receiver holds at most `8 * frame_bytes` plus 256 KiB of memory.
+/// - It reads at most `4 * (13 + frame_bytes)` bytes beyond the frame whose records it is returning. The rest waits in
+///   the link.
+///
+/// # Fine print
+///
+/// 1. **Finishing.** When `finish` is called, the last records may be written at once, or wait until their linger time
+///    is over.
+/// 2. **Other frames.** How you treat other frames that no sender writes is up to you. So is the choice of the error
+///    that a stream ends in.
+/// 3. **Memory.** The receiver's limit includes flate2's inflater, which needs 80 KiB.
+/// 4. **Sharing.** If `c` bytes of content are sent within `t` ms from the first `send` to `finish`, they take at most
+///    `2 + t / linger_ms + 2 * c / frame_bytes` frames. The end frame is not counted.
+/// 5. **The ideal time.** That is what the link needs for the same records in the fullest possible frames, at flate2's
+///    default level. For some records, a faster level takes more than twice as long. Your time ends when the records
+///    are on the wire.
+/// 6. **Holding.** A record is held from when `send` takes it until the write with the last byte of its frame has
+///    returned. You may count each record's length, too. A record that fits into one frame together with all held
+///    records is taken at once, whatever the link does. No other record has to be taken at once.
+/// 7. **Giving up.** A caller gives up a `send` by dropping its future. If that drops a write that the `send` itself
+///    was making, nothing more is promised of the stream.
+/// 8. **A broken link.** `send` returns `Broken` if the link is known to be broken, even if that became known while the
+///    record waited.
+/// 9. **Limits.** The caller sends at most [`MOST_RECORDS`] records, and at most [`MOST_RECORDS`] frames come before an
+///    end frame. Every number of a [`Policy`] is at least 1 and at most 2^20. `frame_bytes` is at least 64, and
+///    `window_bytes` at least twice `frame_bytes`.
 #[async_trait]
 pub trait TelemetryReceiver: Send + 'static {
     /// Creates a receiver on this link. `frame_bytes` is the sender's [`Policy::frame_bytes`]. Called inside a tokio
@@ -131,7 +171,7 @@ pub trait TelemetryReceiver: Send + 'static {
 }
 // ANCHOR_END: receiver
 
-// ANCHOR: link
+// ANCHOR: writer
 /// The writing end of the link.
 #[async_trait]
 pub trait LinkWriter: Send + Sync {
@@ -145,17 +185,21 @@ pub trait LinkWriter: Send + Sync {
     /// [`LinkBroken`]. Once the link is broken, it stays broken.
     async fn write(&self, bytes: Vec<u8>) -> Result<(), LinkBroken>;
 }
+// ANCHOR_END: writer
 
+// ANCHOR: reader
 /// The reading end of the link.
 #[async_trait]
 pub trait LinkReader: Send + Sync {
     /// Returns bytes that have arrived, at least one and at most `max_bytes`. Waits while nothing has arrived. As few
     /// as one byte may come at a time, regardless of where frames begin and end. An empty result means that the link
     /// has ended.
-    /// It answers only when all your tasks wait, even if bytes are there. So wait for it: polling or yielding is not enough.
+    ///
+    /// It answers only when all your tasks wait, even if bytes are there. So wait for it: polling or yielding is not
+    /// enough.
     async fn read(&self, max_bytes: usize) -> Vec<u8>;
 }
-// ANCHOR_END: link
+// ANCHOR_END: reader
 
 // ANCHOR: policy
 /// How a sender uses the link and its memory. Every number is at least 1 and at most 2^20.
@@ -183,6 +227,7 @@ pub enum SendError {
     Broken,
 }
 
+// ANCHOR: receive_error
 /// Why no more records come.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReceiveError {
@@ -196,3 +241,4 @@ pub enum ReceiveError {
         reason: String,
     },
 }
+// ANCHOR_END: receive_error

@@ -49,6 +49,7 @@ pub fn near_ideal(seen: &Seen, counts: &mut Evidence) -> Verdict {
             format!("at most {allowed_ms} ms; the ideal is {ideal_bytes} bytes on the wire in {ideal_ms} ms"),
             format!("{took_ms} ms, with {} bytes on the wire in {frames} frames", seen.wire_bytes),
         )
+        .by_fine_print("The ideal time")
         .noted(written_ms(seen, last.to - 1), SENDER, format!("the records have taken {took_ms} ms")));
     }
     Ok(())
@@ -93,6 +94,7 @@ pub fn together(seen: &Seen, counts: &mut Evidence) -> Verdict {
             format!("at most {allowed} frames: 2 + {t_ms} / {linger_ms} + 2 * {content} / {frame_bytes}"),
             format!("{frames} frames, {} bytes on the wire", seen.wire_bytes),
         )
+        .by_fine_print("Sharing")
         .noted(written_ms(seen, usize::MAX), SENDER, format!("{frames} frames, {allowed} allowed")));
     }
     Ok(())
@@ -174,7 +176,8 @@ pub fn within_window(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("at {} ms the sender {how} and then held {held_bytes} bytes", sent.ended.at_ms),
                 format!("at most {window_bytes} bytes of records: `send` waits until some are on the wire"),
                 format!("{held_bytes} bytes taken and not yet on the wire, not counting their lengths"),
-            );
+            )
+            .by_fine_print("Holding");
             return Err(sent.ends(breach));
         }
     }
@@ -263,7 +266,8 @@ pub fn reported(seen: &Seen, _: &mut Evidence) -> Verdict {
             format!("record {nth} waited for room until the link broke, and was then taken"),
             "Err(Broken): the sender knew that nothing arrives any more",
             outcome(sent.outcome.as_ref(), sent.lasted_ms()),
-        );
+        )
+        .by_fine_print("A broken link");
         return Err(sent.ends(breach));
     }
     let fits = |sent: &&Sent| LENGTH_BYTES + sent.record.len() <= seen.setup.policy.frame_bytes;

@@ -5,7 +5,7 @@ use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
 
-use super::super::contract::{HEADER_BYTES, LENGTH_BYTES, Policy};
+use super::super::contract::{HEADER_BYTES, LENGTH_BYTES, MOST_RECORDS, Policy};
 use super::super::world::plan::{Entry, Make, Setup, Under};
 use super::{POLICY, SETUP, Schedule, frame_bytes, length, records, some_make};
 
@@ -182,11 +182,12 @@ pub fn patient_trickle(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// Many records at once: as many as are allowed, in half of the longest frame, or records of which two, three or four fill a frame.
+/// Many records at once: as many as are allowed, in half of the longest frame, or records of which two, three or four
+/// fill a frame.
 pub fn crowd(draw: &mut Draw) -> Schedule {
     let usual = POLICY.frame_bytes;
     let (frame_bytes, count, bytes) = match draw.index % 8 {
-        2 => (1 << 19, 10_000, 20..=22),
+        2 => (1 << 19, MOST_RECORDS, 20..=22),
         4 => (usual, 60, usual / 5..=usual / 3),
         // A sender that writes these one by one needs a few more frames than are allowed.
         _ => (usual, 100, usual * 2 / 5..=usual * 9 / 20),
@@ -197,7 +198,8 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
     Plan { setup, entries: vec![records(count, draw.random.random_range(bytes), make)] }
 }
 
-/// Small records, over a link that is mostly idle: one every few milliseconds, and between them others that fit into no frame.
+/// Small records, over a link that is mostly idle: one every few milliseconds, and between them others that fit into no
+/// frame.
 pub fn trickle(draw: &mut Draw) -> Schedule {
     let linger_ms = draw.random.random_range(20..=60);
     let setup = Setup { policy: Policy { linger_ms, ..POLICY }, ..SENDER };

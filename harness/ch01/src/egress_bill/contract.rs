@@ -9,6 +9,11 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
+/// While no region fails, a query may cost this many times as much as the best choice of replicas.
+pub const FACTOR: u64 = 2;
+/// The same after a failure.
+pub const FACTOR_AFTER_FAILURE: u64 = 4;
+
 // ANCHOR: planner
 /// Answers queries over a table whose partitions are stored in several regions.
 ///

@@ -10,8 +10,7 @@ use std::fmt;
 use render::explain::plural;
 use sim::EventId;
 
-use super::cloud::Fault;
-use super::contract::*;
+use super::super::contract::*;
 use super::table::{self, Stored, Words};
 
 /// The fixed settings of a schedule.
@@ -45,6 +44,32 @@ pub enum Entry {
     Idle { until_ms: u64 },
     /// This many other callers ask the same query at the same time.
     Crowd { others: u32 },
+}
+
+/// How a region departs from its usual behavior.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// The region returns errors.
+    Refuses,
+    /// The region returns errors after this many milliseconds, which decides whether they overtake an earlier subquery.
+    RefusesAfter(u64),
+    /// The region never answers.
+    Silent,
+    /// The region answers the first subquery, and is down from then on.
+    Fades { silent: bool },
+    /// The region never answers the first subquery. It refuses later subqueries, or answers them until it has failed.
+    Stalls { refuses: bool },
+    /// The region answers at once, if the reply arrives before this time. Otherwise it is silent.
+    QuickUntil(u64),
+    /// The region is down for the subqueries that are sent before this time of the run.
+    DownUntil { ms: u64, silent: bool },
+}
+
+impl Fault {
+    /// The fault of a region that is down for a while.
+    pub fn down(silent: bool) -> Self {
+        if silent { Fault::Silent } else { Fault::Refuses }
+    }
 }
 
 /// A replica, with the facts about its region that a reader wants to know.

@@ -8,7 +8,7 @@ use std::fmt;
 
 use render::explain::plural;
 
-use super::contract::*;
+use super::super::contract::*;
 
 /// A row of the table as it is stored: a value for each [`Column`], in order.
 pub type Stored = [i64; 5];

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use harness::remote_runtime::{self, Caller, Made, Object, running};
 use harness::serve::{Service, order};
 
-use super::contract::*;
+use super::super::contract::*;
 
 /// The checker's end of the connection.
 pub struct Proxy(Object);

@@ -14,10 +14,9 @@ use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use sim::{Pick, Random};
 
-use super::super::cloud::Fault;
 use super::super::contract::*;
-use super::super::plan::{Entry, Replica, Setup};
-use super::super::table::Stored;
+use super::super::world::plan::{Entry, Fault, Replica, Setup};
+use super::super::world::table::Stored;
 use super::Schedule;
 
 pub(super) const COUNTRIES: [i64; 3] = [33, 49, 61];

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use super::contract::*;
-use super::plan::Seen;
-use super::table;
+use super::super::contract::*;
+use super::super::world::plan::Seen;
+use super::super::world::table;
 
 /// A choice of replicas: for each partition, the region that is asked.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,5 +1,15 @@
 //! How a schedule is played: the table is set up, and the query is asked. Sometimes other queries run before it, or at
 //! the same time.
+//!
+//! - `table`: the table, and what a single machine would answer.
+//! - `plan`: schedules, and what is seen when they are played.
+//! - `cloud`: the regions, with their faults and what their replies cost.
+//! - `proxy`: the planner in another process.
+
+pub mod cloud;
+pub mod plan;
+pub mod proxy;
+pub mod table;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -7,15 +17,15 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use explore::Plan;
-use harness::exercise::{Scenario, World};
+use harness::exercise::World;
 use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, EventId, Lane, Tone, Trace};
 use tokio::task::JoinSet;
 
-use super::cloud::{Fault, Machines};
+use self::cloud::Machines;
+use self::plan::{Entry, Fault, Outcome, PATIENCE_MS, QuerySeen, Seen, Setup, due_ms};
+use self::table::{Stored, Words};
 use super::contract::*;
-use super::plan::{Entry, Outcome, PATIENCE_MS, QuerySeen, Seen, Setup, due_ms};
-use super::table::{self, Stored, Words};
 
 /// Creates the planner under test.
 pub type Make = fn(Arc<dyn Regions>, Catalog) -> Arc<dyn QueryPlanner>;
@@ -51,10 +61,6 @@ impl World for Cloud {
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {
         plan.digest()
-    }
-
-    fn scenarios(&self) -> Vec<Scenario<Setup, Entry>> {
-        super::scenarios::all()
     }
 }
 

@@ -14,8 +14,8 @@ use rand::seq::SliceRandom;
 use sim::{Choice, Lane, MessageId, Pick, Tone};
 use tokio::sync::oneshot;
 
-use super::contract::*;
-use super::plan::{ReplySeen, SubquerySeen, evidence};
+use super::super::contract::*;
+use super::plan::{Fault, ReplySeen, SubquerySeen, evidence};
 use super::table::{self, Stored, Words};
 
 /// The shortest time that a region takes, there and back.
@@ -25,32 +25,6 @@ pub const QUICK_MS: u64 = 2;
 #[derive(Clone)]
 pub struct Machines {
     shared: Arc<Shared>,
-}
-
-/// How a region departs from its usual behavior.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fault {
-    /// The region returns errors.
-    Refuses,
-    /// The region returns errors after this many milliseconds, which decides whether they overtake an earlier subquery.
-    RefusesAfter(u64),
-    /// The region never answers.
-    Silent,
-    /// The region answers the first subquery, and is down from then on.
-    Fades { silent: bool },
-    /// The region never answers the first subquery. It refuses later subqueries, or answers them until it has failed.
-    Stalls { refuses: bool },
-    /// The region answers at once, if the reply arrives before this time. Otherwise it is silent.
-    QuickUntil(u64),
-    /// The region is down for the subqueries that are sent before this time of the run.
-    DownUntil { ms: u64, silent: bool },
-}
-
-impl Fault {
-    /// The fault of a region that is down for a while.
-    pub fn down(silent: bool) -> Self {
-        if silent { Fault::Silent } else { Fault::Refuses }
-    }
 }
 
 struct Shared {

@@ -1,6 +1,7 @@
-//! Which schedules test each promise.
+//! The schedules that the table names. Those in this file aim at one promise each.
 
-mod general;
+pub mod corners;
+pub mod general;
 mod regions;
 
 use explore::Plan;
@@ -8,13 +9,10 @@ use harness::exercise::Draw;
 use rand::RngExt;
 use sim::{Pick, Random};
 
-use super::cloud::Fault;
 use super::contract::*;
-use super::plan::{Entry, Setup};
-use super::promises::{FACTOR, FACTOR_AFTER_FAILURE};
-use super::table::Stored;
+use super::world::plan::{Entry, Fault, Setup};
+use super::world::table::Stored;
 
-pub use general::{alone, anything};
 use regions::*;
 
 pub type Schedule = Plan<Setup, Entry>;
@@ -24,7 +22,7 @@ const PATIENT_MS: u64 = 1_000;
 
 /// Partitions with a replica at home, among others. Sometimes the home region was down in earlier queries, or
 /// many callers ask at the same time.
-pub fn at_home(draw: &mut Draw) -> Schedule {
+pub fn replicas_at_home(draw: &mut Draw) -> Schedule {
     let (crowded, mut world) = (draw.index == 11, World::new(draw));
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     for _ in 0..world.random.random_range(2..=4) {
@@ -64,14 +62,7 @@ fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
 
 /// Partitions with replicas in both the cheap region and the expensive region. Sometimes many other partitions have
 /// only one replica, many callers ask, or an earlier query had a tight deadline.
-/// Later schedules come from the general generator.
 pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        0..14 => {}
-        34..40 => return lopsided(draw, draw.index as usize - 34, false),
-        40..44 => return general::close_prices(draw, FACTOR, false),
-        _ => return general::shopping(draw),
-    }
     let (many, crowded, mut world) = (draw.index == 7, draw.index == 13, World::new(draw));
     let (cheap, dear) = (world.cheap, world.dear);
     world.partitions(4..=6, &[cheap, dear]);
@@ -174,9 +165,6 @@ pub fn averages(draw: &mut Draw) -> Schedule {
 /// Edge cases: partitions in which no row, or no row of one country, passes the filter; refunds, with negative amounts;
 /// gifts, which cost nothing; the largest and smallest possible amounts; and a table that has no partitions yet.
 pub fn gaps(draw: &mut Draw) -> Schedule {
-    if (20..32).contains(&draw.index) {
-        return no_rows(draw);
-    }
     let all_empty = draw.index.is_multiple_of(4);
     let partitions = if draw.index % 8 == 4 { 0 } else { draw.random.random_range(2..=4) };
     let extreme = draw.index % 4 == 2;
@@ -230,7 +218,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
 
 /// Every shape of query, with and without values, over no partition or an empty one. Only the shape says whether the
 /// answer has a row.
-fn no_rows(draw: &mut Draw) -> Schedule {
+pub fn no_rows(draw: &mut Draw) -> Schedule {
     let (shape, [bare, stored]) = (draw.index % 3, [1, 2].map(|bit| draw.index & bit != 0));
     let mut world = World::new(draw);
     if stored {
@@ -326,19 +314,10 @@ pub fn early_failure(draw: &mut Draw) -> Schedule {
     world.ask_anything(PATIENT_MS)
 }
 
-/// Any single query with faults. About every third table is lopsided. The last schedules have prices that are close.
-pub fn detour_prices(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        16..20 => general::close_prices(draw, FACTOR_AFTER_FAILURE, true),
-        index if index % 3 == 2 || index == 15 => lopsided(draw, index as usize / 3, true),
-        _ => alone(draw),
-    }
-}
-
 /// The expensive region is needed for a small reply, and the cheap region could send much more. No two rows share a
 /// value, so no group comes along for free. Six rounds ask for groups by each column, and for rows. For a detour, home
 /// fails before or after the small reply, and the expensive region may be needed again.
-fn lopsided(draw: &mut Draw, round: usize, detour: bool) -> Schedule {
+pub fn lopsided(draw: &mut Draw, round: usize, detour: bool) -> Schedule {
     let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let rows = |count: i64| move |_: &mut Random, from: i64| (from..from + count).map(|value| [value; 5]).collect();

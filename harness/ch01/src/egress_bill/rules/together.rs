@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
 
-use super::cloud::show;
-use super::contract::*;
-use super::optimum;
-use super::plan::{Outcome, QuerySeen, Seen};
-use super::promises::*;
+use super::super::contract::*;
+use super::super::world::cloud::show;
+use super::super::world::plan::{Outcome, QuerySeen, Seen};
+use super::{GRAIN_MS, answers::*, bills::*, optimum, times::*};
 
 /// Checks that a planner keeps every promise, whichever regions are down.
 pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {

@@ -1,0 +1,148 @@
+//! What a query returns: the answer of a single machine, or an error that is true.
+
+use explore::{Breach, Evidence, Verdict};
+
+use super::super::contract::*;
+use super::super::world::plan::{Outcome, QuerySeen, Seen};
+use super::super::world::table;
+use super::{ANSWERED, GRAIN_MS, REFUSED, asked, came, failed_ms, in_reach, query};
+
+fn expected(seen: &Seen, query: &QuerySeen) -> Vec<Row> {
+    table::answer(seen.table.values().flatten(), &query.query.filter, &query.query.select)
+}
+
+/// Checks the answer, even for a table without partitions: a single machine has an answer for that, too.
+pub fn answer(seen: &Seen, _: &mut Evidence) -> Verdict {
+    seen.query.as_ref().map_or(Ok(()), |query| answered(seen, query))
+}
+
+/// Checks that a query got the answer of a single machine.
+pub fn answered(seen: &Seen, query: &QuerySeen) -> Verdict {
+    let (expected, got) = (expected(seen, query), &query.outcome);
+    if matches!(got, Outcome::Returned(Ok(rows)) if table::same(rows, &expected)) {
+        return Ok(());
+    }
+    let happened = match got {
+        Outcome::Returned(Ok(_)) => format!("{} got a wrong answer", asked(&query.query)),
+        Outcome::Returned(Err(error)) => {
+            format!("{} failed with {error:?}, although it could have been answered", asked(&query.query))
+        }
+        Outcome::Never => format!("{} got no answer", asked(&query.query)),
+    };
+    Err(Breach::new(happened, table::show(&expected), got.to_string()).at(query.ended))
+}
+
+/// Like [`answer`], but does not judge a query that failed when a region had failed.
+pub fn merged(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    match &seen.query {
+        Some(query) if failed_with_a_region(seen, query) => Ok(()),
+        _ => answer(seen, counts),
+    }
+}
+
+fn failed_with_a_region(seen: &Seen, query: &QuerySeen) -> bool {
+    !seen.dead.is_empty() && matches!(query.outcome, Outcome::Returned(Err(_)) | Outcome::Never)
+}
+
+/// Like [`merged`], but also does not judge an answer with the wrong number of rows.
+pub fn values(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let Some(query) = query(seen) else { return Ok(()) };
+    match &query.outcome {
+        Outcome::Returned(Ok(rows)) if rows.len() != expected(seen, query).len() => Ok(()),
+        _ if failed_with_a_region(seen, query) => Ok(()),
+        _ => {
+            counts.count(ANSWERED);
+            answer(seen, counts)
+        }
+    }
+}
+
+/// How many rows of the table an answer covers: its number of rows, or the sum of its counts.
+fn rows_covered(select: &Select, rows: &[Row]) -> i128 {
+    let count = |row: &Row| if let Some(Value::Int(count)) = row.last() { *count } else { 0 };
+    if matches!(select, Select::Rows(_)) { rows.len() as i128 } else { rows.iter().map(count).sum() }
+}
+
+pub fn once(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let Some(query) = query(seen) else { return Ok(()) };
+    let Outcome::Returned(Ok(rows)) = &query.outcome else { return Ok(()) };
+    let expected = expected(seen, query);
+    let (got, should) = (rows_covered(&query.query.select, rows), rows_covered(&query.query.select, &expected));
+    if got == should {
+        counts.count(ANSWERED);
+        return Ok(());
+    }
+    let breach = Breach::new(
+        format!("{} reported {got} rows, but {should} pass the filter", asked(&query.query)),
+        table::show(&expected),
+        table::show(rows),
+    );
+    Err(breach.at(query.ended))
+}
+
+/// Whether a partition has arrived in full. A planner may ask for it in several subqueries at the same time.
+fn delivered(seen: &Seen, id: PartitionId) -> bool {
+    let subs = || seen.subqueries.iter().filter(|sub| sub.subquery.partitions.contains(&id));
+    subs().filter(|sub| came(sub).is_some()).any(|one| subs().all(|sub| sub.at_ms != one.at_ms || came(sub).is_some()))
+}
+
+/// Whether the query ended with an error that was true at that time.
+pub fn error_fits(seen: &Seen, query: &QuerySeen) -> bool {
+    let Outcome::Returned(Err(error)) = query.outcome else { return false };
+    let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;
+    let Some(held) = seen.catalog.replicas.get(&id).filter(|_| !delivered(seen, id)) else { return false };
+    let failed = |region: &Region, by_ms: u64| failed_ms(seen, *region).is_some_and(|ms| ms <= by_ms);
+    match error {
+        QueryError::Unavailable(_) => held.iter().all(|region| failed(region, query.took_ms + GRAIN_MS)),
+        QueryError::TooLate(_) => {
+            // When the last region that owed the partition failed. The other regions had the time that was left then.
+            let owed = seen.subqueries.iter().filter(|sub| sub.subquery.partitions.contains(&id));
+            let lost_ms = owed.clone().filter_map(|sub| failed_ms(seen, sub.region)).filter(|ms| *ms <= query.took_ms);
+            let from_ms = lost_ms.max().map_or(0, |ms| query.took_ms.min(ms + GRAIN_MS));
+            let in_time = |region: &Region| in_reach(seen, *region, query.query.deadline_ms.saturating_sub(from_ms));
+            // A region that fails at this very moment may count as too slow, unless it owed the partition.
+            let unnoticed_ms = |region| if owed.clone().any(|sub| sub.region == region) { 0 } else { 2 * GRAIN_MS };
+            !held.iter().all(|region| failed(region, query.took_ms.saturating_sub(unnoticed_ms(*region))))
+                && !held.iter().any(|region| !failed(region, query.took_ms) && in_time(region))
+        }
+    }
+}
+
+/// Checks that a query has a complete answer, or an error that is true.
+pub fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let Some(query) = query(seen) else { return Ok(()) };
+    if error_fits(seen, query) {
+        counts.count(REFUSED);
+        return Ok(());
+    }
+    // Another promise checks the deadline.
+    if query.took_ms > query.query.deadline_ms {
+        return Ok(());
+    }
+    let arrived = |id| seen.subqueries.iter().any(|sub| came(sub).is_some() && sub.subquery.partitions.contains(&id));
+    let missing = seen.catalog.replicas.keys().copied().find(|id| !arrived(*id));
+    let (id, happened) = match (&query.outcome, missing) {
+        (Outcome::Returned(Err(error)), _) => {
+            let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;
+            (*id, format!("{} ended with {error:?}, which is not true", asked(&query.query)))
+        }
+        // A planner need not ask for what it can know, for example that no row can pass the filter.
+        (Outcome::Returned(Ok(rows)), _) if table::same(rows, &expected(seen, query)) => return Ok(()),
+        (_, Some(id)) => (id, format!("{} was answered without partition {}", asked(&query.query), id.0)),
+        // Another promise checks answers that are wrong although all partitions arrived.
+        _ => return Ok(()),
+    };
+    let held = seen.catalog.replicas.get(&id).into_iter().flatten();
+    let states: Vec<String> = held.map(|region| state(seen, query, *region)).collect();
+    let should = format!("a complete answer, or an error that is true: for partition {}, {}", id.0, states.join(", "));
+    Err(Breach::new(happened, should, query.outcome.to_string()).at(query.ended))
+}
+
+/// What was known about a region when the query ended.
+fn state(seen: &Seen, query: &QuerySeen, region: Region) -> String {
+    let within_ms = seen.catalog.answers_within_ms[&region];
+    match failed_ms(seen, region).filter(|ms| *ms <= query.took_ms) {
+        Some(ms) => format!("{region} had failed at {ms} ms"),
+        None => format!("{region} had not failed and answers within {within_ms} ms"),
+    }
+}

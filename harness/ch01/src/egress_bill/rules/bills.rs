@@ -1,0 +1,139 @@
+//! Where partitions are read, what crosses a border, and what that costs.
+
+use std::collections::BTreeSet;
+
+use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
+
+use super::super::contract::*;
+use super::super::world::cloud::show;
+use super::super::world::plan::{Seen, SubquerySeen};
+use super::super::world::table::{self, Words};
+use super::optimum::{self, Best};
+use super::{GRAIN_MS, READ_AT_HOME, asked, came, count_detours, failed_ms, in_reach, query};
+
+/// Checks that a partition is read at home, unless home has failed or is too slow.
+pub fn at_home(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let home = seen.catalog.home;
+    let Some(query) = query(seen) else { return Ok(()) };
+    for sub in &seen.subqueries {
+        if sub.region == home && sub.reply.is_some() {
+            counts.count(READ_AT_HOME);
+        }
+        let gone = failed_ms(seen, home).is_some_and(|ms| ms <= sub.at_ms);
+        if gone || !in_reach(seen, home, query.query.deadline_ms.saturating_sub(sub.at_ms)) {
+            continue;
+        }
+        let held = |id: &&PartitionId| seen.catalog.replicas.get(id).is_some_and(|held| held.contains(&home));
+        let Some(partition) = sub.subquery.partitions.iter().find(held).filter(|_| sub.region != home) else {
+            continue;
+        };
+        let price = seen.catalog.price(sub.region, home);
+        let breach = Breach::new(
+            format!("partition {} was read in {}, although {home} has it", partition.0, sub.region),
+            format!("{home} is asked for partition {}, at no cost, and no other region is", partition.0),
+            format!("{} was asked for {}, at {price} p$ per byte", sub.region, show(&sub.subquery.partitions)),
+        );
+        return Err(breach.at(came(sub).unwrap_or(query.ended)));
+    }
+    Ok(())
+}
+
+/// Checks that no reply from another region holds more than the result.
+pub fn results_only(seen: &Seen, _: &mut Evidence) -> Verdict {
+    let Some(query) = query(seen) else { return Ok(()) };
+    let select = &query.query.select;
+    for sub in seen.subqueries.iter().filter(|sub| sub.region != seen.catalog.home) {
+        let Some(reply) = sub.reply else { continue };
+        let fits = |query: &Query| {
+            let width = table::values_needed(&query.select);
+            reply.rows <= result_size(seen, query, sub).0 && reply.values <= reply.rows * width
+        };
+        if !fits(&query.query) && !seen.beside().any(|(other, _)| fits(&other.query)) {
+            let (allowed_rows, width) = (result_size(seen, &query.query, sub).0, table::values_needed(select));
+            let why = match select {
+                Select::Rows(_) => "because no more pass the filter",
+                Select::Groups { .. } => "one for each group",
+            };
+            let words = Words(&sub.subquery.select, &sub.subquery.filter);
+            let sent = format!("{} with {} in all", plural(reply.rows, "row"), plural(reply.values, "value"));
+            let breach = Breach::new(
+                format!("{} sent {sent} across the border for {}", sub.region, asked(&query.query)),
+                format!("at most {}, {why}, with {} each", plural(allowed_rows, "row"), plural(width, "value")),
+                format!("{sent}: it was asked for {words}"),
+            );
+            return Err(breach.at(came(sub).unwrap_or(query.ended)));
+        }
+    }
+    Ok(())
+}
+
+/// How many rows and values the result of a subquery has, if only the result crosses the border.
+fn result_size(seen: &Seen, query: &Query, sub: &SubquerySeen) -> (u64, u64) {
+    let partitions: BTreeSet<&PartitionId> = sub.subquery.partitions.iter().collect();
+    let rows = partitions.into_iter().filter_map(|id| seen.table.get(id)).flatten();
+    let rows = table::answer(rows, &query.filter, &query.select).len() as u64;
+    (rows, rows * table::values_needed(&query.select))
+}
+
+/// The cost of a reply. Another promise checks whether it holds more than the result.
+fn cost(seen: &Seen, query: &Query, sub: &SubquerySeen) -> Option<(u64, u64)> {
+    let (_, values) = result_size(seen, query, sub);
+    let bytes = table::reply_bytes(1, values).min(sub.reply?.bytes);
+    Some((bytes, bytes * seen.catalog.price(sub.region, seen.catalog.home)))
+}
+
+fn within_budget(seen: &Seen, best: &Best, factor: u64) -> Verdict {
+    let Some(query) = query(seen) else { return Ok(()) };
+    let costs = || seen.subqueries.iter().filter_map(|sub| Some((sub, cost(seen, &query.query, sub)?)));
+    // If the average bill of several callers is too high, then so is the bill of one of them.
+    let cost = costs().map(|(_, (_, picodollars))| picodollars).sum::<u64>() / u64::from(seen.callers);
+    let each = if seen.callers > 1 { " per caller" } else { "" };
+    if cost <= best.picodollars * factor {
+        return Ok(());
+    }
+    let home = seen.catalog.home;
+    let place = |(region, partitions): &(Region, Vec<PartitionId>)| format!("{region} once for {}", show(partitions));
+    let placement: Vec<String> = best.placement.iter().map(place).collect();
+    let prices: Vec<String> = Region::ALL
+        .iter()
+        .filter(|region| **region != home)
+        .map(|region| format!("{} p$ from {region}", seen.catalog.price(*region, home)))
+        .collect();
+    let sent = costs().map(|(sub, (bytes, picodollars))| {
+        format!("{} sent {bytes} bytes for {picodollars} p$ ({})", sub.region, show(&sub.subquery.partitions))
+    });
+    let breach = Breach::new(
+        format!("{} cost {cost} p${each}, but {} p$ would have been enough", asked(&query.query), best.picodollars),
+        format!(
+            "at most {factor} times {} p$, the cost of asking {}; a byte to {home} costs {}",
+            best.picodollars,
+            placement.join(" and "),
+            prices.join(" and ")
+        ),
+        format!("{cost} p${each}: {}", sent.collect::<Vec<_>>().join("; ")),
+    );
+    let dearest = seen.subqueries.iter().filter(|sub| came(sub).is_some());
+    let dearest = dearest.max_by_key(|sub| sub.reply.map_or(0, |reply| reply.picodollars));
+    Err(breach.at(dearest.and_then(came).unwrap_or(query.ended)))
+}
+
+/// Checks that the bill of a query in which no region failed is within its bound.
+pub fn bill(seen: &Seen, _: &mut Evidence) -> Verdict {
+    let Some(query) = query(seen) else { return Ok(()) };
+    let usable = |region| in_reach(seen, region, query.query.deadline_ms);
+    optimum::best(seen, &query.query, usable).map_or(Ok(()), |best| within_budget(seen, &best, FACTOR))
+}
+
+/// Checks that the bill of a query in which regions failed is within its bound.
+pub fn detour_bill(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let Some(query) = query(seen) else { return Ok(()) };
+    count_detours(seen, counts);
+    // The failures up to the end of the query, and the time of the last one.
+    let failures = Region::ALL.iter().filter_map(|region| failed_ms(seen, *region)).filter(|ms| *ms <= query.took_ms);
+    let asked_ms = failures.max().map_or(0, |ms| ms + GRAIN_MS);
+    let usable = |region| {
+        in_reach(seen, region, query.query.deadline_ms.saturating_sub(asked_ms)) && !seen.dead.contains(&region)
+    };
+    optimum::best(seen, &query.query, usable).map_or(Ok(()), |best| within_budget(seen, &best, FACTOR_AFTER_FAILURE))
+}

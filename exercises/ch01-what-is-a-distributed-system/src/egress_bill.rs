@@ -13,18 +13,18 @@ use ch01::egress_bill::{Aggregate, PartitionId, Region, Select, Subquery, Value}
 
 /// Asks the regions that are cheap, and moves answers instead of data.
 pub struct Planner {
-    // What does every query need?
+    regions: Arc<dyn Regions>,
+    catalog: Catalog,
 }
 
 #[async_trait]
 impl QueryPlanner for Planner {
     fn new(regions: Arc<dyn Regions>, catalog: Catalog) -> Self {
-        let _ = (regions, catalog);
-        todo!("keep what your queries will need")
+        Planner { regions, catalog }
     }
 
     async fn run(&self, query: Query) -> Result<Vec<Row>, QueryError> {
-        let _ = query;
-        todo!("choose a region for each partition, ask them all at once, merge what comes back")
+        let _ = (&self.regions, &self.catalog, query);
+        todo!("stage 1: ask one region for each partition, and collect the rows")
     }
 }

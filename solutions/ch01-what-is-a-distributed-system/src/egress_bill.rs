@@ -24,27 +24,20 @@ use tokio::time::{Instant, timeout};
 
 /// Asks the regions that are cheap, and moves answers instead of data.
 pub struct Planner {
-    // learner: begin
-    // learner: | // What does every query need?
     regions: Arc<dyn Regions>,
     catalog: Catalog,
-    // learner: end
 }
 
 #[async_trait]
 impl QueryPlanner for Planner {
     fn new(regions: Arc<dyn Regions>, catalog: Catalog) -> Self {
-        // learner: begin
-        // learner: | let _ = (regions, catalog);
-        // learner: | todo!("keep what your queries will need")
         Planner { regions, catalog }
-        // learner: end
     }
 
     async fn run(&self, query: Query) -> Result<Vec<Row>, QueryError> {
         // learner: begin
-        // learner: | let _ = query;
-        // learner: | todo!("choose a region for each partition, ask them all at once, merge what comes back")
+        // learner: | let _ = (&self.regions, &self.catalog, query);
+        // learner: | todo!("stage 1: ask one region for each partition, and collect the rows")
         let deadline = Instant::now() + Duration::from_millis(query.deadline_ms);
         let mut asked = Asked { deadline, from: BTreeMap::new(), failed: BTreeSet::new(), replies: JoinSet::new() };
         let mut rows = Vec::new();

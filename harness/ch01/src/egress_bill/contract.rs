@@ -15,44 +15,77 @@ pub const FACTOR: u64 = 2;
 pub const FACTOR_AFTER_FAILURE: u64 = 4;
 
 // ANCHOR: planner
-/// Answers queries over a table whose partitions are stored in several regions.
+/// Answers queries over a table whose partitions are stored in several regions. The planner's own region is *home*.
 ///
-/// # What is promised
+/// # Stage 1: Ask for rows
 ///
-/// - **The answer is the one that a single machine would give** if it held every partition once (see [`Select`]). Rows
-///   may come in any order. Averages may differ by one part in a billion.
-/// - **A partition with a replica at home is read at home** and nowhere else, unless the home region has failed or does
-///   not answer within the time that is left.
-/// - **Only results cross a border.** For [`Select::Rows`], another region sends rows that pass the filter, with as
-///   many values as the query selects. For [`Select::Groups`], it sends one row per group. That row has the group's key
-///   and at most one value for each aggregate, or two for an average.
-/// - **The bill** of a query is the cost of all replies to its subqueries, including replies that nobody waited for.
-///   The bill is at most twice the cost of the best choice of replicas, among the replicas whose region answers within
-///   the query's deadline. In that choice, each region that is used sends one reply. If regions fail, the bill is at
-///   most four times the cost of the best choice among the remaining regions. These are the regions that don't fail and
-///   that still answer in time after the last failure.
-/// - **A region has failed** if it returns an error, or has not answered [`Catalog::answers_within_ms`] after it was
-///   asked. All other regions do answer within that time. A failed region sends nothing more, not even the answer to an
-///   earlier subquery, and costs nothing more. The answers that it sent before are valid. As soon as a region has
-///   failed, the planner asks elsewhere for all partitions that this region still owes, whichever subquery asked for
-///   them, unless the query fails at that moment. It does not wait until all other regions have answered.
-/// - **Only a region that can help is asked**, at the start and after a failure. It holds a replica, has not failed in
-///   this query and answers within the time that is left. A failure counts only for its own query: the region may be
-///   up for another query, even for one that runs at the same time.
-/// - **No partial answers.** If no region is left to ask for a partition, the query fails ([`QueryError`]).
-/// - **The deadline holds**, to the millisecond, whatever happens. A query has its answer or its error no later than
-///   [`Query::deadline_ms`] after it began. Subqueries that have nothing to wait for are sent at the same time.
+/// - The answer is the one that a single machine would give if it held every partition once. Rows may come in any
+///   order.
+/// - Ask a region only for partitions of which it holds a replica.
+/// - Only results cross a border. For [`Select::Rows`], another region sends rows that pass the filter, with as many
+///   values as the query selects.
 ///
-/// # Limits
+/// # Stage 2: Merge groups
 ///
-/// A table has 0 to 300 partitions with any numbers, and at most 1,400 rows with any values. A partition has 0 to 300
-/// rows. A query has 0 to 10 conditions, and 0 to 10 columns or aggregates. A planner gets at most 80 queries, at any
-/// times within 100 days. A byte costs at most 10,000,000,000 p$. [`Catalog::answers_within_ms`] is 5 to 60,000, and
-/// home may be the slowest region. Any number of regions may fail. A deadline is any `u64`, but every query must end
-/// within 200 seconds. A subquery may be sent 1 ms after it is due, but at the start only if that makes no region too
-/// slow for the first subqueries. Until 1 ms after a region has failed, it may still be asked for partitions that it
-/// did not owe. An error must be true when it is returned, even at the deadline. A region's reply or error takes at
-/// least 2 ms.
+/// - The answer to [`Select::Groups`] is that of a single machine, too. Averages may differ by one part in a billion.
+/// - Another region sends one row per group. That row has the group's key and at most one value for each aggregate, or
+///   two for an average.
+///
+/// # Stage 3: Pay less
+///
+/// - A partition with a replica at home is read at home and nowhere else, unless home is too slow or has failed.
+///   Neither happens in this stage.
+/// - The *bill* of a query is the cost of all replies to its subqueries, including replies that nobody waited for.
+/// - If no region fails, the bill is at most [`FACTOR`] times the cost of the best choice of replicas. In that choice,
+///   each region that is used sends one reply.
+///
+/// # Stage 4: Watch the clock
+///
+/// - A query has its answer or its error no later than [`Query::deadline_ms`] after it began.
+/// - Subqueries that have nothing to wait for are sent at the same time. No query has to wait for another.
+/// - A region is *too slow* if its [`Catalog::answers_within_ms`] is more than the time that is left. Don't ask such a
+///   region, even if it is home.
+/// - There are no partial answers. If all replicas of a partition are too slow, the query fails with
+///   [`QueryError::TooLate`].
+///
+/// # Stage 5: Take a detour
+///
+/// - A region has *failed* if it returns an error, or has not answered `answers_within_ms` after it was asked.
+/// - As soon as a region has failed, ask elsewhere for all partitions that it still owes, whichever subquery asked for
+///   them. Don't wait until all other regions have answered.
+/// - Don't ask that region again in this query. For other queries it may be up.
+/// - If all replicas of a partition have failed, the query fails with [`QueryError::Unavailable`].
+/// - If regions fail, the bill is at most [`FACTOR_AFTER_FAILURE`] times the cost of the best choice among the
+///   remaining regions.
+///
+/// # Stage 6: Run out of time
+///
+/// - The deadline holds to the millisecond, whatever happens. After a failure, less time is left, so more regions may
+///   be too slow.
+/// - If no region is left to ask for a partition, the query fails. Its [`QueryError`] must be true when it is returned,
+///   even at the deadline.
+/// - Every promise also holds when many queries run at the same time, when any number of regions fail, and with extreme
+///   numbers.
+///
+/// # Fine print
+///
+/// 1. **The best choice.** It is made among the replicas whose region answers within the query's deadline.
+/// 2. **The best detour.** The remaining regions are those that don't fail, and that still answer in time after the
+///    last failure.
+/// 3. **Failed regions.** A failed region sends nothing more, not even the answer to an earlier subquery, and costs
+///    nothing more. The answers that it sent before are valid. All other regions do answer within their
+///    `answers_within_ms`. A failure counts only for its own query: the region may be up for another query, even for
+///    one that runs at the same time.
+/// 4. **No detour.** A query that fails at the moment of a region's failure need not ask elsewhere.
+/// 5. **Tolerance.** A subquery may be sent 1 ms after it is due, but at the start only if that makes no region too
+///    slow for the first subqueries. Until 1 ms after a region has failed, it may still be asked for partitions that it
+///    did not owe.
+/// 6. **Limits of the data.** A table has 0 to 300 partitions with any numbers, and at most 1,400 rows with any values.
+///    A partition has 0 to 300 rows. A query has 0 to 10 conditions, and 0 to 10 columns or aggregates. A byte costs at
+///    most 10,000,000,000 p$.
+/// 7. **Limits of time.** A planner gets at most 80 queries, at any times within 100 days. `answers_within_ms` is 5 to
+///    60,000, and home may be the slowest region. A region's reply or error takes at least 2 ms. A deadline is any
+///    `u64`, but every query must end within 200 seconds. All times are milliseconds of tokio's clock.
 #[async_trait]
 pub trait QueryPlanner: Send + Sync + 'static {
     /// Creates a planner in the region [`Catalog::home`]. The catalog and the table do not change.
@@ -60,7 +93,7 @@ pub trait QueryPlanner: Send + Sync + 'static {
     where
         Self: Sized;
 
-    /// Answers a query. Several queries may run at the same time, and no query has to wait for another.
+    /// Answers a query. Several queries may run at the same time.
     ///
     /// # Errors
     ///
@@ -85,6 +118,7 @@ pub trait Regions: Send + Sync {
     /// See [`RegionError`].
     async fn execute(&self, region: Region, subquery: Subquery) -> Result<Vec<Row>, RegionError>;
 }
+// ANCHOR_END: regions
 
 /// The request that is sent to a region.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,7 +139,6 @@ pub enum RegionError {
     /// The region has no replica of this partition.
     NotHere(PartitionId),
 }
-// ANCHOR_END: regions
 
 // ANCHOR: query
 /// A question about the table.
@@ -118,7 +151,9 @@ pub struct Query {
     /// How long the query may take, in milliseconds from its start. A caller without a deadline passes [`u64::MAX`].
     pub deadline_ms: u64,
 }
+// ANCHOR_END: query
 
+// ANCHOR: select
 /// What a query or a subquery returns for the rows that pass its filter.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Select {
@@ -129,8 +164,8 @@ pub enum Select {
         /// The column to group by. A group without rows does not appear. Without a column, all rows form one group, and
         /// this group appears even if there are no rows.
         by: Option<Column>,
-        /// What to compute over each group. An aggregate that is named twice counts twice: in the answer, in what a region
-        /// may send, and in the bill.
+        /// What to compute over each group. An aggregate that is named twice counts twice: in the answer, in what a
+        /// region may send, and in the bill.
         of: Vec<Aggregate>,
     },
 }
@@ -149,6 +184,7 @@ pub enum Aggregate {
     /// [`Value::Float`]: `sum as f64 / count as f64`.
     Average(Column),
 }
+// ANCHOR_END: select
 
 /// A condition on a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -171,7 +207,6 @@ pub enum Comparison {
     /// `column == value`
     Equal,
 }
-// ANCHOR_END: query
 
 /// The columns of the table, in its order. Each holds an `i64`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -188,6 +223,7 @@ pub enum Column {
     Cents,
 }
 
+// ANCHOR: value
 /// A row of an answer.
 pub type Row = Vec<Value>;
 
@@ -201,6 +237,7 @@ pub enum Value {
     /// An average.
     Float(f64),
 }
+// ANCHOR_END: value
 
 /// A part of the table's rows. Every row is in one partition. A partition has identical replicas in one or more
 /// regions.
@@ -264,6 +301,7 @@ impl Catalog {
 }
 // ANCHOR_END: catalog
 
+// ANCHOR: error
 /// Why a query has no answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum QueryError {
@@ -274,3 +312,4 @@ pub enum QueryError {
     /// left.
     TooLate(PartitionId),
 }
+// ANCHOR_END: error

@@ -113,6 +113,7 @@ fn within_budget(seen: &Seen, best: &Best, factor: u64) -> Verdict {
         ),
         format!("{cost} p${each}: {}", sent.collect::<Vec<_>>().join("; ")),
     );
+    let breach = if factor == FACTOR { breach } else { breach.by_fine_print("The best detour") };
     let dearest = seen.subqueries.iter().filter(|sub| came(sub).is_some());
     let dearest = dearest.max_by_key(|sub| sub.reply.map_or(0, |reply| reply.picodollars));
     Err(breach.at(dearest.and_then(came).unwrap_or(query.ended)))

@@ -4,7 +4,7 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::super::contract::*;
 use super::super::world::plan::{Outcome, QuerySeen, Seen, SubquerySeen, due_ms};
-use super::answers::error_fits;
+use super::answers::{error_fits, refused};
 use super::{GRAIN_MS, HURRIED, asked, came, count_detours, failed_ms, query};
 
 /// Checks that every subquery is sent when a query begins or when a region fails.
@@ -97,6 +97,12 @@ fn detour(seen: &Seen, query: &QuerySeen, sub: &SubquerySeen, failed_ms: u64, id
 
 pub fn deadline(seen: &Seen, _: &mut Evidence) -> Verdict {
     query(seen).map_or(Ok(()), punctual)
+}
+
+/// Checks that a query has a complete answer or a true error by its deadline.
+pub fn refused_in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    deadline(seen, counts)?;
+    refused(seen, counts)
 }
 
 /// Checks that a query ended by its deadline.

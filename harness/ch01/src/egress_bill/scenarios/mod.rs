@@ -20,6 +20,28 @@ pub type Schedule = Plan<Setup, Entry>;
 /// Enough time for every region to time out, one after the other.
 const PATIENT_MS: u64 = 1_000;
 
+/// A scenario with so much time that every region is fast enough, even after all others have failed.
+pub fn patient(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        let mut plan = scenario(draw);
+        for entry in &mut plan.entries {
+            if let Entry::Ask { query, .. } = entry {
+                query.deadline_ms = 200_000;
+            }
+        }
+        plan
+    }
+}
+
+/// Only the table and the query of a scenario: no fault, no other query, and no hurry.
+pub fn calm(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        let mut plan = patient(scenario)(draw);
+        plan.entries.retain(|entry| matches!(entry, Entry::Partition { .. } | Entry::Alike { .. } | Entry::Ask { .. }));
+        plan
+    }
+}
+
 /// Partitions with a replica at home, among others. Sometimes the home region was down in earlier queries, or
 /// many callers ask at the same time.
 pub fn replicas_at_home(draw: &mut Draw) -> Schedule {
@@ -284,6 +306,54 @@ pub fn replicated(draw: &mut Draw) -> Schedule {
     };
     let filter = filter(world.random);
     world.ask(filter, select, PATIENT_MS)
+}
+
+/// Rows of partitions that have one to three replicas. Every second query leaves out the order number, so that rows are
+/// equal.
+pub fn replicated_rows(draw: &mut Draw) -> Schedule {
+    let (equal_rows, mut world) = (draw.index % 2 == 1, World::new(draw));
+    let all = [world.home, world.cheap, world.dear];
+    for _ in 0..world.random.random_range(2..=4) {
+        let held = world.random.pick(&[&all[..], &all[..2], &all[1..], &all[2..]]);
+        world.partition(held, full);
+    }
+    let select = if equal_rows { Select::Rows(vec![Column::Country, Column::Items]) } else { columns(world.random) };
+    let filter = filter(world.random);
+    world.ask(filter, select, PATIENT_MS)
+}
+
+/// Home or the cheap region is down, with an error or silently. Every partition has another replica.
+pub fn one_down(draw: &mut Draw) -> Schedule {
+    let (at_home, silent, mut world) = (draw.index % 4 < 2, draw.index % 2 == 1, World::new(draw));
+    let all = [world.home, world.cheap, world.dear];
+    let region = if at_home { world.home } else { world.cheap };
+    world.partition(&[region, world.dear], full);
+    for _ in 0..world.random.random_range(0..=3) {
+        let held = world.random.pick(&[&all[..], &all[..2], &all[1..]]);
+        world.partition(held, full);
+    }
+    world.dead(region, silent);
+    world.ask_anything(PATIENT_MS)
+}
+
+/// One partition is at home. All replicas of another are down.
+pub fn last_replica_down(draw: &mut Draw) -> Schedule {
+    let (replicas, mut world) = (1 + draw.index as usize % 2, World::new(draw));
+    let held = &[world.cheap, world.dear][..replicas];
+    world.partition(&[world.home], full);
+    world.partition(held, full);
+    held.iter().for_each(|region| world.down(*region));
+    world.ask_anything(PATIENT_MS)
+}
+
+/// No region fails, but all replicas of one partition are too slow for the deadline, sometimes only just.
+pub fn too_slow(draw: &mut Draw) -> Schedule {
+    let (replicas, mut world) = (1 + draw.index as usize % 2, World::new(draw));
+    let held = &[world.cheap, world.dear][..replicas];
+    world.partition(&[world.home], full);
+    world.partition(held, full);
+    let deadline_ms = world.within_ms(held[replicas - 1]) - world.random.pick(&[1, 30]);
+    world.ask_anything(deadline_ms)
 }
 
 /// A region fails early, while others are slow to answer. Or a region fails after it was asked a second time, for

@@ -2,41 +2,35 @@
 //! gather a result in which every task counts once.
 //!
 //! - [`contract`]: what you implement ([`Coordinator`]) and what you are given ([`Source`], [`Cluster`], [`Policy`]).
-//! - `plan`: schedules, and what is seen when they are played.
-//! - `world`: how schedules are played.
-//! - `grid`: the source and the workers, with their faults.
-//! - `books`: what is recorded during a play.
-//! - `schedules`: which schedules test each promise.
-//! - `mixed`: the general generator of schedules.
-//! - `scenarios`: more runs, with faults of any length.
-//! - `promises`: what is checked.
-//! - `figure`: throughput against the number of workers, from the same world.
-//! - `proxy`: the coordinator in another process.
+//! - `world`: the source and the workers, and how a schedule is played.
+//! - `scenarios`: the schedules, and the figure of throughput that is measured with some of them.
+//! - `rules`: what is checked.
+//!
+//! The table in this file gives each promise its rule, its evidence and its scenarios.
 
-mod books;
 pub mod contract;
-mod figure;
-mod grid;
-mod mixed;
-mod plan;
-mod promises;
-mod proxy;
+mod rules;
 mod scenarios;
-mod schedules;
 mod world;
 
 use std::sync::Arc;
 
-use harness::exercise::Exercise;
+use harness::exercise::table::{promise, when};
+use harness::exercise::{Exercise, Spec};
 use harness::serve::Service;
 
 pub use contract::{Cluster, Coordinator, JobError, Policy, Source, Tally, Task, WorkerError, WorkerId};
+use rules::*;
+use scenarios::mixed::{End, mixed, scattered_failures};
+use scenarios::{faults, figure, speeds};
+use world::plan::evidence::*;
+use world::{Yard, proxy};
 
 /// The exercise, with `C` as the coordinator.
 pub fn exercise<C: Coordinator>() -> Exercise {
     let make: world::Make = |source, cluster, policy| Arc::new(C::new(source, cluster, policy));
-    let figure = move || figure::draw(&world::Yard { make });
-    Exercise::in_world("ch01", "scale_out", world::Yard { make }, promises::all()).with_figure(figure)
+    let figure = move || figure::draw(&Yard { make });
+    Exercise::from_table("ch01", "scale_out", Yard { make }, table()).with_figure(figure)
 }
 
 /// The exercise, with the coordinator in a process of its own.
@@ -47,4 +41,73 @@ pub fn remote() -> Exercise {
 /// What the coordinator's process serves, with `C` as the coordinator.
 pub fn serve<C: Coordinator>() -> Box<dyn Service> {
     proxy::serve::<C>()
+}
+
+/// Adds the rules of [`always`] to a rule. The first promises do without them, so that a learner can keep those first.
+macro_rules! strict {
+    ($rule:ident) => {
+        |seen, counts| $rule(seen, counts).and_then(|()| always(seen))
+    };
+}
+
+/// Every promise of the contract.
+#[rustfmt::skip]
+fn table() -> Vec<Spec<Yard>> {
+    let promise = promise::<Yard>;
+    vec![
+        promise("an_empty_job_is_done_at_once", empty_job, &[DRY]).numbered(4)
+            .random("nothing", 0.., speeds::nothing),
+        promise("a_small_job_takes_as_long_as_one_task", small_job, &[DONE]).numbered(10)
+            .random("small", 0.., speeds::small),
+        promise("throughput_grows_with_the_workers", throughput, &[DONE]).numbered(6)
+            .scripted("healthy", 0.., speeds::healthy),
+        promise("tasks_of_a_dead_worker_are_done_again", done_again, &[DIED_BUSY]).numbered(36)
+            .random("deaths", 0..20, faults::deaths)
+            .random("mixed", 0.., |draw| mixed(draw, End::Result)),
+        promise("every_task_is_counted_exactly_once", counted_once, &[TWICE]).numbered(38)
+            .random("mixed", 17.., |draw| mixed(draw, End::Result))
+            .random("slow_originals", when(|i| i % 3 == 0 || i % 6 == 5), speeds::trouble)
+            .random("lost_and_failed", 0.., speeds::trouble),
+        promise("one_slow_worker_does_not_set_the_pace", pace, &[SLOW_USED]).numbered(20)
+            .random("one_slow", 0.., speeds::one_slow),
+        promise("extra_executions_stay_a_small_share", few_extra, &[EXTRA]).numbered(24)
+            .random("mixed", when(|i| i % 3 == 2), |draw| mixed(draw, End::Any))
+            .random("copies_end_with_errors", when(|i| i % 6 == 1), speeds::copies_end_with_errors)
+            .scripted("nobody_answers", [10], speeds::nobody_answers)
+            .random("many_slow", 0.., speeds::many_slow),
+        promise("a_dead_worker_is_not_fed_for_ever", not_fed, &[FED_IN_VAIN]).numbered(18)
+            .random("come_back", [2], faults::come_back)
+            .scripted("longest_rests", [5], faults::longest_rests)
+            .scripted("alone", [14], |draw| faults::alone(draw, 25, 12_000))
+            .random("mixed", 0.., |draw| mixed(draw, End::Any)),
+        promise("a_worker_that_comes_back_is_used_again", strict!(used_again), &[USED_AGAIN]).numbered(9)
+            .scripted("flapping", [5], faults::flapping)
+            .scripted("staggered_returns", [6], faults::staggered_returns)
+            .scripted("longest_rest", [7], |draw| faults::alone(draw, 60_000, 1_000))
+            .scripted("longest_outage", [8], |draw| faults::alone(draw, 4_000, 70_000))
+            .random("come_back", 0.., faults::come_back)
+            .extreme("any_lengths", 12, |draw, _| faults::any_lengths(draw)),
+        promise("a_task_that_fails_on_one_worker_is_tried_on_another", strict!(done_again), &[FAILED]).numbered(30)
+            .random("broken", 0..4, faults::broken)
+            .scripted("last_of_many", [4], faults::last_of_many)
+            .random("mixed", 0.., |draw| mixed(draw, End::Result)),
+        promise("a_poisoned_task_is_named", strict!(poison_named), &[POISONED]).numbered(64)
+            .random("scattered_failures", when(|i| matches!(i, 3 | 7 | 11 | 15 | 40..)), scattered_failures)
+            .scripted("all_broken", [12, 13], faults::all_broken)
+            .random("poison", 0..16, faults::poison)
+            .scripted("few_far_apart", [19], faults::few_far_apart)
+            .random("mixed", 0.., |draw| mixed(draw, End::Poisoned)),
+        promise("a_job_without_workers_ends_when_patience_does", strict!(patience), &[WITHOUT_WORKERS]).numbered(40)
+            .scripted("alone", [19], |draw| faults::alone(draw, 25, 12_000))
+            .random("mixed", 16.., |draw| mixed(draw, End::Any))
+            .random("stuck", when(|i| i % 4 == 2), faults::stuck)
+            .random("blackout", 0.., faults::blackout),
+        promise("open_tasks_stay_within_their_bound", strict!(few_open), &[DONE]).numbered(14)
+            .random("broken", 0..4, faults::crowded(faults::broken))
+            .random("mixed", 0.., faults::crowded(|draw| mixed(draw, End::Any))),
+        promise("memory_does_not_grow_with_the_job", strict!(memory_bounded), &[DONE]).numbered(1)
+            .scripted("huge", 0.., faults::huge),
+        promise("a_dropped_job_stops_its_work", strict!(stops), &[DROPPED]).numbered(18)
+            .random("departure", 0.., faults::departure),
+    ]
 }

@@ -1,16 +1,14 @@
-//! What is promised, and how each promise is judged from what was seen.
+//! How each promise is judged from what was seen.
 
 use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
-use harness::exercise::{Judge, Promise};
+use harness::exercise::Judge;
 use sim::Lane;
 
-use super::books::extra_allowed;
 use super::contract::{JobError, Tally, Task};
-use super::plan::{Entry, Outcome, Seen, evidence, id};
-use super::schedules;
-use super::world::Yard;
+use super::world::books::extra_allowed;
+use super::world::plan::{Entry, Outcome, Seen, id};
 
 /// tokio rounds every wait up to whole milliseconds.
 const GRAIN_MS: u64 = 1;
@@ -24,57 +22,16 @@ const SLOW_PERCENT: u64 = 115;
 /// How much the memory in use may grow from the first half of a job to the second.
 const GROWTH_BYTES: usize = 8 * 1024;
 
-const DONE: &str = "every task of a job has its result";
-const USED_AGAIN: &str = "a worker is back long before the job is over";
-const WITHOUT_WORKERS: &str = "no worker returns a result for a long time";
-const DROPPED: &str = "the caller goes away while tasks are executed";
-const POISONED: &str = "a task has failed on enough workers to count as poisoned";
-
-/// Adds the rules of [`always`] to a judge. The first promises do without them, so that a learner can keep those first.
-macro_rules! strict {
-    ($judge:expr) => {
-        |seen, counts| $judge(seen, counts).and_then(|()| always(seen))
-    };
-}
+pub const DONE: &str = "every task of a job has its result";
+pub const USED_AGAIN: &str = "a worker is back long before the job is over";
+pub const WITHOUT_WORKERS: &str = "no worker returns a result for a long time";
+pub const DROPPED: &str = "the caller goes away while tasks are executed";
+pub const POISONED: &str = "a task has failed on enough workers to count as poisoned";
 
 /// The rules that hold in every schedule, whatever its faults are.
-fn always(seen: &Seen) -> Verdict {
+pub fn always(seen: &Seen) -> Verdict {
     let rules: [Judge<Seen>; 6] = [counted_once, few_extra, not_fed, few_open, patience, poison_ends_it];
     rules.into_iter().try_for_each(|rule| rule(seen, &mut Evidence::default()))
-}
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Yard>> {
-    let promise = |name, schedules, draw, judge: Judge<Seen>, needs| Promise { name, schedules, needs, draw, judge };
-    vec![
-        promise("an_empty_job_is_done_at_once", 4, schedules::nothing, empty_job, &[evidence::DRY]),
-        promise("a_small_job_takes_as_long_as_one_task", 10, schedules::small, small_job, &[DONE]),
-        promise("throughput_grows_with_the_workers", 6, schedules::healthy, throughput, &[DONE]),
-        promise("tasks_of_a_dead_worker_are_done_again", 36, schedules::deaths, done_again, &[evidence::DIED_BUSY]),
-        promise("every_task_is_counted_exactly_once", 38, schedules::trouble, counted_once, &[evidence::TWICE]),
-        promise("one_slow_worker_does_not_set_the_pace", 20, schedules::one_slow, pace, &[evidence::SLOW_USED]),
-        promise("extra_executions_stay_a_small_share", 24, schedules::many_slow, few_extra, &[evidence::EXTRA]),
-        promise("a_dead_worker_is_not_fed_for_ever", 18, schedules::long_death, not_fed, &[evidence::FED_IN_VAIN]),
-        promise("a_worker_that_comes_back_is_used_again", 9, schedules::come_back, strict!(used_again), &[USED_AGAIN]),
-        promise(
-            "a_task_that_fails_on_one_worker_is_tried_on_another",
-            30,
-            schedules::broken,
-            strict!(done_again),
-            &[evidence::FAILED],
-        ),
-        promise("a_poisoned_task_is_named", 64, schedules::poison, strict!(poison_named), &[POISONED]),
-        promise(
-            "a_job_without_workers_ends_when_patience_does",
-            40,
-            schedules::blackout,
-            strict!(patience),
-            &[WITHOUT_WORKERS],
-        ),
-        promise("open_tasks_stay_within_their_bound", 14, schedules::crowd, strict!(few_open), &[DONE]),
-        promise("memory_does_not_grow_with_the_job", 1, schedules::huge, strict!(memory_bounded), &[DONE]),
-        promise("a_dropped_job_stops_its_work", 18, schedules::departure, strict!(stops), &[DROPPED]),
-    ]
 }
 
 fn done(seen: &Seen, counts: &mut Evidence) {
@@ -94,7 +51,7 @@ fn ended(seen: &Seen) -> String {
     }
 }
 
-fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
+pub fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Outcome::Returned(Ok(actual)) = seen.outcome else { return Ok(()) };
     let mut expected = Tally::default();
     seen.tallies.iter().for_each(|tally| expected.add(*tally));
@@ -135,7 +92,7 @@ fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
 /// The lane of the coordinator.
 const COORDINATOR: Lane = Lane(0);
 
-fn empty_job(seen: &Seen, _: &mut Evidence) -> Verdict {
+pub fn empty_job(seen: &Seen, _: &mut Evidence) -> Verdict {
     let executions = seen.books.executions.len();
     if seen.outcome == Outcome::Returned(Ok(Tally::default())) && seen.ended_ms <= GRAIN_MS && executions == 0 {
         return Ok(());
@@ -166,7 +123,7 @@ fn within(seen: &Seen, limit_ms: u64, happened: impl FnOnce() -> String, why: &s
     Err(Breach::new(happened, format!("a result within {limit_ms} ms: {why}"), ended(seen)).at(seen.ended))
 }
 
-fn small_job(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn small_job(seen: &Seen, counts: &mut Evidence) -> Verdict {
     done(seen, counts);
     let limit_ms = seen.policy.usual_ms + 3 * seen.tasks;
     let happened = || format!("{} tasks on {} workers took {} ms", seen.tasks, seen.policy.workers, seen.ended_ms);
@@ -178,7 +135,7 @@ fn small_job(seen: &Seen, counts: &mut Evidence) -> Verdict {
     )
 }
 
-fn throughput(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn throughput(seen: &Seen, counts: &mut Evidence) -> Verdict {
     done(seen, counts);
     let workers = u64::from(seen.policy.workers);
     let ideal_ms = seen.work_ms / workers;
@@ -202,7 +159,7 @@ fn throughput(seen: &Seen, counts: &mut Evidence) -> Verdict {
     })
 }
 
-fn pace(seen: &Seen, _: &mut Evidence) -> Verdict {
+pub fn pace(seen: &Seen, _: &mut Evidence) -> Verdict {
     let others = u64::from(seen.policy.workers) - 1;
     let ideal_ms = seen.work_ms / others;
     let limit_ms = ideal_ms * SLOW_PERCENT / 100 + 3 * seen.policy.usual_ms;
@@ -211,7 +168,7 @@ fn pace(seen: &Seen, _: &mut Evidence) -> Verdict {
     within(seen, limit_ms, happened, &why)
 }
 
-fn few_extra(seen: &Seen, _: &mut Evidence) -> Verdict {
+pub fn few_extra(seen: &Seen, _: &mut Evidence) -> Verdict {
     let allowed = extra_allowed(&seen.policy, seen.tasks);
     let Some(event) = seen.books.extra_at else { return Ok(()) };
     let (extra, percent) = (seen.books.extra, seen.policy.hedge_percent);
@@ -240,7 +197,7 @@ fn has_room(seen: &Seen) -> bool {
     seen.policy.max_open >= 4 * seen.policy.workers
 }
 
-fn done_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn done_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
     succeeds(seen, counts)?;
     let healthy = healthy(seen).len() as u64;
     if healthy == 0 || !has_room(seen) {
@@ -256,7 +213,7 @@ fn done_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
     within(seen, limit_ms, happened, &why)
 }
 
-fn not_fed(seen: &Seen, _: &mut Evidence) -> Verdict {
+pub fn not_fed(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some(overfed) = seen.books.overfed else { return Ok(()) };
     let (worker, given, took_ms) = (overfed.worker, overfed.given, overfed.to_ms - overfed.from_ms);
     let window = overfed.from_ms..=overfed.to_ms;
@@ -278,7 +235,7 @@ const MIN_SAMPLE: u64 = 10;
 /// out.
 const MAX_SAMPLE: usize = 20;
 
-fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let healthy = healthy(seen);
     for entry in &seen.entries {
         let Some((worker, _, Some(back_ms))) = entry.outage() else { continue };
@@ -331,7 +288,7 @@ fn succeeds(seen: &Seen, counts: &mut Evidence) -> Verdict {
     .at(seen.ended))
 }
 
-fn poison_named(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn poison_named(seen: &Seen, counts: &mut Evidence) -> Verdict {
     if seen.books.poisoned.is_empty() {
         let gone = seen.entries.iter().filter(|entry| matches!(entry.outage(), Some((_, _, None)))).count();
         let enough_stay = seen.policy.workers as usize >= gone + seen.policy.poison_after as usize;
@@ -403,7 +360,7 @@ fn all_are_back_in_time(seen: &Seen) -> bool {
     has_room(seen) && seen.entries.iter().all(harmless)
 }
 
-fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let (books, policy) = (&seen.books, &seen.policy);
     let window = |since_ms: u64| since_ms + policy.give_up_ms..=since_ms + policy.give_up_ms + policy.usual_ms;
     let mut silences = books.silences_ms.iter().copied().chain([(books.last_result_ms, seen.ended_ms)]);
@@ -428,7 +385,7 @@ fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Err(Breach::new(happened, expected, ended(seen)).at(seen.ended))
 }
 
-fn few_open(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn few_open(seen: &Seen, counts: &mut Evidence) -> Verdict {
     done(seen, counts);
     let Some(event) = seen.books.most_open_at else { return Ok(()) };
     Err(Breach::new(
@@ -439,7 +396,7 @@ fn few_open(seen: &Seen, counts: &mut Evidence) -> Verdict {
     .at(event))
 }
 
-fn memory_bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn memory_bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
     done(seen, counts);
     // Unfinished tasks still take memory in our own records.
     if seen.books.done < seen.tasks {
@@ -464,7 +421,7 @@ fn memory_bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
     .briefly())
 }
 
-fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(dropped_ms) = seen.dropped_ms else { return Ok(()) };
     if seen.books.unfinished {
         counts.count(DROPPED);

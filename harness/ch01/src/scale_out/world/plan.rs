@@ -7,8 +7,11 @@ use std::fmt;
 
 use sim::EventId;
 
+use super::super::contract::*;
 use super::books::Books;
-use super::contract::*;
+
+/// The `usual_ms` of a schedule that is not stretched.
+pub const USUAL_MS: u64 = 130;
 
 /// The fixed settings of a schedule.
 #[derive(Clone, Debug)]

@@ -7,7 +7,7 @@ use harness::remote_runtime::{self, Caller, Made, Object, Tap, running};
 use harness::serve::{Service, order};
 use serde::{Deserialize, Serialize};
 
-use super::contract::*;
+use super::super::contract::*;
 
 /// A call from the coordinator to the source or the workers.
 #[derive(Serialize, Deserialize)]

@@ -9,9 +9,9 @@ use harness::exercise::World;
 use render::chart::{Chart, Series};
 use sim::Choice;
 
-use super::plan::{Detail, Entry, Outcome, Seen};
-use super::schedules::{TASKS_PER_WORKER, job};
-use super::world::Yard;
+use super::super::world::Yard;
+use super::super::world::plan::{Detail, Entry, Outcome, Seen};
+use super::{TASKS_PER_WORKER, job};
 
 /// The numbers of workers at which the points are measured.
 const SIZES: [u32; 12] = [1, 2, 4, 8, 12, 16, 24, 32, 40, 48, 56, 64];

@@ -4,9 +4,9 @@ use harness::exercise::Draw;
 use rand::RngExt;
 use sim::{Pick, Random};
 
-use super::contract::Policy;
-use super::plan::{Detail, Entry, Setup, id};
-use super::schedules::{Schedule, job, outage, policy, some_workers};
+use super::super::contract::Policy;
+use super::super::world::plan::{Detail, Entry, Setup, id};
+use super::{Schedule, job, outage, policy, some_workers};
 
 /// Sometimes makes everything in a small cluster take five times as long, so that no fixed time fits every schedule.
 pub fn stretched(mut plan: Schedule, random: &mut Random) -> Schedule {

@@ -5,7 +5,7 @@
 
 use sim::EventId;
 
-use super::contract::Policy;
+use super::super::contract::Policy;
 
 /// What was recorded while a schedule was played.
 #[derive(Clone, Default)]
@@ -147,7 +147,7 @@ pub fn overfed(executions: &[Execution], worker: u32, policy: &Policy) -> Option
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scale_out::schedules::policy;
+    use crate::scale_out::scenarios::policy;
 
     fn in_vain(times_ms: &[u64]) -> Vec<Execution> {
         times_ms.iter().map(|at_ms| Execution { worker: 1, task: 0, at_ms: *at_ms, in_vain: true }).collect()

@@ -1,17 +1,27 @@
 //! How a schedule is played: the job is run, and its caller waits or goes away.
+//!
+//! - `plan`: schedules, and what is seen when they are played.
+//! - `grid`: the source and the workers, with their faults.
+//! - `books`: what is recorded during a play.
+//! - `proxy`: the coordinator in another process.
+
+pub mod books;
+mod grid;
+pub mod plan;
+pub mod proxy;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use explore::Plan;
-use harness::exercise::{Scenario, World};
+use harness::exercise::World;
 use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, Tone, Trace};
 
-use super::books::Books;
+use self::books::Books;
+use self::grid::Grid;
+use self::plan::{Detail, Entry, Outcome, Seen, Setup, tasks, worker_name};
 use super::contract::*;
-use super::grid::Grid;
-use super::plan::{Detail, Entry, Outcome, Seen, Setup, tasks, worker_name};
 
 /// Creates the coordinator under test.
 pub type Make = fn(Arc<dyn Source>, Arc<dyn Cluster>, Policy) -> Arc<dyn Coordinator>;
@@ -43,10 +53,6 @@ impl World for Yard {
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {
         plan.digest()
-    }
-
-    fn scenarios(&self) -> Vec<Scenario<Setup, Entry>> {
-        super::scenarios::all()
     }
 }
 

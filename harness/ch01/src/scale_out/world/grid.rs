@@ -15,10 +15,9 @@ use harness::stage::Stage;
 use rand::RngExt;
 use sim::{Choice, Lane, MessageId, Random, Tone};
 
+use super::super::contract::*;
 use super::books::{Books, Execution, Kind, Open, Overfed, Poisoned, Repeated, extra_allowed, overfed};
-use super::contract::*;
-use super::plan::{Detail, Entry, Setup, evidence, id, tasks, worker_name};
-use super::schedules::USUAL_MS;
+use super::plan::{Detail, Entry, Setup, USUAL_MS, evidence, id, tasks, worker_name};
 
 /// One-way delays, in milliseconds.
 const LATENCY_MS: std::ops::RangeInclusive<u64> = 2..=4;

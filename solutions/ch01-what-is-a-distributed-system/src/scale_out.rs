@@ -25,27 +25,23 @@ use tokio::time::{Instant, sleep_until, timeout};
 /// Hands out the tasks of a job, and gathers the results.
 pub struct Scatter {
     // learner: begin
-    // learner: | // What does a coordinator have to know before it can begin?
     // Idle workers take tasks from a queue. Once it is empty, they get second copies of tasks that take too long.
+    // learner: end
     source: Arc<dyn Source>,
     cluster: Arc<dyn Cluster>,
     policy: Policy,
-    // learner: end
 }
 
 #[async_trait]
 impl Coordinator for Scatter {
     fn new(source: Arc<dyn Source>, cluster: Arc<dyn Cluster>, policy: Policy) -> Self {
-        // learner: begin
-        // learner: | let _ = (source, cluster, policy);
-        // learner: | todo!("keep what the job will need")
         Scatter { source, cluster, policy }
-        // learner: end
     }
 
     async fn run(&self) -> Result<Tally, JobError> {
         // learner: begin
-        // learner: | todo!("give every idle worker a task; add up what comes back, each task once")
+        // learner: | let _ = (&self.source, &self.cluster, &self.policy);
+        // learner: | todo!("stage 1: give every free worker a task, and add up what comes back")
         let mut job = Job::new(self.policy);
         // Dropping the set stops its tasks, so no work continues once this future is dropped.
         let mut executions = JoinSet::new();

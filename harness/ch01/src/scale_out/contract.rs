@@ -1,60 +1,91 @@
 //! The contract of `scale_out`.
 //!
-//! All times are milliseconds of tokio's clock. `W` is the work of a job: the time that all its tasks take on one
-//! healthy worker, one after the other and without any waiting in between.
+//! All times are milliseconds of tokio's clock.
 
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
+/// The most workers of a job.
+pub const MOST_WORKERS: u32 = 80;
+/// The most tasks of a job.
+pub const MOST_TASKS: u64 = 3_000;
+/// How much the memory in use may grow from the first half of the largest job to the second.
+pub const GROWTH_BYTES: usize = 8 * 1024;
+
 // ANCHOR: coordinator
 /// Scatters the tasks of a job over workers that may be slow, fail or die, and gathers the result.
 ///
-/// # What is promised
+/// # Stage 1: Keep everybody busy
 ///
-/// - The result is the sum of the tallies of all tasks. Each tally is added exactly once, however often its task was
-///   executed.
-/// - Throughput grows with the number of workers. While all `n` workers are healthy, a job with at least 20 tasks per
-///   worker takes at most 1.25 × `W / n`, for `n` up to 32. That is 80 % of the ideal.
-/// - If a job has no more tasks than workers, and all workers are healthy, it takes at most `usual_ms` plus 3 ms per
-///   task. An empty job takes no time and sends nothing to any worker.
-/// - One slow worker (up to ten times as slow as the others) does not set the pace: the job takes at most 1.15 ×
-///   `W / (n - 1)` plus 3 × `usual_ms`.
-/// - An execution is *extra* if an earlier execution of the same task has returned a result, or may still return one.
-///   An execution may still return a result if it has neither ended with a [`WorkerError`] of either kind nor lasted
-///   `timeout_ms`. A job has at most one extra execution per worker, plus `hedge_percent` for every 100 tasks.
-/// - An execution that has returned nothing after `timeout_ms` is lost, and the task is executed again. As long as one
-///   worker stays healthy, the job takes at most 1.25 × `W / healthy` plus 5 × `timeout_ms` plus 3 × `usual_ms`.
+/// - The result is the sum of the tallies of all tasks.
+/// - An empty job takes no time, and sends nothing to any worker.
+/// - If all workers are healthy and there are no more tasks than workers, the job takes at most
+///   [`Policy::usual_ms`] plus 3 ms per task.
+/// - `W` is the time that all tasks take on one healthy worker. While all `n` workers are healthy, a job with at least
+///   20 tasks per worker takes at most 1.25 × `W / n`, for `n` up to 32. That is 80 % of the ideal.
+///
+/// # Stage 2: Workers die
+///
+/// - An execution is *lost* if it ends with [`WorkerError::Unreachable`], or has returned nothing after
+///   [`Policy::timeout_ms`]. Its task is executed again.
+/// - As long as one worker stays healthy, the job takes at most 1.25 × `W / healthy`, plus 5 × `timeout_ms`, plus 3 ×
+///   `usual_ms`.
+/// - A task is *open* if it was taken from the source and has no result yet. There are never more than
+///   [`Policy::max_open`] open tasks.
+///
+/// # Stage 3: Do the last tasks twice
+///
+/// - One slow worker, up to ten times as slow as the others, does not set the pace. The job takes at most 1.15 ×
+///   `W / (n - 1)`, plus 3 × `usual_ms`.
+/// - Each tally is added exactly once, however often its task was executed.
+/// - An execution is *extra* if an earlier execution of the same task has returned a result, or may still return one. A
+///   job has at most one extra execution per worker, plus [`Policy::hedge_percent`] for every 100 tasks.
+///
+/// # Stage 4: Let a worker rest
+///
+/// - A task that failed on one worker, with [`WorkerError::Failed`], is retried on another worker.
 /// - A worker that is dead or fails every task is given at most `3 + t / rest_ms` tasks within any `t` ms of one
 ///   outage.
-/// - A worker that comes back is used like any other, no later than `timeout_ms + 2 * rest_ms` after its return. It
-///   is given a task by then (plus `usual_ms`). While a healthy worker gets the next `k` tasks, for `k` of 10 or more,
-///   it gets at least 0.75 × `k` - 1.
-/// - A task that failed ([`WorkerError::Failed`]) on one worker is retried on another worker. When it has failed on
-///   `poison_after` different workers, the job ends with [`JobError::Poisoned`] within `usual_ms`, and no worker is
-///   given that task any more. [`WorkerError::Unreachable`] says nothing about the task. While there are fewer than
-///   `poison_after` workers, the task stays open, and the job may end with [`JobError::NoWorkers`] because of it.
-///   Whether the workers on which it failed get it again is up to you.
-/// - When no worker has returned a result for `give_up_ms`, the job ends with [`JobError::NoWorkers`]. This error comes
-///   at most `usual_ms` after that time, and not before it. The first such wait begins when `run` is called. Failures
-///   are not results.
-/// - There are never more than `max_open` open tasks. A task is open if it was taken from the source and has no result
-///   yet. Apart from the open tasks, the coordinator keeps nothing that grows with the job.
+/// - A worker that comes back is used like any other, no later than `timeout_ms + 2 * rest_ms` after its return.
+///
+/// # Stage 5: Know when to give up
+///
+/// - A task that has failed on [`Policy::poison_after`] different workers is *poisoned*. The job ends with
+///   [`JobError::Poisoned`] within `usual_ms`, and no worker is given that task any more.
+/// - [`WorkerError::Unreachable`] says nothing about the task.
+/// - When no worker has returned a result for [`Policy::give_up_ms`], the job ends with [`JobError::NoWorkers`]. This
+///   error comes at most `usual_ms` after that time, and not before it. The first such wait begins when `run` is
+///   called. Failures are not results.
+///
+/// # Stage 6: Keep nothing
+///
+/// - Apart from the open tasks, the coordinator keeps nothing that grows with the job.
 /// - A job whose future is dropped takes no more tasks and sends nothing more, even if the coordinator lives on.
+/// - Every promise also holds when all faults meet, and with extreme numbers: up to [`MOST_WORKERS`] workers,
+///   [`MOST_TASKS`] tasks, and outages of more than a minute.
 ///
-/// # Limits
+/// # Fine print
 ///
-/// A job has 1 to 80 workers and up to 3,000 tasks. The second half of the largest job may use 8 KiB more memory than
-/// the first. An id is any `u64`. A tally has 0 to 2⁵⁰ lines, and a reason has 0 to 2,000 bytes. A worker may be up to
-/// 40 times as slow as the others. It may die or start to fail at any time, and come back within 70 s, up to 12 times.
-///
-/// `usual_ms` is 130 to 650, `timeout_ms` 600 to 15,000, `rest_ms` 25 to 60,000, `give_up_ms` 1,000 to 300,000,
-/// `max_open` 1 to 1,000, `hedge_percent` 0 to 100, and `poison_after` 1 to 6.
-///
-/// The bounds on the duration of a job apply if no task is poisoned, `give_up_ms` is at least 10 × `timeout_ms`, and
-/// `max_open` is at least 4 × `workers`. With a lower `max_open`, the job must still succeed if one worker stays
-/// healthy and at most one dies or is slower than `timeout_ms`.
+/// 1. **Time bounds.** `W` counts the tasks one after the other, without any waiting in between. The bounds on the
+///    duration of a job apply if no task is poisoned, `give_up_ms` is at least 10 × `timeout_ms`, and `max_open` is at
+///    least 4 × `workers`. With a lower `max_open`, the job must still succeed if one worker stays healthy and at most
+///    one dies or is slower than `timeout_ms`. All times are milliseconds of tokio's clock.
+/// 2. **Extra executions.** An execution may still return a result if it has neither ended with a [`WorkerError`] of
+///    either kind nor lasted `timeout_ms`.
+/// 3. **Coming back.** The worker is given a task no later than `timeout_ms + 2 * rest_ms + usual_ms` after its return.
+///    From `timeout_ms + 2 * rest_ms` on, while a healthy worker gets the next `k` tasks, for `k` of 10 or more, it
+///    gets at least 0.75 × `k` - 1.
+/// 4. **Too few workers.** While there are fewer than `poison_after` workers, a task that has failed on them stays
+///    open, and the job may end with [`JobError::NoWorkers`] because of it. Whether the workers on which a task failed
+///    get it again is up to you.
+/// 5. **Memory.** The second half of the largest job may use [`GROWTH_BYTES`] more than the first.
+/// 6. **Limits of a job.** A job has 1 to [`MOST_WORKERS`] workers and up to [`MOST_TASKS`] tasks. An id is any `u64`.
+///    A tally has 0 to 2⁵⁰ lines, and a reason has 0 to 2,000 bytes. A worker may be up to 40 times as slow as the
+///    others. It may die or start to fail at any time, and come back within 70 s, up to 12 times.
+/// 7. **Limits of a policy.** `usual_ms` is 130 to 650, `timeout_ms` 600 to 15,000, `rest_ms` 25 to 60,000,
+///    `give_up_ms` 1,000 to 300,000, `max_open` 1 to 1,000, `hedge_percent` 0 to 100, and `poison_after` 1 to 6.
 #[async_trait]
 pub trait Coordinator: Send + Sync + 'static {
     /// Creates a coordinator for the tasks of one source.
@@ -79,7 +110,9 @@ pub trait Source: Send + Sync {
     /// 2 ms. If you ask for several at the same time, they come in turn.
     ///
     /// Dropping this future loses nothing: the next call continues where this one stopped.
-    /// It answers only when all your tasks wait, even if a task is there. So wait for it: polling or yielding is not enough.
+    ///
+    /// It answers only when all your tasks wait, even if a task is there. So wait for it: polling or yielding is not
+    /// enough.
     async fn next(&self) -> Option<Task>;
 }
 
@@ -134,6 +167,7 @@ impl Tally {
     }
 }
 
+// ANCHOR: worker_error
 /// Why an execution returned no result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WorkerError {
@@ -145,7 +179,9 @@ pub enum WorkerError {
         reason: String,
     },
 }
+// ANCHOR_END: worker_error
 
+// ANCHOR: job_error
 /// Why a job failed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JobError {
@@ -159,6 +195,7 @@ pub enum JobError {
     /// No worker has returned a result for too long.
     NoWorkers,
 }
+// ANCHOR_END: job_error
 
 /// The settings of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

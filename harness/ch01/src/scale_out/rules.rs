@@ -6,7 +6,7 @@ use explore::{Breach, Evidence, Verdict};
 use harness::exercise::Judge;
 use sim::Lane;
 
-use super::contract::{JobError, Tally, Task};
+use super::contract::{GROWTH_BYTES, JobError, Tally, Task};
 use super::world::books::extra_allowed;
 use super::world::plan::{Entry, Outcome, Seen, id};
 
@@ -18,9 +18,6 @@ const HEALTHY_PERCENT: u64 = 125;
 
 /// The most that a job with one slow worker may take, in percent of the ideal time without that worker.
 const SLOW_PERCENT: u64 = 115;
-
-/// How much the memory in use may grow from the first half of a job to the second.
-const GROWTH_BYTES: usize = 8 * 1024;
 
 pub const DONE: &str = "every task of a job has its result";
 pub const USED_AGAIN: &str = "a worker is back long before the job is over";
@@ -180,6 +177,7 @@ pub fn few_extra(seen: &Seen, _: &mut Evidence) -> Verdict {
         format!("at most {allowed}: one per worker, plus {percent} for every 100 tasks"),
         format!("{extra} extra executions; {}", ended(seen)),
     )
+    .by_fine_print("Extra executions")
     .at(event))
 }
 
@@ -257,7 +255,8 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
         counts.count(USED_AGAIN);
         if !seen.books.executions.iter().any(|it| it.worker == worker && (back_ms..=due_ms).contains(&it.at_ms)) {
             let happened = format!("worker {worker} was back at {back_ms} ms, but it was left alone for too long");
-            let breach = Breach::new(happened, format!("a task for it by {due_ms} ms"), "no task by then");
+            let breach = Breach::new(happened, format!("a task for it by {due_ms} ms"), "no task by then")
+                .by_fine_print("Coming back");
             return Err(breach.noted(due_ms, COORDINATOR, format!("worker {worker} still has no task")));
         }
         // One task more or less depends only on where the sample begins and ends.
@@ -270,10 +269,16 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("about as many as the healthy workers, which were given {others} each"),
                 format!("{mine} tasks; {}", ended(seen)),
             )
+            .by_fine_print("Coming back")
             .noted(last_ms, COORDINATOR, format!("worker {worker} got {mine} of {all} executions")));
         }
     }
     Ok(())
+}
+
+pub fn summed(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    done(seen, counts);
+    succeeds(seen, counts)
 }
 
 fn succeeds(seen: &Seen, counts: &mut Evidence) -> Verdict {

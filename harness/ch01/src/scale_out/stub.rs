@@ -13,17 +13,19 @@ use ch01::scale_out::{Task, WorkerError, WorkerId};
 
 /// Hands out the tasks of a job, and gathers the results.
 pub struct Scatter {
-    // What does a coordinator have to know before it can begin?
+    source: Arc<dyn Source>,
+    cluster: Arc<dyn Cluster>,
+    policy: Policy,
 }
 
 #[async_trait]
 impl Coordinator for Scatter {
     fn new(source: Arc<dyn Source>, cluster: Arc<dyn Cluster>, policy: Policy) -> Self {
-        let _ = (source, cluster, policy);
-        todo!("keep what the job will need")
+        Scatter { source, cluster, policy }
     }
 
     async fn run(&self) -> Result<Tally, JobError> {
-        todo!("give every idle worker a task; add up what comes back, each task once")
+        let _ = (&self.source, &self.cluster, &self.policy);
+        todo!("stage 1: give every free worker a task, and add up what comes back")
     }
 }

@@ -5,7 +5,7 @@ use harness::processes::extremes::any_length;
 use rand::RngExt;
 use sim::Pick;
 
-use super::super::contract::Policy;
+use super::super::contract::{MOST_TASKS, MOST_WORKERS, Policy};
 use super::super::world::plan::{Detail, Entry, Setup, USUAL_MS};
 use super::mixed::{End, mixed, stretched};
 use super::{Schedule, dies, fails, job, outage, policy, some_workers};
@@ -28,6 +28,20 @@ pub fn deaths(draw: &mut Draw) -> Schedule {
         plan.setup.policy.rest_ms = draw.random.random_range(50..=250);
         plan.setup.policy.hedge_percent = 0;
     }
+    plan
+}
+
+/// One of two workers never returns a result: it refuses connections, fails every task, does both, or is silent.
+pub fn gone_for_good(draw: &mut Draw) -> Schedule {
+    let worker = draw.random.random_range(0..2);
+    let fault = match draw.index % 4 {
+        0 => dies(worker, 0, false),
+        1 => fails(worker),
+        2 => Entry::Broken { worker, at_ms: 0, back_ms: None, stutters: true },
+        _ => dies(worker, 0, true),
+    };
+    let mut plan = job(2, draw.random.random_range(30..=60), vec![fault]);
+    plan.setup.policy = Policy { timeout_ms: 600, rest_ms: draw.random.pick(&[500, 4_000]), ..policy(2) };
     plan
 }
 
@@ -134,9 +148,9 @@ pub fn poison(draw: &mut Draw) -> Schedule {
 /// In the largest cluster, just enough workers are alive to show that a task is poisoned. Their ids share the low bits.
 pub fn few_far_apart(draw: &mut Draw) -> Schedule {
     let first = draw.random.random_range(0..16);
-    let dead = (0..80).filter(|worker| worker % 16 != first).map(|worker| dies(worker, 0, false));
-    let mut plan = job(80, 6, dead.chain([Entry::Poison { task: draw.random.random_range(0..6) }]).collect());
-    plan.setup = Setup { policy: Policy { poison_after: 5, ..policy(80) }, detail: Detail::Executions };
+    let dead = (0..MOST_WORKERS).filter(|worker| worker % 16 != first).map(|worker| dies(worker, 0, false));
+    let mut plan = job(MOST_WORKERS, 6, dead.chain([Entry::Poison { task: draw.random.random_range(0..6) }]).collect());
+    plan.setup = Setup { policy: Policy { poison_after: 5, ..policy(MOST_WORKERS) }, detail: Detail::Executions };
     plan
 }
 
@@ -197,10 +211,10 @@ pub fn crowded(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Sch
     }
 }
 
-/// A job so large that any memory kept per task, copy, failure or timeout shows up. The task ids are far apart, so that one
-/// bit per id takes room, too.
+/// A job so large that any memory kept per task, copy, failure or timeout shows up. The task ids are far apart, so that
+/// one bit per id takes room, too.
 pub fn huge(draw: &mut Draw) -> Schedule {
-    let mut plan = job(66, 3_000, vec![fails(3), fails(14), dies(20, 0, false)]);
+    let mut plan = job(66, MOST_TASKS, vec![fails(3), fails(14), dies(20, 0, false)]);
     plan.entries.extend((36..66).map(|worker| dies(worker, 0, true)));
     plan.entries.extend((31..36).map(|worker| Entry::Slow { worker, times: 3 }));
     plan.entries.push(Entry::LargeIds { mask: draw.random.random() });

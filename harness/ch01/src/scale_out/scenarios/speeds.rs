@@ -14,6 +14,17 @@ pub fn nothing(draw: &mut Draw) -> Schedule {
     any_policy(job([3, 1, 8, 80][draw.index as usize % 4], 0, Vec::new()), &mut draw.random)
 }
 
+/// A few tasks for each of a few healthy workers. Ids may be any numbers, and chunks may be empty.
+pub fn no_faults(draw: &mut Draw) -> Schedule {
+    let workers = draw.random.random_range(2..=4);
+    let values = match draw.index % 3 {
+        0 => Vec::new(),
+        1 => vec![Entry::LargeIds { mask: draw.random.random() }],
+        _ => vec![Entry::SameTallies { lines: 0 }],
+    };
+    job(workers, u64::from(workers) * draw.random.random_range(2..=5), values)
+}
+
 /// A job with at most as many tasks as workers.
 pub fn small(draw: &mut Draw) -> Schedule {
     let workers = if draw.index % 10 == 9 { 80 } else { draw.random.pick(&[3, 4, 6, 1, 2]) };

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
-use harness::processes::{Data, History, Run, Scenarios, Schedule, Step, Workload};
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
-use sim::Protocol;
+
+#[doc(hidden)]
+pub use super::world::{Ask, Broadcasting};
 
 // ANCHOR: causal
 /// A client asks a node to broadcast a message with this value. That node is the message's *origin*.
@@ -59,6 +60,15 @@ pub struct Delivered {
 pub trait CausalBroadcast: Process<Config = (), Input = Broadcast, Output = Delivered> {}
 // ANCHOR_END: causal
 
+/// How many nodes there are at most.
+pub const MOST_NODES: usize = 20;
+
+/// How many requests a run has at most.
+pub const MOST_REQUESTS: u64 = 1_000;
+
+/// How long a run lasts at most, in milliseconds.
+pub const LONGEST_RUN_MS: u64 = 100_000;
+
 /// How long a message may wait after its causes, in milliseconds.
 pub const WAIT_MS: u64 = 25;
 
@@ -73,62 +83,6 @@ pub const MOST_DELAY_MS: u64 = 30_000;
 pub fn budget(nodes: usize, requests: u64, seconds: u64) -> u64 {
     let nodes = nodes as u64;
     2 * nodes * nodes * requests + 10 * nodes * (nodes - 1) * seconds
-}
-
-/// The types of this contract.
-pub struct Broadcasting;
-
-impl Protocol for Broadcasting {
-    type Config = ();
-    type Input = Broadcast;
-    type Output = Delivered;
-    type View = ();
-    type Wire = ();
-}
-
-sim::codec!(Broadcast, Delivered);
-
-/// What a schedule makes clients ask for.
-#[derive(Clone, Copy, Debug)]
-pub enum Ask {
-    /// Broadcast this value.
-    Value(u64),
-    /// Broadcast the value of the run's latest request, plus one.
-    Next,
-}
-
-impl Workload for Broadcasting {
-    type Ask = Ask;
-    /// The number of requests that the schedule had before it was shrunk.
-    type Extra = u64;
-
-    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
-
-    /// Far beyond the budget, so that a program that is only a little wasteful can keep the other promises.
-    fn most_messages(run: &Run<u64>) -> u64 {
-        2_000 + 2 * budget(run.nodes, run.extra, run.end_ms / 1_000 + 1)
-    }
-
-    fn configs(schedule: &Schedule<Broadcasting>) -> Vec<()> {
-        vec![(); schedule.setup.nodes]
-    }
-
-    fn step(ask: &Ask, _: NodeId, history: &History<Broadcasting>) -> Step<Broadcasting> {
-        Step::Ask(Broadcast(match ask {
-            Ask::Value(value) => *value,
-            Ask::Next => history.last_request(|Broadcast(value)| Some(value.wrapping_add(1))).unwrap_or(1),
-        }))
-    }
-}
-
-impl fmt::Display for Ask {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Ask::Value(value) => Broadcast(*value).fmt(out),
-            Ask::Next => out.write_str("is asked to broadcast the next number"),
-        }
-    }
 }
 
 impl fmt::Display for Broadcast {

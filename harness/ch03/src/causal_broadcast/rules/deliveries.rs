@@ -4,8 +4,9 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule};
 
-use super::contract::{Broadcast, Broadcasting, Delivered};
 use super::ledger::{Id, Ledger, Meaning};
+use crate::causal_broadcast::contract::{Broadcast, Delivered};
+use crate::causal_broadcast::world::Broadcasting;
 
 /// What [`Deliveries`] checks.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

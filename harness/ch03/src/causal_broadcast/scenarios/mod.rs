@@ -1,7 +1,9 @@
-//! Which schedules test each promise.
-//!
-//! A bug that breaks one promise may need the faults that another promise is about. So every promise gets every cheap
-//! kind of schedule, and more of the kinds that matter most to it.
+//! The scenarios that the table names. They are written with `draft`, and take turns as `kinds` says.
+//! `small` has the clusters that are searched.
+
+mod draft;
+pub mod kinds;
+pub mod small;
 
 use harness::exercise::Draw;
 use harness::processes;
@@ -9,72 +11,15 @@ use rand::RngExt;
 use sim::swarm::Kind;
 use sim::{Fault, Span, Swarm, When};
 
-use super::contract::{Broadcasting, MOST_DELAY_MS, REPAIR_MS};
-use super::draft::{Draft, MOST_REQUESTS};
-use super::faults::PACKET_MS;
+use super::contract::{MOST_DELAY_MS, MOST_REQUESTS, REPAIR_MS};
+use super::rules::faults::PACKET_MS;
+use super::world::Broadcasting;
+use draft::Draft;
 
 type Schedule = processes::Schedule<Broadcasting>;
 
-/// A kind of schedule.
-type Family = fn(&mut Draw) -> Schedule;
-
-/// The kinds of schedules that every promise gets, the simple ones first.
-#[rustfmt::skip]
-const ALL: [Family; 14] = [
-    chain, trouble, blink, fault_free, stuck, heirs, echoes, long_cut,
-    halfway, alone, crowd, straggler, busy, long_life,
-];
-
-/// Takes turns among `favourites`. Every second schedule is of another kind instead, until each of [`ALL`] and of the
-/// `expensive` kinds has had one turn.
-fn mostly(draw: &mut Draw, favourites: &[Family], expensive: &[Family]) -> Schedule {
-    let (index, others) = (draw.index as usize, [&ALL, expensive].concat());
-    if index < 2 * others.len() && index % 2 == 1 {
-        return others[index / 2](draw);
-    }
-    let turn = index - others.len().min(index / 2);
-    // Some kinds go through their cases in order, one in each round.
-    draw.index = (turn / favourites.len()) as u64;
-    favourites[turn % favourites.len()](draw)
-}
-
-/// Each kind of [`ALL`] in turn.
-pub fn anything(draw: &mut Draw) -> Schedule {
-    ALL[draw.index as usize % ALL.len()](draw)
-}
-
-/// Mostly schedules in which a node gets a message more than once.
-pub fn copies(draw: &mut Draw) -> Schedule {
-    mostly(draw, &[echoes, trouble, chain, echoes, heirs, long_cut, echoes, long_life], &[backlog])
-}
-
-/// Mostly schedules in which answers arrive before their questions.
-pub fn answers(draw: &mut Draw) -> Schedule {
-    mostly(draw, &[chain, trouble, stuck, chain, heirs, trouble, chain, echoes], &[burst, backlog])
-}
-
-/// Mostly schedules in which some links work and others don't.
-pub fn waiting(draw: &mut Draw) -> Schedule {
-    mostly(draw, &[fault_free, chain, stuck, chain, trouble, stuck, chain, long_cut], &[burst, lag, backlog])
-}
-
-/// Mostly schedules in which packets are lost.
-pub fn losses(draw: &mut Draw) -> Schedule {
-    mostly(draw, &[blink, long_cut, trouble, alone, stuck, straggler, busy, alone], &[backlog, last_witness])
-}
-
-/// Mostly schedules in which an origin crashes when only some nodes have its message.
-pub fn crashes(draw: &mut Draw) -> Schedule {
-    mostly(draw, &[halfway, heirs, stuck, heirs, straggler], &[backlog, last_witness])
-}
-
-/// Mostly schedules in which there is nothing to say, or no way to say it.
-pub fn traffic(draw: &mut Draw) -> Schedule {
-    mostly(draw, &[fault_free, alone], &[long_debt, blackout, halves])
-}
-
 /// No faults. A small cluster is sometimes silent for a minute.
-fn fault_free(draw: &mut Draw) -> Schedule {
+pub fn fault_free(draw: &mut Draw) -> Schedule {
     let sizes = [3..=4, 5..=8, 2..=2, 1..=1, 17..=20, 2..=5, 9..=12][draw.index as usize % 7].clone();
     let mut draft = Draft::new(draw, sizes);
     draft.wait(0..=300);
@@ -85,7 +30,7 @@ fn fault_free(draw: &mut Draw) -> Schedule {
 }
 
 /// Any network faults during a conversation, and sometimes crashes.
-fn trouble(draw: &mut Draw) -> Schedule {
+pub fn trouble(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2..=6);
     draft.all_talk(12);
     draft.wait(100..=500);
@@ -119,7 +64,7 @@ fn aftermath(mut draft: Draft) -> Schedule {
 }
 
 /// Several nodes answer each other, and their packets reach a listener late or never, each in its own way.
-fn chain(draw: &mut Draw) -> Schedule {
+pub fn chain(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 3..=6);
     draft.warm_up(4, 30..=1_500);
     let speakers = draft.nodes.len().min(5) - 1;
@@ -127,7 +72,7 @@ fn chain(draw: &mut Draw) -> Schedule {
 }
 
 /// A short [`chain`] among many nodes, in which the last node asks the question.
-fn crowd(draw: &mut Draw) -> Schedule {
+pub fn crowd(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 18..=20);
     draft.nodes.sort_unstable();
     draft.nodes[1..].reverse();
@@ -136,7 +81,7 @@ fn crowd(draw: &mut Draw) -> Schedule {
 
 /// One of many nodes misses a message whose origin crashes, and a message of a survivor. Mostly all other nodes have
 /// crashed. If they have not, the straggler is the last node.
-fn straggler(draw: &mut Draw) -> Schedule {
+pub fn straggler(draw: &mut Draw) -> Schedule {
     let (is_deserted, mut draft) = (draw.index % 4 != 3, Draft::new(draw, 17..=20));
     let mut nodes = draft.nodes.clone();
     if is_deserted {
@@ -180,7 +125,7 @@ fn answer_each_other(mut draft: Draft, speakers: usize) -> Schedule {
 
 /// A listener gets an answer, and for a long time can't get the question. It has bystanders to talk to. The two nodes
 /// that know the question may crash.
-fn stuck(draw: &mut Draw) -> Schedule {
+pub fn stuck(draw: &mut Draw) -> Schedule {
     let is_long = draw.index % 4 == 2;
     let mut draft = Draft::new(draw, if is_long { 4..=4 } else { 4..=6 });
     let nodes = draft.nodes.clone();
@@ -209,7 +154,7 @@ fn stuck(draw: &mut Draw) -> Schedule {
 }
 
 /// The packets of the last request are lost, and the fault ends at once. So the first retry has all the time there is.
-fn blink(draw: &mut Draw) -> Schedule {
+pub fn blink(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2..=5);
     let nodes = draft.nodes.clone();
     draft.warm_up(3, 0..=5_000);
@@ -221,7 +166,7 @@ fn blink(draw: &mut Draw) -> Schedule {
 }
 
 /// A partition outlasts every timeout and every limit on retries. Each node begins its retries at another time.
-fn long_cut(draw: &mut Draw) -> Schedule {
+pub fn long_cut(draw: &mut Draw) -> Schedule {
     let is_longest = draw.index.is_multiple_of(3);
     let mut draft = Draft::new(draw, if is_longest { 2..=3 } else { 2..=5 });
     let nodes = draft.nodes.clone();
@@ -242,7 +187,7 @@ fn long_cut(draw: &mut Draw) -> Schedule {
 
 /// No packet gets through until every backoff is at its maximum. The requests are spread over a second, so that some
 /// node has retried just before the fault ends. Sometimes each node has many messages, or one node has crashed.
-fn alone(draw: &mut Draw) -> Schedule {
+pub fn alone(draw: &mut Draw) -> Schedule {
     let (is_long, mut draft) = (draw.index % 4 == 2, Draft::new(draw, 2..=4));
     let nodes = draft.nodes.clone();
     for node in &nodes {
@@ -259,7 +204,7 @@ fn alone(draw: &mut Draw) -> Schedule {
 }
 
 /// Packets come again: soon, or when all nodes have long been done with them.
-fn echoes(draw: &mut Draw) -> Schedule {
+pub fn echoes(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2..=4);
     draft.all_talk(8);
     draft.wait(30..=400);
@@ -286,7 +231,7 @@ fn repeat_early_packets(draft: &mut Draft, least_ms: u64) {
 
 /// An origin crashes in its first broadcast. The schedules go through the moments between two sends, for 3 to 6 nodes.
 /// For each size, it also crashes just before its own delivery.
-fn halfway(draw: &mut Draw) -> Schedule {
+pub fn halfway(draw: &mut Draw) -> Schedule {
     let cases: Vec<_> = (3..=6).flat_map(|nodes| (2..=nodes as u32).map(move |nth| (nodes, nth))).collect();
     let (nodes, nth) = cases[draw.index as usize % cases.len()];
     let mut draft = Draft::new(draw, nodes..=nodes);
@@ -299,7 +244,7 @@ fn halfway(draw: &mut Draw) -> Schedule {
 
 /// An origin reaches one node and crashes. That node may reach only one other node before it crashes too, and so on.
 /// The last of them may be cut off for long. Or the packets of a crashed node arrive much later.
-fn heirs(draw: &mut Draw) -> Schedule {
+pub fn heirs(draw: &mut Draw) -> Schedule {
     let sizes = if draw.index % 8 == 7 { 9..=18 } else { 3..=6 };
     let mut draft = Draft::new(draw, sizes);
     let nodes = draft.nodes.clone();
@@ -329,7 +274,7 @@ fn heirs(draw: &mut Draw) -> Schedule {
 }
 
 /// Hundreds of answers, made at one instant, wait for one question.
-fn burst(draw: &mut Draw) -> Schedule {
+pub fn burst(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 3..=3);
     let (from, answerer, to) = (draft.nodes[0], draft.nodes[1], draft.nodes[2]);
     draft.ask(from);
@@ -341,7 +286,7 @@ fn burst(draw: &mut Draw) -> Schedule {
 
 /// Two nodes answer each other for a long time. At first, their whole conversation waits at a listener for one
 /// question. Then the listener hears one of them late, while it holds a message that it can never deliver.
-fn lag(draw: &mut Draw) -> Schedule {
+pub fn lag(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 4..=4);
     let (asker, from, answerer, to) = (draft.nodes[0], draft.nodes[1], draft.nodes[2], draft.nodes[3]);
     draft.ask(asker);
@@ -365,7 +310,7 @@ fn lag(draw: &mut Draw) -> Schedule {
 }
 
 /// A message misses a node, and its origin may crash. Then requests keep coming for longer than the repair may take.
-fn busy(draw: &mut Draw) -> Schedule {
+pub fn busy(draw: &mut Draw) -> Schedule {
     let (has_crash, mut draft) = (draw.index % 2 == 1, Draft::new(draw, 3..=3));
     let nodes = draft.nodes.clone();
     draft.ask(nodes[0]);
@@ -381,7 +326,7 @@ fn busy(draw: &mut Draw) -> Schedule {
 }
 
 /// A node misses hundreds of messages of two origins that answer each other. One of these crashes in the end.
-fn backlog(draw: &mut Draw) -> Schedule {
+pub fn backlog(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 3..=3);
     let nodes = draft.nodes.clone();
     draft.stream(nodes[0], MOST_REQUESTS - 43, 1);
@@ -395,7 +340,7 @@ fn backlog(draw: &mut Draw) -> Schedule {
 
 /// One of two nodes gets nearly all the requests that a run may have, and the other misses them. In the first round it
 /// gets the early ones, and their packets come again when it has caught up.
-fn long_life(draw: &mut Draw) -> Schedule {
+pub fn long_life(draw: &mut Draw) -> Schedule {
     let (has_echoes, mut draft) = (draw.index == 0, Draft::new(draw, 2..=2));
     let nodes = draft.nodes.clone();
     draft.stream(nodes[0], MOST_REQUESTS - 20, 2);
@@ -409,7 +354,7 @@ fn long_life(draw: &mut Draw) -> Schedule {
 }
 
 /// A node owes hundreds of messages to a crashed node, for nearly as long as a run may last.
-fn long_debt(draw: &mut Draw) -> Schedule {
+pub fn long_debt(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2..=2);
     draft.crash(draft.nodes[1], When::At(1));
     draft.stream(draft.nodes[0], 500, 1);
@@ -419,7 +364,7 @@ fn long_debt(draw: &mut Draw) -> Schedule {
 
 /// Every node broadcasts at the same instant. When these packets have arrived, all further packets are lost. So each
 /// node has messages of all origins, and hardly knows who else has them.
-fn blackout(draw: &mut Draw) -> Schedule {
+pub fn blackout(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 8..=9);
     draft.nodes.clone().into_iter().for_each(|node| draft.ask(node));
     let from_ms = draft.now_ms + 1;
@@ -430,7 +375,7 @@ fn blackout(draw: &mut Draw) -> Schedule {
 
 /// A partition divides the largest cluster in the middle, and every node broadcasts. So each node owes messages of many
 /// origins to many nodes.
-fn halves(draw: &mut Draw) -> Schedule {
+pub fn halves(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 20..=20);
     let nodes = draft.nodes.clone();
     nodes.iter().for_each(|node| draft.ask(*node));
@@ -443,7 +388,7 @@ fn halves(draw: &mut Draw) -> Schedule {
 
 /// Many nodes answer each other in turn, and a listener misses it all. Each of them crashes after its turn, except for
 /// the last. That node alone has to pass on the messages of all origins.
-fn last_witness(draw: &mut Draw) -> Schedule {
+pub fn last_witness(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 19..=20);
     let nodes = draft.nodes.clone();
     for speaker in &nodes[2..] {
@@ -455,18 +400,4 @@ fn last_witness(draw: &mut Draw) -> Schedule {
     draft.wait(26..=300);
     draft.cut(&nodes[1..], &nodes[..1], 0);
     draft.finish()
-}
-
-#[test]
-fn every_schedule_keeps_the_limits_that_the_contract_names() {
-    for promise in super::promises::all() {
-        for (seed, index) in (0..20).flat_map(|seed| (0..promise.schedules).map(move |index| (seed, index))) {
-            let random = rand::SeedableRng::seed_from_u64(seed * 1_000 + index);
-            let processes::Run { nodes, end_ms, extra: requests, .. } =
-                (promise.draw)(&mut Draw { index, random }).setup;
-            let (ticks, packets) =
-                (nodes as u64 * end_ms / 5, super::contract::budget(nodes, requests, end_ms / 1_000 + 1));
-            assert!(nodes <= 20 && requests <= MOST_REQUESTS && end_ms <= 100_000 && ticks + packets < 90_000);
-        }
-    }
 }

@@ -1,11 +1,12 @@
 //! Small clusters whose runs are all explored.
 //!
-//! No node crashes here, because a search restarts every node that crashes. `schedules::halfway` goes through the
+//! No node crashes here, because a search restarts every node that crashes. The scenario `halfway` goes through the
 //! moments of a crash instead.
 
 use search::{About, At, Bounds, Small};
 
-use super::contract::{Broadcast, Broadcasting, MOST_DELAY_MS};
+use crate::causal_broadcast::contract::{Broadcast, MOST_DELAY_MS};
+use crate::causal_broadcast::world::Broadcasting;
 
 /// Three nodes, with one request at each of `places`, for the values 1, 2 and so on.
 fn small(places: &[At], bounds: Bounds) -> Small<Broadcasting> {

@@ -8,14 +8,15 @@ use harness::processes::{Fact, History, TimedFact};
 use render::explain::{ms, ms_of_us, plural};
 use sim::{Fault, Lane, Span};
 
-use super::contract::{Broadcasting, REPAIR_MS, WAIT_MS, budget};
 use super::faults;
 use super::ledger::{Id, Ledger, Meaning};
+use crate::causal_broadcast::contract::{REPAIR_MS, WAIT_MS, budget};
+use crate::causal_broadcast::world::Broadcasting;
 
 type Moment<'a> = &'a TimedFact<Broadcasting>;
 
 /// When a message was requested, and when each node delivered it.
-pub struct Course<'a> {
+pub struct MessageRecord<'a> {
     /// Which message it is.
     pub id: Id,
     /// Its request.
@@ -30,7 +31,7 @@ pub struct Timeline<'a> {
     /// The values and causes of the messages.
     pub ledger: Ledger,
     /// The messages, in the order of their requests.
-    pub courses: Vec<Course<'a>>,
+    pub records: Vec<MessageRecord<'a>>,
     /// For each node, when it crashed, in microseconds.
     crashed_us: Vec<Option<u64>>,
     /// Each network fault, and how long it lasted.
@@ -42,16 +43,16 @@ pub struct Timeline<'a> {
 impl<'a> Timeline<'a> {
     /// Sorts the facts of a run.
     pub fn of(seen: &'a History<Broadcasting>) -> Self {
-        let (mut ledger, mut courses) = (Ledger::default(), Vec::new());
+        let (mut ledger, mut records) = (Ledger::default(), Vec::new());
         let (mut positions, mut crashed_us) = (vec![Vec::new(); seen.run.nodes], vec![None; seen.run.nodes]);
         for noted in &seen.facts {
             match ledger.see(noted.node, &noted.fact) {
                 Meaning::Request(id) => {
-                    positions[id.origin.index()].push(courses.len());
-                    courses.push(Course { id, asked: noted, delivered: vec![None; seen.run.nodes] });
+                    positions[id.origin.index()].push(records.len());
+                    records.push(MessageRecord { id, asked: noted, delivered: vec![None; seen.run.nodes] });
                 }
                 Meaning::Delivery(id) => {
-                    courses[positions[id.origin.index()][id.index]].delivered[noted.node.index()] = Some(noted);
+                    records[positions[id.origin.index()][id.index]].delivered[noted.node.index()] = Some(noted);
                 }
                 _ if matches!(noted.fact, Fact::Crashed) => crashed_us[noted.node.index()] = Some(noted.at_us),
                 _ => {}
@@ -60,7 +61,7 @@ impl<'a> Timeline<'a> {
         let spans = faults::spans(&seen.faults, seen.run.heal_ms);
         let ends_us = spans.iter().map(|(fault, span)| faults::end_us(fault, *span, &seen.sends));
         let last_fault_us = ends_us.chain(crashed_us.iter().flatten().copied()).max();
-        Timeline { seen, ledger, courses, crashed_us, spans, last_fault_us }
+        Timeline { seen, ledger, records, crashed_us, spans, last_fault_us }
     }
 
     /// Whether a node never crashes.
@@ -73,24 +74,30 @@ impl<'a> Timeline<'a> {
     }
 
     /// Checks that a node delivers a message by `due_us`. `words` returns the circumstances, and what is expected.
-    fn in_time(&self, course: &Course, node: NodeId, due_us: u64, words: impl Fn() -> (String, String)) -> Verdict {
-        let delivery = course.delivered[node.index()];
+    fn in_time(
+        &self,
+        record: &MessageRecord,
+        node: NodeId,
+        due_us: u64,
+        words: impl Fn() -> (String, String),
+    ) -> Verdict {
+        let delivery = record.delivered[node.index()];
         if delivery.is_some_and(|delivery| delivery.at_us <= due_us) || due_us > self.seen.run.end_ms * 1_000 {
             return Ok(());
         }
-        let (message, (although, expected)) = (self.ledger.name(course.id), words());
+        let (message, (although, expected)) = (self.ledger.name(record.id), words());
         let happened = format!("{node} had not delivered {message} by {}, although {although}", time(due_us));
         let late = delivery.map(|late| format!("a delivery at {}", time(late.at_us)));
         let actual = late.unwrap_or_else(|| "no delivery in the whole run".to_owned());
         let (breach, lane) = (Breach::new(happened, expected, actual), Lane(node.index() as u16));
-        Err(breach.at_the_end(due_us, lane, format!("has not delivered {message}")).because(course.asked.event))
+        Err(breach.at_the_end(due_us, lane, format!("has not delivered {message}")).because(record.asked.event))
     }
 
     /// Every origin delivers its message at the instant of the request, unless it crashes then.
     pub fn at_once(&self) -> Verdict {
-        let mut due = self.courses.iter().filter(|course| !self.is_down(course.id.origin, course.asked.at_us));
-        due.try_for_each(|course| {
-            self.in_time(course, course.id.origin, course.asked.at_us, || {
+        let mut due = self.records.iter().filter(|record| !self.is_down(record.id.origin, record.asked.at_us));
+        due.try_for_each(|record| {
+            self.in_time(record, record.id.origin, record.asked.at_us, || {
                 ("the request came at that time".to_owned(), "a delivery in the handler of the request".to_owned())
             })
         })
@@ -101,23 +108,23 @@ impl<'a> Timeline<'a> {
         for node in self.seen.nodes() {
             // Since when the node has had a message and all earlier messages of its origin.
             let mut complete_us: BTreeMap<Id, u64> = BTreeMap::new();
-            for course in &self.courses {
-                let Course { id, asked, .. } = *course;
+            for record in &self.records {
+                let MessageRecord { id, asked, .. } = *record;
                 let mut causes = self.ledger.latest_causes(id);
                 let ready_us = causes.try_fold(asked.at_us, |us, cause| Some(us.max(*complete_us.get(&cause)?)));
                 let Some(ready_us) = ready_us else { continue };
-                complete_us.extend(course.delivered[node.index()].map(|noted| (id, noted.at_us.max(ready_us))));
+                complete_us.extend(record.delivered[node.index()].map(|noted| (id, noted.at_us.max(ready_us))));
                 let due_us = ready_us + WAIT_MS * 1_000;
-                if node != id.origin && !self.has_excuse(course, node, due_us) {
-                    self.in_time(course, node, due_us, || waiting_words(course, node, ready_us))?;
+                if node != id.origin && !self.has_excuse(record, node, due_us) {
+                    self.in_time(record, node, due_us, || waiting_words(record, node, ready_us))?;
                 }
             }
         }
         Ok(())
     }
 
-    fn has_excuse(&self, course: &Course, node: NodeId, due_us: u64) -> bool {
-        let (origin, since_ms) = (course.id.origin, course.asked.at_ms().saturating_sub(REPAIR_MS));
+    fn has_excuse(&self, record: &MessageRecord, node: NodeId, due_us: u64) -> bool {
+        let (origin, since_ms) = (record.id.origin, record.asked.at_ms().saturating_sub(REPAIR_MS));
         let is_then = |span: &Span| span.from_ms * 1_000 <= due_us && span.until_ms >= since_ms;
         let is_between = |fault| faults::strikes(fault, origin, node) || faults::strikes(fault, node, origin);
         self.is_down(origin, due_us)
@@ -127,19 +134,19 @@ impl<'a> Timeline<'a> {
 
     /// Every survivor delivers every message of a survivor in time.
     pub fn repaired(&self) -> Verdict {
-        let mut due = self.courses.iter().filter(|course| self.survives(course.id.origin));
-        due.try_for_each(|course| {
-            self.reaches_survivors(course, course.asked, "the request", || "it was requested".to_owned())
+        let mut due = self.records.iter().filter(|record| self.survives(record.id.origin));
+        due.try_for_each(|record| {
+            self.reaches_survivors(record, record.asked, "the request", || "it was requested".to_owned())
         })
     }
 
     /// Every survivor delivers in time what one survivor has delivered from an origin that crashed.
     pub fn all_or_none(&self) -> Verdict {
-        for course in self.courses.iter().filter(|course| !self.survives(course.id.origin)) {
-            let by_survivors = course.delivered.iter().flatten().filter(|noted| self.survives(noted.node));
+        for record in self.records.iter().filter(|record| !self.survives(record.id.origin)) {
+            let by_survivors = record.delivered.iter().flatten().filter(|noted| self.survives(noted.node));
             let Some(first) = by_survivors.min_by_key(|noted| noted.at_us) else { continue };
             let what = || format!("the survivor {} delivered it", first.node);
-            let reached = self.reaches_survivors(course, first, "the first delivery by a survivor", what);
+            let reached = self.reaches_survivors(record, first, "the first delivery by a survivor", what);
             reached.map_err(|breach| breach.because(first.event))?;
         }
         Ok(())
@@ -147,7 +154,13 @@ impl<'a> Timeline<'a> {
 
     /// Checks that all survivors deliver a message in time, counted from `start` or from the last fault. `name` is a
     /// noun for the start, and `what` returns a clause.
-    fn reaches_survivors(&self, course: &Course, start: Moment, name: &str, what: impl Fn() -> String) -> Verdict {
+    fn reaches_survivors(
+        &self,
+        record: &MessageRecord,
+        start: Moment,
+        name: &str,
+        what: impl Fn() -> String,
+    ) -> Verdict {
         let (due_us, most) = (start.at_us.max(self.last_fault_us.unwrap_or(0)) + REPAIR_MS * 1_000, ms(REPAIR_MS));
         let words = || {
             let since = self.last_fault_us.map_or(String::new(), |last_us| format!(" later than {}", time(last_us)));
@@ -155,7 +168,7 @@ impl<'a> Timeline<'a> {
             (format!("{} at {} and there was no fault{since}", what(), time(start.at_us)), expected)
         };
         let mut survivors = self.seen.nodes().filter(|node| self.survives(*node));
-        survivors.try_for_each(|node| self.in_time(course, node, due_us, words))
+        survivors.try_for_each(|node| self.in_time(record, node, due_us, words))
     }
 
     /// At no moment have the nodes sent more packets than the budget allows.
@@ -163,7 +176,7 @@ impl<'a> Timeline<'a> {
         let (nodes, has_faults, mut sent) = (self.seen.run.nodes, self.last_fault_us.is_some(), 0);
         for sends in &self.seen.sends {
             sent += sends.count;
-            let requests = self.courses.partition_point(|course| course.asked.at_us <= sends.at_us) as u64;
+            let requests = self.records.partition_point(|record| record.asked.at_us <= sends.at_us) as u64;
             let seconds = if has_faults { sends.at_us / 1_000_000 + 1 } else { 0 };
             let most = budget(nodes, requests, seconds);
             if sent <= most {
@@ -184,9 +197,9 @@ impl<'a> Timeline<'a> {
 }
 
 /// Why a node had no reason to wait after `ready_us`, and what is expected.
-fn waiting_words(course: &Course, node: NodeId, ready_us: u64) -> (String, String) {
-    let (origin, ready) = (course.id.origin, time(ready_us));
-    let since = if ready_us == course.asked.at_us {
+fn waiting_words(record: &MessageRecord, node: NodeId, ready_us: u64) -> (String, String) {
+    let (origin, ready) = (record.id.origin, time(ready_us));
+    let since = if ready_us == record.asked.at_us {
         format!("{node} lacked none of its causes when it was requested at {ready}")
     } else {
         format!("{node} had delivered all its causes by {ready}")

@@ -10,11 +10,9 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use sim::disk::Keep;
 use sim::{Fault, Random, Span, When};
 
-use super::contract::{Ask, Broadcasting, REPAIR_MS};
-use super::faults::{self, PACKET_MS};
-
-/// The most requests that a run may have.
-pub const MOST_REQUESTS: u64 = 1_000;
+use crate::causal_broadcast::contract::REPAIR_MS;
+use crate::causal_broadcast::rules::faults::{self, PACKET_MS};
+use crate::causal_broadcast::world::{Ask, Broadcasting};
 
 /// Values that become equal if they are cut to 32 bits or rounded to 53, and the extremes.
 const EXTREMES: [u64; 7] = [0, 1, 1 << 32, (1 << 32) + 1, 1 << 53, (1 << 53) + 1, u64::MAX];

@@ -6,7 +6,8 @@ use harness::NodeId;
 use harness::processes::Fact;
 use render::explain::ordinal;
 
-use super::contract::{Broadcast, Broadcasting, Delivered};
+use crate::causal_broadcast::contract::{Broadcast, Delivered};
+use crate::causal_broadcast::world::Broadcasting;
 
 /// Identifies a message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

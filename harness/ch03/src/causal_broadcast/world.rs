@@ -1,0 +1,79 @@
+//! How the contract's nodes run in the simulated world, and what a player may do to them.
+
+use std::fmt;
+
+use harness::NodeId;
+use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
+use sim::Protocol;
+
+use super::contract::{Broadcast, Delivered, MOST_DELAY_MS, MOST_REQUESTS, budget};
+
+/// The types of this contract.
+pub struct Broadcasting;
+
+impl Protocol for Broadcasting {
+    type Config = ();
+    type Input = Broadcast;
+    type Output = Delivered;
+    type View = ();
+    type Wire = ();
+}
+
+sim::codec!(Broadcast, Delivered);
+
+/// What a schedule makes clients ask for.
+#[derive(Clone, Copy, Debug)]
+pub enum Ask {
+    /// Broadcast this value.
+    Value(u64),
+    /// Broadcast the value of the run's latest request, plus one.
+    Next,
+}
+
+impl Workload for Broadcasting {
+    type Ask = Ask;
+    /// The number of requests that the schedule had before it was shrunk.
+    type Extra = u64;
+
+    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+
+    /// Far beyond the budget, so that a program that is only a little wasteful can keep the other promises.
+    fn most_messages(run: &Run<u64>) -> u64 {
+        2_000 + 2 * budget(run.nodes, run.extra, run.end_ms / 1_000 + 1)
+    }
+
+    fn configs(schedule: &Schedule<Broadcasting>) -> Vec<()> {
+        vec![(); schedule.setup.nodes]
+    }
+
+    fn step(ask: &Ask, _: NodeId, history: &History<Broadcasting>) -> Step<Broadcasting> {
+        Step::Ask(Broadcast(match ask {
+            Ask::Value(value) => *value,
+            Ask::Next => history.last_request(|Broadcast(value)| Some(value.wrapping_add(1))).unwrap_or(1),
+        }))
+    }
+}
+
+impl fmt::Display for Ask {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Ask::Value(value) => Broadcast(*value).fmt(out),
+            Ask::Next => out.write_str("is asked to broadcast the next number"),
+        }
+    }
+}
+
+/// A playground with three nodes.
+pub fn playground() -> Playground<Broadcasting> {
+    Playground {
+        start: || Schedule::<Broadcasting> { setup: Run::of(3, 0, 0), entries: Vec::new() },
+        menu: |menu| {
+            let has_room = menu.start.setup.extra < MOST_REQUESTS / 2;
+            has_room.then(|| ("broadcast a value", Ask::Value(menu.fresh().into()))).into_iter().collect()
+        },
+        allows: |_, _| &[Allow::Loss, Allow::DelayUpTo { most_ms: MOST_DELAY_MS }, Allow::Duplication],
+        limits: "No node restarts or is paused, and timers are exact. In place of a crash, partition a node for good: \
+                 the others can't tell the difference.",
+        promises: Vec::new(),
+    }
+}

@@ -14,7 +14,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Packet {
     // learner: begin
-    // learner: | // How does a receiver know that a cause is missing? How does a sender know that it may stop?
+    // learner: | // Stage 1: how does a receiver tell a copy from a new message?
+    // learner: | // Stage 3: how does it know that a cause is missing?
+    // learner: | // Stage 4: how does a sender know that it may stop?
     /// Messages that the receiver may lack, of any origin.
     Messages(Vec<Message>),
     /// The acknowledgement: how many messages of each origin the sender has delivered.
@@ -26,7 +28,7 @@ pub enum Packet {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     // learner: begin
-    // learner: | // What has to happen if no packet comes?
+    // learner: | // Stage 4: what has to happen if no packet comes?
     /// Send each node what it has not acknowledged.
     Resend,
     // learner: end
@@ -36,7 +38,9 @@ pub enum Timer {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // What was delivered here, what has to wait, and what may other nodes still need?
+    // learner: | // Stage 1: what was delivered here?
+    // learner: | // Stage 2: what has to wait?
+    // learner: | // Stages 4 and 5: what may other nodes still need?
     /// How many messages of each origin this node has delivered: a vector clock in which only broadcasts count.
     delivered: Vec<u64>,
     /// The hold-back queue: messages that have arrived before a cause, by origin and number.
@@ -138,7 +142,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("start; a node boots only once")
+        // learner: | todo!("stage 1: a node that has delivered nothing; it boots only once")
         let zeros = vec![0; context.node_count()];
         let acknowledged = vec![zeros.clone(); context.node_count()];
         Node { delivered: zeros, waiting: BTreeMap::new(), unstable: Vec::new(), acknowledged }
@@ -148,7 +152,7 @@ impl Process for Node {
     fn on_input(&mut self, Broadcast(value): Broadcast, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (Delivered { origin: context.me(), value }, context);
-        // learner: | todo!("deliver it here, and send it to the others")
+        // learner: | todo!("stage 1: deliver it here, and send it to the others")
         let mut stamp = self.delivered.clone();
         stamp[context.me().index()] += 1;
         let message = Message { origin: context.me(), value, stamp };

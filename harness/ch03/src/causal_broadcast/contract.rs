@@ -24,39 +24,70 @@ pub struct Delivered {
     pub value: u64,
 }
 
-/// One of n nodes, 1 to 20, that deliver each other's messages in causal order.
+/// A node that delivers the messages of all nodes in causal order.
 ///
-/// Nodes send each other *packets* (your [`Process::Message`]), with any content and of any size. A packet takes 1 to
-/// 10 ms, so it may overtake another. These are the *faults*:
+/// # Stage 1: Deliver once
 ///
-/// - A packet is lost, for example in a partition. Or it is duplicated, or delayed by up to 30,000 ms. Such a fault
-///   lasts until the last copy of the packet has arrived. So a partition ends with the last packet that it loses.
-/// - A node crashes, also between two effects of a handler. It never restarts. Any number of nodes may crash. A
-///   *survivor* is a node that does not crash in the whole run.
+/// - The origin delivers its message in the handler of the request.
+/// - Without faults, the other nodes deliver it too.
+/// - No node delivers a message twice, or a message that nobody was asked to broadcast.
 ///
-/// The *causes* of a message are all messages that its origin delivered before it, and their causes. (If the origin
-/// crashed without delivering it: all that the origin delivered before the request.) The nodes promise:
+/// There are 1 to [`MOST_NODES`] nodes. They send each other *packets* (your [`Process::Message`]). A packet takes 1 to
+/// 10 ms. These are *faults*: a packet is lost, for example in a partition. Or it is duplicated, or delayed by up to
+/// [`MOST_DELAY_MS`].
 ///
-/// - **At once at the origin.** The origin delivers its message in the handler of the request.
-/// - **Once.** No node delivers a message twice, or a message that nobody was asked to broadcast.
-/// - **Causes first.** A node delivers a message only after all its causes. In particular, it delivers the messages of
-///   one origin in the order of their requests, without gaps. This also holds for a node that crashes later.
-/// - **No other waiting.** Take the moment at which a message has been requested, and a node has delivered all its
-///   causes. The node delivers the message within 25 ms of that moment, whatever happens to other nodes and links.
-///   There are two excuses: the node or the origin has crashed by that deadline. Or a packet between these two, in
-///   either direction, had a fault at some time from 1,000 ms before the request to that deadline.
-/// - **Repair.** Every survivor delivers every message of a survivor, within 1,000 ms of the request or of the end of
-///   the last fault, whichever is later.
-/// - **All survivors or none.** If a survivor delivers a message of an origin that crashes, every survivor does. They
-///   have 1,000 ms from the first delivery by a survivor or from the end of the last fault, whichever is later.
-/// - **A budget.** At every moment, all nodes together have sent at most 2n² packets for each request so far. So
-///   without faults there are no heartbeats. A run with any fault allows 10n(n − 1) more packets for each second that
-///   has begun since its start: 10 a second from each node to each other node. Lost packets count. A node's packets to
-///   itself don't.
+/// # Stage 2: Keep each origin's order
 ///
-/// A run has up to 1,000 requests, and lasts up to 100 seconds. It is ended early if it goes far beyond the budget, or
-/// after 100,000 further events. (A timer that ticks every 5 ms at each node fits.) Timers are exact, and no node
-/// is paused. A wall clock may be wrong and may jump. That is not a fault, and excuses nothing.
+/// - A node delivers the messages of one origin in the order of their requests, without gaps.
+///
+/// A packet may overtake another, even without faults.
+///
+/// # Stage 3: Wait for the causes
+///
+/// The *causes* of a message are all messages that its origin delivered before it, and their causes.
+///
+/// - A node delivers a message only after all its causes.
+/// - It waits for nothing else. Take the moment at which a message has been requested, and a node has delivered all its
+///   causes. The node delivers the message within [`WAIT_MS`] of that moment, whatever happens to other nodes and links.
+///
+/// The node has an excuse if a packet between it and the origin had a fault around that time.
+///
+/// # Stage 4: Repair what was lost
+///
+/// - Without crashes, every node delivers every message. It has [`REPAIR_MS`] from the request or from the end of the
+///   last fault, whichever is later.
+/// - There is a budget. With n nodes, at every moment, all together have sent at most 2n² packets for each request so
+///   far. So without faults there are no heartbeats.
+/// - A run with any fault allows 10n(n − 1) more packets for each second that has begun since its start. That is 10 a
+///   second from each node to each other node.
+///
+/// # Stage 5: Outlive the origin
+///
+/// Any number of nodes may crash, also between two effects of a handler. A crash is a fault. No node restarts. A
+/// *survivor* is a node that does not crash in the whole run.
+///
+/// - If a survivor delivers a message of an origin that crashes, every survivor does. They have [`REPAIR_MS`] from the
+///   first delivery by a survivor or from the end of the last fault, whichever is later.
+/// - Every survivor delivers every message of a survivor, in the time of stage 4.
+/// - The other promises hold too. A node keeps the order until it crashes.
+///
+/// All this also holds at the limits: a run has up to [`MOST_REQUESTS`] requests, and lasts up to [`LONGEST_RUN_MS`].
+///
+/// # Fine print
+///
+/// 1. **Excuses.** A node may miss the deadline of stage 3 in two cases. A packet between it and the origin, in either
+///    direction, had a fault at some time from [`REPAIR_MS`] before the request to that deadline. Or the node or the
+///    origin has crashed by that deadline.
+/// 2. **The end of a fault.** The fault of a packet lasts until its last copy has arrived. So a partition ends with the
+///    last packet that it loses.
+/// 3. **Counting packets.** Lost packets count. A node's packets to itself don't. A packet may have any content and any
+///    size.
+/// 4. **Causes after a crash.** If an origin crashed without delivering its message, the causes are all that it
+///    delivered before the request, and their causes.
+/// 5. **Clocks.** Timers are exact, and no node is paused. A wall clock may be wrong and may jump. That is not a fault,
+///    and excuses nothing.
+/// 6. **Runs.** In every stage, a run is ended early if it goes far beyond the budget, or after 100,000 further events.
+///    A timer that ticks every 5 ms at each node fits.
 pub trait CausalBroadcast: Process<Config = (), Input = Broadcast, Output = Delivered> {}
 // ANCHOR_END: causal
 

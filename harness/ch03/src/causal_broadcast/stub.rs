@@ -9,19 +9,23 @@ use serde::{Deserialize, Serialize};
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Packet {
-    // How does a receiver know that a cause is missing? How does a sender know that it may stop?
+    // Stage 1: how does a receiver tell a copy from a new message?
+    // Stage 3: how does it know that a cause is missing?
+    // Stage 4: how does a sender know that it may stop?
 }
 
 /// The node's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    // What has to happen if no packet comes?
+    // Stage 4: what has to happen if no packet comes?
 }
 
 /// A node's state.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // What was delivered here, what has to wait, and what may other nodes still need?
+    // Stage 1: what was delivered here?
+    // Stage 2: what has to wait?
+    // Stages 4 and 5: what may other nodes still need?
 }
 
 impl Process for Node {
@@ -33,12 +37,12 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("start; a node boots only once")
+        todo!("stage 1: a node that has delivered nothing; it boots only once")
     }
 
     fn on_input(&mut self, Broadcast(value): Broadcast, context: &mut Context<'_, Self>) {
         let _ = (Delivered { origin: context.me(), value }, context);
-        todo!("deliver it here, and send it to the others")
+        todo!("stage 1: deliver it here, and send it to the others")
     }
 
     fn on_message(&mut self, from: NodeId, packet: Packet, context: &mut Context<'_, Self>) {

@@ -116,7 +116,8 @@ impl<'a> Timeline<'a> {
                 complete_us.extend(record.delivered[node.index()].map(|noted| (id, noted.at_us.max(ready_us))));
                 let due_us = ready_us + WAIT_MS * 1_000;
                 if node != id.origin && !self.has_excuse(record, node, due_us) {
-                    self.in_time(record, node, due_us, || waiting_words(record, node, ready_us))?;
+                    let in_time = self.in_time(record, node, due_us, || waiting_words(record, node, ready_us));
+                    in_time.map_err(|breach| breach.by_fine_print("Excuses"))?;
                 }
             }
         }
@@ -168,7 +169,9 @@ impl<'a> Timeline<'a> {
             (format!("{} at {} and there was no fault{since}", what(), time(start.at_us)), expected)
         };
         let mut survivors = self.seen.nodes().filter(|node| self.survives(*node));
-        survivors.try_for_each(|node| self.in_time(record, node, due_us, words))
+        let reached = survivors.try_for_each(|node| self.in_time(record, node, due_us, words));
+        reached
+            .map_err(|breach| if self.spans.is_empty() { breach } else { breach.by_fine_print("The end of a fault") })
     }
 
     /// At no moment have the nodes sent more packets than the budget allows.
@@ -189,7 +192,7 @@ impl<'a> Timeline<'a> {
             };
             let happened = format!("by {at}, {nodes} nodes had sent {sent} for {requests}, in a run {run}");
             let expected = format!("at most {most} by then: {} for each request{more}", budget(nodes, 1, 0));
-            let breach = Breach::new(happened, expected, sent);
+            let breach = Breach::new(happened, expected, sent).by_fine_print("Counting packets");
             return Err(breach.at_the_end(sends.at_us, Lane(sends.from.index() as u16), "has gone beyond the budget"));
         }
         Ok(())

@@ -16,17 +16,24 @@ pub struct Kind {
     draw: fn(&mut Draw) -> Schedule<Broadcasting>,
     /// Whether its runs differ much, so that a deep check makes more of them.
     is_random: bool,
+    /// The check of a later stage that its runs count for.
+    under: Option<&'static str>,
 }
 
 impl Kind {
     /// A kind whose runs differ much.
     pub const fn random(name: &'static str, draw: fn(&mut Draw) -> Schedule<Broadcasting>) -> Self {
-        Kind { name, draw, is_random: true }
+        Kind { name, draw, is_random: true, under: None }
     }
 
     /// A kind whose runs are much alike.
     pub const fn scripted(name: &'static str, draw: fn(&mut Draw) -> Schedule<Broadcasting>) -> Self {
-        Kind { name, draw, is_random: false }
+        Kind { name, draw, is_random: false, under: None }
+    }
+
+    /// Lets its runs count for this check, whichever promise judges them.
+    pub const fn under(self, check: &'static str) -> Self {
+        Kind { under: Some(check), ..self }
     }
 }
 
@@ -39,6 +46,8 @@ pub struct Turns {
     pub favourites: &'static [Kind],
     /// Further kinds, with one run each.
     pub expensive: &'static [Kind],
+    /// The kinds that are [under](Kind::under) this check count for the promise itself: it is about their faults.
+    pub keeps: Option<&'static str>,
 }
 
 impl Turns {
@@ -73,7 +82,15 @@ impl InTurns for Spec<Clients<Broadcasting>> {
                 draw.index = turns.at(draw.index).1;
                 (kind.draw)(draw)
             };
-            if kind.is_random { promise.random(kind.name, runs, draw) } else { promise.scripted(kind.name, runs, draw) }
+            let promise = if kind.is_random {
+                promise.random(kind.name, runs, draw)
+            } else {
+                promise.scripted(kind.name, runs, draw)
+            };
+            match kind.under {
+                Some(check) if kind.under != turns.keeps => promise.under(check),
+                _ => promise,
+            }
         })
     }
 }

@@ -29,8 +29,30 @@ pub fn fault_free(draw: &mut Draw) -> Schedule {
     draft.finish()
 }
 
+/// An origin has a few messages, and its first packet to one node is slow.
+pub fn overtaken(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 2..=3);
+    let (from, to) = (draft.nodes[0], draft.nodes[1]);
+    draft.fault(Fault::Delay { from, to, nth: 1, by_ms: 150 });
+    for _ in 0..3 {
+        draft.ask(from);
+        draft.wait(26..=40);
+    }
+    draft.finish()
+}
+
 /// Any network faults during a conversation, and sometimes crashes.
 pub fn trouble(draw: &mut Draw) -> Schedule {
+    any_faults(draw, 0.4)
+}
+
+/// Any network faults during a conversation.
+pub fn bad_links(draw: &mut Draw) -> Schedule {
+    any_faults(draw, 0.0)
+}
+
+/// `crashing` is the share of the runs in which nodes crash.
+fn any_faults(draw: &mut Draw, crashing: f64) -> Schedule {
     let mut draft = Draft::new(draw, 2..=6);
     draft.all_talk(12);
     draft.wait(100..=500);
@@ -41,7 +63,7 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
         let percent = draft.within(20..=70) as u8;
         draft.fault(Fault::Lossy { percent, span: Span::new(0, draft.now_ms) });
     }
-    let crashes = if draft.random.random_bool(0.4) { draft.within(1..=3) as usize } else { 0 };
+    let crashes = if draft.random.random_bool(crashing) { draft.within(1..=3) as usize } else { 0 };
     for node in draft.nodes.clone().into_iter().take(crashes) {
         let when = match draft.within(0..=2) {
             0 => When::At(draft.within(1..=draft.now_ms)),
@@ -126,7 +148,16 @@ fn answer_each_other(mut draft: Draft, speakers: usize) -> Schedule {
 /// A listener gets an answer, and for a long time can't get the question. It has bystanders to talk to. The two nodes
 /// that know the question may crash.
 pub fn stuck(draw: &mut Draw) -> Schedule {
-    let is_long = draw.index % 4 == 2;
+    lacks_the_question(draw, draw.index % 4 == 2, 0.5)
+}
+
+/// As [`stuck`], for a few seconds and without crashes.
+pub fn held_back(draw: &mut Draw) -> Schedule {
+    lacks_the_question(draw, false, 0.0)
+}
+
+/// `crashing` is the probability of each crash.
+fn lacks_the_question(draw: &mut Draw, is_long: bool, crashing: f64) -> Schedule {
     let mut draft = Draft::new(draw, if is_long { 4..=4 } else { 4..=6 });
     let nodes = draft.nodes.clone();
     let (asker, answerer, listener, rest) = (nodes[0], nodes[1], nodes[2], &nodes[2..]);
@@ -139,7 +170,7 @@ pub fn stuck(draw: &mut Draw) -> Schedule {
     draft.wait(1..=16);
     let closed_ms = draft.now_ms;
     for node in [asker, answerer] {
-        if draft.random.random_bool(0.5) {
+        if draft.random.random_bool(crashing) {
             draft.crash(node, When::At(closed_ms));
         }
     }
@@ -188,6 +219,16 @@ pub fn long_cut(draw: &mut Draw) -> Schedule {
 /// No packet gets through until every backoff is at its maximum. The requests are spread over a second, so that some
 /// node has retried just before the fault ends. Sometimes each node has many messages, or one node has crashed.
 pub fn alone(draw: &mut Draw) -> Schedule {
+    nothing_arrives(draw, 0.3)
+}
+
+/// As [`alone`], without a crash.
+pub fn unheard(draw: &mut Draw) -> Schedule {
+    nothing_arrives(draw, 0.0)
+}
+
+/// `crashing` is the share of the runs of two nodes in which one crashes.
+fn nothing_arrives(draw: &mut Draw, crashing: f64) -> Schedule {
     let (is_long, mut draft) = (draw.index % 4 == 2, Draft::new(draw, 2..=4));
     let nodes = draft.nodes.clone();
     for node in &nodes {
@@ -195,7 +236,7 @@ pub fn alone(draw: &mut Draw) -> Schedule {
         draft.now_ms += REPAIR_MS / nodes.len() as u64;
     }
     draft.wait(if is_long { 15_000..=20_000 } else { 2_000..=6_000 });
-    if nodes.len() == 2 && draft.random.random_bool(0.3) {
+    if nodes.len() == 2 && draft.random.random_bool(crashing) {
         draft.crash(nodes[0], When::At(2));
     } else {
         draft.fault(Fault::Lossy { percent: 100, span: Span::new(0, draft.now_ms) });
@@ -273,6 +314,17 @@ pub fn heirs(draw: &mut Draw) -> Schedule {
     aftermath(draft)
 }
 
+/// All nodes but one have long had a message when its origin crashes.
+pub fn left_out(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 5..=7);
+    let nodes = draft.nodes.clone();
+    draft.ask(nodes[1]);
+    draft.wait(1_100..=1_500);
+    draft.crash(nodes[1], When::At(draft.now_ms));
+    draft.cut(&nodes[1..], &nodes[..1], 0);
+    draft.finish()
+}
+
 /// Hundreds of answers, made at one instant, wait for one question.
 pub fn burst(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 3..=3);
@@ -311,7 +363,16 @@ pub fn lag(draw: &mut Draw) -> Schedule {
 
 /// A message misses a node, and its origin may crash. Then requests keep coming for longer than the repair may take.
 pub fn busy(draw: &mut Draw) -> Schedule {
-    let (has_crash, mut draft) = (draw.index % 2 == 1, Draft::new(draw, 3..=3));
+    talk_after_a_loss(draw, draw.index % 2 == 1)
+}
+
+/// As [`busy`], without a crash.
+pub fn steady_talk(draw: &mut Draw) -> Schedule {
+    talk_after_a_loss(draw, false)
+}
+
+fn talk_after_a_loss(draw: &mut Draw, has_crash: bool) -> Schedule {
+    let mut draft = Draft::new(draw, 3..=3);
     let nodes = draft.nodes.clone();
     draft.ask(nodes[0]);
     draft.wait(26..=30);

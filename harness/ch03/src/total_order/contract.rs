@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use harness::processes::{Data, History, Run, Scenarios, Schedule, Step, Workload};
 use harness::{NodeId, Process};
 use render::explain::list_in_words;
 use serde::{Deserialize, Serialize};
-use sim::Protocol;
+
+#[doc(hidden)]
+pub use super::world::{Ask, Multicasting};
 
 // ANCHOR: total_order
 /// A client asks a node, the *sender*, to get a value delivered at some of the nodes.
@@ -60,6 +61,12 @@ pub struct Delivered {
 pub trait TotalOrder: Process<Config = (), Input = Multicast, Output = Delivered> {}
 // ANCHOR_END: total_order
 
+/// How many nodes there are at most.
+pub const MOST_NODES: usize = 20;
+
+/// How long a run lasts at most, in milliseconds.
+pub const LONGEST_RUN_MS: u64 = 70_000;
+
 /// The longest time that a message takes if there are no faults, in milliseconds.
 pub const MESSAGE_MS: u64 = 10;
 
@@ -78,68 +85,9 @@ pub const APART_MS: u64 = 200;
 /// How many messages the nodes may send in a run. Messages of a node to itself don't count.
 pub const MOST_MESSAGES: u64 = 50_000;
 
-/// The types of this contract.
-pub struct Multicasting;
-
-impl Protocol for Multicasting {
-    type Config = ();
-    type Input = Multicast;
-    type Output = Delivered;
-    type View = ();
-    type Wire = ();
-}
-
-sim::codec!(Multicast, Delivered);
-
-/// What a schedule makes clients do.
-#[derive(Clone, Debug)]
-pub enum Ask {
-    /// Ask for this multicast.
-    This(Multicast),
-    /// Ask for a multicast to these nodes, with a value from 1,000 to 1,999 that the run has not had yet.
-    Next(BTreeSet<NodeId>),
-}
-
-impl Workload for Multicasting {
-    type Ask = Ask;
-    type Extra = ();
-
-    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
-
-    fn most_messages(_: &Run) -> u64 {
-        MOST_MESSAGES
-    }
-
-    fn configs(schedule: &Schedule<Multicasting>) -> Vec<()> {
-        vec![(); schedule.setup.nodes]
-    }
-
-    fn step(ask: &Ask, _: NodeId, history: &History<Multicasting>) -> Step<Multicasting> {
-        Step::Ask(match ask {
-            Ask::This(multicast) => multicast.clone(),
-            Ask::Next(to) => {
-                let last = history.last_request(|asked| asked.value.checked_sub(1_000).filter(|it| *it < 1_000));
-                // The values go up and down, so their order says nothing about the order of the requests.
-                let value = 1_000 + last.map_or(0, |last| (last + 637) % 1_000);
-                Multicast { value, to: to.clone() }
-            }
-        })
-    }
-}
-
 /// The nodes in words: "n1, n2 and n4".
 pub(super) fn names(nodes: &BTreeSet<NodeId>) -> String {
     list_in_words(&nodes.iter().collect::<Vec<_>>())
-}
-
-impl fmt::Display for Ask {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Ask::This(multicast) => write!(out, "is asked to {multicast}"),
-            Ask::Next(to) => write!(out, "is asked to multicast a new value to {}", names(to)),
-        }
-    }
 }
 
 impl fmt::Display for Multicast {

@@ -1,28 +1,31 @@
 //! **One order for all.** Each multicast goes to some of the nodes, and all nodes deliver in one common order.
 //!
 //! - [`contract`]: what you implement ([`TotalOrder`]), the request ([`Multicast`]) and your output ([`Delivered`]).
-//! - `rules`: what must hold in every run.
-//! - `schedules`: the schedules that test each promise; `draft`: their parts.
-//! - `small`: small clusters whose runs are all explored.
-//! - `promises`: what is checked.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the runs, and the small clusters that are searched.
+//! - `world`: how the nodes are run, and the playground.
 
 pub mod contract;
-mod draft;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod small;
+mod world;
 
-use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::exercise::{Draw, Exercise};
+use harness::processes::evidence::{DUPLICATED, HELD_UP, OVERTAKEN};
+use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
 
-use rules::{Everywhere, Once, OneOrder, SendersOrder};
+use contract::{LATE_MS, LONGEST_RUN_MS};
+use rules::deliveries::{Everywhere, Once, OneOrder, SendersOrder};
+use rules::{COMPLETE, DURING_PAUSE};
+use scenarios::cases::{Case, Cases};
+use scenarios::{LONG_MS, backlog, calm, duplicated, faulty, late_echo, small, watched, waves};
+use world::Multicasting;
 
 pub use contract::{Delivered, Multicast, TotalOrder};
 
@@ -41,15 +44,100 @@ pub fn serve<N: TotalOrder>() -> Box<dyn Service> {
     processes::serve(nodes::<N>)
 }
 
-fn nodes<N: TotalOrder>(configs: Vec<()>) -> Local<contract::Multicasting, N> {
+fn nodes<N: TotalOrder>(configs: Vec<()>) -> Local<Multicasting, N> {
     Local::new(configs, |_| ())
 }
 
-fn with(nodes: Nodes<contract::Multicasting>) -> Exercise {
-    Exercise::of_nodes("ch03", "total_order", nodes, promises::all(), playground::playground())
-        .also("a_multicast_is_delivered_once", look(nodes, small::duplicate, Once::default))
-        .also("two_nodes_agree_on_the_order", look(nodes, small::shared, OneOrder::pairwise))
-        .also("the_orders_form_no_cycle", look(nodes, small::ring, OneOrder::acyclic))
-        .also("the_order_of_a_sender_is_kept", look(nodes, small::one_sender, SendersOrder::default))
-        .also("nothing_is_stuck_after_faults", look(nodes, small::recovery, Everywhere::default))
+fn with(nodes: Nodes<Multicasting>) -> Exercise {
+    Exercise::from_node_table("ch03", "total_order", nodes, table(nodes), world::playground())
+}
+
+/// Shapes of runs that go with any faults, or with none. The last one takes all indices that are left.
+#[rustfmt::skip]
+const SHAPES: &[Case] = &[
+    Case::scripted("many_senders", |index| matches!(index, 21 | 41 | 61), scenarios::many_senders),
+    Case::scripted("crowd", |index| index % 20 == 8, scenarios::crowd),
+    Case::scripted("hundreds", |index| matches!(index, 9 | 29 | 49), scenarios::hundreds),
+    Case::scripted("silence", |index| index % 20 == 13, scenarios::silence),
+    Case::random("one_sender", |index| matches!(index % 20, 5 | 12 | 19), scenarios::one_sender),
+    Case::random("few_of_many", |index| matches!(index % 20, 6 | 9 | 16), scenarios::few_of_many),
+    Case::random("waves", |_| true, waves),
+];
+
+const SLOW_RING: Case =
+    Case::scripted("slow_ring", |index| index % 20 == 2 && index < 80, |draw, _| scenarios::slow_ring(draw));
+const LONG_PAUSE: Case = Case::random("long_pause", |index| index % 10 == 7, scenarios::long_pause);
+
+/// Runs whose faults aim at a certain moment.
+#[rustfmt::skip]
+const AIMED: &[Case] = &[
+    Case::scripted("hundreds_twice", |index| index == 9, scenarios::hundreds_twice),
+    Case::scripted("hundreds_late", |index| index == 29, scenarios::hundreds_late),
+    Case::scripted("hundreds_paused", |index| index == 49, scenarios::hundreds_paused),
+    Case::scripted("many_senders_twice", |index| index == 21, scenarios::many_senders_twice),
+    Case::scripted("afterthought", |index| index % 20 == 18 && index < 80, |draw, _| scenarios::afterthought(draw)),
+    Case::random("straggler", |index| matches!(index % 20, 3 | 10 | 15), |draw, _| scenarios::straggler(draw)),
+    SLOW_RING,
+    LONG_PAUSE,
+];
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change.
+#[rustfmt::skip]
+fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
+    let promise = promise::<Clients<Multicasting>>;
+    // The promises about the order have the same runs.
+    let ordered = |name, rule, needs, count| promise(name, rule, needs)
+        .numbered(count)
+        .random("calm_waves", when(|index| index < 2 || index % 10 == 4), |draw| calm(draw, waves))
+        .cases(AIMED, faulty)
+        .cases(SHAPES, faulty)
+        .played();
+    let watched_after_faults = |draw: &mut Draw, shape| watched(faulty(draw, shape));
+    let allowed = Allowed { loss: false, crashes: 0, delay_ms: LATE_MS, ..Allowed::within(LONGEST_RUN_MS) };
+    vec![
+        promise("every_addressee_delivers_in_time", rules::in_time, &[COMPLETE])
+            .numbered(40)
+            .cases(SHAPES, calm),
+
+        promise("a_multicast_is_delivered_once", rules::once, &[COMPLETE, DUPLICATED])
+            .numbered(40)
+            .scripted("late_echo", when(|index| index % 10 == 4), late_echo)
+            .cases(&[SLOW_RING, LONG_PAUSE], faulty)
+            .cases(SHAPES, duplicated)
+            .search("duplicate", look(nodes, small::duplicate, Once::default))
+            .played(),
+
+        ordered("two_nodes_agree_on_the_order", rules::pairs_agree, &[COMPLETE], 25)
+            .search("shared", look(nodes, small::shared, OneOrder::pairwise)),
+
+        ordered("the_orders_form_no_cycle", rules::no_cycle, &[COMPLETE], 160)
+            .search("ring", look(nodes, small::ring, OneOrder::acyclic)),
+
+        ordered("the_order_of_a_sender_is_kept", rules::senders_order, &[COMPLETE, OVERTAKEN], 60)
+            .search("three_in_a_row", look(nodes, small::one_sender, SendersOrder::default)),
+
+        promise("nothing_is_stuck_after_faults", rules::in_time, &[COMPLETE, DUPLICATED, HELD_UP])
+            .numbered(60)
+            .scripted("backlog", [24], |draw| faulty(draw, |draw, _| backlog(draw, 700)))
+            .scripted("long_backlog", [44], |draw| faulty(draw, |draw, _| backlog(draw, LONG_MS)))
+            .scripted("late_echo", when(|index| index % 10 == 4), |draw| faulty(draw, |draw, _| late_echo(draw)))
+            .cases(AIMED, faulty)
+            .cases(SHAPES, faulty)
+            .search("recovery", look(nodes, small::recovery, Everywhere::default))
+            .extremes(&allowed, Counts::USUAL),
+
+        promise("only_participants_exchange_messages", rules::only_participants, &[COMPLETE])
+            .numbered(24)
+            .random("calm_and_sparse", when(|index| index % 4 == 0), scenarios::sparse)
+            .scripted("calm_waves", [1], |draw| watched(calm(draw, waves)))
+            .random("sparse", when(|index| index % 2 == 0), scenarios::sparse)
+            .cases(AIMED, watched_after_faults)
+            .cases(SHAPES, watched_after_faults),
+
+        promise("a_pause_holds_up_no_other_group", rules::others_go_on, &[DURING_PAUSE])
+            .numbered(20)
+            .random("apart", 0.., scenarios::apart),
+    ]
 }

@@ -12,7 +12,8 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Random, Span};
 
-use super::contract::{Ask, DELIVERY_MS, LATE_MS, MESSAGE_MS, Multicast, Multicasting, TALK_MS};
+use crate::total_order::contract::{DELIVERY_MS, LATE_MS, MESSAGE_MS, Multicast, TALK_MS};
+use crate::total_order::world::{Ask, Multicasting};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Multicasting>;

@@ -1,63 +1,23 @@
-//! The promises, and how each is checked against the history of a run.
+//! What must hold in a run, and the evidence that a run gives.
+
+pub mod deliveries;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::exercise::{Judge, Promise};
-use harness::processes::{self, Clients, Rule, evidence};
+use harness::processes::{self, Rule};
 use sim::{Fault, Lane};
 
-use super::contract::{APART_MS, DELIVERY_MS, Delivered, LATE_MS, Multicast, Multicasting, TALK_MS};
-use super::rules::{Everywhere, Once, OneOrder, SendersOrder};
-use super::schedules;
+use super::contract::{APART_MS, DELIVERY_MS, Delivered, LATE_MS, Multicast, TALK_MS};
+use super::world::Multicasting;
+use deliveries::{Everywhere, Once, OneOrder, SendersOrder};
 
-const COMPLETE: &str = "several senders multicast to several nodes, and everything is delivered";
-const DURING_PAUSE: &str = "a node delivers another node's multicast while a third node is paused";
+pub const COMPLETE: &str = "several senders multicast to several nodes, and everything is delivered";
+pub const DURING_PAUSE: &str = "a node delivers another node's multicast while a third node is paused";
 
 type History = processes::History<Multicasting>;
-type Noted = processes::TimedFact<Multicasting>;
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Clients<Multicasting>>> {
-    use evidence::{DUPLICATED, HELD_UP, OVERTAKEN};
-    use schedules::{apart, duplicates, fault_free, faulty, mixed};
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
-    vec![
-        promise("every_addressee_delivers_in_time", 40, fault_free, in_time, &[COMPLETE]),
-        promise(
-            "a_multicast_is_delivered_once",
-            40,
-            duplicates,
-            |seen, evidence| keeps(seen, evidence, Once::default()),
-            &[COMPLETE, DUPLICATED],
-        ),
-        promise(
-            "two_nodes_agree_on_the_order",
-            25,
-            mixed,
-            |seen, evidence| keeps(seen, evidence, OneOrder::pairwise()),
-            &[COMPLETE],
-        ),
-        promise(
-            "the_orders_form_no_cycle",
-            160,
-            mixed,
-            |seen, evidence| keeps(seen, evidence, OneOrder::acyclic()),
-            &[COMPLETE],
-        ),
-        promise(
-            "the_order_of_a_sender_is_kept",
-            60,
-            mixed,
-            |seen, evidence| keeps(seen, evidence, SendersOrder::default()),
-            &[COMPLETE, OVERTAKEN],
-        ),
-        promise("nothing_is_stuck_after_faults", 60, faulty, in_time, &[COMPLETE, DUPLICATED, HELD_UP]),
-        promise("only_participants_exchange_messages", 24, schedules::sparse, only_participants, &[COMPLETE]),
-        promise("a_pause_holds_up_no_other_group", 20, apart, others_go_on, &[DURING_PAUSE]),
-    ]
-}
+type TimedFact = processes::TimedFact<Multicasting>;
 
 /// Counts the evidence that a run provides.
 fn count(seen: &History, evidence: &mut Evidence) {
@@ -75,17 +35,38 @@ fn keeps(seen: &History, evidence: &mut Evidence, rule: impl Rule<Multicasting>)
     seen.keeps(rule)
 }
 
+/// A node delivers only multicasts that are addressed to it, and none of them twice.
+pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
+    keeps(seen, evidence, Once::default())
+}
+
+/// No two nodes deliver two multicasts in opposite orders.
+pub fn pairs_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
+    keeps(seen, evidence, OneOrder::pairwise())
+}
+
+/// The orders of all nodes fit into one sequence.
+pub fn no_cycle(seen: &History, evidence: &mut Evidence) -> Verdict {
+    keeps(seen, evidence, OneOrder::acyclic())
+}
+
+/// A node delivers the multicasts of one sender in the order of their requests.
+pub fn senders_order(seen: &History, evidence: &mut Evidence) -> Verdict {
+    keeps(seen, evidence, SendersOrder::default())
+}
+
 /// When the stable period starts, in milliseconds.
 fn stable_ms(seen: &History) -> u64 {
     let is_clock = |fault: &Fault| matches!(fault, Fault::Offset { .. } | Fault::Jump { .. });
     if seen.faults.iter().all(is_clock) { 0 } else { seen.run.heal_ms + LATE_MS }
 }
 
-fn takes_part(node: NodeId, asked: &Noted, multicast: &Multicast) -> bool {
+fn takes_part(node: NodeId, asked: &TimedFact, multicast: &Multicast) -> bool {
     asked.node == node || multicast.to.contains(&node)
 }
 
-fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
+/// Every addressee delivers a multicast soon after the time that it counts from.
+pub fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     let stable_ms = stable_ms(seen);
     let why = match stable_ms {
@@ -97,7 +78,7 @@ fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Checks that every multicast is delivered in time, if `from_ms` gives its request a time to count from. `why`
 /// describes that time.
-fn delivered(seen: &History, why: &str, from_ms: impl Fn(&Noted) -> Option<u64>) -> Verdict {
+fn delivered(seen: &History, why: &str, from_ms: impl Fn(&TimedFact) -> Option<u64>) -> Verdict {
     seen.is_frugal()?;
     let mut first = BTreeMap::new();
     for (told, delivered) in seen.answers() {
@@ -130,7 +111,7 @@ fn delivered(seen: &History, why: &str, from_ms: impl Fn(&Noted) -> Option<u64>)
 }
 
 /// The largest group that the contract protects from the pauses delivers in time.
-fn others_go_on(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn others_go_on(seen: &History, evidence: &mut Evidence) -> Verdict {
     let pauses = seen.losses();
     let Some(first_ms) = pauses.iter().map(|(_, span)| span.from_ms).min() else { return Ok(()) };
     let mut outside: BTreeSet<NodeId> = pauses.iter().map(|(node, _)| *node).collect();
@@ -152,7 +133,7 @@ fn others_go_on(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Two nodes exchange messages only for a while after a multicast in which both take part.
-fn only_participants(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn only_participants(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     let (requests, stable_ms): (Vec<_>, _) = (seen.requests().collect(), stable_ms(seen));
     for sends in &seen.sends {

@@ -6,7 +6,8 @@
 use harness::NodeId;
 use search::{About, At, Bounds, Calm, Small};
 
-use super::contract::{DELIVERY_MS, LATE_MS, Multicast, Multicasting};
+use crate::total_order::contract::{DELIVERY_MS, LATE_MS, Multicast};
+use crate::total_order::world::Multicasting;
 
 /// One message is delayed or duplicated. That leaves no room for a timer.
 const ONE_LATE: Bounds = Bounds::of(About::Late, 1, 30_000);

@@ -1,4 +1,9 @@
-//! Which schedules test each promise.
+//! The scenarios that the table names. They are written with `draft`, and promises share them as `cases`. `small` has
+//! the clusters that are searched.
+
+pub mod cases;
+mod draft;
+pub mod small;
 
 use std::collections::BTreeSet;
 
@@ -8,19 +13,17 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 
-use super::contract::{APART_MS, MESSAGE_MS};
-use super::draft::{Draft, EXTRA_MS, Faults, Schedule, YEAR_MS};
-
-/// The maximum number of nodes.
-const MOST_NODES: usize = 20;
+use super::contract::{APART_MS, MESSAGE_MS, MOST_NODES};
+use cases::Shape;
+use draft::{Draft, EXTRA_MS, Faults, Schedule, YEAR_MS};
 
 /// A pause or a silence that outlasts the usual timeouts, in milliseconds.
-const LONG_MS: u64 = 62_000;
+pub const LONG_MS: u64 = 62_000;
 
 /// A few active nodes in a large cluster. Their numbers are equal in the last bits, or in the last digit.
 ///
 /// Often two of them begin with multicasts that differ in nothing but the sender, so only its name can break the tie.
-fn few_of_many(draw: &mut Draw, faults: Faults) -> Schedule {
+pub fn few_of_many(draw: &mut Draw, faults: Faults) -> Schedule {
     let mut draft = Draft::new(draw, MOST_NODES, faults);
     let first = draft.random.random_range(0..4);
     draft.active = [first, first + 16, first + draft.random.pick(&[8, 10]), first + 1].map(NodeId::new).to_vec();
@@ -37,7 +40,7 @@ fn few_of_many(draw: &mut Draw, faults: Faults) -> Schedule {
 }
 
 /// Many active nodes, and two multicasts to all of them.
-fn crowd(draw: &mut Draw, faults: Faults) -> Schedule {
+pub fn crowd(draw: &mut Draw, faults: Faults) -> Schedule {
     let nodes = draw.random.pick(&[9, 17, MOST_NODES, MOST_NODES]);
     let mut draft = Draft { most_addressees: nodes, ..Draft::new(draw, nodes, faults) };
     let (sender, all) = (draft.any(), draft.active.iter().copied().collect());
@@ -50,7 +53,7 @@ fn crowd(draw: &mut Draw, faults: Faults) -> Schedule {
 }
 
 /// Every node of a large cluster multicasts to the same two addressees, a few times and at almost the same moment.
-fn many_senders(draw: &mut Draw, faults: Faults) -> Schedule {
+pub fn many_senders(draw: &mut Draw, faults: Faults) -> Schedule {
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, MOST_NODES, faults) };
     let addressees = draft.cast::<2>();
     for sender in draft.active.clone() {
@@ -65,7 +68,7 @@ fn many_senders(draw: &mut Draw, faults: Faults) -> Schedule {
 
 /// One sender has hundreds of multicasts, at once or in a stream, and waves meet the beginning and the end. Faults hit
 /// early messages on all its links, so hundreds of others overtake them or queue up behind them.
-fn hundreds(draw: &mut Draw, faults: Faults) -> Schedule {
+pub fn hundreds(draw: &mut Draw, faults: Faults) -> Schedule {
     let every_ms =
         if faults == Faults::default() { [1, 0][draw.index as usize / 20 % 2] } else { draw.random.pick(&[0, 1]) };
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, 3, faults) };
@@ -89,7 +92,7 @@ fn hundreds(draw: &mut Draw, faults: Faults) -> Schedule {
 }
 
 /// One sender has most multicasts, and those of other senders get in the way.
-fn one_sender(draw: &mut Draw, faults: Faults) -> Schedule {
+pub fn one_sender(draw: &mut Draw, faults: Faults) -> Schedule {
     let nodes = draw.random.random_range(3..=4);
     let mut draft = Draft::new(draw, nodes, faults);
     draft.head_start();
@@ -104,7 +107,7 @@ fn one_sender(draw: &mut Draw, faults: Faults) -> Schedule {
 ///
 /// One addressee of the first is far ahead. Duplicates from an earlier multicast may arrive between the two, and
 /// `quick` may be the last to answer for the second, even after a long pause.
-fn straggler(draw: &mut Draw) -> Schedule {
+pub fn straggler(draw: &mut Draw) -> Schedule {
     let is_wide = draw.index % 40 == 10;
     let nodes = if is_wide { MOST_NODES } else { draw.random.random_range(3..=4) };
     // With the multicast before them and the one after them, 253 fill a counter of 8 bits.
@@ -141,7 +144,7 @@ fn straggler(draw: &mut Draw) -> Schedule {
 
 /// A link becomes slow in the middle of a multicast that has an addressee far ahead. The sender's next multicast comes
 /// up to half a second later and leaves that addressee out. It must not overtake the first.
-fn afterthought(draw: &mut Draw) -> Schedule {
+pub fn afterthought(draw: &mut Draw) -> Schedule {
     let at_ms = [490, 90][draw.index as usize / 20 % 2];
     let mut draft = Draft::new(draw, 4, Faults::default());
     let [sender, slow, ahead, other] = draft.cast();
@@ -160,7 +163,7 @@ fn afterthought(draw: &mut Draw) -> Schedule {
 ///
 /// The first waits for the paused node. The second waits behind it at one addressee, while `quick` delivers it. The
 /// third comes much later, and must still be ordered after what `quick` has delivered.
-fn slow_ring(draw: &mut Draw) -> Schedule {
+pub fn slow_ring(draw: &mut Draw) -> Schedule {
     let for_ms = [LONG_MS, 700][draw.index as usize / 20 % 2];
     let mut draft = Draft::new(draw, 5, Faults::default());
     let [quick, waiting, paused, early, late] = draft.cast();
@@ -176,7 +179,7 @@ fn slow_ring(draw: &mut Draw) -> Schedule {
 
 /// Hundreds of multicasts pile up behind one whose sender is paused, and nothing follows when it resumes. In a long
 /// pause, dozens of multicasts also wait for the paused node itself.
-fn backlog(draw: &mut Draw, for_ms: u64) -> Schedule {
+pub fn backlog(draw: &mut Draw, for_ms: u64) -> Schedule {
     let mut draft = Draft { ends_quietly: true, ..Draft::new(draw, 4, Faults::default()) };
     let [paused, waiting, busy, other] = draft.cast();
     draft.multicast(paused, [waiting].into(), 20);
@@ -191,7 +194,7 @@ fn backlog(draw: &mut Draw, for_ms: u64) -> Schedule {
 
 /// A wave is delivered, and its duplicates are late. Before they are handled, much time seems to pass: one node is
 /// paused, and the wall clocks of the others jump. A second wave gives the nodes a reason to clean up.
-fn late_echo(draw: &mut Draw) -> Schedule {
+pub fn late_echo(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 3, Faults::default());
     let nodes @ [paused, forward, either] = draft.cast();
     draft.wave(8, 20, 10);
@@ -210,7 +213,7 @@ fn late_echo(draw: &mut Draw) -> Schedule {
 }
 
 /// Nothing happens for a long time between two waves.
-fn silence(draw: &mut Draw, faults: Faults) -> Schedule {
+pub fn silence(draw: &mut Draw, faults: Faults) -> Schedule {
     let from_ms = [LONG_MS, 6_000][draw.index as usize / 20 % 2];
     let mut draft = Draft::new(draw, 3, faults);
     draft.head_start();
@@ -220,7 +223,7 @@ fn silence(draw: &mut Draw, faults: Faults) -> Schedule {
 }
 
 /// A node is paused in the middle of a wave, for longer than any timeout. The others go on multicasting.
-fn long_pause(draw: &mut Draw, faults: Faults) -> Schedule {
+pub fn long_pause(draw: &mut Draw, faults: Faults) -> Schedule {
     let for_ms = [LONG_MS, 2_500, 11_000][(draw.index / 10 % 3) as usize];
     let mut draft = Draft { most_addressees: 3, ..Draft::new(draw, 3, Faults { pause_ms: 0, ..faults }) };
     draft.head_start();
@@ -231,24 +234,41 @@ fn long_pause(draw: &mut Draw, faults: Faults) -> Schedule {
     draft.finish()
 }
 
-/// A run of any shape with these faults.
-fn any_shape(draw: &mut Draw, faults: Faults) -> Schedule {
-    match draw.index % 20 {
-        1 if (20..80).contains(&draw.index) => many_senders(draw, faults),
-        8 => crowd(draw, faults),
-        9 if draw.index < 60 => hundreds(draw, faults),
-        5 | 12 | 19 => one_sender(draw, faults),
-        6 | 9 | 16 => few_of_many(draw, faults),
-        13 => silence(draw, faults),
-        11 => Draft::new(draw, 2, faults).waves(),
-        18 if draw.index < 20 => Draft::new(draw, 1, faults).waves(),
-        index => Draft::new(draw, [3, 3, 4, 3, 4, 5][index as usize % 6], faults).waves(),
-    }
+/// One or two waves in a small cluster.
+pub fn waves(draw: &mut Draw, faults: Faults) -> Schedule {
+    let nodes = match draw.index % 20 {
+        11 => 2,
+        18 if draw.index < 20 => 1,
+        nth => [3, 3, 4, 3, 4, 5][nth as usize % 6],
+    };
+    Draft::new(draw, nodes, faults).waves()
 }
 
-/// No faults.
-pub fn fault_free(draw: &mut Draw) -> Schedule {
-    let mut schedule = any_shape(draw, Faults::default());
+// Runs with hundreds of multicasts are too expensive for random faults, which often miss. So these have their own.
+
+/// [`hundreds`], with duplicates that are as late as they may be.
+pub fn hundreds_twice(draw: &mut Draw, _: Faults) -> Schedule {
+    hundreds(draw, Faults { again_ms: EXTRA_MS, ..Faults::default() })
+}
+
+/// [`hundreds`], with messages that are as late as they may be.
+pub fn hundreds_late(draw: &mut Draw, _: Faults) -> Schedule {
+    hundreds(draw, Faults { delay_ms: EXTRA_MS, ..Faults::default() })
+}
+
+/// [`hundreds`], with a paused addressee.
+pub fn hundreds_paused(draw: &mut Draw, _: Faults) -> Schedule {
+    hundreds(draw, Faults { pause_ms: 700, ..Faults::default() })
+}
+
+/// [`many_senders`], with duplicates that are as late as they may be.
+pub fn many_senders_twice(draw: &mut Draw, _: Faults) -> Schedule {
+    many_senders(draw, Faults { again_ms: EXTRA_MS, ..Faults::default() })
+}
+
+/// A run of this shape without faults.
+pub fn calm(draw: &mut Draw, shape: Shape) -> Schedule {
+    let mut schedule = shape(draw, Faults::default());
     // Hundreds of multicasts are hardest to deliver in time on the slowest network.
     if draw.index % 20 == 9 {
         (schedule.setup.latency_us, schedule.setup.longer_us) = ((MESSAGE_MS * 1_000, MESSAGE_MS * 1_000), Vec::new());
@@ -256,54 +276,32 @@ pub fn fault_free(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Faults of any kind.
-pub fn faulty(draw: &mut Draw) -> Schedule {
-    let (faults, none) = (Faults::any(&mut draw.random), Faults::default());
-    // Runs with hundreds of multicasts are too expensive for random faults, which often miss.
-    match draw.index {
-        9 => hundreds(draw, Faults { again_ms: EXTRA_MS, ..none }),
-        29 => hundreds(draw, Faults { delay_ms: EXTRA_MS, ..none }),
-        49 => hundreds(draw, Faults { pause_ms: 700, ..none }),
-        21 => many_senders(draw, Faults { again_ms: EXTRA_MS, ..none }),
-        24 => backlog(draw, 700),
-        44 => backlog(draw, LONG_MS),
-        index if index % 10 == 4 => late_echo(draw),
-        index if index % 20 == 2 && index < 80 => slow_ring(draw),
-        index if index % 20 == 18 && index < 80 => afterthought(draw),
-        index if index % 10 == 7 => long_pause(draw, faults),
-        index if [3, 10, 15].contains(&(index % 20)) => straggler(draw),
-        _ => any_shape(draw, faults),
-    }
+/// A run of this shape with faults of any kind.
+pub fn faulty(draw: &mut Draw, shape: Shape) -> Schedule {
+    let faults = Faults::any(&mut draw.random);
+    shape(draw, faults)
 }
 
-/// The first runs and a few later ones have no faults, and the others have faults of any kind.
-pub fn mixed(draw: &mut Draw) -> Schedule {
-    if draw.index < 2 || draw.index % 10 == 4 { fault_free(draw) } else { faulty(draw) }
-}
-
-/// Most runs have duplicates that are as late as they may be.
-pub fn duplicates(draw: &mut Draw) -> Schedule {
+/// A run of this shape, mostly with duplicates that are as late as they may be.
+pub fn duplicated(draw: &mut Draw, shape: Shape) -> Schedule {
     if draw.index % 5 == 2 {
-        return faulty(draw);
-    }
-    if draw.index % 10 == 4 {
-        return late_echo(draw);
+        return faulty(draw, shape);
     }
     let pause_ms = if draw.index.is_multiple_of(3) { draw.random.pick(&[700, 2_500]) } else { 0 };
-    any_shape(draw, Faults { again_ms: EXTRA_MS, pause_ms, ..Faults::default() })
+    shape(draw, Faults { again_ms: EXTRA_MS, pause_ms, ..Faults::default() })
 }
 
-/// Every other run has a few small multicasts among many nodes, so most pairs of nodes have nothing to say to each
-/// other. They may be far apart in time, or follow a long pause.
-pub fn sparse(draw: &mut Draw) -> Schedule {
-    if draw.index % 2 == 1 {
-        let mut schedule = mixed(draw);
-        // Small clusters are also watched for a minute with nothing to do.
-        if schedule.setup.nodes <= 3 {
-            schedule.setup.end_ms = schedule.setup.end_ms.max(65_000);
-        }
-        return schedule;
+/// The same run. A small cluster is then watched for a minute with nothing to do.
+pub fn watched(mut schedule: Schedule) -> Schedule {
+    if schedule.setup.nodes <= 3 {
+        schedule.setup.end_ms = schedule.setup.end_ms.max(65_000);
     }
+    schedule
+}
+
+/// A few small multicasts among many nodes, so most pairs of nodes have nothing to say to each other. They may be far
+/// apart in time, or follow a long pause. A run whose index is a multiple of 4 has no faults.
+pub fn sparse(draw: &mut Draw) -> Schedule {
     let faults = if draw.index.is_multiple_of(4) { Faults::default() } else { Faults::any(&mut draw.random) };
     let faults = Faults { pause_ms: if draw.index % 8 == 6 { 6_000 } else { faults.pause_ms }, ..faults };
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, 4 + draw.index as usize / 4, faults) };

@@ -1,4 +1,4 @@
-//! What must hold in every run.
+//! Which deliveries are allowed, whatever their times are. These rules also judge searches.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -7,7 +7,8 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule};
 
-use super::contract::{Delivered, Multicasting, names};
+use crate::total_order::contract::{Delivered, names};
+use crate::total_order::world::Multicasting;
 
 /// A node delivers only multicasts that are addressed to it, and none of them twice.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]

@@ -1,0 +1,91 @@
+//! How the contract's nodes run in the simulated world, and what a player may do to them.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use harness::NodeId;
+use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
+use sim::Protocol;
+
+use super::contract::{Delivered, LATE_MS, MOST_MESSAGES, Multicast, names};
+
+/// The types of this contract.
+pub struct Multicasting;
+
+impl Protocol for Multicasting {
+    type Config = ();
+    type Input = Multicast;
+    type Output = Delivered;
+    type View = ();
+    type Wire = ();
+}
+
+sim::codec!(Multicast, Delivered);
+
+/// What a schedule makes clients do.
+#[derive(Clone, Debug)]
+pub enum Ask {
+    /// Ask for this multicast.
+    This(Multicast),
+    /// Ask for a multicast to these nodes, with a value from 1,000 to 1,999 that the run has not had yet.
+    Next(BTreeSet<NodeId>),
+}
+
+impl Workload for Multicasting {
+    type Ask = Ask;
+    type Extra = ();
+
+    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+
+    fn most_messages(_: &Run) -> u64 {
+        MOST_MESSAGES
+    }
+
+    fn configs(schedule: &Schedule<Multicasting>) -> Vec<()> {
+        vec![(); schedule.setup.nodes]
+    }
+
+    fn step(ask: &Ask, _: NodeId, history: &History<Multicasting>) -> Step<Multicasting> {
+        Step::Ask(match ask {
+            Ask::This(multicast) => multicast.clone(),
+            Ask::Next(to) => {
+                let last = history.last_request(|asked| asked.value.checked_sub(1_000).filter(|it| *it < 1_000));
+                // The values go up and down, so their order says nothing about the order of the requests.
+                let value = 1_000 + last.map_or(0, |last| (last + 637) % 1_000);
+                Multicast { value, to: to.clone() }
+            }
+        })
+    }
+}
+
+impl fmt::Display for Ask {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Ask::This(multicast) => write!(out, "is asked to {multicast}"),
+            Ask::Next(to) => write!(out, "is asked to multicast a new value to {}", names(to)),
+        }
+    }
+}
+
+/// A playground with three nodes.
+pub fn playground() -> Playground<Multicasting> {
+    Playground {
+        start: || Schedule::<Multicasting> { setup: Run::of(3, 0, 0), entries: Vec::new() },
+        menu: |menu| {
+            let nodes = menu.start.setup.nodes;
+            let multicast = |offsets: std::ops::Range<usize>| {
+                let to = offsets.map(|offset| NodeId::new((menu.node.index() + offset) % nodes)).collect();
+                Ask::This(Multicast { value: menu.fresh().into(), to })
+            };
+            vec![
+                ("multicast to all nodes", multicast(0..nodes)),
+                ("multicast to itself and the next node", multicast(0..2)),
+                ("multicast to the next two nodes", multicast(1..3)),
+            ]
+        },
+        allows: |_, _| &[Allow::DelayUpTo { most_ms: LATE_MS }, Allow::Duplication, Allow::Pause],
+        limits: "The contract says that no node crashes and no message is lost. If you hold a message for more than \
+                 500 ms, it never arrives, and the nodes may wait forever.",
+        promises: Vec::new(),
+    }
+}

@@ -6,20 +6,22 @@ use ch03::total_order::{Delivered, Multicast, TotalOrder};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-// You will probably need these too.
+// You will probably need these from stage 2 on.
 #[allow(unused_imports)]
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // What do a sender and its addressees tell each other before anything is delivered?
+    // Stage 1: what does a sender tell an addressee?
+    // Stage 2: what else do they tell each other before anything is delivered?
 }
 
 /// A node's state.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Node {
-    // What does a node keep as a sender, and what as an addressee?
+    // Stage 2: what does a node keep as a sender, and what as an addressee?
+    // Stage 4: how does it recognise a duplicate?
 }
 
 impl Process for Node {
@@ -35,7 +37,7 @@ impl Process for Node {
 
     fn on_input(&mut self, Multicast { value, to }: Multicast, context: &mut Context<'_, Self>) {
         let _ = (value, to, context);
-        todo!("get the value delivered at these nodes, in an order that fits all others")
+        todo!("stage 1: send the value to these nodes")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {

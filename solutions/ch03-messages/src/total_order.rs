@@ -11,7 +11,7 @@ use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 // learner: begin
 // learner: |
-// learner: | // You will probably need these too.
+// learner: | // You will probably need these from stage 2 on.
 // learner: | #[allow(unused_imports)]
 // learner: | use std::collections::{BTreeMap, BTreeSet};
 // learner: end
@@ -20,7 +20,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // What do a sender and its addressees tell each other before anything is delivered?
+    // learner: | // Stage 1: what does a sender tell an addressee?
+    // learner: | // Stage 2: what else do they tell each other before anything is delivered?
     /// The sender announces its multicast with this sequence number.
     Offer { seq: u64, value: u64 },
     /// An addressee can deliver the multicast under this number, or under any higher one.
@@ -34,7 +35,8 @@ pub enum Message {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // What does a node keep as a sender, and what as an addressee?
+    // learner: | // Stage 2: what does a node keep as a sender, and what as an addressee?
+    // learner: | // Stage 4: how does it recognise a duplicate?
     /// As a sender: how many multicasts this node was asked for.
     asked: u64,
     /// As a sender: the multicasts without a final number, by sequence number.
@@ -138,7 +140,7 @@ impl Process for Node {
     fn on_input(&mut self, Multicast { value, to }: Multicast, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (value, to, context);
-        // learner: | todo!("get the value delivered at these nodes, in an order that fits all others")
+        // learner: | todo!("stage 1: send the value to these nodes")
         self.asked += 1;
         let seq = self.asked;
         for addressee in &to {

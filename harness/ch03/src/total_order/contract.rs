@@ -29,35 +29,60 @@ pub struct Delivered {
     pub value: u64,
 }
 
-/// One of 1 to 20 nodes that deliver multicasts in one common order (atomic multicast).
+/// A node that delivers multicasts in one order with all other nodes (atomic multicast).
 ///
-/// No message is lost, and no node crashes. Without faults a message takes 1 to 10 ms, so even then one may overtake
-/// another. There are three kinds of faults: a message is delayed, a message is duplicated, or a node is paused for any
-/// time. Every message and every duplicate arrives within 500 ms of being sent, but a paused node handles its messages,
-/// timers and requests only when it resumes, in the order in which they became due. A wall clock may show any time
-/// from 0 to 100 years, and may jump by any amount within that range; that does not count as a fault.
+/// # Stage 1: Reach the addressees
 ///
-/// The system is *stable* from 500 ms after all faults are over, or from the start in a run without faults. A multicast
-/// *counts from* its request or from the start of the stable period, whichever is later. Its *participants* are its
-/// sender and its addressees. The nodes promise:
+/// The *participants* of a multicast are its sender and its addressees.
 ///
-/// - **Once.** A node delivers only multicasts that are addressed to it, and none of them twice.
-/// - **One order.** All multicasts can be put in one sequence, so that each node delivers in the order of that
-///   sequence. So two nodes never deliver two multicasts in opposite orders, and there is no longer cycle either, such
-///   as a before b at n1, b before c at n2, and c before a at n3.
-/// - **The sender's order.** If two multicasts have the same sender, a node that is an addressee of both delivers them
-///   in the order of their requests. That also holds if their other addressees differ.
-/// - **In time.** Every addressee delivers a multicast within 100 ms of the time that it counts from. That holds
-///   however many multicasts there are at once, from one sender or from many.
-/// - **Only participants.** A node sends a message to another node only if both are participants of one multicast. It
-///   may do so from the request until 1,000 ms after the time that this multicast counts from.
-/// - **Others don't wait.** Suppose that the only faults are pauses of nodes outside some group. Suppose also that no
-///   multicast with participants both inside and outside the group is requested later than 200 ms before the first
-///   pause. Then each multicast within the group is delivered within 100 ms of its request, even during the pauses.
+/// - Without faults, every addressee delivers a multicast within [`DELIVERY_MS`] of its request. That holds however many
+///   multicasts there are at once, from one sender or from many.
+/// - A node sends a message to another node only if both are participants of one multicast. Without faults, it may do so
+///   from the request until [`TALK_MS`] after it.
 ///
-/// Everything else about the order is up to you: it need not follow real time or causality. So are the messages, up to
-/// 50,000 in a run. A run has up to 320 multicasts, whose numbers of addressees add up to at most 650. It lasts up to
-/// 70 seconds, and may have up to 100,000 other events (timers and requests).
+/// There are 1 to [`MOST_NODES`] nodes. No message is lost, and no node crashes. Without faults a message takes 1 to
+/// [`MESSAGE_MS`], so even then one may overtake another.
+///
+/// # Stage 2: Agree on one order
+///
+/// - All multicasts can be put in one sequence, so that each node delivers in the order of that sequence.
+///
+/// So two nodes never deliver two multicasts in opposite orders. Nor is there a longer cycle, such as a before b at
+/// n1, b before c at n2, and c before a at n3.
+///
+/// A message may be delayed. That is a *fault*. It still arrives within [`LATE_MS`] of being sent.
+///
+/// # Stage 3: Keep the sender's order
+///
+/// - If two multicasts have the same sender, a node that is an addressee of both delivers them in the order of their
+///   requests. That also holds if their other addressees differ.
+///
+/// # Stage 4: Duplicates and pauses
+///
+/// There are two more faults: a message is duplicated, or a node is paused for any time. The system is *stable* from
+/// [`LATE_MS`] after all faults are over.
+///
+/// - A node delivers only multicasts that are addressed to it, and none of them twice.
+/// - With faults, both deadlines of stage 1 count from the request or from the start of the stable period, whichever is
+///   later. The other promises hold as they are.
+/// - A group that has nothing to do with the paused nodes does not wait for them. The fine print says when that is.
+///
+/// All this also holds at the limits, with up to 320 multicasts in a run.
+///
+/// # Fine print
+///
+/// 1. **Other groups.** Suppose that the only faults are pauses of nodes outside some group. Suppose also that no
+///    multicast with participants both inside and outside the group is requested later than [`APART_MS`] before the
+///    first pause. Then each multicast within the group is delivered within [`DELIVERY_MS`] of its request, even during
+///    the pauses.
+/// 2. **Late messages.** Every message and every duplicate arrives within [`LATE_MS`] of being sent. But a paused node
+///    handles its messages, timers and requests only when it resumes, in the order in which they became due.
+/// 3. **Wall clocks.** A wall clock may show any time from 0 to 100 years, and may jump by any amount within that range.
+///    That does not count as a fault.
+/// 4. **Your choice.** Everything else about the order is up to you: it need not follow real time or causality. So are
+///    the messages, up to [`MOST_MESSAGES`] in a run.
+/// 5. **Runs.** The numbers of addressees of a run's multicasts add up to at most 650. A run lasts up to
+///    [`LONGEST_RUN_MS`], and may have up to 100,000 events beside the messages (timers and requests).
 pub trait TotalOrder: Process<Config = (), Input = Multicast, Output = Delivered> {}
 // ANCHOR_END: total_order
 

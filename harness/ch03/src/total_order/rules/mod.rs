@@ -68,6 +68,7 @@ fn takes_part(node: NodeId, asked: &TimedFact, multicast: &Multicast) -> bool {
 /// Every addressee delivers a multicast soon after the time that it counts from.
 pub fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
+    seen.is_frugal()?;
     let stable_ms = stable_ms(seen);
     let why = match stable_ms {
         0 => "the request, in a run without faults".to_owned(),
@@ -79,7 +80,6 @@ pub fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// Checks that every multicast is delivered in time, if `from_ms` gives its request a time to count from. `why`
 /// describes that time.
 fn delivered(seen: &History, why: &str, from_ms: impl Fn(&TimedFact) -> Option<u64>) -> Verdict {
-    seen.is_frugal()?;
     let mut first = BTreeMap::new();
     for (told, delivered) in seen.answers() {
         first.entry((told.node, *delivered)).or_insert(told);
@@ -126,10 +126,16 @@ pub fn others_go_on(seen: &History, evidence: &mut Evidence) -> Verdict {
     let is_paused = |at_ms| pauses.iter().any(|(_, span)| (span.from_ms..span.until_ms).contains(&at_ms));
     let goes_on = seen.answers().any(|(told, it)| told.node != it.sender && is_paused(told.at_ms()));
     evidence.count_many(DURING_PAUSE, goes_on.into());
-    delivered(seen, "the request: its participants have nothing to do with the paused nodes at this time", |asked| {
-        let processes::Fact::Asked(multicast) = &asked.fact else { return None };
-        outside.iter().all(|node| !takes_part(*node, asked, multicast)).then(|| asked.at_ms())
-    })
+    seen.is_frugal()?;
+    let in_time = delivered(
+        seen,
+        "the request: its participants have nothing to do with the paused nodes at this time",
+        |asked| {
+            let processes::Fact::Asked(multicast) = &asked.fact else { return None };
+            outside.iter().all(|node| !takes_part(*node, asked, multicast)).then(|| asked.at_ms())
+        },
+    );
+    in_time.map_err(|breach| breach.by_fine_print("Other groups"))
 }
 
 /// Two nodes exchange messages only for a while after a multicast in which both take part.

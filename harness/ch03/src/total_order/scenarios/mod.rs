@@ -108,11 +108,20 @@ pub fn one_sender(draw: &mut Draw, faults: Faults) -> Schedule {
 /// One addressee of the first is far ahead. Duplicates from an earlier multicast may arrive between the two, and
 /// `quick` may be the last to answer for the second, even after a long pause.
 pub fn straggler(draw: &mut Draw) -> Schedule {
+    slow_in_the_middle(draw, true)
+}
+
+/// As [`straggler`], with delays as the only faults.
+pub fn slow_link(draw: &mut Draw) -> Schedule {
+    slow_in_the_middle(draw, false)
+}
+
+fn slow_in_the_middle(draw: &mut Draw, has_all_faults: bool) -> Schedule {
     let is_wide = draw.index % 40 == 10;
     let nodes = if is_wide { MOST_NODES } else { draw.random.random_range(3..=4) };
     // With the multicast before them and the one after them, 253 fill a counter of 8 bits.
     let lead = if draw.index % 60 == 43 { 253 } else { draw.random.pick(&[3, 12, 40]) };
-    let again_ms = draw.random.pick(&[0, 120]);
+    let again_ms = if has_all_faults { draw.random.pick(&[0, 120]) } else { 0 };
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, nodes, Faults { again_ms, ..Faults::default() }) };
     let all: BTreeSet<NodeId> = draft.active.iter().copied().collect();
     draft.active.shuffle(draft.random);
@@ -132,7 +141,7 @@ pub fn straggler(draw: &mut Draw) -> Schedule {
     draft.entries.push(Fault::SlowLink { from, to: slow, by_ms: EXTRA_MS - again_ms, span }.into());
     let (sender, at_ms) = (draft.any(), draft.random.pick(&[90, 160, 400]));
     draft.multicast(sender, if is_wide { all } else { [quick, slow].into() }, at_ms);
-    if sender != quick && !is_wide && draft.random.random_bool(0.4) {
+    if has_all_faults && sender != quick && !is_wide && draft.random.random_bool(0.4) {
         draft.pause(quick, at_ms, LONG_MS);
     } else if sender != quick && (is_wide || draft.random.random_bool(0.5)) {
         let span = Span::new(at_ms, at_ms + 20);
@@ -145,7 +154,15 @@ pub fn straggler(draw: &mut Draw) -> Schedule {
 /// A link becomes slow in the middle of a multicast that has an addressee far ahead. The sender's next multicast comes
 /// up to half a second later and leaves that addressee out. It must not overtake the first.
 pub fn afterthought(draw: &mut Draw) -> Schedule {
-    let at_ms = [490, 90][draw.index as usize / 20 % 2];
+    second_multicast(draw, [490, 90][draw.index as usize / 20 % 2])
+}
+
+/// As [`afterthought`], soon and late in turn.
+pub fn one_then_another(draw: &mut Draw) -> Schedule {
+    second_multicast(draw, [90, 490][draw.index as usize % 2])
+}
+
+fn second_multicast(draw: &mut Draw, at_ms: u64) -> Schedule {
     let mut draft = Draft::new(draw, 4, Faults::default());
     let [sender, slow, ahead, other] = draft.cast();
     draft.stream(ahead, [ahead].into(), 1, 12, 0);
@@ -156,6 +173,35 @@ pub fn afterthought(draw: &mut Draw) -> Schedule {
     }
     let second = draft.random.pick(&[slow, other]);
     draft.multicast(sender, [slow, second].into(), at_ms);
+    draft.finish()
+}
+
+/// Links become slow in the middle of two multicasts. So `quick` finishes the one with an addressee far ahead before
+/// the other, while `slow` still waits for it. Then both get a third multicast.
+pub fn two_slow_links(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 4, Faults::default());
+    let [quick, slow, ahead, other] = draft.cast();
+    draft.stream(ahead, [ahead].into(), 1, 12, 0);
+    draft.multicast(other, [quick].into(), 50);
+    draft.multicast(ahead, [quick, slow, ahead].into(), 50);
+    for (from, to, by_ms) in [(other, quick, 60), (ahead, slow, EXTRA_MS)] {
+        draft.entries.push(Fault::SlowLink { from, to, by_ms, span: Span::new(51, 85) }.into());
+    }
+    draft.multicast(slow, [quick, slow].into(), 200);
+    draft.finish()
+}
+
+/// Each two of three nodes share one multicast, so only all three together can disagree. That happens several times.
+pub fn rings(draw: &mut Draw, faults: Faults) -> Schedule {
+    let mut draft = Draft::new(draw, 3, faults);
+    for at_ms in [20, 60, 100, 140] {
+        let [a, b, c] = draft.cast();
+        for pair in [[a, b], [b, c], [c, a]] {
+            let sender = draft.random.pick(&pair);
+            draft.multicast(sender, pair.into(), at_ms);
+        }
+    }
+    draft.disturb(20, 120);
     draft.finish()
 }
 
@@ -274,6 +320,12 @@ pub fn calm(draw: &mut Draw, shape: Shape) -> Schedule {
         (schedule.setup.latency_us, schedule.setup.longer_us) = ((MESSAGE_MS * 1_000, MESSAGE_MS * 1_000), Vec::new());
     }
     schedule
+}
+
+/// A run of this shape with delays as the only faults.
+pub fn delayed(draw: &mut Draw, shape: Shape) -> Schedule {
+    let faults = Faults { again_ms: 0, pause_ms: 0, ..Faults::any(&mut draw.random) };
+    shape(draw, faults)
 }
 
 /// A run of this shape with faults of any kind.

@@ -5,7 +5,9 @@ use std::fmt;
 
 use harness::Process;
 use serde::{Deserialize, Serialize};
-use sim::Protocol;
+
+#[doc(hidden)]
+pub use super::world::Syncing;
 
 // ANCHOR: contract
 /// What a replica holds for a key. Of two entries, the *newer* one is the greater by `Ord`: first by version, then by
@@ -126,19 +128,6 @@ pub const DIFFERENCE_BYTES: u64 = 1_000;
 
 /// What a replica may send to an equal replica in [`AGREED_MS`], in bytes.
 pub const IDLE_BYTES: u64 = 1_000;
-
-/// The types of this contract.
-pub struct Syncing;
-
-impl Protocol for Syncing {
-    type Config = Config;
-    type Input = Request;
-    type Output = Answer;
-    type View = ();
-    type Wire = ();
-}
-
-sim::codec!(Config, Request, Answer);
 
 impl Request {
     /// The number of this request.

@@ -1,30 +1,29 @@
 //! **Finding the difference.** Replicas of a large table find the few keys in which they differ, and send little else.
 //!
 //! - [`contract`]: what you implement ([`MerkleSync`]), its requests and its answers.
-//! - `workload`: the backups and the requests of a run.
-//! - `rules`: what must hold in every run.
-//! - `shape`: the dimensions of a run; `draft`: a random schedule of a shape; `twins`: entries that look alike.
-//! - `schedules`: the schedules that test each promise; `small`: small clusters whose runs are all explored.
-//! - `promises`: what is checked.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the runs, and the small clusters that are searched.
+//! - `world`: the backups and the requests of a run, and the playground.
 
 pub mod contract;
-mod draft;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod shape;
-mod small;
-mod twins;
-mod workload;
+mod world;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
+use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
+
+use contract::{LATE_MS, LONGEST_MS};
+use rules::{ANSWERED, LEARNT, REMOVED, REPAIRED};
+use scenarios::{of, patterned, small};
+use world::Syncing;
 
 pub use contract::{Answer, Config, Entry, MerkleSync, Request, Table};
 
@@ -43,13 +42,78 @@ pub fn serve<N: MerkleSync>() -> Box<dyn Service> {
     processes::serve(nodes::<N>)
 }
 
-fn nodes<N: MerkleSync>(configs: Vec<Config>) -> Local<contract::Syncing, N> {
+fn nodes<N: MerkleSync>(configs: Vec<Config>) -> Local<Syncing, N> {
     Local::new(configs, |_| ())
 }
 
-fn with(nodes: Nodes<contract::Syncing>) -> Exercise {
-    Exercise::of_nodes("ch06", "merkle_sync", nodes, promises::all(), playground::playground())
-        .also("a_crash_loses_no_write", look(nodes, small::crashes, small::rule))
-        .also("all_agree_in_the_end", look(nodes, small::partitions, small::rule))
-        .also("all_agree_in_the_end", look(nodes, small::late, small::rule))
+fn with(nodes: Nodes<Syncing>) -> Exercise {
+    Exercise::from_node_table("ch06", "merkle_sync", nodes, table(nodes), world::playground())
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change.
+#[rustfmt::skip]
+fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
+    let promise = promise::<Clients<Syncing>>;
+    // The runs that have this place in each round of so many.
+    let turn = |place: u64, round: u64| when(move |index| index % round == place);
+    let allowed = Allowed { delay_ms: LATE_MS, pause_ms: 0, ..Allowed::within(LONGEST_MS) };
+    vec![
+        promise("a_replica_answers_alone", rules::answers_alone, &[ANSWERED])
+            .numbered(8)
+            .random("anything", 0.., of(scenarios::anything))
+            .played(),
+
+        promise("a_replica_never_goes_back", rules::sound, &[LEARNT, DUPLICATED])
+            .numbered(16)
+            .random("old_messages", 0.., of(scenarios::old_messages))
+            .played_by(rules::safe),
+
+        promise("a_removed_key_stays_removed", rules::agree, &[REMOVED, CUT_OFF])
+            .numbered(8)
+            .random("removals", 0.., of(scenarios::removals)),
+
+        promise("a_crash_loses_no_write", rules::agree, &[ANSWERED, RESTARTED])
+            .numbered(48)
+            .random("long_log", turn(0, 6), of(|index, it| scenarios::long_log(index / 6, it)))
+            .random("repeated_writes", turn(1, 6), of(scenarios::repeated_writes))
+            .random("twin_writes", turn(2, 6), of(scenarios::twin_writes))
+            .random("long_uptime", turn(3, 6), of(|index, it| scenarios::long_uptime(index / 6, it)))
+            .random("twins_of_the_backup", turn(4, 6), of(|index, it| scenarios::twins_of_the_backup(index / 6, it)))
+            .random("any_crashes", 0.., of(scenarios::any_crashes))
+            .search("crashes", look(nodes, small::crashes, small::rule))
+            .extremes(&allowed, Counts::USUAL)
+            .played_by(rules::safe_after_a_crash),
+
+        promise("all_agree_in_the_end", rules::agree, &[REPAIRED, LOST, CUT_OFF])
+            .numbered(194)
+            .scripted("recurring_faults", 188.., of(|index, it| scenarios::recurring_faults(index - 188, it)))
+            .scripted("at_edge", 176.., of(|index, it| scenarios::at_edge(index - 176, it)))
+            .scripted("many_differences", turn(0, 16), of(|index, it| scenarios::many_differences(index / 16, it)))
+            .scripted("endless_writes", turn(1, 16), of(scenarios::endless_writes))
+            .scripted("late_write", turn(2, 16), of(|index, it| scenarios::late_write(index / 16, it)))
+            .random("survivors", when(|index| matches!(index % 16, 3 | 4)),
+                of(|index, it| scenarios::survivors(index / 16 * 2 + index % 2, it)))
+            .random("anything", turn(5, 16), of(scenarios::anything))
+            .scripted("long_partition", turn(6, 16), of(|index, it| scenarios::long_partition(index / 16, it)))
+            .random("one_difference", 0..,
+                of(|index, it| scenarios::one_difference(index / 16 * 9 + index % 16 - 7, it)))
+            .search("partitions", look(nodes, small::partitions, small::rule))
+            .search("late", look(nodes, small::late, small::rule)),
+
+        promise("a_repair_costs_what_differs", rules::cheap_repair, &[REPAIRED])
+            .numbered(59)
+            .random("large_tables", 0..9, of(scenarios::large_tables))
+            .random("few_writes", 9..36, of(scenarios::few_writes))
+            .scripted("series_of_writes", 36..51,
+                of(|index, it| patterned(index, scenarios::series_of_writes(index - 36, it))))
+            .scripted("near_a_full_exchange", 51.., of(|index, it| scenarios::near_a_full_exchange(index - 51, it))),
+
+        promise("equal_replicas_say_little", rules::say_little, &[REPAIRED])
+            .numbered(18)
+            .random("idle", 0..8, of(scenarios::idle))
+            .scripted("nothing_new", 8..12, of(|index, it| scenarios::nothing_new(index - 8, it)))
+            .scripted("recurring_faults", 12.., of(|index, it| scenarios::idle_after_recurring_faults(index - 12, it))),
+    ]
 }

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use search::{About, At, Bounds, Calm, Poll, Small};
 
-use super::contract::{AGREED_MS, Config, Entry, Request, Syncing, Table};
-use super::rules::Tables;
+use crate::merkle_sync::contract::{AGREED_MS, Config, Entry, Request, Table};
+use crate::merkle_sync::rules::tables::Tables;
+use crate::merkle_sync::world::Syncing;
 
 /// The times after the last fault at which both replicas are read. Most solutions agree long before they must.
 const READ_MS: [u64; 5] = [0, 300, 1_100, 2_600, AGREED_MS + 1];

@@ -7,10 +7,10 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::contract::{AGREED_MS, Entry, LATE_MS, LONGEST_MS, Syncing};
 use super::shape::{Network, Shape};
 use super::twins;
-use super::workload::Ask;
+use crate::merkle_sync::contract::{AGREED_MS, Entry, LATE_MS, LONGEST_MS};
+use crate::merkle_sync::world::{Ask, Syncing};
 
 impl Shape {
     /// A random schedule of this shape.

@@ -1,4 +1,4 @@
-//! What must hold in every run.
+//! What a replica may answer and show, whatever the times are. These rules also judge searches.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,7 +7,8 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule};
 
-use super::contract::{AGREED_MS, Answer, Entry, Request, Syncing, Table};
+use crate::merkle_sync::contract::{AGREED_MS, Answer, Entry, Request, Table};
+use crate::merkle_sync::world::Syncing;
 
 /// An entry, or the lack of one, as a story names it.
 pub fn words(entry: Option<&Entry>) -> String {

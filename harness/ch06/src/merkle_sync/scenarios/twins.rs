@@ -3,7 +3,7 @@
 use rand::RngExt;
 use sim::{Pick, Random};
 
-use super::contract::Entry;
+use crate::merkle_sync::contract::Entry;
 
 /// Two things that a key may have. `None` is no entry.
 pub type Twins = [Option<Entry>; 2];
@@ -16,9 +16,6 @@ pub const CROSSED_KINDS: u64 = 8;
 
 /// Pairs of numbers that become equal if they are clamped, or if they lose their sign.
 const EDGES: [[u64; 2]; 4] = [[u64::MAX - 1, u64::MAX], [0, 1], [(1 << 63) - 1, 1 << 63], [1, u64::MAX]];
-
-/// How many kinds of twins [`at_edge`] there are.
-pub const EDGE_KINDS: u64 = 3 * EDGES.len() as u64;
 
 /// A number that often is at the edge of some type.
 fn number(random: &mut Random) -> u64 {

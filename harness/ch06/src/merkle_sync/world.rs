@@ -1,12 +1,26 @@
-//! What a run can contain: the backups with which replicas begin, and the requests of clients.
+//! What a run can contain: the backups with which replicas begin, the requests of clients, and the moves of a player.
 
 use std::borrow::Cow;
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{self, Data, History, Run, Scenarios, Schedule, Step, Workload};
+use harness::processes::{self, Allow, Data, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use sim::Protocol;
 
-use super::contract::{Config, Entry, Request, Syncing, Table};
+use super::contract::{Answer, Config, Entry, LATE_MS, Request, Table};
+
+/// The types of this contract.
+pub struct Syncing;
+
+impl Protocol for Syncing {
+    type Config = Config;
+    type Input = Request;
+    type Output = Answer;
+    type View = ();
+    type Wire = ();
+}
+
+sim::codec!(Config, Request, Answer);
 
 /// A step of the workload.
 #[derive(Clone, Debug)]
@@ -96,7 +110,6 @@ impl Workload for Syncing {
     type Extra = Backups;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const WEIGHS_MESSAGES: bool = true;
 
     fn configs(schedule: &Schedule<Self>) -> Vec<Config> {
@@ -115,5 +128,31 @@ impl Workload for Syncing {
             Ask::Write(key, entry) => Step::Ask(Request::Write { number, key, entry }),
             Ask::Read => Step::Ask(Request::Read { number }),
         }
+    }
+}
+
+/// A playground with three replicas and two keys.
+pub fn playground() -> Playground<Syncing> {
+    Playground {
+        start: || {
+            let backups = Backups { stride: 1, ..Backups::default() };
+            Schedule::<Syncing> { setup: Run::with(3, 0, 0, backups), entries: Vec::new() }
+        },
+        menu: |menu| {
+            let version = menu.earlier.len() as u64 + 1;
+            let write = |key, version, value| Ask::Write(key, Entry { version, value });
+            vec![
+                ("write key 1", write(1, version, Some(10 * version))),
+                ("remove key 1", write(1, version, None)),
+                ("read", Ask::Read),
+                ("write key 1 with version 0", write(1, 0, Some(7))),
+                ("write key 2", write(2, version, Some(10 * version))),
+            ]
+        },
+        allows: |_, _| {
+            &[Allow::Loss, Allow::DelayUpTo { most_ms: LATE_MS }, Allow::Duplication, Allow::Crash, Allow::EarlyTimer]
+        },
+        limits: NO_PAUSES,
+        promises: Vec::new(),
     }
 }

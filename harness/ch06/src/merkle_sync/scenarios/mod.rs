@@ -1,4 +1,12 @@
-//! The schedules that test each promise. Each fixes a few dimensions of a [`Shape`], and leaves the others random.
+//! The scenarios that the table names. Each fixes a few dimensions of a [`Shape`], and leaves the others random.
+//!
+//! - `shape`: the dimensions of a run; `draft`: a random schedule of a shape; `twins`: entries that look alike.
+//! - `small`: the clusters that are searched.
+
+mod draft;
+mod shape;
+pub mod small;
+mod twins;
 
 use harness::NodeId;
 use harness::exercise::Draw;
@@ -6,121 +14,109 @@ use harness::processes;
 use rand::RngExt;
 use sim::{Pick, Random};
 
-use super::contract::{AGREED_MS, MOST_KEYS, MOST_WRITES, Syncing};
-use super::shape::{LATEST_MS, Network, PATTERNS, Shape};
-use super::twins::{self, CROSSED_KINDS, EDGE_KINDS, KINDS};
-use super::workload::Backups;
+use super::contract::{AGREED_MS, MOST_KEYS, MOST_WRITES};
+use super::world::{Backups, Syncing};
+use shape::{LATEST_MS, Network, PATTERNS, Shape};
+use twins::{CROSSED_KINDS, KINDS};
 
 type Schedule = processes::Schedule<Syncing>;
 
 /// The size of the largest common part. It leaves room for the keys that only some replicas have.
 const LARGE: u64 = MOST_KEYS - 10;
 
-/// How many of the [`differences`] take turns among several shapes. They come first.
-const MIXED_DIFFERENCES: u64 = 176;
-
 /// How many kinds of [`recurring_faults`] there are.
 const RECURRING: u64 = 6;
 
-/// How many schedules of [`differences`] there are.
-pub const DIFFERENCES: u64 = MIXED_DIFFERENCES + EDGE_KINDS + RECURRING;
-
-/// How many of the [`repairs`] have three writes or fewer. They come first.
-const SHORT_REPAIRS: u64 = 36;
-
-/// How many of the [`repairs`] have a [`series_of_writes`]. They follow the short ones.
-const SERIES: u64 = 15;
-
-/// How many of the [`repairs`] come [`near_a_full_exchange`]. They follow the series.
+/// How many kinds of runs come [`near_a_full_exchange`].
 const NEAR_FULL: u64 = 8;
 
-/// How many schedules of [`repairs`] there are.
-pub const REPAIRS: u64 = SHORT_REPAIRS + SERIES + NEAR_FULL;
-
-/// How many of the [`idle`] schedules have any writes and faults. They come first.
-const MIXED_IDLE: u64 = 8;
-
-/// How many of the [`idle`] schedules bring [`nothing_new`]. They follow the mixed ones.
+/// How many kinds of runs bring [`nothing_new`].
 const NOTHING_NEW: u64 = 4;
 
-/// How many schedules of [`idle`] there are.
-pub const IDLE: u64 = MIXED_IDLE + NOTHING_NEW + RECURRING;
+/// The scenario whose runs have this shape. The shape is told the index of its run.
+pub fn of(shape: fn(u64, &mut Random) -> Shape) -> impl Fn(&mut Draw) -> Schedule {
+    move |Draw { index, random }| shape(*index, random).schedule(random)
+}
 
 /// Any writes during any faults.
-pub fn anything(Draw { random, .. }: &mut Draw) -> Schedule {
-    Shape::any(random).schedule(random)
+pub fn anything(_: u64, random: &mut Random) -> Shape {
+    Shape::any(random)
 }
 
 /// Keys are written again while messages about their earlier entries are in flight.
-pub fn old_messages(Draw { random, .. }: &mut Draw) -> Schedule {
+pub fn old_messages(_: u64, random: &mut Random) -> Shape {
     let (heal_ms, nodes) = (random.pick(&[6_000, 12_000]), random.pick(&[2, 2, 3]));
     let shape = Shape { nodes, heal_ms, written_ms: heal_ms, writes: 40, ..Shape::any(random) };
     let shape = Shape { keys: random.pick(&[1, 2, 4]), confusing: random.pick(&[0.0, 0.0, 0.7]), focus: 0.0, ..shape };
-    Shape { network: Network::Late, isolates: false, crashing: 0.0, ..shape }.schedule(random)
+    Shape { network: Network::Late, isolates: false, crashing: 0.0, ..shape }
 }
 
 /// Keys are removed early, and a replica is away for up to the whole run.
-pub fn removals(Draw { random, .. }: &mut Draw) -> Schedule {
+pub fn removals(_: u64, random: &mut Random) -> Shape {
     let shape = Shape { removing: random.pick(&[0.7, 1.0]), confusing: 0.0, isolates: true, ..Shape::any(random) };
     let written_ms = random.pick(&[50, shape.written_ms]);
     let shape = Shape { backups: Backups { count: 20, ..shape.backups }, ..shape };
-    Shape { writes: random.pick(&[5, 5, MOST_WRITES]), written_ms, lingers: true, ..shape }.schedule(random)
+    Shape { writes: random.pick(&[5, 5, MOST_WRITES]), written_ms, lingers: true, ..shape }
 }
 
-/// Crashes hit a long log, a long uptime, most writes, or writes that are like what a replica already has.
-pub fn crashes(Draw { random, index }: &mut Draw) -> Schedule {
+/// A second of writes on a sound network, with any crashes.
+fn crashing(random: &mut Random) -> Shape {
     let any = Shape { nodes: random.pick(&[2, 2, 2, 3]), heal_ms: 1_000, written_ms: 980, ..Shape::any(random) };
-    let any = Shape { network: Network::Sound, is_watched: false, lingers: false, ..any };
-    let slow = |shape| Shape { heal_ms: LATEST_MS, written_ms: LATEST_MS - 20, is_steady: true, ..shape };
-    // No other replica can bring back what this one loses, and no earlier crash delays a compaction.
-    let alone = |shape| {
-        let rising = Shape { writes: MOST_WRITES, focus: 1.0, repeating: 0.0, confusing: 0.0, ..shape };
-        Shape {
-            isolates: true,
-            crashing: 0.0,
-            surprises: 0,
-            halfway: 4,
-            restarting: 1.0,
-            aim: Some(*index / 6),
-            ..rising
-        }
-    };
-    let shape = match *index % 6 {
-        0 => alone(any),
-        1 => Shape { writes: 24, keys: 24, repeating: 0.5, isolates: false, crashing: 0.8, aim: Some(0), ..slow(any) },
-        2 => Shape { writes: 60, keys: 60, confusing: 1.0, crashing: 0.3, restarting: 1.0, ..any },
-        3 => Shape { nodes: 2, writes: 12, keys: 12, ..alone(slow(any)) },
-        4 => Shape { keys: MOST_WRITES, confusing: 1.0, confuses_backup: true, halfway: 0, ..alone(any) },
-        _ => Shape { writes: random.pick(&[20, MOST_WRITES]), crashing: random.pick(&[0.05, 0.5]), ..any },
-    };
-    shape.schedule(random)
+    Shape { network: Network::Sound, is_watched: false, lingers: false, ..any }
 }
 
-/// Replicas differ in few keys or in all, and something keeps them from comparing.
-pub fn differences(Draw { random, index }: &mut Draw) -> Schedule {
-    if let Some(nth) = index.checked_sub(MIXED_DIFFERENCES + EDGE_KINDS) {
-        return recurring_faults(nth, random).schedule(random);
-    }
-    if let Some(kind) = index.checked_sub(MIXED_DIFFERENCES) {
-        let shape = Shape::still(random);
-        let twins = vec![(shape.backups.key(shape.backups.count), twins::at_edge(kind, random))];
-        return Shape { twins, ..shape }.schedule(random);
-    }
-    let round = *index / 16;
-    let shape = match *index % 16 {
-        0 => many_differences(round, random),
-        1 => endless_writes(random),
-        2 => late_write(round, random),
-        3 | 4 => survivors(2 * round + *index % 2, random),
-        5 => Shape::any(random),
-        6 => long_partition(round, random),
-        nth => one_difference(9 * round + nth - 7, random),
-    };
-    shape.schedule(random)
+/// The same writes, spread over as long a time as there is.
+fn slow(shape: Shape) -> Shape {
+    Shape { heal_ms: LATEST_MS, written_ms: LATEST_MS - 20, is_steady: true, ..shape }
+}
+
+/// No other replica can bring back what this one loses, and no earlier crash delays a compaction. `round` says how the
+/// crashes hit.
+fn alone(round: u64, shape: Shape) -> Shape {
+    let rising = Shape { writes: MOST_WRITES, focus: 1.0, repeating: 0.0, confusing: 0.0, ..shape };
+    Shape { isolates: true, crashing: 0.0, surprises: 0, halfway: 4, restarting: 1.0, aim: Some(round), ..rising }
+}
+
+/// Crashes hit a long log.
+pub fn long_log(round: u64, random: &mut Random) -> Shape {
+    alone(round, crashing(random))
+}
+
+/// Crashes follow writes of entries that the replica has already learned from another.
+pub fn repeated_writes(_: u64, random: &mut Random) -> Shape {
+    let shape = slow(crashing(random));
+    Shape { writes: 24, keys: 24, repeating: 0.5, isolates: false, crashing: 0.8, aim: Some(0), ..shape }
+}
+
+/// Crashes hit writes that are like each other.
+pub fn twin_writes(_: u64, random: &mut Random) -> Shape {
+    Shape { writes: 60, keys: 60, confusing: 1.0, crashing: 0.3, restarting: 1.0, ..crashing(random) }
+}
+
+/// Crashes hit a replica that has been up for a long time.
+pub fn long_uptime(round: u64, random: &mut Random) -> Shape {
+    Shape { nodes: 2, writes: 12, keys: 12, ..alone(round, slow(crashing(random))) }
+}
+
+/// Crashes follow writes that are like the entries of the backup.
+pub fn twins_of_the_backup(round: u64, random: &mut Random) -> Shape {
+    Shape { keys: MOST_WRITES, confusing: 1.0, confuses_backup: true, halfway: 0, ..alone(round, crashing(random)) }
+}
+
+/// Crashes hit few or most of many writes.
+pub fn any_crashes(_: u64, random: &mut Random) -> Shape {
+    let any = crashing(random);
+    Shape { writes: random.pick(&[20, MOST_WRITES]), crashing: random.pick(&[0.05, 0.5]), ..any }
+}
+
+/// The backups differ in one number, at an edge of its range.
+pub fn at_edge(kind: u64, random: &mut Random) -> Shape {
+    let shape = Shape::still(random);
+    Shape { twins: vec![(shape.backups.key(shape.backups.count), twins::at_edge(kind, random))], ..shape }
 }
 
 /// The backups have one difference that is easy to miss. Any other difference could start a repair that finds it.
-fn one_difference(nth: u64, random: &mut Random) -> Shape {
+pub fn one_difference(nth: u64, random: &mut Random) -> Shape {
     let shape = Shape::still(random);
     let (key, kind) = (shape.backups.key(shape.backups.count), nth % (KINDS + 2 * CROSSED_KINDS));
     let twins = if kind < KINDS {
@@ -133,7 +129,7 @@ fn one_difference(nth: u64, random: &mut Random) -> Shape {
 }
 
 /// Many keys have twins, or one replica lacks all keys, or has a newer version of each.
-fn many_differences(round: u64, random: &mut Random) -> Shape {
+pub fn many_differences(round: u64, random: &mut Random) -> Shape {
     let mut shape = Shape::still(random);
     let node = Some(NodeId::new(round as usize / 4 % 2));
     let count = if round < 8 { MOST_KEYS } else { 100 };
@@ -146,20 +142,20 @@ fn many_differences(round: u64, random: &mut Random) -> Shape {
 }
 
 /// Writes do not pause for as long as a repair may take, and old differences must be repaired meanwhile.
-fn endless_writes(random: &mut Random) -> Shape {
+pub fn endless_writes(_: u64, random: &mut Random) -> Shape {
     let shape = Shape { nodes: random.pick(&[2, 2, 3]), updates: 4, is_steady: true, ..Shape::still(random) };
     Shape { writes: MOST_WRITES, written_ms: AGREED_MS + random.pick(&[50, 2_000]), ..shape }
 }
 
 /// One write comes soon after the start, or after the replicas have been equal for a long time.
-fn late_write(round: u64, random: &mut Random) -> Shape {
+pub fn late_write(round: u64, random: &mut Random) -> Shape {
     let written_ms = if round.is_multiple_of(4) { 50 } else { LATEST_MS - random.random_range(0..6_000) };
     Shape { writes: 1, written_ms, nodes: random.pick(&[2, 2, 3]), ..Shape::still(random) }
 }
 
 /// A write waits behind a long partition. A backoff misses the deadline only if the partition ends just after a retry,
 /// so the lengths are spread evenly.
-fn long_partition(round: u64, random: &mut Random) -> Shape {
+pub fn long_partition(round: u64, random: &mut Random) -> Shape {
     let heal_ms = LATEST_MS - 1_200 * (round % 11) - random.random_range(0..100);
     let shape = Shape { heal_ms, writes: 1, written_ms: random.pick(&[50, heal_ms - 1]), ..without_faults(random) };
     Shape { isolates: true, isolated_ms: Some(0), confusing: 0.0, ..shape }
@@ -167,7 +163,7 @@ fn long_partition(round: u64, random: &mut Random) -> Shape {
 
 /// One kind of fault hits a replica many times, while writes go on. The other replica stays up, so whatever each fault
 /// leaves behind there adds up: a timer, an open comparison, a longer backoff. The last write follows the last fault.
-fn recurring_faults(nth: u64, random: &mut Random) -> Shape {
+pub fn recurring_faults(nth: u64, random: &mut Random) -> Shape {
     let kinds: [_; RECURRING as usize] = [(40, 0), (40, 0), (12, 0), (12, 0), (0, 8), (0, 24)];
     let (crash_loop, flaps) = kinds[(nth % RECURRING) as usize];
     let heal_ms = LATEST_MS - AGREED_MS - random.random_range(100..2_000);
@@ -183,7 +179,7 @@ fn without_faults(random: &mut Random) -> Shape {
 }
 
 /// Some replicas stay down, and two or three are left. `nth` says which ones.
-fn survivors(nth: u64, random: &mut Random) -> Shape {
+pub fn survivors(nth: u64, random: &mut Random) -> Shape {
     let sets = |nodes: usize| (1..1_u32 << nodes).map(move |set| (nodes, set));
     let sets = (3..=4).flat_map(sets).filter(|(nodes, set)| set.count_ones() as usize + 2 <= *nodes);
     let (nodes, set) = sets.cycle().nth(nth as usize).expect("a cycle has no end");
@@ -194,43 +190,43 @@ fn survivors(nth: u64, random: &mut Random) -> Shape {
     Shape { written_ms: heal_ms + random.pick(&[0, 500]), is_steady: true, lingers: false, ..shape }
 }
 
-/// Large tables differ in few keys: from the start, after faults that leave the bound on bytes in force, or after a
-/// series of writes.
-pub fn repairs(Draw { random, index }: &mut Draw) -> Schedule {
-    if let Some(nth) = index.checked_sub(SHORT_REPAIRS + SERIES) {
-        return near_a_full_exchange(nth, random).schedule(random);
-    }
-    let (first, stride) = PATTERNS[*index as usize % PATTERNS.len()];
-    let shape = if *index < PATTERNS.len() as u64 {
-        let sizes = [(2, 8), (4, 1), (2, 25), (2, 2), (2, 8), (2, 2), (2, 2), (3, 2), (2, 1)];
-        let (nodes, updates) = sizes[*index as usize];
-        let backups = Backups { count: LARGE, uniform: random.random_bool(0.2), ..Backups::default() };
-        Shape { nodes, updates, backups, ..Shape::still(random) }
-    } else if let Some(nth) = index.checked_sub(SHORT_REPAIRS) {
-        series_of_writes(nth, random)
-    } else {
-        let shape = Shape::any(random);
-        Shape {
-            backups: Backups { count: 400, ..Backups::default() },
-            nodes: random.pick(&[2, 2, 2, shape.nodes]),
-            updates: random.pick(&[0, 1, 1]),
-            twins: Vec::new(),
-            writes: random.pick(&[0, 1, 1, 1, 1, 2, 2, 3]),
-            crashing: if index.is_multiple_of(3) { 0.0 } else { 1.0 },
-            aim: Some(*index),
-            isolates: random.random_bool(0.7),
-            network: random.pick(&[Network::Sound, Network::Sound, Network::Partitioned]),
-            written_ms: random.pick(&[shape.heal_ms - 1, shape.heal_ms / 2, shape.written_ms]),
-            lingers: false,
-            ..shape
-        }
+/// The same shape, with the pattern of keys whose turn it is.
+pub fn patterned(index: u64, shape: Shape) -> Shape {
+    let (first, stride) = PATTERNS[index as usize % PATTERNS.len()];
+    Shape { backups: Backups { first, stride, ..shape.backups }, ..shape }
+}
+
+/// Large tables differ in few keys from the start. There is one such run for each pattern of keys.
+pub fn large_tables(index: u64, random: &mut Random) -> Shape {
+    let sizes = [(2, 8), (4, 1), (2, 25), (2, 2), (2, 8), (2, 2), (2, 2), (3, 2), (2, 1)];
+    let (nodes, updates) = sizes[index as usize % sizes.len()];
+    let backups = Backups { count: LARGE, uniform: random.random_bool(0.2), ..Backups::default() };
+    patterned(index, Shape { nodes, updates, backups, ..Shape::still(random) })
+}
+
+/// Large tables differ in few keys, after faults that leave the bound on bytes in force.
+pub fn few_writes(index: u64, random: &mut Random) -> Shape {
+    let shape = Shape::any(random);
+    let shape = Shape {
+        backups: Backups { count: 400, ..Backups::default() },
+        nodes: random.pick(&[2, 2, 2, shape.nodes]),
+        updates: random.pick(&[0, 1, 1]),
+        twins: Vec::new(),
+        writes: random.pick(&[0, 1, 1, 1, 1, 2, 2, 3]),
+        crashing: if index.is_multiple_of(3) { 0.0 } else { 1.0 },
+        aim: Some(index),
+        isolates: random.random_bool(0.7),
+        network: random.pick(&[Network::Sound, Network::Sound, Network::Partitioned]),
+        written_ms: random.pick(&[shape.heal_ms - 1, shape.heal_ms / 2, shape.written_ms]),
+        lingers: false,
+        ..shape
     };
-    Shape { backups: Backups { first, stride, ..shape.backups }, ..shape }.schedule(random)
+    patterned(index, shape)
 }
 
 /// Each comparison finds a new difference, or the writes pile up behind a partition. The whole table still costs too
 /// much. Only the bytes after the last write count, so the series have many different lengths.
-fn series_of_writes(nth: u64, random: &mut Random) -> Shape {
+pub fn series_of_writes(nth: u64, random: &mut Random) -> Shape {
     let writes = 4 + 5 * nth % 12;
     let written_ms = writes * if nth.is_multiple_of(2) { 240 } else { 480 };
     let backups = Backups { count: MOST_KEYS - 20, ..Backups::default() };
@@ -241,7 +237,7 @@ fn series_of_writes(nth: u64, random: &mut Random) -> Shape {
 
 /// A replica may be tempted to send its whole table, although that still costs too much: many keys differ, or the same
 /// fault has come many times. The keys are large, so that the table is expensive.
-fn near_a_full_exchange(nth: u64, random: &mut Random) -> Shape {
+pub fn near_a_full_exchange(nth: u64, random: &mut Random) -> Shape {
     let backups = Backups { count: 200, first: u64::MAX, stride: u64::MAX, ..Backups::default() };
     let shape = Shape { backups, ..without_faults(random) };
     match nth % NEAR_FULL {
@@ -256,27 +252,26 @@ fn near_a_full_exchange(nth: u64, random: &mut Random) -> Shape {
 }
 
 /// Replicas reach the same table in different ways, and then nothing happens until the longest run is over.
-pub fn idle(Draw { random, index }: &mut Draw) -> Schedule {
-    if let Some(nth) = index.checked_sub(MIXED_IDLE + NOTHING_NEW) {
-        return Shape { lingers: true, ..recurring_faults(nth, random) }.schedule(random);
-    }
-    if let Some(nth) = index.checked_sub(MIXED_IDLE) {
-        return nothing_new(nth, random).schedule(random);
-    }
-    let mut shape = Shape { lingers: true, is_watched: *index % 4 == 1, ..Shape::any(random) };
+pub fn idle(index: u64, random: &mut Random) -> Shape {
+    let mut shape = Shape { lingers: true, is_watched: index % 4 == 1, ..Shape::any(random) };
     let latest_ms = LATEST_MS - AGREED_MS;
     (shape.heal_ms, shape.written_ms) = (shape.heal_ms.min(latest_ms), shape.written_ms.min(latest_ms - 1));
-    (shape.backups.count, shape.updates) = ([100, 20, 0, 100, LARGE, 100, 3, 100][*index as usize % 8], 4);
+    (shape.backups.count, shape.updates) = ([100, 20, 0, 100, LARGE, 100, 3, 100][index as usize % 8], 4);
     if shape.backups.count == LARGE {
         shape = Shape { nodes: 2, crashing: 0.0, surprises: 0, halfway: 0, ..shape };
     }
     shape.twins = Shape::twins(&shape.backups, 4, random);
-    shape.schedule(random)
+    shape
+}
+
+/// After [`recurring_faults`], nothing happens until the longest run is over.
+pub fn idle_after_recurring_faults(nth: u64, random: &mut Random) -> Shape {
+    Shape { lingers: true, ..recurring_faults(nth, random) }
 }
 
 /// A replica has reason to send entries that the other already has: after a restart, a lost acknowledgement, a repeated
 /// write, or a comparison that came first. There are enough of them that endless retries cost too much.
-fn nothing_new(nth: u64, random: &mut Random) -> Shape {
+pub fn nothing_new(nth: u64, random: &mut Random) -> Shape {
     let shape = Shape { writes: 40, keys: 40, focus: 0.0, repeating: 0.0, confusing: 0.0, ..without_faults(random) };
     let backups = Backups { count: 40, ..shape.backups };
     let shape = Shape { backups, written_ms: 1_000, heal_ms: 1_001, lingers: true, ..shape };

@@ -4,9 +4,9 @@ use harness::NodeId;
 use rand::RngExt;
 use sim::{Pick, Random};
 
-use super::contract::{AGREED_MS, LONGEST_MS, MOST_WRITES};
 use super::twins::{self, Twins};
-use super::workload::Backups;
+use crate::merkle_sync::contract::{AGREED_MS, LONGEST_MS, MOST_WRITES};
+use crate::merkle_sync::world::Backups;
 
 /// The latest end of faults and writes. It leaves time to agree before a run has to end.
 pub const LATEST_MS: u64 = LONGEST_MS - AGREED_MS - 2;

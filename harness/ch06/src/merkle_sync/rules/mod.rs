@@ -1,47 +1,25 @@
-//! The promises, and how each is checked against the history of a run.
+//! What must hold in a run, and the evidence that a run gives.
+
+pub mod tables;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::exercise::{Judge, Promise};
-use harness::processes::{self, Clients, Fact, Sends, TimedFact, evidence};
+use harness::processes::{self, Fact, Sends, TimedFact};
 use render::explain::plural;
 
-use super::contract::{
-    AGREED_MS, Answer, DIFFERENCE_BYTES, HEADER_BYTES, IDLE_BYTES, REPAIR_BYTES, Request, Syncing, Table,
-};
-use super::rules::{Answers, Tables, first_lacking, has_all, in_time};
-use super::schedules;
+use super::contract::{AGREED_MS, Answer, DIFFERENCE_BYTES, HEADER_BYTES, IDLE_BYTES, REPAIR_BYTES, Request, Table};
+use super::world::Syncing;
+use tables::{Answers, Tables, first_lacking, has_all, in_time};
 
 type History = processes::History<Syncing>;
 
-const ANSWERED: &str = "a write is answered";
-const LEARNT: &str = "a replica shows an entry that it has learned from another";
-const REMOVED: &str = "a replica shows a removal that it has learned from another";
-const REPAIRED: &str = "replicas that differed show the same table in the end";
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Clients<Syncing>>> {
-    use evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
-    vec![
-        promise("a_replica_answers_alone", 8, schedules::anything, answers_alone, &[ANSWERED]),
-        promise("a_replica_never_goes_back", 16, schedules::old_messages, sound, &[LEARNT, DUPLICATED]),
-        promise("a_removed_key_stays_removed", 8, schedules::removals, agree, &[REMOVED, CUT_OFF]),
-        promise("a_crash_loses_no_write", 48, schedules::crashes, agree, &[ANSWERED, RESTARTED]),
-        promise(
-            "all_agree_in_the_end",
-            schedules::DIFFERENCES,
-            schedules::differences,
-            agree,
-            &[REPAIRED, LOST, CUT_OFF],
-        ),
-        promise("a_repair_costs_what_differs", schedules::REPAIRS, schedules::repairs, cheap_repair, &[REPAIRED]),
-        promise("equal_replicas_say_little", schedules::IDLE, schedules::idle, say_little, &[REPAIRED]),
-    ]
-}
+pub const ANSWERED: &str = "a write is answered";
+pub const LEARNT: &str = "a replica shows an entry that it has learned from another";
+pub const REMOVED: &str = "a replica shows a removal that it has learned from another";
+pub const REPAIRED: &str = "replicas that differed show the same table in the end";
 
 /// The tables that replicas have shown.
 fn tables(seen: &History) -> impl Iterator<Item = (&TimedFact<Syncing>, &Table)> {
@@ -105,8 +83,14 @@ pub fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
     seen.keeps(Tables::of(backups))
 }
 
+/// As [`safe`], for a run with a crash.
+pub fn safe_after_a_crash(seen: &History, evidence: &mut Evidence) -> Verdict {
+    let has_crash = seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Crashed));
+    if has_crash { safe(seen, evidence) } else { Ok(()) }
+}
+
 /// Every request is answered, and no replica goes back.
-fn sound(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn sound(seen: &History, evidence: &mut Evidence) -> Verdict {
     answers_alone(seen, evidence)?;
     safe(seen, evidence)
 }
@@ -117,7 +101,7 @@ fn works(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Every request is answered, no replica goes back, and every replica learns everything in time.
-fn agree(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     let backups = backups(seen);
     answers_alone(seen, evidence)?;
     count_learnt(seen, &backups, evidence);
@@ -187,7 +171,7 @@ fn differing(backups: &[Table]) -> u64 {
 }
 
 /// The bytes between any two replicas fit the number of differences.
-fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
     let (backups, from_ms) = (backups(seen), quiet_ms(seen));
     let mut pairs: BTreeMap<(NodeId, NodeId), (u64, u64)> = BTreeMap::new();
     for sends in seen.sends.iter().filter(|sends| (from_ms..from_ms + AGREED_MS).contains(&(sends.at_us / 1_000))) {
@@ -216,7 +200,7 @@ fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Once the replicas had to agree, no link carries many bytes in any period.
-fn say_little(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn say_little(seen: &History, evidence: &mut Evidence) -> Verdict {
     let due_ms = quiet_ms(seen) + AGREED_MS;
     let mut links: BTreeMap<(NodeId, NodeId), VecDeque<&Sends>> = BTreeMap::new();
     for sends in seen.sends.iter().filter(|sends| sends.at_us / 1_000 > due_ms) {

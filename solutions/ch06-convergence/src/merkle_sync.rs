@@ -11,7 +11,7 @@ use ch06::merkle_sync::{Answer, Config, Entry, MerkleSync, Request, Table};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-/// A hash that is the same at every replica.
+/// A hash that is the same at every replica. It is of use from stage 4 on.
 pub fn hash(value: impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
@@ -84,7 +84,9 @@ impl Tree {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // What is enough to see that two tables are equal? And what comes next if they are not?
+    // learner: | // Stage 2: what lets another replica catch up?
+    // learner: | // Stage 4: what is enough to see that two tables are equal?
+    // learner: | // Stage 5: what comes next if they are not?
     /// The sender's hashes of the branches from `first` on.
     Hashes { first: Branch, hashes: Vec<u64> },
     /// All entries that the sender has in a leaf.
@@ -98,7 +100,7 @@ pub enum Message {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // The entries, and what else?
+    // learner: | // Stage 1: the entries. Stage 5: what else?
     tree: Tree,
     // learner: end
 }
@@ -124,7 +126,8 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _backup: &Table = &context.config().backup;
-        // learner: | todo!("start from the backup, or restart after a crash")
+        // learner: | // Stage 2: start the timer. Stage 3: what is on the disk?
+        // learner: | todo!("stage 1: start from the backup")
         let mut tree = Tree { leaves: BTreeMap::new(), hashes: vec![0; FIRST_LEAF + LEAVES] };
         for (key, entry) in &context.config().backup {
             tree.take(*key, *entry);
@@ -142,8 +145,8 @@ impl Process for Node {
         // learner: begin
         // learner: | let _ = context;
         // learner: | match request {
-        // learner: |     Request::Write { entry: Entry { .. }, .. } => todo!("take the entry if it is newer, and answer"),
-        // learner: |     Request::Read { .. } => todo!("answer with the table"),
+        // learner: |     Request::Write { entry: Entry { .. }, .. } => todo!("stage 1: keep the newer entry, and answer"),
+        // learner: |     Request::Read { .. } => todo!("stage 1: answer with the table"),
         // learner: | }
         match request {
             Request::Write { number, key, entry } => {
@@ -186,7 +189,7 @@ impl Process for Node {
     fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("start a comparison")
+        // learner: | todo!("stage 2: tell the others what you have")
         // Both sides learn from a comparison, so only one of each pair starts it.
         let me = context.me();
         for peer in context.peers().filter(|peer| *peer > me) {

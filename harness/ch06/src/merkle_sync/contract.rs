@@ -66,39 +66,66 @@ pub enum Answer {
     },
 }
 
-/// One of 2 to 4 replicas of a table. A run has at most 1,000 keys and 100 writes, and lasts at most 30 s. Keys,
-/// versions and values are any numbers. Keys may be consecutive, be multiples of a power of two, or have halves that
-/// depend on each other. No run searches for collisions of a well-mixed hash, so the width of hashes is up to you.
+/// A replica of a table.
 ///
-/// A replica promises:
+/// # Stage 1: Keep a table
 ///
-/// - **A replica answers alone.** Every request is answered once, and no time passes before the answer.
-/// - **A replica never goes back.** It shows only entries that are in some backup, or that some replica was asked to
-///   write, under the same key. For each key, it shows nothing older than its own backup, the writes that it has
+/// - Every request is answered once, and no time passes before the answer.
+/// - A replica shows only entries that are in some backup, or that some replica was asked to write, under the same key.
+/// - A replica never goes back. For each key, it shows nothing older than its own backup, the writes that it has
 ///   answered, and what it has shown since its last boot.
-/// - **A removed key stays removed**, until there is a newer entry. A removal is an entry like any other, and is never
+///
+/// There are 2 to 4 replicas. Keys, versions and values are any numbers.
+///
+/// # Stage 2: Agree
+///
+/// Messages take 1 to 10 ms. *Faults* lose, duplicate and reorder them, and delay them by up to [`LATE_MS`]. There are
+/// partitions.
+///
+/// - From [`AGREED_MS`] after the last fault, every replica shows each entry of each backup, or a newer one. From then
+///   on, the same holds for each write that was answered at least [`AGREED_MS`] ago, even while other writes go on.
+/// - From [`AGREED_MS`] after the last write and the last fault, all show the same table.
+/// - A removed key stays removed, until there is a newer entry. A removal is an entry like any other, and is never
 ///   dropped.
-/// - **A crash loses no write** that the replica has answered: it shows that entry or a newer one. It may forget what
-///   it has only learned from others. A write that was not answered may or may not count.
-/// - **All agree in the end.** From 5 s after the last fault, every replica shows each entry of each backup, or a newer
-///   one. From then on, the same holds for each write that was answered at least 5 s ago, even while other writes go
-///   on. From 5 s after the last write and the last fault, all show the same table. A replica may stay down forever:
-///   that fault is over when its last message has arrived, and its backup and writes may be lost. The others still show
-///   the same table.
-/// - **A repair costs what differs.** In the 5 s after the last write and the last fault, any two replicas send each
-///   other at most 4,000 + 1,000 × *d* bytes, both directions together. *d* is the number of keys in which the backups
-///   differ, plus the number of writes in the run. This holds in runs whose only faults are partitions, wrong wall
-///   clocks, and crashes after which the replica comes back.
-/// - **Equal replicas say little.** After those 5 s, a replica sends each other replica at most 1,000 bytes in any 5 s.
-///   This holds if no replica stays down.
 ///
-/// The start of a run counts as the end of a fault. A message counts as 10 bytes plus its size in the postcard
-/// encoding. There a `u64` takes 1 to 10 bytes, depending on its value, and the length of a list takes 1 or 2.
+/// # Stage 3: Survive a crash
 ///
-/// Messages take 1 to 10 ms. Faults lose, duplicate and reorder them, and delay them by up to 2 s, so an old message
-/// may arrive after the last fault. There are partitions, and crashes at any moment. Wall clocks may be wrong, and may
-/// jump. A run fails if it has 10,000 messages in flight, or 100,000 events. How replicas compare their tables is up to
-/// you.
+/// A replica may crash at any moment. That is a fault too.
+///
+/// - A crash loses no write that the replica has answered: it shows that entry or a newer one.
+/// - It may forget what it has only learned from others. A write that was not answered may or may not count.
+/// - A replica may stay down forever. Then its backup and its writes may be lost. The others still agree as in stage 2,
+///   and show the same table.
+///
+/// # Stage 4: Compare one hash
+///
+/// - Equal replicas say little. From [`AGREED_MS`] after the last write and the last fault, a replica sends each other
+///   replica at most [`IDLE_BYTES`] in any [`AGREED_MS`]. This holds if no replica stays down.
+///
+/// A message counts as [`HEADER_BYTES`] plus the size of its encoding.
+///
+/// # Stage 5: Find the difference
+///
+/// - A repair costs what differs. Take the [`AGREED_MS`] after the last write and the last fault. In that time, any two
+///   replicas send each other at most [`REPAIR_BYTES`] + *d* × [`DIFFERENCE_BYTES`], both directions together. *d* is the
+///   number of keys in which the backups differ, plus the number of writes in the run.
+/// - This holds in runs whose only faults are partitions, wrong wall clocks, and crashes after which the replica comes
+///   back.
+///
+/// All earlier promises also hold at the limits: the backups may differ in every key, and a fault may come many times.
+///
+/// # Fine print
+///
+/// 1. **The last fault.** The start of a run counts as the end of a fault. An old message may arrive after the last
+///    fault. If a replica stays down, that fault is over when its last message has arrived.
+/// 2. **Bytes.** A message counts as [`HEADER_BYTES`] plus its size in the postcard encoding. There a `u64` takes 1 to 10
+///    bytes, depending on its value, and the length of a list takes 1 or 2.
+/// 3. **Keys.** Keys may be consecutive, be multiples of a power of two, or have halves that depend on each other. No run
+///    searches for collisions of a well-mixed hash, so the width of hashes is up to you.
+/// 4. **Wall clocks.** In every stage, wall clocks may be wrong, and may jump.
+/// 5. **Runs.** A run has at most [`MOST_KEYS`] keys and [`MOST_WRITES`] writes, and lasts at most [`LONGEST_MS`]. It
+///    fails if it has 10,000 messages in flight, or 100,000 events.
+/// 6. **Your choice.** How replicas compare their tables is up to you.
 pub trait MerkleSync: Process<Config = Config, Input = Request, Output = Answer> {}
 // ANCHOR_END: contract
 

@@ -8,7 +8,7 @@ use ch06::merkle_sync::{Answer, Config, Entry, MerkleSync, Request, Table};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-/// A hash that is the same at every replica.
+/// A hash that is the same at every replica. It is of use from stage 4 on.
 pub fn hash(value: impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
@@ -18,13 +18,15 @@ pub fn hash(value: impl Hash) -> u64 {
 /// What replicas send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // What is enough to see that two tables are equal? And what comes next if they are not?
+    // Stage 2: what lets another replica catch up?
+    // Stage 4: what is enough to see that two tables are equal?
+    // Stage 5: what comes next if they are not?
 }
 
 /// What a replica remembers until it crashes.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // The entries, and what else?
+    // Stage 1: the entries. Stage 5: what else?
 }
 
 impl Process for Node {
@@ -36,14 +38,15 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _backup: &Table = &context.config().backup;
-        todo!("start from the backup, or restart after a crash")
+        // Stage 2: start the timer. Stage 3: what is on the disk?
+        todo!("stage 1: start from the backup")
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         let _ = context;
         match request {
-            Request::Write { entry: Entry { .. }, .. } => todo!("take the entry if it is newer, and answer"),
-            Request::Read { .. } => todo!("answer with the table"),
+            Request::Write { entry: Entry { .. }, .. } => todo!("stage 1: keep the newer entry, and answer"),
+            Request::Read { .. } => todo!("stage 1: answer with the table"),
         }
     }
 
@@ -54,7 +57,7 @@ impl Process for Node {
 
     fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
         let _ = context;
-        todo!("start a comparison")
+        todo!("stage 2: tell the others what you have")
     }
 }
 

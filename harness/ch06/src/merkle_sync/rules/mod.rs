@@ -193,7 +193,7 @@ pub fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
     );
     let expected = format!("at most {most} bytes: {REPAIR_BYTES} + {DIFFERENCE_BYTES} × {}", keys + written);
     Err(seen.missing(
-        Breach::new(happened, expected, format!("{bytes} bytes")),
+        Breach::new(happened, expected, format!("{bytes} bytes")).by_fine_print("Bytes"),
         one,
         format!("{bytes} bytes were used"),
     ))
@@ -218,7 +218,7 @@ pub fn say_little(seen: &History, evidence: &mut Evidence) -> Verdict {
                 plural(recent.iter().map(|sends| sends.count).sum(), "message"),
             );
             let expected = format!("at most {IDLE_BYTES} bytes in any {} s", AGREED_MS / 1_000);
-            let breach = Breach::new(happened, expected, format!("{bytes} bytes"));
+            let breach = Breach::new(happened, expected, format!("{bytes} bytes")).by_fine_print("Bytes");
             return Err(seen.missing(breach, from, format!("has sent {to} too much")));
         }
     }

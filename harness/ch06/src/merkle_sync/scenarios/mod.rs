@@ -38,6 +38,20 @@ pub fn of(shape: fn(u64, &mut Random) -> Shape) -> impl Fn(&mut Draw) -> Schedul
     move |Draw { index, random }| shape(*index, random).schedule(random)
 }
 
+/// As [`of`], for the stages before replicas crash.
+pub fn without_crashes(shape: fn(u64, &mut Random) -> Shape) -> impl Fn(&mut Draw) -> Schedule {
+    move |Draw { index, random }| {
+        Shape { crashing: 0.0, surprises: 0, halfway: 0, restarting: 0.0, ..shape(*index, random) }.schedule(random)
+    }
+}
+
+/// A few keys are written again and again, mostly at one replica, and there are no faults. Many writes are old.
+pub fn rewrites(index: u64, random: &mut Random) -> Shape {
+    let shape = Shape { updates: 2, written_ms: 200, focus: 0.7, repeating: 0.3, ..Shape::still(random) };
+    let (writes, keys, confusing) = [(8, 1, 0.0), (20, 4, 0.0), (40, 40, 1.0)][index as usize % 3];
+    Shape { writes, keys, confusing, removing: 0.3, is_watched: true, ..shape }
+}
+
 /// Any writes during any faults.
 pub fn anything(_: u64, random: &mut Random) -> Shape {
     Shape::any(random)

@@ -4,7 +4,9 @@ use std::fmt;
 
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
-use sim::Protocol;
+
+#[doc(hidden)]
+pub use super::world::Locking;
 
 /// The longest time that a message takes without a fault, in milliseconds.
 pub const MESSAGE_MS: u64 = 10;
@@ -81,19 +83,6 @@ pub enum Answer {
 /// may use timers, but a run can last for hours, and it fails if it needs more than 100,000 events.
 pub trait MutualExclusion: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: lock
-
-/// The types of this contract.
-pub struct Locking;
-
-impl Protocol for Locking {
-    type Config = ();
-    type Input = Request;
-    type Output = Answer;
-    type View = ();
-    type Wire = ();
-}
-
-sim::codec!(Request, Answer);
 
 impl fmt::Display for Request {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

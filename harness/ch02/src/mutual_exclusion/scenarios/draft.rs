@@ -1,9 +1,7 @@
-//! The schedules that test each promise.
+//! The builder of all schedules.
 //!
 //! A run consists of a few *bursts* of requests with silence between them. The first schedules of a promise are small,
 //! so that a common mistake gets a short story. Later ones have many nodes, hundreds of requests, or long waits.
-
-mod scenes;
 
 use std::ops::RangeInclusive;
 
@@ -14,21 +12,21 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 
-use super::contract::{LATEST_MS, MESSAGE_MS, RIVALS_MS, Request};
-use super::plan::{Ask, Schedule, Times};
+use super::super::contract::{LATEST_MS, MESSAGE_MS, RIVALS_MS, Request};
+use super::super::world::{Ask, Schedule, Times};
 
 /// The most that faults may add to the time of a message, in milliseconds.
-const EXTRA_MS: u64 = LATEST_MS - MESSAGE_MS;
+pub const EXTRA_MS: u64 = LATEST_MS - MESSAGE_MS;
 
 /// The longest stay, pause or silence, in milliseconds: more than an hour, and so more than any usual timeout.
-const LONGEST_MS: u64 = 3_700_000;
+pub const LONGEST_MS: u64 = 3_700_000;
 
 /// How many schedules of a promise are small.
-const SMALL: u64 = 12;
+pub const SMALL: u64 = 12;
 
 /// A kind of fault.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
+pub enum Kind {
     /// Single messages are delayed.
     Late,
     /// All messages are delayed, each by another time.
@@ -43,12 +41,12 @@ enum Kind {
     Echoes,
 }
 
-const DELAYS: [Kind; 4] = [Kind::Late, Kind::Jitter, Kind::SlowLinks, Kind::Pauses];
-const ANY: [Kind; 6] = [Kind::Late, Kind::Jitter, Kind::SlowLinks, Kind::Pauses, Kind::Again, Kind::Echoes];
+pub const DELAYS: [Kind; 4] = [Kind::Late, Kind::Jitter, Kind::SlowLinks, Kind::Pauses];
+pub const ANY: [Kind; 6] = [Kind::Late, Kind::Jitter, Kind::SlowLinks, Kind::Pauses, Kind::Again, Kind::Echoes];
 
 /// What is large about a run.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Shape {
+pub enum Shape {
     /// Two or three nodes, one burst, and clocks that agree.
     Small,
     /// Nothing is large.
@@ -59,13 +57,13 @@ enum Shape {
     Long,
     /// Stays, pauses and silences of up to [`LONGEST_MS`].
     Slow,
-    /// Hundreds of requests within [`LATEST_MS`], on a fast network. Only [`scenes`] choose this shape.
+    /// Hundreds of requests within [`LATEST_MS`], on a fast network. Only [scenes](super::scenes) choose this shape.
     Rush,
 }
 
 impl Shape {
     /// The shape of the schedule with this index, and the numbers of nodes that it may have.
-    fn of(index: u64) -> (Shape, &'static [usize]) {
+    pub fn of(index: u64) -> (Shape, &'static [usize]) {
         match (index, index % 40) {
             (0..SMALL, _) => (Shape::Small, if index < SMALL / 2 { &[2] } else { &[3] }),
             (_, 13) => (Shape::Crowd, &[20]),
@@ -85,27 +83,27 @@ impl Shape {
 }
 
 /// A schedule that is being drawn.
-struct Draft<'a> {
-    random: &'a mut Random,
-    shape: Shape,
-    nodes: Vec<NodeId>,
-    entries: Vec<Entry<Ask>>,
-    times: Times,
+pub struct Draft<'a> {
+    pub random: &'a mut Random,
+    pub shape: Shape,
+    pub nodes: Vec<NodeId>,
+    pub entries: Vec<Entry<Ask>>,
+    pub times: Times,
     /// When the next requests are made.
-    now_ms: u64,
+    pub now_ms: u64,
     /// When the faults so far are over.
-    heal_ms: u64,
+    pub heal_ms: u64,
     /// The approximate time of each burst so far.
-    bursts: Vec<Span>,
+    pub bursts: Vec<Span>,
     /// How often each node has been asked to enter, at most.
-    asked: Vec<usize>,
+    pub asked: Vec<usize>,
     /// How many greetings there are so far.
     greetings: u64,
 }
 
 impl<'a> Draft<'a> {
     /// A schedule without entries, with at least `least` nodes.
-    fn new(draw: &'a mut Draw, least: usize) -> Self {
+    pub fn new(draw: &'a mut Draw, least: usize) -> Self {
         let random = &mut draw.random;
         let (shape, sizes) = Shape::of(draw.index);
         let count = least.max(random.pick(sizes));
@@ -126,7 +124,7 @@ impl<'a> Draft<'a> {
     }
 
     /// A random number of different nodes, in random order. There are fewer if the cluster is too small.
-    fn some(&mut self, count: RangeInclusive<usize>) -> Vec<NodeId> {
+    pub fn some(&mut self, count: RangeInclusive<usize>) -> Vec<NodeId> {
         let mut nodes = self.nodes.clone();
         nodes.shuffle(self.random);
         nodes.truncate(self.random.random_range(count));
@@ -145,13 +143,13 @@ impl<'a> Draft<'a> {
     }
 
     /// A moment of some burst.
-    fn moment_ms(&mut self) -> u64 {
+    pub fn moment_ms(&mut self) -> u64 {
         let burst = self.random.pick(&self.bursts);
         self.random.random_range(burst.from_ms - 1..=burst.until_ms)
     }
 
     /// Asks a node to enter this many times. Returns about how long its stays take, in milliseconds.
-    fn enter(&mut self, node: NodeId, times: usize) -> u64 {
+    pub fn enter(&mut self, node: NodeId, times: usize) -> u64 {
         self.asked[node.index()] += times;
         let (gap_ms, handover_ms) =
             if self.shape == Shape::Rush { (0, 1) } else { (self.random.pick(&[0, 0, 1, 4, 11]), MESSAGE_MS) };
@@ -169,7 +167,7 @@ impl<'a> Draft<'a> {
         stays_ms.iter().map(|stay_ms| stay_ms + handover_ms).sum()
     }
 
-    fn greet(&mut self, from: NodeId, to: NodeId, at_ms: u64) {
+    pub fn greet(&mut self, from: NodeId, to: NodeId, at_ms: u64) {
         // Numbers are not in sequence, and some differ only in their upper half.
         let numbers = [self.greetings, self.greetings << 32, u64::MAX - self.greetings];
         let number = if self.shape == Shape::Small { self.greetings } else { self.random.pick(&numbers) };
@@ -178,7 +176,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Some nodes are asked at the same instant, or about one message time apart. Each is asked up to `most` times.
-    fn burst(&mut self, most: usize) {
+    pub fn burst(&mut self, most: usize) {
         let (from_ms, all) = (self.now_ms, self.nodes.len());
         let least = if self.shape.is_busy() || self.random.random_bool(0.5) { all } else { 1 };
         let gaps_ms = self.random.pick(&[&[0][..], &[11], &[0, 1, 3, 6, 9], &[0, 2, 9, 10, 11, 12, 19, 24, 40]]);
@@ -193,7 +191,7 @@ impl<'a> Draft<'a> {
     }
 
     /// One node stays inside for very long. A second node is asked early in that time, and the others near its end.
-    fn long_stay(&mut self) {
+    pub fn long_stay(&mut self) {
         let (from_ms, stay_ms) = (self.now_ms + 300, self.random.pick(&[2_500, 61_000, LONGEST_MS, LONGEST_MS]));
         let first_stay = self.times.stays_ms.len();
         for (node, after_ms) in self.some(3..=3).into_iter().zip([0, 40, stay_ms - 50]) {
@@ -206,7 +204,7 @@ impl<'a> Draft<'a> {
     }
 
     /// The bursts of a run, as many and as large as its shape says.
-    fn traffic(&mut self) {
+    pub fn traffic(&mut self) {
         let (bursts, most) = match self.shape {
             Shape::Small => (1, self.random.pick(&[1, 2, 2, 3])),
             Shape::Usual => (self.random.pick(&[1, 2, 3]), self.random.pick(&[1, 3, 5])),
@@ -233,7 +231,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Greetings between any nodes during the bursts, some at the same instant.
-    fn chatter(&mut self, count: usize) {
+    pub fn chatter(&mut self, count: usize) {
         let mut at_ms = self.moment_ms();
         for _ in 0..count {
             let [from, to] = self.some(2..=2)[..] else { return };
@@ -243,7 +241,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Adds faults of these kinds. Together they add at most `extra_ms` to the time of any message.
-    fn faults(&mut self, kinds: &[Kind], extra_ms: u64) {
+    pub fn faults(&mut self, kinds: &[Kind], extra_ms: u64) {
         let most_ms = extra_ms / kinds.iter().filter(|kind| **kind != Kind::Pauses).count().max(1) as u64;
         let whole = Span::new(self.bursts[0].from_ms - 1, self.now_ms + self.random.pick(&[1, 1, 300]));
         self.heal_ms = self.heal_ms.max(whole.until_ms);
@@ -260,7 +258,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Up to `count` delays or duplicates of single messages, at most one for each message.
-    fn single_messages(&mut self, kind: Kind, most_ms: u64, count: usize) -> Vec<Fault> {
+    pub fn single_messages(&mut self, kind: Kind, most_ms: u64, count: usize) -> Vec<Fault> {
         let on_a_link = 2 * self.asked.iter().max().map_or(1, |most| *most as u32) + 1;
         let (mut hit, mut faults) = (Vec::new(), Vec::new());
         for _ in 0..count {
@@ -291,7 +289,7 @@ impl<'a> Draft<'a> {
     }
 
     /// One to `most` of these kinds of faults.
-    fn kinds(&mut self, kinds: &[Kind], most: usize) -> Vec<Kind> {
+    pub fn kinds(&mut self, kinds: &[Kind], most: usize) -> Vec<Kind> {
         let mut kinds = kinds.to_vec();
         kinds.shuffle(self.random);
         kinds.truncate(if self.shape == Shape::Small { 1 } else { self.random.random_range(1..=most) });
@@ -299,7 +297,7 @@ impl<'a> Draft<'a> {
     }
 
     /// One more burst, as soon as the run is stable. It shows what the faults have left behind.
-    fn aftermath(&mut self) {
+    pub fn aftermath(&mut self) {
         if self.shape != Shape::Long && self.nodes.len() < 10 {
             self.now_ms = self.now_ms.max(self.heal_ms + LATEST_MS);
             self.burst(1);
@@ -312,7 +310,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Makes the wall clock of a node jump.
-    fn jump(&mut self, node: NodeId, at_ms: u64) {
+    pub fn jump(&mut self, node: NodeId, at_ms: u64) {
         let by_ms = self.clock_error_ms();
         self.entries.push(Fault::Jump { node, at_ms, by_ms }.into());
     }
@@ -330,7 +328,7 @@ impl<'a> Draft<'a> {
     }
 
     /// The schedule, with its clocks and its network. It lasts until every request must have been served.
-    fn finish(mut self) -> Schedule {
+    pub fn finish(mut self) -> Schedule {
         if self.shape != Shape::Small {
             self.clocks();
         }
@@ -349,133 +347,4 @@ impl<'a> Draft<'a> {
         let setup = Run { latency_us, longer_us, ..Run::with(self.nodes.len(), heal_ms, end_ms, self.times) };
         Schedule { setup, entries: self.entries }
     }
-}
-
-/// Whether this schedule is one of the [`scenes`]. Every second schedule of the usual shape is.
-fn is_scene(draw: &Draw) -> bool {
-    Shape::of(draw.index).0 == Shape::Usual && draw.index % 2 == 1
-}
-
-/// A schedule with at least `least` nodes that consists of this scene.
-fn scene(draw: &mut Draw, least: usize, scene: fn(&mut Draft<'_>)) -> Schedule {
-    let mut draft = Draft::new(draw, least);
-    scene(&mut draft);
-    draft.finish()
-}
-
-/// Nodes compete for the lock, and there are no faults.
-pub fn no_faults(draw: &mut Draw) -> Schedule {
-    let mut draft = Draft::new(draw, 1);
-    draft.traffic();
-    draft.finish()
-}
-
-/// Nodes compete during faults of the kinds that `kinds` draws, and once more afterwards.
-fn faulty(draw: &mut Draw, kinds: fn(&mut Draft<'_>) -> Vec<Kind>) -> Schedule {
-    let mut draft = Draft::new(draw, 2);
-    draft.traffic();
-    let kinds = kinds(&mut draft);
-    draft.faults(&kinds, EXTRA_MS);
-    draft.aftermath();
-    draft.finish()
-}
-
-/// Messages are delayed and nodes are paused.
-pub fn delays(draw: &mut Draw) -> Schedule {
-    faulty(draw, |draft| draft.kinds(&DELAYS, 3))
-}
-
-/// Messages are duplicated, often together with other faults.
-pub fn duplicates(draw: &mut Draw) -> Schedule {
-    if is_scene(draw) {
-        return match draw.index % 20 {
-            7 => scene(draw, 2, |draft| draft.rush(Kind::Again, 0)),
-            1 | 17 => scene(draw, 2, |draft| draft.wraparound()),
-            _ => scene(draw, 2, |draft| draft.stale_copies()),
-        };
-    }
-    faulty(draw, |draft| {
-        if draft.shape == Shape::Small {
-            // A copy does most harm when the nodes are at their next requests.
-            draft.burst(2);
-            return vec![Kind::Again];
-        }
-        let mut kinds = draft.random.pick(&[&[Kind::Again][..], &[Kind::Again], &[Kind::Echoes], &ANY[4..]]).to_vec();
-        if draft.random.random_bool(0.5) {
-            kinds.extend(draft.kinds(&DELAYS, 2));
-        }
-        kinds
-    })
-}
-
-/// There are faults of any kind.
-pub fn faults(draw: &mut Draw) -> Schedule {
-    match draw.index % 8 {
-        1 | 5 if is_scene(draw) => scene(draw, 2, |draft| draft.stale_copies()),
-        3 if is_scene(draw) => scene(draw, 5, |draft| draft.backlog()),
-        7 if is_scene(draw) => scene(draw, 2, |draft| draft.rush(Kind::Again, 0)),
-        _ => faulty(draw, |draft| draft.kinds(&ANY, 4)),
-    }
-}
-
-/// Some runs have faults, and most have none.
-fn mixed(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 == 2 { faults(draw) } else { no_faults(draw) }
-}
-
-/// Like [`mixed`], with some runs in which very few requests pay for the messages.
-pub fn budgets(draw: &mut Draw) -> Schedule {
-    if is_scene(draw) && draw.index % 3 != 2 { scene(draw, 2, |draft| draft.tight_budget()) } else { mixed(draw) }
-}
-
-/// Requests wait in a queue, often from before the run is stable.
-pub fn queues(draw: &mut Draw) -> Schedule {
-    match draw.index % 20 {
-        _ if is_scene(draw) => scene(draw, 7, |draft| draft.backlog()),
-        4 | 12 if draw.index >= SMALL => scene(draw, 7, |draft| draft.slow_queue()),
-        _ => mixed(draw),
-    }
-}
-
-/// Nodes greet each other while they compete. Every second run has faults.
-pub fn greetings(draw: &mut Draw) -> Schedule {
-    if is_scene(draw) && draw.index % 20 == 17 {
-        return scene(draw, 2, |draft| draft.rush(Kind::Late, 600));
-    }
-    let has_faults = draw.index % 2 == 1;
-    let mut draft = Draft::new(draw, 2);
-    draft.traffic();
-    draft.chatter(if draft.shape == Shape::Long { 600 } else { 12 });
-    if has_faults {
-        let kinds = draft.kinds(&ANY, 3);
-        draft.faults(&kinds, EXTRA_MS);
-        draft.aftermath();
-        draft.chatter(4);
-    }
-    draft.finish()
-}
-
-/// Greetings overtake requests, in a new cluster or in one that has been working for a while.
-pub fn rumours(draw: &mut Draw) -> Schedule {
-    match draw.index % 20 {
-        17 if is_scene(draw) => return scene(draw, 20, |draft| draft.relays()),
-        3 | 7 | 9 if is_scene(draw) => return scene(draw, 3, |draft| draft.old_news()),
-        _ => {}
-    }
-    let mut draft = Draft::new(draw, 2);
-    let is_small = draft.shape == Shape::Small;
-    if draft.shape == Shape::Long || !is_small && draft.nodes.len() < 10 && draft.random.random_bool(0.3) {
-        draft.traffic();
-        draft.now_ms += if draft.shape == Shape::Long { 8_000 } else { 100 };
-    }
-    let has_more_faults = !is_small && draft.random.random_bool(0.3);
-    for _ in 0..if is_small { 1 } else { 3 } {
-        draft.rumour(if has_more_faults { EXTRA_MS / 2 } else { EXTRA_MS });
-    }
-    if has_more_faults {
-        let kinds = draft.kinds(&ANY, 2);
-        draft.faults(&kinds, EXTRA_MS / 2);
-        draft.chatter(8);
-    }
-    draft.finish()
 }

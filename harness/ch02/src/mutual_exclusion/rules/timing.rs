@@ -8,9 +8,9 @@ use harness::processes::{Fact, TimedFact};
 use render::explain::{list_in_words, ms_of_us, plural};
 use sim::{Fault, Lane};
 
-use super::contract::{ALONE_MS, Answer, LATEST_MS, Locking, MESSAGE_MS, RIVALS_MS, Request, SILENCE_MS};
-use super::plan::{History, Phase};
-use super::rules::visits;
+use super::super::contract::{ALONE_MS, Answer, LATEST_MS, MESSAGE_MS, RIVALS_MS, Request, SILENCE_MS};
+use super::super::world::{History, Locking, Phase};
+use super::safety::visits;
 
 /// The evidence that the order of two requests was decided by their times.
 pub const QUEUED: &str = "a node is asked more than 10 ms after another that still waits, and enters";

@@ -5,7 +5,8 @@ use harness::processes::Entry;
 use rand::RngExt;
 use sim::{Fault, Pick, Span};
 
-use super::{ANY, Draft, EXTRA_MS, Kind, LATEST_MS, LONGEST_MS, MESSAGE_MS, Shape};
+use super::super::contract::{LATEST_MS, MESSAGE_MS};
+use super::draft::{ANY, Draft, EXTRA_MS, Kind, LONGEST_MS, Shape};
 
 impl Draft<'_> {
     /// A node is asked to enter, and most of what it sends then is late. A chain of greetings is faster, and nodes on

@@ -6,9 +6,9 @@ use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule, Seen, TimedFact};
 
-use super::contract::{Answer, Locking, RIVALS_MS, Request};
-use super::plan::{History, Phase};
-use super::small;
+use super::super::contract::{Answer, RIVALS_MS, Request};
+use super::super::scenarios::small;
+use super::super::world::{History, Locking, Phase};
 
 /// The evidence that the order of two requests was decided by greetings.
 pub const HEARD: &str = "a node is asked to enter when it has heard of a request that still waits, and enters";

@@ -3,8 +3,9 @@
 use harness::NodeId;
 use search::{About, At, Bounds, Calm, Small};
 
-use super::contract::Request::{self, Enter, Leave};
-use super::contract::{LATEST_MS, Locking, RIVALS_MS};
+use super::super::contract::Request::{self, Enter, Leave};
+use super::super::contract::{LATEST_MS, RIVALS_MS};
+use super::super::world::Locking;
 
 /// The requests, each with its node (zero-based). Every node has to wait for another, and asks again after its stay.
 const REQUESTS: [(usize, Request); 12] = [

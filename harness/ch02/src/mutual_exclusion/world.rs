@@ -1,17 +1,31 @@
-//! What a run can contain, and how the client of each node behaves.
+//! What a run can contain, how the client of each node behaves, and what a player may do.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{self, Data, Entry, Fact, Scenarios, Step, Tally, TimedFact, Workload};
-use sim::Fault;
+use harness::processes::extremes::Allowed;
+use harness::processes::{self, Allow, Data, Entry, Fact, Menu, Playground, Run, Step, Tally, TimedFact, Workload};
+use sim::{Fault, Protocol};
 
-use super::contract::{Answer, Locking, Request};
+use super::contract::{Answer, LATEST_MS, Request};
 
 /// How long after its request a client without gaps looks for the entry once a millisecond, in milliseconds.
 const EAGER_MS: u64 = 3;
+
+/// The types of this contract.
+pub struct Locking;
+
+impl Protocol for Locking {
+    type Config = ();
+    type Input = Request;
+    type Output = Answer;
+    type View = ();
+    type Wire = ();
+}
+
+sim::codec!(Request, Answer);
 
 /// A recorded run of this exercise.
 pub type History = processes::History<Locking>;
@@ -105,7 +119,6 @@ impl Workload for Locking {
     type Extra = Times;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
 
     fn configs(schedule: &Schedule) -> Vec<()> {
         vec![(); schedule.setup.nodes]
@@ -173,4 +186,32 @@ impl fmt::Display for Ask {
             Ask::Leaves => out.write_str("is asked to leave after each stay, beginning"),
         }
     }
+}
+
+/// The faults of the extreme scenarios.
+pub fn allowed() -> Allowed<Locking> {
+    // The contract has no limit for a run. In a minute, a timer that ticks does not use up its events.
+    Allowed { loss: false, crashes: 0, delay_ms: LATEST_MS, ..Allowed::within(60_000) }
+}
+
+/// A playground with three nodes. The player decides how long each node stays inside.
+pub fn playground() -> Playground<Locking> {
+    Playground {
+        start: || Schedule { setup: Run::of(3, 0, 0), entries: Vec::new() },
+        menu,
+        allows: |_, _| &[Allow::DelayUpTo { most_ms: LATEST_MS }, Allow::Duplication, Allow::Pause],
+        limits: "The contract says that no message is lost or takes more than 500 ms, and that no node crashes.",
+        promises: Vec::new(),
+    }
+}
+
+/// What a node can be asked for. A node that is alone has nobody to greet.
+fn menu(menu: &Menu<'_, Locking>) -> Vec<(&'static str, Ask)> {
+    let mut items = vec![("enter", Ask::Once(Request::Enter)), ("leave", Ask::Once(Request::Leave))];
+    let nodes = menu.start.setup.nodes;
+    let greet = |step| Ask::Once(Request::Greet(menu.fresh().into(), NodeId::new((menu.node.index() + step) % nodes)));
+    if nodes > 1 {
+        items.extend([("greet the next node", greet(1)), ("greet the previous node", greet(nodes - 1))]);
+    }
+    items
 }

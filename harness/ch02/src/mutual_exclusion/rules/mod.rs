@@ -1,0 +1,52 @@
+//! What must hold for the history of a run: `safety` whatever the faults are, and `timing` while the run is stable.
+
+mod safety;
+mod timing;
+
+use explore::{Evidence, Verdict};
+
+use super::contract::Answer;
+use super::world::History;
+pub use safety::{Exclusion, HEARD, Progress, known_requests_go_first, no_greeting_is_invented};
+pub use timing::{QUEUED, first_come_first_served};
+
+/// The evidence that nodes have competed for the lock.
+pub const HANDED_ON: &str = "two nodes wait at the same time, and both enter";
+
+/// The evidence that greetings are delivered.
+pub const GREETED: &str = "a node outputs a greeting";
+
+/// Counts the requests that were made while an earlier request was open, and then led to an entry.
+fn count(seen: &History, evidence: &mut Evidence) {
+    let visits = safety::visits(seen);
+    let handed_on = visits.windows(2).filter(|pair| {
+        pair[1].entered.is_some() && pair[0].entered.is_some_and(|(_, entry)| entry.at_us > pair[1].asked.at_us)
+    });
+    evidence.count_many(HANDED_ON, handed_on.count() as u64);
+}
+
+/// A node enters only while it waits and no other node is inside.
+pub fn one_at_a_time(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.keeps(Exclusion::default())
+}
+
+/// The lock is never free for too long while a node waits.
+pub fn a_free_lock_is_taken(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    timing::a_free_lock_is_taken(seen)
+}
+
+/// Every greeting is output in time, and no other.
+pub fn greetings_arrive(seen: &History, evidence: &mut Evidence) -> Verdict {
+    evidence.count_many(GREETED, seen.answers().any(|(_, answer)| matches!(answer, Answer::Greeted(_))).into());
+    safety::no_greeting_is_invented(seen)?;
+    timing::greetings_arrive(seen)
+}
+
+/// The requests pay for the messages, and idle nodes are silent.
+pub fn messages_are_few(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    timing::messages_are_few(seen)?;
+    timing::idle_nodes_are_silent(seen)
+}

@@ -13,13 +13,13 @@ use std::collections::{BTreeMap, BTreeSet};
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // How does a node ask, permit and greet?
+    // Stage 1: a greeting. Stage 2: how does a node ask, and how does it permit?
 }
 
 /// A node's state.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // What does this node want, and who is waiting for it?
+    // From stage 2 on: what does this node want, and who is waiting for it?
 }
 
 impl Process for Node {
@@ -30,21 +30,21 @@ impl Process for Node {
     type Output = Answer;
 
     fn boot(_context: &mut Context<'_, Self>) -> Self {
-        todo!("start: neither waiting nor inside")
+        todo!("stage 1: the state of a node that has just started")
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         let _ = context;
         match request {
-            Request::Enter => todo!("get the lock, and then output `Answer::Entered`"),
-            Request::Leave => todo!("let the next node in"),
-            Request::Greet(_number, _to) => todo!("send the greeting"),
+            Request::Enter => todo!("stage 2: get the lock, and then output `Answer::Entered`"),
+            Request::Leave => todo!("stage 2: let the next node in"),
+            Request::Greet(_number, _to) => todo!("stage 1: send the greeting"),
         }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (from, message, context);
-        todo!("it may be late, or a duplicate")
+        todo!("stage 1: output the greeting that has arrived")
     }
 
     fn on_timer(&mut self, (): (), _context: &mut Context<'_, Self>) {}

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // How does a node ask, permit and greet?
+    // learner: | // Stage 1: a greeting. Stage 2: how does a node ask, and how does it permit?
     /// The sender wants the lock. The time also identifies the request among those of the sender.
     Request { time: u64 },
     /// The sender permits the receiver's request with this time.
@@ -47,7 +47,7 @@ enum State {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // What does this node want, and who is waiting for it?
+    // learner: | // From stage 2 on: what does this node want, and who is waiting for it?
     /// A Lamport clock that ticks only for requests: the highest time of any request that this node has heard of.
     clock: u64,
     state: State,
@@ -65,7 +65,7 @@ impl Process for Node {
 
     fn boot(_context: &mut Context<'_, Self>) -> Self {
         // learner: begin
-        // learner: | todo!("start: neither waiting nor inside")
+        // learner: | todo!("stage 1: the state of a node that has just started")
         Node { clock: 0, state: State::Idle, deferred: BTreeMap::new() }
         // learner: end
     }
@@ -74,9 +74,9 @@ impl Process for Node {
         // learner: begin
         // learner: | let _ = context;
         // learner: | match request {
-        // learner: |     Request::Enter => todo!("get the lock, and then output `Answer::Entered`"),
-        // learner: |     Request::Leave => todo!("let the next node in"),
-        // learner: |     Request::Greet(_number, _to) => todo!("send the greeting"),
+        // learner: |     Request::Enter => todo!("stage 2: get the lock, and then output `Answer::Entered`"),
+        // learner: |     Request::Leave => todo!("stage 2: let the next node in"),
+        // learner: |     Request::Greet(_number, _to) => todo!("stage 1: send the greeting"),
         // learner: | }
         match request {
             Request::Enter => {
@@ -100,7 +100,7 @@ impl Process for Node {
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (from, message, context);
-        // learner: | todo!("it may be late, or a duplicate")
+        // learner: | todo!("stage 1: output the greeting that has arrived")
         match message {
             Message::Request { time } => self.on_request(from, time, context),
             Message::Reply { time } => self.on_reply(from, time, context),

@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 #[doc(hidden)]
 pub use super::world::Locking;
 
+/// How many nodes a cluster has at most.
+pub const MOST_NODES: usize = 20;
+
 /// The longest time that a message takes without a fault, in milliseconds.
 pub const MESSAGE_MS: u64 = 10;
 
@@ -27,10 +30,10 @@ pub const SILENCE_MS: u64 = 50;
 /// A request to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Request {
-    /// Get the lock. The node *waits* from now until it outputs [`Answer::Entered`]. It gets this request only when it
-    /// is neither waiting nor inside.
+    /// From stage 2 on: get the lock. The node *waits* from now until it outputs [`Answer::Entered`]. It gets this
+    /// request only when it is neither waiting nor inside.
     Enter,
-    /// Give the lock back. Only a node that is inside gets this request. It has no answer.
+    /// From stage 2 on: give the lock back. Only a node that is inside gets this request. It has no answer.
     Leave,
     /// Send the greeting with this number to that other node. It may be asked at any time. No two greetings have the
     /// same number.
@@ -46,41 +49,64 @@ pub enum Answer {
     Greeted(u64),
 }
 
-/// One of 1 to 20 nodes that share a lock (Lamport 1978; Ricart & Agrawala 1981).
+/// One of several nodes that share a lock (Lamport 1978; Ricart & Agrawala 1981).
 ///
-/// No message is lost, and no node crashes. Nodes start at different times, but all have started before the first
-/// request. Wall clocks may be wrong by any amount, and may jump at any time. A message takes up to 10 ms, and may
-/// overtake another. All that is normal. There are three *faults*: a message is delayed, a message is duplicated, or a
-/// node is paused for any time. Every copy of a message arrives within 500 ms of the sending, but a paused node handles
-/// it only when it resumes. It then handles its messages and timers in the order in which they were due.
+/// # Stage 1: Greet
 ///
-/// Whatever the faults are, the nodes promise:
-///
-/// - **One at a time.** A node outputs `Entered` only while it waits, and only while no other node is inside.
+/// - **Greetings arrive.** Without faults, the receiver outputs `Greeted` within [`MESSAGE_MS`] ms of the request to
+///   greet.
 /// - **No greeting is invented.** A node outputs `Greeted` only for a greeting that another node was asked to send to
 ///   it. It may output the same greeting several times.
+///
+/// No message is ever lost, and no node crashes. A message takes up to [`MESSAGE_MS`] ms, and may overtake another.
+/// Wall clocks may be wrong by any amount, and may jump at any time. All that is normal. Faults come in stage 3.
+///
+/// # Stage 2: Take turns
+///
+/// - **One at a time.** A node outputs `Entered` only while it waits, and only while no other node is inside.
+///
+/// Without faults, the nodes also promise:
+///
+/// - **A free lock is taken.** When some node waits and none is inside, a node enters within [`ALONE_MS`] ms. If more
+///   than one node waits by then, the limit is [`RIVALS_MS`] ms.
+/// - **Messages are few.** The `n` nodes together send at most 3 × (`n` − 1) messages for each `Enter`, plus one for
+///   each `Greet`.
+/// - **Idle nodes are silent.** No message is sent if, for more than [`SILENCE_MS`] ms, no node has waited, been inside
+///   or been asked to greet.
+///
+/// # Stage 3: Late and twice
+///
+/// There are three *faults*: a message is delayed, a message is duplicated, or a node is paused for any time. Every copy
+/// of a message arrives within [`LATEST_MS`] ms of the sending.
+///
+/// - Whatever the faults are, nodes enter one at a time, and no greeting is invented.
+/// - A run is *stable* from [`LATEST_MS`] ms after the end of its last fault. Then greetings arrive, a free lock is
+///   taken, and idle nodes are silent. Their times are counted from that moment at the earliest.
+///
+/// In a run with faults, messages need not be few. A run without faults is stable from its start.
+///
+/// # Stage 4: Who was first?
+///
+/// - **First come, first served.** A node that is asked while the run is stable enters after every node that was asked
+///   more than [`MESSAGE_MS`] ms before it.
 /// - **A request that was heard of goes first.** A node *knows of* its own `Enter` requests. When it outputs `Greeted`,
-///   it learns of all requests that the sender knew of when it was asked to greet. So knowledge travels along chains of
-///   greetings. A node enters only after all requests that it knew of when it was asked to enter have had their
-///   `Entered`.
+///   it learns of all requests that the sender knew of when asked to greet. A node enters only after all requests that
+///   it knew of when asked to enter have had their `Entered`. This holds whatever the faults are.
+/// - All promises also hold in hard runs: with [`MOST_NODES`] nodes, hundreds of requests, or stays of an hour.
 ///
-/// A run without faults is *stable* from its start. Any other run is stable from 500 ms after the end of its last
-/// fault. The times in the next promises are counted from that moment at the earliest:
+/// # Fine print
 ///
-/// - **A free lock is taken.** When some node waits and none is inside, a node enters within 25 ms. If more than one
-///   node waits by the end of those 25 ms, the limit is 35 ms.
-/// - **First come, first served.** A node that is asked to enter while the run is stable enters after every node that
-///   was asked more than 10 ms before it. This holds even if that earlier request was made before the run was stable.
-/// - **Greetings arrive.** The receiver outputs `Greeted` within 10 ms of the request to greet.
-/// - **Idle nodes are silent.** No message is sent if, for more than 50 ms, no node has waited, been inside or been
-///   asked to greet.
-///
-/// In a run without faults, **messages are few**. At every moment, the `n` nodes together have sent at most
-/// 3 × (`n` − 1) messages for each `Enter` so far, plus one for each `Greet`. A message from a node to itself never
-/// counts as a message.
-///
-/// Everything else is up to you: what the messages are, which node decides, and the order of all other requests. You
-/// may use timers, but a run can last for hours, and it fails if it needs more than 100,000 events.
+/// 1. **Nodes.** A cluster has 1 to [`MOST_NODES`] nodes. They start at different times, but all have started before the
+///    first request.
+/// 2. **Counting messages.** The limit holds at every moment, for the requests so far. A message from a node to itself
+///    never counts as a message.
+/// 3. **Pauses.** A paused node handles a message only when it resumes. It then handles its messages and timers in the
+///    order in which they were due.
+/// 4. **The queue.** First come, first served holds even if the earlier request was made before the run was stable.
+/// 5. **Chains.** Knowledge travels along chains of greetings, of any length.
+/// 6. **Your choice.** Everything else is up to you: what the messages are, which node decides, and the order of all
+///    other requests.
+/// 7. **Runs.** You may use timers, but a run can last for hours, and it fails if it needs more than 100,000 events.
 pub trait MutualExclusion: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: lock
 

@@ -149,6 +149,7 @@ pub fn messages_are_few(seen: &History) -> Verdict {
                 format!("at most {most}: {each} for each request to enter, and 1 for each greeting"),
                 sent,
             )
+            .by_fine_print("Counting messages")
             .at_the_end(sends.at_us, lane(sends.from), "has sent a message too many"));
         }
     }

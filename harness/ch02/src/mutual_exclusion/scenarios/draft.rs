@@ -12,7 +12,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 
-use super::super::contract::{LATEST_MS, MESSAGE_MS, RIVALS_MS, Request};
+use super::super::contract::{LATEST_MS, MESSAGE_MS, MOST_NODES, RIVALS_MS, Request};
 use super::super::world::{Ask, Schedule, Times};
 
 /// The most that faults may add to the time of a message, in milliseconds.
@@ -51,7 +51,7 @@ pub enum Shape {
     Small,
     /// Nothing is large.
     Usual,
-    /// Up to 20 nodes.
+    /// Up to [`MOST_NODES`] nodes.
     Crowd,
     /// Hundreds of requests at each node.
     Long,
@@ -66,7 +66,7 @@ impl Shape {
     pub fn of(index: u64) -> (Shape, &'static [usize]) {
         match (index, index % 40) {
             (0..SMALL, _) => (Shape::Small, if index < SMALL / 2 { &[2] } else { &[3] }),
-            (_, 13) => (Shape::Crowd, &[20]),
+            (_, 13) => (Shape::Crowd, &[MOST_NODES]),
             (_, 22 | 35) => (Shape::Crowd, &[7, 9, 12, 17]),
             (_, 16) => (Shape::Long, &[2]),
             (_, 19) => (Shape::Long, &[3]),

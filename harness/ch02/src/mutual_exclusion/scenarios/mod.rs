@@ -6,8 +6,9 @@ pub mod small;
 
 use harness::exercise::Draw;
 use rand::RngExt;
-use sim::Pick;
+use sim::{Pick, Span};
 
+use super::contract::MOST_NODES;
 use super::world::Schedule;
 use draft::{ANY, DELAYS, Draft, EXTRA_MS, Kind, Shape};
 
@@ -18,10 +19,30 @@ pub fn is_scene(index: u64) -> bool {
     Shape::of(index).0 == Shape::Usual && index % 2 == 1
 }
 
+/// Whether the run with this index has many nodes, or hundreds of requests.
+pub fn is_large(index: u64) -> bool {
+    matches!(Shape::of(index).0, Shape::Crowd | Shape::Long)
+}
+
+/// Whether the run with this index may have stays, pauses and silences of more than an hour.
+pub fn is_slow(index: u64) -> bool {
+    Shape::of(index).0 == Shape::Slow
+}
+
 /// A schedule with at least `least` nodes that consists of this scene.
 fn scene(draw: &mut Draw, least: usize, scene: fn(&mut Draft<'_>)) -> Schedule {
     let mut draft = Draft::new(draw, least);
     scene(&mut draft);
+    draft.finish()
+}
+
+/// Nodes greet each other. Nobody wants the lock, and there are no faults.
+pub fn only_greetings(draw: &mut Draw) -> Schedule {
+    const OVER_MS: u64 = 30;
+    let mut draft = Draft::new(draw, 2);
+    draft.bursts.push(Span::new(draft.now_ms, draft.now_ms + OVER_MS));
+    draft.now_ms += OVER_MS;
+    draft.chatter(12);
     draft.finish()
 }
 
@@ -118,9 +139,9 @@ pub fn greetings(draw: &mut Draw) -> Schedule {
     draft.finish()
 }
 
-/// Chains of greetings lead through 20 nodes.
+/// Chains of greetings lead through the largest cluster.
 pub fn relays(draw: &mut Draw) -> Schedule {
-    scene(draw, 20, |draft| draft.relays())
+    scene(draw, MOST_NODES, |draft| draft.relays())
 }
 
 /// Old messages arrive between the news of a request and the next request.

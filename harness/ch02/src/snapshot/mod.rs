@@ -2,32 +2,35 @@
 //!
 //! - [`contract`]: what you implement ([`Snapshots`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
-//! - `links`: the layer below your node, which keeps each link in order; `workload`: how it meets the world.
-//! - `rules`: what must hold in every run.
-//! - `schedules`: the schedules that test each promise; `small`: a small cluster whose runs are all explored.
-//! - `promises`: what is checked.
-//! - `scenarios`: faults at the limits of the contract.
+//! - this file: the table of promises, each with its rule, its evidence, its scenarios and its searches.
+//! - `rules`: what must hold for the history of a run.
+//! - `scenarios`: the runs that the table names, and the small cluster of the search.
+//! - `world`: how the nodes run, the layer below them that keeps each link in order, and what a player may do.
 
 pub mod contract;
-mod links;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod small;
-mod workload;
+mod world;
 
-use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{promise, when};
+use harness::exercise::{Draw, Exercise, Spec};
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
 
 pub use contract::{Account, Answer, Report, Request, SnapshotId, Snapshots, Transfer, TransferId};
-use links::InOrder;
-use rules::{Books, WHOLE};
-use workload::Banking;
+use rules::{Books, COMPLETE, Clause, OVERLAP, RECEIVED_MEANWHILE, SENT_MEANWHILE, WHOLE, keeps};
+use scenarios::shapes::{self, Basis, ROUND, Shape};
+use scenarios::small;
+use world::Banking;
+use world::links::InOrder;
+
+type World = Clients<Banking>;
+
+/// The evidence that money has moved during a snapshot.
+const BUSY: &[&str] = &[COMPLETE, SENT_MEANWHILE, RECEIVED_MEANWHILE];
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: Snapshots>() -> Exercise {
@@ -49,7 +52,88 @@ fn nodes<N: Snapshots>(configs: Vec<Account>) -> Local<Banking, InOrder<N>> {
 }
 
 fn with(nodes: Nodes<Banking>) -> Exercise {
-    Exercise::of_nodes("ch02", "snapshot", nodes, promises::all(), playground::playground())
-        .also("snapshots_do_not_mix", look(nodes, small::two_snapshots, || Books::new(WHOLE, &small::ACCOUNTS)))
-        .timed(&["every_node_reports_in_time", "one_message_a_link_is_enough"])
+    let table = vec![transfers(), once(), cuts(), balances(), in_transit(), overlaps(nodes), deadline(), budget()];
+    Exercise::from_node_table("ch02", "snapshot", nodes, table, world::playground())
+}
+
+/// How many snapshots the runs of a promise have.
+#[derive(Clone, Copy)]
+enum PerRun {
+    One,
+    Several,
+    /// One and several take turns, so that every shape comes with both.
+    Either,
+}
+
+impl PerRun {
+    fn is_several(self, index: u64) -> bool {
+        match self {
+            PerRun::One => false,
+            PerRun::Several => true,
+            PerRun::Either => (index + index / ROUND) % 2 == 1,
+        }
+    }
+}
+
+/// Adds the scenarios that all promises about snapshots have, with `count` runs in all.
+#[rustfmt::skip]
+fn with_every_shape(spec: Spec<World>, count: u64, snapshots: PerRun) -> Spec<World> {
+    let at = |place: u64| when(move |index| index % ROUND == place);
+    let of = |shape: fn(Basis<'_>) -> Shape| {
+        move |draw: &mut Draw| scenarios::schedule(draw, shape, snapshots.is_several(draw.index))
+    };
+    spec.numbered(count)
+        .scripted("interrupted", when(|index| index > ROUND && index % ROUND == 4), of(shapes::interrupted))
+        .scripted("alone", at(8), of(shapes::alone))
+        .scripted("at_once", at(9), of(shapes::at_once))
+        .scripted("stalled", at(10), of(shapes::stalled))
+        .scripted("many_nodes", at(11), of(shapes::many_nodes))
+        .scripted("many_in_transit", at(12), of(shapes::many_in_transit))
+        .scripted("many_snapshots", at(13), of(shapes::many_snapshots))
+        .scripted("dozens_of_snapshots", at(14), of(shapes::dozens_of_snapshots))
+        .scripted("never_quiet", at(15), of(shapes::never_quiet))
+        .random("usual", 0.., of(shapes::usual))
+}
+
+fn transfers() -> Spec<World> {
+    let spec = promise::<World>("no_transfer_is_held_up", |seen, it| keeps(&[Clause::Transfers], seen, it), BUSY);
+    with_every_shape(spec, 32, PerRun::Either).played()
+}
+
+fn once() -> Spec<World> {
+    let spec = promise::<World>("a_snapshot_is_taken_once", |seen, it| keeps(&[Clause::Once], seen, it), &[COMPLETE]);
+    with_every_shape(spec, 64, PerRun::Either).played()
+}
+
+fn cuts() -> Spec<World> {
+    let spec = promise::<World>("the_cut_is_consistent", |seen, it| keeps(&[Clause::Consistent], seen, it), BUSY);
+    with_every_shape(spec, 32, PerRun::One).played()
+}
+
+fn balances() -> Spec<World> {
+    let spec = promise::<World>("the_balance_is_that_at_the_cut", |seen, it| keeps(&[Clause::Balance], seen, it), BUSY);
+    with_every_shape(spec, 32, PerRun::One).played()
+}
+
+fn in_transit() -> Spec<World> {
+    let spec =
+        promise::<World>("transfers_in_transit_are_exact", |seen, it| keeps(&[Clause::InTransit], seen, it), BUSY);
+    with_every_shape(spec, 48, PerRun::One).played()
+}
+
+fn overlaps(nodes: Nodes<Banking>) -> Spec<World> {
+    let spec = promise::<World>("snapshots_do_not_mix", |seen, it| keeps(WHOLE, seen, it), &[COMPLETE, OVERLAP]);
+    with_every_shape(spec, 64, PerRun::Several)
+        .search("two_snapshots", look(nodes, small::two_snapshots, || Books::new(WHOLE, &small::ACCOUNTS)))
+        .played()
+}
+
+fn deadline() -> Spec<World> {
+    let spec = promise::<World>("every_node_reports_in_time", rules::reports_come_in_time, &[COMPLETE]);
+    with_every_shape(spec, 48, PerRun::Either).extremes(&world::allowed(), Counts::USUAL).played().timed()
+}
+
+fn budget() -> Spec<World> {
+    let spec = promise::<World>("one_message_a_link_is_enough", rules::messages_are_few, &[COMPLETE]);
+    with_every_shape(spec, 32, PerRun::Either).played().timed()
 }

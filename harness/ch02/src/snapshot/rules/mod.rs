@@ -1,54 +1,26 @@
-//! The promises, and how each is checked against the history of a run.
+//! What must hold for the history of a run: the `books` for cuts and reports, and here the deadline and the budget.
+
+mod books;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::exercise::{Judge, Promise};
-use harness::processes::{self, Clients};
+use harness::processes;
 use render::explain::plural;
 use sim::Lane;
 
 use super::contract::{Answer, REPORT_MS, Request};
-use super::links::Observed;
-use super::rules::{Books, Clause, WHOLE};
-use super::schedules::{any, one_snapshot, several_snapshots};
-use super::workload::{Banking, accounts};
+use super::world::links::Observed;
+use super::world::{Banking, accounts};
+pub use books::{Books, Clause, WHOLE};
 
-const COMPLETE: &str = "all nodes, two or more, report a snapshot";
-const SENT_MEANWHILE: &str = "a node sends a transfer between recording and reporting";
-const RECEIVED_MEANWHILE: &str = "a node receives a transfer between recording and reporting";
-const OVERLAP: &str = "a node records for a snapshot before it has reported another";
+pub const COMPLETE: &str = "all nodes, two or more, report a snapshot";
+pub const SENT_MEANWHILE: &str = "a node sends a transfer between recording and reporting";
+pub const RECEIVED_MEANWHILE: &str = "a node receives a transfer between recording and reporting";
+pub const OVERLAP: &str = "a node records for a snapshot before it has reported another";
 
 type History = processes::History<Banking>;
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Clients<Banking>>> {
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
-    let busy: &[&str] = &[COMPLETE, SENT_MEANWHILE, RECEIVED_MEANWHILE];
-    vec![
-        promise("no_transfer_is_held_up", 32, any, |seen, it| keeps(&[Clause::Transfers], seen, it), busy),
-        promise("a_snapshot_is_taken_once", 64, any, |seen, it| keeps(&[Clause::Once], seen, it), &[COMPLETE]),
-        promise("the_cut_is_consistent", 32, one_snapshot, |seen, it| keeps(&[Clause::Consistent], seen, it), busy),
-        promise(
-            "the_balance_is_that_at_the_cut",
-            32,
-            one_snapshot,
-            |seen, it| keeps(&[Clause::Balance], seen, it),
-            busy,
-        ),
-        promise(
-            "transfers_in_transit_are_exact",
-            48,
-            one_snapshot,
-            |seen, it| keeps(&[Clause::InTransit], seen, it),
-            busy,
-        ),
-        promise("snapshots_do_not_mix", 64, several_snapshots, |seen, it| keeps(WHOLE, seen, it), &[COMPLETE, OVERLAP]),
-        promise("every_node_reports_in_time", 48, any, in_time, &[COMPLETE]),
-        promise("one_message_a_link_is_enough", 32, any, frugal, &[COMPLETE]),
-    ]
-}
 
 /// Counts the evidence that a run provides.
 fn count(seen: &History, evidence: &mut Evidence) {
@@ -77,13 +49,14 @@ fn count(seen: &History, evidence: &mut Evidence) {
     evidence.count_many(OVERLAP, overlaps);
 }
 
-fn keeps(clauses: &'static [Clause], seen: &History, evidence: &mut Evidence) -> Verdict {
+/// The run keeps these clauses of the contract.
+pub fn keeps(clauses: &'static [Clause], seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.keeps(Books::new(clauses, &accounts(&seen.run)))
 }
 
 /// Every node reports every snapshot whose deadline lies within the run.
-fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn reports_come_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     let mut reports = BTreeMap::new();
     for (noted, observed) in seen.answers() {
@@ -116,7 +89,7 @@ fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// The nodes have never sent more messages than the requests so far allow.
-fn frugal(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn messages_are_few(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     let (nodes, mut requests) = (seen.run.nodes as u64, seen.requests().peekable());
     let (mut transfers, mut snapshots, mut sent) = (0, BTreeSet::new(), 0);

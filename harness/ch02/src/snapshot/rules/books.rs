@@ -9,9 +9,9 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule, Seen};
 
-use super::contract::{Account, Answer, Report, Request, SnapshotId, Transfer, TransferId};
-use super::links::Observed;
-use super::workload::Banking;
+use super::super::contract::{Account, Answer, Report, Request, SnapshotId, Transfer, TransferId};
+use super::super::world::Banking;
+use super::super::world::links::Observed;
 
 /// A part of the contract that [`Books`] can check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

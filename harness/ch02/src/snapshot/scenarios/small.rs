@@ -1,13 +1,13 @@
 //! A small cluster whose runs are all explored.
 //!
-//! The search loses and duplicates messages, but it does so below the [links](super::links). The learner's node sees no
+//! The search loses and duplicates messages, but it does so below the [links](super::super::world::links). The learner's node sees no
 //! duplicate, and a lost message only means that its link stalls until the story ends.
 
 use harness::NodeId;
 use search::{About, At, Bounds, Small};
 
-use super::contract::{Account, Request, Transfer};
-use super::workload::Banking;
+use super::super::contract::{Account, Request, Transfer};
+use super::super::world::Banking;
 
 /// The accounts of the three nodes.
 pub const ACCOUNTS: [Account; 3] = [Account { balance: 100 }; 3];

@@ -1,4 +1,7 @@
-//! The schedules that test each promise.
+//! The runs that the table names: the requests, faults and links for each of the [`shapes`].
+
+pub mod shapes;
+pub mod small;
 
 use harness::NodeId;
 use harness::exercise::Draw;
@@ -8,7 +11,8 @@ use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Random, Span};
 
 use super::contract::{MESSAGE_MS, REPORT_MS, Request, Transfer};
-use super::workload::Banking;
+use super::world::Banking;
+use shapes::{Basis, PLAIN, Pattern, ROUND, Shape};
 
 type Schedule = processes::Schedule<Banking>;
 type Entries = Vec<Entry<Request>>;
@@ -19,17 +23,8 @@ const LONG_MS: u64 = 172_000;
 /// How long after the first half of its requests a stalled run gets the second half, in milliseconds.
 const LATE_MS: u64 = LONG_MS - 4_000;
 
-/// The most transfers that the contract allows in a run.
-const MOST_TRANSFERS: usize = 1_200;
-
-/// The most snapshots that the contract allows in a run.
-const MOST_SNAPSHOTS: usize = 300;
-
 /// The most requests that the contract allows for one snapshot.
 const MOST_REQUESTS: usize = 300;
-
-/// The most that the contract allows for the number of transfers times the number of snapshots.
-const MOST_PAIRS: usize = 24_000;
 
 /// The largest jump of a wall clock, in milliseconds.
 const YEAR_MS: i64 = 365 * 24 * 3_600_000;
@@ -37,101 +32,9 @@ const YEAR_MS: i64 = 365 * 24 * 3_600_000;
 /// A sum of money that needs 63 bits. A run has at most one such amount or balance, so that no sum overflows.
 const FORTUNE: i64 = (1 << 62) + 1;
 
-/// This many first runs have small numbers and no faults, so that most stories are easy to read.
-const PLAIN: u64 = 4;
-
-/// The size of a run.
-#[derive(Clone, Copy)]
-struct Shape {
-    nodes: usize,
-    transfers: usize,
-    snapshots: usize,
-    /// The requests are spread over this time, in milliseconds.
-    over_ms: u64,
-    pattern: Pattern,
-}
-
-/// How the requests of a run are spread over time and over the nodes.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Pattern {
-    /// Random nodes are asked at random times.
-    Scattered,
-    /// Requests come at even intervals and nothing is delayed. A node that waits for a quiet moment finds none.
-    Steady,
-    /// Money flows on one link without a break, from before the snapshots until after their deadline. The other links
-    /// carry no money.
-    Stream,
-    /// All money goes to one node. That node is asked for the snapshots near the end.
-    Funnel,
-    /// A funnel in which some links are so slow that their transfers arrive after even a late cut.
-    Backlog,
-    /// One node is asked for all snapshots at the same moment.
-    Burst,
-    /// A link or a node stalls for [`LONG_MS`]. Half of the requests come at the start of the stall, half near its end.
-    Stalled,
-    /// Nodes are paused for [`LONG_MS`] while they work on the first snapshot. No second request reminds them of it.
-    Interrupted,
-    /// All money goes to one node without a break. That node always has snapshots open, with cuts at different times.
-    Rolling,
-}
-
-/// A run with one snapshot.
-pub fn one_snapshot(draw: &mut Draw) -> Schedule {
-    schedule(draw, false)
-}
-
-/// A run with several snapshots, which often overlap.
-pub fn several_snapshots(draw: &mut Draw) -> Schedule {
-    schedule(draw, true)
-}
-
-/// A run with one snapshot or several. Every extreme shape comes with both.
-pub fn any(draw: &mut Draw) -> Schedule {
-    schedule(draw, (draw.index + draw.index / 16) % 2 == 1)
-}
-
-/// Of every 16 runs, the first half are mostly ordinary, and each of the others is extreme in one way.
-fn shape(Draw { index, random }: &mut Draw, several: bool) -> Shape {
-    let usual = Shape {
-        nodes: if *index < PLAIN { 2 + *index as usize / 2 } else { random.random_range(2..=5) },
-        transfers: random.random_range(8..=30),
-        snapshots: if several { random.random_range(2..=5) } else { 1 },
-        over_ms: random.pick(&[30, 80, 200, 400]),
-        pattern: Pattern::Scattered,
-    };
-    let many = |count| if several { count } else { 1 };
-    let two = |transfers, snapshots, over_ms, pattern| Shape { nodes: 2, transfers, snapshots, over_ms, pattern };
-    // The largest runs are expensive, so each of them comes in one round only.
-    match (*index % 16, *index / 16) {
-        (4, 1..) => Shape { nodes: 3, pattern: Pattern::Interrupted, ..usual },
-        (8, _) => Shape { nodes: 1, transfers: 0, ..usual },
-        (9, 2) => two(0, many(MOST_SNAPSHOTS), 0, Pattern::Burst),
-        (9, _) => Shape { over_ms: 0, ..usual },
-        (10, _) => Shape { nodes: 3, transfers: 60, over_ms: 2_000, pattern: Pattern::Stalled, ..usual },
-        (11, 0) => Shape { nodes: 40, transfers: 400, snapshots: many(2), over_ms: 20, ..usual },
-        (11, 2) => Shape { nodes: 40, ..two(200, many(2), 10, Pattern::Backlog) },
-        (11, 3) => Shape { nodes: 10, ..two(200, many(55), 300, Pattern::Scattered) },
-        (11, _) => Shape { nodes: random.random_range(9..=18), transfers: 150, over_ms: 30, ..usual },
-        (12, 0) => two(MOST_TRANSFERS, many(2), 10, Pattern::Backlog),
-        (12, 3) => two(MOST_TRANSFERS, many(MOST_PAIRS / MOST_TRANSFERS), 10, Pattern::Backlog),
-        (12, _) => Shape { nodes: 3, ..two(150, many(3), 10, Pattern::Scattered) },
-        (13, 0) if several => Shape { nodes: 3, ..two(60, MOST_SNAPSHOTS, 30, Pattern::Burst) },
-        (13, 1) if several => two(40, MOST_SNAPSHOTS, 20, Pattern::Scattered),
-        (13, 2) if several => two(0, MOST_SNAPSHOTS, 900, Pattern::Steady),
-        (13, 3) if several => two(MOST_PAIRS / MOST_SNAPSHOTS, MOST_SNAPSHOTS, 10, Pattern::Backlog),
-        (13, _) => Shape { transfers: 0, ..usual },
-        (14, 1) => Shape { nodes: 3, ..two(60, many(70), 3_000, Pattern::Scattered) },
-        (14, _) => Shape { nodes: 4, transfers: 60, snapshots: many(20), pattern: Pattern::Burst, ..usual },
-        (15, 0) => two(400, many(10), 1_200, Pattern::Steady),
-        (15, 1) => two(MOST_TRANSFERS, many(4), 2_000, Pattern::Funnel),
-        (15, 2) => Shape { nodes: 3, ..two(800, many(3), 800, Pattern::Stream) },
-        (15, 3) => two(MOST_TRANSFERS, many(MOST_PAIRS / MOST_TRANSFERS), 400, Pattern::Rolling),
-        _ => usual,
-    }
-}
-
-fn schedule(draw: &mut Draw, several: bool) -> Schedule {
-    let (shape, index) = (shape(draw, several), draw.index);
+/// A run of this shape, with one snapshot or several.
+pub fn schedule(draw: &mut Draw, shape: fn(Basis<'_>) -> Shape, has_several: bool) -> Schedule {
+    let (shape, index) = (shape(Basis::new(draw, has_several)), draw.index);
     let (is_plain, random) = (index < PLAIN, &mut draw.random);
     // A node may use a periodic timer, so only small clusters run for long.
     let may_idle = !is_plain && shape.nodes <= 3 && !matches!(shape.pattern, Pattern::Stalled | Pattern::Interrupted);
@@ -147,7 +50,7 @@ fn schedule(draw: &mut Draw, several: bool) -> Schedule {
     let last_ms = entries.last().map_or(0, time_ms);
     let (asked, asked_ms) = first_request(&entries);
 
-    let (mut faults, heal_ms) = match (shape.pattern, index % 16) {
+    let (mut faults, heal_ms) = match (shape.pattern, index % ROUND) {
         (Pattern::Stalled, _) => stall(random, shape.nodes, span, index),
         (Pattern::Backlog, _) => backlog(random, shape.nodes, span, focus),
         (Pattern::Interrupted, _) => interruption(shape.nodes, asked, asked_ms, index),
@@ -157,7 +60,7 @@ fn schedule(draw: &mut Draw, several: bool) -> Schedule {
     if !is_plain {
         faults.extend(jumps(random, shape.nodes, span));
     }
-    if matches!(index % 16, 5 | 6) || index % 16 < 4 && !is_plain {
+    if matches!(index % ROUND, 5 | 6) || index % ROUND < 4 && !is_plain {
         faults.extend(jumps_during_a_snapshot(shape.nodes, asked_ms, index));
     }
     entries.extend(faults.into_iter().map(Entry::Fault));
@@ -192,11 +95,11 @@ fn balances(random: &mut Random, nodes: usize, index: u64) -> Vec<i64> {
 /// Chooses the latencies. Mostly each link has its own, constant one, so that no message has to wait for another.
 fn lay_links(random: &mut Random, run: &mut Run<Vec<i64>>, index: u64) {
     let most_us = MESSAGE_MS * 1_000;
-    run.latency_us = match index % 16 {
+    run.latency_us = match index % ROUND {
         6 => (1_000, most_us),
         7 | 12 => (most_us, most_us),
-        9 if index >= 16 => (most_us, most_us),
-        15 if index >= 48 => (most_us, most_us),
+        9 if index >= ROUND => (most_us, most_us),
+        15 if index >= 3 * ROUND => (most_us, most_us),
         _ => (1_000, 1_000),
     };
     if run.latency_us.1 < most_us {
@@ -310,7 +213,7 @@ fn snapshots(random: &mut Random, shape: Shape, span: Span, index: u64, focus: N
         } else if may_remind && random.random_bool(0.1) {
             asks.push((node(random, shape.nodes), last_ms));
         }
-        if nth == 0 && index % 16 == 7 {
+        if nth == 0 && index % ROUND == 7 {
             // An impatient client asks until the deadline has passed.
             let left = (MOST_REQUESTS - asks.len()) as u64;
             asks.extend((1..=left).map(|again| (first, first_ms + 2 * again)));
@@ -367,7 +270,7 @@ fn jumps_during_a_snapshot(nodes: usize, asked_ms: u64, index: u64) -> Vec<Fault
 fn interruption(nodes: usize, asked: NodeId, asked_ms: u64, index: u64) -> (Vec<Fault>, u64) {
     let stable_ms = asked_ms + LONG_MS;
     let pause = |node, after_ms| Fault::Pause { node, span: Span::new(asked_ms + after_ms, stable_ms) };
-    let faults = match index / 16 {
+    let faults = match index / ROUND {
         2 => (0..nodes).map(|node| pause(NodeId::new(node), MESSAGE_MS + 1)).collect(),
         _ => vec![pause(asked, 1)],
     };
@@ -389,7 +292,7 @@ fn stall(random: &mut Random, nodes: usize, span: Span, index: u64) -> (Vec<Faul
     // Messages that are sent after this span wait behind the delayed ones.
     let span = Span::new(span.from_ms, span.until_ms + REPORT_MS);
     let stable_ms = span.until_ms + LONG_MS;
-    let fault = match index / 16 {
+    let fault = match index / ROUND {
         2 => Fault::Pause { node: to, span: Span::new(span.from_ms + MESSAGE_MS, stable_ms) },
         _ => Fault::SlowLink { from, to, by_ms: LONG_MS, span },
     };

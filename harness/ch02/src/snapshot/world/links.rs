@@ -11,7 +11,7 @@ use std::hash::{Hash, Hasher};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-use super::contract::{Account, Answer, Request, Snapshots, Transfer, TransferId};
+use super::super::contract::{Account, Answer, Request, Snapshots, Transfer, TransferId};
 
 /// A message of the learner's, with its position on its link.
 #[derive(Clone, Serialize, Deserialize)]

@@ -1,0 +1,76 @@
+//! The types of the contract as the world sees them, how a schedule becomes requests, and what a player may do.
+
+pub mod links;
+
+use harness::NodeId;
+use harness::processes::extremes::Allowed;
+use harness::processes::{Allow, Data, History, Menu, Playground, Run, Schedule, Step, Workload};
+use sim::Protocol;
+
+use super::contract::{Account, Request, Transfer};
+use links::Observed;
+
+/// The types of this contract.
+pub struct Banking;
+
+impl Protocol for Banking {
+    type Config = Account;
+    type Input = Request;
+    type Output = Observed;
+    type View = ();
+    type Wire = ();
+}
+
+sim::codec!(Account, Request, Observed);
+
+impl Workload for Banking {
+    type Ask = Request;
+    /// The first balances. If there are more nodes than balances, the list repeats.
+    type Extra = Vec<i64>;
+
+    const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
+
+    fn configs(schedule: &Schedule<Banking>) -> Vec<Account> {
+        accounts(&schedule.setup)
+    }
+
+    fn step(ask: &Request, _: NodeId, _: &History<Banking>) -> Step<Banking> {
+        Step::Ask(*ask)
+    }
+}
+
+/// The account of each node of a run.
+pub fn accounts(run: &Run<Vec<i64>>) -> Vec<Account> {
+    run.extra.iter().cycle().take(run.nodes).map(|balance| Account { balance: *balance }).collect()
+}
+
+/// The faults of the extreme scenarios.
+pub fn allowed() -> Allowed<Banking> {
+    Allowed { loss: false, duplication: false, crashes: 0, ..Allowed::within(180_000) }
+}
+
+/// Three nodes with a balance of 100 each.
+pub fn playground() -> Playground<Banking> {
+    Playground {
+        start: || {
+            let setup = Run { latency_us: (10_000, 10_000), ..Run::with(3, 0, 0, vec![100]) };
+            Schedule::<Banking> { setup, entries: Vec::new() }
+        },
+        menu,
+        allows: |_, _| &[Allow::Delay, Allow::Pause],
+        limits: "No node crashes, timers are right, and links are reliable and FIFO: a message that you hold back also \
+                 holds up the later messages on its link.",
+        promises: Vec::new(),
+    }
+}
+
+/// A new snapshot, the last snapshot again, or a payment to one of the first five nodes.
+fn menu(menu: &Menu<'_, Banking>) -> Vec<(&'static str, Request)> {
+    let (id, from) = (u64::from(menu.fresh()), menu.node);
+    let last = menu.earlier.iter().rfind(|request| matches!(request, Request::Snapshot(_)));
+    let new = Request::Snapshot(id);
+    let labels = ["pay 10 to n1", "pay 10 to n2", "pay 10 to n3", "pay 10 to n4", "pay 10 to n5"];
+    let others = labels.into_iter().zip((0..menu.start.setup.nodes).map(NodeId::new)).filter(|(_, to)| *to != from);
+    let payments = others.map(|(label, to)| (label, Request::Pay(Transfer { id, from, to, amount: 10 })));
+    [("a new snapshot", new), ("the last snapshot again", *last.unwrap_or(&new))].into_iter().chain(payments).collect()
+}

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use harness::processes::{Data, Fact, History, Run, Scenarios, Schedule, Step, Workload};
 use harness::{NodeId, Process};
-use render::explain::list_in_words;
 use serde::{Deserialize, Serialize};
-use sim::{Protocol, Tone};
+
+#[doc(hidden)]
+pub use super::world::{Listing, Starts};
 
 /// The most nodes that a run has, including those that never boot.
 pub const MOST_NODES: usize = 8;
@@ -124,75 +124,6 @@ pub trait Membership: Process<Config = Contact, Input = Leave, Output = Left> {
     fn members(&self) -> BTreeSet<NodeId>;
 }
 // ANCHOR_END: membership
-
-/// The types of this contract.
-pub struct Listing;
-
-impl Protocol for Listing {
-    type Config = Contact;
-    type Input = Leave;
-    type Output = Left;
-    type View = BTreeSet<NodeId>;
-    type Wire = ();
-
-    fn news(before: Option<&BTreeSet<NodeId>>, now: &BTreeSet<NodeId>) -> Vec<(Tone, String)> {
-        let nobody = BTreeSet::new();
-        let before = before.unwrap_or(&nobody);
-        let changes: [(_, Vec<_>); 2] =
-            [("lists", now.difference(before).collect()), ("removes", before.difference(now).collect())];
-        let changes = changes.into_iter().filter(|(_, nodes)| !nodes.is_empty());
-        changes.map(|(verb, nodes)| (Tone::Plain, format!("{verb} {}", list_in_words(&nodes)))).collect()
-    }
-}
-
-sim::codec!(Contact, Leave, Left);
-
-/// How the nodes of a run start. Without entries, all nodes boot at once and join through n1.
-#[derive(Clone, Debug, Default)]
-pub struct Starts {
-    /// The contact of each node.
-    pub contacts: Vec<NodeId>,
-    /// When each node boots for the first time, in milliseconds.
-    pub boots_ms: Vec<u64>,
-}
-
-impl Starts {
-    /// The contact of a node.
-    pub fn contact(&self, node: NodeId) -> NodeId {
-        self.contacts.get(node.index()).copied().unwrap_or_else(|| NodeId::new(usize::from(node.index() == 0)))
-    }
-
-    /// When a node boots for the first time, in milliseconds.
-    pub fn boot_ms(&self, node: NodeId) -> u64 {
-        self.boots_ms.get(node.index()).copied().unwrap_or(0)
-    }
-}
-
-impl Workload for Listing {
-    type Ask = Leave;
-    type Extra = Starts;
-
-    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
-
-    fn most_messages(run: &Run<Starts>) -> u64 {
-        run.nodes as u64 * MOST_MESSAGES_A_SECOND * run.end_ms.div_ceil(1_000)
-    }
-
-    fn configs(schedule: &Schedule<Listing>) -> Vec<Contact> {
-        (0..schedule.setup.nodes).map(|node| Contact(schedule.setup.extra.contact(NodeId::new(node)))).collect()
-    }
-
-    fn joins_ms(schedule: &Schedule<Listing>, node: NodeId) -> u64 {
-        schedule.setup.extra.boot_ms(node)
-    }
-
-    fn step(_: &Leave, node: NodeId, history: &History<Listing>) -> Step<Listing> {
-        let own = history.facts.iter().rev().filter(|noted| noted.node == node);
-        let mut since_boot = own.take_while(|noted| !matches!(noted.fact, Fact::Crashed));
-        if since_boot.any(|noted| matches!(noted.fact, Fact::Asked(_))) { Step::Skip } else { Step::Ask(Leave) }
-    }
-}
 
 impl fmt::Display for Leave {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

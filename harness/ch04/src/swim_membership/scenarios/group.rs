@@ -10,19 +10,11 @@ use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, When};
 
-use super::contract::*;
+use super::super::contract::*;
+use super::super::world::{BOOTED_MS, FORMED_MS, Listing, NEVER, Starts};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Listing>;
-
-/// A time that no run reaches, in milliseconds. It is the `heal_ms` of runs that are judged from the start.
-pub const NEVER: u64 = u64::MAX / 1_000_000;
-
-/// The founders of a group have all booted by this time, in milliseconds.
-pub const BOOTED_MS: u64 = 500;
-
-/// The founders of a group have been connected for long enough by this time, in milliseconds.
-pub const FORMED_MS: u64 = BOOTED_MS + JOIN_MS + 1;
 
 /// The last time at which something can happen and still be judged `due_ms` later, in milliseconds.
 pub const fn latest(due_ms: u64) -> u64 {

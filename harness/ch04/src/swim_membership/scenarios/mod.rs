@@ -1,34 +1,39 @@
-//! The schedules that test each promise. Each function draws from one kind of run of the contract.
+//! The runs that the table names. Each function draws from one kind of run of the contract.
+
+mod group;
+pub mod mixed;
+pub mod small;
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::extremes::any_length;
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::*;
-use super::group::{BOOTED_MS, Churn, FORMED_MS, Group, Schedule, latest};
+use super::world::{BOOTED_MS, FORMED_MS};
+use group::{Churn, Group, Schedule, latest};
 
-/// Steady runs in which nodes boot at any time, often while others stop.
+/// How many nodes boot late in a run about joining.
+const LATECOMERS: &[usize] = &[0, 1, 1, 1, 2, 3, MOST_NODES];
+
+/// Steady runs in which nodes boot at any time, and none stops.
 pub fn joins(draw: &mut Draw) -> Schedule {
-    let has_churn = draw.index % 3 == 2;
-    let mut group = Group::loose(draw, &[0, 1, 1, 1, 2, 3, MOST_NODES]);
-    if has_churn {
-        let churn = group.any_churn(latest(JOIN_MS));
-        group.churn(churn);
-    }
+    Group::loose(draw, LATECOMERS).steady(JOIN_MS)
+}
+
+/// Steady runs in which nodes boot at any time, while others stop.
+pub fn joins_with_churn(draw: &mut Draw) -> Schedule {
+    let mut group = Group::loose(draw, LATECOMERS);
+    let churn = group.any_churn(latest(JOIN_MS));
+    group.churn(churn);
     group.steady(JOIN_MS)
 }
 
 /// Steady runs in which members stop, mostly by a crash, and the last stop is for good.
 pub fn crashes(draw: &mut Draw) -> Schedule {
-    if draw.index % 44 >= 36 {
-        return long_gone(draw);
-    }
-    if draw.index % 44 >= 31 {
-        return one_by_one(draw);
-    }
     let mut group = Group::loose(draw, &[0, 0, 1, 2]);
     let churn = group.any_churn(latest(CRASH_MS));
     group.churn(Churn { leaves: churn.leaves / 4.0, ends_down: true, ..churn });
@@ -36,7 +41,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
 }
 
 /// Members crash at even intervals, each while the crash before it may still be in doubt. That must delay no removal.
-fn one_by_one(draw: &mut Draw) -> Schedule {
+pub fn one_by_one(draw: &mut Draw) -> Schedule {
     let gap_ms = [2_700, 3_200, 3_600, 4_200, 4_900][draw.index as usize % 5];
     let mut group = Group::formed(draw, MOST_STOPS + 1);
     let mut nodes = group.nodes.clone();
@@ -49,7 +54,7 @@ fn one_by_one(draw: &mut Draw) -> Schedule {
 }
 
 /// A member stops early and for good. Other nodes boot up to the end of the run, and hear ever older news of it.
-fn long_gone(draw: &mut Draw) -> Schedule {
+pub fn long_gone(draw: &mut Draw) -> Schedule {
     let mut group = Group::formed(draw, 5);
     let visitors = group.nodes.split_off(group.random.random_range(2..=3));
     let (stop_ms, leaves) = (group.random.pick(&[1_500, FORMED_MS]), 0.25);
@@ -64,7 +69,7 @@ fn long_gone(draw: &mut Draw) -> Schedule {
 }
 
 /// Nodes boot while a member says goodbye, and most of them join through that member.
-fn busy_farewell(draw: &mut Draw) -> Schedule {
+pub fn busy_farewell(draw: &mut Draw) -> Schedule {
     let mut group = Group::formed(draw, 5);
     let visitors = group.nodes.split_off(group.random.random_range(1..=3));
     let (leaver, asked_ms) = (group.random.pick(&group.nodes), FORMED_MS + group.gap());
@@ -80,7 +85,7 @@ fn busy_farewell(draw: &mut Draw) -> Schedule {
 }
 
 /// A node is paused, and later it leaves. Its goodbye must override all that was said about it because of the pause.
-fn farewell_after_pause(draw: &mut Draw) -> Schedule {
+pub fn farewell_after_pause(draw: &mut Draw) -> Schedule {
     let pause_ms = [2 * AWAY_MS, CRASH_MS][draw.index as usize % 2];
     let mut group = Group::formed(draw, 2);
     let (node, span) = (group.random.pick(&group.nodes), Span::new(1_500, 1_500 + pause_ms));
@@ -94,7 +99,7 @@ fn farewell_after_pause(draw: &mut Draw) -> Schedule {
 
 /// A node is away for so long that the others notice. Later it restarts so quickly that they may not, and then it
 /// leaves. Its goodbye must override what they still remember of its earlier lives.
-fn farewell_after_restarts(draw: &mut Draw) -> Schedule {
+pub fn farewell_after_restarts(draw: &mut Draw) -> Schedule {
     let (kind, away_ms) = (draw.index % 3, [3 * AWAY_MS, CRASH_MS][draw.index as usize % 2]);
     let mut group = Group::formed(draw, 2);
     let (node, away) = (group.random.pick(&group.nodes), Span::new(1_500, 1_500 + away_ms));
@@ -114,51 +119,52 @@ fn farewell_after_restarts(draw: &mut Draw) -> Schedule {
     group.steady(LEAVE_MS)
 }
 
-/// Members leave, often just after others have crashed, while others boot, or after a pause or restarts.
+/// Members leave, and some of them come back.
 pub fn leaves(draw: &mut Draw) -> Schedule {
-    if draw.index % 50 >= 44 {
-        return farewell_after_restarts(draw);
-    }
-    if draw.index % 50 >= 36 {
-        return busy_farewell(draw);
-    }
-    if draw.index % 50 >= 33 {
-        return farewell_after_pause(draw);
-    }
-    let after_crashes = draw.index % 3 == 2;
     let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
-    let churn = Churn { leaves: 1.0, ..group.any_churn(latest(LEAVE_MS)) };
-    if after_crashes {
-        let (from_ms, stops) = (churn.from_ms.clamp(FORMED_MS, latest(CRASH_MS)), MOST_STOPS - 1);
-        let stops = stops.min(group.nodes.len() - 1);
-        let crashes = Churn { stops, from_ms, leaves: 0.0, returns: 0.0, has_sleeper: false, victim: None, ..churn };
-        group.churn(crashes);
-        let from_ms = group.last_ms + group.gap().max(1);
-        group.churn(Churn { stops: 1, from_ms, leaves: 1.0, ..crashes });
-    } else {
-        group.churn(Churn { leaves: if churn.victim.is_some() { 0.8 } else { 1.0 }, ..churn });
-    }
+    let churn = group.any_churn(latest(LEAVE_MS));
+    group.churn(Churn { leaves: if churn.victim.is_some() { 0.8 } else { 1.0 }, ..churn });
     group.steady(CRASH_MS)
 }
 
-/// Members are hard to hear, in each of the ways that must not get them removed. Some runs are steady instead.
-pub fn slowness(draw: &mut Draw) -> Schedule {
-    let kind = draw.index % 9;
-    if kind == 8 {
-        return crashes(draw);
-    }
-    let mut group = Group::formed(draw, if kind % 3 == 1 { 3 } else { 2 });
+/// A member leaves, often just after others have crashed.
+pub fn farewell_after_crashes(draw: &mut Draw) -> Schedule {
+    let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
+    let churn = group.any_churn(latest(LEAVE_MS));
+    let (from_ms, stops) = (churn.from_ms.clamp(FORMED_MS, latest(CRASH_MS)), MOST_STOPS - 1);
+    let stops = stops.min(group.nodes.len() - 1);
+    let crashes = Churn { stops, from_ms, leaves: 0.0, returns: 0.0, has_sleeper: false, victim: None, ..churn };
+    group.churn(crashes);
+    let from_ms = group.last_ms + group.gap().max(1);
+    group.churn(Churn { stops: 1, from_ms, leaves: 1.0, ..crashes });
+    group.steady(CRASH_MS)
+}
+
+/// A formed group of at least this many nodes, which are hard to hear for a period.
+fn hard_to_hear(draw: &mut Draw, least: usize, trouble: impl FnOnce(&mut Group<'_>, Span)) -> Schedule {
+    let mut group = Group::formed(draw, least);
     let from_ms = FORMED_MS + group.random.random_range(0..1_500);
     let span = Span::new(from_ms, group.random.pick(&[from_ms + 15_000, RUN_MS]));
-    match kind {
-        1 | 4 | 7 => bad_link(&mut group, span),
-        2 | 5 => absences(&mut group, span, true),
-        _ => {
-            group.fault(Fault::Lossy { percent: 10, span }, span.until_ms);
-            absences(&mut group, span, false);
-        }
-    }
+    trouble(&mut group, span);
     group.steady(0)
+}
+
+/// Messages are lost, and nodes are paused briefly.
+pub fn loss_and_pauses(draw: &mut Draw) -> Schedule {
+    hard_to_hear(draw, 2, |group, span| {
+        group.fault(Fault::Lossy { percent: 10, span }, span.until_ms);
+        absences(group, span, false);
+    })
+}
+
+/// Nodes are down briefly.
+pub fn quick_restarts(draw: &mut Draw) -> Schedule {
+    hard_to_hear(draw, 2, |group, span| absences(group, span, true))
+}
+
+/// One link is down, and the others work.
+pub fn one_bad_link(draw: &mut Draw) -> Schedule {
+    hard_to_hear(draw, 3, bad_link)
 }
 
 /// One link is down. It often leads to the first or the last node, or to a contact.
@@ -198,26 +204,45 @@ fn absences(group: &mut Group<'_>, span: Span, are_crashes: bool) {
     group.last_ms = span.until_ms;
 }
 
-/// Nodes restart after a crash or after they left, or one node resumes after one pause or several.
-pub fn returns(draw: &mut Draw) -> Schedule {
-    if draw.index % 12 == 11 {
-        let times = [2, 3, 4][draw.index as usize / 12 % 3];
-        let mut group = Group::formed(draw, 2);
-        let node = group.random.pick(&group.nodes);
-        for span in silences(&mut group, times, latest(JOIN_MS) - 1) {
-            group.fault(Fault::Pause { node, span }, span.until_ms);
-        }
-        return group.healed(JOIN_MS);
-    }
-    let is_pause = draw.index % 3 == 2;
-    let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
-    if is_pause {
-        let founders = group.nodes.iter().copied().filter(|node| group.starts.boot_ms(*node) <= BOOTED_MS);
-        let node = group.random.pick(&founders.collect::<Vec<_>>());
-        let span = any_span(&mut group, BOOTED_MS + 1, latest(JOIN_MS) - 1);
+/// One node is paused for long, several times.
+pub fn several_pauses(draw: &mut Draw) -> Schedule {
+    let times = [2, 3, 4][draw.index as usize / 12 % 3];
+    let mut group = Group::formed(draw, 2);
+    let node = group.random.pick(&group.nodes);
+    for span in silences(&mut group, times, latest(JOIN_MS) - 1) {
         group.fault(Fault::Pause { node, span }, span.until_ms);
-        return group.healed(JOIN_MS);
     }
+    group.healed(JOIN_MS)
+}
+
+/// One node is paused once, for any time.
+pub fn one_pause(draw: &mut Draw) -> Schedule {
+    let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
+    let founders = group.nodes.iter().copied().filter(|node| group.starts.boot_ms(*node) <= BOOTED_MS);
+    let node = group.random.pick(&founders.collect::<Vec<_>>());
+    let span = any_span(&mut group, BOOTED_MS + 1, latest(JOIN_MS) - 1);
+    group.fault(Fault::Pause { node, span }, span.until_ms);
+    group.healed(JOIN_MS)
+}
+
+/// One node is paused again and again for most of a run, and then restarts. The shared scenario does not suit this
+/// promise, in which no node stops soon after a pause.
+pub fn repeated_pauses(draw: &mut Draw) -> Schedule {
+    // In a small group, most pauses are noticed.
+    let mut group = Group::of(draw, [2, 2, 2, 3][draw.index as usize % 4]);
+    let (node, down_ms) = (group.random.pick(&group.nodes), group.random.random_range(1..=2 * AWAY_MS));
+    let crash_ms = latest(JOIN_MS) - 1 - down_ms;
+    let (still_ms, going_ms) = (group.random.random_range(AWAY_MS / 4..=AWAY_MS), any_length(group.random, 32, 255));
+    let span = Span::new(BOOTED_MS + 1, crash_ms - JOIN_MS - 1);
+    group.fault(Fault::Stutter { node, still_ms, going_ms, span }, span.until_ms);
+    let crash = Fault::Crash { node, when: When::At(crash_ms), back_after_ms: Some(down_ms), keep: Keep::Nothing };
+    group.fault(crash, crash_ms + down_ms);
+    group.healed(JOIN_MS)
+}
+
+/// Nodes restart after a crash, or after they left.
+pub fn returns(draw: &mut Draw) -> Schedule {
+    let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
     let churn = group.any_churn(latest(JOIN_MS));
     group.churn(Churn { returns: churn.returns.max(0.8), ends_down: false, ..churn });
     group.steady(CRASH_MS)
@@ -267,30 +292,46 @@ pub fn echoes(draw: &mut Draw) -> Schedule {
     group.steady(LATE_MS + FAREWELL_MS)
 }
 
-/// Faults of all kinds, and then none.
-pub fn trouble(draw: &mut Draw) -> Schedule {
-    if draw.index % 60 >= 48 {
-        return relapses(draw);
-    }
-    let until_ms = draw.random.pick(&[latest(SETTLE_MS + WINDOW_MS), latest(SETTLE_MS)]) - 1;
-    let kind = draw.index % 3;
-    let mut group = if kind == 0 { Group::formed(draw, 2) } else { Group::loose(draw, &[0, 0, 1, 2]) };
+/// When the faults of a run are over, in milliseconds. There may be time for a window of messages after the lists settle.
+fn end_of_faults_ms(draw: &mut Draw) -> u64 {
+    draw.random.pick(&[latest(SETTLE_MS + WINDOW_MS), latest(SETTLE_MS)]) - 1
+}
+
+/// A group is partitioned for long, and loses nodes meanwhile.
+pub fn long_partition(draw: &mut Draw) -> Schedule {
+    let until_ms = end_of_faults_ms(draw);
+    let mut group = Group::formed(draw, 2);
     let churn = Churn { is_steady: false, ..group.any_churn(until_ms) };
-    if kind == 0 {
-        estrange(&mut group, churn);
-    } else {
-        group.churn(churn);
-        for _ in 0..group.random.random_range(0..3) {
-            outage(&mut group, until_ms);
-        }
-        if kind == 1 { late_messages(&mut group, until_ms) } else { traps(&mut group, until_ms) }
-    }
+    estrange(&mut group, churn);
     group.healed(SETTLE_MS + WINDOW_MS)
+}
+
+/// Any churn, outages and some `more` faults that are over at the given time, and then none.
+fn trouble(draw: &mut Draw, more: fn(&mut Group<'_>, u64)) -> Schedule {
+    let until_ms = end_of_faults_ms(draw);
+    let mut group = Group::loose(draw, &[0, 0, 1, 2]);
+    let churn = Churn { is_steady: false, ..group.any_churn(until_ms) };
+    group.churn(churn);
+    for _ in 0..group.random.random_range(0..3) {
+        outage(&mut group, until_ms);
+    }
+    more(&mut group, until_ms);
+    group.healed(SETTLE_MS + WINDOW_MS)
+}
+
+/// Faults of all kinds, with late messages.
+pub fn trouble_with_delays(draw: &mut Draw) -> Schedule {
+    trouble(draw, late_messages)
+}
+
+/// Faults of all kinds, with crashes in the middle of handlers.
+pub fn trouble_with_traps(draw: &mut Draw) -> Schedule {
+    trouble(draw, traps)
 }
 
 /// Some nodes are silent for long, once or several times, and return each time. Then one of them may stop for good.
 /// What the others have learned from the silences must not keep a member out, or a stopped node in.
-fn relapses(draw: &mut Draw) -> Schedule {
+pub fn relapses(draw: &mut Draw) -> Schedule {
     let times = [1, 3, 2, 4, 1, 3][draw.index as usize % 6];
     let mut group = Group::formed(draw, 2);
     let until_ms = latest(SETTLE_MS) - 1;
@@ -387,44 +428,28 @@ fn traps(group: &mut Group<'_>, until_ms: u64) {
     }
 }
 
-/// Runs of every kind, and runs in which a node that has left keeps running while much happens around it.
-pub fn anything(draw: &mut Draw) -> Schedule {
-    match draw.index % 10 {
-        0 | 5 => leaves(draw),
-        2 | 7 => trouble(draw),
-        3 => returns(draw),
-        8 => {
-            let others = [joins, slowness, echoes];
-            draw.random.pick(&others)(draw)
-        }
-        _ => {
-            let mut group = Group::loose(draw, &[0, 1, 2]);
-            let churn = Churn { is_steady: false, ..group.any_churn(latest(CRASH_MS)) };
-            let from_ms = FORMED_MS + group.gap();
-            // No crash follows the request, because the churn is over at that very time.
-            group.churn(Churn { stops: 1, from_ms, until_ms: from_ms, leaves: 1.0, victim: None, ..churn });
-            let from_ms = group.moment(from_ms + FAREWELL_MS, churn.until_ms - CRASH_MS);
-            group.churn(Churn { stops: MOST_NODES, from_ms, leaves: 0.5, returns: 1.0, ends_down: false, ..churn });
-            outage(&mut group, churn.until_ms);
-            group.healed(JOIN_MS)
-        }
-    }
+/// A node that has left keeps running, while much happens around it.
+pub fn after_a_farewell(draw: &mut Draw) -> Schedule {
+    let mut group = Group::loose(draw, &[0, 1, 2]);
+    let churn = Churn { is_steady: false, ..group.any_churn(latest(CRASH_MS)) };
+    let from_ms = FORMED_MS + group.gap();
+    // No crash follows the request, because the churn is over at that very time.
+    group.churn(Churn { stops: 1, from_ms, until_ms: from_ms, leaves: 1.0, victim: None, ..churn });
+    let from_ms = group.moment(from_ms + FAREWELL_MS, churn.until_ms - CRASH_MS);
+    group.churn(Churn { stops: MOST_NODES, from_ms, leaves: 0.5, returns: 1.0, ends_down: false, ..churn });
+    outage(&mut group, churn.until_ms);
+    group.healed(JOIN_MS)
 }
 
-/// Runs in which nodes have reasons to talk, and few boots excuse them. Often members stop when a window is full.
-pub fn crowds(draw: &mut Draw) -> Schedule {
-    match draw.index % 6 {
-        0 => joins(draw),
-        2 => crashes(draw),
-        4 => trouble(draw),
-        kind => {
-            let least = if draw.index == 1 { 2 } else { MOST_NODES };
-            let mut group = Group::formed(draw, least);
-            let from_ms = FORMED_MS + WINDOW_MS - group.random.pick(&[0, 0, JOIN_MS]) + group.gap().min(1_000);
-            let (leaves, stops) = (if kind == 3 { 0.2 } else { 1.0 }, group.random.pick(&[MOST_STOPS, MOST_NODES - 1]));
-            let churn = group.any_churn(latest(LEAVE_MS));
-            group.churn(Churn { stops, from_ms, leaves, returns: 0.0, has_sleeper: false, victim: None, ..churn });
-            group.steady(WINDOW_MS)
-        }
-    }
+/// Members stop, often when a window of messages is full. No boot excuses the messages.
+pub fn stops_in_a_full_window(draw: &mut Draw) -> Schedule {
+    let are_mostly_crashes = draw.index % 6 == 3;
+    let least = if draw.index == 1 { 2 } else { MOST_NODES };
+    let mut group = Group::formed(draw, least);
+    let from_ms = FORMED_MS + WINDOW_MS - group.random.pick(&[0, 0, JOIN_MS]) + group.gap().min(1_000);
+    let (leaves, stops) =
+        (if are_mostly_crashes { 0.2 } else { 1.0 }, group.random.pick(&[MOST_STOPS, MOST_NODES - 1]));
+    let churn = group.any_churn(latest(LEAVE_MS));
+    group.churn(Churn { stops, from_ms, leaves, returns: 0.0, has_sleeper: false, victim: None, ..churn });
+    group.steady(WINDOW_MS)
 }

@@ -1,4 +1,4 @@
-//! What must hold for a run and its timeline.
+//! The single sentences of the contract, each as a rule over a run or its timeline.
 
 use std::collections::VecDeque;
 
@@ -7,8 +7,9 @@ use harness::NodeId;
 use harness::processes::{Fact, Rule, Sends, TimedFact};
 use sim::{Fault, Lane};
 
-use super::contract::*;
-use super::group::{BOOTED_MS, FORMED_MS, NEVER};
+use super::super::contract::*;
+use super::super::scenarios::small::NODES;
+use super::super::world::{BOOTED_MS, FORMED_MS, Listing, NEVER};
 use super::timeline::{Absence, History, OPEN, Timeline};
 
 /// The time before which a rule asks for nothing.
@@ -278,4 +279,31 @@ pub fn messages_are_few(line: &Timeline<'_>, grace: Grace) -> Verdict {
         }
     }
     Ok(())
+}
+
+/// After the last fault, every node of the small cluster lists every node.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub struct Complete {
+    /// For each node, the first node that its list lacks.
+    lacks: [Option<NodeId>; NODES],
+}
+
+impl Rule<Listing> for Complete {
+    fn see(&mut self, node: NodeId, fact: &Fact<Listing>) -> Verdict {
+        if let Fact::Shows(list) = fact {
+            self.lacks[node.index()] = (0..NODES).map(NodeId::new).find(|of| !list.contains(of));
+        }
+        Ok(())
+    }
+
+    fn settled(&self) -> Verdict {
+        let lack = self.lacks.iter().enumerate().find_map(|(by, of)| Some((NodeId::new(by), (*of)?)));
+        lack.map_or(Ok(()), |(by, of)| {
+            Err(Breach::new(
+                format!("{by} does not list {of}, {SETTLE_MS} ms after the last fault"),
+                "all three nodes list each other: n2 is the contact of n1 and n3, and all are up",
+                format!("a list without {of}"),
+            ))
+        })
+    }
 }

@@ -7,7 +7,8 @@ use harness::processes::{self, Fact, TimedFact};
 use render::explain::list_in_words;
 use sim::EventId;
 
-use super::contract::{JOIN_MS, Listing};
+use super::super::contract::JOIN_MS;
+use super::super::world::Listing;
 
 /// A recorded run.
 pub type History = processes::History<Listing>;
@@ -49,7 +50,7 @@ pub struct Absence {
 
 /// Where a node is in its life.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Stage {
+enum Phase {
     Down,
     Member,
     Leaving,
@@ -66,16 +67,16 @@ pub struct Timeline<'a> {
     pub crashes_ms: Vec<u64>,
     /// A row for each node, with a pair for each node.
     pairs: Vec<Vec<Pair>>,
-    stages: Vec<Stage>,
+    phases: Vec<Phase>,
 }
 
 impl<'a> Timeline<'a> {
     /// Reads a history.
     pub fn of(seen: &'a History) -> Self {
         let pairs = seen.nodes().map(|_| seen.nodes().map(|_| Pair::default()).collect()).collect();
-        let stages = vec![Stage::Down; seen.run.nodes];
+        let phases = vec![Phase::Down; seen.run.nodes];
         let mut line =
-            Timeline { seen, absences: Vec::new(), boots_ms: Vec::new(), crashes_ms: Vec::new(), pairs, stages };
+            Timeline { seen, absences: Vec::new(), boots_ms: Vec::new(), crashes_ms: Vec::new(), pairs, phases };
         seen.facts.iter().for_each(|noted| line.see(noted));
         line
     }
@@ -105,24 +106,24 @@ impl<'a> Timeline<'a> {
 
     fn see(&mut self, noted: &TimedFact<Listing>) {
         let (node, at_ms) = (noted.node, noted.at_ms());
-        match (&noted.fact, self.stages[node.index()]) {
-            (Fact::Shows(list), Stage::Down) => {
+        match (&noted.fact, self.phases[node.index()]) {
+            (Fact::Shows(list), Phase::Down) => {
                 self.boot(node, at_ms);
                 self.show(noted, list);
             }
-            (Fact::Shows(list), Stage::Member) => self.show(noted, list),
-            (Fact::Asked(_), _) => self.enter(node, Stage::Leaving, at_ms),
-            (Fact::Told(_), Stage::Leaving) => self.enter(node, Stage::Left, at_ms),
-            (Fact::Crashed, stage) => {
-                self.crashes_ms.extend((stage != Stage::Left).then_some(at_ms));
-                self.enter(node, Stage::Down, at_ms);
+            (Fact::Shows(list), Phase::Member) => self.show(noted, list),
+            (Fact::Asked(_), _) => self.enter(node, Phase::Leaving, at_ms),
+            (Fact::Told(_), Phase::Leaving) => self.enter(node, Phase::Left, at_ms),
+            (Fact::Crashed, phase) => {
+                self.crashes_ms.extend((phase != Phase::Left).then_some(at_ms));
+                self.enter(node, Phase::Down, at_ms);
             }
             _ => {}
         }
     }
 
     fn boot(&mut self, node: NodeId, at_ms: u64) {
-        self.stages[node.index()] = Stage::Member;
+        self.phases[node.index()] = Phase::Member;
         self.boots_ms.push(at_ms);
         if let Some(absence) = self.absences.iter_mut().rfind(|absence| absence.node == node) {
             absence.until_ms = at_ms;
@@ -130,14 +131,14 @@ impl<'a> Timeline<'a> {
         self.connect(at_ms);
     }
 
-    /// Moves a node to a stage in which it is not a member.
-    fn enter(&mut self, node: NodeId, stage: Stage, at_ms: u64) {
-        if std::mem::replace(&mut self.stages[node.index()], stage) != Stage::Member {
+    /// Moves a node to a phase in which it is not a member.
+    fn enter(&mut self, node: NodeId, phase: Phase, at_ms: u64) {
+        if std::mem::replace(&mut self.phases[node.index()], phase) != Phase::Member {
             return;
         }
         let is_old = |(from_ms, until_ms): &(u64, u64)| from_ms + JOIN_MS <= at_ms && *until_ms == OPEN;
         let close = self.seen.nodes().filter(|by| self.pair(*by, node).connected.iter().any(is_old)).collect();
-        self.absences.push(Absence { node, from_ms: at_ms, until_ms: OPEN, is_leave: stage != Stage::Down, close });
+        self.absences.push(Absence { node, from_ms: at_ms, until_ms: OPEN, is_leave: phase != Phase::Down, close });
         for pair in &mut self.pairs[node.index()] {
             pair.knows = false;
             if let Some(last) = pair.listed.last_mut() {
@@ -173,9 +174,9 @@ impl<'a> Timeline<'a> {
     /// Begins and ends the periods of connection, after links have changed.
     fn connect(&mut self, at_ms: u64) {
         // Members that are connected get the same node here: the one from which they were reached.
-        let mut firsts = vec![None; self.stages.len()];
+        let mut firsts = vec![None; self.phases.len()];
         let mut rest: Vec<NodeId> =
-            self.seen.nodes().filter(|node| self.stages[node.index()] == Stage::Member).collect();
+            self.seen.nodes().filter(|node| self.phases[node.index()] == Phase::Member).collect();
         while let Some(first) = rest.pop() {
             let mut reached = vec![first];
             while let Some(node) = reached.pop() {

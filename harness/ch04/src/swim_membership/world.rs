@@ -1,0 +1,108 @@
+//! How the contract's nodes start and run in the simulated world, and what a player may do to them.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use harness::NodeId;
+use harness::processes::extremes::Allowed;
+use harness::processes::{Allow, Data, Fact, History, Playground, Run, Schedule, Step, Workload};
+use render::explain::list_in_words;
+use sim::{Protocol, Tone};
+
+use super::contract::{Contact, JOIN_MS, LATE_MS, Leave, Left, MOST_MESSAGES_A_SECOND, MOST_RESTARTS, RUN_MS};
+
+/// A time that no run reaches, in milliseconds. It is the `heal_ms` of runs that are judged from the start.
+pub const NEVER: u64 = u64::MAX / 1_000_000;
+
+/// The founders of a group have all booted by this time, in milliseconds.
+pub const BOOTED_MS: u64 = 500;
+
+/// The founders of a group have been connected for long enough by this time, in milliseconds.
+pub const FORMED_MS: u64 = BOOTED_MS + JOIN_MS + 1;
+
+/// The types of this contract.
+pub struct Listing;
+
+impl Protocol for Listing {
+    type Config = Contact;
+    type Input = Leave;
+    type Output = Left;
+    type View = BTreeSet<NodeId>;
+    type Wire = ();
+
+    fn news(before: Option<&BTreeSet<NodeId>>, now: &BTreeSet<NodeId>) -> Vec<(Tone, String)> {
+        let nobody = BTreeSet::new();
+        let before = before.unwrap_or(&nobody);
+        let changes: [(_, Vec<_>); 2] =
+            [("lists", now.difference(before).collect()), ("removes", before.difference(now).collect())];
+        let changes = changes.into_iter().filter(|(_, nodes)| !nodes.is_empty());
+        changes.map(|(verb, nodes)| (Tone::Plain, format!("{verb} {}", list_in_words(&nodes)))).collect()
+    }
+}
+
+sim::codec!(Contact, Leave, Left);
+
+/// How the nodes of a run start. Without entries, all nodes boot at once and join through n1.
+#[derive(Clone, Debug, Default)]
+pub struct Starts {
+    /// The contact of each node.
+    pub contacts: Vec<NodeId>,
+    /// When each node boots for the first time, in milliseconds.
+    pub boots_ms: Vec<u64>,
+}
+
+impl Starts {
+    /// The contact of a node.
+    pub fn contact(&self, node: NodeId) -> NodeId {
+        self.contacts.get(node.index()).copied().unwrap_or_else(|| NodeId::new(usize::from(node.index() == 0)))
+    }
+
+    /// When a node boots for the first time, in milliseconds.
+    pub fn boot_ms(&self, node: NodeId) -> u64 {
+        self.boots_ms.get(node.index()).copied().unwrap_or(0)
+    }
+}
+
+impl Workload for Listing {
+    type Ask = Leave;
+    type Extra = Starts;
+
+    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+
+    fn most_messages(run: &Run<Starts>) -> u64 {
+        run.nodes as u64 * MOST_MESSAGES_A_SECOND * run.end_ms.div_ceil(1_000)
+    }
+
+    fn configs(schedule: &Schedule<Listing>) -> Vec<Contact> {
+        (0..schedule.setup.nodes).map(|node| Contact(schedule.setup.extra.contact(NodeId::new(node)))).collect()
+    }
+
+    fn joins_ms(schedule: &Schedule<Listing>, node: NodeId) -> u64 {
+        schedule.setup.extra.boot_ms(node)
+    }
+
+    fn step(_: &Leave, node: NodeId, history: &History<Listing>) -> Step<Listing> {
+        let own = history.facts.iter().rev().filter(|noted| noted.node == node);
+        let mut since_boot = own.take_while(|noted| !matches!(noted.fact, Fact::Crashed));
+        if since_boot.any(|noted| matches!(noted.fact, Fact::Asked(_))) { Step::Skip } else { Step::Ask(Leave) }
+    }
+}
+
+/// The faults of the extreme scenarios.
+pub fn allowed() -> Allowed<Listing> {
+    Allowed { delay_ms: LATE_MS, crashes: MOST_RESTARTS as u64, ..Allowed::within(RUN_MS) }
+}
+
+/// Four nodes that join through n1. A list may be wrong for a while, so only one promise holds under all moves.
+pub fn playground() -> Playground<Listing> {
+    Playground {
+        start: || Schedule::<Listing> { setup: Run::of(4, 0, 0), entries: Vec::new() },
+        menu: |_| vec![("leave the group", Leave)],
+        allows: |_, _| {
+            &[Allow::Loss, Allow::DelayUpTo { most_ms: LATE_MS }, Allow::Duplication, Allow::Crash, Allow::Pause]
+        },
+        limits: "No timer fires early, and no message is more than 15 seconds late. A node that has left joins again \
+                 when it restarts.",
+        promises: Vec::new(),
+    }
+}

@@ -15,13 +15,13 @@ use std::collections::{BTreeMap, BTreeSet};
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // Money. What else?
+    // Stage 1: money. Stage 2: what else?
 }
 
 /// A node's state.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // A balance. What does a node have to know of each snapshot?
+    // Stage 1: a balance. From stage 2 on: what does a node have to know of a snapshot?
 }
 
 impl Process for Node {
@@ -33,14 +33,14 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("start with the balance in context.config()")
+        todo!("stage 1: start with the balance in context.config()")
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         let _ = context;
         match request {
-            Request::Pay(_transfer) => todo!("send the money"),
-            Request::Snapshot(_snapshot) => todo!("record, and let the others know"),
+            Request::Pay(_transfer) => todo!("stage 1: send the money"),
+            Request::Snapshot(_snapshot) => todo!("stage 2: record, and let the others know"),
         }
     }
 

@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // Money. What else?
+    // learner: | // Stage 1: money. Stage 2: what else?
     /// A transfer to the receiver.
     Money(Transfer),
     /// The sender's cut: what is ahead of the marker on its link was sent before the cut, and the rest after it.
@@ -37,7 +37,7 @@ pub enum Message {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // A balance. What does a node have to know of each snapshot?
+    // learner: | // Stage 1: a balance. From stage 2 on: what does a node have to know of a snapshot?
     balance: i64,
     /// Every snapshot that this node has recorded for. A client may ask again long after the report.
     recorded: BTreeSet<SnapshotId>,
@@ -66,7 +66,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("start with the balance in context.config()")
+        // learner: | todo!("stage 1: start with the balance in context.config()")
         Node { balance: context.config().balance, recorded: BTreeSet::new(), open: BTreeMap::new() }
         // learner: end
     }
@@ -75,8 +75,8 @@ impl Process for Node {
         // learner: begin
         // learner: | let _ = context;
         // learner: | match request {
-        // learner: |     Request::Pay(_transfer) => todo!("send the money"),
-        // learner: |     Request::Snapshot(_snapshot) => todo!("record, and let the others know"),
+        // learner: |     Request::Pay(_transfer) => todo!("stage 1: send the money"),
+        // learner: |     Request::Snapshot(_snapshot) => todo!("stage 2: record, and let the others know"),
         // learner: | }
         match request {
             Request::Pay(transfer) => self.pay(transfer, context),

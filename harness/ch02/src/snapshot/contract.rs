@@ -11,12 +11,27 @@ pub const MESSAGE_MS: u64 = 50;
 /// How soon every node must report a snapshot while the system is stable, in milliseconds.
 pub const REPORT_MS: u64 = 500;
 
+/// How many nodes a bank has at most.
+pub const MOST_NODES: usize = 40;
+
+/// How many transfers a run has at most.
+pub const MOST_TRANSFERS: usize = 1_200;
+
+/// How many snapshots a run has at most.
+pub const MOST_SNAPSHOTS: usize = 300;
+
+/// How many requests there are for one snapshot at most.
+pub const MOST_REQUESTS: usize = 300;
+
+/// The limit for the number of transfers times the number of snapshots.
+pub const MOST_PAIRS: usize = 24_000;
+
+/// How long a run lasts at most, in milliseconds.
+pub const LONGEST_RUN_MS: u64 = 180_000;
+
 // ANCHOR: snapshots
 /// The name of a transfer. It may be any number, and says nothing about order. No two transfers have the same name.
 pub type TransferId = u64;
-
-/// The name of a snapshot. It may be any number, and says nothing about order.
-pub type SnapshotId = u64;
 
 /// What a node knows at boot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -43,7 +58,7 @@ pub struct Transfer {
 pub enum Request {
     /// Make this transfer.
     Pay(Transfer),
-    /// Get this snapshot taken. Clients may ask any nodes for the same snapshot, up to 300 times in all, at any time.
+    /// From stage 2 on: get this snapshot taken.
     Snapshot(SnapshotId),
 }
 
@@ -54,12 +69,79 @@ pub enum Answer {
     Sent(TransferId),
     /// The amount of this transfer is added to the receiver's balance now.
     Received(TransferId),
-    /// The node records its state for this snapshot now. This output is the node's *cut*.
+    /// From stage 2 on: the node records its state for this snapshot now.
     Recorded(SnapshotId),
-    /// The node's part of a snapshot is complete.
+    /// From stage 3 on: the node's part of a snapshot is complete.
     Reported(Report),
 }
 
+/// A node of a bank that takes snapshots of itself while money moves (Chandy and Lamport 1985).
+///
+/// # Stage 1: Pay
+///
+/// - In the handler of [`Request::Pay`], the node outputs [`Answer::Sent`] and sends a message to the receiver.
+/// - By the end of the handler of that message, the receiver has output [`Answer::Received`].
+/// - These two outputs come once for each transfer, and at no other time.
+///
+/// **Links are FIFO here**: the messages from one node to another reach `on_message` exactly once, in the order in
+/// which they were sent. No node crashes. But a message may be delayed, and a node paused, for any time.
+///
+/// # Stage 2: Make the cut
+///
+/// Until stage 4, a run has only one snapshot. Clients may ask any nodes for it, again and again.
+///
+/// - **A snapshot is taken once.** Each node outputs [`Answer::Recorded`] for it once, and not before some node was
+///   asked for it. That output is the node's *cut*.
+/// - **The cut is consistent.** If a transfer is `Received` before its receiver's cut, it was `Sent` before its
+///   sender's cut.
+/// - **One message a link is enough.** Together, *n* nodes send at most one message for each transfer, and
+///   *n* × (*n* − 1) for each snapshot.
+///
+/// # Stage 3: Report
+///
+/// After its cut, each node outputs [`Answer::Reported`] once.
+///
+/// - **The balance is that at the cut**: the first balance, plus what the node `Received` before its cut, minus what it
+///   `Sent` before its cut.
+/// - **The transfers in transit are exact.** A report lists each transfer to its node that was `Sent` before the
+///   sender's cut and not `Received` before the node's own cut. It lists each once, unchanged, and nothing else.
+/// - **Every node reports in time**: within [`REPORT_MS`] ms of the first request, or of the end of the delays and
+///   pauses, whichever is later.
+/// - **No transfer is held up.** Stage 1 also holds during a snapshot.
+///
+/// # Stage 4: Several at once
+///
+/// Any number of snapshots may be in progress at once. Clients may ask for any of them at any time.
+///
+/// - **Snapshots do not mix.** All promises hold for each snapshot by itself. So the reports of one snapshot add up to
+///   all the money.
+/// - All promises also hold in hard runs. Those have up to [`MOST_NODES`] nodes, [`MOST_TRANSFERS`] transfers or
+///   [`MOST_SNAPSHOTS`] snapshots. A link or a node may stall for minutes.
+///
+/// # Fine print
+///
+/// 1. **The message of a transfer.** If the sender's handler sends the receiver several messages, the last one counts.
+/// 2. **The deadline.** The system is *stable* from the time on when no node is paused and no message has more than
+///    [`MESSAGE_MS`] ms to go. The [`REPORT_MS`] ms count from the first request for the snapshot or from the start of
+///    the stable period, whichever is later.
+/// 3. **Counting messages.** The limit holds at any time, for the transfers and the different snapshots that were asked
+///    for by then. Messages of a node to itself don't count.
+/// 4. **Clocks.** Wall clocks may be wrong and may jump. Timers are exact, but one that is due during a pause fires
+///    after it.
+/// 5. **Your choice.** The messages, the timers, and the moment of each cut are up to you.
+/// 6. **Runs.** There are 1 to [`MOST_NODES`] nodes, and each has a link to every other. A run has up to
+///    [`MOST_TRANSFERS`] transfers and [`MOST_SNAPSHOTS`] snapshots, and up to [`MOST_REQUESTS`] requests for the same
+///    snapshot. Transfers × snapshots is at most [`MOST_PAIRS`], and *n* × (*n* − 1) × snapshots is at most 5,000. A
+///    run lasts up to [`LONGEST_RUN_MS`] ms, and is stopped as endless after 100,000 events.
+pub trait Snapshots: Process<Config = Account, Input = Request, Output = Answer> {}
+// ANCHOR_END: snapshots
+
+// ANCHOR: name
+/// The name of a snapshot. It may be any number, and says nothing about order.
+pub type SnapshotId = u64;
+// ANCHOR_END: name
+
+// ANCHOR: report
 /// One node's part of a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Report {
@@ -70,39 +152,7 @@ pub struct Report {
     /// The transfers that were in transit to this node, in any order.
     pub in_transit: Vec<Transfer>,
 }
-
-/// A node of a bank that takes snapshots of itself while money moves (Chandy and Lamport 1985). There are 1 to 40
-/// nodes, and each has a link to every other.
-///
-/// **Links are FIFO here**: the messages from one node to another reach `on_message` exactly once, in the order in
-/// which they were sent. No node crashes. But a message may be delayed, and a node paused, for any time. Wall clocks
-/// may be wrong and may jump. Timers are exact, but one that is due during a pause fires after it. Any number of
-/// snapshots may be in progress at once. The promises are:
-///
-/// - **No transfer is held up.** In the handler of [`Request::Pay`], the node outputs [`Answer::Sent`] and sends a
-///   message to the receiver. By the end of the handler of that message, the receiver has output [`Answer::Received`].
-///   (If the sender's handler sends it several messages, the last one counts.) These two outputs come once for each
-///   transfer, and at no other time.
-/// - **A snapshot is taken once.** For each snapshot, a node outputs [`Answer::Recorded`] at most once, and later
-///   [`Answer::Reported`] at most once. It outputs neither before some node was asked for that snapshot.
-/// - **The cut is consistent.** If a transfer is `Received` before its receiver's cut, it was `Sent` before its
-///   sender's cut.
-/// - **The balance is that at the cut**: the first balance, plus what the node `Received` before its cut, minus what it
-///   `Sent` before its cut.
-/// - **The transfers in transit are exact.** A report lists each transfer to its node that was `Sent` before the
-///   sender's cut and not `Received` before the node's own cut. It lists each once, unchanged, and nothing else. So the
-///   reports of one snapshot add up to all the money.
-/// - **Every node reports in time.** The system is *stable* from the time on when no node is paused and no message has
-///   more than 50 ms to go. Every node reports a snapshot within 500 ms of the first request for it or of the start of
-///   the stable period, whichever is later.
-/// - **One message a link is enough.** At any time, *n* nodes together have sent at most one message for each transfer
-///   and *n* × (*n* − 1) for each different snapshot that was asked for. Messages of a node to itself don't count.
-///
-/// The messages, the timers, and the moment of each cut are up to you. A run has up to 1,200 transfers and 300
-/// snapshots. Transfers × snapshots is at most 24,000, and *n* × (*n* − 1) × snapshots is at most 5,000. A run lasts up
-/// to three minutes, and is stopped as endless after 100,000 events.
-pub trait Snapshots: Process<Config = Account, Input = Request, Output = Answer> {}
-// ANCHOR_END: snapshots
+// ANCHOR_END: report
 
 impl fmt::Display for Transfer {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

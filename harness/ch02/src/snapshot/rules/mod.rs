@@ -15,6 +15,9 @@ use super::world::links::Observed;
 use super::world::{Banking, accounts};
 pub use books::{Books, Clause, WHOLE};
 
+pub const RECEIVED: &str = "a node receives a transfer";
+pub const ALL_RECORD: &str = "all nodes, two or more, record for a snapshot";
+pub const SENT_AFTER_CUT: &str = "a node sends a transfer after it has recorded";
 pub const COMPLETE: &str = "all nodes, two or more, report a snapshot";
 pub const SENT_MEANWHILE: &str = "a node sends a transfer between recording and reporting";
 pub const RECEIVED_MEANWHILE: &str = "a node receives a transfer between recording and reporting";
@@ -25,16 +28,23 @@ type History = processes::History<Banking>;
 /// Counts the evidence that a run provides.
 fn count(seen: &History, evidence: &mut Evidence) {
     let (mut open, mut reports) = (vec![0u32; seen.run.nodes], BTreeMap::new());
-    let (mut sent, mut received, mut overlaps) = (0, 0, 0);
+    let (mut has_cut, mut cuts) = (vec![false; seen.run.nodes], BTreeMap::new());
     for (noted, observed) in seen.answers() {
         let Observed::Answer(answer) = observed else { continue };
-        let open = &mut open[noted.node.index()];
+        let (open, has_cut) = (&mut open[noted.node.index()], &mut has_cut[noted.node.index()]);
         match answer {
-            Answer::Sent(_) => sent += u64::from(*open > 0),
-            Answer::Received(_) => received += u64::from(*open > 0),
-            Answer::Recorded(_) => {
-                overlaps += u64::from(*open > 0);
-                *open += 1;
+            Answer::Sent(_) => {
+                evidence.count_many(SENT_AFTER_CUT, u64::from(*has_cut));
+                evidence.count_many(SENT_MEANWHILE, u64::from(*open > 0));
+            }
+            Answer::Received(_) => {
+                evidence.count(RECEIVED);
+                evidence.count_many(RECEIVED_MEANWHILE, u64::from(*open > 0));
+            }
+            Answer::Recorded(snapshot) => {
+                evidence.count_many(OVERLAP, u64::from(*open > 0));
+                (*open, *has_cut) = (*open + 1, true);
+                cuts.entry(*snapshot).or_insert_with(BTreeSet::new).insert(noted.node);
             }
             Answer::Reported(report) => {
                 *open = open.saturating_sub(1);
@@ -42,11 +52,9 @@ fn count(seen: &History, evidence: &mut Evidence) {
             }
         }
     }
-    let complete = reports.values().any(|nodes| nodes.len() == seen.run.nodes.max(2));
-    evidence.count_many(COMPLETE, complete.into());
-    evidence.count_many(SENT_MEANWHILE, sent);
-    evidence.count_many(RECEIVED_MEANWHILE, received);
-    evidence.count_many(OVERLAP, overlaps);
+    let are_all = |nodes: &BTreeSet<NodeId>| nodes.len() == seen.run.nodes.max(2);
+    evidence.count_many(ALL_RECORD, cuts.values().any(are_all).into());
+    evidence.count_many(COMPLETE, reports.values().any(are_all).into());
 }
 
 /// The run keeps these clauses of the contract.
@@ -76,7 +84,10 @@ pub fn reports_come_in_time(seen: &History, evidence: &mut Evidence) -> Verdict 
         let since = if stable_ms > asked_ms { "the start of the stable period" } else { "the request" };
         let expected =
             format!("a report from every node within {REPORT_MS} ms of {since}, at {} ms", due_ms - REPORT_MS);
-        let breach = |actual: String| Breach::new(happened, expected, actual).because(asked.event);
+        let breach = |actual: String| {
+            let breach = Breach::new(happened, expected, actual).because(asked.event);
+            if stable_ms > asked_ms { breach.by_fine_print("The deadline") } else { breach }
+        };
         return Err(match reports.get(&(snapshot, node)) {
             Some(late) => breach(format!("a report at {} ms", late.at_ms())).at(late.event),
             None => {
@@ -110,7 +121,8 @@ pub fn messages_are_few(seen: &History, evidence: &mut Evidence) -> Verdict {
                 format!("by {at_ms} ms, {nodes} nodes had sent {sent} for {work}"),
                 format!("at most {most}: one for each transfer, and {links} for each snapshot"),
                 sent,
-            );
+            )
+            .by_fine_print("Counting messages");
             return Err(breach.at_the_end(sends.at_us, lane(sends.from), "has sent a message too many"));
         }
     }

@@ -10,7 +10,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Random, Span};
 
-use super::contract::{MESSAGE_MS, REPORT_MS, Request, Transfer};
+use super::contract::{MESSAGE_MS, MOST_REQUESTS, REPORT_MS, Request, Transfer};
 use super::world::Banking;
 use shapes::{Basis, PLAIN, Pattern, ROUND, Shape};
 
@@ -23,14 +23,47 @@ const LONG_MS: u64 = 172_000;
 /// How long after the first half of its requests a stalled run gets the second half, in milliseconds.
 const LATE_MS: u64 = LONG_MS - 4_000;
 
-/// The most requests that the contract allows for one snapshot.
-const MOST_REQUESTS: usize = 300;
-
 /// The largest jump of a wall clock, in milliseconds.
 const YEAR_MS: i64 = 365 * 24 * 3_600_000;
 
 /// A sum of money that needs 63 bits. A run has at most one such amount or balance, so that no sum overflows.
 const FORTUNE: i64 = (1 << 62) + 1;
+
+/// Money moves, and nobody asks for a snapshot.
+pub fn only_transfers(draw: &mut Draw) -> Schedule {
+    let (shape, index) = (shapes::usual(Basis::new(draw, false)), draw.index);
+    let (random, span) = (&mut draw.random, Span::new(0, shape.over_ms + 1));
+    let mut entries = transfers(random, shape, span, index, NodeId::new(0));
+    let (faults, heal_ms) = if index < PLAIN { (Vec::new(), 0) } else { faults(random, shape.nodes, span) };
+    entries.extend(faults.into_iter().map(Entry::Fault));
+    let end_ms = span.until_ms.max(heal_ms) + REPORT_MS;
+    let mut setup = Run::with(shape.nodes, heal_ms, end_ms, balances(random, shape.nodes, index));
+    lay_links(random, &mut setup, index);
+    Schedule { setup, entries }
+}
+
+/// Two nodes pay each other on slow links, from before this many snapshots until after their deadline. So money moves
+/// between a cut and its report whenever a node makes its cut, and there is no time to take many snapshots in turn.
+pub fn steady_flow(snapshots: u64) -> Schedule {
+    const EVERY_MS: u64 = 10;
+    let (nodes, asked_ms) = ([0, 1].map(NodeId::new), MESSAGE_MS + EVERY_MS / 2);
+    let pay = |id: u64| {
+        let (from, to) = (nodes[id as usize % 2], nodes[1 - id as usize % 2]);
+        Entry::Ask { node: from, ask: Request::Pay(Transfer { id, from, to, amount: id as i64 }), at_ms: id * EVERY_MS }
+    };
+    let ask = |id| Entry::Ask { node: nodes[0], ask: Request::Snapshot(id), at_ms: asked_ms };
+    let payments = (1..=(asked_ms + REPORT_MS + MESSAGE_MS) / EVERY_MS).map(pay);
+    let run = Run::with(nodes.len(), 0, asked_ms + 2 * REPORT_MS, vec![100]);
+    let setup = Run { latency_us: (1_000 * MESSAGE_MS, 1_000 * MESSAGE_MS), ..run };
+    Schedule { setup, entries: (1..=snapshots).map(ask).chain(payments).collect() }
+}
+
+/// One snapshot on the slowest links that are still stable. No transfer comes along to carry the news of it.
+pub fn nothing_to_pay() -> Schedule {
+    let mut schedule = steady_flow(1);
+    schedule.entries.retain(|entry| matches!(entry, Entry::Ask { ask: Request::Snapshot(_), .. }));
+    schedule
+}
 
 /// A run of this shape, with one snapshot or several.
 pub fn schedule(draw: &mut Draw, shape: fn(Basis<'_>) -> Shape, has_several: bool) -> Schedule {

@@ -6,17 +6,10 @@ use harness::exercise::Draw;
 use rand::RngExt;
 use sim::{Pick, Random};
 
+use super::super::contract::{MOST_NODES, MOST_PAIRS, MOST_SNAPSHOTS, MOST_TRANSFERS};
+
 /// How many runs a round has.
 pub const ROUND: u64 = 16;
-
-/// The most transfers that the contract allows in a run.
-const MOST_TRANSFERS: usize = 1_200;
-
-/// The most snapshots that the contract allows in a run.
-const MOST_SNAPSHOTS: usize = 300;
-
-/// The most that the contract allows for the number of transfers times the number of snapshots.
-const MOST_PAIRS: usize = 24_000;
 
 /// This many first runs have small numbers and no faults, so that most stories are easy to read.
 pub const PLAIN: u64 = 4;
@@ -119,8 +112,8 @@ pub fn stalled(basis: Basis<'_>) -> Shape {
 /// The bank has up to as many nodes as it may have.
 pub fn many_nodes(basis: Basis<'_>) -> Shape {
     match basis.round {
-        0 => Shape { nodes: 40, transfers: 400, snapshots: basis.many(2), over_ms: 20, ..basis.usual },
-        2 => Shape { nodes: 40, ..two(200, basis.many(2), 10, Pattern::Backlog) },
+        0 => Shape { nodes: MOST_NODES, transfers: 400, snapshots: basis.many(2), over_ms: 20, ..basis.usual },
+        2 => Shape { nodes: MOST_NODES, ..two(200, basis.many(2), 10, Pattern::Backlog) },
         3 => Shape { nodes: 10, ..two(200, basis.many(55), 300, Pattern::Scattered) },
         _ => Shape { nodes: basis.random.random_range(9..=18), transfers: 150, over_ms: 30, ..basis.usual },
     }

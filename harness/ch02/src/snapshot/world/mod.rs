@@ -7,7 +7,7 @@ use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, Data, History, Menu, Playground, Run, Schedule, Step, Workload};
 use sim::Protocol;
 
-use super::contract::{Account, Request, Transfer};
+use super::contract::{Account, LONGEST_RUN_MS, Request, Transfer};
 use links::Observed;
 
 /// The types of this contract.
@@ -46,7 +46,7 @@ pub fn accounts(run: &Run<Vec<i64>>) -> Vec<Account> {
 
 /// The faults of the extreme scenarios.
 pub fn allowed() -> Allowed<Banking> {
-    Allowed { loss: false, duplication: false, crashes: 0, ..Allowed::within(180_000) }
+    Allowed { loss: false, duplication: false, crashes: 0, ..Allowed::within(LONGEST_RUN_MS) }
 }
 
 /// Three nodes with a balance of 100 each.

@@ -76,8 +76,8 @@ pub enum Answer {
 ///
 /// # Stage 3: Late and twice
 ///
-/// There are three *faults*: a message is delayed, a message is duplicated, or a node is paused for any time. Every copy
-/// of a message arrives within [`LATEST_MS`] ms of the sending.
+/// There are three *faults*: a message is delayed, a message is duplicated, or a node is paused for any time. Every
+/// copy of a message arrives within [`LATEST_MS`] ms of the sending.
 ///
 /// - Whatever the faults are, nodes enter one at a time, and no greeting is invented.
 /// - A run is *stable* from [`LATEST_MS`] ms after the end of its last fault. Then greetings arrive, a free lock is
@@ -96,8 +96,8 @@ pub enum Answer {
 ///
 /// # Fine print
 ///
-/// 1. **Nodes.** A cluster has 1 to [`MOST_NODES`] nodes. They start at different times, but all have started before the
-///    first request.
+/// 1. **Nodes.** A cluster has 1 to [`MOST_NODES`] nodes. They start at different times, but all have started before
+///    the first request.
 /// 2. **Counting messages.** The limit holds at every moment, for the requests so far. A message from a node to itself
 ///    never counts as a message.
 /// 3. **Pauses.** A paused node handles a message only when it resumes. It then handles its messages and timers in the

@@ -1,6 +1,6 @@
 //! How large a run is, and how its requests are spread. Each shape but the [`usual`] one is extreme in one way.
 //!
-//! A promise has up to four *rounds* of [`ROUND`] runs. The largest runs are expensive, so each comes in one round only.
+//! A promise has up to four *rounds* of [`ROUND`] runs. The largest runs are expensive, so each has one round only.
 
 use harness::exercise::Draw;
 use rand::RngExt;
@@ -41,9 +41,9 @@ pub enum Pattern {
     Backlog,
     /// One node is asked for all snapshots at the same moment.
     Burst,
-    /// A link or a node stalls for nearly the whole run. Half of the requests come at the start of the stall, half near its end.
+    /// A link or a node stalls for minutes. Half of the requests come at the start of the stall, half near its end.
     Stalled,
-    /// Nodes are paused for nearly the whole run while they work on the first snapshot. No second request reminds them of it.
+    /// Nodes are paused for minutes while they work on the first snapshot. No second request reminds them of it.
     Interrupted,
     /// All money goes to one node without a break. That node always has snapshots open, with cuts at different times.
     Rolling,

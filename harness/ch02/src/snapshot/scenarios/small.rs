@@ -1,7 +1,7 @@
 //! A small cluster whose runs are all explored.
 //!
-//! The search loses and duplicates messages, but it does so below the [links](super::super::world::links). The learner's node sees no
-//! duplicate, and a lost message only means that its link stalls until the story ends.
+//! The search loses and duplicates messages, but it does so below the [links](super::super::world::links). The
+//! learner's node sees no duplicate, and a lost message only means that its link stalls until the story ends.
 
 use harness::NodeId;
 use search::{About, At, Bounds, Small};

@@ -69,7 +69,7 @@ pub struct Probe {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // A question and its answer. Which news travels with them?
+    // learner: | // Stage 1: a question and its answer. Which news travels with them?
     Ping(Probe, Table),
     Ack(Probe, Table),
     PingFor(Probe, Table),
@@ -80,7 +80,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     // learner: begin
-    // learner: | // When do you probe, and when do you give up on a node?
+    // learner: | // Stage 1: when do you ping? Stage 4: when do you give up on a node?
     Period,
     NoAck,
     Suspicion(NodeId),
@@ -92,7 +92,7 @@ pub enum Timer {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // What have you heard of each node, and how can you tell whether a rumour is newer?
+    // learner: | // Stage 1: which nodes have you heard of? From stage 2 on: what have you heard of each?
     table: Table,
     /// All other nodes, in a random order. A node moves to the end when it has had its turn.
     turns: Vec<NodeId>,
@@ -113,7 +113,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let Contact(_contact) = *context.config();
-        // learner: | todo!("join the group, for the first time or again")
+        // learner: | todo!("stage 1: begin to ping your contact")
         let mut table = Table(vec![None; context.node_count()]);
         // If the others remember an earlier life, they will say so, and this node will object.
         table.set(context.me(), Rumour { incarnation: 0, status: Status::Alive });
@@ -128,7 +128,7 @@ impl Process for Node {
     fn on_input(&mut self, _: Leave, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("say goodbye, and then output `Left`")
+        // learner: | todo!("stage 5: say goodbye, and then output `Left`")
         self.table.set(context.me(), self.table.with_status(context.me(), Status::Left));
         for member in self.helpers(None) {
             self.ping(member, context);
@@ -175,7 +175,7 @@ impl Process for Node {
 impl Membership for Node {
     fn members(&self) -> BTreeSet<NodeId> {
         // learner: begin
-        // learner: | todo!("which nodes are in the group, this one included?")
+        // learner: | todo!("stage 1: the nodes that you list, this one included")
         (0..self.table.0.len()).map(NodeId::new).filter(|node| self.table.lists(*node)).collect()
         // learner: end
     }

@@ -63,6 +63,96 @@ pub const MOST_MESSAGES_A_SECOND: u64 = 50;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Contact(pub NodeId);
 
+/// A node that keeps a list of the members of its group (Das, Gupta and Motivala 2002).
+///
+/// # Stage 1: Join
+///
+/// A node is a *member* from each boot until it stops. Two members are *linked* if one is the other's [`Contact`], or
+/// if each has listed the other since its own last boot. They are *connected* if a chain of linked members joins them.
+///
+/// In a *steady* run, every message arrives once, within [`MESSAGE_MS`] ms, and no node is paused. In steady runs:
+///
+/// - **Newcomers are listed.** Two members that have been connected for [`JOIN_MS`] ms list each other, while both are
+///   members.
+/// - **A member stays listed.** No member removes a node that has never stopped.
+///
+/// In every run, a member lists itself. It never lists a *stranger*: a node that has not booted yet.
+///
+/// # Stage 2: Notice a crash
+///
+/// In a steady run, a member may also crash, and so it *stops*. At most [`MOST_STOPS`] members stop within any
+/// [`CRASH_MS`] ms. No crash interrupts a handler. In steady runs:
+///
+/// - **A crashed node is removed.** From [`CRASH_MS`] ms after a member stops, no member lists it, until it boots
+///   again. Each boot of another node within that time starts the time again.
+/// - **Few messages are enough.** No node sends more than [`MESSAGES_A_WINDOW`] messages to others within any
+///   [`WINDOW_MS`] ms. Messages that are sent within [`JOIN_MS`] ms after a boot of any node do not count.
+///
+/// # Stage 3: Come back
+///
+/// - **A node that restarts is a newcomer.** In a steady run, a node may restart after it has stopped. It is then a
+///   member again, and is listed like any newcomer.
+/// - **A node that was removed by mistake comes back.** Some runs are steady, except that one node is paused, once or
+///   several times, for any time. It may be removed meanwhile. No node stops until [`JOIN_MS`] ms after it last
+///   resumes. From then on, newcomers are listed and crashed nodes are removed. That holds for this node too.
+///
+/// # Stage 4: Suspect first
+///
+/// **A slow member is not removed.** Some runs are steady until the group is *formed*: all its nodes have booted and
+/// are connected. Then one of three things goes on, for any time:
+///
+/// - Each message is lost with a probability of 10 %, and nodes are paused.
+/// - Nodes crash and restart.
+/// - One link between two of at least three members is down, in one direction or both.
+///
+/// A node is paused or down for at most [`AWAY_MS`] ms, and then all nodes run for at least [`BETWEEN_MS`] ms. In these
+/// runs, no member removes any node.
+///
+/// # Stage 5: Leave
+///
+/// In a steady run, a member also stops when it is asked to [`Leave`]. The promises about stopped nodes hold for it
+/// too.
+///
+/// - **Leaving is faster.** In a steady run, the node outputs [`Left`] within [`FAREWELL_MS`] ms of the request, unless
+///   it crashes. From [`LEAVE_MS`] ms after the request, the members that knew it do not list it. That also holds after
+///   the pauses of stage 3.
+/// - **Nothing is made up.** In every run, a node outputs [`Left`] only if it was asked since its boot. After that
+///   instant, it sends nothing to others until it restarts.
+///
+/// # Stage 6: Heal
+///
+/// - **Old messages change nothing.** In some runs, any message may arrive again, up to [`LATE_MS`] ms later. The group
+///   is formed, and then only one node ever stops or restarts. The promises of steady runs hold, except that about few
+///   messages.
+/// - **In the end all lists are right.** In some runs, messages are lost, duplicated, and delayed by up to [`LATE_MS`]
+///   ms. The network is partitioned. Any nodes pause, leave, crash at any moment and restart. From [`SETTLE_MS`] ms
+///   after the last fault, members list only members, newcomers are listed, and few messages are enough.
+///
+/// The earlier promises are also tested in hard runs, where crashes, goodbyes, restarts and late boots meet.
+///
+/// # Fine print
+///
+/// 1. **Runs.** A run has 2 to [`MOST_NODES`] nodes and lasts at most [`RUN_MS`] ms. Each node boots at some time, or
+///    never, and restarts at most [`MOST_RESTARTS`] times.
+/// 2. **Clocks.** In any run, each wall clock may be wrong or jump once. Monotonic clocks and timers are exact.
+/// 3. **Limits.** No run may take more than [`MOST_MESSAGES_A_SECOND`] messages per node and second on average. Don't
+///    set more timers than that either: the simulator may end a run after 100,000 events.
+/// 4. **Formed.** A group is formed if all its nodes have booted in the first 500 ms and have been connected for
+///    [`JOIN_MS`] ms, and no other node ever boots.
+/// 5. **Goodbyes.** The members that knew a leaving node are those that had been connected to it for [`JOIN_MS`] ms at
+///    the request. They do not list it until they or it restart. The [`LEAVE_MS`] ms do not apply if a node crashes
+///    during them without having output [`Left`].
+/// 6. **The last fault.** Stops and restarts count as faults in stage 6, and a delay lasts until the last late message
+///    has arrived.
+/// 7. **Your choice.** The messages, their size, and what is on the disk are up to you. So is the list of a node that
+///    is not a member. You may send to any of `context.nodes()`.
+pub trait Membership: Process<Config = Contact, Input = Leave, Output = Left> {
+    /// The nodes that this node lists as members right now. The harness looks after each handler, including `boot`.
+    fn members(&self) -> BTreeSet<NodeId>;
+}
+// ANCHOR_END: membership
+
+// ANCHOR: leave
 /// A node is asked to leave the group. It is asked at most once between two boots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Leave;
@@ -70,60 +160,7 @@ pub struct Leave;
 /// A node has said goodbye, and may be switched off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Left;
-
-/// A node that keeps a list of the members of its group (Das, Gupta and Motivala 2002).
-///
-/// A run has 2 to 8 nodes and lasts at most 45,000 ms. Each node boots at some time, or never, and restarts at most
-/// five times. In any run, each wall clock may be wrong or jump once. Monotonic clocks and timers are exact.
-///
-/// A node is a *member* from each boot until it crashes or is asked to [`Leave`]. Two members are *linked* if one is
-/// the other's [`Contact`], or if each has listed the other since its own last boot. They are *connected* if a chain of
-/// linked members leads from one to the other. A group is *formed* if all its nodes have booted in the first 500 ms and
-/// have been connected for 5,000 ms, and no other node ever boots.
-///
-/// In a *steady* run, every message arrives once, within 25 ms, and no node is paused. Nodes boot, crash, leave and
-/// restart, but at most three members crash or leave within any 10,000 ms. No crash interrupts a handler. In
-/// steady runs:
-///
-/// - **Newcomers are listed.** Two members that have been connected for 5,000 ms list each other, for as long as both
-///   are members. That includes a node that has restarted, after a crash or after it left.
-/// - **A crashed node is removed.** From 10,000 ms after a member crashes or is asked to leave, no member lists it,
-///   until it boots again. Each boot of another node within these 10,000 ms starts them again.
-/// - **Leaving is faster.** A node outputs [`Left`] within 1,000 ms of the request, unless it crashes. From 3,000 ms
-///   after the request, it is not listed by the members that had been connected to it for 5,000 ms at the request,
-///   until they or it restart. The 3,000 ms do not apply if a node crashes during them without having output [`Left`].
-/// - **A member stays listed.** No member removes a node from its list that has never crashed or been asked to leave.
-/// - **Few messages are enough.** No node sends more than 180 messages to others within any 10,000 ms. Messages that
-///   are sent within 5,000 ms after a boot of any node do not count.
-///
-/// Other runs differ from steady runs as follows:
-///
-/// - **A slow member is not removed.** The group is formed, and then one of three things goes on for any time.
-///   (1) Each message is lost with a probability of 10 %, and nodes are paused. (2) Nodes crash and restart. (3) One
-///   link between two of at least three members is down, in one direction or both. A node is paused or down for at most
-///   1,000 ms, and then all nodes run for at least 3,000 ms. No member removes any node.
-/// - **A node that was removed by mistake comes back.** One node is paused, once or several times, for any time. No
-///   node stops until 5,000 ms after it last resumes. From then on, the first three promises above hold, for this node
-///   too.
-/// - **Old messages change nothing.** Any message may arrive a second time, up to 15,000 ms later. The group is
-///   formed, and then only one node ever crashes, leaves or restarts. The first four promises above hold.
-/// - **In the end all lists are right.** Messages are lost, duplicated, and delayed by up to 15,000 ms. The network is
-///   partitioned. Any number of nodes pause, leave, crash at any moment and restart. From 15,000 ms after the last of
-///   these faults, and after the last late message has arrived, members list only members. From then on, newcomers are
-///   listed and few messages are enough, as above.
-///
-/// In every run, **nothing is made up**. A member lists itself, and never lists a node that has not booted yet. A node
-/// outputs [`Left`] only if it was asked since its boot. After that instant, it sends nothing to others until it
-/// restarts.
-///
-/// The messages, their size, and what is on the disk are up to you. So is the list of a node that is not a member. You
-/// may send to any of `context.nodes()`. No run may take more than 50 messages per node and second on average. Don't
-/// set more timers than that either: the simulator may end a run after 100,000 events.
-pub trait Membership: Process<Config = Contact, Input = Leave, Output = Left> {
-    /// The nodes that this node lists as members right now. The harness looks after each handler, including `boot`.
-    fn members(&self) -> BTreeSet<NodeId>;
-}
-// ANCHOR_END: membership
+// ANCHOR_END: leave
 
 impl fmt::Display for Leave {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -11,7 +11,7 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{promise, when};
+use harness::exercise::table::{gathered, promise, runs, when};
 use harness::exercise::{Exercise, Spec};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, HELD_UP, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
@@ -21,11 +21,14 @@ use search::look;
 use sim::Local;
 
 pub use contract::{Contact, Leave, Left, Membership};
-use rules::{ALL_LISTED, CRASH_NOTICED, LEAVE_NOTICED, LEFT, LISTED_AGAIN};
-use scenarios::{mixed, small};
+use rules::{ALL_LISTED, CRASH_NOTICED, LEAVE_NOTICED, LEFT, LISTED_AGAIN, OTHER_LISTED};
+use scenarios::{mixed, small, trouble};
 use world::Listing;
 
 type World = Clients<Listing>;
+
+/// The last check. It has the runs that mix in the requests or faults of a later stage, and those at the limits.
+const HARD: &str = "every_promise_holds_in_hard_runs";
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: Membership>() -> Exercise {
@@ -47,7 +50,19 @@ fn nodes<N: Membership>(configs: Vec<Contact>) -> Local<Listing, N> {
 }
 
 fn with(nodes: Nodes<Listing>) -> Exercise {
-    let table = vec![joins(), crashes(), leaves(), slowness(), returns(), copies(), settling(nodes), truth(), budget()];
+    let table = vec![
+        joins(),
+        crashes(),
+        leaves(),
+        slowness(),
+        returns(),
+        copies(),
+        settling(nodes),
+        truth(),
+        budget(),
+        strangers(),
+        gathered(HARD, &[LISTED_AGAIN]),
+    ];
     Exercise::from_node_table("ch04", "swim_membership", nodes, table, world::playground())
 }
 
@@ -55,17 +70,20 @@ fn with(nodes: Nodes<Listing>) -> Exercise {
 fn joins() -> Spec<World> {
     promise::<World>("a_newcomer_is_listed_by_all", rules::members_are_listed, &[ALL_LISTED])
         .numbered(30)
-        .random("joins_with_churn", when(|index| index % 3 == 2), scenarios::joins_with_churn)
+        .random("joins_with_churn", when(|index| index % 3 == 2), scenarios::joins_with_churn).under(HARD)
         .random("joins", 0.., scenarios::joins)
+        .scripted("largest_group", runs(1), scenarios::largest_group)
 }
 
 #[rustfmt::skip]
 fn crashes() -> Spec<World> {
     promise::<World>("a_crashed_node_is_removed", rules::the_absent_are_removed, &[CRASH_NOTICED])
+        .scripted("one_crash", runs(3), scenarios::one_crash)
+        .random("crashes_for_good", runs(8), scenarios::crashes_for_good)
         .numbered(44)
-        .scripted("long_gone", when(|index| index % 44 >= 36), scenarios::long_gone)
+        .scripted("long_gone", when(|index| index % 44 >= 36), scenarios::long_gone).under(HARD)
         .scripted("one_by_one", when(|index| index % 44 >= 31), scenarios::one_by_one)
-        .random("crashes", 0.., scenarios::crashes)
+        .random("crashes", 0.., scenarios::crashes).under(HARD)
 }
 
 #[rustfmt::skip]
@@ -83,20 +101,24 @@ fn leaves() -> Spec<World> {
 fn slowness() -> Spec<World> {
     promise::<World>("a_slow_member_is_not_removed", rules::members_stay_listed, &[CRASH_NOTICED, LOST, HELD_UP])
         .numbered(45)
-        .random("crashes", when(|index| index % 9 == 8), mixed::crashes)
+        .random("crashes", when(|index| index % 9 == 8), mixed::crashes).under(HARD)
         .random("one_bad_link", when(|index| index % 3 == 1), scenarios::one_bad_link)
         .random("quick_restarts", when(|index| index % 3 == 2), scenarios::quick_restarts)
         .random("loss_and_pauses", 0.., scenarios::loss_and_pauses)
+        // Code that removes nobody has not shown that it can tell slow from dead.
+        .scripted("one_crash", runs(1), scenarios::one_crash)
 }
 
 #[rustfmt::skip]
 fn returns() -> Spec<World> {
     promise::<World>("a_node_that_comes_back_is_listed_again", rules::members_are_listed, &[LISTED_AGAIN, RESTARTED])
+        .random("restarts", runs(6), scenarios::restarts)
+        .scripted("restart_in_the_past", runs(1), scenarios::restart_in_the_past)
         .numbered(36)
         .scripted("several_pauses", when(|index| index % 12 == 11), scenarios::several_pauses)
         .random("one_pause", when(|index| index % 3 == 2), scenarios::one_pause)
-        .random("returns", 0.., scenarios::returns)
-        .extreme("repeated", 12, |it, _| scenarios::repeated_pauses(it))
+        .random("returns", 0.., scenarios::returns).under(HARD)
+        .extreme("repeated", 12, |it, _| scenarios::repeated_pauses(it)).under(HARD)
 }
 
 #[rustfmt::skip]
@@ -110,12 +132,12 @@ fn copies() -> Spec<World> {
 fn settling(nodes: Nodes<Listing>) -> Spec<World> {
     promise::<World>("in_the_end_all_lists_are_right", rules::lists_settle, &[LISTED_AGAIN, CUT_OFF])
         .numbered(60)
-        .scripted("relapses", when(|index| index % 60 >= 48), scenarios::relapses)
-        .random("long_partition", when(|index| index % 3 == 0), scenarios::long_partition)
-        .random("trouble_with_delays", when(|index| index % 3 == 1), scenarios::trouble_with_delays)
-        .random("trouble_with_traps", 0.., scenarios::trouble_with_traps)
+        .scripted("relapses", when(|index| index % 60 >= 48), trouble::relapses)
+        .random("long_partition", when(|index| index % 3 == 0), trouble::long_partition)
+        .random("trouble_with_delays", when(|index| index % 3 == 1), trouble::with_delays)
+        .random("trouble_with_traps", 0.., trouble::with_traps)
         .search("three", look(nodes, small::three, rules::Complete::default))
-        .extremes(&world::allowed(), Counts::USUAL)
+        .extremes(&world::allowed(), Counts::USUAL).under(HARD)
 }
 
 #[rustfmt::skip]
@@ -123,10 +145,12 @@ fn truth() -> Spec<World> {
     promise::<World>("nothing_is_made_up", rules::nothing_is_made_up, &[LEFT, LISTED_AGAIN])
         .numbered(30)
         .random("leaves", when(|index| index % 5 == 0), mixed::leaves)
-        .random("trouble", when(|index| index % 5 == 2), mixed::trouble)
+        .random("trouble", when(|index| index % 5 == 2), mixed::trouble).under(HARD)
         .random("returns", when(|index| index % 10 == 3), mixed::returns)
-        .random("others", when(|index| index % 10 == 8), mixed::others)
-        .random("after_a_farewell", 0.., scenarios::after_a_farewell)
+        .random("others", when(|index| index % 10 == 8), mixed::others).under(HARD)
+        .random("after_a_farewell", 0.., scenarios::after_a_farewell).under(HARD)
+        .scripted("interrupted_farewell", runs(1), scenarios::interrupted_farewell)
+        .scripted("restarts", runs(1), scenarios::restarts)
         .played()
 }
 
@@ -135,7 +159,15 @@ fn budget() -> Spec<World> {
     promise::<World>("few_messages_are_enough", rules::messages_are_few, &[ALL_LISTED, CRASH_NOTICED])
         .numbered(18)
         .random("joins", when(|index| index % 6 == 0), scenarios::joins)
-        .random("crashes", when(|index| index % 6 == 2), mixed::crashes)
-        .random("trouble", when(|index| index % 6 == 4), mixed::trouble)
-        .random("stops_in_a_full_window", 0.., scenarios::stops_in_a_full_window)
+        .random("crashes", when(|index| index % 6 == 2), mixed::crashes).under(HARD)
+        .random("trouble", when(|index| index % 6 == 4), mixed::trouble).under(HARD)
+        .random("stops_in_a_full_window", 0.., scenarios::stops_in_a_full_window).under(HARD)
+        .random("crashes_in_a_crowd", runs(2), scenarios::crashes_in_a_crowd)
+}
+
+#[rustfmt::skip]
+fn strangers() -> Spec<World> {
+    promise::<World>("a_node_lists_itself_and_no_stranger", rules::nothing_is_made_up, &[OTHER_LISTED])
+        .random("joins", runs(6), scenarios::joins)
+        .scripted("largest_group", runs(1), scenarios::largest_group)
 }

@@ -15,19 +15,19 @@ use rand::{RngExt as _, seq::SliceRandom as _};
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // A question and its answer. Which news travels with them?
+    // Stage 1: a question and its answer. Which news travels with them?
 }
 
 /// The node's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    // When do you probe, and when do you give up on a node?
+    // Stage 1: when do you ping? Stage 4: when do you give up on a node?
 }
 
 /// A node's state. It is lost in a crash.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // What have you heard of each node, and how can you tell whether a rumour is newer?
+    // Stage 1: which nodes have you heard of? From stage 2 on: what have you heard of each?
 }
 
 impl Process for Node {
@@ -39,12 +39,12 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let Contact(_contact) = *context.config();
-        todo!("join the group, for the first time or again")
+        todo!("stage 1: begin to ping your contact")
     }
 
     fn on_input(&mut self, _: Leave, context: &mut Context<'_, Self>) {
         let _ = context;
-        todo!("say goodbye, and then output `Left`")
+        todo!("stage 5: say goodbye, and then output `Left`")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
@@ -60,6 +60,6 @@ impl Process for Node {
 
 impl Membership for Node {
     fn members(&self) -> BTreeSet<NodeId> {
-        todo!("which nodes are in the group, this one included?")
+        todo!("stage 1: the nodes that you list, this one included")
     }
 }

@@ -11,6 +11,7 @@ pub use clauses::Complete;
 use clauses::Grace;
 use timeline::{History, Timeline};
 
+pub const OTHER_LISTED: &str = "a node lists another node";
 pub const ALL_LISTED: &str = "a node of a group of 8 lists all others";
 pub const CRASH_NOTICED: &str = "a member removes a node that has crashed";
 pub const LEAVE_NOTICED: &str = "a member removes a node that was asked to leave";
@@ -21,6 +22,7 @@ pub const LEFT: &str = "a node outputs `Left`";
 fn timeline<'a>(seen: &'a History, evidence: &mut Evidence) -> Timeline<'a> {
     let line = Timeline::of(seen);
     for (_, _, pair) in line.pairs() {
+        evidence.count_many(OTHER_LISTED, pair.listed.len() as u64);
         evidence.count_many(LISTED_AGAIN, pair.listed.windows(2).filter(|two| two[0].removed.is_some()).count() as u64);
     }
     for absence in &line.absences {
@@ -37,10 +39,15 @@ fn timeline<'a>(seen: &'a History, evidence: &mut Evidence) -> Timeline<'a> {
     line
 }
 
+/// The whole run has not taken too many messages.
+fn is_within_limits(seen: &History) -> Verdict {
+    seen.is_frugal().map_err(|breach| breach.by_fine_print("Limits"))
+}
+
 /// Judges a run whose members stop no faster than in a steady run. Shrinking can make them stop faster: if a request to
 /// leave is taken away, the node is still a member when it is switched off.
 fn if_steady(seen: &History, evidence: &mut Evidence, judge: impl Fn(&Timeline<'_>) -> Verdict) -> Verdict {
-    seen.is_frugal()?;
+    is_within_limits(seen)?;
     let line = timeline(seen, evidence);
     let mut stops = line.absences.windows(MOST_STOPS + 1);
     if stops.any(|stops| stops[MOST_STOPS].from_ms <= stops[0].from_ms + CRASH_MS) { Ok(()) } else { judge(&line) }
@@ -69,21 +76,21 @@ pub fn the_absent_are_removed(seen: &History, evidence: &mut Evidence) -> Verdic
 pub fn leaving_is_fast(seen: &History, evidence: &mut Evidence) -> Verdict {
     if_steady(seen, evidence, |line| {
         clauses::leavers_answer(seen)?;
-        clauses::leavers_are_removed(line)?;
+        clauses::leavers_are_removed(line).map_err(|breach| breach.by_fine_print("Goodbyes"))?;
         clauses::the_absent_are_removed(line, Grace::NONE)
     })
 }
 
 /// No member is removed that has never stopped, or that was only slow.
 pub fn members_stay_listed(seen: &History, evidence: &mut Evidence) -> Verdict {
-    seen.is_frugal()?;
+    is_within_limits(seen)?;
     clauses::nobody_is_removed_by_mistake(&timeline(seen, evidence))
 }
 
 /// The lists are as right as in a steady run.
 pub fn copies_change_nothing(seen: &History, evidence: &mut Evidence) -> Verdict {
     if_steady(seen, evidence, |line| {
-        clauses::leavers_are_removed(line)?;
+        clauses::leavers_are_removed(line).map_err(|breach| breach.by_fine_print("Goodbyes"))?;
         clauses::the_absent_are_removed(line, Grace::NONE)?;
         clauses::members_are_listed(line, Grace::NONE)?;
         clauses::leavers_answer(seen)?;
@@ -93,7 +100,7 @@ pub fn copies_change_nothing(seen: &History, evidence: &mut Evidence) -> Verdict
 
 /// Some time after the last fault, all lists are right and messages are few.
 pub fn lists_settle(seen: &History, evidence: &mut Evidence) -> Verdict {
-    seen.is_frugal()?;
+    is_within_limits(seen)?;
     let (line, grace) = (timeline(seen, evidence), grace(seen, SETTLE_MS));
     clauses::members_are_listed(&line, grace)?;
     clauses::the_absent_are_removed(&line, grace)?;
@@ -111,5 +118,5 @@ pub fn nothing_is_made_up(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// No node sends too many messages, in a window or in the whole run.
 pub fn messages_are_few(seen: &History, evidence: &mut Evidence) -> Verdict {
     clauses::messages_are_few(&timeline(seen, evidence), grace(seen, SETTLE_MS))?;
-    seen.is_frugal()
+    is_within_limits(seen)
 }

@@ -4,6 +4,7 @@ use harness::exercise::Draw;
 use sim::Pick;
 
 use super::group::Schedule;
+use super::trouble;
 
 /// A run about crashed nodes.
 pub fn crashes(draw: &mut Draw) -> Schedule {
@@ -37,10 +38,10 @@ pub fn returns(draw: &mut Draw) -> Schedule {
 /// A run with faults of all kinds, and then none.
 pub fn trouble(draw: &mut Draw) -> Schedule {
     match (draw.index % 60, draw.index % 3) {
-        (48.., _) => super::relapses(draw),
-        (_, 0) => super::long_partition(draw),
-        (_, 1) => super::trouble_with_delays(draw),
-        _ => super::trouble_with_traps(draw),
+        (48.., _) => trouble::relapses(draw),
+        (_, 0) => trouble::long_partition(draw),
+        (_, 1) => trouble::with_delays(draw),
+        _ => trouble::with_traps(draw),
     }
 }
 

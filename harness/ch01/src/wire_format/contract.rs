@@ -76,6 +76,12 @@ pub const SLACK_BYTES: usize = 16 * 1024;
 /// Memory that a decoder may use for each byte of its input, in bytes.
 pub const BYTES_PER_INPUT_BYTE: usize = 128;
 
+/// The greatest size of an encoded reading, of an input of `decode`, and of a whole stream, in bytes.
+pub const MOST_BYTES: usize = 100_000;
+
+/// How many frames a stream has at most.
+pub const MOST_FRAMES: usize = 1_000;
+
 // ANCHOR: codec
 /// One end of a connection between machines that have nothing in common but this contract.
 ///

@@ -1,84 +1,17 @@
-//! Promises about readings, and how each is judged. The promises about streams are in `receiving`.
-//!
-//! A codec is written once and used in two directions, so one mistake easily breaks ten promises. A check therefore
-//! skips a case if another check is sure to fail for the same reason. The check for the fewest bytes ignores bytes that
-//! prost reads as something else. The check for hostile bytes is the exception: it mixes everything and skips nothing.
+//! What must hold when a reading is written or read.
 
 use explore::{Breach, Evidence, Verdict};
-use harness::exercise::{Check, PropertyTest};
 use harness::hex;
 
-use super::contract::{BYTES_PER_INPUT_BYTE, DecodeError, Reading, SLACK_BYTES};
-use super::end::{End, Hold, Make};
-use super::show::{Expected, Input, Value};
-use super::{faults, inputs, peer, receiving, values};
-
-const READ: &str = "a reading that is not empty is read";
-const READ_TOO: &str = "your code can read the reading as prost wrote it";
-const WRITTEN: &str = "a reading that is not empty is written, and prost reads it";
-const REFUSED: &str = "bad bytes are refused by code that does read valid bytes";
-
-/// Every promise of the contract.
-pub fn all(make: Make, hold: Hold) -> Vec<Check> {
-    let writes = |name, cases, draw, judge, needs| Check::law(make, PropertyTest { name, cases, needs, draw, judge });
-    let reads =
-        |name, draw| Check::law(make, PropertyTest { name, cases: 24, needs: &[READ_TOO], draw, judge: is_read_too });
-    let refuses =
-        |name, cases, draw| Check::law(make, PropertyTest { name, cases, needs: &[REFUSED], draw, judge: is_refused });
-    let hostile = PropertyTest {
-        name: "hostile_bytes_cost_no_panic_and_no_memory",
-        cases: faults::HOSTILE_PIECES as u64 + 150,
-        needs: &[READ, REFUSED],
-        draw: faults::hostile,
-        judge: is_harmless,
-    };
-    let offsets = PropertyTest {
-        name: "an_error_says_where_it_is",
-        cases: 48,
-        needs: &[REFUSED],
-        draw: faults::any_fault,
-        judge: is_located,
-    };
-    let plain = PropertyTest {
-        name: "you_read_what_another_implementation_writes",
-        cases: values::ORDINARY + 40,
-        needs: &[READ],
-        draw: inputs::of_prost,
-        judge: is_read,
-    };
-    let mut checks = vec![
-        writes("every_value_survives_the_round_trip", 36, values::extreme_value, survives, &[READ]),
-        writes(
-            "another_implementation_reads_what_you_write",
-            values::ORDINARY + 40,
-            values::any_value,
-            peer_reads,
-            &[WRITTEN],
-        ),
-        writes("every_value_has_one_encoding", 36, values::extreme_value, is_canonical, &[WRITTEN]),
-        Check::law(make, plain),
-        reads("fields_may_come_in_any_order", inputs::any_order),
-        reads("the_last_one_of_a_field_wins", inputs::twice),
-        reads("nested_readings_are_merged", inputs::merged),
-        reads("numbers_of_a_list_may_be_packed_or_not", inputs::packed_or_not),
-        reads("unknown_fields_are_skipped", inputs::unknown),
-        reads("varints_may_be_longer_than_they_have_to_be", inputs::long_varints),
-        refuses("varints_that_are_too_long_are_refused", 50, faults::long_varint),
-        refuses("field_numbers_that_do_not_exist_are_refused", 24, faults::invalid_tag),
-        refuses("groups_and_unknown_wire_types_are_refused", 36, faults::unsupported),
-        refuses("a_field_of_another_type_is_refused", 45, faults::wrong_type),
-        refuses("text_that_is_not_utf8_is_refused", 25, faults::not_utf8),
-        refuses("truncated_input_is_refused", 40, faults::truncated),
-        refuses("nesting_that_is_too_deep_is_refused", 8, faults::too_deep),
-        Check::law(make, hostile),
-        Check::law(make, offsets),
-    ];
-    checks.extend(receiving::all(make, hold));
-    checks
-}
+use super::evidence::{READ, READ_TOO, REFUSED, WRITTEN};
+use crate::wire_format::contract::{BYTES_PER_INPUT_BYTE, DecodeError, Reading, SLACK_BYTES};
+use crate::wire_format::scenarios::{faults, inputs};
+use crate::wire_format::world::end::{End, Make};
+use crate::wire_format::world::peer;
+use crate::wire_format::world::values::{Expected, Input, Value};
 
 /// The result of decoding bytes, in words.
-pub fn told(result: &Result<Reading, DecodeError>) -> String {
+fn told(result: &Result<Reading, DecodeError>) -> String {
     match result {
         Ok(reading) => reading.to_string(),
         Err(error) => format!("the error {error}"),
@@ -89,7 +22,8 @@ fn is_empty(reading: &Reading) -> bool {
     peer::encode(reading).is_empty()
 }
 
-fn survives(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
+/// The code reads what it has written.
+pub fn survives(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
     let codec = make();
     let bytes = codec.encode(reading);
     let read = codec.decode(&bytes);
@@ -103,7 +37,8 @@ fn survives(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Ver
     Ok(())
 }
 
-fn peer_reads(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
+/// prost reads what the code has written.
+pub fn peer_reads(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
     let codec = make();
     // Nothing of an earlier, similar reading may be left over.
     codec.encode(&Reading { sequence: reading.sequence, place: "earlier".into(), ..Reading::default() });
@@ -128,7 +63,8 @@ fn peer_reads(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> V
     Ok(())
 }
 
-fn is_canonical(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
+/// Bytes with the right meaning are the bytes that prost writes.
+pub fn is_canonical(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
     let bytes = make().encode(reading);
     if !peer::decode(&bytes).is_ok_and(|read| peer::same(&read, reading)) {
         return Ok(());
@@ -149,7 +85,8 @@ fn is_canonical(make: &Make, Value(reading): &Value, evidence: &mut Evidence) ->
     Ok(())
 }
 
-fn is_read(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
+/// The code reads valid bytes as prost does.
+pub fn is_read(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     is_read_by(&*make(), input, evidence)
 }
 
@@ -170,7 +107,7 @@ fn is_read_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Verdic
 }
 
 /// The code reads an unusual encoding, unless it cannot read an ordinary reading either.
-fn is_read_too(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
+pub fn is_read_too(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     let Expected::Reading(reading) = &input.expected else { unreachable!("these inputs are good") };
     let codec = make();
     if is_read_by(&*codec, &inputs::sample(), &mut Evidence::default()).is_err() {
@@ -187,7 +124,8 @@ fn reads(codec: &dyn End) -> bool {
     codec.decode(&[0x08, 0x01]) == Ok(Reading { sequence: 1, ..Reading::default() })
 }
 
-fn is_refused(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
+/// Bad bytes are refused for the right reason.
+pub fn is_refused(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     is_refused_by(&*make(), input, evidence)
 }
 
@@ -211,7 +149,8 @@ fn is_refused_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Ver
         .or_else(|breach| located(&codec.decode(&sample.bytes), &sample).map_or(Ok(()), |()| Err(breach)))
 }
 
-fn is_harmless(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
+/// Any bytes take little memory, and get the right result.
+pub fn is_harmless(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     let codec = make();
     // An earlier error must leave nothing behind.
     let _ = codec.decode(&faults::sample().bytes);
@@ -239,7 +178,8 @@ fn is_harmless(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     }
 }
 
-fn is_located(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
+/// An error has the right offset.
+pub fn is_located(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     let codec = make();
     let read = codec.decode(&input.bytes);
     if read.is_err() && reads(&*codec) {

@@ -1,19 +1,20 @@
 //! Bytes that are not a valid reading, each for one reason.
 
-use explore::property::chosen_first;
 use proptest::arbitrary::any;
+use proptest::prelude::Just;
 use proptest::sample::{Index, select};
 use proptest::strategy::{BoxedStrategy, Strategy};
 
-use super::contract::{DecodeFault, MAX_DEPTH, Reading};
-use super::craft::{field, nested, padded, planted, tag, value, varint, wire};
-use super::show::{Expected, Input};
-use super::values::{MOST_BYTES, ordinary};
-use super::{inputs, mixed, peer};
+use super::mixed;
+use super::readings::ordinary;
+use crate::wire_format::contract::{DecodeFault, MAX_DEPTH, MOST_BYTES, Reading};
+use crate::wire_format::world::craft::{field, nested, padded, planted, tag, value, wire};
+use crate::wire_format::world::peer;
+use crate::wire_format::world::values::{DEEPEST, Expected, Input};
 
 /// One faulty field.
 #[derive(Clone, Debug)]
-struct Odd {
+pub struct FaultyField {
     /// The field number, which decides its position among other fields.
     number: u64,
     what: String,
@@ -21,11 +22,11 @@ struct Odd {
     any_of: Vec<DecodeFault>,
 }
 
-fn odd(number: u64, what: impl Into<String>, bytes: Vec<u8>, any_of: &[DecodeFault]) -> Odd {
-    Odd { number, what: what.into(), bytes, any_of: any_of.to_vec() }
+fn odd(number: u64, what: impl Into<String>, bytes: Vec<u8>, any_of: &[DecodeFault]) -> FaultyField {
+    FaultyField { number, what: what.into(), bytes, any_of: any_of.to_vec() }
 }
 
-impl Odd {
+impl FaultyField {
     /// This field after a `signature` of `len` bytes. At the very beginning, an offset could hardly be wrong.
     fn after(&self, len: usize) -> Input {
         let before = field(10, wire::LEN, &vec![b'.'; len]);
@@ -39,25 +40,30 @@ impl Odd {
     }
 }
 
-/// From this index on, the fields around a fault use all freedoms of the contract.
-const MIXED: u64 = 1 << 32;
+/// The faulty fields of one kind.
+pub type Kind = fn() -> Vec<FaultyField>;
 
-/// First each faulty field in turn, then random ones among other fields.
-fn planted_anywhere(index: u64, odds: Vec<Odd>) -> BoxedStrategy<Input> {
-    if index >= MIXED {
-        let drawn = (select(odds), mixed::setting(MAX_DEPTH - 1));
-        return drawn.prop_map(|(odd, setting)| odd.at(setting.around(&odd.bytes))).boxed();
-    }
-    if let Some(odd) = odds.get(index as usize) {
-        return inputs::only(odd.after(20));
-    }
-    (select(odds), ordinary(1), 0usize..3)
-        .prop_map(|(odd, reading, levels)| odd.at(planted(&reading, odd.number, &odd.bytes, levels)))
-        .boxed()
+/// Each faulty field in turn, after one valid field.
+pub fn each(kind: Kind) -> impl Fn(u64) -> Just<Input> {
+    move |index| Just(kind()[index as usize].after(20))
+}
+
+/// One of the faulty fields, among ordinary fields.
+pub fn among_others(kind: Kind) -> impl Fn(u64) -> BoxedStrategy<Input> {
+    let build = |(odd, reading, levels): (FaultyField, Reading, usize)| {
+        odd.at(planted(&reading, odd.number, &odd.bytes, levels))
+    };
+    move |_| (select(kind()), ordinary(1), 0usize..3).prop_map(build).boxed()
+}
+
+/// One of the faulty fields, among fields that use all freedoms of the contract.
+fn among_unusual(kind: Kind) -> BoxedStrategy<Input> {
+    let drawn = (select(kind()), mixed::setting(MAX_DEPTH - 1));
+    drawn.prop_map(|(odd, setting)| odd.at(setting.around(&odd.bytes))).boxed()
 }
 
 /// Varints of more than ten bytes or 64 bits, wherever a varint may occur, even where it is only skipped.
-pub fn long_varint(index: u64) -> BoxedStrategy<Input> {
+pub fn long_varint() -> Vec<FaultyField> {
     use DecodeFault::{InvalidTag, VarintTooLong};
     let sizes = [("eleven bytes", &[0x80, 0][..]), ("65 bits", &[0x02]), ("70 bits", &[0x40])];
     let mut odds = Vec::new();
@@ -72,21 +78,21 @@ pub fn long_varint(index: u64) -> BoxedStrategy<Input> {
         let of_tag = if end.len() == 1 { &[VarintTooLong, InvalidTag][..] } else { &[VarintTooLong] };
         odds.push(odd(1, format!("a tag of {size}"), [long(8), vec![1]].concat(), of_tag));
     }
-    planted_anywhere(index, odds)
+    odds
 }
 
 /// Field numbers that do not exist. Some become field 1 if the tag or the number is truncated to 32 bits.
-pub fn invalid_tag(index: u64) -> BoxedStrategy<Input> {
+pub fn invalid_tag() -> Vec<FaultyField> {
     let invalid = |number, bytes| odd(number, format!("the field number {number}"), bytes, &[DecodeFault::InvalidTag]);
     let mut odds = vec![invalid(0, [padded(0, 2), vec![1]].concat())];
     for number in [0, 1 << 29, (1 << 29) + 1, (1 << 32) + 1, (1 << 61) - 1] {
         odds.extend(wire::SKIPPED.map(|wire_type| invalid(number, field(number, wire_type, &value(wire_type, 0)))));
     }
-    planted_anywhere(index, odds)
+    odds
 }
 
 /// Groups, and wire types that mean nothing.
-pub fn unsupported(index: u64) -> BoxedStrategy<Input> {
+pub fn unsupported() -> Vec<FaultyField> {
     let known = [DecodeFault::UnsupportedWireType, DecodeFault::WrongWireType];
     let mut odds = Vec::new();
     for number in [15, 14, 17, (1 << 29) - 1, 1, 9, 11, 16] {
@@ -98,11 +104,11 @@ pub fn unsupported(index: u64) -> BoxedStrategy<Input> {
             odds.push(odd(number, format!("wire type {wire_type} in field {number}"), bytes, any_of));
         }
     }
-    planted_anywhere(index, odds)
+    odds
 }
 
 /// Fields of the schema with the wire type of another field.
-pub fn wrong_type(index: u64) -> BoxedStrategy<Input> {
+pub fn wrong_type() -> Vec<FaultyField> {
     use wire::{I32, I64, LEN, VARINT};
     let own: [(u64, &[u8]); 14] = [
         (1, &[VARINT]),
@@ -127,11 +133,11 @@ pub fn wrong_type(index: u64) -> BoxedStrategy<Input> {
             odds.push(odd(number, what, field(number, other, &value(other, 1)), &[DecodeFault::WrongWireType]));
         }
     }
-    planted_anywhere(index, odds)
+    odds
 }
 
 /// Text that is not UTF-8.
-pub fn not_utf8(index: u64) -> BoxedStrategy<Input> {
+pub fn not_utf8() -> Vec<FaultyField> {
     let late = [&[b'a'; 300][..], b"\x80"].concat();
     let texts: [(&str, &[u8]); 10] = [
         ("a byte that never occurs in UTF-8", b"a\xff"),
@@ -163,26 +169,23 @@ pub fn not_utf8(index: u64) -> BoxedStrategy<Input> {
         replaced,
         &[DecodeFault::InvalidUtf8],
     ));
-    planted_anywhere(index, odds)
+    odds
 }
 
-/// How deeply readings are nested in the deepest input.
-pub const DEEPEST: usize = MAX_DEPTH + 4_900;
-
-/// Readings that are nested more deeply than allowed.
-pub fn too_deep(index: u64) -> BoxedStrategy<Input> {
+/// Empty readings that are nested more deeply than allowed.
+pub fn too_deep(index: u64) -> Just<Input> {
     // The smallest depth comes first, so that a reader without a limit fails the check before the largest can overflow
     // its stack.
-    let depths = [MAX_DEPTH + 1, MAX_DEPTH + 2, MAX_DEPTH + 50, MAX_DEPTH + 900, DEEPEST];
-    let depth = depths[index as usize % depths.len()];
-    let bytes = nested(depth - MAX_DEPTH);
-    let odd = odd(16, format!("{depth} nested readings"), bytes, &[DecodeFault::TooDeep]);
-    if index < depths.len() as u64 {
-        let bytes = nested(depth);
-        let from = bytes.len() - odd.bytes.len();
-        return inputs::only(odd.at((bytes, from)));
-    }
-    let odd = Odd { what: format!("{} nested readings", MAX_DEPTH + 1), bytes: nested(1), ..odd };
+    let depth = [MAX_DEPTH + 1, MAX_DEPTH + 2, MAX_DEPTH + 50, MAX_DEPTH + 900, DEEPEST][index as usize];
+    let odd = odd(16, format!("{depth} nested readings"), nested(depth - MAX_DEPTH), &[DecodeFault::TooDeep]);
+    let bytes = nested(depth);
+    let from = bytes.len() - odd.bytes.len();
+    Just(odd.at((bytes, from)))
+}
+
+/// One level too many, among unusual fields.
+pub fn one_too_deep(_: u64) -> BoxedStrategy<Input> {
+    let odd = odd(16, format!("{} nested readings", MAX_DEPTH + 1), nested(1), &[DecodeFault::TooDeep]);
     // The readings may exist already when the field comes that is too deep.
     let build = move |(setting, merged): (mixed::Setting, bool)| {
         let first = nested(if merged { MAX_DEPTH } else { 0 });
@@ -193,11 +196,8 @@ pub fn too_deep(index: u64) -> BoxedStrategy<Input> {
 }
 
 /// Input that ends before its last field does, and fields that reach past the end of their parent.
-pub fn truncated(index: u64) -> BoxedStrategy<Input> {
+pub fn early_ends() -> Vec<Input> {
     let truncated = [DecodeFault::Truncated];
-    if index >= MIXED {
-        return (mixed::field(), any::<Index>(), mixed::setting(MAX_DEPTH)).prop_map(cut_inside).boxed();
-    }
     // The bytes after the early end are a field again, so nothing else is wrong.
     let past = |what: &str, bytes: Vec<u8>, end| Input {
         mark: Some(end),
@@ -206,18 +206,25 @@ pub fn truncated(index: u64) -> BoxedStrategy<Input> {
     let last = |what: &str, bytes: &[u8], len| odd(0, what, bytes.to_vec(), &truncated).after(len);
     let overlong = [tag(16, wire::LEN), vec![4], field(9, wire::LEN, b"\x0a\x00\x08\x01")].concat();
     let straddling = [tag(16, wire::LEN), vec![2], tag(5, wire::I32), vec![0x0d], vec![8, 1, 8, 1, 8, 1]].concat();
-    let pieces = vec![
+    vec![
         past("a text that reaches past the end of the `corrects` it is in", overlong, 7),
         past("a fixed32 that reaches past the end of the `corrects` it is in", straddling, 5),
         last("a packed varint that reaches past the end of field 11", &[0x5a, 1, 0x80, 8, 1], 20),
         last("half of a tag", &[0x82], 20),
         last("half of a length", &[0x4a, 0x80], MOST_BYTES - 6),
         past("a `corrects` that lacks its last field", vec![0x82, 1, 4, 8, 1], 5),
-    ];
-    // Every fourth time it is a field that the schema does not know, of each wire type in turn.
-    let unknown = (index % 4 == 3).then(|| wire::SKIPPED[(index / 4) as usize % wire::SKIPPED.len()]);
-    let drawn = (ordinary(2), any::<Index>(), any::<Index>());
-    chosen_first(index, pieces, || drawn.prop_map(move |drawn| cut_short(unknown, drawn)).boxed())
+    ]
+}
+
+/// An ordinary reading that ends inside one of its fields.
+pub fn cut_known(_: u64) -> BoxedStrategy<Input> {
+    (ordinary(2), any::<Index>(), any::<Index>()).prop_map(|drawn| cut_short(None, drawn)).boxed()
+}
+
+/// An ordinary reading that ends inside a field that the schema does not know, of each wire type in turn.
+pub fn cut_unknown(turn: u64) -> BoxedStrategy<Input> {
+    let wire_type = wire::SKIPPED[turn as usize % wire::SKIPPED.len()];
+    (ordinary(2), any::<Index>(), any::<Index>()).prop_map(move |drawn| cut_short(Some(wire_type), drawn)).boxed()
 }
 
 /// A field that is cut off by the end of its reading. Fields of the outer readings may follow.
@@ -245,33 +252,8 @@ fn cut_short(unknown: Option<u8>, (reading, which, at): (Reading, Index, Index))
     Input { what, mark: Some(bytes.len()), bytes, expected }
 }
 
-/// The lengths that fields claim. They ascend, so that a reader that trusts a length fails the check while the machine
-/// can still allocate that much.
-const CLAIMS: [u64; 7] = [1 << 18, 1 << 20, 1 << 24, 1 << 31, (1 << 32) + 1, 1 << 63, u64::MAX];
-
 /// Fields that have a length, one of them unknown.
-const CLAIMANTS: [u64; 6] = [9, 10, 11, 12, 15, 16];
-
-/// How many cases [`hostile`] has before the random bytes.
-pub const HOSTILE_PIECES: usize = CLAIMS.len() * CLAIMANTS.len() + inputs::COSTLY;
-
-/// Lengths that claim bytes that are not there, from large to absurd; then input that is expensive to read; then random
-/// bytes and faults among unusual fields.
-pub fn hostile(index: u64) -> BoxedStrategy<Input> {
-    let index = index as usize;
-    match CLAIMS.get(index / CLAIMANTS.len()) {
-        Some(claim) => inputs::only(claiming(CLAIMANTS[index % CLAIMANTS.len()], *claim)),
-        None if index < HOSTILE_PIECES => inputs::only(inputs::costly(index % inputs::COSTLY)),
-        None if index.is_multiple_of(3) => any_fault(index as u64 / 3),
-        None => inputs::random_bytes(),
-    }
-}
-
-fn claiming(number: u64, claim: u64) -> Input {
-    let bytes = [field(1, wire::VARINT, &[1]), tag(number, wire::LEN), varint(claim), b"\x08\x01".to_vec()].concat();
-    let expected = Expected::Fault { any_of: vec![DecodeFault::Truncated], from: 2, to: bytes.len() };
-    Input { what: format!("in which field {number} claims to be {claim} bytes long"), bytes, mark: Some(2), expected }
-}
+pub const CLAIMANTS: [u64; 6] = [9, 10, 11, 12, 15, 16];
 
 /// A fault far from the beginning of the input, in a nested reading.
 pub fn sample() -> Input {
@@ -279,10 +261,18 @@ pub fn sample() -> Input {
     odd.at(planted(&Reading::default(), 9, &odd.bytes, 2))
 }
 
-/// Every kind of fault, among unusual fields and inside other readings.
-pub fn any_fault(index: u64) -> BoxedStrategy<Input> {
-    let kinds = [long_varint, truncated, invalid_tag, unsupported, truncated, wrong_type, not_utf8, too_deep];
-    chosen_first(index, vec![sample()], || kinds[index as usize % kinds.len()](MIXED))
+/// Every kind of fault in turn, among unusual fields and inside other readings.
+pub fn any_fault(turn: u64) -> BoxedStrategy<Input> {
+    let truncated = || (mixed::field(), any::<Index>(), mixed::setting(MAX_DEPTH)).prop_map(cut_inside).boxed();
+    match turn % 8 {
+        0 => among_unusual(long_varint),
+        1 | 4 => truncated(),
+        2 => among_unusual(invalid_tag),
+        3 => among_unusual(unsupported),
+        5 => among_unusual(wrong_type),
+        6 => among_unusual(not_utf8),
+        _ => one_too_deep(turn),
+    }
 }
 
 #[cfg(test)]
@@ -291,16 +281,20 @@ mod tests {
     use explore::property;
     use sim::Choice;
 
-    fn bytes_of(draw: fn(u64) -> BoxedStrategy<Input>, cases: u64) -> Vec<Input> {
+    fn bytes_of<S: Strategy<Value = Input>>(draw: impl Fn(u64) -> S, cases: u64) -> Vec<Input> {
         (0..cases).map(|index| property::value(&draw(index), Choice::new(index))).collect()
     }
 
     #[test]
     fn prost_refuses_what_has_to_be_refused() {
-        for draw in [long_varint, invalid_tag, unsupported, wrong_type, not_utf8, too_deep, truncated, any_fault] {
-            for input in bytes_of(draw, 100) {
-                assert!(peer::decode(&input.bytes).is_err(), "{input}");
-            }
+        let mut inputs = vec![vec![sample()], early_ends(), bytes_of(too_deep, 5), bytes_of(one_too_deep, 95)];
+        inputs.extend([bytes_of(cut_known, 70), bytes_of(cut_unknown, 24), bytes_of(any_fault, 100)]);
+        let kinds: [Kind; 5] = [long_varint, invalid_tag, unsupported, wrong_type, not_utf8];
+        for kind in kinds {
+            inputs.extend([bytes_of(each(kind), kind().len() as u64), bytes_of(among_others(kind), 70)]);
+        }
+        for input in inputs.concat() {
+            assert!(peer::decode(&input.bytes).is_err(), "{input}");
         }
     }
 
@@ -310,14 +304,5 @@ mod tests {
             let Expected::Fault { from, to, .. } = input.expected else { panic!("{input}") };
             assert!(from < to && to <= input.bytes.len(), "{input}");
         }
-    }
-
-    #[test]
-    fn a_length_is_believed_by_small_steps() {
-        assert!(CLAIMS.is_sorted());
-        assert!(
-            CLAIMS[0] as usize > 2 * super::super::contract::SLACK_BYTES,
-            "the first is noticed in the memory used"
-        );
     }
 }

@@ -1,4 +1,4 @@
-//! Promises about frames and streams, and how each is judged.
+//! What must hold for frames and streams.
 //!
 //! Other promises check what a payload means. Here, a reading that comes out of a stream is compared with what the same
 //! code decodes from the payload.
@@ -6,51 +6,18 @@
 use std::collections::BTreeMap;
 
 use explore::{Breach, Evidence, Verdict};
-use harness::exercise::{Check, PropertyTest};
 use harness::hex;
 use render::explain::plural;
 
-use super::contract::{FrameError, MAX_PAYLOAD_BYTES, SLACK_BYTES};
-use super::end::{End, Hold, Make, Next, broken_by, ended_with_none};
-use super::show::{Expected, Value};
-use super::streams::{self, Frame, Stream};
-use super::{craft, peer, values};
+use super::evidence::{BAD, CLEAN, FRAMED, RECEIVED};
+use crate::wire_format::contract::{FrameError, MAX_PAYLOAD_BYTES, SLACK_BYTES};
+use crate::wire_format::world::end::{End, Hold, Make, Next, broken_by, ended_with_none};
+use crate::wire_format::world::stream::{Frame, Stream};
+use crate::wire_format::world::values::{Expected, Value};
+use crate::wire_format::world::{craft, peer};
 
-const FRAMED: &str = "a reading that is not empty is framed";
-const RECEIVED: &str = "a reading comes out of a stream";
-const BAD: &str = "a bad frame is noticed by code that accepts good frames";
-const CLEAN: &str = "a stream ends between two frames";
-
-/// The promises about frames.
-pub fn all(make: Make, hold: Hold) -> Vec<Check> {
-    let stream = |name, draw, judge, needs| Check::law(make, PropertyTest { name, cases: 24, needs, draw, judge });
-    let framed = PropertyTest {
-        name: "frames_have_length_payload_and_checksum",
-        cases: 20,
-        needs: &[FRAMED],
-        draw: values::framed_value,
-        judge: is_framed,
-    };
-    let bounded = PropertyTest {
-        name: "a_receiver_holds_little_more_than_one_frame",
-        cases: streams::LONG,
-        needs: &[RECEIVED],
-        draw: streams::long,
-        judge: holds_little,
-    };
-    vec![
-        Check::law(make, framed),
-        stream("bytes_may_arrive_one_by_one", streams::calm, arrives, &[RECEIVED]),
-        stream("a_bad_checksum_is_an_error", streams::damaged, notices, &[BAD]),
-        stream("nothing_comes_out_after_a_broken_frame", streams::broken, stays_broken, &[BAD]),
-        stream("a_payload_that_is_no_reading_costs_only_itself", streams::unreadable, goes_on, &[BAD, RECEIVED]),
-        stream("a_length_beyond_the_limit_is_refused_at_once", streams::too_long, notices, &[BAD]),
-        stream("a_cut_stream_is_not_a_clean_end", streams::cut, notices_the_end, &[BAD, CLEAN]),
-        Check::law(hold, bounded),
-    ]
-}
-
-fn is_framed(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
+/// A frame has the length, the payload and the checksum.
+pub fn is_framed(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
     let codec = make();
     let payload = codec.encode(reading);
     let (frame, expected) = (codec.frame(reading), craft::frame(&payload));
@@ -141,7 +108,8 @@ fn compare(is: Option<&Next>, nth: usize, decoded: &BTreeMap<&[u8], Next>, strea
     ))
 }
 
-fn arrives(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+/// Each reading comes out as soon as its frame is complete.
+pub fn arrives(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let (_, out, verdict) = receive(make, stream);
     verdict?;
     if out.iter().any(|next| next.as_ref().is_ok_and(|reading| !peer::encode(reading).is_empty())) {
@@ -161,7 +129,7 @@ fn takes(make: &Make) -> bool {
 }
 
 /// The complete frames before the bad one come out, and then the error.
-fn notices(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+pub fn notices(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     receive(make, stream).2?;
     if takes(make) {
         evidence.count(BAD);
@@ -169,7 +137,8 @@ fn notices(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn stays_broken(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+/// A final error is returned again, whatever arrives after it.
+pub fn stays_broken(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let (mut codec, out, _) = receive(make, stream);
     let Some(error) = broken_by(&out) else { return Ok(()) };
     if takes(make) {
@@ -195,7 +164,8 @@ fn stays_broken(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdic
     Ok(())
 }
 
-fn goes_on(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+/// The frames after an invalid payload come out, and the stream ends cleanly.
+pub fn goes_on(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let (codec, out, verdict) = receive(make, stream);
     verdict?;
     let end = codec.finish();
@@ -213,7 +183,8 @@ fn goes_on(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn notices_the_end(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+/// `finish` tells an end inside a frame from an end between two.
+pub fn notices_the_end(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let (codec, _, verdict) = receive(make, stream);
     verdict?;
     let end = codec.finish();
@@ -242,7 +213,8 @@ fn notices_the_end(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Ver
 /// What a receiver may hold between two arrivals, in bytes.
 const HELD_BYTES: usize = MAX_PAYLOAD_BYTES + SLACK_BYTES;
 
-fn holds_little(hold: &Hold, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+/// A receiver with nothing to return holds little memory.
+pub fn holds_little(hold: &Hold, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let pieces: Vec<&[u8]> = stream.arrivals().collect();
     let frames = stream.whole.len();
     let (mut arrived, mut received) = (0, 0);

@@ -1,7 +1,7 @@
 //! Bytes that no honest writer writes, and valid bytes that few writers write.
 
-use super::contract::{Reading, crc32c};
 use super::peer;
+use crate::wire_format::contract::{Reading, crc32c};
 
 /// Wire types, by the names that the specification gives them.
 pub mod wire {
@@ -94,6 +94,7 @@ pub fn frame_with(length: &[u8], payload: &[u8]) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::wire_format::contract::MAX_DEPTH;
 
     #[test]
     fn a_varint_has_the_length_that_is_asked_for() {
@@ -105,8 +106,8 @@ mod tests {
 
     #[test]
     fn readings_stand_inside_one_another() {
-        assert!(peer::decode(&nested(super::super::contract::MAX_DEPTH)).is_ok());
-        assert!(peer::decode(&nested(super::super::contract::MAX_DEPTH + 1)).is_err());
+        assert!(peer::decode(&nested(MAX_DEPTH)).is_ok());
+        assert!(peer::decode(&nested(MAX_DEPTH + 1)).is_err());
     }
 
     #[test]

@@ -7,7 +7,7 @@ use prost::bytes::{Buf, BufMut};
 use prost::encoding::{self, DecodeContext, WireType};
 use prost::{DecodeError, Message};
 
-use super::contract::Reading;
+use crate::wire_format::contract::Reading;
 
 /// The bytes of a reading, as prost writes them.
 pub fn encode(reading: &Reading) -> Vec<u8> {

@@ -1,10 +1,13 @@
-//! How readings and inputs are shown to a learner.
+//! Readings to write and bytes to read, and how they are shown to a learner.
 
 use std::fmt;
 
 use harness::hex;
 
-use super::contract::{DecodeFault, Reading};
+use crate::wire_format::contract::{DecodeFault, MAX_DEPTH, Reading};
+
+/// How deeply readings are nested in the deepest input.
+pub const DEEPEST: usize = MAX_DEPTH + 4_900;
 
 /// Shows only the fields that are not zero, so that a shrunk reading is short. Numbers that are NaN show their bits.
 impl fmt::Display for Reading {

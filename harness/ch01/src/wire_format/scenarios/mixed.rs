@@ -7,10 +7,14 @@ use proptest::prop_oneof;
 use proptest::sample::select;
 use proptest::strategy::{BoxedStrategy, Strategy};
 
-use super::contract::MAX_DEPTH;
-use super::craft::{padded, value, wire};
-use super::inputs::UNKNOWN;
-use super::values::{bits, odd_text};
+use super::readings::{bits, odd_text};
+use crate::wire_format::contract::MAX_DEPTH;
+use crate::wire_format::world::craft::{padded, value, wire};
+
+/// Field numbers that the schema does not know. Some become known numbers if they are truncated to fewer bits.
+/// Schemas must not use the numbers from 19,000 to 19,999, but readers don't care.
+pub const UNKNOWN: [u64; 11] =
+    [14, 15, 17, 33, 65, 19_000, 19_999, (1 << 29) - 1, (1 << 8) + 1, (1 << 16) + 1, (1 << 28) + 1];
 
 /// The least number of bytes that a varint takes.
 pub fn padding() -> BoxedStrategy<usize> {

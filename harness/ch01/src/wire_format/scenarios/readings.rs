@@ -3,7 +3,6 @@
 //! Random draws hardly ever hit the numbers at which codecs break, so the extremes are drawn on purpose. Most other
 //! promises use ordinary readings. So a codec that is wrong at an extreme does not fail all checks.
 
-use explore::property::chosen_first;
 use proptest::arbitrary::any;
 use proptest::collection::vec;
 use proptest::option;
@@ -12,12 +11,9 @@ use proptest::prop_oneof;
 use proptest::sample::select;
 use proptest::strategy::{BoxedStrategy, Strategy};
 
-use super::contract::{MAX_DEPTH, MAX_PAYLOAD_BYTES, Reading};
-use super::peer;
-use super::show::Value;
-
-/// The most bytes of an encoded reading, an input or a stream, as in the contract's limits.
-pub const MOST_BYTES: usize = 100_000;
+use crate::wire_format::contract::{MAX_DEPTH, MAX_PAYLOAD_BYTES, MOST_BYTES, Reading};
+use crate::wire_format::world::peer;
+use crate::wire_format::world::values::Value;
 
 /// A reading with ordinary numbers, and at most `depth` readings inside it.
 pub fn ordinary(depth: usize) -> BoxedStrategy<Reading> {
@@ -46,7 +42,7 @@ pub fn bits() -> BoxedStrategy<u64> {
 }
 
 /// Readings inside one another, with extreme numbers, odd texts and lengths around the sizes of varints.
-fn extreme() -> BoxedStrategy<Reading> {
+fn extreme_reading() -> BoxedStrategy<Reading> {
     let low = || bits().prop_map(|bits| bits as u32);
     let signed = || bits().prop_map(|bits| bits as i32);
     let special = || select(&[-0.0, 1.0, f64::INFINITY, f64::NEG_INFINITY, f64::NAN, -f64::NAN, f64::MAX][..]);
@@ -110,49 +106,47 @@ pub fn odd_text() -> BoxedStrategy<String> {
     (letters, times).prop_map(|(letters, times)| String::from_iter(letters).repeat(times)).boxed()
 }
 
-/// How many ordinary readings [`any_value`] begins with.
-pub const ORDINARY: u64 = 8;
-
-/// Ordinary readings first, then extreme readings.
-pub fn any_value(index: u64) -> BoxedStrategy<Value> {
-    index.checked_sub(ORDINARY).map_or_else(|| ordinary(2).prop_map(Value).boxed(), extreme_value)
+/// Readings with ordinary numbers.
+pub fn everyday(_: u64) -> BoxedStrategy<Value> {
+    ordinary(2).prop_map(Value).boxed()
 }
 
-/// Readings of chosen sizes up to the longest that fits into a frame, then random readings that fit.
-pub fn framed_value(index: u64) -> BoxedStrategy<Value> {
+/// Readings with extreme numbers and odd texts.
+pub fn extreme(_: u64) -> BoxedStrategy<Value> {
+    extreme_reading().prop_map(Value).boxed()
+}
+
+/// Readings of chosen sizes, up to the longest that fits into a frame.
+pub fn sized() -> Vec<Value> {
     // A byte for the tag, and one or two for the length.
-    let sized = [0, MAX_PAYLOAD_BYTES - 3, 125, 126, 252, 253]
-        .map(|len| Value(Reading { signature: vec![1; len], ..Reading::default() }));
+    let lens = [0, MAX_PAYLOAD_BYTES - 3, 125, 126, 252, 253];
+    lens.map(|len| Value(Reading { signature: vec![1; len], ..Reading::default() })).into()
+}
+
+/// Extreme readings that fit into a frame.
+pub fn fitting(_: u64) -> BoxedStrategy<Value> {
     let fits = |reading: &Reading| peer::encode(reading).len() <= MAX_PAYLOAD_BYTES;
-    chosen_first(index, sized.into(), || extreme().prop_filter("it fits a frame", fits).prop_map(Value).boxed())
+    extreme_reading().prop_filter("it fits a frame", fits).prop_map(Value).boxed()
 }
 
-/// Scripted edge cases first, then the largest readings, then random extremes.
-pub fn extreme_value(index: u64) -> BoxedStrategy<Value> {
-    let pieces: Vec<Value> = pieces().into_iter().map(Value).collect();
-    let nth = index.wrapping_sub(pieces.len() as u64);
-    chosen_first(index, pieces, || {
-        largest(nth).map_or_else(extreme, |large| Just(large).boxed()).prop_map(Value).boxed()
-    })
-}
-
-/// One of the readings that a single text or list fills up to the limit.
-fn largest(nth: u64) -> Option<Reading> {
+/// The readings that a single text or list fills up to the limit.
+pub fn largest() -> Vec<Value> {
     // A byte for the tag and three for the length.
-    let (len, empty) = (MOST_BYTES - 4, Reading::default());
-    Some(match nth {
-        0 => Reading { place: format!("a{}", "中".repeat(len / 3 - 1)) + "ß", ..empty },
-        1 => within(Reading { signature: (0..len - 5).map(|nth| (nth % 251) as u8).collect(), ..empty }, 1),
-        2 => Reading { gusts: (0..len).map(|nth| (nth % 61) as i32 - 30).collect(), ..empty },
-        3 => Reading { tags: vec![String::new(); MOST_BYTES / 2], ..empty },
-        4 => Reading { tags: vec!["a".repeat(len)], ..empty },
-        _ => return None,
-    })
+    let (len, empty) = (MOST_BYTES - 4, Reading::default);
+    let readings = [
+        Reading { place: format!("a{}", "中".repeat(len / 3 - 1)) + "ß", ..empty() },
+        within(Reading { signature: (0..len - 5).map(|nth| (nth % 251) as u8).collect(), ..empty() }, 1),
+        Reading { gusts: (0..len).map(|nth| (nth % 61) as i32 - 30).collect(), ..empty() },
+        Reading { tags: vec![String::new(); MOST_BYTES / 2], ..empty() },
+        Reading { tags: vec!["a".repeat(len)], ..empty() },
+    ];
+    readings.map(Value).into()
 }
 
-fn pieces() -> Vec<Reading> {
+/// Small readings with one value at which codecs often break.
+pub fn edges() -> Vec<Value> {
     let empty = Reading::default;
-    vec![
+    let readings = [
         empty(),
         Reading { altitude_m: i32::MIN, ..empty() },
         Reading { taken_at_ms: -1, ..empty() },
@@ -171,7 +165,8 @@ fn pieces() -> Vec<Reading> {
         Reading { gusts: vec![0, i32::MIN, 0, i32::MAX], ..empty() },
         Reading { gusts: [6, 13, 20, 27].iter().flat_map(|k| [(1 << k) - 1, -(1 << k), 1 << k]).collect(), ..empty() },
         within(Reading { gusts: vec![1], tags: vec!["a".into()], sequence: 7, ..empty() }, MAX_DEPTH),
-    ]
+    ];
+    readings.map(Value).into()
 }
 
 /// A reading inside `depth` others.

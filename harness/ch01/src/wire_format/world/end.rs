@@ -3,7 +3,7 @@
 
 use harness::memory;
 
-use super::contract::{DecodeError, FrameError, Reading, WireFormat};
+use crate::wire_format::contract::{DecodeError, FrameError, Reading, WireFormat};
 
 /// Creates one end of a connection.
 pub type Make = fn() -> Box<dyn End>;

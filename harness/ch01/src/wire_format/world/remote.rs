@@ -11,15 +11,16 @@ use harness::serve::{self, Service};
 use serde::{Deserialize, Serialize};
 use sim::codec::Blob;
 
-use super::contract::{DecodeError, FrameError, MAX_DEPTH, Reading, WireFormat};
 use super::end::{self, End, Held, Next};
-use super::{faults, peer};
+use super::peer;
+use super::values::DEEPEST;
+use crate::wire_format::contract::{DecodeError, FrameError, MAX_DEPTH, Reading, WireFormat};
 
 /// The maximum length of an answer, in bytes. The largest inputs have 100,000 bytes.
 const MOST_BYTES: usize = 1 << 20;
 
 /// How deeply readings may be nested in an answer: as deeply as in the deepest input.
-const MOST_INSIDE: usize = faults::DEEPEST;
+const MOST_INSIDE: usize = DEEPEST;
 
 /// How many of the nested readings may hold other fields. No input has that many.
 const MOST_FULL: usize = 2 * MAX_DEPTH;

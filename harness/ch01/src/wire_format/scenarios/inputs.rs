@@ -1,0 +1,241 @@
+//! Valid bytes for testing a reader.
+
+use proptest::arbitrary::any;
+use proptest::collection::vec;
+use proptest::prop_oneof;
+use proptest::sample::select;
+use proptest::strategy::{BoxedStrategy, Strategy};
+
+use super::mixed::UNKNOWN;
+use super::readings::ordinary;
+use crate::wire_format::contract::{MAX_DEPTH, Reading};
+use crate::wire_format::world::craft::{field, nested, padded, planted, tag, value, varint, wire};
+use crate::wire_format::world::peer;
+use crate::wire_format::world::values::{Expected, Input, Value};
+
+/// Bytes that have to be read as prost reads them.
+pub fn good(what: impl Into<String>, bytes: Vec<u8>, mark: Option<usize>) -> Input {
+    let reading = peer::decode(&bytes).expect("prost reads what a reader has to read");
+    Input { what: what.into(), bytes, mark, expected: Expected::Reading(Box::new(reading)) }
+}
+
+/// A reading with an ordinary value in every field.
+pub fn sample() -> Input {
+    let varints = [1, 2, 3, 4, 11, 13].map(|number| field(number, wire::VARINT, &[1]));
+    let fixed = [(5, wire::I32), (6, wire::I64), (7, wire::I32), (8, wire::I64)];
+    let fixed = fixed.map(|(number, wire_type)| field(number, wire_type, &value(wire_type, 0x3f80_0001)));
+    let texts = [9, 10, 12, 16].map(|number| field(number, wire::LEN, b"\x08\x01"));
+    let reading = peer::decode(&[&varints[..], &fixed, &texts].concat().concat()).expect("the fields are valid");
+    good("that prost wrote", peer::encode(&reading), None)
+}
+
+/// The bytes that prost writes for the readings of a scenario.
+pub fn of_prost<S: Strategy<Value = Value> + 'static>(draw: impl Fn(u64) -> S) -> impl Fn(u64) -> BoxedStrategy<Input> {
+    move |index| draw(index).prop_map(|Value(reading)| good("that prost wrote", peer::encode(&reading), None)).boxed()
+}
+
+/// The fields of a reading in random order. Elements of a list keep their order.
+pub fn any_order(_: u64) -> BoxedStrategy<Input> {
+    let shuffled = |(reading, ranks): (Reading, Vec<u8>)| {
+        let mut fields = peer::fields(&peer::encode(&reading));
+        fields.sort_by_key(|(number, _)| ranks[*number as usize]);
+        let order: Vec<String> = fields.iter().map(|(number, _)| number.to_string()).collect();
+        let bytes: Vec<u8> = fields.into_iter().flat_map(|(_, field)| field).collect();
+        good(format!("with the fields in the order {}", order.join(", ")), bytes, None)
+    };
+    (ordinary(1), vec(any::<u8>(), 17)).prop_map(shuffled).boxed()
+}
+
+/// Fields in two versions, each with its number. The second version is zero or empty.
+fn zero_last() -> Vec<(u64, [Vec<u8>; 2])> {
+    let number = |(number, wire_type, first): (u64, u8, u64)| {
+        (number, [first, 0].map(|content| field(number, wire_type, &value(wire_type, content))))
+    };
+    let varints = [1, 2, 3, 4, 13].map(|field| (field, wire::VARINT, 7));
+    let fixed = [(5, wire::I32, 7), (6, wire::I64, 7), (7, wire::I32, 7), (8, wire::I64, 7)];
+    let texts = [9, 10].map(|number| (number, [&b"old"[..], b""].map(|content| field(number, wire::LEN, content))));
+    varints.into_iter().chain(fixed).map(number).chain(texts).collect()
+}
+
+/// Each single-valued field twice, the second time zero or empty.
+pub fn zero_wins() -> Vec<Input> {
+    let piece = |(number, parts): (u64, [Vec<u8>; 2])| {
+        let what = format!("in which field {number} comes twice, the second time zero or empty");
+        good(what, parts.concat(), Some(parts[0].len()))
+    };
+    zero_last().into_iter().map(piece).collect()
+}
+
+/// Single-valued fields that come twice.
+pub fn twice(_: u64) -> BoxedStrategy<Input> {
+    let flat = || ordinary(0).prop_map(|reading| Reading { gusts: vec![], tags: vec![], ..reading });
+    let joined = |(first, second): (Reading, Reading)| {
+        let mut fields = peer::fields(&[peer::encode(&first), peer::encode(&second)].concat());
+        fields.sort_by_key(|(number, _)| *number);
+        let bytes = fields.into_iter().flat_map(|(_, field)| field).collect();
+        good("in which some fields come twice", bytes, None)
+    };
+    (flat(), flat()).prop_map(joined).boxed()
+}
+
+/// A `corrects` that comes so often that it would be too deep if the copies were nested.
+pub fn merged_often() -> Vec<Input> {
+    let often = |depth: usize, times: usize| {
+        let what = format!("in which {depth} nested readings come {times} times, one after the other");
+        good(what, [nested(depth), field(16, wire::LEN, &[8, 1])].concat().repeat(times), None)
+    };
+    vec![often(1, MAX_DEPTH + 1), often(MAX_DEPTH, 2)]
+}
+
+/// Two `corrects` fields with these contents.
+fn corrects_twice(what: impl Into<String>, parts: [Vec<u8>; 2]) -> Input {
+    let [first, second] = parts.map(|part| field(16, wire::LEN, &part));
+    let mark = first.len();
+    good(what, [first, second].concat(), Some(mark))
+}
+
+/// A `corrects` that comes twice, the second time with a field that is zero or empty.
+pub fn zero_wins_inside() -> Vec<Input> {
+    let what = |number| {
+        format!("in which `corrects` (field 16) comes twice, the second time with field {number} zero or empty")
+    };
+    zero_last().into_iter().map(|(number, parts)| corrects_twice(what(number), parts)).collect()
+}
+
+/// A `corrects` in two parts, and so is the `corrects` inside it; no single-valued field is in both parts. Or two
+/// complete `corrects` fields.
+pub fn merged(_: u64) -> BoxedStrategy<Input> {
+    let split = |(reading, second): (Reading, Vec<bool>)| {
+        let parts = in_two(&reading, &mut second.into_iter().cycle());
+        corrects_twice("in which `corrects` (field 16) comes in two parts", parts)
+    };
+    let whole = |(first, second)| {
+        let parts = [first, second].map(|reading| peer::encode(&reading));
+        corrects_twice("in which `corrects` (field 16) comes twice", parts)
+    };
+    let split = (ordinary(2), vec(any::<bool>(), 1..20)).prop_map(split);
+    prop_oneof![split, (ordinary(1), ordinary(1)).prop_map(whole)].boxed()
+}
+
+/// Splits the fields of a reading, and of the readings inside it, into two parts.
+fn in_two(reading: &Reading, second: &mut impl Iterator<Item = bool>) -> [Vec<u8>; 2] {
+    let mut parts = [Vec::new(), Vec::new()];
+    for (_, bytes) in peer::fields(&peer::encode(&Reading { corrects: None, ..reading.clone() })) {
+        parts[usize::from(second.next() == Some(true))].extend(bytes);
+    }
+    if let Some(inner) = &reading.corrects {
+        let inner = in_two(inner, second);
+        parts.iter_mut().zip(inner).for_each(|(part, inner)| part.extend(field(16, wire::LEN, &inner)));
+    }
+    parts
+}
+
+/// `gusts` in these parts, each of them packed or not.
+fn gusts_in(parts: Vec<(bool, Vec<i32>)>) -> Input {
+    let mut bytes = Vec::new();
+    for (packed, gusts) in &parts {
+        let numbers = gusts.iter().map(|gust| varint(u64::from((*gust as u32) << 1 ^ (*gust >> 31) as u32)));
+        if *packed {
+            bytes.extend(field(11, wire::LEN, &numbers.collect::<Vec<_>>().concat()));
+        } else {
+            bytes.extend(numbers.flat_map(|number| field(11, wire::VARINT, &number)));
+        }
+    }
+    good("with `gusts` (field 11) in several parts, packed (tag 5a) or not (tag 58)", bytes, None)
+}
+
+/// One or two gusts that are not in one packed field.
+pub fn few_gusts() -> Vec<Input> {
+    vec![
+        gusts_in(vec![(false, vec![1, -1])]),
+        gusts_in(vec![(true, vec![1]), (true, vec![])]),
+        gusts_in(vec![(true, vec![1]), (true, vec![2])]),
+    ]
+}
+
+/// `gusts` packed, not packed, and mixed.
+pub fn packed_or_not(_: u64) -> BoxedStrategy<Input> {
+    vec((any::<bool>(), vec(-3_000..3_000, 0..4)), 1..4).prop_map(gusts_in).boxed()
+}
+
+/// A reading inside `levels` others, with one more field that the schema does not know.
+fn with_unknown((reading, levels, (number, wire_type, drawn)): (Reading, usize, (u64, u8, u64))) -> Input {
+    let odd = field(number, wire_type, &value(wire_type, drawn));
+    let (bytes, offset) = planted(&reading, number, &odd, levels);
+    good(format!("with an unknown field, number {number}, wire type {wire_type}"), bytes, Some(offset))
+}
+
+/// Each field number that the schema does not know, alone.
+pub fn unknown_alone() -> Vec<Input> {
+    UNKNOWN.map(|number| with_unknown((Reading::default(), 0, (number, wire::VARINT, 1)))).into()
+}
+
+/// An unknown field among others.
+pub fn unknown(_: u64) -> BoxedStrategy<Input> {
+    let number = prop_oneof![select(&UNKNOWN[..]), 17u64..1 << 11, 17u64..1 << 29];
+    let odd = (number, select(&wire::SKIPPED[..]), any::<u64>());
+    (ordinary(1), 0usize..2, odd).prop_map(with_unknown).boxed()
+}
+
+/// One field of wire type 0, whose tag and value take at least these numbers of bytes.
+fn one(number: u64, tag_len: usize, value: u64, len: usize, what: &str) -> Input {
+    let tag = padded(number << 3, tag_len);
+    let mark = if tag_len > 1 { 0 } else { tag.len() };
+    good(what, [tag, padded(value, len)].concat(), Some(mark))
+}
+
+/// One varint that is longer than it has to be, or has more bits than its field.
+pub fn one_long_varint() -> Vec<Input> {
+    let long_length = |number, len, content: &[u8]| {
+        let tag = tag(number, wire::LEN);
+        let bytes = [&tag[..], &padded(content.len() as u64, len), content].concat();
+        good(format!("in which the length of field {number} takes {len} bytes"), bytes, Some(tag.len()))
+    };
+    vec![
+        one(1, 1, 5, 2, "in which the value 5 takes two bytes"),
+        one(1, 1, 5, 10, "in which the value 5 takes ten bytes"),
+        one(1, 5, 5, 1, "in which the tag takes five bytes"),
+        long_length(9, 5, b"hi"),
+        long_length(11, 5, &[2]),
+        // A writer that leaves room for a length before it knows the length writes this.
+        long_length(16, 10, &[8, 1]),
+        one(4, 1, 1 << 32, 1, "in which a bool is 2^32"),
+        one(13, 1, (1 << 32) + 5, 1, "in which a uint32 is 2^32 + 5"),
+        one(2, 1, (1 << 40) + 3, 1, "in which a sint32 has a bit beyond the 32nd"),
+        one(3, 1, u64::MAX, 1, "in which an int64 is -1"),
+        one(11, 1, (1 << 32) + 2, 1, "in which a gust that is not packed has a bit beyond the 32nd"),
+        good("in which a packed gust has a bit beyond the 32nd", field(11, wire::LEN, &varint((1 << 32) + 2)), Some(2)),
+    ]
+}
+
+/// Varints that are longer than they have to be, and values with more bits than their field.
+pub fn long_varints(_: u64) -> BoxedStrategy<Input> {
+    let drawn = (select(&[1u64, 2, 3, 4, 11, 13][..]), 1usize..=10, any::<u64>(), 0u32..64, 1usize..=10);
+    let build = |(number, tag_len, value, shift, len)| {
+        one(number, tag_len, value >> shift, len, "with varints of unusual length, or more bits than the field has")
+    };
+    drawn.prop_map(build).boxed()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use explore::property::value;
+    use sim::Choice;
+
+    #[test]
+    fn fields_do_come_out_of_order() {
+        let bytes = |index| value(&any_order(index), Choice::new(index)).bytes;
+        let ascends = |bytes: &[u8]| peer::fields(bytes).is_sorted_by_key(|(number, _)| *number);
+        assert!((0..40).filter(|index| !ascends(&bytes(*index))).count() > 20);
+    }
+
+    #[test]
+    fn a_nested_reading_in_two_parts_is_the_whole() {
+        let drawn = (13..40).map(|index| value(&merged(index), Choice::new(index)));
+        for input in merged_often().into_iter().chain(zero_wins_inside()).chain(drawn) {
+            let Expected::Reading(reading) = &input.expected else { panic!("{input}") };
+            assert!(peer::encode(reading).len() < input.bytes.len(), "one tag and length instead of two: {input}");
+        }
+    }
+}

@@ -1,0 +1,17 @@
+//! The readings, bytes and streams that the table names. A generator gets the index of its run.
+
+pub mod faults;
+pub mod hostile;
+pub mod inputs;
+mod mixed;
+pub mod readings;
+pub mod streams;
+
+use std::fmt::Debug;
+
+use proptest::prelude::Just;
+
+/// The values of a list, one for each run. The first value has the index `first`.
+pub fn listed<V: Clone + Debug>(first: u64, list: fn() -> Vec<V>) -> impl Fn(u64) -> Just<V> {
+    move |index| Just(list().swap_remove((index - first) as usize))
+}

@@ -1,0 +1,113 @@
+//! What arrives on a connection, and what has to come out of it.
+
+use std::fmt;
+
+use harness::hex;
+
+use super::craft::{frame, frame_with, padded};
+use super::values::Expected;
+use crate::wire_format::contract::{FrameError, MOST_BYTES, MOST_FRAMES};
+
+/// As many calls of `next` as it takes to get every result.
+pub const ALL: usize = MOST_FRAMES + 2;
+
+/// A frame with a correct length and checksum.
+#[derive(Clone, Debug)]
+pub struct Frame {
+    /// The payload.
+    pub payload: Vec<u8>,
+    /// The fault of a payload that is not a valid reading.
+    pub fault: Option<Expected>,
+    /// The least number of bytes that the length takes.
+    pub least: usize,
+}
+
+impl Frame {
+    /// The frame of a valid payload, with its length in the fewest bytes.
+    pub fn of(payload: Vec<u8>) -> Self {
+        Frame { payload, fault: None, least: 1 }
+    }
+
+    /// The length, the payload and the checksum.
+    pub fn bytes(&self) -> Vec<u8> {
+        frame_with(&padded(self.payload.len() as u64, self.least), &self.payload)
+    }
+}
+
+/// What arrives on a connection.
+#[derive(Clone, Default)]
+pub struct Stream {
+    /// What is special about the stream, as the end of a sentence that begins with "a stream ".
+    pub what: String,
+    /// The frames that have a result, each with the position in `bytes` where it ends.
+    pub whole: Vec<(Frame, usize)>,
+    /// The final error after those frames, and the number of bytes after which it is due.
+    pub error: Option<(FrameError, usize)>,
+    /// All bytes of the stream.
+    pub bytes: Vec<u8>,
+    /// The offset at which the stream goes wrong.
+    pub mark: Option<usize>,
+    /// The sizes of the pieces in which the stream arrives. The list is repeated as often as needed.
+    pub pieces: Vec<usize>,
+    /// How often `next` is called after each piece but the last. The list is repeated as often as needed.
+    pub calls: Vec<usize>,
+}
+
+// A token's digest is made from this, so it leaves out the words.
+impl fmt::Debug for Stream {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Stream { what: _, whole, error, bytes, mark, pieces, calls } = self;
+        (whole, error, bytes, mark, pieces, calls).fmt(out)
+    }
+}
+
+impl fmt::Display for Stream {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let dump = hex::dump(&self.bytes, self.mark);
+        write!(out, "a stream of {} bytes {}, in pieces of {:?} bytes", self.bytes.len(), self.what, self.pieces)?;
+        if self.calls != [ALL] {
+            write!(out, ", with at most {:?} calls of `next` between pieces", self.calls)?;
+        }
+        write!(out, "\n{dump}")
+    }
+}
+
+impl Stream {
+    /// As many of these frames as fit into `room` bytes, all in one piece.
+    pub fn of(what: &str, frames: impl IntoIterator<Item = Frame>, room: usize) -> Self {
+        let mut stream = Stream { what: what.into(), pieces: vec![MOST_BYTES], calls: vec![ALL], ..Stream::default() };
+        for frame in frames {
+            let bytes = frame.bytes();
+            if stream.bytes.len() + bytes.len() > room {
+                break;
+            }
+            stream.bytes.extend(bytes);
+            stream.whole.push((frame, stream.bytes.len()));
+        }
+        stream
+    }
+
+    /// Appends a frame that causes a final error, marked at its byte `mark`. If `more` is true, a good frame follows.
+    pub fn broken_by(mut self, error: FrameError, bad: &[u8], mark: usize, more: bool) -> Self {
+        self.mark = Some(self.bytes.len() + mark);
+        self.bytes.extend(bad);
+        self.error = Some((error, self.bytes.len()));
+        self.bytes.extend(frame(&[8, 1]).repeat(usize::from(more)));
+        self
+    }
+
+    /// How often `next` may be called after each piece. After the last piece, every result is requested.
+    pub fn calls_after_pieces(&self) -> Vec<usize> {
+        let between = self.calls.iter().copied().cycle().take(self.arrivals().count().saturating_sub(1));
+        between.chain([ALL]).collect()
+    }
+
+    /// The pieces in which the stream arrives.
+    pub fn arrivals(&self) -> impl Iterator<Item = &[u8]> {
+        let mut rest = &self.bytes[..];
+        self.pieces.iter().cycle().map_while(move |size| {
+            let (piece, after) = rest.split_at(rest.len().min(*size));
+            (!std::mem::replace(&mut rest, after).is_empty()).then_some(piece)
+        })
+    }
+}

@@ -19,7 +19,7 @@ const I32: u8 = 5;
 /// One end of a connection.
 pub struct Codec {
     // learner: begin
-    // learner: | // What must be kept of the bytes that have arrived so far?
+    // learner: | // Stage 5: what must be kept of the bytes that have arrived so far?
     /// The bytes that have arrived.
     buffer: Vec<u8>,
     /// Where the next frame begins in the buffer.
@@ -39,8 +39,9 @@ impl WireFormat for Codec {
 
     fn encode(&self, reading: &Reading) -> Vec<u8> {
         // learner: begin
+        // learner: | // Stage 2: all other fields.
         // learner: | let _ = reading;
-        // learner: | todo!("write every field that is not zero: its tag, then its value")
+        // learner: | todo!("stage 1: write fields 1, 3 and 4 unless they are zero: the tag, then the value")
         let mut out = Writer(Vec::new());
         out.reading(reading);
         out.0
@@ -49,8 +50,9 @@ impl WireFormat for Codec {
 
     fn decode(&self, bytes: &[u8]) -> Result<Reading, DecodeError> {
         // learner: begin
+        // learner: | // Stage 4: an error for bad bytes. Stage 6: believe no length.
         // learner: | let _ = bytes;
-        // learner: | todo!("read a tag, then what it announces, until nothing is left")
+        // learner: | todo!("stage 3: read a tag, then what it announces, until nothing is left")
         let mut reading = Reading::default();
         Reader { bytes, at: 0, depth: 0 }.merge(&mut reading)?;
         Ok(reading)
@@ -60,7 +62,7 @@ impl WireFormat for Codec {
     fn frame(&self, reading: &Reading) -> Vec<u8> {
         // learner: begin
         // learner: | let _ = reading;
-        // learner: | todo!("length, payload, checksum")
+        // learner: | todo!("stage 5: write length, payload, checksum")
         let mut out = Writer(Vec::new());
         out.bytes(&self.encode(reading));
         let checksum = crc32c(&out.0);
@@ -72,7 +74,7 @@ impl WireFormat for Codec {
     fn push(&mut self, bytes: &[u8]) {
         // learner: begin
         // learner: | let _ = bytes;
-        // learner: | todo!("keep the bytes until a frame is complete")
+        // learner: | todo!("stage 5: keep the bytes until a frame is complete")
         if self.broken.is_none() {
             self.buffer.extend(bytes);
         }
@@ -81,7 +83,8 @@ impl WireFormat for Codec {
 
     fn next(&mut self) -> Result<Option<Reading>, FrameError> {
         // learner: begin
-        // learner: | todo!("do the bytes that have arrived contain a whole frame?")
+        // learner: | // Stage 6: give memory back before you return `None`.
+        // learner: | todo!("stage 5: decode the next frame, if all of it has arrived")
         if let Some(error) = self.broken {
             return Err(error);
         }
@@ -109,7 +112,7 @@ impl WireFormat for Codec {
 
     fn finish(&self) -> Result<(), FrameError> {
         // learner: begin
-        // learner: | todo!("did the last frame end?")
+        // learner: | todo!("stage 5: say whether the last frame has ended")
         match self.broken {
             Some(error) => Err(error),
             None if self.buffer.is_empty() => Ok(()),

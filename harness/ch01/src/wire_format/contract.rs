@@ -68,7 +68,7 @@ pub struct Reading {
 pub const MAX_DEPTH: usize = 100;
 
 /// The longest payload of a frame, in bytes.
-pub const MAX_PAYLOAD_BYTES: usize = 4096;
+pub const MAX_PAYLOAD_BYTES: usize = 4_096;
 
 /// Memory that a decoder or a receiver may always use, in bytes.
 pub const SLACK_BYTES: usize = 16 * 1024;
@@ -85,72 +85,99 @@ pub const MOST_FRAMES: usize = 1_000;
 // ANCHOR: codec
 /// One end of a connection between machines that have nothing in common but this contract.
 ///
-/// # Readings
+/// # Stage 1: Varints
 ///
-/// - [`encode`](Self::encode) writes fields in the order of their numbers, and each number in the fewest bytes. It
-///   packs `gusts` into one field. It leaves out values that are zero, false or empty, with these exceptions. An
-///   element of a list is always written. An `Option` that is `Some` is always written, whatever is in it. And -0.0 is
-///   not zero: a number is left out only if all its bits are 0. Every bit of a number arrives, even if the number is
-///   NaN.
-/// - [`decode`](Self::decode) accepts fields in any order. If a field comes more than once, the last one wins. But
-///   elements of lists are appended, and a `corrects` that comes again is merged into the first, field by field, by the
-///   same rules. Unknown fields of the wire types 0, 1, 2 and 5 are skipped.
-/// - `gusts` is accepted packed, as single varints, and as a mix of both.
-/// - Other writers pad varints. A varint of up to ten bytes is valid in a tag, length or value, even if fewer bytes
-///   would be enough. A varint is invalid if it doesn't end after ten bytes, or has a bit beyond the 64th. If the value
-///   has more bits than its field, the lower bits count. Any `bool` other than 0 is true.
-/// - Bad input is an error, never a panic. [`DecodeFault`] says which error. If several things are wrong, any of them
-///   may be reported.
-/// - Decoding any `n` bytes takes at most `n *` [`BYTES_PER_INPUT_BYTE`] `+` [`SLACK_BYTES`] of memory, including the
-///   result.
+/// - [`encode`](Self::encode) writes the fields in the order of their numbers: for each its tag, then its value.
+/// - It writes each number in the fewest bytes. A negative `taken_at_ms` is the varint of its 64 bits.
+/// - It leaves out a value that is zero or false.
 ///
-/// # Frames
+/// In this stage, a reading has only `sequence` (field 1), `taken_at_ms` (field 3) and `indoors` (field 4). All three
+/// have wire type 0.
 ///
-/// A frame has three parts. First comes the payload's length as a varint, which other writers may also pad. Then comes
-/// the payload, which is a reading. Last comes the [`crc32c`] of the length and the payload, in four bytes, lowest
-/// first. A payload has at most [`MAX_PAYLOAD_BYTES`].
+/// # Stage 2: Write every field
 ///
-/// - The receiving half gets bytes in pieces of any size. It returns the readings in order, each as soon as its frame
+/// - [`encode`](Self::encode) writes all fields of a [`Reading`], as its schema says. It packs `gusts` into one field.
+/// - It leaves out values that are zero, false or empty, with three exceptions. An element of a list is always written.
+///   An `Option` that is `Some` is always written, whatever is in it. And -0.0 is not zero: a number is left out only
+///   if all its bits are 0.
+/// - Every bit of a number arrives, even if the number is NaN.
+///
+/// Every value of a field's type may occur. A valid reading is nested at most [`MAX_DEPTH`] deep, not counting the
+/// outermost.
+///
+/// # Stage 3: Read what others write
+///
+/// - [`decode`](Self::decode) accepts fields in any order. It skips unknown fields of the wire types 0, 1, 2 and 5.
+/// - If a field comes more than once, the last one wins. But elements of lists are appended. A `corrects` that comes
+///   again is merged into the first, field by field, by the same rules.
+/// - `gusts` may be packed, single varints, or a mix of both.
+/// - A varint in a tag, length or value may be padded to up to ten bytes.
+/// - If a value has more bits than its field, the lower bits count. But any `bool` other than 0 is true.
+///
+/// # Stage 4: Refuse bad bytes
+///
+/// - Bad input is an error, never a panic. [`DecodeFault`] says which error.
+/// - A varint is invalid if it doesn't end after ten bytes, or has a bit beyond the 64th.
+/// - The error's offset counts from the first byte of the whole input. It lies between the tag of the faulty field and
+///   the place where reading stopped.
+///
+/// If several things are wrong, any of them may be reported.
+///
+/// # Stage 5: Frames
+///
+/// A frame has three parts: the payload's length as a varint, the payload, and the [`crc32c`] of both in four bytes,
+/// lowest first. The payload is a reading of at most [`MAX_PAYLOAD_BYTES`]. Other writers may pad the length.
+///
+/// - Bytes arrive in pieces of any size. [`next`](Self::next) returns the readings in order, each as soon as its frame
 ///   is complete.
-/// - A frame is an error if its checksum is wrong, or if its length is too large or is not a valid varint. Nothing is
-///   received after this error, because nobody knows where the next frame begins. The error about a length comes at
-///   once: the receiver does not wait for the bytes that the length claims.
-/// - If a frame's checksum is right but its payload is not a valid reading, only that frame is lost.
-/// - Whenever [`next`](Self::next) has returned `None`, the receiving half holds at most [`MAX_PAYLOAD_BYTES`] `+`
+/// - A wrong checksum is a final error: nothing is received after it.
+/// - So is a length that is too large or no valid varint. That error comes at once.
+/// - If the checksum is right but the payload is no valid reading, only that frame is lost.
+/// - [`finish`](Self::finish) reports an unfinished frame.
+///
+/// # Stage 6: Little memory
+///
+/// - Decoding any `n` bytes takes at most `n` × [`BYTES_PER_INPUT_BYTE`] + [`SLACK_BYTES`] of memory, including the
+///   result.
+/// - Whenever [`next`](Self::next) has returned `None`, the receiving half holds at most [`MAX_PAYLOAD_BYTES`] +
 ///   [`SLACK_BYTES`]. This is true however much of the stream has passed, and however much of it came at once.
+/// - Every promise holds for the largest readings and the longest streams, too: up to [`MOST_BYTES`], and up to
+///   [`MOST_FRAMES`] frames.
 ///
-/// # Limits
+/// # Fine print
 ///
-/// An encoded reading, an input of `decode` and a whole stream each have at most 100,000 bytes. A single text or list
-/// may fill all of them. A stream has at most 1,000 frames. Every value of a field's type may occur.
+/// 1. **Limits.** An encoded reading, an input of `decode` and a whole stream each have at most [`MOST_BYTES`]. A single
+///    text or list may fill all of them. A stream has at most [`MOST_FRAMES`] frames.
+/// 2. **Pieces.** A piece may hold a part of a frame, several frames, or no frame. It may be empty. It may come before
+///    `next` has returned all earlier readings.
+/// 3. **At once.** After a bad length, the receiver does not wait for the bytes that the length claims.
 pub trait WireFormat: Send + 'static {
     /// Creates a new connection that has received nothing yet.
     fn new() -> Self
     where
         Self: Sized;
 
-    /// Encodes a reading. The reading is nested at most [`MAX_DEPTH`] deep.
+    /// Encodes a reading.
     fn encode(&self, reading: &Reading) -> Vec<u8>;
 
-    /// Decodes all of these bytes as one reading.
+    /// Decodes all of these bytes as one reading. From stage 3 on.
     ///
     /// # Errors
     ///
     /// See [`DecodeFault`].
     fn decode(&self, bytes: &[u8]) -> Result<Reading, DecodeError>;
 
-    /// Encodes a reading as a frame. The reading's bytes fit into a payload.
+    /// Encodes a reading as a frame. The reading's bytes fit into a payload. From stage 5 on, like all below.
     fn frame(&self, reading: &Reading) -> Vec<u8>;
 
-    /// Takes more bytes that have arrived. They may contain a piece of a frame, several frames, or no frame. The
-    /// piece may be empty, and it may come before [`next`](Self::next) has returned all earlier readings.
+    /// Takes more bytes that have arrived.
     fn push(&mut self, bytes: &[u8]);
 
     /// Returns the next reading that has arrived completely, or `None` until more bytes arrive.
     ///
     /// # Errors
     ///
-    /// See [`FrameError`]. Every error except [`FrameError::Payload`] is final: later calls return it again.
+    /// Every error except [`FrameError::Payload`] is final: later calls return it again.
     fn next(&mut self) -> Result<Option<Reading>, FrameError>;
 
     /// Signals that no more bytes will come. Called after [`next`](Self::next) has returned `None`.
@@ -193,7 +220,9 @@ pub enum DecodeFault {
     /// Text that is not UTF-8.
     InvalidUtf8,
 }
+// ANCHOR_END: errors
 
+// ANCHOR: frame_error
 /// Why a connection returns no more readings, or why one reading is missing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FrameError {
@@ -206,7 +235,7 @@ pub enum FrameError {
     /// The connection ended in the middle of a frame.
     Unfinished,
 }
-// ANCHOR_END: errors
+// ANCHOR_END: frame_error
 
 impl fmt::Display for DecodeError {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -63,6 +63,22 @@ pub fn peer_reads(make: &Make, Value(reading): &Value, evidence: &mut Evidence) 
     Ok(())
 }
 
+/// The code writes the bytes that prost writes.
+pub fn is_exact(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
+    let (bytes, prost) = (make().encode(reading), peer::encode(reading));
+    if let Some(differs) = hex::first_difference(&bytes, &prost) {
+        return Err(Breach::new(
+            format!("the bytes differ from the contract's encoding from offset {differs} on"),
+            hex::dump(&prost, Some(differs)),
+            hex::dump(&bytes, Some(differs)),
+        ));
+    }
+    if !is_empty(reading) {
+        evidence.count(WRITTEN);
+    }
+    Ok(())
+}
+
 /// Bytes with the right meaning are the bytes that prost writes.
 pub fn is_canonical(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
     let bytes = make().encode(reading);

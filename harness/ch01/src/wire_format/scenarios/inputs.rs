@@ -2,6 +2,7 @@
 
 use proptest::arbitrary::any;
 use proptest::collection::vec;
+use proptest::prelude::Just;
 use proptest::prop_oneof;
 use proptest::sample::select;
 use proptest::strategy::{BoxedStrategy, Strategy};
@@ -92,6 +93,12 @@ fn corrects_twice(what: impl Into<String>, parts: [Vec<u8>; 2]) -> Input {
     let [first, second] = parts.map(|part| field(16, wire::LEN, &part));
     let mark = first.len();
     good(what, [first, second].concat(), Some(mark))
+}
+
+/// A `corrects` that comes twice, each time with another field.
+pub fn two_fields_merged(_: u64) -> Just<Input> {
+    let parts = [1, 4].map(|number| field(number, wire::VARINT, &[1]));
+    Just(corrects_twice("in which `corrects` (field 16) comes in two parts", parts))
 }
 
 /// A `corrects` that comes twice, the second time with a field that is zero or empty.
@@ -206,6 +213,17 @@ pub fn one_long_varint() -> Vec<Input> {
         one(11, 1, (1 << 32) + 2, 1, "in which a gust that is not packed has a bit beyond the 32nd"),
         good("in which a packed gust has a bit beyond the 32nd", field(11, wire::LEN, &varint((1 << 32) + 2)), Some(2)),
     ]
+}
+
+/// Each field that has a length, and an unknown one, inside a `corrects` and with a padded tag and length.
+pub fn padded_inside() -> Vec<Input> {
+    let input = |number: u64| {
+        let inner = [padded(number << 3 | u64::from(wire::LEN), 3), padded(2, 3), vec![8, 1]].concat();
+        let what =
+            format!("in which the tag and the length of field {number} take three bytes each, inside `corrects`");
+        good(what, field(16, wire::LEN, &inner), Some(3))
+    };
+    [9, 10, 11, 12, 15, 16].map(input).into()
 }
 
 /// Varints that are longer than they have to be, and values with more bits than their field.

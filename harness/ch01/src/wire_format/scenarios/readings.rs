@@ -106,6 +106,53 @@ pub fn odd_text() -> BoxedStrategy<String> {
     (letters, times).prop_map(|(letters, times)| String::from_iter(letters).repeat(times)).boxed()
 }
 
+/// Small readings that have only fields whose values are plain varints.
+pub fn chosen_varints() -> Vec<Value> {
+    let fields = [
+        (1, 0, false),
+        (0, 0, true),
+        (0, 5, false),
+        (0, 0, false),
+        (127, 0, false),
+        (128, 0, false),
+        (150, 1_700_000_000_000, true),
+        (0, -1, false),
+        (u64::MAX, i64::MIN, true),
+    ];
+    fields.map(of_varints).into()
+}
+
+/// Any reading that has only fields whose values are plain varints.
+pub fn varints(_: u64) -> BoxedStrategy<Value> {
+    (bits(), bits().prop_map(|bits| bits as i64), any::<bool>()).prop_map(of_varints).boxed()
+}
+
+fn of_varints((sequence, taken_at_ms, indoors): (u64, i64, bool)) -> Value {
+    Value(Reading { sequence, taken_at_ms, indoors, ..Reading::default() })
+}
+
+/// For each field, a reading that has only that field.
+pub fn one_field() -> Vec<Value> {
+    let empty = Reading::default;
+    let readings = [
+        Reading { sequence: 150, ..empty() },
+        Reading { altitude_m: -2, ..empty() },
+        Reading { taken_at_ms: 1_000, ..empty() },
+        Reading { indoors: true, ..empty() },
+        Reading { station: 7, ..empty() },
+        Reading { key: 7, ..empty() },
+        Reading { humidity: 0.5, ..empty() },
+        Reading { temperature_c: 21.5, ..empty() },
+        Reading { place: "Bern".into(), ..empty() },
+        Reading { signature: vec![1, 0xff], ..empty() },
+        Reading { gusts: vec![3, -70], ..empty() },
+        Reading { tags: vec!["a".into(), "b".into()], ..empty() },
+        Reading { battery_percent: Some(80), ..empty() },
+        within(Reading { sequence: 1, ..empty() }, 1),
+    ];
+    readings.map(Value).into()
+}
+
 /// Readings with ordinary numbers.
 pub fn everyday(_: u64) -> BoxedStrategy<Value> {
     ordinary(2).prop_map(Value).boxed()

@@ -66,6 +66,18 @@ fn before(index: u64, what: &'static str) -> BoxedStrategy<Stream> {
     any_stream(index, what, index % 5 == 4)
 }
 
+/// Two small frames: at once, and byte by byte.
+pub fn two_frames() -> Vec<Stream> {
+    let stream = Stream::of("of two frames", [vec![8, 1], vec![8, 2]].map(Frame::of), MOST_BYTES);
+    vec![Stream { pieces: vec![stream.bytes.len()], ..stream.clone() }, Stream { pieces: vec![1], ..stream }]
+}
+
+/// Three small frames, each of which arrives before `next` has returned `None`.
+pub fn never_idle(_: u64) -> Just<Stream> {
+    let stream = Stream::of("of three frames", [1, 2, 3].map(|sequence| Frame::of(vec![8, sequence])), MOST_BYTES);
+    Just(Stream { pieces: vec![stream.bytes.len() / 3], calls: vec![1], ..stream })
+}
+
 /// The longest frame there is, byte by byte.
 pub fn longest_frame(_: u64) -> Just<Stream> {
     let longest = Frame { least: 10, ..Frame::of(payload_of(MAX_PAYLOAD_BYTES)) };

@@ -1,10 +1,36 @@
 //! The contract of `schema_drift`.
+//!
+//! Documents have a tree type of our own, because JSON libraries differ in how they treat large numbers, and the exercise
+//! is about that, too. Here a whole number is exact, whatever its size.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::document::Value;
+// ANCHOR: value
+/// A document, or a part of one.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Value {
+    /// The field is there and says "nothing". Not the same as a field that is not there.
+    Null,
+    /// True or false.
+    Bool(bool),
+    /// A whole number, exact.
+    Integer(i64),
+    /// A number from a writer that uses 64-bit floating point for all numbers, as JavaScript does.
+    Float(f64),
+    /// Text.
+    Text(String),
+    /// Values in an order that matters.
+    List(Vec<Value>),
+    /// Fields by name. Their order has no meaning.
+    Record(Record),
+}
+
+/// The fields of a record.
+pub type Record = BTreeMap<String, Value>;
+// ANCHOR_END: value
 
 /// A version of the schema, as a program knows it. Later versions know everything that earlier versions know.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -291,6 +317,3 @@ impl fmt::Display for NoSharedVersion {
 }
 
 impl std::error::Error for NoSharedVersion {}
-
-/// Creates the programs.
-pub(super) type Make = fn() -> Box<dyn OrderSchema>;

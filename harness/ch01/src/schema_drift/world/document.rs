@@ -1,36 +1,8 @@
-//! Documents that contain the names of their own fields.
-//!
-//! We use our own tree type, because JSON libraries differ in how they treat large numbers, and the exercise is about
-//! that, too. Here a whole number is exact, whatever its size.
+//! How a document is shown to a learner.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
-use serde::{Deserialize, Serialize};
-
-// ANCHOR: value
-/// A document, or a part of one.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Value {
-    /// The field is there and says "nothing". Not the same as a field that is not there.
-    Null,
-    /// True or false.
-    Bool(bool),
-    /// A whole number, exact.
-    Integer(i64),
-    /// A number from a writer that uses 64-bit floating point for all numbers, as JavaScript does.
-    Float(f64),
-    /// Text.
-    Text(String),
-    /// Values in an order that matters.
-    List(Vec<Value>),
-    /// Fields by name. Their order has no meaning.
-    Record(Record),
-}
-
-/// The fields of a record.
-pub type Record = BTreeMap<String, Value>;
-// ANCHOR_END: value
+use crate::schema_drift::contract::Value;
 
 /// Prints like JSON, over several lines if the value is large.
 impl fmt::Display for Value {

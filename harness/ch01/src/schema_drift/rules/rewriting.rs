@@ -1,67 +1,14 @@
 //! Promises about changing a document, and about what has to survive reading, writing and changing.
 
-use std::fmt;
-
 use explore::{Breach, Evidence, Verdict};
-use proptest::strategy::{BoxedStrategy, Strategy};
 
-use super::contract::{Change, Order, OrderSchema, Version};
-use super::document::Value;
-use super::faults;
-use super::paths::{Difference, Path, Place, differences, is_named, place};
-use super::peer;
-use super::reading::{About, READ, REFUSED, WRITTEN, is_same, of_orders, told};
-use super::values::{self, Details, Given, Wish, delivered_order, details, extras, written_by};
-
-pub const CHANGED: &str = "a change is made";
-pub const SURVIVED: &str = "a change is made next to a field that its version does not know";
-
-/// A document to change.
-pub type Rewrite = Given<Change>;
-
-/// An order that is read, written, and changed.
-#[derive(Clone, Debug)]
-pub struct Both {
-    /// The order that the program sees in the document.
-    pub order: Order,
-    pub given: Rewrite,
-}
-
-impl fmt::Display for Both {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "{} reads and writes {:?}\n{}", self.given.version, self.order, self.given)
-    }
-}
-
-/// A document with fields that the version does not know, at every depth.
-pub fn strange(index: u64) -> BoxedStrategy<Rewrite> {
-    let wish = Wish::ALL[index as usize % Wish::ALL.len()];
-    let drawn = (delivered_order(), values::version(), details(), extras());
-    let build = move |(mut order, version, details, extras): (Order, Version, Details, _)| {
-        if matches!(wish, Wish::RemoveItem) {
-            // So there are usually items after the one that is removed.
-            order.items.extend(order.items.clone());
-        }
-        let written = written_by(Version::V3, &order);
-        let then = wish.change(version, &written.order, &details);
-        let document = values::with_extras(written.document(), &extras);
-        Given { version, what: "from the future".to_owned(), document, then }
-    };
-    drawn.prop_map(build).boxed()
-}
-
-/// A document that this version cannot read, and the same document before it was broken.
-#[derive(Clone, Debug)]
-pub struct Unreadable {
-    pub bad: Rewrite,
-    pub good: Value,
-}
-
-impl fmt::Display for Unreadable {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.bad.fmt(out)
-    }
-}
+use super::errors::{is_allowed, is_same};
+use super::evidence::{CHANGED, READ, REFUSED, SURVIVED, WRITTEN};
+use super::reading::{About, of_orders, told};
+use crate::schema_drift::contract::{Change, OrderSchema, Value};
+use crate::schema_drift::world::paths::{Difference, Path, Place, differences, is_named, place};
+use crate::schema_drift::world::peer;
+use crate::schema_drift::world::values::{Both, Given, Rewrite, Unreadable};
 
 /// The expected and the actual result of a change, and where they differ. There is no outcome if the change was
 /// refused.
@@ -181,7 +128,7 @@ pub fn is_refused(schema: &dyn OrderSchema, Unreadable { bad, good }: &Unreadabl
     // Another promise checks whether the document is refused at all, and with which path.
     let Err(error) = schema.read(bad.version, &bad.document) else { return Ok(()) };
     match schema.modify(bad.version, &bad.document, &bad.then) {
-        Err(other) if is_same(&error, &other) || faults::is_allowed(bad.version, &bad.document, &other) => {
+        Err(other) if is_same(&error, &other) || is_allowed(bad.version, &bad.document, &other) => {
             evidence.count(REFUSED);
         }
         actual => {

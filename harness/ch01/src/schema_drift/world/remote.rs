@@ -12,8 +12,9 @@ use harness::serve::{self, Service};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::contract::{Change, NoSharedVersion, Order, OrderSchema, SchemaError, Version, Versions};
-use super::document::Value;
+use crate::schema_drift::contract::{
+    Change, NoSharedVersion, Order, OrderSchema, SchemaError, Value, Version, Versions,
+};
 
 /// The maximum length of an answer, in bytes. The largest documents of the checks have a little over 800,000.
 const MOST_BYTES: usize = 1 << 20;

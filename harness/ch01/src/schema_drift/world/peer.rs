@@ -1,8 +1,7 @@
 //! The simplest model of what programs of every version do. It starts from orders and builds documents from them, so it
 //! never has to read.
 
-use super::contract::{Change, Delivery, Item, Order, Presence, State, Version};
-use super::document::{Record, Value};
+use crate::schema_drift::contract::{Change, Delivery, Item, Order, Presence, Record, State, Value, Version};
 
 /// A field that has two names.
 #[derive(Clone, Copy)]

@@ -3,9 +3,16 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use super::contract::{Change, Version};
-use super::document::Value;
 use super::peer::{BUYER, PRODUCT, Rename};
+use crate::schema_drift::contract::{Change, Value, Version};
+
+/// The paths of the required fields, under their old names. `#` stands for an index.
+pub const REQUIRED: [&str; 7] =
+    ["id", "customer", "state", "items", "items[#].sku", "items[#].quantity", "delivery.city"];
+/// The other paths at which null is of the wrong type.
+pub const NEVER_NULL: [&str; 4] = ["", "items[#]", "currency", "tags[#]"];
+/// The paths of the fields of type `Presence`.
+pub const OPTIONAL: [&str; 5] = ["note", "items[#].unit_price_cents", "delivery", "delivery.instructions", "tags"];
 
 /// One step into a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -192,6 +199,12 @@ pub fn place(version: Version, path: &Path) -> Place {
         (true, false) => Place::UnknownInside,
         (true, true) => Place::Known,
     }
+}
+
+/// The path under the newest name that this version knows.
+pub fn newest(version: Version, path: &str) -> String {
+    let known = [BUYER, PRODUCT].into_iter().filter(|rename| version >= rename.since);
+    known.fold(path.to_owned(), |path, rename| path.replace(rename.old, rename.new))
 }
 
 /// Whether the change names the field that differs. `items` is the number of items after the change.

@@ -1,6 +1,6 @@
 //! Test cases that make many calls. A call is cheap, but every test case starts a process.
 
-use std::fmt::{self, Debug};
+use std::fmt::Debug;
 
 use proptest::arbitrary::any;
 use proptest::collection::vec;
@@ -8,15 +8,7 @@ use proptest::strategy::{BoxedStrategy, Strategy};
 use rand::RngExt;
 use sim::{Choice, Pick, Random};
 
-/// The values of one test case. The same programs get all of them, one after another.
-#[derive(Clone, Debug)]
-pub struct Batch<V>(pub Vec<V>);
-
-impl<V: fmt::Display> fmt::Display for Batch<V> {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        out.write_str(&self.0.iter().map(V::to_string).collect::<Vec<_>>().join("\nthen "))
-    }
-}
+use crate::schema_drift::world::values::Batch;
 
 /// A way in which a value can be unusual. Each is drawn independently of the others.
 #[derive(Clone, Copy)]
@@ -73,31 +65,56 @@ impl Source {
     }
 }
 
-/// The first test cases of a check have one value each, which is about that promise only.
+/// The first runs of a promise have one value each. The batches come after them.
 pub const SINGLES: u64 = 12;
 
 /// Draws one value.
 pub type Draw<V> = fn(&mut Source) -> V;
 
-/// A test case whose values have exactly these oddities.
-pub fn focused<V: Debug + 'static>(index: u64, only: &'static [Oddity], draw: Draw<V>) -> BoxedStrategy<Batch<V>> {
-    batch(index, 24, draw, |oddity, _| only.iter().any(|it| *it as usize == oddity))
+/// One value that has exactly these oddities.
+pub fn one<V: Debug + 'static>(only: &'static [Oddity], draw: Draw<V>) -> impl Fn(u64) -> BoxedStrategy<Batch<V>> {
+    move |index| batch(index as usize, 1, draw, exactly(only))
 }
 
-/// A test case with one plain value at first, and later with `size` values that have random oddities.
-pub fn mixed<V: Debug + 'static>(index: u64, size: usize, draw: Draw<V>) -> BoxedStrategy<Batch<V>> {
-    batch(index, size, draw, move |_, random| random.random_bool(0.65) && index >= SINGLES)
+/// A batch of values that have exactly these oddities.
+pub fn many<V: Debug + 'static>(only: &'static [Oddity], draw: Draw<V>) -> impl Fn(u64) -> BoxedStrategy<Batch<V>> {
+    const SIZE: usize = 24;
+    move |index| batch((index - SINGLES) as usize * SIZE, SIZE, draw, exactly(only))
 }
 
+/// One value without oddities.
+pub fn plain<V: Debug + 'static>(draw: Draw<V>) -> impl Fn(u64) -> BoxedStrategy<Batch<V>> {
+    // The released values come after the random numbers that `at_random` takes.
+    let never = |oddity, random: &mut Random| {
+        at_random(oddity, random);
+        false
+    };
+    move |index| batch(index as usize, 1, draw, never)
+}
+
+/// A batch of `size` values that have random oddities.
+pub fn mixed<V: Debug + 'static>(size: usize, draw: Draw<V>) -> impl Fn(u64) -> BoxedStrategy<Batch<V>> {
+    move |index| batch((index - SINGLES) as usize * size, size, draw, at_random)
+}
+
+fn exactly(only: &'static [Oddity]) -> impl Fn(usize, &mut Random) -> bool {
+    move |oddity, _| only.iter().any(|it| *it as usize == oddity)
+}
+
+fn at_random(_: usize, random: &mut Random) -> bool {
+    random.random_bool(0.65)
+}
+
+/// The `size` values from the turn `first` on.
+///
 /// Shrinking turns switches off. Each bit of a value's position has two switches, one for 0 and one for 1, so a few
 /// steps leave only the value that fails. Then each oddity has a switch.
 fn batch<V: Debug + 'static>(
-    index: u64,
+    first: usize,
     size: usize,
     draw: Draw<V>,
     has: impl Fn(usize, &mut Random) -> bool + 'static,
 ) -> BoxedStrategy<Batch<V>> {
-    let (first, size) = index.checked_sub(SINGLES).map_or((index as usize, 1), |nth| (nth as usize * size, size));
     let switches = |count: usize| vec(proptest::bool::weighted(1.0), count);
     let bits = size.next_power_of_two().ilog2() as usize;
     let build = move |(seed, kept, allowed): (u64, Vec<bool>, Vec<bool>)| {

@@ -4,13 +4,13 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::batch::{Oddity, Source};
-use super::contract::{Change, Delivery, Item, MAX_EXACT, Order, Presence, State, Version};
-use super::document::{Record, Value};
-use super::paths::{Path, Place, place};
-use super::peer::{self, BUYER, PRODUCT, Rename, fields_of, items_of};
-use super::reading::Read;
-use super::rewriting::Both;
-use super::values::{Given, Wish, Written, known_states, written_by};
+use super::ordinary::{ChangeKind, known_states, written_by};
+use crate::schema_drift::contract::{
+    Change, Delivery, Item, MAX_EXACT, Order, Presence, Record, State, Value, Version,
+};
+use crate::schema_drift::world::paths::{Path, Place, place};
+use crate::schema_drift::world::peer::{self, BUYER, PRODUCT, Rename, fields_of, items_of};
+use crate::schema_drift::world::values::{Both, Given, Read, Written};
 
 /// The contract's limit for the values in a list, and for the unknown fields in a record.
 const MOST: usize = 150;
@@ -315,43 +315,53 @@ pub fn document(
 }
 
 /// Any change of this order that the version can make. Its value is often equal or similar to the old value.
-pub fn change(source: &mut Source, version: Version, wish: Wish, order: &Order, document: &Value, at: usize) -> Change {
+pub fn change(
+    source: &mut Source,
+    version: Version,
+    kind: ChangeKind,
+    order: &Order,
+    document: &Value,
+    at: usize,
+) -> Change {
     source.begin("change");
     let new = item(source);
-    let Some(old) = order.items.get(at).or(matches!(wish, Wish::Buyer | Wish::State | Wish::AddItem).then_some(&new))
+    let Some(old) = order
+        .items
+        .get(at)
+        .or(matches!(kind, ChangeKind::Buyer | ChangeKind::State | ChangeKind::AddItem).then_some(&new))
     else {
         return Change::Note(presence(source, text));
     };
-    match wish {
-        Wish::Buyer => {
+    match kind {
+        ChangeKind::Buyer => {
             let other =
                 if let Some(Value::Text(other)) = Path::of(BUYER.new).get(document) { other } else { &new.product };
             let near = source.random.pick(&similar(&order.buyer));
             Change::Buyer(source.random.pick(&[&new.product, &near, &near, &near, &order.buyer, other]).clone())
         }
-        Wish::State => {
+        ChangeKind::State => {
             let (known, stored) = (known_states(version), peer::name(&order.state).to_lowercase());
             let any = source.random.pick(&known);
             let near = known.into_iter().find(|it| *it != order.state && stored.contains(&peer::name(it)[..3]));
             Change::State(near.unwrap_or(any))
         }
-        Wish::Note => Change::Note(match &order.note {
+        ChangeKind::Note => Change::Note(match &order.note {
             Presence::Value(note) if source.random.random_bool(0.5) => {
                 Presence::Value(source.random.pick(&similar(note)))
             }
             _ => presence(source, text),
         }),
-        Wish::Quantity => {
+        ChangeKind::Quantity => {
             let near = source.random.pick(&[old.quantity ^ 1, old.quantity ^ (1 << 32), old.quantity.wrapping_neg()]);
             let quantity = source.random.pick(&[new.quantity, old.quantity ^ 1, near, near, old.quantity, 0]);
             Change::Quantity { item: at, quantity }
         }
-        Wish::AddItem => {
+        ChangeKind::AddItem => {
             let item = source.random.pick(&[&new, &new, old]).clone();
             let price = if version >= Version::V2 { item.unit_price_cents } else { Presence::Absent };
             Change::AddItem(Item { unit_price_cents: price, ..item })
         }
-        Wish::RemoveItem => Change::RemoveItem { item: at },
+        ChangeKind::RemoveItem => Change::RemoveItem { item: at },
     }
 }
 
@@ -386,17 +396,17 @@ pub fn written(source: &mut Source) -> Written {
 
 /// Any valid document, and any change.
 pub fn rewrite(source: &mut Source) -> Given<Change> {
-    let (version, wish) = (Version::ALL[source.turn / 6 % 3], Wish::ALL[source.turn % 6]);
+    let (version, kind) = (Version::ALL[source.turn / 6 % 3], ChangeKind::ALL[source.turn % 6]);
     valid(source, version, Version::V3, true).map(|order, document| {
         let at = source.index(order.items.len().max(1));
-        change(source, version, wish, &order, document, at)
+        change(source, version, kind, &order, document, at)
     })
 }
 
 /// An order to be read and written, and a change of one of two kinds.
-pub fn both(source: &mut Source, wishes: [Wish; 2]) -> Both {
-    let (version, wish) = (Version::ALL[source.turn % 3], wishes[source.turn % 2]);
+pub fn both(source: &mut Source, kinds: [ChangeKind; 2]) -> Both {
+    let (version, kind) = (Version::ALL[source.turn % 3], kinds[source.turn % 2]);
     let given = valid(source, version, Version::V3, false);
     let order = given.then.clone();
-    Both { given: given.map(|order, document| change(source, version, wish, &order, document, 1)), order }
+    Both { given: given.map(|order, document| change(source, version, kind, &order, document, 1)), order }
 }

@@ -1,4 +1,4 @@
-//! What the programs are given, and ordinary orders with fields from the future.
+//! Ordinary orders with fields from the future.
 //!
 //! These orders have nothing empty and no large number, so the first report about a lost field is easy to read.
 
@@ -11,70 +11,18 @@ use proptest::sample::{Index, select};
 use proptest::strategy::{BoxedStrategy, Strategy};
 use proptest::{arbitrary::any, collection::btree_map};
 
-use super::contract::{Change, Delivery, Item, Order, Presence, State, Version};
-use super::document::{Record, Value};
-use super::peer;
+use crate::schema_drift::contract::{Change, Delivery, Item, Order, Presence, Record, State, Value, Version};
+use crate::schema_drift::world::peer;
+use crate::schema_drift::world::values::{Batch, Given, Rewrite, Written};
 
 /// The states that every version knows.
 const STATES: [State; 3] = [State::New, State::Paid, State::Shipped];
 
-/// An order, and the version of the program that writes it. The order contains nothing that this version does not know.
-#[derive(Clone, Debug)]
-pub struct Written {
-    pub by: Version,
-    pub order: Order,
-}
-
-impl fmt::Display for Written {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "{} writes {:?}", self.by, self.order)
-    }
-}
-
-/// A document that a program of some version works on.
-#[derive(Clone)]
-pub struct Given<T> {
-    /// The version of the program under test.
-    pub version: Version,
-    /// What is special about the document, as the end of a sentence that begins with "a document ".
-    pub what: String,
-    pub document: Value,
-    /// The change that the program makes, or the expected result of reading.
-    pub then: T,
-}
-
-// A token's digest is made from this, so it leaves out the words.
-impl<T: fmt::Debug> fmt::Debug for Given<T> {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Given { what: _, version, document, then } = self;
-        (version, document, then).fmt(out)
-    }
-}
-
-impl<T> Given<T> {
-    /// This document, with something else to do or to expect.
-    pub fn map<U>(self, then: impl FnOnce(T, &Value) -> U) -> Given<U> {
-        Given { version: self.version, what: self.what, then: then(self.then, &self.document), document: self.document }
-    }
-}
-
-impl fmt::Display for Given<Change> {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "{} makes the change {:?} in a document {}:\n{}", self.version, self.then, self.what, self.document)
-    }
-}
-
-impl<T, E> fmt::Display for Given<Result<T, E>> {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "{} reads a document {}:\n{}", self.version, self.what, self.document)
-    }
-}
-
-pub fn text() -> BoxedStrategy<String> {
+fn text() -> BoxedStrategy<String> {
     select(&["ada", "grace", "Zoë", "a 🦀", "two words"][..]).prop_map(str::to_owned).boxed()
 }
 
-pub fn version() -> BoxedStrategy<Version> {
+fn version() -> BoxedStrategy<Version> {
     select(&Version::ALL[..]).boxed()
 }
 
@@ -82,7 +30,7 @@ fn maybe<T: fmt::Debug + Clone + 'static>(value: impl Strategy<Value = T> + 'sta
     prop_oneof![Just(Presence::Absent), value.prop_map(Presence::Value)].boxed()
 }
 
-pub fn item() -> BoxedStrategy<Item> {
+fn item() -> BoxedStrategy<Item> {
     (text(), 1i64..10, maybe(1i64..5_000))
         .prop_map(|(product, quantity, unit_price_cents)| Item { product, quantity, unit_price_cents })
         .boxed()
@@ -99,7 +47,7 @@ fn items() -> BoxedStrategy<Vec<Item>> {
 }
 
 /// An ordinary order with at least one item, as the newest version would write it.
-pub fn order() -> BoxedStrategy<Order> {
+fn order() -> BoxedStrategy<Order> {
     let currency = select(&["EUR", "CHF", "JPY"][..]).prop_map(str::to_owned);
     let head = (1i64..10_000, text(), select(&STATES[..]), items(), maybe(text()));
     (head, currency, maybe(delivery()), maybe(vec(text(), 1..3)))
@@ -117,19 +65,13 @@ pub fn order() -> BoxedStrategy<Order> {
 }
 
 /// An order with a delivery, to which fields can be added.
-pub fn delivered_order() -> BoxedStrategy<Order> {
+fn delivered_order() -> BoxedStrategy<Order> {
     (order(), delivery()).prop_map(|(order, delivery)| Order { delivery: Presence::Value(delivery), ..order }).boxed()
 }
 
 /// An order that a program of this version writes.
 pub fn written_by(version: Version, order: &Order) -> Written {
     Written { by: version, order: peer::seen_by(version, order) }
-}
-
-impl Written {
-    pub fn document(&self) -> Value {
-        peer::write(self.by, &self.order)
-    }
 }
 
 /// A value for a field that no version knows.
@@ -146,7 +88,7 @@ fn leaf() -> BoxedStrategy<Value> {
 }
 
 /// Fields that no version knows yet.
-pub fn extras() -> BoxedStrategy<Record> {
+fn extras() -> BoxedStrategy<Record> {
     let record = btree_map(select(&["points", "until"][..]).prop_map(str::to_owned), leaf(), 1..3);
     let names = select(&["loyalty", "x-trace", "größe"][..]).prop_map(str::to_owned);
     btree_map(names, prop_oneof![leaf(), record.prop_map(Value::Record)], 1..3).boxed()
@@ -154,7 +96,7 @@ pub fn extras() -> BoxedStrategy<Record> {
 
 /// Adds future fields everywhere: to the document, to each of its items (with different values), and to its delivery.
 /// Some have a name that is known elsewhere in the schema.
-pub fn with_extras(mut document: Value, extras: &Record) -> Value {
+fn with_extras(mut document: Value, extras: &Record) -> Value {
     let add = |fields: &mut Record| fields.extend(extras.clone());
     let fields = peer::fields_of(&mut document);
     for (place, item) in (1..).zip(peer::items_of(fields)) {
@@ -176,7 +118,7 @@ pub fn with_extras(mut document: Value, extras: &Record) -> Value {
 
 /// A kind of change.
 #[derive(Clone, Copy, Debug)]
-pub enum Wish {
+pub enum ChangeKind {
     Buyer,
     State,
     Note,
@@ -185,13 +127,20 @@ pub enum Wish {
     RemoveItem,
 }
 
-impl Wish {
-    pub const ALL: [Wish; 6] = [Wish::State, Wish::Buyer, Wish::Note, Wish::Quantity, Wish::AddItem, Wish::RemoveItem];
+impl ChangeKind {
+    pub const ALL: [ChangeKind; 6] = [
+        ChangeKind::State,
+        ChangeKind::Buyer,
+        ChangeKind::Note,
+        ChangeKind::Quantity,
+        ChangeKind::AddItem,
+        ChangeKind::RemoveItem,
+    ];
 }
 
-/// The values that turn a [`Wish`] into a change of some order.
+/// The values that turn a [`ChangeKind`] into a change of some order.
 #[derive(Clone, Debug)]
-pub struct Details {
+struct Details {
     which: Index,
     state: Index,
     text: String,
@@ -201,7 +150,7 @@ pub struct Details {
 }
 
 /// Values that no [`order`] has, so that every change really changes something. An added item usually has a price.
-pub fn details() -> BoxedStrategy<Details> {
+fn details() -> BoxedStrategy<Details> {
     let text = || select(&["linus", "somebody else"][..]).prop_map(str::to_owned);
     let item = (item(), proptest::option::weighted(0.8, 1i64..5_000));
     let item = item.prop_map(|(item, price)| Item {
@@ -214,26 +163,26 @@ pub fn details() -> BoxedStrategy<Details> {
         .boxed()
 }
 
-impl Wish {
-    /// Turns the wish into a change of this order by that version.
-    pub fn change(self, version: Version, order: &Order, details: &Details) -> Change {
+impl ChangeKind {
+    /// A change of this kind, of this order, by that version.
+    fn change(self, version: Version, order: &Order, details: &Details) -> Change {
         let item = || details.which.index(order.items.len());
         match self {
-            Wish::Buyer => Change::Buyer(details.text.clone()),
-            Wish::State => {
+            ChangeKind::Buyer => Change::Buyer(details.text.clone()),
+            ChangeKind::State => {
                 let others: Vec<State> =
                     known_states(version).into_iter().filter(|state| *state != order.state).collect();
                 Change::State(others[details.state.index(others.len())].clone())
             }
-            Wish::Note if order.note == Presence::Absent => Change::Note(Presence::Value(details.text.clone())),
-            Wish::Note => Change::Note(details.note.clone()),
-            Wish::Quantity => Change::Quantity { item: item(), quantity: details.quantity },
-            Wish::AddItem => {
+            ChangeKind::Note if order.note == Presence::Absent => Change::Note(Presence::Value(details.text.clone())),
+            ChangeKind::Note => Change::Note(details.note.clone()),
+            ChangeKind::Quantity => Change::Quantity { item: item(), quantity: details.quantity },
+            ChangeKind::AddItem => {
                 let mut seen = Order { items: vec![details.item.clone()], ..order.clone() };
                 seen = peer::seen_by(version, &seen);
                 Change::AddItem(seen.items.remove(0))
             }
-            Wish::RemoveItem => Change::RemoveItem { item: item() },
+            ChangeKind::RemoveItem => Change::RemoveItem { item: item() },
         }
     }
 }
@@ -243,4 +192,21 @@ pub fn known_states(version: Version) -> Vec<State> {
     let later = [(Version::V2, State::Cancelled), (Version::V3, State::Returned)];
     let later = later.into_iter().filter(|(since, _)| version >= *since).map(|(_, state)| state);
     STATES.into_iter().chain(later).collect()
+}
+
+/// A document with fields that the version does not know, at every depth.
+pub fn from_the_future(index: u64) -> BoxedStrategy<Batch<Rewrite>> {
+    let kind = ChangeKind::ALL[index as usize % ChangeKind::ALL.len()];
+    let drawn = (delivered_order(), version(), details(), extras());
+    let build = move |(mut order, version, details, extras): (Order, Version, Details, _)| {
+        if matches!(kind, ChangeKind::RemoveItem) {
+            // So there are usually items after the one that is removed.
+            order.items.extend(order.items.clone());
+        }
+        let written = written_by(Version::V3, &order);
+        let then = kind.change(version, &written.order, &details);
+        let document = with_extras(written.document(), &extras);
+        Batch(vec![Given { version, what: "from the future".to_owned(), document, then }])
+    };
+    drawn.prop_map(build).boxed()
 }

@@ -2,19 +2,12 @@
 
 use explore::{Breach, Evidence, Verdict};
 
-use super::contract::{Order, OrderSchema, SchemaError, Version};
-use super::document::Value;
-use super::faults;
-use super::paths::{Difference, differences};
-use super::peer::{self, Rename, fields_of, items_of};
-use super::values::{Given, Written};
-
-pub const READ: &str = "a document is read";
-pub const WRITTEN: &str = "an order is written";
-pub const REFUSED: &str = "a document is refused";
-
-/// A document to read, with the expected result.
-pub type Read = Given<Result<Order, SchemaError>>;
+use super::errors::{is_allowed, is_same};
+use super::evidence::{READ, REFUSED, WRITTEN};
+use crate::schema_drift::contract::{Order, OrderSchema, SchemaError, Value, Version};
+use crate::schema_drift::world::paths::{Difference, differences};
+use crate::schema_drift::world::peer::{self, Rename, fields_of, items_of};
+use crate::schema_drift::world::values::{Read, Written};
 
 /// The result of reading a document, in words.
 pub fn told(outcome: &Result<Order, SchemaError>) -> String {
@@ -64,19 +57,6 @@ pub fn sees_numbers(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evide
     saw(&actual, given, about, evidence)
 }
 
-/// Whether two errors mean the same. For a value of the wrong type, either name is accepted.
-pub fn is_same(expected: &SchemaError, error: &SchemaError) -> bool {
-    let old = |path: &str| match path.rsplit_once('.') {
-        Some((item, name)) if name == peer::PRODUCT.new => format!("{item}.{}", peer::PRODUCT.old),
-        None if path == peer::BUYER.new => peer::BUYER.old.to_owned(),
-        _ => path.to_owned(),
-    };
-    match (expected, error) {
-        (SchemaError::WrongType { path: expected }, SchemaError::WrongType { path }) => old(expected) == old(path),
-        _ => expected == error,
-    }
-}
-
 fn wrong_error(expected: &SchemaError, actual: &SchemaError) -> String {
     use SchemaError::{Missing, WrongType};
     match (expected, actual) {
@@ -98,7 +78,7 @@ fn saw(actual: &Result<Order, SchemaError>, given: &Read, about: About, evidence
             .find(about)
             .map(|difference| format!("the order that was read differs: {difference}")),
         (Err(expected), Err(error)) if is_same(expected, error) => None,
-        (_, Err(error)) if faults::is_allowed(given.version, &given.document, error) => None,
+        (_, Err(error)) if is_allowed(given.version, &given.document, error) => None,
         (Ok(_), Err(error)) => Some(format!("a valid document was refused: {error}")),
         (Err(_), Ok(_)) => Some("a document that is not a valid order was accepted".to_owned()),
         (Err(expected), Err(error)) => Some(wrong_error(expected, error)),

@@ -3,21 +3,13 @@
 use sim::Pick;
 
 use super::batch::Source;
-use super::contract::{Delivery, MAX_EXACT, Order, Presence, SchemaError, Version};
-use super::document::{Record, Value};
 use super::mixing;
-use super::paths::{Path, Place, place};
-use super::peer::{BUYER, PRODUCT};
-use super::reading::Read;
-use super::rewriting::Unreadable;
-use super::values::{Given, Wish};
+use super::ordinary::ChangeKind;
+use crate::schema_drift::contract::{Delivery, MAX_EXACT, Order, Presence, Record, SchemaError, Value, Version};
+use crate::schema_drift::world::paths::{NEVER_NULL, OPTIONAL, Path, Place, REQUIRED, newest, place};
+use crate::schema_drift::world::peer::{BUYER, PRODUCT};
+use crate::schema_drift::world::values::{Given, Read, Unreadable};
 
-/// The paths of the required fields, under their old names. `#` stands for an index.
-const REQUIRED: [&str; 7] = ["id", "customer", "state", "items", "items[#].sku", "items[#].quantity", "delivery.city"];
-/// The other paths at which null is of the wrong type.
-const NEVER_NULL: [&str; 4] = ["", "items[#]", "currency", "tags[#]"];
-/// The paths of the fields of type `Presence`.
-const OPTIONAL: [&str; 5] = ["note", "items[#].unit_price_cents", "delivery", "delivery.instructions", "tags"];
 /// The paths of the renamed fields, under their new names.
 const NEW_NAMES: [&str; 2] = ["buyer", "items[#].product"];
 /// The turn by which every field has had every kind of wrong value. A second fault could hide the first before that.
@@ -71,12 +63,6 @@ impl Target {
         Path::of(path).put(&mut document, value);
         Given { version: self.version, what, document, then: Err(error) }
     }
-}
-
-/// The path under the newest name that this version knows.
-fn newest(version: Version, path: &str) -> String {
-    let known = [BUYER, PRODUCT].into_iter().filter(|rename| version >= rename.since);
-    known.fold(path.to_owned(), |path, rename| path.replace(rename.old, rename.new))
 }
 
 fn without_field(source: &mut Source) -> (Target, Read) {
@@ -187,53 +173,18 @@ pub fn unreadable(source: &mut Source) -> Unreadable {
     }
     let Given { version, what, document, .. } = read;
     let repair = match target.path.as_str() {
-        "customer" | "buyer" => Wish::Buyer,
-        "state" => Wish::State,
-        "note" => Wish::Note,
-        "items" => Wish::AddItem,
-        path if path.ends_with("quantity") => Wish::Quantity,
-        _ => Wish::RemoveItem,
+        "customer" | "buyer" => ChangeKind::Buyer,
+        "state" => ChangeKind::State,
+        "note" => ChangeKind::Note,
+        "items" => ChangeKind::AddItem,
+        path if path.ends_with("quantity") => ChangeKind::Quantity,
+        _ => ChangeKind::RemoveItem,
     };
-    let any = source.random.pick(&Wish::ALL);
-    let wish = source.random.pick(&[repair, any]);
+    let any = source.random.pick(&ChangeKind::ALL);
+    let kind = source.random.pick(&[repair, any]);
     // The contract guarantees that the document has an item at the index of a change.
     let has_items = Path::of("items[0]").get(&document).is_some();
     let at = if has_items { source.random.pick(&[target.item, target.item, 0]) } else { usize::MAX };
-    let then = mixing::change(source, version, wish, &target.order, &document, at);
+    let then = mixing::change(source, version, kind, &target.order, &document, at);
     Unreadable { bad: Given { version, what, document, then }, good: target.document }
-}
-
-/// Whether a value has the type that the schema gives to the path with this pattern.
-fn fits(pattern: &str, value: &Value) -> bool {
-    match (pattern, value) {
-        (_, Value::Null) => OPTIONAL.contains(&pattern),
-        ("id" | "items[#].quantity" | "items[#].unit_price_cents", _) => match value {
-            Value::Float(number) => number.fract() == 0.0 && number.abs() <= MAX_EXACT as f64,
-            _ => matches!(value, Value::Integer(_)),
-        },
-        ("items" | "tags", _) => matches!(value, Value::List(_)),
-        ("" | "items[#]" | "delivery", _) => matches!(value, Value::Record(_)),
-        _ => matches!(value, Value::Text(_)),
-    }
-}
-
-/// Whether this error is true of the document, so that a reader may return it although another result is expected. A
-/// document may have several faults, and a reader may refuse a wrong value under a new name that does not count.
-pub fn is_allowed(version: Version, document: &Value, error: &SchemaError) -> bool {
-    let get = |path: &str| Path::of(path).get(document);
-    let (SchemaError::Missing { path } | SchemaError::WrongType { path }) = error;
-    let index: usize = path.split(['[', ']']).nth(1).and_then(|digits| digits.parse().ok()).unwrap_or(0);
-    [&REQUIRED[..], &NEVER_NULL, &OPTIONAL].concat().into_iter().any(|pattern| {
-        let old = pattern.replace('#', &index.to_string());
-        let new = newest(version, &old);
-        let mut values = get(&old).into_iter().chain(get(&new));
-        let is_true = match error {
-            SchemaError::Missing { .. } => {
-                let has_record = matches!(get(old.rsplit_once('.').map_or("", |it| it.0)), Some(Value::Record(_)));
-                *path == new && REQUIRED.contains(&pattern) && has_record && values.next().is_none()
-            }
-            SchemaError::WrongType { .. } => [&old, &new].contains(&path) && values.any(|it| !fits(pattern, it)),
-        };
-        is_true && place(version, &Path::of(&old)) == Place::Known
-    })
 }

@@ -1,0 +1,8 @@
+//! What must have happened in some run, or a promise has no verdict.
+
+pub const READ: &str = "a document is read";
+pub const WRITTEN: &str = "an order is written";
+pub const REFUSED: &str = "a document is refused";
+pub const CHANGED: &str = "a change is made";
+pub const SURVIVED: &str = "a change is made next to a field that its version does not know";
+pub const AGREED: &str = "two programs agree on a version";

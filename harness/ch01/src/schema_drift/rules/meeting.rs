@@ -1,0 +1,39 @@
+//! Programs that meet and look for a version that both know.
+
+use explore::{Breach, Evidence, Verdict};
+
+use super::evidence::{AGREED, REFUSED};
+use crate::schema_drift::contract::{NoSharedVersion, OrderSchema};
+use crate::schema_drift::world::values::Meeting;
+
+fn shared(meeting: &Meeting) -> Result<u32, NoSharedVersion> {
+    let Meeting { ours, theirs } = *meeting;
+    let newest = ours.newest.min(theirs.newest);
+    if newest >= ours.oldest.max(theirs.oldest) { Ok(newest) } else { Err(NoSharedVersion { ours, theirs }) }
+}
+
+fn told(outcome: Result<u32, NoSharedVersion>) -> String {
+    match outcome {
+        Ok(version) => format!("version {version}"),
+        Err(NoSharedVersion { ours, theirs }) => format!("the error that we know {ours} and they know {theirs}"),
+    }
+}
+
+/// The programs agree on the right version, or the error says which side knows which versions.
+pub fn agrees(schema: &dyn OrderSchema, meeting: &Meeting, evidence: &mut Evidence) -> Verdict {
+    let expected = shared(meeting);
+    let actual = schema.negotiate(meeting.ours, meeting.theirs);
+    if actual != expected {
+        let happened = match (expected, actual) {
+            (Ok(best), Ok(version)) if version < best => {
+                format!("they agreed on version {version}, but should have agreed on a newer one")
+            }
+            (_, Ok(version)) => format!("they agreed on version {version}, which one of them does not know"),
+            (Ok(_), Err(_)) => "they found no version, although they share one".to_owned(),
+            (Err(_), Err(_)) => "the error does not say which side knows which versions".to_owned(),
+        };
+        return Err(Breach::new(happened, told(expected), told(actual)));
+    }
+    evidence.count(if expected.is_ok() { AGREED } else { REFUSED });
+    Ok(())
+}

@@ -19,31 +19,20 @@ impl OrderSchema for Programs {
         Programs
     }
 
-    fn read(&self, version: Version, document: &Value) -> Result<Order, SchemaError> {
+    fn negotiate(&self, ours: Versions, theirs: Versions) -> Result<u32, NoSharedVersion> {
         // learner: begin
-        // learner: | let _ = (version, document);
-        // learner: | todo!("take what this version knows, and ignore the rest")
-        let order = Place { version, value: document, path: String::new() }.record()?;
-        Ok(Order {
-            id: order.required("id")?.integer()?,
-            buyer: order.renamed("customer", "buyer", Version::V2)?.text()?,
-            state: order.required("state")?.state()?,
-            items: order.required("items")?.list(Place::item)?,
-            note: order.optional("note", Version::V1, Place::text)?,
-            currency: match order.field("currency", Version::V2) {
-                Some(currency) => currency.text()?,
-                None => "EUR".to_owned(),
-            },
-            delivery: order.optional("delivery", Version::V3, Place::delivery)?,
-            tags: order.optional("tags", Version::V3, |tags| tags.list(Place::text))?,
-        })
+        // learner: | let _ = (ours, theirs);
+        // learner: | todo!("stage 1: the newest version that is in both ranges, if there is one")
+        let newest = ours.newest.min(theirs.newest);
+        let oldest = ours.oldest.max(theirs.oldest);
+        if newest >= oldest { Ok(newest) } else { Err(NoSharedVersion { ours, theirs }) }
         // learner: end
     }
 
     fn write(&self, version: Version, order: &Order) -> Value {
         // learner: begin
         // learner: | let _ = (version, order);
-        // learner: | todo!("every field that this version knows, under every name that it knows")
+        // learner: | todo!("stage 2: write every field that this version knows, under every name that it knows")
         let mut fields = Record::new();
         put(&mut fields, "id", Value::Integer(order.id));
         put_buyer(&mut fields, version, &order.buyer);
@@ -62,10 +51,32 @@ impl OrderSchema for Programs {
         // learner: end
     }
 
+    fn read(&self, version: Version, document: &Value) -> Result<Order, SchemaError> {
+        // learner: begin
+        // learner: | // Stage 4: an error with a path for a document that is not an order.
+        // learner: | let _ = (version, document);
+        // learner: | todo!("stage 3: take what this version knows, and ignore the rest")
+        let order = Place { version, value: document, path: String::new() }.record()?;
+        Ok(Order {
+            id: order.required("id")?.integer()?,
+            buyer: order.renamed("customer", "buyer", Version::V2)?.text()?,
+            state: order.required("state")?.state()?,
+            items: order.required("items")?.list(Place::item)?,
+            note: order.optional("note", Version::V1, Place::text)?,
+            currency: match order.field("currency", Version::V2) {
+                Some(currency) => currency.text()?,
+                None => "EUR".to_owned(),
+            },
+            delivery: order.optional("delivery", Version::V3, Place::delivery)?,
+            tags: order.optional("tags", Version::V3, |tags| tags.list(Place::text))?,
+        })
+        // learner: end
+    }
+
     fn modify(&self, version: Version, document: &Value, change: &Change) -> Result<Value, SchemaError> {
         // learner: begin
         // learner: | let _ = (version, document, change);
-        // learner: | todo!("what must a program keep even though it does not understand it?")
+        // learner: | todo!("stage 5: make the change, and keep everything else")
         self.read(version, document)?;
         // Not built from the order that was read: that order lacks everything that this version does not know.
         let mut changed = document.clone();
@@ -85,16 +96,6 @@ impl OrderSchema for Programs {
             }
         }
         Ok(changed)
-        // learner: end
-    }
-
-    fn negotiate(&self, ours: Versions, theirs: Versions) -> Result<u32, NoSharedVersion> {
-        // learner: begin
-        // learner: | let _ = (ours, theirs);
-        // learner: | todo!("the newest version that is in both ranges, if there is one")
-        let newest = ours.newest.min(theirs.newest);
-        let oldest = ours.oldest.max(theirs.oldest);
-        if newest >= oldest { Ok(newest) } else { Err(NoSharedVersion { ours, theirs }) }
         // learner: end
     }
 }

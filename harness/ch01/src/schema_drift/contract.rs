@@ -32,6 +32,7 @@ pub enum Value {
 pub type Record = BTreeMap<String, Value>;
 // ANCHOR_END: value
 
+// ANCHOR: order
 /// A version of the schema, as a program knows it. Later versions know everything that earlier versions know.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Version {
@@ -43,7 +44,6 @@ pub enum Version {
     V3,
 }
 
-// ANCHOR: order
 /// An order, as programs hold it in memory. A field that a program's version does not know is treated as absent.
 ///
 /// | field of the document | since | type                  | if absent         |
@@ -138,82 +138,140 @@ pub enum Presence<T> {
 }
 // ANCHOR_END: order
 
+/// How many values a list has at most, and how many unknown fields a record has at most.
+pub const MOST_ENTRIES: usize = 150;
+
+/// How many characters a text or a name has at most.
+pub const LONGEST_TEXT: usize = 300;
+
+/// How many levels of lists and records an unknown field has at most.
+pub const MOST_LEVELS: usize = 20;
+
+/// How many values a whole document has at most.
+pub const MOST_VALUES: usize = 10_000;
+
+/// How many characters a whole document has at most.
+pub const MOST_CHARACTERS: usize = 200_000;
+
 // ANCHOR: schema
 /// The programs of every team, whichever version they run: how they read, write and agree on a version.
 ///
-/// # Reading
+/// # Stage 1: Agree on a version
 ///
-/// - Fields that the reader's version does not know are ignored, whatever is in them, at every depth. A name is known
-///   only in its own record, and only with its exact spelling.
-/// - A state name that the version does not know is read as [`State::Unknown`]. It is not an error.
-/// - Versions that know both names of a renamed field read it under either name. If both are there, the **old** name
-///   counts. A program that knows both names writes the same value under both. So if they differ, a program that knows
-///   only the old name has changed the value. It is therefore an error if the value under the old name is of the wrong
-///   type, even if it is null. If both are there and only the value under the new name is of the wrong type, that may
-///   be an error or be ignored.
-/// - A whole number may be a [`Value::Integer`] of any size. It may also be a [`Value::Float`] that has no fraction and
-///   whose absolute value is at most [`MAX_EXACT`]. Other floats are of the wrong type: nobody knows what a larger
-///   float was before it was rounded.
-/// - Null is valid only for fields of type [`Presence`]. Elsewhere it is of the wrong type.
+/// - Two programs that meet use the newest version that both know. [`negotiate`](Self::negotiate) returns it.
+/// - If their ranges have no version in common, that is an error. It holds both ranges, so that its reader knows which
+///   side to update.
 ///
-/// # Writing
+/// A range can hold billions of versions: too many to try one by one.
 ///
-/// - All fields that the version knows are written, and no others. Whole numbers are written as [`Value::Integer`].
+/// # Stage 2: Write an order
+///
+/// - [`write`](Self::write) writes all fields that the version knows, and no others. Whole numbers are written as
+///   [`Value::Integer`].
 /// - Versions that know both names of a renamed field write it under both, so that older readers find it.
-/// - An [`Absent`](Presence::Absent) field is not written, and a [`Null`](Presence::Null) field is written as null.
+/// - An [`Absent`](Presence::Absent) field is not written. A [`Null`](Presence::Null) field is written as null.
 ///
-/// # Agreeing
+/// The order contains nothing that the version does not know, except perhaps a [`State::Unknown`]. That state is written
+/// as the name that it holds.
 ///
-/// Two programs that meet use the newest version that both know.
+/// # Stage 3: Read any version
 ///
-/// # Limits
+/// - [`read`](Self::read) ignores fields that the reader's version does not know, whatever is in them, at every depth. A
+///   name is known only in its own record, and only with its exact spelling.
+/// - A state name that the version does not know is read as [`State::Unknown`].
+/// - Versions that know both names of a renamed field read it under either name. If both are there, the **old** name
+///   counts.
+/// - A whole number may be a [`Value::Integer`] of any size. It may also be a [`Value::Float`] that has no fraction and
+///   whose absolute value is at most [`MAX_EXACT`].
 ///
-/// In the arguments of a call, a list has at most 150 values, and a text or a name has at most 300 characters of any
-/// kind. A record has at most 150 fields that the program does not know. Such a field has at most 20 levels of lists
-/// and records. A whole document has at most 10,000 values and 200,000 characters. Numbers have any value of their
-/// type. So a range can hold billions of versions: too many to try one by one.
+/// In this stage, every document is valid.
+///
+/// # Stage 4: Say what is wrong
+///
+/// - A missing required field is an error. So is a value of the wrong type. The [`SchemaError`] has the whole path.
+/// - Null is valid only for fields of type [`Presence`]. Elsewhere it is of the wrong type.
+/// - A float is of the wrong type if it has a fraction, is beyond ±[`MAX_EXACT`], or is NaN.
+/// - A value of the wrong type under the old name of a renamed field is an error, even if it is null.
+///
+/// If several things are wrong, any of them may be reported.
+///
+/// # Stage 5: Change a document
+///
+/// - After [`modify`](Self::modify), the fields that the [`Change`] names have the values that it gives, written as in
+///   stage 2.
+/// - Everything else is unchanged, at every depth, whether the version knows it or not. A field that was absent is still
+///   absent. A field that was there under one name is not added under the other name. A float stays the same float: -0.0
+///   does not become 0.0.
+/// - A program does not rewrite a document that it cannot read. The errors are those of [`read`](Self::read).
+///
+/// The document may be older or newer than the program. It may have up to [`MOST_VALUES`] values, also for `read`.
+///
+/// # Fine print
+///
+/// 1. **A wrong value under the new name.** If both names of a renamed field are there, and only the value under the new
+///    name is of the wrong type, that may be an error or be ignored.
+/// 2. **A needless change.** If the program already reads the values that a change gives, the fields may stay as they
+///    are.
+/// 3. **Limits.** In the arguments of a call, a list has at most [`MOST_ENTRIES`] values. A text or a name has at most
+///    [`LONGEST_TEXT`] characters of any kind. A record has at most [`MOST_ENTRIES`] fields that the program does not
+///    know. Such a field has at most [`MOST_LEVELS`] levels of lists and records. A whole document has at most
+///    [`MOST_VALUES`] values and [`MOST_CHARACTERS`] characters. Numbers have any value of their type.
 pub trait OrderSchema: Send + Sync + 'static {
     /// Creates the programs. They keep no state.
     fn new() -> Self
     where
         Self: Sized;
 
-    /// Returns the order that a program of this version sees in a document, whichever version wrote the document.
-    ///
-    /// # Errors
-    ///
-    /// See [`SchemaError`]. If several things are wrong, any of them may be reported.
-    fn read(&self, version: Version, document: &Value) -> Result<Order, SchemaError>;
-
-    /// Writes a new document, as a program of this version. The order contains nothing that the version does not know,
-    /// except perhaps a [`State::Unknown`]. That state is written as the name that it holds.
-    fn write(&self, version: Version, order: &Order) -> Value;
-
-    /// Changes a document, as a program of this version. The document may be older or newer than the program.
-    ///
-    /// Afterwards, the fields that the [`Change`] names have the values that it gives, written as described above. If
-    /// the program already reads those values from them, the fields may stay as they are. Everything else is unchanged,
-    /// at every depth, whether the version knows it or not. A field that was absent is still absent. A field that was
-    /// there under one name is not added under the other name. A float stays the same float: -0.0 does not become 0.0.
-    ///
-    /// # Errors
-    ///
-    /// Those of [`read`](Self::read): a program does not rewrite a document that it cannot read.
-    fn modify(&self, version: Version, document: &Value, change: &Change) -> Result<Value, SchemaError>;
-
     /// Returns the newest version that is in both ranges.
     ///
     /// # Errors
     ///
-    /// The ranges have no version in common. The error holds both ranges, so that its reader knows which side to
-    /// update.
+    /// The ranges share no version.
     fn negotiate(&self, ours: Versions, theirs: Versions) -> Result<u32, NoSharedVersion>;
+
+    /// Writes a new document, as a program of this version. From stage 2 on.
+    fn write(&self, version: Version, order: &Order) -> Value;
+
+    /// Returns the order that this version sees in a document of any version. From stage 3 on.
+    ///
+    /// # Errors
+    ///
+    /// See [`SchemaError`].
+    fn read(&self, version: Version, document: &Value) -> Result<Order, SchemaError>;
+
+    /// Changes a document, as a program of this version. From stage 5 on.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`read`](Self::read).
+    fn modify(&self, version: Version, document: &Value, change: &Change) -> Result<Value, SchemaError>;
 }
 
+/// The range of versions that a program knows. It may include versions that don't exist yet. `oldest` is at most
+/// `newest`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Versions {
+    /// The oldest version that the program knows.
+    pub oldest: u32,
+    /// The newest version that the program knows.
+    pub newest: u32,
+}
+
+/// Two programs have no version in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NoSharedVersion {
+    /// The versions that we know.
+    pub ours: Versions,
+    /// The versions that they know.
+    pub theirs: Versions,
+}
+// ANCHOR_END: schema
+
+// ANCHOR: exact
 /// The largest whole number that a 64-bit float holds unambiguously, so that it cannot be another number after
 /// rounding: 2^53 - 1.
 pub const MAX_EXACT: i64 = (1 << 53) - 1;
-// ANCHOR_END: schema
+// ANCHOR_END: exact
 
 // ANCHOR: change
 /// What a program wants to change. A change mentions only what the program's version knows.
@@ -240,7 +298,9 @@ pub enum Change {
         item: usize,
     },
 }
+// ANCHOR_END: change
 
+// ANCHOR: error
 /// Why a document is not an order.
 ///
 /// A path leads from the whole document to a field: `buyer`, `delivery.city`, `items[0].sku`, `tags[2]`. The path of
@@ -259,26 +319,7 @@ pub enum SchemaError {
         path: String,
     },
 }
-
-/// The range of versions that a program knows. It may include versions that don't exist yet. `oldest` is at most
-/// `newest`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Versions {
-    /// The oldest version that the program knows.
-    pub oldest: u32,
-    /// The newest version that the program knows.
-    pub newest: u32,
-}
-
-/// Two programs have no version in common.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NoSharedVersion {
-    /// The versions that we know.
-    pub ours: Versions,
-    /// The versions that they know.
-    pub theirs: Versions,
-}
-// ANCHOR_END: change
+// ANCHOR_END: error
 
 impl Version {
     /// All versions, in order.

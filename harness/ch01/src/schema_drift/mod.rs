@@ -16,14 +16,14 @@ mod world;
 
 use std::fmt::{Debug, Display};
 
-use harness::exercise::table::{ValueSpec, property};
+use harness::exercise::table::{ValueSpec, property, runs};
 use harness::exercise::{Check, Exercise};
 use harness::serve::Service;
 
-use rules::evidence::{AGREED, CHANGED, READ, REFUSED, SURVIVED, WRITTEN};
+use rules::evidence::{AGREED, APART, CHANGED, READ, REFUSED, SURVIVED, WRITTEN};
 use rules::{Rule, meeting, reading, rewriting};
 use scenarios::batch::Oddity::{NamesThatDiffer, Numbers, OneName, States, Texts, UnknownFields};
-use scenarios::batch::{Draw, SINGLES, many, mixed, one, plain};
+use scenarios::batch::{Draw, SINGLES, many, mixed, mixed_from, one, plain};
 use scenarios::ordinary::{ChangeKind, from_the_future};
 use scenarios::{faults, meetings, mixing};
 use world::values::{Batch, Both};
@@ -54,6 +54,8 @@ pub fn serve<S: OrderSchema>() -> Box<dyn Service> {
     Box::new(remote::Served::<S>::new())
 }
 
+const LIMITS: &str = "every_promise_holds_at_the_limits";
+
 /// A promise that was released with single values, and four batches after them.
 fn promise<V: Debug + Display + 'static>(
     name: &'static str,
@@ -79,7 +81,9 @@ fn table(make: Make) -> Vec<Check> {
             .check(),
         promise("old_readers_take_new_data", make, reading::is_seen, &[READ])
             .random("one", 0..SINGLES, one(&[UnknownFields], mixing::read))
+            .random("with_the_largest", [13], mixed(128, mixing::read)).under(LIMITS)
             .random("mixed", SINGLES.., mixed(128, mixing::read))
+            .random("more_mixed", runs(1), mixed_from(&[128], 120, mixing::read))
             .check(),
         promise("every_field_of_the_version_is_written", make, reading::is_written, &[WRITTEN])
             .random("plain", 0..SINGLES, plain(mixing::written))
@@ -131,7 +135,9 @@ fn table(make: Make) -> Vec<Check> {
             .check(),
         promise("a_value_of_another_type_is_located", make, reading::is_seen, &[REFUSED])
             .random("plain", 0..SINGLES, plain(faults::wrong_type))
+            .random("with_the_largest", [14], mixed(100, faults::wrong_type)).under(LIMITS)
             .random("mixed", SINGLES.., mixed(100, faults::wrong_type))
+            .random("around_the_largest", runs(2), mixed_from(&[200, 251], 50, faults::wrong_type))
             .check(),
         promise("what_cannot_be_read_is_not_rewritten", make, rewriting::is_refused, &[REFUSED, CHANGED])
             .random("plain", 0..SINGLES, plain(faults::unreadable))
@@ -153,9 +159,10 @@ fn table(make: Make) -> Vec<Check> {
             .random("plain", 0..SINGLES, plain(meetings::overlapping))
             .random("mixed", SINGLES.., mixed(64, meetings::overlapping))
             .check(),
-        promise("a_version_nobody_shares_is_refused_with_both_ranges", make, meeting::agrees, &[REFUSED])
+        promise("a_version_nobody_shares_is_refused_with_both_ranges", make, meeting::agrees, &[APART])
             .random("plain", 0..SINGLES, plain(meetings::apart))
             .random("mixed", SINGLES.., mixed(64, meetings::apart))
             .check(),
+        Check::gathered(LIMITS, &[READ, REFUSED]),
     ]
 }

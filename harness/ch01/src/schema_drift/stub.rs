@@ -16,23 +16,24 @@ impl OrderSchema for Programs {
         Programs
     }
 
-    fn read(&self, version: Version, document: &Value) -> Result<Order, SchemaError> {
-        let _ = (version, document);
-        todo!("take what this version knows, and ignore the rest")
+    fn negotiate(&self, ours: Versions, theirs: Versions) -> Result<u32, NoSharedVersion> {
+        let _ = (ours, theirs);
+        todo!("stage 1: the newest version that is in both ranges, if there is one")
     }
 
     fn write(&self, version: Version, order: &Order) -> Value {
         let _ = (version, order);
-        todo!("every field that this version knows, under every name that it knows")
+        todo!("stage 2: write every field that this version knows, under every name that it knows")
+    }
+
+    fn read(&self, version: Version, document: &Value) -> Result<Order, SchemaError> {
+        // Stage 4: an error with a path for a document that is not an order.
+        let _ = (version, document);
+        todo!("stage 3: take what this version knows, and ignore the rest")
     }
 
     fn modify(&self, version: Version, document: &Value, change: &Change) -> Result<Value, SchemaError> {
         let _ = (version, document, change);
-        todo!("what must a program keep even though it does not understand it?")
-    }
-
-    fn negotiate(&self, ours: Versions, theirs: Versions) -> Result<u32, NoSharedVersion> {
-        let _ = (ours, theirs);
-        todo!("the newest version that is in both ranges, if there is one")
+        todo!("stage 5: make the change, and keep everything else")
     }
 }

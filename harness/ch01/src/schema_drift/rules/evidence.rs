@@ -6,3 +6,4 @@ pub const REFUSED: &str = "a document is refused";
 pub const CHANGED: &str = "a change is made";
 pub const SURVIVED: &str = "a change is made next to a field that its version does not know";
 pub const AGREED: &str = "two programs agree on a version";
+pub const APART: &str = "two programs find that they share no version";

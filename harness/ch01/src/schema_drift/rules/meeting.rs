@@ -2,7 +2,7 @@
 
 use explore::{Breach, Evidence, Verdict};
 
-use super::evidence::{AGREED, REFUSED};
+use super::evidence::{AGREED, APART};
 use crate::schema_drift::contract::{NoSharedVersion, OrderSchema};
 use crate::schema_drift::world::values::Meeting;
 
@@ -34,6 +34,6 @@ pub fn agrees(schema: &dyn OrderSchema, meeting: &Meeting, evidence: &mut Eviden
         };
         return Err(Breach::new(happened, told(expected), told(actual)));
     }
-    evidence.count(if expected.is_ok() { AGREED } else { REFUSED });
+    evidence.count(if expected.is_ok() { AGREED } else { APART });
     Ok(())
 }

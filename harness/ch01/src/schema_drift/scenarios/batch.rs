@@ -97,6 +97,16 @@ pub fn mixed<V: Debug + 'static>(size: usize, draw: Draw<V>) -> impl Fn(u64) -> 
     move |index| batch((index - SINGLES) as usize * size, size, draw, at_random)
 }
 
+/// Like [`mixed`], but the batches begin at these turns, one after another. So they can leave out the turn of the largest
+/// document.
+pub fn mixed_from<V: Debug + 'static>(
+    firsts: &'static [usize],
+    size: usize,
+    draw: Draw<V>,
+) -> impl Fn(u64) -> BoxedStrategy<Batch<V>> {
+    move |index| batch(firsts[index as usize % firsts.len()], size, draw, at_random)
+}
+
 fn exactly(only: &'static [Oddity]) -> impl Fn(usize, &mut Random) -> bool {
     move |oddity, _| only.iter().any(|it| *it as usize == oddity)
 }

@@ -52,7 +52,7 @@ pub const LONGEST_KEY_BYTES: usize = 4_500;
 ///   [`MOST_PERCENT`] % of that share.
 ///
 /// This holds for keys that were not chosen by their hashes. A key is any text, even an empty one. Keys that differ in
-/// any byte are different keys. A member's name is any number, from 0 to the greatest.
+/// any byte are different keys.
 ///
 /// # Stage 3: Replicas
 ///
@@ -88,12 +88,13 @@ pub const LONGEST_KEY_BYTES: usize = 4_500;
 /// - They also assign the same keys in the same way, given the same order of the keys and the same slack.
 /// - A member that returns is as if it had never left. A `leave` of a member that is not in the fleet changes nothing.
 ///
-/// An instance sees up to [`MOST_CHANGES`] joins and leaves, with any questions in between.
+/// An instance sees up to [`MOST_CHANGES`] joins and leaves, with any questions in between. Every promise also holds with
+/// [`MOST_MEMBERS`] members, with keys of [`LONGEST_KEY_BYTES`], and with any number as a name.
 ///
 /// # Fine print
 ///
 /// 1. **Fleets.** A fleet has at most [`MOST_MEMBERS`] members, with a total weight of at most [`MOST_TOTAL_WEIGHT`].
-///    Two names can be far apart.
+///    A member's name is any number, from 0 to the greatest. Two names can be far apart.
 /// 2. **Keys.** A key has at most [`LONGEST_KEY_BYTES`] bytes. At most [`MOST_KEYS`] keys are assigned in one call, or
 ///    counted for a fair share. An example of keys that were not chosen by their hashes is names that differ in a
 ///    number, wherever the number is and however long the names are.

@@ -7,8 +7,7 @@ use proptest::sample::Index;
 use render::explain::plural;
 use sim::Pick;
 
-use super::fleets::Shape::{Full, Heavy, Middle, Small};
-use super::fleets::{MOVED_KEYS, count_of_replicas, equal, fleet, keys, widening};
+use super::fleets::{MOVED_KEYS, Naming, Shape, count_of_replicas, equal, fleet, keys, of_shapes};
 use crate::consistent_hashing::contract::{MOST_TOTAL_WEIGHT, MOST_WEIGHT, Member};
 use crate::consistent_hashing::world::{Fleet, Keys, Step, in_words};
 
@@ -43,45 +42,63 @@ fn new_weight() -> impl Strategy<Value = u32> {
 }
 
 /// A small fleet and one of its members.
-fn fleet_and_member() -> impl Strategy<Value = (Fleet, Member)> {
-    (fleet(2..=6, 1..=4), any::<Index>().no_shrink()).prop_map(|(fleet, index)| {
+fn fleet_and_member(naming: Naming) -> impl Strategy<Value = (Fleet, Member)> {
+    (fleet(naming, 2..=6, 1..=4), any::<Index>().no_shrink()).prop_map(|(fleet, index)| {
         let member = *index.get(&fleet.members().collect::<Vec<_>>());
         (fleet, member)
     })
 }
 
-/// A member joins, or all members join one after another.
-pub fn join(index: u64) -> BoxedStrategy<Change> {
-    // The mistake that everybody makes first should have the plainest story.
-    if index == 0 {
-        return Just(single(equal(2), Step::Join(Member(3), 1), Keys::users(MOVED_KEYS), 1)).boxed();
-    }
-    let drawn = (count_of_replicas(), fleet(1..=7, 1..=2), (25u32..=40).no_shrink(), new_weight(), keys(MOVED_KEYS));
-    let one = drawn.prop_map(|(count, fleet, member, weight, keys)| {
-        single(fleet, Step::Join(Member(member), weight), keys, count)
-    });
-    widening((index, 3), one, &[Small, Middle, Heavy, Full], |random, fleet, keys| {
+/// The mistake that everybody makes first should have the plainest story.
+pub fn third_member(_: u64) -> Just<Change> {
+    Just(single(equal(2), Step::Join(Member(3), 1), Keys::users(MOVED_KEYS), 1))
+}
+
+/// A member joins that is heavier than all others.
+pub fn heavy_newcomer(_: u64) -> Just<Change> {
+    Just(single(equal(2), Step::Join(Member(3), 3), Keys::users(MOVED_KEYS), 1))
+}
+
+/// A member joins a small fleet.
+pub fn one_joins(naming: Naming) -> BoxedStrategy<Change> {
+    let (fleet, member) = (fleet(naming, 1..=7, 1..=2), (25u32..=40).no_shrink());
+    (count_of_replicas(), fleet, member, new_weight(), keys(naming, MOVED_KEYS))
+        .prop_map(|(count, fleet, member, weight, keys)| single(fleet, Step::Join(Member(member), weight), keys, count))
+        .boxed()
+}
+
+/// All members join, one after another.
+pub fn all_join(naming: Naming, nth: u64, shapes: &[Shape]) -> BoxedStrategy<Change> {
+    of_shapes(naming, nth, shapes, |random, fleet, keys| {
         let steps = Step::joins(random, &fleet);
         Change { fleet: Fleet::default(), keys: keys.at_most(1_300 / steps.len() as u32), replicas: steps.len(), steps }
     })
 }
 
-/// A member leaves, or all members leave one after another.
-pub fn leave(index: u64) -> BoxedStrategy<Change> {
-    let drawn = (count_of_replicas(), fleet_and_member(), keys(MOVED_KEYS));
-    let one = drawn.prop_map(|(count, (fleet, member), keys)| single(fleet, Step::Leave(member), keys, count));
-    widening((index, 2), one, &[Small, Heavy, Middle, Full], |random, fleet, keys| {
+/// A member leaves a small fleet.
+pub fn one_leaves(naming: Naming) -> BoxedStrategy<Change> {
+    let drawn = (count_of_replicas(), fleet_and_member(naming), keys(naming, MOVED_KEYS));
+    drawn.prop_map(|(count, (fleet, member), keys)| single(fleet, Step::Leave(member), keys, count)).boxed()
+}
+
+/// All members leave, one after another.
+pub fn all_leave(naming: Naming, nth: u64, shapes: &[Shape]) -> BoxedStrategy<Change> {
+    of_shapes(naming, nth, shapes, |random, fleet, keys| {
         let steps: Vec<_> = Step::joins(random, &fleet).iter().rev().map(|step| Step::Leave(step.member())).collect();
         Change { fleet, keys: keys.at_most(600 / steps.len() as u32), replicas: steps.len(), steps }
     })
 }
 
-/// A member gets a new weight, or several in a row, with large and small differences.
-pub fn reweigh(index: u64) -> BoxedStrategy<Change> {
-    let drawn = (count_of_replicas(), fleet_and_member(), new_weight(), keys(MOVED_KEYS));
-    let one =
-        drawn.prop_map(|(count, (fleet, member), weight, keys)| single(fleet, Step::Join(member, weight), keys, count));
-    widening((index, 3), one, &[Small, Heavy, Middle, Full], |random, fleet, keys| {
+/// A member of a small fleet gets a new weight.
+pub fn one_weight(naming: Naming) -> BoxedStrategy<Change> {
+    (count_of_replicas(), fleet_and_member(naming), new_weight(), keys(naming, MOVED_KEYS))
+        .prop_map(|(count, (fleet, member), weight, keys)| single(fleet, Step::Join(member, weight), keys, count))
+        .boxed()
+}
+
+/// A member gets several weights in a row, with large and small differences.
+pub fn many_weights(naming: Naming, nth: u64, shapes: &[Shape]) -> BoxedStrategy<Change> {
+    of_shapes(naming, nth, shapes, |random, fleet, keys| {
         let may_grow =
             |member: &Member| fleet.total_weight() - fleet.weight(*member) + MOST_WEIGHT <= MOST_TOTAL_WEIGHT;
         let member = random.pick(&fleet.members().filter(may_grow).collect::<Vec<_>>());

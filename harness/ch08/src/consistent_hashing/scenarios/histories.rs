@@ -2,20 +2,15 @@
 
 use std::fmt;
 
-use explore::property::chosen_first;
 use proptest::collection::vec;
-use proptest::prelude::{BoxedStrategy, Strategy, any};
+use proptest::prelude::{BoxedStrategy, Just, Strategy, any};
 use rand::RngExt;
 use rand::seq::IteratorRandom;
 use sim::{Choice, Pick, Random};
 
-use super::fleets;
+use super::fleets::{self, Naming};
 use crate::consistent_hashing::contract::{MOST_CHANGES, MOST_MEMBERS, MOST_TOTAL_WEIGHT, MOST_WEIGHT, Member};
 use crate::consistent_hashing::world::{Fleet, Keys, Names, Step, in_words};
-
-/// How many histories there are before their kinds repeat.
-pub const CASES: u64 = FIRST_LIFE + LIVES.len() as u64;
-const FIRST_LIFE: u64 = 13;
 
 /// In a life with elders, the change after this many steps lasts until the end. Code that misses it stays wrong.
 pub const PROLOGUE: usize = 3;
@@ -39,22 +34,22 @@ impl fmt::Display for History {
     }
 }
 
-/// Short histories come first, because they are easy to read. The scripted ones have coincidences that are rare in a
-/// random life.
-pub fn detours(index: u64) -> BoxedStrategy<History> {
+/// These steps, with questions after every few of them.
+fn history(steps: Vec<Step>, every: usize, seed: u64) -> History {
+    let bursts = steps.rchunks(every).rev().map(Vec::from).collect();
+    History { bursts, keys: Keys::users(60), seed, floods: false }
+}
+
+/// Histories with coincidences that are rare in a random life. The short ones come first, because they are easy to read.
+pub fn coincidence(index: u64) -> Just<History> {
     let join = |member| Step::Join(Member(member), 1);
     let heavy = |member| Step::Join(Member(member), 2);
     let leave = |member| Step::Leave(Member(member));
-    let piece = move |steps: Vec<Step>, every| History {
-        bursts: steps.rchunks(every).rev().map(Vec::from).collect(),
-        keys: Keys::users(60),
-        seed: index,
-        floods: false,
-    };
+    let piece = |steps, every| history(steps, every, index);
     let churn = (3..=301).flat_map(|member| [leave(member - 1), join(member)]);
     let weigh = |(member, weight)| if weight == 0 { leave(member) } else { Step::Join(Member(member), weight) };
     let heaviest = [(1, 20), (2, 100), (3, 100), (4, 100), (2, 65), (1, 55), (3, 0), (5, 100), (4, 2)];
-    let pieces = vec![
+    let pieces = [
         piece(vec![join(2), join(1)], 2),
         piece(vec![leave(1), join(1), leave(1), leave(1), join(2), join(1)], 1),
         History { floods: true, ..piece(vec![join(1), join(2), heavy(1), join(3), leave(2)], 1) },
@@ -70,16 +65,22 @@ pub fn detours(index: u64) -> BoxedStrategy<History> {
         // Steps at the greatest total weight are slow. So there are few, and each shows in the last fleet.
         piece(heaviest.map(weigh).to_vec(), 1),
     ];
-    chosen_first(index, pieces, || {
-        if let Some(nth) = index.checked_sub(FIRST_LIFE) {
-            let life = LIVES[nth as usize % LIVES.len()];
-            return any::<u64>().prop_map(move |seed| life.draw(seed)).no_shrink().boxed();
-        }
-        let step = ((1u32..=4).no_shrink(), 1u32..=3, 0u32..5).prop_map(move |(member, weight, kind)| {
-            if kind == 4 { leave(member) } else { Step::Join(Member(member), weight) }
-        });
-        (vec(step, 6..=12), fleets::keys(40)).prop_map(move |(steps, keys)| History { keys, ..piece(steps, 1) }).boxed()
-    })
+    Just(pieces[index as usize].clone())
+}
+
+/// A few random steps of a few members.
+pub fn short(index: u64) -> BoxedStrategy<History> {
+    let step = ((1u32..=4).no_shrink(), 1u32..=3, 0u32..5).prop_map(|(member, weight, kind)| {
+        if kind == 4 { Step::Leave(Member(member)) } else { Step::Join(Member(member), weight) }
+    });
+    let drawn = (vec(step, 6..=12), fleets::keys(Naming::Any, 40));
+    drawn.prop_map(move |(steps, keys)| History { keys, ..history(steps, 1, index) }).boxed()
+}
+
+/// A long random life, of each kind in turn.
+pub fn life(nth: u64) -> BoxedStrategy<History> {
+    let life = LIVES[nth as usize % LIVES.len()];
+    any::<u64>().prop_map(move |seed| life.draw(seed)).no_shrink().boxed()
 }
 
 /// A kind of random history.

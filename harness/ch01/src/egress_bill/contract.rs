@@ -21,7 +21,7 @@ pub const FACTOR_AFTER_FAILURE: u64 = 4;
 ///
 /// - The answer is the one that a single machine would give if it held every partition once. Rows may come in any
 ///   order.
-/// - Ask a region only for partitions of which it holds a replica.
+/// - Ask a region only for partitions of which it holds a replica. Don't ask a region that holds none at all.
 /// - Only results cross a border. For [`Select::Rows`], another region sends rows that pass the filter, with as many
 ///   values as the query selects.
 ///
@@ -45,8 +45,8 @@ pub const FACTOR_AFTER_FAILURE: u64 = 4;
 /// - Subqueries that have nothing to wait for are sent at the same time. No query has to wait for another.
 /// - A region is *too slow* if its [`Catalog::answers_within_ms`] is more than the time that is left. Don't ask such a
 ///   region, even if it is home.
-/// - There are no partial answers. If all replicas of a partition are too slow, the query fails with
-///   [`QueryError::TooLate`].
+/// - There are no partial answers. If a partition must be asked for, and all its replicas are too slow, the query
+///   fails. Without failed regions, the error is [`QueryError::TooLate`].
 ///
 /// # Stage 5: Take a detour
 ///
@@ -54,7 +54,8 @@ pub const FACTOR_AFTER_FAILURE: u64 = 4;
 /// - As soon as a region has failed, ask elsewhere for all partitions that it still owes, whichever subquery asked for
 ///   them. Don't wait until all other regions have answered.
 /// - Don't ask that region again in this query. For other queries it may be up.
-/// - If all replicas of a partition have failed, the query fails with [`QueryError::Unavailable`].
+/// - If a partition is still missing and all its replicas have failed, the query fails with
+///   [`QueryError::Unavailable`].
 /// - If regions fail, the bill is at most [`FACTOR_AFTER_FAILURE`] times the cost of the best choice among the
 ///   remaining regions.
 ///
@@ -76,7 +77,8 @@ pub const FACTOR_AFTER_FAILURE: u64 = 4;
 ///    nothing more. The answers that it sent before are valid. All other regions do answer within their
 ///    `answers_within_ms`. A failure counts only for its own query: the region may be up for another query, even for
 ///    one that runs at the same time.
-/// 4. **No detour.** A query that fails at the moment of a region's failure need not ask elsewhere.
+/// 4. **No detour.** A query that fails at the moment of a region's failure need not ask elsewhere. If no region is
+///    left for several partitions, it may return the error of any of them, whether `Unavailable` or `TooLate`.
 /// 5. **Tolerance.** A subquery may be sent 1 ms after it is due, but at the start only if that makes no region too
 ///    slow for the first subqueries. Until 1 ms after a region has failed, it may still be asked for partitions that it
 ///    did not owe.

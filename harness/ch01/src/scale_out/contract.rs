@@ -29,7 +29,7 @@ pub const GROWTH_BYTES: usize = 8 * 1024;
 /// # Stage 2: Workers die
 ///
 /// - An execution is *lost* if it ends with [`WorkerError::Unreachable`], or has returned nothing after
-///   [`Policy::timeout_ms`]. Its task is executed again.
+///   [`Policy::timeout_ms`]. Its task is executed again, unless another execution brings the result.
 /// - As long as one worker stays healthy, the job takes at most 1.25 × `W / healthy`, plus 5 × `timeout_ms`, plus 3 ×
 ///   `usual_ms`.
 /// - A task is *open* if it was taken from the source and has no result yet. There are never more than

@@ -136,8 +136,8 @@ pub trait TelemetrySender: Send + Sync + 'static {
 ///
 /// 1. **Finishing.** When `finish` is called, the last records may be written at once, or wait until their linger time
 ///    is over.
-/// 2. **Other frames.** How you treat other frames that no sender writes is up to you. So is the choice of the error
-///    that a stream ends in.
+/// 2. **Other frames.** A frame may be one that no sender writes, and that stages 3 and 4 don't name. How you treat it
+///    is up to you. So is the choice of the error that a stream ends in.
 /// 3. **Memory.** The receiver's limit includes flate2's inflater, which needs 80 KiB.
 /// 4. **Sharing.** If `c` bytes of content are sent within `t` ms from the first `send` to `finish`, they take at most
 ///    `2 + t / linger_ms + 2 * c / frame_bytes` frames. The end frame is not counted.

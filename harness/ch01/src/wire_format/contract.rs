@@ -103,7 +103,7 @@ pub const MOST_FRAMES: usize = 1_000;
 /// - Every bit of a number arrives, even if the number is NaN.
 ///
 /// Every value of a field's type may occur. A valid reading is nested at most [`MAX_DEPTH`] deep, not counting the
-/// outermost.
+/// outermost. `encode` gets only valid readings.
 ///
 /// # Stage 3: Read what others write
 ///

@@ -87,8 +87,8 @@ pub enum Answer {
 ///
 /// # Stage 4: Who was first?
 ///
-/// - **First come, first served.** A node that is asked while the run is stable enters after every node that was asked
-///   more than [`MESSAGE_MS`] ms before it.
+/// - **First come, first served.** A node that is asked to enter while the run is stable enters after every node that
+///   was asked more than [`MESSAGE_MS`] ms before it.
 /// - **A request that was heard of goes first.** A node *knows of* its own `Enter` requests. When it outputs `Greeted`,
 ///   it learns of all requests that the sender knew of when asked to greet. A node enters only after all requests that
 ///   it knew of when asked to enter have had their `Entered`. This holds whatever the faults are.

@@ -113,8 +113,8 @@ pub enum Answer {
 ///
 /// Any number of snapshots may be in progress at once. Clients may ask for any of them at any time.
 ///
-/// - **Snapshots do not mix.** All promises hold for each snapshot by itself. So the reports of one snapshot add up to
-///   all the money.
+/// - **Snapshots do not mix.** The promises about cuts and reports hold for each snapshot by itself. So the reports of
+///   one snapshot add up to all the money. The limit on messages is for all snapshots together.
 /// - All promises also hold in hard runs. Those have up to [`MOST_NODES`] nodes, [`MOST_TRANSFERS`] transfers or
 ///   [`MOST_SNAPSHOTS`] snapshots. A link or a node may stall for minutes.
 ///
@@ -123,7 +123,8 @@ pub enum Answer {
 /// 1. **The message of a transfer.** If the sender's handler sends the receiver several messages, the last one counts.
 /// 2. **The deadline.** The system is *stable* from the time on when no node is paused and no message has more than
 ///    [`MESSAGE_MS`] ms to go. The [`REPORT_MS`] ms count from the first request for the snapshot or from the start of
-///    the stable period, whichever is later.
+///    the stable period, whichever is later. If a run ends before that deadline, a node need not have recorded or
+///    reported.
 /// 3. **Counting messages.** The limit holds at any time, for the transfers and the different snapshots that were asked
 ///    for by then. Messages of a node to itself don't count.
 /// 4. **Clocks.** Wall clocks may be wrong and may jump. Timers are exact, but one that is due during a pause fires

@@ -48,7 +48,8 @@ pub struct Delivered {
 ///
 /// - A node delivers a message only after all its causes.
 /// - It waits for nothing else. Take the moment at which a message has been requested, and a node has delivered all its
-///   causes. The node delivers the message within [`WAIT_MS`] of that moment, whatever happens to other nodes and links.
+///   causes. The node delivers the message within [`WAIT_MS`] of that moment, whatever happens to other nodes and
+///   links.
 ///
 /// The node has an excuse if a packet between it and the origin had a fault around that time.
 ///

@@ -35,10 +35,10 @@ pub struct Delivered {
 ///
 /// The *participants* of a multicast are its sender and its addressees.
 ///
-/// - Without faults, every addressee delivers a multicast within [`DELIVERY_MS`] of its request. That holds however many
-///   multicasts there are at once, from one sender or from many.
-/// - A node sends a message to another node only if both are participants of one multicast. Without faults, it may do so
-///   from the request until [`TALK_MS`] after it.
+/// - Without faults, every addressee delivers a multicast within [`DELIVERY_MS`] of its request. That holds however
+///   many multicasts there are at once, from one sender or from many.
+/// - A node sends a message to another node only if both are participants of one multicast. Without faults, it may do
+///   so from the request until [`TALK_MS`] after it.
 ///
 /// There are 1 to [`MOST_NODES`] nodes. No message is lost, and no node crashes. Without faults a message takes 1 to
 /// [`MESSAGE_MS`], so even then one may overtake another.
@@ -77,8 +77,8 @@ pub struct Delivered {
 ///    the pauses.
 /// 2. **Late messages.** Every message and every duplicate arrives within [`LATE_MS`] of being sent. But a paused node
 ///    handles its messages, timers and requests only when it resumes, in the order in which they became due.
-/// 3. **Wall clocks.** A wall clock may show any time from 0 to 100 years, and may jump by any amount within that range.
-///    That does not count as a fault.
+/// 3. **Wall clocks.** A wall clock may show any time from 0 to 100 years, and may jump by any amount within that
+///    range. That does not count as a fault.
 /// 4. **Your choice.** Everything else about the order is up to you: it need not follow real time or causality. So are
 ///    the messages, up to [`MOST_MESSAGES`] in a run.
 /// 5. **Runs.** The numbers of addressees of a run's multicasts add up to at most 650. A run lasts up to

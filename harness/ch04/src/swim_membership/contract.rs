@@ -80,8 +80,8 @@ pub struct Contact(pub NodeId);
 ///
 /// # Stage 2: Notice a crash
 ///
-/// In a steady run, a member may also crash, and so it *stops*. At most [`MOST_STOPS`] members stop within any
-/// [`CRASH_MS`] ms. No crash interrupts a handler. In steady runs:
+/// A member *stops* when it crashes. In a steady run, members may crash, but at most [`MOST_STOPS`] stop within any
+/// [`CRASH_MS`] ms, and no crash interrupts a handler. In steady runs:
 ///
 /// - **A crashed node is removed.** From [`CRASH_MS`] ms after a member stops, no member lists it, until it boots
 ///   again. Each boot of another node within that time starts the time again.
@@ -99,7 +99,7 @@ pub struct Contact(pub NodeId);
 /// # Stage 4: Suspect first
 ///
 /// **A slow member is not removed.** Some runs are steady until the group is *formed*: all its nodes have booted and
-/// are connected. Then one of three things goes on, for any time:
+/// have been connected for [`JOIN_MS`] ms. Then one of three things goes on, for any time:
 ///
 /// - Each message is lost with a probability of 10 %, and nodes are paused.
 /// - Nodes crash and restart.
@@ -110,8 +110,8 @@ pub struct Contact(pub NodeId);
 ///
 /// # Stage 5: Leave
 ///
-/// In a steady run, a member also stops when it is asked to [`Leave`]. The promises about stopped nodes hold for it
-/// too.
+/// A member also stops when it is asked to [`Leave`]. That may happen in a steady run. The promises about stopped nodes
+/// hold for it too.
 ///
 /// - **Leaving is faster.** In a steady run, the node outputs [`Left`] within [`FAREWELL_MS`] ms of the request, unless
 ///   it crashes. From [`LEAVE_MS`] ms after the request, the members that knew it do not list it. That also holds after
@@ -144,7 +144,9 @@ pub struct Contact(pub NodeId);
 ///    during them without having output [`Left`].
 /// 6. **The last fault.** Stops and restarts count as faults in stage 6, and a delay lasts until the last late message
 ///    has arrived.
-/// 7. **Your choice.** The messages, their size, and what is on the disk are up to you. So is the list of a node that
+/// 7. **Other runs.** The runs of stages 3, 4 and 6 differ from steady runs only as their stage says. In a run that is
+///    not steady, only the promises that are named for it hold, and those for every run.
+/// 8. **Your choice.** The messages, their size, and what is on the disk are up to you. So is the list of a node that
 ///    is not a member. You may send to any of `context.nodes()`.
 pub trait Membership: Process<Config = Contact, Input = Leave, Output = Left> {
     /// The nodes that this node lists as members right now. The harness looks after each handler, including `boot`.

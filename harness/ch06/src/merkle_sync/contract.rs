@@ -107,8 +107,8 @@ pub enum Answer {
 /// # Stage 5: Find the difference
 ///
 /// - A repair costs what differs. Take the [`AGREED_MS`] after the last write and the last fault. In that time, any two
-///   replicas send each other at most [`REPAIR_BYTES`] + *d* × [`DIFFERENCE_BYTES`], both directions together. *d* is the
-///   number of keys in which the backups differ, plus the number of writes in the run.
+///   replicas send each other at most [`REPAIR_BYTES`] + *d* × [`DIFFERENCE_BYTES`], both directions together. *d* is
+///   the number of keys in which the backups differ, plus the number of writes in the run.
 /// - This holds in runs whose only faults are partitions, wrong wall clocks, and crashes after which the replica comes
 ///   back.
 ///
@@ -118,10 +118,10 @@ pub enum Answer {
 ///
 /// 1. **The last fault.** The start of a run counts as the end of a fault. An old message may arrive after the last
 ///    fault. If a replica stays down, that fault is over when its last message has arrived.
-/// 2. **Bytes.** A message counts as [`HEADER_BYTES`] plus its size in the postcard encoding. There a `u64` takes 1 to 10
-///    bytes, depending on its value, and the length of a list takes 1 or 2.
-/// 3. **Keys.** Keys may be consecutive, be multiples of a power of two, or have halves that depend on each other. No run
-///    searches for collisions of a well-mixed hash, so the width of hashes is up to you.
+/// 2. **Bytes.** A message counts as [`HEADER_BYTES`] plus its size in the postcard encoding. There a `u64` takes 1 to
+///    10 bytes, depending on its value, and the length of a list takes 1 or 2.
+/// 3. **Keys.** Keys may be consecutive, be multiples of a power of two, or have halves that depend on each other. No
+///    run searches for collisions of a well-mixed hash, so the width of hashes is up to you.
 /// 4. **Wall clocks.** In every stage, wall clocks may be wrong, and may jump.
 /// 5. **Runs.** A run has at most [`MOST_KEYS`] keys and [`MOST_WRITES`] writes, and lasts at most [`LONGEST_MS`]. It
 ///    fails if it has 10,000 messages in flight, or 100,000 events.

@@ -89,7 +89,7 @@ fn the_handout_of_this_course_has_no_text_of_a_solution() {
     }
     // Stricter than the command. The peer of `schema_drift` has to name the same states in the same order.
     let found = leaks(&course, &copy, 5);
-    assert!(found.keys().all(|path| path == "harness/ch01/src/schema_drift/peer.rs"), "{found:#?}");
+    assert!(found.keys().all(|path| path == "harness/ch01/src/schema_drift/world/peer.rs"), "{found:#?}");
     // The search finds what there is to find: each solution, and the answers outside of `solutions/`.
     let found = leaks(&course, &course, COPIED_LINES);
     let solutions = version::exercises(&course).into_values().map(|it| it.work.replacen("exercises", "solutions", 1));

@@ -6,8 +6,9 @@ use std::convert::Infallible;
 
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
+use sim::codec::Blob;
 
-use super::journal::{Action, Journal, Outage};
+use super::world::calls::{Action, Outage};
 
 // ANCHOR: numbers
 /// How long a client waits for a trip that meets no fault, and for the legs before the pivot, in milliseconds.
@@ -206,10 +207,10 @@ impl GuardConfig {
     pub fn new(coordinator: NodeId) -> Self {
         GuardConfig { coordinator, outages: Vec::new() }
     }
-
-    /// Whether such a call fails when the guard's wall clock shows this time.
-    fn fails(&self, action: Action, clock_ms: u64) -> bool {
-        let now_ms = clock_ms.saturating_sub(sim::WALL_START_US / 1_000);
-        self.outages.iter().any(|it| it.action == action && (it.from_ms..it.until_ms).contains(&now_ms))
-    }
 }
+
+/// The calls that a service has carried out, in order. They are encoded here and not in generic code, because a guard
+/// writes them at every call, and a learner's crate is not optimised.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(into = "Blob", try_from = "Blob")]
+pub(super) struct Journal(pub Vec<(Action, Leg)>);

@@ -1,15 +1,19 @@
-//! What a run of the agency can contain, and the words for it.
+//! What a run of the agency can contain, the words for it, and what a player may do.
+
+pub mod calls;
+pub mod journal;
 
 use std::borrow::Cow;
 use std::convert::Infallible;
 use std::fmt;
 
-use harness::processes::{Data, Entry, History, Scenarios, Schedule, Step, Workload};
+use harness::processes::{Allow, Data, Entry, History, Menu, Playground, Run, Schedule, Step, Workload};
 use harness::{Either, NodeId};
 use sim::{Protocol, Tone};
 
-use super::contract::{Answer, GuardConfig, Leg, Service, Trip};
-use super::journal::{Action, LAST_SEAT, Outage, SOLD_OUT};
+use super::contract::{Answer, GuardConfig, Leg, MESSAGE_LIFE_MS, Service, Trip};
+use calls::{Action, Outage};
+use journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
 
 /// The types of this contract.
 pub struct Agency;
@@ -71,7 +75,6 @@ impl Workload for Agency {
     type Extra = Vec<Outage>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
 
     fn configs(schedule: &Schedule<Agency>) -> Vec<Self::Config> {
         configs(schedule.setup.nodes, &Self::played(schedule).setup.extra)
@@ -96,6 +99,30 @@ impl Workload for Agency {
     fn role(_: &Schedule<Agency>, node: NodeId) -> &'static str {
         if node == coordinator() { "coord." } else { "" }
     }
+}
+
+/// The coordinator and three guards, whose services never fail. The table says which promises judge a play.
+pub fn playground() -> Playground<Agency> {
+    Playground {
+        start: || Schedule::<Agency> { setup: Run::of(4, 0, 0), entries: Vec::new() },
+        menu,
+        allows: |_, _| &[Allow::Loss, Allow::DelayUpTo { most_ms: MESSAGE_LIFE_MS }, Allow::Duplication, Allow::Crash],
+        limits: "Timers are correct, and no message is in flight for longer than 2,000 ms. So no node is paused, and \
+                 no timer fires early. The end of a trip is judged after 2,000 ms with no fault and no move of yours. \
+                 Correct code may assume at most 12 trips, 12 crashes of each node, and 10 seconds of faults.",
+        promises: Vec::new(),
+    }
+}
+
+/// Trips of three legs, at different guards if there are that many.
+fn menu(menu: &Menu<'_, Agency>) -> Vec<(&'static str, Ask)> {
+    let guard = |leg: usize| 1 + leg % (menu.start.setup.nodes - 1);
+    let trip = |last, pivot| {
+        let legs = [(guard(0), IN_STOCK), (guard(1), IN_STOCK), (guard(2), last)];
+        Ask::Trip(Trip::over(menu.fresh().into(), &legs, pivot))
+    };
+    let items = [("a trip", trip(IN_STOCK, 1)), ("a trip whose last leg is sold out", trip(SOLD_OUT, 2))];
+    items.into_iter().filter(|_| menu.node == coordinator()).collect()
 }
 
 impl fmt::Display for Ask {

@@ -7,9 +7,9 @@ use harness::processes::{Fact, Rule};
 use harness::{Either, NodeId};
 use render::explain::thousands;
 
-use super::contract::{Answer, END_MS, Leg, Outcome, Service, Trip};
-use super::journal::{Action, Journal};
-use super::workload::{Agency, coordinator};
+use super::super::contract::{Answer, END_MS, Journal, Leg, Outcome, Service, Trip};
+use super::super::world::calls::Action;
+use super::super::world::{Agency, coordinator};
 
 /// A part of the contract that needs no clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

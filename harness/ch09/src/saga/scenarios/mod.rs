@@ -1,17 +1,25 @@
-//! The schedules that test each promise. Most draw each kind of fault independently of the others. The rest
-//! bring together faults that would seldom meet at random.
+//! The scenarios that the table names. Most draw each kind of fault independently of the others. The rest bring
+//! together faults that would seldom meet at random.
+//!
+//! `draft` has the trips of a schedule and the places of its faults, and `troubles` has the kinds of faults.
+
+mod draft;
+pub mod small;
+mod troubles;
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::extremes::{Allowed, asks_within};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{ANSWER_MS, CRASHES, END_MS, FAULTS_END_MS, LEGS, MESSAGE_LIFE_MS, SETTLE_MS, TRIPS};
-use super::draft::{Draft, Schedule};
-use super::journal::{Action, IN_STOCK, LAST_SEAT, SOLD_OUT};
-use super::workload::coordinator;
+use super::contract::*;
+use super::world::calls::Action;
+use super::world::journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
+use super::world::{Agency, coordinator};
+use draft::{Draft, Schedule};
 
 /// When the first trips are asked for in most runs, in milliseconds.
 const START_MS: u64 = 10;
@@ -37,29 +45,32 @@ const TROUBLES: [Trouble; 12] = [
 
 /// Nothing goes wrong but wall clocks, and some trips are refused.
 pub fn fault_free(draw: &mut Draw) -> Schedule {
+    beside_a_long_trip(draw, |draft, count| draft.wave(START_MS, count))
+}
+
+/// Nothing goes wrong but wall clocks, and two trips want the last seat.
+pub fn last_seat(draw: &mut Draw) -> Schedule {
+    beside_a_long_trip(draw, |draft, _| draft.contest(START_MS))
+}
+
+/// A long trip, and the trips that `others` adds. It is told how many it may add.
+fn beside_a_long_trip(draw: &mut Draw, others: fn(&mut Draft, usize)) -> Schedule {
     let mut draft = Draft::new(draw, 1);
     let count = draft.random.pick(&[2, 4, TRIPS]);
     let longest = draft.longest(IN_STOCK);
     draft.ask(START_MS, &longest);
-    if draw.index % 3 == 2 {
-        draft.contest(START_MS);
-    } else {
-        draft.wave(START_MS, count);
-    }
+    others(&mut draft, count);
     finish(draft)
 }
 
 /// Some trips are stuck. Other trips come meanwhile, or just after the fault.
 pub fn stuck(draw: &mut Draw) -> Schedule {
-    if draw.index % 5 == 4 {
-        return backlog(draw);
-    }
     if draw.random.random_bool(0.5) { jam(draw) } else { aftermath(draw) }
 }
 
 /// Trips pile up at a guard, so one of them is always close to its timeout or its retry. A new trip needs that guard
 /// just after the fault. What happens to the old trips must not happen to the new trip too.
-fn backlog(draw: &mut Draw) -> Schedule {
+pub fn backlog(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 1);
     (draft.run.latency_us, draft.run.longer_us) = ((10_000, 10_000), Vec::new());
     let (guard, gap_ms) = (draft.focus, ANSWER_MS / (TRIPS as u64 - 1));
@@ -98,7 +109,7 @@ fn aftermath(draw: &mut Draw) -> Schedule {
 }
 
 /// A few trips, or all but one, are stuck at the last guard. Other trips need only calls that work.
-fn jam(draw: &mut Draw) -> Schedule {
+pub fn jam(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2);
     let count = draft.random.pick(&[1, 2, 4, TRIPS - 1]);
     let action = stick(&mut draft, count);
@@ -114,9 +125,6 @@ fn jam(draw: &mut Draw) -> Schedule {
 /// As many trips as a run can have, all alike, meet the same faults. So a few bytes for each trip fill a disk, and
 /// tables and logs grow as large as they can.
 pub fn crowd(draw: &mut Draw) -> Schedule {
-    if draw.index % 5 == 4 {
-        return crash_loop(draw);
-    }
     let mut draft = Draft::new(draw, 1);
     draft.use_long_ids();
     let action = draft.random.random_bool(0.3).then(|| stick(&mut draft, 1));
@@ -141,7 +149,7 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
 
 /// A node crashes at the same point again and again, while trips come one by one. What each crash leaves on the disk
 /// adds up, and no later trip comes to clean it up.
-fn crash_loop(draw: &mut Draw) -> Schedule {
+pub fn crash_loop(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 1);
     draft.use_long_ids();
     let (node, route, gap_ms) = (draft.node(0.6), draft.route(), draft.random.pick(&[30, 200]));
@@ -155,25 +163,16 @@ fn crash_loop(draw: &mut Draw) -> Schedule {
     draft.done()
 }
 
-/// Clients wait for their answers: behind slow links, behind a stuck guard, or because of any faults.
-pub fn waits(draw: &mut Draw) -> Schedule {
-    match draw.index % 8 {
-        1 => {
-            let mut draft = Draft::new(draw, 1);
-            draft.wave(START_MS, 1);
-            draft.crawl();
-            finish(draft)
-        }
-        2 => jam(draw),
-        _ => anything(draw),
-    }
+/// A client waits for its answer behind slow links.
+pub fn slow_links(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 1);
+    draft.wave(START_MS, 1);
+    draft.crawl();
+    finish(draft)
 }
 
-/// Messages come twice. Often nothing else goes wrong, so that nodes forget a trip as early as they ever do.
-pub fn repeats(draw: &mut Draw) -> Schedule {
-    if draw.index % 3 != 1 {
-        return anything(draw);
-    }
+/// Messages come twice. Little else goes wrong, so that nodes forget a trip as early as they ever do.
+pub fn duplicates(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 1);
     draft.wave(START_MS, 4);
     draft.echoes();
@@ -182,7 +181,7 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
 
 /// Requests to book are in flight for as long as they can be. Meanwhile the coordinator gives up or restarts, and the
 /// guard crashes. An older trip stays open all the time.
-fn straggler(draw: &mut Draw) -> Schedule {
+pub fn straggler(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2);
     let action = stick(&mut draft, 1);
     let (to, span) = (NodeId::new(draft.focus), Span::new(200, 200 + ANSWER_MS));
@@ -200,7 +199,7 @@ fn straggler(draw: &mut Draw) -> Schedule {
 
 /// A service fails or refuses a leg, and later it would book that leg. Replies are slow, so the coordinator may hear
 /// the old no after a retry has met the new state. The guard often restarts in between.
-fn stale_refusal(draw: &mut Draw) -> Schedule {
+pub fn stale_refusal(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2);
     let (guard, is_sold_out) = (NodeId::new(draft.focus), draft.random.random_bool(0.6));
     let (other, from_ms) = (draft.focus % draft.in_use + 1, draft.random.random_range(100..300));
@@ -229,7 +228,7 @@ fn stale_refusal(draw: &mut Draw) -> Schedule {
 
 /// A guard books the last trips of a run, and then hears nothing. Meanwhile duplicates of its old replies arrive, also
 /// from an earlier trip. They must not count as replies to the messages that are lost, or its disk stays full.
-fn stale_acknowledgement(draw: &mut Draw) -> Schedule {
+pub fn stale_acknowledgement(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 1);
     draft.use_long_ids();
     let (route, from_ms) = ((vec![(draft.focus, IN_STOCK)], 0), draft.random.random_range(200..ANSWER_MS));
@@ -242,7 +241,7 @@ fn stale_acknowledgement(draw: &mut Draw) -> Schedule {
 
 /// All trips take the same steps together. At any one of those steps, a long silence begins: requests or replies are
 /// lost, or a node is down. So the two sides disagree about that step, even the last one, for seconds.
-fn lockstep(draw: &mut Draw) -> Schedule {
+pub fn lockstep(draw: &mut Draw) -> Schedule {
     /// How long every message takes, in milliseconds.
     const HOP_MS: u64 = 10;
     let mut draft = Draft::new(draw, 1);
@@ -268,15 +267,6 @@ fn lockstep(draw: &mut Draw) -> Schedule {
 
 /// Any trips meet any faults.
 pub fn anything(draw: &mut Draw) -> Schedule {
-    match draw.index % 16 {
-        7 | 15 => return crowd(draw),
-        3 | 11 => return stuck(draw),
-        9 => return lockstep(draw),
-        13 => return straggler(draw),
-        14 => return stale_refusal(draw),
-        6 if draw.index % 32 == 22 => return stale_acknowledgement(draw),
-        _ => {}
-    }
     let mut draft = Draft::new(draw, 1);
     let action = draft.random.random_bool(0.3).then(|| stick(&mut draft, 1));
     let (from_ms, count) = (start_ms(&mut draft, 0.1), draft.random.pick(&[1, 2, 3, 4, 6]));
@@ -286,6 +276,18 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         draft.wave(from_ms, count);
     }
     troubled(draft, action)
+}
+
+/// The faults of the extreme scenarios: repeated, as long as the contract allows, or of any length.
+pub fn allowed() -> Allowed<Agency> {
+    Allowed::<Agency> {
+        until_ms: FAULTS_END_MS,
+        delay_ms: MESSAGE_LIFE_MS,
+        pause_ms: 0,
+        crashes: CRASHES as u64,
+        fits: |schedule| asks_within::<Agency>(schedule, REQUESTS_END_MS - FAULTS_END_MS),
+        ..Allowed::within(REQUESTS_END_MS + SETTLE_MS)
+    }
 }
 
 /// When the first trips come: at the start, or with this probability after the nodes have been up for long.

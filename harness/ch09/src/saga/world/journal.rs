@@ -1,10 +1,9 @@
 //! The inside of a service: the calls that it has carried out, its stock, and its outages.
 
-use serde::{Deserialize, Serialize};
-use sim::NodeId;
 use sim::codec::{self, Blob};
 
-use super::contract::Leg;
+use super::super::contract::{GuardConfig, Journal, Leg};
+use super::calls::Action;
 
 /// An item that no service has in stock.
 pub const SOLD_OUT: u32 = 13;
@@ -14,41 +13,6 @@ pub const LAST_SEAT: u32 = 1;
 
 /// An item that is never sold out, like all other items.
 pub const IN_STOCK: u32 = 7;
-
-/// What a service can be told to do with a leg.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Action {
-    /// The leg is booked.
-    Book,
-    /// The leg is cancelled.
-    Cancel,
-}
-
-impl Action {
-    /// The action as a participle: "booked".
-    pub fn done(self) -> &'static str {
-        if self == Action::Book { "booked" } else { "cancelled" }
-    }
-}
-
-/// A time during which one kind of call fails at a service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Outage {
-    /// The guard of the service.
-    pub guard: NodeId,
-    /// The kind of call that fails.
-    pub action: Action,
-    /// When the outage begins. The service reads the wall clock, so that clock must be correct in this run.
-    pub from_ms: u64,
-    /// The first moment after the outage.
-    pub until_ms: u64,
-}
-
-/// The calls that a service has carried out, in order. They are encoded here and not in generic code, because a guard
-/// writes them at every call, and a learner's crate is not optimised.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(into = "Blob", try_from = "Blob")]
-pub struct Journal(pub Vec<(Action, Leg)>);
 
 impl Journal {
     /// Whether the service refuses this item now.
@@ -61,6 +25,14 @@ impl Journal {
     pub fn may_have_refused(&self, leg: &Leg, before: &Journal) -> bool {
         let is_rival = |(_, other): &(Action, Leg)| other.item == LAST_SEAT && other != leg;
         before.is_sold_out(leg.item) || leg.item == LAST_SEAT && self.0.iter().skip(before.0.len()).any(is_rival)
+    }
+}
+
+impl GuardConfig {
+    /// Whether such a call fails when the guard's wall clock shows this time.
+    pub(crate) fn fails(&self, action: Action, clock_ms: u64) -> bool {
+        let now_ms = clock_ms.saturating_sub(sim::WALL_START_US / 1_000);
+        self.outages.iter().any(|it| it.action == action && (it.from_ms..it.until_ms).contains(&now_ms))
     }
 }
 

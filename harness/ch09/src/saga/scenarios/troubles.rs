@@ -7,10 +7,11 @@ use sim::When::{self, AfterSync, At, BeforeOutput, BeforeSend, BeforeSync, Halfw
 use sim::disk::Keep::{self, Everything, First, FirstThenTorn, Nothing};
 use sim::{Fault, Pick, Span};
 
-use super::contract::{ANSWER_MS, CRASHES, FAULTS_END_MS};
+use super::super::contract::{ANSWER_MS, CRASHES, FAULTS_END_MS};
+use super::super::world::calls::{Action, Outage};
+use super::super::world::journal::IN_STOCK;
+use super::super::world::{Ask, coordinator};
 use super::draft::Draft;
-use super::journal::{Action, IN_STOCK, Outage};
-use super::workload::{Ask, coordinator};
 
 impl Draft {
     /// A node crashes, and restarts after `for_ms`, if the contract allows it one more crash.

@@ -10,9 +10,10 @@ use harness::processes::{self, Entry, Run};
 use rand::RngExt;
 use sim::{Fault, Pick, Random, Span, When};
 
-use super::contract::*;
-use super::journal::{IN_STOCK, LAST_SEAT, Outage, SOLD_OUT};
-use super::workload::{Agency, Ask, coordinator};
+use super::super::contract::*;
+use super::super::world::calls::Outage;
+use super::super::world::journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
+use super::super::world::{Agency, Ask, coordinator};
 
 /// A schedule of the agency.
 pub type Schedule = processes::Schedule<Agency>;

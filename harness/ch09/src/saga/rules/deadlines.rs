@@ -6,10 +6,11 @@ use harness::{Either, NodeId};
 use render::explain::{plural, thousands};
 use sim::{Codec, Fault, Lane, Span};
 
-use super::contract::*;
-use super::journal::{Action, LAST_SEAT, Outage, SOLD_OUT};
-use super::rules::{ENDED, Known, Ledger};
-use super::workload::{Agency, coordinator};
+use super::super::contract::*;
+use super::super::world::calls::{Action, Outage};
+use super::super::world::journal::{LAST_SEAT, SOLD_OUT};
+use super::super::world::{Agency, coordinator};
+use super::ledger::{ENDED, Known, Ledger};
 
 /// The evidence that [`nobody_waits`] counts.
 pub const PROMPT: &str = "a trip that meets no fault is booked";

@@ -1,0 +1,67 @@
+//! What must hold in a run: `ledger` has what needs no clock, and `deadlines` what must have happened by which time.
+
+mod deadlines;
+mod ledger;
+
+use explore::{Evidence, Verdict};
+use harness::processes;
+
+use super::contract::Service;
+use super::world::Agency;
+use super::world::calls::Action;
+use deadlines::{disks_are_small, gives_up, trips_end};
+
+pub use deadlines::{PROMPT, nobody_waits};
+pub use ledger::{ALL, Ledger, Property};
+
+// The evidence that all rules but `nobody_waits` count.
+pub const BOOKED: &str = "a leg is booked";
+pub const CANCELLED: &str = "a leg is cancelled";
+pub const ANSWERED: &str = "a trip is answered";
+
+type History = processes::History<Agency>;
+
+/// A leg is booked at most once, and then cancelled at most once.
+pub fn once(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, &[Property::Once])
+}
+
+/// Legs are booked in order, and cancelled in reverse.
+pub fn order(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, &[Property::Order])
+}
+
+/// No leg is cancelled if the pivot is booked.
+pub fn pivot(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, &[Property::Pivot])
+}
+
+/// Answers are true, and a client does not wait long for a leg before the pivot.
+pub fn answers(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, &[Property::Truth]).and(gives_up(seen))
+}
+
+/// Every trip ends in time.
+pub fn ends(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, &[]).and(trips_end(seen))
+}
+
+/// Every disk is small at the end.
+pub fn disks(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, &[]).and(disks_are_small(seen))
+}
+
+/// Counts the evidence that a run provides, and judges what must never happen by these properties.
+fn keeps(seen: &History, counts: &mut Evidence, properties: &'static [Property]) -> Verdict {
+    counts.count_many(ANSWERED, seen.answers().count() as u64);
+    for Service(journal) in seen.nodes().filter_map(|node| seen.view(node, seen.facts.len())?.as_ref()) {
+        journal.0.iter().for_each(|(action, _)| counts.count(if *action == Action::Book { BOOKED } else { CANCELLED }));
+    }
+    seen.keeps(Ledger::new(properties))
+}
+
+/// Every part of the contract holds.
+pub fn everything(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, ALL)?;
+    gives_up(seen).and(nobody_waits(seen, counts)).and(trips_end(seen)).and(disks_are_small(seen))
+}

@@ -1,0 +1,33 @@
+//! The kinds of calls that a service gets, and the times at which they fail.
+
+use serde::{Deserialize, Serialize};
+use sim::NodeId;
+
+/// What a service can be told to do with a leg.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Action {
+    /// The leg is booked.
+    Book,
+    /// The leg is cancelled.
+    Cancel,
+}
+
+impl Action {
+    /// The action as a participle: "booked".
+    pub fn done(self) -> &'static str {
+        if self == Action::Book { "booked" } else { "cancelled" }
+    }
+}
+
+/// A time during which one kind of call fails at a service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Outage {
+    /// The guard of the service.
+    pub guard: NodeId,
+    /// The kind of call that fails.
+    pub action: Action,
+    /// When the outage begins. The service reads the wall clock, so that clock must be correct in this run.
+    pub from_ms: u64,
+    /// The first moment after the outage.
+    pub until_ms: u64,
+}

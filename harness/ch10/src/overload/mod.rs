@@ -2,35 +2,31 @@
 //! overloaded.
 //!
 //! - [`contract`]: what you implement ([`Gate`], [`Client`]), and what the nodes send each other ([`Message`]).
-//! - `workload`: what a run can contain; `schedules`: the runs that test each promise.
-//! - `cast`: the machine, and the course's own gates and clients; `node`: mixes them with yours.
-//! - `ledger`: what became of each request; `rules`: what must hold for each; `rates`: what must hold for most.
-//! - `scenarios`: more runs, with faults of any length.
-//! - `promises`: what is checked; `figure`: goodput against load.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold for each request, and for most of them.
+//! - `scenarios`: the runs, and the figure of goodput against load.
+//! - `world`: the machine, the course's own gates and clients, and the playground.
 
-mod cast;
 pub mod contract;
-mod figure;
-mod ledger;
-mod node;
-mod playground;
-mod promises;
-mod rates;
 mod rules;
 mod scenarios;
-mod schedules;
-mod workload;
+mod world;
 
 use harness::exercise::Exercise;
+use harness::exercise::table::{Spec, promise, when};
 use harness::processes::{self, Clients, Nodes};
 use sim::Local;
+
+use rules::rates::{self, OVERLOADED, PREFERRED};
+use rules::{GIVEN_UP, HIDDEN, Ledger, REFUSED, RETRIED, SERVED};
+use scenarios::figure;
+use world::node::Node;
+use world::{Part, Service};
 
 pub use contract::{
     Answer, BACKOFF_MS, CAPACITY_PER_S, Client, Config, DECISION_MS, Gate, Job, Message, PATIENCE_MS, PROMPT_MS,
     Request, SLOTS, Value,
 };
-use node::Node;
-use workload::{Part, Service};
 
 /// The exercise, with `G` as the gate and `C` as the clients.
 pub fn exercise<G: Gate, C: Client>() -> Exercise {
@@ -52,6 +48,57 @@ fn nodes<G: Gate, C: Client>(configs: Vec<Part>) -> Local<Service, Node<G, C>> {
 }
 
 fn with(nodes: Nodes<Service>) -> Exercise {
-    Exercise::of_nodes("ch10", "overload", nodes, promises::all(), playground::playground())
+    Exercise::from_node_table("ch10", "overload", nodes, table(), world::playground())
         .with_figure(move || figure::draw(&Clients { nodes }))
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios.
+///
+/// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change.
+#[rustfmt::skip]
+fn table() -> Vec<Spec<Clients<Service>>> {
+    let promise = promise::<Clients<Service>>;
+    vec![
+        promise("light_load_is_served_promptly", rules::prompt, &[SERVED])
+            .numbered(14)
+            .random("naive_gate", when(|index| index % 7 == 4), scenarios::light_with_the_naive_gate)
+            .random("light_load", 0.., scenarios::light),
+
+        promise("every_request_gets_one_true_answer", rules::answers, &[SERVED, GIVEN_UP])
+            .numbered(21)
+            .random("naive_gate", when(|index| index % 7 == 5), scenarios::trouble_with_the_naive_gate)
+            .random("trouble", 0.., scenarios::mixed)
+            .played_by(|seen, _| rules::true_answers(&Ledger::of(seen))),
+
+        promise("the_gate_decides_quickly", rules::quick_decisions, &[SERVED, REFUSED])
+            .numbered(25)
+            .random("trouble", 0.., scenarios::waits),
+
+        promise("goodput_holds_under_overload", rates::goodput, &[OVERLOADED])
+            .numbered(15)
+            .random("overload", 0.., scenarios::overload),
+
+        promise("important_requests_come_first", rates::important_first, &[PREFERRED])
+            .numbered(15)
+            .random("important", 0.., scenarios::important),
+
+        promise("a_greedy_client_starves_nobody", rates::fairness, &[PREFERRED])
+            .numbered(15)
+            .random("greedy", 0.., scenarios::greedy),
+
+        promise("a_single_failure_is_hidden", rules::hidden_failures, &[HIDDEN])
+            .numbered(40)
+            .random("hiccups", 0.., scenarios::hiccups),
+
+        promise("retries_are_few_and_polite", rules::retries, &[SERVED, RETRIED])
+            .numbered(35)
+            .random("naive_gate", when(|index| index % 11 == 10), scenarios::outages_with_the_naive_gate)
+            .random("outages", 0.., scenarios::outages),
+
+        promise("the_service_recovers_by_itself", rules::prompt, &[SERVED])
+            .numbered(49)
+            .scripted("naive_gate_stalls", when(|index| index % 16 == 1), scenarios::stall_of_the_naive_gate)
+            .random("recovery", 0.., scenarios::recovery)
+            .extreme("any_lengths", 7, |draw, _| scenarios::any_lengths(draw)),
+    ]
 }

@@ -5,10 +5,10 @@ use explore::{Breach, Evidence, Verdict};
 use render::explain::plural;
 use sim::Span;
 
-use super::contract::{CAPACITY_PER_S, Message, PATIENCE_MS};
+use super::super::contract::{CAPACITY_PER_S, Message, PATIENCE_MS};
+use super::super::world::{History, Input, client};
 use super::ledger::{At, Ledger, Line};
-use super::rules::{shown_at, true_ledger};
-use super::workload::{History, Input, client};
+use super::{shown_at, true_ledger};
 
 /// Evidence: goodput was measured.
 pub const OVERLOADED: &str = "there are more requests than the machine can do";

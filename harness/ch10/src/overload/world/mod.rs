@@ -1,11 +1,16 @@
 //! What a run can contain: who plays which part, streams of requests, and trouble.
+//!
+//! `cast` has the machine and the course's own gates and clients, and `node` mixes them with the learner's.
+
+mod cast;
+pub mod node;
 
 use std::borrow::Cow;
 use std::fmt;
 use std::ops::Range;
 
 use harness::NodeId;
-use harness::processes::{self, Data, Entry, Step, Workload};
+use harness::processes::{self, Data, Entry, Menu, Playground, Run, Step, Workload};
 use rand::RngExt;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
@@ -152,7 +157,6 @@ impl Workload for Service {
     type Extra = Cast;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> processes::Scenarios<Self> = super::scenarios::all;
 
     fn configs(schedule: &Schedule) -> Vec<Part> {
         let Cast { gate, clients, .. } = schedule.setup.extra;
@@ -205,6 +209,42 @@ impl Workload for Service {
             Part::Unreliable { .. } => "unreliable gate",
             Part::Rude { .. } => "rude client",
         }
+    }
+}
+
+/// A run without entries, with one client for each of these latencies to the gate.
+pub fn empty(gate_part: Part, clients: Part, latencies_ms: &[u64]) -> Schedule {
+    let cast = Cast { gate: gate_part, clients, id_step: 1, judged: Span::new(0, 0) };
+    // Gate and machine are 100 microseconds apart, and the links of clients add to that.
+    let links = latencies_ms.iter().enumerate().map(|(nth, ms)| (client(nth), ms * 1_000 - 100));
+    let longer_us = links.flat_map(|(node, by_us)| [(node, gate(), by_us), (gate(), node, by_us)]).collect();
+    let setup = Run { latency_us: (100, 100), longer_us, ..Run::with(2 + latencies_ms.len(), 0, 0, cast) };
+    Schedule { setup, entries: Vec::new() }
+}
+
+/// The gate, the machine, and two clients. The table says which promises judge a play.
+pub fn playground() -> Playground<Service> {
+    Playground {
+        start: || empty(Part::Gate, Part::Client, &[5, 5]),
+        menu,
+        allows: |_, _| &[],
+        limits: "No message gets lost, and no node crashes. The trouble here is load, and a slow machine.",
+        promises: Vec::new(),
+    }
+}
+
+fn menu(menu: &Menu<'_, Service>) -> Vec<(&'static str, Ask)> {
+    let id = 100 * u64::from(menu.fresh());
+    let request = |important| Ask::Once(Input::Request(Request { id, important }));
+    let slow = |percent| Ask::Once(Input::Slow { percent, for_ms: 300 });
+    match menu.node {
+        node if node == gate() => Vec::new(),
+        node if node == machine() => vec![("stall for 300 ms", slow(0)), ("half speed for 300 ms", slow(50))],
+        _ => vec![
+            ("a request", request(false)),
+            ("an important request", request(true)),
+            ("16 requests at once", Ask::Burst(id..id + 16)),
+        ],
     }
 }
 

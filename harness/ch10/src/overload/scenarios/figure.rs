@@ -5,10 +5,9 @@ use harness::processes::{Clients, Entry};
 use render::chart::{Chart, Series};
 use sim::{Choice, Span};
 
-use super::contract::CAPACITY_PER_S;
-use super::ledger::Ledger;
-use super::schedules;
-use super::workload::{Ask, Part, Service, Stream, client};
+use super::super::contract::CAPACITY_PER_S;
+use super::super::rules::Ledger;
+use super::super::world::{Ask, Part, Service, Stream, client, empty};
 
 /// The loads that are measured, in requests per second.
 const LOADS_PER_S: [u64; 11] = [0, 25, 50, 75, 90, 105, 120, 150, 200, 250, 300];
@@ -48,7 +47,7 @@ pub fn draw(cluster: &Clients<Service>) -> Result<Chart, String> {
 
 /// The requests per second that are served with this gate at this load.
 fn goodput(cluster: &Clients<Service>, gate: Part, per_s: u64) -> Result<f64, String> {
-    let mut schedule = schedules::empty(gate, Part::Rude { retries: 3 }, &[5; CLIENTS]);
+    let mut schedule = empty(gate, Part::Rude { retries: 3 }, &[5; CLIENTS]);
     let stream = Stream { clients: CLIENTS, per_s, at_once: 1, for_ms: MEASURED.until_ms, important: false };
     schedule.entries.push(Entry::Ask { node: client(0), ask: Ask::Stream(stream), at_ms: 0 });
     schedule.setup.end_ms = MEASURED.until_ms;

@@ -6,8 +6,8 @@ use harness::NodeId;
 use harness::processes::{Fact, TimedFact};
 use sim::{EventId, Span};
 
-use super::contract::{Job, Message, PATIENCE_MS, Request, Value};
-use super::workload::{Heard, History, Input, Output, Service, gate, machine};
+use super::super::contract::{Job, Message, PATIENCE_MS, Request, Value};
+use super::super::world::{Heard, History, Input, Output, Service, gate, machine};
 
 /// Something that was seen, with its time and its event.
 #[derive(Clone, Copy)]

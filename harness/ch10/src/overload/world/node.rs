@@ -6,9 +6,9 @@ use std::convert::identity;
 use harness::Either::{self, First, Second};
 use harness::{Context, NodeId, Process};
 
+use super::super::contract::{Client, Config, Gate, Message};
 use super::cast::{self, Actor};
-use super::contract::{Client, Config, Gate, Message};
-use super::workload::{Heard, Input, Output, Part, gate, machine};
+use super::{Heard, Input, Output, Part, gate, machine};
 
 /// A node, and the last message that it has received.
 #[derive(Clone, Hash)]

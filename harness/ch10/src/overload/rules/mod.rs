@@ -1,4 +1,9 @@
 //! What must hold for every single request and call. Each rule counts the evidence that it was put to the test.
+//!
+//! `ledger` says what became of each request, and `rates` what must hold for most of them.
+
+mod ledger;
+pub mod rates;
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -8,8 +13,10 @@ use render::explain::plural;
 use sim::{Lane, Span};
 
 use super::contract::{BACKOFF_MS, DECISION_MS, Job, Message, PATIENCE_MS, PROMPT_MS, Request};
-use super::ledger::{At, Ledger, Line, Record, is_within};
-use super::workload::{History, gate, machine};
+use super::world::{History, gate, machine};
+use ledger::{At, Line, Record, is_within};
+
+pub use ledger::Ledger;
 
 /// Evidence: the service has worked at least once.
 pub const SERVED: &str = "a request is served";

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 use harness::{NodeId, Process};
 use rand::RngExt;
 
-use super::contract::{Answer, Job, Message, PATIENCE_MS, Request, SLOTS, Value};
-use super::workload::{Failure, Input, Output, Part, gate, machine};
+use super::super::contract::{Answer, Job, Message, PATIENCE_MS, Request, SLOTS, Value};
+use super::{Failure, Input, Output, Part, gate, machine};
 
 type Context<'a> = harness::Context<'a, Actor>;
 

@@ -14,7 +14,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 macro_rules! pem {
     ($name:literal) => {
-        include_str!(concat!("../../../harness/ch01/src/secure_channel/identities/", $name, ".pem"))
+        include_str!(concat!("../../../harness/ch01/src/secure_channel/world/identities/", $name, ".pem"))
     };
 }
 

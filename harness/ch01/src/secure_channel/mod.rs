@@ -2,40 +2,30 @@
 //! talk to, nobody else can read a message, and every change on the way is detected.
 //!
 //! - [`contract`]: what you implement ([`SecureChannel`]) and what you are given ([`Wire`], [`Credentials`], [`Limits`]).
-//! - `plan`: what a schedule can contain; `world`, `part`, `steps`: how it is played; `seen`: what is observed.
-//! - `network`: the wire, and the attacker in the middle.
-//! - `peer` and `identities`: the ends that are not under test, and all the certificates.
-//! - `schedules`: which schedules put each promise to the test.
-//! - `scenarios`: more runs, with faults of any length.
-//! - `promises`, `always`, `arriving` and `words`: what is checked, and how it is reported.
-//! - `proxy`: both ends in another process.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the runs.
+//! - `world`: the wire, the attacker, the other ends and their certificates.
 //!
 //! The TLS is real rustls. Its keys are random, so the encrypted bytes differ from run to run. No verdict depends on
 //! them.
 
-mod always;
-mod arriving;
 pub mod contract;
-mod identities;
-mod network;
-mod part;
-mod peer;
-mod plan;
-mod promises;
-mod proxy;
+mod rules;
 mod scenarios;
-mod schedules;
-mod seen;
-mod steps;
-#[cfg(test)]
-mod tests;
-mod words;
 mod world;
 
 use std::sync::Arc;
 
-use harness::exercise::Exercise;
+use harness::exercise::table::{promise, when};
+use harness::exercise::{Exercise, Spec};
 use harness::serve::Service;
+
+use rules::{BROKEN, KEPT_WAITING, LATE, REFUSED, REPLAYED, TOGETHER, TOLD, TOO_LONG, TRUNCATED};
+use scenarios::mixed::{Feature, Harm, any_attack, any_talk};
+use scenarios::{attacks, talk};
+use world::plan::evidence::{CUT, DELIVERED, FLIPPED, GIVEN_UP, OPENED, REPEATED};
+use world::{Between, proxy};
 
 pub use contract::{ChannelError, Credentials, Limits, SecureChannel, Wire};
 
@@ -45,7 +35,7 @@ pub fn exercise<C: SecureChannel>() -> Exercise {
         connect: |wire, credentials, name, limits| Ok(Arc::new(C::connect(wire, credentials, name, limits)?)),
         accept: |wire, credentials, limits| Ok(Arc::new(C::accept(wire, credentials, limits)?)),
     };
-    Exercise::in_world("ch01", "secure_channel", world::Between { make }, promises::all())
+    Exercise::from_table("ch01", "secure_channel", Between { make }, table())
 }
 
 /// The exercise, with both ends in a process of their own.
@@ -56,4 +46,117 @@ pub fn remote() -> Exercise {
 /// The service that such a process runs, with `C` as both ends of the channel.
 pub fn serve<C: SecureChannel>() -> Box<dyn Service> {
     proxy::serve::<C>()
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios.
+///
+/// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change.
+#[rustfmt::skip]
+fn table() -> Vec<Spec<Between>> {
+    let promise = promise::<Between>;
+    let refusal = |name| promise(name, rules::refused, &[REFUSED, OPENED]);
+    vec![
+        promise("messages_arrive_whole_and_in_order", rules::whole, &[DELIVERED])
+            .numbered(14)
+            .scripted("backlog", [3], talk::client_backlog)
+            .scripted("most_messages", [9], talk::most_messages)
+            .random("sizes", 0..12, talk::sizes)
+            .random("any_talk", 12.., |draw| any_talk(draw, Feature::Sizes))
+            .extreme("any_lengths", 4, |draw, _| talk::any_lengths(draw)),
+
+        promise("neither_direction_waits_for_the_other", rules::both_ways, &[DELIVERED])
+            .numbered(6)
+            .random("both_ways", 0.., talk::both_ways),
+
+        promise("messages_of_several_tasks_do_not_mix", rules::unmixed, &[TOGETHER])
+            .numbered(8)
+            .random("crowds", 0..6, talk::crowds)
+            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Crowd)),
+
+        promise("a_dropped_receive_loses_nothing", rules::nothing_lost, &[GIVEN_UP, DELIVERED])
+            .numbered(9)
+            .random("impatience", 0..5, talk::impatience)
+            .scripted("close_calls", [5], talk::close_calls)
+            .scripted("backlog", [8], talk::impatient_backlog)
+            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Impatience)),
+
+        promise("a_clean_close_ends_one_direction", rules::closed, &[LATE])
+            .numbered(11)
+            .random("closes", 0..6, talk::closes)
+            .scripted("both_close", when(|index| index % 11 == 10), talk::both_close)
+            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Close)),
+
+        promise("a_cut_stream_is_not_a_clean_end", rules::cut, &[CUT, TRUNCATED])
+            .numbered(18)
+            .random("early_goodbye", [4, 9, 10], attacks::early_goodbye)
+            .scripted("refused_late", [11], attacks::refused_late)
+            .random("cuts", 0..12, attacks::cuts)
+            .random("any_attack", 12..16, |draw| any_attack(draw, Harm::Truncation))
+            .scripted("late_alert", [16], |draw| attacks::ends_late(draw, true))
+            .scripted("cut_behind_a_backlog", 17.., |draw| attacks::ends_late(draw, false)),
+
+        promise("nothing_readable_is_on_the_wire", rules::secret, &[DELIVERED, CUT])
+            .numbered(2)
+            .random("secrets", when(|index| index % 2 == 1), attacks::secrets)
+            .random("half_a_secret", 0.., attacks::half_a_secret),
+
+        refusal("a_server_of_another_authority_is_refused")
+            .numbered(6)
+            .random("strangers", 0.., attacks::strange_servers),
+
+        refusal("a_server_of_another_name_is_refused")
+            .numbered(7)
+            .random("other_names", 0.., attacks::other_names),
+
+        refusal("an_expired_certificate_is_refused")
+            .numbered(7)
+            .random("wrong_dates", 0..5, attacks::expired)
+            .scripted("expired_issuers", 5.., attacks::expired_issuers),
+
+        refusal("a_client_without_a_certificate_is_refused")
+            .numbered(3)
+            .random("nameless", 0.., attacks::nameless_clients),
+
+        refusal("a_client_of_another_authority_is_refused")
+            .numbered(6)
+            .random("strangers", 0.., attacks::strange_clients),
+
+        refusal("older_protocol_versions_are_refused")
+            .numbered(3)
+            .random("old_versions", 0.., attacks::old_versions),
+
+        refusal("a_failed_handshake_never_falls_back_to_plain_text")
+            .numbered(8)
+            .scripted("flood", [5], attacks::flood)
+            .scripted("half_a_hello", when(|index| index % 4 == 3), attacks::half_a_hello)
+            .random("failing_handshakes", 0.., attacks::failing_handshakes),
+
+        promise("a_handshake_ends_in_time", rules::timed_out, &[KEPT_WAITING, OPENED])
+            .numbered(8)
+            .random("slow_handshakes", 0.., attacks::slow_handshakes),
+
+        promise("a_flipped_bit_ends_the_session", rules::tampered, &[FLIPPED, BROKEN])
+            .numbered(12)
+            .random("flips", 0..8, attacks::flips)
+            .random("any_attack", 8.., |draw| any_attack(draw, Harm::Flip)),
+
+        promise("recorded_traffic_is_refused", rules::replayed, &[REPEATED, REPLAYED, BROKEN])
+            .numbered(8)
+            .scripted("recording", [0, 4], attacks::recording)
+            .scripted("junk", [2], attacks::junk)
+            .random("repeats", 0..6, attacks::repeats)
+            .random("any_attack", 6.., |draw| any_attack(draw, Harm::Repeat)),
+
+        promise("a_message_beyond_the_limit_is_refused", rules::limited, &[TOO_LONG, OPENED])
+            .numbered(12)
+            .random("boasts", 0..3, talk::boasts)
+            .random("any_talk", 3..8, |draw| any_talk(draw, Feature::Limit))
+            .random("any_attack", 8.., |draw| any_attack(draw, Harm::Boast)),
+
+        promise("an_end_that_gives_up_says_so", rules::told, &[TOLD, OPENED])
+            .numbered(16)
+            .scripted("while_answering", when(|index| index % 16 >= 14), attacks::fails_while_answering)
+            .random("while_busy", when(|index| index % 3 == 2), attacks::fails_while_busy)
+            .random("refusals", 0.., attacks::refusals),
+    ]
 }

@@ -1,7 +1,7 @@
 //! Generates the certificates that the checks of `secure_channel` use.
 //!
 //! ```text
-//! cargo run -p certificates -- harness/ch01/src/secure_channel/identities
+//! cargo run -p certificates -- harness/ch01/src/secure_channel/world/identities
 //! ```
 //!
 //! They are generated once and checked in, so that learners need not compile the generator, and every run sees the same
@@ -21,7 +21,7 @@ type Issuer = CertifiedIssuer<'static, KeyPair>;
 
 fn main() -> ExitCode {
     let Some(folder) = std::env::args().nth(1) else {
-        eprintln!("Name the output folder: cargo run -p certificates -- harness/ch01/src/secure_channel/identities");
+        eprintln!("Name the output folder: cargo run -p certificates -- harness/ch01/src/secure_channel/world/identities");
         return ExitCode::from(2);
     };
     match files() {

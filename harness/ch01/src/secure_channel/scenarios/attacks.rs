@@ -2,15 +2,17 @@
 
 use super::*;
 
-/// Secret messages. In every other schedule, the stream is truncated in the middle of a long message.
-pub fn secrets(draw: &mut Draw) -> Schedule {
-    if draw.index % 2 == 1 {
-        return Plan { setup: setup(draw, Cast::Both), entries: some_talk(draw) };
-    }
+/// The stream is truncated in the middle of a long secret message.
+pub fn half_a_secret(draw: &mut Draw) -> Schedule {
     let from = any_side(draw);
     let mut plan = tampering(draw, Place::Message(1), from, Tamper::Cut { per_mille: 800 });
     plan.entries[0] = says(from, BEGIN_MS, 1, 40_000);
     plan
+}
+
+/// Both ends send secret messages.
+pub fn secrets(draw: &mut Draw) -> Schedule {
+    Plan { setup: setup(draw, Cast::Both), entries: some_talk(draw) }
 }
 
 /// The other end takes each of these poses in turn; the code under test plays against it.
@@ -70,7 +72,7 @@ fn with_a_bad_key(is_bad: bool, mut plan: Schedule) -> Schedule {
     plan
 }
 
-/// Ends whose certificate is not valid any more, or not yet, or whose issuer has expired.
+/// Ends whose certificate is not valid any more, or not yet.
 pub fn expired(draw: &mut Draw) -> Schedule {
     const POSES: [(Side, Pose); 4] = [
         (Side::Server, Pose::Expired),
@@ -78,17 +80,19 @@ pub fn expired(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Expired),
         (Side::Server, Pose::Early),
     ];
-    if draw.index >= 5 {
-        let who = Side::ALL[draw.index as usize % 2];
-        let entries = vec![Entry::Poses { who, what: Pose::ExpiredIssuer }];
-        return Plan { setup: setup(draw, Cast::Only(who.other())), entries };
-    }
     let mut plan = posing(draw, &POSES);
     if draw.index % 3 == 1 {
         // By a clock other than the system's, the certificate is valid by then.
         plan.entries.push(Entry::OpenLate { after_ms: 300_000 });
     }
     plan
+}
+
+/// Ends whose issuer has expired.
+pub fn expired_issuers(draw: &mut Draw) -> Schedule {
+    let who = Side::ALL[draw.index as usize % 2];
+    let entries = vec![Entry::Poses { who, what: Pose::ExpiredIssuer }];
+    Plan { setup: setup(draw, Cast::Only(who.other())), entries }
 }
 
 /// A client that shows no certificate.
@@ -116,18 +120,22 @@ pub fn failing_handshakes(draw: &mut Draw) -> Schedule {
         (Side::Server, Pose::OldVersion),
         (Side::Client, Pose::OldVersion),
     ];
-    if draw.index == 5 {
-        let who = any_side(draw);
-        let entries = vec![Entry::Poses { who, what: Pose::Floods }];
-        return Plan { setup: setup(draw, Cast::Only(who.other())), entries };
-    }
-    if draw.index % 4 == 3 {
-        let from = turns(draw);
-        let mut entries = some_talk(draw);
-        entries.push(Entry::Tampers { from, place: Place::Handshake(1), tamper: Tamper::Cut { per_mille: 500 } });
-        return Plan { setup: setup(draw, Cast::Only(from.other())), entries };
-    }
     posing(draw, &POSES)
+}
+
+/// A hello that is longer than the buffer of rustls.
+pub fn flood(draw: &mut Draw) -> Schedule {
+    let who = any_side(draw);
+    let entries = vec![Entry::Poses { who, what: Pose::Floods }];
+    Plan { setup: setup(draw, Cast::Only(who.other())), entries }
+}
+
+/// The stream ends in the middle of the first bytes of the handshake.
+pub fn half_a_hello(draw: &mut Draw) -> Schedule {
+    let from = turns(draw);
+    let mut entries = some_talk(draw);
+    entries.push(Entry::Tampers { from, place: Place::Handshake(1), tamper: Tamper::Cut { per_mille: 500 } });
+    Plan { setup: setup(draw, Cast::Only(from.other())), entries }
 }
 
 /// Ends that never complete the handshake.
@@ -212,9 +220,6 @@ fn turns(draw: &Draw) -> Side {
 
 /// A bit is flipped.
 pub fn flips(draw: &mut Draw) -> Schedule {
-    if draw.index >= 8 {
-        return any_attack(draw, Harm::Flip);
-    }
     let from = turns(draw);
     // After its own goodbye, an end still has good messages at hand when it finds the bad one.
     let is_late = draw.index == 4;
@@ -228,28 +233,30 @@ pub fn flips(draw: &mut Draw) -> Schedule {
     if is_late { after_a_goodbye(plan, from) } else { plan }
 }
 
-/// A message is duplicated within its session, or a whole recording is replayed to a new end. Or a message is lost,
-/// or the attacker adds bytes.
-pub fn repeats(draw: &mut Draw) -> Schedule {
-    if draw.index >= 6 {
-        return any_attack(draw, Harm::Repeat);
-    }
+/// The attacker adds bytes after the goodbye.
+pub fn junk(draw: &mut Draw) -> Schedule {
     let from = turns(draw);
-    if draw.index == 2 {
-        return tampering(draw, Place::Goodbye, from, Tamper::Junk);
-    }
-    if draw.index.is_multiple_of(2) {
-        let cast = Cast::Only(from.other());
-        let mut entries = some_talk(draw);
-        entries.push(Entry::Replay { of: from });
-        return Plan { setup: setup(draw, cast), entries };
-    }
+    tampering(draw, Place::Goodbye, from, Tamper::Junk)
+}
+
+/// A message is duplicated, replaced by a goodbye, or lost.
+pub fn repeats(draw: &mut Draw) -> Schedule {
+    let from = turns(draw);
     let place = Place::Message(draw.random.random_range(1..=2));
-    tampering(draw, place, from, [Tamper::Repeat, Tamper::Forge, Tamper::Lose][draw.index as usize / 2])
+    tampering(draw, place, from, [Tamper::Repeat, Tamper::Forge, Tamper::Lose][draw.index as usize / 2 % 3])
+}
+
+/// A whole recording is replayed to a new end.
+pub fn recording(draw: &mut Draw) -> Schedule {
+    let from = turns(draw);
+    let cast = Cast::Only(from.other());
+    let mut entries = some_talk(draw);
+    entries.push(Entry::Replay { of: from });
+    Plan { setup: setup(draw, cast), entries }
 }
 
 /// The stream ends without a goodbye after good messages: with an alert, or while hundreds of them wait to be received.
-fn ends_late(draw: &mut Draw, with_an_alert: bool) -> Schedule {
+pub fn ends_late(draw: &mut Draw, with_an_alert: bool) -> Schedule {
     let from = any_side(draw);
     let who = from.other();
     let entries = if with_an_alert {
@@ -268,36 +275,7 @@ fn ends_late(draw: &mut Draw, with_an_alert: bool) -> Schedule {
 
 /// The stream ends too early.
 pub fn cuts(draw: &mut Draw) -> Schedule {
-    if draw.index >= 12 {
-        return if draw.index < 16 { any_attack(draw, Harm::Truncation) } else { ends_late(draw, draw.index == 16) };
-    }
-    if draw.index % 12 == 11 {
-        // Not truncated, but no clean end either: a client has opened the channel before the server refuses it.
-        let mut entries = some_talk(draw);
-        entries.push(Entry::Poses { who: Side::Server, what: Pose::Refuses });
-        return Plan { setup: closed_by(Side::Server, setup(draw, Cast::Only(Side::Client))), entries };
-    }
     let from = turns(draw);
-    if matches!(draw.index % 12, 4 | 9 | 10) {
-        let message_bytes = draw.random.random_range(50..=40_000);
-        // Stop in the length, between the length and the message, or in a huge message that the limit allows.
-        let what = match draw.index % 12 {
-            9 => Pose::StopsAfter { bytes: draw.random.random_range(1..LENGTH_BYTES) },
-            10 => Pose::StopsAfter { bytes: LENGTH_BYTES },
-            _ => Pose::Boasts { bytes: 20_000_000 },
-        };
-        // A good message may come first.
-        let count = if draw.index % 12 == 9 { 1 } else { 2 };
-        let mut entries = vec![says(from, BEGIN_MS, count, message_bytes), Entry::Poses { who: from, what }];
-        if from == Side::Client {
-            // All of it arrives together with the client's proof of identity.
-            entries.push(Entry::Held { from, from_ms: 1, to_ms: BEGIN_MS + 150 });
-        }
-        let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
-        setup.limits.max_message_bytes = u32::MAX as usize;
-        let plan = Plan { setup, entries };
-        return if draw.index == 9 { after_a_goodbye(plan, from) } else { plan };
-    }
     let place = some_place(draw, from);
     let per_mille = match place {
         Place::Message(_) if draw.random.random_bool(0.5) => 1000,
@@ -310,8 +288,38 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
     if draw.random.random_bool(0.5) || draw.index.is_multiple_of(4) { after_a_goodbye(plan, from) } else { plan }
 }
 
+/// Not truncated, but no clean end either: a client has opened the channel before the server refuses it.
+pub fn refused_late(draw: &mut Draw) -> Schedule {
+    let mut entries = some_talk(draw);
+    entries.push(Entry::Poses { who: Side::Server, what: Pose::Refuses });
+    Plan { setup: closed_by(Side::Server, setup(draw, Cast::Only(Side::Client))), entries }
+}
+
+/// The goodbye comes in the middle of a message.
+pub fn early_goodbye(draw: &mut Draw) -> Schedule {
+    let from = turns(draw);
+    let message_bytes = draw.random.random_range(50..=40_000);
+    // Stop in the length, between the length and the message, or in a huge message that the limit allows.
+    let what = match draw.index % 12 {
+        9 => Pose::StopsAfter { bytes: draw.random.random_range(1..LENGTH_BYTES) },
+        10 => Pose::StopsAfter { bytes: LENGTH_BYTES },
+        _ => Pose::Boasts { bytes: 20_000_000 },
+    };
+    // A good message may come first.
+    let count = if draw.index % 12 == 9 { 1 } else { 2 };
+    let mut entries = vec![says(from, BEGIN_MS, count, message_bytes), Entry::Poses { who: from, what }];
+    if from == Side::Client {
+        // All of it arrives together with the client's proof of identity.
+        entries.push(Entry::Held { from, from_ms: 1, to_ms: BEGIN_MS + 150 });
+    }
+    let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
+    setup.limits.max_message_bytes = u32::MAX as usize;
+    let plan = Plan { setup, entries };
+    if draw.index == 9 { after_a_goodbye(plan, from) } else { plan }
+}
+
 /// A handshake fails while the network is still busy with the answer to its good first part.
-fn fails_while_answering(draw: &mut Draw) -> Schedule {
+pub fn fails_while_answering(draw: &mut Draw) -> Schedule {
     let from = Side::ALL[draw.index as usize % 2];
     let who = from.other();
     let tamper = if from == Side::Client { Tamper::Repeat } else { Tamper::Flip { per_mille: 1000 } };
@@ -322,6 +330,38 @@ fn fails_while_answering(draw: &mut Draw) -> Schedule {
     ];
     entries.extend(draw.random.random_bool(0.5).then_some(Entry::Drops { who }));
     Plan { setup: closed_by(from, setup(draw, Cast::Only(who))), entries }
+}
+
+/// A session fails while the end under test is busy with other things.
+pub fn fails_while_busy(draw: &mut Draw) -> Schedule {
+    let from = any_side(draw);
+    let per_mille = draw.random.random_range(0..=1000);
+    let tamper = if draw.index.is_multiple_of(2) { Tamper::Flip { per_mille } } else { Tamper::Cut { per_mille } };
+    let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
+    let mut entries = vec![
+        says(from, BEGIN_MS, 1, draw.random.random_range(50..=300)),
+        Entry::Tampers { from, place: Place::Message(1), tamper },
+    ];
+    // The receive that detects the failure is given up before the network has accepted the alert. Or the network is
+    // busy with messages of many tasks. Or both, and the receive is given up before it is the alert's turn.
+    let both = draw.index % 12 == 11;
+    if both || draw.index.is_multiple_of(2) {
+        entries.push(Entry::Slow { from: from.other() });
+    }
+    if both || draw.index.is_multiple_of(4) {
+        entries.push(Entry::Impatient { who: from.other(), every_ms: MOMENT_MS - 1, rests_ms: 0 });
+    }
+    if both || draw.index % 4 == 2 {
+        setup.at_once = true;
+        // Some sends are in progress, and others wait for them.
+        for before_ms in [2, 1] {
+            let (at_ms, count) = (BEGIN_MS + setup.latency_ms - before_ms, draw.random.random_range(3..=8));
+            // The alert may be behind hundreds of messages.
+            let count = if draw.index == 2 && before_ms == 1 { 390 } else { count };
+            entries.push(Entry::SayTogether { who: from.other(), at_ms, count, bytes: 50 });
+        }
+    }
+    Plan { setup, entries }
 }
 
 /// Sessions that the code under test has to end.
@@ -337,39 +377,6 @@ pub fn refusals(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Dribbles),
         (Side::Client, Pose::Refuses),
     ];
-    if draw.index % 16 >= 14 {
-        return fails_while_answering(draw);
-    }
-    if draw.index % 3 == 2 {
-        let from = any_side(draw);
-        let per_mille = draw.random.random_range(0..=1000);
-        let tamper = if draw.index.is_multiple_of(2) { Tamper::Flip { per_mille } } else { Tamper::Cut { per_mille } };
-        let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
-        let mut entries = vec![
-            says(from, BEGIN_MS, 1, draw.random.random_range(50..=300)),
-            Entry::Tampers { from, place: Place::Message(1), tamper },
-        ];
-        // The receive that detects the failure is given up before the network has accepted the alert. Or the network is
-        // busy with messages of many tasks. Or both, and the receive is given up before it is the alert's turn.
-        let both = draw.index % 12 == 11;
-        if both || draw.index.is_multiple_of(2) {
-            entries.push(Entry::Slow { from: from.other() });
-        }
-        if both || draw.index.is_multiple_of(4) {
-            entries.push(Entry::Impatient { who: from.other(), every_ms: MOMENT_MS - 1, rests_ms: 0 });
-        }
-        if both || draw.index % 4 == 2 {
-            setup.at_once = true;
-            // Some sends are in progress, and others wait for them.
-            for before_ms in [2, 1] {
-                let (at_ms, count) = (BEGIN_MS + setup.latency_ms - before_ms, draw.random.random_range(3..=8));
-                // The alert may be behind hundreds of messages.
-                let count = if draw.index == 2 && before_ms == 1 { 390 } else { count };
-                entries.push(Entry::SayTogether { who: from.other(), at_ms, count, bytes: 50 });
-            }
-        }
-        return Plan { setup, entries };
-    }
     let mut plan = posing(draw, &POSES);
     if let Cast::Only(who) = plan.setup.cast {
         // The other end closes first, because an end that has already closed the channel can't fail to end its stream.

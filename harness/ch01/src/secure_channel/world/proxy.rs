@@ -8,7 +8,7 @@ use harness::serve::{Service, order};
 use serde::{Deserialize, Serialize};
 use sim::codec::Blob;
 
-use super::contract::*;
+use super::super::contract::*;
 
 /// The arguments that an end is created from.
 #[derive(Serialize, Deserialize)]

@@ -14,15 +14,13 @@ use harness::stage::{Stage, poll_once, sleep, timeout};
 use sim::{EventId, Lane, Tone};
 use tokio::task::JoinHandle;
 
-use super::arriving::GRAIN_MS;
-use super::contract::*;
+use super::super::contract::*;
 use super::identities::{BANK, Identity, lengthen, renewed_authority};
 use super::network::Network;
 use super::peer::{Config, Manner, Peer, rude};
-use super::plan::{Entry, Lack, MOMENT_MS, Place, Pose, Setup, Side, evidence, text};
+use super::plan::{Entry, GRAIN_MS, Lack, MOMENT_MS, Place, Pose, Setup, Side, evidence, text};
 use super::seen::{Said, SideSeen};
 use super::steps::{Step, close_ms, done_ms, steps};
-use super::world::Make;
 
 /// How long an end that has failed may take to tell the other.
 const TELL_MS: u64 = 10;
@@ -32,6 +30,16 @@ pub const PATIENCE_MS: u64 = 3_000;
 
 /// The most messages that an end receives. No schedule sends that many.
 const MAX_HEARD: usize = 10_000;
+
+/// The result of creating an end.
+pub type Made = Result<Arc<dyn SecureChannel>, ChannelError>;
+
+/// The functions that create the ends under test.
+#[derive(Clone, Copy)]
+pub struct Make {
+    pub connect: fn(Arc<dyn Wire>, Credentials, String, Limits) -> Made,
+    pub accept: fn(Arc<dyn Wire>, Credentials, Limits) -> Made,
+}
 
 /// One end's part in a session.
 pub struct Part {

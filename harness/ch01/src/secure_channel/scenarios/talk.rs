@@ -1,5 +1,7 @@
 //! Sessions in which everybody is honest.
 
+use harness::processes::extremes::any_length;
+
 use super::*;
 
 /// More messages than fit into a queue whose size seemed large enough, or than a solution expects in one session.
@@ -22,19 +24,21 @@ fn backlog(draw: &mut Draw, who: Side, after: usize) -> Schedule {
     Plan { setup, entries }
 }
 
+/// The client has a backlog: it receives one message, and the others a day later.
+pub fn client_backlog(draw: &mut Draw) -> Schedule {
+    backlog(draw, Side::Client, 1)
+}
+
+/// The end under test sends as many messages as it has to.
+pub fn most_messages(draw: &mut Draw) -> Schedule {
+    let who = any_side(draw);
+    let entries = vec![Entry::Chatters { who, at_ms: BEGIN_MS, count: 1_100 }];
+    Plan { setup: closed_by(who, setup(draw, Cast::Only(who))), entries }
+}
+
 /// Messages of all sizes, on a wire that splits and joins them in all ways.
 pub fn sizes(draw: &mut Draw) -> Schedule {
     const BYTES: [usize; 7] = [0, 1, 40, 4_000, 20_000, 70_000, MAX_MESSAGE_BYTES];
-    match draw.index {
-        3 => return backlog(draw, Side::Client, 1),
-        9 => {
-            let who = any_side(draw);
-            let entries = vec![Entry::Chatters { who, at_ms: BEGIN_MS, count: 1_100 }];
-            return Plan { setup: closed_by(who, setup(draw, Cast::Only(who))), entries };
-        }
-        12.. => return any_talk(draw, Feature::Sizes),
-        _ => {}
-    }
     let cast = any_cast(draw);
     let mut setup = setup(draw, cast);
     // Data that arrives with the client's proof of identity reaches a server that is not open yet.
@@ -182,9 +186,6 @@ fn overlapping(who: Side, from_ms: u64, count: u64) -> impl Iterator<Item = Entr
 
 /// Several tasks send through one end, into a slow network.
 pub fn crowds(draw: &mut Draw) -> Schedule {
-    if draw.index >= 6 {
-        return any_talk(draw, Feature::Crowd);
-    }
     let who = Side::ALL[draw.index as usize % 2];
     // The longer messages don't fit into one TLS record.
     let most_bytes = [2_000, 60_000, MAX_MESSAGE_BYTES - 100][draw.index as usize / 2 % 3];
@@ -212,34 +213,8 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
 
 /// Receives that are given up while a long message trickles in; half of the time the same end sends meanwhile.
 pub fn impatience(draw: &mut Draw) -> Schedule {
-    if draw.index == 8 {
-        let mut plan = backlog(draw, Side::Server, 0);
-        plan.setup.in_a_hurry = true;
-        plan.entries.push(Entry::Impatient { who: Side::Server, every_ms: 1, rests_ms: 0 });
-        return plan;
-    }
-    if draw.index >= 6 {
-        return any_talk(draw, Feature::Impatience);
-    }
     let who = Side::ALL[draw.index as usize % 2];
     let from = who.other();
-    if draw.index % 6 == 5 {
-        // Hundreds of messages, each arriving at the very moment when a receive is given up.
-        let count = draw.random.random_range(130..=150);
-        let mut entries = vec![
-            Entry::Chatters { who: from, at_ms: BEGIN_MS, count },
-            Entry::UpdatesKeys { who: from },
-            Entry::Slow { from },
-            Entry::Impatient { who, every_ms: 1, rests_ms: 0 },
-        ];
-        // Some of them arrive while the end's own messages wait for the network. Both take 3 ms each, so there
-        // is a burst for each of the three offsets between them.
-        entries.push(Entry::Slow { from: who });
-        entries.extend([20, 120, 220].into_iter().flat_map(|ms| overlapping(who, BEGIN_MS + ms, 12)));
-        // An end may answer every key update, and rustls accepts only 32 of them without a message in between.
-        entries.extend((1..=8).map(|nth| says(who, BEGIN_MS + nth * 100, 1, 50)));
-        return Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries };
-    }
     let bytes = draw.random.random_range(1_000..=5_000);
     let mut entries = vec![
         says(from, BEGIN_MS, draw.random.random_range(1..=2), draw.random.random_range(20_000..=60_000)),
@@ -260,14 +235,36 @@ pub fn impatience(draw: &mut Draw) -> Schedule {
     Plan { setup: Setup { at_once, ..setup }, entries }
 }
 
+/// The server has a backlog, and gives up a receive every millisecond.
+pub fn impatient_backlog(draw: &mut Draw) -> Schedule {
+    let mut plan = backlog(draw, Side::Server, 0);
+    plan.setup.in_a_hurry = true;
+    plan.entries.push(Entry::Impatient { who: Side::Server, every_ms: 1, rests_ms: 0 });
+    plan
+}
+
+/// Hundreds of messages, each arriving at the very moment when a receive is given up.
+pub fn close_calls(draw: &mut Draw) -> Schedule {
+    let who = Side::ALL[draw.index as usize % 2];
+    let from = who.other();
+    let count = draw.random.random_range(130..=150);
+    let mut entries = vec![
+        Entry::Chatters { who: from, at_ms: BEGIN_MS, count },
+        Entry::UpdatesKeys { who: from },
+        Entry::Slow { from },
+        Entry::Impatient { who, every_ms: 1, rests_ms: 0 },
+    ];
+    // Some of them arrive while the end's own messages wait for the network. Both take 3 ms each, so there
+    // is a burst for each of the three offsets between them.
+    entries.push(Entry::Slow { from: who });
+    entries.extend([20, 120, 220].into_iter().flat_map(|ms| overlapping(who, BEGIN_MS + ms, 12)));
+    // An end may answer every key update, and rustls accepts only 32 of them without a message in between.
+    entries.extend((1..=8).map(|nth| says(who, BEGIN_MS + nth * 100, 1, 50)));
+    Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
+}
+
 /// Sessions that end cleanly. The end that closes second has more to send after the first close.
 pub fn closes(draw: &mut Draw) -> Schedule {
-    if draw.index % 11 == 10 {
-        return both_close(draw);
-    }
-    if draw.index >= 6 {
-        return any_talk(draw, Feature::Close);
-    }
     let cast = any_cast(draw);
     let mut entries = some_talk(draw);
     let mut setup = Setup { in_a_hurry: !draw.index.is_multiple_of(2), ..setup(draw, cast) };
@@ -302,7 +299,7 @@ pub fn closes(draw: &mut Draw) -> Schedule {
 }
 
 /// The end under test closes the channel between two receives. The other end's goodbye has already arrived.
-fn both_close(draw: &mut Draw) -> Schedule {
+pub fn both_close(draw: &mut Draw) -> Schedule {
     let who = any_side(draw);
     let from = who.other();
     let entries = vec![
@@ -314,20 +311,15 @@ fn both_close(draw: &mut Draw) -> Schedule {
     Plan { setup: Setup { at_once: true, closer: who, ..setup(draw, Cast::Only(who)) }, entries }
 }
 
-/// Messages that are too long: to be sent, or announced by the other end.
-pub fn long_messages(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        0..3 => {}
-        3..8 => return any_talk(draw, Feature::Limit),
-        _ => return any_attack(draw, Harm::Boast),
-    }
+/// The other end announces a message that is too long.
+pub fn boasts(draw: &mut Draw) -> Schedule {
     let from = Side::ALL[draw.index as usize % 2];
     let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
     setup.limits.max_message_bytes = draw.random.random_range(100..=2_000);
     let short = draw.random.random_range(40..=100);
     // A length that is just too long; that is right without its top bit; that overflows if the prefix is added to it.
     let lengths = [setup.limits.max_message_bytes as u32 + 1, short as u32 + (1 << 31), u32::MAX];
-    let what = Pose::Boasts { bytes: lengths[draw.index as usize] };
+    let what = Pose::Boasts { bytes: lengths[draw.index as usize % 3] };
     if draw.index == 2 {
         // Even the highest limits are limits.
         setup.limits.max_message_bytes = u32::MAX as usize - 1;
@@ -339,4 +331,17 @@ pub fn long_messages(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Held { from, from_ms: from_the_proof_on(from), to_ms: BEGIN_MS + 20 });
     }
     Plan { setup, entries }
+}
+
+/// A message for the end under test stops halfway. More messages follow, each after a silence.
+pub fn any_lengths(draw: &mut Draw) -> Schedule {
+    let from = Side::ALL[draw.index as usize % 2];
+    let (for_ms, bytes) = (any_length(&mut draw.random, 16, SILENCE_MS / 10), any_length(&mut draw.random, 64, 40_000));
+    let halt = Entry::Tampers { from, place: Place::Message(1), tamper: Tamper::Halt { for_ms } };
+    let (mut entries, mut at_ms) = (vec![says(from, BEGIN_MS, 1, bytes as usize), halt], BEGIN_MS + for_ms);
+    for _ in 0..3 {
+        at_ms += any_length(&mut draw.random, 16, SILENCE_MS / 4);
+        entries.push(says(from, at_ms, 1, 50));
+    }
+    Schedule { setup: Setup { closer: from, ..setup(draw, Cast::Only(from.other())) }, entries }
 }

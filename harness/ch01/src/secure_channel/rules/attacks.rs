@@ -1,89 +1,21 @@
-//! What is promised, and how each promise is judged from what was seen.
+//! Promises about ends that misbehave, and about attacks on the wire.
 
 use explore::{Breach, Evidence, Verdict};
-use harness::exercise::{Judge, Promise};
 
-use super::always::always;
-use super::arriving::{
-    AT_ONCE_MS, GRAIN_MS, LATE, TOGETHER, arrive_at_once, arrive_in_time, arrive_whole, both_ways, clean_close,
-    do_not_mix, ends_at_once, open_returns_at_once, opens, sent,
-};
-use super::contract::ChannelError;
-use super::plan::{BEGIN_MS, Entry, Lack, Place, Pose, Side, Tamper, evidence};
-use super::schedules;
-use super::seen::{Seen, SideSeen};
+use super::super::contract::ChannelError;
+use super::super::world::plan::{BEGIN_MS, Entry, GRAIN_MS, Lack, Place, Pose, Side, Tamper};
+use super::super::world::seen::{Seen, SideSeen};
+use super::always::sent;
+use super::arriving::{AT_ONCE_MS, arrive_in_time, clean_close, ends_at_once, open_returns_at_once, opens};
 use super::words::{ended, lane, listed, opened, outcome, received, shown};
-use super::world::Between;
 
-const REFUSED: &str = "a misbehaving end is refused";
-const KEPT_WAITING: &str = "a handshake never completes";
-const TRUNCATED: &str = "a stream is truncated after the handshake";
-const BROKEN: &str = "tampered data reaches an end that has a session";
-const REPLAYED: &str = "a recording is replayed to a new end";
-const TOO_LONG: &str = "a message is too long";
-const TOLD: &str = "an end refuses the other";
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Between>> {
-    use evidence::{CUT, DELIVERED, FLIPPED, GIVEN_UP, OPENED, REPEATED};
-    // A promise has rules of its own, and then the rules that judge every run.
-    macro_rules! promise {
-        ($name:literal, $schedules:literal, $draw:ident, [$($rule:ident),*], $needs:expr) => {{
-            let judge: Judge<Seen> = |seen, counts| {
-                count_opened(seen, counts);
-                $($rule(seen, counts)?;)*
-                always(seen)
-            };
-            Promise { name: $name, schedules: $schedules, needs: &$needs, draw: schedules::$draw, judge }
-        }};
-    }
-    vec![
-        promise!("messages_arrive_whole_and_in_order", 14, sizes, [arrive_at_once], [DELIVERED]),
-        promise!("neither_direction_waits_for_the_other", 6, both_ways, [both_ways, arrive_whole], [DELIVERED]),
-        promise!("messages_of_several_tasks_do_not_mix", 8, crowds, [do_not_mix], [TOGETHER]),
-        promise!("a_dropped_receive_loses_nothing", 9, impatience, [arrive_in_time], [GIVEN_UP, DELIVERED]),
-        promise!("a_clean_close_ends_one_direction", 11, closes, [clean_close, arrive_in_time], [LATE]),
-        promise!("a_cut_stream_is_not_a_clean_end", 18, cuts, [truncation, says_so], [CUT, TRUNCATED]),
-        promise!("nothing_readable_is_on_the_wire", 2, secrets, [], [DELIVERED, CUT]),
-        promise!("a_server_of_another_authority_is_refused", 6, strange_servers, [refusal, says_so], [REFUSED, OPENED]),
-        promise!("a_server_of_another_name_is_refused", 7, other_names, [refusal, says_so], [REFUSED, OPENED]),
-        promise!("an_expired_certificate_is_refused", 7, expired, [refusal, says_so], [REFUSED, OPENED]),
-        promise!(
-            "a_client_without_a_certificate_is_refused",
-            3,
-            nameless_clients,
-            [refusal, says_so],
-            [REFUSED, OPENED]
-        ),
-        promise!("a_client_of_another_authority_is_refused", 6, strange_clients, [refusal, says_so], [REFUSED, OPENED]),
-        promise!("older_protocol_versions_are_refused", 3, old_versions, [refusal, says_so], [REFUSED, OPENED]),
-        promise!(
-            "a_failed_handshake_never_falls_back_to_plain_text",
-            8,
-            failing_handshakes,
-            [refusal, says_so],
-            [REFUSED, OPENED]
-        ),
-        promise!("a_handshake_ends_in_time", 8, slow_handshakes, [in_time, says_so], [KEPT_WAITING, OPENED]),
-        promise!("a_flipped_bit_ends_the_session", 12, flips, [tampering_ends_it, says_so], [FLIPPED, BROKEN]),
-        promise!("recorded_traffic_is_refused", 8, repeats, [no_replay, says_so], [REPEATED, REPLAYED, BROKEN]),
-        promise!(
-            "a_message_beyond_the_limit_is_refused",
-            12,
-            long_messages,
-            [limit_holds, says_so],
-            [TOO_LONG, OPENED]
-        ),
-        promise!("an_end_that_gives_up_says_so", 16, refusals, [says_so], [TOLD, OPENED]),
-    ]
-}
-
-/// Counts the sessions in which nobody is refused.
-fn count_opened(seen: &Seen, counts: &mut Evidence) {
-    if seen.ours().any(|side| seen.pose(side.other()).is_none() && seen.at(side).is_open()) {
-        counts.count(evidence::OPENED);
-    }
-}
+pub const REFUSED: &str = "a misbehaving end is refused";
+pub const KEPT_WAITING: &str = "a handshake never completes";
+pub const TRUNCATED: &str = "a stream is truncated after the handshake";
+pub const BROKEN: &str = "tampered data reaches an end that has a session";
+pub const REPLAYED: &str = "a recording is replayed to a new end";
+pub const TOO_LONG: &str = "a message is too long";
+pub const TOLD: &str = "an end refuses the other";
 
 /// The ends under test whose incoming bytes were tampered with.
 fn victims(seen: &Seen) -> impl Iterator<Item = (Side, &SideSeen)> {
@@ -110,7 +42,8 @@ fn refused_late(seen: &Seen) -> Verdict {
     Ok(())
 }
 
-fn truncation(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// A stream that ends too early is no clean end.
+pub fn truncation(seen: &Seen, counts: &mut Evidence) -> Verdict {
     refused_late(seen)?;
     let half = |side: &Side| {
         matches!(seen.pose(side.other()), Some(Pose::StopsAfter { .. } | Pose::Boasts { .. }))
@@ -136,7 +69,8 @@ fn truncation(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn refusal(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// An end that has proven nothing is refused.
+pub fn refusal(seen: &Seen, counts: &mut Evidence) -> Verdict {
     if let Some((side, it)) = &seen.returned
         && it.is_open()
     {
@@ -175,7 +109,8 @@ fn refusal(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// A handshake ends at its timeout, and not before.
+pub fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let limit_ms = seen.setup.limits.handshake_timeout_ms;
     for side in seen.ours() {
         let Some(pose) = seen.pose(side.other()) else {
@@ -214,7 +149,8 @@ fn is_goodbye_tampered(entry: &Entry) -> bool {
     matches!(entry, Entry::Tampers { place: Place::Goodbye, .. })
 }
 
-fn tampering_ends_it(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// Bytes that were changed, removed or duplicated end the session.
+pub fn tampering_ends_it(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for (side, it) in victims(seen) {
         let happened = match seen.at(side.other()).tampered.first() {
             Some(Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength) => {
@@ -265,7 +201,8 @@ fn tampering_ends_it(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn no_replay(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// Neither a duplicate nor a recording is accepted.
+pub fn no_replay(seen: &Seen, counts: &mut Evidence) -> Verdict {
     tampering_ends_it(seen, counts)?;
     let Some((side, it)) = &seen.replayed else { return Ok(()) };
     let of = side.other();
@@ -286,7 +223,8 @@ fn no_replay(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-fn limit_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// A message beyond the limit is neither sent nor received.
+pub fn limit_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let max_bytes = seen.setup.limits.max_message_bytes;
     for side in seen.ours() {
         let it = seen.at(side);
@@ -349,7 +287,8 @@ fn may_change_a_hello(entry: &Entry) -> bool {
     from == Side::Client || per_mille < 1000
 }
 
-fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// An end that has failed tells the other.
+pub fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for side in seen.ours() {
         let it = seen.at(side);
         // Either the end has not failed, or it could not even be created.

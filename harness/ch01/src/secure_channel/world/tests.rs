@@ -6,12 +6,11 @@ use explore::{Outcome, Plan};
 use harness::exercise::World;
 use sim::Choice;
 
-use super::SecureChannel;
-use super::contract::{ChannelError, Limits};
+use super::super::contract::{ChannelError, Limits, SecureChannel};
 use super::peer::Peer;
 use super::plan::{BEGIN_MS, Cast, Entry, Place, Pose, Setup, Side, Tamper, text};
 use super::seen::Seen;
-use super::world::{Between, Make};
+use super::{Between, Make};
 
 const WORLD: Between = Between {
     make: Make {

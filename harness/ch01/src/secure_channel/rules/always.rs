@@ -4,9 +4,9 @@ use std::collections::VecDeque;
 
 use explore::{Breach, Verdict};
 
-use super::arriving::{no_send_hangs, sent};
-use super::plan::{Pose, SECRET, Side};
-use super::seen::{Seen, SideSeen};
+use super::super::world::part::PATIENCE_MS;
+use super::super::world::plan::{Pose, SECRET, Side};
+use super::super::world::seen::{Seen, SideSeen};
 use super::words::{lane, listed, outcome, shown};
 
 /// Nothing is readable, nothing is invented, no `send` hangs, and a failure is final.
@@ -17,6 +17,24 @@ pub fn always(seen: &Seen) -> Verdict {
         no_send_hangs(seen, side)?;
     }
     Side::ALL.into_iter().try_for_each(|from| nothing_invented(seen, from))
+}
+
+/// The messages that an end sent and that could be received, in order.
+pub fn sent(seen: &Seen, from: Side) -> Vec<&[u8]> {
+    let max_bytes = seen.setup.limits.max_message_bytes;
+    seen.at(from).said.iter().map(|said| said.message.as_slice()).filter(|said| said.len() <= max_bytes).collect()
+}
+
+/// Every `send` returns, whatever has happened to the session.
+pub fn no_send_hangs(seen: &Seen, side: Side) -> Verdict {
+    let said = &seen.at(side).said;
+    let Some(nth) = said.iter().position(|said| said.result.is_none()) else { return Ok(()) };
+    Err(Breach::new(
+        format!("`send` of the {side}'s message {} has not returned", nth + 1),
+        "it waits for the network and for nothing else",
+        format!("no result in {} ms; in the last {PATIENCE_MS} ms no byte was on the wire", said[nth].took_ms),
+    )
+    .noted(said[nth].at_ms + said[nth].took_ms, lane(side), format!("send of message {} still waits", nth + 1)))
 }
 
 /// An end receives only what the other end sent: whole, once, and without a gap.

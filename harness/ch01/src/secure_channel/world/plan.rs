@@ -7,7 +7,7 @@ use std::fmt;
 
 use explore::Plan;
 
-use super::contract::Limits;
+use super::super::contract::Limits;
 use super::identities::BANK;
 
 /// An end of the channel.
@@ -405,6 +405,9 @@ pub mod evidence {
 
 /// The longest time that a network needs to accept bytes, in milliseconds.
 pub const MOMENT_MS: u64 = 3;
+
+/// tokio rounds every wait up to whole milliseconds.
+pub const GRAIN_MS: u64 = 1;
 
 /// The size of a message's length prefix, in bytes.
 pub const LENGTH_BYTES: usize = 4;

@@ -7,7 +7,7 @@ use rustls::crypto::ring::sign::any_eddsa_type;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer, UnixTime};
 
-use super::contract::Credentials;
+use super::super::contract::Credentials;
 
 /// The name of the server that clients ask for.
 pub const BANK: &str = "bank.example";

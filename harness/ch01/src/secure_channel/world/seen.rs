@@ -2,7 +2,7 @@
 
 use sim::EventId;
 
-use super::contract::ChannelError;
+use super::super::contract::ChannelError;
 use super::plan::{Entry, Pose, Setup, Side, Tamper};
 
 /// Everything that was observed in a play.

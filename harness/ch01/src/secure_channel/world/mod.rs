@@ -1,30 +1,36 @@
 //! How a schedule is played: a session of two ends, and then what is done with its recordings.
+//!
+//! - `plan`: what a schedule can contain; `part` and `steps`: what an end does; `seen`: what is observed.
+//! - `network`: the wire, and the attacker in the middle.
+//! - `peer` and `identities`: the ends that are not under test, and all the certificates.
+//! - `proxy`: both ends in another process.
 
-use std::sync::Arc;
+mod identities;
+mod network;
+pub mod part;
+mod peer;
+pub mod plan;
+pub mod proxy;
+pub mod seen;
+mod steps;
+#[cfg(test)]
+mod tests;
+
 use std::time::Duration;
 
 use explore::Plan;
-use harness::exercise::{Scenario, World};
+use harness::exercise::World;
 use harness::stage::{Played, Stage, play, sleep};
 use sim::{Choice, Tone, Trace};
 
-use super::contract::*;
-use super::network::Network;
-use super::part::{PATIENCE_MS, Part};
-use super::peer::Config;
-use super::plan::{Cast, Conduct, Entry, Setup, Side, evidence};
-use super::seen::{Seen, SideSeen};
-use super::steps::done_ms;
+use network::Network;
+use part::{PATIENCE_MS, Part};
+use peer::Config;
+use plan::{Cast, Conduct, Entry, Setup, Side, evidence};
+use seen::{Seen, SideSeen};
+use steps::done_ms;
 
-/// The result of creating an end.
-pub type Made = Result<Arc<dyn SecureChannel>, ChannelError>;
-
-/// The functions that create the ends under test.
-#[derive(Clone, Copy)]
-pub struct Make {
-    pub connect: fn(Arc<dyn Wire>, Credentials, String, Limits) -> Made,
-    pub accept: fn(Arc<dyn Wire>, Credentials, Limits) -> Made,
-}
+pub use part::Make;
 
 /// The world of this exercise.
 pub struct Between {
@@ -48,10 +54,6 @@ impl World for Between {
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {
         plan.digest()
-    }
-
-    fn scenarios(&self) -> Vec<Scenario<Setup, Entry>> {
-        super::scenarios::all()
     }
 }
 

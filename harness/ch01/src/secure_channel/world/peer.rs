@@ -20,7 +20,7 @@ use rustls::{
     ClientConfig, ClientConnection, Connection, RootCertStore, ServerConfig, ServerConnection, SignatureScheme,
 };
 
-use super::contract::*;
+use super::super::contract::*;
 use super::identities::{BANK, Identity, lengthen, renewed_authority, strange_authority};
 use super::plan::{Pose, Side};
 

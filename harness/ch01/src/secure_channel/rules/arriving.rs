@@ -3,24 +3,14 @@
 use explore::{Breach, Evidence, Verdict};
 use sim::EventId;
 
-use super::always::nothing_invented;
-use super::contract::ChannelError;
-use super::part::PATIENCE_MS;
-use super::plan::{Entry, MOMENT_MS, Place, Side, Tamper};
-use super::seen::{Said, Seen};
+use super::super::contract::ChannelError;
+use super::super::world::plan::{Entry, GRAIN_MS, MOMENT_MS, Place, Side, Tamper};
+use super::super::world::seen::{Said, Seen};
+use super::always::{no_send_hangs, nothing_invented, sent};
 use super::words::{ended, lane, listed, opened, outcome, received, shown};
 
 pub const TOGETHER: &str = "messages of several tasks arrive";
 pub const LATE: &str = "a message is sent to an end that has closed its own direction";
-
-/// tokio rounds every wait up to whole milliseconds.
-pub const GRAIN_MS: u64 = 1;
-
-/// The messages that an end sent and that could be received, in order.
-pub fn sent(seen: &Seen, from: Side) -> Vec<&[u8]> {
-    let max_bytes = seen.setup.limits.max_message_bytes;
-    seen.at(from).said.iter().map(|said| said.message.as_slice()).filter(|said| said.len() <= max_bytes).collect()
-}
 
 /// An end opens a session with a peer that has proven its identity, whatever else arrived with the proof.
 pub fn opens(seen: &Seen, side: Side) -> Verdict {
@@ -156,18 +146,6 @@ fn sends_return(seen: &Seen) -> Verdict {
         no_send_hangs(seen, side)?;
     }
     sends_wait_only_for_the_network(seen)
-}
-
-/// Every `send` returns, whatever has happened to the session.
-pub fn no_send_hangs(seen: &Seen, side: Side) -> Verdict {
-    let said = &seen.at(side).said;
-    let Some(nth) = said.iter().position(|said| said.result.is_none()) else { return Ok(()) };
-    Err(Breach::new(
-        format!("`send` of the {side}'s message {} has not returned", nth + 1),
-        "it waits for the network and for nothing else",
-        format!("no result in {} ms; in the last {PATIENCE_MS} ms no byte was on the wire", said[nth].took_ms),
-    )
-    .noted(said[nth].at_ms + said[nth].took_ms, lane(side), format!("send of message {} still waits", nth + 1)))
 }
 
 pub fn arrive_whole(seen: &Seen, _: &mut Evidence) -> Verdict {

@@ -13,7 +13,7 @@ use harness::stage::{Stage, sleep};
 use sim::{Lane, MessageId, Tone};
 use tokio::sync::Notify;
 
-use super::contract::Wire;
+use super::super::contract::Wire;
 use super::plan::{Conduct, MOMENT_MS, Place, Side, Tamper, evidence};
 
 /// Both directions of one connection.

@@ -3,9 +3,9 @@
 use explore::Breach;
 use sim::{EventId, Lane};
 
-use super::contract::ChannelError;
-use super::plan::Side;
-use super::seen::SideSeen;
+use super::super::contract::ChannelError;
+use super::super::world::plan::Side;
+use super::super::world::seen::SideSeen;
 
 /// More messages than this are not listed one by one.
 const MOST_LISTED: usize = 8;

@@ -1,24 +1,17 @@
-//! Which schedules put each promise to the test.
+//! The scenarios that the table names, and the pieces from which their schedules are built.
 //!
 //! Every third schedule of an attack leaves the attack out: an end that refuses everybody keeps no promise.
 
-mod attacks;
-mod mixed;
-mod talk;
+pub mod attacks;
+pub mod mixed;
+pub mod talk;
 
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 
 use super::contract::Limits;
-use super::plan::{BEGIN_MS, Cast, Entry, LENGTH_BYTES, Lack, MOMENT_MS, Place, Pose, Setup, Side, Tamper};
-
-pub use attacks::{
-    cuts, expired, failing_handshakes, flips, nameless_clients, old_versions, other_names, refusals, repeats, secrets,
-    slow_handshakes, strange_clients, strange_servers,
-};
-use mixed::{Feature, Harm, any_attack, any_talk};
-pub use talk::{both_ways, closes, crowds, impatience, long_messages, sizes};
+use super::world::plan::{BEGIN_MS, Cast, Entry, LENGTH_BYTES, Lack, MOMENT_MS, Place, Pose, Setup, Side, Tamper};
 
 pub type Schedule = Plan<Setup, Entry>;
 
@@ -26,13 +19,13 @@ pub type Schedule = Plan<Setup, Entry>;
 const MAX_MESSAGE_BYTES: usize = 160_000;
 
 /// More than a day of silence.
-pub const SILENCE_MS: u64 = 100_000_000;
+const SILENCE_MS: u64 = 100_000_000;
 
 fn any_side(draw: &mut Draw) -> Side {
     Side::ALL[usize::from(draw.random.random_bool(0.5))]
 }
 
-pub fn setup(draw: &mut Draw, cast: Cast) -> Setup {
+fn setup(draw: &mut Draw, cast: Cast) -> Setup {
     Setup {
         cast,
         closer: any_side(draw),
@@ -55,7 +48,7 @@ fn any_cast(draw: &Draw) -> Cast {
     [Cast::Only(Side::Client), Cast::Only(Side::Server), Cast::Both][draw.index as usize % 3]
 }
 
-pub fn says(who: Side, at_ms: u64, count: u32, bytes: usize) -> Entry {
+fn says(who: Side, at_ms: u64, count: u32, bytes: usize) -> Entry {
     Entry::Says { who, at_ms, count, bytes }
 }
 

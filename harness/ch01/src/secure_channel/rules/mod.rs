@@ -1,0 +1,100 @@
+//! What must hold in a run: the rule of each promise.
+//!
+//! `always` judges every run, `arriving` those between honest ends, and `attacks` the others. `words` formats what was
+//! seen.
+
+mod always;
+mod arriving;
+mod attacks;
+mod words;
+
+use explore::{Evidence, Verdict};
+use harness::exercise::Judge;
+
+use super::world::plan::evidence;
+use super::world::seen::Seen;
+use always::always;
+use arriving::{arrive_at_once, arrive_in_time, arrive_whole, clean_close, do_not_mix};
+use attacks::{in_time, limit_holds, no_replay, refusal, says_so, tampering_ends_it, truncation};
+
+pub use arriving::{LATE, TOGETHER};
+pub use attacks::{BROKEN, KEPT_WAITING, REFUSED, REPLAYED, TOLD, TOO_LONG, TRUNCATED};
+
+/// Judges a run by these rules, and then by those that judge every run.
+fn judged(seen: &Seen, counts: &mut Evidence, rules: &[Judge<Seen>]) -> Verdict {
+    count_opened(seen, counts);
+    rules.iter().try_for_each(|rule| rule(seen, counts))?;
+    always(seen)
+}
+
+/// Counts the sessions in which nobody is refused.
+fn count_opened(seen: &Seen, counts: &mut Evidence) {
+    if seen.ours().any(|side| seen.pose(side.other()).is_none() && seen.at(side).is_open()) {
+        counts.count(evidence::OPENED);
+    }
+}
+
+/// Each message arrives whole, and at once.
+pub fn whole(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[arrive_at_once])
+}
+
+/// Neither direction waits for the other.
+pub fn both_ways(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[arriving::both_ways, arrive_whole])
+}
+
+/// Messages of several tasks arrive whole.
+pub fn unmixed(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[do_not_mix])
+}
+
+/// Each message arrives whole, also if receives are dropped.
+pub fn nothing_lost(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[arrive_in_time])
+}
+
+/// A close ends one direction.
+pub fn closed(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[clean_close, arrive_in_time])
+}
+
+/// Nothing is readable on the wire, which every run is judged by.
+pub fn secret(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[])
+}
+
+/// A truncated stream is an error.
+pub fn cut(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[truncation, says_so])
+}
+
+/// A misbehaving end is refused.
+pub fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[refusal, says_so])
+}
+
+/// A handshake ends in time.
+pub fn timed_out(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[in_time, says_so])
+}
+
+/// Tampering ends the session.
+pub fn tampered(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[tampering_ends_it, says_so])
+}
+
+/// Recorded traffic is refused.
+pub fn replayed(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[no_replay, says_so])
+}
+
+/// The limit on messages holds.
+pub fn limited(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[limit_holds, says_so])
+}
+
+/// An end that gives up says so.
+pub fn told(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[says_so])
+}

@@ -39,7 +39,7 @@ type Name = (u64, usize);
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // Each request needs a reply. How does a guard learn that it may forget a leg?
+    // learner: | // Stage 1 needs a request to book a leg, and its reply. Later stages add more.
     Book(Leg),
     Booked(Name),
     Refused(Name),
@@ -55,7 +55,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Waiting {
     // learner: begin
-    // learner: | // One timer runs for each value. When does a trip retry, and when does it give up?
+    // learner: | // One timer runs for each value. Stage 3: when does a trip retry? Stage 4: when does it give up?
     Retry(u64),
     Patience(u64),
     // learner: end
@@ -65,7 +65,7 @@ pub enum Waiting {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Alarm {
     // learner: begin
-    // learner: | // How long can an old message still arrive?
+    // learner: | // Stage 6: how long can an old message still arrive?
     /// No request to book or cancel this leg is in flight any more.
     Quiet(Name),
     // learner: end
@@ -110,7 +110,7 @@ impl Process for Coordinator {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("read the open trips from the disk, and go on with them")
+        // learner: | todo!("stage 1: start with no trips; stage 5: go on with those on the disk")
         let coordinator = Coordinator { sagas: context.disk().read(STATE).unwrap_or_default() };
         for (&trip, saga) in &coordinator.sagas {
             // The crash may have come between the decision and the answer.
@@ -127,7 +127,7 @@ impl Process for Coordinator {
     fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (message, context);
-        // learner: | todo!("take the next step, if this is the reply to the current one")
+        // learner: | todo!("stage 1: ask for the next leg, or answer the client")
         match message {
             Message::Booked((id, index)) if self.is_at(id, Step::Book(index)) => {
                 let Trip { legs, pivot, .. } = &self.sagas[&id].trip;
@@ -155,7 +155,7 @@ impl Process for Coordinator {
     fn on_timer(&mut self, timer: Waiting, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (timer, context);
-        // learner: | todo!("retry, or give up")
+        // learner: | todo!("stage 3: send the request again; stage 4: give up")
         match timer {
             Waiting::Retry(id) => self.ask(id, context),
             Waiting::Patience(id) => {
@@ -172,7 +172,7 @@ impl Process for Coordinator {
     fn on_input(&mut self, trip: Trip, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (trip, context);
-        // learner: | todo!("begin with the first leg")
+        // learner: | todo!("stage 1: ask for the first leg")
         let id = trip.id;
         self.sagas.insert(id, Saga { trip, step: Step::Book(0), outcome: None });
         self.save(context);
@@ -248,7 +248,7 @@ enum Note {
 pub struct Guard {
     service: Service,
     // learner: begin
-    // learner: | // What has it done with each leg?
+    // learner: | // Stage 3: what has it done with each leg?
     notes: BTreeMap<Name, Note>,
     // learner: end
 }
@@ -269,7 +269,7 @@ impl Process for Guard {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("read the service and the notes from the disk")
+        // learner: | todo!("stage 1: start as `Guard::default()`; stage 5: read it from the disk")
         let guard: Guard = context.disk().read(STATE).unwrap_or_default();
         // No clock says reliably how long the guard was down, so each wait begins again.
         for (name, _) in guard.notes.iter().filter(|(_, note)| **note == Note::Ended) {
@@ -282,7 +282,7 @@ impl Process for Guard {
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (from, message, context);
-        // learner: | todo!("call `self.service.book(leg, context)` or `cancel`, if that is still right")
+        // learner: | todo!("stage 1: call `self.service.book(leg, context)`, and reply")
         let reply = match message {
             Message::Book(leg) => self.book(leg, context),
             Message::Cancel(leg) => self.cancel(leg, context),
@@ -298,7 +298,7 @@ impl Process for Guard {
     fn on_timer(&mut self, timer: Alarm, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (timer, context);
-        // learner: | todo!("drop what is no longer needed")
+        // learner: | todo!("stage 6: drop the note that has waited long enough")
         let Alarm::Quiet(name) = timer;
         self.notes.remove(&name);
         self.save(context);

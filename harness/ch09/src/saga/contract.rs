@@ -10,7 +10,6 @@ use sim::codec::Blob;
 
 use super::world::calls::{Action, Outage};
 
-// ANCHOR: numbers
 /// How long a client waits for a trip that meets no fault, and for the legs before the pivot, in milliseconds.
 pub const ANSWER_MS: u64 = 1_000;
 
@@ -47,43 +46,84 @@ pub const SETTLED_RECORDS: usize = 8;
 /// How many bytes a small disk may hold, besides one copy of its guard's [`Service`]. Only synced data counts,
 /// including the names of values and logs.
 pub const SETTLED_BYTES: usize = 64;
-// ANCHOR_END: numbers
 
 // ANCHOR: coordinator
 /// The coordinator of a travel agency. It runs on `n1`, and each of the other 1 to [`GUARDS`] nodes is a
-/// [`SagaGuard`]. Clients ask it for up to [`TRIPS`] trips, at any time until [`REQUESTS_END_MS`]. They ask for each
-/// trip only once.
+/// [`SagaGuard`]. They keep the promises together. Each promise also holds in the stages after its own.
 ///
-/// # What coordinator and guards promise together
+/// # Stage 1: Leg by leg
 ///
-/// 1. **Once.** A leg is booked at most once, at its own service. It is cancelled at most once, and only after it was
-///    booked.
-/// 2. **Order.** A leg is booked only while all earlier legs of its trip are booked and not cancelled. A leg is
-///    cancelled only when every later leg that was booked is cancelled.
-/// 3. **The pivot.** If the [pivot](Trip::pivot) is booked, no leg of the trip is ever cancelled.
-/// 4. **True answers.** `Booked` is said only when the pivot is booked, and `Cancelled` only if the pivot never is. An
-///    answer may come before the trip has ended, and may be repeated. The client still listens after a restart.
-/// 5. **Giving up.** If a leg before the pivot has not been booked [`ANSWER_MS`] after the request, the client has been
-///    told `Cancelled` by then, unless the coordinator has crashed meanwhile.
-/// 6. **The end.** A trip has *ended* when it is answered, and either all its legs are booked or every booked leg is
-///    cancelled. Each trip has ended [`END_MS`] after its request or the last fault, whichever is later. After that
-///    deadline, nothing is booked or cancelled for it. One exception: a trip needs no answer if the coordinator has
-///    crashed since the request, and no leg is ever booked.
-/// 7. **No waiting.** A trip *meets no fault* if, for [`ANSWER_MS`] from its request on, the coordinator and the trip's
-///    guards are up, the messages that they send each other have no faults, and no call for the trip fails. Such a trip
-///    has ended by then, whatever happens to other trips. It is booked unless a service refuses one of its legs. A trip
-///    that meets a fault may be cancelled.
-/// 8. **Small disks.** [`SETTLE_MS`] after the last fault and the last request, every disk is
-///    [small](SETTLED_BYTES) again, and has at most [`SETTLED_RECORDS`] records.
+/// A client asks the coordinator for a [`Trip`]. No service refuses, and there are no faults. Only wall clocks may be
+/// wrong.
 ///
-/// # What may go wrong
+/// - **Once.** A leg is booked at most once, at its own service.
+/// - **In order.** A leg is booked only while all earlier legs of its trip are booked and not cancelled.
+/// - **A true answer.** The [`Answer`] says `Booked` only when the [pivot](Trip::pivot) is booked.
+/// - **In time.** Without faults and refusals, the trip is answered and all its legs are booked within [`ANSWER_MS`]
+///   of the request.
 ///
-/// Messages are lost, duplicated, reordered, and delayed up to [`MESSAGE_LIFE_MS`]. Any node crashes at any point, up
-/// to [`CRASHES`] times, and restarts from its disk. A service fails. Each fault may last until [`FAULTS_END_MS`].
-/// Wall clocks may be wrong and may jump. Timers and monotonic clocks are correct. Only in the small clusters may a
-/// timer fire late, and 5 and 7 are not judged there.
+/// # Stage 2: Turn back
 ///
-/// The messages are yours to design, and any node may send to any other. Retries 50 ms apart are never too many.
+/// Clients ask for up to [`TRIPS`] trips, and all may be open at once. A service may refuse a leg, but never one after
+/// the pivot.
+///
+/// - **In reverse.** A leg is cancelled only when every later leg that was booked is cancelled.
+/// - **A true answer.** It says `Cancelled` only if the pivot is never booked.
+/// - **All or nothing.** A trip has *ended* when it is answered, and either all its legs are booked or every booked
+///   leg is cancelled. Without faults, it has ended within [`ANSWER_MS`] of its request, and it is booked unless a
+///   service refuses one of its legs.
+///
+/// # Stage 3: Ask again
+///
+/// Messages may be lost, duplicated, reordered, and delayed up to [`MESSAGE_LIFE_MS`]. A service may fail for a while.
+/// Each fault may last until [`FAULTS_END_MS`] after the start of the run. A trip that meets a fault may be cancelled.
+///
+/// - **Once.** A leg is still booked at most once. It is cancelled at most once, and only after it was booked.
+/// - **The end.** Each trip has ended [`END_MS`] after its request or the last fault, whichever is later. After that
+///   deadline, nothing is booked or cancelled for it.
+///
+/// # Stage 4: Give up
+///
+/// - **Giving up.** Suppose that a leg before the pivot has not been booked [`ANSWER_MS`] after the request. Then the
+///   client has been told `Cancelled` by that time, unless the coordinator has crashed meanwhile.
+/// - **The pivot.** If the pivot is booked, no leg of the trip is ever cancelled.
+/// - **No waiting.** A trip that meets no fault has ended within [`ANSWER_MS`] of its request, whatever happens to
+///   other trips. It is booked unless a service refuses one of its legs.
+///
+/// # Stage 5: Restarts
+///
+/// Any node may crash at any point, up to [`CRASHES`] times, and restarts from its disk.
+///
+/// - **A service forgets nothing.** A call that a guard's service has shown is shown forever, also after a crash. So a
+///   change must be synced by the end of the handler in which it is first shown.
+/// - **Trips still end.** The client still listens after a restart, but it does not ask again. One exception: a trip
+///   needs no answer if the coordinator has crashed since the request, and no leg is ever booked.
+///
+/// # Stage 6: Forget
+///
+/// - **Small disks.** [`SETTLE_MS`] after the last fault and the last request, every disk is small again. It has at
+///   most [`SETTLED_RECORDS`] records, and at most [`SETTLED_BYTES`] besides one copy of its guard's [`Service`].
+/// - **All of this holds whatever fails.** The runs reach every limit of the stages before. Two small agencies with one
+///   trip are also searched for all runs in which up to three things go wrong.
+///
+/// # Fine print
+///
+/// 1. **Requests.** Clients ask for each trip only once, at any time until [`REQUESTS_END_MS`] after the start of the
+///    run. A trip has 1 to [`LEGS`] legs.
+/// 2. **Answers.** An answer may come before the trip has ended, and may be repeated.
+/// 3. **No fault.** A trip *meets no fault* if, for [`ANSWER_MS`] from its request on, the coordinator and the trip's
+///    guards are up, the messages that they send each other have no faults, and no call for the trip fails. A message
+///    without faults takes 1 to 10 ms.
+/// 4. **Shown calls.** A guard's [service](SagaGuard::service) is looked at after every handler. A leg counts as
+///    booked or cancelled from the moment when this service shows the call. It must show that call forever.
+/// 5. **Old messages.** No message, and no duplicate of it, arrives later than [`MESSAGE_LIFE_MS`] after it was sent.
+/// 6. **Clocks.** Wall clocks may be wrong and may jump. Timers and monotonic clocks are correct. Only in the small
+///    agencies that are searched may a timer fire late. Giving up and the [`ANSWER_MS`] of a trip that meets no fault
+///    are not judged there.
+/// 7. **Bytes.** Only synced data counts, including the names of values and logs. The records of all logs on a disk
+///    count together, including torn ones.
+/// 8. **Your design.** The messages are yours to design, and any node may send to any other. Retries 50 ms apart are
+///    never too many.
 pub trait SagaCoordinator: Process<Config = (), Input = Trip, Output = Answer> {}
 // ANCHOR_END: coordinator
 
@@ -91,12 +131,12 @@ pub trait SagaCoordinator: Process<Config = (), Input = Trip, Output = Answer> {
 /// The guard in front of one service. The service does whatever it is told, as often as it is told. So the guard
 /// decides which calls to make.
 pub trait SagaGuard: Process<Config = GuardConfig, Input = Infallible, Output = Infallible> {
-    /// The guard's service, which is looked at after every handler. A leg counts as booked or cancelled from the moment
-    /// when this service shows the call. It must show that call forever, also after a crash. So a change must be
-    /// synced by the end of the handler in which it is first shown.
+    /// The guard's service. A leg counts as booked or cancelled when this service shows the call.
     fn service(&self) -> &Service;
 }
+// ANCHOR_END: guard
 
+// ANCHOR: service
 /// An airline, a hotel or a car rental. It is a value that begins as `Service::default()`, and that its guard stores on
 /// the disk like any other value. It can't be asked what it has booked. Calls may fail, so repeating old calls does not
 /// rebuild it.
@@ -147,6 +187,7 @@ pub enum NotBooked {
 /// A service has not cancelled a leg, because it is out of order for a while. This is a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Failed;
+// ANCHOR_END: service
 
 /// What a guard is told at boot; the same at every boot.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -156,7 +197,6 @@ pub struct GuardConfig {
     /// When the service fails. Only the service reads this.
     pub(super) outages: Vec<Outage>,
 }
-// ANCHOR_END: guard
 
 // ANCHOR: types
 /// What a client asks of the coordinator.

@@ -13,8 +13,8 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise, when};
-use harness::processes::evidence::{DUPLICATED, RESTARTED};
+use harness::exercise::table::{Spec, promise, runs, when};
+use harness::processes::evidence::{DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::{self, Clients, Nodes};
 use harness::{Either, Process, serve};
@@ -22,6 +22,7 @@ use search::Runs;
 use sim::{Local, Pair};
 
 use rules::{ALL, ANSWERED, BOOKED, CANCELLED, Ledger, PROMPT, Property};
+use scenarios::first_steps::{self, with_crashes_of_guards, without_crashes};
 use scenarios::small;
 use world::Agency;
 
@@ -56,79 +57,127 @@ fn with(nodes: Nodes<Agency>) -> Exercise {
 
 type Row = Spec<Clients<Agency>>;
 
+// The checks under which scenarios of other promises count.
+const ANY_CRASH: &str = "a_crash_of_any_node_breaks_no_promise";
+const EVERYTHING: &str = "all_of_this_holds_whatever_fails";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
 ///
-/// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change.
+/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
+/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Agency>) -> Vec<Row> {
     let promise = promise::<Clients<Agency>>;
-    let both_ways = &[BOOKED, CANCELLED, ANSWERED, RESTARTED];
+    let both_ways = &[BOOKED, CANCELLED, ANSWERED];
+    let with_restarts = &[BOOKED, CANCELLED, ANSWERED, RESTARTED];
     // Each small agency is searched once for all promises.
     let refused = Runs::new(nodes, small::refused, || Ledger::new(ALL));
     let in_stock = Runs::new(nodes, small::in_stock, || Ledger::new(ALL));
     let searched = |row: Row, part: fn() -> Ledger| row
-        .search("refused", refused.about(part))
-        .search("in_stock", in_stock.about(part));
+        .search("refused", refused.about(part)).under(EVERYTHING)
+        .search("in_stock", in_stock.about(part)).under(EVERYTHING);
 
     let unless_refused = promise("a_trip_is_booked_unless_a_service_refuses", rules::nobody_waits, &[PROMPT])
+        .scripted("one_refusal", runs(1), first_steps::one_refusal)
         .numbered(40)
         .random("last_seat", when(|index| index % 3 == 2), scenarios::last_seat)
         .random("no_faults", 0.., scenarios::fault_free);
 
     let no_waiting = promise("no_trip_waits_for_another", rules::nobody_waits, &[PROMPT])
+        .random("stuck_without_crashes", runs(12), without_crashes(scenarios::stuck))
+        .scripted("backlog_without_crashes", runs(16), without_crashes(scenarios::backlog))
         .numbered(60)
-        .scripted("backlog", when(|index| index % 5 == 4), scenarios::backlog)
-        .random("stuck", 0.., scenarios::stuck);
+        .scripted("backlog", when(|index| index % 5 == 4), scenarios::backlog).under(EVERYTHING)
+        .random("stuck", 0..20, scenarios::stuck).under(ANY_CRASH)
+        .random("stuck_again", 20.., scenarios::stuck).under(EVERYTHING);
 
     let once = promise("a_leg_is_booked_once_and_cancelled_once", rules::once, &[BOOKED, CANCELLED, DUPLICATED])
+        .scripted("lost_replies", runs(1), first_steps::lost_replies)
+        .scripted("one_refusal", runs(1), first_steps::one_refusal)
+        .random("no_crashes", runs(8), without_crashes(scenarios::anything))
         .numbered(90)
         .random("duplicates", when(|index| index % 3 == 1), scenarios::duplicates);
 
     let order = promise("legs_are_booked_in_order_and_cancelled_in_reverse", rules::order, both_ways)
+        .scripted("one_refusal", runs(4), first_steps::one_refusal)
+        .random("no_faults", runs(4), scenarios::fault_free)
         .numbered(30);
 
     let pivot = promise("after_the_pivot_a_trip_only_goes_forward", rules::pivot, both_ways)
+        .scripted("lost_replies", runs(3), first_steps::lost_replies)
+        .scripted("failing_service", runs(3), first_steps::failing_service)
+        .scripted("one_refusal", runs(1), first_steps::one_refusal)
+        .random("no_crashes", runs(8), without_crashes(scenarios::anything))
         .numbered(50);
 
     let answers = promise("answers_are_true_and_in_time", rules::answers, both_ways)
+        .scripted("failing_service", runs(3), first_steps::failing_service)
+        .scripted("one_refusal", runs(1), first_steps::one_refusal)
+        .random("no_crashes", runs(8), without_crashes(scenarios::anything))
         .numbered(60)
         .scripted("slow_links", when(|index| index % 8 == 1), scenarios::slow_links)
-        .random("jam", when(|index| index % 8 == 2), scenarios::jam);
+        .random("jam", when(|index| index % 8 == 2), scenarios::jam).under(ANY_CRASH);
 
     let ends = promise("every_trip_ends_with_all_or_nothing", rules::ends, both_ways)
+        .scripted("lost_request", runs(1), first_steps::lost_request)
+        .scripted("lost_replies", runs(3), first_steps::lost_replies)
+        .scripted("failing_cancellation", runs(1), first_steps::failing_cancellation)
+        .scripted("late_request", runs(1), first_steps::late_request)
+        .random("no_crashes", runs(20), without_crashes(scenarios::anything))
         .numbered(80);
 
-    let disks = promise("disks_are_small_again", rules::disks, both_ways)
+    let disks = promise("disks_are_small_again", rules::disks, with_restarts)
         .numbered(40)
         .scripted("crash_loop", when(|index| index % 5 == 4), scenarios::crash_loop)
         .random("crowd", 0.., scenarios::crowd);
 
-    let everything = promise("all_of_this_holds_whatever_fails", rules::everything, both_ways)
+    let everything = promise(EVERYTHING, rules::everything, with_restarts)
         .numbered(800);
 
     vec![
         unless_refused,
         no_waiting,
-        searched(with_any_faults(once), || Ledger::new(&[Property::Once])).played(),
-        searched(with_any_faults(order), || Ledger::new(&[Property::Order])).played(),
-        searched(with_any_faults(pivot), || Ledger::new(&[Property::Pivot])).played(),
-        searched(with_any_faults(answers), || Ledger::new(&[Property::Truth])).played().timed(),
-        searched(with_any_faults(ends), || Ledger::new(&[Property::End])).played().timed(),
+        searched(with_any_faults(once, ANY_CRASH), || Ledger::new(&[Property::Once])).played(),
+        searched(with_any_faults(order, ANY_CRASH), || Ledger::new(&[Property::Order])).played(),
+        searched(with_any_faults(pivot, EVERYTHING), || Ledger::new(&[Property::Pivot])).played(),
+        searched(with_any_faults(answers, ANY_CRASH), || Ledger::new(&[Property::Truth])).played().timed(),
+        searched(with_any_faults(ends, ANY_CRASH), || Ledger::new(&[Property::End])).played().timed(),
         disks,
-        searched(with_any_faults(everything), || Ledger::new(ALL)).extremes(&scenarios::allowed(), Counts::USUAL),
+        searched(with_any_faults(everything, EVERYTHING), || Ledger::new(ALL))
+            .extremes(&scenarios::allowed(), Counts::USUAL),
+
+        promise("a_trip_is_booked_leg_by_leg", rules::leg_by_leg, &[PROMPT])
+            .scripted("one_trip", runs(3), first_steps::one_trip)
+            .random("one_long_trip", runs(4), first_steps::one_long_trip),
+
+        promise("a_bad_network_breaks_no_promise", rules::on_a_bad_network, &[BOOKED, ANSWERED, LOST])
+            .scripted("lost_replies", runs(2), first_steps::lost_replies)
+            .random("duplicates", runs(4), scenarios::duplicates)
+            .scripted("stale_refusal", runs(4), without_crashes(scenarios::stale_refusal))
+            .random("no_crashes", runs(8), without_crashes(scenarios::anything)),
+
+        promise("a_crash_of_a_guard_breaks_no_promise", rules::all_but_disks, &[BOOKED, RESTARTED])
+            .scripted("straggler", runs(3), with_crashes_of_guards(scenarios::straggler))
+            .scripted("stale_refusal", runs(6), scenarios::stale_refusal)
+            .random("any_faults", runs(12), with_crashes_of_guards(scenarios::anything)),
+
+        promise(ANY_CRASH, rules::all_but_disks, with_restarts)
+            .scripted("crash_before_a_sync", runs(5), first_steps::crash_before_a_sync),
     ]
 }
 
-/// Gives the numbered runs that are left to the scenarios with all kinds of faults.
+/// Gives the numbered runs that are left to the scenarios with all kinds of faults. The general one counts for `check`,
+/// and those with the most trips or the longest faults for the last stage.
 #[rustfmt::skip]
-fn with_any_faults(row: Row) -> Row {
-    row.scripted("crash_loop", when(|index| index % 8 == 7 && index % 5 == 4), scenarios::crash_loop)
-        .random("crowd", when(|index| index % 8 == 7), scenarios::crowd)
-        .scripted("backlog", when(|index| index % 8 == 3 && index % 5 == 4), scenarios::backlog)
-        .random("stuck", when(|index| index % 8 == 3), scenarios::stuck)
-        .scripted("lockstep", when(|index| index % 16 == 9), scenarios::lockstep)
-        .scripted("straggler", when(|index| index % 16 == 13), scenarios::straggler)
-        .scripted("stale_refusal", when(|index| index % 16 == 14), scenarios::stale_refusal)
+fn with_any_faults(row: Row, check: &'static str) -> Row {
+    row.scripted("crash_loop", when(|index| index % 8 == 7 && index % 5 == 4), scenarios::crash_loop).under(EVERYTHING)
+        .random("crowd", when(|index| index % 8 == 7), scenarios::crowd).under(EVERYTHING)
+        .scripted("backlog", when(|index| index % 8 == 3 && index % 5 == 4), scenarios::backlog).under(EVERYTHING)
+        .random("stuck", when(|index| index % 8 == 3), scenarios::stuck).under(EVERYTHING)
+        .scripted("lockstep", when(|index| index % 16 == 9), scenarios::lockstep).under(EVERYTHING)
+        .scripted("straggler", when(|index| index % 16 == 13), scenarios::straggler).under(EVERYTHING)
+        .scripted("stale_refusal", when(|index| index % 16 == 14), scenarios::stale_refusal).under(EVERYTHING)
         .scripted("stale_acknowledgement", when(|index| index % 32 == 22), scenarios::stale_acknowledgement)
-        .random("any_faults", 0.., scenarios::anything)
+            .under(EVERYTHING)
+        .random("any_faults", 0.., scenarios::anything).under(check)
 }

@@ -18,19 +18,19 @@ use {
 /// What the coordinator and the guards send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // Each request needs a reply. How does a guard learn that it may forget a leg?
+    // Stage 1 needs a request to book a leg, and its reply. Later stages add more.
 }
 
 /// What the coordinator waits for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Waiting {
-    // One timer runs for each value. When does a trip retry, and when does it give up?
+    // One timer runs for each value. Stage 3: when does a trip retry? Stage 4: when does it give up?
 }
 
 /// What a guard waits for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Alarm {
-    // How long can an old message still arrive?
+    // Stage 6: how long can an old message still arrive?
 }
 
 /// The coordinator, which takes each trip forwards or backwards.
@@ -50,22 +50,22 @@ impl Process for Coordinator {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("read the open trips from the disk, and go on with them")
+        todo!("stage 1: start with no trips; stage 5: go on with those on the disk")
     }
 
     fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (message, context);
-        todo!("take the next step, if this is the reply to the current one")
+        todo!("stage 1: ask for the next leg, or answer the client")
     }
 
     fn on_timer(&mut self, timer: Waiting, context: &mut Context<'_, Self>) {
         let _ = (timer, context);
-        todo!("retry, or give up")
+        todo!("stage 3: send the request again; stage 4: give up")
     }
 
     fn on_input(&mut self, trip: Trip, context: &mut Context<'_, Self>) {
         let _ = (trip, context);
-        todo!("begin with the first leg")
+        todo!("stage 1: ask for the first leg")
     }
 }
 
@@ -73,7 +73,7 @@ impl Process for Coordinator {
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct Guard {
     service: Service,
-    // What has it done with each leg?
+    // Stage 3: what has it done with each leg?
 }
 
 impl SagaGuard for Guard {
@@ -91,17 +91,17 @@ impl Process for Guard {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("read the service and the notes from the disk")
+        todo!("stage 1: start as `Guard::default()`; stage 5: read it from the disk")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (from, message, context);
-        todo!("call `self.service.book(leg, context)` or `cancel`, if that is still right")
+        todo!("stage 1: call `self.service.book(leg, context)`, and reply")
     }
 
     fn on_timer(&mut self, timer: Alarm, context: &mut Context<'_, Self>) {
         let _ = (timer, context);
-        todo!("drop what is no longer needed")
+        todo!("stage 6: drop the note that has waited long enough")
     }
 
     fn on_input(&mut self, input: Infallible, _: &mut Context<'_, Self>) {

@@ -182,7 +182,8 @@ pub fn disks_are_small(seen: &History) -> Verdict {
                 format!("{} ms after the last fault and request, {node}'s disk holds {holds}", thousands(SETTLE_MS)),
                 format!("at most {SETTLED_RECORDS} records and {SETTLED_BYTES} bytes{besides}"),
                 holds,
-            );
+            )
+            .by_fine_print("Bytes");
             return Err(seen.missing(breach, node, "its disk is not small again"));
         }
     }

@@ -177,7 +177,8 @@ impl Ledger {
             if self.judges(Property::Once) {
                 let happened = format!("{guard} had {} {leg}, and its service no longer shows that", action.done());
                 let actual = format!("only the first {kept} of {} calls are still there", before.0.len());
-                return Err(Breach::new(happened, "a service keeps every call that it has shown", actual));
+                let breach = Breach::new(happened, "a service keeps every call that it has shown", actual);
+                return Err(breach.by_fine_print("Shown calls"));
             }
             self.count(guard, *action, leg).into_iter().for_each(|count| *count -= 1);
         }

@@ -60,8 +60,23 @@ fn keeps(seen: &History, counts: &mut Evidence, properties: &'static [Property])
     seen.keeps(Ledger::new(properties))
 }
 
+/// What the first stage promises: a trip is booked in time, each leg once and in order, and the answer is true.
+pub fn leg_by_leg(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, &[Property::Once, Property::Order, Property::Truth]).and(nobody_waits(seen, counts))
+}
+
+/// What the third stage promises: every trip ends, each leg is booked once and in order, and answers are true.
+pub fn on_a_bad_network(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, &[Property::Once, Property::Order, Property::Truth]).and(trips_end(seen))
+}
+
+/// Every part of the contract holds, whatever is left on the disks.
+pub fn all_but_disks(seen: &History, counts: &mut Evidence) -> Verdict {
+    keeps(seen, counts, ALL)?;
+    gives_up(seen).and(nobody_waits(seen, counts)).and(trips_end(seen))
+}
+
 /// Every part of the contract holds.
 pub fn everything(seen: &History, counts: &mut Evidence) -> Verdict {
-    keeps(seen, counts, ALL)?;
-    gives_up(seen).and(nobody_waits(seen, counts)).and(trips_end(seen)).and(disks_are_small(seen))
+    all_but_disks(seen, counts).and(disks_are_small(seen))
 }

@@ -4,6 +4,7 @@
 //! `draft` has the trips of a schedule and the places of its faults, and `troubles` has the kinds of faults.
 
 mod draft;
+pub mod first_steps;
 pub mod small;
 mod troubles;
 

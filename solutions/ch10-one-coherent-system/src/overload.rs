@@ -36,7 +36,7 @@ const MOST_CREDIT: u32 = 5 * RETRY_COST;
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Doorman {
     // learner: begin
-    // learner: | // How busy is the machine, who waits, and who is next?
+    // learner: | // Stage 2: how busy is the machine, and who waits? Stage 3: who is next?
     /// How many jobs are in the machine.
     running: usize,
     /// How many calls have arrived. Each call has its number as a ticket.
@@ -54,7 +54,7 @@ pub struct Doorman {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum GateTimer {
     // learner: begin
-    // learner: | // With a field, there is one timer for each value of the field.
+    // learner: | // Stage 2. With a field, there is one timer for each value of the field.
     /// The call with this ticket has waited long enough.
     Expire(u64),
     // learner: end
@@ -74,7 +74,7 @@ impl Process for Doorman {
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (from, message, context);
-        // learner: | todo!("a `Call`: start it, keep it or refuse it; a `Finished`: pass it on")
+        // learner: | todo!("stage 1: start the job of a `Call`; pass a `Finished` on to its client")
         match message {
             Message::Call(request) => {
                 self.calls += 1;
@@ -94,7 +94,7 @@ impl Process for Doorman {
     fn on_timer(&mut self, timer: GateTimer, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (timer, context);
-        // learner: | todo!("who has waited too long?")
+        // learner: | todo!("stage 2: refuse the call that has waited too long")
         let GateTimer::Expire(ticket) = timer;
         if let Some((client, request)) = self.waiting.remove(&ticket) {
             context.send(client, Message::Refused(request.id));
@@ -138,7 +138,7 @@ impl Gate for Doorman {}
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Caller {
     // learner: begin
-    // learner: | // Which requests are open, and can you afford a retry?
+    // learner: | // Stage 4: which requests are open? Stage 6: can you afford a retry?
     /// The requests without an answer, by id.
     open: BTreeMap<u64, Request>,
     /// The retry budget, which all requests share.
@@ -150,7 +150,7 @@ pub struct Caller {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ClientTimer {
     // learner: begin
-    // learner: | // What has to happen if no message comes?
+    // learner: | // Stages 4 and 5: what has to happen if no message comes?
     /// It is time for another call for this request.
     Retry(u64),
     /// The application waits no longer for this request.
@@ -172,7 +172,7 @@ impl Process for Caller {
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (request, context);
-        // learner: | todo!("call the gate")
+        // learner: | todo!("stage 1: call the gate")
         self.credit = MOST_CREDIT.min(self.credit + 1);
         self.open.insert(request.id, request);
         context.set_timer(ClientTimer::GiveUp(request.id), PATIENCE_MS);
@@ -183,7 +183,7 @@ impl Process for Caller {
     fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (message, context);
-        // learner: | todo!("a `Done` or a `Refused`: is its request still open?")
+        // learner: | todo!("stage 1: answer with the value of a `Done`")
         match message {
             Message::Done(id, value) => self.answer(id, Some(value), context),
             Message::Refused(id) if self.open.contains_key(&id) => {
@@ -199,7 +199,7 @@ impl Process for Caller {
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (timer, context);
-        // learner: | todo!("retry, or give up")
+        // learner: | todo!("stage 4: give up; stage 5: retry")
         match timer {
             ClientTimer::Retry(id) => self.retry(id, context),
             ClientTimer::GiveUp(id) => self.answer(id, None, context),

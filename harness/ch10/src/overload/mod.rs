@@ -13,7 +13,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise, when};
+use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::{self, Clients, Nodes};
 use sim::Local;
 
@@ -52,12 +52,16 @@ fn with(nodes: Nodes<Service>) -> Exercise {
         .with_figure(move || figure::draw(&Clients { nodes }))
 }
 
+const LIMITS: &str = "every_promise_holds_after_the_worst_trouble";
+
 /// Every promise, with its rule, its evidence, and its scenarios.
 ///
 /// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change.
+/// A new scenario says how many `runs` it has. The worst trouble counts `under` a check of the last stage.
 #[rustfmt::skip]
 fn table() -> Vec<Spec<Clients<Service>>> {
     let promise = promise::<Clients<Service>>;
+    let worst = || when(scenarios::has_the_worst_trouble);
     vec![
         promise("light_load_is_served_promptly", rules::prompt, &[SERVED])
             .numbered(14)
@@ -65,29 +69,37 @@ fn table() -> Vec<Spec<Clients<Service>>> {
             .random("light_load", 0.., scenarios::light),
 
         promise("every_request_gets_one_true_answer", rules::answers, &[SERVED, GIVEN_UP])
+            .scripted("failed_calls", runs(3), scenarios::failed_calls)
             .numbered(21)
             .random("naive_gate", when(|index| index % 7 == 5), scenarios::trouble_with_the_naive_gate)
+            .random("worst_trouble", worst(), scenarios::mixed).under(LIMITS)
             .random("trouble", 0.., scenarios::mixed)
             .played_by(|seen, _| rules::true_answers(&Ledger::of(seen))),
 
         promise("the_gate_decides_quickly", rules::quick_decisions, &[SERVED, REFUSED])
+            .scripted("one_stall", runs(1), scenarios::one_stall)
             .numbered(25)
+            .random("worst_trouble", worst(), scenarios::waits).under(LIMITS)
             .random("trouble", 0.., scenarios::waits),
 
         promise("goodput_holds_under_overload", rates::goodput, &[OVERLOADED])
             .numbered(15)
+            .random("worst_trouble", worst(), scenarios::overload).under(LIMITS)
             .random("overload", 0.., scenarios::overload),
 
         promise("important_requests_come_first", rates::important_first, &[PREFERRED])
             .numbered(15)
+            .random("worst_trouble", worst(), scenarios::important).under(LIMITS)
             .random("important", 0.., scenarios::important),
 
         promise("a_greedy_client_starves_nobody", rates::fairness, &[PREFERRED])
             .numbered(15)
+            .random("worst_trouble", worst(), scenarios::greedy).under(LIMITS)
             .random("greedy", 0.., scenarios::greedy),
 
         promise("a_single_failure_is_hidden", rules::hidden_failures, &[HIDDEN])
             .numbered(40)
+            .random("worst_trouble", worst(), scenarios::hiccups).under(LIMITS)
             .random("hiccups", 0.., scenarios::hiccups),
 
         promise("retries_are_few_and_polite", rules::retries, &[SERVED, RETRIED])
@@ -100,5 +112,7 @@ fn table() -> Vec<Spec<Clients<Service>>> {
             .scripted("naive_gate_stalls", when(|index| index % 16 == 1), scenarios::stall_of_the_naive_gate)
             .random("recovery", 0.., scenarios::recovery)
             .extreme("any_lengths", 7, |draw, _| scenarios::any_lengths(draw)),
+
+        gathered(LIMITS, &[SERVED]),
     ]
 }

@@ -14,13 +14,13 @@ use ch10::overload::{BACKOFF_MS, DECISION_MS, Job, PATIENCE_MS, SLOTS, Value};
 /// The gate: decides which calls reach the machine.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Doorman {
-    // How busy is the machine, who waits, and who is next?
+    // Stage 2: how busy is the machine, and who waits? Stage 3: who is next?
 }
 
 /// The gate's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum GateTimer {
-    // With a field, there is one timer for each value of the field.
+    // Stage 2. With a field, there is one timer for each value of the field.
 }
 
 impl Process for Doorman {
@@ -36,12 +36,12 @@ impl Process for Doorman {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (from, message, context);
-        todo!("a `Call`: start it, keep it or refuse it; a `Finished`: pass it on")
+        todo!("stage 1: start the job of a `Call`; pass a `Finished` on to its client")
     }
 
     fn on_timer(&mut self, timer: GateTimer, context: &mut Context<'_, Self>) {
         let _ = (timer, context);
-        todo!("who has waited too long?")
+        todo!("stage 2: refuse the call that has waited too long")
     }
 
     fn on_input(&mut self, never: Infallible, _: &mut Context<'_, Self>) {
@@ -54,13 +54,13 @@ impl Gate for Doorman {}
 /// The client: calls the gate, and decides when to retry and when to give up.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Caller {
-    // Which requests are open, and can you afford a retry?
+    // Stage 4: which requests are open? Stage 6: can you afford a retry?
 }
 
 /// The client's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ClientTimer {
-    // What has to happen if no message comes?
+    // Stages 4 and 5: what has to happen if no message comes?
 }
 
 impl Process for Caller {
@@ -76,17 +76,17 @@ impl Process for Caller {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         let _ = (request, context);
-        todo!("call the gate")
+        todo!("stage 1: call the gate")
     }
 
     fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (message, context);
-        todo!("a `Done` or a `Refused`: is its request still open?")
+        todo!("stage 1: answer with the value of a `Done`")
     }
 
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
         let _ = (timer, context);
-        todo!("retry, or give up")
+        todo!("stage 4: give up; stage 5: retry")
     }
 }
 

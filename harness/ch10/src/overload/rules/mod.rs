@@ -154,6 +154,7 @@ pub fn quick_decisions(seen: &History, evidence: &mut Evidence) -> Verdict {
             format!("`Start`, `Refused` or `Done` within {DECISION_MS} ms"),
             next(call).map_or("no decision".to_owned(), |us| format!("a decision after {} ms", (us - call.us) / 1_000)),
         );
+        let breach = breach.by_fine_print("Decisions");
         let (due_us, words) = (call.us + DECISION_MS * 1_000, format!("no decision about {job}"));
         Some((call.us, breach.because(call.event).at_the_end(due_us, Lane(gate().index() as u16), words)))
     })
@@ -252,7 +253,7 @@ pub fn hidden_failures(seen: &History, evidence: &mut Evidence) -> Verdict {
                 let failed = if near.is_empty() { "no call" } else { "only one call" };
                 let good = format!("the {GOOD_REQUESTS} requests before it were served");
                 let although = format!("{good}, and the gate failed {failed} of {client} {span}");
-                let breach = not_served(line, PATIENCE_MS, &although);
+                let breach = not_served(line, PATIENCE_MS, &although).by_fine_print("A single failure");
                 return Err(near.iter().fold(breach, |breach, failure| breach.because(failure.event)));
             }
             evidence.count_many(HIDDEN, record.failures.len() as u64);

@@ -8,10 +8,12 @@ use harness::processes::extremes::any_length;
 use rand::RngExt;
 use sim::Pick;
 
-use super::contract::{CAPACITY_PER_S, SLOTS};
+use super::contract::{CAPACITY_PER_S, PATIENCE_MS, SLOTS};
 use super::rules::GOOD_REQUESTS;
 use super::world::{Failure, Input, Part, Schedule};
 use script::{MOST_PER_S, Script};
+
+pub use script::has_the_worst_trouble;
 
 /// The naive gate of the contract.
 const NAIVE: Part = Part::Naive { slots: SLOTS };
@@ -69,6 +71,23 @@ pub fn mixed(draw: &mut Draw) -> Schedule {
 /// Trouble for one client of the naive gate.
 pub fn trouble_with_the_naive_gate(draw: &mut Draw) -> Schedule {
     Script::new(draw, NAIVE, Part::Client, 1).troubled()
+}
+
+/// The machine stalls while a few calls come.
+pub fn one_stall(draw: &mut Draw) -> Schedule {
+    let mut script = Script::new(draw, Part::Gate, Part::Rude { retries: 0 }, 1);
+    script.tell(0, Input::Slow { percent: 0, for_ms: 400 });
+    script.phase(50, 1, 200);
+    script.judged_from(0)
+}
+
+/// For a moment the unreliable gate ignores all calls, refuses them, or answers them too late.
+pub fn failed_calls(draw: &mut Draw) -> Schedule {
+    let how = [Failure::Ignore, Failure::Refuse(0), Failure::Late(PATIENCE_MS + 20)][draw.index as usize % 3];
+    let mut script = of_client(draw, 1);
+    script.tell(0, Input::Outage { how: Some(how), percent: 100, for_ms: 2 * PATIENCE_MS });
+    script.phase(10, 1, 200);
+    script.judged_from(0)
 }
 
 /// Trouble for the gate.

@@ -17,6 +17,14 @@ pub const MOST_PER_S: u64 = 500;
 /// Steps between ids: rising, falling, different only in the high bits, and scattered.
 const ID_STEPS: [u64; 5] = [1, u64::MAX, 1 << 32, 1 << 53, 0x9e37_79b9_7f4a_7c15];
 
+/// How many shapes trouble can have.
+const SHAPES: u64 = 5;
+
+/// Whether the trouble of the run with this index is the longest that fits, or the heaviest.
+pub fn has_the_worst_trouble(index: u64) -> bool {
+    index % SHAPES >= 3
+}
+
 /// A schedule that is written phase by phase.
 pub struct Script<'a> {
     /// The source of all choices.
@@ -43,7 +51,7 @@ impl<'a> Script<'a> {
         // The first schedules find most bugs, and their stories are easier to read with small ids.
         schedule.setup.extra.id_step = if *index < 3 { 1 } else { ID_STEPS[(*index + *index / 5) as usize % 5] };
         let victim = random.random_range(0..count);
-        Script { random, schedule, clients: count, victim, now_ms: 0, requests_left: 2_000, shape: *index % 5 }
+        Script { random, schedule, clients: count, victim, now_ms: 0, requests_left: 2_000, shape: *index % SHAPES }
     }
 
     /// The time that is left for more phases, in milliseconds. A run lasts at most 20 seconds.

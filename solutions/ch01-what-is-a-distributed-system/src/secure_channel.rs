@@ -42,7 +42,7 @@ impl SecureChannel for Channel {
     ) -> Result<Self, ChannelError> {
         // learner: begin
         // learner: | let _ = (wire, credentials, server_name, limits);
-        // learner: | todo!("a rustls::ClientConfig: whom to trust, what to show; then a ClientConnection to that name")
+        // learner: | todo!("stage 1: a rustls::ClientConfig, then a ClientConnection to that name")
         let (chain, key) = identity(&credentials);
         let config = ClientConfig::builder_with_protocol_versions(&[&TLS13])
             .with_root_certificates(authorities(&credentials)?)
@@ -57,7 +57,7 @@ impl SecureChannel for Channel {
     fn accept(wire: Arc<dyn Wire>, credentials: Credentials, limits: Limits) -> Result<Self, ChannelError> {
         // learner: begin
         // learner: | let _ = (wire, credentials, limits);
-        // learner: | todo!("a rustls::ServerConfig that asks the client for its certificate; then a ServerConnection")
+        // learner: | todo!("stage 1: a rustls::ServerConfig that asks for a certificate, then a ServerConnection")
         let (chain, key) = identity(&credentials);
         let verifier = WebPkiClientVerifier::builder(authorities(&credentials)?).build().map_err(tls_error)?;
         let config = ServerConfig::builder_with_protocol_versions(&[&TLS13])
@@ -71,7 +71,7 @@ impl SecureChannel for Channel {
 
     async fn open(&self) -> Result<(), ChannelError> {
         // learner: begin
-        // learner: | todo!("carry bytes between the connection and the wire until the handshake is over or times out")
+        // learner: | todo!("stage 1: carry bytes between connection and wire until the handshake is over")
         let limit = Duration::from_millis(self.limits.handshake_timeout_ms);
         match timeout(limit, self.shake_hands()).await {
             Ok(result) => result,
@@ -83,7 +83,7 @@ impl SecureChannel for Channel {
     async fn send(&self, message: Vec<u8>) -> Result<(), ChannelError> {
         // learner: begin
         // learner: | let _ = message;
-        // learner: | todo!("write the length and the message to the connection's writer; send its output to the wire")
+        // learner: | todo!("stage 2: encrypt the length and the message, and hand them to the wire")
         let bytes = message.len();
         if bytes > self.limits.max_message_bytes {
             return Err(ChannelError::TooLong { bytes });
@@ -104,7 +104,7 @@ impl SecureChannel for Channel {
 
     async fn receive(&self) -> Result<Option<Vec<u8>>, ChannelError> {
         // learner: begin
-        // learner: | todo!("return the next whole message; until there is one, feed the connection from the wire")
+        // learner: | todo!("stage 2: feed the connection from the wire until a message is whole")
         loop {
             let next = self.session.lock().unwrap().next_message(self.limits.max_message_bytes);
             match next {
@@ -118,7 +118,7 @@ impl SecureChannel for Channel {
 
     async fn close(&self) -> Result<(), ChannelError> {
         // learner: begin
-        // learner: | todo!("say goodbye, so that the other end can tell this from a truncated stream")
+        // learner: | todo!("stage 2: say goodbye, and finish the wire")
         let _turn = self.turn.lock().await;
         let sealed = {
             let mut session = self.session.lock().unwrap();

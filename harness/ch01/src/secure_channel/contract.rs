@@ -8,58 +8,90 @@ use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
 // ANCHOR: channel
-/// One end of an authenticated, encrypted channel over a wire that anybody may read and change.
+/// One end of an authenticated, encrypted channel over a wire that anybody may read and change. Each promise also holds
+/// in the stages after its own.
 ///
-/// It speaks TLS 1.3 and nothing older. Inside it, each message is preceded by its length: four bytes, most significant
-/// first. Nothing else is sent as application data. The other end may update its keys after any message. It may
-/// support only the group `secp256r1` and the cipher suite `TLS_AES_128_GCM_SHA256`. A server may ask for a second
-/// hello, and a client need not send the server's name. The defaults of rustls support all of this.
+/// # Stage 1: Shake hands
 ///
-/// # What is promised
+/// Both ends are honest, and only [`open`](Self::open) is called. The wire may split the bytes into pieces.
 ///
-/// - **Authentication.** [`open`](Self::open) succeeds only if the other end proves, in this session, that it holds the
-///   key of a certificate. That certificate and the rest of its chain must be valid now (by the system's clock), and an
-///   authority in [`Credentials::authorities`] must vouch for it. A server's certificate must be for exactly the name
-///   that the client asked for. A client has to show a certificate, too.
-/// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most, whatever the other end does. It
-///   does not time out more than 10 ms earlier.
-/// - **Secrecy.** No part of a message is ever readable on the wire.
+/// - **TLS 1.3.** The channel speaks TLS 1.3 and nothing older. Both ends show their certificates.
+/// - **A channel opens.** `open` succeeds when an honest end has proven who it is in time, and not before. It returns
+///   within 10 ms after the last byte that it needs has arrived.
+///
+/// # Stage 2: Whole messages
+///
+/// An end sends first, and receives afterwards. Inside TLS, each message is preceded by its length: four bytes, most
+/// significant first. Nothing else is sent as application data.
+///
 /// - **Whole messages.** Messages of up to [`Limits::max_message_bytes`] arrive unchanged and in order, however the
-///   wire splits or joins the bytes, and however long they take. A longer message is not sent, and the channel stays
-///   usable. If the other end announces a longer message, `receive` fails without waiting for it.
-/// - **Integrity.** If a message is changed, removed or duplicated on the way, `receive` fails.
-/// - **Both ways at once.** A `receive` that waits does not hold up a `send`: both wait only for the network. Several
-///   tasks may send at the same time: their messages come in any order, but whole.
+///   wire splits or joins the bytes, and however long they take. `receive` returns within 10 ms after the last byte
+///   that it needs has arrived.
+/// - **Secrecy.** No part of a message is ever readable on the wire.
+/// - **Goodbye.** [`close`](Self::close) says goodbye (`close_notify`) and finishes the wire, without waiting for an
+///   answer. After the other end's messages and its goodbye, `receive` returns `None`.
+///
+/// # Stage 3: Both ways at once
+///
+/// - **No direction waits.** A `receive` that waits does not hold up a `send`: both wait only for the network.
+/// - **Several tasks** may send at the same time. Their messages come in any order, but whole.
 /// - **Nothing is lost** if a `receive` is dropped before it returns: the next `receive` carries on. No other call is
 ///   dropped. Once `send` has returned `Ok`, dropping the channel does not lose that message, even without a `close`.
-/// - **A clean end.** [`close`](Self::close) says goodbye (`close_notify`) and finishes the wire, without waiting for
-///   an answer. Messages that the other end still sends can be received. `receive` returns `None` only after the other
-///   end's goodbye, and only if the goodbye does not come in the middle of a message. A stream that just ends is
-///   [`ChannelError::Truncated`]. Bytes after the goodbye are ignored, or make `receive` fail.
-/// - **No silent end.** Once `open` or `receive` has failed, every later call fails, too. The other end gets the TLS
-///   alert for the failure, if TLS has one, and the end of the stream. If TLS has none, a goodbye may come instead.
-///   This holds even if the channel is dropped at once. Messages that came before the failure may be received first, or
-///   be lost.
+/// - **A close ends one direction.** After `close`, `send` returns [`ChannelError::Closed`]. Messages that the other
+///   end still sends can be received.
 ///
-/// `open` and `receive` return within 10 ms after the last byte that they need has arrived, whether or not it was read
-/// from the wire. If messages arrive together, the 10 ms are for all of them. Time in which the network is accepting
-/// this end's bytes does not count, so one task may read and write in turn. A failure is reported to the other end
-/// within 10 ms. Messages that were already passed to `send` may be sent first.
+/// # Stage 4: Whom you trust
 ///
-/// In TLS 1.3, a client's `open` may succeed before the server has checked the client's certificate. If the server
-/// refuses the certificate, `receive` fails.
+/// The other end may be anybody, and may do anything.
 ///
-/// # Limits
+/// - **Authentication.** `open` succeeds only if the other end proves, in this session, that it holds the key of a
+///   certificate. That certificate and the rest of its chain must be valid now, and an authority in
+///   [`Credentials::authorities`] must vouch for it. A server's certificate must be for exactly the name that the
+///   client asked for.
+/// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most.
+/// - **A failure is final.** Once `open` has failed, every later call fails, too. The other end gets the TLS alert for
+///   the failure, if TLS has one, and the end of the stream.
 ///
-/// A message may contain any bytes. In a session, your end sends at most 1,100 messages, from at most 400 tasks at a
-/// time, and receives at most 4,100. Each direction carries at most 1,200,000 bytes of messages, perhaps as one message.
-/// The handshake timeout is 0 to 100,000,000 ms. A session may be silent for about that long, and a message may stop
-/// halfway for a tenth of that time. The wire splits a handshake or a message into at most 3,000 pieces. An end trusts
-/// at most two authorities, and a chain has at most two certificates. A certificate has an Ed25519 key and at most
-/// 20,000 bytes.
-/// A certificate with wrong dates expired at least 10 s ago, or becomes valid in about 50 s. A server's name is never
-/// an IP address, and no certificate has a wildcard. An announced length is at most 20,000,000 bytes, unless it is
-/// beyond the limit.
+/// # Stage 5: An attacker on the wire
+///
+/// - **Integrity.** If a message is changed, removed or duplicated on the way, `receive` fails.
+/// - **A clean end.** `receive` returns `None` only after the other end's goodbye, and only if the goodbye does not
+///   come in the middle of a message. A stream that just ends is [`ChannelError::Truncated`].
+/// - **The limit.** A message that is longer than [`Limits::max_message_bytes`] is not sent, and the channel stays
+///   usable. If the other end announces a longer message, `receive` fails without waiting for it.
+/// - **A failure is final.** A failed `receive` ends the session just as a failed `open` does.
+///
+/// # Stage 6: No silent end
+///
+/// - **An end that gives up says so.** It reports a failure to the other end within 10 ms. This holds even if the
+///   `receive` that has found the failure is dropped, or if the channel is dropped at once.
+/// - **Every promise holds in mixed and extreme runs.** Attacks meet an end that is busy. A session may have thousands
+///   of messages, hundreds of tasks, a message of more than a megabyte, and a day of silence.
+///
+/// # Fine print
+///
+/// 1. **The other end.** It may update its keys after any message. It may support only the group `secp256r1` and the
+///    cipher suite `TLS_AES_128_GCM_SHA256`. A server may ask for a second hello, and a client need not send the
+///    server's name. The defaults of rustls support all of this.
+/// 2. **At once.** The 10 ms of `open` and `receive` begin when the last byte has arrived, whether or not it was read
+///    from the wire. If messages arrive together, the 10 ms are for all of them. Time in which the network is accepting
+///    this end's bytes does not count, so one task may read and write in turn.
+/// 3. **The timeout.** It holds whatever the other end does. `open` does not time out more than 10 ms earlier.
+/// 4. **Failures.** If TLS has no alert for a failure, a goodbye may come instead. Messages that were already passed to
+///    `send` may be sent before the report. Messages that came before the failure may be received first, or be lost.
+/// 5. **A refused client.** In TLS 1.3, a client's `open` may succeed before the server has checked the client's
+///    certificate. If the server refuses the certificate, `receive` fails.
+/// 6. **After the goodbye.** Bytes after the goodbye are ignored, or make `receive` fail.
+/// 7. **Messages.** A message may contain any bytes. In a session, your end sends at most 1,100 messages, from at most
+///    400 tasks at a time, and receives at most 4,100. Each direction carries at most 1,200,000 bytes of messages,
+///    perhaps as one message. An announced length is at most 20,000,000 bytes, unless it is beyond the limit. The wire
+///    splits a handshake or a message into at most 3,000 pieces.
+/// 8. **Times.** The handshake timeout is 0 to 100,000,000 ms. A session may be silent for about that long, and a
+///    message may stop halfway for a tenth of that time.
+/// 9. **Certificates.** They are judged by the system's clock. One with wrong dates expired at least 10 s ago, or
+///    becomes valid in about 50 s. An end trusts at most two authorities, and a chain has at most two certificates. A
+///    certificate has an Ed25519 key and at most 20,000 bytes. A server's name is never an IP address, and no
+///    certificate has a wildcard.
 #[async_trait]
 pub trait SecureChannel: Send + Sync + 'static {
     /// The client's end of a channel to the server of that name.
@@ -135,6 +167,7 @@ pub trait Wire: Send + Sync {
 }
 // ANCHOR_END: wire
 
+// ANCHOR: credentials
 /// An end's identity, and the authorities that it trusts. Everything is in DER, as rustls expects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Credentials {
@@ -146,7 +179,9 @@ pub struct Credentials {
     /// The certificates of the authorities that this end trusts.
     pub authorities: Vec<Vec<u8>>,
 }
+// ANCHOR_END: credentials
 
+// ANCHOR: failures
 /// The time and size limits of an end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limits {
@@ -176,3 +211,4 @@ pub enum ChannelError {
     /// This end has closed the channel.
     Closed,
 }
+// ANCHOR_END: failures

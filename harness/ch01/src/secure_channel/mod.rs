@@ -17,13 +17,13 @@ mod world;
 
 use std::sync::Arc;
 
-use harness::exercise::table::{promise, when};
+use harness::exercise::table::{gathered, promise, runs, when};
 use harness::exercise::{Exercise, Spec};
 use harness::serve::Service;
 
 use rules::{BROKEN, KEPT_WAITING, LATE, REFUSED, REPLAYED, TOGETHER, TOLD, TOO_LONG, TRUNCATED};
 use scenarios::mixed::{Feature, Harm, any_attack, any_talk};
-use scenarios::{attacks, talk};
+use scenarios::{attacks, first_steps, talk};
 use world::plan::evidence::{CUT, DELIVERED, FLIPPED, GIVEN_UP, OPENED, REPEATED};
 use world::{Between, proxy};
 
@@ -48,52 +48,64 @@ pub fn serve<C: SecureChannel>() -> Box<dyn Service> {
     proxy::serve::<C>()
 }
 
+const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
+
 /// Every promise, with its rule, its evidence, and its scenarios.
 ///
 /// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change.
+/// A new scenario says how many `runs` it has. Mixed and extreme runs count `under` a check of the last stage.
 #[rustfmt::skip]
 fn table() -> Vec<Spec<Between>> {
     let promise = promise::<Between>;
     let refusal = |name| promise(name, rules::refused, &[REFUSED, OPENED]);
     vec![
         promise("messages_arrive_whole_and_in_order", rules::whole, &[DELIVERED])
+            .random("short_messages", runs(3), first_steps::short_messages)
+            .scripted("empty_messages", runs(2), first_steps::empty_messages)
             .numbered(14)
-            .scripted("backlog", [3], talk::client_backlog)
-            .scripted("most_messages", [9], talk::most_messages)
+            .scripted("backlog", [3], talk::client_backlog).under(EXTREMES)
+            .scripted("most_messages", [9], talk::most_messages).under(EXTREMES)
+            .scripted("huge_message", [2], talk::sizes).under(EXTREMES)
+            .scripted("day_of_silence", [8], talk::sizes).under(EXTREMES)
+            .scripted("late_proof", [10], talk::sizes).under(EXTREMES)
             .random("sizes", 0..12, talk::sizes)
-            .random("any_talk", 12.., |draw| any_talk(draw, Feature::Sizes))
-            .extreme("any_lengths", 4, |draw, _| talk::any_lengths(draw)),
+            .random("any_talk", 12.., |draw| any_talk(draw, Feature::Sizes)).under(EXTREMES)
+            .extreme("any_lengths", 4, |draw, _| talk::any_lengths(draw)).under(EXTREMES),
 
         promise("neither_direction_waits_for_the_other", rules::both_ways, &[DELIVERED])
             .numbered(6)
+            .scripted("most_messages", [0], talk::both_ways).under(EXTREMES)
             .random("both_ways", 0.., talk::both_ways),
 
         promise("messages_of_several_tasks_do_not_mix", rules::unmixed, &[TOGETHER])
             .numbered(8)
+            .scripted("most_tasks", [1], talk::crowds).under(EXTREMES)
             .random("crowds", 0..6, talk::crowds)
-            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Crowd)),
+            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Crowd)).under(EXTREMES),
 
         promise("a_dropped_receive_loses_nothing", rules::nothing_lost, &[GIVEN_UP, DELIVERED])
+            .scripted("message_at_hand", runs(2), first_steps::impatient_with_a_message)
             .numbered(9)
             .random("impatience", 0..5, talk::impatience)
-            .scripted("close_calls", [5], talk::close_calls)
-            .scripted("backlog", [8], talk::impatient_backlog)
-            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Impatience)),
+            .scripted("close_calls", [5], talk::close_calls).under(EXTREMES)
+            .scripted("backlog", [8], talk::impatient_backlog).under(EXTREMES)
+            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Impatience)).under(EXTREMES),
 
         promise("a_clean_close_ends_one_direction", rules::closed, &[LATE])
             .numbered(11)
+            .scripted("day_of_silence", [5], talk::closes).under(EXTREMES)
             .random("closes", 0..6, talk::closes)
             .scripted("both_close", when(|index| index % 11 == 10), talk::both_close)
-            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Close)),
+            .random("any_talk", 6.., |draw| any_talk(draw, Feature::Close)).under(EXTREMES),
 
         promise("a_cut_stream_is_not_a_clean_end", rules::cut, &[CUT, TRUNCATED])
             .numbered(18)
             .random("early_goodbye", [4, 9, 10], attacks::early_goodbye)
             .scripted("refused_late", [11], attacks::refused_late)
             .random("cuts", 0..12, attacks::cuts)
-            .random("any_attack", 12..16, |draw| any_attack(draw, Harm::Truncation))
+            .random("any_attack", 12..16, |draw| any_attack(draw, Harm::Truncation)).under(EXTREMES)
             .scripted("late_alert", [16], |draw| attacks::ends_late(draw, true))
-            .scripted("cut_behind_a_backlog", 17.., |draw| attacks::ends_late(draw, false)),
+            .scripted("cut_behind_a_backlog", 17.., |draw| attacks::ends_late(draw, false)).under(EXTREMES),
 
         promise("nothing_readable_is_on_the_wire", rules::secret, &[DELIVERED, CUT])
             .numbered(2)
@@ -133,30 +145,37 @@ fn table() -> Vec<Spec<Between>> {
 
         promise("a_handshake_ends_in_time", rules::timed_out, &[KEPT_WAITING, OPENED])
             .numbered(8)
+            .scripted("odd_timeouts", [4, 6, 7], attacks::slow_handshakes).under(EXTREMES)
             .random("slow_handshakes", 0.., attacks::slow_handshakes),
 
         promise("a_flipped_bit_ends_the_session", rules::tampered, &[FLIPPED, BROKEN])
             .numbered(12)
             .random("flips", 0..8, attacks::flips)
-            .random("any_attack", 8.., |draw| any_attack(draw, Harm::Flip)),
+            .random("any_attack", 8.., |draw| any_attack(draw, Harm::Flip)).under(EXTREMES),
 
         promise("recorded_traffic_is_refused", rules::replayed, &[REPEATED, REPLAYED, BROKEN])
             .numbered(8)
             .scripted("recording", [0, 4], attacks::recording)
             .scripted("junk", [2], attacks::junk)
             .random("repeats", 0..6, attacks::repeats)
-            .random("any_attack", 6.., |draw| any_attack(draw, Harm::Repeat)),
+            .random("any_attack", 6.., |draw| any_attack(draw, Harm::Repeat)).under(EXTREMES),
 
         promise("a_message_beyond_the_limit_is_refused", rules::limited, &[TOO_LONG, OPENED])
+            .scripted("too_long_to_send", runs(2), first_steps::too_long_to_send)
             .numbered(12)
             .random("boasts", 0..3, talk::boasts)
-            .random("any_talk", 3..8, |draw| any_talk(draw, Feature::Limit))
-            .random("any_attack", 8.., |draw| any_attack(draw, Harm::Boast)),
+            .random("any_talk", 3..8, |draw| any_talk(draw, Feature::Limit)).under(EXTREMES)
+            .random("any_attack", 8.., |draw| any_attack(draw, Harm::Boast)).under(EXTREMES),
 
         promise("an_end_that_gives_up_says_so", rules::told, &[TOLD, OPENED])
             .numbered(16)
             .scripted("while_answering", when(|index| index % 16 >= 14), attacks::fails_while_answering)
             .random("while_busy", when(|index| index % 3 == 2), attacks::fails_while_busy)
             .random("refusals", 0.., attacks::refusals),
+
+        promise("honest_ends_open_a_channel", rules::opened, &[OPENED])
+            .random("only_open", runs(4), first_steps::only_open),
+
+        gathered(EXTREMES, &[OPENED, DELIVERED]),
     ]
 }

@@ -21,28 +21,28 @@ impl SecureChannel for Channel {
         limits: Limits,
     ) -> Result<Self, ChannelError> {
         let _ = (wire, credentials, server_name, limits);
-        todo!("a rustls::ClientConfig: whom to trust, what to show; then a ClientConnection to that name")
+        todo!("stage 1: a rustls::ClientConfig, then a ClientConnection to that name")
     }
 
     fn accept(wire: Arc<dyn Wire>, credentials: Credentials, limits: Limits) -> Result<Self, ChannelError> {
         let _ = (wire, credentials, limits);
-        todo!("a rustls::ServerConfig that asks the client for its certificate; then a ServerConnection")
+        todo!("stage 1: a rustls::ServerConfig that asks for a certificate, then a ServerConnection")
     }
 
     async fn open(&self) -> Result<(), ChannelError> {
-        todo!("carry bytes between the connection and the wire until the handshake is over or times out")
+        todo!("stage 1: carry bytes between connection and wire until the handshake is over")
     }
 
     async fn send(&self, message: Vec<u8>) -> Result<(), ChannelError> {
         let _ = message;
-        todo!("write the length and the message to the connection's writer; send its output to the wire")
+        todo!("stage 2: encrypt the length and the message, and hand them to the wire")
     }
 
     async fn receive(&self) -> Result<Option<Vec<u8>>, ChannelError> {
-        todo!("return the next whole message; until there is one, feed the connection from the wire")
+        todo!("stage 2: feed the connection from the wire until a message is whole")
     }
 
     async fn close(&self) -> Result<(), ChannelError> {
-        todo!("say goodbye, so that the other end can tell this from a truncated stream")
+        todo!("stage 2: say goodbye, and finish the wire")
     }
 }

@@ -21,7 +21,9 @@ type Issuer = CertifiedIssuer<'static, KeyPair>;
 
 fn main() -> ExitCode {
     let Some(folder) = std::env::args().nth(1) else {
-        eprintln!("Name the output folder: cargo run -p certificates -- harness/ch01/src/secure_channel/world/identities");
+        eprintln!(
+            "Name the output folder: cargo run -p certificates -- harness/ch01/src/secure_channel/world/identities"
+        );
         return ExitCode::from(2);
     };
     match files() {

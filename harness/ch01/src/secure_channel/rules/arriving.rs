@@ -23,6 +23,26 @@ pub fn opens(seen: &Seen, side: Side) -> Verdict {
     Err(shown(Breach::new(happened, expected, opened(it)), it.open_event))
 }
 
+/// An end opens a session with an honest peer, but not before the peer's proof can have arrived.
+pub fn opens_after_the_proof(seen: &Seen, _: &mut Evidence) -> Verdict {
+    for side in seen.ours() {
+        opens(seen, side)?;
+        let (it, peer) = (seen.at(side), seen.at(side.other()));
+        // A server's proof comes with its first bytes, and a client's at the end of its handshake.
+        let has_spoken = peer.arrivals_ms.first().is_some_and(|arrived_ms| *arrived_ms <= it.open_ms);
+        let has_proven = side == Side::Client || peer.is_open() && peer.open_ms <= it.open_ms;
+        if !has_spoken || !has_proven {
+            let happened = format!("the {side} opened a channel before the {} had proven its identity", side.other());
+            let actual = format!("{} at {} ms", opened(it), it.open_ms);
+            return Err(shown(
+                Breach::new(happened, "`open` returns when the handshake is over", actual),
+                it.open_event,
+            ));
+        }
+    }
+    Ok(())
+}
+
 /// `open` does not keep waiting once everything it needs has arrived.
 pub fn open_returns_at_once(seen: &Seen, side: Side) -> Verdict {
     let it = seen.at(side);
@@ -87,7 +107,7 @@ fn returns_at_once(seen: &Seen, side: Side, returned: Returned<'_>, called_ms: u
         format!("it returns by {latest_ms} ms"),
         format!("by {at_ms} ms: {}", outcome(result, "no error")),
     );
-    Err(shown(breach, event))
+    Err(shown(breach.by_fine_print("At once"), event))
 }
 
 /// The handshake between two honest ends succeeds. If it fails, every promise that depends on it is broken.
@@ -229,7 +249,7 @@ fn received_at_once(seen: &Seen) -> Verdict {
                     format!("it is received by {latest_ms} ms"),
                     format!("it was received at {heard_ms} ms"),
                 );
-                return Err(breach.at(*event));
+                return Err(breach.by_fine_print("At once").at(*event));
             }
             if is_slow {
                 called_ms = *heard_ms;

@@ -137,7 +137,8 @@ pub fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     ),
                     format!("{:?} after {limit_ms} ms", ChannelError::TimedOut),
                     format!("{} after {} ms", opened(it), it.open_took_ms),
-                ),
+                )
+                .by_fine_print("The timeout"),
                 it.open_event,
             ));
         }

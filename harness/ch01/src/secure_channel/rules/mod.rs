@@ -14,7 +14,7 @@ use harness::exercise::Judge;
 use super::world::plan::evidence;
 use super::world::seen::Seen;
 use always::always;
-use arriving::{arrive_at_once, arrive_in_time, arrive_whole, clean_close, do_not_mix};
+use arriving::{arrive_at_once, arrive_in_time, arrive_whole, clean_close, do_not_mix, opens_after_the_proof};
 use attacks::{in_time, limit_holds, no_replay, refusal, says_so, tampering_ends_it, truncation};
 
 pub use arriving::{LATE, TOGETHER};
@@ -32,6 +32,11 @@ fn count_opened(seen: &Seen, counts: &mut Evidence) {
     if seen.ours().any(|side| seen.pose(side.other()).is_none() && seen.at(side).is_open()) {
         counts.count(evidence::OPENED);
     }
+}
+
+/// `open` succeeds between honest ends, and not before the other end has had its say.
+pub fn opened(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    judged(seen, counts, &[opens_after_the_proof])
 }
 
 /// Each message arrives whole, and at once.

@@ -3,6 +3,7 @@
 //! Every third schedule of an attack leaves the attack out: an end that refuses everybody keeps no promise.
 
 pub mod attacks;
+pub mod first_steps;
 pub mod mixed;
 pub mod talk;
 

@@ -50,7 +50,7 @@ use serde::{Deserialize, Serialize};
 ///   client asked for.
 /// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most.
 /// - **A failure is final.** Once `open` has failed, every later call fails, too. The other end gets the TLS alert for
-///   the failure, if TLS has one, and the end of the stream.
+///   the failure, if TLS has one, and the end of the stream. They are sent within 10 ms.
 ///
 /// # Stage 5: An attacker on the wire
 ///
@@ -64,7 +64,7 @@ use serde::{Deserialize, Serialize};
 /// # Stage 6: No silent end
 ///
 /// - **An end that gives up says so.** It reports a failure to the other end within 10 ms. This holds even if the
-///   `receive` that has found the failure is dropped, or if the channel is dropped at once.
+///   channel is dropped at once. A `receive` that is dropped does not lose the report.
 /// - **Every promise holds in mixed and extreme runs.** Attacks meet an end that is busy. A session may have thousands
 ///   of messages, hundreds of tasks, a message of more than a megabyte, and a day of silence.
 ///
@@ -79,6 +79,7 @@ use serde::{Deserialize, Serialize};
 /// 3. **The timeout.** It holds whatever the other end does. `open` does not time out more than 10 ms earlier.
 /// 4. **Failures.** If TLS has no alert for a failure, a goodbye may come instead. Messages that were already passed to
 ///    `send` may be sent before the report. Messages that came before the failure may be received first, or be lost.
+///    After `close`, `send` may also return `TooLong` for a message beyond the limit, or any error after a failure.
 /// 5. **A refused client.** In TLS 1.3, a client's `open` may succeed before the server has checked the client's
 ///    certificate. If the server refuses the certificate, `receive` fails.
 /// 6. **After the goodbye.** Bytes after the goodbye are ignored, or make `receive` fail.

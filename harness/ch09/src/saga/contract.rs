@@ -118,8 +118,8 @@ pub const SETTLED_BYTES: usize = 64;
 ///    booked or cancelled from the moment when this service shows the call. It must show that call forever.
 /// 5. **Old messages.** No message, and no duplicate of it, arrives later than [`MESSAGE_LIFE_MS`] after it was sent.
 /// 6. **Clocks.** Wall clocks may be wrong and may jump. Timers and monotonic clocks are correct. Only in the small
-///    agencies that are searched may a timer fire late. Giving up and the [`ANSWER_MS`] of a trip that meets no fault
-///    are not judged there.
+///    agencies that are searched may a timer fire late. *Giving up* and *No waiting* are not judged there, nor is what
+///    stages 1 and 2 promise without faults.
 /// 7. **Bytes.** Only synced data counts, including the names of values and logs. The records of all logs on a disk
 ///    count together, including torn ones.
 /// 8. **Your design.** The messages are yours to design, and any node may send to any other. Retries 50 ms apart are

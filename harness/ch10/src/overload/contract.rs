@@ -95,7 +95,8 @@ pub enum Message {
 ///
 /// - **Light load.** If load has always been light and nothing has failed, every request is served within
 ///   [`PROMPT_MS`].
-/// - **True values.** A `Done` has a value that the machine has computed for this request of this client.
+/// - **True values.** With the course's clients, a `Done` has a value that the machine has computed for this request of
+///   this client.
 ///
 /// # Stage 2: Shed load
 ///
@@ -144,7 +145,7 @@ pub enum Message {
 ///   that it gets in this period.
 /// - **Recovery.** Suppose that for 3,000 ms there is no trouble, and each client gets a request at least every 500 ms.
 ///   From then on, every request is served within [`PROMPT_MS`] again, until there is new trouble.
-/// - **The worst trouble.** Stalls and outages may last almost a whole run, and floods may be the heaviest.
+/// - **The worst trouble.** Stalls and failing calls may last almost a whole run. Load may reach 500 requests a second.
 ///
 /// # Fine print
 ///

@@ -180,7 +180,7 @@ mod tests {
         let reached = |path| reach(&course, path).map(|ids| ids.join(" "));
         assert_eq!(reached("harness/ch09/src/saga/specimens/mutants.toml").as_deref(), Some("saga"));
         assert_eq!(reached("solutions/ch09-transactions/src/saga.rs").as_deref(), Some("saga"));
-        assert!(reached("harness/ch09/src/saga/rules.rs").unwrap().starts_with("two_phase_commit saga "));
+        assert!(reached("harness/ch09/src/saga/rules/mod.rs").unwrap().starts_with("two_phase_commit saga "));
         for path in ["README.md", "docs/run.md", "lessons/src/ch09/saga.md"] {
             assert_eq!(reached(path).as_deref(), Some(""), "{path}");
         }

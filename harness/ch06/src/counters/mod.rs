@@ -12,8 +12,8 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{Spec, gathered, promise, runs};
-use harness::exercise::{Check, Exercise, PropertyTest};
+use harness::exercise::table::{Spec, gathered, promise, property, runs, when};
+use harness::exercise::{Check, Exercise};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::{self, Clients, Nodes};
@@ -32,6 +32,7 @@ use crate::replicas::small::values;
 use contract::{LAST_FAULT_MS, LONGEST_RUN_MS};
 use rules::laws::{CHANGED, counts_what_it_knows, laws_of_both_types};
 use rules::{AGREED, Agreed, Kept, Possible, READ, SURVIVED, all_agree, is_possible, nothing_is_lost, rests};
+use scenarios::scripts::{both_ways, nearly_equal, upwards};
 use scenarios::{change, crashes, few, idle, larger, limits, network, scripts, small};
 use world::{By, Counting, Play};
 
@@ -59,9 +60,7 @@ fn nodes<N: Counters>(configs: Vec<()>) -> Local<Counting, N> {
 
 fn with(plays: [Play; 2], nodes: Nodes<Counting>) -> Exercise {
     let (laws, promises) = table(plays, nodes);
-    let mut exercise = Exercise::from_node_table("ch06", "counters", nodes, promises, world::playground());
-    exercise.checks.splice(0..0, laws);
-    exercise
+    Exercise::from_node_table("ch06", "counters", nodes, promises, world::playground()).beginning_with(laws)
 }
 
 // The checks under which scenarios of other promises count.
@@ -77,19 +76,35 @@ const LIMITS: &str = "every_promise_holds_at_the_limits";
 fn table([growing, both]: [Play; 2], nodes: Nodes<Counting>) -> (Vec<Check>, Vec<Spec<Clients<Counting>>>) {
     let promise = promise::<Clients<Counting>>;
     let allowed = Allowed { until_ms: LAST_FAULT_MS, pause_ms: 0, ..Allowed::within(LONGEST_RUN_MS) };
+    let every_eighth = |first: u64| when(move |index| index >= first && index % 8 == first % 8);
     let laws = vec![
-        Check::law(growing, PropertyTest {
-            name: "a_growing_counter_counts_what_it_knows",
-            judge: counts_what_it_knows, needs: &[CHANGED], cases: 60, draw: scripts::upwards,
-        }),
-        Check::law(both, PropertyTest {
-            name: "a_counter_counts_what_it_knows_up_and_down",
-            judge: counts_what_it_knows, needs: &[CHANGED], cases: 60, draw: scripts::both_ways,
-        }),
-        Check::law([growing, both], PropertyTest {
-            name: "joining_keeps_its_three_laws",
-            judge: laws_of_both_types, needs: &[DIFFERENT], cases: 60, draw: scripts::both_ways_or_alike,
-        }),
+        property("a_growing_counter_counts_what_it_knows", growing, counts_what_it_knows, &[CHANGED])
+            .numbered(60)
+            .scripted("most_changes", [30], |_| scripts::long(1)).under(LIMITS)
+            .random("upwards", 0.., upwards)
+            .check(),
+
+        property("a_counter_counts_what_it_knows_up_and_down", both, counts_what_it_knows, &[CHANGED])
+            .numbered(60)
+            .scripted("most_changes_down", [30], |_| scripts::long(-1)).under(LIMITS)
+            .scripted("most_changes_up", [31], |_| scripts::long(1)).under(LIMITS)
+            .random("both_ways", 0.., both_ways)
+            .check(),
+
+        property("joining_keeps_its_three_laws", [growing, both], laws_of_both_types, &[DIFFERENT])
+            .numbered(60)
+            .scripted("most_changes", [30], |_| scripts::long(-1)).under(LIMITS)
+            .scripted("alike_downwards", when(|index| index % 16 == 8), |_| scripts::alike(-9..=-1))
+            .scripted("alike_upwards", every_eighth(0), |_| scripts::alike(1..=9))
+            .scripted("taken_back", every_eighth(4), scripts::taken_back)
+            .random("a_little_more", every_eighth(9), |index| nearly_equal(upwards(index), &[&[1], &[1 << 40]], index))
+            .random("up_and_down_again", every_eighth(13), |index| nearly_equal(both_ways(index), &[&[1, -1]], index))
+            .random("a_little_more_or_less", every_eighth(14), |index| {
+                nearly_equal(both_ways(index), &[&[1], &[-1], &[-1 << 40]], index)
+            })
+            .random("upwards", when(|index| matches!(index % 8, 2 | 7)), upwards)
+            .random("both_ways", 0.., both_ways)
+            .check(),
     ];
     let promises = vec![
         promise(ANSWERS, answers_alone, &[ALONE])

@@ -12,8 +12,8 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{Spec, gathered, promise, runs};
-use harness::exercise::{Check, Exercise, PropertyTest};
+use harness::exercise::table::{Spec, gathered, promise, property, runs};
+use harness::exercise::{Check, Exercise};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED, SYNCED};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::{self, Clients, Nodes};
@@ -63,9 +63,7 @@ fn nodes<N: GuestList>(configs: Vec<()>) -> Local<Listing, N> {
 
 fn with(play: Play, nodes: Nodes<Listing>) -> Exercise {
     let (laws, promises) = table(play, nodes);
-    let mut exercise = Exercise::from_node_table("ch06", "or_set", nodes, promises, world::playground());
-    exercise.checks.splice(0..0, laws);
-    exercise
+    Exercise::from_node_table("ch06", "or_set", nodes, promises, world::playground()).beginning_with(laws)
 }
 
 const LIMITS: &str = "every_promise_holds_at_the_limits";
@@ -78,7 +76,14 @@ const LIMITS: &str = "every_promise_holds_at_the_limits";
 #[rustfmt::skip]
 fn table(play: Play, nodes: Nodes<Listing>) -> (Vec<Check>, Vec<Spec<Clients<Listing>>>) {
     let promise = promise::<Clients<Listing>>;
-    let law = |name, judge, needs| Check::law(play, PropertyTest { name, judge, needs, cases: 96, draw: scripts::any });
+    let law = |name, rule, needs| {
+        property(name, play, rule, needs)
+            .numbered(96)
+            .scripted("shortest", [0, 1, 2, 3, 4, 20, 21, 22], scripts::written_out)
+            .scripted("longest_and_fullest", 5..26, scripts::written_out).under(LIMITS)
+            .random("any_script", 26.., scripts::any)
+            .check()
+    };
     let allowed = Allowed { until_ms: LAST_FAULT_MS, pause_ms: 0, ..Allowed::within(72_000) };
     // Two processes share the checks. Both checks of each of these are in one of them, so no walk is made twice.
     let [links, disks] = [walks::OF_LINKS, walks::OF_DISKS].map(|tours| RandomWalks::new(nodes, ledger::requests, tours));

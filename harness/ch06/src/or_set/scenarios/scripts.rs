@@ -1,6 +1,5 @@
 //! Scripts of additions, removals and joins, which test the data type alone.
 
-use explore::property::chosen_first;
 use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
 
@@ -13,7 +12,12 @@ pub fn any(index: u64) -> BoxedStrategy<Script> {
     let element = prop_oneof![9 => Just("ann"), 2 => Just("anna"), 2 => prop::sample::select(&ODD_NAMES[..])];
     let change = (prop::bool::weighted(0.6), element);
     let change = change.prop_map(|(add, element)| if add { Change::add(element) } else { Change::remove(element) });
-    chosen_first(index, scripted(), || joins::scripts(index, joins::often(index, change)))
+    joins::scripts(index, joins::often(index, change))
+}
+
+/// One of the [`scripted`] ones.
+pub fn written_out(index: u64) -> Just<Script> {
+    Just(scripted().swap_remove(index as usize))
 }
 
 /// The shortest scripts in which two replicas know different things, and then each of them at each limit.

@@ -1,32 +1,38 @@
 //! **A store on a log.** Replicas that apply the same log hold the same strings, and look to their clients like one machine.
 //!
 //! - [`contract`]: what you implement ([`ReplicatedKv`]), the requests ([`Request`]) and your answers ([`Answer`]).
-//! - `workload`: what clients do, and what can be seen of a replica.
-//! - `rules`: what must hold in every run.
-//! - `schedules`: the requests and the faults; `small`: small clusters whose runs are all explored.
-//! - `redis`: how `cargo xtask run` translates Redis commands.
-//! - `promises`: the schedules that test each promise, and how it is judged.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the runs, and the small clusters that are searched.
+//! - `world`: what clients do, what can be seen of a replica, the playground, and the Redis commands.
 //!
-//! The log comes from [`shared_log`]. The last node of a run keeps it, except in one promise, where the replicas keep
-//! it themselves.
+//! The log comes from [`shared_log`]. The last node of a run keeps it, except in the runs with a real log, where the
+//! replicas keep it themselves.
 
 pub mod contract;
-mod playground;
-mod promises;
-mod redis;
 mod rules;
 mod scenarios;
-mod schedules;
-mod small;
-mod workload;
+mod world;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::processes::evidence::RESTARTED;
+use harness::processes::extremes::Counts;
+use harness::processes::linearizable::Linearizable;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use search::{About, look};
 use shared_log::{Config, Log, Node};
 use sim::Local;
-use workload::{Given, Serving, View};
+use sim::swarm::Kind;
+use store::patient::Answered;
+
+use rules::{Alike, Kept, NEW_LEADER, Once, READ, REPEATED, RESTORED};
+use rules::{alike, answered, frugal, kept, linearizable, once, restored, says_so, soon, whole};
+use scenarios::small::{self, InTurn};
+use scenarios::{calm, long_life, lost_leaders, many_writes, short_reigns, trouble};
+use world::Log::{Played, Real};
+use world::{Given, Serving, View, playground, redis};
 
 pub use contract::{Answer, Outcome, ReplicatedKv};
 pub use shared_log::{Context, Index, LEASE_MS, Replica, Standing};
@@ -57,6 +63,95 @@ fn nodes<L: Log<R>, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving,
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    small::search(Exercise::of_nodes("ch07", "replicated_kv", nodes, promises::all(), playground::playground()), nodes)
+    Exercise::from_node_table("ch07", "replicated_kv", nodes, table(nodes), playground::playground())
         .with_store(redis::STORE)
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+#[rustfmt::skip]
+fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
+    use Kind::{Clock, Crash, Delay, Drift, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
+    let promise = promise::<Clients<Serving>>;
+    let in_order = |small| look(nodes, small, Linearizable::default);
+    let is_even = |index| index % 2 == 0;
+    vec![
+        promise("a_read_returns_what_was_written", linearizable, &[READ])
+            .numbered(8)
+            .random("late_copies", 0.., |draw| calm(draw, 30, 1_500, 50)),
+
+        promise("who_does_not_lead_says_so", says_so, &[])
+            .numbered(12)
+            .random("late_copies", when(is_even), scenarios::early)
+            .random("real_log", 0.., |draw| trouble(draw, Real, &[Partition, OneWay, Loss])),
+
+        promise("all_replicas_are_alike", alike, &[READ])
+            .numbered(16)
+            .random("crashes_and_clocks", 0.., |draw| trouble(draw, Played, &[Clock, Crash, Delay, Drift]))
+            .search("crashes", look(nodes, small::crashes, Alike::default))
+            .played_by(|seen, _| seen.keeps(Alike::default())),
+
+        promise("a_request_takes_effect_once", once, &[READ, REPEATED])
+            .numbered(30)
+            .random("retries", 0.., |draw| trouble(draw, Played, &[Loss, OneWay, Pause, Crash, SlowNode]))
+            .search("retried", look(nodes, small::retried, Once::default))
+            .search("late_copy", look(nodes, small::late, InTurn::<Once, 2>::default))
+            .played_by(|seen, _| seen.keeps(Once::default())),
+
+        promise("nothing_is_answered_before_it_is_committed", linearizable, &[READ, NEW_LEADER])
+            .numbered(20)
+            .random("partitions", 0.., |draw| trouble(draw, Played, &[Partition, OneWay, Loss]))
+            .search("index_reused", look(nodes, small::mistaken, InTurn::<Linearizable<Serving>, 1>::default)),
+
+        promise("no_read_is_out_of_date", linearizable, &[READ, NEW_LEADER])
+            .numbered(50)
+            .random("late_entries", when(|index| index % 5 < 2), scenarios::late_entries)
+            .random("unaware_leader", 0.., scenarios::unaware)
+            .search("late_commit", in_order(small::read_at_the_writer))
+            .search("late_leader", in_order(|| small::read_at_the_old_leader(About::Late)))
+            .search("leader_cut_off", in_order(|| small::read_at_the_old_leader(About::Partitions)))
+            .extremes(&scenarios::any_faults(), Counts::USUAL)
+            .extreme("late_news", 30, |draw, _| scenarios::late_news(draw)),
+
+        promise("every_history_is_linearizable", linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
+            .numbered(60)
+            .random("any_faults", 0.., |draw| trouble(draw, Played, &Kind::ANY))
+            .search("overwritten", look(nodes, small::overwritten, InTurn::<Linearizable<Serving>, 2>::default))
+            .played_by(|seen, _| seen.is_linearizable()),
+
+        promise("it_works_on_a_real_log", whole, &[READ, REPEATED, NEW_LEADER, RESTARTED])
+            .numbered(24)
+            .random("lost_leaders", when(is_even), |draw| lost_leaders(draw, Real, 60))
+            .random("any_faults", 0.., |draw| trouble(draw, Real, &Kind::ANY)),
+
+        promise("a_leader_answers_soon", soon, &[READ])
+            .numbered(8)
+            .random("no_faults", when(is_even), |draw| calm(draw, 40, 1_500, 50))
+            .random("mostly_reads", when(|index| index % 4 == 1), |draw| calm(draw, 80, 1_500, 90))
+            .random("crowds", 0.., scenarios::crowds),
+
+        promise("reads_add_nothing_to_the_log", frugal, &[READ])
+            .numbered(6)
+            .random("no_faults", when(|index| index % 3 == 0), |draw| calm(draw, 200, 3_000, 98))
+            .random("lost_leaders", when(|index| index % 3 == 1), |draw| lost_leaders(draw, Played, 98))
+            .random("short_reigns", 0.., |draw| short_reigns(draw, 1_500)),
+
+        promise("the_log_does_not_grow_for_ever", kept, &[READ])
+            .numbered(8)
+            .scripted("long_life", [0], |draw| long_life(draw, 0))
+            .scripted("many_keys_and_clients", [1], scenarios::everybody_everywhere)
+            .scripted("short_reigns", [7], |draw| short_reigns(draw, 7_000))
+            .random("many_writes", 0.., many_writes)
+            .played_by(|seen, _| seen.keeps(Kept::default())),
+
+        promise("a_replica_lives_on_from_a_state", restored, &[READ, RESTARTED, RESTORED])
+            .numbered(10)
+            .random("long_life", when(|index| index % 5 == 0), |draw| long_life(draw, 100))
+            .random("many_writes", 0.., many_writes),
+
+        promise("everybody_is_answered_after_the_last_fault", answered, &[READ, NEW_LEADER])
+            .numbered(30)
+            .random("lost_leaders", when(is_even), |draw| lost_leaders(draw, Played, 60))
+            .random("faults", 0.., |draw| trouble(draw, Played, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
+            .search("partitions", look(nodes, small::calm, Answered::default)),
+    ]
 }

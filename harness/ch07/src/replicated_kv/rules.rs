@@ -1,18 +1,171 @@
-//! What must hold in every run.
+//! What must hold: the rules that the table names, and below them those that see one fact after another.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use check::objects::{Map, MapInput, MapOutput};
-use explore::{Breach, Verdict};
+use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::linearizable::Served;
-use harness::processes::{Fact, Rule};
+use harness::processes::{self, Fact, Rule};
 use render::explain::{plural, thousands};
 use shared_log::Index;
+use store::patient::Answered;
 use store::{Operation, Request, RequestId};
 
-use super::contract::{Answer, BYTES_EACH, MOST_ENTRIES, Outcome};
-use super::workload::{Serving, View};
+use super::contract::{Answer, BYTES_EACH, MOST_ENTRIES, Outcome, READ_MS, WRITE_MS};
+use super::world::{KEYS, Serving, View};
+
+pub const READ: &str = "a read returns what was written";
+pub const REPEATED: &str = "a client retries a request that has no answer";
+pub const NEW_LEADER: &str = "another replica becomes the leader";
+pub const RESTORED: &str = "a replica starts from a snapshot";
+
+type History = processes::History<Serving>;
+
+/// How many entries of a run may be proposed for something other than a write.
+const SPARE_ENTRIES: u64 = 5;
+
+/// The replicas look like one store.
+pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.is_linearizable()
+}
+
+/// Replicas that have applied the same entries are [`Alike`].
+pub fn alike(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.keeps(Alike::default())
+}
+
+/// Each write takes effect [`Once`].
+pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.keeps(Once::default())
+}
+
+/// Snapshots are [`Kept`] often, and are small.
+pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.keeps(Kept::default())
+}
+
+/// The replicas are alike, and look like one store.
+pub fn restored(seen: &History, evidence: &mut Evidence) -> Verdict {
+    alike(seen, evidence)?;
+    seen.is_linearizable()
+}
+
+/// The replicas look like one store, and every client is answered.
+pub fn whole(seen: &History, evidence: &mut Evidence) -> Verdict {
+    answered(seen, evidence)?;
+    seen.is_linearizable()
+}
+
+/// Every client has its answer in the end.
+pub fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.settles(Answered::default())
+}
+
+/// Counts the evidence of a run.
+fn count(seen: &History, evidence: &mut Evidence) {
+    let (mut asked, mut leaders) = (BTreeSet::new(), BTreeSet::new());
+    for noted in &seen.facts {
+        match &noted.fact {
+            Fact::Asked(request) => evidence.count_many(REPEATED, (!asked.insert(request.id)).into()),
+            Fact::Told(Answer { outcome: Outcome::Value(value), .. }) => {
+                evidence.count_many(READ, (!value.is_empty()).into());
+            }
+            Fact::Shows(view) => {
+                if let Some(since) = view.leads_since {
+                    evidence.count_many(NEW_LEADER, (leaders.insert(since) && leaders.len() > 1).into());
+                }
+                evidence.count_many(RESTORED, (view.applied > 0 && view.applied == view.kept.0).into());
+            }
+            _ => {}
+        }
+    }
+}
+
+/// A leader accepts requests. Any other replica says immediately that it does not lead.
+pub fn says_so(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    for (place, asked, request) in seen.requests() {
+        let leads = seen.view(asked.node, place).is_some_and(|view| view.leads_since.is_some());
+        let is_answer = |answer: &Answer| answer.id == request.id;
+        let end = seen.end_of(place, is_answer).filter(|end| end.at_us == asked.at_us);
+        let told = match end.map(|end| &end.fact) {
+            Some(Fact::Told(answer)) => Some(answer),
+            _ => None,
+        };
+        let leader = seen.view(asked.node, place).and_then(|view| view.leader);
+        let refuses = told.is_some_and(|answer| match answer.outcome {
+            Outcome::NotLeader(named) => leads || named == leader,
+            _ => false,
+        });
+        if leads == refuses {
+            let (node, told) = (asked.node, told.map_or("says nothing".to_owned(), ToString::to_string));
+            let (does, expected) = if leads {
+                ("leads", "an answer when it can be given: clients have nobody else to ask")
+            } else {
+                ("does not lead", "`NotLeader` in the same handler, with the leader that this replica's standing names")
+            };
+            return Err(Breach::new(format!("{node} {does}, {request}, and {told}"), expected, told).at(asked.event));
+        }
+    }
+    Ok(())
+}
+
+/// Whether this is a late copy: its client already has an answer to this request or to a later one. Nobody waits for
+/// the answer to a late copy.
+fn is_late(seen: &History, place: usize, id: RequestId) -> bool {
+    seen.facts[..place].iter().any(|noted| match &noted.fact {
+        Fact::Told(Answer { id: other, outcome: Outcome::Value(_) | Outcome::Done }) => {
+            other.client == id.client && other.number >= id.number
+        }
+        _ => false,
+    })
+}
+
+/// A leader answers in time.
+pub fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    for (place, asked, request) in seen.requests() {
+        let leads = seen.view(asked.node, place).is_some_and(|view| view.leads_since.is_some());
+        if !leads || is_late(seen, place, request.id) {
+            continue;
+        }
+        let most_ms = if matches!(request.operation, Operation::Get { .. }) { READ_MS } else { WRITE_MS };
+        let end = seen.end_of(place, |answer| answer.id == request.id);
+        let took_ms = end.map(|end| (end.at_us - asked.at_us) / 1_000);
+        if took_ms.is_none_or(|took_ms| took_ms > most_ms) {
+            let took = took_ms.map_or("it never answered".to_owned(), |took_ms| format!("it took {took_ms} ms"));
+            let happened = format!("{} leads, {request}, and {took}", asked.node);
+            return Err(Breach::new(happened, format!("an answer within {most_ms} ms"), took).at(asked.event));
+        }
+    }
+    Ok(())
+}
+
+/// Replicas propose entries for writes, and almost nothing else.
+pub fn frugal(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    let is_write = |operation: &Operation| !matches!(operation, Operation::Get { .. });
+    let writes = seen.requests().filter(|(_, _, request)| is_write(&request.operation)).count() as u64;
+    let reads = seen.requests().count() as u64 - writes;
+    let most = writes + SPARE_ENTRIES;
+    let views = seen.facts.iter().filter_map(|noted| match &noted.fact {
+        Fact::Shows(view) => Some((view.proposed, noted.event)),
+        _ => None,
+    });
+    let (entries, event) = views.max_by_key(|(entries, _)| *entries).expect("replicas are seen");
+    if entries <= most {
+        return Ok(());
+    }
+    let (writes, reads) = (plural(writes, "write"), plural(reads, "read"));
+    let happened = format!("{entries} proposed entries are in the log after {writes} and {reads}");
+    Err(Breach::new(happened, format!("at most {most}: reads need none"), format!("{entries} entries")).at(event))
+}
 
 impl Served for Serving {
     type Object = Map;
@@ -45,7 +198,7 @@ impl Rule<Serving> for Alike {
             return Ok(());
         }
         let which = strings.iter().zip(known.iter()).position(|(a, b)| a != b).expect("they differ");
-        let key = super::workload::KEYS[which];
+        let key = KEYS[which];
         Err(Breach::new(
             format!(
                 "after entry {applied} {node} has \"{}\" under {key}, and {other} had \"{}\"",
@@ -68,7 +221,7 @@ impl Rule<Serving> for Once {
                 self.0.entry(value.clone()).or_default().insert(*id);
             }
             Fact::Shows(View { strings, .. }) => {
-                for (string, key) in strings.iter().zip(super::workload::KEYS) {
+                for (string, key) in strings.iter().zip(KEYS) {
                     self.look(node, key, string)?;
                 }
             }

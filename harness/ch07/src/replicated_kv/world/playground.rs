@@ -1,10 +1,9 @@
-//! What a player may do, and which promises are then checked.
+//! What a player may do. The table says which promises judge a play.
 
 use harness::processes::{Allow, Menu, Playground, Run, Schedule};
 use store::{Operation, Request, RequestId};
 
-use super::rules::{Alike, Kept, Once};
-use super::workload::{KEYS, Log, Serving, Wish};
+use super::{KEYS, Log, Serving, Wish};
 
 /// A playground with three replicas that keep their log themselves.
 pub fn playground() -> Playground<Serving> {
@@ -17,12 +16,7 @@ pub fn playground() -> Playground<Serving> {
         },
         limits: "No timer fires early: a leader's lease needs clocks that run at the same rate. A node that only keeps \
              the log never fails.",
-        promises: vec![
-            ("all_replicas_are_alike", |seen, _| seen.keeps(Alike::default())),
-            ("a_request_takes_effect_once", |seen, _| seen.keeps(Once::default())),
-            ("every_history_is_linearizable", |seen, _| seen.is_linearizable()),
-            ("the_log_does_not_grow_for_ever", |seen, _| seen.keeps(Kept::default())),
-        ],
+        promises: Vec::new(),
     }
 }
 

@@ -5,8 +5,8 @@ use harness::processes::Allow;
 use harness::real::{Bytes, Place, Reply, Store, Values};
 use store::{Operation, Request, RequestId};
 
-use super::contract::{Answer, Outcome};
-use super::workload::Log;
+use super::super::contract::{Answer, Outcome};
+use super::Log;
 
 pub const STORE: Store =
     Store { values: Values::Strings, sizes: &[3, 5], places, most_clients: 320, request, answer, shard: |_| 0 };

@@ -1,9 +1,15 @@
 //! What clients do, and what can be seen of a replica.
+//!
+//! - `playground`: what a player may do.
+//! - `redis`: how `cargo xtask run` translates Redis commands.
+
+pub mod playground;
+pub mod redis;
 
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Data, Entry, History, Run, Scenarios, Schedule, Step, Workload};
+use harness::processes::{Data, Entry, History, Run, Schedule, Step, Workload};
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Either, Group, Index, Node};
 use sim::{Protocol, Tone};
@@ -185,7 +191,6 @@ impl Workload for Serving {
     type Extra = Log;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "others"];
 
     fn configs(schedule: &Schedule<Serving>) -> Vec<Config<()>> {

@@ -2,16 +2,13 @@
 
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::exercise::Exercise;
-use harness::processes::linearizable::Linearizable;
-use harness::processes::{Fact, Nodes, Rule, Seen};
-use search::{About, At, Bounds, Calm, Poll, Small, look};
-use store::patient::{Answered, RETRY_MS};
+use harness::processes::{Fact, Rule, Seen};
+use search::{About, At, Bounds, Calm, Poll, Small};
+use store::patient::RETRY_MS;
 use store::{Operation, Request, RequestId};
 
-use super::contract::{Answer, Outcome, PATIENCE_MS};
-use super::rules::{Alike, Once};
-use super::workload::{KEYS, Log, Serving};
+use super::super::contract::{Answer, Outcome, PATIENCE_MS};
+use super::super::world::{KEYS, Log, Serving};
 
 const N1: At = At::Node(0);
 const N2: At = At::Node(1);
@@ -31,6 +28,26 @@ fn small(requests: Vec<(At, Request)>, about: About, troubles: u8) -> Small<Serv
     Small { roles: &["", "", "(log)"], ..Small::new(Log::Played.configs(3), requests, bounds) }
 }
 
+/// The first leader is cut off after it got a request, and the second gets the same request.
+pub fn retried() -> Small<Serving> {
+    small(vec![append(1, N1), append(1, N2)], About::Partitions, 3)
+}
+
+/// One client writes and another reads at the first leader. Replicas learn late what is committed, or who leads.
+pub fn read_at_the_writer() -> Small<Serving> {
+    small(vec![append(1, N1), get(2, N1)], About::Late, 3)
+}
+
+/// One client writes at the second leader, and another reads at the first.
+pub fn read_at_the_old_leader(about: About) -> Small<Serving> {
+    small(vec![append(1, N2), get(2, N1)], about, 3)
+}
+
+/// A client writes, and replicas crash.
+pub fn crashes() -> Small<Serving> {
+    small(vec![append(1, N1)], About::Crashes, 2)
+}
+
 /// The first client's second request.
 fn second() -> (At, Request) {
     let (at, mut request) = append(1, N1);
@@ -39,18 +56,18 @@ fn second() -> (At, Request) {
 }
 
 /// A client's requests come one after another, and then the first one comes again.
-fn late() -> Small<Serving> {
+pub fn late() -> Small<Serving> {
     small(vec![append(1, N1), second(), append(1, N1)], About::Partitions, 1)
 }
 
 /// A client sends its second request twice, and a copy of the first arrives at the current leader. That copy may get
 /// the index that the second request should have had.
-fn mistaken() -> Small<Serving> {
+pub fn mistaken() -> Small<Serving> {
     small(vec![append(1, N1), second(), second(), append(1, N2), get(2, N2)], About::Partitions, 3)
 }
 
 /// Whatever the faults were, a client that keeps retrying is answered when they are over.
-fn calm() -> Small<Serving> {
+pub fn calm() -> Small<Serving> {
     let (_, request) = append(1, N1);
     let poll = |turn: u64| Poll { after_ms: turn * RETRY_MS, node: (turn % 2) as usize, request: request.clone() };
     let polls = (0..PATIENCE_MS / RETRY_MS).map(poll).collect();
@@ -59,7 +76,7 @@ fn calm() -> Small<Serving> {
 }
 
 /// Two clients write, and a copy of the first client's write arrives at the current leader.
-fn overwritten() -> Small<Serving> {
+pub fn overwritten() -> Small<Serving> {
     let put = |client, at, value: &str| {
         let operation = Operation::Put { key: KEYS[0].to_owned(), value: value.to_owned() };
         (at, Request { id: RequestId { client, number: 1 }, operation })
@@ -69,7 +86,7 @@ fn overwritten() -> Small<Serving> {
 
 /// A rule for clients that wait for each of the first `FIRST` answers before they make the next request.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-struct InTurn<R, const FIRST: usize> {
+pub struct InTurn<R, const FIRST: usize> {
     rule: R,
     answered: usize,
 }
@@ -88,27 +105,4 @@ impl<R: Rule<Serving>, const FIRST: usize> Rule<Serving> for InTurn<R, FIRST> {
     fn explain(breach: Breach, seen: &[Seen<'_, Serving>]) -> Breach {
         R::explain(breach, seen)
     }
-}
-
-/// Adds to each check the searches that are about its promise.
-pub fn search(exercise: Exercise, nodes: Nodes<Serving>) -> Exercise {
-    let order = |small| look(nodes, small, Linearizable::default);
-    exercise
-        // The first leader is cut off after it got a request, and the second gets the same request.
-        .also(
-            "a_request_takes_effect_once",
-            look(nodes, || small(vec![append(1, N1), append(1, N2)], About::Partitions, 3), Once::default),
-        )
-        .also("every_history_is_linearizable", look(nodes, overwritten, InTurn::<Linearizable<Serving>, 2>::default))
-        .also(
-            "nothing_is_answered_before_it_is_committed",
-            look(nodes, mistaken, InTurn::<Linearizable<Serving>, 1>::default),
-        )
-        // Replicas learn late what is committed, or who leads.
-        .also("no_read_is_out_of_date", order(|| small(vec![append(1, N1), get(2, N1)], About::Late, 3)))
-        .also("no_read_is_out_of_date", order(|| small(vec![append(1, N2), get(2, N1)], About::Late, 3)))
-        .also("no_read_is_out_of_date", order(|| small(vec![append(1, N2), get(2, N1)], About::Partitions, 3)))
-        .also("a_request_takes_effect_once", look(nodes, late, InTurn::<Once, 2>::default))
-        .also("everybody_is_answered_after_the_last_fault", look(nodes, calm, Answered::default))
-        .also("all_replicas_are_alike", look(nodes, || small(vec![append(1, N1)], About::Crashes, 2), Alike::default))
 }

@@ -1,8 +1,12 @@
-//! The schedules that test each promise. They are drawn at random: clients that read and write, and the faults that
-//! happen meanwhile.
+//! The runs that the table names: clients that read and write, and the faults that happen meanwhile.
+//!
+//! `small` has the small clusters whose runs are all explored.
+
+pub mod small;
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::extremes::Allowed;
 use harness::processes::{self, Act, Aimed, Entry, Loss, Run, Who};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
@@ -13,7 +17,7 @@ use sim::{Fault, Span, Swarm};
 use store::{Operation, Request, RequestId};
 
 use super::contract::PATIENCE_MS;
-use super::workload::{KEYS, Log, Serving, Wish};
+use super::world::{KEYS, Log, Serving, Wish};
 
 type Schedule = processes::Schedule<Serving>;
 type Entries = Vec<Entry<Wish>>;
@@ -22,10 +26,16 @@ type Entries = Vec<Entry<Wish>>;
 const HEAL_MS: u64 = 1_500;
 
 /// The time by which there is a leader, if there are no faults.
-pub const LED_MS: u64 = 100;
+const LED_MS: u64 = 100;
 
 /// The last client, which reads every key at the end. The clients before it ask during the faults.
 const LAST: u16 = 9;
+
+/// The faults of the shared extreme scenarios.
+pub fn any_faults() -> Allowed<Serving> {
+    // The contract has no limit for a run. This is about the longest that the other schedules have.
+    Allowed { victims: |run| run.extra.replicas(run.nodes), ..Allowed::within(10_000) }
+}
 
 /// How many replicas there are.
 fn size(draw: &mut Draw) -> usize {

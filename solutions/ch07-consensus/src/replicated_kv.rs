@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
 pub struct Entry {
     // learner: begin
-    // learner: | // What does a replica need to know if it has never spoken to the client?
+    // learner: | // Stage 1: what does a replica need to know if it has never spoken to the client?
     id: RequestId,
     operation: Operation,
     // learner: end
@@ -32,7 +32,7 @@ pub struct Entry {
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct State {
     // learner: begin
-    // learner: | // The strings, and what else? A replica that starts from this state has seen no earlier entry.
+    // learner: | // Stage 1: the strings. Stage 2: what else follows from the entries?
     strings: BTreeMap<String, String>,
     /// The number of the last write of each client.
     written: BTreeMap<u16, u32>,
@@ -80,7 +80,7 @@ impl Replica for Node {
 
     fn boot(_context: &mut Context<'_, Self>) -> Self {
         // learner: begin
-        // learner: | todo!("start with nothing: the log will tell you the rest")
+        // learner: | todo!("stage 1: start with nothing; the log will tell you the rest")
         Node { applied: 0, kept: 0, state: State::default(), reads: Vec::new(), writes: Vec::new() }
         // learner: end
     }
@@ -88,7 +88,7 @@ impl Replica for Node {
     fn on_input(&mut self, Request { id, operation }: Request, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (id, operation, context);
-        // learner: | todo!("who may answer, and when?")
+        // learner: | todo!("stage 1: name the leader, answer a read, or propose a write")
         if !context.leads() {
             let outcome = Outcome::NotLeader(context.standing().leader);
             context.output(Answer { id, outcome });
@@ -109,7 +109,7 @@ impl Replica for Node {
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (index, entry, context);
-        // learner: | todo!("the same request may be in the log twice")
+        // learner: | todo!("stage 1: apply the entry, and answer the client that waits for it")
         self.applied = index;
         if let Some(Entry { id, operation }) = entry {
             self.state.apply(id, operation);
@@ -129,7 +129,7 @@ impl Replica for Node {
     fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (index, state, context);
-        // learner: | todo!("the entries before this snapshot will not come any more")
+        // learner: | todo!("stage 5: replace your state with the snapshot")
         (self.applied, self.kept, self.state) = (index, index, state);
         self.answer_reads(context);
         // learner: end
@@ -138,7 +138,7 @@ impl Replica for Node {
     fn on_standing(&mut self, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | // What have you been waiting for?
+        // learner: | // Stage 4: which of the waiting reads can be answered?
         if !context.leads() {
             // Their clients will ask another replica.
             self.reads.clear();
@@ -152,7 +152,7 @@ impl Replica for Node {
 impl ReplicatedKv for Node {
     fn applied(&self) -> Index {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1: return the index of the last entry that you have applied")
         self.applied
         // learner: end
     }
@@ -160,7 +160,7 @@ impl ReplicatedKv for Node {
     fn value(&self, key: &str) -> String {
         // learner: begin
         // learner: | let _ = key;
-        // learner: | todo!()
+        // learner: | todo!("stage 1: return the string under the key")
         self.state.strings.get(key).cloned().unwrap_or_default()
         // learner: end
     }

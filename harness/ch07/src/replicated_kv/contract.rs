@@ -39,6 +39,9 @@ pub const WRITE_MS: u64 = 100;
 /// How soon after the last fault every client has an answer, in milliseconds.
 pub const PATIENCE_MS: u64 = 2_000;
 
+/// How many entries of a run may be proposed for something other than a write.
+pub const SPARE_ENTRIES: u64 = 5;
+
 /// The maximum number of log entries after the last snapshot that a replica has [kept](shared_log::Context::keep).
 pub const MOST_ENTRIES: u64 = 64;
 
@@ -48,31 +51,68 @@ pub const BYTES_EACH: usize = 64;
 // ANCHOR: kv
 /// A replica of a store of strings, on top of a log that all replicas share.
 ///
-/// There are 3 or 5 replicas. Clients, numbered 1, 2, 3 and so on, ask any of them. Each client makes one request after
-/// another. It retries a request with the same id, at the same replica or another one, until it has an answer other
-/// than [`NotLeader`](Outcome::NotLeader). After that it never sends that request again. But an earlier copy may still
-/// be on its way to a replica that was paused, and may arrive after later requests.
+/// There are 3 or 5 replicas. Each promise also holds in the stages after its own.
 ///
-/// # What is promised
+/// # Stage 1: Apply the log
 ///
-/// - **It looks like one store.** Every operation takes effect once, however often and wherever it is retried. It does
-///   so at one instant between the first time that it is requested and the first answer. (This is linearizability.)
-///   That holds across leader changes, for a leader that has been replaced and does not know it yet, for a new leader,
-///   and for replicas that crash and restart from the log.
+/// There are no faults. Clients ask any replica, each with one request after another.
+///
 /// - **One of them answers.** A replica that believes it is the leader answers when it can. Any other replica answers
-///   `NotLeader` in the same handler, with the [leader](shared_log::Standing::leader) that it knows of. A replica that
-///   stops leading may answer `NotLeader` to the waiting clients, or say nothing: they retry. No client waits for the
-///   answer to a late copy of an old request.
-/// - **It is quick.** While nothing fails, a leader answers a read within [`READ_MS`] (120 ms) and a write within
-///   [`WRITE_MS`] (100 ms). Every client has its answer [`PATIENCE_MS`] (2,000 ms) after the last fault; clients retry
-///   every 100 ms. It counts as a fault if a replica is handed entries later than it learns that they are committed.
-/// - **Reads cost nothing.** Replicas propose entries for writes, and at most 5 other entries in any run, however many
-///   reads there are.
-/// - **It lives for years.** After any handler, a replica has been handed at most [`MOST_ENTRIES`] (64) entries since
-///   the last snapshot (its `State`) that it has [kept](shared_log::Context::keep) or was handed. The size of such a
-///   snapshot is measured as it goes over the wire (postcard's format). In addition to keys and strings, it has at most
-///   [`BYTES_EACH`] (64) bytes for each key that was ever written and for each client, plus 64 more.
+///   [`NotLeader`](Outcome::NotLeader) in the same handler, with the [leader](shared_log::Standing::leader) that it
+///   knows of. The client then asks again, with the same id.
+/// - **It looks like one store.** Without faults, every operation takes effect at one instant between its first request
+///   and its first answer. So a read returns what was written.
+///
+/// # Stage 2: Each write once
+///
+/// Messages may be lost or late, and partitions come and go. Replicas are paused, or crash and restart from the log.
+/// Wall clocks are wrong. So leaders change.
+///
+/// A client retries with the same id, at any replica, until it has an answer other than `NotLeader`. A *late copy* of a
+/// request may still arrive after that, also after the client's later requests.
+///
+/// - **Every write takes effect once,** however often and wherever it is retried.
 /// - **All replicas are alike.** Replicas that have applied the same entries hold the same strings.
+///
+/// # Stage 3: Leaders change
+///
+/// Messages may also be repeated. A replica may be handed entries later than it learns that they are committed.
+///
+/// - **It looks like one store, whatever fails.** Every operation takes effect at one instant between its first request
+///   and its first answer. (This is *linearizability*.) That also holds for a new leader, and for a leader that has been
+///   replaced and does not know it yet.
+/// - **Everybody is answered.** Every client has its answer [`PATIENCE_MS`] ms after the last fault.
+/// - A replica that stops leading may answer `NotLeader` to the waiting clients, or say nothing: they retry.
+///
+/// # Stage 4: Reads without the log
+///
+/// - **Reads cost nothing.** Replicas propose entries for writes, and at most [`SPARE_ENTRIES`] other entries in any
+///   run, however many reads there are.
+/// - **It is quick.** While nothing fails, a leader answers a read within [`READ_MS`] ms and a write within
+///   [`WRITE_MS`] ms, however many clients ask at once.
+///
+/// # Stage 5: Live for years
+///
+/// - **The log stays short.** After any handler, a replica has been handed at most [`MOST_ENTRIES`] entries since the
+///   last snapshot that it has [kept](shared_log::Context::keep) or was handed.
+/// - **Snapshots stay small.** Besides keys and strings, a snapshot has at most [`BYTES_EACH`] bytes for each key,
+///   for each client, and for itself.
+/// - **The earlier promises still hold:** for a replica that starts from a snapshot, with long and repeated faults of
+///   all kinds, and on a real log that the replicas keep among themselves.
+///
+/// # Fine print
+///
+/// 1. **Clients.** They are numbered 1, 2, 3 and so on. A client that has no answer retries every 100 ms. Once it has an
+///    answer other than `NotLeader`, it never sends that request again.
+/// 2. **Late copies.** An earlier copy may have been on its way to a replica that was paused. No client waits for the
+///    answer to a late copy.
+/// 3. **Late entries.** It counts as a fault if a replica is handed entries later than it learns that they are
+///    committed.
+/// 4. **Counting entries.** Each write request that reaches a replica allows one entry, also if it is a retry. The blank
+///    entry with which a leader begins does not count.
+/// 5. **The size of a snapshot.** A snapshot (a replica's `State`) is measured as it goes over the wire, in postcard's
+///    format. In addition to keys and strings, it has at most [`BYTES_EACH`] bytes for each key that was ever written and
+///    for each client, plus [`BYTES_EACH`] bytes more.
 pub trait ReplicatedKv: Replica<Config = (), Input = Request, Output = Answer> {
     /// The index of the last entry that the replica has applied, or of the snapshot that it started from if that is
     /// further; 0 at first.

@@ -15,7 +15,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise, when};
+use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::RESTARTED;
 use harness::processes::extremes::Counts;
 use harness::processes::linearizable::Linearizable;
@@ -30,7 +30,7 @@ use store::patient::Answered;
 use rules::{Alike, Kept, NEW_LEADER, Once, READ, REPEATED, RESTORED};
 use rules::{alike, answered, frugal, kept, linearizable, once, restored, says_so, soon, whole};
 use scenarios::small::{self, InTurn};
-use scenarios::{calm, long_life, lost_leaders, many_writes, short_reigns, trouble};
+use scenarios::{calm, long_life, lost_leaders, many_writes, short_reigns, trouble, without_copies};
 use world::Log::{Played, Real};
 use world::{Given, Serving, View, playground, redis};
 
@@ -67,7 +67,14 @@ fn with(nodes: Nodes<Serving>) -> Exercise {
         .with_store(redis::STORE)
 }
 
+// The checks under which scenarios of other promises count.
+const LATE_COPIES: &str = "the_earlier_promises_hold_with_late_copies";
+const ANY_FAULTS: &str = "every_history_is_linearizable";
+const REAL_LOG: &str = "it_works_on_a_real_log";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// A scenario with the faults of a later stage counts `under` a check of that stage.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     use Kind::{Clock, Crash, Delay, Drift, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
@@ -76,13 +83,15 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     let is_even = |index| index % 2 == 0;
     vec![
         promise("a_read_returns_what_was_written", linearizable, &[READ])
+            .random("no_faults", runs(8), |draw| without_copies(calm(draw, 30, 1_500, 50)))
             .numbered(8)
-            .random("late_copies", 0.., |draw| calm(draw, 30, 1_500, 50)),
+            .random("late_copies", 0.., |draw| calm(draw, 30, 1_500, 50)).under(LATE_COPIES),
 
         promise("who_does_not_lead_says_so", says_so, &[])
+            .random("no_faults", runs(4), |draw| without_copies(scenarios::early(draw)))
             .numbered(12)
-            .random("late_copies", when(is_even), scenarios::early)
-            .random("real_log", 0.., |draw| trouble(draw, Real, &[Partition, OneWay, Loss])),
+            .random("late_copies", when(is_even), scenarios::early).under(LATE_COPIES)
+            .random("real_log", 0.., |draw| trouble(draw, Real, &[Partition, OneWay, Loss])).under(REAL_LOG),
 
         promise("all_replicas_are_alike", alike, &[READ])
             .numbered(16)
@@ -109,16 +118,16 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .search("late_commit", in_order(small::read_at_the_writer))
             .search("late_leader", in_order(|| small::read_at_the_old_leader(About::Late)))
             .search("leader_cut_off", in_order(|| small::read_at_the_old_leader(About::Partitions)))
-            .extremes(&scenarios::any_faults(), Counts::USUAL)
-            .extreme("late_news", 30, |draw, _| scenarios::late_news(draw)),
+            .extremes(&scenarios::any_faults(), Counts::USUAL).under(ANY_FAULTS)
+            .extreme("late_news", 30, |draw, _| scenarios::late_news(draw)).under(ANY_FAULTS),
 
-        promise("every_history_is_linearizable", linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
+        promise(ANY_FAULTS, linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
             .numbered(60)
             .random("any_faults", 0.., |draw| trouble(draw, Played, &Kind::ANY))
             .search("overwritten", look(nodes, small::overwritten, InTurn::<Linearizable<Serving>, 2>::default))
             .played_by(|seen, _| seen.is_linearizable()),
 
-        promise("it_works_on_a_real_log", whole, &[READ, REPEATED, NEW_LEADER, RESTARTED])
+        promise(REAL_LOG, whole, &[READ, REPEATED, NEW_LEADER, RESTARTED])
             .numbered(24)
             .random("lost_leaders", when(is_even), |draw| lost_leaders(draw, Real, 60))
             .random("any_faults", 0.., |draw| trouble(draw, Real, &Kind::ANY)),
@@ -153,5 +162,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .random("lost_leaders", when(is_even), |draw| lost_leaders(draw, Played, 60))
             .random("faults", 0.., |draw| trouble(draw, Played, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
             .search("partitions", look(nodes, small::calm, Answered::default)),
+
+        gathered(LATE_COPIES, &[READ, REPEATED]),
     ]
 }

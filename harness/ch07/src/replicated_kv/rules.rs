@@ -12,7 +12,7 @@ use shared_log::Index;
 use store::patient::Answered;
 use store::{Operation, Request, RequestId};
 
-use super::contract::{Answer, BYTES_EACH, MOST_ENTRIES, Outcome, READ_MS, WRITE_MS};
+use super::contract::{Answer, BYTES_EACH, MOST_ENTRIES, Outcome, READ_MS, SPARE_ENTRIES, WRITE_MS};
 use super::world::{KEYS, Serving, View};
 
 pub const READ: &str = "a read returns what was written";
@@ -21,9 +21,6 @@ pub const NEW_LEADER: &str = "another replica becomes the leader";
 pub const RESTORED: &str = "a replica starts from a snapshot";
 
 type History = processes::History<Serving>;
-
-/// How many entries of a run may be proposed for something other than a write.
-const SPARE_ENTRIES: u64 = 5;
 
 /// The replicas look like one store.
 pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -164,7 +161,8 @@ pub fn frugal(seen: &History, evidence: &mut Evidence) -> Verdict {
     }
     let (writes, reads) = (plural(writes, "write"), plural(reads, "read"));
     let happened = format!("{entries} proposed entries are in the log after {writes} and {reads}");
-    Err(Breach::new(happened, format!("at most {most}: reads need none"), format!("{entries} entries")).at(event))
+    let breach = Breach::new(happened, format!("at most {most}: reads need none"), format!("{entries} entries"));
+    Err(breach.by_fine_print("Counting entries").at(event))
 }
 
 impl Served for Serving {
@@ -296,7 +294,8 @@ impl Rule<Serving> for Kept {
                      {BYTES_EACH} more"
                 ),
                 format!("{} bytes", thousands(*bytes as u64)),
-            ));
+            )
+            .by_fine_print("The size of a snapshot"));
         }
         Ok(())
     }

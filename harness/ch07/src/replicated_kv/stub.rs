@@ -12,13 +12,13 @@ use ch07::replicated_kv::{LEASE_MS, Operation, Outcome, RequestId, Standing};
 /// A log entry.
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
 pub struct Entry {
-    // What does a replica need to know if it has never spoken to the client?
+    // Stage 1: what does a replica need to know if it has never spoken to the client?
 }
 
 /// The state that the log has produced so far.
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct State {
-    // The strings, and what else? A replica that starts from this state has seen no earlier entry.
+    // Stage 1: the strings. Stage 2: what else follows from the entries?
 }
 
 /// A replica's in-memory state.
@@ -37,37 +37,37 @@ impl Replica for Node {
     type Output = Answer;
 
     fn boot(_context: &mut Context<'_, Self>) -> Self {
-        todo!("start with nothing: the log will tell you the rest")
+        todo!("stage 1: start with nothing; the log will tell you the rest")
     }
 
     fn on_input(&mut self, Request { id, operation }: Request, context: &mut Context<'_, Self>) {
         let _ = (id, operation, context);
-        todo!("who may answer, and when?")
+        todo!("stage 1: name the leader, answer a read, or propose a write")
     }
 
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
         let _ = (index, entry, context);
-        todo!("the same request may be in the log twice")
+        todo!("stage 1: apply the entry, and answer the client that waits for it")
     }
 
     fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
         let _ = (index, state, context);
-        todo!("the entries before this snapshot will not come any more")
+        todo!("stage 5: replace your state with the snapshot")
     }
 
     fn on_standing(&mut self, context: &mut Context<'_, Self>) {
         let _ = context;
-        // What have you been waiting for?
+        // Stage 4: which of the waiting reads can be answered?
     }
 }
 
 impl ReplicatedKv for Node {
     fn applied(&self) -> Index {
-        todo!()
+        todo!("stage 1: return the index of the last entry that you have applied")
     }
 
     fn value(&self, key: &str) -> String {
         let _ = key;
-        todo!()
+        todo!("stage 1: return the string under the key")
     }
 }

@@ -102,6 +102,13 @@ fn schedule(log: Log, replicas: usize, mut entries: Entries, heal_ms: u64) -> Sc
     Schedule { setup: Run::with(log.nodes(replicas), heal_ms, at_ms + PATIENCE_MS, log), entries }
 }
 
+/// The same run, but no copy of a request arrives after its answer.
+pub fn without_copies(mut schedule: Schedule) -> Schedule {
+    let is_copy = |entry: &_| matches!(entry, Entry::Aimed(Aimed { act: Act::Ask { ask: Wish::Late(_), .. }, .. }));
+    schedule.entries.retain(|entry| !is_copy(entry));
+    schedule
+}
+
 /// There are no faults, and clients don't wait until there is a leader.
 pub fn early(draw: &mut Draw) -> Schedule {
     let replicas = size(draw);

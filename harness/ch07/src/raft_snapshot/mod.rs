@@ -1,37 +1,44 @@
 //! **A log without its beginning.** Raft that replaces old entries with a snapshot, so that it can run for years.
 //!
 //! - [`contract`]: what you implement ([`RaftSnapshot`]).
-//! - `workload`: the simulated service on top of the log, and what can be seen of a node.
-//! - `rules`: what must hold for the service; `schedules`: the faults; `small`: small clusters whose runs are all
-//!   explored.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the runs, and the small clusters that are searched.
+//! - `world`: the simulated service on top of the log, what can be seen of a node, and the playground.
 //! - [`Below`]: a node of this exercise as the log of any replica.
-//! - `promises`: the schedules that test each promise, and how it is judged.
-//! - `scenarios`: faults at the limits of the contract.
 //!
 //! The service runs on [`shared_log`]'s own node, as every replica does. Clients, schedules, laws and judges are those
 //! of [`raft`](crate::raft), which can handle compacted logs.
 
-mod below;
 pub mod contract;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod small;
-mod workload;
+mod world;
+
+use std::ops::Range;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Runs, Spec, promise, when};
+use harness::processes::evidence::{DUPLICATED, OVERTAKEN, RESTARTED, WRITE_LOST};
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use shared_log::{Config, Node};
 use sim::Local;
-use workload::{Habits, OnTop, Played, View};
+
+use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER};
+use crate::raft::judges::{SUCCEEDED, another_leads, elected_and_stays};
+use crate::raft::laws::{Law, only};
+use rules::{All, CONFIRMED, CUT, InOrder, SENT_STATE};
+use scenarios::small::{self, Searches, all};
+use scenarios::{anything, calm, crashes, crashes_of_all, everybody_asked, lost_leaders, nearly_calm, old_entries};
+use scenarios::{disks, leases, second_reigns, strays, tails, transfers, troublemaker};
+use world::{Habits, OnTop, Played, View, playground};
 
 pub use crate::raft::{Role, Term};
-pub use below::Below;
 pub use contract::{Bytes, Entry, RaftSnapshot};
 pub use shared_log::{Ask, Group, Index, LEASE_MS, Standing, Told};
+pub use world::below::Below;
 
 /// The exercise, with `R` as the nodes.
 pub fn exercise<R: RaftSnapshot>() -> Exercise {
@@ -53,9 +60,178 @@ fn nodes<R: RaftSnapshot>(configs: Vec<Config<Habits>>) -> Local<OnTop, Node<R, 
 }
 
 fn with(nodes: Nodes<OnTop>) -> Exercise {
-    small::searched(
-        Exercise::of_nodes("ch07", "raft_snapshot", nodes, promises::all(), playground::playground())
-            .timed(&["nobody_else_is_elected_during_a_lease"]),
-        nodes,
-    )
+    Exercise::from_node_table("ch07", "raft_snapshot", nodes, table(&Searches::of(nodes)), playground::playground())
+}
+
+type World = Clients<OnTop>;
+
+/// A rule that checks only the given laws.
+macro_rules! laws {
+    ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
+}
+
+/// The numbered runs whose index has one of these remainders.
+fn cycle(period: u64, remainders: Range<u64>) -> Runs {
+    when(move |index| remainders.contains(&(index % period)))
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+fn table(searches: &Searches) -> Vec<Spec<World>> {
+    let parts = [service, lease, disk, boundary, transfer];
+    parts.into_iter().flat_map(|part| part(searches)).collect()
+}
+
+#[rustfmt::skip]
+fn service(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>("a_leader_is_elected_and_stays", elected_and_stays, &[ELECTED])
+            .numbered(12)
+            .scripted("long_calm", [2], calm)
+            .random("no_faults", 0..4, calm)
+            .random("minority_down", 4..10, calm)
+            .random("wrong_clocks", 10.., calm),
+        promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
+            .numbered(14)
+            .random("long_outage", [4, 5, 8, 9], lost_leaders)
+            .random("leader_lost", 0..10, lost_leaders)
+            .random("troublemaker", 10.., troublemaker),
+        promise::<World>("a_command_is_applied_by_every_node", rules::applied_soon, &[APPLIED])
+            .numbered(8)
+            .scripted("hundreds_of_commands", [0], nearly_calm)
+            .random("few_commands", 1.., nearly_calm),
+        promise::<World>("the_service_is_told_each_entry_once_and_in_order", rules::in_order, &[APPLIED, RESTARTED])
+            .numbered(14)
+            .random("follower_restarts", [0, 2, 4, 6], disks::mended_disks)
+            .random("overtaken", 0.., transfers::overtaken)
+            .search("partitions", logs.about(small::in_order))
+            .played_by(|seen, _| seen.keeps(InOrder::of(seen.run.nodes))),
+        promise::<World>("the_service_is_told_the_truth", rules::truthful, &[ASKED_FOLLOWER])
+            .numbered(12)
+            .random("everybody_asked", 0.., everybody_asked)
+            .search("partitions", logs.about(small::truth))
+            .played_by(|seen, _| rules::is_true(seen)),
+    ]
+}
+
+#[rustfmt::skip]
+fn lease(_: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>("nobody_else_is_elected_during_a_lease", rules::leases, &[CONFIRMED, SECOND_LEADER])
+            .numbered(41)
+            .scripted("long_reign", [2], scenarios::long_reign)
+            .scripted("stray_logs", [40], strays)
+            .scripted("no_faults", 0..4, calm)
+            .scripted("minority_down", [4], calm)
+            .random("sleepers", when(|index| matches!(index % 20, 0 | 14)), leases::sleepers)
+            .random("voters_restart", cycle(20, 1..2), |draw| leases::returning_candidates(draw, true))
+            .random("cut_links", cycle(20, 2..4), leases::cut_links)
+            .random("short_absences", cycle(20, 4..6), leases::short_absences)
+            .random("second_lives", cycle(20, 6..8), leases::second_lives)
+            .random("late_answers", cycle(20, 8..10), leases::late_answers)
+            .random("close_elections", cycle(20, 10..12), leases::close_elections)
+            .random("few_voters", cycle(20, 12..14), leases::few_voters)
+            .random("one_follower_left", cycle(20, 15..16), |draw| leases::returning_candidates(draw, false))
+            .random("last_words", cycle(20, 16..18), leases::last_words)
+            .random("late_promises", 0.., leases::late_promises)
+            .played_by(rules::leases_in_a_play)
+            .timed(),
+    ]
+}
+
+#[rustfmt::skip]
+fn disk(Searches { crashes: any_crash, .. }: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>("the_log_is_cut", rules::is_cut, &[CUT, RESTARTED])
+            .numbered(3)
+            .random("crashes_in_a_transfer", [0], disks::half_lives)
+            .random("long_life", [1], disks::long_life)
+            .scripted("many_elections", 2.., disks::many_elections),
+        promise::<World>("a_crash_changes_neither_state_nor_log", laws!(Memory), &[CUT, LOG_BACK])
+            .numbered(11)
+            .random("crashes", cycle(11, 0..5), crashes)
+            .random("follower_restarts", cycle(11, 5..10), disks::mended_disks)
+            .random("news_of_a_term", 0.., disks::news_of_a_term)
+            .search("any_crash", any_crash.about(all!(Memory)))
+            .played_by(only!(Memory)),
+        promise::<World>(
+            "nobody_hears_of_anything_before_it_is_on_the_disk",
+            laws!(Votes, OneLeader, Majority, Committed, Complete, OneCommand, Kept, Matching),
+            &[CUT, RESTARTED, WRITE_LOST, SECOND_LEADER],
+        )
+        .numbered(20)
+        .random("crashes", 0..3, crashes)
+        .random("all_crash", 3..6, crashes_of_all)
+        .random("crash_in_a_compaction", cycle(3, 0..1), disks::half_cut)
+        .random("crash_in_a_repair", 0.., disks::half_put_right)
+        .search("any_crash", any_crash.about(all!(Majority, Committed, Complete, OneCommand, Kept, Matching))),
+    ]
+}
+
+#[rustfmt::skip]
+fn boundary(Searches { logs, late, .. }: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>("logs_are_compared_beyond_what_was_cut", laws!(Matching), &[CUT, PARTED])
+            .numbered(12)
+            .random("stray_logs", cycle(5, 0..1), strays)
+            .random("stray_tails", cycle(5, 1..2), tails::stray_tails)
+            .random("second_reigns", cycle(5, 2..3), second_reigns)
+            .random("later_tails", 0.., tails::later_tails)
+            .search("partitions", logs.about(all!(Matching)))
+            .played_by(only!(Matching)),
+        promise::<World>("what_was_cut_counts_in_elections", laws!(Complete), &[CUT, PARTED])
+            .numbered(8)
+            .random("stray_logs", 0.., strays)
+            .search("partitions", logs.about(all!(Complete)))
+            .played_by(only!(Complete)),
+        promise::<World>("what_comes_late_takes_nothing_back", laws!(Kept), &[SENT_STATE, DUPLICATED, OVERTAKEN])
+            .numbered(12)
+            .random("old_entries_twice", cycle(3, 2..3), scenarios::old_entries_twice)
+            .random("late_snapshots", 0.., transfers::late_states)
+            .search("late_messages", late.about(all!(Kept)))
+            .played_by(only!(Kept)),
+        promise::<World>("an_index_has_one_command", rules::is_sound, &[CUT, PARTED])
+            .numbered(42)
+            .random("kept_tails", 40.., tails::kept_tails)
+            .random("short_reigns", 20.., scenarios::short_reigns)
+            .random("unaware_tails", cycle(5, 0..1), tails::unaware_tails)
+            .random("old_mates", cycle(5, 1..2), tails::old_mates)
+            .random("half_a_batch", cycle(5, 2..3), disks::half_a_batch)
+            .random("old_entries", cycle(5, 3..4), old_entries)
+            .random("stray_tails", cycle(2, 1..2), tails::stray_tails)
+            .random("late_snapshots", 0.., transfers::late_states)
+            .search("partitions", logs.about(all!(Majority, Committed, OneCommand)))
+            .played_by(only!(Committed, Majority, OneCommand, OneVote, Votes, OneLeader)),
+    ]
+}
+
+#[rustfmt::skip]
+fn transfer(_: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>("who_is_far_behind_catches_up", rules::is_mended, &[MENDED])
+            .numbered(3)
+            .random("long_conflict", cycle(3, 0..2), transfers::long_conflict)
+            .scripted("two_in_need", 0.., transfers::two_in_need),
+        promise::<World>("a_state_is_not_sent_over_and_over", rules::flows, &[SENT_STATE])
+            .numbered(5)
+            .scripted("long_silence", [2], transfers::long_silence)
+            .scripted("nobody_behind", [4], transfers::nobody_behind)
+            .random("narrow_links", 0.., transfers::narrow_links),
+        promise::<World>(
+            "commands_are_applied_again_after_the_last_fault",
+            rules::recovers_soundly,
+            &[RECOVERED, RESTARTED, SECOND_LEADER],
+        )
+        .numbered(42)
+        .random("second_reigns", cycle(42, 0..4), anything)
+        .scripted("alone_for_a_minute", cycle(42, 4..6), anything)
+        .random("any_faults", cycle(42, 6..12), anything)
+        .random("unheard_follower", cycle(42, 12..16), transfers::unheard)
+        .scripted("lost_snapshot", cycle(42, 16..18), transfers::lost_states)
+        .scripted("newer_snapshot", cycle(42, 18..20), transfers::newer_states)
+        .scripted("lost_answer", cycle(42, 20..22), transfers::lost_answers)
+        .random("late_refusal", cycle(42, 22..26), transfers::late_refusals)
+        .random("fault_in_a_transfer", cycle(42, 26..40), transfers::troubled_states)
+        .scripted("snapshots_in_vain", 0.., transfers::vain_states)
+        .extremes(&scenarios::any_faults(), Counts::USUAL),
+    ]
 }

@@ -10,22 +10,9 @@ use super::{Entry, Habits, SMALL, Schedule, jumps, narrow, often, with};
 use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, lose, n, three_or_five};
 
 /// Repeatedly, a node that has been losing elections comes back while the others have just heard from their leader.
-/// Each run then tests them in a different way.
-pub fn short_leases(draw: &mut Draw) -> Schedule {
+/// Then the others `restart`, or else the leader has a single follower left.
+pub fn returning_candidates(draw: &mut Draw, restart: bool) -> Schedule {
     let nodes = three_or_five(draw);
-    let test = draw.index / 2 % 10;
-    match test {
-        0 | 7 if nodes == 3 => return sleepers(draw),
-        1 => return cut_links(draw),
-        2 => return short_absences(draw, nodes),
-        3 => return second_lives(draw, nodes),
-        4 => return late_answers(draw, nodes),
-        5 => return close_elections(draw, nodes),
-        6 => return few_voters(draw),
-        8 => return last_words(draw),
-        9 => return late_promises(draw),
-        _ => {}
-    }
     let mut entries = vec![asks(500, 3, 10)];
     for from_ms in (700..3_500).step_by(700) {
         let who = NodeId::new(draw.random.random_range(0..nodes));
@@ -33,13 +20,12 @@ pub fn short_leases(draw: &mut Draw) -> Schedule {
         entries.push(lose(at_ms, Who::Node(who), Loss::CutOff(0), back_ms - at_ms));
         for node in (0..nodes).map(NodeId::new).filter(|node| *node != who) {
             let then_ms = about(draw, back_ms, back_ms + 60);
-            if test == 0 {
+            if restart {
                 // They forget which leader they have heard from, or when.
                 entries.push(crash(then_ms, Who::Node(node), 2));
             }
         }
-        if test == 7 {
-            // The leader has a single follower left.
+        if !restart {
             entries.push(lose(back_ms, Who::Leader, Loss::CutOff(1), 500));
         }
     }
@@ -49,7 +35,7 @@ pub fn short_leases(draw: &mut Draw) -> Schedule {
 /// A follower misses its leader and is paused until its election timeout is over. So the time of its vote request is
 /// known, and no heartbeat comes first to end a PreVote. Its leader was confirmed a moment ago. Every other time the
 /// leader has crashed since, and the lease from its boot is nearly over.
-fn sleepers(draw: &mut Draw) -> Schedule {
+pub fn sleepers(draw: &mut Draw) -> Schedule {
     let mut entries = vec![asks(500, 3, 10)];
     for (round, from_ms) in (650..3_500).step_by(900).enumerate() {
         let wakes_ms = from_ms + about(draw, 460, 510);
@@ -65,7 +51,7 @@ fn sleepers(draw: &mut Draw) -> Schedule {
 
 /// One link after another fails. The node that can't hear its leader keeps starting elections, and the third node hears
 /// both. Their wall clocks jump, too.
-fn cut_links(draw: &mut Draw) -> Schedule {
+pub fn cut_links(draw: &mut Draw) -> Schedule {
     let mut entries = jumps(draw, 3, 15, Span::new(700, 4_300));
     for (from_ms, link) in (700..4_300).step_by(600).zip([(1, 2), (2, 3), (3, 1)].into_iter().cycle()) {
         let (a, b, period_ms) = (n(link.0), n(link.1), 600);
@@ -76,7 +62,8 @@ fn cut_links(draw: &mut Draw) -> Schedule {
 
 /// A leader comes back when the others are about to elect a new one. Messages are slow, so a heartbeat fits between
 /// whatever they ask each other first and their votes.
-fn short_absences(draw: &mut Draw, nodes: usize) -> Schedule {
+pub fn short_absences(draw: &mut Draw) -> Schedule {
+    let nodes = three_or_five(draw);
     let mut entries = vec![Fault::Jittery { up_to_ms: 70, span: Span::new(600, FOR_GOOD_MS) }.into()];
     entries.extend(
         (700..5_000).step_by(400).map(|at_ms| lose(at_ms, Who::Leader, Loss::CutOff(0), about(draw, 160, 260))),
@@ -86,7 +73,7 @@ fn short_absences(draw: &mut Draw, nodes: usize) -> Schedule {
 
 /// A node misses its leader for a moment, and asks the only node that would vote for it. The answers are slow, so the
 /// asking node may have heard from its leader again by then.
-fn late_promises(draw: &mut Draw) -> Schedule {
+pub fn late_promises(draw: &mut Draw) -> Schedule {
     let cut = |from, to, span| Fault::OneWay { from: vec![n(from)], to: vec![n(to)], span }.into();
     let later = Span::new(800, FOR_GOOD_MS);
     let mut entries = vec![
@@ -108,7 +95,8 @@ fn late_promises(draw: &mut Draw) -> Schedule {
 
 /// Answers to a leader are delayed. Meanwhile it has asked again without success, and another node may have been
 /// elected.
-fn late_answers(draw: &mut Draw, nodes: usize) -> Schedule {
+pub fn late_answers(draw: &mut Draw) -> Schedule {
+    let nodes = three_or_five(draw);
     let mut entries = Vec::new();
     for from_ms in (700..3_500).step_by(700) {
         entries.push(lose(from_ms, Who::Leader, Loss::Behind(about(draw, 250, 450)), 50));
@@ -119,7 +107,8 @@ fn late_answers(draw: &mut Draw, nodes: usize) -> Schedule {
 
 /// A node has a command that the others lack, and refuses to vote for them. So it may start an election just after one
 /// of them was elected, when the voters have not heard from the new leader yet.
-fn close_elections(draw: &mut Draw, nodes: usize) -> Schedule {
+pub fn close_elections(draw: &mut Draw) -> Schedule {
+    let nodes = three_or_five(draw);
     let mut entries = vec![Fault::Jittery { up_to_ms: 40, span: Span::new(600, FOR_GOOD_MS) }.into()];
     for from_ms in (700..3_500).step_by(550) {
         entries.push(lose(from_ms, Who::Leader, Loss::CutOff(nodes / 4), 20));
@@ -130,7 +119,8 @@ fn close_elections(draw: &mut Draw, nodes: usize) -> Schedule {
 }
 
 /// Leaders crash, and some lead again soon, while their old messages still arrive.
-fn second_lives(draw: &mut Draw, nodes: usize) -> Schedule {
+pub fn second_lives(draw: &mut Draw) -> Schedule {
+    let nodes = three_or_five(draw);
     let mut entries: Vec<_> = (800..3_500).step_by(600).map(|at_ms| crash(at_ms, Who::Leader, 2)).collect();
     for link in 0..nodes * nodes {
         let (from, to) = (NodeId::new(link % nodes), NodeId::new(link / nodes));
@@ -142,7 +132,7 @@ fn second_lives(draw: &mut Draw, nodes: usize) -> Schedule {
 
 /// A node is behind, and the last thing that it gets from its leader is what it lacks: a snapshot, or many entries,
 /// which take a while. Then the other follower, which was unreachable and lacks nothing, asks for its vote.
-fn last_words(draw: &mut Draw) -> Schedule {
+pub fn last_words(draw: &mut Draw) -> Schedule {
     let mut entries = Vec::new();
     for from_ms in (700..5_000).step_by(1_200) {
         let span = Span::new(from_ms + 120, from_ms + 600);
@@ -165,7 +155,7 @@ fn last_words(draw: &mut Draw) -> Schedule {
 
 /// Two of five nodes are down, so each of many elections needs the votes of all others. Some votes are lost and some
 /// are duplicated. Or one node is so far away that its votes arrive when their term is over.
-fn few_voters(draw: &mut Draw) -> Schedule {
+pub fn few_voters(draw: &mut Draw) -> Schedule {
     let down = |number| Fault::Crash { node: n(number), when: When::At(0), back_after_ms: None, keep: Keep::Nothing };
     let span = Span::new(0, FOR_GOOD_MS);
     let mut entries: Vec<Entry> = vec![down(1).into(), down(2).into(), Fault::Duplicating { percent: 80, span }.into()];

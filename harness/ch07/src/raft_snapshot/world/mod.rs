@@ -1,9 +1,15 @@
 //! The simulated service on top of the log, and what can be seen of a node.
+//!
+//! - `below`: a node of this exercise as the log of any replica.
+//! - `playground`: what a player may do.
+
+pub mod below;
+pub mod playground;
 
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Data, History, Run, Scenarios, Schedule, Step, Workload};
+use harness::processes::{Data, History, Run, Schedule, Step, Workload};
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Context, Group, Index, Node, Replica, Standing};
 use sim::{Protocol, Tone};
@@ -228,7 +234,6 @@ impl Workload for OnTop {
     type Extra = Habits;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const CLIENTS: &[&str] = &["clients"];
 
     fn most_messages(run: &Run<Habits>) -> u64 {

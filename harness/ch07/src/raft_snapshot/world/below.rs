@@ -7,7 +7,7 @@ use shared_log::played::Words;
 use shared_log::{Ask, Group, Standing, Told};
 use sim::codec;
 
-use super::contract::{Bytes, RaftSnapshot};
+use super::super::contract::{Bytes, RaftSnapshot};
 
 /// A log for replicas with entries `E` and snapshots `S`. The underlying node sees both as bytes.
 #[derive(Clone, Hash)]

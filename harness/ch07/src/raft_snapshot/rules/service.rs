@@ -1,0 +1,218 @@
+//! What must hold for what the service is told.
+
+use std::collections::BTreeMap;
+use std::mem;
+
+use explore::{Breach, Verdict};
+use harness::processes::{Fact, History, Rule};
+use shared_log::Index;
+use sim::NodeId;
+
+use super::super::world::{OnTop, Output, View};
+use crate::raft::laws::{Law, Laws};
+use crate::raft::reigns::standing;
+use crate::raft::workload::View as Raft;
+use crate::raft::{Command, Role};
+
+/// After each boot, the service is told each entry once and in order, or a snapshot instead of all entries up to its
+/// index. Holds, for each node, the last index that its service was told of.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct InOrder(Vec<Index>);
+
+impl InOrder {
+    pub fn of(nodes: usize) -> Self {
+        InOrder(vec![0; nodes])
+    }
+}
+
+impl Rule<OnTop> for InOrder {
+    fn see(&mut self, node: NodeId, fact: &Fact<OnTop>) -> Verdict {
+        let last = &mut self.0[node.index()];
+        let (index, problem) = match fact {
+            Fact::Crashed => {
+                *last = 0;
+                return Ok(());
+            }
+            Fact::Told(Output::Entry(index, _)) if *index <= *last => {
+                (*index, "told of it before, as an entry or in a snapshot")
+            }
+            Fact::Told(Output::Entry(index, _)) if *index > *last + 1 => (*index, "not told of the entry before it"),
+            Fact::Told(Output::State(index, false)) => (*index, "handed a snapshot that does not belong to that index"),
+            Fact::Told(Output::State(index, true)) if *index <= *last => {
+                (*index, "told of everything in that snapshot before")
+            }
+            Fact::Told(Output::Entry(index, _) | Output::State(index, _)) => {
+                *last = *index;
+                return Ok(());
+            }
+            _ => return Ok(()),
+        };
+        Err(Breach::new(
+            format!("the service at {node} was told of index {index}, and was {problem}"),
+            format!("after index {last}: the entry of index {}, or a snapshot that goes further", *last + 1),
+            format!("index {index} after index {last}"),
+        ))
+    }
+}
+
+/// What is known of a node.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct Known {
+    /// The index at which the node's leadership began, if it leads.
+    since: Option<Index>,
+    /// The proposals that the node has reported to its service since it was last inspected.
+    proposed: Vec<(Index, Command)>,
+}
+
+/// What the service is told is true after each handler.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct True(Vec<Known>);
+
+impl True {
+    pub fn of(nodes: usize) -> Self {
+        True(vec![Known::default(); nodes])
+    }
+
+    /// What happened, what was expected, and the node's actual state; `None` if all is well.
+    fn judge(&self, node: NodeId, proposed: &[(Index, Command)], view: &View) -> Option<(String, String, String)> {
+        let View { raft, standing, told, .. } = view;
+        let leads = raft.role == Role::Leader;
+        if leads != (standing.leader == Some(node)) {
+            let named = standing.leader.map_or("nobody".to_owned(), |leader| leader.to_string());
+            return Some((
+                format!("{node} is a {} in term {}, and told its service that {named} leads", raft.role, raft.term),
+                "a node names itself if it leads, and only then".to_owned(),
+                format!("{node} is a {}, and the last leader that it reported is {named}", raft.role),
+            ));
+        }
+        let is_there = |(index, command): &&(Index, Command)| {
+            raft.log.entry(*index).is_some_and(|entry| entry.command == Some(*command))
+        };
+        if let Some((index, command)) = proposed.iter().find(|proposed| !is_there(proposed)) {
+            return Some((
+                format!("{node} told its service that {command} is at index {index}, but it is not"),
+                "the index at which the command was appended".to_owned(),
+                format!("its log is {}", raft.log),
+            ));
+        }
+        if let Some(index) = self.0[node.index()].since {
+            let (first, is_cut) = (raft.log.entry(index), index <= raft.log.cut.0);
+            if standing.since != index || !is_cut && first.is_none_or(|entry| entry.command.is_some()) {
+                let first = match first {
+                    Some(first) => first.to_string(),
+                    None if is_cut => "an entry that is in its snapshot by now".to_owned(),
+                    None => "nothing".to_owned(),
+                };
+                return Some((
+                    format!(
+                        "{node} leads in term {}, and told its service that its term begins at index {}",
+                        raft.term, standing.since
+                    ),
+                    format!(
+                        "the index of the blank entry with which it began; at index {index}, where its term begins, there is {first}"
+                    ),
+                    format!("`since: {}`; its log is {}", standing.since, raft.log),
+                ));
+            }
+        }
+        (standing.committed < *told).then(|| {
+            (
+                format!(
+                    "{node} told its service of index {told}, and that the log is committed up to {}",
+                    standing.committed
+                ),
+                format!("committed up to {told} at least"),
+                format!("`committed: {}`", standing.committed),
+            )
+        })
+    }
+}
+
+impl Rule<OnTop> for True {
+    fn see(&mut self, node: NodeId, fact: &Fact<OnTop>) -> Verdict {
+        let known = &mut self.0[node.index()];
+        match fact {
+            Fact::Crashed => known.proposed.clear(),
+            Fact::Told(Output::Proposed(index, command)) => known.proposed.push((*index, *command)),
+            Fact::Shows(view) => {
+                let Raft { role, term, log, .. } = &view.raft;
+                // That entry may be compacted later.
+                let begins = || log.cut.0 + log.entries.partition_point(|entry| entry.term < *term) as Index + 1;
+                known.since = (*role == Role::Leader).then(|| known.since.unwrap_or_else(begins));
+                let proposed = mem::take(&mut known.proposed);
+                if let Some((happened, expected, actual)) = self.judge(node, &proposed, view) {
+                    return Err(Breach::new(happened, expected, actual));
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+/// The rules that must hold in every run, or some of them.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct All {
+    pub laws: Laws,
+    pub order: Option<InOrder>,
+    pub truth: Option<True>,
+}
+
+impl All {
+    /// Checks only these laws.
+    pub fn laws(laws: &'static [Law], nodes: usize) -> Self {
+        All { laws: Laws::of(laws, nodes), order: None, truth: None }
+    }
+
+    /// Whether the log is committed as far as the service was told.
+    fn is_committed(&self, node: NodeId, view: &View) -> Verdict {
+        let told = view.standing.committed;
+        match self.laws.committed() {
+            Some(committed) if committed < told => Err(Breach::new(
+                format!("{node} told its service that the log is committed up to {told}"),
+                format!(
+                    "no further than {committed}: a majority has held the log up to there in the term of its last \
+                     entry"
+                ),
+                format!("`committed: {told}`; its log is {}", view.raft.log),
+            )),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Rule<OnTop> for All {
+    fn see(&mut self, node: NodeId, fact: &Fact<OnTop>) -> Verdict {
+        self.order.as_mut().map_or(Ok(()), |order| order.see(node, fact))?;
+        self.truth.as_mut().map_or(Ok(()), |truth| truth.see(node, fact))?;
+        self.laws.see(node, fact)?;
+        match fact {
+            Fact::Shows(view) if self.truth.is_some() => self.is_committed(node, view),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// What the service is told is true, and a command that a node has refused does not get into any log in another way.
+pub fn is_true(seen: &History<OnTop>) -> Verdict {
+    seen.keeps(All { truth: Some(True::of(seen.run.nodes)), ..All::laws(&[], seen.run.nodes) })?;
+    let mut refused = BTreeMap::new();
+    for (noted, output) in seen.answers() {
+        match output {
+            Output::NotLeader(command, _) => {
+                refused.insert(*command, noted.node);
+            }
+            Output::Entry(index, Some(command)) => {
+                let Some(node) = refused.get(command) else { continue };
+                return Err(Breach::new(
+                    format!("{node} did not lead when it was asked for {command}, which is at index {index} now"),
+                    format!("{command} in no log: the client has gone elsewhere"),
+                    standing(seen),
+                )
+                .at(noted.event));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}

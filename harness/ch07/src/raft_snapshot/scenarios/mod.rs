@@ -1,0 +1,149 @@
+//! The runs that the table names. Many are those of `raft`, with a service that takes snapshots all the time.
+//!
+//! - `tails`: stale entries after a snapshot; `disks`: crashes between two writes, and long lives.
+//! - `transfers`: a follower needs a snapshot; `leases`: a node asks for votes during a lease.
+//! - `small`: small clusters whose runs are all explored.
+
+pub mod disks;
+pub mod leases;
+pub mod small;
+pub mod tails;
+pub mod transfers;
+
+use harness::exercise::Draw;
+use harness::processes::extremes::Allowed;
+use harness::processes::{self, Loss, Run, Who};
+use rand::RngExt;
+use sim::disk::Keep;
+use sim::{Fault, NodeId, Span, When};
+
+use super::world::{Habits, OnTop};
+use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, healed, lose, n};
+use crate::raft::workload::{Consensus, Next};
+
+type Schedule = processes::Schedule<OnTop>;
+type Entry = processes::Entry<Next>;
+
+/// The service's habits in long runs.
+const SELDOM: Habits = Habits { every: 20, size_bytes: 400, command_bytes: 0, apart: false };
+
+/// Snapshots and commands that are no larger than their names.
+const SMALL: Habits = Habits { every: 8, size_bytes: 0, command_bytes: 0, apart: false };
+
+/// The faults of the shared extreme scenarios.
+pub fn any_faults() -> Allowed<OnTop> {
+    // The contract has no limits of its own for a run and its crashes. These are the ones of `raft`.
+    Allowed { delay_ms: 3_000, crashes: 25, ..Allowed::within(16_000) }
+}
+
+fn with(extra: Habits, schedule: processes::Schedule<Consensus>) -> Schedule {
+    let Run { nodes, heal_ms, end_ms, .. } = schedule.setup;
+    Schedule { setup: Run::with(nodes, heal_ms, end_ms, extra), entries: schedule.entries }
+}
+
+/// A snapshot after every few entries, so that a short run has many.
+fn often(draw: &mut Draw) -> Habits {
+    Habits { every: about(draw, 2, 12), apart: true, ..SMALL }
+}
+
+/// Defines these schedules of `raft` with many snapshots. In some runs there is a snapshot before anything else
+/// happens.
+macro_rules! often {
+    ($($name:ident)+) => { $(
+        pub fn $name(draw: &mut Draw) -> Schedule {
+            let mut schedule = raft::$name(draw);
+            schedule.entries.push(asks(500, about(draw, 0, 9), 10));
+            with(often(draw), schedule)
+        }
+    )+ };
+}
+
+often!(calm nearly_calm strays second_reigns old_entries crashes crashes_of_all troublemaker anything);
+
+/// Like [`old_entries`], but a leader has several old entries when it is elected again, and all messages are
+/// duplicated. In some runs no message is delayed, so the duplicate arrives after later messages have arrived.
+pub fn old_entries_twice(draw: &mut Draw) -> Schedule {
+    let mut schedule = old_entries(&mut Draw { index: 2, random: draw.random.clone() });
+    schedule.entries.extend((700..3_500).step_by(1_200).map(|from_ms| asks(from_ms + 20, about(draw, 2, 9), 0)));
+    let span = Span::new(600, FOR_GOOD_MS);
+    schedule.entries.push(Fault::Duplicating { percent: 100, span }.into());
+    if draw.index.is_multiple_of(2) {
+        schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Jittery { .. })));
+    }
+    schedule
+}
+
+/// Wall clocks jump from time to time.
+fn jumps(draw: &mut Draw, nodes: usize, times: usize, span: Span) -> Vec<Entry> {
+    let jump = |place| {
+        let by_ms = about(draw, 300, 100_000) as i64 * if draw.random.random_bool(0.5) { 1 } else { -1 };
+        let at_ms = about(draw, span.from_ms, span.until_ms);
+        Fault::Jump { node: NodeId::new(place % nodes), at_ms, by_ms }.into()
+    };
+    (0..nodes * times).map(jump).collect()
+}
+
+/// Leaders come and go. Some are lost when the others have their commands but do not know yet that these are committed.
+/// The next leader is cut off immediately, with commands of its own. So entries of several terms follow a snapshot, and
+/// leaders and followers have different snapshots.
+pub fn short_reigns(draw: &mut Draw) -> Schedule {
+    let nodes = if draw.index % 4 == 3 { 5 } else { 3 };
+    let mut entries = jumps(draw, nodes, 1, Span::new(500, 3_000));
+    for from_ms in [500, 1_500, 2_500] {
+        let lost_ms = from_ms + about(draw, 8, 60);
+        entries.push(asks(from_ms, about(draw, 2, 11), 0));
+        let is_down = draw.random.random_bool(0.7);
+        entries.push(if is_down {
+            crash(lost_ms, Who::Leader, about(draw, 2, 300))
+        } else {
+            lose(lost_ms, Who::Leader, Loss::CutOff(0), about(draw, 300, 900))
+        });
+        entries.push(asks(lost_ms + 1, about(draw, 1, 5), 0));
+        if draw.random.random_bool(0.7) {
+            entries.push(lose(lost_ms + 2, Who::Leader, Loss::CutOff(0), about(draw, 400, 900)));
+            entries.push(asks(lost_ms + 3, about(draw, 1, 5), 0));
+        }
+        entries.push(asks(from_ms + about(draw, 600, 800), about(draw, 1, 4), 5));
+    }
+    if draw.random.random_bool(0.5) {
+        entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, 3_000) }.into());
+        entries.push(Fault::Jittery { up_to_ms: about(draw, 5, 40), span: Span::new(0, 3_000) }.into());
+    }
+    for node in 0..nodes {
+        let when = match draw.random.random_range(0..4) {
+            0 => When::BeforeSync(draw.random.random_range(3..40)),
+            1 => When::BeforeSend(draw.random.random_range(10..200)),
+            _ => When::Halfway(about(draw, 500, 3_000)),
+        };
+        let (back_after_ms, keep) = (Some(about(draw, 2, 60)), Keep::First(draw.random.random_range(1..3)));
+        entries.push(Fault::Crash { node: NodeId::new(node), when, back_after_ms, keep }.into());
+    }
+    with(often(draw), healed(nodes, 3_300, entries))
+}
+
+/// A leader is lost. In some runs there is a snapshot after each entry, so no node has any entries left then.
+pub fn lost_leaders(draw: &mut Draw) -> Schedule {
+    let mut schedule = raft::lost_leaders(draw);
+    schedule.entries.push(asks(500, about(draw, 0, 9), 10));
+    let habits = if draw.index.is_multiple_of(3) { Habits { every: 1, ..SMALL } } else { often(draw) };
+    with(habits, schedule)
+}
+
+/// Every node is asked, after a follower has restarted. One leader has led for so long that no node has the first entry
+/// of its term any more, not even for a follower that is a little behind.
+pub fn everybody_asked(draw: &mut Draw) -> Schedule {
+    let mut schedule = raft::everybody_asked(draw);
+    schedule.entries.push(crash(about(draw, 700, 900), Who::Follower, 10));
+    schedule.entries.push(asks(500, if draw.index == 1 { 40 } else { about(draw, 0, 9) }, 10));
+    with(often(draw), schedule)
+}
+
+/// A leader leads for more milliseconds than 16 bits can count.
+pub fn long_reign(draw: &mut Draw) -> Schedule {
+    with(often(draw), raft::schedule(3, 66_000, vec![asks(500, 3, 10), asks(65_460, 30, 12)]))
+}
+
+/// The links of three nodes carry few bytes a second.
+fn narrow(span: Span) -> impl Iterator<Item = Entry> {
+    (1..=3).map(move |number| Fault::Narrow { node: n(number), bytes_per_s: 4_000, span }.into())
+}

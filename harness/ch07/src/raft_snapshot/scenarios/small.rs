@@ -1,0 +1,61 @@
+//! Small clusters whose runs are all explored, with a snapshot after every second entry.
+
+use harness::processes::Nodes;
+use search::{About, At, Bounds, Runs, Small};
+use shared_log::LEASE_MS;
+
+use super::super::rules::{All, InOrder, True};
+use super::super::world::{Habits, OnTop};
+use crate::raft::Command;
+use crate::raft::laws::Law;
+
+/// A cluster of three nodes that is asked for `commands` commands, at any node.
+fn small(commands: u32, about: About, situations: usize) -> Small<OnTop> {
+    let requests = (0..commands).map(|number| (At::Any, Command(number))).collect();
+    // A node that hears from a candidate has been without a leader for long enough to vote.
+    let bounds = Bounds { long: true, rest_ms: LEASE_MS + 50, ..Bounds::of(about, 5, situations) };
+    Small::new(Habits { every: 2, size_bytes: 0, command_bytes: 0, apart: false }.configs(3), requests, bounds)
+}
+
+/// Checks only these laws.
+macro_rules! all {
+    ($($law:ident),*) => { || All::laws(&[$(Law::$law),*], 3) };
+}
+pub(crate) use all;
+
+/// Checks only that the service is told the entries in order.
+pub fn in_order() -> All {
+    All { order: Some(InOrder::of(3)), ..all!()() }
+}
+
+/// Checks only that the service is told the truth.
+pub fn truth() -> All {
+    All { truth: Some(True::of(3)), ..all!()() }
+}
+
+/// The searches that the checks share. A search stops at its first finding, so it looks only for what they report.
+pub struct Searches {
+    /// Two commands, and partitions between leaders.
+    pub logs: Runs<OnTop, All>,
+    /// One command, and crashes between any two effects.
+    pub crashes: Runs<OnTop, All>,
+    /// One command, and messages that are delayed or duplicated.
+    pub late: Runs<OnTop, All>,
+}
+
+impl Searches {
+    /// Prepares the searches without running them.
+    pub fn of(nodes: Nodes<OnTop>) -> Self {
+        let of_logs = || All {
+            order: Some(InOrder::of(3)),
+            truth: Some(True::of(3)),
+            ..all!(Complete, Matching, Majority, Committed, OneCommand)()
+        };
+        let of_crashes = all!(Memory, Complete, Kept, Matching, Majority, Committed, OneCommand);
+        Searches {
+            logs: Runs::new(nodes, || small(2, About::Partitions, 8_000), of_logs),
+            crashes: Runs::new(nodes, || small(1, About::Crashes, 5_000), of_crashes),
+            late: Runs::new(nodes, || small(1, About::Late, 4_000), all!(Kept)),
+        }
+    }
+}

@@ -1,28 +1,35 @@
 //! **Members that come and go.** Raft that keeps its own configuration in its log, and changes it while it is in use.
 //!
 //! - [`contract`]: what you implement ([`MembershipChange`]).
-//! - `workload`: what clients ask for, and what can be seen of a node.
-//! - `rules`: what must hold for changes; `schedules`: the faults; `small`: small clusters whose runs are all explored.
-//! - `promises`: the schedules that test each promise, and how it is judged.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold for changes.
+//! - `scenarios`: the runs, and the small clusters that are searched.
+//! - `world`: what clients ask for, what can be seen of a node, and the playground.
 //!
 //! Most schedules, laws and judges are those of [`raft`](crate::raft). They count majorities among the nodes that each
 //! node believes to be the members.
 
 pub mod contract;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod small;
-mod workload;
+mod world;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::processes::evidence::{CUT_OFF, RESTARTED};
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use sim::Local;
-use workload::{Changing, View};
+
+use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, RECOVERED, SECOND_LEADER, SUCCEEDED};
+use crate::raft::judges::{another_leads, elected_and_stays, recovers};
+use crate::raft::laws::{Law, only};
+use rules::{ADDED, CHANGED, Named, OneByOne, REMOVED};
+use scenarios::small::{self, All, Searches, all};
+use scenarios::{busy_changes, calm, coming, crashes, everybody_asked, going, late_faults, lonely_changes};
+use scenarios::{lost_leaders, nearly_calm, second_reigns, skip_first, strays};
+use world::{Changing, View, playground};
 
 pub use crate::raft::{Command, Index, Output, Role, Term};
 pub use contract::{Config, Content, Entry, Members, MembershipChange, Request};
@@ -47,8 +54,178 @@ fn nodes<R: MembershipChange>(configs: Vec<Config>) -> Local<Changing, R> {
 }
 
 fn with(nodes: Nodes<Changing>) -> Exercise {
-    small::searched(
-        Exercise::of_nodes("ch07", "membership_change", nodes, promises::all(), playground::playground()),
-        nodes,
-    )
+    let table = table(&Searches::of(nodes));
+    Exercise::from_node_table("ch07", "membership_change", nodes, table, playground::playground())
+}
+
+type World = Clients<Changing>;
+
+/// The evidence that the members changed while nodes were apart.
+const APART: &[&str] = &[CHANGED, APPLIED, CUT_OFF];
+const APART_UNDER_TWO_LEADERS: &[&str] = &[CHANGED, APPLIED, CUT_OFF, SECOND_LEADER];
+
+/// A rule that checks only the given laws.
+macro_rules! laws {
+    ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// Rows with "slow" in their name give every election and every change all the time that it may take. Nodes with long
+/// timeouts get their evidence there.
+fn table(searches: &Searches) -> Vec<Spec<World>> {
+    let parts = [fixed_members, changes, agreement, comings_and_goings];
+    parts.into_iter().flat_map(|part| part(searches)).collect()
+}
+
+#[rustfmt::skip]
+fn fixed_members(_: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>("a_leader_is_elected_and_stays", elected_and_stays, &[ELECTED])
+            .numbered(8)
+            .scripted("long_calm", [2], scenarios::long_calm)
+            .random("no_faults", 0..4, calm)
+            .random("minority_down", 4.., calm),
+        promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
+            .numbered(8)
+            .random("only_strangers_left", when(|index| index % 4 == 3), coming::only_strangers_left)
+            .random("long_outage", [4, 5], lost_leaders)
+            .random("leader_lost", 0.., lost_leaders),
+        promise::<World>("a_command_is_applied_by_every_member", rules::serves, &[APPLIED, ASKED_FOLLOWER])
+            .numbered(8)
+            .random("everybody_asked", when(|index| index % 4 == 2), |draw| everybody_asked(skip_first(draw)))
+            .random("few_commands", 0.., |draw| nearly_calm(skip_first(draw))),
+    ]
+}
+
+#[rustfmt::skip]
+fn changes(Searches { leaves, .. }: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>("the_log_says_who_the_members_are", rules::named, APART)
+            .numbered(11)
+            .scripted("settled_long_ago", [9], scenarios::settled_long_ago)
+            .scripted("slow_change", [10], late_faults)
+            .random("lonely_changes", when(|index| index % 2 == 0), lonely_changes)
+            .random("stray_logs", 0.., strays)
+            .search("removal", leaves.about(small::named::<3>))
+            .played_by(|seen, _| seen.keeps(Named(seen.run.extra))),
+        promise::<World>("one_change_follows_another", rules::one_by_one, APART)
+            .numbered(16)
+            .random("crowds", 14.., scenarios::crowds)
+            .random("busy_changes", when(|index| index % 4 == 1), busy_changes)
+            .random("stray_logs", when(|index| index % 4 == 3), strays)
+            .random("lonely_changes", 0.., lonely_changes)
+            .search("removal", leaves.about(small::changes::<3>))
+            .played_by(|seen, _| seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra))),
+        promise::<World>("a_change_holds_in_time", rules::changes_in_time, &[ADDED, REMOVED])
+            .numbered(15)
+            .random("addition_under_load", [0], coming::addition_under_load)
+            .scripted("removal_under_load", [6], going::removal_under_load)
+            .scripted("leads_again", [7], scenarios::leads_again)
+            .random("after_faults", 8..12, scenarios::changes_after_faults)
+            .scripted("abandoned_newcomer", [13], coming::abandoned_newcomer)
+            .random("unheard_newcomer", 12.., coming::unheard_newcomers)
+            .random("two_changes", 0.., scenarios::changes),
+        promise::<World>("a_leader_that_is_removed_makes_way", rules::makes_way, &[REMOVED])
+            .numbered(11)
+            .scripted("one_of_two_majorities", [4, 5], going::one_of_two_majorities)
+            .scripted("removed_heir", [6], going::removed_heir)
+            .scripted("unanswered", 8.., going::unanswered)
+            .random("leader_leaves", 0.., going::leaving_leaders),
+    ]
+}
+
+#[rustfmt::skip]
+fn agreement(Searches { leaves, comes }: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>(
+            "a_leader_has_the_votes_of_a_majority_of_the_members",
+            laws!(OneVote, Votes, OneLeader),
+            APART_UNDER_TWO_LEADERS,
+        )
+        .numbered(11)
+        .scripted("votes_of_the_removed", 7..10, going::votes_of_the_removed)
+        .scripted("slow_change", [10], late_faults)
+        .random("stray_logs", 0.., strays)
+        .search("removal", leaves.about(all!(Votes, OneLeader)))
+        .played_by(only!(OneVote, Votes, OneLeader)),
+        promise::<World>(
+            "nothing_is_applied_before_a_majority_of_the_members_holds_it",
+            laws!(Majority, Committed),
+            &[CHANGED, APPLIED],
+        )
+        .numbered(20)
+        .scripted("one_of_two_majorities", [14, 15], going::one_of_two_majorities)
+        .scripted("slow_change", [18], late_faults)
+        .scripted("unanswered", [19], going::unanswered)
+        .random("busy_changes", when(|index| index % 3 == 0), busy_changes)
+        .scripted("late_answers", when(|index| index % 6 == 1), scenarios::late_answers)
+        .random("stray_logs", when(|index| index % 6 == 4), strays)
+        .random("lonely_changes", 0.., lonely_changes)
+        .search("removal", leaves.about(all!(Majority, Committed)))
+        .played_by(only!(Majority, Committed)),
+        promise::<World>("a_crash_changes_neither_log_nor_members", rules::named, &[CHANGED, LOG_BACK])
+            .numbered(9)
+            .scripted("slow_change", [8], late_faults)
+            .random("crashes", 0.., crashes)
+            .search("addition", comes.about(small::named::<2>))
+            .played_by(only!(Memory)),
+        promise::<World>(
+            "nobody_hears_of_anything_before_it_is_on_the_disk",
+            laws!(Memory, Votes, OneLeader, Majority, Complete, OneCommand),
+            &[CHANGED, RESTARTED, SECOND_LEADER],
+        )
+        .numbered(18)
+        .scripted("slow_change", [12], late_faults)
+        .random("stray_logs", [17], strays)
+        .scripted("votes_of_strangers", 13.., coming::votes_of_strangers)
+        .random("crashes", when(|index| index % 2 == 0), crashes)
+        .random("all_crash", 0.., scenarios::crashes_of_all)
+        .search("addition", comes.about(all!(Memory, Votes, OneLeader, Complete, Majority, OneCommand))),
+        promise::<World>(
+            "an_index_has_one_command",
+            laws!(Complete, Kept, Matching, OneCommand, Order),
+            APART_UNDER_TWO_LEADERS,
+        )
+        .numbered(21)
+        .scripted("slow_change", [19], late_faults)
+        .scripted("there_and_back", [20], going::there_and_back)
+        .random("second_reigns", when(|index| index % 3 == 0), second_reigns)
+        .random("stray_logs", 0.., strays)
+        .search("removal", leaves.about(all!(Complete, OneCommand)))
+        .played_by(only!(Complete, Kept, Matching, OneCommand, Order)),
+    ]
+}
+
+#[rustfmt::skip]
+fn comings_and_goings(_: &Searches) -> Vec<Spec<World>> {
+    vec![
+        promise::<World>("who_was_removed_disturbs_nobody", rules::undisturbed, &[ELECTED, RESTARTED])
+            .numbered(10)
+            .scripted("removed_leader", [3], going::removed_leader)
+            .random("removed_unheard", 0..8, going::strangers)
+            .random("one_yes_is_enough", 8.., going::one_yes_is_enough),
+        promise::<World>("who_is_added_holds_up_nobody", rules::held_up_by_nobody, &[APPLIED])
+            .numbered(7)
+            .random("late_newcomer", 0..4, coming::late_newcomers)
+            .scripted("silent_newcomer", [4], coming::silent_newcomer)
+            .random("gone_newcomer", 5.., coming::gone_newcomer),
+        promise::<World>("who_was_removed_can_come_back", rules::counts_again, &[ADDED])
+            .numbered(8)
+            .random("removed_unheard", 0..4, going::returning_members)
+            .scripted("takes_turns", [4], going::takes_turns)
+            .random("back_at_once", 5.., going::back_at_once),
+        promise::<World>(
+            "commands_are_applied_again_after_the_last_fault",
+            |seen, counts| recovers(seen, counts, &[]),
+            &[RECOVERED, RESTARTED, SECOND_LEADER],
+        )
+        .numbered(24)
+        .random("second_reigns", when(|index| index % 4 == 0), second_reigns)
+        .random("replaced_members", when(|index| index % 8 == 5), scenarios::replaced_members)
+        .random("last_to_know", when(|index| index % 8 == 1), going::last_to_know)
+        .scripted("newly_needed", when(|index| index % 4 == 2), coming::newly_needed)
+        .random("any_faults", 0.., scenarios::swarms)
+        .extremes(&scenarios::any_faults(), Counts::USUAL),
+    ]
 }

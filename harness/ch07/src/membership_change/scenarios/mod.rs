@@ -1,26 +1,22 @@
-//! Schedules that test the promises. Most are those of `raft`, with membership changes added.
+//! The runs that the table names. Many are those of `raft`, with membership changes added.
+//!
+//! - `coming`: a node is being added; `going`: a node is being removed.
+//! - `small`: small clusters whose runs are all explored.
 
-mod coming;
-mod going;
+pub mod coming;
+pub mod going;
+pub mod small;
 
 use harness::exercise::Draw;
+use harness::processes::extremes::Allowed;
 use harness::processes::{self, Act, Aimed, Loss, Run, Who};
 use rand::RngExt;
 use sim::{Fault, NodeId, Span};
 
-use super::workload::{Changing, Wish};
+use super::world::{Changing, Wish};
 use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};
 use crate::raft::voters::Voters;
 use crate::raft::workload::{Consensus, Next};
-
-pub use coming::{
-    abandoned_newcomer, gone_newcomer, late_newcomers, newly_needed, only_strangers_left, silent_newcomer,
-    unheard_newcomers, votes_of_strangers,
-};
-pub use going::{
-    back_at_once, last_to_know, leaving_leaders, one_of_two_majorities, one_yes_is_enough, returning_members,
-    strangers, takes_turns, there_and_back, unanswered, votes_of_the_removed,
-};
 
 type Schedule = processes::Schedule<Changing>;
 type Entry = processes::Entry<Wish>;
@@ -30,6 +26,12 @@ const NODES: usize = 5;
 
 /// Long enough for any change, in milliseconds.
 const CHANGE_MS: u64 = 5_100;
+
+/// The faults of the shared extreme scenarios.
+pub fn any_faults() -> Allowed<Changing> {
+    // The contract has no limits of its own. These are the ones of `raft`.
+    Allowed { delay_ms: 3_000, crashes: 25, ..Allowed::within(16_000) }
+}
 
 /// Turns a schedule of `raft` into one with these initial members.
 fn with(members: Voters, schedule: processes::Schedule<Consensus>) -> Schedule {
@@ -157,17 +159,19 @@ macro_rules! settled {
     )+ };
 }
 
-settled!(nearly_calm everybody_asked lost_leaders);
+settled!(calm nearly_calm everybody_asked lost_leaders);
 
-/// There are no faults, or a minority crashes and restarts. In one of these runs, two members stay up for more
-/// milliseconds than 16 bits can count.
-pub fn calm(draw: &mut Draw) -> Schedule {
-    if draw.index == 2 {
-        let end_ms = u64::from(u16::MAX) + 1_300;
-        return Schedule { setup: Run::with(2, end_ms + 1, end_ms, Voters::everybody(2)), entries: Vec::new() };
-    }
-    let schedule = raft::calm(draw);
-    with(Voters::everybody(schedule.setup.nodes), schedule)
+/// The draw of the next run. The first of `raft`'s nearly fault-free runs has a long log: other promises already have
+/// such runs, and they are slow.
+pub fn skip_first(draw: &mut Draw) -> &mut Draw {
+    draw.index += 1;
+    draw
+}
+
+/// Two members stay up for more milliseconds than 16 bits can count.
+pub fn long_calm(_: &mut Draw) -> Schedule {
+    let end_ms = u64::from(u16::MAX) + 1_300;
+    Schedule { setup: Run::with(2, end_ms + 1, end_ms, Voters::everybody(2)), entries: Vec::new() }
 }
 
 /// Each change begins when the previous one is complete, right after some commands. There are no faults, or the leader
@@ -175,11 +179,6 @@ pub fn calm(draw: &mut Draw) -> Schedule {
 /// never heard of its leader. Or a node is added to the sole member and removed again, so that no node is left to
 /// answer.
 pub fn changes(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        0 => return coming::addition_under_load(draw),
-        6 => return going::removal_under_load(draw),
-        _ => {}
-    }
     let (is_replaced, is_undone) = (draw.index % 5 == 4, draw.index == 2);
     let first = Voters::everybody(if is_replaced || is_undone { 1 } else { draw.random.random_range(1..NODES) });
     let (mut members, mut at_ms) = (first, about(draw, 1_000, 1_200));

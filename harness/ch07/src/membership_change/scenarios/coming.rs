@@ -7,8 +7,7 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Span, When};
 
-use super::{CHANGE_MS, NODES, Schedule, hasty, slow_links, wish, with};
-use crate::membership_change::workload::Wish;
+use super::{CHANGE_MS, NODES, Schedule, Wish, hasty, slow_links, wish, with};
 use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, n};
 use crate::raft::voters::Voters;
 use crate::raft::workload::Next;

@@ -6,14 +6,13 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Span, When};
 
-use super::{CHANGE_MS, Entry, NODES, Schedule, hasty, slow_links, successor, wish, with};
-use crate::membership_change::workload::Wish;
+use super::{CHANGE_MS, Entry, NODES, Schedule, Wish, hasty, slow_links, successor, wish, with};
 use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};
 use crate::raft::voters::Voters;
 
 /// The leader is lost when only the follower that it removes has heard of the removal. Only that follower can be
 /// elected, and it has to leave in the end.
-fn removed_heir(draw: &mut Draw) -> Schedule {
+pub fn removed_heir(draw: &mut Draw) -> Schedule {
     let at_ms = about(draw, 1_300, 1_350);
     let unheard = Fault::OneWay { from: vec![n(1)], to: vec![n(3), n(4)], span: Span::new(at_ms, at_ms + 80) };
     let entries =
@@ -98,12 +97,6 @@ pub fn removal_under_load(draw: &mut Draw) -> Schedule {
 /// The leader is asked to remove itself while it is asked for commands. One of the remaining members may be down
 /// permanently.
 pub fn leaving_leaders(draw: &mut Draw) -> Schedule {
-    match draw.index {
-        4 | 5 => return one_of_two_majorities(draw),
-        6 => return removed_heir(draw),
-        8.. => return unanswered(draw),
-        _ => {}
-    }
     let one_is_down = draw.index % 4 == 3;
     let members = Voters::everybody(draw.random.random_range(if one_is_down { 4 } else { 2 }..=NODES));
     let at_ms = about(draw, 900, 1_200);
@@ -147,7 +140,7 @@ fn removed_unheard(draw: &mut Draw, end_ms: u64) -> Schedule {
 }
 
 /// The sole member is replaced by another node. That node leads the next members, is cut off, and is removed.
-fn removed_leader(draw: &mut Draw) -> Schedule {
+pub fn removed_leader(draw: &mut Draw) -> Schedule {
     let (all, led) = (Voters::everybody(NODES).toggled(n(1)), n(2));
     let span = Span::new(about(draw, 2_500, 2_700), about(draw, 4_300, 4_500));
     let entries = vec![Fault::Partition { side: vec![led], span }.into(), asks(700, 5, 20)];
@@ -157,12 +150,9 @@ fn removed_leader(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// A node that was removed without hearing of it comes back. It may have led before. Or a member was down meanwhile, so
-/// its log lacks the removal, and it crashes repeatedly before the leader can tell it.
+/// A node that was removed without hearing of it comes back. A member was down meanwhile, so its log lacks the removal,
+/// and it crashes repeatedly before the leader can tell it.
 pub fn strangers(draw: &mut Draw) -> Schedule {
-    if draw.index == 3 {
-        return removed_leader(draw);
-    }
     let mut schedule = removed_unheard(draw, 6_500);
     let (down_ms, up_ms) = (about(draw, 600, 900), about(draw, 2_650, 2_750));
     let crashes = [(When::At(down_ms), up_ms - down_ms), (When::Every(25, Span::new(up_ms + 20, up_ms + 500)), 5)];

@@ -1,9 +1,11 @@
-//! What clients ask for, and what can be seen of a node.
+//! What clients ask for, and what can be seen of a node. `playground` says what a player may do.
+
+pub mod playground;
 
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Data, Fact, History, Run, Scenarios, Schedule, Step, TimedFact, Workload};
+use harness::processes::{Data, Fact, History, Run, Schedule, Step, TimedFact, Workload};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
@@ -138,7 +140,6 @@ impl Workload for Changing {
     type Extra = Voters;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const CLIENTS: &[&str] = &["clients"];
 
     fn most_messages(run: &Run<Voters>) -> u64 {

@@ -1,18 +1,25 @@
 //! What must hold for the members, and for the leaders that change them.
+//!
+//! `configurations` has the rules that need no times.
+
+mod configurations;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History, Rule, Run, TimedFact};
 use sim::{Fault, Lane, NodeId, Span};
 
+pub use self::configurations::{Named, OneByOne};
 use super::contract::Request;
-use super::workload::Changing;
-use crate::raft::judges::{another_leads, applied_in_time, elected_and_stays, keeps, stays, steps_down};
-use crate::raft::laws::Laws;
+use super::world::Changing;
+use crate::raft::Role;
+use crate::raft::judges::{
+    another_leads, applied_in_time, elected_and_stays, keeps, stays, steps_down, takes_or_names_the_leader,
+};
+use crate::raft::laws::{Law, Laws};
 use crate::raft::reigns::{Answer, Reign, answers, applied, highest, last_trouble_ms, reigns, standing};
 use crate::raft::schedules::ELECTION_MS;
 use crate::raft::voters::Voters;
-use crate::raft::workload::{Log, commands, keepers, leader};
-use crate::raft::{Entry, Index, Role};
+use crate::raft::workload::{commands, keepers, leader};
 
 /// How long a change may take, in milliseconds.
 const CHANGE_MS: u64 = 2_000;
@@ -36,122 +43,51 @@ pub const ADDED: &str = "a node is added";
 pub const REMOVED: &str = "a node is removed";
 pub const CHANGED: &str = "a configuration is in a log";
 
-/// A node's members are the ones that its log names.
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Named(pub Voters);
-
-impl Rule<Changing> for Named {
-    fn see(&mut self, node: NodeId, fact: &Fact<Changing>) -> Verdict {
-        let Fact::Shows(view) = fact else { return Ok(()) };
-        let log = &view.raft.log;
-        let last = log.voters.last();
-        let named = last.map_or(self.0, |(_, voters)| *voters);
-        if view.members == named {
-            return Ok(());
-        }
-        let whose = match last {
-            Some((index, _)) => format!("the last configuration in its log, at index {index}"),
-            None => "the members that it was given at boot, because its log has no configuration".to_owned(),
-        };
-        Err(Breach::new(
-            format!("{node} says that the members are {}, but its log says {named}", view.members),
-            format!("{named}: {whose}"),
-            format!("{}; the log {log}", view.members),
-        ))
-    }
+/// No node breaks these laws.
+pub fn keeps_laws(seen: &History<Changing>, evidence: &mut Evidence, laws: &'static [Law]) -> Verdict {
+    count(seen, evidence);
+    keeps(seen, evidence, laws)
 }
 
-/// Leaders make one change at a time, and only when the previous change is committed.
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub struct OneByOne {
-    /// Tracks what is committed.
-    known: Laws,
-    first: Voters,
-    /// The last index of each node's log when the node was last seen.
-    seen: Vec<Index>,
-    /// The nodes that clients have asked to add, and those that they have asked to remove.
-    asked: [Voters; 2],
+/// Only a leader takes a command, and all members apply it in time.
+pub fn serves(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+    takes_or_names_the_leader(seen, evidence)?;
+    applied_soon(seen, evidence)
 }
 
-impl OneByOne {
-    /// The rule for a cluster of `nodes` nodes with these initial members.
-    pub fn of(nodes: usize, first: Voters) -> Self {
-        OneByOne { known: Laws::of(&[], nodes), first, seen: vec![0; nodes], asked: Default::default() }
-    }
-
-    /// Checks a configuration that a leader has appended.
-    fn appended(&self, node: NodeId, log: &Log, place: usize) -> Verdict {
-        let (index, voters) = log.voters[place];
-        let (last_index, last) = place.checked_sub(1).map_or((0, self.first), |before| log.voters[before]);
-        let term = log.term(index);
-        let own = (1..=index).find(|index| log.term(*index) == term).unwrap_or(index);
-        // What a sole member appends is committed immediately, even within a handler.
-        let is_alone = own < index && last.have_majority(&[node]);
-        let is_committed =
-            |index| is_alone || log.entry(index).is_none_or(|entry: Entry| self.known.is_committed(index, entry));
-        let happened = format!("{node} appended {voters} at index {index}");
-        let breach = |happened: String, expected: &str| Err(Breach::new(happened, expected, format!("the log {log}")));
-        if !is_committed(last_index) {
-            return breach(
-                format!("{happened}, while {last} at index {last_index} was not committed"),
-                "one change at a time: two concurrent changes may have majorities without a common node",
-            );
-        }
-        if !voters.follows(last) {
-            return breach(
-                format!("{happened}, and the members before it are {last}"),
-                "one node more or fewer, or a joint configuration in between: otherwise each configuration may have a \
-                 majority of its own",
-            );
-        }
-        let is_unasked = |(other, comes): &(NodeId, bool)| !self.asked[usize::from(!comes)].contains(*other);
-        if let Some((other, comes)) = last.steps_to(voters).into_iter().find(is_unasked) {
-            let what = if comes { "add" } else { "remove" };
-            return breach(
-                format!("{happened}, after {last}, and nobody was asked to {what} {other}"),
-                "only clients decide which nodes are added or removed",
-            );
-        }
-        if !last.is_joint() && !voters.is_joint() && (own == index || !is_committed(own)) {
-            return breach(
-                format!("{happened}, before any entry of its term was committed"),
-                "a leader first commits an entry of its own term: an earlier leader may have begun a change that it \
-                 does not know of",
-            );
-        }
-        Ok(())
-    }
+/// A crash changes no log, and the members are [`Named`] by it.
+pub fn named(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+    keeps_laws(seen, evidence, &[Law::Memory])?;
+    seen.keeps(Named(seen.run.extra))
 }
 
-impl Rule<Changing> for OneByOne {
-    fn see(&mut self, node: NodeId, fact: &Fact<Changing>) -> Verdict {
-        self.known.see(node, fact)?;
-        let [added, removed] = &mut self.asked;
-        let view = match fact {
-            Fact::Shows(view) => view,
-            Fact::Asked(Request::Add(other)) => {
-                *added = added.with(*other, true);
-                return Ok(());
-            }
-            Fact::Asked(Request::Remove(other)) => {
-                *removed = removed.with(*other, true);
-                return Ok(());
-            }
-            _ => return Ok(()),
-        };
-        let log = &view.raft.log;
-        let before = std::mem::replace(&mut self.seen[node.index()], log.last());
-        let is_own = |index: Index| index > before && log.term(index) == Some(view.raft.term);
-        if view.raft.role != Role::Leader {
-            return Ok(());
-        }
-        let new = (0..log.voters.len()).filter(|place| is_own(log.voters[*place].0));
-        new.into_iter().try_for_each(|place| self.appended(node, log, place))
+/// Changes are made [`OneByOne`].
+pub fn one_by_one(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+    keeps_laws(seen, evidence, &[])?;
+    seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra))
+}
+
+/// Each change is made in time, and costs the members neither their leader nor a command.
+pub fn changes_in_time(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+    holds_in_time(seen, evidence)?;
+    if seen.run.heal_ms < seen.run.end_ms {
+        // After faults, a run ends as soon as the change is made, so commands may still be in flight.
+        return Ok(());
     }
+    another_leads(seen, evidence)?;
+    loses_nothing(seen)
+}
+
+/// A leader serves until it is removed or no majority answers it, and then steps down in time.
+pub fn makes_way(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+    takes_or_names_the_leader(seen, evidence)?;
+    holds_in_time(seen, evidence)?;
+    goes_in_time(seen)?;
+    gives_up_in_time(seen)
 }
 
 /// Counts changes.
-pub fn count(seen: &History<Changing>, evidence: &mut Evidence) {
+fn count(seen: &History<Changing>, evidence: &mut Evidence) {
     let has_changed = |node| seen.view(node, seen.facts.len()).is_some_and(|view| !view.raft.log.voters.is_empty());
     evidence.count_many(CHANGED, seen.nodes().filter(|node| has_changed(*node)).count() as u64);
 }
@@ -188,7 +124,7 @@ fn due_ms(seen: &History<Changing>, asked: &[Asked<'_>], was_removed: bool) -> O
 }
 
 /// Each change that a leader was asked for takes effect in time at all members.
-pub fn holds_in_time(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+fn holds_in_time(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
     keeps(seen, evidence, &[])?;
     let asked: Vec<Asked<'_>> =
         seen.requests().filter(|(.., request)| !matches!(request, Request::Command(_))).collect();
@@ -261,7 +197,7 @@ pub fn counts_again(seen: &History<Changing>, evidence: &mut Evidence) -> Verdic
 }
 
 /// A leader steps down if a committed configuration has removed it, however that happened.
-pub fn goes_in_time(seen: &History<Changing>) -> Verdict {
+fn goes_in_time(seen: &History<Changing>) -> Verdict {
     let mut known = Laws::of(&[], seen.run.nodes);
     // Each node's view, and since when it should step down.
     let mut nodes = vec![(None, None); seen.run.nodes];
@@ -296,7 +232,7 @@ pub fn goes_in_time(seen: &History<Changing>) -> Verdict {
 }
 
 /// A leader that hears from no majority steps down.
-pub fn gives_up_in_time(seen: &History<Changing>) -> Verdict {
+fn gives_up_in_time(seen: &History<Changing>) -> Verdict {
     let reigns = reigns(seen);
     for fault in &seen.faults {
         let (Fault::Partition { span, .. } | Fault::OneWay { span, .. }) = fault else { continue };
@@ -335,7 +271,7 @@ pub fn gives_up_in_time(seen: &History<Changing>) -> Verdict {
 }
 
 /// All members apply what a lasting leader has appended, whichever nodes were added or removed since.
-pub fn loses_nothing(seen: &History<Changing>) -> Verdict {
+fn loses_nothing(seen: &History<Changing>) -> Verdict {
     let (applied, members, trouble_ms) = (applied(seen), keepers(seen, seen.facts.len()), last_trouble_ms(seen));
     for (place, asked, command) in commands(seen).filter(|(_, asked, _)| asked.at_ms() > trouble_ms) {
         let lacks = members.iter().find(|member| !applied.contains_key(&(**member, command)));
@@ -357,7 +293,7 @@ pub fn loses_nothing(seen: &History<Changing>) -> Verdict {
 }
 
 /// All members apply what a leader has appended.
-pub fn applied_soon(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+fn applied_soon(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
     applied_in_time(seen, evidence, 0, APPLY_MS)
 }
 

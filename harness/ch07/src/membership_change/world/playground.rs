@@ -1,11 +1,9 @@
-//! What a player may do, and which promises are then checked.
+//! What a player may do. The table says which promises judge a play.
 
 use harness::NodeId;
 use harness::processes::{Allow, Menu, Playground, Run, Schedule};
 
-use super::rules::{Named, OneByOne};
-use super::workload::{Changing, Wish};
-use crate::raft::laws::only;
+use super::{Changing, Wish};
 use crate::raft::voters::Voters;
 
 /// A playground with three members, and a fourth node that waits. No checked promise depends on time, so every fault is
@@ -16,14 +14,7 @@ pub fn playground() -> Playground<Changing> {
         menu,
         allows: |_, _| Allow::ALL,
         limits: "",
-        promises: vec![
-            ("the_log_says_who_the_members_are", |seen, _| seen.keeps(Named(seen.run.extra))),
-            ("one_change_follows_another", |seen, _| seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra))),
-            ("a_leader_has_the_votes_of_a_majority_of_the_members", only!(OneVote, Votes, OneLeader)),
-            ("nothing_is_applied_before_a_majority_of_the_members_holds_it", only!(Majority, Committed)),
-            ("a_crash_changes_neither_log_nor_members", only!(Memory)),
-            ("an_index_has_one_command", only!(Complete, Kept, Matching, OneCommand, Order)),
-        ],
+        promises: Vec::new(),
     }
 }
 

@@ -1,0 +1,126 @@
+//! What must hold for the configurations in a log, whatever the faults are.
+
+use explore::{Breach, Verdict};
+use harness::processes::{Fact, Rule};
+use sim::NodeId;
+
+use super::super::contract::Request;
+use super::super::world::Changing;
+use crate::raft::laws::Laws;
+use crate::raft::voters::Voters;
+use crate::raft::workload::Log;
+use crate::raft::{Entry, Index, Role};
+
+/// A node's members are the ones that its log names.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct Named(pub Voters);
+
+impl Rule<Changing> for Named {
+    fn see(&mut self, node: NodeId, fact: &Fact<Changing>) -> Verdict {
+        let Fact::Shows(view) = fact else { return Ok(()) };
+        let log = &view.raft.log;
+        let last = log.voters.last();
+        let named = last.map_or(self.0, |(_, voters)| *voters);
+        if view.members == named {
+            return Ok(());
+        }
+        let whose = match last {
+            Some((index, _)) => format!("the last configuration in its log, at index {index}"),
+            None => "the members that it was given at boot, because its log has no configuration".to_owned(),
+        };
+        Err(Breach::new(
+            format!("{node} says that the members are {}, but its log says {named}", view.members),
+            format!("{named}: {whose}"),
+            format!("{}; the log {log}", view.members),
+        ))
+    }
+}
+
+/// Leaders make one change at a time, and only when the previous change is committed.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct OneByOne {
+    /// Tracks what is committed.
+    known: Laws,
+    first: Voters,
+    /// The last index of each node's log when the node was last seen.
+    seen: Vec<Index>,
+    /// The nodes that clients have asked to add, and those that they have asked to remove.
+    asked: [Voters; 2],
+}
+
+impl OneByOne {
+    /// The rule for a cluster of `nodes` nodes with these initial members.
+    pub fn of(nodes: usize, first: Voters) -> Self {
+        OneByOne { known: Laws::of(&[], nodes), first, seen: vec![0; nodes], asked: Default::default() }
+    }
+
+    /// Checks a configuration that a leader has appended.
+    fn appended(&self, node: NodeId, log: &Log, place: usize) -> Verdict {
+        let (index, voters) = log.voters[place];
+        let (last_index, last) = place.checked_sub(1).map_or((0, self.first), |before| log.voters[before]);
+        let term = log.term(index);
+        let own = (1..=index).find(|index| log.term(*index) == term).unwrap_or(index);
+        // What a sole member appends is committed immediately, even within a handler.
+        let is_alone = own < index && last.have_majority(&[node]);
+        let is_committed =
+            |index| is_alone || log.entry(index).is_none_or(|entry: Entry| self.known.is_committed(index, entry));
+        let happened = format!("{node} appended {voters} at index {index}");
+        let breach = |happened: String, expected: &str| Err(Breach::new(happened, expected, format!("the log {log}")));
+        if !is_committed(last_index) {
+            return breach(
+                format!("{happened}, while {last} at index {last_index} was not committed"),
+                "one change at a time: two concurrent changes may have majorities without a common node",
+            );
+        }
+        if !voters.follows(last) {
+            return breach(
+                format!("{happened}, and the members before it are {last}"),
+                "one node more or fewer, or a joint configuration in between: otherwise each configuration may have a \
+                 majority of its own",
+            );
+        }
+        let is_unasked = |(other, comes): &(NodeId, bool)| !self.asked[usize::from(!comes)].contains(*other);
+        if let Some((other, comes)) = last.steps_to(voters).into_iter().find(is_unasked) {
+            let what = if comes { "add" } else { "remove" };
+            return breach(
+                format!("{happened}, after {last}, and nobody was asked to {what} {other}"),
+                "only clients decide which nodes are added or removed",
+            );
+        }
+        if !last.is_joint() && !voters.is_joint() && (own == index || !is_committed(own)) {
+            return breach(
+                format!("{happened}, before any entry of its term was committed"),
+                "a leader first commits an entry of its own term: an earlier leader may have begun a change that it \
+                 does not know of",
+            );
+        }
+        Ok(())
+    }
+}
+
+impl Rule<Changing> for OneByOne {
+    fn see(&mut self, node: NodeId, fact: &Fact<Changing>) -> Verdict {
+        self.known.see(node, fact)?;
+        let [added, removed] = &mut self.asked;
+        let view = match fact {
+            Fact::Shows(view) => view,
+            Fact::Asked(Request::Add(other)) => {
+                *added = added.with(*other, true);
+                return Ok(());
+            }
+            Fact::Asked(Request::Remove(other)) => {
+                *removed = removed.with(*other, true);
+                return Ok(());
+            }
+            _ => return Ok(()),
+        };
+        let log = &view.raft.log;
+        let before = std::mem::replace(&mut self.seen[node.index()], log.last());
+        let is_own = |index: Index| index > before && log.term(index) == Some(view.raft.term);
+        if view.raft.role != Role::Leader {
+            return Ok(());
+        }
+        let new = (0..log.voters.len()).filter(|place| is_own(log.voters[*place].0));
+        new.into_iter().try_for_each(|place| self.appended(node, log, place))
+    }
+}

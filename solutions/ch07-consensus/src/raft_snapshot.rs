@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // What do you send to a node that lacks entries which no node has any more?
+    // learner: | // Stage 1: as in `raft`. Stage 4: what do you send to a node that lacks compacted entries?
     /// A candidate asks for a vote, and says how far its log goes.
     RequestVote { term: Term, last_index: Index, last_term: Term },
     /// The answer to a request for a vote. A refusal is sent as well, because of its term.
@@ -50,7 +50,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     // learner: begin
-    // learner: | // A command, as in `raft`.
+    // learner: | // Stage 1: as in `raft`.
     /// The election timeout: no leader was heard from for too long.
     Election,
     /// It is time for the leader to send a heartbeat.
@@ -72,7 +72,7 @@ pub struct Snapshot {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // As in `raft`. But where does the log begin?
+    // learner: | // Stage 1: as in `raft`, and what the service was told. Stage 2: where does the log begin?
     me: NodeId,
     // Also on the disk.
     term: Term,
@@ -128,7 +128,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("begin with `raft`; what does the service have to be told first?")
+        // learner: | todo!("stage 1: boot as in `raft`; stage 3: restart from the snapshot")
         let (term, vote) = context.disk().read(BALLOT).unwrap_or_default();
         let snapshot: Snapshot = context.disk().read(SNAPSHOT).unwrap_or_default();
         let records: Vec<(Index, Entry)> = context.disk().log(LOG).into_iter().map_while(Result::ok).collect();
@@ -162,7 +162,7 @@ impl Process for Node {
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (from, message, context);
-        // learner: | todo!("as in `raft`; but may a node be elected now?")
+        // learner: | todo!("stage 1: handle messages as in `raft`, and tell the service what changes")
         if matches!(message, Message::RequestVote { .. }) && context.elapsed_ms() <= self.heard_ms + LEASE_MS {
             return;
         }
@@ -240,7 +240,7 @@ impl Process for Node {
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (timer, context);
-        // learner: | todo!("as in `raft`")
+        // learner: | todo!("stage 1: handle timers as in `raft`")
         match timer {
             Timer::Election => self.stand_for_election(context),
             Timer::Heartbeat => self.tell_all(context),
@@ -250,8 +250,11 @@ impl Process for Node {
 
     fn on_input(&mut self, ask: Ask<Bytes, Bytes>, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (ask, context);
-        // learner: | todo!("the service proposes an entry, or hands over a snapshot")
+        // learner: | let _ = context;
+        // learner: | match ask {
+        // learner: |     Ask::Propose(_command) => todo!("stage 1: if you lead, append the command and output its index"),
+        // learner: |     Ask::Keep(_index, _state) => todo!("stage 2: replace the entries up to the index with the snapshot"),
+        // learner: | }
         match ask {
             Ask::Propose(command) if self.role == Role::Leader => {
                 self.push(Entry { term: self.term, command: Some(command) }, context);
@@ -274,28 +277,28 @@ impl Process for Node {
 impl RaftSnapshot for Node {
     fn role(&self) -> Role {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1: return the role")
         self.role
         // learner: end
     }
 
     fn term(&self) -> Term {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1: return the term")
         self.term
         // learner: end
     }
 
     fn vote(&self) -> Option<NodeId> {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1: return the vote")
         self.vote
         // learner: end
     }
 
     fn state(&self) -> (Index, Term) {
         // learner: begin
-        // learner: | todo!("zeros, as long as there is no snapshot")
+        // learner: | todo!("stage 1: return zeros; stage 2: the snapshot's index and term")
         (self.snapshot.index, self.snapshot.term)
         // learner: end
     }
@@ -303,7 +306,7 @@ impl RaftSnapshot for Node {
     fn entry(&self, index: Index) -> Option<Entry> {
         // learner: begin
         // learner: | let _ = index;
-        // learner: | todo!("which position in your log has that index?")
+        // learner: | todo!("stage 1: return the entry with that index")
         self.log.get(index.checked_sub(self.snapshot.index + 1)? as usize).cloned()
         // learner: end
     }

@@ -10,61 +10,99 @@ use shared_log::{Ask, Group, Index, Told};
 
 use crate::raft::{Role, Term};
 
+/// How old `confirmed_ms` may be while a majority is up and nothing else fails, in milliseconds.
+pub const FRESH_MS: u64 = 100;
+
+/// How many bytes a disk may hold when the commands have ended.
+pub const MOST_BYTES: usize = 2_000;
+
+/// How long a node may take to catch up over narrow links, in milliseconds.
+pub const CATCH_UP_MS: u64 = 1_500;
+
 // ANCHOR: raft_snapshot
 /// A node of the log that [`replicated_kv`](crate::replicated_kv) is built on: Raft that can drop the beginning of its
 /// log ([Ongaro & Ousterhout 2014][paper], §7).
 ///
-/// On each node, a service [asks](Ask) for entries and [is told](Told) what is committed. Right after a handler that
-/// told it of an entry, the service may hand over a *snapshot*: its state up to that entry ([`Ask::Keep`]). The API
-/// calls a snapshot a *state*. The service does this after each entry or every few entries, in long runs after every
-/// 20th, and at different indices on each node. Commands and snapshots may be empty.
+/// On each node, a service [asks](Ask) for entries and [is told](Told) what is committed. There are 3 or 5 nodes, all of
+/// them [members](Group::members). Each stage keeps the promises of those before it.
 ///
-/// There are 3 or 5 nodes, all of them [members](Group::members). Messages may be lost, duplicated, or delayed by up to
-/// 3,000 ms.
+/// # Stage 1: Tell the service
 ///
-/// # What is promised
+/// The service hands over no snapshot yet.
 ///
-/// **It is a Raft.** All promises of [`raft`](crate::raft::Raft) hold, including its limit on messages, except where
-/// the following says otherwise.
-///
-/// **The service is told the truth.**
-/// - After each boot, the service is told every entry once and in order, from index 1 on, including blank entries. A
-///   snapshot ([`Told::State`]) may replace all entries up to its index, if it goes further than everything that the
-///   service was told so far.
+/// - **It is a Raft.** All promises of [`raft`](crate::raft::Raft) hold, except where this contract says otherwise. Each
+///   leader begins its term with a blank entry.
+/// - After each boot, the service is told every entry once and in order, from index 1 on, including blank entries.
 /// - A leader that is asked to [propose](Ask::Propose) appends the entry, and outputs its index in the same handler
 ///   ([`Told::Proposed`]). Any other node outputs nothing, and the entry does not get into any log.
-/// - After each handler, the last [`Standing`](shared_log::Standing) that the service was told is true. `leader` is
-///   this node if and only if it leads. In that case `since` is the index of the blank entry with which each leader
-///   begins its term. Any other node names the leader when the cluster has been stable for 500 ms; its `since` and
-///   `confirmed_ms` mean nothing. Everything up to `committed` is committed. The service was told of nothing beyond
-///   `committed`, not even by a snapshot at boot.
-/// - No other node is elected in a later term until [`LEASE_MS`](shared_log::LEASE_MS) (150 ms) after a leader's
-///   `confirmed_ms`. So a node does not vote, not even for itself, for that long after it booted, after it heard from
-///   its leader, or after its own `confirmed_ms` (not after the arrival of the answer). Waiting 2 ms less is enough. If
-///   a clock runs twice as fast, no lease is promised.
-/// - While a majority is up and nothing else fails, a leader's `confirmed_ms` is at most 100 ms old, starting 100 ms
-///   after its election. A narrow link counts as a failure.
+/// - After each handler, the last [`Standing`](shared_log::Standing) that the service was told is true.
 ///
-/// **The log is cut (compacted).**
-/// - A snapshot replaces all entries up to its index, and is replaced only by a snapshot that goes further. The entries
-///   after it stay if the log had the snapshot's last entry, with the same term. Otherwise they are removed.
+/// # Stage 2: Cut the log
+///
+/// Right after a handler that told it of an entry, the service may hand over a *snapshot*: its state up to that entry
+/// ([`Ask::Keep`]). The API calls a snapshot a *state*.
+///
+/// - A snapshot replaces all entries up to its index. It is replaced only by a snapshot that goes further.
 /// - Compacted entries still count: in elections, and when logs are compared.
+///
+/// Until stage 3, a crash may lose the snapshot. Until stage 4, a node that lacks a compacted entry may stay behind.
+///
+/// # Stage 3: Two things on a disk
+///
 /// - [`state`](RaftSnapshot::state) and [`entry`](RaftSnapshot::entry) return the same after a crash as before it.
-/// - With commands of 20 bytes and a snapshot of 400 bytes for every 20 entries, a disk holds at most 2,000 bytes,
-///   names included. This applies from 500 ms after the last command on, however long the node has been running.
+/// - A crash between any two effects of a handler breaks no other promise.
+/// - The service may be told of a snapshot ([`Told::State`]) in place of all entries up to its index. That snapshot goes
+///   further than everything that the service was told since the boot.
 ///
-/// **A node that is far behind is sent a snapshot.**
-/// - A node may lack up to 150 entries that no node has any more. It has caught up 1,000 ms after the leader reaches
-///   it.
-/// - If it needs a snapshot of 400 bytes and links carry 4,000 bytes a second, it catches up within 1,500 ms, however
-///   long it was away. No node begins a term meanwhile (a PreVote does not begin one). A message has the size of its
-///   `postcard` encoding. It waits behind everything that was sent earlier on its link, even if that was sent to a node
-///   that was down.
+/// # Stage 4: Send a snapshot
 ///
-/// # What is left free
+/// - **A node that is far behind catches up.** It may lack up to 150 entries that no node has any more. It has caught up
+///   1,000 ms after the leader reaches it.
+/// - The entries after a snapshot stay if the log had the snapshot's last entry, with the same term. Otherwise they are
+///   removed.
+/// - A snapshot that arrives late or twice takes nothing back.
+/// - All promises of stage 1 hold with snapshots, too.
 ///
-/// You choose everything that `raft` leaves free, how and how often a snapshot is sent, and the order of the outputs
-/// within a handler. A heartbeat every 50 ms and an election after 200 to 400 ms without a leader suit the network.
+/// # Stage 5: Leases
+///
+/// - No other node is elected in a later term until [`LEASE_MS`](shared_log::LEASE_MS) (150 ms) after a leader's
+///   `confirmed_ms`.
+/// - So a node does not vote, not even for itself, for that long after it booted, after it heard from its leader, or
+///   after its own `confirmed_ms`.
+/// - While a majority is up and nothing else fails, a leader's `confirmed_ms` is at most [`FRESH_MS`] ms old, starting
+///   [`FRESH_MS`] ms after its election.
+///
+/// # Stage 6: Live for years
+///
+/// - **The disk stays small.** With small commands and snapshots, a disk holds at most [`MOST_BYTES`] bytes, however long
+///   the node has been running.
+/// - **Narrow links are enough.** A node that needs a snapshot over narrow links catches up within [`CATCH_UP_MS`] ms,
+///   however long it was away. No node begins a term meanwhile.
+/// - As in `raft`, every node applies new commands 3,000 ms after the last fault, of whatever kind.
+/// - The earlier promises also hold in runs that last more than a minute, or have hundreds of commands.
+///
+/// # Fine print
+///
+/// 1. **The network.** Messages may be lost, duplicated, or delayed by up to 3,000 ms. The limit of `raft` on the number
+///    of messages holds here too.
+/// 2. **The standing.** `leader` is this node if and only if it leads. In that case `since` is the index of the blank
+///    entry with which it began its term. Any other node names the leader when the cluster has been stable for 500 ms;
+///    its `since` and `confirmed_ms` mean nothing. Everything up to `committed` is committed. The service was told of
+///    nothing beyond `committed`, not even by a snapshot at boot.
+/// 3. **The service.** If it hands over snapshots, it does so after each entry or every few entries, in long runs after
+///    every 20th, and at different indices on each node. Commands and snapshots may be empty.
+/// 4. **Waiting to vote.** A leader counts from its `confirmed_ms`, not from the arrival of the answer. Waiting 2 ms less
+///    than a lease is enough.
+/// 5. **No lease.** If a clock runs twice as fast, no lease is promised. For the age of `confirmed_ms`, a narrow link
+///    counts as a failure.
+/// 6. **The size of a disk.** The limit holds with commands of 20 bytes, and a snapshot of 400 bytes for every 20 entries.
+///    Names are included. It applies from 500 ms after the last command on.
+/// 7. **Narrow links.** The snapshot has 400 bytes, and links carry 4,000 bytes a second. A message has the size of its
+///    `postcard` encoding. It waits behind everything that was sent earlier on its link, even if that was sent to a node
+///    that was down. A PreVote does not begin a term.
+/// 8. **What is left free.** You choose everything that `raft` leaves free, how and how often a snapshot is sent, and the
+///    order of the outputs within a handler. A heartbeat every 50 ms and an election after 200 to 400 ms without a leader
+///    suit the network.
 ///
 /// [paper]: https://raft.github.io/raft.pdf
 pub trait RaftSnapshot: Process<Config = Group, Input = Ask<Bytes, Bytes>, Output = Told<Bytes, Bytes>> {

@@ -18,7 +18,7 @@ mod world;
 use std::ops::Range;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Runs, Spec, promise, when};
+use harness::exercise::table::{Runs, Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{DUPLICATED, OVERTAKEN, RESTARTED, WRITE_LOST};
 use harness::processes::extremes::Counts;
 use harness::processes::{self, Clients, Nodes};
@@ -32,7 +32,7 @@ use crate::raft::laws::{Law, only};
 use rules::{All, CONFIRMED, CUT, InOrder, SENT_STATE};
 use scenarios::small::{self, Searches, all};
 use scenarios::{anything, calm, crashes, crashes_of_all, everybody_asked, lost_leaders, nearly_calm, old_entries};
-use scenarios::{disks, leases, second_reigns, strays, tails, transfers, troublemaker};
+use scenarios::{disks, leases, second_reigns, strays, tails, transfers, troublemaker, uncut};
 use world::{Habits, OnTop, Played, View, playground};
 
 pub use crate::raft::{Role, Term};
@@ -65,6 +65,10 @@ fn with(nodes: Nodes<OnTop>) -> Exercise {
 
 type World = Clients<OnTop>;
 
+// The checks that gather the runs of earlier promises which have snapshots, or are long.
+const WITH_SNAPSHOTS: &str = "the_earlier_promises_hold_with_snapshots";
+const LONG_RUNS: &str = "the_earlier_promises_hold_in_long_runs";
+
 /// A rule that checks only the given laws.
 macro_rules! laws {
     ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
@@ -75,7 +79,7 @@ fn cycle(period: u64, remainders: Range<u64>) -> Runs {
     when(move |index| remainders.contains(&(index % period)))
 }
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
+/// Every promise, with its rule, its evidence, and its scenarios and searches. `exercise.toml` gives each its stage.
 fn table(searches: &Searches) -> Vec<Spec<World>> {
     let parts = [service, lease, disk, boundary, transfer];
     parts.into_iter().flat_map(|part| part(searches)).collect()
@@ -85,30 +89,40 @@ fn table(searches: &Searches) -> Vec<Spec<World>> {
 fn service(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("a_leader_is_elected_and_stays", elected_and_stays, &[ELECTED])
+            .random("no_snapshots", runs(4), |draw| uncut(draw, calm, &[0, 5, 6, 11]))
             .numbered(12)
-            .scripted("long_calm", [2], calm)
-            .random("no_faults", 0..4, calm)
-            .random("minority_down", 4..10, calm)
-            .random("wrong_clocks", 10.., calm),
+            .scripted("long_calm", [2], calm).under(LONG_RUNS)
+            .random("no_faults", 0..4, calm).under(WITH_SNAPSHOTS)
+            .random("minority_down", 4..10, calm).under(WITH_SNAPSHOTS)
+            .random("wrong_clocks", 10.., calm).under(WITH_SNAPSHOTS),
         promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
+            .random("no_snapshots", runs(4), |draw| uncut(draw, lost_leaders, &[0, 1, 2, 3]))
+            .random("troublemaker_and_no_snapshots", runs(4), |draw| uncut(draw, troublemaker, &[0, 1, 2, 3]))
             .numbered(14)
-            .random("long_outage", [4, 5, 8, 9], lost_leaders)
-            .random("leader_lost", 0..10, lost_leaders)
-            .random("troublemaker", 10.., troublemaker),
+            .random("long_outage", [4, 5, 8, 9], lost_leaders).under(LONG_RUNS)
+            .random("leader_lost", 0..10, lost_leaders).under(WITH_SNAPSHOTS)
+            .random("troublemaker", 10.., troublemaker).under(WITH_SNAPSHOTS),
         promise::<World>("a_command_is_applied_by_every_node", rules::applied_soon, &[APPLIED])
+            .random("no_snapshots", runs(3), |draw| uncut(draw, nearly_calm, &[1, 2, 3]))
+            .scripted("slow_start", runs(1), scenarios::slow_start)
             .numbered(8)
-            .scripted("hundreds_of_commands", [0], nearly_calm)
-            .random("few_commands", 1.., nearly_calm),
+            .scripted("hundreds_of_commands", [0], nearly_calm).under(LONG_RUNS)
+            .random("few_commands", 1.., nearly_calm).under(WITH_SNAPSHOTS),
         promise::<World>("the_service_is_told_each_entry_once_and_in_order", rules::in_order, &[APPLIED, RESTARTED])
+            .random("no_snapshots", runs(3), |draw| uncut(draw, crashes, &[0, 2, 3]))
+            .random("overtaken_and_no_snapshots", runs(1), |draw| uncut(draw, transfers::overtaken, &[1]))
             .numbered(14)
-            .random("follower_restarts", [0, 2, 4, 6], disks::mended_disks)
-            .random("overtaken", 0.., transfers::overtaken)
-            .search("partitions", logs.about(small::in_order))
+            .random("follower_restarts", [0, 2, 4, 6], disks::mended_disks).under(WITH_SNAPSHOTS)
+            .random("overtaken", 0.., transfers::overtaken).under(WITH_SNAPSHOTS)
+            .search("partitions", logs.about(small::in_order)).under(WITH_SNAPSHOTS)
             .played_by(|seen, _| seen.keeps(InOrder::of(seen.run.nodes))),
         promise::<World>("the_service_is_told_the_truth", rules::truthful, &[ASKED_FOLLOWER])
+            .random("no_snapshots", runs(4), |draw| uncut(draw, everybody_asked, &[0, 3, 4, 5]))
+            .scripted("deposed_leader", runs(2), scenarios::deposed_leader)
+            .scripted("slow_start", runs(1), scenarios::slow_start)
             .numbered(12)
-            .random("everybody_asked", 0.., everybody_asked)
-            .search("partitions", logs.about(small::truth))
+            .random("everybody_asked", 0.., everybody_asked).under(WITH_SNAPSHOTS)
+            .search("partitions", logs.about(small::truth)).under(WITH_SNAPSHOTS)
             .played_by(|seen, _| rules::is_true(seen)),
     ]
 }
@@ -118,7 +132,7 @@ fn lease(_: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("nobody_else_is_elected_during_a_lease", rules::leases, &[CONFIRMED, SECOND_LEADER])
             .numbered(41)
-            .scripted("long_reign", [2], scenarios::long_reign)
+            .scripted("long_reign", [2], scenarios::long_reign).under(LONG_RUNS)
             .scripted("stray_logs", [40], strays)
             .scripted("no_faults", 0..4, calm)
             .scripted("minority_down", [4], calm)
@@ -150,7 +164,7 @@ fn disk(Searches { crashes: any_crash, .. }: &Searches) -> Vec<Spec<World>> {
             .numbered(11)
             .random("crashes", cycle(11, 0..5), crashes)
             .random("follower_restarts", cycle(11, 5..10), disks::mended_disks)
-            .random("news_of_a_term", 0.., disks::news_of_a_term)
+            .random("news_of_a_term", 0.., disks::news_of_a_term).under(WITH_SNAPSHOTS)
             .search("any_crash", any_crash.about(all!(Memory)))
             .played_by(only!(Memory)),
         promise::<World>(
@@ -233,5 +247,7 @@ fn transfer(_: &Searches) -> Vec<Spec<World>> {
         .random("fault_in_a_transfer", cycle(42, 26..40), transfers::troubled_states)
         .scripted("snapshots_in_vain", 0.., transfers::vain_states)
         .extremes(&scenarios::any_faults(), Counts::USUAL),
+        gathered(WITH_SNAPSHOTS, &[CUT]),
+        gathered(LONG_RUNS, &[ELECTED]),
     ]
 }

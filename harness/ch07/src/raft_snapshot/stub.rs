@@ -15,19 +15,19 @@ use rand::RngExt as _;
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // What do you send to a node that lacks entries which no node has any more?
+    // Stage 1: as in `raft`. Stage 4: what do you send to a node that lacks compacted entries?
 }
 
 /// The node's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    // A command, as in `raft`.
+    // Stage 1: as in `raft`.
 }
 
 /// A node's in-memory state. What must survive a crash is on the disk as well.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // As in `raft`. But where does the log begin?
+    // Stage 1: as in `raft`, and what the service was told. Stage 2: where does the log begin?
 }
 
 impl Process for Node {
@@ -39,44 +39,47 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("begin with `raft`; what does the service have to be told first?")
+        todo!("stage 1: boot as in `raft`; stage 3: restart from the snapshot")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (from, message, context);
-        todo!("as in `raft`; but may a node be elected now?")
+        todo!("stage 1: handle messages as in `raft`, and tell the service what changes")
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         let _ = (timer, context);
-        todo!("as in `raft`")
+        todo!("stage 1: handle timers as in `raft`")
     }
 
     fn on_input(&mut self, ask: Ask<Bytes, Bytes>, context: &mut Context<'_, Self>) {
-        let _ = (ask, context);
-        todo!("the service proposes an entry, or hands over a snapshot")
+        let _ = context;
+        match ask {
+            Ask::Propose(_command) => todo!("stage 1: if you lead, append the command and output its index"),
+            Ask::Keep(_index, _state) => todo!("stage 2: replace the entries up to the index with the snapshot"),
+        }
     }
 }
 
 impl RaftSnapshot for Node {
     fn role(&self) -> Role {
-        todo!()
+        todo!("stage 1: return the role")
     }
 
     fn term(&self) -> Term {
-        todo!()
+        todo!("stage 1: return the term")
     }
 
     fn vote(&self) -> Option<NodeId> {
-        todo!()
+        todo!("stage 1: return the vote")
     }
 
     fn state(&self) -> (Index, Term) {
-        todo!("zeros, as long as there is no snapshot")
+        todo!("stage 1: return zeros; stage 2: the snapshot's index and term")
     }
 
     fn entry(&self, index: Index) -> Option<Entry> {
         let _ = index;
-        todo!("which position in your log has that index?")
+        todo!("stage 1: return the entry with that index")
     }
 }

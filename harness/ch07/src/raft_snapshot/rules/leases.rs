@@ -7,6 +7,7 @@ use harness::processes::{Fact, History, no_verdict};
 use shared_log::LEASE_MS;
 use sim::{Fault, When};
 
+use super::super::contract::FRESH_MS;
 use super::super::world::OnTop;
 use crate::raft::Role;
 use crate::raft::judges::keeps;
@@ -14,9 +15,6 @@ use crate::raft::laws::Law;
 use crate::raft::reigns::{Reign, reigns, standing};
 
 pub const CONFIRMED: &str = "a leader is confirmed";
-
-/// How old `confirmed_ms` may be while a majority is up and nothing else fails, in milliseconds.
-const FRESH_MS: u64 = 100;
 
 /// No other node is elected for some time after a leader was confirmed. While a majority is up and nothing else fails,
 /// the leader is confirmed regularly. Clocks may be a thousandth off, and show whole milliseconds.
@@ -69,6 +67,7 @@ fn loyal(seen: &History<OnTop>) -> Verdict {
                 format!("no vote for anybody before {} ms", since_ms + LEASE_MS),
                 standing(seen),
             )
+            .by_fine_print("Waiting to vote")
             .at(noted.event));
         }
         let has_grown = mem::replace(length, last_index) < last_index;

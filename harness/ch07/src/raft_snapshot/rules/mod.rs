@@ -11,6 +11,7 @@ use harness::processes::{Fact, History};
 
 pub use self::leases::{CONFIRMED, leases, leases_in_a_play};
 pub use self::service::{All, InOrder, True, is_true};
+use super::contract::{CATCH_UP_MS, MOST_BYTES};
 use super::world::{OnTop, Output};
 use crate::raft::contract::{APPLY_MS, MEND_MS, NARROW_APPLY_MS};
 use crate::raft::judges::{applied_in_time, keeps, mended, recovers, takes_or_names_the_leader};
@@ -28,12 +29,13 @@ pub fn keeps_laws(seen: &History<OnTop>, evidence: &mut Evidence, laws: &'static
 
 /// Every node applies a command in time.
 pub fn applied_soon(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
+    count_states(seen, evidence);
     applied_in_time(seen, evidence, 0, APPLY_MS)
 }
 
 /// The service is told the entries [`InOrder`].
 pub fn in_order(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, &[])?;
+    keeps_laws(seen, evidence, &[])?;
     seen.keeps(InOrder::of(seen.run.nodes))
 }
 
@@ -83,9 +85,6 @@ pub fn is_sound(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
     seen.keeps(All { order: Some(InOrder::of(nodes)), truth: Some(True::of(nodes)), ..All::laws(laws, nodes) })
 }
 
-/// How many bytes a disk may hold at the end.
-const MOST_BYTES: usize = 2_000;
-
 /// No disk holds more than it may.
 pub fn is_cut(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
     keeps_laws(seen, evidence, &[])?;
@@ -98,13 +97,11 @@ pub fn is_cut(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                 seen.run.extra.size_bytes
             ),
             standing(seen),
-        )),
+        )
+        .by_fine_print("The size of a disk")),
         _ => Ok(()),
     }
 }
-
-/// How long a node may take to catch up over narrow links, in milliseconds.
-const CATCH_UP_MS: u64 = 1_500;
 
 /// The node that comes back last catches up in time, and the others keep their leader.
 fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
@@ -128,6 +125,7 @@ fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
             "no node starts an election: there is a leader, and every node hears from it in time",
             standing(seen),
         )
+        .by_fine_print("Narrow links")
         .at(noted.event));
     }
     let told = |node, at_ms| seen.view(node, seen.facts.len() - seen.since(at_ms).len()).map_or(0, |view| view.told);
@@ -141,7 +139,8 @@ fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                 ),
                 format!("at least what others were told of at {known_ms} ms, which is up to index {wanted}"),
                 standing(seen),
-            ));
+            )
+            .by_fine_print("Narrow links"));
         }
     }
     Ok(())

@@ -18,6 +18,7 @@ use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 
 use super::world::{Habits, OnTop};
+use crate::raft::contract::{APPLY_MS, ELECTION_MS, STABLE_MS};
 use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, healed, lose, n};
 use crate::raft::workload::{Consensus, Next};
 
@@ -29,6 +30,9 @@ const SELDOM: Habits = Habits { every: 20, size_bytes: 400, command_bytes: 0, ap
 
 /// Snapshots and commands that are no larger than their names.
 const SMALL: Habits = Habits { every: 8, size_bytes: 0, command_bytes: 0, apart: false };
+
+/// No run has so many entries that the service takes a snapshot.
+const NEVER: Habits = Habits { every: 1_000_000, ..SMALL };
 
 /// The faults of the shared extreme scenarios.
 pub fn any_faults() -> Allowed<OnTop> {
@@ -59,6 +63,29 @@ macro_rules! often {
 }
 
 often!(calm nearly_calm strays second_reigns old_entries crashes crashes_of_all troublemaker anything);
+
+/// A run of `generator` in which the service never hands over a snapshot. The runs take turns with these indices.
+pub fn uncut(draw: &mut Draw, generator: fn(&mut Draw) -> Schedule, indices: &[u64]) -> Schedule {
+    draw.index = indices[draw.index as usize % indices.len()];
+    let mut schedule = generator(draw);
+    schedule.setup.extra = NEVER;
+    schedule
+}
+
+/// There are no snapshots. Commands come only when even the slowest nodes have a leader, and then every node is asked.
+pub fn slow_start(_: &mut Draw) -> Schedule {
+    let stable_ms = ELECTION_MS + STABLE_MS + 200;
+    let entries = vec![asks(ELECTION_MS + 100, 3, 60), raft::ask(stable_ms, Who::Everybody, 1, 0)];
+    with(NEVER, raft::schedule(3, stable_ms + APPLY_MS + 100, entries))
+}
+
+/// There are no snapshots. A leader was cut off, and comes back when the next one has just crashed. So it hears of a later
+/// term, but of no other leader.
+pub fn deposed_leader(draw: &mut Draw) -> Schedule {
+    let back_ms = about(draw, 1_900, 2_000);
+    let away = lose(800, Who::Leader, Loss::CutOff(0), back_ms - 800);
+    with(NEVER, raft::schedule(3, back_ms + 600, vec![away, crash(back_ms - 20, Who::Leader, FOR_GOOD_MS)]))
+}
 
 /// Like [`old_entries`], but a leader has several old entries when it is elected again, and all messages are
 /// duplicated. In some runs no message is delayed, so the duplicate arrives after later messages have arrived.

@@ -1,0 +1,426 @@
+//! Stage 2: the log is compacted in memory. The disk keeps every entry, and no snapshot is sent.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ch07::raft_snapshot::Standing;
+use ch07::raft_snapshot::{Ask, Bytes, Entry, Group, Index, RaftSnapshot, Role, Term, Told};
+use harness::{Context, NodeId, Process};
+use rand::RngExt;
+use serde::{Deserialize, Serialize};
+
+/// What nodes send each other.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Message {
+    /// A candidate asks for a vote, and says how far its log goes.
+    RequestVote { term: Term, last_index: Index, last_term: Term },
+    /// The answer to a request for a vote. A refusal is sent as well, because of its term.
+    Vote { term: Term, granted: bool },
+    /// The leader's entries after `prev_index`, if any, and how far the log is committed.
+    Append { term: Term, prev_index: Index, prev_term: Term, entries: Vec<Entry>, commit: Index },
+    /// The follower's log matches the leader's up to `matched`.
+    Appended { term: Term, matched: Index },
+    /// The follower has a different entry at `prev_index`, or none. Its log may match the leader's up to `hint`, but no
+    /// further.
+    Rejected { term: Term, hint: Index },
+}
+
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// The election timeout: no leader was heard from for too long.
+    Election,
+    /// It is time for the leader to send a heartbeat.
+    Heartbeat,
+}
+
+/// A snapshot of the service, and the last entry that it covers.
+#[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
+pub struct Snapshot {
+    index: Index,
+    term: Term,
+    state: Bytes,
+}
+
+/// A node's in-memory state. What must survive a crash is on the disk as well.
+#[derive(Clone, Debug, Hash)]
+pub struct Node {
+    me: NodeId,
+    // Also on the disk.
+    term: Term,
+    vote: Option<NodeId>,
+    /// The entries after the snapshot. The disk has all of them.
+    log: Vec<Entry>,
+    // In memory only.
+    snapshot: Snapshot,
+    role: Role,
+    votes: BTreeSet<NodeId>,
+    followers: BTreeMap<NodeId, Follower>,
+    /// What the service was told about the leader and the log, including the last index that it was told of.
+    standing: Standing,
+    applied: Index,
+}
+
+/// What a leader knows of another node.
+#[derive(Clone, Debug, Hash)]
+struct Follower {
+    /// The next entry to send.
+    next: Index,
+    /// The node's log is known to match the leader's up to this index.
+    matched: Index,
+    /// The leader does not know yet where the logs agree. Until it does, its messages carry no entries.
+    probing: bool,
+}
+
+const BALLOT: &str = "ballot";
+const LOG: &str = "log";
+
+const HEARTBEAT_MS: u64 = 50;
+
+impl Process for Node {
+    type Message = Message;
+    type Timer = Timer;
+    type Config = Group;
+    type Input = Ask<Bytes, Bytes>;
+    type Output = Told<Bytes, Bytes>;
+
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        let (term, vote) = context.disk().read(BALLOT).unwrap_or_default();
+        let log: Vec<Entry> = context.disk().log(LOG).into_iter().map_while(Result::ok).collect();
+        // A torn record was never acknowledged, so the next append replaces it.
+        context.disk().keep(LOG, 0..log.len());
+        let node = Node {
+            me: context.me(),
+            term,
+            vote,
+            snapshot: Snapshot::default(),
+            log,
+            role: Role::Follower,
+            votes: BTreeSet::new(),
+            followers: BTreeMap::new(),
+            standing: Standing::default(),
+            applied: 0,
+        };
+        node.wait_for_a_leader(context);
+        node
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        if message.term() > self.term {
+            self.step_down(message.term(), context);
+        }
+        let current = message.term() == self.term;
+        match message {
+            Message::RequestVote { last_index, last_term, .. } => {
+                let granted = current && self.grants(from, last_index, last_term);
+                if granted {
+                    self.vote = Some(from);
+                    self.save_ballot(context);
+                    self.wait_for_a_leader(context);
+                }
+                context.send(from, Message::Vote { term: self.term, granted });
+            }
+            Message::Vote { granted: true, .. } if current && self.role == Role::Candidate => {
+                self.votes.insert(from);
+                self.count_votes(context);
+            }
+            Message::Append { prev_index, prev_term, entries, commit, .. } if current => {
+                self.follow(from, context);
+                let answer = match self.append(prev_index, prev_term, entries, context) {
+                    Ok(matched) => {
+                        self.commit(commit.min(matched), context);
+                        Message::Appended { term: self.term, matched }
+                    }
+                    Err(hint) => Message::Rejected { term: self.term, hint },
+                };
+                context.send(from, answer);
+            }
+            // The sender's term is over, and that is all it has to know.
+            Message::Append { .. } => {
+                context.send(from, Message::Vote { term: self.term, granted: false });
+            }
+            Message::Appended { matched, .. } if current && self.role == Role::Leader => {
+                let last_index = self.last_index();
+                let follower = self.followers.get_mut(&from).expect("a member has answered");
+                follower.matched = follower.matched.max(matched);
+                follower.next = follower.next.max(matched + 1);
+                follower.probing = false;
+                if follower.next <= last_index {
+                    self.replicate(from, context);
+                }
+                self.advance_commit(context);
+            }
+            Message::Rejected { hint, .. } if current && self.role == Role::Leader => {
+                let follower = self.followers.get_mut(&from).expect("a member has answered");
+                let next = (hint + 1).max(follower.matched + 1);
+                // A delayed refusal says nothing new.
+                if next < follower.next {
+                    follower.next = next;
+                    follower.probing = true;
+                    self.replicate(from, context);
+                }
+            }
+            Message::Vote { .. } | Message::Appended { .. } | Message::Rejected { .. } => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        match timer {
+            Timer::Election => self.stand_for_election(context),
+            Timer::Heartbeat => self.tell_all(context),
+        }
+    }
+
+    fn on_input(&mut self, ask: Ask<Bytes, Bytes>, context: &mut Context<'_, Self>) {
+        match ask {
+            Ask::Propose(command) if self.role == Role::Leader => {
+                self.push(Entry { term: self.term, command: Some(command) }, context);
+                context.disk().sync();
+                context.output(Told::Proposed(self.last_index()));
+                for peer in peers(context) {
+                    self.replicate(peer, context);
+                }
+            }
+            Ask::Propose(_) => {}
+            Ask::Keep(index, state) => {
+                let term = self.term_at(index).expect("the service was told of the entry a moment ago");
+                self.cut(Snapshot { index, term, state });
+            }
+        }
+    }
+}
+
+impl RaftSnapshot for Node {
+    fn role(&self) -> Role {
+        self.role
+    }
+
+    fn term(&self) -> Term {
+        self.term
+    }
+
+    fn vote(&self) -> Option<NodeId> {
+        self.vote
+    }
+
+    fn state(&self) -> (Index, Term) {
+        (self.snapshot.index, self.snapshot.term)
+    }
+
+    fn entry(&self, index: Index) -> Option<Entry> {
+        self.log.get(index.checked_sub(self.snapshot.index + 1)? as usize).cloned()
+    }
+}
+
+impl Message {
+    fn term(&self) -> Term {
+        match self {
+            Message::RequestVote { term, .. }
+            | Message::Vote { term, .. }
+            | Message::Append { term, .. }
+            | Message::Appended { term, .. }
+            | Message::Rejected { term, .. } => *term,
+        }
+    }
+}
+
+fn peers(context: &Context<'_, Node>) -> impl Iterator<Item = NodeId> + use<> {
+    let me = context.me();
+    context.config().members.clone().into_iter().filter(move |member| *member != me)
+}
+
+/// The greatest number that a majority has reached.
+fn of_a_majority<T: Ord + Copy>(mut numbers: Vec<T>) -> T {
+    numbers.sort_unstable_by(|a, b| b.cmp(a));
+    numbers[numbers.len() / 2]
+}
+
+/// Election.
+impl Node {
+    /// The timeout is random each time, so that two rival candidates don't collide forever.
+    fn wait_for_a_leader(&self, context: &mut Context<'_, Self>) {
+        let after_ms = context.random().random_range(200..=400);
+        context.set_timer(Timer::Election, after_ms);
+    }
+
+    fn save_ballot(&self, context: &mut Context<'_, Self>) {
+        context.disk().write(BALLOT, &(self.term, self.vote));
+        context.disk().sync();
+    }
+
+    /// Another node is in a later term. That does not reset a follower's election timer: nobody has been elected yet.
+    fn step_down(&mut self, term: Term, context: &mut Context<'_, Self>) {
+        self.term = term;
+        self.vote = None;
+        self.save_ballot(context);
+        if self.role == Role::Leader {
+            context.cancel_timer(&Timer::Heartbeat);
+            self.wait_for_a_leader(context);
+        }
+        self.role = Role::Follower;
+        self.stand(Standing { leader: None, ..self.standing }, context);
+    }
+
+    fn stand_for_election(&mut self, context: &mut Context<'_, Self>) {
+        self.term += 1;
+        self.vote = Some(self.me);
+        self.save_ballot(context);
+        self.role = Role::Candidate;
+        self.stand(Standing { leader: None, ..self.standing }, context);
+        self.votes = BTreeSet::from([self.me]);
+        self.wait_for_a_leader(context);
+        let (last_index, last_term) = (self.last_index(), self.last_term());
+        for peer in peers(context) {
+            context.send(peer, Message::RequestVote { term: self.term, last_index, last_term });
+        }
+    }
+
+    /// A node votes once per term, and only for a log that is at least as up to date as its own (§5.4.1).
+    fn grants(&self, candidate: NodeId, last_index: Index, last_term: Term) -> bool {
+        let free = self.vote.is_none_or(|vote| vote == candidate);
+        free && (last_term, last_index) >= (self.last_term(), self.last_index())
+    }
+
+    fn count_votes(&mut self, context: &mut Context<'_, Self>) {
+        if self.votes.len() <= context.config().members.len() / 2 {
+            return;
+        }
+        self.role = Role::Leader;
+        self.push(Entry { term: self.term, command: None }, context);
+        context.disk().sync();
+        let since = self.last_index();
+        let follower = Follower { next: since, matched: 0, probing: true };
+        self.followers = peers(context).map(|peer| (peer, follower.clone())).collect();
+        self.stand(Standing { leader: Some(self.me), since, ..self.standing }, context);
+        context.cancel_timer(&Timer::Election);
+        self.tell_all(context);
+    }
+
+    /// Handles a message from the leader of this term.
+    fn follow(&mut self, leader: NodeId, context: &mut Context<'_, Self>) {
+        self.role = Role::Follower;
+        self.stand(Standing { leader: Some(leader), ..self.standing }, context);
+        self.wait_for_a_leader(context);
+    }
+
+    fn stand(&mut self, standing: Standing, context: &mut Context<'_, Self>) {
+        if standing != self.standing {
+            self.standing = standing;
+            context.output(Told::Standing(standing));
+        }
+    }
+}
+
+/// The log, whose beginning has been compacted.
+impl Node {
+    fn last_index(&self) -> Index {
+        self.snapshot.index + self.log.len() as Index
+    }
+
+    fn last_term(&self) -> Term {
+        self.log.last().map_or(self.snapshot.term, |entry| entry.term)
+    }
+
+    fn term_at(&self, index: Index) -> Option<Term> {
+        if index == self.snapshot.index { Some(self.snapshot.term) } else { self.entry(index).map(|entry| entry.term) }
+    }
+
+    /// The entries after `index`, which must not be before the snapshot.
+    fn behind(&self, index: Index) -> &[Entry] {
+        &self.log[(index - self.snapshot.index) as usize..]
+    }
+
+    fn push(&mut self, entry: Entry, context: &mut Context<'_, Self>) {
+        context.disk().append(LOG, &entry);
+        self.log.push(entry);
+    }
+
+    /// A snapshot replaces all entries up to its index.
+    fn cut(&mut self, snapshot: Snapshot) {
+        let gone = (snapshot.index - self.snapshot.index) as usize;
+        self.log.drain(..gone);
+        self.snapshot = snapshot;
+    }
+
+    /// Tells the service about the newly committed entries.
+    fn commit(&mut self, index: Index, context: &mut Context<'_, Self>) {
+        let committed = index.max(self.standing.committed);
+        self.stand(Standing { committed, ..self.standing }, context);
+        while self.applied < committed {
+            let command = self.behind(self.applied)[0].command.clone();
+            self.applied += 1;
+            context.output(Told::Entry(self.applied, command));
+        }
+    }
+}
+
+/// Replication.
+impl Node {
+    fn tell_all(&mut self, context: &mut Context<'_, Self>) {
+        for peer in peers(context) {
+            self.replicate(peer, context);
+        }
+        context.set_timer(Timer::Heartbeat, HEARTBEAT_MS);
+    }
+
+    /// Sends a follower what it lacks, and assumes that it arrives. If it does not, the follower will reject the next
+    /// message.
+    fn replicate(&mut self, to: NodeId, context: &mut Context<'_, Self>) {
+        let (first, last_index) = (self.snapshot.index + 1, self.last_index());
+        let follower = self.followers.get_mut(&to).expect("it is a member");
+        // A follower that lacks a compacted entry gets only heartbeats.
+        let sends_entries = !follower.probing && follower.next >= first;
+        let prev_index = follower.next.max(first) - 1;
+        if sends_entries {
+            follower.next = last_index + 1;
+        }
+        let entries = if sends_entries { self.behind(prev_index).to_vec() } else { Vec::new() };
+        let prev_term = self.term_at(prev_index).expect("a leader's log only grows");
+        let commit = self.standing.committed;
+        context.send(to, Message::Append { term: self.term, prev_index, prev_term, entries, commit });
+    }
+
+    /// Returns the index up to which the log now matches the leader's, or else the last index at which it may match.
+    fn append(
+        &mut self,
+        prev_index: Index,
+        prev_term: Term,
+        entries: Vec<Entry>,
+        context: &mut Context<'_, Self>,
+    ) -> Result<Index, Index> {
+        // What is in the snapshot is committed, so every leader has it.
+        let known = self.snapshot.index.saturating_sub(prev_index) as usize;
+        if known == 0 && self.term_at(prev_index) != Some(prev_term) {
+            return Err(self.hint(prev_index));
+        }
+        let matched = prev_index + entries.len() as Index;
+        for (index, entry) in (prev_index + 1..).zip(entries).skip(known) {
+            match self.term_at(index) {
+                Some(term) if term == entry.term => continue,
+                Some(_) => {
+                    self.log.truncate((index - self.snapshot.index) as usize - 1);
+                    context.disk().keep(LOG, 0..index as usize - 1);
+                }
+                None => {}
+            }
+            self.push(entry, context);
+        }
+        context.disk().sync();
+        Ok(matched)
+    }
+
+    /// The last index at which the logs may agree. It skips the whole term of the conflicting entry at `prev_index`
+    /// (§5.3).
+    fn hint(&self, prev_index: Index) -> Index {
+        let Some(wrong) = self.term_at(prev_index) else { return self.last_index() };
+        self.snapshot.index + self.log.partition_point(|entry| entry.term < wrong) as Index
+    }
+
+    /// Only an entry of the current term is committed by counting. Earlier entries are committed with it (§5.4.2).
+    fn advance_commit(&mut self, context: &mut Context<'_, Self>) {
+        let matched = self.followers.values().map(|follower| follower.matched).chain([self.last_index()]);
+        let held_by_most = of_a_majority(matched.collect());
+        if self.term_at(held_by_most) == Some(self.term) {
+            self.commit(held_by_most, context);
+        }
+    }
+}

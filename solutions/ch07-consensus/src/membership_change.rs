@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // As in `raft`. Does a node that is not a member yet need messages of its own?
+    // learner: | // Stage 1: as in `raft`. Stage 3: does a node that is not a member yet need messages of its own?
     /// A candidate asks for a vote, and says how far its log goes.
     RequestVote { term: Term, last_index: Index, last_term: Term },
     /// The answer to a request for a vote. A refusal is sent as well, because of its term.
@@ -47,7 +47,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     // learner: begin
-    // learner: | // A command, as in `raft`.
+    // learner: | // Stage 1: as in `raft`.
     /// The election timeout: no leader was heard from for too long.
     Election,
     /// It is time for the leader to send a heartbeat.
@@ -59,7 +59,7 @@ pub enum Timer {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // As in `raft`. The log says who the members are, so is there anything to remember?
+    // learner: | // Stage 1: as in `raft`. Stage 2: the log says who the members are, so is there anything to remember?
     me: NodeId,
     // Also on the disk.
     term: Term,
@@ -111,7 +111,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("begin with `raft`; who are the members after a crash?")
+        // learner: | todo!("stage 1: boot as in `raft`")
         let (term, vote) = context.disk().read(BALLOT).unwrap_or_default();
         let log: Vec<Entry> = context.disk().log(LOG).into_iter().map_while(Result::ok).collect();
         // A torn record was never acknowledged, so the next append replaces it.
@@ -140,7 +140,7 @@ impl Process for Node {
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (from, message, context);
-        // learner: | todo!("as in `raft`; but which nodes should not be asking for a vote?")
+        // learner: | todo!("stage 1: handle messages as in `raft`, and count only members")
         if matches!(message, Message::RequestVote { .. }) && self.has_a_leader(context) {
             return;
         }
@@ -200,7 +200,7 @@ impl Process for Node {
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (timer, context);
-        // learner: | todo!("as in `raft`; which nodes may start an election?")
+        // learner: | todo!("stage 1: handle timers as in `raft`; only a member starts an election")
         match timer {
             Timer::Election if self.may_stand() => self.stand_for_election(context),
             Timer::Election => self.wait_for_a_leader(context),
@@ -219,8 +219,11 @@ impl Process for Node {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (request, context);
-        // learner: | todo!("a command is as in `raft`; when may the members change?")
+        // learner: | let _ = context;
+        // learner: | match request {
+        // learner: |     Request::Command(_command) => todo!("stage 1: handle a command as in `raft`"),
+        // learner: |     Request::Add(_node) | Request::Remove(_node) => todo!("stage 2: append a configuration, if you may"),
+        // learner: | }
         let leads = self.role == Role::Leader;
         match request {
             Request::Command(command) if leads => self.lead(Content::Command(command), context),
@@ -245,21 +248,21 @@ impl Process for Node {
 impl MembershipChange for Node {
     fn role(&self) -> Role {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1: return the role")
         self.role
         // learner: end
     }
 
     fn term(&self) -> Term {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1: return the term")
         self.term
         // learner: end
     }
 
     fn vote(&self) -> Option<NodeId> {
         // learner: begin
-        // learner: | todo!()
+        // learner: | todo!("stage 1: return the vote")
         self.vote
         // learner: end
     }
@@ -267,14 +270,14 @@ impl MembershipChange for Node {
     fn entry(&self, index: Index) -> Option<Entry> {
         // learner: begin
         // learner: | let _ = index;
-        // learner: | todo!("index 1 is the first")
+        // learner: | todo!("stage 1: return the entry; index 1 is the first")
         self.log.get((index as usize).checked_sub(1)?).cloned()
         // learner: end
     }
 
     fn members(&self) -> Members {
         // learner: begin
-        // learner: | todo!("what does the log say, if it says anything?")
+        // learner: | todo!("stage 1: return the members of the config; stage 2: those of the log")
         let last = self.last_members().map(|(_, members)| members.clone());
         last.unwrap_or_else(|| Members { now: self.config.members.clone(), ..Members::default() })
         // learner: end

@@ -10,54 +10,86 @@ use serde::{Deserialize, Serialize};
 
 use crate::raft::{Command, Index, Output, Role, Term};
 
+/// How long a change may take if it needs no election, in milliseconds.
+pub const CHANGE_MS: u64 = 2_000;
+
+/// How long a leader may keep leading after it was removed, or while no majority answers it, in milliseconds.
+pub const GO_MS: u64 = 1_000;
+
+/// How long a node must be silent to count as unreachable, in milliseconds.
+pub const SILENT_MS: u64 = 100;
+
 // ANCHOR: membership_change
 /// A node of a log whose members change while it is in use: Raft that keeps its configuration in its own log ([Ongaro
 /// 2014][thesis], chapter 4).
 ///
-/// There are up to 5 nodes and all boot at time 0. The initial [members](Config::members) are 1 to 5 of them. The other
-/// nodes run as well, with an empty log, and wait. The leader is asked to [add](Request::Add) a node or to
-/// [remove](Request::Remove) one, possibly itself.
+/// There are up to 5 nodes, and all boot at time 0. Each stage keeps the promises of those before it.
 ///
-/// # What is promised
+/// # Stage 1: Count the members
 ///
-/// **It is a Raft.** The promises of [`raft`](crate::raft::Raft) hold among the members, except for two: how soon a
-/// returning node has caught up, and how little is sent over narrow links. A *majority* is more than half of the
-/// members, according to the log of the node that is counting. While the members change, a majority must be up both of
-/// the old members and of the new ones. *Persistence* holds for every node: a node that is not a member may still be
-/// one in another node's view.
+/// The initial [members](Config::members) are 1 to 5 of the nodes. The other nodes run as well, with an empty log, and
+/// wait. Nobody asks for a change yet.
 ///
-/// **The log says who the members are.**
-/// - A configuration is an [entry](Content::Members) of the log. [`members`](MembershipChange::members) returns the
-///   last configuration in this node's log, committed or not. If the log has none, it returns the members that the node
-///   was given at boot. So the result is the same after a crash. If a configuration's entry is replaced, the
-///   configuration before it holds again.
-/// - From one configuration to the next, one node is added or removed. With joint consensus, any number may be added or
-///   removed. Then both configurations hold at once in between ([`Members::before`]), and a majority of each is needed
-///   until a leader (any leader) ends that phase.
-/// - A leader appends a configuration only when the previous configuration is committed. If it adds or removes a node
-///   in one step, an entry of the leader's own term must be committed by then as well.
-/// - A node is added or removed only if that was requested, at any earlier time.
+/// - **It is a Raft.** The promises of [`raft`](crate::raft::Raft) hold among the members, except for two: how soon a
+///   returning node has caught up, and how little is sent over narrow links.
+/// - A *majority* is more than half of the members, according to the log of the node that is counting.
 ///
-/// **A change is made in time.**
-/// - Clients ask the current leader every 50 ms until its `members` show what they want in [`now`](Members::now).
-///   Suppose a majority is up, and nothing fails except a node that is to be removed. Then all members of the new
-///   configuration have that configuration, and have applied what was applied before, within 2,000 ms, plus 3,000 ms
-///   for each election that is needed. This holds even if messages take up to 20 ms and clients ask for 100 commands a
-///   second.
-/// - A node that is being added delays nobody: all members that are up apply commands within 500 ms. This holds even if
-///   another member is down and the new node has an empty log or has not answered for 100 ms.
-/// - A leader that is removed stops leading within 1,000 ms after its configuration is committed, and the others have a
+/// # Stage 2: One change at a time
+///
+/// The leader is asked to [add](Request::Add) or [remove](Request::Remove) a node, possibly itself, during any faults.
+///
+/// - **The log says who the members are.** [`members`](MembershipChange::members) returns the last
+///   [configuration](Content::Members) in this node's log, committed or not. If there is none, it returns the members
+///   given at boot.
+/// - From one configuration to the next, one node is added or removed, and only if that was requested.
+/// - A leader appends a configuration only when the previous one is committed, and an entry of its own term too.
+/// - Votes, commits and persistence stay as safe as in `raft`.
+///
+/// The fine print allows joint consensus instead.
+///
+/// # Stage 3: Add a node
+///
+/// - **A node is added in time.** Suppose a majority is up, and nothing fails. Within [`CHANGE_MS`] ms, plus time for
+///   elections, all members have the new configuration, and have applied what was applied before.
+/// - **A node that is being added delays nobody.** All members that are up apply commands within 500 ms. This holds even
+///   if another member is down, and the new node has an empty log or has not answered for [`SILENT_MS`] ms.
+///
+/// # Stage 4: Remove the leader
+///
+/// - The leader's own removal is made in time, too.
+/// - A leader that is removed stops leading within [`GO_MS`] ms after its configuration is committed. The others have a
 ///   leader within 3,000 ms. Entries that are not committed when it leaves may be lost.
-/// - A leader steps down if no majority answers it for 1,000 ms.
-/// - A removed node may not know that it was removed, and may start one election after another. While no node is being
-///   added, that does not force a new term on members that have a leader. This holds even if the removed node's clock
-///   runs twice as fast, or one of the members has just booted.
+/// - A leader steps down if no majority answers it for [`GO_MS`] ms.
 ///
-/// # What is left free
+/// # Stage 5: Nodes that were removed
 ///
-/// You have the same freedom as in `raft`, with the same limit on messages. A change that can't be made yet may be made
-/// later or forgotten. A change may be refused if it would leave no majority that answers. A node that is not a member
-/// need not know the log or name the leader, and may start elections that it can't win.
+/// A removed node may not know that it was removed, and may start one election after another.
+///
+/// - **It disturbs nobody.** While no node is being added, that does not force a new term on members that have a leader.
+///   This holds even if the removed node's clock runs twice as fast, or one of the members has just booted.
+/// - **Every change is made in time,** as the fine print says. That includes removing a follower, and adding a node that
+///   was removed before.
+/// - As in `raft`, every member applies new commands 3,000 ms after the last fault.
+/// - The earlier promises also hold in long runs, and for a member that has missed several changes.
+///
+/// # Fine print
+///
+/// 1. **Majorities.** While the members change, a majority must be up both of the old members and of the new ones.
+/// 2. **Persistence.** It holds for every node: a node that is not a member may still be one in another node's view. So
+///    `members` returns the same after a crash.
+/// 3. **Replaced configurations.** If a configuration's entry is replaced, the configuration before it holds again.
+/// 4. **Joint consensus.** With it, any number of nodes may be added or removed. Both configurations hold at once in
+///    between ([`Members::before`]), and a majority of each is needed until a leader (any leader) ends that phase. An entry
+///    of the leader's own term has to be committed first only if it adds or removes a node in one step.
+/// 5. **In time.** Clients ask the current leader every 50 ms until its `members` show what they want in
+///    [`now`](Members::now). Suppose a majority is up, and nothing fails except a node that is to be removed. Then all
+///    members of the new configuration have that configuration, and have applied what was applied before, within
+///    [`CHANGE_MS`] ms, plus 3,000 ms for each election that is needed. This holds even if messages take up to 20 ms and
+///    clients ask for 100 commands a second.
+/// 6. **Requests.** A change may have been requested at any earlier time. One that can't be made yet may be made later or
+///    forgotten. A change may be refused if it would leave no majority that answers.
+/// 7. **What is left free.** You have the same freedom as in `raft`, with the same limit on messages. A node that is not a
+///    member need not know the log or name the leader, and may start elections that it can't win.
 ///
 /// [thesis]: https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf
 pub trait MembershipChange: Process<Config = Config, Input = Request, Output = Output> {

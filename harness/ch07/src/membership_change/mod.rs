@@ -15,7 +15,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise, when};
+use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CUT_OFF, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::{self, Clients, Nodes};
@@ -60,6 +60,10 @@ fn with(nodes: Nodes<Changing>) -> Exercise {
 
 type World = Clients<Changing>;
 
+// The checks under which scenarios of other promises count.
+const NEWCOMER: &str = "a_newcomer_becomes_a_member";
+const HARD_RUNS: &str = "the_earlier_promises_hold_in_hard_runs";
+
 /// The evidence that the members changed while nodes were apart.
 const APART: &[&str] = &[CHANGED, APPLIED, CUT_OFF];
 const APART_UNDER_TWO_LEADERS: &[&str] = &[CHANGED, APPLIED, CUT_OFF, SECOND_LEADER];
@@ -69,7 +73,7 @@ macro_rules! laws {
     ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
 }
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
+/// Every promise, with its rule, its evidence, and its scenarios and searches. `exercise.toml` gives each its stage.
 ///
 /// Rows with "slow" in their name give every election and every change all the time that it may take. Nodes with long
 /// timeouts get their evidence there.
@@ -83,13 +87,13 @@ fn fixed_members(_: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("a_leader_is_elected_and_stays", elected_and_stays, &[ELECTED])
             .numbered(8)
-            .scripted("long_calm", [2], scenarios::long_calm)
+            .scripted("long_calm", [2], scenarios::long_calm).under(HARD_RUNS)
             .random("no_faults", 0..4, calm)
             .random("minority_down", 4.., calm),
         promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
             .numbered(8)
-            .random("only_strangers_left", when(|index| index % 4 == 3), coming::only_strangers_left)
-            .random("long_outage", [4, 5], lost_leaders)
+            .random("only_strangers_left", when(|index| index % 4 == 3), coming::only_strangers_left).under(HARD_RUNS)
+            .random("long_outage", [4, 5], lost_leaders).under(HARD_RUNS)
             .random("leader_lost", 0.., lost_leaders),
         promise::<World>("a_command_is_applied_by_every_member", rules::serves, &[APPLIED, ASKED_FOLLOWER])
             .numbered(8)
@@ -103,7 +107,7 @@ fn changes(Searches { leaves, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>("the_log_says_who_the_members_are", rules::named, APART)
             .numbered(11)
-            .scripted("settled_long_ago", [9], scenarios::settled_long_ago)
+            .scripted("settled_long_ago", [9], scenarios::settled_long_ago).under(HARD_RUNS)
             .scripted("slow_change", [10], late_faults)
             .random("lonely_changes", when(|index| index % 2 == 0), lonely_changes)
             .random("stray_logs", 0.., strays)
@@ -119,12 +123,12 @@ fn changes(Searches { leaves, .. }: &Searches) -> Vec<Spec<World>> {
             .played_by(|seen, _| seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra))),
         promise::<World>("a_change_holds_in_time", rules::changes_in_time, &[ADDED, REMOVED])
             .numbered(15)
-            .random("addition_under_load", [0], coming::addition_under_load)
+            .random("addition_under_load", [0], coming::addition_under_load).under(NEWCOMER)
             .scripted("removal_under_load", [6], going::removal_under_load)
             .scripted("leads_again", [7], scenarios::leads_again)
             .random("after_faults", 8..12, scenarios::changes_after_faults)
             .scripted("abandoned_newcomer", [13], coming::abandoned_newcomer)
-            .random("unheard_newcomer", 12.., coming::unheard_newcomers)
+            .random("unheard_newcomer", 12.., coming::unheard_newcomers).under(NEWCOMER)
             .random("two_changes", 0.., scenarios::changes),
         promise::<World>("a_leader_that_is_removed_makes_way", rules::makes_way, &[REMOVED])
             .numbered(11)
@@ -227,5 +231,8 @@ fn comings_and_goings(_: &Searches) -> Vec<Spec<World>> {
         .scripted("newly_needed", when(|index| index % 4 == 2), coming::newly_needed)
         .random("any_faults", 0.., scenarios::swarms)
         .extremes(&scenarios::any_faults(), Counts::USUAL),
+        promise::<World>(NEWCOMER, rules::changes_in_time, &[ADDED])
+            .random("slow_addition", runs(2), coming::slow_addition),
+        gathered(HARD_RUNS, &[ELECTED]),
     ]
 }

@@ -15,19 +15,19 @@ use rand::RngExt as _;
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // As in `raft`. Does a node that is not a member yet need messages of its own?
+    // Stage 1: as in `raft`. Stage 3: does a node that is not a member yet need messages of its own?
 }
 
 /// The node's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    // A command, as in `raft`.
+    // Stage 1: as in `raft`.
 }
 
 /// A node's in-memory state. What must survive a crash is on the disk as well.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // As in `raft`. The log says who the members are, so is there anything to remember?
+    // Stage 1: as in `raft`. Stage 2: the log says who the members are, so is there anything to remember?
 }
 
 impl Process for Node {
@@ -39,44 +39,47 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("begin with `raft`; who are the members after a crash?")
+        todo!("stage 1: boot as in `raft`")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (from, message, context);
-        todo!("as in `raft`; but which nodes should not be asking for a vote?")
+        todo!("stage 1: handle messages as in `raft`, and count only members")
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         let _ = (timer, context);
-        todo!("as in `raft`; which nodes may start an election?")
+        todo!("stage 1: handle timers as in `raft`; only a member starts an election")
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
-        let _ = (request, context);
-        todo!("a command is as in `raft`; when may the members change?")
+        let _ = context;
+        match request {
+            Request::Command(_command) => todo!("stage 1: handle a command as in `raft`"),
+            Request::Add(_node) | Request::Remove(_node) => todo!("stage 2: append a configuration, if you may"),
+        }
     }
 }
 
 impl MembershipChange for Node {
     fn role(&self) -> Role {
-        todo!()
+        todo!("stage 1: return the role")
     }
 
     fn term(&self) -> Term {
-        todo!()
+        todo!("stage 1: return the term")
     }
 
     fn vote(&self) -> Option<NodeId> {
-        todo!()
+        todo!("stage 1: return the vote")
     }
 
     fn entry(&self, index: Index) -> Option<Entry> {
         let _ = index;
-        todo!("index 1 is the first")
+        todo!("stage 1: return the entry; index 1 is the first")
     }
 
     fn members(&self) -> Members {
-        todo!("what does the log say, if it says anything?")
+        todo!("stage 1: return the members of the config; stage 2: those of the log")
     }
 }

@@ -9,9 +9,10 @@ use harness::processes::{Fact, History, Rule, Run, TimedFact};
 use sim::{Fault, Lane, NodeId, Span};
 
 pub use self::configurations::{Named, OneByOne};
-use super::contract::Request;
+use super::contract::{CHANGE_MS, GO_MS, Request, SILENT_MS};
 use super::world::Changing;
 use crate::raft::Role;
+use crate::raft::contract::APPLY_MS;
 use crate::raft::judges::{
     another_leads, applied_in_time, elected_and_stays, keeps, stays, steps_down, takes_or_names_the_leader,
 };
@@ -21,20 +22,8 @@ use crate::raft::schedules::ELECTION_MS;
 use crate::raft::voters::Voters;
 use crate::raft::workload::{commands, keepers, leader};
 
-/// How long a change may take, in milliseconds.
-const CHANGE_MS: u64 = 2_000;
-
 /// A client that still wants a change asks again within this time, in milliseconds.
 const PATIENCE_MS: u64 = 200;
-
-/// How long a leader may keep leading after it was removed, or while no majority answers it, in milliseconds.
-const GO_MS: u64 = 1_000;
-
-/// How long all members may take to apply a command, in milliseconds.
-const APPLY_MS: u64 = 500;
-
-/// How long a node must be silent to count as unreachable, in milliseconds.
-const SILENT_MS: u64 = 100;
 
 /// How long a last answer may have been in flight, in milliseconds.
 const LATENCY_MS: u64 = 10;
@@ -182,7 +171,7 @@ fn holds_in_time(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
             ),
             standing(seen),
         );
-        return Err(Breach { focus: last.map(|noted| noted.event), ..breach });
+        return Err(Breach { focus: last.map(|noted| noted.event), ..breach.by_fine_print("In time") });
     }
     Ok(())
 }

@@ -8,9 +8,18 @@ use sim::disk::Keep;
 use sim::{Fault, Span, When};
 
 use super::{CHANGE_MS, NODES, Schedule, Wish, hasty, slow_links, wish, with};
-use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, n};
+use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};
 use crate::raft::voters::Voters;
 use crate::raft::workload::Next;
+
+/// There are no faults. A node is to be added when even the slowest members have a leader, and some commands.
+pub fn slow_addition(draw: &mut Draw) -> Schedule {
+    let (first, at_ms) = (if draw.index.is_multiple_of(2) { 3 } else { 1 }, ELECTION_MS + about(draw, 400, 500));
+    let asked = vec![asks(ELECTION_MS + 100, 3, 60)];
+    let mut schedule = with(Voters::everybody(first), raft::schedule(NODES, at_ms + 2_300, asked));
+    schedule.entries.push(wish(Wish::Members(Voters::everybody(first + 1)), at_ms, 2_050));
+    schedule
+}
 
 /// A newcomer is unreachable while it gets the log, briefly or for longer. The leader stays and has nothing else to
 /// send, and clients keep asking.

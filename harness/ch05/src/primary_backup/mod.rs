@@ -1,32 +1,31 @@
 //! **A primary and its backup.** Two servers hold a store, and a view service that is sometimes wrong says which two.
 //!
 //! - [`contract`]: what you implement ([`PrimaryBackup`]), hear ([`Input`]) and answer ([`Answer`]).
-//! - `service`: what the view service knows, and what it may tell a server.
-//! - `workload`: what clients and the view service do during a run.
-//! - `rules`: the rules that every run must obey.
-//! - `plan`: the parts of a schedule; `schedules`: the requests, the views and the faults of each run.
-//! - `extremes`: the longest outages and the oldest copies of requests.
-//! - `small`: small clusters, of which all runs are explored.
-//! - `promises`: which schedules test each promise, and how it is judged.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the runs, and the small clusters that are searched.
+//! - `world`: what clients and the view service do, and the playground.
 
 pub mod contract;
-mod extremes;
-mod plan;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod service;
-mod small;
-mod workload;
+mod world;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::processes::evidence::{CUT_OFF, DUPLICATED, OVERTAKEN, RESTARTED};
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use search::{About, look};
 use sim::Local;
-use workload::{Ready, Replicating};
+
+use rules::{ALONE, OneStore, PAIRED, READ, REPLACED, RETRIED, TAKEN_OVER, linearizable, serves};
+use scenarios::rounds::Pace::{Any, Busy, Long, Unhurried};
+use scenarios::rounds::Trouble::{Behind, Crash, Echo, Late, Lost, Replaced, Slow};
+use scenarios::rounds::rounds;
+use scenarios::{limits, narrow, small, views};
+use world::{Ready, Replicating};
 
 pub use contract::{Answer, Input, Outcome, PrimaryBackup, View};
 pub use store::{Operation, Request, RequestId};
@@ -51,5 +50,79 @@ fn nodes<S: PrimaryBackup>(configs: Vec<()>) -> Local<Replicating, S> {
 }
 
 fn with(nodes: Nodes<Replicating>) -> Exercise {
-    small::search(Exercise::of_nodes("ch05", "primary_backup", nodes, promises::all(), playground::playground()), nodes)
+    Exercise::from_node_table("ch05", "primary_backup", nodes, table(nodes), world::playground())
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
+/// contain those, so they never change.
+#[rustfmt::skip]
+fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
+    let promise = promise::<Clients<Replicating>>;
+    let order = |small| look(nodes, small, OneStore::default);
+    let losses = |pace| move |draw: &mut _| rounds(draw, pace, &[Lost], &[Crash, Late, Behind]);
+    let stale_primaries = |pace| move |draw: &mut _| rounds(draw, pace, &[Replaced], &[Crash, Lost, Late, Echo, Slow]);
+    let echoes = |pace| move |draw: &mut _| rounds(draw, pace, &[Echo], &[Lost, Late, Behind]);
+    let outages = |pace| move |draw: &mut _| rounds(draw, pace, &[Lost], &[Crash, Late, Echo, Behind, Replaced]);
+    vec![
+        promise("a_primary_without_a_backup_serves_alone", serves, &[READ, ALONE])
+            .numbered(12)
+            .random("one_server", when(|index| index % 3 == 0), |draw| views::alone(draw, 1, false))
+            .random("three_servers", when(|index| index % 3 == 1), |draw| views::alone(draw, 3, false))
+            .random("the_backup_crashes", 0.., |draw| views::alone(draw, 2, true)),
+
+        promise("a_primary_with_a_backup_serves", serves, &[READ, PAIRED])
+            .numbered(30)
+            .random("no_faults", 0.., views::steady),
+
+        promise("a_new_view_serves_in_time", serves, &[TAKEN_OVER, PAIRED])
+            .numbered(40)
+            .random("old_news", 0.., |draw| rounds(draw, Unhurried, &[], &[Crash, Behind, Echo, Replaced])),
+
+        promise("a_takeover_loses_nothing", linearizable, &[TAKEN_OVER, RESTARTED, CUT_OFF])
+            .numbered(100)
+            .random("losses", when(|index| index % 2 == 0), losses(Any))
+            .random("losses_while_busy", 0.., losses(Busy))
+            .search("takeover", order(small::takeover))
+            .search("exchange", order(small::exchange))
+            .search("reordered", order(small::reordered))
+            .search("backup_again", order(|| small::backup_again(About::Partitions))),
+
+        promise("a_replaced_primary_gives_no_wrong_answer", linearizable, &[TAKEN_OVER, REPLACED])
+            .numbered(120)
+            .random("idle_primary", when(|index| index % 2 == 0), views::replaced)
+            .random("any_faults_in_long_views", when(|index| index % 3 == 1), stale_primaries(Unhurried))
+            .random("any_faults", 0.., stale_primaries(Any))
+            .search("replaced", order(|| small::replaced(About::Partitions))),
+
+        promise("retries_and_late_copies_change_nothing", linearizable, &[TAKEN_OVER, RETRIED, DUPLICATED, OVERTAKEN])
+            .numbered(90)
+            .random("oldest_copies", when(|index| index % 90 >= 60), limits::oldest_copies)
+            .random("echoes_while_busy", when(|index| index % 5 == 2), echoes(Busy))
+            .random("echoes_in_a_long_round", when(|index| index % 5 == 4), echoes(Long))
+            .random("echoes", 0.., echoes(Any))
+            .search("retry", order(small::retry))
+            .search("backup_again", order(|| small::backup_again(About::Late))),
+
+        promise("every_history_is_linearizable", linearizable, &[TAKEN_OVER, REPLACED, RESTARTED])
+            .numbered(90)
+            .random("busy", when(|index| index % 3 == 2), |draw| rounds(draw, Busy, &[Lost], &[Late, Echo]))
+            .random("any_faults", 0.., |draw| rounds(draw, Any, &[], &[Crash, Lost, Late, Echo, Behind, Replaced, Slow]))
+            .search("gap", order(small::gap))
+            .search("replaced", order(|| small::replaced(About::Anything)))
+            .played(),
+
+        promise("a_request_does_not_cost_the_whole_store", serves, &[TAKEN_OVER, PAIRED])
+            .numbered(28)
+            .random("narrow_links", 0.., narrow::narrow),
+
+        promise("it_serves_again_after_the_last_fault", serves, &[TAKEN_OVER, PAIRED, CUT_OFF])
+            .numbered(120)
+            .scripted("longest_outages", when(|index| index % 120 >= 80), limits::outage)
+            .random("losses_in_a_long_round", when(|index| index % 5 == 1), outages(Long))
+            .random("losses_while_busy", when(|index| index % 5 == 4), outages(Busy))
+            .random("losses", 0.., outages(Any))
+            .extremes(&limits::extreme_faults(), Counts::USUAL),
+    ]
 }

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use harness::NodeId;
 use harness::processes::Fact;
 
-use super::contract::{Input, View};
-use super::workload::{Ready, Replicating};
+use super::super::contract::{Input, View};
+use super::{Ready, Replicating};
 
 /// What the view service knows of a server that is up.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

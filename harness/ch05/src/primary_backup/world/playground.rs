@@ -1,12 +1,11 @@
-//! The playground: what a player may do, and which promises are judged.
+//! The playground: what a player may do.
 
 use harness::NodeId;
-use harness::processes::{Allow, Menu, Playground, Run, Schedule, as_in_check};
+use harness::processes::{Allow, Menu, Playground, Run, Schedule};
 use store::{Operation, Request, RequestId};
 
-use super::contract::{CLIENTS, RUN_MS, View};
-use super::promises;
-use super::workload::{Replicating, Settings, Wish};
+use super::super::contract::{CLIENTS, RUN_MS, View};
+use super::{Replicating, Settings, Wish};
 
 const FAULTS: &[Allow] = &[
     Allow::Loss,
@@ -29,7 +28,7 @@ pub fn playground() -> Playground<Replicating> {
         allows: |_, _| FAULTS,
         limits: "No message is more than 4 s late. If the primary crashes and no backup can take over, the store \
                  is gone, and there are no more views.",
-        promises: as_in_check(&promises::all(), &["every_history_is_linearizable"]),
+        promises: Vec::new(),
     }
 }
 

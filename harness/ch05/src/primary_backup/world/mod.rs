@@ -1,20 +1,27 @@
 //! What clients and the view service do during a run, and what can be seen of a server.
 
+mod playground;
+mod service;
+
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 
+use check::objects::{Map, MapInput, MapOutput};
 use harness::NodeId;
-use harness::processes::{Data, Entry, Fact, History, Scenarios, Schedule, Step, Tally, TimedFact, Workload};
+use harness::processes::linearizable::Served;
+use harness::processes::{Data, Entry, Fact, History, Schedule, Step, Tally, TimedFact, Workload};
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 use store::patient::{Memories, Patient, RETRY_MS, Reply};
-use store::{Request, RequestId};
+use store::{Operation, Request, RequestId};
 
-use super::contract::{ANSWER_MS, Answer, Input, READY_MS, View};
-use super::service::ViewService;
+use super::contract::{ANSWER_MS, Answer, Input, Outcome, READY_MS, View};
+
+pub use playground::playground;
+pub use service::ViewService;
 
 /// What can be seen of a server: the number of the view in which it says that it is ready.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -184,7 +191,6 @@ impl Workload for Replicating {
     type Extra = Settings;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"];
 
     fn configs(schedule: &Schedule<Self>) -> Vec<()> {
@@ -241,5 +247,30 @@ impl Patient for Replicating {
 
     fn servers(_: &Input, _: NodeId, history: &History<Self>) -> Range<usize> {
         0..history.run.nodes
+    }
+}
+
+impl Served for Replicating {
+    type Object = Map;
+
+    const IS_REPEATED: bool = true;
+
+    fn is_call(input: &Input) -> bool {
+        matches!(input, Input::Request(_))
+    }
+
+    fn call(input: &Input) -> MapInput {
+        let Input::Request(request) = input else { unreachable!("a view is no call") };
+        request.operation.call()
+    }
+
+    fn returned(input: &Input, answer: &Answer) -> Option<MapOutput> {
+        let Input::Request(request) = input else { return None };
+        match (&request.operation, &answer.outcome) {
+            _ if request.id != answer.id => None,
+            (Operation::Get { .. }, Outcome::Value(value)) => Some(MapOutput::Value(value.clone())),
+            (Operation::Put { .. } | Operation::Append { .. }, Outcome::Done) => Some(MapOutput::Done),
+            _ => None,
+        }
     }
 }

@@ -10,14 +10,17 @@ use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Random};
 use store::{Operation, Request, RequestId};
 
-use super::contract::{ANSWER_MS, CLIENTS, COPIES, READY_MS, REQUESTS, VIEWS, View, WRITTEN_BYTES};
-use super::workload::{Replicating, Settings, Wish};
+use super::super::contract::{ANSWER_MS, CLIENTS, COPIES, READY_MS, REQUESTS, VIEWS, View, WRITTEN_BYTES};
+use super::super::world::{Replicating, Settings, Wish};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Replicating>;
 
 /// The keys that clients use.
 pub const KEYS: [&str; 12] = ["a", "b", "", "ab", "a b", "a ", " ", "1", "01", "row 1", "row 10 a 1", "row 10 a 2"];
+
+/// How many requests a run has before its end, which needs the others.
+pub const LOAD: usize = REQUESTS - KEYS.len() - CLIENTS as usize;
 
 /// A time by which clients that ask a stable view have their answers, in milliseconds.
 pub const TURN_MS: u64 = ANSWER_MS + 5;
@@ -67,7 +70,7 @@ impl Habits {
 }
 
 /// A schedule that is being drawn.
-pub struct Plan<'a> {
+pub struct Builder<'a> {
     /// The randomness of the schedule.
     pub random: &'a mut Random,
     /// All servers.
@@ -88,12 +91,12 @@ pub struct Plan<'a> {
     spare_bytes: usize,
 }
 
-impl<'a> Plan<'a> {
-    /// A plan whose first view has any primary, with or without a backup.
+impl<'a> Builder<'a> {
+    /// A schedule whose first view has any primary, with or without a backup.
     pub fn new(random: &'a mut Random, servers: usize, has_backup: bool) -> Self {
         let mut servers: Vec<_> = (0..servers).map(NodeId::new).collect();
         servers.shuffle(random);
-        Plan {
+        Builder {
             views: vec![(0, View { number: 1, primary: servers[0], backup: has_backup.then(|| servers[1]) })],
             habits: Habits::draw(random),
             random,

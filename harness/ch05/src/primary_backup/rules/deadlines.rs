@@ -1,100 +1,15 @@
-//! The rules that every run must obey.
+//! The deadlines of a stable view.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use check::objects::{Map, MapInput, MapOutput};
 use explore::{Breach, Verdict};
-use harness::NodeId;
-use harness::processes::linearizable::{Linearizable, Served};
-use harness::processes::{Fact, History, Rule, Seen, TimedFact};
+use harness::processes::{Fact, History, TimedFact};
 use render::explain::thousands;
 use sim::{EventId, Fault, Lane};
-use store::{Operation, Request, RequestId};
+use store::{Request, RequestId};
 
-use super::contract::{ANSWER_MS, Answer, Input, Outcome, READY_MS, View};
-use super::service::ViewService;
-use super::workload::Replicating;
-
-impl Served for Replicating {
-    type Object = Map;
-
-    const IS_REPEATED: bool = true;
-
-    fn is_call(input: &Input) -> bool {
-        matches!(input, Input::Request(_))
-    }
-
-    fn call(input: &Input) -> MapInput {
-        let Input::Request(request) = input else { unreachable!("a view is no call") };
-        request.operation.call()
-    }
-
-    fn returned(input: &Input, answer: &Answer) -> Option<MapOutput> {
-        let Input::Request(request) = input else { return None };
-        match (&request.operation, &answer.outcome) {
-            _ if request.id != answer.id => None,
-            (Operation::Get { .. }, Outcome::Value(value)) => Some(MapOutput::Value(value.clone())),
-            (Operation::Put { .. } | Operation::Append { .. }, Outcome::Done) => Some(MapOutput::Done),
-            _ => None,
-        }
-    }
-}
-
-/// Every answer belongs to a request, and the first answer to a request is of the right kind.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Fitting {
-    /// For each request, whether it is a get; `None` once it is answered.
-    is_get: BTreeMap<RequestId, Option<bool>>,
-}
-
-impl Rule<Replicating> for Fitting {
-    fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) -> Verdict {
-        match fact {
-            Fact::Asked(Input::Request(Request { id, operation })) => {
-                self.is_get.entry(*id).or_insert(Some(matches!(operation, Operation::Get { .. })));
-            }
-            Fact::Told(answer) => {
-                let (flaw, expected) = match (self.is_get.get_mut(&answer.id).map(Option::take), &answer.outcome) {
-                    (None, _) => ("no client has made that request", "answers only to requests that were made"),
-                    (Some(Some(true)), Outcome::Done) => ("the request is a get", "`Value`"),
-                    (Some(Some(false)), Outcome::Value(_)) => ("the request is a write", "`Done`"),
-                    _ => return Ok(()),
-                };
-                return Err(Breach::new(format!("{node} {answer}, but {flaw}"), expected, answer.to_string()));
-            }
-            _ => {}
-        }
-        Ok(())
-    }
-}
-
-/// Linearizability in a small cluster. Its views are a fixed list, so some runs have a view that the contract does not
-/// allow at that moment. Such a run proves nothing, and ends there.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct OneStore {
-    service: ViewService,
-    order: Linearizable<Replicating>,
-    is_void: bool,
-}
-
-impl Rule<Replicating> for OneStore {
-    fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) -> Verdict {
-        if self.is_void || matches!(fact, Fact::Asked(Input::View(view)) if !self.service.may_tell(node, *view)) {
-            *self = OneStore { is_void: true, ..OneStore::default() };
-            return Ok(());
-        }
-        self.service.see(node, fact);
-        self.order.see(node, fact)
-    }
-
-    fn may_ask(&self, _: usize) -> bool {
-        !self.is_void
-    }
-
-    fn explain(breach: Breach, seen: &[Seen<'_, Replicating>]) -> Breach {
-        Linearizable::explain(breach, seen)
-    }
-}
+use super::super::contract::{ANSWER_MS, Input, READY_MS, View};
+use super::super::world::{Replicating, ViewService};
 
 /// From when until when this fault keeps every view from being stable, in microseconds. A crash is judged by its facts.
 fn unstable_us(fault: &Fault) -> Option<(u64, u64)> {

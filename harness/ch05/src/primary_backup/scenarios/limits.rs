@@ -1,13 +1,15 @@
 //! Schedules in which one thing lasts as long as the contract allows. Random rounds rarely get that far.
 
 use harness::exercise::Draw;
+use harness::processes::extremes::Allowed;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 use store::Operation;
 
-use super::contract::{CLIENTS, FAULTS_MS, READY_MS, REQUESTS, RUN_MS, WRITTEN_BYTES};
-use super::plan::{Habits, KEYS, Plan, Schedule, TURN_MS};
-use super::schedules::any_change;
+use super::super::contract::{CLIENTS, FAULTS_MS, READY_MS, REQUESTS, RUN_MS, WRITTEN_BYTES};
+use super::super::world::Replicating;
+use super::builder::{Builder, Habits, KEYS, Schedule, TURN_MS};
+use super::rounds::any_change;
 
 /// How many schedules in a row cover all lengths of an [`outage`].
 const OUTAGES: u64 = 40;
@@ -16,7 +18,7 @@ const OUTAGES: u64 = 40;
 /// long shows only if the outage ends just after a retry. So the lengths go down in small steps.
 pub fn outage(draw: &mut Draw) -> Schedule {
     let nth = draw.index % OUTAGES;
-    let mut plan = Plan::new(&mut draw.random, 2, true);
+    let mut plan = Builder::new(&mut draw.random, 2, true);
     plan.habits = Habits::busy(plan.random);
     let (from_ms, heal_ms) = ([0, 45][nth as usize % 2], FAULTS_MS - 30 * (nth / 2) - plan.within(0..=10));
     plan.servers.shuffle(plan.random);
@@ -32,7 +34,7 @@ pub fn outage(draw: &mut Draw) -> Schedule {
 /// in between. The others may make all remaining requests, and the data may move from server to server.
 pub fn oldest_copies(draw: &mut Draw) -> Schedule {
     let has_backup = !draw.index.is_multiple_of(5);
-    let mut plan = Plan::new(&mut draw.random, 3, has_backup);
+    let mut plan = Builder::new(&mut draw.random, 3, has_backup);
     plan.habits = Habits::busy(plan.random);
     plan.habits.bytes = plan.random.pick(&[0, WRITTEN_BYTES]);
     let (key, mut writers) = (|| KEYS[0].to_owned(), [1, CLIENTS]);
@@ -62,4 +64,9 @@ pub fn oldest_copies(draw: &mut Draw) -> Schedule {
     writes.into_iter().for_each(|(_, request)| plan.copy(request, copies_ms));
     plan.ask(1, Operation::Get { key: key() }, copies_ms + TURN_MS);
     plan.schedule(FAULTS_MS, RUN_MS)
+}
+
+/// The faults of the extreme scenarios. They have no crashes, because each takes one of the few views of a run.
+pub fn extreme_faults() -> Allowed<Replicating> {
+    Allowed { until_ms: FAULTS_MS, crashes: 0, ..Allowed::within(RUN_MS) }
 }

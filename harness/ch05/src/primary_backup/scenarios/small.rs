@@ -1,14 +1,11 @@
 //! Small clusters, of which all runs are explored: three servers, a few views and a few requests.
 
 use harness::NodeId;
-use harness::exercise::Exercise;
-use harness::processes::Nodes;
-use search::{About, At, Bounds, Small, look};
+use search::{About, At, Bounds, Small};
 use store::{Operation, Request, RequestId};
 
-use super::contract::{Input, RUN_MS, View};
-use super::rules::OneStore;
-use super::workload::Replicating;
+use super::super::contract::{Input, RUN_MS, View};
+use super::super::world::Replicating;
 
 const N1: usize = 0;
 const N2: usize = 1;
@@ -42,59 +39,44 @@ fn small(about: About, troubles: u8, then: &[Inputs]) -> Small<Replicating> {
 }
 
 /// A client writes before there is a backup, and another client writes and retries while the backup gets the data.
-fn takeover() -> Small<Replicating> {
+pub fn takeover() -> Small<Replicating> {
     let (pair, heir) = (view(2, N1, Some(N2)), view(3, N2, None));
     small(About::Partitions, 2, &[append(N1, 1), pair, append(N1, 2), append(N1, 2), heir, get(N2, 3)])
 }
 
 /// A server is the backup twice, and does not hear of the view in between.
-fn backup_again(about: About, troubles: u8) -> Small<Replicating> {
+pub fn backup_again(about: About) -> Small<Replicating> {
     let (first, between, again) = (view(2, N1, Some(N2)), view(3, N1, None), view(4, N1, Some(N2)));
-    small(about, troubles, &[first, between, append(N1, 1), again, view(5, N2, None), get(N2, 2)])
+    small(about, 2, &[first, between, append(N1, 1), again, view(5, N2, None), get(N2, 2)])
 }
 
 /// The old primary never hears that it is replaced. Its backup serves, and is then replaced as well.
-fn replaced(about: About) -> Small<Replicating> {
+pub fn replaced(about: About) -> Small<Replicating> {
     let (old, new, last) = (view(2, N1, Some(N2)), view(3, N2, Some(N3)), view(4, N3, None));
     small(about, 2, &[old, new, append(N2, 1), get(N1, 2), get(N1, 2), append(N1, 3), last, get(N3, 4)])
 }
 
 /// Two clients write, and one of them retries at the new primary.
-fn retry() -> Small<Replicating> {
+pub fn retry() -> Small<Replicating> {
     let (pair, heir) = (view(2, N1, Some(N2)), view(3, N2, None));
     small(About::Late, 2, &[pair, append(N1, 1), append(N1, 2), get(N1, 3), heir, append(N2, 1), get(N2, 4)])
 }
 
 /// The two servers exchange their roles twice. The first primary may have a write that its backup never got.
-fn exchange() -> Small<Replicating> {
+pub fn exchange() -> Small<Replicating> {
     let (first, second, last) = (view(2, N1, Some(N2)), view(3, N2, Some(N1)), view(4, N1, None));
     small(About::Partitions, 2, &[first, append(N1, 1), second, append(N2, 2), get(N2, 3), last, get(N1, 4)])
 }
 
 /// The backup may get only the second of two writes. It takes over, and is the backup again before anybody writes.
-fn gap() -> Small<Replicating> {
+pub fn gap() -> Small<Replicating> {
     let before = [view(2, N1, Some(N2)), append(N1, 1), append(N1, 2), view(3, N2, Some(N1))];
     let after = [view(4, N1, Some(N2)), append(N1, 3), append(N1, 4), view(5, N2, None), get(N2, 5)];
     small(About::Partitions, 2, &[before.concat(), after.concat()])
 }
 
 /// The backup may get two writes in another order. The string is read before and after the primary goes on alone.
-fn reordered() -> Small<Replicating> {
+pub fn reordered() -> Small<Replicating> {
     let (pair, alone) = (view(2, N1, Some(N2)), view(3, N1, None));
     small(About::Partitions, 2, &[pair, append(N1, 1), append(N1, 2), get(N1, 3), alone, get(N1, 4)])
-}
-
-/// Adds to each check the searches that are about its promise.
-pub fn search(exercise: Exercise, nodes: Nodes<Replicating>) -> Exercise {
-    let order = |small| look(nodes, small, OneStore::default);
-    exercise
-        .also("a_takeover_loses_nothing", order(takeover))
-        .also("a_takeover_loses_nothing", order(exchange))
-        .also("a_takeover_loses_nothing", order(reordered))
-        .also("every_history_is_linearizable", order(gap))
-        .also("a_takeover_loses_nothing", order(|| backup_again(About::Partitions, 2)))
-        .also("a_replaced_primary_gives_no_wrong_answer", order(|| replaced(About::Partitions)))
-        .also("retries_and_late_copies_change_nothing", order(retry))
-        .also("retries_and_late_copies_change_nothing", order(|| backup_again(About::Late, 2)))
-        .also("every_history_is_linearizable", order(|| replaced(About::Anything)))
 }

@@ -1,5 +1,5 @@
-//! The schedules that test each promise. A run is a series of rounds. Each round draws its length, its load, its faults
-//! and its change of view independently, so any fault may meet any other fault, a long queue, or a long silence.
+//! Random runs, each a series of rounds. Each round draws its length, its load, its faults and its change of view
+//! independently, so any fault may meet any other fault, a long queue, or a long silence.
 
 use harness::NodeId;
 use harness::exercise::Draw;
@@ -7,14 +7,10 @@ use harness::processes::variety::wrong_clocks;
 use harness::processes::{Act, Aimed, Entry, Loss, Who};
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
-use store::Operation;
 
-use super::contract::{ANSWER_MS, CLIENTS, FAULTS_MS, NARROW_BYTES_PER_S, READY_MS, REQUESTS, RUN_MS, View};
-use super::plan::{Habits, KEYS, Plan, Schedule, TURN_MS};
-use super::workload::Wish;
-
-/// How many requests a run has before its end, which needs the others.
-const LOAD: usize = REQUESTS - KEYS.len() - CLIENTS as usize;
+use super::super::contract::{FAULTS_MS, READY_MS, RUN_MS, View};
+use super::super::world::Wish;
+use super::builder::{Builder, Habits, LOAD, Schedule};
 
 /// What may go wrong in a round.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -48,31 +44,8 @@ pub enum Pace {
     Long,
 }
 
-/// A primary has no backup, from the start or from some time on. Another server may be down.
-pub fn alone(draw: &mut Draw) -> Schedule {
-    let (servers, has_backup) = [(1, false), (3, false), (2, true)][draw.index as usize % 3];
-    let mut plan = Plan::new(&mut draw.random, servers, has_backup);
-    if servers > 1 {
-        let node = plan.other(plan.latest().primary);
-        plan.fault(Fault::Crash { node, when: When::At(100), back_after_ms: None, keep: Keep::Nothing });
-        plan.change(110, false, None);
-    }
-    undisturbed(plan)
-}
-
-/// A primary and its backup serve, and nothing goes wrong.
-pub fn steady(draw: &mut Draw) -> Schedule {
-    undisturbed(Plan::new(&mut draw.random, 2 + draw.index as usize % 2, true))
-}
-
-fn undisturbed(mut plan: Plan<'_>) -> Schedule {
-    let until_ms = plan.random.pick(&[1_000, FAULTS_MS]);
-    plan.traffic(LOAD, 1..=until_ms, &[READY_MS + 1, until_ms - 200]);
-    plan.end(until_ms)
-}
-
 /// When each round ends, in milliseconds. In some runs one round takes all the time that is left for faults.
-fn ends_ms(plan: &mut Plan<'_>, pace: Pace) -> Vec<u64> {
+fn ends_ms(plan: &mut Builder<'_>, pace: Pace) -> Vec<u64> {
     let any = [0; 2].map(|_| plan.random.pick(&[3..=40, 30..=90, 30..=90, 60..=200, 60..=200, 330..=450]));
     let (lengths, count) = match pace {
         Pace::Any => (any, plan.random.pick(&[1, 2, 3, 4, 6, 6, 9, 9, 18])),
@@ -100,7 +73,7 @@ fn ends_ms(plan: &mut Plan<'_>, pace: Pace) -> Vec<u64> {
 /// rare or frequent. Wall clocks may be wrong in any run.
 pub fn rounds(draw: &mut Draw, pace: Pace, often: &[Trouble], others: &[Trouble]) -> Schedule {
     let (servers, has_backup) = (draw.random.pick(&[2, 3]), !draw.index.is_multiple_of(7));
-    let mut plan = Plan::new(&mut draw.random, servers, has_backup);
+    let mut plan = Builder::new(&mut draw.random, servers, has_backup);
     if pace == Pace::Busy {
         plan.habits = Habits::busy(plan.random);
     }
@@ -143,7 +116,7 @@ pub fn rounds(draw: &mut Draw, pace: Pace, often: &[Trouble], others: &[Trouble]
 }
 
 /// At most `share` requests in a round, given when it begins, when its troubles begin, and when it ends.
-fn load(plan: &mut Plan<'_>, pace: Pace, share: usize, [from_ms, onset_ms, until_ms]: [u64; 3]) {
+fn load(plan: &mut Builder<'_>, pace: Pace, share: usize, [from_ms, onset_ms, until_ms]: [u64; 3]) {
     if pace == Pace::Busy {
         // A short round without requests lets a server come back to its role before the store has changed.
         let count = if until_ms - from_ms < 100 && plan.maybe(0.5) { 0 } else { share };
@@ -156,7 +129,7 @@ fn load(plan: &mut Plan<'_>, pace: Pace, share: usize, [from_ms, onset_ms, until
 }
 
 /// When the troubles of a round begin: while the data is on its way, soon after, shortly before the end, or at any time.
-fn onset_ms(plan: &mut Plan<'_>, from_ms: u64, until_ms: u64) -> u64 {
+fn onset_ms(plan: &mut Builder<'_>, from_ms: u64, until_ms: u64) -> u64 {
     let tail_ms = until_ms.saturating_sub(plan.within(5..=40));
     let times_ms = [from_ms, from_ms + plan.within(1..=60), tail_ms, plan.within(from_ms..=until_ms)];
     let at_ms = plan.random.pick(&times_ms);
@@ -165,7 +138,7 @@ fn onset_ms(plan: &mut Plan<'_>, from_ms: u64, until_ms: u64) -> u64 {
 }
 
 /// A random new view. Its backup has often just had a role, which shows what a server keeps from that role.
-pub fn any_change(plan: &mut Plan<'_>, at_ms: u64, takeover: bool) {
+pub fn any_change(plan: &mut Builder<'_>, at_ms: u64, takeover: bool) {
     let View { primary, backup, .. } = plan.latest();
     let other = plan.other(backup.filter(|_| takeover).unwrap_or(primary));
     let backup = (backup.is_none() || plan.maybe(0.85)).then_some(other);
@@ -173,7 +146,7 @@ pub fn any_change(plan: &mut Plan<'_>, at_ms: u64, takeover: bool) {
 }
 
 /// Wall clocks are wrong, or jump at some of these moments.
-fn jumps(plan: &mut Plan<'_>, moments_ms: &[u64]) {
+pub fn jumps(plan: &mut Builder<'_>, moments_ms: &[u64]) {
     let faults = wrong_clocks(&plan.servers, moments_ms, plan.random);
     plan.entries.extend(faults.into_iter().map(Entry::Fault));
 }
@@ -197,7 +170,7 @@ struct Round {
 
 impl Round {
     /// Adds a trouble. It ends within the round, with the round, or in a later round.
-    fn strike(self, plan: &mut Plan<'_>, trouble: Trouble) {
+    fn strike(self, plan: &mut Builder<'_>, trouble: Trouble) {
         let (Round { onset_ms, until_ms, heal_ms, .. }, primary) = (self, plan.latest().primary);
         let backup = plan.latest().backup.unwrap_or_else(|| plan.other(primary));
         let (from, to) = plan.random.pick(&[(primary, backup), (primary, backup), (backup, primary)]);
@@ -239,7 +212,7 @@ impl Round {
 
     /// The primary crashes before a takeover, or another server crashes. After its restart it may hear of no view for a
     /// while, and get old messages.
-    fn crash(self, plan: &mut Plan<'_>) {
+    fn crash(self, plan: &mut Builder<'_>) {
         let (primary, for_ms) = (plan.latest().primary, plan.random.pick(&[1, 1, 10, 10, 200]));
         let (node, mut at_ms) = (if self.takeover { primary } else { plan.other(primary) }, self.onset_ms);
         plan.spare_views -= 1;
@@ -253,13 +226,13 @@ impl Round {
             plan.fault(Fault::Crash { node, when, back_after_ms, keep });
         }
         if plan.maybe(0.5) {
-            haunt(plan, node, at_ms, at_ms + for_ms, (self.heal_ms - at_ms).min(400));
+            replay_to_restarted(plan, node, at_ms, at_ms + for_ms, (self.heal_ms - at_ms).min(400));
         }
     }
 }
 
 /// From its crash on, a server hears of no view for `for_ms`. After its restart it gets the first messages again.
-fn haunt(plan: &mut Plan<'_>, to: NodeId, crash_ms: u64, restart_ms: u64, for_ms: u64) {
+pub fn replay_to_restarted(plan: &mut Builder<'_>, to: NodeId, crash_ms: u64, restart_ms: u64, for_ms: u64) {
     plan.wish(to, Wish::Behind(for_ms), crash_ms);
     for from in plan.servers.clone().into_iter().filter(|from| *from != to) {
         (1..=3).for_each(|nth| plan.fault(Fault::Duplicate { from, to, nth, after_ms: restart_ms + 5 }));
@@ -267,53 +240,14 @@ fn haunt(plan: &mut Plan<'_>, to: NodeId, crash_ms: u64, restart_ms: u64, for_ms
 }
 
 /// The primary crashes as soon as its backup may take over, and restarts after `for_ms`.
-fn crash_primary(plan: &mut Plan<'_>, at_ms: u64, for_ms: u64) {
+pub fn crash_primary(plan: &mut Builder<'_>, at_ms: u64, for_ms: u64) {
     let act = Act::Lose { loss: Loss::Crash(Keep::Nothing), for_ms };
     plan.entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Leader, act }));
 }
 
-/// An idle primary is replaced and never hears of it. In turn, clients write at the new primary, ask the old one, and
-/// read at the new one. The old primary's clocks may be slow, and its backup may move on to another role, or restart.
-pub fn replaced(draw: &mut Draw) -> Schedule {
-    let mut plan = Plan::new(&mut draw.random, 3, true);
-    let ([old, heir, third], key) = ([0, 1, 2].map(|nth| plan.servers[nth]), KEYS[0].to_owned());
-    let (is_slow, moves_on) = (plan.maybe(0.35), plan.maybe(0.4));
-    let mut at_ms = plan.within(330..=400) + if is_slow { 1_700 } else { 0 };
-    if is_slow {
-        let ppm = plan.random.pick(&[-850_000, -950_000]);
-        plan.fault(Fault::Drift { node: old, ppm });
-    }
-    plan.habits.astray = 0.0;
-    let (put, get) = (Operation::Put { key: key.clone(), value: "x".to_owned() }, Operation::Get { key: key.clone() });
-    plan.ask(1, put.clone(), at_ms - 50);
-    plan.ask(2, get.clone(), at_ms - 25);
-    plan.wish(old, Wish::Behind(RUN_MS), at_ms - 1);
-    let backup = (moves_on || plan.maybe(0.4)).then_some(third);
-    plan.change(at_ms, true, backup);
-    if moves_on {
-        if plan.maybe(0.7) {
-            crash_primary(&mut plan, at_ms + 50, 10);
-        }
-        haunt(&mut plan, heir, at_ms + 70, at_ms + 70, RUN_MS);
-        plan.change(at_ms + 65, true, None);
-        plan.wish(heir, Wish::Remind(2), at_ms + 80);
-    }
-    at_ms += plan.random.pick(&[1, 10, 70, 110]);
-    let probes = [get.clone(), get.clone(), put, plan.operation(&key)];
-    let probe = plan.random.pick(&probes);
-    for turn in 0..6 {
-        let value = plan.fresh();
-        plan.ask(1, Operation::Append { key: key.clone(), value }, at_ms);
-        plan.ask_server(old, 3 + turn, probe.clone(), at_ms + 25);
-        plan.ask(2, get.clone(), at_ms + 50);
-        at_ms += plan.within(55..=110);
-    }
-    plan.end(at_ms)
-}
-
 /// Some messages on this link arrive once more, and their sender and receiver hear of a view again. The delays are in
 /// this span, and those of the views count from `from_ms`.
-fn echoes(plan: &mut Plan<'_>, (from, to): (NodeId, NodeId), from_ms: u64, delays: Span) {
+pub fn echoes(plan: &mut Builder<'_>, (from, to): (NodeId, NodeId), from_ms: u64, delays: Span) {
     let first = plan.within(0..=plan.asked.len() as u64) as u32;
     let first = plan.random.pick(&[0, first / 2, first]);
     for nth in first + 1..=first + 5 {
@@ -324,76 +258,4 @@ fn echoes(plan: &mut Plan<'_>, (from, to): (NodeId, NodeId), from_ms: u64, delay
         let (older, after_ms) = (plan.random.pick(&[0, 0, 1, 1, 2, 3]), plan.within(delays.from_ms..=delays.until_ms));
         plan.wish(node, Wish::Remind(older), from_ms + after_ms);
     }
-}
-
-/// Clients fill the store. Then there may be a new view, a partition, and any number of requests. Returns a time by
-/// which the view has been stable for long enough, and all clients have their answers.
-fn before_narrow(plan: &mut Plan<'_>, earlier: usize) -> u64 {
-    let (mut at_ms, keys) = (READY_MS + 10, &KEYS[..CLIENTS.into()]);
-    (plan.habits.clients, plan.habits.keys) = (CLIENTS, keys.to_vec());
-    (plan.habits.astray, plan.habits.bytes) = (0.0, 1_100);
-    for (client, key) in (1..).zip(keys) {
-        let operation = Operation::Put { key: (*key).to_owned(), value: plan.fresh() };
-        plan.ask(client, operation, at_ms);
-    }
-    (plan.habits.bytes, at_ms) = (0, at_ms + TURN_MS);
-    if plan.maybe(0.5) {
-        let takeover = plan.maybe(0.6);
-        let backup = plan.other(plan.servers[usize::from(takeover)]);
-        plan.change(at_ms, takeover, Some(backup));
-        at_ms += READY_MS + 10;
-    }
-    if plan.maybe(0.3) {
-        let span = Span::new(at_ms, at_ms + plan.random.pick(&[60, 500]));
-        plan.fault(Fault::Partition { side: vec![plan.latest().primary], span });
-        plan.burst(3, at_ms);
-        at_ms = span.until_ms + READY_MS + 100 + TURN_MS;
-    }
-    // Gets and appends keep the store full. What servers remember of the long answers must not travel later.
-    for nth in 0..earlier {
-        let (client, key) = (nth % keys.len(), keys[nth % keys.len()].to_owned());
-        let operation =
-            if plan.maybe(0.3) { Operation::Get { key } } else { Operation::Append { key, value: plan.fresh() } };
-        plan.ask(1 + client as u16, operation, at_ms + TURN_MS * (nth / keys.len()) as u64);
-    }
-    at_ms += TURN_MS * earlier.div_ceil(keys.len()) as u64;
-    if plan.maybe(0.3) {
-        plan.flood(at_ms);
-        at_ms += 2 * TURN_MS;
-    }
-    at_ms + TURN_MS
-}
-
-/// A full store serves small requests over narrow links, while old messages, views and requests arrive. In some runs
-/// clients are silent for a long time.
-pub fn narrow(draw: &mut Draw) -> Schedule {
-    let mut plan = Plan::new(&mut draw.random, 2 + draw.index as usize % 2, true);
-    let from_ms = before_narrow(&mut plan, [0, 8, 24, 40, 56, 72, 80][draw.index as usize % 7]);
-    let (span, last_ms, first) = (Span::new(from_ms, RUN_MS), RUN_MS - ANSWER_MS - 1, plan.asked.len());
-    for from in plan.servers.clone() {
-        plan.fault(Fault::Narrow { node: from, bytes_per_s: NARROW_BYTES_PER_S, span });
-        for to in plan.servers.clone().into_iter().filter(|to| *to != from) {
-            echoes(&mut plan, (from, to), 0, Span::new(from_ms, RUN_MS - 500));
-        }
-    }
-    jumps(&mut plan, &[from_ms + 150, RUN_MS - 500]);
-    let mut times_ms: Vec<_> = (from_ms..=last_ms).step_by(100).collect();
-    if draw.index % 3 == 2 {
-        let silent_from = plan.random.pick(&[0, 1, 3]);
-        times_ms.drain(silent_from..times_ms.len() - 2);
-    }
-    for (turn, at_ms) in times_ms.into_iter().enumerate() {
-        // Each of these keys gets at most nine requests, so its string stays within the 50 bytes of the contract.
-        let (client, key) = (plan.within(1..=4) as u16, KEYS[usize::from(CLIENTS) + turn % 4]);
-        if plan.asked.len() > first && plan.maybe(0.15) {
-            let (_, request) = plan.random.pick(&plan.asked[first..]);
-            plan.copy(request, at_ms);
-        } else if turn % 4 == 3 {
-            plan.ask(client, Operation::Put { key: key.to_owned(), value: format!("{turn:50}") }, at_ms);
-        } else {
-            let operation = plan.operation(key);
-            plan.ask(client, operation, at_ms);
-        }
-    }
-    plan.schedule(RUN_MS, RUN_MS)
 }

@@ -1,0 +1,117 @@
+//! What must hold in a run, and the evidence that a run gives.
+
+mod deadlines;
+
+use std::collections::BTreeMap;
+
+use explore::{Breach, Evidence, Verdict};
+use harness::NodeId;
+use harness::processes::linearizable::Linearizable;
+use harness::processes::{self, Fact, Rule, Seen};
+use store::{Operation, Request, RequestId};
+
+use super::contract::{Answer, Input, Outcome};
+use super::world::{Replicating, ViewService};
+
+pub const READ: &str = "a read returns what was written";
+pub const TAKEN_OVER: &str = "a read returns what was written, after a backup has taken over";
+pub const REPLACED: &str = "a primary is asked that has not heard that it is replaced";
+pub const RETRIED: &str = "a request reaches a second server";
+pub const ALONE: &str = "a primary without a backup answers in time";
+pub const PAIRED: &str = "a primary with a backup answers in time";
+
+type History = processes::History<Replicating>;
+
+/// Answers fit their requests, and the servers look like one store.
+pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    seen.keeps(Fitting::default())?;
+    seen.is_linearizable()
+}
+
+/// The answers are right, and come in time.
+pub fn serves(seen: &History, evidence: &mut Evidence) -> Verdict {
+    linearizable(seen, evidence)?;
+    for view in deadlines::in_time(seen)? {
+        evidence.count(if view.backup.is_some() { PAIRED } else { ALONE });
+    }
+    Ok(())
+}
+
+/// Counts the evidence that a run provides.
+fn count(seen: &History, evidence: &mut Evidence) {
+    let (mut service, mut first_asked) = (ViewService::default(), BTreeMap::new());
+    for noted in &seen.facts {
+        service.see(noted.node, &noted.fact);
+        let Some(primary) = service.latest().map(|view| view.primary) else { continue };
+        match &noted.fact {
+            Fact::Asked(Input::Request(request)) => {
+                let believes = service.heard(noted.node).is_some_and(|view| view.primary == noted.node);
+                evidence.count_many(REPLACED, (believes && noted.node != primary).into());
+                let first = *first_asked.entry(request.id).or_insert(noted.node);
+                evidence.count_many(RETRIED, (first != noted.node).into());
+            }
+            Fact::Told(Answer { outcome: Outcome::Value(value), .. }) if !value.is_empty() => {
+                evidence.count(READ);
+                evidence.count_many(TAKEN_OVER, (primary != service.views[0].primary).into());
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Every answer belongs to a request, and the first answer to a request is of the right kind.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct Fitting {
+    /// For each request, whether it is a get; `None` once it is answered.
+    is_get: BTreeMap<RequestId, Option<bool>>,
+}
+
+impl Rule<Replicating> for Fitting {
+    fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) -> Verdict {
+        match fact {
+            Fact::Asked(Input::Request(Request { id, operation })) => {
+                self.is_get.entry(*id).or_insert(Some(matches!(operation, Operation::Get { .. })));
+            }
+            Fact::Told(answer) => {
+                let (flaw, expected) = match (self.is_get.get_mut(&answer.id).map(Option::take), &answer.outcome) {
+                    (None, _) => ("no client has made that request", "answers only to requests that were made"),
+                    (Some(Some(true)), Outcome::Done) => ("the request is a get", "`Value`"),
+                    (Some(Some(false)), Outcome::Value(_)) => ("the request is a write", "`Done`"),
+                    _ => return Ok(()),
+                };
+                return Err(Breach::new(format!("{node} {answer}, but {flaw}"), expected, answer.to_string()));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+/// Linearizability in a small cluster. Its views are a fixed list, so some runs have a view that the contract does not
+/// allow at that moment. Such a run proves nothing, and ends there.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub struct OneStore {
+    service: ViewService,
+    order: Linearizable<Replicating>,
+    is_void: bool,
+}
+
+impl Rule<Replicating> for OneStore {
+    fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) -> Verdict {
+        if self.is_void || matches!(fact, Fact::Asked(Input::View(view)) if !self.service.may_tell(node, *view)) {
+            *self = OneStore { is_void: true, ..OneStore::default() };
+            return Ok(());
+        }
+        self.service.see(node, fact);
+        self.order.see(node, fact)
+    }
+
+    fn may_ask(&self, _: usize) -> bool {
+        !self.is_void
+    }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Replicating>]) -> Breach {
+        Linearizable::explain(breach, seen)
+    }
+}

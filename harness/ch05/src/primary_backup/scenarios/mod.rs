@@ -1,0 +1,8 @@
+//! The runs: the requests of clients, the views, and the faults meanwhile.
+
+mod builder;
+pub mod limits;
+pub mod narrow;
+pub mod rounds;
+pub mod small;
+pub mod views;

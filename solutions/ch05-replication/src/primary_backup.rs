@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // What does a new backup need, and what does it need for each request?
+    // learner: | // Stage 2: what does the backup need for each request? Stage 3: what does a new backup need?
     /// The primary's store, after `count` requests of this view.
     Copy { view: u64, store: Store, count: usize },
     /// The requests that follow after the `first` requests of this view.
@@ -37,7 +37,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     // learner: begin
-    // learner: | // What if a message gets lost?
+    // learner: | // Stage 3: what if the backup does not answer?
     /// The backup may have missed something.
     Resend,
     // learner: end
@@ -47,7 +47,7 @@ pub enum Timer {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // Which parts of this state outlast a view?
+    // learner: | // Its view, the strings, and what does it know of each client?
     /// The latest view that the view service has told this server.
     view: Option<View>,
     store: Store,
@@ -104,7 +104,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
         // learner: begin
-        // learner: | todo!("start without a role and without data")
+        // learner: | todo!("stage 1: start without a view and without data")
         Node { view: None, store: Store::default(), role: Role::Idle }
         // learner: end
     }
@@ -113,8 +113,8 @@ impl Process for Node {
         // learner: begin
         // learner: | let _ = context;
         // learner: | match input {
-        // learner: |     Input::View(view) => todo!("is it new, and what is your role in it? {view:?}"),
-        // learner: |     Input::Request(request) => todo!("when may you answer? {request:?}"),
+        // learner: |     Input::View(view) => todo!("stage 1: remember {view:?}"),
+        // learner: |     Input::Request(request) => todo!("stage 1: if you are the primary, apply and answer {request:?}"),
         // learner: | }
         match input {
             Input::View(view) if self.view.is_none_or(|known| known.number < view.number) => self.enter(view, context),
@@ -126,8 +126,8 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
-        // learner: | todo!("the message may be from another view")
+        // learner: | let _ = (from, context);
+        // learner: | match message {}
         let (Message::Copy { view, .. } | Message::Apply { view, .. } | Message::Ack { view, .. }) = message;
         // This is what stops a primary that has been replaced: its backup no longer acknowledges anything.
         if self.view.is_none_or(|known| known.number != view) {
@@ -157,8 +157,8 @@ impl Process for Node {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
-        // learner: | // Nothing, unless you have set a timer.
+        // learner: | let _ = context;
+        // learner: | match timer {}
         let Timer::Resend = timer;
         self.send(context);
         // learner: end
@@ -168,7 +168,8 @@ impl Process for Node {
 impl PrimaryBackup for Node {
     fn ready(&self) -> Option<u64> {
         // learner: begin
-        // learner: | todo!()
+        // learner: | // Stage 2: when may the backup take over?
+        // learner: | None
         match &self.role {
             Role::Primary(link) if link.has_copy => Some(link.view),
             _ => None,

@@ -77,57 +77,87 @@ pub const ANSWER_MS: u64 = 60;
 pub const NARROW_BYTES_PER_S: u32 = 20_000;
 
 // ANCHOR: server
-/// One of 1 to 3 servers that keep a store in memory. A *view service* gives them their roles.
+/// One of 1 to 3 servers that keep a store in memory. The store is empty at first. A *view service* gives the servers
+/// their roles. Each promise also holds in the stages after its own.
 ///
-/// A run lasts at most 4 s. While there are no faults, a message takes 1 to 10 ms. In the first 3 s a message may be
-/// lost, duplicated, or delayed by any time, and servers may be paused. They may also crash then, and may restart. You
-/// need no disk: the view service treats a restarted server as a new one, without data. Wall clocks may be off, and may
-/// jump at any time. A server's clocks and timers may also run slow by any factor, which is a fault for the whole run.
+/// # Stage 1: Serve alone
 ///
-/// # The view service
-///
-/// The primary of view 1 is the first server to hear of any view, and the store is empty then. The service may begin a
-/// new view at any time, also if no server has failed. A run has at most 25 views. The service keeps to
-/// these rules:
-///
-/// - The new primary is the primary or the backup of the previous view, and has not crashed since that view began.
-/// - The backup becomes the primary only after the primary has been [ready](Self::ready) in that previous view. A view
-///   with the same primary does not wait for that.
-/// - The new backup is any other server that is up, or there is no backup. It may be the same server as before.
-/// - A server may hear of a view late, twice, after a newer view, or never. A server that has restarted hears only of
-///   views that began after its restart.
-///
-/// If the primary crashes and the backup cannot take over, there are no more views.
-///
-/// # Clients
-///
-/// Clients are numbered from 1 to 8, and ask any server. Each client makes one request at a time. It retries the
-/// request under the same id every 100 ms, at the same server or another, until it gets an answer. There is no refusal:
-/// a server that can't answer stays silent. A run has at most 100 different requests, with numbers up to 100. Up to 20
-/// copies of answered requests may arrive at any later time, also all at once. They need no answer.
-///
-/// Keys and values consist of `a` to `z`, digits and spaces, and may be empty. There are at most 12 keys, each of at
-/// most 10 bytes. All values together have at most 10 KB, and one value may have nearly all of that.
-///
-/// # What is promised
+/// No view has a backup. Other servers than the primary may crash. Clients ask any server, and retry under the same id.
+/// A copy of a request may arrive long after its answer.
 ///
 /// - **It looks like one store.** Every operation takes effect once, at one instant between its first request and its
-///   first answer. This holds under all faults and in all views. (This is linearizability.) Any server may give the
-///   answer, but only to a request that was made. The first answer is `Value` for a get, and `Done` otherwise. Clients
-///   ignore later answers.
-/// - **A stable view serves.** The latest view is *stable* while its primary and its backup, if it has one, have heard
-///   of it and not crashed, and there are no faults. Other servers may be down, wall clocks may be wrong, and old
-///   messages, views and requests may still arrive. Once a view has been stable for [`READY_MS`] (300 ms), two things
-///   hold for as long as it stays stable. If there is a backup, the primary has been ready in this view. And each
-///   request that reaches the primary from then on is answered within [`ANSWER_MS`] (60 ms). This holds even if the
-///   store is full, and even if all clients ask at once.
-/// - **A request does not cost the whole store.** After these 300 ms, each link may narrow to [`NARROW_BYTES_PER_S`]
-///   (20,000) bytes a second. The 60 ms still hold then, even if the store is full and up to 5 old messages arrive on
-///   each link. While links are narrow, requests come at least 100 ms apart, and their keys and the strings under these keys
-///   have at most 50 bytes.
+///   first answer. This is called linearizability.
+/// - **A stable view serves.** The latest view is *stable* while its primary and its backup, if any, have heard of it
+///   and not crashed, and there are no faults. After [`READY_MS`] ms of that, each request that reaches the primary is
+///   answered within [`ANSWER_MS`] ms.
 ///
-/// You choose the messages and the timers. A run is stopped after 100,000 events, so a timer that never stops should
-/// fire at most every 5 ms. The search of small clusters has no limit of 4 s: it may fire a timer of any length.
+/// # Stage 2: A backup
+///
+/// View 1 has a backup. In the end it takes over: view 2 makes it the primary, without a backup. Without faults a
+/// message takes 1 to 10 ms, so messages overtake each other.
+///
+/// - **The primary gets ready.** If a view with a backup has been stable for [`READY_MS`] ms, its primary has been
+///   [ready](Self::ready) in it. The backup takes over only after that.
+/// - **It still looks like one store**, also after the takeover.
+/// - A stable view answers in time even if all clients ask at once.
+///
+/// # Stage 3: A new backup
+///
+/// The service may begin a new view at any time, also if no server has failed. The primary stays, or its backup takes
+/// over. The new backup is any other server that is up, or there is none. It may be the same server as before.
+///
+/// Servers hear of a view in any order. They may crash and restart. You need no disk: the service treats a restarted
+/// server as a new one, without data.
+///
+/// - **Every stable view is ready and serves in time**, even if the store is full.
+/// - It looks like one store in all views.
+///
+/// # Stage 4: A replaced primary
+///
+/// A server may hear of a view late, twice, after a newer view, or never. So clients may ask a primary that does not
+/// know that it is replaced.
+///
+/// A message may arrive twice, also in a later view or after a restart. Wall clocks may be wrong and may jump. A
+/// server's clocks and timers may run slow by any factor.
+///
+/// - **A replaced primary gives no wrong answer.** It still looks like one store. A server that can't answer stays
+///   silent.
+/// - **Old news does not disturb a stable view.** It serves in time while old messages, views and requests arrive.
+///
+/// # Stage 5: A bad network
+///
+/// In the first [`FAULTS_MS`] ms, messages may be lost, duplicated, or delayed by any time. Servers may be paused.
+///
+/// - **It looks like one store under all faults.** When they are over, a stable view serves in time.
+/// - **A request does not cost the whole store.** After a view has been stable for [`READY_MS`] ms, each link may
+///   narrow to [`NARROW_BYTES_PER_S`] bytes a second. Small requests are still answered within [`ANSWER_MS`] ms, even
+///   if the store is full.
+/// - **Every promise holds at the limits.** A run lasts up to [`RUN_MS`] ms, with up to [`VIEWS`] views and
+///   [`REQUESTS`] different requests.
+///
+/// # Fine print
+///
+/// 1. **The view service.** The primary of view 1 is the first server to hear of any view. A new primary is the primary
+///    or the backup of the previous view, and has not crashed since that view began. The backup becomes the primary
+///    only after the primary has been ready in that previous view. A view with the same primary does not wait for that.
+///    A server that has restarted hears only of views that began after its restart. If the primary crashes and the
+///    backup cannot take over, there are no more views.
+/// 2. **Clients.** Clients are numbered from 1 to [`CLIENTS`]. Each makes one request at a time. It retries every 100
+///    ms, at the same server or another, until it gets an answer. Requests have numbers up to [`REQUESTS`]. Up to
+///    [`COPIES`] copies of answered requests may arrive at any later time, also all at once. They need no answer.
+/// 3. **Answers.** Any server may give the answer, but only to a request that was made. The first answer is `Value` for
+///    a get, and `Done` otherwise. Clients ignore later answers. There is no refusal.
+/// 4. **Keys and values.** They consist of `a` to `z`, digits and spaces, and may be empty. There are at most 12 keys,
+///    each of at most 10 bytes. All values together have at most [`WRITTEN_BYTES`] bytes, and one value may have nearly
+///    all of that.
+/// 5. **Stable.** The deadlines hold for as long as the view stays stable. Other servers may be down meanwhile, and
+///    wall clocks may be wrong. Slow clocks and timers are a fault for the whole run. Servers crash only in the first
+///    [`FAULTS_MS`] ms.
+/// 6. **Narrow links.** Requests then come at least 100 ms apart. Their keys, and the strings under these keys, have at
+///    most 50 bytes. Up to 5 old messages may arrive on each link.
+/// 7. **Your design.** You choose the messages and the timers. A run is stopped after 100,000 events, so a timer that
+///    never stops should fire at most every 5 ms. The search of small clusters has no limit of time: it may fire a
+///    timer of any length.
 pub trait PrimaryBackup: Process<Config = (), Input = Input, Output = Answer> {
     /// The number of the view in which this server is the primary, if its backup may take over from now on. The view
     /// service looks after every handler. You can't take it back: the service remembers it until the view ends.

@@ -12,7 +12,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise, when};
+use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::{self, Clients, Nodes};
@@ -53,10 +53,16 @@ fn with(nodes: Nodes<Replicating>) -> Exercise {
     Exercise::from_node_table("ch05", "primary_backup", nodes, table(nodes), world::playground())
 }
 
+// The checks under which scenarios of other promises count.
+const NEW_VIEW: &str = "a_new_view_serves_in_time";
+const OLD_NEWS: &str = "late_views_and_old_messages_break_no_promise";
+const ANY_HISTORY: &str = "every_history_is_linearizable";
+const LIMITS: &str = "every_promise_holds_at_the_limits";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
 ///
 /// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change.
+/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
     let promise = promise::<Clients<Replicating>>;
@@ -70,15 +76,20 @@ fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
             .numbered(12)
             .random("one_server", when(|index| index % 3 == 0), |draw| views::alone(draw, 1, false))
             .random("three_servers", when(|index| index % 3 == 1), |draw| views::alone(draw, 3, false))
-            .random("the_backup_crashes", 0.., |draw| views::alone(draw, 2, true)),
+            .random("the_backup_crashes", 0.., |draw| views::alone(draw, 2, true)).under(NEW_VIEW),
 
         promise("a_primary_with_a_backup_serves", serves, &[READ, PAIRED])
             .numbered(30)
             .random("no_faults", 0.., views::steady),
 
-        promise("a_new_view_serves_in_time", serves, &[TAKEN_OVER, PAIRED])
+        promise(NEW_VIEW, serves, &[TAKEN_OVER, PAIRED])
+            .scripted("full_store", runs(1), views::full_store)
+            .random("new_backups", runs(12), |draw| views::new_backups(draw, 0.7, 0.0))
+            .random("one_primary", runs(14), |draw| views::new_backups(draw, 0.0, 0.0))
+            .random("crashes", runs(8), |draw| views::new_backups(draw, 0.7, 0.7))
             .numbered(40)
-            .random("old_news", 0.., |draw| rounds(draw, Unhurried, &[], &[Crash, Behind, Echo, Replaced])),
+            .random("old_news", 0.., |draw| rounds(draw, Unhurried, &[], &[Crash, Behind, Echo, Replaced]))
+            .under(OLD_NEWS),
 
         promise("a_takeover_loses_nothing", linearizable, &[TAKEN_OVER, RESTARTED, CUT_OFF])
             .numbered(100)
@@ -92,20 +103,22 @@ fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
         promise("a_replaced_primary_gives_no_wrong_answer", linearizable, &[TAKEN_OVER, REPLACED])
             .numbered(120)
             .random("idle_primary", when(|index| index % 2 == 0), views::replaced)
+            .random("empty_store", runs(8), views::replaced_while_empty)
             .random("any_faults_in_long_views", when(|index| index % 3 == 1), stale_primaries(Unhurried))
-            .random("any_faults", 0.., stale_primaries(Any))
-            .search("replaced", order(|| small::replaced(About::Partitions))),
+            .under(ANY_HISTORY)
+            .random("any_faults", 0.., stale_primaries(Any)).under(ANY_HISTORY)
+            .search("replaced", order(|| small::replaced(About::Partitions))).under(ANY_HISTORY),
 
         promise("retries_and_late_copies_change_nothing", linearizable, &[TAKEN_OVER, RETRIED, DUPLICATED, OVERTAKEN])
             .numbered(90)
-            .random("oldest_copies", when(|index| index % 90 >= 60), limits::oldest_copies)
+            .random("oldest_copies", when(|index| index % 90 >= 60), limits::oldest_copies).under(LIMITS)
             .random("echoes_while_busy", when(|index| index % 5 == 2), echoes(Busy))
             .random("echoes_in_a_long_round", when(|index| index % 5 == 4), echoes(Long))
             .random("echoes", 0.., echoes(Any))
             .search("retry", order(small::retry))
             .search("backup_again", order(|| small::backup_again(About::Late))),
 
-        promise("every_history_is_linearizable", linearizable, &[TAKEN_OVER, REPLACED, RESTARTED])
+        promise(ANY_HISTORY, linearizable, &[TAKEN_OVER, REPLACED, RESTARTED])
             .numbered(90)
             .random("busy", when(|index| index % 3 == 2), |draw| rounds(draw, Busy, &[Lost], &[Late, Echo]))
             .random("any_faults", 0.., |draw| rounds(draw, Any, &[], &[Crash, Lost, Late, Echo, Behind, Replaced, Slow]))
@@ -119,10 +132,13 @@ fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
 
         promise("it_serves_again_after_the_last_fault", serves, &[TAKEN_OVER, PAIRED, CUT_OFF])
             .numbered(120)
-            .scripted("longest_outages", when(|index| index % 120 >= 80), limits::outage)
+            .scripted("longest_outages", when(|index| index % 120 >= 80), limits::outage).under(LIMITS)
             .random("losses_in_a_long_round", when(|index| index % 5 == 1), outages(Long))
             .random("losses_while_busy", when(|index| index % 5 == 4), outages(Busy))
             .random("losses", 0.., outages(Any))
-            .extremes(&limits::extreme_faults(), Counts::USUAL),
+            .extremes(&limits::extreme_faults(), Counts::USUAL).under(LIMITS),
+
+        gathered(OLD_NEWS, &[TAKEN_OVER, PAIRED]),
+        gathered(LIMITS, &[TAKEN_OVER, PAIRED]),
     ]
 }

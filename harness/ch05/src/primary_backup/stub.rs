@@ -13,19 +13,19 @@ use ch05::primary_backup::{Operation, Outcome, Request, RequestId, View};
 /// What servers send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // What does a new backup need, and what does it need for each request?
+    // Stage 2: what does the backup need for each request? Stage 3: what does a new backup need?
 }
 
 /// The timers that a server can set.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    // What if a message gets lost?
+    // Stage 3: what if the backup does not answer?
 }
 
 /// What a server remembers until it crashes.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // Which parts of this state outlast a view?
+    // Its view, the strings, and what does it know of each client?
 }
 
 impl Process for Node {
@@ -37,30 +37,31 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("start without a role and without data")
+        todo!("stage 1: start without a view and without data")
     }
 
     fn on_input(&mut self, input: Input, context: &mut Context<'_, Self>) {
         let _ = context;
         match input {
-            Input::View(view) => todo!("is it new, and what is your role in it? {view:?}"),
-            Input::Request(request) => todo!("when may you answer? {request:?}"),
+            Input::View(view) => todo!("stage 1: remember {view:?}"),
+            Input::Request(request) => todo!("stage 1: if you are the primary, apply and answer {request:?}"),
         }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
-        todo!("the message may be from another view")
+        let _ = (from, context);
+        match message {}
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
-        // Nothing, unless you have set a timer.
+        let _ = context;
+        match timer {}
     }
 }
 
 impl PrimaryBackup for Node {
     fn ready(&self) -> Option<u64> {
-        todo!()
+        // Stage 2: when may the backup take over?
+        None
     }
 }

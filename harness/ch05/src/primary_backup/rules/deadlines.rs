@@ -82,11 +82,8 @@ impl<'a> Deadlines<'a> {
             let happened =
                 format!("{view} is stable from {since_ms} ms on, and {primary} is not ready {READY_MS} ms later");
             let expected = format!("`ready` returns `Some({})` within {READY_MS} ms", view.number);
-            return Err(Breach::new(happened, expected, "not ready").because(heard).at_the_end(
-                due_us,
-                lane,
-                "is not ready",
-            ));
+            let breach = Breach::new(happened, expected, "not ready").because(heard);
+            return Err(breach.at_the_end(due_us, lane, "is not ready"));
         }
         let Some((asked, request, since_us)) = self.waiting.first() else { return Ok(()) };
         let due_us = asked.at_us + ANSWER_MS * 1_000;

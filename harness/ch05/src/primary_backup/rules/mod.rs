@@ -80,7 +80,8 @@ impl Rule<Replicating> for Fitting {
                     (Some(Some(false)), Outcome::Value(_)) => ("the request is a write", "`Done`"),
                     _ => return Ok(()),
                 };
-                return Err(Breach::new(format!("{node} {answer}, but {flaw}"), expected, answer.to_string()));
+                let breach = Breach::new(format!("{node} {answer}, but {flaw}"), expected, answer.to_string());
+                return Err(breach.by_fine_print("Answers"));
             }
             _ => {}
         }

@@ -1,14 +1,15 @@
 //! Runs whose views follow a fixed plan, and in which no message is lost.
 
 use harness::exercise::Draw;
+use harness::processes::Entry;
 use sim::disk::Keep;
 use sim::{Fault, Pick, When};
 use store::Operation;
 
-use super::super::contract::{FAULTS_MS, READY_MS, RUN_MS};
+use super::super::contract::{FAULTS_MS, READY_MS, RUN_MS, WRITTEN_BYTES};
 use super::super::world::Wish;
-use super::builder::{Builder, KEYS, LOAD, Schedule};
-use super::rounds::{crash_primary, replay_to_restarted};
+use super::builder::{Builder, KEYS, LOAD, Schedule, TURN_MS};
+use super::rounds::{any_change, crash_primary, replay_to_restarted};
 
 /// A primary has no backup, from the start or from some time on. Another server may be down.
 pub fn alone(draw: &mut Draw, servers: usize, has_backup: bool) -> Schedule {
@@ -30,6 +31,47 @@ fn undisturbed(mut plan: Builder<'_>) -> Schedule {
     let until_ms = plan.random.pick(&[1_000, FAULTS_MS]);
     plan.traffic(LOAD, 1..=until_ms, &[READY_MS + 1, until_ms - 200]);
     plan.end(until_ms)
+}
+
+/// A client fills the store and reads it. The data moves on to a new backup, which takes over. Then a copy of the
+/// write arrives, and another client reads.
+pub fn full_store(draw: &mut Draw) -> Schedule {
+    let mut plan = Builder::new(&mut draw.random, 3, true);
+    (plan.habits.astray, plan.habits.bytes) = (0.0, WRITTEN_BYTES);
+    let (key, value) = (KEYS[0].to_owned(), plan.fresh());
+    plan.ask(1, Operation::Append { key: key.clone(), value }, 310);
+    plan.ask(1, Operation::Get { key: key.clone() }, 400);
+    plan.change(500, true, Some(plan.servers[2]));
+    plan.change(1_000, true, None);
+    plan.copy(plan.asked[0].1.clone(), 1_350);
+    plan.ask(2, Operation::Get { key }, 1_420);
+    plan.schedule(1_400, 1_500)
+}
+
+/// A few views, each long enough to serve. Every server hears of them at once. Clients ask while a new backup gets the
+/// data, and are quiet before the next view. With these probabilities a view is a takeover, and a server
+/// restarts just before it.
+pub fn new_backups(draw: &mut Draw, takeovers: f64, crashes: f64) -> Schedule {
+    const VIEW_MS: u64 = 500;
+    let mut plan = Builder::new(&mut draw.random, 2 + draw.index as usize % 2, !draw.index.is_multiple_of(3));
+    plan.habits.astray = 0.0;
+    let views = plan.within(2..=4);
+    for until_ms in (1..=views).map(|nth| nth * VIEW_MS) {
+        let from_ms = until_ms - VIEW_MS + 1;
+        plan.traffic(12, from_ms..=until_ms - 2 * TURN_MS, &[from_ms, from_ms + READY_MS + 6]);
+        let takeover = plan.latest().backup.is_some() && plan.maybe(takeovers);
+        let at_ms = until_ms - 15;
+        match (plan.maybe(crashes), takeover) {
+            (false, _) => {}
+            (true, true) => crash_primary(&mut plan, at_ms, 10),
+            (true, false) => {
+                let node = plan.other(plan.latest().primary);
+                plan.fault(Fault::Crash { node, when: When::At(at_ms), back_after_ms: Some(10), keep: Keep::Nothing });
+            }
+        }
+        any_change(&mut plan, until_ms, takeover);
+    }
+    plan.end(views * VIEW_MS)
 }
 
 /// An idle primary is replaced and never hears of it. In turn, clients write at the new primary, ask the old one, and
@@ -69,4 +111,12 @@ pub fn replaced(draw: &mut Draw) -> Schedule {
         at_ms += plan.within(55..=110);
     }
     plan.end(at_ms)
+}
+
+/// As [`replaced`], but without its first request. So the old primary has never heard of the key.
+pub fn replaced_while_empty(draw: &mut Draw) -> Schedule {
+    let mut schedule = replaced(draw);
+    let first = schedule.entries.iter().position(|entry| matches!(entry, Entry::Ask { ask: Wish::Ask(_), .. }));
+    schedule.entries.remove(first.expect("a client writes before the takeover"));
+    schedule
 }

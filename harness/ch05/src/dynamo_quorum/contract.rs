@@ -87,6 +87,21 @@ pub const DISK_BYTES: usize = 64;
 /// How many more bytes a node that has handed everything over may keep on its disk, for each key.
 pub const DISK_BYTES_PER_KEY: usize = 32;
 
+/// The longest run, in milliseconds.
+pub const RUN_MS: u64 = 10_000;
+
+/// The most requests of a run.
+pub const REQUESTS: usize = 60;
+
+/// The most puts of a run.
+pub const PUTS: usize = 40;
+
+/// The most restarts of a node.
+pub const RESTARTS: usize = 40;
+
+/// The longest delay of a message, in milliseconds.
+pub const DELAY_MS: u64 = 1_000;
+
 // ANCHOR: store
 /// The configuration of a node. It is the same at all nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -154,29 +169,9 @@ impl CausalContext {
     }
 }
 
-sim::codec!(Config, Request, Answer);
-
 /// Short, because it is in many messages, and messages are shown with `Debug`.
 impl fmt::Debug for RequestId {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "#{}", self.0)
-    }
-}
-
-impl fmt::Display for Answer {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "answers ({:?}): ", self.id)?;
-        match &self.outcome {
-            Outcome::Found { values, .. } => out.write_str(&listed(values)),
-            Outcome::Stored => out.write_str("stored"),
-        }
-    }
-}
-
-/// The values of a get in brackets. A long list is shortened.
-pub(super) fn listed(values: &[Value]) -> String {
-    match values {
-        [a, b, c, more @ ..] if more.len() > 3 => format!("[{a}, {b}, {c} and {} more]", more.len()),
-        _ => format!("{values:?}"),
     }
 }

@@ -1,31 +1,30 @@
 //! **A store that always takes a write.** Any two nodes answer, and concurrent values are kept side by side.
 //!
 //! - [`contract`]: what you implement ([`DynamoQuorum`]), its requests ([`Request`]) and its answers ([`Answer`]).
-//! - `plan`: what a run can contain; `script`: a schedule within the limits; `phases`: random faults and requests.
-//! - `schedules`: how the runs of each promise end; `small`: clusters whose runs are all explored.
-//! - `timeline`: when a run had no faults.
-//! - `rules`: what must hold whatever the faults are; `ledger`: what must hold depending on when the faults were.
-//! - `promises`: which schedules test each promise, and how it is checked.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the runs, and the small clusters that are searched.
+//! - `world`: how the nodes are run, and the playground.
 
 pub mod contract;
-mod ledger;
-mod phases;
-mod plan;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod script;
-mod small;
-mod timeline;
+mod world;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::processes::evidence::{CUT_OFF, DELIVERED, DUPLICATED, RESTARTED};
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
 use sim::Local;
+
+use rules::{AT_HOME, AWAY, COVERED, Fitting, GONE, HANDED, Kept, REPLACING, SETTLED, SIBLINGS};
+use rules::{at_home, concurrent, fitting, handed_over, kept, prompt, small_contexts};
+use scenarios::{any, brief_contact, crowded, fault_free, growth, handover, loss, pairs, probed, racing, replacing};
+use scenarios::{extreme_faults, small};
+use world::Storing;
 
 pub use contract::{Answer, CausalContext, Config, DynamoQuorum, Key, Operation, Outcome, Request, RequestId, Value};
 
@@ -44,13 +43,66 @@ pub fn serve<N: DynamoQuorum>() -> Box<dyn Service> {
     processes::serve(nodes::<N>)
 }
 
-fn nodes<N: DynamoQuorum>(configs: Vec<Config>) -> Local<plan::Storing, N> {
+fn nodes<N: DynamoQuorum>(configs: Vec<Config>) -> Local<Storing, N> {
     Local::new(configs, |_| ())
 }
 
-fn with(nodes: Nodes<plan::Storing>) -> Exercise {
-    Exercise::of_nodes("ch05", "dynamo_quorum", nodes, promises::all(), playground::playground())
-        .also("answers_fit_their_requests", look(nodes, small::resumed, rules::Fitting::default))
-        .also("no_answered_put_is_lost", look(nodes, small::partitions, small::Kept::default))
-        .also("no_answered_put_is_lost", look(nodes, small::crashes, small::Kept::default))
+fn with(nodes: Nodes<Storing>) -> Exercise {
+    Exercise::from_node_table("ch05", "dynamo_quorum", nodes, table(nodes), world::playground())
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
+/// contain those, so they never change.
+#[rustfmt::skip]
+fn table(nodes: Nodes<Storing>) -> Vec<Spec<Clients<Storing>>> {
+    let promise = promise::<Clients<Storing>>;
+    vec![
+        promise("answers_fit_their_requests", fitting, &[SIBLINGS, DUPLICATED, RESTARTED])
+            .numbered(30)
+            .random("any_faults", 0.., any)
+            .search("resumed", look(nodes, small::resumed, Fitting::default))
+            .played(),
+
+        promise("without_faults_a_get_covers_every_put", kept, &[COVERED, DELIVERED])
+            .numbered(30)
+            .random("racing", when(|index| matches!(index % 10, 5 | 8)), racing)
+            .scripted("crowded", when(|index| index % 10 == 9), crowded)
+            .random("no_faults", 0.., fault_free),
+
+        promise("replaced_values_do_not_return", concurrent, &[SIBLINGS, REPLACING, CUT_OFF])
+            .numbered(80)
+            .scripted("crowded", when(|index| index % 12 == 11), crowded)
+            .random("any_faults", 0.., replacing)
+            .played(),
+
+        promise("no_answered_put_is_lost", kept, &[COVERED, CUT_OFF, RESTARTED])
+            .numbered(160)
+            .random("any_faults", 0.., any)
+            .search("partitions", look(nodes, small::partitions, Kept::default))
+            .search("crashes", look(nodes, small::crashes, Kept::default))
+            .extremes(&extreme_faults(), Counts::USUAL),
+
+        promise("a_put_outlives_any_one_node", kept, &[COVERED, GONE])
+            .numbered(300)
+            .random("brief_contact", when(|index| index % 5 == 4), brief_contact)
+            .random("any_faults", 0.., loss),
+
+        promise("every_home_gets_every_put", at_home, &[AT_HOME, RESTARTED])
+            .numbered(200)
+            .random("any_faults", 0.., probed),
+
+        promise("any_two_nodes_are_enough", prompt, &[AWAY])
+            .numbered(80)
+            .random("any_faults", 0.., pairs),
+
+        promise("other_nodes_hand_everything_over", handed_over, &[HANDED])
+            .numbered(50)
+            .random("any_faults", 0.., handover),
+
+        promise("contexts_stay_small", small_contexts, &[SETTLED, REPLACING])
+            .numbered(24)
+            .random("many_puts", 0.., growth),
+    ]
 }

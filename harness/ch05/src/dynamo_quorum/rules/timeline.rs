@@ -4,13 +4,7 @@ use harness::NodeId;
 use harness::processes::{Fact, History};
 use sim::{Fault, Span, When};
 
-use super::plan::Storing;
-
-/// How long a node is down if its crash has no fixed time, in milliseconds.
-pub const RESTART_MS: u64 = 2;
-
-/// The longest time that a message takes without a fault, in milliseconds.
-pub const LATENCY_MS: u64 = 10;
+use super::super::world::{LATENCY_MS, RESTART_MS, Storing};
 
 /// The times in which the run had no fault at all.
 pub fn quiet(seen: &History<Storing>) -> Vec<Span> {

@@ -6,14 +6,14 @@ use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{PROMPT_MS, REPAIR_MS};
-use super::script::{PUTS, REQUESTS, Script};
-use super::timeline::RESTART_MS;
+use super::super::contract::{PROMPT_MS, PUTS, REPAIR_MS, REQUESTS};
+use super::super::world::RESTART_MS;
+use super::builder::Builder;
 
 /// The length of the shortest phase, in milliseconds. A restart fits into it.
 pub const SHORTEST_MS: u64 = 6;
 
-impl Script<'_> {
+impl Builder<'_> {
     /// Any faults and requests, in at most this many phases.
     pub fn trouble(&mut self, most: usize) {
         match self.random.random_range(0..10) {

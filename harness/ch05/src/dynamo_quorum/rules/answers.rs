@@ -7,8 +7,8 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule};
 
-use super::contract::{Answer, Key, Operation, Outcome, Request, RequestId, Value, listed};
-use super::plan::Storing;
+use super::super::contract::{Answer, Key, Operation, Outcome, Request, RequestId, Value};
+use super::super::world::{Storing, listed};
 
 /// What clients know: their open requests, and which values replace which.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]

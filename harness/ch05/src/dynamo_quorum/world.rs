@@ -1,12 +1,18 @@
-//! What a run can contain, and how its clients behave.
+//! What a run can contain, how its clients behave, and what a player may do.
 
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Data, History, Scenarios, Schedule, Step, Workload};
+use harness::processes::{Allow, Data, History, Menu, Playground, Run, Schedule, Step, Workload};
 use sim::Protocol;
 
-use super::contract::{Answer, Config, Key, Operation, Outcome, Request, RequestId, Value};
+use super::contract::{Answer, Config, DELAY_MS, Key, Operation, Outcome, Request, RequestId, Value};
+
+/// How long a node is down if its crash has no fixed time, in milliseconds.
+pub const RESTART_MS: u64 = 2;
+
+/// The longest time that a message takes without a fault, in milliseconds.
+pub const LATENCY_MS: u64 = 10;
 
 /// The types of this contract.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -40,12 +46,13 @@ impl Protocol for Storing {
     type Wire = ();
 }
 
+sim::codec!(Config, Request, Answer);
+
 impl Workload for Storing {
     type Ask = Ask;
     type Extra = Layout;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
 
     fn configs(schedule: &Schedule<Storing>) -> Vec<Config> {
         vec![Config { homes: schedule.setup.extra.homes.clone() }; schedule.setup.nodes]
@@ -86,4 +93,46 @@ impl fmt::Display for Request {
         };
         Ask { id: self.id, key: self.key, value, after }.fmt(out)
     }
+}
+
+impl fmt::Display for Answer {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "answers ({:?}): ", self.id)?;
+        match &self.outcome {
+            Outcome::Found { values, .. } => out.write_str(&listed(values)),
+            Outcome::Stored => out.write_str("stored"),
+        }
+    }
+}
+
+/// The values of a get in brackets. A long list is shortened.
+pub fn listed(values: &[Value]) -> String {
+    match values {
+        [a, b, c, more @ ..] if more.len() > 3 => format!("[{a}, {b}, {c} and {} more]", more.len()),
+        _ => format!("{values:?}"),
+    }
+}
+
+/// The faults of the contract.
+const ALLOWED: &[Allow] = &[Allow::Loss, Allow::DelayUpTo { most_ms: DELAY_MS }, Allow::Duplication, Allow::Crash];
+
+/// Five nodes, and one key whose homes are the first three.
+pub fn playground() -> Playground<Storing> {
+    Playground {
+        start: || {
+            let layout = Layout { homes: vec![[0, 1, 2].map(NodeId::new)] };
+            Schedule::<Storing> { setup: Run::with(5, 0, 0, layout), entries: Vec::new() }
+        },
+        menu,
+        allows: |_, _| ALLOWED,
+        limits: "No timer fires early, and no message is delayed by more than 1,000 ms: the contract says so.",
+        promises: Vec::new(),
+    }
+}
+
+fn menu(menu: &Menu<'_, Storing>) -> Vec<(&'static str, Ask)> {
+    let get = Ask { id: RequestId(menu.fresh()), key: 0, value: None, after: None };
+    let put = Ask { value: Some(menu.fresh().into()), ..get };
+    let after = menu.earlier.iter().rfind(|ask| ask.value.is_none()).map(|get| get.id);
+    vec![("get", get), ("put without a context", put), ("put after the last get", Ask { after, ..put })]
 }

@@ -7,11 +7,11 @@ use harness::processes::{Fact, History, TimedFact};
 use render::explain::{list_in_words, plural, thousands};
 use sim::Span;
 
-use super::contract::{
-    Answer, CONTEXT_BYTES_PER_NODE, Key, Operation, Outcome, REPAIR_MS, Request, RequestId, Value, listed,
+use super::super::contract::{
+    Answer, CONTEXT_BYTES_PER_NODE, Key, Operation, Outcome, REPAIR_MS, Request, RequestId, Value,
 };
-use super::plan::Storing;
-use super::rules::Known;
+use super::super::world::{Storing, listed};
+use super::answers::Known;
 use super::timeline;
 
 /// Evidence: a healthy store returns a value.

@@ -8,27 +8,14 @@ use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
-use super::contract::{Key, RequestId, Value};
-use super::plan::{Ask, Layout, Storing};
-use super::timeline::RESTART_MS;
-
-/// The longest run of the contract, in milliseconds.
-pub const RUN_MS: u64 = 10_000;
-
-/// The most requests of a run.
-pub const REQUESTS: usize = 60;
-
-/// The most puts of a run.
-pub const PUTS: usize = 40;
-
-/// The most restarts of a node.
-pub const RESTARTS: usize = 40;
+use super::super::contract::{Key, PUTS, REQUESTS, RESTARTS, RUN_MS, RequestId, Value};
+use super::super::world::{Ask, Layout, RESTART_MS, Storing};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Storing>;
 
 /// A schedule that is being written.
-pub struct Script<'a> {
+pub struct Builder<'a> {
     /// Where everything random comes from.
     pub random: &'a mut Random,
     /// All nodes. Requests and faults gather at the first ones: the *writer*, and then its *partner*.
@@ -57,8 +44,8 @@ pub struct Script<'a> {
     asked: Vec<(Ask, u64)>,
 }
 
-impl<'a> Script<'a> {
-    /// An empty script, whose phases leave `ending_ms` for the end of the run.
+impl<'a> Builder<'a> {
+    /// An empty schedule, whose phases leave `ending_ms` for the end of the run.
     pub fn new(draw: &'a mut Draw, ending_ms: u64) -> Self {
         let (is_early, random) = (draw.index < 5, &mut draw.random);
         let mut nodes: Vec<NodeId> = (0..random.pick(&[4, 5, 5])).map(NodeId::new).collect();
@@ -70,7 +57,7 @@ impl<'a> Script<'a> {
             nodes[..shuffled].shuffle(random);
             homes.push([nodes[0], nodes[1], nodes[2]]);
         }
-        let mut script = Script {
+        let mut script = Builder {
             main: random.random_range(0..keys),
             wide: random.pick(&[None, Some(0), Some(u32::MAX)]).filter(|_| !is_early),
             is_long: !is_early && random.random_bool(0.2),

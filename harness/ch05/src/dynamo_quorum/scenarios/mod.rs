@@ -1,16 +1,21 @@
 //! The schedules that test each promise: random phases, and then an ending that shows whether the promise was kept.
 
+mod builder;
+mod phases;
+pub mod small;
+
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::extremes::Allowed;
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{PROMPT_MS, REPAIR_MS};
-use super::phases::SHORTEST_MS;
-use super::script::{PUTS, RESTARTS, RUN_MS, Schedule, Script};
-use super::timeline::LATENCY_MS;
+use super::contract::{DELAY_MS, PROMPT_MS, PUTS, REPAIR_MS, RESTARTS, RUN_MS};
+use super::world::{LATENCY_MS, Storing};
+use builder::{Builder, Schedule};
+use phases::SHORTEST_MS;
 
 /// The time that is enough to see whether a request is answered, in milliseconds.
 const ANSWER_MS: u64 = PROMPT_MS + 2;
@@ -18,19 +23,21 @@ const ANSWER_MS: u64 = PROMPT_MS + 2;
 /// The time for the repairs and for one round of gets, in milliseconds. A node may be lost just before.
 const ENDING_MS: u64 = 4 * SHORTEST_MS + REPAIR_MS + ANSWER_MS;
 
+/// The faults of the extreme scenarios.
+pub fn extreme_faults() -> Allowed<Storing> {
+    Allowed { delay_ms: DELAY_MS, pause_ms: 0, crashes: RESTARTS as u64, ..Allowed::within(RUN_MS) }
+}
+
 /// Any faults, and then a healthy store.
 pub fn any(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, ENDING_MS);
+    let mut script = Builder::new(draw, ENDING_MS);
     script.trouble(5);
     healed(script)
 }
 
 /// Puts that replace each other, then any faults, and then a healthy store.
 pub fn replacing(draw: &mut Draw) -> Schedule {
-    if draw.index % 12 == 11 {
-        return crowded(draw);
-    }
-    let mut script = Script::new(draw, ENDING_MS);
+    let mut script = Builder::new(draw, ENDING_MS);
     script.chain();
     script.trouble(3);
     healed(script)
@@ -38,12 +45,7 @@ pub fn replacing(draw: &mut Draw) -> Schedule {
 
 /// No faults. Gets follow a put so closely that it may not have reached every home.
 pub fn fault_free(draw: &mut Draw) -> Schedule {
-    match draw.index % 10 {
-        5 | 8 => return racing(draw),
-        9 => return crowded(draw),
-        _ => {}
-    }
-    let mut script = Script::new(draw, 2 * ANSWER_MS);
+    let mut script = Builder::new(draw, 2 * ANSWER_MS);
     for _ in 0..4 {
         if script.left_ms() > 2 * ANSWER_MS {
             put_and_read(&mut script);
@@ -59,8 +61,8 @@ pub fn fault_free(draw: &mut Draw) -> Schedule {
 }
 
 /// No faults. One node takes nearly all the puts that a run may have. Then a put replaces many of them, or all.
-fn crowded(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, 0);
+pub fn crowded(draw: &mut Draw) -> Schedule {
+    let mut script = Builder::new(draw, 0);
     let (writer, reader, key) = (script.nodes[0], script.node(), script.main);
     let unread = script.random.pick(&[0, 0, 1, 4]);
     for _ in 0..PUTS - 1 - unread {
@@ -83,8 +85,8 @@ fn crowded(draw: &mut Draw) -> Schedule {
 
 /// No faults, but links change between the least and the most latency. A get waits for slow links. Meanwhile a put is
 /// fast only between two nodes, so a second get can overtake it everywhere else.
-fn racing(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, 0);
+pub fn racing(draw: &mut Draw) -> Schedule {
+    let mut script = Builder::new(draw, 0);
     for _ in 0..10 {
         script.nodes.shuffle(script.random);
         let (nodes, key, at_ms) = (script.nodes.clone(), script.key(), script.pass(70).from_ms);
@@ -114,10 +116,7 @@ fn racing(draw: &mut Draw) -> Schedule {
 
 /// Any faults, after which a node never returns. Then the store is healthy.
 pub fn loss(draw: &mut Draw) -> Schedule {
-    if draw.index % 5 == 4 {
-        return brief_contact(draw);
-    }
-    let mut script = Script::new(draw, ENDING_MS);
+    let mut script = Builder::new(draw, ENDING_MS);
     script.trouble(1);
     lose_a_node(&mut script);
     if script.random.random_bool(0.2) && script.left_ms() > REPAIR_MS {
@@ -131,8 +130,8 @@ pub fn loss(draw: &mut Draw) -> Schedule {
 
 /// Puts wait at a writer that is alone. It reaches one partner for a moment, and then it never returns. A value may
 /// arrive first in a repair or a read, and only then in a retry. The partner restarts soon after it has acknowledged.
-fn brief_contact(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, ENDING_MS);
+pub fn brief_contact(draw: &mut Draw) -> Schedule {
+    let mut script = Builder::new(draw, ENDING_MS);
     let (writer, key) = (script.nodes[0], script.main);
     if script.random.random_bool(0.8) {
         script.nodes[1..].sort_by_key(|node| !script.homes[key].contains(node));
@@ -162,7 +161,7 @@ fn brief_contact(draw: &mut Draw) -> Schedule {
 
 /// Any faults and time for the repairs. Then each home shows what it holds, or settled gets show whether they agree.
 pub fn probed(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, ENDING_MS);
+    let mut script = Builder::new(draw, ENDING_MS);
     script.trouble(2);
     if script.random.random_bool(0.2) {
         lose_a_node(&mut script);
@@ -187,7 +186,7 @@ pub fn probed(draw: &mut Draw) -> Schedule {
 }
 
 /// Asks the homes in turn, as long as there is time. Each has one partner, which is unlikely to hold what it lacks.
-fn probe(script: &mut Script<'_>) {
+fn probe(script: &mut Builder<'_>) {
     let (nodes, homes) = (script.nodes.clone(), script.homes[script.main]);
     let mut from_ms = script.now_ms - SHORTEST_MS + 1;
     let turns = ((RUN_MS - script.now_ms) / ANSWER_MS) as usize;
@@ -211,7 +210,7 @@ fn probe(script: &mut Script<'_>) {
 
 /// Any faults, in which requests may have to wait. Then two nodes have only each other, and more requests come.
 pub fn pairs(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, 2 * SHORTEST_MS + ANSWER_MS);
+    let mut script = Builder::new(draw, 2 * SHORTEST_MS + ANSWER_MS);
     script.reserved = 0;
     if !script.is_early && !script.is_long && script.random.random_bool(0.2) {
         script.backlog();
@@ -231,7 +230,7 @@ pub fn pairs(draw: &mut Draw) -> Schedule {
 }
 
 /// A phase in which the writer is alone, so its requests have to wait.
-fn alone(script: &mut Script<'_>) {
+fn alone(script: &mut Builder<'_>) {
     let span = script.any_span();
     script.isolate(1, span);
     // Requests of different ages, so that a retry that slows down is late for one of them.
@@ -246,7 +245,7 @@ fn alone(script: &mut Script<'_>) {
 /// Stand-ins take more than fits on their disks afterwards, under any faults. Then nothing happens for a while.
 pub fn handover(draw: &mut Draw) -> Schedule {
     let (reads, is_replayed) = (draw.index.is_multiple_of(3), draw.index % 6 == 5);
-    let mut script = Script::new(draw, SHORTEST_MS + REPAIR_MS * if reads { 2 } else { 1 });
+    let mut script = Builder::new(draw, SHORTEST_MS + REPAIR_MS * if reads { 2 } else { 1 });
     script.nodes.sort_by_key(|node| script.homes[script.main].contains(node));
     if is_replayed {
         script.replayed_puts();
@@ -280,7 +279,7 @@ pub fn handover(draw: &mut Draw) -> Schedule {
 
 /// Many puts, with which a context may grow: one after another, side by side, across restarts, or across handoffs.
 pub fn growth(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, ENDING_MS);
+    let mut script = Builder::new(draw, ENDING_MS);
     if script.random.random_bool(0.6) {
         script.rounds();
     }
@@ -291,7 +290,7 @@ pub fn growth(draw: &mut Draw) -> Schedule {
 }
 
 /// A phase in which the first `size` nodes take puts, mostly on their own. They may restart at its end.
-fn holders(script: &mut Script<'_>, size: usize) {
+fn holders(script: &mut Builder<'_>, size: usize) {
     let span = script.any_span();
     if script.random.random_bool(0.8) {
         script.isolate(size, span);
@@ -307,7 +306,7 @@ fn holders(script: &mut Script<'_>, size: usize) {
 }
 
 /// A few nodes take puts that no other node has. Then one of them crashes and never returns.
-fn lose_a_node(script: &mut Script<'_>) {
+fn lose_a_node(script: &mut Builder<'_>) {
     let size = script.random.pick(&[1, 1, 2, 2, 3]);
     if script.random.random_bool(0.3) && script.left_ms() > REPAIR_MS {
         script.late_answers(size);
@@ -330,7 +329,7 @@ fn lose_a_node(script: &mut Script<'_>) {
 }
 
 /// Lets the time for the repairs pass. Requests may keep the nodes busy, or bring values to the homes early.
-fn repair(script: &mut Script<'_>) {
+fn repair(script: &mut Builder<'_>) {
     let span = script.pass(REPAIR_MS);
     match script.random.random_range(0..10) {
         0 | 1 => script.read_all(span.from_ms),
@@ -348,7 +347,7 @@ fn repair(script: &mut Script<'_>) {
 
 /// Lets the time for the repairs pass, while a client reads again and again: at the writer, or at a home that is
 /// likely to be behind.
-fn poll(script: &mut Script<'_>) {
+fn poll(script: &mut Builder<'_>) {
     let (span, homes) = (script.pass(REPAIR_MS), script.homes[script.main]);
     let home = script.nodes.iter().copied().rfind(|node| homes.contains(node)).expect("a key has homes");
     let (reader, every_ms) = (script.random.pick(&[script.nodes[0], home, home]), script.random.pick(&[90, 140]));
@@ -359,7 +358,7 @@ fn poll(script: &mut Script<'_>) {
 }
 
 /// Ends all faults, and reads everything as soon as the store is healthy. If there is time, one more value is put.
-fn healed(mut script: Script<'_>) -> Schedule {
+fn healed(mut script: Builder<'_>) -> Schedule {
     let heal_ms = script.now_ms;
     repair(&mut script);
     script.read_all(script.now_ms);
@@ -372,7 +371,7 @@ fn healed(mut script: Script<'_>) -> Schedule {
 }
 
 /// One put, and gets while its value may still be on its way to some home. It takes 150 ms.
-fn put_and_read(script: &mut Script<'_>) {
+fn put_and_read(script: &mut Builder<'_>) {
     let (writer, key, at_ms) = (script.node(), script.key(), script.pass(150).from_ms);
     let after = script.earlier_get(key, at_ms).filter(|_| script.random.random_bool(0.3));
     if !script.is_early && script.random.random_bool(0.5) {

@@ -1,42 +1,31 @@
-//! The promises, and how each one is checked against the history of a run.
+//! What must hold in a run, and the evidence that a run gives.
+
+mod answers;
+mod last_get;
+mod ledger;
+mod timeline;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::exercise::{Judge, Promise};
-use harness::processes::{self, Clients, Fact, evidence};
+use harness::processes::{self, Fact};
 use render::explain::{plural, thousands};
 
 use super::contract::{DISK_BYTES, DISK_BYTES_PER_KEY, Operation, Outcome, PROMPT_MS, REPAIR_MS};
-use super::ledger::{AT_HOME, COVERED, Ledger, SETTLED};
-use super::plan::Storing;
-use super::rules::{Concurrent, Fitting};
-use super::{schedules, timeline};
+use super::world::Storing;
+use answers::Concurrent;
+use ledger::Ledger;
 
-const SIBLINGS: &str = "a get returns two values side by side";
-const REPLACING: &str = "a put with a context is answered";
-const GONE: &str = "a node never returns";
-const AWAY: &str = "a put is answered by two nodes that are not its homes";
-const HANDED: &str = "a stand-in answers a put, and a home returns a value";
+pub use answers::Fitting;
+pub use last_get::{Kept, LAST};
+pub use ledger::{AT_HOME, COVERED, SETTLED};
+
+pub const SIBLINGS: &str = "a get returns two values side by side";
+pub const REPLACING: &str = "a put with a context is answered";
+pub const GONE: &str = "a node never returns";
+pub const AWAY: &str = "a put is answered by two nodes that are not its homes";
+pub const HANDED: &str = "a stand-in answers a put, and a home returns a value";
 
 type History = processes::History<Storing>;
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Clients<Storing>>> {
-    use evidence::{CUT_OFF, DELIVERED, DUPLICATED, RESTARTED};
-    use schedules::{any, fault_free, growth, handover, loss, pairs, probed, replacing};
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
-    vec![
-        promise("answers_fit_their_requests", 30, any, fitting, &[SIBLINGS, DUPLICATED, RESTARTED]),
-        promise("without_faults_a_get_covers_every_put", 30, fault_free, kept, &[COVERED, DELIVERED]),
-        promise("replaced_values_do_not_return", 80, replacing, concurrent, &[SIBLINGS, REPLACING, CUT_OFF]),
-        promise("no_answered_put_is_lost", 160, any, kept, &[COVERED, CUT_OFF, RESTARTED]),
-        promise("a_put_outlives_any_one_node", 300, loss, kept, &[COVERED, GONE]),
-        promise("every_home_gets_every_put", 200, probed, at_home, &[AT_HOME, RESTARTED]),
-        promise("any_two_nodes_are_enough", 80, pairs, prompt, &[AWAY]),
-        promise("other_nodes_hand_everything_over", 50, handover, handed_over, &[HANDED]),
-        promise("contexts_stay_small", 24, growth, small_contexts, &[SETTLED, REPLACING]),
-    ]
-}
 
 /// Counts the evidence that several promises need.
 fn count(seen: &History, evidence: &mut Evidence) {
@@ -49,34 +38,39 @@ fn count(seen: &History, evidence: &mut Evidence) {
     evidence.count_many(REPLACING, is_answered.into());
 }
 
-fn fitting(seen: &History, evidence: &mut Evidence) -> Verdict {
+/// Answers fit their requests.
+pub fn fitting(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.keeps(Fitting::default())
 }
 
-fn concurrent(seen: &History, evidence: &mut Evidence) -> Verdict {
+/// Replaced values do not return.
+pub fn concurrent(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.keeps(Concurrent::default())
 }
 
-fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
+/// No answered put is lost.
+pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     Ledger::of(seen).nothing_is_lost(evidence)
 }
 
-fn at_home(seen: &History, evidence: &mut Evidence) -> Verdict {
+/// Every home gets every put, and settled gets agree.
+pub fn at_home(seen: &History, evidence: &mut Evidence) -> Verdict {
     let ledger = Ledger::of(seen);
     ledger.homes_have_all(evidence)?;
     ledger.settled_gets_agree()
 }
 
-fn small_contexts(seen: &History, evidence: &mut Evidence) -> Verdict {
+/// Contexts stay small.
+pub fn small_contexts(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     Ledger::of(seen).contexts_are_small(evidence)
 }
 
 /// A node answers in time whenever it can work with another node.
-fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
     let links = |node| {
         let others = seen.nodes().filter(|other| *other != node);
         others.flat_map(|other| timeline::linked(seen, [node, other]).into_iter().map(move |it| (other, it))).collect()
@@ -111,7 +105,7 @@ fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// The disk of a stand-in is nearly empty at the end. The schedules end [`REPAIR_MS`] after all faults and requests.
-fn handed_over(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn handed_over(seen: &History, evidence: &mut Evidence) -> Verdict {
     let homes = &seen.run.extra.homes;
     let puts = || seen.requests().filter(|(.., request)| request.operation != Operation::Get);
     let is_home = |node: &NodeId| puts().any(|(.., put)| homes[put.key].contains(node));

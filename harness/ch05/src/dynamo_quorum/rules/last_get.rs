@@ -1,0 +1,56 @@
+//! The rule of the small clusters that end with a get. Their puts carry no context, so every answered value must stay.
+
+use std::collections::BTreeMap;
+
+use explore::{Breach, Verdict};
+use harness::NodeId;
+use harness::processes::{Fact, Rule};
+use render::explain::thousands;
+
+use super::super::contract::{Answer, Outcome, REPAIR_MS, Request, RequestId, Value};
+use super::super::world::{Storing, listed};
+
+/// The id of the get that is requested when the store is healthy again.
+pub const LAST: RequestId = RequestId(9);
+
+/// The last get returns the values of all puts that were answered before it.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub struct Kept {
+    /// The values that the get must return, each with the node that has answered its put.
+    answered: BTreeMap<Value, NodeId>,
+    is_asked: bool,
+    is_over: bool,
+}
+
+impl Rule<Storing> for Kept {
+    fn see(&mut self, node: NodeId, fact: &Fact<Storing>) -> Verdict {
+        match fact {
+            Fact::Asked(Request { id: LAST, .. }) => self.is_asked = true,
+            Fact::Told(Answer { id, outcome: Outcome::Stored }) if !self.is_asked => {
+                self.answered.insert(id.0.into(), node);
+            }
+            Fact::Told(Answer { id: LAST, outcome: Outcome::Found { values, .. } }) => {
+                self.is_over = true;
+                if let Some((value, by)) = self.answered.iter().find(|(value, _)| !values.contains(value)) {
+                    let (values, ms) = (listed(values), thousands(REPAIR_MS));
+                    return Err(Breach::new(
+                        format!("{by} answered the put of {value}, but a get at {node} returned {values}"),
+                        format!("{value} among the values: nothing replaces it, and there was no fault for {ms} ms"),
+                        values,
+                    ));
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn settled(&self) -> Verdict {
+        if self.is_over { Ok(()) } else { Err(Breach::new("the last get has no answer", "an answer", "no answer")) }
+    }
+
+    /// Another promise is about missing answers.
+    fn overdue(&self) -> Verdict {
+        Ok(())
+    }
+}

@@ -89,7 +89,7 @@ impl Copy {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // What does a node ask the others, and what do they answer?
+    // learner: | // Stage 1: what does a node ask the homes, and what do they answer?
     /// Send me your copy.
     Read { id: RequestId, key: Key },
     /// This is my copy.
@@ -105,7 +105,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     // learner: begin
-    // learner: | // What if the homes don't answer? And how do they catch up later?
+    // learner: | // Stage 3: what if the homes don't answer? Stage 4: how do they catch up later?
     /// This request still has too few answers.
     Retry(RequestId),
     /// Some home may lack a part of this node's copy of the key.
@@ -139,7 +139,7 @@ enum Goal {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // Its copies, and what else?
+    // learner: | // Its copy of each key, and what does it know of each open request?
     /// This node's copy of each key, always the same as on the disk.
     copies: Vec<Copy>,
     /// For each key whose [`Timer::Offer`] runs, the homes that have not acknowledged the present copy.
@@ -158,7 +158,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("start, or restart after a crash")
+        // learner: | todo!("stage 1: start with empty copies; stage 5: restart from the disk")
         let keys = 0..context.config().homes.len();
         let copies = keys.clone().map(|key| context.disk().read(&format!("copy {key}")).unwrap_or_default()).collect();
         let mut node = Node { copies, behind: BTreeMap::new(), tasks: BTreeMap::new() };
@@ -174,7 +174,7 @@ impl Process for Node {
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (request, context);
-        // learner: | todo!("start working on it: the answer can come later")
+        // learner: | todo!("stage 1: ask the homes of the key; the answer comes later")
         let Request { id, key, operation } = request;
         let goal = match operation {
             Operation::Get => Goal::Get(self.copies[key].clone()),

@@ -110,45 +110,77 @@ pub struct Config {
     pub homes: Vec<[NodeId; 3]>,
 }
 
-/// A node of a store that takes writes on both sides of a partition, and loses none of them.
+/// A node of a store that takes writes on both sides of a partition, and loses none of them. There are 4 or 5 nodes and
+/// 1 to 3 keys. Any node may be asked about any key. Each promise also holds in the stages after its own.
 ///
-/// There are 4 or 5 nodes and 1 to 3 keys. Any node may be asked about any key. A run has at most 60 requests, of which
-/// at most 40 are puts, and all of them may come at once. It lasts at most 10,000 ms.
+/// # Stage 1: Two of three homes
 ///
-/// A message takes 1 to 10 ms. These are the *faults*: messages are lost, duplicated, or delayed by up to 1,000 ms (so
-/// they may arrive after the last fault); the network is partitioned; any number of nodes crash at any moment, and boot
-/// again from their disks, each at most 40 times. At most one node crashes and *never* returns. Its crash is a fault,
-/// but its absence afterwards is not. Timers are exact. Wall clocks may differ by up to 20 years, but they don't jump.
-///
-/// A put *replaces* the values that its get ([`after`](Operation::Put::after)) returned, and all values that those
-/// replace. It replaces nothing else. A get *covers* a put if it returns that put's value, or a value that replaces it.
-/// The store is *healthy* until the first fault, and whenever the last fault is [`REPAIR_MS`] (3,000 ms) or more ago. A
-/// get is *settled* if the store is healthy from its request to its answer, and no put of its key was requested from
-/// 3,000 ms before its request up to its answer.
-///
-/// It promises:
+/// There are no faults. A message takes 1 to 10 ms.
 ///
 /// - **Answers fit their requests.** A request gets at most one answer, of its kind, from the node that was asked. A
 ///   get returns only values of puts of its key that were requested before the answer, and no value twice.
-/// - **Replaced values do not return.** No get returns a value together with one that replaces it.
-/// - **No answered put is lost.** If the store is healthy from the request of a get to its answer, the get covers all
-///   puts of its key that were answered before it was requested. This holds even if a node never returns. A put that is
-///   not answered may take effect or not.
-/// - **Every home gets every put.** Suppose that 3,000 ms without a fault have passed since a put was answered. Then
-///   every get of its key that is requested at one of the key's homes covers the put, whatever fails later. Also, two
-///   settled gets of a key return the same values, unless there is a fault or a put of that key between them.
-/// - **Any two nodes are enough.** Suppose that from some moment on two nodes run, and no fault hits the messages
-///   between them. Then each answers within [`PROMPT_MS`] (300 ms) from that moment or from the request, whichever is
-///   later. Neither has to be a home. A node may forget the requests from before its last crash.
-/// - **Other nodes hand everything over.** Suppose that all nodes are up, and there was no fault and no request for
-///   3,000 ms. Take a node that is not a home of any key that was put. Its disk holds at most [`DISK_BYTES`] (64)
-///   bytes, plus [`DISK_BYTES_PER_KEY`] (32) for each configured key. Names count. Writes and removals count
-///   at once, even without a sync.
-/// - **Contexts stay small.** Suppose that all puts of a key so far were answered. Then the context of a settled get of
-///   that key has at most [`CONTEXT_BYTES_PER_NODE`] (16) bytes for each node of the cluster.
+/// - **Without faults, a get covers every put** of its key that was answered before the get was requested. A get
+///   *covers* a put if it returns that put's value, or a value that replaces it. Replacing can wait until stage 2.
 ///
-/// Nothing else is required. In particular, other gets may miss any puts. You decide on messages, timers, the bytes of
-/// a context, and what is on the disk.
+/// # Stage 2: Replace what was read
+///
+/// A put *replaces* the values that its get ([`after`](Operation::Put::after)) returned, and all values that those
+/// replace. It replaces nothing else.
+///
+/// - **Replaced values do not return.** No get returns a value together with one that replaces it.
+///
+/// # Stage 3: Any two nodes
+///
+/// The network has *faults*. It may be partitioned. Messages may be lost, duplicated, or delayed by up to [`DELAY_MS`]
+/// ms, so they may arrive after the last fault.
+///
+/// - **Any two nodes are enough.** Suppose that from some moment on two nodes run, and no fault hits the messages
+///   between them. Then each answers within [`PROMPT_MS`] ms of that moment, or of the request if that is later.
+///   Neither has to be a home.
+/// - Answers still fit their requests, and replaced values do not return. But a get may miss puts.
+///
+/// # Stage 4: Catch up
+///
+/// The store is *healthy* until the first fault, and whenever the last fault is [`REPAIR_MS`] ms or more ago.
+///
+/// - **No answered put is lost.** Suppose that the store is healthy from the request of a get to its answer. Then the
+///   get covers all puts of its key that were answered before it was requested.
+/// - **Every home gets every put.** Suppose that [`REPAIR_MS`] ms without a fault have passed since a put was answered.
+///   From then on, every get of its key that is requested at one of its homes covers the put, whatever fails later.
+/// - When nothing has happened for that long, gets agree: see *Settled* in the fine print.
+///
+/// # Stage 5: Crashes
+///
+/// Any number of nodes may crash at any moment, and boot again from their disks. A crash is a fault. A node may forget
+/// the requests from before its last crash.
+///
+/// At most one node crashes and *never* returns. Its crash is a fault, but its absence afterwards is not.
+///
+/// - **The earlier promises hold through crashes.**
+/// - **A put outlives any one node.** No answered put is lost, even if a node never returns.
+///
+/// # Stage 6: Stay small
+///
+/// - **Other nodes hand everything over.** Suppose that all nodes are up, and there was no fault and no request for
+///   [`REPAIR_MS`] ms. Take a node that is not a home of any key that was put. Its disk holds at most [`DISK_BYTES`]
+///   bytes, plus [`DISK_BYTES_PER_KEY`] bytes for each configured key.
+/// - **Contexts stay small.** Suppose that all puts of a key so far were answered. Then the context of a settled get of
+///   that key has at most [`CONTEXT_BYTES_PER_NODE`] bytes for each node of the cluster.
+/// - **Every promise holds at the limits**, which are in the fine print.
+///
+/// # Fine print
+///
+/// 1. **Limits.** A run has at most [`REQUESTS`] requests, of which at most [`PUTS`] are puts. All of them may come at
+///    once. It lasts at most [`RUN_MS`] ms. Each node restarts at most [`RESTARTS`] times.
+/// 2. **Settled.** A get is *settled* if the store is healthy from its request to its answer, and no put of its key was
+///    requested from [`REPAIR_MS`] ms before its request up to its answer. Two settled gets of a key return the same
+///    values, unless there is a fault or a put of that key between them.
+/// 3. **Other gets and puts.** A get that no promise names may miss any puts. A put that is not answered may take
+///    effect or not.
+/// 4. **Clocks.** Timers are exact. Wall clocks may differ by up to 20 years, but they don't jump.
+/// 5. **The disk.** Names count towards its size. Writes and removals count at once, even without a sync.
+/// 6. **Your design.** Nothing else is required. You decide on messages, timers, the bytes of a context, and what is on
+///    the disk.
 pub trait DynamoQuorum: Process<Config = Config, Input = Request, Output = Answer> {}
 // ANCHOR_END: store
 

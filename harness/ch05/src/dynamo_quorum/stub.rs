@@ -13,19 +13,19 @@ use ch05::dynamo_quorum::{CausalContext, Key, Operation, Outcome, RequestId, Val
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // What does a node ask the others, and what do they answer?
+    // Stage 1: what does a node ask the homes, and what do they answer?
 }
 
 /// The node's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    // What if the homes don't answer? And how do they catch up later?
+    // Stage 3: what if the homes don't answer? Stage 4: how do they catch up later?
 }
 
 /// A node's state. It is lost in a crash.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // Its copies, and what else?
+    // Its copy of each key, and what does it know of each open request?
 }
 
 impl Process for Node {
@@ -37,12 +37,12 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("start, or restart after a crash")
+        todo!("stage 1: start with empty copies; stage 5: restart from the disk")
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         let _ = (request, context);
-        todo!("start working on it: the answer can come later")
+        todo!("stage 1: ask the homes of the key; the answer comes later")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {

@@ -128,7 +128,8 @@ impl<'a> Ledger<'a> {
                         thousands(REPAIR_MS)
                     ),
                     format!("{} and {}", listed(first.values), listed(get.values)),
-                );
+                )
+                .by_fine_print("Settled");
                 return Err(breach.at(get.answered.event).because(first.answered.event));
             }
         }
@@ -152,7 +153,8 @@ impl<'a> Ledger<'a> {
                         "at most {most} bytes for a settled get: {CONTEXT_BYTES_PER_NODE} for each of {nodes} nodes"
                     ),
                     bytes,
-                );
+                )
+                .by_fine_print("Settled");
                 return Err(breach.at(get.answered.event));
             }
             evidence.count_many(SETTLED, (!get.values.is_empty()).into());

@@ -9,6 +9,7 @@ use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{self, Fact};
 use render::explain::{plural, thousands};
+use sim::Fault;
 
 use super::contract::{DISK_BYTES, DISK_BYTES_PER_KEY, Operation, Outcome, PROMPT_MS, REPAIR_MS};
 use super::world::Storing;
@@ -23,6 +24,7 @@ pub const SIBLINGS: &str = "a get returns two values side by side";
 pub const REPLACING: &str = "a put with a context is answered";
 pub const GONE: &str = "a node never returns";
 pub const AWAY: &str = "a put is answered by two nodes that are not its homes";
+pub const STRANDED: &str = "a put is answered in a partition without any of its homes";
 pub const HANDED: &str = "a stand-in answers a put, and a home returns a value";
 
 type History = processes::History<Storing>;
@@ -36,6 +38,20 @@ fn count(seen: &History, evidence: &mut Evidence) {
         seen.requests().filter(|(.., put)| matches!(put.operation, Operation::Put { after: Some(_), .. }));
     let is_answered = replacing.any(|(.., put)| seen.answers().any(|(_, answer)| answer.id == put.id));
     evidence.count_many(REPLACING, is_answered.into());
+}
+
+/// Whether a node has answered a put while it was cut off from all homes. Only then is there something to hand over.
+fn has_stranded_put(seen: &History) -> bool {
+    seen.requests().filter(|(.., request)| request.operation != Operation::Get).any(|(place, asked, put)| {
+        let homes = seen.run.extra.homes[put.key];
+        let answer = seen.end_of(place, |answer| answer.id == put.id).filter(|end| matches!(end.fact, Fact::Told(_)));
+        let Some(answer) = answer else { return false };
+        seen.faults.iter().any(|fault| {
+            let Fault::Partition { side, span } = fault else { return false };
+            let is_apart = homes.iter().all(|home| side.contains(home) != side.contains(&asked.node));
+            is_apart && span.from_ms <= asked.at_ms() && answer.at_ms() < span.until_ms
+        })
+    })
 }
 
 /// Answers fit their requests.
@@ -53,11 +69,13 @@ pub fn concurrent(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// No answered put is lost.
 pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
+    evidence.count_many(STRANDED, has_stranded_put(seen).into());
     Ledger::of(seen).nothing_is_lost(evidence)
 }
 
 /// Every home gets every put, and settled gets agree.
 pub fn at_home(seen: &History, evidence: &mut Evidence) -> Verdict {
+    evidence.count_many(STRANDED, has_stranded_put(seen).into());
     let ledger = Ledger::of(seen);
     ledger.homes_have_all(evidence)?;
     ledger.settled_gets_agree()
@@ -119,7 +137,8 @@ pub fn handed_over(seen: &History, evidence: &mut Evidence) -> Verdict {
             ),
             format!("at most {most} bytes: {DISK_BYTES}, and {DISK_BYTES_PER_KEY} for each key"),
             &bytes,
-        );
+        )
+        .by_fine_print("The disk");
         return Err(seen.missing(breach, node, format!("still has {bytes} on its disk")));
     }
     // An empty disk alone proves nothing: the node may never have taken a value, or may have dropped it.

@@ -2,10 +2,12 @@
 
 mod builder;
 mod phases;
+pub mod short;
 pub mod small;
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::Entry;
 use harness::processes::extremes::Allowed;
 use rand::RngExt;
 use rand::seq::SliceRandom;
@@ -26,6 +28,12 @@ const ENDING_MS: u64 = 4 * SHORTEST_MS + REPAIR_MS + ANSWER_MS;
 /// The faults of the extreme scenarios.
 pub fn extreme_faults() -> Allowed<Storing> {
     Allowed { delay_ms: DELAY_MS, pause_ms: 0, crashes: RESTARTS as u64, ..Allowed::within(RUN_MS) }
+}
+
+/// The schedule with only the faults of its network.
+pub fn without_crashes(mut schedule: Schedule) -> Schedule {
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { .. })));
+    schedule
 }
 
 /// Any faults, and then a healthy store.

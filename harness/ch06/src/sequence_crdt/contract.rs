@@ -4,7 +4,9 @@ use std::fmt;
 
 use harness::Process;
 use serde::{Deserialize, Serialize};
-use sim::{Protocol, Tone};
+
+#[doc(hidden)]
+pub use super::world::{Editing, Text};
 
 // ANCHOR: contract
 /// A change of the text that the node shows when it handles the request. Positions count characters, from 0.
@@ -89,66 +91,6 @@ pub const IDLE_BYTES: u64 = 1_000;
 
 /// What a node may send to another for each request, in bytes.
 pub const EDIT_BYTES: u64 = 64;
-
-/// The text that a node shows.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Text(pub String);
-
-/// The types of this contract.
-pub struct Editing;
-
-impl Protocol for Editing {
-    type Config = ();
-    type Input = Request;
-    type Output = Done;
-    type View = Text;
-    type Wire = ();
-
-    fn news(before: Option<&Text>, now: &Text) -> Vec<(Tone, String)> {
-        let (old, new) = (before.map(Text::characters).unwrap_or_default(), now.characters());
-        if old == new { Vec::new() } else { vec![(Tone::Plain, format!("shows {}", quote(&new, parting(&old, &new))))] }
-    }
-}
-
-sim::codec!(Request, Done, Text);
-
-impl Text {
-    /// The characters of the text.
-    pub(super) fn characters(&self) -> Vec<char> {
-        self.0.chars().collect()
-    }
-}
-
-impl Edit {
-    /// Makes this edit in a text. Returns the position and the character that it has inserted or deleted.
-    pub(super) fn apply(self, text: &mut Vec<char>) -> Option<(usize, char)> {
-        match self {
-            Edit::Insert { position, character } => {
-                let position = position.min(text.len());
-                text.insert(position, character);
-                Some((position, character))
-            }
-            Edit::Delete { position } => (position < text.len()).then(|| (position, text.remove(position))),
-        }
-    }
-}
-
-/// The first position at which two texts differ.
-pub(super) fn parting(one: &[char], other: &[char]) -> usize {
-    one.iter().zip(other).take_while(|(one, other)| one == other).count()
-}
-
-/// A text in quotes. Of a long text, only the part around this position is shown.
-pub(super) fn quote(text: &[char], position: usize) -> String {
-    const MOST: usize = 20;
-    let from = position.saturating_sub(MOST / 2).min(text.len().saturating_sub(MOST));
-    let until = text.len().min(from + MOST);
-    let dots = |is_cut: bool| is_cut.then_some(&'…');
-    format!(
-        "{:?}",
-        dots(from > 0).into_iter().chain(&text[from..until]).chain(dots(until < text.len())).collect::<String>()
-    )
-}
 
 impl fmt::Display for Edit {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

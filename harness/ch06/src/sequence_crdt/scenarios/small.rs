@@ -2,8 +2,9 @@
 
 use search::{About, At, Bounds, Calm, Small};
 
-use super::contract::{AGREED_MS, Edit, Editing, Request};
-use super::rules::UpTo;
+use super::super::contract::{AGREED_MS, Edit, Request};
+use super::super::rules::UpTo;
+use super::super::world::Editing;
 
 /// The rule for a cluster of this size.
 pub fn rule<const LEVEL: u8, const NODES: usize>() -> UpTo<LEVEL> {

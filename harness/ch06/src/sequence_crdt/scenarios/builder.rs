@@ -13,8 +13,8 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::contract::{AGREED_MS, Editing, LONGEST_MS, MOST_CRASHES, MOST_REQUESTS};
-use super::workload::{Alphabet, Ask, LETTERS, Place, REVERSED};
+use super::super::contract::{AGREED_MS, LONGEST_MS, MOST_CRASHES, MOST_REQUESTS};
+use super::super::world::{Alphabet, Ask, Editing, LETTERS, Place, REVERSED};
 
 /// A run, with its requests and faults.
 pub type Schedule = processes::Schedule<Editing>;
@@ -39,7 +39,7 @@ pub const LONG_MS: u64 = LAST_MS - LATE_MS - 100;
 pub const LARGE: u64 = MOST_REQUESTS as u64 - 10;
 
 /// A schedule while it is drawn.
-pub struct Draft<'a> {
+pub struct Builder<'a> {
     /// The source of all choices.
     pub random: &'a mut Random,
     /// All nodes of the run.
@@ -63,7 +63,7 @@ pub struct Draft<'a> {
     entries: Vec<Entry<Ask>>,
 }
 
-impl<'a> Draft<'a> {
+impl<'a> Builder<'a> {
     /// A run without entries, whose moments lie within one of these times.
     pub fn new(draw: &'a mut Draw, busy_ms: &[u64], is_large: bool) -> Self {
         let busy_ms = busy_ms[draw.index as usize % busy_ms.len()];
@@ -75,7 +75,7 @@ impl<'a> Draft<'a> {
         let mut moments = vec![1, busy_ms - 30];
         moments.extend((0..random.random_range(1..=4)).map(|_| random.random_range(1..early_ms - 30)));
         moments.sort_unstable();
-        Draft {
+        Builder {
             deleting: random.pick(&[0.15, 0.3, 0.45]),
             random,
             nodes,
@@ -93,12 +93,12 @@ impl<'a> Draft<'a> {
 
     /// A run of this many nodes in a random order, which make a few edits in the first 100 ms.
     pub fn begun(draw: &'a mut Draw, sizes: &[usize]) -> Self {
-        let mut draft = Draft::new(draw, &[100], false);
-        draft.nodes = (0..draft.random.pick(sizes)).map(NodeId::new).collect();
-        draft.nodes.shuffle(draft.random);
-        draft.repeat(draft.nodes[0], Ask::Type(Place::End), 0, 3, 0);
-        draft.short_bursts(2);
-        draft
+        let mut run = Builder::new(draw, &[100], false);
+        run.nodes = (0..run.random.pick(sizes)).map(NodeId::new).collect();
+        run.nodes.shuffle(run.random);
+        run.repeat(run.nodes[0], Ask::Type(Place::End), 0, 3, 0);
+        run.short_bursts(2);
+        run
     }
 
     /// Any node.
@@ -345,7 +345,7 @@ impl<'a> Draft<'a> {
     pub fn faults(&mut self, staying_down: f64, restarting: f64) {
         self.network();
         if self.random.random_bool(staying_down) {
-            self.deaths();
+            self.lasting_crashes();
         }
         if self.random.random_bool(restarting) {
             self.crashes();
@@ -356,7 +356,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Some nodes stay down, and at least two are left.
-    fn deaths(&mut self) {
+    fn lasting_crashes(&mut self) {
         for _ in 0..self.random.random_range(1..=3).min(self.nodes.len() - 2) {
             let (node, at_ms) = (self.node(), self.time_ms());
             let at_ms = self.random.pick(&[at_ms, self.heal_ms - 3]);

@@ -10,7 +10,8 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule, Seen};
 
-use super::contract::{AGREED_MS, Done, Edit, Editing, Request, parting, quote};
+use super::super::contract::{AGREED_MS, Done, Edit, Request};
+use super::super::world::{Editing, first_difference, quote};
 
 /// The level at which an edit shows at once.
 pub const EDITS: u8 = 0;
@@ -99,7 +100,7 @@ impl Texts {
                     None => return self.show(node, text),
                     Some(_) if text == editor.text => {}
                     Some(edit) => {
-                        let position = parting(&text, &editor.text);
+                        let position = first_difference(&text, &editor.text);
                         let (shown, right) = (quote(&text, position), quote(&editor.text, position));
                         let happened = format!("{node} answered `{edit}`, and then showed {shown} instead of {right}");
                         return Err(Flaw::Plain(breach(happened, right, shown)));
@@ -254,7 +255,7 @@ pub fn are_equal(texts: &[(NodeId, Vec<char>)]) -> Verdict {
     let all: Vec<_> = texts.iter().map(|(_, text)| text).collect();
     let Err(violation) = check::replicas::converged(&all) else { return Ok(()) };
     let ((one, first), (other, second)) = (&texts[0], &texts[violation.at]);
-    let position = parting(first, second);
+    let position = first_difference(first, second);
     let (first, second, agreed_s) = (quote(first, position), quote(second, position), AGREED_MS / 1_000);
     let happened = format!(
         "{agreed_s} s after the last request and the last fault, {one} showed {first} and {other} showed {second}"

@@ -1,11 +1,79 @@
-//! What a run can contain. A schedule can't know the texts, so it names places, and clients turn them into positions.
+//! What a run can contain, and what a player may do.
+//!
+//! A schedule can't know the texts, so it names places, and clients turn them into positions.
 
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Data, Fact, History, Scenarios, Schedule, Step, Workload};
+use harness::processes::{Allow, Data, Fact, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use serde::{Deserialize, Serialize};
+use sim::{Protocol, Tone};
 
-use super::contract::{Edit, Editing, MOST_REQUESTS, Request};
+use super::contract::{Done, Edit, MOST_REQUESTS, Request};
+
+/// The text that a node shows.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Text(pub String);
+
+/// The types of this contract.
+pub struct Editing;
+
+impl Protocol for Editing {
+    type Config = ();
+    type Input = Request;
+    type Output = Done;
+    type View = Text;
+    type Wire = ();
+
+    fn news(before: Option<&Text>, now: &Text) -> Vec<(Tone, String)> {
+        let (old, new) = (before.map(Text::characters).unwrap_or_default(), now.characters());
+        if old == new {
+            Vec::new()
+        } else {
+            vec![(Tone::Plain, format!("shows {}", quote(&new, first_difference(&old, &new))))]
+        }
+    }
+}
+
+sim::codec!(Request, Done, Text);
+
+impl Text {
+    /// The characters of the text.
+    pub(super) fn characters(&self) -> Vec<char> {
+        self.0.chars().collect()
+    }
+}
+
+impl Edit {
+    /// Makes this edit in a text. Returns the position and the character that it has inserted or deleted.
+    pub(super) fn apply(self, text: &mut Vec<char>) -> Option<(usize, char)> {
+        match self {
+            Edit::Insert { position, character } => {
+                let position = position.min(text.len());
+                text.insert(position, character);
+                Some((position, character))
+            }
+            Edit::Delete { position } => (position < text.len()).then(|| (position, text.remove(position))),
+        }
+    }
+}
+
+/// The first position at which two texts differ.
+pub(super) fn first_difference(one: &[char], other: &[char]) -> usize {
+    one.iter().zip(other).take_while(|(one, other)| one == other).count()
+}
+
+/// A text in quotes. Of a long text, only the part around this position is shown.
+pub(super) fn quote(text: &[char], position: usize) -> String {
+    const MOST: usize = 20;
+    let from = position.saturating_sub(MOST / 2).min(text.len().saturating_sub(MOST));
+    let until = text.len().min(from + MOST);
+    let dots = |is_cut: bool| is_cut.then_some(&'…');
+    format!(
+        "{:?}",
+        dots(from > 0).into_iter().chain(&text[from..until]).chain(dots(until < text.len())).collect::<String>()
+    )
+}
 
 /// The characters for the first requests of a run, one for each. It also decides how requests are numbered.
 pub type Alphabet = &'static str;
@@ -87,7 +155,6 @@ impl Workload for Editing {
     type Extra = Alphabet;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const WEIGHS_MESSAGES: bool = true;
 
     fn configs(schedule: &Schedule<Self>) -> Vec<()> {
@@ -125,5 +192,27 @@ impl Workload for Editing {
         let character = character.expect("these numbers are characters");
         let edit = if is_typed { Edit::Insert { position, character } } else { Edit::Delete { position } };
         Step::Ask(Request { number: number as u32, edit })
+    }
+}
+
+/// A playground with three nodes and an empty text.
+pub fn playground() -> Playground<Editing> {
+    Playground {
+        start: || Schedule::<Editing> { setup: Run::with(3, 0, 0, LETTERS), entries: Vec::new() },
+        menu: |_| {
+            vec![
+                ("type at the cursor", Ask::Type(Place::Cursor)),
+                ("type at the start", Ask::Type(Place::Start)),
+                ("type at the end", Ask::Type(Place::End)),
+                ("type in the middle", Ask::Type(Place::Percent(50))),
+                ("delete the first", Ask::Delete(Place::Start)),
+                ("delete in the middle", Ask::Delete(Place::Percent(50))),
+            ]
+        },
+        allows: |_, _| {
+            &[Allow::Loss, Allow::DelayUpTo { most_ms: 2_000 }, Allow::Duplication, Allow::Crash, Allow::EarlyTimer]
+        },
+        limits: NO_PAUSES,
+        promises: Vec::new(),
     }
 }

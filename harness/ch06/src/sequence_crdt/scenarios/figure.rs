@@ -8,9 +8,9 @@ use harness::processes::{Clients, Entry, Run, Schedule};
 use render::chart::{Chart, Series};
 use sim::{Choice, Fault, Span};
 
-use super::contract::{AGREED_MS, Editing, quote};
-use super::timing::text_at;
-use super::workload::{Alphabet, Ask, Place};
+use super::super::contract::AGREED_MS;
+use super::super::rules::text_at;
+use super::super::world::{Alphabet, Ask, Editing, Place, quote};
 
 /// The characters in the order in which they are typed: a greeting, and then two names in turns.
 const TYPED: Alphabet = "Hi !TLoumcy";

@@ -9,8 +9,9 @@ use harness::processes::{self, Fact, Sends, TimedFact};
 use render::explain::plural;
 use sim::Lane;
 
-use super::contract::{AGREED_MS, EDIT_BYTES, Editing, IDLE_BYTES, quote};
-use super::rules::are_equal;
+use super::super::contract::{AGREED_MS, EDIT_BYTES, IDLE_BYTES};
+use super::super::world::{Editing, quote};
+use super::texts::are_equal;
 
 type History = processes::History<Editing>;
 

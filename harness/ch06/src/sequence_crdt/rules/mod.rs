@@ -1,0 +1,63 @@
+//! What must hold in a run, and the evidence that a run gives.
+
+mod texts;
+mod timing;
+
+use explore::{Evidence, Verdict};
+use harness::processes::{self, Fact};
+
+use super::contract::Edit;
+use super::world::Editing;
+use timing::{answers_at_once, costs_little, grow_together};
+
+pub use texts::{CHARACTERS, EDITS, ORDER, UpTo, WORDS};
+pub use timing::text_at;
+
+type History = processes::History<Editing>;
+
+pub const ANSWERED: &str = "an edit is answered";
+pub const MERGED: &str = "all nodes end with one text that has characters from several of them";
+
+/// Counts the evidence that a run provides. Nodes that never talk keep most promises easily.
+fn count(seen: &History, evidence: &mut Evidence) {
+    evidence.count_many(ANSWERED, seen.answers().next().is_some().into());
+    let texts: Vec<_> = seen.nodes().map(|node| text_at(seen, node, u64::MAX)).collect();
+    let is_there = |edit| matches!(edit, Edit::Insert { character, .. } if texts[0].contains(&character));
+    let mut writers = seen.requests().filter(|(.., request)| is_there(request.edit)).map(|(_, asked, _)| asked.node);
+    let are_several = writers.next().is_some_and(|first| writers.any(|other| other != first));
+    evidence.count_many(MERGED, (are_several && texts.iter().all(|text| *text == texts[0])).into());
+}
+
+/// Every request is answered, and every text keeps the rules up to this level.
+pub fn keeps<const LEVEL: u8>(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    answers_at_once(seen)?;
+    seen.keeps(UpTo::<LEVEL>::among(seen.run.nodes))
+}
+
+/// The texts keep the rules up to this level, and agree in time.
+pub fn agrees<const LEVEL: u8>(seen: &History, evidence: &mut Evidence) -> Verdict {
+    keeps::<LEVEL>(seen, evidence)?;
+    grow_together(seen)
+}
+
+/// Whether a node crashes in the run.
+fn has_crash(seen: &History) -> bool {
+    seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Crashed))
+}
+
+/// A run with a crash keeps all promises about texts. Other checks report what goes wrong without one.
+pub fn survives(seen: &History, evidence: &mut Evidence) -> Verdict {
+    if has_crash(seen) { agrees::<WORDS>(seen, evidence) } else { Ok(()) }
+}
+
+/// The part of [`survives`] that has no deadline.
+pub fn survives_in_play(seen: &History, evidence: &mut Evidence) -> Verdict {
+    if has_crash(seen) { keeps::<WORDS>(seen, evidence) } else { Ok(()) }
+}
+
+/// No link carries more bytes than the requests allow.
+pub fn is_cheap(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    costs_little(seen)
+}

@@ -9,13 +9,13 @@ use serde::{Deserialize, Serialize};
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // How do you say where a character goes? And how does a node find out what it has missed?
+    // Stage 2: how do you tell the others of an edit?
 }
 
 /// What a node remembers until it crashes.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // The characters, and what else?
+    // The characters of its text.
 }
 
 impl Process for Node {
@@ -27,14 +27,14 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("start with an empty text, or restart after a crash")
+        todo!("stage 1: start with an empty text; stage 5: restart from the disk")
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         let _ = context;
         match request.edit {
-            Edit::Insert { .. } => todo!("insert the character, tell the others, and answer"),
-            Edit::Delete { .. } => todo!("delete the character, tell the others, and answer"),
+            Edit::Insert { .. } => todo!("stage 1: insert the character, and answer"),
+            Edit::Delete { .. } => todo!("stage 1: delete the character, and answer"),
         }
     }
 
@@ -45,12 +45,12 @@ impl Process for Node {
 
     fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
         let _ = context;
-        todo!("repair what the network has lost")
+        todo!("stage 4: send again what the network may have lost")
     }
 }
 
 impl SharedText for Node {
     fn text(&self) -> String {
-        todo!("the characters that are not deleted, in order")
+        todo!("stage 1: the characters, in order")
     }
 }

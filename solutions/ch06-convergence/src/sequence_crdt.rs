@@ -48,7 +48,7 @@ struct Item {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // How do you say where a character goes? And how does a node find out what it has missed?
+    // learner: | // Stage 2: how do you tell the others of an edit?
     /// Changes, in an order in which they can be applied.
     Changes(Vec<Change>),
     /// How many changes of each node the sender has.
@@ -60,7 +60,7 @@ pub enum Message {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // The characters, and what else?
+    // learner: | // The characters of its text.
     /// A replicated growable array, RGA (Roh et al. 2011).
     items: Vec<Item>,
     /// The changes in the order in which they were applied here.
@@ -141,7 +141,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("start with an empty text, or restart after a crash")
+        // learner: | todo!("stage 1: start with an empty text; stage 5: restart from the disk")
         let mut node = Node { items: Vec::new(), changes: Vec::new(), counts: vec![0; context.node_count()], time: 0 };
         // A torn record was never synced, so nobody has seen its changes here.
         for change in context.disk().log::<Vec<Change>>("changes").into_iter().flatten().flatten() {
@@ -156,8 +156,8 @@ impl Process for Node {
         // learner: begin
         // learner: | let _ = context;
         // learner: | match request.edit {
-        // learner: |     Edit::Insert { .. } => todo!("insert the character, tell the others, and answer"),
-        // learner: |     Edit::Delete { .. } => todo!("delete the character, tell the others, and answer"),
+        // learner: |     Edit::Insert { .. } => todo!("stage 1: insert the character, and answer"),
+        // learner: |     Edit::Delete { .. } => todo!("stage 1: delete the character, and answer"),
         // learner: | }
         if let Some(operation) = self.operation(request.edit) {
             let id = Id { time: self.time + 1, node: context.me() };
@@ -191,7 +191,7 @@ impl Process for Node {
     fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("repair what the network has lost")
+        // learner: | todo!("stage 4: send again what the network may have lost")
         context.broadcast(Message::Counts(self.counts.clone()));
         context.set_timer((), GOSSIP_MS);
         // learner: end
@@ -201,7 +201,7 @@ impl Process for Node {
 impl SharedText for Node {
     fn text(&self) -> String {
         // learner: begin
-        // learner: | todo!("the characters that are not deleted, in order")
+        // learner: | todo!("stage 1: the characters, in order")
         self.visible().map(|item| item.character).collect()
         // learner: end
     }

@@ -12,7 +12,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise, when};
+use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::{self, Clients, Nodes};
@@ -22,7 +22,7 @@ use sim::Local;
 
 use rules::{ANSWERED, CHARACTERS, EDITS, MERGED, ORDER, WORDS, agrees, is_cheap, keeps, survives, survives_in_play};
 use scenarios::{anything, compactions, crashes, crowded, edits, handovers, long_texts, most_restarts, silence, words};
-use scenarios::{extreme_faults, figure, small};
+use scenarios::{calm, extreme_faults, figure, lasting, small, without_crashes};
 use world::{Editing, Text};
 
 pub use contract::{Done, Edit, Request, SharedText};
@@ -51,38 +51,51 @@ fn with(nodes: Nodes<Editing>) -> Exercise {
         .with_figure(move || figure::draw(&Clients { nodes }))
 }
 
+// The checks under which scenarios of other promises count.
+const BAD_NETWORK: &str = "the_earlier_promises_hold_on_a_bad_network";
+const AFTER_CRASHES: &str = "all_texts_grow_together_after_crashes";
+const LIMITS: &str = "every_promise_holds_at_the_limits";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
 ///
 /// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change.
+/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
     let promise = promise::<Clients<Editing>>;
     vec![
-        promise("an_edit_shows_at_once", keeps::<EDITS>, &[ANSWERED, CUT_OFF])
+        promise("an_edit_shows_at_once", keeps::<EDITS>, &[ANSWERED])
+            .random("no_faults", runs(20), |draw| calm::edits(draw, 12))
+            .scripted("special_characters", runs(1), calm::special_characters)
             .numbered(24)
-            .random("most_edits", when(|index| index % 8 == 7), |draw| edits(draw, true))
-            .random("bad_network", 0.., |draw| edits(draw, false))
+            .random("most_edits", when(|index| index % 8 == 7), |draw| edits(draw, true)).under(LIMITS)
+            .random("bad_network", 0.., |draw| edits(draw, false)).under(BAD_NETWORK)
             .played(),
 
-        promise("no_character_is_lost_or_comes_back", keeps::<CHARACTERS>, &[MERGED, DUPLICATED])
+        promise("no_character_is_lost_or_comes_back", keeps::<CHARACTERS>, &[MERGED])
+            .scripted("taking_turns", runs(3), calm::taking_turns)
+            .random("no_faults", runs(16), |draw| calm::edits(draw, 25))
             .numbered(16)
-            .random("most_edits", when(|index| index % 8 == 7), |draw| edits(draw, true))
-            .random("bad_network", 0.., |draw| edits(draw, false))
+            .random("most_edits", when(|index| index % 8 == 7), |draw| edits(draw, true)).under(LIMITS)
+            .random("bad_network", 0.., |draw| edits(draw, false)).under(BAD_NETWORK)
             .played(),
 
-        // These runs are short, and a correct node may send nothing while a partition lasts.
         promise("characters_keep_their_order", keeps::<ORDER>, &[MERGED])
+            .random("no_faults", runs(16), |draw| calm::edits(draw, 30))
+            .random("all_at_once", runs(16), calm::all_at_once)
+            .scripted("long_words", runs(1), calm::long_words)
             .numbered(40)
-            .random("bad_network", 0.., crowded)
+            .random("bad_network", 0.., crowded).under(BAD_NETWORK)
             .search("around_a_deletion", look(nodes, small::around_a_deletion, small::rule::<ORDER, 3>))
+            .under(BAD_NETWORK)
             .played(),
 
-        promise("words_are_not_mixed", keeps::<WORDS>, &[MERGED, CUT_OFF])
+        promise("words_are_not_mixed", keeps::<WORDS>, &[MERGED])
+            .random("no_faults", runs(12), calm::words)
             .numbered(30)
-            .random("most_edits", when(|index| index % 10 == 9), |draw| words(draw, true))
-            .random("bad_network", 0.., |draw| words(draw, false))
-            .search("two_words", look(nodes, small::two_words, small::rule::<WORDS, 2>))
+            .random("most_edits", when(|index| index % 10 == 9), |draw| words(draw, true)).under(LIMITS)
+            .random("bad_network", 0.., |draw| words(draw, false)).under(BAD_NETWORK)
+            .search("two_words", look(nodes, small::two_words, small::rule::<WORDS, 2>)).under(BAD_NETWORK)
             .played(),
 
         promise("a_crash_loses_nothing", survives, &[MERGED, RESTARTED])
@@ -94,18 +107,24 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
             .played_by(survives_in_play),
 
         promise("all_texts_grow_together", agrees::<ORDER>, &[MERGED, LOST, CUT_OFF])
+            .scripted("lasting_faults", runs(2), lasting)
             .numbered(156)
-            .random("any_faults", when(|index| index % 156 < 72), anything)
+            .random("any_faults", when(|index| index % 156 < 72), anything).under(AFTER_CRASHES)
             // Short runs are cheap, and the order of arrival goes wrong most often in them.
             .random("crowded", when(|index| index % 156 < 114), crowded)
-            .random("most_restarts", when(|index| index % 156 < 122), most_restarts)
-            .random("handovers", when(|index| index % 156 < 144), handovers)
-            .scripted("long_silence", 0.., silence)
+            .random("most_restarts", when(|index| index % 156 < 122), most_restarts).under(LIMITS)
+            .random("handovers", when(|index| index % 156 < 144), handovers).under(AFTER_CRASHES)
+            .scripted("long_silence", 0.., silence).under(LIMITS)
+            .random("no_crashes", runs(12), |draw| without_crashes(anything(draw)))
             .search("late", look(nodes, small::late, small::rule::<ORDER, 2>))
-            .extremes(&extreme_faults(), Counts::USUAL),
+            .extremes(&extreme_faults(), Counts::USUAL).under(LIMITS),
 
         promise("an_edit_costs_little", is_cheap, &[MERGED])
             .numbered(24)
             .random("long_texts", 0.., long_texts),
+
+        gathered(BAD_NETWORK, &[MERGED, CUT_OFF, DUPLICATED]),
+        gathered(AFTER_CRASHES, &[MERGED, RESTARTED]),
+        gathered(LIMITS, &[MERGED]),
     ]
 }

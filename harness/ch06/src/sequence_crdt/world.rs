@@ -9,7 +9,7 @@ use harness::processes::{Allow, Data, Fact, History, NO_PAUSES, Playground, Run,
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
-use super::contract::{Done, Edit, MOST_REQUESTS, Request};
+use super::contract::{Done, Edit, LONGEST_DELAY_MS, MOST_REQUESTS, Request};
 
 /// The text that a node shows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -210,7 +210,13 @@ pub fn playground() -> Playground<Editing> {
             ]
         },
         allows: |_, _| {
-            &[Allow::Loss, Allow::DelayUpTo { most_ms: 2_000 }, Allow::Duplication, Allow::Crash, Allow::EarlyTimer]
+            &[
+                Allow::Loss,
+                Allow::DelayUpTo { most_ms: LONGEST_DELAY_MS },
+                Allow::Duplication,
+                Allow::Crash,
+                Allow::EarlyTimer,
+            ]
         },
         limits: NO_PAUSES,
         promises: Vec::new(),

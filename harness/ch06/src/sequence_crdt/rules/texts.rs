@@ -237,7 +237,8 @@ impl Texts {
                          {intruder} had not heard of {first:?} when it typed {between:?}"
                     );
                     let expected = format!("{between:?} before {first:?} or after {second:?}");
-                    return Err(Flaw::Plain(breach(happened, expected, shown)));
+                    let mixed = Breach::new(happened, expected, shown).by_fine_print("Heard of");
+                    return Err(Flaw::Plain(Box::new(mixed)));
                 }
             }
         }

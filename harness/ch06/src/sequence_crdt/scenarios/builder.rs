@@ -59,7 +59,7 @@ pub struct Builder<'a> {
     /// Whether the run starts with the characters of [`SPECIAL`].
     is_special: bool,
     /// Whether the run has letters and small request numbers. The first runs do, because most stories come from them.
-    is_plain: bool,
+    pub is_plain: bool,
     entries: Vec<Entry<Ask>>,
 }
 
@@ -195,11 +195,25 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// The first node begins the run with the characters of [`SPECIAL`].
+    pub fn special_characters(&mut self) {
+        self.is_special = true;
+        self.repeat(self.nodes[0], Ask::Type(Place::End), 0, SPECIAL.chars().count() as u64, 0);
+    }
+
+    /// An insertion and a deletion beyond the end of the text.
+    pub fn beyond_the_end(&mut self) {
+        for verb in [Ask::Type, Ask::Delete] {
+            let (node, at_ms) = (self.node(), self.time_ms());
+            let place = self.random.pick(&[Place::Beyond(1), Place::Beyond(usize::MAX), Place::Far]);
+            self.repeat(node, verb(place), at_ms, 1, 0);
+        }
+    }
+
     /// The edits of a run: mostly a few dozen.
     pub fn edits(&mut self) {
-        self.is_special = self.random.random_bool(0.15);
-        if self.is_special {
-            self.repeat(self.nodes[0], Ask::Type(Place::End), 0, SPECIAL.chars().count() as u64, 0);
+        if self.random.random_bool(0.15) {
+            self.special_characters();
         }
         if self.random.random_bool(if self.is_large { 0.85 } else { 0.06 }) {
             let (at_ms, every_ms) = (self.random.pick(&self.moments[..2]), self.random.pick(&[0, 0, 1, 2, 10]));

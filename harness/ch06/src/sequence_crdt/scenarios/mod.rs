@@ -1,33 +1,51 @@
 //! The random runs. Each promise chooses its ingredients from the generator.
 
 mod builder;
+pub mod calm;
 pub mod figure;
 pub mod small;
 
 use harness::exercise::Draw;
+use harness::processes::Entry;
 use harness::processes::extremes::Allowed;
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::contract::{AGREED_MS, LONGEST_MS, MOST_CRASHES, MOST_REQUESTS};
+use super::contract::{AGREED_MS, LONGEST_DELAY_MS, LONGEST_MS, MOST_CRASHES, MOST_REQUESTS};
 use super::world::{Ask, Editing, Place};
 use builder::{Builder, LARGE, LAST_MS, LONG_MS, Schedule};
 
 /// The faults of the extreme scenarios.
 pub fn extreme_faults() -> Allowed<Editing> {
-    Allowed { delay_ms: 2_000, pause_ms: 0, crashes: MOST_CRASHES, ..Allowed::within(LONGEST_MS) }
+    Allowed { delay_ms: LONGEST_DELAY_MS, pause_ms: 0, crashes: MOST_CRASHES, ..Allowed::within(LONGEST_MS) }
+}
+
+/// The schedule with only the faults of its network and its clocks.
+pub fn without_crashes(mut schedule: Schedule) -> Schedule {
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { .. })));
+    schedule
+}
+
+/// One node is cut off and messages are lost, for longer than a node may be silent. So even the slowest node meets
+/// these faults.
+pub fn lasting(draw: &mut Draw) -> Schedule {
+    let mut run = Builder::begun(draw, &[4]);
+    let span = Span::new(0, 2 * AGREED_MS + 500);
+    for node in run.nodes.clone() {
+        run.repeat(node, Ask::Type(Place::End), 200, 2, AGREED_MS);
+    }
+    run.fault(Fault::Partition { side: vec![run.nodes[0]], span });
+    run.fault(Fault::Lossy { percent: 60, span });
+    run.heal_ms = span.until_ms;
+    run.finish(0)
 }
 
 /// Edits on a bad network. Some of them are beyond the end of the text.
 pub fn edits(draw: &mut Draw, is_large: bool) -> Schedule {
     let mut run = Builder::new(draw, &[100, 600, 2_000, 600, 8_000], is_large);
     run.edits();
-    for verb in [Ask::Type, Ask::Delete] {
-        let (node, at_ms) = (run.node(), run.time_ms());
-        let place = run.random.pick(&[Place::Beyond(1), Place::Beyond(usize::MAX), Place::Far]);
-        run.repeat(node, verb(place), at_ms, 1, 0);
-    }
+    run.beyond_the_end();
     run.short_bursts(25);
     run.network();
     run.finish(0)

@@ -1,26 +1,31 @@
 //! **Shards that move.** Groups share the shards of a store, and hand them over while clients keep sending requests.
 //!
 //! - [`contract`]: what you implement ([`ShardMigration`]), hear ([`Input`]) and answer ([`Answer`]).
-//! - `workload`: what clients and the controller do, and what can be seen of a group.
-//! - `rules`: the rules that every run must obey.
-//! - `schedules`: the requests, the moves and the faults; `small`: small clusters, of which all runs are explored.
-//! - `promises`: which schedules test each promise, and how it is judged.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the requests, the moves and the faults, and the small clusters that are searched.
+//! - `world`: what clients and the controller do, what can be seen of a group, and the playground.
 
 pub mod contract;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod small;
-mod workload;
+mod world;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::processes::evidence::{DUPLICATED, RESTARTED};
+use harness::processes::extremes::Counts;
+use harness::processes::linearizable::Linearizable;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use search::{About, look};
 use sim::Local;
-use workload::{Moving, View};
+use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
+
+use rules::{MOVED, OneGroup, READ, REPEATED, Recovered};
+use scenarios::faults::{self, trouble};
+use scenarios::{Pace, calm, small};
+use world::{Moving, View};
 
 pub use contract::{Answer, Input, Outcome, ShardMigration};
 pub use store::{Assignment, Operation, Request, RequestId, Shard, shard_of};
@@ -45,9 +50,101 @@ fn nodes<G: ShardMigration>(configs: Vec<()>) -> Local<Moving, G> {
 }
 
 fn with(nodes: Nodes<Moving>) -> Exercise {
-    small::search(
-        Exercise::of_nodes("ch08", "shard_migration", nodes, promises::all(), playground::playground()),
-        nodes,
-    )
-    .never_five()
+    Exercise::from_node_table("ch08", "shard_migration", nodes, table(nodes), world::playground()).never_five()
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
+/// contain those, so they never change.
+#[rustfmt::skip]
+fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
+    let promise = promise::<Clients<Moving>>;
+    let order = |small| look(nodes, small, Linearizable::default);
+    let one_group = |small| look(nodes, small, OneGroup::default);
+    let recovery = |small| look(nodes, small, Recovered::default);
+    vec![
+        promise("a_read_returns_what_was_written", rules::linearizable, &[READ])
+            .numbered(8)
+            .random("no_moves", 0.., calm::still),
+
+        promise("who_does_not_serve_says_so", rules::says_so, &[READ, MOVED])
+            .numbered(8)
+            .random("slow_moves", when(|index| index % 4 == 0), |draw| calm::moving(draw, Pace::Slow))
+            .scripted("long_way", when(|index| index % 4 == 1), faults::long_way)
+            .random("groups_are_down", 0.., faults::down),
+
+        promise("a_move_loses_nothing", rules::nothing_lost, &[READ, MOVED])
+            .numbered(24)
+            .scripted("full_shard", when(|index| index % 6 == 5), calm::full)
+            .random("moves", 0.., |draw| calm::moving(draw, Pace::Any))
+            .search("there_and_back", order(|| small::there_and_back(About::Partitions, 1))),
+
+        promise("a_request_takes_effect_once", rules::linearizable, &[READ, MOVED, REPEATED])
+            .numbered(30)
+            .scripted("long_silence", [9], faults::long_silent)
+            .random("lost_messages", 0.., |draw| trouble(draw, &[Loss, OneWay, Pause, SlowNode]))
+            .search("retry_at_the_new_owner", order(small::once))
+            .search("write_while_it_leaves", order(small::meanwhile)),
+
+        promise("a_shard_has_one_group", rules::one_group, &[READ, MOVED])
+            .numbered(30)
+            .random("crashes_and_delays", 0.., |draw| trouble(draw, &[Crash, Delay, Loss, Partition]))
+            .search("round_trip", one_group(small::round_trip))
+            .search("third_group", one_group(small::further))
+            .search("crash_in_a_move", one_group(small::crash))
+            .played(),
+
+        promise("a_crash_loses_nothing", rules::nothing_lost, &[READ, MOVED, RESTARTED])
+            .numbered(40)
+            // At these indices all clients append in turn, so no put hides an operation that was applied twice.
+            .scripted("crash_in_a_compaction", when(|index| index % 12 == 5), faults::long_life)
+            .random("crashes", 0.., |draw| trouble(draw, &[Crash]))
+            .search("crash_in_a_move", order(small::crash))
+            .search("retry_after_a_crash", order(small::again))
+            .search("delayed_writes", order(small::soon))
+            .search("put_that_changes_nothing", order(small::unchanged))
+            .search("recovery", recovery(|| small::calm(About::Crashes, 1))),
+
+        promise("late_copies_change_nothing", rules::unchanged, &[READ, MOVED, DUPLICATED])
+            .numbered(30)
+            // At these indices all clients append in turn.
+            .scripted("a_day_later", [11, 23], faults::a_day_later)
+            .random("back_and_forth", when(|index| index % 5 == 4), faults::back_again)
+            .random("copies_and_delays", 0.., |draw| trouble(draw, &[Duplication, Delay]))
+            .search("there_and_back", order(|| small::there_and_back(About::Late, 2))),
+
+        promise("every_history_is_linearizable", rules::linearizable, &[READ, MOVED, REPEATED, RESTARTED])
+            .numbered(24)
+            .random("any_faults", 0.., |draw| trouble(draw, &Kind::ANY))
+            .played(),
+
+        promise("what_stays_is_not_disturbed", rules::undisturbed, &[READ, MOVED])
+            .numbered(12)
+            .scripted("one_group_hears_late", when(|index| index % 8 > 5), calm::half_known)
+            .random("groups_are_down", 0.., faults::down),
+
+        promise("a_move_is_quick", rules::quick, &[READ, MOVED])
+            .numbered(16)
+            .scripted("long_way", when(|index| index % 4 == 3), faults::long_way)
+            .random("groups_are_down", 0.., faults::down),
+
+        promise("a_move_takes_few_messages", rules::few_messages, &[READ, MOVED])
+            .numbered(8)
+            .scripted("one_group_hears_late", when(|index| index % 4 == 1), calm::half_known)
+            .scripted("full_shard", when(|index| index % 4 == 3), calm::full)
+            .random("one_by_one", 0.., calm::one_by_one),
+
+        promise("nothing_is_left_behind", rules::nothing_left, &[READ, MOVED])
+            .numbered(3)
+            .scripted("many_moves", [2], calm::restless)
+            .random("much_data", 0.., faults::heavy),
+
+        promise("all_comes_right_after_the_last_fault", rules::recovers, &[READ, MOVED])
+            .numbered(30)
+            .scripted("down_for_30_s", [9], faults::long_gone)
+            .random("any_faults", 0.., |draw| trouble(draw, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
+            .search("recovery", recovery(|| small::calm(About::Anything, 2)))
+            .extremes(&scenarios::allowed(), Counts::USUAL),
+    ]
 }

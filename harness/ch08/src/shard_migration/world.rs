@@ -1,16 +1,17 @@
-//! What clients and the controller do, and what can be seen of a group.
+//! What clients and the controller do, what can be seen of a group, and what a player may do.
 
 use std::borrow::Cow;
 use std::fmt;
 use std::ops::Range;
 
 use harness::NodeId;
-use harness::processes::{Act, Aimed, Data, Entry, Fact, History, Loss, Scenarios, Schedule, Step, Who, Workload};
+use harness::processes::{Act, Aimed, Data, Entry, Fact, History, Loss, Run, Schedule, Step, Who, Workload};
+use harness::processes::{Allow, Menu, Playground};
 use render::explain::{list_in_words, thousands};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 use store::patient::{self, Patient, RETRY_MS, Reply};
-use store::{Assignment, Request, RequestId, Shard};
+use store::{Assignment, Operation, Request, RequestId, Shard, shard_of};
 
 use super::contract::{Answer, Input, LATE_MS, Outcome, PATIENCE_MS, ShardMigration};
 
@@ -166,7 +167,6 @@ impl Workload for Moving {
     type Extra = Option<u64>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 
     fn configs(schedule: &Schedule<Moving>) -> Vec<()> {
@@ -258,4 +258,27 @@ impl Patient for Moving {
     fn servers(_: &Input, _: NodeId, history: &History<Moving>) -> Range<usize> {
         0..history.run.nodes
     }
+}
+
+/// A playground with three groups. The table says which promises judge a play.
+pub fn playground() -> Playground<Moving> {
+    Playground {
+        start: || Schedule::<Moving> { setup: Run::of(3, 0, 0), entries: Vec::new() },
+        menu,
+        allows: |_, _| Allow::ALL_BUT_TIMERS,
+        limits: "No timer fires early: a group may rely on clocks that run at the right rate.",
+        promises: Vec::new(),
+    }
+}
+
+fn menu(menu: &Menu<'_, Moving>) -> Vec<(&'static str, Wish)> {
+    let mut items = vec![("give it the shard of a", Wish::Own(shard_of(KEYS[0])))];
+    let client = |wish: &Wish| if let Wish::Ask(request) = wish { Some(request.id.client) } else { None };
+    if let Some((client, number)) = menu.client(9, client) {
+        let ask = |operation| Wish::Ask(Request { id: RequestId { client, number }, operation });
+        let (key, value) = (KEYS[0].to_owned(), format!("{} ", menu.fresh()));
+        items.push(("get a", ask(Operation::Get { key: key.clone() })));
+        items.push(("append to a", ask(Operation::Append { key, value })));
+    }
+    items
 }

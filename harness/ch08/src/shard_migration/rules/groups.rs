@@ -1,4 +1,4 @@
-//! The rules that every run must obey.
+//! Who serves which shard: the rules that look at one fact after another, so that a search can use them too.
 
 use std::collections::BTreeMap;
 
@@ -11,8 +11,8 @@ use render::explain::thousands;
 use store::patient::Answered;
 use store::{Assignment, Operation, Request, RequestId, SHARDS, Shard, shard_of};
 
-use super::contract::{Answer, Input, Outcome, PATIENCE_MS};
-use super::workload::{Moving, View};
+use crate::shard_migration::contract::{Answer, Input, Outcome, PATIENCE_MS};
+use crate::shard_migration::world::{Moving, View};
 
 impl Served for Moving {
     type Object = Map;
@@ -183,12 +183,12 @@ impl Groups {
 
 /// In the end every shard is at its owner, and every client is answered.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Right {
+pub struct Recovered {
     groups: Groups,
     answered: Answered,
 }
 
-impl Rule<Moving> for Right {
+impl Rule<Moving> for Recovered {
     fn see(&mut self, node: NodeId, fact: &Fact<Moving>) -> Verdict {
         self.groups.see(node, fact);
         self.answered.see(node, fact)

@@ -1,176 +1,60 @@
-//! What is promised, and how each promise is judged from what was seen.
+//! What must hold in a run, judged from what was seen.
+
+mod costs;
+mod groups;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::exercise::{Judge, Promise};
-use harness::processes::evidence::{DUPLICATED, RESTARTED};
-use harness::processes::{self, Clients, Fact, TimedFact};
-use render::explain::{list_in_words, plural, thousands};
+use harness::processes::{self, Fact, TimedFact};
+use render::explain::list_in_words;
 use sim::Lane;
-use sim::swarm::Kind;
-use store::{Operation, RequestId, Shard, shard_of};
+use store::{RequestId, Shard, shard_of};
 
-use super::contract::{ANSWER_MS, Answer, Input, MESSAGES_EACH, MOVE_MS, Outcome, SPARE_BYTES, TURN_MS};
-use super::rules::{Groups, OneGroup, Right};
-use super::schedules::{
-    Pace, a_day_later, back_again, calm, down, full, half_known, heavy, long_gone, long_life, long_silent, long_way,
-    one_by_one, restless, still, trouble,
-};
-use super::workload::{KEYS, Moving};
+use super::contract::{ANSWER_MS, Answer, Input, MOVE_MS, Outcome};
+use super::world::Moving;
+use groups::Groups;
 
-const READ: &str = "a read returns what was written";
-const REPEATED: &str = "a client retries a request that has no answer";
-const MOVED: &str = "a shard is served by a different group than before";
+pub use costs::{few_messages, nothing_left};
+pub use groups::{OneGroup, Recovered};
+
+pub const READ: &str = "a read returns what was written";
+pub const REPEATED: &str = "a client retries a request that has no answer";
+pub const MOVED: &str = "a shard is served by a different group than before";
 
 type History = processes::History<Moving>;
 
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Clients<Moving>>> {
-    use Kind::{Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
-    vec![
-        promise("a_read_returns_what_was_written", 8, still, linearizable, &[READ]),
-        promise(
-            "who_does_not_serve_says_so",
-            8,
-            |draw| match draw.index % 4 {
-                0 => calm(draw, Pace::Slow),
-                // A group has sent a shard to a group that is down, and then hears that the shard is assigned to
-                // others.
-                1 => long_way(draw),
-                _ => down(draw),
-            },
-            says_so,
-            &[READ, MOVED],
-        ),
-        promise(
-            "a_move_loses_nothing",
-            24,
-            |draw| if draw.index % 6 == 5 { full(draw) } else { calm(draw, Pace::Any) },
-            whole,
-            &[READ, MOVED],
-        ),
-        promise(
-            "a_request_takes_effect_once",
-            30,
-            |draw| match draw.index {
-                9 => long_silent(draw),
-                _ => trouble(draw, &[Loss, OneWay, Pause, SlowNode]),
-            },
-            linearizable,
-            &[READ, MOVED, REPEATED],
-        ),
-        promise(
-            "a_shard_has_one_group",
-            30,
-            |draw| trouble(draw, &[Crash, Delay, Loss, Partition]),
-            one_group,
-            &[READ, MOVED],
-        ),
-        promise(
-            "a_crash_loses_nothing",
-            40,
-            // In these runs all clients append in turn, so no put hides an operation that was applied twice.
-            |draw| if draw.index % 12 == 5 { long_life(draw) } else { trouble(draw, &[Crash]) },
-            whole,
-            &[READ, MOVED, RESTARTED],
-        ),
-        promise(
-            "late_copies_change_nothing",
-            30,
-            |draw| match draw.index {
-                // In these runs all clients append in turn.
-                11 | 23 => a_day_later(draw),
-                index if index % 5 == 4 => back_again(draw),
-                _ => trouble(draw, &[Duplication, Delay]),
-            },
-            unchanged,
-            &[READ, MOVED, DUPLICATED],
-        ),
-        promise(
-            "every_history_is_linearizable",
-            24,
-            |draw| trouble(draw, &Kind::ANY),
-            linearizable,
-            &[READ, MOVED, REPEATED, RESTARTED],
-        ),
-        promise(
-            "what_stays_is_not_disturbed",
-            12,
-            |draw| if draw.index % 8 > 5 { half_known(draw) } else { down(draw) },
-            undisturbed,
-            &[READ, MOVED],
-        ),
-        promise(
-            "a_move_is_quick",
-            16,
-            |draw| if draw.index % 4 == 3 { long_way(draw) } else { down(draw) },
-            quick,
-            &[READ, MOVED],
-        ),
-        promise(
-            "a_move_takes_few_messages",
-            8,
-            |draw| match draw.index % 4 {
-                1 => half_known(draw),
-                3 => full(draw),
-                _ => one_by_one(draw),
-            },
-            frugal,
-            &[READ, MOVED],
-        ),
-        promise(
-            "nothing_is_left_behind",
-            3,
-            |draw| if draw.index == 2 { restless(draw) } else { heavy(draw) },
-            small,
-            &[READ, MOVED],
-        ),
-        promise(
-            "all_comes_right_after_the_last_fault",
-            30,
-            |draw| match draw.index {
-                9 => long_gone(draw),
-                _ => trouble(draw, &[Crash, Pause, Partition, OneWay, Loss, Duplication]),
-            },
-            right,
-            &[READ, MOVED],
-        ),
-    ]
-}
-
-fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.is_linearizable()
 }
 
-fn one_group(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn one_group(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.keeps(OneGroup::default())
 }
 
 /// Nothing is lost: no write, and no whole shard.
-fn whole(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn nothing_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
     linearizable(seen, evidence)?;
     in_the_end(seen)
 }
 
 /// Nothing is lost, and a shard that should stay never leaves, not even for a while.
-fn unchanged(seen: &History, evidence: &mut Evidence) -> Verdict {
-    whole(seen, evidence)?;
+pub fn unchanged(seen: &History, evidence: &mut Evidence) -> Verdict {
+    nothing_lost(seen, evidence)?;
     stays(seen)
 }
 
-fn right(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn recovers(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     in_the_end(seen)
 }
 
 /// Checks the final state. If no group serves a shard, the story shows the last time that a group did.
 fn in_the_end(seen: &History) -> Verdict {
-    seen.settles(Right::default()).map_err(|breach| {
+    seen.settles(Recovered::default()).map_err(|breach| {
         let mut groups = Groups::default();
         seen.facts.iter().for_each(|noted| groups.take(noted));
         let Some(lost) = Shard::all().find(|shard| groups.idle(*shard).is_some()) else { return breach };
@@ -207,9 +91,9 @@ fn count(seen: &History, evidence: &mut Evidence) {
 
 /// For each client, its last request that was answered. Copies of this request and of earlier ones need no answer.
 #[derive(Default)]
-struct Done(BTreeMap<u16, u32>);
+struct Finished(BTreeMap<u16, u32>);
 
-impl Done {
+impl Finished {
     fn see(&mut self, fact: &Fact<Moving>) {
         if let Fact::Told(Answer { id, outcome: Outcome::Value(_) | Outcome::Done }) = fact {
             let last = self.0.entry(id.client).or_default();
@@ -223,10 +107,10 @@ impl Done {
 }
 
 /// A group that does not serve a shard says so at once, and names the owner. A group that serves it never says so.
-fn says_so(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn says_so(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     let (mut groups, mut asked, mut told_us) = (Groups::default(), BTreeMap::new(), BTreeMap::new());
-    let mut done = Done::default();
+    let mut done = Finished::default();
     for (place, noted) in seen.facts.iter().enumerate() {
         let node = noted.node;
         groups.take(noted);
@@ -309,10 +193,10 @@ fn stays(seen: &History) -> Verdict {
 }
 
 /// Shards that stay are served all the time, and a group that serves a shard answers, whatever else happens.
-fn undisturbed(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn undisturbed(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     stays(seen)?;
-    let (mut groups, mut done) = (Groups::default(), Done::default());
+    let (mut groups, mut done) = (Groups::default(), Finished::default());
     for (place, asked) in seen.facts.iter().enumerate() {
         groups.take(asked);
         done.see(&asked.fact);
@@ -347,7 +231,7 @@ fn undisturbed(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// A shard that has to move does so soon, whatever happens to groups that are not involved.
-fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     let mut groups = Groups::default();
     // For each shard, the assignment by which its owner could be serving it, and since when.
@@ -383,85 +267,6 @@ fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
             }
         }
         noted.into_iter().for_each(|noted| groups.take(noted));
-    }
-    Ok(())
-}
-
-/// Groups send no more messages than the moves need.
-fn frugal(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    // For each group, when it was told of each assignment.
-    let mut told: BTreeMap<NodeId, Vec<u64>> = BTreeMap::new();
-    let mut all = Vec::new();
-    for noted in &seen.facts {
-        if let Fact::Asked(Input::News(news)) = &noted.fact {
-            told.entry(noted.node).or_default().resize(news.len(), noted.at_ms());
-            if news.len() > all.len() {
-                all.clone_from(news);
-            }
-        }
-    }
-    let (mut moves, mut turns) = (0, 0);
-    for (place, pair) in all.windows(2).enumerate() {
-        for shard in Shard::all().filter(|shard| pair[0].owner(*shard) != pair[1].owner(*shard)) {
-            let [from, to] = [&pair[0], &pair[1]]
-                .map(|assignment| told.get(&assignment.owner(shard)).and_then(|told| told.get(place + 1)));
-            moves += 1;
-            turns += from.zip(to).map_or(0, |(from, to)| from.abs_diff(*to).div_ceil(TURN_MS));
-        }
-    }
-    let (sent, most) = (seen.sent(), MESSAGES_EACH * (moves + turns));
-    if sent <= most {
-        return Ok(());
-    }
-    let (moves, sent) = (plural(moves, "time"), plural(sent, "message"));
-    let happened = format!("groups have sent each other {sent}, and a shard has moved {moves}");
-    let expected = format!(
-        "at most {most}: {MESSAGES_EACH} for each move, and {MESSAGES_EACH} for each {TURN_MS} ms in which only one \
-         of the two groups knows of the move"
-    );
-    let latest = seen.facts.last().expect("somebody was asked").event;
-    Err(Breach::new(happened, expected, sent).at(latest))
-}
-
-/// In the end a disk holds the shards of its group, and hardly more.
-fn small(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    let mut groups = Groups::default();
-    // A value that was read counts until a new write to its key is first answered.
-    let (mut asked, mut strings, mut done) = (BTreeMap::new(), BTreeMap::new(), Done::default());
-    for noted in &seen.facts {
-        groups.take(noted);
-        match &noted.fact {
-            Fact::Asked(Input::Request(request)) => drop(asked.insert(request.id, &request.operation)),
-            Fact::Told(Answer { id, outcome: Outcome::Done }) if !done.has(*id) => {
-                if let Some(operation) = asked.get(id) {
-                    strings.remove(operation.key());
-                }
-            }
-            Fact::Told(Answer { id, outcome: Outcome::Value(value) }) => {
-                if let Some(Operation::Get { key }) = asked.get(id) {
-                    strings.insert(key.as_str(), value.len());
-                }
-            }
-            _ => {}
-        }
-        done.see(&noted.fact);
-    }
-    let Some(last) = groups.news.last().filter(|_| strings.len() == KEYS.len()) else { return Ok(()) };
-    for (node, (_, bytes)) in seen.nodes().zip(&seen.disks) {
-        let own = strings.iter().filter(|(key, _)| last.owner(shard_of(key)) == node);
-        let own: usize = own.map(|(key, length)| key.len() + length).sum();
-        if *bytes > own + SPARE_BYTES {
-            let (bytes, own) = (thousands(*bytes as u64), thousands(own as u64));
-            return Err(Breach::new(
-                format!(
-                    "{node} has {bytes} bytes on its disk, and its own shards have {own} bytes of keys and strings"
-                ),
-                format!("at most {} bytes more than that once the store has recovered", thousands(SPARE_BYTES as u64)),
-                format!("{bytes} bytes"),
-            ));
-        }
     }
     Ok(())
 }

@@ -1,16 +1,12 @@
 //! Small clusters, of which all runs are explored: two groups, and two shards that are swapped and swapped back.
 
 use harness::NodeId;
-use harness::exercise::Exercise;
-use harness::processes::Nodes;
-use harness::processes::linearizable::Linearizable;
-use search::{About, At, Bounds, Calm, Poll, Small, look};
+use search::{About, At, Bounds, Calm, Poll, Small};
 use store::patient::RETRY_MS;
 use store::{Assignment, Operation, Request, RequestId};
 
-use super::contract::{Input, PATIENCE_MS};
-use super::rules::{OneGroup, Right};
-use super::workload::{KEYS, Moving, first};
+use crate::shard_migration::contract::{Input, PATIENCE_MS};
+use crate::shard_migration::world::{KEYS, Moving, first};
 
 const N1: At = At::Node(0);
 const N2: At = At::Node(1);
@@ -51,7 +47,7 @@ fn small(groups: usize, then: Vec<(At, Input)>, about: About, troubles: u8) -> S
 }
 
 /// A client writes at the old owner and retries at the new one, and another client reads.
-fn once() -> Small<Moving> {
+pub fn once() -> Small<Moving> {
     small(
         2,
         vec![(N1, append(1)), (N1, news(2, 2)), (N2, news(2, 2)), (N2, append(1)), (N2, get(2))],
@@ -61,7 +57,7 @@ fn once() -> Small<Moving> {
 }
 
 /// A client writes while the shard is leaving, and retries at the new owner.
-fn meanwhile() -> Small<Moving> {
+pub fn meanwhile() -> Small<Moving> {
     small(
         2,
         vec![(N1, news(2, 2)), (N1, append(1)), (N2, news(2, 2)), (N2, append(1)), (N2, get(2))],
@@ -71,7 +67,7 @@ fn meanwhile() -> Small<Moving> {
 }
 
 /// The shard goes and comes back.
-fn there_and_back(about: About, troubles: u8) -> Small<Moving> {
+pub fn there_and_back(about: About, troubles: u8) -> Small<Moving> {
     let then = vec![
         (N1, news(2, 2)),
         (N2, append(1)),
@@ -85,7 +81,7 @@ fn there_and_back(about: About, troubles: u8) -> Small<Moving> {
 
 /// The shard goes and comes back, with no requests. A group that had it may have crashed before a duplicate from the
 /// first move arrives.
-fn round_trip() -> Small<Moving> {
+pub fn round_trip() -> Small<Moving> {
     let then = vec![(N1, news(2, 2)), (N2, news(2, 2)), (N1, news(2, 3)), (N2, news(2, 3))];
     let mut small = small(2, then, About::Anything, 2);
     small.bounds.times = 2;
@@ -94,14 +90,14 @@ fn round_trip() -> Small<Moving> {
 
 /// The shard is assigned to a third group before the second hears of its own assignment, or after the first has
 /// forgotten that it sent the shard.
-fn further() -> Small<Moving> {
+pub fn further() -> Small<Moving> {
     let n3 = At::Node(2);
     let then = vec![(N1, news(3, 3)), (N2, news(3, 2)), (n3, news(3, 2)), (N2, news(3, 3)), (n3, news(3, 3))];
     small(3, then, About::Anything, 1)
 }
 
 /// A group crashes while the shard moves, and gets the news again.
-fn crash() -> Small<Moving> {
+pub fn crash() -> Small<Moving> {
     let then = vec![
         (N1, append(1)),
         (N2, news(2, 2)),
@@ -114,7 +110,7 @@ fn crash() -> Small<Moving> {
 }
 
 /// A group crashes after a request, gets the news again, and gets the request again. All that may happen once more.
-fn again() -> Small<Moving> {
+pub fn again() -> Small<Moving> {
     let told = || (N1, news(2, 1));
     let then = vec![(N1, append(1)), told(), (N1, get(2)), (N1, append(1)), told(), (N1, get(3))];
     let mut small = small(2, then, About::Crashes, 2);
@@ -124,43 +120,24 @@ fn again() -> Small<Moving> {
 
 /// A client asks twice, and another client reads, before a group that delays its writes has written anything to its
 /// disk.
-fn soon() -> Small<Moving> {
+pub fn soon() -> Small<Moving> {
     let then = vec![(N1, append(1)), (N1, append(1)), (N1, get(2)), (N1, news(2, 1)), (N1, get(3))];
     small(2, then, About::Crashes, 2)
 }
 
 /// A client writes the value that is there already. It retries after the group has crashed and another client has
 /// written.
-fn unchanged() -> Small<Moving> {
+pub fn unchanged() -> Small<Moving> {
     let same = || (N1, put(1, 2, "same"));
     let then = vec![(N1, put(1, 1, "same")), same(), (N1, news(2, 1)), (N1, put(2, 1, "other")), same(), (N1, get(3))];
     small(2, then, About::Crashes, 2)
 }
 
 /// Whatever has gone wrong, every shard is at its owner after the last fault.
-fn calm(about: About, troubles: u8) -> Small<Moving> {
+pub fn calm(about: About, troubles: u8) -> Small<Moving> {
     let told = (0..2).map(|node| Poll { after_ms: 0, node, request: news(2, 3) });
     let ask = |turn: u64| Poll { after_ms: turn * RETRY_MS, node: (turn % 2) as usize, request: append(1) };
     let polls = told.chain((0..PATIENCE_MS / RETRY_MS).map(ask)).collect();
     let calm = Some(Calm { within_ms: PATIENCE_MS, request: None });
     Small { calm, polls, ..small(2, vec![(N1, append(1)), (N1, news(2, 2)), (N2, news(2, 3))], about, troubles) }
-}
-
-/// Adds to each check the searches that are about its promise.
-pub fn search(exercise: Exercise, nodes: Nodes<Moving>) -> Exercise {
-    let order = |small| look(nodes, small, Linearizable::default);
-    exercise
-        .also("a_request_takes_effect_once", order(once))
-        .also("a_request_takes_effect_once", order(meanwhile))
-        .also("a_move_loses_nothing", order(|| there_and_back(About::Partitions, 1)))
-        .also("late_copies_change_nothing", order(|| there_and_back(About::Late, 2)))
-        .also("a_shard_has_one_group", look(nodes, round_trip, OneGroup::default))
-        .also("a_shard_has_one_group", look(nodes, further, OneGroup::default))
-        .also("a_shard_has_one_group", look(nodes, crash, OneGroup::default))
-        .also("a_crash_loses_nothing", order(crash))
-        .also("a_crash_loses_nothing", order(again))
-        .also("a_crash_loses_nothing", order(soon))
-        .also("a_crash_loses_nothing", order(unchanged))
-        .also("a_crash_loses_nothing", look(nodes, || calm(About::Crashes, 1), Right::default))
-        .also("all_comes_right_after_the_last_fault", look(nodes, || calm(About::Anything, 2), Right::default))
 }

@@ -1,0 +1,93 @@
+//! What a move may cost: messages, and room on the disk.
+
+use std::collections::BTreeMap;
+
+use explore::{Breach, Evidence, Verdict};
+use harness::NodeId;
+use harness::processes::Fact;
+use render::explain::{plural, thousands};
+use store::{Operation, Shard, shard_of};
+
+use super::groups::Groups;
+use super::{Finished, History, count};
+use crate::shard_migration::contract::{Answer, Input, MESSAGES_EACH, Outcome, SPARE_BYTES, TURN_MS};
+use crate::shard_migration::world::KEYS;
+
+/// Groups send no more messages than the moves need.
+pub fn few_messages(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    // For each group, when it was told of each assignment.
+    let mut told: BTreeMap<NodeId, Vec<u64>> = BTreeMap::new();
+    let mut all = Vec::new();
+    for noted in &seen.facts {
+        if let Fact::Asked(Input::News(news)) = &noted.fact {
+            told.entry(noted.node).or_default().resize(news.len(), noted.at_ms());
+            if news.len() > all.len() {
+                all.clone_from(news);
+            }
+        }
+    }
+    let (mut moves, mut turns) = (0, 0);
+    for (place, pair) in all.windows(2).enumerate() {
+        for shard in Shard::all().filter(|shard| pair[0].owner(*shard) != pair[1].owner(*shard)) {
+            let [from, to] = [&pair[0], &pair[1]]
+                .map(|assignment| told.get(&assignment.owner(shard)).and_then(|told| told.get(place + 1)));
+            moves += 1;
+            turns += from.zip(to).map_or(0, |(from, to)| from.abs_diff(*to).div_ceil(TURN_MS));
+        }
+    }
+    let (sent, most) = (seen.sent(), MESSAGES_EACH * (moves + turns));
+    if sent <= most {
+        return Ok(());
+    }
+    let (moves, sent) = (plural(moves, "time"), plural(sent, "message"));
+    let happened = format!("groups have sent each other {sent}, and a shard has moved {moves}");
+    let expected = format!(
+        "at most {most}: {MESSAGES_EACH} for each move, and {MESSAGES_EACH} for each {TURN_MS} ms in which only one \
+         of the two groups knows of the move"
+    );
+    let latest = seen.facts.last().expect("somebody was asked").event;
+    Err(Breach::new(happened, expected, sent).at(latest))
+}
+
+/// In the end a disk holds the shards of its group, and hardly more.
+pub fn nothing_left(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count(seen, evidence);
+    let mut groups = Groups::default();
+    // A value that was read counts until a new write to its key is first answered.
+    let (mut asked, mut strings, mut done) = (BTreeMap::new(), BTreeMap::new(), Finished::default());
+    for noted in &seen.facts {
+        groups.take(noted);
+        match &noted.fact {
+            Fact::Asked(Input::Request(request)) => drop(asked.insert(request.id, &request.operation)),
+            Fact::Told(Answer { id, outcome: Outcome::Done }) if !done.has(*id) => {
+                if let Some(operation) = asked.get(id) {
+                    strings.remove(operation.key());
+                }
+            }
+            Fact::Told(Answer { id, outcome: Outcome::Value(value) }) => {
+                if let Some(Operation::Get { key }) = asked.get(id) {
+                    strings.insert(key.as_str(), value.len());
+                }
+            }
+            _ => {}
+        }
+        done.see(&noted.fact);
+    }
+    let Some(last) = groups.news.last().filter(|_| strings.len() == KEYS.len()) else { return Ok(()) };
+    for (node, (_, bytes)) in seen.nodes().zip(&seen.disks) {
+        let own = strings.iter().filter(|(key, _)| last.owner(shard_of(key)) == node);
+        let own: usize = own.map(|(key, length)| key.len() + length).sum();
+        if *bytes > own + SPARE_BYTES {
+            let (bytes, own) = (thousands(*bytes as u64), thousands(own as u64));
+            return Err(Breach::new(
+                format!(
+                    "{node} has {bytes} bytes on its disk, and its own shards have {own} bytes of keys and strings"
+                ),
+                format!("at most {} bytes more than that once the store has recovered", thousands(SPARE_BYTES as u64)),
+                format!("{bytes} bytes"),
+            ));
+        }
+    }
+    Ok(())
+}

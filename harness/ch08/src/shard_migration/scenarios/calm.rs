@@ -1,0 +1,94 @@
+//! Runs without faults.
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::Entry;
+use rand::RngExt;
+use rand::seq::IndexedRandom;
+use store::{Operation, Request, RequestId, Shard, shard_of};
+
+use super::{Entries, GROUPS, HEAL_MS, Pace, Schedule, much_before, requests, schedule, trouble_at};
+use crate::shard_migration::world::{KEYS, Wish};
+
+/// Nothing goes wrong, and no shard moves.
+pub fn still(draw: &mut Draw) -> Schedule {
+    schedule(requests(draw, 40, HEAL_MS, &KEYS), 0)
+}
+
+/// Nothing goes wrong, and shards move.
+pub fn moving(draw: &mut Draw, pace: Pace) -> Schedule {
+    trouble_at(draw, pace, &[])
+}
+
+/// A shard with many keys, or long strings, moves after all keys are written. Then some of them are read.
+pub fn full(draw: &mut Draw) -> Schedule {
+    let shard = shard_of(KEYS[0]);
+    let keys = (0..).map(|seat| format!("seat {seat}")).filter(|key| shard_of(key) == shard);
+    let times = *[1, 100].choose(&mut draw.random).expect("there are some");
+    let mut entries = Entries::new();
+    for (place, key) in (0..96).zip(keys) {
+        let (client, number) = (1 + place as u16 % 6, 1 + place / 6);
+        let put = Operation::Put { key: key.clone(), value: format!("{place} ").repeat(times) };
+        let get = draw.random.random_bool(0.2).then_some((Operation::Get { key }, number + 16, 1_000));
+        for (operation, number, from_ms) in [(put, number, 0)].into_iter().chain(get) {
+            let ask = Wish::Ask(Request { id: RequestId { client, number }, operation });
+            let node = NodeId::new(draw.random.random_range(0..GROUPS));
+            entries.push(Entry::Ask { node, ask, at_ms: from_ms + 45 * u64::from(1 + place / 6) });
+        }
+    }
+    for at_ms in [850, 950] {
+        let node = NodeId::new(draw.random.random_range(0..GROUPS));
+        entries.push(Entry::Ask { node, ask: Wish::Own(shard), at_ms });
+    }
+    schedule(entries, 0)
+}
+
+/// Nothing goes wrong, and each assignment comes after all moves of the previous one are over. Some groups hear of it
+/// late.
+pub fn one_by_one(draw: &mut Draw) -> Schedule {
+    let mut entries = requests(draw, 30, HEAL_MS, &KEYS);
+    let late = if draw.index % 8 > 2 { 0.3 } else { 0.0 };
+    for (turn, at_ms) in (1..).zip((100..HEAL_MS).step_by(500)) {
+        let random = &mut draw.random;
+        for shard in Shard::all() {
+            let place = usize::from(shard.0);
+            let node = match draw.index % 8 {
+                // Two groups exchange all their shards; or random shards move; or one shard moves after another; or
+                // nothing moves.
+                0 => (place + turn) % 2,
+                4 if random.random_bool(0.4) => random.random_range(0..GROUPS),
+                2 if place == turn => (place + 1) % GROUPS,
+                _ => continue,
+            };
+            entries.push(Entry::Ask { node: NodeId::new(node), ask: Wish::Own(shard), at_ms });
+        }
+        for node in (0..GROUPS).map(NodeId::new) {
+            if random.random_bool(late) {
+                entries.push(Entry::Ask { node, ask: Wish::Deaf(random.random_range(1..=400)), at_ms });
+            }
+        }
+    }
+    schedule(entries, 0)
+}
+
+/// One shard moves once, and one of its two groups hears of it long after the other.
+pub fn half_known(draw: &mut Draw) -> Schedule {
+    let mut entries = requests(draw, 30, HEAL_MS, &KEYS);
+    let random = &mut draw.random;
+    let shard = Shard(random.random_range(0..8));
+    let from = usize::from(shard.0) % GROUPS;
+    let to = (from + random.random_range(1..GROUPS)) % GROUPS;
+    let late = if draw.index % 8 < 4 { from } else { to };
+    let (deaf, own) = (Wish::Deaf(random.random_range(500..=1_500)), Wish::Own(shard));
+    entries.push(Entry::Ask { node: NodeId::new(late), ask: deaf, at_ms: 100 });
+    entries.push(Entry::Ask { node: NodeId::new(to), ask: own, at_ms: 100 });
+    schedule(entries, 0)
+}
+
+/// All shards move back and forth between two groups, so often that no disk has room for a record of each move.
+pub fn restless(draw: &mut Draw) -> Schedule {
+    let mut entries = requests(draw, 30, HEAL_MS, &KEYS);
+    entries.push(Entry::Ask { node: NodeId::new(0), ask: Wish::Exchange(50), at_ms: 50 });
+    entries.push(much_before());
+    schedule(entries, 0)
+}

@@ -13,19 +13,19 @@ use ch08::shard_migration::{Assignment, Operation, Outcome, Request, RequestId, 
 /// What groups send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    // What does a new owner need, and what must the old one know before it forgets?
+    // Stage 2: what does a new owner need? Stage 4: what must the old one know before it forgets?
 }
 
 /// The timers that a group can set.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    // What if a message gets lost?
+    // Stage 4: what if a message gets lost?
 }
 
 /// What a group remembers until it crashes.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // Which parts of this state are on the disk as well?
+    // Stage 1: the assignments, and for each shard its strings and the last write of each client.
 }
 
 impl Process for Node {
@@ -37,20 +37,20 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("start, or restart after a crash")
+        todo!("stage 1: start with nothing; stage 5: restart from the disk")
     }
 
     fn on_input(&mut self, input: Input, context: &mut Context<'_, Self>) {
         let _ = context;
         match input {
-            Input::News(assignments) => todo!("which shards have to leave? {assignments:?}"),
-            Input::Request(request) => todo!("do you serve its shard? {request:?}"),
+            Input::News(assignments) => todo!("stage 1: remember {assignments:?}"),
+            Input::Request(request) => todo!("stage 1: answer {request:?}, or say NotMine"),
         }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let _ = (from, message, context);
-        todo!("the message may be an old copy")
+        todo!("stage 2: take over the shard that has arrived")
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
@@ -62,6 +62,6 @@ impl Process for Node {
 impl ShardMigration for Node {
     fn serves(&self, shard: Shard) -> bool {
         let _ = shard;
-        todo!()
+        todo!("stage 1: whether the first assignment gives this shard to you")
     }
 }

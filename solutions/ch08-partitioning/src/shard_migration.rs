@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     // learner: begin
-    // learner: | // What does a new owner need, and what must the old one know before it forgets?
+    // learner: | // Stage 2: what does a new owner need? Stage 4: what must the old one know before it forgets?
     /// This shard is yours, by the assignment with this number.
     Take { shard: Shard, number: u32, data: Data },
     /// I have this shard on my disk.
@@ -35,7 +35,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     // learner: begin
-    // learner: | // What if a message gets lost?
+    // learner: | // Stage 4: what if a message gets lost?
     /// This shard may have to be sent again.
     Again(Shard),
     // learner: end
@@ -45,7 +45,7 @@ pub enum Timer {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // Which parts of this state are on the disk as well?
+    // learner: | // Stage 1: the assignments, and for each shard its strings and the last write of each client.
     me: NodeId,
     /// The assignments. Empty after a boot, until there is news.
     news: Vec<Assignment<NodeId>>,
@@ -86,7 +86,7 @@ impl Process for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("start, or restart after a crash")
+        // learner: | todo!("stage 1: start with nothing; stage 5: restart from the disk")
         let disk = context.disk();
         let places = Shard::all().map(|shard| (shard, disk.read(&shard.to_string()).unwrap_or_default())).collect();
         Node { me: context.me(), news: Vec::new(), places }
@@ -97,8 +97,8 @@ impl Process for Node {
         // learner: begin
         // learner: | let _ = context;
         // learner: | match input {
-        // learner: |     Input::News(assignments) => todo!("which shards have to leave? {assignments:?}"),
-        // learner: |     Input::Request(request) => todo!("do you serve its shard? {request:?}"),
+        // learner: |     Input::News(assignments) => todo!("stage 1: remember {assignments:?}"),
+        // learner: |     Input::Request(request) => todo!("stage 1: answer {request:?}, or say NotMine"),
         // learner: | }
         match input {
             Input::News(news) => {
@@ -121,7 +121,7 @@ impl Process for Node {
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (from, message, context);
-        // learner: | todo!("the message may be an old copy")
+        // learner: | todo!("stage 2: take over the shard that has arrived")
         match message {
             Message::Take { shard, number, data } => {
                 self.take(shard, number, data, context);
@@ -152,7 +152,7 @@ impl ShardMigration for Node {
     fn serves(&self, shard: Shard) -> bool {
         // learner: begin
         // learner: | let _ = shard;
-        // learner: | todo!()
+        // learner: | todo!("stage 1: whether the first assignment gives this shard to you")
         // Before there is news, the shard may have left already.
         !self.news.is_empty() && self.places[&shard].data.is_some() && self.next(shard).is_none()
         // learner: end

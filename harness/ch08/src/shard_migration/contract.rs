@@ -62,57 +62,97 @@ pub const TURN_MS: u64 = 100;
 pub const SPARE_BYTES: usize = 1_024;
 
 // ANCHOR: group
-/// A group of servers that holds some of the shards of a store, and hands them over when they are assigned to other
-/// groups.
+/// A group of servers that holds some of the [shards](store::Shard) of a store. There are 2 or 3 groups, and here each
+/// is a single node. Each promise also holds in the stages after its own.
 ///
-/// There are 2 or 3 groups. Here each group is a single node, which crashes now and then and always restarts with its
-/// disk. While there are no faults, a message between groups takes 1 to 10 ms. Otherwise it may be lost, duplicated, or
-/// delayed for any length of time.
+/// # Stage 1: Serve your shards
 ///
-/// A *controller* decides which group owns which [shard](store::Shard). It publishes one [`Assignment`] after another,
-/// and touches no data. The owner of a shard by the first assignment begins with empty strings, however late it hears
-/// of that. Each group is told of each assignment, at once or up to [`LATE_MS`] (2,000 ms) later. It is never told of
-/// fewer assignments than before. Soon after a crash it is told again what it should know by then, but a message or a
-/// client may arrive first.
+/// No shard moves yet. The owner of a shard by the first [`Assignment`] begins with empty strings, however late it
+/// hears of that.
 ///
-/// Clients are numbered 1, 2, 3 and so on, and ask any group. Each client makes one request at a time. It retries the
-/// request under the same name, at the same group or another, until it gets an answer other than
-/// [`NotMine`](Outcome::NotMine). After that it never sends the request again. But copies of its earlier requests may
-/// still be in flight. They may arrive after later requests, a moment later or a day later.
-///
-/// # What is promised
+/// A client asks any group, one request at a time. It retries under the same id until it gets an answer other than
+/// [`NotMine`](Outcome::NotMine). Copies of its earlier requests may still arrive after later ones.
 ///
 /// - **It looks like one store.** Every operation takes effect once, at one instant between its first request and its
-///   first answer. This holds however often and wherever it is retried, and whatever moves or crashes meanwhile. (This
-///   is linearizability.)
-/// - **A shard has one group.** Two groups never [serve](Self::serves) the same shard at the same moment. A group that
-///   serves the shard when a request arrives answers within [`ANSWER_MS`] (50 ms). If the shard has to leave before
-///   that, the group may also say `NotMine`, or nothing. A group that does not serve the shard says `NotMine` in the
-///   same handler. It names the owner by the latest assignment that it was told of, even if it is that owner itself.
-///   Another group may have told it of a later assignment. After a boot, until there is news, it may name nobody, or
-///   the owner that it knew before.
-/// - **Shards that stay are not disturbed.** A group that has a shard serves it without a break, whatever else moves
-///   and whichever other groups are down. This holds until any group is told of an assignment that gives the shard to
-///   another group. There are only two exceptions. After a boot, a group may wait for news. And a group that receives a
-///   shard before it is told of that assignment may serve the shard at once or when it is told.
-/// - **A move is quick.** While no message is lost, a shard is served by its latest owner [`MOVE_MS`] (200 ms) after
-///   all groups on its path are up and know the latest assignment. Other groups may be down. The path consists of the
-///   last owner that has served the shard, and all groups that it was assigned to since. So a shard that was sent to a
-///   group that is down may wait for that group. The shard need not visit all groups on its path. If it was reassigned
-///   more than 10 times since it was last served, it may take longer.
-/// - **It recovers.** [`PATIENCE_MS`] (2,000 ms) after the last fault and the last news, every shard is served by its
-///   owner, and every client has its answer. Clients retry at least every 100 ms. If a shard was reassigned more than
-///   100 times since it was last served, it may take longer. No client waits for the answer to a late copy, so a late
-///   copy need not be answered.
-/// - **It costs little.** This promise holds while there are no faults and each move is over before the next
-///   assignment. All groups together send at most [`MESSAGES_EACH`] (4) messages for each shard that moves, however
-///   much data it holds. They may send 4 more for each [`TURN_MS`] (100 ms), whole or begun, in which only one of the
-///   shard's two groups knows of the move.
-/// - **Nothing is left behind.** Once the store has recovered, a group's disk holds the keys and strings of its own
-///   shards, and at most [`SPARE_BYTES`] (1,024) bytes more. The names of values and logs count, too. There are up to 9
-///   clients, 100 keys and 10,000 assignments.
+///   first answer. This is linearizability.
+/// - **Who does not serve says so.** A group that does not [serve](Self::serves) the shard says `NotMine` in the same
+///   handler. It names the owner by the latest assignment that it was told of.
 ///
-/// You choose the messages, the timers and what is on the disk.
+/// # Stage 2: Hand a shard over
+///
+/// A *controller* publishes one assignment after another, and touches no data. Each group is told of each assignment,
+/// at once or up to [`LATE_MS`] ms later. The shards have to follow.
+///
+/// In this stage each move is over before the next assignment, and there are no faults. Without faults, a message
+/// between groups takes 1 to 10 ms.
+///
+/// - **A shard has one group.** Two groups never serve the same shard at the same moment.
+/// - **A request takes effect once,** however often and wherever it is retried, and whatever moves meanwhile.
+///
+/// # Stage 3: Faster than the data
+///
+/// Assignments may come at any time, also while shards are moving.
+///
+/// - **No shard is lost.** [`PATIENCE_MS`] ms after the last fault and the last news, every shard is served by its
+///   owner, and every client has its answer.
+/// - **Shards that stay are not disturbed.** A group that has a shard serves it without a break, until any group is
+///   told of another owner. A group that serves a shard answers within [`ANSWER_MS`] ms, unless the shard has to leave.
+/// - **A move is quick.** While no message is lost, a shard is served by its latest owner [`MOVE_MS`] ms after all
+///   groups on its path are up and know the latest assignment.
+///
+/// # Stage 4: Lost and late messages
+///
+/// A message between groups may be lost, duplicated, or delayed for any length of time. Partitions come and go, also in
+/// one direction only. A group may be slow or paused.
+///
+/// - **Late copies change nothing.** An old message brings no old data back, deletes nothing that is needed, and does
+///   not disturb a shard that stays.
+/// - **The earlier promises hold on any network.** So the store recovers within [`PATIENCE_MS`] ms of the last fault
+///   and the last news.
+///
+/// # Stage 5: Crashes
+///
+/// A group may crash at any moment, and always restarts with its disk. Soon after that it is told again what it should
+/// know by then. A message or a client may arrive first. After a boot, a group may wait for news before it serves.
+///
+/// - **A crash loses nothing:** no shard, and no write that was answered. A request still takes effect once.
+/// - **The earlier promises hold through crashes,** also together with all other faults.
+/// - Shards that stay are served, whichever other groups are down. A move is quick even if groups outside its path are
+///   down.
+///
+/// # Stage 6: Costs and limits
+///
+/// - **A move takes few messages.** This holds while there are no faults and each move is over before the next
+///   assignment. All groups together send at most [`MESSAGES_EACH`] messages for each shard that moves, and some more
+///   while news is late.
+/// - **Nothing is left behind.** Once the store has recovered, a group's disk holds the keys and strings of its own
+///   shards, and at most [`SPARE_BYTES`] bytes more.
+/// - **Every promise holds at the limits.** There are up to 9 clients, 100 keys and 10,000 assignments. A fault may
+///   last long. A copy of a request or a message may arrive a day later.
+///
+/// # Fine print
+///
+/// 1. **News.** A group is never told of fewer assignments than before.
+/// 2. **Clients.** They are numbered 1, 2, 3 and so on. A client retries at least every 100 ms, at the same group or
+///    another. After its answer it never sends the request again. No client waits for the answer to a late copy, so a
+///    late copy need not be answered.
+/// 3. **Naming the owner.** A group that does not serve the shard names the owner even if it is that owner itself.
+///    Another group may have told it of a later assignment. After a boot, until there is news, it may name nobody, or
+///    the owner that it knew before. A group that serves the shard does not say `NotMine`, unless the shard has to
+///    leave.
+/// 4. **Leaving.** If a shard has to leave within [`ANSWER_MS`] ms of a request, the group may also say `NotMine`, or
+///    nothing.
+/// 5. **Arriving early.** A group that receives a shard before it is told of that assignment may serve the shard at
+///    once, or when it is told.
+/// 6. **The path.** It consists of the last owner that has served the shard, and all groups that it was assigned to
+///    since. So a shard that was sent to a group that is down may wait for that group. The shard need not visit all
+///    groups on its path.
+/// 7. **Long paths.** If a shard was reassigned more than 10 times since it was last served, its move may take longer
+///    than [`MOVE_MS`] ms. After more than 100 times, the recovery may take longer than [`PATIENCE_MS`] ms.
+/// 8. **Messages.** A move may cost [`MESSAGES_EACH`] messages, however much data the shard holds. It may cost
+///    [`MESSAGES_EACH`] more for each [`TURN_MS`] ms, whole or begun, in which only one of its two groups knows of it.
+/// 9. **The disk.** The names of values and logs count, too.
+/// 10. **Your design.** You choose the messages, the timers and what is on the disk.
 pub trait ShardMigration: Process<Config = (), Input = Input, Output = Answer> {
     /// Whether this group answers requests for this shard now.
     fn serves(&self, shard: Shard) -> bool;

@@ -47,7 +47,7 @@ pub fn few_messages(seen: &History, evidence: &mut Evidence) -> Verdict {
          of the two groups knows of the move"
     );
     let latest = seen.facts.last().expect("somebody was asked").event;
-    Err(Breach::new(happened, expected, sent).at(latest))
+    Err(Breach::new(happened, expected, sent).by_fine_print("Messages").at(latest))
 }
 
 /// In the end a disk holds the shards of its group, and hardly more.
@@ -86,7 +86,8 @@ pub fn nothing_left(seen: &History, evidence: &mut Evidence) -> Verdict {
                 ),
                 format!("at most {} bytes more than that once the store has recovered", thousands(SPARE_BYTES as u64)),
                 format!("{bytes} bytes"),
-            ));
+            )
+            .by_fine_print("The disk"));
         }
     }
     Ok(())

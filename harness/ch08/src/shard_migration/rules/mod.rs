@@ -21,6 +21,7 @@ pub use groups::{OneGroup, Recovered};
 
 pub const READ: &str = "a read returns what was written";
 pub const REPEATED: &str = "a client retries a request that has no answer";
+pub const REDIRECTED: &str = "a group says `NotMine`";
 pub const MOVED: &str = "a shard is served by a different group than before";
 
 type History = processes::History<Moving>;
@@ -78,6 +79,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
             Fact::Told(Answer { outcome: Outcome::Value(value), .. }) => {
                 evidence.count_many(READ, (!value.is_empty()).into());
             }
+            Fact::Told(Answer { outcome: Outcome::NotMine(_), .. }) => evidence.count(REDIRECTED),
             Fact::Shows(view) => {
                 for shard in Shard::all().filter(|shard| view.serves(*shard)) {
                     let before = served.insert(shard, noted.node);
@@ -167,6 +169,7 @@ pub fn says_so(seen: &History, evidence: &mut Evidence) -> Verdict {
             expected,
             told,
         )
+        .by_fine_print("Naming the owner")
         .at(noted.event));
     }
     Ok(())
@@ -259,7 +262,7 @@ pub fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
                 );
                 let expected = format!("{MOVE_MS} ms are enough, whichever other groups are down");
                 let lane = Lane(owner.index() as u16);
-                return Err(Breach::new(happened, expected, "not served").at_the_end(
+                return Err(Breach::new(happened, expected, "not served").by_fine_print("The path").at_the_end(
                     due_us,
                     lane,
                     format!("does not serve {shard}"),

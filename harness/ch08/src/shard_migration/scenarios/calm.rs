@@ -7,12 +7,53 @@ use rand::RngExt;
 use rand::seq::IndexedRandom;
 use store::{Operation, Request, RequestId, Shard, shard_of};
 
-use super::{Entries, GROUPS, HEAL_MS, Pace, Schedule, much_before, requests, schedule, trouble_at};
+use super::{Entries, GROUPS, HEAL_MS, Pace, Schedule, much_before, requests, rounds, schedule, trouble_at};
 use crate::shard_migration::world::{KEYS, Wish};
 
 /// Nothing goes wrong, and no shard moves.
 pub fn still(draw: &mut Draw) -> Schedule {
     schedule(requests(draw, 40, HEAL_MS, &KEYS), 0)
+}
+
+/// No shard moves, and clients ask a group before it hears of the first assignment.
+pub fn first_news_is_late(draw: &mut Draw) -> Schedule {
+    let mut entries = requests(draw, 30, HEAL_MS, &KEYS);
+    let (node, for_ms) = (NodeId::new(draw.index as usize % GROUPS), draw.random.random_range(300..=800));
+    entries.push(Entry::Ask { node, ask: Wish::Deaf(for_ms), at_ms: 0 });
+    schedule(entries, 0)
+}
+
+/// The shard that clients use most moves twice a second. One of its two groups may hear of that late, but early
+/// enough for the move to be over before the next one.
+pub fn one_move_at_a_time(draw: &mut Draw) -> Schedule {
+    let mut entries = requests(draw, 40, HEAL_MS, &[KEYS[0], KEYS[0], KEYS[1]]);
+    // In every other run the requests crowd round the moves.
+    if draw.index.is_multiple_of(2) {
+        for entry in &mut entries {
+            if let Entry::Ask { at_ms, .. } = entry {
+                *at_ms = *at_ms - *at_ms % 500 + 90 + *at_ms % 500 / 10;
+            }
+        }
+    }
+    let (random, shard) = (&mut draw.random, shard_of(KEYS[0]));
+    let mut from = usize::from(shard.0) % GROUPS;
+    for at_ms in (100..HEAL_MS).step_by(500) {
+        let to = (from + random.random_range(1..GROUPS)) % GROUPS;
+        entries.push(Entry::Ask { node: NodeId::new(to), ask: Wish::Own(shard), at_ms });
+        if let Some(late) = [from, to].get(random.random_range(0..3)) {
+            entries.push(Entry::Ask { node: NodeId::new(*late), ask: Wish::Deaf(random.random_range(1..=250)), at_ms });
+        }
+        from = to;
+    }
+    schedule(entries, 0)
+}
+
+/// A group hears of several assignments at once. By then some of its shards have a long path ahead.
+pub fn much_news_at_once(draw: &mut Draw) -> Schedule {
+    let mut entries = requests(draw, 20, 800, &KEYS);
+    entries.push(Entry::Ask { node: NodeId::new(draw.index as usize % GROUPS), ask: Wish::Deaf(600), at_ms: 100 });
+    entries.extend(rounds(&mut draw.random));
+    schedule(entries, 0)
 }
 
 /// Nothing goes wrong, and shards move.

@@ -13,7 +13,7 @@ use sim::{Fault, Span, When};
 use store::{Operation, Request, Shard, shard_of};
 
 use super::{Entries, GROUPS, HEAL_MS, Pace, Schedule};
-use super::{and_read, deaf, moves, much_before, requests, schedule, trouble_at};
+use super::{and_read, deaf, moves, much_before, requests, rounds, schedule, trouble_at};
 use crate::shard_migration::world::{KEYS, Wish};
 
 /// From this time on, nothing new happens for a while in a [`long`] run.
@@ -132,13 +132,7 @@ pub fn long_way(draw: &mut Draw) -> Schedule {
     let random = &mut draw.random;
     let act = Act::Lose { loss: Loss::Crash(Keep::Nothing), for_ms: 600 };
     entries.push(Entry::Aimed(Aimed { at_ms: 100, who: Who::Node(NodeId::new(random.random_range(0..GROUPS))), act }));
-    let (stops, every_ms) = (random.random_range(6..=10), random.random_range(1..=40));
-    for (turn, at_ms) in (1..=stops).zip((150..).step_by(every_ms)) {
-        for shard in Shard::all() {
-            let node = NodeId::new((usize::from(shard.0) + turn) % GROUPS);
-            entries.push(Entry::Ask { node, ask: Wish::Own(shard), at_ms });
-        }
-    }
+    entries.extend(rounds(random));
     schedule(entries, HEAL_MS)
 }
 

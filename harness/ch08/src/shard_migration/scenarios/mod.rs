@@ -11,8 +11,8 @@ use harness::processes::extremes::Allowed;
 use harness::processes::{self, Act, Aimed, Entry, Run, Who};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
-use sim::Swarm;
 use sim::swarm::Kind;
+use sim::{Random, Swarm};
 use store::{Operation, Request, RequestId, Shard, shard_of};
 
 use super::contract::PATIENCE_MS;
@@ -115,6 +115,19 @@ fn moves(draw: &mut Draw, pace: Pace) -> Entries {
         let (node, share) = (NodeId::new(random.random_range(0..GROUPS)), random.random_range(0.3..=1.0));
         let own = |shard| Entry::Ask { node, ask: Wish::Own(shard), at_ms: 0 };
         entries.extend(Shard::all().filter(|_| random.random_bool(share)).map(own));
+    }
+    entries
+}
+
+/// All shards go round the groups, by 6 to 10 assignments from 150 ms on.
+fn rounds(random: &mut Random) -> Entries {
+    let mut entries = Entries::new();
+    let (stops, every_ms) = (random.random_range(6..=10), random.random_range(1..=40));
+    for (turn, at_ms) in (1..=stops).zip((150..).step_by(every_ms)) {
+        for shard in Shard::all() {
+            let node = NodeId::new((usize::from(shard.0) + turn) % GROUPS);
+            entries.push(Entry::Ask { node, ask: Wish::Own(shard), at_ms });
+        }
     }
     entries
 }

@@ -2,35 +2,35 @@
 //! others write, are slow or die.
 //!
 //! - [`contract`]: what you implement ([`SnapshotIsolation`]).
-//! - `coordinators`: the callers, which are transactions and the oracle that hands out times; `messages`: the messages
-//!   between them and the shards.
-//! - `workload`: what clients ask of the coordinators, and what they are told.
-//! - `rules`: the rules for all that clients are told; `shards`: what shards have to answer.
-//! - `schedules`: the requests and the faults; `small`: small stores, of which all runs are explored.
-//! - `promises`: which schedules test each promise, and how it is judged.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold for all that clients are told, and what shards have to answer.
+//! - `scenarios`: the transactions and the faults, and the small stores that are searched.
+//! - `world`: the callers, which are the coordinators and the oracle; their messages; and the playground.
 
 pub mod contract;
-mod coordinators;
-mod messages;
-mod playground;
-mod promises;
 mod rules;
 mod scenarios;
-mod schedules;
-mod shards;
-mod small;
-mod workload;
+mod world;
 
 use harness::Either;
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::processes::evidence::{DUPLICATED, RESTARTED};
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use search::{About, look};
+use sim::swarm::Kind::{Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
 use sim::{Local, Pair};
 
-use coordinators::{Config, Coordinators};
-use messages::{Call, Shard};
-use workload::Store;
+use contract::PATIENCE_MS;
+use rules::{ABORTED, ALL, Isolated, READ, SWEPT};
+use scenarios::late::{self, Life};
+use scenarios::{HEALTHY, MORTAL, Mix, calm, small, trouble, turns};
+use world::Store;
+use world::clients::Odd;
+use world::coordinators::{Config, Coordinators};
+use world::messages::{Call, Shard};
 
 pub use contract::{LOCK_MS, Lock, SnapshotIsolation, Status, Time};
 
@@ -58,13 +58,102 @@ fn last_call<S: SnapshotIsolation>(node: &Pair<Coordinators, Shard<S>>) -> Optio
 }
 
 fn with(nodes: Nodes<Store>) -> Exercise {
-    small::search(
-        Exercise::of_nodes("ch09", "snapshot_isolation", nodes, promises::all(), playground::playground()).timed(&[
-            "nobody_is_refused_without_a_reason",
-            "readers_wait_only_for_who_began_earlier",
-            "the_living_are_left_alone",
-            "the_dead_stop_nobody",
-        ]),
-        nodes,
-    )
+    Exercise::from_node_table("ch09", "snapshot_isolation", nodes, table(nodes), world::playground())
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
+/// contain those, so they never change.
+#[rustfmt::skip]
+fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
+    let promise = promise::<Clients<Store>>;
+    let isolated = |small| look(nodes, small, || Isolated::from(ALL, &[Odd::Back]));
+    let decided_once = |small| look(nodes, small, || Isolated::from(&[], &[Odd::Revived]));
+    let writers = |keys| Mix { keys, readers: 20, ..HEALTHY };
+    let slow = Mix { sleeping: (40, 50, 400), ..HEALTHY };
+    let some_die = Mix { dying: 10, sleeping: (15, 400, 900), ..HEALTHY };
+    let many_die = Mix { sleeping: (30, 400, 900), ..MORTAL };
+    let swept = Mix { sweeps: 15, sleeping: (20, 50, 400), ..HEALTHY };
+    let any_faults = &[Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode];
+    vec![
+        promise("a_transaction_reads_what_was_committed_before", rules::all_of_it, &[READ])
+            .numbered(10)
+            .scripted("similar_keys", [9], turns::called_alike)
+            .random("one_after_another", 0.., |draw| turns::one_after_another(draw, 0..1)),
+
+        promise("nobody_is_refused_without_a_reason", rules::not_refused, &[READ])
+            .numbered(24)
+            .scripted("similar_keys", [10, 22], turns::called_alike)
+            .scripted("after_many_aborts", [11, 23], turns::after_many)
+            .random("one_after_another", when(|index| index % 3 == 0), |draw| turns::one_after_another(draw, 0..300))
+            .random("all_at_once", 0.., |draw| turns::all_at_once(draw, 300))
+            .played().timed(),
+
+        promise("no_update_is_lost", rules::no_lost_update, &[READ, ABORTED])
+            .numbered(36)
+            .random("writers_of_one_key", when(|index| index % 6 == 0), move |draw| calm(draw, 24, &writers(1)))
+            .random("writers_of_two_keys", when(|index| index % 6 == 3), move |draw| calm(draw, 24, &writers(2)))
+            .random("a_minute_apart", when(|index| index % 6 == 5), |draw| turns::all_at_once(draw, 60 * PATIENCE_MS))
+            .random("all_at_once", 0.., |draw| turns::all_at_once(draw, 1_500))
+            .search("two_writers", isolated(small::two_writers))
+            .played(),
+
+        promise("nobody_sees_half_a_transaction", rules::one_moment, &[READ])
+            .numbered(30)
+            .random("all_at_once", when(|index| index % 3 == 2), |draw| turns::all_at_once(draw, 1_000))
+            .random("some_die", 0.., move |draw| calm(draw, 24, &some_die))
+            .search("write_and_read", isolated(|| small::write_and_read(About::Partitions)))
+            .played(),
+
+        promise("what_is_aborted_stays_aborted", rules::stays_aborted, &[READ, ABORTED])
+            .numbered(30)
+            .random("deaths_and_sweeps", 0.., move |draw| calm(draw, 24, &many_die))
+            .search("slow_writer", decided_once(small::slow_writer))
+            .played(),
+
+        promise("readers_wait_only_for_who_began_earlier", rules::no_needless_wait, &[READ])
+            .numbered(10)
+            .random("slow_coordinators", 0.., move |draw| calm(draw, 30, &slow))
+            .played().timed(),
+
+        promise("the_living_are_left_alone", rules::young_are_spared, &[READ])
+            .numbered(20)
+            .random("nearly_too_slow", 0.., |draw| turns::one_after_another(draw, 300..440))
+            .played().timed(),
+
+        promise("the_dead_stop_nobody", rules::nobody_waits_long, &[READ])
+            .numbered(20)
+            .random("many_die", 0.., |draw| calm(draw, 24, &Mix { dying: 30, ..HEALTHY }))
+            .played_by(rules::old_are_aborted).timed(),
+
+        promise("a_crash_loses_nothing", rules::all_of_it, &[READ, RESTARTED])
+            .numbered(40)
+            .random("crashes_and_sweeps", 0.., move |draw| trouble(draw, &swept, &[Crash, Crash, Delay]))
+            .search("write_and_read", isolated(|| small::write_and_read(About::Crashes)))
+            .search("crash_in_a_sweep", isolated(small::crash_in_a_sweep)),
+
+        promise("late_copies_change_nothing", rules::nothing_comes_back, &[READ, ABORTED, SWEPT, DUPLICATED])
+            .numbered(40)
+            .scripted("status_of_the_forgotten", when(|index| index % 8 == 3), late::asked_late)
+            .scripted("a_day_later", when(|index| index % 8 == 5), late::a_day_later)
+            .random("copies_and_sweeps", 0.., late::latecomers)
+            .search("late_lock", decided_once(small::late_lock))
+            .search("lock_after_abort", decided_once(small::lock_after_abort))
+            .search("lock_after_crash", decided_once(small::lock_after_crash))
+            .search("lock_after_sweep", look(nodes, small::lock_after_sweep, || Isolated::from(&[], &[Odd::Forgotten]))),
+
+        promise("what_is_old_is_forgotten", rules::nothing_old, &[READ, SWEPT])
+            .numbered(6)
+            .scripted("long_read", [1], |draw| late::for_years(draw, Life::LongRead))
+            .scripted("many_keys", [4], |draw| late::for_years(draw, Life::ManyKeys))
+            .scripted("only_aborts", when(|index| index % 3 == 2), |draw| late::for_years(draw, Life::InVain))
+            .random("many_transactions", 0.., |draw| late::for_years(draw, Life::Mixed)),
+
+        promise("every_history_is_snapshot_isolated", rules::isolated_and_answered, &[READ, ABORTED, RESTARTED])
+            .numbered(60)
+            .random("any_faults", 0.., |draw| trouble(draw, &MORTAL, any_faults))
+            .extremes(&scenarios::allowed(), Counts::USUAL)
+            .played_by(rules::all_of_it),
+    ]
 }

@@ -8,9 +8,9 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, History, Rule, TimedFact};
 
-use super::contract::{PATIENCE_MS, Time};
-use super::coordinators::{Fate, Odd, Told, Wish};
-use super::workload::{Store, told};
+use crate::snapshot_isolation::contract::{PATIENCE_MS, Time};
+use crate::snapshot_isolation::world::clients::{Fate, Odd, Report, Wish};
+use crate::snapshot_isolation::world::{Store, told};
 
 /// What clients asked for and were told, as far as it shows which transaction read what. Every transaction appends its
 /// start to the values that it has read, so the values are append-only lists.
@@ -29,12 +29,12 @@ enum Entry {
 impl Log {
     fn see(&mut self, fact: &Fact<Store>) {
         match told(fact) {
-            Some(Told::Began(start, Wish::Transaction { reads, writes, adds, .. })) => {
+            Some(Report::Began(start, Wish::Transaction { reads, writes, adds, .. })) => {
                 let written = if *adds { writes.len() } else { 0 };
                 self.entries.push(Entry::Began(*start, [&reads[..], writes].concat(), written));
             }
-            Some(Told::Committed(start, values)) => self.entries.push(Entry::Ended(*start, Some(values.clone()))),
-            Some(Told::Aborted(start)) => self.entries.push(Entry::Ended(*start, None)),
+            Some(Report::Committed(start, values)) => self.entries.push(Entry::Ended(*start, Some(values.clone()))),
+            Some(Report::Aborted(start)) => self.entries.push(Entry::Ended(*start, None)),
             _ => {}
         }
     }
@@ -118,8 +118,8 @@ impl Rule<Store> for Isolated {
         self.log.see(fact);
         // Nothing is known before a transaction has read something.
         match told(fact) {
-            Some(Told::Committed(..)) if !self.kinds.is_empty() => self.log.flaw(self.kinds).map_or(Ok(()), Err),
-            Some(told @ Told::Odd(odd, ..)) if self.odd.contains(odd) => {
+            Some(Report::Committed(..)) if !self.kinds.is_empty() => self.log.flaw(self.kinds).map_or(Ok(()), Err),
+            Some(told @ Report::Odd(odd, ..)) if self.odd.contains(odd) => {
                 let (expected, actual) = match odd {
                     Odd::Later => (
                         "a value: a transaction that began later can't be committed before the time of the read",
@@ -155,9 +155,9 @@ pub struct Answered {
 impl Rule<Store> for Answered {
     fn see(&mut self, _: NodeId, fact: &Fact<Store>) -> Verdict {
         match told(fact) {
-            Some(Told::Began(_, Wish::Transaction { fate: Fate::Dies(_), .. })) => {}
-            Some(Told::Began(start, _)) => self.open.push(*start),
-            Some(Told::Committed(start, _) | Told::Aborted(start)) => self.open.retain(|open| open != start),
+            Some(Report::Began(_, Wish::Transaction { fate: Fate::Dies(_), .. })) => {}
+            Some(Report::Began(start, _)) => self.open.push(*start),
+            Some(Report::Committed(start, _) | Report::Aborted(start)) => self.open.retain(|open| open != start),
             _ => {}
         }
         Ok(())
@@ -176,7 +176,7 @@ impl Rule<Store> for Answered {
 /// When each transaction of a run began, in milliseconds.
 pub fn beginnings(seen: &History<Store>) -> BTreeMap<Time, u64> {
     let began = |noted: &TimedFact<Store>| match told(&noted.fact) {
-        Some(Told::Began(start, _)) => Some((*start, noted.at_ms())),
+        Some(Report::Began(start, _)) => Some((*start, noted.at_ms())),
         _ => None,
     };
     seen.facts.iter().filter_map(began).collect()

@@ -1,61 +1,91 @@
-//! What clients ask of the coordinators, and how a run is read.
+//! What clients ask of the coordinators, and what they are told.
 
-use std::convert::Infallible;
 use std::fmt;
 
-use harness::processes::{self, Data, Fact, History, Scenarios, Schedule, Step, Workload};
-use harness::{Either, NodeId};
 use render::explain::list_in_words;
-use sim::Protocol;
+use serde::{Deserialize, Serialize};
 
-use super::coordinators::{Config, Fate, KEYS, Odd, Told, Wish};
-use super::messages::Call;
+use crate::snapshot_isolation::contract::Time;
 
-/// The shards, followed by the node of the coordinators.
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Store;
+/// The usual keys, dealt out to the shards in turn. One has a name that a shard may also use for its own data.
+pub const KEYS: [&str; 4] = ["x", "y", "keys", "seat 12 in row 3 of the late show on Friday"];
 
-impl Protocol for Store {
-    type Config = Either<Config, bool>;
-    type Input = Either<Wish, Infallible>;
-    type Output = Either<Told, Infallible>;
-    /// The last call of a shard.
-    type View = Option<Call>;
-    type Wire = ();
+/// Any string is a key. These begin like `y`, or hardly differ from it.
+pub const ALIKE: [&str; 14] =
+    ["y", "Y", "y ", "y0", "y1", "y/1", "y:1", "y.1", "y,1", "y@1", "y#1", "y-1", "y_1", "y|1"];
+
+/// The index of a key among the usual keys. Any other key gets the index of `y`.
+pub fn place(key: &str) -> usize {
+    KEYS.iter().position(|other| *other == key).unwrap_or(1)
 }
 
-sim::codec!(Config, Wish, Told, Call);
-
-/// The configuration of all nodes: that of the coordinators, and whether the calls of shards are visible.
-pub fn configs(config: Config, is_seen: bool) -> Vec<Either<Config, bool>> {
-    std::iter::repeat_n(Either::Second(is_seen), config.shards).chain([Either::First(config)]).collect()
+/// What happens to a coordinator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Fate {
+    /// The coordinator does its work.
+    Lives,
+    /// The coordinator dies after it has sent this many requests.
+    Dies(u8),
+    /// The coordinator pauses for this many milliseconds before it commits. If it writes nothing, it pauses between its
+    /// first and second read.
+    Sleeps(u64),
+    /// The coordinator pauses for the first number of milliseconds before it locks, and for the second before it
+    /// commits.
+    Thinks(u64, u64),
 }
 
-impl Workload for Store {
-    type Ask = Wish;
-    /// The other settings of a run: a time before all its times, and whether late copies arrive all the time.
-    type Extra = (u64, bool);
-
-    const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
-
-    fn configs(schedule: &Schedule<Store>) -> Vec<Either<Config, bool>> {
-        let (epoch, copies) = schedule.setup.extra;
-        configs(Config { shards: schedule.setup.nodes - 1, epoch, again_ms: 50, copies }, true)
-    }
-
-    fn step(wish: &Wish, _: NodeId, _: &History<Store>) -> Step<Store> {
-        Step::Ask(Either::First(wish.clone()))
-    }
-
-    fn role(schedule: &Schedule<Store>, node: NodeId) -> &'static str {
-        if node.index() + 1 == schedule.setup.nodes { "clients" } else { "" }
-    }
+/// What clients ask for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Wish {
+    /// A transaction that reads some keys, and then appends its start to the values of other keys.
+    Transaction {
+        /// The keys that are read, one after another.
+        reads: Vec<String>,
+        /// The keys that are written; the first one is the primary.
+        writes: Vec<String>,
+        /// Whether the transaction appends its start to their values. Otherwise it writes what was there, which is an
+        /// empty string at first.
+        adds: bool,
+        /// What happens to its coordinator.
+        fate: Fate,
+    },
+    /// Forget everything that no transaction needs any more.
+    Sweep,
 }
 
-/// What clients were told in a fact.
-pub fn told(fact: &Fact<Store>) -> Option<&Told> {
-    if let Fact::Told(Either::First(told)) = fact { Some(told) } else { None }
+/// What clients are told.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Report {
+    /// This transaction begins, under this name.
+    Began(Time, Wish),
+    /// The transaction is committed, and has read these values. The values of the keys that it writes come last.
+    Committed(Time, Vec<String>),
+    /// The transaction is aborted, because one of its requests was refused.
+    Aborted(Time),
+    /// Everything from before this time is forgotten.
+    Swept(Time),
+    /// A shard gave a forbidden answer: about this transaction, at (or as of) that time, and at this key.
+    Odd(Odd, Time, Time, String),
+}
+
+/// The answers that a shard must never give.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Odd {
+    /// A reader as of that time is told to wait for this transaction, which began later.
+    Later,
+    /// All transactions that began before that time are forgotten, and this transaction has a lock.
+    Forgotten,
+    /// The decision about this transaction was reported before, and now a different status is reported.
+    Revived,
+    /// This transaction has ended at this key, but has the lock there.
+    Back,
+    /// This transaction has ended at this key, but is told that it has the lock.
+    Granted,
+    /// This transaction is old enough to be aborted by any status request, but is reported as alive at that time.
+    Spared,
+    /// This transaction is aborted by then. It is so young that only its coordinator may abort it, and the coordinator
+    /// has not.
+    Young,
 }
 
 impl Wish {
@@ -113,17 +143,17 @@ impl fmt::Display for Wish {
     }
 }
 
-impl fmt::Display for Told {
+impl fmt::Display for Report {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Told::Began(start, _) => write!(out, "{start} begins"),
-            Told::Committed(start, values) => {
+            Report::Began(start, _) => write!(out, "{start} begins"),
+            Report::Committed(start, values) => {
                 let values: Vec<String> = values.iter().map(|value| format!("{value:?}")).collect();
                 write!(out, "{start} is committed, and has read {}", values.join(", "))
             }
-            Told::Aborted(start) => write!(out, "{start} is aborted"),
-            Told::Swept(before) => write!(out, "everything before {before} is forgotten"),
-            Told::Odd(odd, start, time, key) => {
+            Report::Aborted(start) => write!(out, "{start} is aborted"),
+            Report::Swept(before) => write!(out, "everything before {before} is forgotten"),
+            Report::Odd(odd, start, time, key) => {
                 let age_ms = time.0.saturating_sub(start.0);
                 match odd {
                     Odd::Later => write!(out, "a reader as of {time} is told to wait for {start}, which began later"),
@@ -149,6 +179,3 @@ impl fmt::Display for Told {
         }
     }
 }
-
-/// The schedules of this exercise.
-pub type Plan = processes::Schedule<Store>;

@@ -11,9 +11,9 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule};
 
-use super::contract::{LOCK_MS, Lock, Status, Time};
-use super::messages::{Answer, Call, Request};
-use super::workload::Store;
+use crate::snapshot_isolation::contract::{LOCK_MS, Lock, Status, Time};
+use crate::snapshot_isolation::world::Store;
+use crate::snapshot_isolation::world::messages::{Answer, Call, Request};
 
 /// The kind of a wrong answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

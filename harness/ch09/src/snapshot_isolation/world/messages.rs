@@ -6,7 +6,7 @@ use std::fmt;
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-use super::contract::{Lock, SnapshotIsolation, Status, Time};
+use crate::snapshot_isolation::contract::{Lock, SnapshotIsolation, Status, Time};
 
 /// A request to a shard.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]

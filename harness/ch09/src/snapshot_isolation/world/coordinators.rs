@@ -7,20 +7,9 @@ use harness::{Context, NodeId, Process};
 use rand::RngExt;
 use serde::{Deserialize, Serialize};
 
-use super::contract::{LOCK_MS, Lock, Status, Time};
+use super::clients::{Fate, Odd, Report, Wish, place};
 use super::messages::{Answer, Message, Request};
-
-/// The usual keys, dealt out to the shards in turn. One has a name that a shard may also use for its own data.
-pub const KEYS: [&str; 4] = ["x", "y", "keys", "seat 12 in row 3 of the late show on Friday"];
-
-/// Any string is a key. These begin like `y`, or hardly differ from it.
-pub const ALIKE: [&str; 14] =
-    ["y", "Y", "y ", "y0", "y1", "y/1", "y:1", "y.1", "y,1", "y@1", "y#1", "y-1", "y_1", "y|1"];
-
-/// The index of a key among the usual keys. Any other key gets the index of `y`.
-pub fn place(key: &str) -> usize {
-    KEYS.iter().position(|other| *other == key).unwrap_or(1)
-}
+use crate::snapshot_isolation::contract::{LOCK_MS, Lock, Status, Time};
 
 /// The configuration of the coordinators' node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -34,75 +23,6 @@ pub struct Config {
     /// Whether late copies of earlier requests are sent: one whenever a transaction begins, and all of them when
     /// something is forgotten.
     pub copies: bool,
-}
-
-/// What happens to a coordinator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Fate {
-    /// The coordinator does its work.
-    Lives,
-    /// The coordinator dies after it has sent this many requests.
-    Dies(u8),
-    /// The coordinator pauses for this many milliseconds before it commits. If it writes nothing, it pauses between its
-    /// first and second read.
-    Sleeps(u64),
-    /// The coordinator pauses for the first number of milliseconds before it locks, and for the second before it
-    /// commits.
-    Thinks(u64, u64),
-}
-
-/// What clients ask for.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Wish {
-    /// A transaction that reads some keys, and then appends its start to the values of other keys.
-    Transaction {
-        /// The keys that are read, one after another.
-        reads: Vec<String>,
-        /// The keys that are written; the first one is the primary.
-        writes: Vec<String>,
-        /// Whether the transaction appends its start to their values. Otherwise it writes what was there, which is an
-        /// empty string at first.
-        adds: bool,
-        /// What happens to its coordinator.
-        fate: Fate,
-    },
-    /// Forget everything that no transaction needs any more.
-    Sweep,
-}
-
-/// What clients are told.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Told {
-    /// This transaction begins, under this name.
-    Began(Time, Wish),
-    /// The transaction is committed, and has read these values. The values of the keys that it writes come last.
-    Committed(Time, Vec<String>),
-    /// The transaction is aborted, because one of its requests was refused.
-    Aborted(Time),
-    /// Everything from before this time is forgotten.
-    Swept(Time),
-    /// A shard gave a forbidden answer: about this transaction, at (or as of) that time, and at this key.
-    Odd(Odd, Time, Time, String),
-}
-
-/// The answers that a shard must never give.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Odd {
-    /// A reader as of that time is told to wait for this transaction, which began later.
-    Later,
-    /// All transactions that began before that time are forgotten, and this transaction has a lock.
-    Forgotten,
-    /// The decision about this transaction was reported before, and now a different status is reported.
-    Revived,
-    /// This transaction has ended at this key, but has the lock there.
-    Back,
-    /// This transaction has ended at this key, but is told that it has the lock.
-    Granted,
-    /// This transaction is old enough to be aborted by any status request, but is reported as alive at that time.
-    Spared,
-    /// This transaction is aborted by then. It is so young that only its coordinator may abort it, and the coordinator
-    /// has not.
-    Young,
 }
 
 /// The phase of a transaction or sweep. A phase ends when no request is open any more.
@@ -214,7 +134,7 @@ impl Process for Coordinators {
     type Timer = Timer;
     type Config = Config;
     type Input = Wish;
-    type Output = Told;
+    type Output = Report;
 
     fn boot(context: &mut Host<'_>) -> Self {
         let (running, dead, open) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
@@ -227,7 +147,7 @@ impl Process for Coordinators {
     fn on_input(&mut self, wish: Wish, context: &mut Host<'_>) {
         let start = self.next(context);
         if wish != Wish::Sweep {
-            context.output(Told::Began(start, wish.clone()));
+            context.output(Report::Began(start, wish.clone()));
         }
         let (phase, reads, writes, adds, fate) = match wish {
             Wish::Transaction { reads, writes, adds, fate } => (Phase::Reading, reads, writes, adds, fate),
@@ -255,7 +175,7 @@ impl Process for Coordinators {
             open.is_answered = true;
             self.judge(number, &answer, context);
             if now.0 >= start.0 + LOCK_MS && start >= self.forgetting {
-                context.output(Told::Odd(Odd::Spared, start, now, key));
+                context.output(Report::Odd(Odd::Spared, start, now, key));
             } else if by != NOBODY {
                 // Asks again at the very moment when the transaction has to be aborted.
                 let after_ms = (start.0 + LOCK_MS).saturating_sub(now.0).max(1).min(context.config().again_ms);
@@ -353,15 +273,15 @@ impl Coordinators {
             | (Request::Lock(key, _, Lock { start, .. }), Answer::Whether(true)) => {
                 let odd = if matches!(answer, Answer::Locked(_)) { Odd::Back } else { Odd::Granted };
                 if start < forgotten {
-                    context.output(Told::Odd(Odd::Forgotten, *start, *forgotten, key.clone()));
+                    context.output(Report::Odd(Odd::Forgotten, *start, *forgotten, key.clone()));
                 } else if is_over(key, *start) {
-                    context.output(Told::Odd(odd, *start, now, key.clone()));
+                    context.output(Report::Odd(odd, *start, now, key.clone()));
                 }
             }
             (Request::Status(key, start, _), Answer::Status(status)) if *start >= self.forgetting => {
                 match self.decided.get(start) {
                     Some((word, before)) if *before < number && word != status => {
-                        context.output(Told::Odd(Odd::Revived, *start, now, key.clone()));
+                        context.output(Report::Odd(Odd::Revived, *start, now, key.clone()));
                     }
                     None if *status != Status::Alive => drop(self.decided.insert(*start, (*status, requests))),
                     _ => {}
@@ -382,7 +302,7 @@ impl Coordinators {
             (Request::Read(key, at), Answer::Locked(lock)) => {
                 running.met = Some(key);
                 if lock.start > at {
-                    context.output(Told::Odd(Odd::Later, lock.start, at, lock.primary.clone()));
+                    context.output(Report::Odd(Odd::Later, lock.start, at, lock.primary.clone()));
                 }
                 self.ask(by, &lock.primary, Request::Status(lock.primary.clone(), lock.start, now), context);
             }
@@ -391,7 +311,7 @@ impl Coordinators {
                 let is_undecided = |other: &Running| !matches!(other.phase, Phase::Reading | Phase::Ending);
                 let age_ms = now.0.saturating_sub(other.0);
                 if status == Status::Aborted && age_ms < LOCK_MS && self.running.get(&other).is_some_and(is_undecided) {
-                    context.output(Told::Odd(Odd::Young, other, now, key.clone()));
+                    context.output(Report::Odd(Odd::Young, other, now, key.clone()));
                 }
                 let request = match status {
                     Status::Committed(at) => Request::Commit(key.clone(), other, at),
@@ -438,7 +358,7 @@ impl Coordinators {
             Phase::Forgetting(before) => {
                 self.running.remove(&by);
                 self.forgotten = self.forgotten.max(before);
-                context.output(Told::Swept(before));
+                context.output(Report::Swept(before));
                 // Copies of all requests that are old enough to be forgotten may arrive now.
                 let (forgets, others): (Vec<_>, Vec<_>) =
                     self.past.iter().cloned().partition(|(_, request)| matches!(request, Request::Forget(_)));
@@ -475,10 +395,10 @@ impl Coordinators {
     /// The transaction is committed. Only the locks at the other keys are left.
     fn committed(&mut self, by: Time, context: &mut Host<'_>) {
         let Some(running) = self.running.get_mut(&by) else { return };
-        context.output(Told::Committed(by, running.values.clone()));
+        context.output(Report::Committed(by, running.values.clone()));
         if let Some((Status::Aborted, _)) = self.decided.get(&by) {
             let primary = running.writes.first().cloned().unwrap_or_default();
-            context.output(Told::Odd(Odd::Revived, by, self.last, primary));
+            context.output(Report::Odd(Odd::Revived, by, self.last, primary));
         }
         let others = running.writes.iter().skip(1).cloned().collect();
         match std::mem::replace(&mut running.phase, Phase::Ending) {
@@ -490,7 +410,7 @@ impl Coordinators {
 
     fn abort(&mut self, by: Time, context: &mut Host<'_>) {
         let Some(running) = self.running.get_mut(&by) else { return };
-        context.output(Told::Aborted(by));
+        context.output(Report::Aborted(by));
         running.phase = Phase::Ending;
         let writes = running.writes.clone();
         self.open.retain(|_, open| open.by != by);

@@ -1,0 +1,173 @@
+//! What must hold in a run: for all that clients are told (`isolation`), and for each answer of a shard (`model`).
+
+mod isolation;
+mod model;
+
+use std::collections::BTreeSet;
+
+use check::transactions::Kind as Anomaly;
+use explore::{Breach, Evidence, Verdict};
+use harness::NodeId;
+use harness::processes;
+use render::explain::thousands;
+
+use super::contract::{BYTES_EACH, PATIENCE_MS};
+use super::world::clients::{KEYS, Odd, Report, Wish, place};
+use super::world::{Store, told};
+use isolation::{Answered, beginnings, isolated};
+use model::{ANY, Flaw, Shards};
+
+pub use isolation::{ALL, Isolated};
+
+pub const READ: &str = "a transaction reads what another one has written";
+pub const ABORTED: &str = "a transaction is aborted";
+pub const SWEPT: &str = "data that nobody needs is forgotten";
+
+type History = processes::History<Store>;
+
+fn count(seen: &History, evidence: &mut Evidence) {
+    for told in seen.facts.iter().filter_map(|noted| told(&noted.fact)) {
+        match told {
+            Report::Committed(_, values) => {
+                evidence.count_many(READ, values.iter().any(|value| !value.is_empty()).into())
+            }
+            Report::Aborted(_) => evidence.count(ABORTED),
+            Report::Swept(_) => evidence.count(SWEPT),
+            Report::Began(..) | Report::Odd(..) => {}
+        }
+    }
+}
+
+/// What clients see is judged first, because it shows the effect of a wrong answer.
+fn judged(
+    seen: &History,
+    evidence: &mut Evidence,
+    kinds: &'static [Anomaly],
+    odd: &'static [Odd],
+    flaws: &'static [Flaw],
+) -> Verdict {
+    count(seen, evidence);
+    isolated(seen, kinds, odd)?;
+    seen.keeps(Shards::without(flaws))
+}
+
+/// No anomaly that snapshot isolation forbids, and no wrong answer of a shard.
+pub fn all_of_it(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, ALL, &[Odd::Back], ANY)
+}
+
+/// No lock and no commit is refused without a reason.
+pub fn not_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, &[], &[], &[Flaw::Refused])
+}
+
+/// Of two transactions that overlap and write the same key, at most one is committed.
+pub fn no_lost_update(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, &[Anomaly::LostUpdate, Anomaly::DirtyWrite, Anomaly::TwoOrders], &[], &[Flaw::Granted])
+}
+
+/// All reads of a transaction show one moment.
+pub fn one_moment(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, &[Anomaly::ReadSkew, Anomaly::LongFork, Anomaly::Internal], &[], &[Flaw::Read])
+}
+
+/// An aborted transaction gets no lock and no other status, and nobody reads what it wrote.
+pub fn stays_aborted(seen: &History, evidence: &mut Evidence) -> Verdict {
+    let odd = &[Odd::Revived, Odd::Back, Odd::Granted];
+    judged(seen, evidence, &[Anomaly::AbortedRead, Anomaly::Garbage], odd, &[Flaw::Status, Flaw::Granted])
+}
+
+/// No reader waits without a reason.
+pub fn no_needless_wait(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, &[], &[Odd::Later], &[Flaw::Waits])
+}
+
+/// A young transaction is aborted only by its coordinator.
+pub fn young_are_spared(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, &[], &[Odd::Young], &[Flaw::Refused])
+}
+
+/// An old transaction is not reported as alive.
+pub fn old_are_aborted(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, &[], &[Odd::Spared], &[])
+}
+
+/// No anomaly and no wrong answer, and a transaction that has ended never comes back.
+pub fn nothing_comes_back(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, ALL, &[Odd::Forgotten, Odd::Revived, Odd::Back, Odd::Granted], ANY)
+}
+
+/// No anomaly and no wrong answer, and every live transaction ends.
+pub fn isolated_and_answered(seen: &History, evidence: &mut Evidence) -> Verdict {
+    all_of_it(seen, evidence)?;
+    seen.settles(Answered::default())
+}
+
+/// Every live transaction gets its answer in time, although some coordinators have died.
+pub fn nobody_waits_long(seen: &History, evidence: &mut Evidence) -> Verdict {
+    judged(seen, evidence, &[], &[Odd::Spared], &[Flaw::Status])?;
+    seen.settles(Answered::default())?;
+    let began_ms = beginnings(seen);
+    for noted in &seen.facts {
+        let Some(Report::Committed(start, _) | Report::Aborted(start)) = told(&noted.fact) else { continue };
+        let took_ms = noted.at_ms() - began_ms[start];
+        if took_ms > PATIENCE_MS {
+            return Err(Breach::new(
+                format!("{start} had to wait for {} ms", thousands(took_ms)),
+                format!(
+                    "no transaction waits longer than {} ms, whichever coordinators have died",
+                    thousands(PATIENCE_MS)
+                ),
+                format!("{} ms", thousands(took_ms)),
+            )
+            .at(noted.event));
+        }
+    }
+    Ok(())
+}
+
+/// When everything old is forgotten, there is one version of each key.
+pub fn nothing_old(seen: &History, evidence: &mut Evidence) -> Verdict {
+    all_of_it(seen, evidence)?;
+    // A transaction has read everything, and then everything old was forgotten.
+    let mut last = seen.facts.iter().rev().filter_map(|noted| told(&noted.fact));
+    let (Some(Report::Swept(before)), Some(Report::Committed(start, values))) = (last.next(), last.next()) else {
+        return Ok(());
+    };
+    if values.len() < KEYS.len() || before < start {
+        return Ok(());
+    }
+    let (mut read, mut written) = (&Vec::new(), BTreeSet::new());
+    for noted in &seen.facts {
+        if let Some(Report::Began(other, Wish::Transaction { reads, writes, .. })) = told(&noted.fact) {
+            written.extend(writes);
+            read = if other == start { reads } else { read };
+        }
+    }
+    let shards = seen.run.nodes - 1;
+    for (index, shard) in seen.nodes().take(shards).enumerate() {
+        let (names, bytes) = (seen.names[index], seen.written[index] - seen.names[index]);
+        // A shard has never heard of a key that no transaction wanted to write.
+        let own = read.iter().zip(values).filter(|(key, _)| written.contains(key) && place(key) % shards == index);
+        let strings: usize = own.clone().map(|(key, value)| key.len() + value.len()).sum();
+        let keys: usize = own.clone().map(|(key, _)| key.len()).sum();
+        let spare = (own.count() + 1) * BYTES_EACH;
+        is_within(shard, bytes, "", (strings, "keys and values"), spare)?;
+        is_within(shard, names, " of names", (keys, "keys"), spare)?;
+    }
+    Ok(())
+}
+
+/// Checks that the `bytes` of some `kind` on a disk are at most the `needed` bytes, which have a name, plus the `spare`
+/// bytes.
+fn is_within(shard: NodeId, bytes: usize, kind: &str, (needed, what): (usize, &str), spare: usize) -> Verdict {
+    if bytes <= needed + spare {
+        return Ok(());
+    }
+    let [bytes, needed, most] = [bytes, needed, needed + spare].map(|bytes| thousands(bytes as u64));
+    Err(Breach::new(
+        format!("{shard} has {bytes} bytes{kind} on its disk, and {needed} bytes of {what}"),
+        format!("at most {most} bytes when everything old is forgotten"),
+        format!("{bytes} bytes"),
+    ))
+}

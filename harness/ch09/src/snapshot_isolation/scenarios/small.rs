@@ -1,0 +1,76 @@
+//! Small stores, of which all runs are explored: two shards, and the coordinators as a third node.
+
+use harness::Either;
+use search::{About, At, Bounds, Small};
+
+use crate::snapshot_isolation::world::clients::{Fate, Wish};
+use crate::snapshot_isolation::world::coordinators::Config;
+use crate::snapshot_isolation::world::{Store, configs};
+
+/// `x` is on the first shard, and `y` on the second.
+const BOTH: &[usize] = &[0, 1];
+
+/// Each retry advances the time by enough to make a lock old.
+const AGAIN_MS: u64 = 600;
+
+fn store(wishes: &[Wish], about: About, troubles: u8) -> Small<Store> {
+    let requests = wishes.iter().map(|wish| (At::Node(2), Either::First(wish.clone()))).collect();
+    let bounds = Bounds { times: 1, mortal: 0b011, ..Bounds::of(about, troubles, 200_000) };
+    let configs = configs(Config { shards: 2, epoch: 0, again_ms: AGAIN_MS, copies: false }, false);
+    Small { roles: &["", "", "clients"], ..Small::new(configs, requests, bounds) }
+}
+
+fn write(keys: &[usize]) -> Wish {
+    Wish::transaction(&[], keys, Fate::Lives)
+}
+
+fn read(keys: &[usize]) -> Wish {
+    Wish::transaction(keys, &[], Fate::Lives)
+}
+
+/// A writer that commits long after the others have stopped waiting for it.
+fn sleeper(keys: &[usize]) -> Wish {
+    Wish::transaction(&[], keys, Fate::Sleeps(2 * AGAIN_MS))
+}
+
+/// One transaction writes both keys, and another reads them.
+pub fn write_and_read(about: About) -> Small<Store> {
+    store(&[write(BOTH), read(BOTH)], about, 2)
+}
+
+/// Two transactions write the same key.
+pub fn two_writers() -> Small<Store> {
+    store(&[write(&[0]), write(&[0]), read(&[0])], About::Partitions, 1)
+}
+
+/// A shard crashes while it forgets.
+pub fn crash_in_a_sweep() -> Small<Store> {
+    store(&[write(&[0]), Wish::Sweep, read(&[0])], About::Crashes, 1)
+}
+
+/// A reader meets the second lock of a writer that commits too late.
+pub fn slow_writer() -> Small<Store> {
+    store(&[sleeper(BOTH), read(&[1])], About::Partitions, 3)
+}
+
+/// The first lock arrives, or arrives again, after a reader has asked for the writer's status.
+pub fn late_lock() -> Small<Store> {
+    store(&[write(BOTH), read(&[1])], About::Late, 3)
+}
+
+/// The lock of a slow writer arrives again after a reader has aborted it.
+pub fn lock_after_abort() -> Small<Store> {
+    store(&[sleeper(&[0]), read(&[0])], About::Late, 4)
+}
+
+/// As [`lock_after_abort`], and the shard may crash in between.
+pub fn lock_after_crash() -> Small<Store> {
+    let small = store(&[sleeper(&[0]), read(&[0])], About::Anything, 4);
+    Small { bounds: Bounds { times: 2, ..small.bounds }, ..small }
+}
+
+/// A transaction dies while its lock is in flight, and is forgotten. Then the lock arrives again.
+pub fn lock_after_sweep() -> Small<Store> {
+    let dying = Wish::transaction(&[], &[0], Fate::Dies(2));
+    store(&[dying, Wish::Sweep, read(&[0])], About::Late, 2)
+}

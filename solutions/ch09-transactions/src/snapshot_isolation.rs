@@ -34,7 +34,7 @@ struct Row {
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct Node {
     // learner: begin
-    // learner: | // What do you need to know about a key, besides its value?
+    // learner: | // Stage 1: for each key its versions, and the value that waits for its commit.
     rows: BTreeMap<String, Row>,
     /// All transactions that began before this time have ended.
     forgotten: Time,
@@ -54,7 +54,7 @@ impl SnapshotIsolation for Node {
     fn boot(disk: &mut Disk<'_>) -> Self {
         // learner: begin
         // learner: | let _ = disk;
-        // learner: | todo!("start, or restart from what is on the disk")
+        // learner: | todo!("stage 1: start with nothing; stage 5: restart from the disk")
         disk.read("shard").unwrap_or_default()
         // learner: end
     }
@@ -62,7 +62,7 @@ impl SnapshotIsolation for Node {
     fn read(&self, key: &str, at: Time) -> Result<String, Lock> {
         // learner: begin
         // learner: | let _ = (key, at);
-        // learner: | todo!("the value at that time, or the lock of a transaction that may still change it")
+        // learner: | todo!("stage 1: the latest version up to that time")
         let Some(row) = self.rows.get(key) else { return Ok(String::new()) };
         match &row.lock {
             Some((lock, _)) if lock.start <= at => Err(lock.clone()),
@@ -74,7 +74,7 @@ impl SnapshotIsolation for Node {
     fn lock(&mut self, key: &str, value: String, lock: Lock, disk: &mut Disk<'_>) -> bool {
         // learner: begin
         // learner: | let _ = (key, value, lock, disk);
-        // learner: | todo!("may this transaction write here?")
+        // learner: | todo!("stage 1: set the value aside, and return true")
         let row = self.rows.entry(key.to_owned()).or_default();
         if let Some((holder, _)) = &row.lock {
             return holder.start == lock.start;
@@ -92,7 +92,7 @@ impl SnapshotIsolation for Node {
     fn commit(&mut self, key: &str, start: Time, at: Time, disk: &mut Disk<'_>) -> bool {
         // learner: begin
         // learner: | let _ = (key, start, at, disk);
-        // learner: | todo!("the value that the key was locked for is there from now on")
+        // learner: | todo!("stage 1: turn the value that was set aside into a version")
         let row = self.rows.entry(key.to_owned()).or_default();
         match row.lock.take_if(|(lock, _)| lock.start == start) {
             Some((_, value)) => {
@@ -109,7 +109,7 @@ impl SnapshotIsolation for Node {
     fn abort(&mut self, key: &str, start: Time, disk: &mut Disk<'_>) {
         // learner: begin
         // learner: | let _ = (key, start, disk);
-        // learner: | todo!("release the lock; a late copy must not get it again")
+        // learner: | todo!("stage 3: release this transaction's lock, and remember the abort")
         let row = self.rows.entry(key.to_owned()).or_default();
         row.lock.take_if(|(lock, _)| lock.start == start);
         if start >= self.forgotten {
@@ -122,7 +122,7 @@ impl SnapshotIsolation for Node {
     fn status(&mut self, key: &str, start: Time, now: Time, disk: &mut Disk<'_>) -> Status {
         // learner: begin
         // learner: | let _ = (key, start, now, disk);
-        // learner: | todo!("is it committed, aborted, or old enough to be aborted now?")
+        // learner: | todo!("stage 2: say whether this transaction is committed, and when")
         let row = self.rows.entry(key.to_owned()).or_default();
         if let Some((at, _)) = row.versions.iter().find(|(_, (writer, _))| *writer == start) {
             return Status::Committed(*at);
@@ -140,7 +140,7 @@ impl SnapshotIsolation for Node {
     fn forget(&mut self, before: Time, disk: &mut Disk<'_>) {
         // learner: begin
         // learner: | let _ = (before, disk);
-        // learner: | todo!("keep what a transaction may still read, or ask about")
+        // learner: | todo!("stage 6: drop the versions and aborts that nobody needs")
         self.forgotten = self.forgotten.max(before);
         for row in self.rows.values_mut() {
             let latest = row.versions.range(..=before).next_back().map(|(at, _)| *at);

@@ -31,7 +31,9 @@ pub struct Lock {
     /// The key that decides whether the transaction is committed. It may be on another shard.
     pub primary: String,
 }
+// ANCHOR_END: types
 
+// ANCHOR: status
 /// The status of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Status {
@@ -42,80 +44,110 @@ pub enum Status {
     /// The transaction will never be committed.
     Aborted,
 }
-// ANCHOR_END: types
+// ANCHOR_END: status
 
 // ANCHOR: shard
-/// A shard of a store: some of its keys, with all versions of their values that a transaction may still want to read.
-/// Each key holds a string, empty at first.
+/// A shard of a store: some of its keys, with the versions of their values. Each key holds a string, empty at first.
+/// Each request is one call, which returns the answer. Each promise also holds in the stages after its own.
 ///
-/// # Who asks
+/// # Stage 1: Versions
 ///
-/// Transactions run elsewhere, many at a time, each led by a coordinator (Peng and Dabek 2010). The coordinator takes a
-/// time from the oracle, the transaction's *start*, and [reads](Self::read) any keys as of that time. If it wants to
-/// write, it [locks](Self::lock) all keys that it writes, one of them as the *primary*. When it holds all locks, it
-/// takes a second time and [commits](Self::commit) the primary. At that moment the transaction is committed. Then it
-/// commits the other keys. If any request is refused, it [aborts](Self::abort) at all keys instead.
+/// A coordinator leads each transaction (Peng and Dabek 2010). It takes a time from the oracle, the transaction's
+/// *start*, and [reads](Self::read) any keys as of that time. If it wants to write, it [locks](Self::lock) all keys
+/// that it writes, one of them as the *primary*. Then it takes a second time, and [commits](Self::commit) the primary.
+/// At that moment the transaction is committed. Then it commits the other keys.
 ///
-/// A coordinator may be slow, or die at any moment and leave its locks behind. A transaction that meets such a lock
-/// asks the shard of the primary for the [status](Self::status), and repeats that while the answer is `Alive`. Then it
-/// commits or aborts the key on behalf of the dead coordinator.
+/// In this stage nobody meets a lock, and nothing is refused.
 ///
-/// Requests may be lost, and are retried until they are answered. Copies of any request may arrive much later, even
-/// after everything that was sent after it: for example, a lock after its own abort. Each request is handled by one
-/// call, and the call returns the answer. A shard may crash before and after any answer, and restarts with what is on
-/// its [`Disk`].
+/// - **A transaction reads everything that was committed before its start,** and nothing else.
 ///
-/// # What is promised
+/// # Stage 2: Readers meet locks
 ///
-/// - **Snapshot isolation.** A transaction reads everything that was committed before its start, and nothing else. No
-///   other transaction has written the keys that it writes since that start (Berenson et al. 1995). So there is no
-///   aborted read, no lost update, no read skew and no long fork, whichever coordinators die or shards crash. Write
-///   skew is allowed.
-/// - **Nobody is refused without a reason.** A lock is refused only in these cases: the key has a version later than
-///   the transaction's start; another transaction holds the lock; the transaction was aborted at this key; or the
-///   transaction is [forgotten](Self::forget). A commit is refused only if the transaction was aborted.
-/// - **The living are left alone.** While a transaction is younger than [`LOCK_MS`] (500 ms), only its coordinator aborts it.
-/// - **The dead stop nobody.** No transaction waits for a dead coordinator for longer than [`PATIENCE_MS`] (1,000 ms).
+/// One transaction writes at a time, and others read meanwhile.
+///
+/// - **Nobody sees half a transaction.** If a transaction that began earlier holds the lock, it may still be committed
+///   before the time of the read. So the answer is its lock.
+/// - **Readers wait only for who began earlier.** Locks of later transactions don't matter.
+///
+/// A reader that meets a lock asks the shard of the primary for the [status](Self::status). It repeats that while the
+/// answer is `Alive`. An undecided transaction is `Alive` even if its lock has not arrived yet. Then the reader commits
+/// or aborts the key on the writer's behalf. So a key may be committed twice.
+///
+/// # Stage 3: Rival writers
+///
+/// Many transactions write at a time. If any request is refused, the coordinator [aborts](Self::abort) at all its keys.
+/// An aborted transaction releases its lock and never gets it again. Its status is `Aborted`.
+///
+/// - **No update is lost.** No other transaction has written the keys that a transaction writes since its start
+///   (Berenson et al. 1995). So a lock is refused if another transaction holds it, or if the key has a version later
+///   than the start. Write skew is allowed.
+/// - **Nobody is refused without a reason.** Otherwise a lock is refused only if the transaction was aborted at this
+///   key, or is forgotten (stage 6). A commit is refused only if the transaction was aborted.
+///
+/// # Stage 4: Dead coordinators
+///
+/// A coordinator may be slow, or die at any moment and leave its locks behind. Requests and answers may be lost. Then
+/// the request is repeated.
+///
+/// - **The living are left alone.** While a transaction is younger than [`LOCK_MS`] ms, only its coordinator aborts it.
+/// - **The dead stop nobody.** If a transaction is undecided and began at least [`LOCK_MS`] ms ago, the call of
+///   `status` aborts it, even if its lock has not arrived yet. No transaction waits for a dead coordinator for longer
+///   than [`PATIENCE_MS`] ms.
+/// - **What is aborted stays aborted.** Nobody reads what it wrote. `Alive` is the only status that may change.
+///
+/// # Stage 5: Crashes and late copies
+///
+/// A shard may crash before and after any answer, and restarts with what is on its [`Disk`]. Copies of any request may
+/// arrive much later, even after everything that was sent after it: for example, a lock after its own abort.
+///
+/// - **A crash loses nothing.** The earlier promises hold whichever shards crash.
+/// - **Late copies change nothing.** A transaction that was committed or aborted at a key does not get that lock again.
+///   If it was committed there, an abort leaves its write in place.
+///
+/// # Stage 6: Forget
+///
+/// [`forget`](Self::forget) names a time. Every transaction that began before it is committed or aborted at all its
+/// keys, and nobody reads as of an earlier time any more. Such a transaction is *forgotten*, and must not get a lock.
+/// This request may itself arrive late, after one with a later time.
+///
 /// - **It lives for years.** Once everything old is forgotten and no transaction writes, the disk is small. Besides
-///   keys and values, it holds at most [`BYTES_EACH`] (64) bytes for each key, plus 64. The names of values and logs
-///   are counted separately, so a name may contain a key. Together the names take at most the bytes of the keys, plus
-///   64 bytes for each key, plus 64.
+///   keys and values, it holds at most [`BYTES_EACH`] bytes for each key, plus [`BYTES_EACH`].
+/// - **Every history is snapshot isolated,** with all faults together. There is no aborted read, no lost update, no
+///   read skew and no long fork.
+///
+/// # Fine print
+///
+/// 1. **Own locks.** A transaction never reads while it has locks of its own. A repeated `lock` returns `true` for a
+///    lock that the transaction had before, unless it was committed or aborted here since.
+/// 2. **Commits.** At the primary, `commit` makes the decision. At any other key, the decision is already made.
+/// 3. **Waiting.** The limit of [`PATIENCE_MS`] ms holds while all shards can be reached.
+/// 4. **The forgotten.** A transaction that began at exactly the time of `forget` may still read and write. Any further
+///    request in the name of an earlier transaction is a late copy, and its answer does not matter. Others may still
+///    ask for its status, if they met its lock before. They wait for any answer other than `Alive`. An abort that
+///    follows leaves a committed write in place.
+/// 5. **The disk.** The names of values and logs are counted separately, so a name may contain a key. Together the
+///    names take at most the bytes of the keys, plus [`BYTES_EACH`] bytes for each key, plus [`BYTES_EACH`].
 pub trait SnapshotIsolation: Clone + Hash + 'static {
     /// Starts the shard, or restarts it after a crash.
     fn boot(disk: &mut Disk<'_>) -> Self;
 
-    /// Returns the value of this key at the given time: the latest version committed up to then. If a transaction that
-    /// began earlier holds the lock, it may still be committed before that time, so the answer is its lock. Locks of
-    /// later transactions don't matter. (A transaction never reads while it has locks of its own.)
+    /// Returns the latest version of this key that was committed up to the given time, or a lock to wait for.
     fn read(&self, key: &str, at: Time) -> Result<String, Lock>;
 
-    /// Locks this key for a transaction that wants to write this value. Returns whether the transaction has the lock
-    /// now. That includes a lock that it had before, unless it was committed or aborted here since.
+    /// Locks this key for a transaction that wants to write this value. Returns whether it has the lock now.
     fn lock(&mut self, key: &str, value: String, lock: Lock, disk: &mut Disk<'_>) -> bool;
 
-    /// Commits the transaction with this start, as of the given time. At its primary, this call makes the decision. At
-    /// any other key, the decision is already made. From then on the key has a version with the value for which it was
-    /// locked. Returns whether the transaction is committed here, now or before.
+    /// Makes the value for which this transaction locked the key a version, as of the time `at`. Returns whether the
+    /// transaction is committed here, now or before.
     fn commit(&mut self, key: &str, start: Time, at: Time, disk: &mut Disk<'_>) -> bool;
 
-    /// Aborts the transaction with this start. It releases its lock, and never gets it again. If it was committed here,
-    /// its write stays: the request is then a late copy, or about a transaction that is [forgotten](Self::forget).
+    /// Aborts the transaction with this start at this key.
     fn abort(&mut self, key: &str, start: Time, disk: &mut Disk<'_>);
 
-    /// Returns the status of the transaction with this start, whose primary is this key. The oracle's time is `now`. If
-    /// the transaction is not decided yet and began at least [`LOCK_MS`] ago, this very call aborts it, even if its
-    /// lock has not arrived yet. [`Alive`](Status::Alive) is the only answer that may change.
+    /// Returns the status of the transaction with this start, whose primary is this key. The oracle's time is `now`.
     fn status(&mut self, key: &str, start: Time, now: Time, disk: &mut Disk<'_>) -> Status;
 
-    /// Every transaction that began before this time is committed or aborted at all its keys, and no transaction reads
-    /// as of an earlier time any more. A transaction that began at exactly this time may still read and write.
-    ///
-    /// Any further request in the name of an earlier transaction is a late copy. Its answer does not matter, but it
-    /// must not get a lock. The only other request about an earlier transaction is for its [status](Self::status). That
-    /// may come from a transaction that met its lock before, and waits for any answer other than
-    /// [`Alive`](Status::Alive).
-    ///
-    /// This request may itself arrive late, after one with a later time.
+    /// Says that all transactions that began before this time have ended.
     fn forget(&mut self, before: Time, disk: &mut Disk<'_>);
 }
 // ANCHOR_END: shard

@@ -13,42 +13,42 @@ use ch09::snapshot_isolation::LOCK_MS;
 /// The in-memory state of a shard.
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct Node {
-    // What do you need to know about a key, besides its value?
+    // Stage 1: for each key its versions, and the value that waits for its commit.
 }
 
 impl SnapshotIsolation for Node {
     fn boot(disk: &mut Disk<'_>) -> Self {
         let _ = disk;
-        todo!("start, or restart from what is on the disk")
+        todo!("stage 1: start with nothing; stage 5: restart from the disk")
     }
 
     fn read(&self, key: &str, at: Time) -> Result<String, Lock> {
         let _ = (key, at);
-        todo!("the value at that time, or the lock of a transaction that may still change it")
+        todo!("stage 1: the latest version up to that time")
     }
 
     fn lock(&mut self, key: &str, value: String, lock: Lock, disk: &mut Disk<'_>) -> bool {
         let _ = (key, value, lock, disk);
-        todo!("may this transaction write here?")
+        todo!("stage 1: set the value aside, and return true")
     }
 
     fn commit(&mut self, key: &str, start: Time, at: Time, disk: &mut Disk<'_>) -> bool {
         let _ = (key, start, at, disk);
-        todo!("the value that the key was locked for is there from now on")
+        todo!("stage 1: turn the value that was set aside into a version")
     }
 
     fn abort(&mut self, key: &str, start: Time, disk: &mut Disk<'_>) {
         let _ = (key, start, disk);
-        todo!("release the lock; a late copy must not get it again")
+        todo!("stage 3: release this transaction's lock, and remember the abort")
     }
 
     fn status(&mut self, key: &str, start: Time, now: Time, disk: &mut Disk<'_>) -> Status {
         let _ = (key, start, now, disk);
-        todo!("is it committed, aborted, or old enough to be aborted now?")
+        todo!("stage 2: say whether this transaction is committed, and when")
     }
 
     fn forget(&mut self, before: Time, disk: &mut Disk<'_>) {
         let _ = (before, disk);
-        todo!("keep what a transaction may still read, or ask about")
+        todo!("stage 6: drop the versions and aborts that nobody needs")
     }
 }

@@ -8,11 +8,12 @@ use std::collections::BTreeSet;
 use check::transactions::Kind as Anomaly;
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::processes;
+use harness::processes::{self, Fact};
 use render::explain::thousands;
 
 use super::contract::{BYTES_EACH, PATIENCE_MS};
 use super::world::clients::{KEYS, Odd, Report, Wish, place};
+use super::world::messages::{Answer, Call};
 use super::world::{Store, told};
 use isolation::{Answered, beginnings, isolated};
 use model::{ANY, Flaw, Shards};
@@ -20,12 +21,17 @@ use model::{ANY, Flaw, Shards};
 pub use isolation::{ALL, Isolated};
 
 pub const READ: &str = "a transaction reads what another one has written";
+pub const MET: &str = "a reader meets a lock";
 pub const ABORTED: &str = "a transaction is aborted";
 pub const SWEPT: &str = "data that nobody needs is forgotten";
 
 type History = processes::History<Store>;
 
 fn count(seen: &History, evidence: &mut Evidence) {
+    for noted in &seen.facts {
+        evidence
+            .count_many(MET, matches!(noted.fact, Fact::Shows(Some(Call { answer: Answer::Locked(_), .. }))).into());
+    }
     for told in seen.facts.iter().filter_map(|noted| told(&noted.fact)) {
         match told {
             Report::Committed(_, values) => {
@@ -169,5 +175,6 @@ fn is_within(shard: NodeId, bytes: usize, kind: &str, (needed, what): (usize, &s
         format!("{shard} has {bytes} bytes{kind} on its disk, and {needed} bytes of {what}"),
         format!("at most {most} bytes when everything old is forgotten"),
         format!("{bytes} bytes"),
-    ))
+    )
+    .by_fine_print("The disk"))
 }

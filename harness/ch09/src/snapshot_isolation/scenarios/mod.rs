@@ -129,6 +129,12 @@ pub fn trouble(draw: &mut Draw, mix: &Mix, kinds: &[Kind]) -> Schedule {
     schedule(draw, shards, entries, HEAL_MS)
 }
 
+/// The same schedule, but shards are never told to forget.
+pub fn without_sweeps(mut schedule: Schedule) -> Schedule {
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: Wish::Sweep, .. }));
+    schedule
+}
+
 /// The faults of the extreme scenarios. The contract has no limit for a run. Coordinators retry all the time, so a
 /// longer one would be slow.
 pub fn allowed() -> Allowed<Store> {

@@ -12,6 +12,37 @@ use super::{Entry, Schedule, schedule, size};
 use crate::snapshot_isolation::contract::PATIENCE_MS;
 use crate::snapshot_isolation::world::clients::{ALIKE, Fate, Wish};
 
+/// Writers take turns. Each begins and ends while a reader pauses between its two reads, so nobody meets a lock.
+pub fn no_lock_is_met(draw: &mut Draw) -> Schedule {
+    let shards = size(draw);
+    let mut entries = Vec::new();
+    for at_ms in (10..).step_by(300).take(4) {
+        let writes = *[&[1][..], &[0, 1], &[1, 0]].choose(&mut draw.random).expect("there are some");
+        let reader = (Wish::transaction(&[0, 1], &[], Fate::Sleeps(200)), at_ms);
+        let writer = (Wish::transaction(&[], writes, Fate::Lives), at_ms + 30);
+        entries.extend([reader, writer].map(|(ask, at_ms)| Entry::Ask { node: NodeId::new(shards), ask, at_ms }));
+    }
+    schedule(draw, shards, entries, 0)
+}
+
+/// Writers take turns, and readers meet their locks. Some readers began before the writer, and some after it.
+pub fn one_writer_at_a_time(draw: &mut Draw) -> Schedule {
+    let shards = size(draw);
+    let random = &mut draw.random;
+    let mut entries = Vec::new();
+    let mut ask = |ask, at_ms| entries.push(Entry::Ask { node: NodeId::new(shards), ask, at_ms });
+    for at_ms in (20..).step_by(300).take(5) {
+        let [one, other] = if random.random_bool(0.5) { [0, 1] } else { [1, 0] };
+        let sleeps_ms = random.random_range(1..=80);
+        ask(Wish::transaction(&[], &[one, other], Fate::Sleeps(sleeps_ms)), at_ms);
+        ask(Wish::transaction(&[one, other], &[], Fate::Sleeps(random.random_range(30..=120))), at_ms - 10);
+        for reads in [[one, other], [other, one], [other, one]] {
+            ask(Wish::transaction(&reads, &[], Fate::Lives), at_ms + sleeps_ms + random.random_range(10..=60));
+        }
+    }
+    schedule(draw, shards, entries, 0)
+}
+
 /// There are no conflicts: transactions write one after another, and others read meanwhile.
 pub fn one_after_another(draw: &mut Draw, sleeping: Range<u64>) -> Schedule {
     let shards = size(draw);

@@ -1,32 +1,39 @@
-//! **One coherent store.** Groups of replicas, each with a log and some of the shards, look to their clients like one machine.
+//! **One coherent store.** Groups of replicas, each with a log and some of the shards, look to their clients like one
+//! machine.
 //!
 //! - [`contract`]: what you implement ([`CoherentStore`]), are asked ([`Request`]) and answer ([`Answer`]).
-//! - `workload`: what clients and the controller do, and what can be seen of a replica.
-//! - `rules`: the rules that every run must obey.
-//! - `schedules`: the requests and the faults; `small`: small clusters, of which all runs are explored.
-//! - `redis`: how `cargo xtask run` translates Redis commands.
-//! - `promises`: which schedules test each promise, and how it is judged.
-//! - `scenarios`: faults at the limits of the contract.
+//! - `table`, below: what is checked.
+//! - `rules`: what must hold in a run.
+//! - `scenarios`: the requests and the faults, and the small clusters that are searched.
+//! - `world`: what clients and the controller do, the playground, and how `cargo xtask run` translates Redis commands.
 //!
 //! The logs come from [`shared_log`]. Besides its replicas, each group has a node that keeps its log. In one promise
 //! the replicas keep the log themselves.
 
 pub mod contract;
-mod playground;
-mod promises;
-mod redis;
 mod rules;
 mod scenarios;
-mod schedules;
-mod small;
-mod workload;
+mod world;
 
 use harness::exercise::Exercise;
-use harness::processes::{self, Nodes};
+use harness::exercise::table::{Spec, promise, when};
+use harness::processes::evidence::RESTARTED;
+use harness::processes::extremes::Counts;
+use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use search::look;
 use shared_log::{Config, Log, Node};
 use sim::Local;
-use workload::{Given, Serving, View};
+use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
+use store::patient::Answered;
+
+use rules::{MOVED, Once, READ, REPEATED, SHARED, Serializable, Whole};
+use scenarios::links::long_silence;
+use scenarios::moves::to_the_end;
+use scenarios::years::for_years;
+use scenarios::{AT_ONCE, CROWDED, MINUTE_MS, Mix, NARROW, WIDE, once_more, run, unreplicated, with_wrong_clocks};
+use scenarios::{crowds, leaders, links, moves, small, years};
+use world::{Given, Serving, View};
 
 pub use contract::{Answer, Assignment, Cluster, CoherentStore, Group, Operation, Outcome, Request, Task};
 pub use harness::NodeId;
@@ -58,6 +65,131 @@ fn nodes<L: Log<R>, R: CoherentStore>(configs: Vec<Config<Cluster>>) -> Local<Se
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    small::search(Exercise::of_nodes("ch10", "coherent_store", nodes, promises::all(), playground::playground()), nodes)
-        .with_store(redis::STORE)
+    Exercise::from_node_table("ch10", "coherent_store", nodes, table(nodes), world::playground())
+        .with_store(world::redis::STORE)
+}
+
+/// Every promise, with its rule, its evidence, and its scenarios and searches.
+///
+/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
+/// contain those, so they never change.
+#[rustfmt::skip]
+fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
+    let promise = promise::<Clients<Serving>>;
+    vec![
+        promise("a_transaction_reads_what_was_appended", rules::whole, &[READ])
+            .numbered(4)
+            .random("copies_of_requests", 0.., |draw| run(draw, true, &NARROW, 0, &[])),
+
+        promise("one_group_looks_like_one_machine", rules::one_machine, &[READ, REPEATED, RESTARTED])
+            .numbered(18)
+            .random("lost_leaders", when(|index| index % 3 == 0), |draw| leaders::lost_leaders(draw, &CROWDED))
+            .random("late_entries", when(|index| index % 3 == 2), |draw| leaders::late_entries(draw, &CROWDED))
+            .random("any_faults", 0.., |draw| run(draw, true, &NARROW, 0, &Kind::ANY)),
+
+        promise("a_transaction_takes_effect_once", rules::once, &[READ, REPEATED])
+            .numbered(11)
+            .scripted("most_clients", when(|index| index % 4 == 3), |draw| for_years(draw, 97, 2, 3, 0))
+            .random("clients_go_on", when(|index| index % 4 == 2), |draw| links::going_on(draw, &unreplicated(4)))
+            .random("lost_answers", 0.., |draw| {
+                once_more(run(draw, true, &Mix { reads: 30, ..WIDE }, 0, &[Loss, OneWay, Pause, Crash, SlowNode]))
+            })
+            .search("retry", look(nodes, small::retry, Once::default))
+            .played_by(|seen, _| seen.keeps(Once::default())),
+
+        promise("one_group_needs_no_other", rules::alone, &[READ])
+            .numbered(6)
+            .random("no_faults", when(|index| index % 3 == 0), |draw| run(draw, true, &NARROW, 0, &[]))
+            .random("lost_leaders", when(|index| index % 3 == 1), |draw| leaders::lost_leaders(draw, &NARROW))
+            .random("another_shard_moves", 0.., |draw| moves::narrow_news(draw, &NARROW)),
+
+        promise("nobody_sees_a_part_of_a_transaction", rules::one_machine, &[READ, REPEATED, RESTARTED, SHARED])
+            .numbered(20)
+            .scripted("silent_minute", when(|index| index % 20 == 5), |draw| {
+                long_silence(draw, &unreplicated(0), 0, MINUTE_MS)
+            })
+            .scripted("silence", when(|index| index % 5 == 0), |draw| long_silence(draw, &unreplicated(12), 0, 3_500))
+            .scripted("far_apart", when(|index| matches!(index % 20, 3 | 8)), |draw| {
+                links::far_apart(draw, draw.index as usize % 2)
+            })
+            .random("any_faults", 0.., |draw| run(draw, true, &Mix { replicas: &[1, 1, 3], ..WIDE }, 0, &Kind::ANY))
+            .search("two_writers", look(nodes, small::two_writers, Serializable::default))
+            .played_by(|seen, _| rules::serializable(seen)),
+
+        promise("nobody_waits_for_ever", rules::soon, &[READ])
+            .numbered(6)
+            .random("circles", [0], crowds::calm_circles)
+            .random("circles_and_late_news", [1, 4], crowds::circles_of_news)
+            .scripted("crowd", [3], crowds::crowd)
+            .scripted("all_clients_at_once", [5], crowds::rush)
+            .random("few_transactions", 0.., |draw| run(draw, true, &Mix { count: 8, ..WIDE }, 0, &[])),
+
+        promise("shards_take_along_what_is_in_them", rules::taken_along, &[READ, REPEATED, MOVED])
+            .numbered(26)
+            .random("moves", 0.., |draw| {
+                run(draw, true, &WIDE, 4, &[Loss, Delay, Duplication, Crash, Partition, Pause])
+            })
+            .search("second_shard_moves", look(nodes, small::second_shard_moves, Whole::default))
+            .search("first_shard_moves", look(nodes, small::first_shard_moves, Whole::default)),
+
+        promise("shards_are_where_they_belong", rules::placed, &[MOVED])
+            .numbered(26)
+            .scripted("unheard_news", when(|index| index % 20 == 16), |draw| to_the_end(moves::unheard_news(draw)))
+            .random("back_again", when(|index| index % 5 < 2), |draw| to_the_end(moves::back_again(draw)))
+            .scripted("silence", when(|index| index % 15 == 3), |draw| {
+                to_the_end(long_silence(draw, &unreplicated(3), 4, 7_000))
+            })
+            .scripted("leader_without_its_log", when(|index| matches!(index % 20, 4 | 9)), |draw| {
+                to_the_end(leaders::unheard(draw, draw.index as usize % 2, 5))
+            })
+            .scripted("successors", when(|index| index % 5 == 4), |draw| {
+                to_the_end(leaders::successors(draw, draw.index as usize % 2, 5))
+            })
+            .random("any_faults", 0.., |draw| to_the_end(run(draw, true, &Mix { count: 10, ..WIDE }, 4, &Kind::ANY)))
+            .played_by(|seen, _| rules::exclusive(seen)),
+
+        promise("it_lives_for_years", rules::kept, &[READ])
+            .numbered(11)
+            .scripted("many_requests", when(|index| index % 11 == 3), |draw| for_years(draw, 14, 48, 1, 0))
+            .scripted("many_assignments", when(|index| index % 11 == 5), |_| years::many_assignments())
+            .scripted("long_queue", when(|index| index % 11 == 6), |_| years::long_queue(false))
+            .scripted("long_queue_in_a_state", when(|index| index % 11 == 9), |_| years::long_queue(true))
+            .scripted("many_transactions", when(|index| index % 11 == 7), |_| years::many_transactions())
+            .scripted("entries_without_news", when(|index| index % 11 == 10), years::no_news)
+            .random("few_transactions", 0.., |draw| run(draw, true, &Mix { count: 4, ..NARROW }, 0, &[])),
+
+        promise("all_replicas_of_a_group_are_alike", rules::alike, &[READ])
+            .numbered(8)
+            .random("restart_from_a_state", when(|index| index % 4 == 3), |draw| {
+                let schedule = for_years(draw, 19, 12, 3, 60);
+                with_wrong_clocks(draw, schedule)
+            })
+            .random("all_at_once", 0.., |draw| {
+                let schedule = run(draw, true, &AT_ONCE, 2, &[Crash, Delay, Pause]);
+                with_wrong_clocks(draw, schedule)
+            })
+            .played_by(|seen, _| rules::same_states(seen)),
+
+        promise("everybody_is_answered_after_the_last_fault", rules::whole, &[READ, REPEATED])
+            .numbered(12)
+            .scripted("leader_without_its_log", when(|index| index % 12 == 1), |draw| leaders::unheard(draw, 1, 0))
+            .random("clients_go_on", when(|index| matches!(index % 12, 3 | 7)), |draw| {
+                links::going_on(draw, &unreplicated(4))
+            })
+            .random("echoes", when(|index| index % 12 == 4), |draw| {
+                links::echoes(draw, &Mix { clients: 3, count: 12, several: 100, narrow: 1.0, ..WIDE })
+            })
+            .scripted("silence", when(|index| index % 12 == 5), |draw| long_silence(draw, &unreplicated(12), 0, 7_000))
+            .scripted("moves_without_a_log", when(|index| index % 12 == 6), |draw| leaders::unheard(draw, 0, 5))
+            .scripted("successors", when(|index| index % 12 >= 9), |draw| {
+                leaders::successors(draw, draw.index as usize % 2, 0)
+            })
+            .random("replicas_stay_down", 0.., |draw| leaders::with_losses(draw, &WIDE, 2, &Kind::ANY))
+            .search("recovery", look(nodes, small::calm, Answered::default))
+            .extremes(&scenarios::allowed(), Counts::USUAL),
+
+        promise("it_works_on_real_logs", rules::whole, &[READ, REPEATED])
+            .numbered(4)
+            .random("any_faults", 0.., |draw| run(draw, false, &Mix { replicas: &[3], ..WIDE }, 2, &Kind::ANY)),
+    ]
 }

@@ -10,7 +10,7 @@ use store::{RequestId, SHARDS, shard_of};
 use super::moves::late_news;
 use super::{Entries, LAST, LED_MS, Schedule, append_and_read, layout, own_key, schedule};
 use crate::coherent_store::contract::{CROWD_MS, Operation, Request, Task};
-use crate::coherent_store::workload::{KEYS, Layout, Wish};
+use crate::coherent_store::world::{KEYS, Layout, Wish};
 
 /// Keys of four shards.
 const FEW: [&str; 4] = ["ann", "joe", "hal", "cat"];

@@ -14,7 +14,7 @@ use super::links::copies;
 use super::moves::to_and_fro;
 use super::{Entries, LED_MS, MINUTE_MS, Schedule, append_and_read, once_more, own_key, owned, schedule};
 use crate::coherent_store::contract::{Assignment, Group, Operation, Request, Task};
-use crate::coherent_store::workload::{Layout, Wish};
+use crate::coherent_store::world::{Layout, Wish};
 
 /// For seconds the last of three groups hears nothing from the others. Many clients wait for it, each for its own keys.
 /// If other clients go on meanwhile, states are kept, and then each replica of the first group crashes.

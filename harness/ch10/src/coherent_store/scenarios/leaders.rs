@@ -16,7 +16,7 @@ use store::RequestId;
 use super::moves::leaving_groups;
 use super::{Entries, HEAL_MS, LED_MS, Mix, Schedule, append_and_read, layout, own_key, owned, run, schedule};
 use crate::coherent_store::contract::{Operation, Request, Task};
-use crate::coherent_store::workload::{Layout, Wish};
+use crate::coherent_store::world::{Layout, Wish};
 
 /// [A usual run](run), in which the first group loses its leader again and again, and the second group once.
 pub fn lost_leaders(draw: &mut Draw, mix: &Mix) -> Schedule {

@@ -1,14 +1,11 @@
 //! Small clusters, of which all runs are explored: two groups of one replica each, and their logs.
 
-use harness::exercise::Exercise;
-use harness::processes::Nodes;
-use search::{About, At, Bounds, Calm, Poll, Small, look};
+use search::{About, At, Bounds, Calm, Poll, Small};
 use store::RequestId;
-use store::patient::{Answered, RETRY_MS};
+use store::patient::RETRY_MS;
 
-use super::contract::{Assignment, Group, Operation, PATIENCE_MS, Request, Task};
-use super::rules::{Once, Serializable, Whole};
-use super::workload::{CONTROLLER, Layout, Serving};
+use crate::coherent_store::contract::{Assignment, Group, Operation, PATIENCE_MS, Request, Task};
+use crate::coherent_store::world::{CONTROLLER, Layout, Serving};
 
 /// Shards with even numbers are in the first group, the others in the second.
 const LAYOUT: Layout = Layout::new(2, 1);
@@ -45,7 +42,7 @@ fn small(requests: Vec<(At, Request)>, about: About, troubles: u8) -> Small<Serv
 
 /// Messages of a transaction are lost while a shard moves. After the last fault, it and another transaction are
 /// answered.
-fn calm() -> Small<Serving> {
+pub fn calm() -> Small<Serving> {
     let poll = |turn: u64| {
         let at = (turn % 2) as usize;
         // The controller retries, too.
@@ -62,44 +59,22 @@ fn calm() -> Small<Serving> {
     Small { calm, polls, ..small }
 }
 
-/// Adds to each check the searches that are about its promise.
-pub fn search(exercise: Exercise, nodes: Nodes<Serving>) -> Exercise {
-    exercise
-        .also(
-            "nobody_sees_a_part_of_a_transaction",
-            look(
-                nodes,
-                || small(vec![both(1, 0, true), both(2, 1, true), one(3)], About::Partitions, 2),
-                Serializable::default,
-            ),
-        )
-        .also(
-            "a_transaction_takes_effect_once",
-            look(nodes, || small(vec![both(1, 0, true), both(1, 0, true)], About::Crashes, 2), Once::default),
-        )
-        .also("everybody_is_answered_after_the_last_fault", look(nodes, calm, Answered::default))
-        // The second shard moves to the group where the transaction began, which has not heard that the transaction is
-        // over.
-        .also(
-            "shards_take_along_what_is_in_them",
-            look(
-                nodes,
-                || small(vec![both(1, 0, true), moved(1, 1), both(1, 0, true)], About::Partitions, 2),
-                Whole::default,
-            ),
-        )
-        .also(
-            "shards_take_along_what_is_in_them",
-            look(
-                nodes,
-                || {
-                    small(
-                        vec![both(1, 0, true), moved(0, 0), both(1, 1, true), both(2, 1, false)],
-                        About::Partitions,
-                        2,
-                    )
-                },
-                Whole::default,
-            ),
-        )
+/// Two transactions write in both groups, and a third reads in one.
+pub fn two_writers() -> Small<Serving> {
+    small(vec![both(1, 0, true), both(2, 1, true), one(3)], About::Partitions, 2)
+}
+
+/// A client retries a transaction of both groups, and replicas crash.
+pub fn retry() -> Small<Serving> {
+    small(vec![both(1, 0, true), both(1, 0, true)], About::Crashes, 2)
+}
+
+/// The second shard moves to the group where the transaction began, which has not heard that the transaction is over.
+pub fn second_shard_moves() -> Small<Serving> {
+    small(vec![both(1, 0, true), moved(1, 1), both(1, 0, true)], About::Partitions, 2)
+}
+
+/// The shard where a transaction began moves, and the client retries at the new owner.
+pub fn first_shard_moves() -> Small<Serving> {
+    small(vec![both(1, 0, true), moved(0, 0), both(1, 1, true), both(2, 1, false)], About::Partitions, 2)
 }

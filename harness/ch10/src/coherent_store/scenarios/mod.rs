@@ -1,5 +1,4 @@
-//! The schedules that test each promise. They are random: transactions, assignments, and the faults that happen
-//! meanwhile.
+//! The scenarios that the table names: transactions, assignments, and the faults that happen meanwhile.
 //!
 //! This module has the parts that most schedules are made of. Each submodule is about one kind of trouble.
 
@@ -7,12 +6,14 @@ pub mod crowds;
 pub mod leaders;
 pub mod links;
 pub mod moves;
+pub mod small;
 pub mod years;
 
 use std::collections::BTreeMap;
 
 use harness::NodeId;
 use harness::exercise::Draw;
+use harness::processes::extremes::Allowed;
 use harness::processes::{self, Entry, Run};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
@@ -21,7 +22,7 @@ use sim::{Fault, Span, Swarm};
 use store::{RequestId, shard_of};
 
 use super::contract::{Operation, PATIENCE_MS, Request, Task};
-use super::workload::{KEYS, Layout, Serving, Wish};
+use super::world::{KEYS, Layout, Serving, Wish};
 use moves::moves;
 
 type Schedule = processes::Schedule<Serving>;
@@ -31,7 +32,7 @@ type Entries = Vec<Entry<Wish>>;
 const HEAL_MS: u64 = 1_000;
 
 /// By this time every replica knows a leader, if nothing goes wrong.
-pub const LED_MS: u64 = 150;
+const LED_MS: u64 = 150;
 
 /// Clients with numbers above this one make requests when shards move.
 const MOVED: u16 = 80;
@@ -69,6 +70,25 @@ pub struct Mix {
     pub narrow: f64,
     /// How many replicas a group may have.
     pub replicas: &'static [usize],
+}
+
+/// Clients that want transactions of one group each.
+pub const NARROW: Mix =
+    Mix { clients: 6, count: 24, times_ms: (LED_MS, 900), several: 0, reads: 50, narrow: 0.5, replicas: &[1, 3] };
+
+/// Clients that all want keys of the first group.
+pub const CROWDED: Mix = Mix { narrow: 1.0, ..NARROW };
+
+/// Clients that want transactions of all kinds.
+pub const WIDE: Mix = Mix { several: 60, ..NARROW };
+
+/// Many clients want the same keys at once, before the groups have heard from each other.
+pub const AT_ONCE: Mix =
+    Mix { clients: 12, count: 14, times_ms: (LED_MS, 300), several: 100, narrow: 1.0, replicas: &[3], ..WIDE };
+
+/// This many transactions of all kinds, in groups of one replica.
+pub fn unreplicated(count: u32) -> Mix {
+    Mix { count, replicas: &[1], ..WIDE }
 }
 
 /// The keys of a group in the beginning.
@@ -233,4 +253,22 @@ pub fn with_wrong_clocks(draw: &mut Draw, mut schedule: Schedule) -> Schedule {
     schedule.entries.extend((0..schedule.setup.extra.servers()).map(NodeId::new).map(offset));
     schedule.setup.heal_ms = schedule.setup.heal_ms.max(HEAL_MS);
     schedule
+}
+
+/// The faults of the extreme scenarios. The contract has no limit for a run. Clients retry all the time, so a longer
+/// one would be slow.
+pub fn allowed() -> Allowed<Serving> {
+    Allowed {
+        // After each crash the log sends its entries again, at the cost of the replicas' budget of messages.
+        crashes: 5,
+        victims: |run| run.extra.groups * run.extra.replicas,
+        fits: has_few_assignments,
+        postpone: |layout, by_ms| layout.read_ms = layout.read_ms.saturating_add(by_ms),
+        ..Allowed::within(15_000)
+    }
+}
+
+/// A client that is several requests behind leaves some out. The controller must not, however long a fault lasts.
+fn has_few_assignments(schedule: &Schedule) -> bool {
+    schedule.entries.iter().filter(|entry| matches!(entry, Entry::Ask { ask: Wish::Publish(..), .. })).count() <= 3
 }

@@ -1,14 +1,13 @@
-//! What is promised, and how each promise is judged from what was seen.
+//! What must hold in a run, judged from what was seen.
+
+mod invariants;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
-use harness::exercise::{Judge, Promise};
-use harness::processes::evidence::RESTARTED;
-use harness::processes::{self, Clients, Fact, TimedFact};
+use harness::processes::{self, Fact, TimedFact};
 use render::explain::{plural, thousands};
 use sim::EventId;
-use sim::swarm::Kind;
 use store::patient::Answered;
 use store::{RequestId, Shard, shard_of};
 
@@ -16,199 +15,17 @@ use super::contract::{
     Answer, Assignment, CLIENT_MESSAGES, CROWD_MS, Group, MOVED_MS, ONE_GROUP_MS, Operation, Outcome, Request,
     SEVERAL_GROUPS_MS, SPARE_MESSAGES, Task,
 };
-use super::rules::{Alike, Exclusive, Kept, Once, serializable};
-use super::schedules::crowds::{calm_circles, circles_of_news, crowd, rush};
-use super::schedules::leaders::{late_entries, lost_leaders, successors, unheard, with_losses};
-use super::schedules::links::{echoes, far_apart, going_on, long_silence};
-use super::schedules::moves::{back_again, narrow_news, to_the_end, unheard_news};
-use super::schedules::years::{for_years, long_queue, many_assignments, many_transactions, no_news};
-use super::schedules::{LED_MS, MINUTE_MS, Mix, once_more, run, with_wrong_clocks};
-use super::workload::{KEYS, Serving};
+use super::world::{KEYS, Serving};
+use invariants::{Alike, Exclusive, Kept};
 
-const READ: &str = "a transaction reads what another one has appended";
-const REPEATED: &str = "a client retries a request that has no answer";
-const MOVED: &str = "a shard is served by another group";
-const SHARED: &str = "a transaction of several groups is answered";
+pub use invariants::{Once, Serializable, Whole, serializable};
+
+pub const READ: &str = "a transaction reads what another one has appended";
+pub const REPEATED: &str = "a client retries a request that has no answer";
+pub const MOVED: &str = "a shard is served by another group";
+pub const SHARED: &str = "a transaction of several groups is answered";
 
 type History = processes::History<Serving>;
-
-/// Clients that want transactions of one group each.
-const NARROW: Mix =
-    Mix { clients: 6, count: 24, times_ms: (LED_MS, 900), several: 0, reads: 50, narrow: 0.5, replicas: &[1, 3] };
-
-/// Clients that want transactions of all kinds.
-const WIDE: Mix = Mix { several: 60, ..NARROW };
-
-/// Many clients want the same keys at once, before the groups have heard from each other.
-const AT_ONCE: Mix =
-    Mix { clients: 12, count: 14, times_ms: (LED_MS, 300), several: 100, narrow: 1.0, replicas: &[3], ..WIDE };
-
-/// Every promise of the contract.
-pub fn all() -> Vec<Promise<Clients<Serving>>> {
-    use Kind::{Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
-    let promise = |name, schedules, draw, judge: Judge<History>, needs| Promise { name, schedules, needs, draw, judge };
-    let alike = |seen: &History, evidence: &mut Evidence| {
-        first_look(seen, evidence)?;
-        seen.keeps(Alike { replicas: seen.run.extra.replicas, known: BTreeMap::new() })
-    };
-    let once = |seen: &History, evidence: &mut Evidence| {
-        first_look(seen, evidence)?;
-        seen.keeps(Once::default())
-    };
-    let taken_along = |seen: &History, evidence: &mut Evidence| {
-        judged(seen, evidence)?;
-        seen.keeps(Once::default())
-    };
-    let kept = |seen: &History, evidence: &mut Evidence| {
-        first_look(seen, evidence)?;
-        seen.keeps(Kept::default())?;
-        serializable(seen)?;
-        seen.settles(Answered::default())
-    };
-    vec![
-        promise("a_transaction_reads_what_was_appended", 4, |draw| run(draw, true, &NARROW, 0, &[]), whole, &[READ]),
-        promise(
-            "one_group_looks_like_one_machine",
-            18,
-            |draw| match draw.index % 3 {
-                0 => lost_leaders(draw, &Mix { narrow: 1.0, ..NARROW }),
-                2 => late_entries(draw, &Mix { narrow: 1.0, ..NARROW }),
-                _ => run(draw, true, &NARROW, 0, &Kind::ANY),
-            },
-            judged,
-            &[READ, REPEATED, RESTARTED],
-        ),
-        promise(
-            "a_transaction_takes_effect_once",
-            11,
-            |draw| match draw.index % 4 {
-                3 => for_years(draw, 97, 2, 3, 0),
-                2 => going_on(draw, &Mix { count: 4, replicas: &[1], ..WIDE }),
-                _ => {
-                    let mix = Mix { reads: 30, ..WIDE };
-                    once_more(run(draw, true, &mix, 0, &[Loss, OneWay, Pause, Crash, SlowNode]))
-                }
-            },
-            once,
-            &[READ, REPEATED],
-        ),
-        promise(
-            "one_group_needs_no_other",
-            6,
-            |draw| match draw.index % 3 {
-                0 => run(draw, true, &NARROW, 0, &[]),
-                1 => lost_leaders(draw, &NARROW),
-                _ => narrow_news(draw, &NARROW),
-            },
-            alone,
-            &[READ],
-        ),
-        promise(
-            "nobody_sees_a_part_of_a_transaction",
-            20,
-            |draw| match draw.index % 5 {
-                0 => {
-                    let (count, for_ms) = if draw.index % 4 == 1 { (0, MINUTE_MS) } else { (12, 3_500) };
-                    long_silence(draw, &Mix { count, replicas: &[1], ..WIDE }, 0, for_ms)
-                }
-                3 if draw.index % 20 < 10 => far_apart(draw, draw.index as usize % 2),
-                _ => run(draw, true, &Mix { replicas: &[1, 1, 3], ..WIDE }, 0, &Kind::ANY),
-            },
-            judged,
-            &[READ, REPEATED, RESTARTED, SHARED],
-        ),
-        promise(
-            "nobody_waits_for_ever",
-            6,
-            |draw| match draw.index {
-                3 => crowd(draw),
-                0 => calm_circles(draw),
-                1 | 4 => circles_of_news(draw),
-                5 => rush(draw),
-                _ => run(draw, true, &Mix { count: 8, ..WIDE }, 0, &[]),
-            },
-            soon,
-            &[READ],
-        ),
-        promise(
-            "shards_take_along_what_is_in_them",
-            26,
-            |draw| run(draw, true, &WIDE, 4, &[Loss, Delay, Duplication, Crash, Partition, Pause]),
-            taken_along,
-            &[READ, REPEATED, MOVED],
-        ),
-        promise(
-            "shards_are_where_they_belong",
-            26,
-            |draw| {
-                let group = draw.index as usize % 2;
-                to_the_end(match (draw.index % 5, draw.index % 4) {
-                    (1, 0) => unheard_news(draw),
-                    (0 | 1, _) => back_again(draw),
-                    (3, _) if draw.index % 3 == 0 => {
-                        long_silence(draw, &Mix { count: 3, replicas: &[1], ..WIDE }, 4, 7_000)
-                    }
-                    (4, 0 | 1) => unheard(draw, group, 5),
-                    (4, _) => successors(draw, group, 5),
-                    _ => run(draw, true, &Mix { count: 10, ..WIDE }, 4, &Kind::ANY),
-                })
-            },
-            placed,
-            &[MOVED],
-        ),
-        promise(
-            "it_lives_for_years",
-            11,
-            |draw| match draw.index % 11 {
-                3 => for_years(draw, 14, 48, 1, 0),
-                5 => many_assignments(),
-                6 => long_queue(false),
-                9 => long_queue(true),
-                7 => many_transactions(),
-                10 => no_news(draw),
-                _ => run(draw, true, &Mix { count: 4, ..NARROW }, 0, &[]),
-            },
-            kept,
-            &[READ],
-        ),
-        promise(
-            "all_replicas_of_a_group_are_alike",
-            8,
-            |draw| {
-                let schedule = match draw.index % 4 {
-                    // So much has happened that a replica restarts from a kept state.
-                    3 => for_years(draw, 19, 12, 3, 60),
-                    _ => run(draw, true, &AT_ONCE, 2, &[Crash, Delay, Pause]),
-                };
-                with_wrong_clocks(draw, schedule)
-            },
-            alike,
-            &[READ],
-        ),
-        promise(
-            "everybody_is_answered_after_the_last_fault",
-            12,
-            |draw| match draw.index % 12 {
-                3 | 7 => going_on(draw, &Mix { count: 4, replicas: &[1], ..WIDE }),
-                5 => long_silence(draw, &Mix { count: 12, replicas: &[1], ..WIDE }, 0, 7_000),
-                1 => unheard(draw, 1, 0),
-                4 => echoes(draw, &Mix { clients: 3, count: 12, several: 100, narrow: 1.0, ..WIDE }),
-                6 => unheard(draw, 0, 5),
-                9.. => successors(draw, draw.index as usize % 2, 0),
-                _ => with_losses(draw, &WIDE, 2, &Kind::ANY),
-            },
-            whole,
-            &[READ, REPEATED],
-        ),
-        promise(
-            "it_works_on_real_logs",
-            4,
-            |draw| run(draw, false, &Mix { replicas: &[3], ..WIDE }, 2, &Kind::ANY),
-            whole,
-            &[READ, REPEATED],
-        ),
-    ]
-}
 
 fn count(seen: &History, evidence: &mut Evidence) {
     let (mut asked, first) = (BTreeMap::new(), BTreeSet::from([seen.run.extra.first()]));
@@ -235,7 +52,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
 }
 
 /// The first check of each run. A run with too many messages was stopped, and shows nothing else.
-fn first_look(seen: &History, evidence: &mut Evidence) -> Verdict {
+fn within_budget(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     let (requests, clients) = seen.run.extra.asked;
     seen.is_frugal().map_err(|breach| Breach {
@@ -250,15 +67,47 @@ fn first_look(seen: &History, evidence: &mut Evidence) -> Verdict {
     })
 }
 
-fn judged(seen: &History, evidence: &mut Evidence) -> Verdict {
-    first_look(seen, evidence)?;
+/// The store looks like one machine.
+pub fn one_machine(seen: &History, evidence: &mut Evidence) -> Verdict {
+    within_budget(seen, evidence)?;
     serializable(seen)
 }
 
 /// The store looks like one machine, and every client is answered.
-fn whole(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence)?;
+pub fn whole(seen: &History, evidence: &mut Evidence) -> Verdict {
+    one_machine(seen, evidence)?;
     answered(seen)
+}
+
+/// A retry gets the same answer, and nothing is appended twice.
+pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
+    within_budget(seen, evidence)?;
+    seen.keeps(Once::default())
+}
+
+/// The store looks like one machine, also to a client that retries.
+pub fn taken_along(seen: &History, evidence: &mut Evidence) -> Verdict {
+    one_machine(seen, evidence)?;
+    seen.keeps(Once::default())
+}
+
+/// States are kept often and are small, and nothing is lost by that.
+pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
+    within_budget(seen, evidence)?;
+    seen.keeps(Kept::default())?;
+    serializable(seen)?;
+    seen.settles(Answered::default())
+}
+
+/// Replicas that have applied the same entries hold the same, in a run within the budget of messages.
+pub fn alike(seen: &History, evidence: &mut Evidence) -> Verdict {
+    within_budget(seen, evidence)?;
+    same_states(seen)
+}
+
+/// Replicas that have applied the same entries hold the same.
+pub fn same_states(seen: &History) -> Verdict {
+    seen.keeps(Alike { replicas: seen.run.extra.replicas, known: BTreeMap::new() })
 }
 
 fn answered(seen: &History) -> Verdict {
@@ -367,8 +216,8 @@ fn in_time(lives: &BTreeMap<RequestId, Life<'_>>, most_ms: impl Fn(&RequestId, &
 }
 
 /// A transaction of one group is answered soon, and the other groups hear nothing of it.
-fn alone(seen: &History, evidence: &mut Evidence) -> Verdict {
-    first_look(seen, evidence)?;
+pub fn alone(seen: &History, evidence: &mut Evidence) -> Verdict {
+    within_budget(seen, evidence)?;
     if seen.faults.is_empty() {
         let mut lives = lives(seen);
         let assignments = assignments(seen);
@@ -417,8 +266,8 @@ fn silent(seen: &History) -> Verdict {
 /// A transaction without conflicts is answered soon, and sooner still if its keys are in one group. With conflicts, no
 /// transaction waits forever. There is no time limit for a transaction on a shard that moves, or for those that wait
 /// for it.
-fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence)?;
+pub fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
+    one_machine(seen, evidence)?;
     let (mut lives, assignments) = (lives(seen), assignments(seen));
     let moves = |operation: &Operation| is_wide(std::slice::from_ref(operation), &assignments);
     let patient = entangled(&lives, |operations| operations.iter().any(moves));
@@ -446,8 +295,8 @@ pub fn exclusive(seen: &History) -> Verdict {
 
 /// In the end each shard is served by its owner, and no other group serves it or holds its lists. Two groups never
 /// serve it at once.
-fn placed(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence)?;
+pub fn placed(seen: &History, evidence: &mut Evidence) -> Verdict {
+    one_machine(seen, evidence)?;
     exclusive(seen)?;
     let last = assignments(seen).pop_last().expect("there is a first one");
     for node in seen.nodes().take(seen.run.extra.servers()) {

@@ -1,4 +1,6 @@
-//! What clients and the controller do, and what can be seen of a replica.
+//! What clients and the controller do, what can be seen of a replica, and what a player may do.
+
+pub mod redis;
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -6,7 +8,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Data, Entry, History, Run, Scenarios, Schedule, Step, Workload};
+use harness::processes::{Allow, Data, Entry, History, Menu, Playground, Run, Schedule, Step, Workload};
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Either, Index, Log, Node};
 use sim::{Protocol, Tone};
@@ -14,8 +16,8 @@ use store::patient::{self, Patient, Reply};
 use store::{RequestId, SHARDS, Shard};
 
 use super::contract::{
-    Answer, Assignment, CLIENT_MESSAGES, Cluster, CoherentStore, Group, Outcome, PATIENCE_MS, Request, SPARE_MESSAGES,
-    Task,
+    Answer, Assignment, CLIENT_MESSAGES, Cluster, CoherentStore, Group, Operation, Outcome, PATIENCE_MS, Request,
+    SPARE_MESSAGES, Task,
 };
 
 /// All keys. Two of them are in shard 0, two in shard 7, and one in each other shard.
@@ -204,7 +206,6 @@ impl Workload for Serving {
     type Extra = Layout;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
-    const SCENARIOS: fn() -> Scenarios<Self> = super::scenarios::all;
     const CLIENTS: &[&str] = &[
         FIRST, "c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "c10", "c11", "c12", "c13", "c14", "c15", "c16",
         "c17", "c18", "c19", "c20", "c21", "c22", "c23", "c24", "c25", "c26", "c27", "c28", "c29", "c30", "c31", "c32",
@@ -338,4 +339,49 @@ impl Patient for Serving {
             Task::Run(_) => 0..history.run.extra.servers(),
         }
     }
+}
+
+/// Two groups of three replicas, which keep their logs themselves. The table says which promises judge a play.
+pub fn playground() -> Playground<Serving> {
+    const LAYOUT: Layout = Layout { is_played: false, ..Layout::new(2, 3) };
+    Playground {
+        start: || Schedule::<Serving> { setup: Run::with(LAYOUT.nodes(), 0, 0, LAYOUT), entries: Vec::new() },
+        menu,
+        allows: |start, node| match node.index() < start.setup.extra.servers() {
+            true => Allow::ALL_BUT_TIMERS,
+            false => Allow::NETWORK,
+        },
+        limits: "No timer fires early: a leader's lease relies on clocks that run at the right rate. A node that only \
+             keeps a log never fails.",
+        promises: Vec::new(),
+    }
+}
+
+/// At first `ann` is in the first group, and `joe` in the second.
+fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Wish)> {
+    let layout = menu.start.setup.extra;
+    let client = |wish: &Wish| match wish {
+        Wish::Ask(request) => Some(request.id.client),
+        Wish::Publish(..) => Some(CONTROLLER),
+        _ => None,
+    };
+    let id = menu.client(CONTROLLER - 1, client).map(|(client, number)| RequestId { client, number });
+    let Some(id) = id.filter(|_| menu.node.index() < layout.servers()) else { return Vec::new() };
+    let read = |key: &str| Operation::Read { key: key.to_owned() };
+    let append = |key: &str, second: u32| Operation::Append { key: key.to_owned(), number: 2 * menu.fresh() + second };
+    let run = |operations| Wish::Ask(Request { id, task: Task::Run(operations) });
+    let mut items = vec![
+        ("read ann", run(vec![read("ann")])),
+        ("append to ann", run(vec![append("ann", 0)])),
+        ("read ann and joe", run(vec![read("ann"), read("joe")])),
+        ("append to ann and joe", run(vec![append("ann", 0), append("joe", 1)])),
+    ];
+    // There is only one controller, and the schedule may already be using it.
+    if menu.scheduled().filter_map(client).all(|client| client < CONTROLLER) {
+        let moves = menu.earlier.iter().filter(|wish| matches!(wish, Wish::Reassign(_))).count() + 1;
+        let mut owners = layout.first().owners;
+        owners[0] = Group((moves % layout.groups) as u8);
+        items.push(("move the shard of ann", Wish::Reassign(Assignment { number: moves as u32 + 1, owners })));
+    }
+    items
 }

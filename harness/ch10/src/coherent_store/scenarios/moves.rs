@@ -12,7 +12,7 @@ use store::{RequestId, SHARDS, shard_of};
 
 use super::{Entries, HEAL_MS, LED_MS, MOVED, Mix, Schedule, append_and_read, own_key, run, schedule};
 use crate::coherent_store::contract::{Assignment, Group, MOVED_MS};
-use crate::coherent_store::workload::{KEYS, Layout, Wish};
+use crate::coherent_store::world::{KEYS, Layout, Wish};
 
 /// The given number of assignments, one after another. Each group hears of each at a different time.
 pub(super) fn moves(draw: &mut Draw, layout: Layout, count: u32) -> Entries {
@@ -100,7 +100,8 @@ pub(super) fn late_news(
     schedule
 }
 
-/// Clients want keys of one group each, and for two seconds only the old owner of a shard knows that it is to leave, or only the new one.
+/// Clients want keys of one group each, and for two seconds only the old owner of a shard knows that it is to leave, or
+/// only the new one.
 pub fn narrow_news(draw: &mut Draw, mix: &Mix) -> Schedule {
     let schedule = run(draw, true, &Mix { narrow: 0.0, ..*mix }, 0, &[]);
     let late_ms = if draw.index.is_multiple_of(2) { [0, 2_000, 0] } else { [2_000, 0, 0] };

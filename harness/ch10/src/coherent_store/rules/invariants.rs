@@ -1,4 +1,4 @@
-//! The rules that every run must obey.
+//! The rules that look at one fact after another, so that a search or a play can use them too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,8 +11,8 @@ use render::explain::thousands;
 use shared_log::Index;
 use store::{RequestId, Shard, shard_of};
 
-use super::contract::{Answer, Group, MOST_ENTRIES, Operation, Outcome, Request, SPARE_BYTES, Task};
-use super::workload::{KEYS, Serving, View};
+use crate::coherent_store::contract::{Answer, Group, MOST_ENTRIES, Operation, Outcome, Request, SPARE_BYTES, Task};
+use crate::coherent_store::world::{KEYS, Serving, View};
 
 /// What clients asked for, and the answers that they got.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

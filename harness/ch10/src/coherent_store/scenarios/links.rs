@@ -14,7 +14,7 @@ use super::{
     transactions, with_wrong_clocks,
 };
 use crate::coherent_store::contract::{Operation, Request, Task};
-use crate::coherent_store::workload::{Layout, Wish};
+use crate::coherent_store::world::{Layout, Wish};
 
 /// A group does not hear another group for the given time, starting when they have much to do together. Code that takes
 /// the other group for dead, and its transactions for aborted, is wrong.

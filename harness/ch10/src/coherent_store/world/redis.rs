@@ -5,8 +5,8 @@ use harness::processes::Allow;
 use harness::real::{Bytes, Place, Reply, Store, Values};
 use store::{RequestId, shard_of};
 
-use super::contract::{Answer, Operation, Outcome, Request, Task};
-use super::workload::{CONTROLLER, Layout};
+use super::{CONTROLLER, Layout};
+use crate::coherent_store::contract::{Answer, Operation, Outcome, Request, Task};
 
 pub const STORE: Store = Store {
     values: Values::Lists,

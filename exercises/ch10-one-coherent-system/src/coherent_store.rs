@@ -12,25 +12,25 @@ use ch10::coherent_store::{Assignment, Group, NodeId, Operation, Outcome, Reques
 /// An entry in the log of a group.
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
 pub enum Entry {
-    // What must all replicas of a group learn at the same index of their log?
+    // Stage 1: a whole transaction, with its id. Stages 3 and 5 add what groups tell each other.
 }
 
 /// The state that results from a group's log so far.
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
 pub struct State {
-    // The lists, and what else?
+    // Stage 1: the lists. Stage 2: the last answer to each client.
 }
 
 /// The in-memory state of a replica.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // What has been applied?
+    // Stage 1: the state that the entries have led to.
 }
 
 impl Replica for Node {
     type Entry = Entry;
     type State = State;
-    // What groups send each other. Messages go to `on_message`, and timers to `on_timer`: see `Replica`.
+    // Stage 3: what groups send each other. Messages go to `on_message`, and timers to `on_timer`.
     type Message = ();
     type Timer = ();
     type Config = Cluster;
@@ -39,33 +39,33 @@ impl Replica for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let _ = context;
-        todo!("begin with the cluster's initial state: the log supplies the rest")
+        todo!("stage 1: begin with empty lists; the log supplies the rest")
     }
 
     fn on_input(&mut self, Request { id, task }: Request, context: &mut Context<'_, Self>) {
         let _ = (id, task, context);
-        todo!("which replica may answer, and when?")
+        todo!("stage 1: propose the transaction, or name the leader")
     }
 
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
         let _ = (index, entry, context);
-        todo!("the entry may be in the log twice")
+        todo!("stage 1: run the transaction, and answer")
     }
 
     fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
         let _ = (index, state, context);
-        todo!("the entries before this state will not come any more")
+        todo!("stage 6: replace your state with this one")
     }
 }
 
 impl CoherentStore for Node {
     fn serves(&self, shard: Shard) -> bool {
         let _ = shard;
-        todo!()
+        todo!("stage 1: whether the first assignment gives this shard to your group")
     }
 
     fn list(&self, key: &str) -> Vec<u32> {
         let _ = key;
-        todo!()
+        todo!("stage 1: the list under this key, or an empty one")
     }
 }

@@ -33,7 +33,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
 pub enum Entry {
     // learner: begin
-    // learner: | // What must all replicas of a group learn at the same index of their log?
+    // learner: | // Stage 1: a whole transaction, with its id. Stages 3 and 5 add what groups tell each other.
     /// A transaction has come this far, and its next shard is here.
     Visit(Journey),
     /// A transaction has visited all its shards, and this is its answer.
@@ -86,7 +86,7 @@ struct Content {
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
 pub struct State {
     // learner: begin
-    // learner: | // The lists, and what else?
+    // learner: | // Stage 1: the lists. Stage 2: the last answer to each client.
     own: Group,
     assignment: Assignment,
     shards: BTreeMap<Shard, Content>,
@@ -103,7 +103,7 @@ pub struct State {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // What has been applied?
+    // learner: | // Stage 1: the state that the entries have led to.
     state: State,
     /// The index of the last kept state.
     kept: Index,
@@ -130,7 +130,7 @@ impl Replica for Node {
     type Entry = Entry;
     type State = State;
     // learner: begin
-    // learner: | // What groups send each other. Messages go to `on_message`, and timers to `on_timer`: see `Replica`.
+    // learner: | // Stage 3: what groups send each other. Messages go to `on_message`, and timers to `on_timer`.
     // learner: | type Message = ();
     type Message = Entry;
     // learner: end
@@ -142,7 +142,7 @@ impl Replica for Node {
     fn boot(context: &mut Context<'_, Self>) -> Self {
         // learner: begin
         // learner: | let _ = context;
-        // learner: | todo!("begin with the cluster's initial state: the log supplies the rest")
+        // learner: | todo!("stage 1: begin with empty lists; the log supplies the rest")
         context.set_timer((), AGAIN_MS);
         Node { state: State::first(context.config()), kept: 0 }
         // learner: end
@@ -151,7 +151,7 @@ impl Replica for Node {
     fn on_input(&mut self, Request { id, task }: Request, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (id, task, context);
-        // learner: | todo!("which replica may answer, and when?")
+        // learner: | todo!("stage 1: propose the transaction, or name the leader")
         let entry = match task {
             _ if !context.leads() => {
                 let outcome = Outcome::Elsewhere(context.standing().leader);
@@ -181,7 +181,7 @@ impl Replica for Node {
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (index, entry, context);
-        // learner: | todo!("the entry may be in the log twice")
+        // learner: | todo!("stage 1: run the transaction, and answer")
         let news = entry.map(|entry| self.state.apply(entry)).unwrap_or_default();
         self.spread(news, context);
         if index >= self.kept + KEEP_EVERY {
@@ -194,7 +194,7 @@ impl Replica for Node {
     fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
         // learner: begin
         // learner: | let _ = (index, state, context);
-        // learner: | todo!("the entries before this state will not come any more")
+        // learner: | todo!("stage 6: replace your state with this one")
         let _ = context;
         (self.state, self.kept) = (state, index);
         // learner: end
@@ -224,7 +224,7 @@ impl CoherentStore for Node {
     fn serves(&self, shard: Shard) -> bool {
         // learner: begin
         // learner: | let _ = shard;
-        // learner: | todo!()
+        // learner: | todo!("stage 1: whether the first assignment gives this shard to your group")
         self.state.serves(shard)
         // learner: end
     }
@@ -232,7 +232,7 @@ impl CoherentStore for Node {
     fn list(&self, key: &str) -> Vec<u32> {
         // learner: begin
         // learner: | let _ = key;
-        // learner: | todo!()
+        // learner: | todo!("stage 1: the list under this key, or an empty one")
         let content = self.state.shards.get(&shard_of(key));
         content.and_then(|content| content.lists.get(key)).cloned().unwrap_or_default()
         // learner: end

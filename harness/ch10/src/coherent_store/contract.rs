@@ -111,50 +111,94 @@ pub const MOST_ENTRIES: u64 = 128;
 pub const SPARE_BYTES: usize = 1_024;
 
 // ANCHOR: store
-/// A replica of one of the groups that together form a store. Each group has a log of its own.
+/// A replica of one of the groups that together form a store. There are 2 or 3 groups, of 1 to 3 replicas each. Each
+/// group has a log of its own. Each promise also holds in the stages after its own.
 ///
-/// There are 2 or 3 groups, of 1 to 3 replicas each. Clients are numbered from 1 to 100, and ask any replica of any
-/// group. Each client makes one request at a time, and retries it under the same name until the answer is
-/// [`Done`](Outcome::Done). If it is sent elsewhere, it asks there 10 ms later. If there is no answer, it asks another
-/// replica after 100 ms. A copy may be in flight for a long time, and arrive after later requests.
+/// # Stage 1: One group
 ///
-/// The controller does the same with each assignment after the first. It uses a different name for each group: client
-/// 101, 102 or 103. One group may hear of an assignment up to 2,000 ms later than another group, which may know the
-/// next assignment by then.
+/// In this stage all keys of a transaction are in one group, and the client first asks a replica of that group. There
+/// are no faults, and no shard moves.
 ///
-/// Any replica may answer, even one that was not asked, and `Elsewhere` may name any node. Replicas may send messages
-/// to all replicas of all groups ([`Cluster::groups`]). While there are no faults, a message takes 1 to 10 ms, and an
-/// entry is applied about 10 to 40 ms after it was proposed. A new leader may not yet have been handed entries that the
-/// previous leader has already told others about.
-///
-/// # What is promised
+/// Each client makes one request at a time. If it is sent [`Elsewhere`](Outcome::Elsewhere), it asks there 10 ms later.
+/// If there is no answer, it asks another replica after 100 ms.
 ///
 /// - **It looks like one machine.** Transactions take effect one after another, each once and as a whole. Each does so
-///   at an instant between its first request and its first answer (strict serializability). Nothing is refused. A retry
-///   gets the same answer. Only copies of requests from before a client's last request may be answered with anything.
-/// - **Groups need each other only for what they do together.** As long as the keys of each transaction are in one
-///   group, and there is no new assignment, groups send each other nothing, even when a leader changes. They are silent
-///   again when no client has asked or waited, and nothing has failed, for [`MOVED_MS`] (3,000 ms).
-/// - **Nobody waits forever.** While there are no faults, a transaction is answered within [`ONE_GROUP_MS`] (200 ms)
-///   if its keys are in one group, and within [`SEVERAL_GROUPS_MS`] (500 ms) if not. If it shares a key with a
-///   transaction of several groups, or with a transaction that waits, the limit is [`CROWD_MS`] (3,000 ms), even among
-///   8 clients. A transaction may take longer only if it uses a shard that ever moves, or waits for a transaction that
-///   does. All requests are answered [`PATIENCE_MS`] (5,000 ms) after the last new request and the last fault.
-/// - **Shards move.** [`MOVED_MS`] (3,000 ms) after the last fault, and after all groups know of the last assignment,
-///   all replicas of a shard's owner [serve](CoherentStore::serves) it. No other replica serves it or holds its lists.
-/// - **It lives for years.** After any handler, a replica has been handed at most [`MOST_ENTRIES`] (128) entries since
-///   the last state that it has [kept](shared_log::Context::keep) or was handed. All entries count, whatever is in
-///   them. On the wire (in postcard's format) such a state has at most [`SPARE_BYTES`] (1,024 bytes) besides three
-///   things. The first is its lists (an empty list does not count as a list). The second is what is in progress. The
-///   third is, in each shard, the whole last answer to each of its clients, with 8 bytes for the request's name.
-/// - **It does not talk all the time.** Replicas and logs send at most [`CLIENT_MESSAGES`] (200) messages for each new
-///   request. In addition, in each second they may send as many for each client, plus [`SPARE_MESSAGES`] (1,000).
-///   Requests and answers do not count.
+///   at an instant between its first request and its first answer. This is strict serializability.
+/// - **Every request is answered** with [`Done`](Outcome::Done). Nothing is refused.
+///
+/// # Stage 2: Retries and lost leaders
+///
+/// Replicas may crash or be paused, and their wall clocks may be wrong. Messages may be lost, late or repeated. A
+/// client retries under the same name, at any replica of any group, until the answer is `Done`. A copy may be in flight
+/// for a long time, and arrive after later requests.
+///
+/// - **One group looks like one machine** through all that. A retry gets the same answer.
+/// - **One group needs no other.** As long as the keys of each transaction are in one group, and there is no new
+///   assignment, groups send each other nothing, even when a leader changes. Without faults, such a transaction is
+///   answered within [`ONE_GROUP_MS`] ms.
+///
+/// # Stage 3: Several groups
+///
+/// A transaction may have keys of several groups. Replicas may send messages to all replicas of all groups
+/// ([`Cluster::groups`]). In this stage there are no faults.
+///
+/// - **Nobody sees a part of a transaction.** All groups together look like one machine.
+/// - **Nobody waits forever.** Without faults, a transaction of several groups is answered within [`SEVERAL_GROUPS_MS`]
+///   ms. If any transaction shares a key with a transaction of several groups, or with a transaction that waits, its
+///   limit is [`CROWD_MS`] ms instead. That holds even among 8 clients.
+///
+/// # Stage 4: Faults between groups
+///
+/// Transactions of several groups meet all faults of stage 2. A group may not hear another for a long time. A new
+/// leader may not yet have been handed entries that the previous leader has already told others about.
+///
+/// - **Transactions stay whole.** The store still looks like one machine.
+/// - **A transaction takes effect once,** and a retry gets the same answer, wherever the client asks.
+/// - **Everybody is answered** within [`PATIENCE_MS`] ms of the last new request and the last fault.
+///
+/// # Stage 5: Shards move
+///
+/// The controller sends each group each new assignment, and retries like a client. One group may hear of it up to 2,000
+/// ms later than another, which may know the next assignment by then.
+///
+/// - **Shards take along what is in them.** Two groups never [serve](CoherentStore::serves) the same shard.
+/// - **Shards arrive.** [`MOVED_MS`] ms after the last fault, and after all groups know of the last assignment, all
+///   replicas of a shard's owner serve it. No other replica serves it or holds its lists.
+/// - **Groups are silent again** when no client has asked or waited, and nothing has failed, for [`MOVED_MS`] ms.
+/// - **The earlier promises hold,** also on real logs.
+///
+/// # Stage 6: It lives for years
+///
+/// - **The log stays short.** After any handler, a replica has been handed at most [`MOST_ENTRIES`] entries since the
+///   last state that it has [kept](shared_log::Context::keep) or was handed. All entries count, whatever is in them.
+/// - **States stay small.** Such a state has at most [`SPARE_BYTES`] bytes besides its lists, what is in progress, and
+///   the last answers.
 /// - **All replicas of a group are alike** when they have applied the same entries.
+/// - **Every promise holds in hard runs:** with up to 100 clients, with faults that last long, and with messages in any
+///   order.
+///
+/// # Fine print
+///
+/// 1. **Clients.** They are numbered from 1 to 100. The controller uses a different name for each group: client 101,
+///    102 or 103.
+/// 2. **Answers.** Any replica may answer, even one that was not asked, and `Elsewhere` may name any node. Only copies
+///    of requests from before a client's last request may be answered with anything.
+/// 3. **Times.** While there are no faults, a message takes 1 to 10 ms, and an entry is applied about 10 to 40 ms after
+///    it was proposed.
+/// 4. **Deadlines.** A transaction may take longer than stages 2 and 3 say only if it uses a shard that ever moves, or
+///    waits for a transaction that does. In every stage, all requests are answered [`PATIENCE_MS`] ms after the last
+///    new request and the last fault.
+/// 5. **Messages.** Replicas and logs send at most [`CLIENT_MESSAGES`] messages for each new request. In addition, in
+///    each second they may send as many for each client, plus [`SPARE_MESSAGES`]. Requests and answers do not count.
+/// 6. **Serving.** A new owner is not responsible for a shard until the shard has arrived. For the rule that two groups
+///    never serve the same shard, each group is represented by the replica that has applied most of its log.
+/// 7. **States.** A state is measured on the wire, in postcard's format. It may have [`SPARE_BYTES`] bytes besides
+///    three things. The first is its lists (an empty list does not count as a list). The second is what is in progress.
+///    The third is, in each shard, the whole last answer to each of its clients, with 8 bytes for the request's name.
+/// 8. **Weights.** A number counts as 5 bytes. In progress are shards that have not arrived, and transactions. Each
+///    transaction counts with its reads, once for each of its shards and once more.
 pub trait CoherentStore: Replica<Config = Cluster, Input = Request, Output = Answer> {
-    /// Whether this group is responsible for a shard now, according to the entries that this replica has applied. A new
-    /// owner is not responsible until the shard has arrived. Two groups never serve the same shard. For this rule, each
-    /// group is represented by the replica that has applied most of its log.
+    /// Whether this group is responsible for a shard now, according to the entries that this replica has applied.
     fn serves(&self, shard: Shard) -> bool;
 
     /// The list that this replica holds under a key; empty if it holds no list there.

@@ -16,7 +16,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise, when};
+use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::RESTARTED;
 use harness::processes::extremes::Counts;
 use harness::processes::{self, Clients, Nodes};
@@ -31,7 +31,9 @@ use rules::{MOVED, Once, READ, REPEATED, SHARED, Serializable, Whole};
 use scenarios::links::long_silence;
 use scenarios::moves::to_the_end;
 use scenarios::years::for_years;
-use scenarios::{AT_ONCE, CROWDED, MINUTE_MS, Mix, NARROW, WIDE, once_more, run, unreplicated, with_wrong_clocks};
+use scenarios::{
+    AT_ONCE, CROWDED, MINUTE_MS, Mix, NARROW, WIDE, once_more, run, unreplicated, with_wrong_clocks, without_copies,
+};
 use scenarios::{crowds, leaders, links, moves, small, years};
 use world::{Given, Serving, View};
 
@@ -69,19 +71,26 @@ fn with(nodes: Nodes<Serving>) -> Exercise {
         .with_store(world::redis::STORE)
 }
 
+// The checks under which scenarios of other promises count.
+const ONE_MACHINE: &str = "one_group_looks_like_one_machine";
+const FAULTS: &str = "transactions_stay_whole_through_faults";
+const MOVES: &str = "the_earlier_promises_hold_while_shards_move";
+const HARD: &str = "every_promise_holds_in_hard_runs";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
 ///
 /// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change.
+/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     let promise = promise::<Clients<Serving>>;
     vec![
         promise("a_transaction_reads_what_was_appended", rules::whole, &[READ])
+            .random("each_request_once", runs(4), |draw| without_copies(run(draw, true, &NARROW, 0, &[])))
             .numbered(4)
-            .random("copies_of_requests", 0.., |draw| run(draw, true, &NARROW, 0, &[])),
+            .random("copies_of_requests", 0.., |draw| run(draw, true, &NARROW, 0, &[])).under(ONE_MACHINE),
 
-        promise("one_group_looks_like_one_machine", rules::one_machine, &[READ, REPEATED, RESTARTED])
+        promise(ONE_MACHINE, rules::one_machine, &[READ, REPEATED, RESTARTED])
             .numbered(18)
             .random("lost_leaders", when(|index| index % 3 == 0), |draw| leaders::lost_leaders(draw, &CROWDED))
             .random("late_entries", when(|index| index % 3 == 2), |draw| leaders::late_entries(draw, &CROWDED))
@@ -89,37 +98,41 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
 
         promise("a_transaction_takes_effect_once", rules::once, &[READ, REPEATED])
             .numbered(11)
-            .scripted("most_clients", when(|index| index % 4 == 3), |draw| for_years(draw, 97, 2, 3, 0))
+            .scripted("most_clients", when(|index| index % 4 == 3), |draw| for_years(draw, 97, 2, 3, 0)).under(HARD)
             .random("clients_go_on", when(|index| index % 4 == 2), |draw| links::going_on(draw, &unreplicated(4)))
             .random("lost_answers", 0.., |draw| {
                 once_more(run(draw, true, &Mix { reads: 30, ..WIDE }, 0, &[Loss, OneWay, Pause, Crash, SlowNode]))
             })
-            .search("retry", look(nodes, small::retry, Once::default))
+            .search("retry", look(nodes, small::retry, Once::default)).under(HARD)
             .played_by(|seen, _| seen.keeps(Once::default())),
 
         promise("one_group_needs_no_other", rules::alone, &[READ])
             .numbered(6)
             .random("no_faults", when(|index| index % 3 == 0), |draw| run(draw, true, &NARROW, 0, &[]))
             .random("lost_leaders", when(|index| index % 3 == 1), |draw| leaders::lost_leaders(draw, &NARROW))
-            .random("another_shard_moves", 0.., |draw| moves::narrow_news(draw, &NARROW)),
+            .random("another_shard_moves", 0.., |draw| moves::narrow_news(draw, &NARROW)).under(MOVES),
 
-        promise("nobody_sees_a_part_of_a_transaction", rules::one_machine, &[READ, REPEATED, RESTARTED, SHARED])
+        promise("nobody_sees_a_part_of_a_transaction", rules::one_machine, &[READ, SHARED])
+            .random("no_faults", runs(6), |draw| run(draw, true, &Mix { narrow: 1.0, ..unreplicated(24) }, 0, &[]))
             .numbered(20)
             .scripted("silent_minute", when(|index| index % 20 == 5), |draw| {
                 long_silence(draw, &unreplicated(0), 0, MINUTE_MS)
-            })
+            }).under(HARD)
             .scripted("silence", when(|index| index % 5 == 0), |draw| long_silence(draw, &unreplicated(12), 0, 3_500))
+                .under(FAULTS)
             .scripted("far_apart", when(|index| matches!(index % 20, 3 | 8)), |draw| {
                 links::far_apart(draw, draw.index as usize % 2)
-            })
+            }).under(FAULTS)
             .random("any_faults", 0.., |draw| run(draw, true, &Mix { replicas: &[1, 1, 3], ..WIDE }, 0, &Kind::ANY))
-            .search("two_writers", look(nodes, small::two_writers, Serializable::default))
+                .under(FAULTS)
+            .search("two_writers", look(nodes, small::two_writers, Serializable::default)).under(HARD)
             .played_by(|seen, _| rules::serializable(seen)),
 
         promise("nobody_waits_for_ever", rules::soon, &[READ])
+            .random("crossing_circles", runs(4), crowds::crossing_circles)
             .numbered(6)
             .random("circles", [0], crowds::calm_circles)
-            .random("circles_and_late_news", [1, 4], crowds::circles_of_news)
+            .random("circles_and_late_news", [1, 4], crowds::circles_of_news).under(MOVES)
             .scripted("crowd", [3], crowds::crowd)
             .scripted("all_clients_at_once", [5], crowds::rush)
             .random("few_transactions", 0.., |draw| run(draw, true, &Mix { count: 8, ..WIDE }, 0, &[])),
@@ -129,8 +142,8 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .random("moves", 0.., |draw| {
                 run(draw, true, &WIDE, 4, &[Loss, Delay, Duplication, Crash, Partition, Pause])
             })
-            .search("second_shard_moves", look(nodes, small::second_shard_moves, Whole::default))
-            .search("first_shard_moves", look(nodes, small::first_shard_moves, Whole::default)),
+            .search("second_shard_moves", look(nodes, small::second_shard_moves, Whole::default)).under(HARD)
+            .search("first_shard_moves", look(nodes, small::first_shard_moves, Whole::default)).under(HARD),
 
         promise("shards_are_where_they_belong", rules::placed, &[MOVED])
             .numbered(26)
@@ -181,15 +194,20 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             })
             .scripted("silence", when(|index| index % 12 == 5), |draw| long_silence(draw, &unreplicated(12), 0, 7_000))
             .scripted("moves_without_a_log", when(|index| index % 12 == 6), |draw| leaders::unheard(draw, 0, 5))
+                .under(MOVES)
             .scripted("successors", when(|index| index % 12 >= 9), |draw| {
                 leaders::successors(draw, draw.index as usize % 2, 0)
             })
-            .random("replicas_stay_down", 0.., |draw| leaders::with_losses(draw, &WIDE, 2, &Kind::ANY))
-            .search("recovery", look(nodes, small::calm, Answered::default))
-            .extremes(&scenarios::allowed(), Counts::USUAL),
+            .random("replicas_stay_down", 0.., |draw| leaders::with_losses(draw, &WIDE, 2, &Kind::ANY)).under(MOVES)
+            .search("recovery", look(nodes, small::calm, Answered::default)).under(HARD)
+            .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD),
 
         promise("it_works_on_real_logs", rules::whole, &[READ, REPEATED])
             .numbered(4)
             .random("any_faults", 0.., |draw| run(draw, false, &Mix { replicas: &[3], ..WIDE }, 2, &Kind::ANY)),
+
+        gathered(FAULTS, &[READ, REPEATED, RESTARTED, SHARED]),
+        gathered(MOVES, &[READ, MOVED]),
+        gathered(HARD, &[READ]),
     ]
 }

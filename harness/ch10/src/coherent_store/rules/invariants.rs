@@ -370,7 +370,8 @@ impl Rule<Serving> for Kept {
                     thousands(SPARE_BYTES as u64)
                 ),
                 format!("{} bytes", thousands(*bytes as u64)),
-            ));
+            )
+            .by_fine_print("States"));
         }
         Ok(())
     }

@@ -55,7 +55,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
 fn within_budget(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     let (requests, clients) = seen.run.extra.asked;
-    seen.is_frugal().map_err(|breach| Breach {
+    let told = |breach: Breach| Breach {
         happened: format!("{} have been sent within {} ms", breach.actual, thousands(seen.run.end_ms)),
         expected: format!(
             "at most {CLIENT_MESSAGES} for each of {}, and in each second {CLIENT_MESSAGES} for each of {} and {} more",
@@ -64,7 +64,8 @@ fn within_budget(seen: &History, evidence: &mut Evidence) -> Verdict {
             thousands(SPARE_MESSAGES)
         ),
         ..breach
-    })
+    };
+    seen.is_frugal().map_err(|breach| told(breach).by_fine_print("Messages"))
 }
 
 /// The store looks like one machine.

@@ -52,6 +52,11 @@ pub fn calm_circles(draw: &mut Draw) -> Schedule {
     circles(draw, layout, &KEYS[1..=SHARDS], SHARDS)
 }
 
+/// [Circles](circles) of transactions that begin in different groups, because each wants only some of the keys.
+pub fn crossing_circles(draw: &mut Draw) -> Schedule {
+    circles(draw, Layout::new(2 + draw.index as usize % 2, 1), &FEW, 2)
+}
+
 /// [Circles](circles), while the first of three groups does not know that its first shard is assigned to the last
 /// group. Code that orders shards by their current owner then has two different orders.
 pub fn circles_of_news(draw: &mut Draw) -> Schedule {

@@ -241,6 +241,12 @@ pub fn once_more(mut schedule: Schedule) -> Schedule {
     schedule
 }
 
+/// The same schedule, without late copies of requests.
+pub fn without_copies(mut schedule: Schedule) -> Schedule {
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: Wish::Late(_), .. }));
+    schedule
+}
+
 /// A key in a shard that only this client uses.
 fn own_key(client: u16, shard: usize) -> String {
     let mut names = (0..).map(|name| format!("{client}.{name}"));

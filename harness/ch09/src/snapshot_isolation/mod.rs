@@ -93,7 +93,7 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
             .random("locks_at_once", runs(8), |draw| without_sweeps(turns::all_at_once(draw, 200)))
             .numbered(24)
             .scripted("similar_keys", [10, 22], turns::called_alike).under(HARD)
-            .scripted("after_many_aborts", [11, 23], turns::after_many).under(HARD)
+            .scripted("after_many_aborts", [11, 23], turns::after_many)
             .random("one_after_another", when(|index| index % 3 == 0), |draw| turns::one_after_another(draw, 0..300))
                 .under(DEATHS)
             .random("all_at_once", 0.., |draw| turns::all_at_once(draw, 300)).under(HARD)

@@ -11,8 +11,21 @@ use explore::{Evidence, Outcome, Trial};
 use report::CheckStatus;
 use serde::{Deserialize, Serialize};
 use sim::Trace;
+use tokio::time::Instant;
 
-use crate::stage;
+thread_local! {
+    /// When the async play on this thread began. `None` outside of a play, and after its first panic.
+    pub(crate) static BEGAN: Cell<Option<Instant>> = const { Cell::new(None) };
+    /// The virtual time of the play's first panic.
+    pub(crate) static PANICKED_MS: Cell<Option<u64>> = const { Cell::new(None) };
+}
+
+/// Records the time of a panic, if it is the first of a play. The other tasks go on, so the trace does not show it.
+fn time_panic() {
+    if let Some(began) = BEGAN.take() {
+        PANICKED_MS.set(u64::try_from(began.elapsed().as_millis()).ok());
+    }
+}
 
 /// A panic: its message and location.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,7 +131,7 @@ pub fn unless_todo<T>(work: impl FnOnce() -> T) -> Option<T> {
 /// Records a panic of the learner's code in another process.
 pub fn record_elsewhere(panic: Panic) {
     SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(panic);
-    stage::play::time_panic();
+    time_panic();
 }
 
 /// Watches the run of a property: a panic becomes its outcome.
@@ -142,7 +155,7 @@ fn record(info: &PanicHookInfo<'_>, before: &dyn Fn(&PanicHookInfo<'_>)) {
         return;
     }
     SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(Panic::of(info));
-    stage::play::time_panic();
+    time_panic();
     // Unwatched threads belong to the test runner, and nobody else would report their panics.
     if !WATCHED.get() && std::thread::current().name() != Some("tokio-rt-worker") {
         before(info);

@@ -1,6 +1,5 @@
 //! One play, from the first task to its result.
 
-use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -8,28 +7,13 @@ use std::time::Duration;
 
 use explore::{Breach, Evidence, Outcome, Remark, Trial, Verdict};
 use sim::{Choice, Lane, Trace};
-use tokio::time::Instant;
 
 use super::reads;
 use super::record::{Stage, Wait, runtime, tokios};
-use crate::panics::{self, Panic};
+use crate::panics::{self, BEGAN, PANICKED_MS, Panic};
 use crate::remote;
 use crate::remote_runtime::bridge::{self, Bridge};
 use crate::remote_runtime::clock::{self, sleep};
-
-thread_local! {
-    /// When the play on this thread began. `None` outside of a play, and after its first panic.
-    static BEGAN: Cell<Option<Instant>> = const { Cell::new(None) };
-    /// The virtual time of the play's first panic.
-    static PANICKED_MS: Cell<Option<u64>> = const { Cell::new(None) };
-}
-
-/// Records the time of a panic, if it is the first of a play. The other tasks go on, so the trace does not show it.
-pub(crate) fn time_panic() {
-    if let Some(began) = BEGAN.take() {
-        PANICKED_MS.set(u64::try_from(began.elapsed().as_millis()).ok());
-    }
-}
 
 /// The result of a play.
 pub struct Played<S> {

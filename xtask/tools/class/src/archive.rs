@@ -5,9 +5,9 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use crate::refusal::{Refusal, shown};
 use crate::submissions::gather::{Gatherer, Role};
 use crate::submissions::wanted::is_passed_over;
-use crate::submissions::{Refusal, shown};
 
 mod tarred;
 pub(crate) mod zipped;

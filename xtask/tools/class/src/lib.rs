@@ -51,6 +51,7 @@ pub mod pages;
 pub mod partition;
 pub mod progress;
 pub mod prove;
+mod refusal;
 pub mod run;
 pub mod scores;
 mod sheet;

@@ -9,12 +9,10 @@
 //! reads all of them.
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::path::Path;
 
-use unicode_normalization::UnicodeNormalization;
+use xtask::Failure;
 use xtask::course::Course;
-use xtask::{Failure, printed};
 
 use crate::assignment::Assignment;
 use crate::model::Origin;
@@ -35,6 +33,8 @@ mod read;
 mod walk;
 pub(crate) mod wanted;
 
+pub use crate::refusal::Refusal;
+pub(crate) use crate::refusal::shown;
 pub use list::{Listing, entries, one};
 
 /// How much of a submission is looked at.
@@ -92,27 +92,6 @@ pub struct Source {
     pub code: Code,
 }
 
-/// Why something is not graded, in words for the student: what is wrong, and what to do.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Refusal {
-    /// The reason, in one or two sentences.
-    pub reason: String,
-}
-
-impl Refusal {
-    pub(crate) fn new(reason: impl Into<String>) -> Refusal {
-        Refusal { reason: reason.into() }
-    }
-}
-
-impl fmt::Display for Refusal {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        out.write_str(&self.reason)
-    }
-}
-
-impl std::error::Error for Refusal {}
-
 /// Where a submission is.
 #[derive(Clone, Debug)]
 pub struct Entry {
@@ -156,27 +135,6 @@ pub(crate) fn listed(names: impl IntoIterator<Item = String>) -> String {
         told.push(format!("{more} more"));
     }
     told.join(", ")
-}
-
-/// A name or a path that somebody else chose, as one line that is short enough to show. Any character that is
-/// invisible, changes the direction of writing or moves a cursor becomes U+FFFD. The result is in Unicode's form NFC,
-/// because macOS writes `ü` as two characters where others write one.
-pub(crate) fn shown(text: &str) -> String {
-    const MOST: usize = 160;
-    let visible = |c: char| match c {
-        '\t' | '\n' | '\u{2028}' | '\u{2029}' => ' ',
-        '\u{ad}' | '\u{61c}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' => {
-            '\u{fffd}'
-        }
-        '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}' => '\u{fffd}',
-        c => c,
-    };
-    let harmless: String = printed::harmless(text).nfc().collect();
-    let mut kept: String = harmless.chars().take(MOST).map(visible).collect();
-    if harmless.chars().nth(MOST).is_some() {
-        kept.push('…');
-    }
-    kept
 }
 
 #[cfg(test)]

@@ -9,8 +9,8 @@ use tar::{Archive, Entry, EntryType};
 
 use super::{damaged, visit};
 use crate::disk::{LINK, special, too_large};
+use crate::refusal::{Refusal, shown};
 use crate::submissions::gather::{Gatherer, too_much};
-use crate::submissions::{Refusal, shown};
 
 pub(super) fn gather(stream: impl Read, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
     let exceeded = Cell::new(false);

@@ -10,8 +10,8 @@ use zip::{CompressionMethod, ZipArchive};
 
 use super::{damaged, visit};
 use crate::disk::{LINK, special, too_large};
+use crate::refusal::{Refusal, shown};
 use crate::submissions::gather::{Gatherer, too_many};
-use crate::submissions::{Refusal, shown};
 
 /// The signature at the start of each directory entry.
 const ENTRY: &[u8] = b"PK\x01\x02";

@@ -106,8 +106,8 @@ pub const NARROW_BYTES_PER_S: u32 = 20_000;
 /// The service may begin a new view at any time, also if no server has failed. The primary stays, or its backup takes
 /// over. The new backup is any other server that is up, or there is none. It may be the same server as before.
 ///
-/// Servers hear of a view in any order. They may crash and restart. You need no disk: the service treats a restarted
-/// server as a new one, without data.
+/// The primary may hear of a view before its backup, or after it. Servers may crash and restart. You need no disk: the
+/// service treats a restarted server as a new one, without data.
 ///
 /// - **Every stable view is ready and serves in time**, even if the store is full.
 /// - It looks like one store in all views.

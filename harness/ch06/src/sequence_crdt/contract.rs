@@ -81,8 +81,8 @@ pub struct Done(pub u32);
 /// - **A crash loses nothing.** All promises hold across restarts, also for what a node has learned from others. An
 ///   answered edit counts as shown. An edit that a crash has left unanswered may or may not take effect, at its
 ///   position in the text that the node showed then.
-/// - **All texts grow together after crashes.** Nodes may stay down forever. Then their crash is the fault, and the
-///   texts of the other nodes grow together.
+/// - **All texts grow together after crashes.** A crash is a fault. Nodes may stay down forever. Then their crash is
+///   the fault, and both promises of stage 4 are about the other nodes.
 ///
 /// # Stage 6: Send little
 ///

@@ -80,7 +80,7 @@ pub const SILENT_MS: u64 = 100;
 /// 3. **Replaced configurations.** If a configuration's entry is replaced, the configuration before it holds again.
 /// 4. **Joint consensus.** With it, any number of nodes may be added or removed. Both configurations hold at once in
 ///    between ([`Members::before`]), and a majority of each is needed until a leader (any leader) ends that phase. An entry
-///    of the leader's own term has to be committed first only if it adds or removes a node in one step.
+///    of the leader's own term has to be committed first only if the leader adds or removes a node in one step.
 /// 5. **In time.** Clients ask the current leader every 50 ms until its `members` show what they want in
 ///    [`now`](Members::now). Suppose a majority is up, and nothing fails except a node that is to be removed. Then all
 ///    members of the new configuration have that configuration, and have applied what was applied before, within

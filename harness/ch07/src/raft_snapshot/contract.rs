@@ -61,7 +61,7 @@ pub const CATCH_UP_MS: u64 = 1_500;
 /// - The entries after a snapshot stay if the log had the snapshot's last entry, with the same term. Otherwise they are
 ///   removed.
 /// - A snapshot that arrives late or twice takes nothing back.
-/// - All promises of stage 1 hold with snapshots, too.
+/// - All promises of stage 1 hold with snapshots, too. A snapshot may still be told in place of entries.
 ///
 /// # Stage 5: Leases
 ///

@@ -66,7 +66,7 @@ pub const BYTES_EACH: usize = 64;
 /// # Stage 2: Each write once
 ///
 /// Messages may be lost or late, and partitions come and go. Replicas are paused, or crash and restart from the log.
-/// Wall clocks are wrong. So leaders change.
+/// So leaders change. Wall clocks may be wrong.
 ///
 /// A client retries with the same id, at any replica, until it has an answer other than `NotLeader`. A *late copy* of a
 /// request may still arrive after that, also after the client's later requests.
@@ -108,7 +108,8 @@ pub const BYTES_EACH: usize = 64;
 ///    answer to a late copy.
 /// 3. **Late entries.** It counts as a fault if a replica is handed entries later than it learns that they are
 ///    committed.
-/// 4. **Counting entries.** Each write request that reaches a replica allows one entry, also if it is a retry. The blank
+/// 4. **Counting entries.** Only committed entries count, so a proposal that is lost costs nothing. The log may hold
+///    one for each write request that reaches a replica, also if it is a retry, and [`SPARE_ENTRIES`] more. The blank
 ///    entry with which a leader begins does not count.
 /// 5. **The size of a snapshot.** A snapshot (a replica's `State`) is measured as it goes over the wire, in postcard's
 ///    format. In addition to keys and strings, it has at most [`BYTES_EACH`] bytes for each key that was ever written and

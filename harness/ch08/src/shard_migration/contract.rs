@@ -152,7 +152,9 @@ pub const SPARE_BYTES: usize = 1_024;
 /// 8. **Messages.** A move may cost [`MESSAGES_EACH`] messages, however much data the shard holds. It may cost
 ///    [`MESSAGES_EACH`] more for each [`TURN_MS`] ms, whole or begun, in which only one of its two groups knows of it.
 /// 9. **The disk.** The names of values and logs count, too.
-/// 10. **Your design.** You choose the messages, the timers and what is on the disk.
+/// 10. **Slow runs.** The limit of [`ANSWER_MS`] ms does not hold for a group that is slow or paused. The limit of
+///     [`MOVE_MS`] ms does not hold while a group on the path is slow or paused, or while messages are delayed.
+/// 11. **Your design.** You choose the messages, the timers and what is on the disk.
 pub trait ShardMigration: Process<Config = (), Input = Input, Output = Answer> {
     /// Whether this group answers requests for this shard now.
     fn serves(&self, shard: Shard) -> bool;

@@ -54,8 +54,8 @@ pub enum Status {
 ///
 /// A coordinator leads each transaction (Peng and Dabek 2010). It takes a time from the oracle, the transaction's
 /// *start*, and [reads](Self::read) any keys as of that time. If it wants to write, it [locks](Self::lock) all keys
-/// that it writes, one of them as the *primary*. Then it takes a second time, and [commits](Self::commit) the primary.
-/// At that moment the transaction is committed. Then it commits the other keys.
+/// that it writes, one of them as the *primary*. When it holds all locks, it takes a second time and
+/// [commits](Self::commit) the primary. At that moment the transaction is committed. Then it commits the other keys.
 ///
 /// In this stage nobody meets a lock, and nothing is refused.
 ///
@@ -70,8 +70,8 @@ pub enum Status {
 /// - **Readers wait only for who began earlier.** Locks of later transactions don't matter.
 ///
 /// A reader that meets a lock asks the shard of the primary for the [status](Self::status). It repeats that while the
-/// answer is `Alive`. An undecided transaction is `Alive` even if its lock has not arrived yet. Then the reader commits
-/// or aborts the key on the writer's behalf. So a key may be committed twice.
+/// answer is `Alive`. Then it commits or aborts the key on the writer's behalf. So a key may be committed twice. An
+/// undecided transaction younger than [`LOCK_MS`] ms is `Alive`, even if its lock has not arrived yet.
 ///
 /// # Stage 3: Rival writers
 ///
@@ -127,6 +127,9 @@ pub enum Status {
 ///    follows leaves a committed write in place.
 /// 5. **The disk.** The names of values and logs are counted separately, so a name may contain a key. Together the
 ///    names take at most the bytes of the keys, plus [`BYTES_EACH`] bytes for each key, plus [`BYTES_EACH`].
+/// 6. **Clearing a lock.** A shard may apply a decision at one of its keys to all its keys. The shard of the primary
+///    may abort an undecided transaction in any call, once that is [`LOCK_MS`] ms old. A lock that is cleared in this
+///    way need not be a reason to refuse another.
 pub trait SnapshotIsolation: Clone + Hash + 'static {
     /// Starts the shard, or restarts it after a crash.
     fn boot(disk: &mut Disk<'_>) -> Self;

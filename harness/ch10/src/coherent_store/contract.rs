@@ -187,7 +187,8 @@ pub const SPARE_BYTES: usize = 1_024;
 ///    it was proposed.
 /// 4. **Deadlines.** A transaction may take longer than stages 2 and 3 say only if it uses a shard that ever moves, or
 ///    waits for a transaction that does. In every stage, all requests are answered [`PATIENCE_MS`] ms after the last
-///    new request and the last fault.
+///    new request and the last fault. The limit of [`CROWD_MS`] ms holds only while at most 8 clients want the same
+///    keys.
 /// 5. **Messages.** Replicas and logs send at most [`CLIENT_MESSAGES`] messages for each new request. In addition, in
 ///    each second they may send as many for each client, plus [`SPARE_MESSAGES`]. Requests and answers do not count.
 /// 6. **Serving.** A new owner is not responsible for a shard until the shard has arrived. For the rule that two groups

@@ -1,6 +1,7 @@
 //! What is shown of results that are made up here.
 
 use super::*;
+use crate::progress::Progress;
 use report::{Counterexample, Points, Text};
 
 fn context() -> Context {

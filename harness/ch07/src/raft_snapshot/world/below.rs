@@ -77,9 +77,9 @@ mod tests {
     use shared_log::{Config, Context as ReplicaContext, Index, Node, Replica};
     use sim::{Choice, Local, Protocol, Setup, What, World};
 
-    use super::super::contract::Entry;
     use super::*;
     use crate::raft::{Role, Term};
+    use crate::raft_snapshot::contract::Entry;
 
     /// The only node of a log: what it is asked for is committed at once, and each state is handed back.
     #[derive(Clone, Hash)]

@@ -204,7 +204,7 @@ fn a_deep_check_repeats_scripted_scenarios_if_no_random_one_has_runs() {
         .scripted("first", 0..2, |_| ten_losses(0))
         .random("beyond", 2.., |_| ten_losses(10));
     let exercise = Exercise::from_table("ch01", "toy", Toy::<false>(|_| true), vec![promise]);
-    assert_eq!(examined(&exercise, 0, true).schedules, 100);
+    assert_eq!(examined(&exercise, 0, true).schedules, 100 + 100);
 }
 
 #[test]

@@ -73,7 +73,7 @@ impl Process for Node {
 
     fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (message, context);
+        // learner: | let _ = (message, &context);
         // learner: | todo!("stage 1: answer with the stamp of the receipt")
         if message.stamp.wall_ms > context.clock_ms() + context.config().max_ahead_ms {
             return context.output(Answer::Refused(message.number));

@@ -99,7 +99,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 1: output the greeting that has arrived")
         match message {
             Message::Request { time } => self.on_request(from, time, context),

@@ -72,7 +72,7 @@ impl Process for Node {
 
     fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (message, context);
+        // learner: | let _ = (message, &context);
         // learner: | todo!("stage 1: answer with the stamp of the receipt")
         self.tick(&message.vector, Event::Received(message.number), context);
         // learner: end

@@ -151,7 +151,7 @@ impl Process for Node {
 
     fn on_input(&mut self, Broadcast(value): Broadcast, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (Delivered { origin: context.me(), value }, context);
+        // learner: | let _ = (Delivered { origin: context.me(), value }, &context);
         // learner: | todo!("stage 1: deliver it here, and send it to the others")
         let mut stamp = self.delivered.clone();
         stamp[context.me().index()] += 1;
@@ -163,7 +163,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, packet: Packet, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match packet {}
         match packet {
             Packet::Messages(messages) => {

@@ -102,7 +102,7 @@ impl Process for Server {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | // Stage 3: is it new or known? Stage 6: or so old that nobody waits for the answer?
         // learner: | todo!("stage 1: make the deposit, and send the receipt back")
         let Message::Command { number, oldest_open, deposit } = message else { return };
@@ -212,7 +212,7 @@ impl Process for Client {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | // Stage 3: does this answer a request that is still open?
         // learner: | todo!("stage 1: output the answer")
         let _ = from;
@@ -228,7 +228,7 @@ impl Process for Client {
 
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 2: no answer yet")
         let ClientTimer::Resend(serial) = timer;
         self.send(serial, context);
@@ -237,7 +237,7 @@ impl Process for Client {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (request, context);
+        // learner: | let _ = (request, &context);
         // learner: | // Stage 2: be ready to retry.
         // learner: | todo!("stage 1: send the deposit to the server")
         self.last += 1;

@@ -163,7 +163,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {}
         match message {
             Message::News { values, pass_on } => {

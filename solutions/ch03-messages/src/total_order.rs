@@ -139,7 +139,7 @@ impl Process for Node {
 
     fn on_input(&mut self, Multicast { value, to }: Multicast, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (value, to, context);
+        // learner: | let _ = (value, to, &context);
         // learner: | todo!("stage 1: send the value to these nodes")
         self.asked += 1;
         let seq = self.asked;
@@ -152,7 +152,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {}
         match message {
             Message::Offer { seq, value } => self.on_offer((from, seq), value, context),

@@ -45,7 +45,7 @@ impl Process for Node {
 
     fn on_input(&mut self, Generate { count }: Generate, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (count, context);
+        // learner: | let _ = (count, &context);
         // learner: | todo!("stage 1: output `count` new ids")
         let counters = self.next..self.next + count;
         self.next = counters.end;

@@ -142,7 +142,7 @@ impl Process for Node {
 
     fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (message, context);
+        // learner: | let _ = (message, &context);
         // learner: | todo!("stage 1: record when you heard of the sender")
         let now_ms = now_ms(context);
         for peer in context.peers() {

@@ -126,7 +126,7 @@ impl Process for LockServer {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 2: grant the lock, or take it back; stage 3: renew a lease")
         match message {
             Message::Acquire { attempt, .. } if self.released.get(&from) == Some(&attempt) => {}
@@ -296,7 +296,7 @@ impl Process for LockClient {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 2: does this answer the latest request? stage 4: from when does the lease count?")
         self.check_lease(context);
         match (message, self.lock) {
@@ -317,7 +317,7 @@ impl Process for LockClient {
 
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 2: ask again; stage 3: renew the lease; stage 4: is it over?")
         self.check_lease(context);
         match (timer, self.lock) {
@@ -421,7 +421,7 @@ impl Process for Vault {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 5: take the write or refuse it, and tell the client")
         if let Message::Write { token, value } = message {
             let taken = self.take(Write { holder: from, token, value }, context);
@@ -434,7 +434,7 @@ impl Process for Vault {
 
     fn on_input(&mut self, write: Write, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (write, context);
+        // learner: | let _ = (write, &context);
         // learner: | todo!("stage 1: take the write or refuse it, and answer")
         let taken = self.take(write, context);
         context.output(if taken { Verdict::Taken(write.value) } else { Verdict::Refused(write.value) });

@@ -139,7 +139,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {}
         if self.has_left {
             return;

@@ -173,7 +173,7 @@ impl Process for Node {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (request, context);
+        // learner: | let _ = (request, &context);
         // learner: | todo!("stage 1: ask the homes of the key; the answer comes later")
         let Request { id, key, operation } = request;
         let goal = match operation {
@@ -194,7 +194,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {}
         match message {
             Message::Read { id, key } => context.send(from, Message::Found { id, copy: self.copies[key].clone() }),

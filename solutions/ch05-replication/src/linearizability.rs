@@ -25,7 +25,7 @@ impl Checker for Judge {
 
     fn check(&self, history: Vec<Operation>, steps: &mut Steps) -> Result<Verdict, OutOfSteps> {
         // learner: begin
-        // learner: | let _ = (history, steps);
+        // learner: | let _ = (history, &steps);
         // learner: | todo!("stage 1: run the operations one by one; stage 2: try other orders too")
         let mut sweep = Sweep::new(&history, steps);
         for (_, event) in events(&history) {

@@ -126,7 +126,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {}
         let (Message::Copy { view, .. } | Message::Apply { view, .. } | Message::Ack { view, .. }) = message;
         // This is what stops a primary that has been replaced: its backup no longer acknowledges anything.

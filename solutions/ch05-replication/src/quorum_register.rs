@@ -114,7 +114,7 @@ impl Process for Node {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (request, context);
+        // learner: | let _ = (request, &context);
         // learner: | todo!("stage 1: ask all nodes; the answer comes later")
         self.begin(request.id, Phase::Ask(request.operation), context);
         // learner: end
@@ -122,7 +122,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {}
         match message {
             Message::Ask { round } => context.send(from, Message::Done { round, copy: self.copy }),

@@ -171,7 +171,7 @@ impl Process for Node {
 
     fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (message, context);
+        // learner: | let _ = (message, &context);
         // learner: | todo!("stage 4: learn what the other node knows")
         self.counter.join(&message.counter);
         // Not synced: the node that counted it will send it again.

@@ -162,7 +162,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {}
         // Every message says what it is about. So a late one does no harm, and the next comparison repairs a loss.
         match message {

@@ -170,7 +170,7 @@ impl Process for Node {
 
     fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (message, context);
+        // learner: | let _ = (message, &context);
         // learner: | todo!("stage 3: learn what the other node knows")
         self.set.join(&message.set);
         // Not synced: the sender will send it again.

@@ -139,7 +139,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 1: handle messages as in `raft`, and count only members")
         if matches!(message, Message::RequestVote { .. }) && self.has_a_leader(context) {
             return;
@@ -199,7 +199,7 @@ impl Process for Node {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 1: handle timers as in `raft`; only a member starts an election")
         match timer {
             Timer::Election if self.may_stand() => self.stand_for_election(context),

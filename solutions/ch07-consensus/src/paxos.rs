@@ -120,7 +120,7 @@ impl Process for Node {
 
     fn on_input(&mut self, Propose(value): Propose, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (value, context);
+        // learner: | let _ = (value, &context);
         // learner: | todo!("stage 1: ask all nodes to accept the value")
         match self.decided {
             Some(value) => self.tell(value, context),
@@ -135,7 +135,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {}
         match message {
             Message::Prepare { ballot } => self.on_prepare(from, ballot, context),

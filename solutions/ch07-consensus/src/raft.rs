@@ -120,7 +120,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 1: first of all, what does the message's term say about yours?")
         if message.term() > self.term {
             self.step_down(message.term(), context);
@@ -172,7 +172,7 @@ impl Process for Node {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 1: what did you wait for that did not come?")
         match timer {
             Timer::Election => self.stand_for_election(context),
@@ -183,7 +183,7 @@ impl Process for Node {
 
     fn on_input(&mut self, command: Command, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (command, context);
+        // learner: | let _ = (command, &context);
         // learner: | todo!("stage 2: who may append it?")
         if self.role != Role::Leader {
             context.output(Output::NotLeader { command, leader: self.leader });

@@ -161,7 +161,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 1: handle messages as in `raft`, and tell the service what changes")
         if matches!(message, Message::RequestVote { .. }) && context.elapsed_ms() <= self.heard_ms + LEASE_MS {
             return;
@@ -239,7 +239,7 @@ impl Process for Node {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 1: handle timers as in `raft`")
         match timer {
             Timer::Election => self.stand_for_election(context),

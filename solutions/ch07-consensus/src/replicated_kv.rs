@@ -87,7 +87,7 @@ impl Replica for Node {
 
     fn on_input(&mut self, Request { id, operation }: Request, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (id, operation, context);
+        // learner: | let _ = (id, operation, &context);
         // learner: | todo!("stage 1: name the leader, answer a read, or propose a write")
         if !context.leads() {
             let outcome = Outcome::NotLeader(context.standing().leader);
@@ -108,7 +108,7 @@ impl Replica for Node {
 
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (index, entry, context);
+        // learner: | let _ = (index, entry, &context);
         // learner: | todo!("stage 1: apply the entry, and answer the client that waits for it")
         self.applied = index;
         if let Some(Entry { id, operation }) = entry {
@@ -128,7 +128,7 @@ impl Replica for Node {
 
     fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (index, state, context);
+        // learner: | let _ = (index, state, &context);
         // learner: | todo!("stage 5: replace your state with the snapshot")
         (self.applied, self.kept, self.state) = (index, index, state);
         self.answer_reads(context);

@@ -120,7 +120,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 2: take over the shard that has arrived")
         match message {
             Message::Take { shard, number, data } => {
@@ -140,7 +140,7 @@ impl Process for Node {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | // Nothing, unless you have set a timer.
         let Timer::Again(shard) = timer;
         self.send_on(shard, context);

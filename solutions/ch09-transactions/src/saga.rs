@@ -126,7 +126,7 @@ impl Process for Coordinator {
 
     fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (message, context);
+        // learner: | let _ = (message, &context);
         // learner: | todo!("stage 1: ask for the next leg, or answer the client")
         match message {
             Message::Booked((id, index)) if self.is_at(id, Step::Book(index)) => {
@@ -154,7 +154,7 @@ impl Process for Coordinator {
 
     fn on_timer(&mut self, timer: Waiting, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 3: send the request again; stage 4: give up")
         match timer {
             Waiting::Retry(id) => self.ask(id, context),
@@ -171,7 +171,7 @@ impl Process for Coordinator {
 
     fn on_input(&mut self, trip: Trip, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (trip, context);
+        // learner: | let _ = (trip, &context);
         // learner: | todo!("stage 1: ask for the first leg")
         let id = trip.id;
         self.sagas.insert(id, Saga { trip, step: Step::Book(0), outcome: None });
@@ -281,7 +281,7 @@ impl Process for Guard {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 1: call `self.service.book(leg, context)`, and reply")
         let reply = match message {
             Message::Book(leg) => self.book(leg, context),
@@ -297,7 +297,7 @@ impl Process for Guard {
 
     fn on_timer(&mut self, timer: Alarm, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 6: drop the note that has waited long enough")
         let Alarm::Quiet(name) = timer;
         self.notes.remove(&name);

@@ -73,7 +73,7 @@ impl SnapshotIsolation for Node {
 
     fn lock(&mut self, key: &str, value: String, lock: Lock, disk: &mut Disk<'_>) -> bool {
         // learner: begin
-        // learner: | let _ = (key, value, lock, disk);
+        // learner: | let _ = (key, value, lock, &disk);
         // learner: | todo!("stage 1: set the value aside, and return true")
         let row = self.rows.entry(key.to_owned()).or_default();
         if let Some((holder, _)) = &row.lock {
@@ -91,7 +91,7 @@ impl SnapshotIsolation for Node {
 
     fn commit(&mut self, key: &str, start: Time, at: Time, disk: &mut Disk<'_>) -> bool {
         // learner: begin
-        // learner: | let _ = (key, start, at, disk);
+        // learner: | let _ = (key, start, at, &disk);
         // learner: | todo!("stage 1: turn the value that was set aside into a version")
         let row = self.rows.entry(key.to_owned()).or_default();
         match row.lock.take_if(|(lock, _)| lock.start == start) {
@@ -108,7 +108,7 @@ impl SnapshotIsolation for Node {
 
     fn abort(&mut self, key: &str, start: Time, disk: &mut Disk<'_>) {
         // learner: begin
-        // learner: | let _ = (key, start, disk);
+        // learner: | let _ = (key, start, &disk);
         // learner: | todo!("stage 3: release this transaction's lock, and remember the abort")
         let row = self.rows.entry(key.to_owned()).or_default();
         row.lock.take_if(|(lock, _)| lock.start == start);
@@ -121,7 +121,7 @@ impl SnapshotIsolation for Node {
 
     fn status(&mut self, key: &str, start: Time, now: Time, disk: &mut Disk<'_>) -> Status {
         // learner: begin
-        // learner: | let _ = (key, start, now, disk);
+        // learner: | let _ = (key, start, now, &disk);
         // learner: | todo!("stage 2: say whether this transaction is committed, and when")
         let row = self.rows.entry(key.to_owned()).or_default();
         if let Some((at, _)) = row.versions.iter().find(|(_, (writer, _))| *writer == start) {
@@ -139,7 +139,7 @@ impl SnapshotIsolation for Node {
 
     fn forget(&mut self, before: Time, disk: &mut Disk<'_>) {
         // learner: begin
-        // learner: | let _ = (before, disk);
+        // learner: | let _ = (before, &disk);
         // learner: | todo!("stage 6: drop the versions and aborts that nobody needs")
         self.forgotten = self.forgotten.max(before);
         for row in self.rows.values_mut() {

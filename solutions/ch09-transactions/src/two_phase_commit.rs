@@ -153,7 +153,7 @@ impl Process for Coordinator {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 1: collect the votes, and decide")
         match message {
             Message::Vote { id, yes: true } => {
@@ -177,7 +177,7 @@ impl Process for Coordinator {
 
     fn on_timer(&mut self, timer: Waiting, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 2: a vote may never come")
         match timer {
             Waiting::Votes(id) => self.abort(id, context),
@@ -188,7 +188,7 @@ impl Process for Coordinator {
 
     fn on_input(&mut self, transfer: Transfer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (transfer, context);
+        // learner: | let _ = (transfer, &context);
         // learner: | todo!("stage 1: ask each branch for its vote")
         self.transfers += 1;
         let id = Id(self.life, self.transfers);
@@ -367,7 +367,7 @@ impl Process for Participant {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 1: vote, or do what was decided")
         match message {
             Message::Prepare { id, work } => {
@@ -398,7 +398,7 @@ impl Process for Participant {
 
     fn on_timer(&mut self, timer: Alarm, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 2: if in doubt, ask")
         match timer {
             Alarm::InDoubt(id) => {

@@ -70,7 +70,7 @@ impl Process for Node {
 
     fn on_input(&mut self, ask: Ask, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (ask, context);
+        // learner: | let _ = (ask, &context);
         // learner: | todo!("stage 1: tell all nodes, yourself included")
         let broadcast = Broadcast { origin: context.me(), number: ask.number };
         to_all(Message::Init(broadcast, ask.value), context);
@@ -79,7 +79,7 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, context);
+        // learner: | let _ = (from, &context);
         // learner: | match message {
         // learner: |     Message::Init(_broadcast, _value) => todo!("stage 1: deliver; stage 2: who sent this? Echo it"),
         // learner: |     Message::Echo(_broadcast, _value) => todo!("stage 2: how many nodes have echoed it?"),

@@ -150,7 +150,7 @@ impl Replica for Node {
 
     fn on_input(&mut self, Request { id, task }: Request, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (id, task, context);
+        // learner: | let _ = (id, task, &context);
         // learner: | todo!("stage 1: propose the transaction, or name the leader")
         let entry = match task {
             _ if !context.leads() => {
@@ -180,7 +180,7 @@ impl Replica for Node {
 
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (index, entry, context);
+        // learner: | let _ = (index, entry, &context);
         // learner: | todo!("stage 1: run the transaction, and answer")
         let news = entry.map(|entry| self.state.apply(entry)).unwrap_or_default();
         self.spread(news, context);
@@ -193,7 +193,7 @@ impl Replica for Node {
 
     fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (index, state, context);
+        // learner: | let _ = (index, state, &context);
         // learner: | todo!("stage 6: replace your state with this one")
         let _ = context;
         (self.state, self.kept) = (state, index);

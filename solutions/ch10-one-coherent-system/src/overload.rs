@@ -73,7 +73,7 @@ impl Process for Doorman {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (from, message, context);
+        // learner: | let _ = (from, message, &context);
         // learner: | todo!("stage 1: start the job of a `Call`; pass a `Finished` on to its client")
         match message {
             Message::Call(request) => {
@@ -93,7 +93,7 @@ impl Process for Doorman {
 
     fn on_timer(&mut self, timer: GateTimer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 2: refuse the call that has waited too long")
         let GateTimer::Expire(ticket) = timer;
         if let Some((client, request)) = self.waiting.remove(&ticket) {
@@ -171,7 +171,7 @@ impl Process for Caller {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (request, context);
+        // learner: | let _ = (request, &context);
         // learner: | todo!("stage 1: call the gate")
         self.credit = MOST_CREDIT.min(self.credit + 1);
         self.open.insert(request.id, request);
@@ -182,7 +182,7 @@ impl Process for Caller {
 
     fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (message, context);
+        // learner: | let _ = (message, &context);
         // learner: | todo!("stage 1: answer with the value of a `Done`")
         match message {
             Message::Done(id, value) => self.answer(id, Some(value), context),
@@ -198,7 +198,7 @@ impl Process for Caller {
 
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
         // learner: begin
-        // learner: | let _ = (timer, context);
+        // learner: | let _ = (timer, &context);
         // learner: | todo!("stage 4: give up; stage 5: retry")
         match timer {
             ClientTimer::Retry(id) => self.retry(id, context),

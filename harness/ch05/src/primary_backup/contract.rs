@@ -109,7 +109,7 @@ pub const NARROW_BYTES_PER_S: u32 = 20_000;
 /// The primary may hear of a view before its backup, or after it. Servers may crash and restart. You need no disk: the
 /// service treats a restarted server as a new one, without data.
 ///
-/// - **Every stable view is ready and serves in time**, even if the store is full.
+/// - **Every stable view is ready and serves in time**, even if the store holds [`WRITTEN_BYTES`] bytes.
 /// - It looks like one store in all views.
 ///
 /// # Stage 4: A replaced primary

@@ -121,7 +121,7 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, command: Command, context: &mut Context<'_, Self>) {
-        let _ = (command, context);
+        let _ = (command, &context);
         todo!("stage 2")
     }
 }

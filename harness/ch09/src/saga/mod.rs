@@ -113,6 +113,7 @@ fn table(nodes: Nodes<Agency>) -> Vec<Row> {
     let answers = promise("answers_are_true_and_in_time", rules::answers, both_ways)
         .scripted("failing_service", runs(3), first_steps::failing_service)
         .scripted("one_refusal", runs(1), first_steps::one_refusal)
+        .scripted("slow_turn_back", runs(2), first_steps::slow_turn_back)
         .random("no_crashes", runs(8), without_crashes(scenarios::anything))
         .numbered(60)
         .scripted("slow_links", when(|index| index % 8 == 1), scenarios::slow_links)

@@ -77,6 +77,15 @@ pub fn failing_cancellation(draw: &mut Draw) -> Schedule {
     draft.done()
 }
 
+/// The leg before the pivot is sold out, and the leg before that one can't be cancelled for as long as the client waits.
+pub fn slow_turn_back(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, GUARDS);
+    draft.ask(START_MS, &(vec![(1, IN_STOCK), (2, SOLD_OUT), (3, IN_STOCK)], 2));
+    draft.fail(NodeId::new(1), Action::Cancel, LONG);
+    draft.lasts_until(LONG.until_ms);
+    draft.done()
+}
+
 /// The requests for the first leg, which is the pivot, are lost for a moment.
 pub fn lost_request(draw: &mut Draw) -> Schedule {
     let mut draft = three_legs(draw, 0);

@@ -28,8 +28,8 @@ pub const FACTOR_AFTER_FAILURE: u64 = 4;
 /// # Stage 2: Merge groups
 ///
 /// - The answer to [`Select::Groups`] is that of a single machine, too. Averages may differ by one part in a billion.
-/// - Another region sends one row per group. That row has the group's key and at most one value for each aggregate, or
-///   two for an average.
+/// - A reply from another region has one row per group. That row has the group's key and at most one value for each
+///   aggregate, or two for an average.
 ///
 /// # Stage 3: Pay less
 ///

@@ -44,6 +44,9 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
     change(&context.root.join("course.toml"), |course| enter(course, &chapter.id, id))?;
     stubs::run(&Context::load()?, &StubsArgs { check: false })?;
     let place = place.display();
+    if old_chapter.id != chapter.id {
+        println!("\n{} has the dependencies of {} too. Remove those that you don't use.", chapter.id, old_chapter.id);
+    }
     let steps = [
         ("what to implement, and what is promised", format!("{place}/contract.rs")),
         ("title, stages, hints and points", format!("{place}/exercise.toml")),
@@ -54,8 +57,9 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
     ];
     let steps: String = (1..).zip(steps).map(|(nth, (what, file))| format!("  {nth}. {what:42}{file}\n")).collect();
     println!(
-        "\n`{id}` is there, and is still `{}` except for its name. From here:\n\n{steps}\n`cargo xtask prove {id}` says \
-         after each step whether the checks can be trusted. CONTRIBUTING.md has more.",
+        "\n`{id}` is there, and is still `{}` except for its name, and its lesson is an outline. It comes last in its \
+         chapter in course.toml. From here:\n\n{steps}\n`cargo xtask prove {id}` says after each step whether the checks \
+         can be trusted. CONTRIBUTING.md has more.",
         old.id,
     );
     Ok(Exit::Ok)

@@ -21,3 +21,15 @@ fn prove_says_whether_the_change_of_a_survivor_ever_runs() {
     assert!(said.contains("mutant `reset_by_a_timer`: that check never runs the statement"), "{said}");
     assert!(said.contains("mutant `hasty`: that check runs the statement"), "{said}");
 }
+
+#[test]
+fn a_new_exercise_is_listed_everywhere_and_has_the_stages_of_its_original() {
+    let checkout = Checkout::fresh();
+    let ran = checkout.run(&["new", "my_idea", "--chapter", "ch05", "--like", "unique_ids"]);
+    assert_eq!(ran.status, Some(0), "{}", ran.stderr);
+    assert!(ran.stdout.contains("ch05 has the dependencies of ch03 too"), "{}", ran.stdout);
+    assert!(checkout.read("harness/ch05/src/my_idea/mod.rs").contains("from_node_table(\"ch05\", \"my_idea\""));
+    assert_eq!(checkout.run(&["stubs", "--check"]).status, Some(0));
+    let lesson = checkout.run(&["lesson", "my_idea/2"]).stdout;
+    assert!(lesson.contains("Stage 2") && lesson.contains("cargo xtask check my_idea/"), "{lesson}");
+}

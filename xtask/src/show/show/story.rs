@@ -64,6 +64,10 @@ pub(super) fn within(context: &Context, exercise: &ExerciseResult, check: &Check
     room = room.saturating_sub(printed.lines().count());
     for drawing in drawings {
         let drawing = shortened(paint, &drawing, room);
+        // Of two drawings without room, one says so.
+        if out.ends_with(&drawing) {
+            continue;
+        }
         room = room.saturating_sub(drawing.lines().count());
         out.push_str(&drawing);
     }
@@ -82,7 +86,15 @@ fn shortened(paint: Paint, drawing: &str, room: usize) -> String {
         return format!("  {}\n", paint.dim("(the replay shows the diagram)"));
     };
     let gap = format!("    {}", paint.dim("⋮  the replay shows what comes before"));
-    [&lines[..HEAD], &[gap.as_str()], &lines[lines.len() - rows..]].concat().join("\n") + "\n"
+    let end = &lines[lines.len() - rows..];
+    let first_row = end.iter().position(|line| begins_a_row(line)).unwrap_or(0);
+    [&lines[..HEAD], &[gap.as_str()], &end[first_row..]].concat().join("\n") + "\n"
+}
+
+/// Whether a line of a drawing has a time. The others go on with the words of the line above them, or show a gap.
+fn begins_a_row(line: &str) -> bool {
+    let line = without_ansi(line);
+    line.trim_start().starts_with(|c: char| c.is_ascii_digit())
 }
 
 /// The values and the steps of a story. If it `is_brief`, each has a few lines, also in a pipe.
@@ -189,4 +201,18 @@ fn pointers(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -
         let _ = writeln!(out, "  {} cargo xtask lesson {place}", paint.dim("lesson:"));
     }
     out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shortened_drawing_begins_with_a_whole_row() {
+        let rows: String =
+            (0..9).map(|ms| format!("  {ms}  │  Ask {{ first: {ms},\n     │  second: {ms} }}\n")).collect();
+        let drawn = shortened(Paint::plain(), &format!("\n ms  n1\n{rows}"), 8);
+        let lines: Vec<&str> = drawn.lines().collect();
+        assert_eq!((lines.len(), lines[3], lines[6]), (7, "  7  │  Ask { first: 7,", "     │  second: 8 }"));
+    }
 }

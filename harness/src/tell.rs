@@ -129,6 +129,8 @@ fn with_story(result: CheckResult, check: &str, context: &Context, breach: Breac
             usual
         }
     };
+    let is_missed = breach.remark.as_ref().is_some_and(|remark| !remark.is_brief);
+    let draw = if is_missed { render::diagram::of_a_miss } else { render::diagram };
     let (exercise, check) = (context.exercise.to_owned(), check.to_owned());
     let token = Token { exercise, check, schedule: failure.schedule };
     let counterexample = Counterexample {
@@ -137,7 +139,7 @@ fn with_story(result: CheckResult, check: &str, context: &Context, breach: Breac
         actual: breach.actual.clone(),
         schedule: failure.entries,
         entries_before: failure.entries_before,
-        diagram: render::diagram(&failure.trace, &view),
+        diagram: draw(&failure.trace, &view),
         intervals: breach.intervals.as_ref().map(|intervals| intervals.drawn(width)),
         lesson: format!("{}#{}", context.chapter, context.exercise),
     };

@@ -41,8 +41,17 @@ pub(crate) struct Shown<'a> {
 
 impl<'a> Shown<'a> {
     pub fn of(trace: &'a Trace, focus: Option<EventId>, because: &[EventId]) -> Self {
+        Shown::with(trace, focus, focus.map(|focus| past(trace, focus.0 as usize, because)))
+    }
+
+    /// All events up to the focus, on any lane, except these.
+    pub fn without(trace: &'a Trace, focus: EventId, left_out: &BTreeSet<EventId>) -> Self {
+        let kept = (0..=focus.0).filter(|id| !left_out.contains(&EventId(*id)));
+        Shown::with(trace, Some(focus), Some(kept.map(|id| id as usize).collect()))
+    }
+
+    fn with(trace: &'a Trace, focus: Option<EventId>, past: Option<BTreeSet<usize>>) -> Self {
         let sent: BTreeMap<MessageId, Sent<'a>> = trace.events.iter().filter_map(sending).collect();
-        let past = focus.map(|focus| past(trace, focus.0 as usize, because));
         let numbered = || (0..).map(EventId).zip(&trace.events);
         let in_past = |id: EventId| past.as_ref().is_none_or(|past| past.contains(&(id.0 as usize)));
 

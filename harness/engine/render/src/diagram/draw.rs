@@ -30,6 +30,7 @@ pub(super) fn row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
     match &row.what {
         _ if layout.lanes.is_empty() => {}
         What::Silence { .. } | What::Folded { .. } => {}
+        What::Repeat { .. } => return repeat(layout, row),
         What::World { .. } => {
             world(&mut lines, layout, row);
             return lines.into_iter().map(Canvas::finish).collect();
@@ -58,7 +59,7 @@ fn style(row: &Row) -> Style {
         What::World { tone, .. } => self::tone(*tone),
         What::Mark { tone, .. } => self::tone(*tone),
         What::Message { part: Part::WholeLost { .. } | Part::Lost { .. }, .. } => Style::Fault,
-        What::Message { .. } | What::Many { .. } => Style::Plain,
+        What::Message { .. } | What::Many { .. } | What::Repeat { .. } => Style::Plain,
     }
 }
 
@@ -69,6 +70,22 @@ fn tone(tone: Tone) -> Style {
         Tone::Fault => Style::Fault,
         Tone::Bad => Style::Bad,
     }
+}
+
+/// The words of something that recurs, in place of the lifelines.
+fn repeat(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
+    let What::Repeat { text } = &row.what else { return Vec::new() };
+    let left = layout.lanes[0].x;
+    let line = |(place, words): (usize, String)| {
+        let mut line = Canvas::new(layout.width);
+        if place == 0 {
+            write_time(&mut line, layout, &row.time(layout.fractions));
+            line.put(left, '↺', style(row));
+        }
+        line.write(left + 2, &words, style(row));
+        line.finish()
+    };
+    wrap(text, layout.width.saturating_sub(left + 2), NOTE_LINES).into_iter().enumerate().map(line).collect()
 }
 
 /// A rule across all lanes, with the words in it.
@@ -170,7 +187,7 @@ fn words_between(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
             let line = &layout.lanes[0];
             lines[0].write(line.x + 3, &cut(&words, line.gap.saturating_sub(3)), style(row));
         }
-        What::World { .. } => {}
+        What::World { .. } | What::Repeat { .. } => {}
         What::Many { lane, .. } => {
             let line = &layout.lanes[*lane];
             let words = layout.many(&row.what);

@@ -73,7 +73,9 @@ pub(super) fn fold(rows: &[Row], shown: &Shown, max_rows: usize) -> Vec<Row> {
     }
     let keys: Vec<Key> = rows.iter().map(key).collect();
     let worths = worths(rows, &keys);
-    let focus = rows.iter().position(|row| row.focus).unwrap_or(rows.len() - 1);
+    // Before a missed deadline, the last progress matters most.
+    let is_the_end = |row: &Row| row.focus || matches!(row.what, What::Repeat { .. });
+    let focus = rows.iter().position(is_the_end).unwrap_or(rows.len() - 1);
     let near = NEAR.min(max_rows / 4);
     let distances = distances(rows, focus);
     let runs = |level: Worth, far: usize| runs(&worths, &distances, level, far);
@@ -113,6 +115,7 @@ fn worths(rows: &[Row], keys: &[Key]) -> Vec<Worth> {
     rows.iter().filter_map(why_lost).for_each(|why| *losses.entry(why).or_default() += 1);
     let worth = |(row, key): (&Row, &Key)| match &row.what {
         _ if row.focus || row.because => Worth::Breach,
+        What::Repeat { .. } => Worth::Breach,
         What::Silence { .. } | What::Folded { .. } => Worth::Silence,
         What::World { .. } => Worth::Turn,
         What::Mark { .. } if row.is_life => Worth::Turn,
@@ -194,7 +197,7 @@ fn key(row: &Row) -> Key {
         Key::Message { from, to, word: word(label), lost }
     };
     match &row.what {
-        What::Silence { .. } | What::Folded { .. } => Key::Silence,
+        What::Silence { .. } | What::Folded { .. } | What::Repeat { .. } => Key::Silence,
         What::World { text, .. } => Key::World { text: text.clone() },
         What::Mark { lanes, text, .. } => {
             let is_message = !row.messages.is_empty();
@@ -313,7 +316,7 @@ impl Group<'_> {
 fn text(row: &Row) -> &str {
     match &row.what {
         What::Message { label, .. } | What::Many { label, .. } => label,
-        What::Mark { text, .. } | What::World { text, .. } | What::Folded { text } => text,
+        What::Mark { text, .. } | What::World { text, .. } | What::Folded { text } | What::Repeat { text } => text,
         What::Silence { .. } => "",
     }
 }

@@ -116,6 +116,7 @@ impl<'a> Layout<'a> {
             What::Silence { duration_us } => format!("{} ms", ms_of_us(*duration_us)),
             What::Mark { lanes, text, .. } => format!("{}: {text}", self.named(lanes)),
             What::World { text, .. } | What::Folded { text } => text.clone(),
+            What::Repeat { text } => format!("↺ {text}"),
             What::Many { lane, others, label, arrive } if self.is_list() => {
                 let (lane, others) = (self.names[*lane], self.named(others));
                 if *arrive {
@@ -223,7 +224,7 @@ fn needs(layout: &Layout, rows: &[Row]) -> Vec<Need> {
                 let length = count(&layout.many(&row.what));
                 (*lane, length.min(NOTE_WIDTH) + ARROW_TIGHT, length.min(NOTE_WIDTH_TIGHT) + ARROW_TIGHT)
             }
-            What::World { .. } | What::Folded { .. } => continue,
+            What::World { .. } | What::Folded { .. } | What::Repeat { .. } => continue,
             What::Message { from, to, part, .. } => {
                 let why = match part {
                     Part::WholeLost { why } | Part::Lost { why } => count(why) + 2,

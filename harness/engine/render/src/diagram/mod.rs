@@ -28,7 +28,8 @@
 //! ```
 //!
 //! With a [focus](View::focus) only what led there is shown (`cut.rs`), and where that is more than a screenful,
-//! repeated rows are summarised (`fold.rs`). Where labels don't fit between the lifelines, because there are many lanes
+//! repeated rows are summarised (`fold.rs`). Before a missed deadline, what recurs is told once (`repeats.rs`).
+//! Where labels don't fit between the lifelines, because there are many lanes
 //! or few columns, they move to a column of their own at the right (`layout.rs`). Where nodes crash, it says what they
 //! wrote, synced and found after the restart (`writes.rs`, `values.rs`).
 //!
@@ -41,6 +42,10 @@ pub(crate) mod cut;
 mod draw;
 mod fold;
 mod layout;
+#[cfg(test)]
+mod miss_tests;
+mod numbers;
+mod repeats;
 mod rows;
 #[cfg(test)]
 mod tests;
@@ -57,6 +62,7 @@ use sim::Trace;
 
 use self::cut::Shown;
 use self::layout::{Layout, NOTE_LINES};
+use self::repeats::Repeats;
 use self::rows::Row;
 use crate::canvas::wrap;
 use crate::explain::plural;
@@ -73,21 +79,36 @@ const MANY_LANES: usize = 7;
 /// If an event names a lane, or the focus an event, that the trace doesn't have.
 pub fn diagram(trace: &Trace, view: &View) -> Text {
     match writes::remarked(trace, view) {
-        Some((trace, view)) => drawn(&trace, &view),
-        None => drawn(trace, view),
+        Some((trace, view)) => drawn(&trace, &view, &Repeats::default()),
+        None => drawn(trace, view, &Repeats::default()),
     }
 }
 
-fn drawn(trace: &Trace, view: &View) -> Text {
+/// As [`diagram`], for a focus that says what has not happened. What recurs until then is told once, above the focus.
+/// The other lanes are drawn too, because a node that does not answer is in nobody's past.
+///
+/// # Panics
+///
+/// As [`diagram`] does.
+pub fn of_a_miss(trace: &Trace, view: &View) -> Text {
+    let remarked = writes::remarked(trace, view);
+    let (trace, view) = remarked.as_ref().map_or((trace, view), |(trace, view)| (trace, view));
+    drawn(trace, view, &view.focus.map_or_else(Repeats::default, |focus| Repeats::of(trace, focus, &view.because)))
+}
+
+fn drawn(trace: &Trace, view: &View, repeats: &Repeats) -> Text {
     let mut text = Text::default();
     if trace.events.is_empty() {
         return text;
     }
-    let shown = Shown::of(trace, view.focus, &view.because);
+    let shown = match view.focus.filter(|_| !repeats.told.is_empty()) {
+        Some(focus) => Shown::without(trace, focus, &repeats.events),
+        None => Shown::of(trace, view.focus, &view.because),
+    };
     // The bug is most often in the handler of the message that led to either end of the story.
     let arrivals = view.focus.iter().chain(&view.because).filter_map(|event| cut::handled(trace, *event));
     let view = &View { because: arrivals.chain(view.because.iter().copied()).collect(), ..view.clone() };
-    let all = Rows::of(&shown, view);
+    let all = Rows::of(&shown, view, repeats);
     let mut budget = view.max_rows;
     let page = loop {
         let page = Page::of(trace, &shown, view, &all.fitting(budget), budget);
@@ -141,25 +162,26 @@ impl Page {
 struct Rows<'a> {
     shown: &'a Shown<'a>,
     view: &'a View,
+    repeats: &'a Repeats,
     whole: Vec<Row>,
     /// The rows with fewer silences, and with equal messages merged into one row.
     gathered: OnceCell<Vec<Row>>,
 }
 
 impl<'a> Rows<'a> {
-    fn of(shown: &'a Shown<'a>, view: &'a View) -> Self {
-        let whole = rows::rows(shown, view, view.silence_ms.saturating_mul(1000));
-        Rows { shown, view, whole, gathered: OnceCell::new() }
+    fn of(shown: &'a Shown<'a>, view: &'a View, repeats: &'a Repeats) -> Self {
+        let whole = rows::rows(shown, view, repeats, view.silence_ms.saturating_mul(1000));
+        Rows { shown, view, repeats, whole, gathered: OnceCell::new() }
     }
 
     /// `budget` rows, some of them summaries if necessary. Silences are dropped first: the time column shows them, too.
     fn fitting(&self, budget: usize) -> Cow<'_, [Row]> {
-        let Rows { shown, view, whole, gathered } = self;
+        let Rows { shown, view, repeats, whole, gathered } = self;
         let (Some(first), Some(last), true) = (whole.first(), whole.last(), whole.len() > budget) else {
             return Cow::Borrowed(whole);
         };
         let silence_us = view.silence_ms.saturating_mul(1000).max(last.at_us.1.saturating_sub(first.at_us.0) / 8);
-        let gathered = gathered.get_or_init(|| fold::gather(rows::rows(shown, view, silence_us)));
+        let gathered = gathered.get_or_init(|| fold::gather(rows::rows(shown, view, repeats, silence_us)));
         Cow::Owned(fold::fold(gathered, shown, budget))
     }
 }

@@ -4,6 +4,7 @@ use sim::trace::Event;
 use sim::{EventId, Kind, Life, MessageId, Tone};
 
 use super::cut::{Sent, Shown, message_of};
+use super::repeats::{Repeat, Repeats};
 use super::view::View;
 use crate::explain::{ms_of_us, thousands};
 
@@ -22,6 +23,8 @@ pub(super) enum What {
     World { text: String, tone: Tone },
     /// A summary of several rows (`fold.rs`).
     Folded { text: String },
+    /// Something that recurs until the focus (`repeats.rs`).
+    Repeat { text: String },
 }
 
 /// How much of a message a row shows.
@@ -95,7 +98,7 @@ impl Row {
             What::Mark { lanes, .. } => lanes.clone(),
             What::Message { from, to, .. } => vec![*from, *to],
             What::Many { lane, others, .. } => others.iter().chain([lane]).copied().collect(),
-            What::Silence { .. } | What::World { .. } | What::Folded { .. } => Vec::new(),
+            What::Silence { .. } | What::World { .. } | What::Folded { .. } | What::Repeat { .. } => Vec::new(),
         }
     }
 
@@ -106,14 +109,14 @@ impl Row {
             What::Mark { lanes, .. } => lanes.iter_mut().for_each(new),
             What::Message { from, to, .. } => [from, to].into_iter().for_each(new),
             What::Many { lane, others, .. } => others.iter_mut().chain([lane]).for_each(new),
-            What::Silence { .. } | What::World { .. } | What::Folded { .. } => {}
+            What::Silence { .. } | What::World { .. } | What::Folded { .. } | What::Repeat { .. } => {}
         }
         self.lives = places.iter().map(|place| self.lives[*place]).collect();
     }
 }
 
 /// The rows of the shown events, from top to bottom, with a row for each gap of at least `silence_us` without events.
-pub(super) fn rows(shown: &Shown, view: &View, silence_us: u64) -> Vec<Row> {
+pub(super) fn rows(shown: &Shown, view: &View, repeats: &Repeats, silence_us: u64) -> Vec<Row> {
     let mut rows = Vec::new();
     let mut now_us = shown.events.first().map_or(0, |(_, event)| event.at_us);
     let mut lives = Lives::of(shown);
@@ -134,7 +137,23 @@ pub(super) fn rows(shown: &Shown, view: &View, silence_us: u64) -> Vec<Row> {
         rows.push(Row { focus, because, ..row });
     }
     end_at_the_focus(&mut rows);
+    tell_above_the_focus(&mut rows, &repeats.told);
     rows
+}
+
+/// What recurs takes the place of the silence that it has left.
+fn tell_above_the_focus(rows: &mut Vec<Row>, repeats: &[Repeat]) {
+    let Some(focus) = rows.iter().position(|row| row.focus).filter(|_| !repeats.is_empty()) else { return };
+    let lives = rows[focus].lives.clone();
+    let row = |Repeat { at_us, text, events }: &Repeat| {
+        let row = Row::new(*at_us, What::Repeat { text: clean(text) }, *at_us, &lives);
+        Row { events: *events, is_in_short: true, ..row }
+    };
+    let is_silent = rows[..focus].last().is_some_and(|row| matches!(row.what, What::Silence { .. }));
+    rows.splice(focus - usize::from(is_silent)..focus, repeats.iter().map(row));
+    // The gaps between the other rows are not silent either.
+    let from_us = repeats.iter().map(|repeat| repeat.at_us.0).min().unwrap_or_default();
+    rows.retain(|row| !matches!(row.what, What::Silence { .. }) || row.at_us.1 <= from_us);
 }
 
 /// Makes the focus the last row, because a reader takes the last row for the outcome. A message that arrives or is lost

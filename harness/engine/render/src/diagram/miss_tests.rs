@@ -1,0 +1,91 @@
+//! Diagrams of something that has not happened.
+
+use sim::{EventId, Lane, Tone};
+
+use super::*;
+
+const MS: u64 = 1_000;
+
+fn deliver(trace: &mut Trace, at_ms: u64, (from, to): (u16, u16), label: &str) -> EventId {
+    let message = trace.send(at_ms * MS, Lane(from), Lane(to), label);
+    trace.receive((at_ms + 1) * MS, Lane(to), message);
+    EventId(trace.len() - 1)
+}
+
+/// n1 asks n2 in vain, `rounds` times. `meanwhile` is called after each round with its number and time.
+fn stuck(rounds: u64, mut meanwhile: impl FnMut(&mut Trace, u64, u64)) -> (Trace, View) {
+    let mut trace = Trace::new(["n1", "n2", "n3", "n4"]);
+    deliver(&mut trace, 10, (2, 1), "Prepare(99)");
+    for round in 1..=rounds {
+        let at_ms = 100 * round;
+        trace.note(at_ms * MS, Lane(0), Tone::Plain, "timer Retry");
+        deliver(&mut trace, at_ms, (0, 1), &format!("Prepare({round})"));
+        meanwhile(&mut trace, round, at_ms + 1);
+    }
+    let focus = trace.missing((100 * rounds + 50) * MS, Lane(0), "has no decision");
+    (trace, View::of(focus))
+}
+
+fn lines((trace, view): &(Trace, View)) -> Vec<String> {
+    let squeezed = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
+    of_a_miss(trace, view).to_plain().lines().map(squeezed).collect()
+}
+
+fn has(lines: &[String], words: &str) -> bool {
+    lines.iter().any(|line| line.contains(words))
+}
+
+#[test]
+fn what_recurs_is_told_once_between_the_last_progress_and_the_deadline() {
+    let lines = lines(&stuck(50, |_, _, _| {}));
+    assert_eq!(lines[0], "… 150 events summarised; the replay shows them all");
+    // n2 never answers, so this message is not in the past of n1.
+    assert!(lines[2].contains("Prepare(99)"), "{lines:#?}");
+    assert_eq!(lines[3], "100→5,000 ↺ every 100 ms, n1 → n2: Prepare(1…50)");
+    assert!(lines[4].contains("has no decision ◀") && lines.len() == 5, "{lines:#?}");
+}
+
+#[test]
+fn the_round_that_causes_something_new_stays() {
+    let lines = lines(&stuck(50, |trace, round, at_ms| {
+        if round == 7 {
+            deliver(trace, at_ms, (1, 3), "Tell");
+        }
+    }));
+    assert!(has(&lines, "Prepare(7)") && has(&lines, "Tell") && !has(&lines, "Prepare(8)"), "{lines:#?}");
+}
+
+#[test]
+fn what_has_stopped_is_not_said_to_go_on() {
+    let lines = lines(&stuck(50, |trace, round, at_ms| {
+        if round <= 5 {
+            deliver(trace, at_ms + 5, (2, 3), "Beat");
+        }
+    }));
+    assert_eq!(lines.iter().filter(|line| line.contains("Beat") && !line.contains('↺')).count(), 5, "{lines:#?}");
+}
+
+#[test]
+fn losses_and_uneven_times_are_told() {
+    let lines = lines(&stuck(20, |trace, round, at_ms| {
+        let at_us = (at_ms + round % 2 * 20) * MS;
+        let message = trace.send(at_us, Lane(1), Lane(0), "No");
+        trace.lost(at_us, Lane(1), message, "partitioned");
+    }));
+    assert!(has(&lines, "↺ every 80 to 120 ms, n2 → n1 (lost): No"), "{lines:#?}");
+}
+
+#[test]
+fn a_few_rounds_are_drawn_as_any_other_story() {
+    let (trace, view) = stuck(5, |_, _, _| {});
+    assert_eq!(of_a_miss(&trace, &view), diagram(&trace, &view));
+}
+
+#[test]
+fn it_fits_any_width() {
+    let (trace, view) = stuck(50, |_, _, _| {});
+    for width in 20..=80 {
+        let drawn = of_a_miss(&trace, &View { width, ..view.clone() }).to_plain();
+        assert!(drawn.lines().all(|line| line.chars().count() <= width), "{drawn}");
+    }
+}

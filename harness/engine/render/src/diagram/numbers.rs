@@ -1,0 +1,88 @@
+//! Texts that differ only in their numbers, as one text.
+
+use std::collections::BTreeSet;
+
+/// Texts are alike if this many characters of their shapes are. A long label is cut at a place that depends on the width
+/// of its numbers.
+const COMPARED: usize = 90;
+
+/// Of a longer text, only the fields that change are shown.
+const LONG: usize = 70;
+
+/// What is the same in texts that differ only in their numbers.
+pub(super) fn shape(text: &str) -> String {
+    let pieces = pieces(text).map(|piece| if is_number(piece) { "0" } else { piece });
+    pieces.flat_map(str::chars).take(COMPARED).collect()
+}
+
+/// The first of these texts of one shape, with the least and the greatest value of each number that changes:
+/// `Prepare { ballot: 2…17 }`. A long one keeps its beginning and the fields with such numbers.
+pub(super) fn merged(texts: &[&str]) -> String {
+    let distinct: BTreeSet<&str> = texts.iter().copied().collect();
+    let all: Vec<Vec<&str>> = distinct.into_iter().map(|text| pieces(text).collect()).collect();
+    let piece = |(place, piece): (usize, &str)| {
+        let numbers = all.iter().filter_map(|text| text.get(place).copied()).filter(|it| is_number(it));
+        let numbers: BTreeSet<(usize, &str)> = numbers.map(|number| (number.len(), number)).collect();
+        match (numbers.first(), numbers.last()) {
+            (Some((_, least)), Some((_, most))) if is_number(piece) && least != most => format!("{least}…{most}"),
+            _ => piece.to_owned(),
+        }
+    };
+    let whole: String = pieces(texts[0]).enumerate().map(piece).collect();
+    let fields = fields(&whole);
+    if whole.chars().count() <= LONG || !fields[1..].iter().any(|field| changes(field)) {
+        return whole;
+    }
+    let shown = |(place, field)| if place == 0 || changes(field) { field } else { "… " };
+    let mut kept: Vec<&str> = fields.iter().copied().enumerate().map(shown).collect();
+    kept.dedup_by(|one, other| *one == "… " && one == other);
+    kept.concat().trim_end().to_owned()
+}
+
+/// Whether a merged text has a range of numbers.
+fn changes(text: &str) -> bool {
+    pieces(text).collect::<Vec<_>>().windows(3).any(|three| three[1] == "…")
+}
+
+/// The text, split before each `name: `.
+fn fields(text: &str) -> Vec<&str> {
+    let name_before = |(colon, _)| text[..colon].trim_end_matches(|c: char| c.is_alphanumeric() || c == '_').len();
+    let mut starts: Vec<usize> = [0].into_iter().chain(text.match_indices(": ").map(name_before)).collect();
+    starts.push(text.len());
+    starts.windows(2).map(|pair| &text[pair[0]..pair[1]]).collect()
+}
+
+/// The numbers of a text, and what is between them.
+fn pieces(mut text: &str) -> impl Iterator<Item = &str> {
+    std::iter::from_fn(move || {
+        let is_digit = text.chars().next()?.is_ascii_digit();
+        let (piece, rest) = text.split_at(text.find(|c: char| c.is_ascii_digit() != is_digit).unwrap_or(text.len()));
+        text = rest;
+        Some(piece)
+    })
+}
+
+fn is_number(piece: &str) -> bool {
+    piece.starts_with(|c: char| c.is_ascii_digit())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_that_change_become_ranges_by_their_value() {
+        assert_eq!(merged(&["Ask(9, n1)", "Ask(10, n1)", "Ask(2, n1)"]), "Ask(2…10, n1)");
+        assert_eq!(shape("Ask(9, n1)"), shape("Ask(10, n2)"));
+        assert_ne!(shape("Ask(9)"), shape("Ask(None)"));
+    }
+
+    #[test]
+    fn a_long_text_shows_the_fields_that_change() {
+        let text = |round| {
+            format!("All {{ first: (0, 0), second: (0, 0), third: None, round: ({round}, 3), last: [1, 2, 3] }}")
+        };
+        assert_eq!(merged(&[&text(1), &text(8)]), "All { … round: (1…8, 3), …");
+        assert_eq!(merged(&[&text(1), &text(1)]), text(1));
+    }
+}

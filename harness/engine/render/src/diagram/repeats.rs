@@ -1,0 +1,231 @@
+//! What goes on and on while something does not happen.
+//!
+//! The moments before a missed deadline are retries and heartbeats. The cause is further back, where the run last did
+//! something new. So each thing that recurs until the deadline is taken out of the diagram, and told once: since when,
+//! how often, and which of its numbers change. The rows that remain end with the last progress.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim::trace::Event;
+use sim::{EventId, Kind, Lane, MessageId, Tone, Trace};
+
+use super::cut::message_of;
+use super::numbers::{merged, shape};
+use crate::explain::{ms_of_us, thousands};
+
+/// Something recurs if it happens at this many instants.
+const OFTEN: usize = 4;
+/// It has stopped for a while if a pause is this many times as long as any that follows. A backoff has no such pause.
+const PAUSE: u64 = 4;
+/// With fewer recurring events than this, their exact times say more than a summary.
+const MANY_EVENTS: usize = 16;
+/// How many things are told.
+const TOLD: usize = 6;
+
+/// Something that recurs until the focus.
+pub(super) struct Repeat {
+    /// When it happens for the first and the last time.
+    pub at_us: (u64, u64),
+    pub text: String,
+    /// How many events it stands for.
+    pub events: usize,
+}
+
+/// All that recurs until the focus.
+#[derive(Default)]
+pub(super) struct Repeats {
+    /// What is told, in the order in which it began.
+    pub told: Vec<Repeat>,
+    /// The events that need no row of their own.
+    pub events: BTreeSet<EventId>,
+}
+
+/// What makes two events alike.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Key<'a> {
+    lane: Lane,
+    is_message: bool,
+    /// The text without its numbers.
+    shape: String,
+    why_lost: Option<&'a str>,
+}
+
+/// One note, or one message with its end.
+struct Occurrence<'a> {
+    at_us: u64,
+    text: &'a str,
+    to: Option<Lane>,
+    events: Vec<EventId>,
+}
+
+/// The occurrences of one thing, from its last pause on.
+struct Series<'a> {
+    key: Key<'a>,
+    all: Vec<Occurrence<'a>>,
+    /// The instants at which it happens.
+    times_us: Vec<u64>,
+}
+
+impl Series<'_> {
+    fn events(&self) -> impl Iterator<Item = EventId> {
+        self.all.iter().flat_map(|one| one.events.iter().copied())
+    }
+
+    /// The events of the occurrences that are none of these causes.
+    fn left_out(&self, causes: &BTreeSet<EventId>) -> Vec<EventId> {
+        let others = self.all.iter().filter(|one| !one.events.iter().any(|event| causes.contains(event)));
+        others.flat_map(|one| one.events.iter().copied()).collect()
+    }
+
+    fn is_timer(&self) -> bool {
+        !self.key.is_message && self.key.shape.starts_with("timer ")
+    }
+
+    /// Whether this is only the timer that makes its lane do the other thing.
+    fn triggers(&self, other: &Series) -> bool {
+        let is_then = |at_us: &u64| other.times_us.binary_search(at_us).is_ok();
+        let mut since = self.times_us.iter().filter(|at_us| **at_us >= other.times_us[0]).peekable();
+        let is_its_timer = self.is_timer() && !other.is_timer() && self.key.lane == other.key.lane;
+        is_its_timer && since.peek().is_some() && since.all(is_then)
+    }
+}
+
+impl Repeats {
+    /// What recurs before `focus`. The events of `because` stay in the diagram.
+    pub fn of(trace: &Trace, focus: EventId, because: &[EventId]) -> Self {
+        let Event { at_us: end_us, lane, .. } = trace.events[focus.0 as usize];
+        let mut series: Vec<Series> =
+            occurrences(trace, focus).into_iter().filter_map(|(key, all)| lasting(key, all, end_us)).collect();
+        let causes = causes(trace, focus, &series.iter().flat_map(Series::events).collect(), because);
+        let events: BTreeSet<EventId> = series.iter().flat_map(|it| it.left_out(&causes)).collect();
+        if events.len() < MANY_EVENTS {
+            return Repeats::default();
+        }
+        // Messages say more than timers, and the rare ones more than heartbeats.
+        series.sort_by_key(|it| {
+            let is_near = it.key.lane == lane || it.all.iter().any(|one| one.to == Some(lane));
+            (it.is_timer(), !is_near, it.times_us.len())
+        });
+        let mut groups = grouped(&series, |one, other| one.lane == other.lane);
+        if groups.len() > TOLD {
+            groups = grouped(&series, |_, _| true);
+        }
+        let mut told: Vec<Repeat> = groups.iter().map(|group| repeat(trace, group, &causes)).collect();
+        let others = told.split_off(if told.len() > TOLD { TOLD - 1 } else { told.len() });
+        told.sort_by_key(|repeat| repeat.at_us.0);
+        told.extend(others.iter().map(|it| it.at_us).reduce(span).map(|at_us| Repeat {
+            at_us,
+            text: format!("and {} more things that repeat", others.len()),
+            events: others.iter().map(|it| it.events).sum(),
+        }));
+        Repeats { told, events }
+    }
+}
+
+/// The series that are told in one line: those of one shape that `go_together`, and then the timers that trigger them.
+fn grouped<'s, 'a>(series: &'s [Series<'a>], go_together: fn(&Key, &Key) -> bool) -> Vec<Vec<&'s Series<'a>>> {
+    let mut groups: Vec<Vec<&Series>> = Vec::new();
+    for one in series {
+        let is_alike = |first: &Key| {
+            (&first.shape, first.is_message) == (&one.key.shape, one.key.is_message) && go_together(first, &one.key)
+        };
+        let triggered = groups.iter().position(|group| group.iter().any(|other| one.triggers(other)));
+        match triggered.or_else(|| groups.iter().position(|group| is_alike(&group[0].key))) {
+            Some(place) => groups[place].push(one),
+            None => groups.push(vec![one]),
+        }
+    }
+    groups
+}
+
+fn span(one: (u64, u64), other: (u64, u64)) -> (u64, u64) {
+    (one.0.min(other.0), one.1.max(other.1))
+}
+
+/// The notes and messages before the focus, by what they are like.
+fn occurrences(trace: &Trace, focus: EventId) -> BTreeMap<Key<'_>, Vec<Occurrence<'_>>> {
+    let numbered = || (0..).map(EventId).zip(&trace.events);
+    let ends: BTreeMap<MessageId, (EventId, &Kind)> = numbered()
+        .filter(|(_, event)| !matches!(event.kind, Kind::Send { .. }))
+        .filter_map(|(id, event)| Some((message_of(&event.kind)?, (id, &event.kind))))
+        .collect();
+    let mut all: BTreeMap<Key, Vec<Occurrence>> = BTreeMap::new();
+    for (id, event) in numbered().take(focus.0 as usize) {
+        let (text, to, end) = match &event.kind {
+            Kind::Send { message, to, label } => (label, Some(*to), ends.get(message)),
+            Kind::Note { text, tone } if *tone != Tone::Bad => (text, None, None),
+            _ => continue,
+        };
+        let why_lost =
+            end.and_then(|(_, kind)| if let Kind::Lost { why, .. } = kind { Some(why.as_str()) } else { None });
+        let key = Key { lane: event.lane, is_message: to.is_some(), shape: shape(text), why_lost };
+        let events = [id].into_iter().chain(end.map(|(id, _)| *id).filter(|id| *id < focus)).collect();
+        all.entry(key).or_default().push(Occurrence { at_us: event.at_us, text, to, events });
+    }
+    all
+}
+
+/// The last of these occurrences, as far as they follow each other without a pause until `end_us`.
+fn lasting<'a>(key: Key<'a>, mut all: Vec<Occurrence<'a>>, end_us: u64) -> Option<Series<'a>> {
+    let mut times_us: Vec<u64> = all.iter().map(|one| one.at_us).collect();
+    times_us.dedup();
+    let gaps: Vec<u64> = gaps(&times_us).collect();
+    let mut first = gaps.len().checked_sub(OFTEN - 1)?;
+    let mut longest = *gaps[first..].iter().max()?;
+    while first > 0 && gaps[first - 1] <= PAUSE * longest {
+        first -= 1;
+        longest = longest.max(gaps[first]);
+    }
+    times_us.drain(..first);
+    all.retain(|one| one.at_us >= times_us[0]);
+    (end_us.saturating_sub(*times_us.last()?) <= 2 * longest).then_some(Series { key, all, times_us })
+}
+
+fn gaps(times_us: &[u64]) -> impl Iterator<Item = u64> {
+    times_us.windows(2).map(|pair| pair[1].saturating_sub(pair[0]))
+}
+
+/// The events that stay: those of `because`, and what a lane was handling when it did something new.
+fn causes(trace: &Trace, focus: EventId, recurring: &BTreeSet<EventId>, because: &[EventId]) -> BTreeSet<EventId> {
+    let mut causes: BTreeSet<EventId> = because.iter().copied().collect();
+    let mut acted = BTreeSet::new();
+    for (id, event) in (0..focus.0 + 1).rev().map(|id| (EventId(id), &trace.events[id as usize])) {
+        let is_act = matches!(event.kind, Kind::Send { .. } | Kind::Note { .. });
+        if is_act && !recurring.contains(&id) {
+            acted.insert((event.at_us, event.lane));
+        } else if matches!(event.kind, Kind::Receive { .. }) && acted.remove(&(event.at_us, event.lane)) {
+            causes.insert(id);
+        }
+    }
+    causes
+}
+
+fn repeat(trace: &Trace, group: &[&Series], causes: &BTreeSet<EventId>) -> Repeat {
+    let events = group.iter().map(|it| it.left_out(causes).len()).sum();
+    let told: Vec<&Series> = group.iter().copied().filter(|it| it.key.shape == group[0].key.shape).collect();
+    let named = |lanes: BTreeSet<Lane>| {
+        lanes.iter().map(|lane| trace.lanes[usize::from(lane.0)].as_str()).collect::<Vec<_>>().join(", ")
+    };
+    let to = |is_lost: bool| {
+        let these = told.iter().filter(|it| it.key.why_lost.is_some() == is_lost);
+        named(these.flat_map(|it| &it.all).filter_map(|one| one.to).collect())
+    };
+    let from = named(told.iter().map(|it| it.key.lane).collect());
+    let who = match (to(false).as_str(), to(true).as_str()) {
+        ("", "") => from,
+        (reached, "") => format!("{from} → {reached}"),
+        ("", lost) => format!("{from} → {lost} (lost)"),
+        (reached, lost) => format!("{from} → {reached} (lost to {lost})"),
+    };
+    let gaps_us = told.iter().flat_map(|it| gaps(&it.times_us)).map(|gap| (gap, gap)).reduce(span).unwrap_or_default();
+    let at_us = told.iter().flat_map(|it| &it.times_us).map(|at| (*at, *at)).reduce(span).unwrap_or_default();
+    let texts: Vec<&str> = told.iter().flat_map(|it| &it.all).map(|one| one.text).collect();
+    Repeat { at_us, text: format!("{}, {who}: {}", rhythm(gaps_us), merged(&texts)), events }
+}
+
+/// "every 590 ms", "every 100 to 800 ms".
+fn rhythm((least_us, most_us): (u64, u64)) -> String {
+    let ms = |us: u64| if us < 1_000 { ms_of_us(us) } else { thousands((us + 500) / 1_000) };
+    let (least, most) = (ms(least_us), ms(most_us));
+    if least == most { format!("every {most} ms") } else { format!("every {least} to {most} ms") }
+}

@@ -43,7 +43,7 @@ impl Process for Node {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 1: output the greeting that has arrived")
     }
 

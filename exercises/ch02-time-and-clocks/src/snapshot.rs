@@ -45,7 +45,7 @@ impl Process for Node {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, context);
+        let _ = (from, &context);
         match message {}
     }
 

@@ -41,12 +41,12 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, Broadcast(value): Broadcast, context: &mut Context<'_, Self>) {
-        let _ = (Delivered { origin: context.me(), value }, context);
+        let _ = (Delivered { origin: context.me(), value }, &context);
         todo!("stage 1: deliver it here, and send it to the others")
     }
 
     fn on_message(&mut self, from: NodeId, packet: Packet, context: &mut Context<'_, Self>) {
-        let _ = (from, context);
+        let _ = (from, &context);
         match packet {}
     }
 

@@ -44,7 +44,7 @@ impl Process for Server {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         // Stage 3: is it new or known? Stage 6: or so old that nobody waits for the answer?
         todo!("stage 1: make the deposit, and send the receipt back")
     }
@@ -92,18 +92,18 @@ impl Process for Client {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         // Stage 3: does this answer a request that is still open?
         todo!("stage 1: output the answer")
     }
 
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 2: no answer yet")
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
-        let _ = (request, context);
+        let _ = (request, &context);
         // Stage 2: be ready to retry.
         todo!("stage 1: send the deposit to the server")
     }

@@ -36,12 +36,12 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, Multicast { value, to }: Multicast, context: &mut Context<'_, Self>) {
-        let _ = (value, to, context);
+        let _ = (value, to, &context);
         todo!("stage 1: send the value to these nodes")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, context);
+        let _ = (from, &context);
         match message {}
     }
 

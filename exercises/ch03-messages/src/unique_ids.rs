@@ -24,7 +24,7 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, Generate { count }: Generate, context: &mut Context<'_, Self>) {
-        let _ = (count, context);
+        let _ = (count, &context);
         todo!("stage 1: output `count` new ids")
     }
 

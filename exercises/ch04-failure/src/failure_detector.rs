@@ -40,7 +40,7 @@ impl Process for Node {
     }
 
     fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (message, context);
+        let _ = (message, &context);
         todo!("stage 1: record when you heard of the sender")
     }
 

@@ -40,7 +40,7 @@ impl Process for LockServer {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 2: grant the lock, or take it back; stage 3: renew a lease")
     }
 
@@ -79,12 +79,12 @@ impl Process for LockClient {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 2: does this answer the latest request? stage 4: from when does the lease count?")
     }
 
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 2: ask again; stage 3: renew the lease; stage 4: is it over?")
     }
 
@@ -124,14 +124,14 @@ impl Process for Vault {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 5: take the write or refuse it, and tell the client")
     }
 
     fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
 
     fn on_input(&mut self, write: Write, context: &mut Context<'_, Self>) {
-        let _ = (write, context);
+        let _ = (write, &context);
         todo!("stage 1: take the write or refuse it, and answer")
     }
 }

@@ -41,12 +41,12 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
-        let _ = (request, context);
+        let _ = (request, &context);
         todo!("stage 1: ask the homes of the key; the answer comes later")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, context);
+        let _ = (from, &context);
         match message {}
     }
 

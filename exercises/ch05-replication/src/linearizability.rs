@@ -17,7 +17,7 @@ impl Checker for Judge {
     }
 
     fn check(&self, history: Vec<Operation>, steps: &mut Steps) -> Result<Verdict, OutOfSteps> {
-        let _ = (history, steps);
+        let _ = (history, &steps);
         todo!("stage 1: run the operations one by one; stage 2: try other orders too")
     }
 }

@@ -43,12 +43,12 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, Propose(value): Propose, context: &mut Context<'_, Self>) {
-        let _ = (value, context);
+        let _ = (value, &context);
         todo!("stage 1: ask all nodes to accept the value")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, context);
+        let _ = (from, &context);
         match message {}
     }
 

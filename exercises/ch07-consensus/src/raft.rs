@@ -41,17 +41,17 @@ impl Process for Node {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 1: first of all, what does the message's term say about yours?")
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 1: what did you wait for that did not come?")
     }
 
     fn on_input(&mut self, command: Command, context: &mut Context<'_, Self>) {
-        let _ = (command, context);
+        let _ = (command, &context);
         todo!("stage 2: who may append it?")
     }
 }

@@ -43,12 +43,12 @@ impl Process for Node {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 1: handle messages as in `raft`, and tell the service what changes")
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 1: handle timers as in `raft`")
     }
 

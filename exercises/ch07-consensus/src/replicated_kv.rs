@@ -41,17 +41,17 @@ impl Replica for Node {
     }
 
     fn on_input(&mut self, Request { id, operation }: Request, context: &mut Context<'_, Self>) {
-        let _ = (id, operation, context);
+        let _ = (id, operation, &context);
         todo!("stage 1: name the leader, answer a read, or propose a write")
     }
 
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
-        let _ = (index, entry, context);
+        let _ = (index, entry, &context);
         todo!("stage 1: apply the entry, and answer the client that waits for it")
     }
 
     fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
-        let _ = (index, state, context);
+        let _ = (index, state, &context);
         todo!("stage 5: replace your state with the snapshot")
     }
 

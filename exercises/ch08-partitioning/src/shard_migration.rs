@@ -49,12 +49,12 @@ impl Process for Node {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 2: take over the shard that has arrived")
     }
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         // Nothing, unless you have set a timer.
     }
 }

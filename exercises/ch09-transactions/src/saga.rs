@@ -54,17 +54,17 @@ impl Process for Coordinator {
     }
 
     fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (message, context);
+        let _ = (message, &context);
         todo!("stage 1: ask for the next leg, or answer the client")
     }
 
     fn on_timer(&mut self, timer: Waiting, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 3: send the request again; stage 4: give up")
     }
 
     fn on_input(&mut self, trip: Trip, context: &mut Context<'_, Self>) {
-        let _ = (trip, context);
+        let _ = (trip, &context);
         todo!("stage 1: ask for the first leg")
     }
 }
@@ -95,12 +95,12 @@ impl Process for Guard {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 1: call `self.service.book(leg, context)`, and reply")
     }
 
     fn on_timer(&mut self, timer: Alarm, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 6: drop the note that has waited long enough")
     }
 

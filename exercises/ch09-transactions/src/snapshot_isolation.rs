@@ -28,27 +28,27 @@ impl SnapshotIsolation for Node {
     }
 
     fn lock(&mut self, key: &str, value: String, lock: Lock, disk: &mut Disk<'_>) -> bool {
-        let _ = (key, value, lock, disk);
+        let _ = (key, value, lock, &disk);
         todo!("stage 1: set the value aside, and return true")
     }
 
     fn commit(&mut self, key: &str, start: Time, at: Time, disk: &mut Disk<'_>) -> bool {
-        let _ = (key, start, at, disk);
+        let _ = (key, start, at, &disk);
         todo!("stage 1: turn the value that was set aside into a version")
     }
 
     fn abort(&mut self, key: &str, start: Time, disk: &mut Disk<'_>) {
-        let _ = (key, start, disk);
+        let _ = (key, start, &disk);
         todo!("stage 3: release this transaction's lock, and remember the abort")
     }
 
     fn status(&mut self, key: &str, start: Time, now: Time, disk: &mut Disk<'_>) -> Status {
-        let _ = (key, start, now, disk);
+        let _ = (key, start, now, &disk);
         todo!("stage 2: say whether this transaction is committed, and when")
     }
 
     fn forget(&mut self, before: Time, disk: &mut Disk<'_>) {
-        let _ = (before, disk);
+        let _ = (before, &disk);
         todo!("stage 6: drop the versions and aborts that nobody needs")
     }
 }

@@ -52,17 +52,17 @@ impl Process for Coordinator {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 1: collect the votes, and decide")
     }
 
     fn on_timer(&mut self, timer: Waiting, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 2: a vote may never come")
     }
 
     fn on_input(&mut self, transfer: Transfer, context: &mut Context<'_, Self>) {
-        let _ = (transfer, context);
+        let _ = (transfer, &context);
         todo!("stage 1: ask each branch for its vote")
     }
 }
@@ -96,12 +96,12 @@ impl Process for Participant {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 1: vote, or do what was decided")
     }
 
     fn on_timer(&mut self, timer: Alarm, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 2: if in doubt, ask")
     }
 

@@ -28,12 +28,12 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, ask: Ask, context: &mut Context<'_, Self>) {
-        let _ = (ask, context);
+        let _ = (ask, &context);
         todo!("stage 1: tell all nodes, yourself included")
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, context);
+        let _ = (from, &context);
         match message {
             Message::Init(_broadcast, _value) => todo!("stage 1: deliver; stage 2: who sent this? Echo it"),
             Message::Echo(_broadcast, _value) => todo!("stage 2: how many nodes have echoed it?"),

@@ -43,17 +43,17 @@ impl Replica for Node {
     }
 
     fn on_input(&mut self, Request { id, task }: Request, context: &mut Context<'_, Self>) {
-        let _ = (id, task, context);
+        let _ = (id, task, &context);
         todo!("stage 1: propose the transaction, or name the leader")
     }
 
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
-        let _ = (index, entry, context);
+        let _ = (index, entry, &context);
         todo!("stage 1: run the transaction, and answer")
     }
 
     fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
-        let _ = (index, state, context);
+        let _ = (index, state, &context);
         todo!("stage 6: replace your state with this one")
     }
 }

@@ -35,12 +35,12 @@ impl Process for Doorman {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (from, message, context);
+        let _ = (from, message, &context);
         todo!("stage 1: start the job of a `Call`; pass a `Finished` on to its client")
     }
 
     fn on_timer(&mut self, timer: GateTimer, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 2: refuse the call that has waited too long")
     }
 
@@ -75,17 +75,17 @@ impl Process for Caller {
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
-        let _ = (request, context);
+        let _ = (request, &context);
         todo!("stage 1: call the gate")
     }
 
     fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let _ = (message, context);
+        let _ = (message, &context);
         todo!("stage 1: answer with the value of a `Done`")
     }
 
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
-        let _ = (timer, context);
+        let _ = (timer, &context);
         todo!("stage 4: give up; stage 5: retry")
     }
 }

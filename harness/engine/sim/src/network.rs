@@ -163,6 +163,7 @@ impl Network {
     }
 
     /// Sends a message of `size_bytes`. Returns its number on the link, and what happens to it.
+    #[inline]
     pub fn send(&mut self, now_us: u64, from: NodeId, to: NodeId, size_bytes: usize) -> (u32, Verdict) {
         let place = from.index() * self.nodes + to.index();
         let link = &mut self.links[place];

@@ -21,6 +21,7 @@ impl<E: Copy> Queue<E> {
     }
 
     /// Schedules the event at that time, after all events that are already scheduled for then.
+    #[inline]
     pub fn push(&mut self, at_us: u64, event: E) {
         let slot = match self.free.pop() {
             Some(slot) => {

@@ -76,6 +76,7 @@ impl Trace {
     }
 
     /// A message arrives at `lane`.
+    #[inline]
     pub fn receive(&mut self, at_us: u64, lane: Lane, message: MessageId) -> EventId {
         self.push(at_us, lane, Kind::Receive { message })
     }
@@ -126,6 +127,8 @@ impl Trace {
         self.hash.finish()
     }
 
+    // Where the kind is known, a quiet trace never builds the event.
+    #[inline(always)]
     fn push(&mut self, at_us: u64, lane: Lane, kind: Kind) -> EventId {
         let id = EventId(self.count);
         self.count = self.count.checked_add(1).expect("a run has fewer than four billion events");
@@ -133,15 +136,21 @@ impl Trace {
         if self.quiet {
             self.hash.word(kind.number());
         } else {
-            kind.hash(&mut self.hash);
-            self.events.push(Event { at_us, lane, kind });
+            self.keep(Event { at_us, lane, kind });
         }
         id
+    }
+
+    #[cold]
+    fn keep(&mut self, event: Event) {
+        event.kind.hash(&mut self.hash);
+        self.events.push(event);
     }
 }
 
 impl Kind {
     /// A number for the event's kind and message, without the text.
+    #[inline(always)]
     fn number(&self) -> u64 {
         match self {
             Kind::Send { message, to, .. } => 1 | u64::from(message.0) << 8 | u64::from(to.0) << 40,

@@ -43,6 +43,9 @@ impl Engine {
     pub(super) fn count(&mut self, node: NodeId) {
         self.events += 1;
         self.at_once += 1;
+        if self.at_once <= self.limits.at_once && self.events <= self.limits.events {
+            return;
+        }
         let most = self.limits.at_once.saturating_add(EVENTS_PER_MESSAGE * self.sent_within_budget());
         if self.at_once > most.saturating_add(self.counts.held_up) {
             self.stopped = Some(Stop::Rush(node, most));
@@ -58,6 +61,9 @@ impl Engine {
     }
 
     pub(super) fn stop_a_flood(&mut self) {
+        if self.in_flight <= self.limits.in_flight {
+            return;
+        }
         // The network may duplicate each message.
         let most = self.limits.in_flight.saturating_add(2 * self.sent_within_budget() as usize);
         if self.in_flight > most.saturating_add(self.counts.held_up as usize) {

@@ -185,6 +185,9 @@ impl Engine {
             }
             Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Write(_) => return None,
         };
+        if slot.traps.is_empty() {
+            return None;
+        }
         let trap = |wanted: When| slot.traps.iter().find(|(when, _)| *when == wanted).map(|(_, fault)| *fault);
         let is_halfway = matches!(effect, Effect::Sync) && slot.written > 1;
         let is_due = |when: &When| matches!(when, When::Halfway(from_ms) if from_ms * 1000 <= self.now_us);

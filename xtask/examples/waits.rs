@@ -1,0 +1,202 @@
+//! How long a learner waits, beside rustlings on the same machine: `cargo run -p xtask --example waits`.
+//!
+//! It clones the last commit into a temporary folder, and downloads all crates before any clock starts. All times are
+//! wall-clock times of whole commands, so nothing else should run meanwhile.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::time::Instant;
+use std::{env, fs};
+
+use clap::{Parser, ValueEnum};
+use xtask::course::{Chapter, Exercise};
+use xtask::prove::specimen;
+use xtask::{Course, checkout};
+
+const RUSTLINGS: &str = "rustlings@6.5.0";
+
+/// How many saves of right code give one median.
+const SAVES: usize = 3;
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Part {
+    /// From a fresh clone to the first verdict on code of one's own.
+    First,
+    /// From a save to its verdict, with right code and with some mutants.
+    Saves,
+    /// The first `check --solutions`, and the second.
+    Solutions,
+}
+
+#[derive(Parser)]
+struct Options {
+    /// What to measure; everything if nothing is named.
+    parts: Vec<Part>,
+    /// The exercises whose saves are timed; all if none is named.
+    #[arg(long, value_delimiter = ',')]
+    exercises: Vec<String>,
+    /// How many mutants of each exercise are timed. They are spread evenly over its list.
+    #[arg(long, default_value_t = 2)]
+    mutants: usize,
+    /// The checkout whose last commit is measured, if not this one.
+    #[arg(long)]
+    of: Option<PathBuf>,
+}
+
+/// A command in a folder, without the settings that `cargo run` has added.
+fn command(folder: &Path, words: &[&str]) -> Command {
+    let mut command = Command::new(words[0]);
+    command.args(&words[1..]).current_dir(folder).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    command.env_remove("CARGO_TARGET_DIR").env_remove("CARGO_MANIFEST_DIR").env_remove("LD_LIBRARY_PATH");
+    command
+}
+
+/// The seconds that a command takes.
+///
+/// # Panics
+/// If it does not end with this status: then something else was measured.
+fn seconds(folder: &Path, words: &[&str], status: i32) -> f64 {
+    let began = Instant::now();
+    let ended = command(folder, words).status().unwrap_or_else(|error| panic!("{words:?} can't start: {error}"));
+    assert_eq!(ended.code(), Some(status), "{words:?} in {}", folder.display());
+    began.elapsed().as_secs_f64()
+}
+
+fn median(mut numbers: Vec<f64>) -> f64 {
+    numbers.sort_by(f64::total_cmp);
+    numbers.get(numbers.len() / 2).copied().unwrap_or(f64::NAN)
+}
+
+/// Writes code that differs from that of every earlier save, and not only in a comment.
+fn save(file: &Path, code: &str, nth: usize) {
+    fs::write(file, format!("{code}\n#[allow(dead_code)]\nconst SAVE: usize = {nth};\n")).expect("the folder is ours");
+}
+
+struct Rustlings {
+    folder: PathBuf,
+    program: String,
+    install_s: f64,
+}
+
+impl Rustlings {
+    fn install(work: &Path) -> Self {
+        let install = ["cargo", "install", RUSTLINGS, "--locked", "--root", "."];
+        // There is no way to download its crates alone. Without a compiler that works, the command ends after that.
+        let _ = command(work, &install).env("RUSTFLAGS", "-Clinker=none").status();
+        let install_s = seconds(work, &install, 0);
+        let program = work.join("bin/rustlings").display().to_string();
+        seconds(work, &["sh", "-c", "echo | bin/rustlings init"], 0);
+        Rustlings { folder: work.join("rustlings"), program, install_s }
+    }
+
+    /// The seconds from a save of right code to its verdict.
+    fn save_s(&self, nth: usize) -> f64 {
+        save(&self.folder.join("exercises/00_intro/intro2.rs"), "fn main() { println!(\"Hello\"); }", nth);
+        seconds(&self.folder, &[&self.program, "run", "intro2"], 0)
+    }
+}
+
+struct Checkout {
+    root: PathBuf,
+    course: Course,
+}
+
+impl Checkout {
+    fn of(source: &Path, work: &Path, name: &str) -> Self {
+        seconds(work, &["git", "clone", &source.display().to_string(), name], 0);
+        let root = work.join(name);
+        seconds(&root, &["cargo", "fetch", "--locked"], 0);
+        Checkout { course: Course::load(&root).expect("our own course is well-formed"), root }
+    }
+
+    fn file(&self, folder: &str, chapter: &Chapter, exercise: &Exercise) -> PathBuf {
+        self.root.join(folder).join(&chapter.dir).join(format!("src/{}.rs", exercise.id))
+    }
+
+    fn solution(&self, chapter: &Chapter, exercise: &Exercise) -> String {
+        fs::read_to_string(self.file("solutions", chapter, exercise)).expect("each exercise has a solution")
+    }
+
+    fn check_s(&self, target: &str, status: i32) -> f64 {
+        seconds(&self.root, &["cargo", "xtask", "check", target], status)
+    }
+
+    fn first(&self, rustlings: &Rustlings) {
+        let (chapter, warm_up) = self.course.exercise("warm_up").expect("the course begins with it");
+        let command_s = self.check_s("warm_up", 1);
+        save(&self.file("exercises", chapter, warm_up), &self.solution(chapter, warm_up), 0);
+        let (own_s, install_s) = (self.check_s("warm_up", 0), rustlings.install_s);
+        let ratio = (command_s + own_s) / install_s;
+        println!(
+            "first verdict on own code: {command_s:.0} s + {own_s:.0} s; rustlings installs in {install_s:.0} s: {ratio:.2}"
+        );
+    }
+
+    /// The time of right code as a multiple of rustlings', and those of some mutants as multiples of right code.
+    fn saves(
+        &self,
+        (chapter, exercise): (&Chapter, &Exercise),
+        mutants: usize,
+        rustlings: &Rustlings,
+    ) -> (f64, Vec<f64>) {
+        let (file, solution) = (self.file("exercises", chapter, exercise), self.solution(chapter, exercise));
+        let timed = |code: &str, nth: usize, status: i32| {
+            save(&file, code, nth);
+            self.check_s(&exercise.id, status)
+        };
+        timed(&solution, 0, 0);
+        let (ours, theirs): (Vec<f64>, Vec<f64>) =
+            (1..=SAVES).map(|nth| (timed(&solution, nth, 0), rustlings.save_s(nth))).unzip();
+        let (right_s, theirs_s) = (median(ours), median(theirs));
+        let folder = specimen::folder(&self.root, &chapter.id, &exercise.id);
+        let mut all = specimen::mutants(&folder).expect("our own mutants are well-formed");
+        // A variant would be compiled from scratch, and code that hangs is ended after a fixed time.
+        all.retain(|it| it.of.is_none() && it.replace.is_some() && it.expect == report::CheckStatus::Violated);
+        let failing = |nth: usize| {
+            let code =
+                all[(2 * nth + 1) * all.len() / (2 * mutants)].text(&folder, &solution).expect("it fits its solution");
+            timed(&code, 0, 1) / right_s
+        };
+        let failing: Vec<f64> = (0..mutants).map(failing).collect();
+        let ratio = right_s / theirs_s;
+        println!(
+            "{:20} {right_s:5.2} s, {ratio:4.1} × {theirs_s:.2} s; failing, × right code: {failing:.1?}",
+            exercise.id
+        );
+        (ratio, failing)
+    }
+}
+
+fn main() {
+    let options = Options::parse();
+    let wants = |part| options.parts.is_empty() || options.parts.contains(&part);
+    let source = options.of.clone().unwrap_or_else(|| checkout::root().expect("it runs in a checkout"));
+    let work = env::temp_dir().join(format!("faultlines-waits-{}", std::process::id()));
+    fs::create_dir_all(&work).expect("the temporary folder can be written");
+    if wants(Part::First) || wants(Part::Saves) {
+        let (rustlings, clone) = (Rustlings::install(&work), Checkout::of(&source, &work, "course"));
+        clone.first(&rustlings);
+        let all =
+            clone.course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |it| (chapter, it)));
+        let is_wanted = |(_, it): &(_, &Exercise)| options.exercises.is_empty() || options.exercises.contains(&it.id);
+        let timed =
+            all.filter(|_| wants(Part::Saves)).filter(is_wanted).map(|it| clone.saves(it, options.mutants, &rustlings));
+        let (right, failing): (Vec<f64>, Vec<Vec<f64>>) = timed.unzip();
+        let failing = failing.concat();
+        if !right.is_empty() {
+            let (slow, worst) =
+                (failing.iter().filter(|it| **it > 2.0).count(), failing.iter().copied().fold(0.0, f64::max));
+            println!("right code, median: {:.1} × rustlings", median(right));
+            println!(
+                "{} mutants: {slow} take more than twice as long as right code, the slowest {worst:.1} ×",
+                failing.len()
+            );
+        }
+    }
+    if wants(Part::Solutions) {
+        let clone = Checkout::of(&source, &work, "solutions");
+        let [first_s, second_s] = [(); 2].map(|()| clone.check_s("--solutions", 0));
+        println!("check --solutions: {first_s:.0} s on a fresh clone, then {second_s:.0} s");
+    }
+    fs::remove_dir_all(&work).expect("the temporary folder is ours");
+}

@@ -63,6 +63,11 @@ pub fn ms_of_us(at_us: u64) -> String {
     }
 }
 
+/// The name of a type without its path and its parameters.
+pub(crate) fn type_name(path: &str) -> &str {
+    path.split('<').next().and_then(|path| path.rsplit("::").next()).unwrap_or(path)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

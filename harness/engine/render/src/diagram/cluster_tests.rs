@@ -206,11 +206,10 @@ fn what_repeats_is_told_in_short_where_there_is_too_much() {
 … 73 events summarised; the replay shows them all
      ms  n1                    n2                  n3
       0  ● leads               │                   │
- 20→583  ├── heartbeat ×29 ───▶│                   │
+ 20→563  ├── heartbeat ×28 ───▶│                   │
+580→583  ├── heartbeat(29) ───▶│                   │
     601  │                     ● asks              │
-610→750  │                     ● timer fires ×15   │
-    760  │                     ● timer fires       │
-    770  │                     ● timer fires       │
+610→770  │                     ● timer fires ×17   │
     780  │                     ● timer fires       │
     790  │                     ● timer fires       │
     800  │                     ● timer fires       │
@@ -232,14 +231,14 @@ fn what_the_focus_cannot_be_understood_without_is_shown_wherever_it_happened() {
         &trace,
         &View { max_rows: 10, because: vec![first], ..View::of(focus) },
         r"
-… 48 events summarised; the replay shows them all
+… 50 events summarised; the replay shows them all
      ms  n1                    n2             n3
     5→8  │                     ├── read ─────▶│
       9  │                     │              ● answers 7
- 20→483  ├── heartbeat ×24 ───▶│              │
-500→503  ├── heartbeat(25) ───▶│              │
-520→523  ├── heartbeat(26) ───▶│              │
-540→543  ├── heartbeat(27) ───▶│              │
+ 20→103  ├── heartbeat ×5 ────▶│              │
+120→123  ├── heartbeat(6) ────▶│              │
+140→143  ├── heartbeat(7) ────▶│              │
+160→543  ├── heartbeat ×20 ───▶│              │
 560→563  ├── heartbeat(28) ───▶│              │
 580→583  ├── heartbeat(29) ───▶│              │
       ⋮  ⋮  317 ms             ⋮              ⋮
@@ -255,48 +254,37 @@ fn five_nodes_and_a_leader_that_comes_back_fit_on_a_screen() {
         &trace,
         &View::of(focus),
         r#"
-… 500 events summarised; the replay shows them all
-             ms  n1        n2        n3        n4        n5
-              0  ▲         ▲         ▲         ▲         ▲  n1 to n5: boots
-      150→160.2  ⋮         ⋮         ⋮         ⋮         ⋮  … n1: election timeout, term 1; vote? ×4
-                 ⋮         ⋮         ⋮         ⋮         ⋮  from n1; yes ×4
-            162  ●         │         │         │         │  n1: leader of term 1
-    200→1,660.2  ⋮         ⋮         ⋮         ⋮         ⋮  … append ×120 from n1; ok ×120
-          1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌
-          1,675  ╳         │         │         │         │  n1: crashes, loses what was not synced
-          1,676            │         ╥         │         │  n3: pauses
-          1,820            ●         ║         │         │  n2: election timeout, term 2
-          1,821            │         ╨         │         │  n3: goes on
-        1,821.5  ╌╌ network heals ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
-          1,822         ╌──┼──╌      │         │         │  vote? term 2 to the others
-    1,822→1,825         ╳─╌│         │         │         │  vote? term 2 to n1: n1 is down
-1,826.6→1,827.4            ⋮         ⋮         ⋮         ⋮  … vote? ×2 from n2; "yes term 2" from n3
-        1,827.4            │         │      ╌──┤         │  yes term 2 to n2
-  1,822→1,828.2            │         │         │      ╌─▶│  vote? term 2 from n2
-        1,828.2            │         │         │      ╌──┤  yes term 2 to n2
-1,826.6→1,832.2            │◀─╌      │         │         │  yes term 2 from n3 to n5
-          1,834            ●         │         │         │  n2: leader of term 2
-          1,870         ╌──┼──╌      │         │         │  append term 2 to the others
-    1,870→1,873         ╳─╌│         │         │         │  append term 2 to n1: n1 is down
-  1,870→1,874.6            │      ╌─▶│         │         │  append term 2 from n2
-        1,874.6            │      ╌──┤         │         │  ok to n2
-  1,870→1,875.4            │         │      ╌─▶│         │  append term 2 from n2
-        1,875.4            │         │      ╌──┤         │  ok to n2
-  1,870→1,876.2            │         │         │      ╌─▶│  append term 2 from n2
-        1,876.2            │         │         │      ╌──┤  ok to n2
-1,874.6→1,880.2            │◀─╌      │         │         │  ok from n3 to n5
-          1,890  ▲         │         │         │         │  n1: boots from its disk
-          1,920  ├──╌      │         │         │         │  append term 1 to the others
-  1,920→1,923.8  │      ╌─▶│         │         │         │  append term 1 from n1
-        1,923.8  │      ╌──┤         │         │         │  no to n1
-  1,920→1,924.6  │         │      ╌─▶│         │         │  append term 1 from n1
-        1,924.6  │         │      ╌──┤         │         │  no to n1
-  1,920→1,925.4  │         │         │      ╌─▶│         │  append term 1 from n1
-        1,925.4  │         │         │      ╌──┤         │  no to n1
-  1,920→1,926.2  │         │         │         │      ╌─▶│  append term 1 from n1
-        1,926.2  │         │         │         │      ╌──┤  no to n1
-1,923.8→1,930.2  │◀─╌      │         │         │         │  no from the others
-          1,935  ●         │         │         │         │  n1: still leader of term 1 ◀
+… 480 events summarised; the replay shows them all
+             ms  n1                              n2                       n3         n4     n5
+              0  ▲                               ▲                        ▲          ▲      ▲ boots
+            150  ● election timeout, term 1      │                        │          │      │
+      150→156.2  ├──╌ vote? term 1 to the others │                        │          │      │
+    153.8→160.2  │◀─╌ yes term 1 from the others │                        │          │      │
+            162  ● leader of term 1              │                        │          │      │
+  203.8→1,660.2  ⋮ append ×120 from n1; ok ×120
+          1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
+          1,675  ╳ crashes, loses what was not   │                        │          │      │
+                   synced                        │                        │          │      │
+          1,676                                  │                        ╥ pauses   │      │
+          1,820                                  ● election timeout, term ║          │      │
+                                                 │ 2                      ║          │      │
+          1,821                                  │                        ╨ goes on  │      │
+        1,821.5  ╌╌ network heals ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
+    1,822→1,825       n1 is down ╳ vote? term 2 ─┤                        │          │      │
+  1,822→1,828.2                                  ├──╌ vote? term 2 to     │          │      │
+                                                 │    n3–n5               │          │      │
+1,826.6→1,832.2                                  │◀─╌ yes term 2 from     │          │      │
+                                                 │    n3–n5               │          │      │
+          1,834                                  ● leader of term 2       │          │      │
+    1,870→1,873      n1 is down ╳ append term 2 ─┤                        │          │      │
+  1,870→1,876.2                                  ├──╌ append term 2 to    │          │      │
+                                                 │    n3–n5               │          │      │
+1,874.6→1,880.2                                  │◀─╌ ok from n3–n5       │          │      │
+          1,890  ▲ boots from its disk           │                        │          │      │
+  1,920→1,926.2  ├──╌ append term 1 to the       │                        │          │      │
+                 │    others                     │                        │          │      │
+1,923.8→1,930.2  │◀─╌ no from the others         │                        │          │      │
+          1,935  ● still leader of term 1 ◀      │                        │          │      │
 "#,
     );
 }
@@ -308,14 +296,15 @@ fn twenty_five_nodes_fit_on_a_terminal() {
         &trace,
         &View::of(focus),
         r"
-… 3,170 events summarised; the replay shows them all
+… 2,880 events summarised; the replay shows them all
                  n1  n3  n5  n7  n9  n11 n13 n15 n17 n19 n21 n23 n25
              ms  │ n2│ n4│ n6│ n8│ n10 n12 n14 n16 n18 n20 n22 n24
-              0  ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲  n1 to n25: boots
-      150→160.8  ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  … n1: election timeout, term 1;
-                 ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  vote? ×24 from n1; yes ×24
+              0  ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲  n1–n25: boots
+            150  ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: election timeout, term 1
+      150→156.8  ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 1 to the others
+    153.1→160.8  │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  yes term 1 from the others
             162  ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: leader of term 1
-    200→1,660.8  ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  … append ×720 from n1; ok ×720
+  203.1→1,660.8  ⋮ append ×720 from n1; ok ×720
           1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
           1,675  ╳ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: crashes, loses what was not
                    │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  synced
@@ -323,32 +312,15 @@ fn twenty_five_nodes_fit_on_a_terminal() {
           1,820    ● ║ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n2: election timeout, term 2
           1,821    │ ╨ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n3: goes on
         1,821.5  ╌╌ network heals ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
-          1,822   ╌┼╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 2 to the others
-    1,822→1,825   ╳│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 2 to n1: n1 is down
-1,825.3→1,832.8    ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  … vote? ×23 from n2; yes ×23
+    1,822→1,825   ╳┤ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 2 to n1: n1 is down
+  1,822→1,828.8    ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 2 to n3–n25
+1,825.3→1,832.8    │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  yes term 2 from n3–n25
           1,834    ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n2: leader of term 2
-          1,870   ╌┼╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  append term 2 to the others
-    1,870→1,873   ╳│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  append term 2 to n1: n1 is down
-1,873.3→1,880.8    ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  … append ×23 from n2; ok ×23
+    1,870→1,873   ╳┤ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  append term 2 to n1: n1 is down
+  1,870→1,876.8    ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  append term 2 to n3–n25
+1,873.3→1,880.8    │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  ok from n3–n25
           1,890  ▲ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: boots from its disk
-  1,920→1,925.5  ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮ ⋮  … append ×24 from n1; no ×15
-        1,925.5  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤ │ │ │ │ │ │ │ │  no to n1
-  1,920→1,925.7  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │▶│ │ │ │ │ │ │ │  append term 1 from n1
-        1,925.7  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤ │ │ │ │ │ │ │  no to n1
-  1,920→1,925.8  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │▶│ │ │ │ │ │ │  append term 1 from n1
-        1,925.8  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤ │ │ │ │ │ │  no to n1
-    1,920→1,926  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │▶│ │ │ │ │ │  append term 1 from n1
-          1,926  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤ │ │ │ │ │  no to n1
-  1,920→1,926.2  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │▶│ │ │ │ │  append term 1 from n1
-        1,926.2  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤ │ │ │ │  no to n1
-  1,920→1,926.3  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │▶│ │ │ │  append term 1 from n1
-        1,926.3  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤ │ │ │  no to n1
-  1,920→1,926.5  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │▶│ │ │  append term 1 from n1
-        1,926.5  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤ │ │  no to n1
-  1,920→1,926.6  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │▶│ │  append term 1 from n1
-        1,926.6  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤ │  no to n1
-  1,920→1,926.8  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │▶│  append term 1 from n1
-        1,926.8  │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │╌┤  no to n1
+  1,920→1,926.8  ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  append term 1 to the others
 1,923.1→1,930.8  │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  no from the others
           1,935  ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: still leader of term 1 ◀
 ",
@@ -425,7 +397,7 @@ fn both_ends_of_a_story_and_the_messages_that_led_to_them_are_always_whole() {
 }
 
 #[test]
-fn what_is_told_in_short_names_each_kind_once_in_the_order_of_time() {
+fn what_is_told_in_short_names_each_kind_once_and_the_commonest_first() {
     let mut trace = three();
     trace.note(0, N1, Tone::Plain, "wakes");
     (0..9).for_each(|nth| round(&mut trace, nth * 10));
@@ -433,11 +405,11 @@ fn what_is_told_in_short_names_each_kind_once_in_the_order_of_time() {
         trace.note(100_000, N1, Tone::Good, "goes on");
     }
     let drawn = diagram(&trace, &View { max_rows: 42, width: 200, ..View::default() }).to_plain();
-    assert!(drawn.contains("… n1: wakes; Prepare ×27 from n1 (9 lost); Ack ×9 from n2"), "{drawn}");
+    assert!(drawn.contains("⋮ Prepare ×24 from n1 (8 lost); Ack ×8 from n2"), "{drawn}");
 }
 
 #[test]
-fn a_summary_quotes_a_single_message_and_counts_notes_that_differ_in_numbers() {
+fn a_summary_counts_notes_that_differ_in_numbers() {
     let mut trace = three();
     arrives(&mut trace, 0, N3, N1, "i3 is up", 0);
     for nth in 1..=9 {
@@ -447,7 +419,7 @@ fn a_summary_quotes_a_single_message_and_counts_notes_that_differ_in_numbers() {
         trace.note(100_000, N1, Tone::Good, "goes on");
     }
     let drawn = diagram(&trace, &View { max_rows: 42, width: 200, ..View::default() }).to_plain();
-    assert!(drawn.contains("… \"i3 is up\" from n3; n1: receipt N (N cents) ×9"), "{drawn}");
+    assert!(drawn.contains("⋮ n1: receipt N (N cents) ×8"), "{drawn}");
 }
 
 #[test]

@@ -135,6 +135,26 @@ pub(crate) fn handled(trace: &Trace, id: EventId) -> Option<EventId> {
     at_once.find(|(_, other)| other.lane == event.lane && matches!(other.kind, Kind::Receive { .. })).map(|(id, _)| id)
 }
 
+/// The messages that set off these events: the one that was being handled, the one that was being handled when that
+/// was sent, and so on. Each has the number of messages between it and the event.
+pub(crate) fn causes(trace: &Trace, events: impl Iterator<Item = EventId>) -> BTreeMap<MessageId, u32> {
+    const LINKS: u32 = 6;
+    let handled_at = |event: EventId| {
+        let arrival = handled(trace, event)?.0 as usize;
+        let message = message_of(&trace.events[arrival].kind)?;
+        let sent = trace.events[..arrival].iter().rposition(|it| sending(it).is_some_and(|(id, _)| id == message))?;
+        Some((message, EventId(sent as u32)))
+    };
+    let mut causes = BTreeMap::new();
+    for event in events {
+        let chain = std::iter::successors(handled_at(event), |(_, sent)| handled_at(*sent));
+        for (links, (message, _)) in (0..LINKS).zip(chain) {
+            causes.entry(message).and_modify(|known: &mut u32| *known = links.min(*known)).or_insert(links);
+        }
+    }
+    causes
+}
+
 fn sending(event: &Event) -> Option<(MessageId, Sent<'_>)> {
     match &event.kind {
         Kind::Send { message, to, label } => {

@@ -4,9 +4,12 @@ use report::{Span, Style};
 use sim::{Life, Tone};
 
 use super::layout::{ARROW, Layout, NOTE_LINES, count, gap_of};
-use super::rows::{Part, Row, What};
+use super::rows::{Part, Row, Way, What};
 use crate::canvas::{Canvas, cut, wrap};
 use crate::explain::ms_of_us;
+
+/// A summary of more events than this may take a second line.
+const MANY_EVENTS: usize = 100;
 
 /// The lines with the names of the lanes: one, or several over which the names alternate.
 pub(super) fn names(layout: &Layout) -> Vec<Vec<Span>> {
@@ -17,7 +20,8 @@ pub(super) fn names(layout: &Layout) -> Vec<Vec<Span>> {
         lines[place % turns + 1..].iter_mut().for_each(|below| below.put(line.x, '│', Style::Dim));
     }
     for (place, line) in layout.lanes.iter().enumerate() {
-        let room = (line.gap + 1) * turns - 1;
+        let is_last_of_its_line = place + turns >= layout.lanes.len();
+        let room = if is_last_of_its_line { layout.width.saturating_sub(line.x) } else { (line.gap + 1) * turns - 1 };
         lines[place % turns].write(line.x, &cut(line.name, room.max(1)), Style::Strong);
     }
     lines.into_iter().map(Canvas::finish).collect()
@@ -29,8 +33,9 @@ pub(super) fn row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
     write_time(&mut lines[0], layout, &row.time(layout.fractions));
     match &row.what {
         _ if layout.lanes.is_empty() => {}
-        What::Silence { .. } | What::Folded { .. } => {}
-        What::Repeat { .. } => return repeat(layout, row),
+        What::Silence { .. } => {}
+        What::Folded { text } => return across(layout, row, ('⋮', 1 + usize::from(row.events > MANY_EVENTS)), text),
+        What::Repeat { text } => return across(layout, row, ('↺', NOTE_LINES), text),
         What::World { .. } => {
             world(&mut lines, layout, row);
             return lines.into_iter().map(Canvas::finish).collect();
@@ -39,7 +44,7 @@ pub(super) fn row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
             lanes.iter().for_each(|lane| lines[0].put(layout.lanes[*lane].x, *mark, style(row)));
         }
         What::Message { from, to, part, .. } => arrow(&mut lines[0], layout, row, (*from, *to), part),
-        What::Many { lane, others, arrive, .. } => rays(&mut lines[0], layout, row, *lane, others, *arrive),
+        What::Many { lane, others, way, .. } => rays(&mut lines[0], layout, row, *lane, others, way),
     }
     match layout.beside {
         Some(x) => {
@@ -58,7 +63,8 @@ fn style(row: &Row) -> Style {
         What::Silence { .. } | What::Folded { .. } => Style::Dim,
         What::World { tone, .. } => self::tone(*tone),
         What::Mark { tone, .. } => self::tone(*tone),
-        What::Message { part: Part::WholeLost { .. } | Part::Lost { .. }, .. } => Style::Fault,
+        What::Message { part: Part::WholeLost { .. } | Part::Lost { .. }, .. }
+        | What::Many { way: Way::Lost(_), .. } => Style::Fault,
         What::Message { .. } | What::Many { .. } | What::Repeat { .. } => Style::Plain,
     }
 }
@@ -72,20 +78,19 @@ fn tone(tone: Tone) -> Style {
     }
 }
 
-/// The words of something that recurs, in place of the lifelines.
-fn repeat(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
-    let What::Repeat { text } = &row.what else { return Vec::new() };
+/// Words about many events, in place of the lifelines: after this mark, and in at most so many lines.
+fn across(layout: &Layout, row: &Row, (mark, lines): (char, usize), text: &str) -> Vec<Vec<Span>> {
     let left = layout.lanes[0].x;
     let line = |(place, words): (usize, String)| {
         let mut line = Canvas::new(layout.width);
         if place == 0 {
             write_time(&mut line, layout, &row.time(layout.fractions));
-            line.put(left, '↺', style(row));
+            line.put(left, mark, style(row));
         }
         line.write(left + 2, &words, style(row));
         line.finish()
     };
-    wrap(text, layout.width.saturating_sub(left + 2), NOTE_LINES).into_iter().enumerate().map(line).collect()
+    wrap(text, layout.width.saturating_sub(left + 2), lines).into_iter().enumerate().map(line).collect()
 }
 
 /// A rule across all lanes, with the words in it.
@@ -147,7 +152,8 @@ fn arrow(canvas: &mut Canvas, layout: &Layout, row: &Row, (from, to): (usize, us
 }
 
 /// Messages that leave a lane for several others, or arrive from there.
-fn rays(canvas: &mut Canvas, layout: &Layout, row: &Row, lane: usize, others: &[usize], arrive: bool) {
+fn rays(canvas: &mut Canvas, layout: &Layout, row: &Row, lane: usize, others: &[usize], way: &Way) {
+    let (arrive, ray) = (*way == Way::Arrive, if *way == Way::Leave { "──╌" } else { "──╳" });
     let (left, right) = (others.iter().any(|other| *other < lane), others.iter().any(|other| *other > lane));
     let x = layout.lanes[lane].x;
     if !arrive {
@@ -168,7 +174,7 @@ fn rays(canvas: &mut Canvas, layout: &Layout, row: &Row, lane: usize, others: &[
         if arrive {
             outwards(canvas, x, rightwards, &[head(!rightwards), tip("─╌", gap.saturating_sub(1))], style(row));
         } else {
-            outwards(canvas, x, rightwards, &[tip("──╌", gap)], style(row));
+            outwards(canvas, x, rightwards, &[tip(ray, gap)], style(row));
         }
     }
 }
@@ -187,21 +193,11 @@ fn words_between(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
             let line = &layout.lanes[0];
             lines[0].write(line.x + 3, &cut(&words, line.gap.saturating_sub(3)), style(row));
         }
-        What::World { .. } | What::Repeat { .. } => {}
+        What::World { .. } | What::Folded { .. } | What::Repeat { .. } => {}
         What::Many { lane, .. } => {
             let line = &layout.lanes[*lane];
             let words = layout.many(&row.what);
             write_words(lines, layout, (line.x + 5, line.gap.saturating_sub(5)), &words, row);
-        }
-        What::Folded { text } => {
-            let x = layout.lanes[0].x + 2;
-            for (place, words) in wrap(text, layout.width.saturating_sub(x + 1), NOTE_LINES).iter().enumerate() {
-                if place == lines.len() {
-                    lines.push(ruled(layout, row));
-                }
-                // The words run across the lifelines.
-                lines[place].write(x, &format!(" {words} "), style(row));
-            }
         }
         What::Mark { lanes, text, .. } => {
             // Where something happens to several lanes, it is written once, after the last of them.
@@ -286,7 +282,7 @@ fn write_words(lines: &mut Vec<Canvas>, layout: &Layout, (x, room): (usize, usiz
 /// A line with nothing but lifelines: none where a lane is down, a double one where it is paused.
 fn ruled(layout: &Layout, row: &Row) -> Canvas {
     let mut canvas = Canvas::new(layout.width);
-    let skips = matches!(row.what, What::Silence { .. } | What::Folded { .. });
+    let skips = matches!(row.what, What::Silence { .. });
     for (line, life) in layout.lanes.iter().zip(&row.lives) {
         let lifeline = match life {
             Life::Up if skips => '⋮',

@@ -1,370 +1,213 @@
-//! Summarising repeated rows, so that the important ones fit on a screen.
+//! Which rows keep their place on a screen, and which are only summarised.
 //!
-//! A leader's heartbeats fill pages and say one thing. When there are more rows than asked for, runs of rows become one
-//! row that counts their contents: "append ×48 from n1; ok ×48". Repeated rows are folded first, then other messages
-//! and plain notes, then single losses, then crashes and partitions. Within each level, the rows furthest from the
-//! focus go first. The rows just before the focus matter most to the reader, so they are folded last, and so are the
-//! rows around the events that explain the focus.
+//! Each row gets a worth. The rows that the story is about come first. Then come the last progress before a missed deadline, crashes, and the messages that set
+//! those rows off, one after another. Then come rare things, and rows that name the same request or value. What happens again
+//! and again comes last, and of two equal rows the one that is nearer to the focus. The rows between those that are kept
+//! become [summaries](super::summary).
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim::{MessageId, Tone};
 
 use super::cut::Shown;
+use super::layout::is_a_node;
+use super::numbers::pattern;
 use super::rows::{Part, Row, What};
-use crate::canvas::wrap;
-use crate::explain::thousands;
+use super::summary::{Key, in_short, key, text, why_lost};
 
-/// A row counts as repeated if it occurs this often.
-const OFTEN: usize = 3;
-/// This many messages lost for one reason say little: the fault has a row or an entry of its own.
-const MANY_LOST: usize = 5;
-/// A run of fewer rows is not summarised.
-const RUN: usize = 3;
 /// With fewer rows than this, there is no room for summaries.
 pub(super) const FEW: usize = 8;
-/// This many rows before the focus are never summarised, or a quarter of the rows asked for if that is less.
-const NEAR: usize = 12;
-/// Around an event that explains the focus, a row's distance is multiplied by this factor.
-const BECAUSE: usize = 10;
-/// A summary row names this many things, and counts the rest.
-const NAMED: usize = 4;
 
-/// The levels at which rows are folded, in the order in which they are folded.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Worth {
-    Silence,
-    Repeated,
-    Plain,
-    Lost,
-    Turn,
-    Breach,
+/// The worth of a row by what it shows.
+const NEEDED: u32 = 1_000;
+const LAST_PROGRESS: u32 = 120;
+const LAST_CRASH: u32 = 100;
+const CAUSE: u32 = 90;
+const RARE_LOSS: u32 = 65;
+const SAME_SUBJECT: u32 = 60;
+const TURN: u32 = 50;
+const RARE_NOTE: u32 = 45;
+const RARE_MESSAGE: u32 = 40;
+const LAST_OF_MANY: u32 = 25;
+const ONE_OF_MANY: u32 = 0;
+/// What a cause loses for each message between it and its effect.
+const A_LINK: u32 = 8;
+/// What a row gains right before a row that the story is about. It halves every few rows.
+const NEAR: u32 = 32;
+const HALVING_ROWS: usize = 3;
+/// What a row gains if its lane is just then doing what the story is about, or is about to crash.
+const SAME_HANDLER: u32 = 25;
+/// A row of less worth is summarised even if there is room for it.
+const WORTHLESS: u32 = 8;
+
+/// Something is rare if it has at most this many rows.
+const RARE: usize = 3;
+/// A word names one request or value if at most this many rows have it.
+const ONE_SUBJECT: usize = 12;
+/// How many of the last crashes and restarts have the [higher worth](LAST_CRASH).
+const LAST_LIVES: usize = 4;
+
+/// How many rows show the [last progress](LAST_PROGRESS) before a missed deadline.
+const LAST_STEPS: usize = 2;
+
+/// Rows, with all that is needed to fold them to any number.
+pub(super) struct Folder {
+    rows: Vec<Row>,
+    keys: Vec<Key>,
+    /// The rows that may be kept, the best one first, each with its worth.
+    ranking: Vec<(usize, u32)>,
 }
 
-const LEVELS: [Worth; 4] = [Worth::Repeated, Worth::Plain, Worth::Lost, Worth::Turn];
-
-/// The maximum number of columns for one text in a summary.
-const WORDS: usize = 30;
-
-/// What makes two rows alike.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-enum Key {
-    /// Sender and receiver. For a message that is one of several, the other side is left open.
-    Message {
-        from: Vec<usize>,
-        to: Vec<usize>,
-        word: String,
-        lost: bool,
-    },
-    Mark {
-        lanes: Vec<usize>,
-        text: String,
-    },
-    World {
-        text: String,
-    },
-    Silence,
-}
-
-/// At most `max_rows` rows where folding can achieve that.
-pub(super) fn fold(rows: &[Row], shown: &Shown, max_rows: usize) -> Vec<Row> {
-    if rows.len() <= max_rows || max_rows < FEW {
-        return rows.to_vec();
+impl Folder {
+    /// `causes` has the messages that set off what the story is about, each with the number of messages in between.
+    pub fn of(rows: Vec<Row>, causes: &BTreeMap<MessageId, u32>) -> Self {
+        let keys: Vec<Key> = rows.iter().map(key).collect();
+        let worths = worths(&rows, &keys, causes).into_iter().zip(gains(&rows)).map(|(worth, gain)| worth + gain);
+        let mut ranking: Vec<(usize, u32)> = worths.enumerate().filter(|(_, worth)| *worth >= WORTHLESS).collect();
+        ranking.sort_by_key(|(place, worth)| Reverse((*worth, *place)));
+        Folder { rows, keys, ranking }
     }
-    let keys: Vec<Key> = rows.iter().map(key).collect();
-    let worths = worths(rows, &keys);
+
+    /// At most `max_rows` rows, unless the story is about more.
+    pub fn fold(&self, shown: &Shown, max_rows: usize) -> Vec<Row> {
+        let Folder { rows, keys, ranking } = self;
+        if rows.len() <= max_rows {
+            return rows.clone();
+        }
+        let (mut kept, mut count) = (BTreeSet::new(), 1);
+        for &(place, worth) in ranking {
+            let is_a_gap = |other: Option<usize>| other.is_some_and(|it| it < rows.len() && !kept.contains(&it));
+            // The row takes the place of a summary, and leaves one on each side where there are more rows.
+            let more = usize::from(is_a_gap(place.checked_sub(1))) + usize::from(is_a_gap(Some(place + 1)));
+            if worth >= NEEDED || count + more <= max_rows {
+                count += more;
+                kept.insert(place);
+            }
+        }
+        let (mut folded, mut next) = (Vec::new(), 0);
+        for place in kept.into_iter().chain([rows.len()]) {
+            match &rows[next..place] {
+                [] => {}
+                [one]
+                | [Row { what: What::Silence { .. }, .. }, one]
+                | [one, Row { what: What::Silence { .. }, .. }] => folded.push(one.clone()),
+                gap => folded.push(in_short(shown, gap, &keys[next..place])),
+            }
+            folded.extend(rows.get(place).cloned());
+            next = place + 1;
+        }
+        folded
+    }
+}
+
+fn is_the_subject(row: &Row) -> bool {
+    row.focus || row.because
+}
+
+fn is_a_timer(row: &Row) -> bool {
+    text(row).starts_with("timer ")
+}
+
+/// The worth of each row by what it shows.
+fn worths(rows: &[Row], keys: &[Key], causes: &BTreeMap<MessageId, u32>) -> Vec<u32> {
+    // Rows are alike whatever their lanes and numbers are.
+    let kind = |key: &Key| match key {
+        Key::Mark { text, .. } => Key::Mark { lanes: Vec::new(), text: pattern(text) },
+        Key::Message { word, lost, .. } => {
+            Key::Message { from: Vec::new(), to: Vec::new(), word: word.clone(), lost: *lost }
+        }
+        key => key.clone(),
+    };
+    let mut kinds: BTreeMap<Key, Vec<usize>> = BTreeMap::new();
+    keys.iter().enumerate().for_each(|(place, key)| kinds.entry(kind(key)).or_default().push(place));
+    let last_lives: Vec<usize> = (0..rows.len()).rev().filter(|place| rows[*place].is_life).take(LAST_LIVES).collect();
+    let mut worths = vec![ONE_OF_MANY; rows.len()];
+    for alike in kinds.values() {
+        for (later, &place) in alike.iter().rev().enumerate() {
+            let row = &rows[place];
+            worths[place] = match &row.what {
+                _ if is_the_subject(row) => NEEDED,
+                What::Repeat { .. } | What::Mark { tone: Tone::Bad, .. } if later < RARE + 1 => NEEDED,
+                What::Silence { .. } => ONE_OF_MANY,
+                _ if last_lives.contains(&place) => LAST_CRASH,
+                What::Mark { tone: Tone::Fault, .. } if later == 0 => RARE_LOSS,
+                _ if why_lost(row).is_some() && alike.len() <= RARE => RARE_LOSS,
+                What::World { .. } | What::Mark { tone: Tone::Good, .. } if later == 0 => TURN,
+                _ if is_a_timer(row) => ONE_OF_MANY,
+                What::Mark { .. } if alike.len() <= RARE => RARE_NOTE,
+                What::Message { part: Part::Departure, .. } => ONE_OF_MANY,
+                What::Message { .. } | What::Many { .. } if alike.len() <= RARE => RARE_MESSAGE,
+                _ if later == 0 => LAST_OF_MANY,
+                _ => ONE_OF_MANY,
+            };
+            let links = row.messages.iter().filter_map(|message| causes.get(message)).min();
+            worths[place] = worths[place].max(links.map_or(0, |links| CAUSE.saturating_sub(A_LINK * links)));
+        }
+    }
+    same_subject(rows).into_iter().for_each(|place| worths[place] = worths[place].max(SAME_SUBJECT));
+    let before_the_repeats = rows.iter().position(|row| matches!(row.what, What::Repeat { .. })).unwrap_or(0);
+    let is_progress = |place: &usize| !rows[*place].columns().is_empty() && !is_a_timer(&rows[*place]);
+    for place in (0..before_the_repeats).rev().filter(is_progress).take(LAST_STEPS) {
+        worths[place] = worths[place].max(LAST_PROGRESS);
+    }
+    worths
+}
+
+/// The rows that share a rare word with digits, such as the id of a request, with a row that the story is about.
+fn same_subject(rows: &[Row]) -> Vec<usize> {
+    fn words(row: &Row) -> impl Iterator<Item = &str> {
+        let words = text(row).split(|letter: char| !letter.is_alphanumeric() && letter != '#');
+        words.filter(|word| word.ends_with(|letter: char| letter.is_ascii_digit()) && !is_a_node(word))
+    }
+    let mut places: BTreeMap<&str, BTreeSet<usize>> =
+        rows.iter().filter(|row| is_the_subject(row)).flat_map(words).map(|word| (word, BTreeSet::new())).collect();
+    for (place, row) in rows.iter().enumerate() {
+        for word in words(row) {
+            places.get_mut(word).into_iter().for_each(|places| _ = places.insert(place));
+        }
+        places.retain(|_, places| places.len() <= ONE_SUBJECT);
+        if places.is_empty() {
+            break;
+        }
+    }
+    places.into_values().flatten().collect()
+}
+
+/// What each row gains by where it is.
+fn gains(rows: &[Row]) -> Vec<u32> {
+    let mut gains = vec![0; rows.len()];
     // Before a missed deadline, the last progress matters most.
     let is_the_end = |row: &Row| row.focus || matches!(row.what, What::Repeat { .. });
-    let focus = rows.iter().position(is_the_end).unwrap_or(rows.len() - 1);
-    let near = NEAR.min(max_rows / 4);
-    let distances = distances(rows, focus);
-    let runs = |level: Worth, far: usize| runs(&worths, &distances, level, far);
-    let fits = |level: Worth, far: usize| {
-        let saved: usize = runs(level, far).iter().map(|(from, to)| to - from - 1).sum();
-        rows.len() - saved <= max_rows
-    };
-    let level = LEVELS.into_iter().find(|level| fits(*level, near)).unwrap_or(Worth::Turn);
-    // The further away folding begins, the less is summarised.
-    let (mut far, mut too_far) = (near, max_rows);
-    while too_far - far > 1 {
-        let between = far.midpoint(too_far);
-        if fits(level, between) { far = between } else { too_far = between }
-    }
-    let mut folded = Vec::new();
-    let mut next = 0;
-    for (from, to) in runs(level, far) {
-        folded.extend_from_slice(&rows[next..from]);
-        folded.push(in_short(shown, &rows[from..to], &keys[from..to]));
-        next = to;
-    }
-    folded.extend_from_slice(&rows[next..]);
-    folded
-}
-
-fn worths(rows: &[Row], keys: &[Key]) -> Vec<Worth> {
-    let mut alike: BTreeMap<&Key, Vec<&Row>> = BTreeMap::new();
-    for (row, key) in rows.iter().zip(keys) {
-        alike.entry(key).or_default().push(row);
-    }
-    let often: BTreeSet<&Key> = alike
-        .into_iter()
-        .filter(|(_, rows)| rows.len() >= OFTEN && things(rows) >= OFTEN)
-        .map(|(key, _)| key)
-        .collect();
-    let mut losses: BTreeMap<&str, usize> = BTreeMap::new();
-    rows.iter().filter_map(why_lost).for_each(|why| *losses.entry(why).or_default() += 1);
-    let worth = |(row, key): (&Row, &Key)| match &row.what {
-        _ if row.focus || row.because => Worth::Breach,
-        What::Repeat { .. } => Worth::Breach,
-        What::Silence { .. } | What::Folded { .. } => Worth::Silence,
-        What::World { .. } => Worth::Turn,
-        What::Mark { .. } if row.is_life => Worth::Turn,
-        What::Mark { tone: Tone::Bad, .. } => Worth::Breach,
-        What::Mark { tone: Tone::Good, .. } => Worth::Turn,
-        What::Mark { tone: Tone::Fault, .. } => Worth::Lost,
-        What::Message { part: Part::WholeLost { why } | Part::Lost { why }, .. } => {
-            if losses[why.as_str()] < MANY_LOST { Worth::Lost } else { Worth::Plain }
+    let end = rows.iter().position(is_the_end).unwrap_or(rows.len());
+    let causes = (0..rows.len()).filter(|place| rows[*place].because).map(|place| (place, NEAR / 2));
+    for (place, near) in causes.chain([(end, NEAR)]) {
+        for (between, gain) in gains[..place].iter_mut().rev().enumerate().take(6 * HALVING_ROWS) {
+            *gain = (near >> (between / HALVING_ROWS)).max(*gain);
         }
-        _ if often.contains(key) => Worth::Repeated,
-        What::Mark { .. } | What::Message { .. } | What::Many { .. } => Worth::Plain,
-    };
-    rows.iter().zip(keys).map(worth).collect()
+    }
+    gains.iter_mut().zip(rows).filter(|(_, row)| is_a_timer(row)).for_each(|(gain, _)| *gain /= 4);
+    let lives = (0..rows.len()).rev().filter(|place| rows[*place].is_life).take(LAST_LIVES);
+    let mut in_a_handler = BTreeSet::new();
+    for place in (0..rows.len()).filter(|place| is_the_subject(&rows[*place])).chain(lives) {
+        let (at_us, lane) = (rows[place].at_us.1, acting_lane(&rows[place]));
+        let is_then = |other: &usize| rows[*other].at_us.1 == at_us;
+        let (before, after) = ((0..place).rev().take_while(is_then), (place + 1..rows.len()).take_while(is_then));
+        let is_there = |other: &usize| acting_lane(&rows[*other]) == lane;
+        in_a_handler.extend(before.filter(is_there).take(RARE).chain(after.filter(is_there).take(RARE)));
+    }
+    in_a_handler.into_iter().for_each(|place| gains[place] += SAME_HANDLER);
+    gains
 }
 
-fn why_lost(row: &Row) -> Option<&str> {
+/// The lane on which the last event of a row happens.
+fn acting_lane(row: &Row) -> Option<usize> {
     match &row.what {
-        What::Message { part: Part::WholeLost { why } | Part::Lost { why }, .. } => Some(why),
-        _ => None,
-    }
-}
-
-/// How far each row is from the focus, or from an event that explains it. Rows after the focus count as twice as far
-/// away: they explain little.
-fn distances(rows: &[Row], focus: usize) -> Vec<usize> {
-    let causes: Vec<usize> = (0..rows.len()).filter(|row| rows[*row].because).collect();
-    let distance = |row: usize| {
-        let from_focus = if row <= focus { focus - row } else { 2 * (row - focus) };
-        causes.iter().map(|cause| BECAUSE * row.abs_diff(*cause)).fold(from_focus, usize::min)
-    };
-    (0..rows.len()).map(distance).collect()
-}
-
-/// The runs of rows worth no more than `level` and further away than `far` rows, as ranges.
-fn runs(worths: &[Worth], distances: &[usize], level: Worth, far: usize) -> Vec<(usize, usize)> {
-    let folds = |row: usize| worths[row] <= level && distances[row] > far;
-    let mut runs = Vec::new();
-    let mut row = 0;
-    while row < worths.len() {
-        let from = row;
-        while row < worths.len() && folds(row) {
-            row += 1;
+        What::Message { to, .. } if why_lost(row).is_none() && row.time_us.is_some_and(|(sent, at)| sent < at) => {
+            Some(*to)
         }
-        let events = worths[from..row].iter().filter(|worth| **worth > Worth::Silence).count();
-        if row - from >= RUN && events >= 2 {
-            runs.push((from, row));
-        }
-        row = row.max(from + 1);
-    }
-    runs
-}
-
-/// The kind of a message. `Prepare(7)` and `Prepare { id: 7 }` are both a Prepare, and "is asked" is about being asked.
-fn word(label: &str) -> String {
-    let ends = |letter: char| letter.is_whitespace() || "({[".contains(letter);
-    let word = label.split(ends).find(|word| !matches!(*word, "" | "is")).unwrap_or_default();
-    // A number or a name, as in "i3 is up", does not say what kind of message this is.
-    let number = word.strip_prefix(|letter: char| letter.is_ascii_lowercase()).unwrap_or(word);
-    if number.parse::<u64>().is_ok() { pattern(label) } else { word.to_owned() }
-}
-
-/// The text with an N for each number: "receipt N (N cents)".
-fn pattern(text: &str) -> String {
-    let mut pattern = String::with_capacity(text.len());
-    let mut is_in_number = false;
-    for letter in text.chars() {
-        let is_digit = letter.is_ascii_digit();
-        if !(is_digit && is_in_number) {
-            pattern.push(if is_digit { 'N' } else { letter });
-        }
-        is_in_number = is_digit;
-    }
-    pattern
-}
-
-fn key(row: &Row) -> Key {
-    let message = |from: &[usize], to: &[usize], label: &str, lost| {
-        let (from, to) = (from.to_vec(), to.to_vec());
-        Key::Message { from, to, word: word(label), lost }
-    };
-    match &row.what {
-        What::Silence { .. } | What::Folded { .. } | What::Repeat { .. } => Key::Silence,
-        What::World { text, .. } => Key::World { text: text.clone() },
-        What::Mark { lanes, text, .. } => {
-            let is_message = !row.messages.is_empty();
-            Key::Mark { lanes: lanes.clone(), text: if is_message { word(text) } else { text.clone() } }
-        }
-        What::Many { lane, others, label, arrive: false } => message(&[*lane], others, label, false),
-        What::Many { lane, others, label, arrive: true } => message(others, &[*lane], label, false),
-        What::Message { from, to, label, .. } => message(&[*from], &[*to], label, why_lost(row).is_some()),
-    }
-}
-
-/// One row for several.
-fn in_short(shown: &Shown, rows: &[Row], keys: &[Key]) -> Row {
-    let (first, last) = (&rows[0], rows.last().expect("a run has rows"));
-    let at_us = (first.at_us.0, last.at_us.1);
-    let kinds: BTreeSet<&Key> = keys.iter().filter(|key| **key != Key::Silence).collect();
-    let times = things(&rows.iter().collect::<Vec<_>>());
-    let what = match kinds.into_iter().collect::<Vec<_>>()[..] {
-        [Key::Message { from, to, word, lost: false }] if from.len() == 1 && to.len() == 1 => {
-            What::Message { from: from[0], to: to[0], label: format!("{word} ×{times}"), part: Part::Whole }
-        }
-        [Key::Mark { lanes, text }] => {
-            let drawn = rows
-                .iter()
-                .find_map(|row| if let What::Mark { mark, tone, .. } = row.what { Some((mark, tone)) } else { None });
-            let (mark, tone) = drawn.expect("all rows that are no silence are marks");
-            What::Mark { lanes: lanes.clone(), mark, text: format!("{text} ×{times}"), tone }
-        }
-        _ => What::Folded { text: format!("… {}", summary(shown, rows, keys)) },
-    };
-    Row {
-        time_us: Some(at_us),
-        what,
-        focus: false,
-        because: false,
-        events: rows.iter().map(|row| row.events).sum(),
-        at_us,
-        messages: rows.iter().flat_map(|row| row.messages.iter().copied()).collect(),
-        is_life: false,
-        is_in_short: true,
-        lives: last.lives.clone(),
-    }
-}
-
-/// How many things these rows show: a message is one, whichever of its ends are there.
-fn things(rows: &[&Row]) -> usize {
-    let messages: BTreeSet<MessageId> = rows.iter().flat_map(|row| row.messages.iter().copied()).collect();
-    messages.len() + rows.iter().filter(|row| row.messages.is_empty() && row.events > 0).count()
-}
-
-/// "append ×48 from n1 (2 lost); ok ×46; 3 more of other kinds": the commonest kinds, each once, in the order in which
-/// they first happen. Notes that differ only in their numbers are of one kind.
-fn summary(shown: &Shown, rows: &[Row], keys: &[Key]) -> String {
-    let mut groups: BTreeMap<(bool, String), Group> = BTreeMap::new();
-    for (first, (row, key)) in rows.iter().zip(keys).enumerate() {
-        let (word, lanes) = match key {
-            Key::Silence => continue,
-            Key::World { text } => (text, &[][..]),
-            Key::Mark { lanes, text } => (text, &lanes[..]),
-            Key::Message { from, word, .. } => (word, &from[..]),
-        };
-        // A message to oneself is drawn as a mark, but is of one kind with those to others.
-        let is_message = !row.messages.is_empty();
-        let new = || Group { word, is_message, first, lanes: BTreeSet::new(), rows: Vec::new() };
-        let kind = if is_message { word.clone() } else { pattern(word) };
-        let group = groups.entry((is_message, kind)).or_insert_with(new);
-        group.lanes.extend(lanes);
-        group.rows.push(row);
-    }
-    let mut groups: Vec<Group> = groups.into_values().collect();
-    groups.sort_by_cached_key(|group| (std::cmp::Reverse(things(&group.rows)), group.first));
-    let others = groups.split_off(if groups.len() > NAMED + 1 { NAMED } else { groups.len() });
-    let others: usize = others.iter().map(|group| things(&group.rows)).sum();
-    groups.sort_by_key(|group| group.first);
-    let said = groups.iter().map(|group| group.said(shown));
-    said.chain((others > 0).then(|| format!("{} more of other kinds", thousands(others as u64))))
-        .collect::<Vec<_>>()
-        .join("; ")
-}
-
-/// Things of one kind.
-struct Group<'a> {
-    word: &'a str,
-    is_message: bool,
-    /// The index of the group's first row.
-    first: usize,
-    /// The lanes where the group's rows happen or come from.
-    lanes: BTreeSet<usize>,
-    rows: Vec<&'a Row>,
-}
-
-impl Group<'_> {
-    fn said(&self, shown: &Shown) -> String {
-        let (short, times) = (|text: &str| wrap(text, WORDS, 1).concat(), things(&self.rows));
-        let are_equal = || self.rows.iter().all(|row| text(row) == self.word);
-        let what = match (times, self.is_message) {
-            (1, true) => format!("\"{}\"", short(text(self.rows[0]))),
-            (1, false) => short(self.word),
-            (_, false) if !are_equal() => format!("{} ×{times}", short(&pattern(self.word))),
-            _ => format!("{} ×{times}", short(self.word)),
-        };
-        let lost = match self.rows.iter().filter(|row| why_lost(row).is_some()).count() {
-            0 => String::new(),
-            lost if lost >= times => " (lost)".to_owned(),
-            lost => format!(" ({lost} lost)"),
-        };
-        match self.lanes.first().filter(|_| self.lanes.len() == 1).map(|lane| shown.lanes[*lane]) {
-            Some(lane) if self.is_message => format!("{what} from {lane}{lost}"),
-            Some(lane) => format!("{lane}: {what}"),
-            None => format!("{what}{lost}"),
-        }
-    }
-}
-
-/// The label or the note of a row.
-fn text(row: &Row) -> &str {
-    match &row.what {
-        What::Message { label, .. } | What::Many { label, .. } => label,
-        What::Mark { text, .. } | What::World { text, .. } | What::Folded { text } | What::Repeat { text } => text,
-        What::Silence { .. } => "",
-    }
-}
-
-/// Merges equal messages into one row, if they leave one lane at one instant for several others, or arrive at one lane
-/// one after another.
-pub(super) fn gather(rows: Vec<Row>) -> Vec<Row> {
-    let mut merged: Vec<Row> = Vec::new();
-    for row in rows {
-        if let Some(last) = merged.last_mut()
-            && let Some(what) = with_one_more(last, &row)
-        {
-            let times = [last.time_us, row.time_us].into_iter().flatten();
-            last.time_us = times.reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)));
-            last.what = what;
-            last.because |= row.because;
-            last.events += row.events;
-            last.at_us.1 = row.at_us.1;
-            last.messages.extend(row.messages);
-            continue;
-        }
-        merged.push(row);
-    }
-    merged
-}
-
-/// What `row` shows if the message of the next row is merged into it.
-fn with_one_more(row: &Row, next: &Row) -> Option<What> {
-    let (lane, other, label, arrive) = end_of(&next.what)?;
-    let (same_lane, others, said, arrives) = match &row.what {
-        What::Many { lane, others, label, arrive } => (*lane, others.clone(), label, *arrive),
-        what => end_of(what).map(|(lane, other, label, arrive)| (lane, vec![other], label, arrive))?,
-    };
-    let together = arrive || row.at_us == next.at_us;
-    let alike = same_lane == lane && said == label && arrives == arrive && !others.contains(&other);
-    if row.focus || next.focus || !together || !alike {
-        return None;
-    }
-    let others = others.into_iter().chain([other]).collect();
-    Some(What::Many { lane, others, label: label.clone(), arrive })
-}
-
-/// For a row with one end of a message: the lane of that end, the lane of the other end, the label, and whether it
-/// arrives.
-fn end_of(what: &What) -> Option<(usize, usize, &String, bool)> {
-    match what {
-        What::Message { from, to, label, part: Part::Departure } => Some((*from, *to, label, false)),
-        What::Message { from, to, label, part: Part::Arrival } => Some((*to, *from, label, true)),
+        What::Message { from: lane, .. } | What::Many { lane, .. } => Some(*lane),
+        What::Mark { lanes, .. } => lanes.first().copied(),
         _ => None,
     }
 }

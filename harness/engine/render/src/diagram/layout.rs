@@ -7,7 +7,8 @@
 //! back to a list that says who sent what to whom.
 
 use super::cut::Shown;
-use super::rows::{Part, Row, What};
+use super::rows::{Part, Row, Way, What};
+use crate::canvas::wrap;
 use crate::explain::ms_of_us;
 
 /// The maximum number of lines for a text.
@@ -66,7 +67,7 @@ struct Need {
 impl<'a> Layout<'a> {
     pub fn of(shown: &Shown<'a>, rows: &[Row], width: usize) -> Self {
         let widest = |fractions| rows.iter().map(|row| count(&row.time(fractions))).max().unwrap_or(0).max(2);
-        let fractions = widest(true) <= TIME_WIDTH;
+        let fractions = widest(true) <= TIME_WIDTH.min(TIME_WIDTH * width / report::DRAWING_WIDTH);
         let time = widest(fractions);
         let names = shown.lanes.clone();
         let mut layout = Layout { width, time, fractions, lanes: Vec::new(), beside: None, name_lines: 1, names };
@@ -76,16 +77,12 @@ impl<'a> Layout<'a> {
         let gaps = if let Some(gaps) = between(&needs(&layout, rows), room) {
             gaps
         } else if room >= (lanes - 1) * GAP_BESIDE.0 + 2 + BESIDE_WIDTH {
-            let words = rows.iter().map(|row| count(&layout.words_beside(row))).max().unwrap_or(0);
-            let names = layout.names.iter().map(|name| count(name)).max().unwrap_or(0);
-            let spare = |words: usize| room.saturating_sub(words + 2) / (lanes - 1).max(1);
-            let gap = spare(words.min(NOTE_WIDTH)).max(names.min(spare(BESIDE_WIDTH)));
-            let gap = gap.clamp(GAP_BESIDE.0, GAP_BESIDE.1);
+            let gap = layout.best_gap(rows, room);
+            layout.name_lines = layout.name_lines_for(gap);
             layout.beside = Some(left + (lanes - 1) * (gap + 1) + 3);
             vec![gap; lanes]
         } else if room >= (lanes - 1) * GAP_MANY + 2 + BESIDE_MANY {
-            let longest = layout.names.iter().map(|name| count(name)).max().unwrap_or(0);
-            layout.name_lines = (longest + 1).div_ceil(GAP_MANY + 1).min(NAME_LINES);
+            layout.name_lines = layout.name_lines_for(GAP_MANY);
             layout.beside = Some(left + (lanes - 1) * (GAP_MANY + 1) + 3);
             vec![GAP_MANY; lanes]
         } else {
@@ -98,6 +95,28 @@ impl<'a> Layout<'a> {
             x += gap + 1;
         }
         layout
+    }
+
+    /// The widest gap between lanes that costs no line, with the words beside them in `room` columns.
+    fn best_gap(&self, rows: &[Row], room: usize) -> usize {
+        let is_beside = |row: &&Row| matches!(row.what, What::Mark { .. } | What::Message { .. } | What::Many { .. });
+        let marked = |row: &Row| self.words_beside(row) + if row.focus { " ◀" } else { "" };
+        let words: Vec<String> = rows.iter().filter(is_beside).map(marked).collect();
+        let left = |gap: usize| room.saturating_sub(self.names.len().saturating_sub(1) * gap + 2);
+        let lines = |gap: &usize| {
+            let lines = words.iter().map(|words| wrap(words, left(*gap), usize::MAX).len());
+            // Names on two lines are harder to read than words on two lines.
+            let name_lines = self.name_lines_for(*gap);
+            name_lines + usize::from(name_lines > 1) + lines.sum::<usize>()
+        };
+        let gaps = (GAP_BESIDE.0..=GAP_BESIDE.1).rev().filter(|gap| left(*gap) >= BESIDE_WIDTH);
+        gaps.min_by_key(lines).unwrap_or(GAP_BESIDE.0)
+    }
+
+    /// Over how many lines the names have to alternate. The last one has all the room to its right.
+    fn name_lines_for(&self, gap: usize) -> usize {
+        let longest = self.names.iter().rev().skip(1).map(|name| count(name)).max().unwrap_or(0);
+        (longest + 1).div_ceil(gap + 1).min(NAME_LINES).min(self.names.len().max(1))
     }
 
     /// The label of a message between lifelines. A row that shows one end only says where the other one is, unless that
@@ -115,14 +134,15 @@ impl<'a> Layout<'a> {
         match &row.what {
             What::Silence { duration_us } => format!("{} ms", ms_of_us(*duration_us)),
             What::Mark { lanes, text, .. } => format!("{}: {text}", self.named(lanes)),
-            What::World { text, .. } | What::Folded { text } => text.clone(),
+            What::World { text, .. } => text.clone(),
+            What::Folded { text } => format!("… {text}"),
             What::Repeat { text } => format!("↺ {text}"),
-            What::Many { lane, others, label, arrive } if self.is_list() => {
-                let (lane, others) = (self.names[*lane], self.named(others));
-                if *arrive {
-                    format!("{others} → {lane}: {label} arrives")
-                } else {
-                    format!("{lane} → {others}: {label}")
+            What::Many { lane, others, label, way } if self.is_list() => {
+                let (lane, others) = (short_name(self.names[*lane]), self.named(others));
+                match way {
+                    Way::Arrive => format!("{others} → {lane}: {label} arrives"),
+                    Way::Leave => format!("{lane} → {others}: {label}"),
+                    Way::Lost(why) => format!("{lane} → {others}: {label}: {why}"),
                 }
             }
             What::Many { .. } => self.many(&row.what),
@@ -133,14 +153,14 @@ impl<'a> Layout<'a> {
         }
     }
 
-    /// "n1, n2", "n1 to n5".
+    /// "n1, n2", "n1–n5".
     fn named(&self, lanes: &[usize]) -> String {
         let mut lanes = lanes.to_vec();
         lanes.sort_unstable();
-        let names: Vec<&str> = lanes.iter().map(|lane| self.names[*lane]).collect();
+        let names: Vec<&str> = lanes.iter().map(|lane| short_name(self.names[*lane])).collect();
         match (&lanes[..], &names[..]) {
             ([first, .., last], [from, _, .., to]) if last - first + 1 == lanes.len() && lanes.len() > 2 => {
-                format!("{from} to {to}")
+                format!("{from}–{to}")
             }
             _ => names.join(", "),
         }
@@ -148,18 +168,20 @@ impl<'a> Layout<'a> {
 
     /// The label of messages to or from several lanes.
     pub fn many(&self, what: &What) -> String {
-        let What::Many { lane, others, label, arrive } = what else { return String::new() };
-        let word = if *arrive { "from" } else { "to" };
-        if others.len() > 2 && others.len() + 1 == self.names.len() && !others.contains(lane) {
-            return format!("{label} {word} the others");
+        let What::Many { lane, others, label, way } = what else { return String::new() };
+        let are_all = others.len() > 2 && others.len() + 1 == self.names.len() && !others.contains(lane);
+        let others = if are_all { "the others".to_owned() } else { self.named(others) };
+        match way {
+            Way::Arrive => format!("{label} from {others}"),
+            Way::Leave => format!("{label} to {others}"),
+            Way::Lost(why) => format!("{label} to {others}: {why}"),
         }
-        format!("{label} {word} {}", self.named(others))
     }
 
     /// The label of a message, with what the row doesn't show of where it comes from and goes to.
     fn addressed(&self, what: &What) -> String {
         let What::Message { from, to, label, part } = what else { return String::new() };
-        let (from, to) = (self.names[*from], self.names[*to]);
+        let (from, to) = (short_name(self.names[*from]), short_name(self.names[*to]));
         match part {
             _ if self.is_list() => {
                 let end = if matches!(part, Part::Arrival) { " arrives" } else { "" };
@@ -253,4 +275,19 @@ pub(super) fn gap_of(from: usize, to: usize, part: &Part) -> usize {
 /// The width of a text, by the rule that a character is one column wide.
 pub(super) fn count(text: &str) -> usize {
     text.chars().count()
+}
+
+/// How many columns words have beside this many lanes at most, and beside times of a usual width.
+pub(super) fn most_words(width: usize, lanes: usize) -> usize {
+    const TIMES: usize = 13;
+    width.saturating_sub(TIMES + lanes * (GAP_BESIDE.0 + 1)).max(BESIDE_MANY)
+}
+
+/// The name of a lane without the role of its node, which stands above the lane: `n1` for `n1 (liar)`.
+pub(super) fn short_name(name: &str) -> &str {
+    name.split(' ').next().filter(|word| is_a_node(word)).unwrap_or(name)
+}
+
+pub(super) fn is_a_node(word: &str) -> bool {
+    word.strip_prefix('n').is_some_and(|number| number.parse::<u16>().is_ok())
 }

@@ -76,9 +76,9 @@ fn losses_and_uneven_times_are_told() {
 }
 
 #[test]
-fn a_few_rounds_are_drawn_as_any_other_story() {
-    let (trace, view) = stuck(5, |_, _, _| {});
-    assert_eq!(of_a_miss(&trace, &view), diagram(&trace, &view));
+fn a_few_rounds_are_drawn_one_by_one() {
+    let lines = lines(&stuck(5, |_, _, _| {}));
+    assert!(has(&lines, "Prepare(99)") && has(&lines, "Prepare(3)") && !has(&lines, "↺"), "{lines:#?}");
 }
 
 #[test]
@@ -88,4 +88,10 @@ fn it_fits_any_width() {
         let drawn = of_a_miss(&trace, &View { width, ..view.clone() }).to_plain();
         assert!(drawn.lines().all(|line| line.chars().count() <= width), "{drawn}");
     }
+}
+
+#[test]
+fn a_note_about_all_lanes_is_drawn_across_them() {
+    let lines = lines(&stuck(20, |trace, _, at_ms| _ = trace.note(at_ms * MS, Lane::WORLD, Tone::Fault, "it rains")));
+    assert!(has(&lines, "╌╌ it rains ╌╌"), "{lines:#?}");
 }

@@ -27,8 +27,10 @@
 //!     300  ║                  ▲ boots from its disk
 //! ```
 //!
-//! With a [focus](View::focus) only what led there is shown (`cut.rs`), and where that is more than a screenful,
-//! repeated rows are summarised (`fold.rs`). Before a missed deadline, what recurs is told once (`repeats.rs`).
+//! With a [focus](View::focus) only what led there is shown (`cut.rs`), and where that is more than a screenful, a
+//! message takes one row in any case (`dense.rs`), and the rows that say least are summarised (`fold.rs`, `summary.rs`). A long message shows the
+//! fields that have changed (`labels.rs`). Before a missed deadline, what recurs is told once (`repeats.rs`), and what the
+//! nodes hold then is told apart (`held.rs`).
 //! Where labels don't fit between the lifelines, because there are many lanes
 //! or few columns, they move to a column of their own at the right (`layout.rs`). Where nodes crash, it says what they
 //! wrote, synced and found after the restart (`writes.rs`, `values.rs`).
@@ -39,14 +41,20 @@
 #[cfg(test)]
 mod cluster_tests;
 pub(crate) mod cut;
+mod dense;
 mod draw;
 mod fold;
+mod held;
+mod labels;
 mod layout;
 #[cfg(test)]
 mod miss_tests;
 mod numbers;
 mod repeats;
+#[cfg(test)]
+mod room_tests;
 mod rows;
+mod summary;
 #[cfg(test)]
 mod tests;
 mod values;
@@ -54,20 +62,24 @@ mod view;
 mod writes;
 
 use std::borrow::Cow;
-use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use report::{Style, Text};
 use sim::Trace;
 
 use self::cut::Shown;
+use self::fold::Folder;
 use self::layout::{Layout, NOTE_LINES};
 use self::repeats::Repeats;
 use self::rows::Row;
 use crate::canvas::wrap;
 use crate::explain::plural;
 
+pub use held::held;
 pub use view::View;
+
+/// Each of the [sizes](in_sizes) has about one line in this many less than the one before.
+const SIZES_APART: usize = 12;
 
 /// A diagram with more lanes than this that can't show everything leaves out the lanes in which nothing is shown.
 const MANY_LANES: usize = 7;
@@ -78,56 +90,59 @@ const MANY_LANES: usize = 7;
 ///
 /// If an event names a lane, or the focus an event, that the trace doesn't have.
 pub fn diagram(trace: &Trace, view: &View) -> Text {
-    match writes::remarked(trace, view) {
-        Some((trace, view)) => drawn(&trace, &view, &Repeats::default()),
-        None => drawn(trace, view, &Repeats::default()),
-    }
+    in_sizes(trace, view, Focus::Happened, view.max_rows).swap_remove(0)
 }
 
-/// As [`diagram`], for a focus that says what has not happened. What recurs until then is told once, above the focus.
-/// The other lanes are drawn too, because a node that does not answer is in nobody's past.
+/// As [`diagram`], for a focus that says what is [missing](Focus::Missing).
 ///
 /// # Panics
 ///
 /// As [`diagram`] does.
 pub fn of_a_miss(trace: &Trace, view: &View) -> Text {
-    let remarked = writes::remarked(trace, view);
-    let (trace, view) = remarked.as_ref().map_or((trace, view), |(trace, view)| (trace, view));
-    drawn(trace, view, &view.focus.map_or_else(Repeats::default, |focus| Repeats::of(trace, focus, &view.because)))
+    in_sizes(trace, view, Focus::Missing, view.max_rows).swap_remove(0)
 }
 
-fn drawn(trace: &Trace, view: &View, repeats: &Repeats) -> Text {
-    let mut text = Text::default();
+/// What the focus of a diagram says.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Focus {
+    /// Something has happened. What led to it is drawn.
+    Happened,
+    /// Something has not happened. What recurs until then is told once, above the focus. The other lanes are drawn too,
+    /// because a node that does not answer is in nobody's past.
+    Missing,
+}
+
+/// The diagram that `view` asks for, and then ever shorter ones, down to `least_rows` lines. Whoever knows how much room
+/// is left takes the first that fits: a diagram that is cut off at its top has lost its causes.
+///
+/// # Panics
+///
+/// As [`diagram`] does.
+pub fn in_sizes(trace: &Trace, view: &View, focus: Focus, least_rows: usize) -> Vec<Text> {
     if trace.events.is_empty() {
-        return text;
+        return vec![Text::default()];
     }
-    let shown = match view.focus.filter(|_| !repeats.told.is_empty()) {
+    let remarked = writes::remarked(trace, view);
+    let (trace, view) = remarked.as_ref().map_or((trace, view), |(trace, view)| (trace, view));
+    let missing = view.focus.filter(|_| focus == Focus::Missing);
+    let repeats = missing.map_or_else(Repeats::default, |focus| Repeats::of(trace, focus, &view.because));
+    let shown = match missing {
         Some(focus) => Shown::without(trace, focus, &repeats.events),
         None => Shown::of(trace, view.focus, &view.because),
     };
     // The bug is most often in the handler of the message that led to either end of the story.
     let arrivals = view.focus.iter().chain(&view.because).filter_map(|event| cut::handled(trace, *event));
     let view = &View { because: arrivals.chain(view.because.iter().copied()).collect(), ..view.clone() };
-    let all = Rows::of(&shown, view, repeats);
-    let mut budget = view.max_rows;
-    let page = loop {
-        let page = Page::of(trace, &shown, view, &all.fitting(budget), budget);
-        let lines: usize = page.blocks.iter().map(Vec::len).sum();
-        // Some rows take several lines. Fewer rows, with summaries, are better than the last ones alone.
-        if lines <= view.max_rows || budget <= view.max_rows / 2 {
-            break page;
+    let mut pages = Pages::of(trace, &shown, view, &repeats);
+    let (mut sizes, mut max_rows) = (Vec::new(), view.max_rows);
+    loop {
+        let (text, lines) = pages.fitting(max_rows).text(trace, max_rows);
+        sizes.push(text);
+        max_rows = lines.min(max_rows).saturating_sub(1 + lines / SIZES_APART);
+        if max_rows < least_rows.max(1) {
+            return sizes;
         }
-        budget = budget.saturating_sub(lines - view.max_rows).max(view.max_rows / 2);
-    };
-    let lines: Vec<usize> = page.blocks.iter().map(Vec::len).collect();
-    let kept = kept(&page.rows, &lines, view.max_rows);
-    let rows: Vec<Row> = kept.iter().map(|row| page.rows[*row].clone()).collect();
-    for line in wrap(&notice(trace, &rows), page.width, NOTE_LINES) {
-        text.line().push(Style::Dim, line);
     }
-    text.lines.extend(page.names);
-    text.lines.extend(kept.iter().flat_map(|row| page.blocks[*row].clone()));
-    text
 }
 
 /// Rows, laid out and drawn.
@@ -142,7 +157,7 @@ struct Page {
 type Line = Vec<report::Span>;
 
 impl Page {
-    /// At most `budget` of these rows.
+    /// At most `budget` of these rows. If there is a budget, messages give way too.
     fn of(trace: &Trace, shown: &Shown, view: &View, rows: &[Row], budget: usize) -> Self {
         let width = view.width.max(20);
         // A row takes a line or more, so rows that can't fit anyway needn't be laid out, nor take columns from others.
@@ -152,37 +167,76 @@ impl Page {
         if shown.lanes.len() > MANY_LANES && !notice(trace, &rows).is_empty() {
             leave_idle_lanes_out(shown.to_mut(), &mut rows);
         }
+        let room = layout::most_words(width, shown.lanes.len());
+        if view.max_rows < usize::MAX {
+            labels::without_names(&mut rows, room);
+        }
+        if budget < usize::MAX {
+            labels::only_changes(&mut rows, room);
+        }
         let layout = Layout::of(&shown, &rows, width);
         let blocks = rows.iter().map(|row| draw::row(&layout, row)).collect();
         Page { names: draw::names(&layout), blocks, rows, width }
     }
-}
 
-/// The rows of all shown events. A long run has tens of thousands, and several budgets may be tried.
-struct Rows<'a> {
-    shown: &'a Shown<'a>,
-    view: &'a View,
-    repeats: &'a Repeats,
-    whole: Vec<Row>,
-    /// The rows with fewer silences, and with equal messages merged into one row.
-    gathered: OnceCell<Vec<Row>>,
-}
-
-impl<'a> Rows<'a> {
-    fn of(shown: &'a Shown<'a>, view: &'a View, repeats: &'a Repeats) -> Self {
-        let whole = rows::rows(shown, view, repeats, view.silence_ms.saturating_mul(1000));
-        Rows { shown, view, repeats, whole, gathered: OnceCell::new() }
+    fn lines(&self) -> usize {
+        self.blocks.iter().map(Vec::len).sum()
     }
 
-    /// `budget` rows, some of them summaries if necessary. Silences are dropped first: the time column shows them, too.
-    fn fitting(&self, budget: usize) -> Cow<'_, [Row]> {
-        let Rows { shown, view, repeats, whole, gathered } = self;
-        let (Some(first), Some(last), true) = (whole.first(), whole.last(), whole.len() > budget) else {
-            return Cow::Borrowed(whole);
-        };
-        let silence_us = view.silence_ms.saturating_mul(1000).max(last.at_us.1.saturating_sub(first.at_us.0) / 8);
-        let gathered = gathered.get_or_init(|| fold::gather(rows::rows(shown, view, repeats, silence_us)));
-        Cow::Owned(fold::fold(gathered, shown, budget))
+    /// The page with at most `max_rows` lines below its names, and how many it has there.
+    fn text(&self, trace: &Trace, max_rows: usize) -> (Text, usize) {
+        let lines: Vec<usize> = self.blocks.iter().map(Vec::len).collect();
+        let kept = kept(&self.rows, &lines, max_rows);
+        let rows: Vec<Row> = kept.iter().map(|row| self.rows[*row].clone()).collect();
+        let mut text = Text::default();
+        for line in wrap(&notice(trace, &rows), self.width, NOTE_LINES) {
+            text.line().push(Style::Dim, line);
+        }
+        text.lines.extend(self.names.iter().chain(kept.iter().flat_map(|row| &self.blocks[*row])).cloned());
+        (text, kept.iter().map(|row| lines[*row]).sum())
+    }
+}
+
+/// The pages of one diagram, from the tallest to the shortest.
+struct Pages<'a> {
+    trace: &'a Trace,
+    shown: &'a Shown<'a>,
+    view: &'a View,
+    /// The rows of all shown events, until they have to be made dense. A long run has tens of thousands.
+    rows: Vec<Row>,
+    folder: Option<Folder>,
+    /// The last page, unless the rows are too many to try them all.
+    page: Option<Page>,
+    /// The most rows of the next page that has summaries.
+    budget: usize,
+}
+
+impl<'a> Pages<'a> {
+    fn of(trace: &'a Trace, shown: &'a Shown<'a>, view: &'a View, repeats: &Repeats) -> Self {
+        let rows = rows::rows(shown, view, repeats);
+        let page = (rows.len() <= view.max_rows).then(|| Page::of(trace, shown, view, &rows, usize::MAX));
+        Pages { trace, shown, view, rows, folder: None, page, budget: view.max_rows }
+    }
+
+    /// The next page that has at most this many lines, or else the one with the fewest rows.
+    fn fitting(&mut self, max_rows: usize) -> &Page {
+        let least = fold::FEW.min(max_rows);
+        self.budget = self.budget.min(max_rows).max(least);
+        while self.page.as_ref().is_none_or(|page| page.lines() > max_rows) {
+            let folder = self.folder.get_or_insert_with(|| {
+                let causes = cut::causes(self.trace, self.view.focus.iter().chain(&self.view.because).copied());
+                Folder::of(dense::dense(std::mem::take(&mut self.rows)), &causes)
+            });
+            let rows = folder.fold(self.shown, self.budget.max(fold::FEW));
+            let page = self.page.insert(Page::of(self.trace, self.shown, self.view, &rows, max_rows));
+            // Some rows take several lines. Fewer rows, with summaries, are better than the last ones alone.
+            let (lines, rows) = (page.lines(), page.rows.len());
+            if lines <= max_rows || self.budget == least {
+                break;
+            }
+            self.budget = (rows * max_rows).div_ceil(lines).min(self.budget - 1).max(least);
+        }
+        self.page.as_ref().expect("the loop has made one")
     }
 }
 

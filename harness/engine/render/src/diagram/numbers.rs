@@ -2,17 +2,23 @@
 
 use std::collections::BTreeSet;
 
+use super::values::{Struct, without_inner_names};
+
 /// Texts are alike if this many characters of their shapes are. A long label is cut at a place that depends on the width
 /// of its numbers.
 const COMPARED: usize = 90;
 
 /// Of a longer text, only the fields that change are shown.
-const LONG: usize = 70;
+const LONG: usize = 80;
 
 /// What is the same in texts that differ only in their numbers.
 pub(super) fn shape(text: &str) -> String {
-    let pieces = pieces(text).map(|piece| if is_number(piece) { "0" } else { piece });
-    pieces.flat_map(str::chars).take(COMPARED).collect()
+    pattern(text).chars().take(COMPARED).collect()
+}
+
+/// The text with an N for each number: "receipt N (N cents)".
+pub(super) fn pattern(text: &str) -> String {
+    pieces(text).map(|piece| if is_number(piece) { "N" } else { piece }).collect()
 }
 
 /// The first of these texts of one shape, with the least and the greatest value of each number that changes:
@@ -29,27 +35,19 @@ pub(super) fn merged(texts: &[&str]) -> String {
         }
     };
     let whole: String = pieces(texts[0]).enumerate().map(piece).collect();
-    let fields = fields(&whole);
-    if whole.chars().count() <= LONG || !fields[1..].iter().any(|field| changes(field)) {
+    if whole.chars().count() <= LONG {
         return whole;
     }
-    let shown = |(place, field)| if place == 0 || changes(field) { field } else { "… " };
-    let mut kept: Vec<&str> = fields.iter().copied().enumerate().map(shown).collect();
-    kept.dedup_by(|one, other| *one == "… " && one == other);
-    kept.concat().trim_end().to_owned()
+    let short = without_inner_names(&whole);
+    match Struct::of(&short).filter(|it| short.chars().count() > LONG && it.fields.iter().any(|field| changes(field))) {
+        Some(fields) => fields.only(changes),
+        None => short,
+    }
 }
 
 /// Whether a merged text has a range of numbers.
 fn changes(text: &str) -> bool {
     pieces(text).collect::<Vec<_>>().windows(3).any(|three| three[1] == "…")
-}
-
-/// The text, split before each `name: `.
-fn fields(text: &str) -> Vec<&str> {
-    let name_before = |(colon, _)| text[..colon].trim_end_matches(|c: char| c.is_alphanumeric() || c == '_').len();
-    let mut starts: Vec<usize> = [0].into_iter().chain(text.match_indices(": ").map(name_before)).collect();
-    starts.push(text.len());
-    starts.windows(2).map(|pair| &text[pair[0]..pair[1]]).collect()
 }
 
 /// The numbers of a text, and what is between them.
@@ -80,9 +78,9 @@ mod tests {
     #[test]
     fn a_long_text_shows_the_fields_that_change() {
         let text = |round| {
-            format!("All {{ first: (0, 0), second: (0, 0), third: None, round: ({round}, 3), last: [1, 2, 3] }}")
+            format!("All {{ first: (0, 0), second: (0, 0), third: None, round: ({round}, 3), last: [1, 2, 3, 4, 5] }}")
         };
-        assert_eq!(merged(&[&text(1), &text(8)]), "All { … round: (1…8, 3), …");
+        assert_eq!(merged(&[&text(1), &text(8)]), "All { round: (1…8, 3), .. }");
         assert_eq!(merged(&[&text(1), &text(1)]), text(1));
     }
 }

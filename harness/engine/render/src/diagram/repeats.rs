@@ -10,6 +10,7 @@ use sim::trace::Event;
 use sim::{EventId, Kind, Lane, MessageId, Tone, Trace};
 
 use super::cut::message_of;
+use super::layout::short_name;
 use super::numbers::{merged, shape};
 use crate::explain::{ms_of_us, thousands};
 
@@ -20,7 +21,7 @@ const PAUSE: u64 = 4;
 /// With fewer recurring events than this, their exact times say more than a summary.
 const MANY_EVENTS: usize = 16;
 /// How many things are told.
-const TOLD: usize = 6;
+const TOLD: usize = 4;
 
 /// Something that recurs until the focus.
 pub(super) struct Repeat {
@@ -64,6 +65,8 @@ struct Series<'a> {
     all: Vec<Occurrence<'a>>,
     /// The instants at which it happens.
     times_us: Vec<u64>,
+    /// How many of its events have no row of their own.
+    left_out: usize,
 }
 
 impl Series<'_> {
@@ -71,10 +74,12 @@ impl Series<'_> {
         self.all.iter().flat_map(|one| one.events.iter().copied())
     }
 
-    /// The events of the occurrences that are none of these causes.
-    fn left_out(&self, causes: &BTreeSet<EventId>) -> Vec<EventId> {
+    /// The events of the occurrences that are none of these causes. They are counted as left out.
+    fn leave_out(&mut self, causes: &BTreeSet<EventId>) -> Vec<EventId> {
         let others = self.all.iter().filter(|one| !one.events.iter().any(|event| causes.contains(event)));
-        others.flat_map(|one| one.events.iter().copied()).collect()
+        let events: Vec<EventId> = others.flat_map(|one| one.events.iter().copied()).collect();
+        self.left_out = events.len();
+        events
     }
 
     fn is_timer(&self) -> bool {
@@ -97,7 +102,7 @@ impl Repeats {
         let mut series: Vec<Series> =
             occurrences(trace, focus).into_iter().filter_map(|(key, all)| lasting(key, all, end_us)).collect();
         let causes = causes(trace, focus, &series.iter().flat_map(Series::events).collect(), because);
-        let events: BTreeSet<EventId> = series.iter().flat_map(|it| it.left_out(&causes)).collect();
+        let events: BTreeSet<EventId> = series.iter_mut().flat_map(|it| it.leave_out(&causes)).collect();
         if events.len() < MANY_EVENTS {
             return Repeats::default();
         }
@@ -107,10 +112,10 @@ impl Repeats {
             (it.is_timer(), !is_near, it.times_us.len())
         });
         let mut groups = grouped(&series, |one, other| one.lane == other.lane);
-        if groups.len() > TOLD {
+        if groups.len() >= TOLD {
             groups = grouped(&series, |_, _| true);
         }
-        let mut told: Vec<Repeat> = groups.iter().map(|group| repeat(trace, group, &causes)).collect();
+        let mut told: Vec<Repeat> = groups.iter().map(|group| repeat(trace, group)).collect();
         let others = told.split_off(if told.len() > TOLD { TOLD - 1 } else { told.len() });
         told.sort_by_key(|repeat| repeat.at_us.0);
         told.extend(others.iter().map(|it| it.at_us).reduce(span).map(|at_us| Repeat {
@@ -153,7 +158,7 @@ fn occurrences(trace: &Trace, focus: EventId) -> BTreeMap<Key<'_>, Vec<Occurrenc
     for (id, event) in numbered().take(focus.0 as usize) {
         let (text, to, end) = match &event.kind {
             Kind::Send { message, to, label } => (label, Some(*to), ends.get(message)),
-            Kind::Note { text, tone } if *tone != Tone::Bad => (text, None, None),
+            Kind::Note { text, tone } if *tone != Tone::Bad && event.lane != Lane::WORLD => (text, None, None),
             _ => continue,
         };
         let why_lost =
@@ -178,7 +183,7 @@ fn lasting<'a>(key: Key<'a>, mut all: Vec<Occurrence<'a>>, end_us: u64) -> Optio
     }
     times_us.drain(..first);
     all.retain(|one| one.at_us >= times_us[0]);
-    (end_us.saturating_sub(*times_us.last()?) <= 2 * longest).then_some(Series { key, all, times_us })
+    (end_us.saturating_sub(*times_us.last()?) <= 2 * longest).then_some(Series { key, all, times_us, left_out: 0 })
 }
 
 fn gaps(times_us: &[u64]) -> impl Iterator<Item = u64> {
@@ -200,11 +205,11 @@ fn causes(trace: &Trace, focus: EventId, recurring: &BTreeSet<EventId>, because:
     causes
 }
 
-fn repeat(trace: &Trace, group: &[&Series], causes: &BTreeSet<EventId>) -> Repeat {
-    let events = group.iter().map(|it| it.left_out(causes).len()).sum();
+fn repeat(trace: &Trace, group: &[&Series]) -> Repeat {
+    let events = group.iter().map(|it| it.left_out).sum();
     let told: Vec<&Series> = group.iter().copied().filter(|it| it.key.shape == group[0].key.shape).collect();
     let named = |lanes: BTreeSet<Lane>| {
-        lanes.iter().map(|lane| trace.lanes[usize::from(lane.0)].as_str()).collect::<Vec<_>>().join(", ")
+        lanes.iter().map(|lane| short_name(&trace.lanes[usize::from(lane.0)])).collect::<Vec<_>>().join(", ")
     };
     let to = |is_lost: bool| {
         let these = told.iter().filter(|it| it.key.why_lost.is_some() == is_lost);

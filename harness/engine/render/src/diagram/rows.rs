@@ -18,13 +18,22 @@ pub(super) enum What {
     /// A message, or one of its ends.
     Message { from: usize, to: usize, label: String, part: Part },
     /// Messages that say the same: they leave one lane for several others, or arrive at it from there.
-    Many { lane: usize, others: Vec<usize>, label: String, arrive: bool },
+    Many { lane: usize, others: Vec<usize>, label: String, way: Way },
     /// Something that happens to the world as a whole.
     World { text: String, tone: Tone },
     /// A summary of several rows (`fold.rs`).
     Folded { text: String },
     /// Something that recurs until the focus (`repeats.rs`).
     Repeat { text: String },
+}
+
+/// What happens to [many](What::Many) messages.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) enum Way {
+    Leave,
+    Arrive,
+    /// They leave, and are lost for this reason.
+    Lost(String),
 }
 
 /// How much of a message a row shows.
@@ -115,9 +124,9 @@ impl Row {
     }
 }
 
-/// The rows of the shown events, from top to bottom, with a row for each gap of at least `silence_us` without events.
-pub(super) fn rows(shown: &Shown, view: &View, repeats: &Repeats, silence_us: u64) -> Vec<Row> {
-    let mut rows = Vec::new();
+/// The rows of the shown events, from top to bottom, with a row for each gap of at least [`View::silence_ms`].
+pub(super) fn rows(shown: &Shown, view: &View, repeats: &Repeats) -> Vec<Row> {
+    let (mut rows, silence_us) = (Vec::new(), view.silence_ms.saturating_mul(1000));
     let mut now_us = shown.events.first().map_or(0, |(_, event)| event.at_us);
     let mut lives = Lives::of(shown);
     let mut rest = shown.events.as_slice();
@@ -278,6 +287,9 @@ fn alone(shown: &Shown, event: &Event) -> (u64, What) {
     };
     match &event.kind {
         Kind::World { text, tone } => (here, What::World { text: clean(text), tone: *tone }),
+        Kind::Note { text, tone } if event.lane == sim::Lane::WORLD => {
+            (here, What::World { text: clean(text), tone: *tone })
+        }
         Kind::Life { state, text } => (here, mark(text, life_tone(*state))),
         Kind::Note { text, tone } => (here, mark(text, *tone)),
         Kind::Send { to, label, .. } => {

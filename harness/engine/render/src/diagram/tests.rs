@@ -355,13 +355,13 @@ fn long_notes_take_several_lines_and_end_in_an_ellipsis_after_the_third() {
         &trace,
         &view,
         r"
- ms  client server ledger
-0→5  ├──────┼─────▶│  get
-  5  │      ●      │  server: an account was charged two
-     │      │      │  times for what was one payment
-  6  ●      │      │  client: word word word word word word
-     │      │      │  word word word word word word word
-     │      │      │  word word word word word word word wo…
+ ms  client   server   ledger
+0→5  ├────────┼───────▶│  get
+  5  │        ●        │  server: an account was charged two
+     │        │        │  times for what was one payment
+  6  ●        │        │  client: word word word word word
+     │        │        │  word word word word word word word
+     │        │        │  word word word word word word wor…
 ",
     );
 }
@@ -375,15 +375,15 @@ fn labels_move_beside_the_diagram_when_there_is_no_room_between_the_lanes() {
         r"
 … 2 events not shown; the replay shows them
 all
-     ms  client server
-    0→5  ├─────▶│  charge #1
-      5  │      ●  server: charged 10
-      5  │   ╳──┤  ok #1: lost
-      ⋮  ⋮      ⋮  95 ms
-    100  ●      │  client: attempt 1 timed
-         │      │  out
-100→105  ├─────▶│  charge #2
-    105  │      ●  server: charged twice ◀
+     ms  client   server
+    0→5  ├───────▶│  charge #1
+      5  │        ●  server: charged 10
+      5  │     ╳──┤  ok #1: lost
+      ⋮  ⋮        ⋮  95 ms
+    100  ●        │  client: attempt 1 timed
+         │        │  out
+100→105  ├───────▶│  charge #2
+    105  │        ●  server: charged twice ◀
 ",
     );
 }
@@ -454,7 +454,7 @@ fn a_list_names_those_who_were_told_in_order() {
         trace.receive(10_000, to, message);
     }
     let drawn = diagram(&trace, &View { width: 28, max_rows: 6, ..View::default() }).to_plain();
-    assert!(drawn.contains("n1 → n2 to n5: hello"), "{drawn}");
+    assert!(drawn.contains("n1 → n2–n5: hello"), "{drawn}");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Values on a disk in few columns. Their text is like that of a derived `Debug`, and may end early in `…`.
+//! Messages, states and values on a disk in few columns. Their text is like that of a derived `Debug`, and may end early in `…`.
 
 /// A value of at most this many characters is shown unchanged.
 const SHORT: usize = 40;
@@ -9,9 +9,9 @@ pub(super) fn brief(value: &str, before: Option<&str>) -> String {
     if value.chars().count() <= SHORT {
         return value.to_owned();
     }
-    let Some((name, all)) = fields(value) else { return without_field_names(value) };
-    let old = before.and_then(fields).filter(|(old_name, _)| *old_name == name).map(|(_, old)| old);
-    let is_news = |field: &&&str| field.ends_with('…') || old.as_ref().is_none_or(|old| !old.contains(field));
+    let Some(Struct { name, fields: all, closing: "" }) = Struct::of(value) else { return without_field_names(value) };
+    let old = before.and_then(Struct::of).filter(|old| old.name == name);
+    let is_news = |field: &&&str| old.as_ref().is_none_or(|old| old.lacks(field));
     let mut told: Vec<String> = all.iter().filter(is_news).map(|field| without_field_names(field)).collect();
     if told.is_empty() {
         return "the same again".to_owned();
@@ -24,21 +24,98 @@ pub(super) fn brief(value: &str, before: Option<&str>) -> String {
     format!("{name}{{ {} }}", told.join(", "))
 }
 
-/// The name of a struct, and each `field: value` of it.
-fn fields(value: &str) -> Option<(&str, Vec<&str>)> {
-    let (name, rest) = value.split_once(" { ").filter(|(name, _)| name.chars().all(is_of_a_name))?;
-    let inside = rest.strip_suffix(" }").unwrap_or(rest);
-    let (mut fields, mut begin, mut depth) = (Vec::new(), 0, 0);
-    for (at, letter, _) in letters(inside).filter(|(_, _, is_quoted)| !is_quoted) {
+/// The text of a struct, perhaps within variants that only wrap it: `Raft(Vote { term: 1 })`.
+pub(super) struct Struct<'a> {
+    /// All that stands before its brace.
+    pub name: &'a str,
+    /// Each `field: value`.
+    pub fields: Vec<&'a str>,
+    /// All that stands after its brace.
+    closing: &'a str,
+}
+
+impl<'a> Struct<'a> {
+    pub fn of(value: &'a str) -> Option<Self> {
+        let is_a_name = |name: &str| name.chars().all(|letter| is_of_a_name(letter) || letter == '(');
+        let (name, rest) = value.split_once(" { ").filter(|(name, _)| is_a_name(name))?;
+        let (mut fields, mut begin, mut depth, mut end) = (Vec::new(), 0, 0, rest.len());
+        for (at, letter, _) in letters(rest).filter(|(_, _, is_quoted)| !is_quoted) {
+            match letter {
+                '}' if depth == 0 => {
+                    end = at;
+                    break;
+                }
+                '(' | '[' | '{' => depth += 1,
+                ')' | ']' | '}' => depth -= 1,
+                ',' if depth == 0 => fields.push(rest[std::mem::replace(&mut begin, at + 1)..at].trim()),
+                _ => {}
+            }
+        }
+        fields.push(rest[begin..end].trim());
+        let closing = rest.get(end + 1..).unwrap_or_default();
+        closing.chars().all(|letter| letter == ')').then_some(Struct { name, fields, closing })
+    }
+
+    /// Whether it is not known to have this `field: value`. The end of a text that was cut is never known.
+    pub fn lacks(&self, field: &str) -> bool {
+        field.ends_with('…') || !self.fields.contains(&field)
+    }
+
+    /// Its text with these fields, and `..` for the others.
+    pub fn only(&self, is_shown: impl Fn(&str) -> bool) -> String {
+        let mut shown: Vec<&str> = self.fields.iter().copied().filter(|field| is_shown(field)).collect();
+        shown.extend((shown.len() < self.fields.len()).then_some(".."));
+        self.with(&shown.join(", "))
+    }
+
+    fn with(&self, fields: &str) -> String {
+        format!("{} {{ {fields} }}{}", self.name, self.closing)
+    }
+}
+
+/// The text with the names of its own fields, if it is a struct, and of no others.
+pub(super) fn without_inner_names(value: &str) -> String {
+    let Some(outer) = Struct::of(value) else { return compact(value) };
+    outer.with(&outer.fields.iter().map(|field| compact(field)).collect::<Vec<_>>().join(", "))
+}
+
+/// The text without the names of fields, and with a count for equal neighbours in a list: `[Vote(0, None) ×3, Vote(1, n2)]`.
+pub(super) fn compact(value: &str) -> String {
+    let value = without_field_names(value);
+    // For each bracket that is open: the text before it, and the items in it so far.
+    let (mut open, mut items, mut item) = (Vec::new(), Vec::new(), String::new());
+    for (_, letter, is_quoted) in letters(&value) {
         match letter {
-            '(' | '[' | '{' => depth += 1,
-            ')' | ']' | '}' => depth -= 1,
-            ',' if depth == 0 => fields.push(inside[std::mem::replace(&mut begin, at + 1)..at].trim()),
-            _ => {}
+            '(' | '[' | '{' if !is_quoted => {
+                item.push(letter);
+                open.push((std::mem::take(&mut items), std::mem::take(&mut item)));
+            }
+            ',' if !is_quoted => items.push(std::mem::take(&mut item)),
+            ')' | ']' | '}' if !is_quoted && !open.is_empty() => {
+                (items, item) = closed(open.pop().expect("one is open"), items, item);
+                item.push(letter);
+            }
+            _ => item.push(letter),
         }
     }
-    fields.push(inside[begin..].trim());
-    Some((name, fields))
+    // A text that was cut leaves brackets open.
+    while let Some(before) = open.pop() {
+        (items, item) = closed(before, items, item);
+    }
+    items.push(item);
+    items.join(",")
+}
+
+/// The items before a bracket, and the text up to its end.
+fn closed((outer, before): (Vec<String>, String), mut items: Vec<String>, last: String) -> (Vec<String>, String) {
+    items.push(last);
+    let is_a_list = before.ends_with('[');
+    let told = |same: &[String]| match same {
+        [first, _, ..] if is_a_list && same.len() * first.len() > SHORT / 2 => format!("{first} ×{}", same.len()),
+        _ => same.join(","),
+    };
+    let items: Vec<String> = items.chunk_by(|one, next| one.trim_start() == next.trim_start()).map(told).collect();
+    (outer, before + &items.join(","))
 }
 
 /// `Ballot(1, n2)` for each `Ballot { round: 1, node: n2 }`.
@@ -47,19 +124,22 @@ fn without_field_names(value: &str) -> String {
     let (mut open, mut out, mut next) = (Vec::new(), String::new(), 0);
     for (at, letter, is_quoted) in letters(value) {
         let rest = &value[at..];
-        let after_name = || at + rest.find(": ").map_or(1, |colon| colon + 2);
+        let after_name = |skipped: usize| {
+            let field = rest[skipped..].trim_start_matches(is_of_a_name).strip_prefix(": ");
+            field.map_or(at + skipped, |field| value.len() - field.len())
+        };
         match letter {
             _ if at < next => {}
             _ if is_quoted => out.push(letter),
             ' ' if rest.starts_with(" { ") && out.ends_with(is_of_a_name) => {
                 open.push(true);
                 out.push('(');
-                next = after_name();
+                next = after_name(3);
             }
             ' ' if open.last() == Some(&true) && rest.starts_with(" }") => {}
             ' ' if open.last() == Some(&true) && out.ends_with(',') => {
                 out.push(' ');
-                next = after_name();
+                next = after_name(1);
             }
             '(' | '[' | '{' => {
                 open.push(false);
@@ -104,5 +184,24 @@ mod tests {
     fn a_value_whose_end_is_not_known_is_never_said_to_be_the_same() {
         let value = "State { term: 3, entries: [10, 11, 12, 13, 14, 15, 1…";
         assert_eq!(brief(value, Some(value)), "{ entries: [10, 11, 12, 13, 14, 15, 1…, .. }");
+    }
+
+    #[test]
+    fn equal_neighbours_in_a_list_are_counted_and_a_tuple_stays() {
+        let vote = "Vote { round: (0, 0), by: None }";
+        let value =
+            format!("All {{ votes: [{vote}, {vote}, {vote}, Vote {{ round: (7, 3), by: Some(n2) }}], few: [1, 1, 1…");
+        assert_eq!(
+            without_inner_names(&value),
+            "All { votes: [Vote((0, 0), None) ×3, Vote((7, 3), Some(n2))], few: [1, 1, 1… }"
+        );
+    }
+
+    #[test]
+    fn what_is_no_field_stays() {
+        assert_eq!(
+            compact("[Peer { id: 1, .. }, Log { 5 entries }, Peer { id: 2 }]"),
+            "[Peer(1, ..), Log(5 entries), Peer(2)]"
+        );
     }
 }

@@ -9,7 +9,7 @@ use sim::{Kind, Lane, Life, Trace};
 
 use super::track::Track;
 use crate::disks::{self, Followed};
-use crate::explain::thousands;
+use crate::explain::{thousands, type_name};
 use crate::run::numbered;
 
 /// The tracks of a node. A list has a line for each item, and tabs between the fields of one.
@@ -101,10 +101,7 @@ fn memory_and_remark(memory: &Memory) -> (&str, String) {
     match memory {
         Memory::Whole(text) => (text, String::new()),
         Memory::Cut(text) => (text, format!("Only the first {} bytes are shown.", thousands(MAX_TEXT_BYTES as u64))),
-        Memory::NoDebug(path) => {
-            let name = path.split('<').next().and_then(|path| path.rsplit("::").next()).unwrap_or(path);
-            ("", format!("To see it here, add Debug to the #[derive(…)] of {name}."))
-        }
+        Memory::NoDebug(path) => ("", format!("To see it here, add Debug to the #[derive(…)] of {}.", type_name(path))),
         Memory::Failed => ("", "Its Debug panics or fails here.".to_owned()),
         Memory::Given => ("", "This node runs the course's code, not yours.".to_owned()),
         Memory::Unrecorded => ("", "Not recorded at its last step: the run is too long for all of them.".to_owned()),

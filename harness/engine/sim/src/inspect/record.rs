@@ -47,7 +47,10 @@ impl Trace {
         if !self.is_quiet()
             && let Some(node) = self.end_handler()
         {
-            self.remember(node, if self.has_room() { host.describe_memory(node) } else { Memory::Unrecorded });
+            // Compared with the state after a boot, a later one shows what has changed.
+            let Inspection { memories, spent_bytes, .. } = &self.inspection;
+            let is_wanted = self.has_room() || !memories.contains_key(&node) && *spent_bytes < MAX_RUN_BYTES / 8;
+            self.remember(node, if is_wanted { host.describe_memory(node) } else { Memory::Unrecorded });
         }
     }
 

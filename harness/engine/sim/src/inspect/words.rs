@@ -225,7 +225,7 @@ impl ser::SerializeMap for &mut Words {
 }
 
 /// How many characters of a message's `Debug` a trace keeps.
-const MAX_WORDS: usize = 160;
+const MAX_WORDS: usize = 320;
 
 /// The text, cut to what a trace keeps.
 pub(crate) fn shortened(words: String) -> String {

@@ -1,0 +1,120 @@
+//! What the nodes hold when something has not happened: the fields of their states, in a few lines.
+//!
+//! A field that is the same as at the first boot is most often the configuration, so it is left out. Of a state without
+//! `Debug`, only the values on the disk are known.
+
+use std::collections::BTreeSet;
+
+use report::{Style, Text};
+use sim::inspect::{Change, Changed, Memory};
+use sim::{EventId, Trace};
+
+use super::layout::{count, short_name};
+use super::values::{Struct, compact, without_inner_names};
+use crate::canvas::{cut, wrap};
+use crate::disks::{self, Followed};
+use crate::explain::{list_in_words, type_name};
+
+/// How many lines the node of the focus has, and each other one.
+const LINES_OF_THE_FIRST: usize = 3;
+const LINES: usize = 2;
+
+/// No field is cut to fewer characters than this.
+const LEAST_FIELD: usize = 24;
+
+/// What each node holds at `focus`, in `width` columns. The node of the focus comes first, and nodes that hold the same
+/// share their lines. The text is empty unless the run was [inspected](sim::inspect).
+pub fn held(trace: &Trace, focus: EventId, width: usize) -> Text {
+    let lane = trace.events.get(focus.0 as usize).map(|event| usize::from(event.lane.0));
+    let mut nodes: Vec<usize> = (0..trace.inspection.nodes).collect();
+    nodes.sort_by_key(|node| Some(*node) != lane);
+    let mut groups: Vec<(Vec<&str>, Vec<String>)> = Vec::new();
+    let mut without_debug = BTreeSet::new();
+    for node in nodes {
+        let own = |it: &&Change| it.node.index() == node && it.after <= Some(focus);
+        let changes: Vec<&Changed> = trace.inspection.changes.iter().filter(own).map(|it| &it.what).collect();
+        let fields = match states(&changes) {
+            Some((first, Memory::Whole(now) | Memory::Cut(now))) => changed_fields(first, now),
+            Some((_, Memory::NoDebug(path))) => {
+                without_debug.insert(type_name(path));
+                on_the_disk(&changes)
+            }
+            _ => Vec::new(),
+        };
+        if fields.is_empty() {
+            continue;
+        }
+        let name = short_name(&trace.lanes[node]);
+        match groups.iter_mut().find(|(_, same)| *same == fields) {
+            Some((names, _)) => names.push(name),
+            None => groups.push((vec![name], fields)),
+        }
+    }
+    let mut text = Text::default();
+    for (nth, (names, fields)) in groups.into_iter().enumerate() {
+        let (names, lines) = (format!("{}: ", names.join(", ")), if nth == 0 { LINES_OF_THE_FIRST } else { LINES });
+        let room = width.saturating_sub(2);
+        // Breaking at spaces wastes a part of each line.
+        let words = names.clone() + &within(&fields, (lines * room * 9 / 10).saturating_sub(count(&names)));
+        for (place, line) in wrap(&words, room, lines).into_iter().enumerate() {
+            text.line().push(Style::Plain, if place == 0 { line } else { format!("  {line}") });
+        }
+    }
+    if !without_debug.is_empty() {
+        let types = list_in_words(&Vec::from_iter(without_debug));
+        text.line().push(Style::Dim, cut(&format!("(#[derive(Debug)] shows the memory of {types})"), width));
+    }
+    text
+}
+
+/// The first and the last state of a node; `None` if it is down.
+fn states<'a>(changes: &[&'a Changed]) -> Option<(&'a Memory, &'a Memory)> {
+    let mut states = changes.iter().filter_map(|change| match change {
+        Changed::Memory(memory) => Some(Some(memory)),
+        Changed::Crashed { .. } => Some(None),
+        _ => None,
+    });
+    let first = states.next()?;
+    first.zip(states.next_back().unwrap_or(first))
+}
+
+fn changed_fields(first: &Memory, now: &str) -> Vec<String> {
+    let Some(state) = Struct::of(now) else { return vec![compact(now)] };
+    let before = if let Memory::Whole(text) = first { Struct::of(text) } else { None };
+    if before.as_ref().is_some_and(|before| before.name != state.name) {
+        return vec![without_inner_names(now)];
+    }
+    let changed = changes(&state, before);
+    if changed.is_empty() { vec!["the same as at its first boot".to_owned()] } else { changed }
+}
+
+/// The fields that differ from those `before`. A field with a long struct gives way to the fields of that.
+fn changes(state: &Struct, before: Option<Struct>) -> Vec<String> {
+    let told = |field: &&str| match field.split_once(": ").and_then(|(name, value)| Some((name, Struct::of(value)?))) {
+        Some((name, inner)) if count(&compact(field)) > 2 * LEAST_FIELD => {
+            let earlier =
+                before.iter().flat_map(|it| &it.fields).find_map(|it| it.strip_prefix(name)?.strip_prefix(": "));
+            let is_the_same_kind = |earlier: &Struct| earlier.name == inner.name;
+            let earlier = earlier.and_then(Struct::of).filter(is_the_same_kind);
+            let kind =
+                earlier.is_none().then(|| format!("{name}: {}", inner.name.rsplit('(').next().unwrap_or_default()));
+            kind.into_iter().chain(changes(&inner, earlier)).collect()
+        }
+        _ => vec![compact(field)],
+    };
+    state.fields.iter().filter(|field| before.as_ref().is_none_or(|it| it.lacks(field))).flat_map(told).collect()
+}
+
+fn on_the_disk(changes: &[&Changed]) -> Vec<String> {
+    let mut followed = Followed::default();
+    changes.iter().for_each(|change| _ = followed.follow(change));
+    let value = |(name, bytes)| format!("on its disk, {name} = {}", without_inner_names(disks::words(bytes)));
+    followed.disk.safe().named_values().map(value).collect()
+}
+
+/// The fields in about `room` characters. The longest ones are cut first.
+fn within(fields: &[String], room: usize) -> String {
+    let length = |most: usize| fields.iter().map(|field| count(field).min(most) + 2).sum::<usize>();
+    let most = (LEAST_FIELD..=room).rev().find(|most| length(*most) <= room).unwrap_or(LEAST_FIELD);
+    fields.iter().map(|field| cut(field, most)).collect::<Vec<_>>().join(", ").replace(char::is_control, " ")
+}

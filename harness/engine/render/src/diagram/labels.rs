@@ -1,0 +1,41 @@
+//! Long messages in few columns.
+
+use std::collections::BTreeMap;
+
+use super::layout::count;
+use super::rows::{Row, What};
+use super::values::{Struct, without_inner_names};
+
+fn label(what: &mut What) -> Option<&mut String> {
+    match what {
+        What::Message { label, .. } | What::Many { label, .. } | What::Mark { text: label, mark: '↻', .. } => {
+            Some(label)
+        }
+        _ => None,
+    }
+}
+
+/// In a message of more than `room` characters, the fields of inner structs lose their names.
+pub(super) fn without_names(rows: &mut [Row], room: usize) {
+    for label in rows.iter_mut().filter_map(|row| label(&mut row.what)).filter(|label| count(label) > room) {
+        *label = without_inner_names(label);
+    }
+}
+
+/// A message of more than `room` characters shows only the fields in which it differs from the last one of its kind
+/// above it, and `..` for the others. The rows that the story is about keep all their fields.
+pub(super) fn only_changes(rows: &mut [Row], room: usize) {
+    let mut last_of_its_kind: BTreeMap<String, String> = BTreeMap::new();
+    for row in rows {
+        let Some(label) = label(&mut row.what) else { continue };
+        let whole = without_inner_names(label);
+        let Some(now) = Struct::of(&whole) else { continue };
+        let before = last_of_its_kind.insert(now.name.to_owned(), whole.clone());
+        if let Some(before) = before.as_deref().and_then(Struct::of)
+            && count(label) > room
+            && !(row.focus || row.because)
+        {
+            *label = now.only(|field| before.lacks(field));
+        }
+    }
+}

@@ -5,10 +5,11 @@
 
 use explore::{Breach, Failure, Finding, Token};
 use render::View;
+use render::diagram::{Focus, held, in_sizes};
 use render::explain::plural;
 use render::page::Story;
 use report::text::sentence;
-use report::{CheckResult, CheckStatus, Counterexample, DRAWING_WIDTH};
+use report::{CheckResult, CheckStatus, Counterexample, DRAWING_WIDTH, Screen, Text};
 use sim::{EventId, Kind, Lane, Tone, Trace};
 
 use crate::stories::Stories;
@@ -30,7 +31,7 @@ pub struct Context<'a> {
 pub struct Medium<'a> {
     /// Where to keep the story as files, if anywhere.
     pub stories: Option<&'a Stories>,
-    /// How many columns a terminal has for drawings, if the story goes to a terminal. Pages keep the usual width.
+    /// How many columns a screen has for drawings, if a person is to read the story there. Pages keep the usual width.
     pub width: Option<usize>,
 }
 
@@ -117,20 +118,46 @@ fn no_evidence(need: &str) -> String {
     )
 }
 
-fn with_story(result: CheckResult, check: &str, context: &Context, breach: Breach, failure: Failure) -> CheckReport {
+/// Whether a breach is something that did not happen in time, and that the events before it explain.
+pub(crate) fn is_missed(breach: &Breach) -> bool {
+    breach.remark.as_ref().is_some_and(|remark| !remark.is_brief)
+}
+
+/// The diagram of a breach. For a screen, shorter ones follow.
+fn diagrams(context: &Context, breach: &Breach, trace: &Trace, width: usize) -> Vec<Text> {
+    if context.whole {
+        return vec![render::diagram(trace, &View { width, ..View::whole() })];
+    }
+    let mut view = View { focus: breach.focus, because: breach.because.to_vec(), width, ..View::default() };
+    if breach.remark.as_ref().is_some_and(|remark| remark.is_brief) {
+        view.max_rows = BRIEF_ROWS;
+    }
+    let least_rows = if context.medium.width.is_some() { BRIEF_ROWS } else { view.max_rows };
+    in_sizes(trace, &view, if is_missed(breach) { Focus::Missing } else { Focus::Happened }, least_rows)
+}
+
+fn screen(breach: &Breach, trace: &Trace, shorter_diagrams: Vec<Text>, width: usize) -> Screen {
+    const INDENT: usize = 2;
+    let deadline = breach.focus.filter(|_| is_missed(breach));
+    Screen {
+        promise: breach.promise.map(str::to_owned),
+        events: breach.focus.map_or(trace.len(), |focus| focus.0),
+        shorter_diagrams,
+        held: deadline.map_or_else(Text::default, |focus| held(trace, focus, width.saturating_sub(INDENT))),
+    }
+}
+
+fn with_story(
+    result: CheckResult,
+    check: &str,
+    context: &Context,
+    mut breach: Breach,
+    failure: Failure,
+) -> CheckReport {
+    // A request that waits for a paused node points at the event after it, and the run may end before that.
+    breach.because = breach.because.iter().copied().filter(|event| event.0 < failure.trace.len()).collect();
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
-    let view = if context.whole {
-        View { width, ..View::whole() }
-    } else {
-        let usual = View { focus: breach.focus, because: breach.because.to_vec(), width, ..View::default() };
-        if breach.remark.as_ref().is_some_and(|remark| remark.is_brief) {
-            View { max_rows: BRIEF_ROWS, ..usual }
-        } else {
-            usual
-        }
-    };
-    let is_missed = breach.remark.as_ref().is_some_and(|remark| !remark.is_brief);
-    let draw = if is_missed { render::diagram::of_a_miss } else { render::diagram };
+    let mut diagrams = diagrams(context, &breach, &failure.trace, width);
     let (exercise, check) = (context.exercise.to_owned(), check.to_owned());
     let token = Token { exercise, check, schedule: failure.schedule };
     let counterexample = Counterexample {
@@ -139,9 +166,13 @@ fn with_story(result: CheckResult, check: &str, context: &Context, breach: Breac
         actual: breach.actual.clone(),
         schedule: failure.entries,
         entries_before: failure.entries_before,
-        diagram: draw(&failure.trace, &view),
+        diagram: diagrams.remove(0),
         intervals: breach.intervals.as_ref().map(|intervals| intervals.drawn(width)),
         lesson: format!("{}#{}", context.chapter, context.exercise),
+        screen: context
+            .medium
+            .width
+            .map_or_else(Screen::default, |width| screen(&breach, &failure.trace, diagrams, width)),
     };
     let result = CheckResult { replay: Some(token.to_string()), counterexample: Some(counterexample), ..result };
     let kept = context.medium.stories.map(|stories| keep(stories, &result, context, &failure.trace, &breach));
@@ -165,7 +196,7 @@ fn keep(
     let intervals = breach.intervals.as_ref().map(|intervals| intervals.drawn(DRAWING_WIDTH));
     let story = Story {
         exercise: context.exercise,
-        promise: &sentence(&result.name),
+        promise: &sentence(result.promise()),
         verdict: match result.status {
             CheckStatus::Violated => "broken",
             CheckStatus::Panicked => "panicked",
@@ -194,7 +225,6 @@ pub use self::CheckReport as Told;
 #[cfg(test)]
 mod tests {
     use explore::RunId;
-    use report::Text;
 
     use super::*;
 
@@ -204,7 +234,8 @@ mod tests {
             let message = trace.send(nth * 1_000, Lane(1), Lane(5), "a label that is rather long, ".repeat(2));
             trace.receive(nth * 1_000, Lane(5), message);
         }
-        let schedule = RunId::Drawn { seed: 1, index: 0, crashes: Vec::new(), kept: None, digest: 0 };
+        let schedule =
+            RunId::Drawn { seed: 1, index: 0, crashes: Vec::new(), kept: None, digest: 0, lowered: Vec::new() };
         let failure = Failure { schedule, entries: Vec::new(), entries_before: 0, trace };
         let context =
             Context { chapter: "ch01", exercise: "toy", whole: false, medium: Medium { stories: None, width } };
@@ -235,5 +266,20 @@ mod tests {
         let drawn = diagram(&told(None, |failure| Finding::Panicked("oops".to_owned(), failure)));
         let last = drawn.lines().last().unwrap_or_default();
         assert!(last.contains("your code panics") && last.ends_with('◀'), "{drawn}");
+    }
+
+    #[test]
+    fn an_earlier_event_that_never_happened_is_left_out() {
+        let breach = Breach::new("wrong", "", "").at(EventId(39)).because(EventId(40));
+        assert!(diagram(&told(Some(78), |failure| Finding::Broken(breach, failure))).contains('◀'));
+    }
+
+    #[test]
+    fn only_a_story_for_a_screen_has_shorter_diagrams_and_names_its_promise() {
+        let breach = Breach::new("wrong", "", "").at(EventId(39)).of_promise("another").of_promise("a_third");
+        let [json, screen] = [None, Some(78)].map(|width| told(width, |it| Finding::Broken(breach.clone(), it)));
+        assert_eq!((json.promise(), screen.promise()), ("check", "another"));
+        assert_eq!(json.counterexample.unwrap().screen, Screen::default());
+        assert!(!screen.counterexample.unwrap().screen.shorter_diagrams.is_empty());
     }
 }

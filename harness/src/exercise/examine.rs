@@ -128,8 +128,8 @@ impl Check {
     fn failure_by_numbers(&self, token: &Token, at: &mut dyn FnMut(RunProgress)) -> Option<Finding> {
         let part = self.by_numbers(token);
         let mut whole = part.clone();
-        let RunId::Drawn { kept, .. } = &mut whole.schedule else { return None };
-        *kept = None;
+        let RunId::Drawn { kept, lowered, .. } = &mut whole.schedule else { return None };
+        (*kept, *lowered) = (None, Vec::new());
         let mut failure = |token| self.runs.replay(token, at).ok().filter(|found| !matches!(found, Finding::Holds));
         failure(&whole).and_then(|_| failure(&part))
     }
@@ -178,7 +178,8 @@ impl Check {
         match self.ran(exercise, ask, at) {
             Ok(mut ran) => {
                 at(RunProgress::Drawing);
-                if medium.stories.is_some() {
+                let is_missed = matches!(&ran.finding, Finding::Broken(breach, _) if tell::is_missed(breach));
+                if medium.stories.is_some() || is_missed && medium.width.is_some() {
                     let source = ran.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
                     source.inspect(exercise, &mut ran.finding, at);
                 }
@@ -196,8 +197,8 @@ impl Check {
         }
     }
 
-    /// Plays a failure once more for its page, and records what the nodes hold. This never changes the verdict. If the
-    /// run goes differently, for example because a `Debug` changes something, the page is made without the record.
+    /// Plays a failure once more, and records what the nodes hold. This never changes the verdict. If the
+    /// run goes differently, for example because a `Debug` changes something, the story is told without the record.
     fn inspect(&self, exercise: &Exercise, finding: &mut Finding, at: &mut dyn FnMut(RunProgress)) {
         let (focus, failure) = match finding {
             Finding::Broken(breach, failure) => (breach.focus, failure),

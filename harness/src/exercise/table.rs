@@ -39,6 +39,7 @@ pub struct Spec<W: World> {
     pub(super) extremes: Vec<Scenario<W::Setup, W::Entry>>,
     pub(super) searches: Vec<Search>,
     pub(super) played: Option<Judge<W::Seen>>,
+    pub(super) holds_in_any_run: bool,
     pub(super) is_timed: bool,
     last: Added,
 }
@@ -65,6 +66,7 @@ pub fn promise<W: World>(name: &'static str, rule: Judge<W::Seen>, needs: &'stat
         extremes,
         searches,
         played: None,
+        holds_in_any_run: false,
         is_timed: false,
         last: Added::Nothing,
     }
@@ -161,8 +163,9 @@ impl<X: Workload> Spec<Clients<X>> {
     }
 
     /// Says that the rule holds whatever a player does, so that it also judges [plays](crate::processes::Playground).
+    /// A run that breaks it is also shrunk to fewer nodes and shorter times.
     pub fn played(self) -> Self {
-        Spec { played: Some(self.rule), ..self }
+        Spec { played: Some(self.rule), holds_in_any_run: true, ..self }
     }
 
     /// Gives the part of the rule that holds whatever a player does.

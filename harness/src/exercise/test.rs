@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use explore::{Detail, Evidence, Experiment, Finding, Options, Plan, RunProgress, Token, TokenError, Trial};
+use explore::{
+    Detail, Evidence, Experiment, Finding, Lowered, Options, Plan, Quantity, RunProgress, Token, TokenError, Trial,
+};
 use rand::{RngExt, SeedableRng};
 use sim::crash_point::CrashPoint;
 use sim::{Choice, Random};
@@ -25,6 +27,8 @@ pub(crate) struct Test<W: World> {
     /// The generator of each row.
     draws: Vec<Box<table::Generator<W>>>,
     extremes: Vec<Extreme<W>>,
+    /// Whether right code keeps the rule at any times, and not only in the schedules that were written for it.
+    holds_in_any_run: bool,
 }
 
 impl<W: World> Test<W> {
@@ -34,9 +38,18 @@ impl<W: World> Test<W> {
     ///
     /// If two scenarios have the same indices, or the numbered runs have no scenario.
     pub fn new(world: Arc<W>, spec: Spec<W>) -> Self {
-        let Spec { name, rule, needs, numbered, rows, draws, extremes, .. } = spec;
+        let Spec { name, rule, needs, numbered, rows, draws, extremes, holds_in_any_run, .. } = spec;
         let others: Vec<_> = extremes.iter().map(|it| (it.name, it.first_index())).collect();
-        Test { world, name, rule, needs, numbering: Numbering::new(name, numbered, rows, &others), draws, extremes }
+        Test {
+            world,
+            name,
+            rule,
+            needs,
+            numbering: Numbering::new(name, numbered, rows, &others),
+            draws,
+            extremes,
+            holds_in_any_run,
+        }
     }
 
     fn extreme_at(&self, index: u64) -> Option<(&Extreme<W>, u64)> {
@@ -103,6 +116,15 @@ impl<W: World> Experiment for Test<W> {
 
     fn crash(&self, plan: &Plan<W::Setup, W::Entry>, point: CrashPoint) -> Option<W::Entry> {
         self.world.crash(self.name, plan, point)
+    }
+
+    fn lowered(&self, plan: &Plan<W::Setup, W::Entry>, number: Lowered) -> Option<Plan<W::Setup, W::Entry>> {
+        let may_change = self.holds_in_any_run || matches!(number.what, Quantity::Count | Quantity::Values);
+        may_change.then(|| self.world.lowered(plan, number)).flatten()
+    }
+
+    fn start_ms(&self, entry: &W::Entry) -> Option<u64> {
+        self.world.start_ms(entry)
     }
 
     fn digest(&self, plan: &Plan<W::Setup, W::Entry>) -> u32 {

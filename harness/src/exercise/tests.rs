@@ -63,7 +63,8 @@ fn needs_12_and_34(lost: &[u64]) -> bool {
 }
 
 fn token(index: u64, place: usize, digest: u32) -> Token {
-    let schedule = RunId::Drawn { seed: 7, index, crashes: Vec::new(), kept: Some(vec![place]), digest };
+    let schedule =
+        RunId::Drawn { seed: 7, index, crashes: Vec::new(), kept: Some(vec![place]), digest, lowered: Vec::new() };
     Token { exercise: "toy".into(), check: "survives".into(), schedule }
 }
 

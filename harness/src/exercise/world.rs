@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use explore::{Evidence, Plan, Verdict};
+use explore::{Evidence, Lowered, Plan, Verdict};
 use sim::Choice;
 use sim::crash_point::CrashPoint;
 
@@ -29,6 +29,21 @@ pub trait World: Send + Sync + 'static {
 
     /// The entry for one more crash in this schedule, if the promise of this name must still hold with it.
     fn crash(&self, _promise: &str, _plan: &Plan<Self::Setup, Self::Entry>, _point: CrashPoint) -> Option<Self::Entry> {
+        None
+    }
+
+    /// The schedule with one number made smaller, if it has that number. Right code has to pass it too. Other numbers
+    /// than counts and values are asked for only by promises that hold [whatever a player does](super::table::Spec::played).
+    fn lowered(
+        &self,
+        _plan: &Plan<Self::Setup, Self::Entry>,
+        _number: Lowered,
+    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+        None
+    }
+
+    /// When an entry begins, in milliseconds, if it says so. A story lists its steps in that order.
+    fn start_ms(&self, _entry: &Self::Entry) -> Option<u64> {
         None
     }
 

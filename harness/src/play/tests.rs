@@ -268,7 +268,7 @@ fn every_act_survives_being_written_in_a_token() {
     ];
     assert_eq!(acts.each_ref().map(Act::name), report::play::ACTS);
     let moves = (0..).zip(acts).map(|(place, act)| Move { at_us: place / 2 * 1_234, act }).collect();
-    let play = Play { start: Some(failure(&free).parse().unwrap()), moves, until_ms: 99 };
+    let play = Play { start: Some(format!("{}.c1_20-n0_3", failure(&free)).parse().unwrap()), moves, until_ms: 99 };
     let token = token::write(&free, &play, "told_once").to_string().parse().unwrap();
     assert_eq!(token::read(&free, &token), Ok(play));
 }

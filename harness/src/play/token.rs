@@ -5,12 +5,13 @@
 //! - `P`: a digest of the data of the exercise's fault-free schedule and menus. With other ones, the same
 //!   moves would mean another run.
 //! - `S`, if the play begins with a generated schedule: the index of its check, its seed, number and digest, and the
-//!   numbers of added crashes. Then `K`, if not all entries count: the entries that do.
+//!   numbers of added crashes. Then `K`, if not all entries count: the entries that do. Then `N` for each number
+//!   that was made smaller: its letter, its place and its value.
 //! - `U`: the end of the run, in milliseconds.
 //! - Any other letter: a move. It has the microseconds since the previous move, and then its arguments.
 
 use explore::token::{crash_numbers, crashes_of};
-use explore::{RunId, Token, TokenError};
+use explore::{Lowered, Quantity, RunId, Token, TokenError};
 use report::play::{Act, Move};
 
 use super::{Play, released};
@@ -29,10 +30,13 @@ fn digest(exercise: &Exercise) -> u64 {
 /// The token of a play, to be judged by that check.
 pub(super) fn write(exercise: &Exercise, play: &Play, check: &str) -> Token {
     let mut parts = vec![('P', vec![digest(exercise)])];
-    if let Some(Token { check, schedule: RunId::Drawn { seed, index, crashes, kept, digest }, .. }) = &play.start {
+    if let Some(Token { check, schedule: RunId::Drawn { seed, index, crashes, kept, digest, lowered }, .. }) =
+        &play.start
+    {
         let place = exercise.checks.iter().position(|one| one.name == check).expect("a check has drawn it");
         parts.push(('S', [vec![place as u64, *seed, *index, (*digest).into()], crash_numbers(crashes)].concat()));
         parts.extend(kept.iter().map(|kept| ('K', kept.iter().map(|place| *place as u64).collect())));
+        parts.extend(lowered.iter().map(|it| ('N', vec![letter_in_base_36(it.what), it.place as u64, it.to])));
     }
     parts.push(('U', vec![play.until_ms]));
     let mut last_us = 0;
@@ -51,6 +55,10 @@ pub(super) fn write(exercise: &Exercise, play: &Play, check: &str) -> Token {
 fn base_36(number: u64) -> String {
     let digit = char::from_digit((number % 36) as u32, 36).expect("it is less than 36");
     if number < 36 { digit.to_string() } else { format!("{}{digit}", base_36(number / 36)) }
+}
+
+fn letter_in_base_36(what: Quantity) -> u64 {
+    what.letter().to_digit(36).expect("it is a letter").into()
 }
 
 fn spelled(act: &Act) -> (char, Vec<u32>) {
@@ -111,11 +119,15 @@ pub(super) fn read(exercise: &Exercise, token: &Token) -> Result<Play, TokenErro
                 let check = exercise.checks.get(place as usize).ok_or_else(malformed)?.name.to_owned();
                 let digest = u32::try_from(digest).map_err(|_| malformed())?;
                 let crashes = crashes_of(crashes).ok_or_else(malformed)?;
-                let schedule = RunId::Drawn { seed, index, crashes, kept: None, digest };
+                let schedule = RunId::Drawn { seed, index, crashes, kept: None, digest, lowered: Vec::new() };
                 *start = Some(Token { exercise: token.exercise.clone(), check, schedule });
             }
             ('K', places, Some(Token { schedule: RunId::Drawn { kept, .. }, .. })) => {
                 *kept = Some(places.iter().map(|place| *place as usize).collect());
+            }
+            ('N', &[letter, place, to], Some(Token { schedule: RunId::Drawn { lowered, .. }, .. })) => {
+                let what = Quantity::ALL.into_iter().find(|what| letter_in_base_36(*what) == letter);
+                lowered.push(Lowered { what: what.ok_or_else(malformed)?, place: place as usize, to });
             }
             ('U', [until_ms], _) => play.until_ms = *until_ms,
             (_, [after_us, named @ ..], _) => {

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use explore::Lowered;
 use rand::{RngExt, SeedableRng};
 use sim::crash_point::CrashPoint;
 use sim::host::Host;
@@ -61,6 +62,14 @@ impl<X: Workload> Cluster for Clients<X> {
         let crashes = || schedule.entries.iter().map(|entry| entry.crashes(schedule.setup.nodes)).sum::<u64>();
         let is_allowed = X::DURABLE.contains(&promise) && point.node.index() < schedule.setup.nodes;
         (is_allowed && crashes() < X::most_crashes(&schedule.setup, point.node)).then(|| Entry::Fault(point.into()))
+    }
+
+    fn lowered(&self, schedule: &Schedule<X>, number: Lowered) -> Option<Schedule<X>> {
+        super::smaller::lowered::<X>(schedule.clone(), number)
+    }
+
+    fn start_ms(&self, entry: &Entry<X::Ask>) -> Option<u64> {
+        super::smaller::start_ms(entry)
     }
 
     fn digest(&self, schedule: &Schedule<X>) -> u32 {

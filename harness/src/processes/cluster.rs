@@ -7,7 +7,7 @@
 
 use std::fmt;
 
-use explore::{Breach, Evidence, Plan};
+use explore::{Breach, Evidence, Lowered, Plan};
 use sim::crash_point::CrashPoint;
 use sim::host::Host;
 use sim::remote::NodeServer;
@@ -62,6 +62,21 @@ pub trait Cluster: Send + Sync + 'static {
         None
     }
 
+    /// The schedule with one number made smaller, if it has that number. Right code has to pass it too. Other numbers
+    /// than counts and values are asked for only by promises that hold [whatever a player does](exercise::table::Spec::played).
+    fn lowered(
+        &self,
+        _plan: &Plan<Self::Setup, Self::Entry>,
+        _number: Lowered,
+    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+        None
+    }
+
+    /// When an entry begins, in milliseconds, if it says so. A story lists its steps in that order.
+    fn start_ms(&self, _entry: &Self::Entry) -> Option<u64> {
+        None
+    }
+
     /// Identifies a schedule in a token. By default that is done by its words; [`Plan::digest`] outlives a rewording.
     fn digest(&self, plan: &Plan<Self::Setup, Self::Entry>) -> u32 {
         explore::token::digest(plan)
@@ -88,6 +103,14 @@ impl<C: Cluster> exercise::World for C {
 
     fn crash(&self, promise: &str, plan: &Plan<C::Setup, C::Entry>, point: CrashPoint) -> Option<C::Entry> {
         Cluster::crash(self, promise, plan, point)
+    }
+
+    fn lowered(&self, plan: &Plan<C::Setup, C::Entry>, number: Lowered) -> Option<Plan<C::Setup, C::Entry>> {
+        Cluster::lowered(self, plan, number)
+    }
+
+    fn start_ms(&self, entry: &C::Entry) -> Option<u64> {
+        Cluster::start_ms(self, entry)
     }
 
     fn digest(&self, plan: &Plan<C::Setup, C::Entry>) -> u32 {

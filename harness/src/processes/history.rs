@@ -138,6 +138,25 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     /// Whether [`Sends::bytes`] is wanted. It costs the encoding of every message.
     const WEIGHS_MESSAGES: bool = false;
 
+    /// Whether shrinking may leave out the last repetitions of a request or a fault. It may not if a rule divides by the
+    /// number of requests, or expects progress that needs more of them.
+    const FEWER_REPETITIONS: bool = false;
+
+    /// The numbers of nodes to which a failing run may be shrunk. Name some only if all nodes are alike, and neither a
+    /// request nor [`Extra`](Workload::Extra) refers to a node.
+    const FEWER_NODES: &[usize] = &[];
+
+    /// The ids or values in a request that may be replaced by smaller ones, if equal ones stay equal and all keep their
+    /// order.
+    fn values(_ask: &mut Self::Ask) -> Vec<&mut u64> {
+        Vec::new()
+    }
+
+    /// The number in a request that says how often something is done, if any lower one may replace it.
+    fn count(_ask: &mut Self::Ask) -> Option<&mut u64> {
+        None
+    }
+
     /// The contract's limit for the crashes of this node. No [further crash](Workload::DURABLE) of it is added to a
     /// schedule that has as many at all nodes together, so the limit may also be one for the whole run.
     fn most_crashes(_run: &Run<Self::Extra>, _node: NodeId) -> u64 {

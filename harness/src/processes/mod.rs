@@ -6,6 +6,7 @@
 //! - `script`: builds a schedule within the [`Limits`] of a contract ([`Script`]).
 //! - [`variety`]: networks and wall clocks that every random schedule should draw.
 //! - [`extremes`]: faults that are repeated, as long as allowed, or of any length.
+//! - `smaller`: the numbers of a schedule that shrinking may lower.
 //! - `witness`: the earlier fact that a breach contradicts.
 //! - `aimed`: entries whose target, such as the leader, is chosen during the run ([`Aimed`]).
 //! - `clients`: plays a schedule ([`Clients`]). Most exercises need no other world.
@@ -26,6 +27,7 @@ mod history;
 pub mod linearizable;
 mod playground;
 mod script;
+mod smaller;
 mod steered;
 #[cfg(test)]
 mod tests;

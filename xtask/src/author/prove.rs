@@ -171,6 +171,7 @@ pub fn prove(
     let fates = fates(context, turn, &specimens, effort, meter)?;
     let judged = |collection: &Collection<'_>| {
         let mut proven = judge::exercise(collection, &fates);
+        judge::measure_stories(context, &mut proven);
         let contract = Contract::read(&context.root, &collection.chapter.id, &proven.id);
         proven.problems.extend(stages::problems(collection, &contract, &fates));
         let its = released.iter().filter(|it| it.guest.exercise == proven.id);
@@ -316,6 +317,7 @@ fn job(
         _ => None,
     };
     let witnesses = witnesses.iter().flat_map(|name| ["--witness".to_owned(), (*name).to_owned()]);
+    let width = (seed == 1).then(|| ["--width".to_owned(), grade::drawing_width(&context.plain()).to_string()]);
     Job {
         program: program.to_owned(),
         exercise: specimen.guest.name.clone(),
@@ -325,6 +327,7 @@ fn job(
         // search with another.
         options: (["--seed".to_owned(), seed.to_string()].into_iter())
             .chain((seed > 1 && specimen.mutant().is_none()).then(|| "--drawn".to_owned()))
+            .chain(width.into_iter().flatten())
             .chain(witnesses)
             .collect(),
         budget: context.course.budget,

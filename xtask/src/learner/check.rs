@@ -53,7 +53,7 @@ fn request<'c>(context: &Context, args: &CheckArgs, selection: Selection<'c>, so
         stops: !args.all && !args.json,
         seed: args.seed,
         stories: stories::folder(context, &source, args.stories.as_deref()),
-        width: grade::drawing_width(context).filter(|_| !args.json),
+        width: (!args.json).then(|| grade::drawing_width(context)),
         ..Request::new(selection, source)
     }
 }

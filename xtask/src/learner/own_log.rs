@@ -28,7 +28,7 @@ pub fn run(context: &Context, args: &CheckArgs, selection: &Selection<'_>, sourc
     let grade = |target: String, own_log| -> Result<Summary, Failure> {
         let selection = target::select(&context.course, &[target])?;
         let (source, deep, seed) = (source.clone(), args.deep, args.seed);
-        let width = grade::drawing_width(context).filter(|_| !args.json);
+        let width = (!args.json).then(|| grade::drawing_width(context));
         let request =
             Request { selection, source, deep, stops: false, seed, own_log, replay: None, stories: None, width };
         let summary = grade::grade(context, &request, &meter)?;

@@ -17,7 +17,8 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let source = Source::asked(args.root.as_deref(), args.solutions)?;
     let stories = stories::folder(context, &source, None);
     let (own_log, replay) = (args.log.is_some(), Some(token.to_owned()));
-    let width = grade::drawing_width(context);
+    // A whole run does not fit a screen anyway.
+    let width = Some(context.paint.columns().map_or(report::DRAWING_WIDTH, |_| grade::drawing_width(context)));
     let request = Request { own_log, replay, stories, width, ..Request::new(selection, source) };
     let meter = Meter::new();
     let summary = grade::grade(context, &request, &meter)?;

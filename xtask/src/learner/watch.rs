@@ -469,6 +469,6 @@ fn request<'c>(context: &'c Context, targets: &[String]) -> Result<Request<'c>, 
         own_log: false,
         replay: None,
         stories,
-        width: grade::drawing_width(context),
+        width: Some(grade::drawing_width(context)),
     })
 }

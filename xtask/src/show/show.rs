@@ -1,9 +1,9 @@
 //! How results look to a person.
 //!
-//! A run answers two questions: where do I stand, and what do I do next. So it tells one story, the one with the fewest
-//! faults. A learner who names an exercise without stages also gets a sentence about each other broken promise.
+//! A run answers two questions: where do I stand, and what do I do next. So it tells one story, the shortest.
+//! A learner who names an exercise without stages also gets a sentence about each other broken promise.
 //!
-//! - `stage`: the stage at hand; `story`: one broken promise; `next`: the way on.
+//! - `stage`: the stage at hand; `story`: one broken promise; `size`: whether it fits a screen; `next`: the way on.
 
 use std::fmt::Write as _;
 
@@ -11,15 +11,17 @@ use report::text::sentence;
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, StageResult, Style, Summary};
 
 use crate::course::Exercise;
-use crate::grade::{self, Request};
+use crate::grade::{self, PIPE_COLUMNS, Request};
 pub use crate::progress::Standing;
 use crate::typeset::render;
 use crate::{Context, Paint, unwritten, wrap};
 
 mod next;
+mod size;
 mod stage;
 mod story;
 
+pub use size::{MOST_STEPS, Measured};
 pub use stage::StageView;
 pub use story::story;
 
@@ -166,7 +168,7 @@ fn state(paint: Paint, exercise: &ExerciseResult) -> String {
     }
 }
 
-/// Each promise of an exercise with its verdict, the whole story with the fewest faults, and a sentence about each of
+/// Each promise of an exercise with its verdict, the shortest story, and a sentence about each of
 /// the others. They often break for the same reason, and nobody reads a dozen stories at once.
 pub fn details(context: &Context, exercise: &ExerciseResult) -> String {
     let paint = context.paint;
@@ -199,19 +201,19 @@ pub fn details(context: &Context, exercise: &ExerciseResult) -> String {
     out
 }
 
-/// The promise whose story is worth telling. Of the promises that were seen to break, it is the one that needs the
-/// fewest faults, because often they all break for the same reason. Otherwise it is the first that isn't kept. A
+/// The promise whose story is worth telling. Of the promises that were seen to break, it is the one with the
+/// shortest story, because often they all break for the same reason. Otherwise it is the first that isn't kept. A
 /// promise without a verdict is often only a side effect of another broken one. Only the first stage that fails counts.
 fn most_telling(exercise: &ExerciseResult) -> Option<&CheckResult> {
     // A panic is often caused by the bug that another promise is about.
-    let faults = |check: &&CheckResult| {
-        let faults = check.counterexample.as_ref().map_or(usize::MAX, |example| example.schedule.len());
-        (faults, check.status == CheckStatus::Panicked)
+    let length = |check: &&CheckResult| {
+        let example = check.counterexample.as_ref();
+        (example.map_or(u64::MAX, story::length), check.status == CheckStatus::Panicked)
     };
     let stage = exercise.stages.iter().find(|stage| !stage.passed);
     let is_at_hand = |check: &&CheckResult| stage.is_none_or(|stage| stage.checks.contains(&check.name));
     let open = || exercise.checks.iter().filter(is_at_hand).filter(|check| tells_something(check));
-    open().filter(|check| check.status != CheckStatus::Undecided).min_by_key(faults).or_else(|| open().next())
+    open().filter(|check| check.status != CheckStatus::Undecided).min_by_key(length).or_else(|| open().next())
 }
 
 /// What one can take in between two saves: one story, and then each promise with its verdict. The story is first,

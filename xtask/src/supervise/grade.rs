@@ -24,7 +24,7 @@ mod stop;
 pub(crate) use build::WARNINGS;
 pub use jobs::{cores, misbuilt, parallel, run_all};
 use read::{Chapters, Entry};
-pub use request::{Request, drawing_width};
+pub use request::{PIPE_COLUMNS, Request, drawing_width};
 pub use results::{checked, stages, unchecked};
 
 /// Grades what was asked for.

@@ -19,6 +19,7 @@ fn prove_says_whether_the_change_of_a_survivor_ever_runs() {
     checkout.write(&format!("{specimens}/mutants.toml"), mutants.concat());
     let said = checkout.run(&["prove", "lamport_clock", "--seeds", "1"]).exits(1).stdout;
     assert!(said.contains("mutant `reset_by_a_timer`: that check never runs the statement"), "{said}");
+    assert!(!said.contains("Stories with more than"), "{said}");
     assert!(said.contains("mutant `hasty`: that check runs the statement"), "{said}");
 }
 
@@ -32,4 +33,21 @@ fn a_new_exercise_is_listed_everywhere_and_has_the_stages_of_its_original() {
     assert_eq!(checkout.run(&["stubs", "--check"]).status, Some(0));
     let lesson = checkout.run(&["lesson", "my_idea/2"]).stdout;
     assert!(lesson.contains("Stage 2") && lesson.contains("cargo xtask check my_idea/"), "{lesson}");
+}
+
+#[test]
+fn prove_lists_a_story_of_many_steps() {
+    let (checkout, room) = (Checkout::fresh(), "harness/ch02/src/lamport_clock");
+    let mutants = checkout.read(&format!("{room}/specimens/mutants.toml"));
+    let mutant = |name: &str| {
+        let entry = mutants.split("[[mutant]]").find(|entry| entry.contains(&format!("name = \"{name}\"")));
+        format!("[[mutant]]{}", entry.expect("there is such a mutant"))
+    };
+    std::fs::remove_dir_all(checkout.root.join(room).join("specimens/variants")).expect("the copy is ours");
+    checkout.write(
+        &format!("{room}/specimens/mutants.toml"),
+        mutant("a_message_from_many_lives_ago_is_dropped") + &mutant("the_greater_time_without_a_tick"),
+    );
+    let said = checkout.run(&["prove", "lamport_clock", "--seeds", "1"]).exits(1).stdout;
+    assert!(said.contains("Stories with more than 8 steps, 50 lines or 80 columns: 1\n  lamport_clock: a_message_from_many_lives_ago_is_dropped ("), "{said}");
 }

@@ -8,8 +8,8 @@ use sim::crash_point::CrashPoint;
 use sim::{Choice, Trace};
 
 use crate::follow_up::{FollowUp, FollowUps};
+use crate::least::{Part, least};
 use crate::plan::Plan;
-use crate::shrink::shrink;
 use crate::token::{RunId, Token, TokenError, digest};
 use crate::trial::{Breach, Detail, Evidence, Experiment, Outcome, RunProgress, Trial};
 
@@ -31,10 +31,6 @@ impl Default for Options {
 }
 
 const DEEP_FACTOR: u64 = 50;
-
-/// The total cost allowed for the runs of one shrinking. It matters when each run is endless and has to be stopped. The
-/// reported schedule may then not be minimal.
-const SHRINKING_COST: u64 = 300_000;
 
 impl Options {
     /// How many schedules to run, if a normal check runs `normal`.
@@ -104,7 +100,14 @@ impl Nth {
     }
 
     pub fn named(&self, kept: Option<Vec<usize>>, digest: u32) -> RunId {
-        RunId::Drawn { seed: self.seed, index: self.index, crashes: self.crashes.clone(), kept, digest }
+        RunId::Drawn {
+            seed: self.seed,
+            index: self.index,
+            crashes: self.crashes.clone(),
+            kept,
+            digest,
+            lowered: Vec::new(),
+        }
     }
 
     /// Added crashes don't count: a token spells them out.
@@ -234,17 +237,13 @@ pub fn replay<X: Experiment>(
     token: &Token,
     mut at: impl FnMut(RunProgress),
 ) -> Result<Finding, TokenError> {
-    let (nth, plan, kept) = meant(experiment, token)?;
-    let trial = experiment.run(nth.choice, &subset(&plan, &kept), Detail::Story);
-    Ok(told(experiment, &nth, &plan, kept, trial, &mut at))
+    Ok(meant(experiment, token)?.told(&mut at))
 }
 
 /// Whether the promise is kept in the schedule of a token. If it is not, or if there is no such schedule, [`replay`]
 /// says why.
 pub fn is_kept<X: Experiment>(experiment: &X, token: &Token) -> bool {
-    meant(experiment, token).is_ok_and(|(nth, plan, kept)| {
-        experiment.run(nth.choice, &subset(&plan, &kept), Detail::Verdict).outcome == Outcome::Kept
-    })
+    meant(experiment, token).is_ok_and(|case| case.run(Detail::Verdict).outcome == Outcome::Kept)
 }
 
 /// A schedule of an experiment, and the source of all randomness in its run.
@@ -256,7 +255,7 @@ pub type Drawn<X> = (Choice, Plan<<X as Experiment>::Setup, <X as Experiment>::E
 ///
 /// If this version of the course generates a different schedule than the token was made from.
 pub fn plan_of<X: Experiment>(experiment: &X, token: &Token) -> Result<Drawn<X>, TokenError> {
-    meant(experiment, token).map(|(nth, plan, kept)| (nth.choice, subset(&plan, &kept)))
+    meant(experiment, token).map(|case| (case.choice, case.plan))
 }
 
 /// The name of the schedule with this number, and how many entries it has.
@@ -271,11 +270,55 @@ pub fn digest_of<X: Experiment>(experiment: &X, check: &str, seed: u64, index: u
     Nth::new(seed, check, index).digest(experiment)
 }
 
-/// A schedule as it was generated, and the indices of the entries that count.
-type Meant<X> = (Nth, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>, Vec<usize>);
+/// A part of a generated schedule, ready to be run and reported.
+struct Case<'a, X: Experiment> {
+    experiment: &'a X,
+    choice: Choice,
+    plan: Plan<X::Setup, X::Entry>,
+    name: RunId,
+    entries_before: usize,
+}
 
-fn meant<X: Experiment>(experiment: &X, token: &Token) -> Result<Meant<X>, TokenError> {
-    let RunId::Drawn { seed, index, crashes, kept, digest: drawn } = &token.schedule else {
+impl<'a, X: Experiment> Case<'a, X> {
+    /// `None` if `whole` has no such part.
+    fn new(experiment: &'a X, nth: &Nth, whole: &Plan<X::Setup, X::Entry>, part: Part) -> Option<Self> {
+        let (plan, entries_before) = (part.of(experiment, whole)?, whole.entries.len());
+        let Nth { seed, index, ref crashes, choice } = *nth;
+        let kept = Some(part.kept).filter(|kept| kept.len() < entries_before);
+        let (crashes, digest) = (crashes.clone(), nth.digest(experiment));
+        let name = RunId::Drawn { seed, index, crashes, kept, digest, lowered: part.lowered };
+        Some(Case { experiment, choice, plan, name, entries_before })
+    }
+
+    fn run(&self, detail: Detail) -> Trial {
+        self.experiment.run(self.choice, &self.plan, detail)
+    }
+
+    /// The finding for this run, which is made twice.
+    fn told(&self, at: &mut dyn FnMut(RunProgress)) -> Finding {
+        let trial = self.run(Detail::Story);
+        at(RunProgress::Story);
+        let again = self.run(Detail::Story);
+        if !again.outcome.same_kind(&trial.outcome) || again.trace.fingerprint() != trial.trace.fingerprint() {
+            return Finding::NotDeterministic(self.failure(trial.trace));
+        }
+        Finding::of(trial.outcome, self.failure(trial.trace))
+    }
+
+    fn not_deterministic(&self) -> Finding {
+        Finding::NotDeterministic(self.failure(self.run(Detail::Story).trace))
+    }
+
+    fn failure(&self, trace: Trace) -> Failure {
+        let mut entries: Vec<&X::Entry> = self.plan.entries.iter().collect();
+        entries.sort_by_key(|entry| self.experiment.start_ms(entry).unwrap_or(u64::MAX));
+        let entries = entries.into_iter().map(ToString::to_string).collect();
+        Failure { entries, schedule: self.name.clone(), entries_before: self.entries_before, trace }
+    }
+}
+
+fn meant<'a, X: Experiment>(experiment: &'a X, token: &Token) -> Result<Case<'a, X>, TokenError> {
+    let RunId::Drawn { seed, index, crashes, kept, digest: drawn, lowered } = &token.schedule else {
         return Err(TokenError::OtherVersion);
     };
     let nth = Nth { crashes: crashes.clone(), ..Nth::new(*seed, &token.check, *index) };
@@ -284,10 +327,7 @@ fn meant<X: Experiment>(experiment: &X, token: &Token) -> Result<Meant<X>, Token
         return Err(TokenError::OtherVersion);
     }
     let kept = kept.clone().unwrap_or_else(|| (0..plan.entries.len()).collect());
-    if kept.iter().any(|place| *place >= plan.entries.len()) {
-        return Err(TokenError::OtherVersion);
-    }
-    Ok((nth, plan, kept))
+    Case::new(experiment, &nth, &plan, Part { kept, lowered: lowered.clone() }).ok_or(TokenError::OtherVersion)
 }
 
 /// Whether a run that kept its promise is repeated to check that it is deterministic: the first, the 9th, the 65th, and
@@ -313,73 +353,21 @@ fn judge<X: Experiment>(
     if !(failed || is_repeated) {
         return None;
     }
-    let all: Vec<usize> = (0..plan.entries.len()).collect();
+    let case = |part| Case::new(experiment, nth, plan, part).expect("it is a part of this schedule");
     let again = experiment.run(nth.choice, plan, Detail::Verdict);
     at(RunProgress::Aside);
     if !again.outcome.same_kind(&trial.outcome) || again.trace.fingerprint() != trial.trace.fingerprint() {
-        let told = experiment.run(nth.choice, plan, Detail::Story);
-        return Some(Finding::NotDeterministic(failure(experiment, nth, plan, all, told.trace)));
+        return Some(case(Part::all(plan.entries.len())).not_deterministic());
     }
     if !failed {
         return None;
     }
-    let mut spent = 0;
-    let fails = |kept: &[usize]| {
-        if spent > SHRINKING_COST {
-            return false;
-        }
-        let trial = experiment.run(nth.choice, &subset(plan, kept), Detail::Verdict);
-        spent += trial.cost;
-        at(RunProgress::Aside);
-        trial.outcome.same_kind(&again.outcome)
-    };
-    let kept = shrink(plan.entries.len(), fails);
-    let least = experiment.run(nth.choice, &subset(plan, &kept), Detail::Story);
-    let finding = told(experiment, nth, plan, kept.clone(), least, at);
-    Some(match finding {
+    let least = case(least(experiment, nth.choice, plan, &again, at));
+    Some(match least.told(at) {
         // Code that fails twice and then passes is not correct: it keeps state between runs.
-        Finding::Holds => {
-            let again = experiment.run(nth.choice, &subset(plan, &kept), Detail::Story);
-            Finding::NotDeterministic(failure(experiment, nth, plan, kept, again.trace))
-        }
+        Finding::Holds => least.not_deterministic(),
         finding => finding,
     })
-}
-
-fn told<X: Experiment>(
-    experiment: &X,
-    nth: &Nth,
-    plan: &Plan<X::Setup, X::Entry>,
-    kept: Vec<usize>,
-    trial: Trial,
-    at: &mut dyn FnMut(RunProgress),
-) -> Finding {
-    at(RunProgress::Story);
-    let again = experiment.run(nth.choice, &subset(plan, &kept), Detail::Story);
-    let failure = failure(experiment, nth, plan, kept, trial.trace);
-    if !again.outcome.same_kind(&trial.outcome) || again.trace.fingerprint() != failure.trace.fingerprint() {
-        return Finding::NotDeterministic(failure);
-    }
-    Finding::of(trial.outcome, failure)
-}
-
-fn failure<X: Experiment>(
-    experiment: &X,
-    nth: &Nth,
-    plan: &Plan<X::Setup, X::Entry>,
-    kept: Vec<usize>,
-    trace: Trace,
-) -> Failure {
-    Failure {
-        entries: kept.iter().map(|place| plan.entries[*place].to_string()).collect(),
-        schedule: nth.named((kept.len() < plan.entries.len()).then_some(kept), nth.digest(experiment)),
-        entries_before: plan.entries.len(),
-        trace,
-    }
-}
-
-fn subset<S: Clone, E: Clone>(plan: &Plan<S, E>, kept: &[usize]) -> Plan<S, E> {
-    Plan { setup: plan.setup.clone(), entries: kept.iter().map(|place| plan.entries[*place].clone()).collect() }
 }
 
 #[cfg(test)]

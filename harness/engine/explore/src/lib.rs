@@ -2,7 +2,7 @@
 //!
 //! - [`examine`]: tests one promise and returns the result ([`Finding`]).
 //! - `follow_up`: runs schedules again, with a crash where the code under test does something new with its disk.
-//! - [`shrink`]: removes entries from a failing schedule until no more can be removed.
+//! - [`shrink`]: removes entries from a failing schedule until no more can be removed; `least`: then lowers its numbers.
 //! - [`token`]: a failing schedule as a short text that runs it again; [`data`]: the digest in it.
 //! - [`property`]: tests plain functions, with generated values instead of schedules.
 //!
@@ -11,6 +11,7 @@
 pub mod data;
 mod examine;
 mod follow_up;
+mod least;
 mod plan;
 pub mod property;
 pub mod shrink;
@@ -22,6 +23,7 @@ pub use examine::{
     probe, replay,
 };
 pub use plan::Plan;
+pub use report::token::{Lowered, Quantity};
 pub use token::{RunId, Token, TokenError};
 pub use trial::{Breach, Detail, Evidence, Experiment, Intervals, Outcome, Remark, RunProgress, Trial, Verdict};
 

@@ -7,7 +7,7 @@ use crate::data;
 /// A schedule: what is fixed, and the list that may be shrunk.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan<S, E> {
-    /// The fixed part, which is never shrunk.
+    /// The part that holds for the whole run.
     pub setup: S,
     /// Faults and steps of the workload.
     pub entries: Vec<E>,

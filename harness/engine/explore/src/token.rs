@@ -1,8 +1,8 @@
 //! A failing schedule as a short text.
 //!
 //! A schedule is a function of the seed, the check and the schedule's number. So a token does not spell out the faults.
-//! It names these three, and the entries that were kept (for a generated value, the simplifications). Only the crashes
-//! of a follow-up are spelled out, because they depend on the code under test. A token also has a digest of the
+//! It names these three, and the entries that were kept (for a generated value, the simplifications). What depends on
+//! the code under test is spelled out: the crashes of a follow-up, and each number that was made smaller. A token also has a digest of the
 //! schedule's [data](crate::data). The digest detects a token from another version of the course, in which the same
 //! numbers may mean other faults.
 
@@ -10,7 +10,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use intake::excerpt;
-use report::token::{self as grammar, Crash, Parts};
+use report::token::{self as grammar, Crash, Lowered, Parts};
 use sim::NodeId;
 use sim::choice::Fnv;
 use sim::crash_point::CrashPoint;
@@ -33,6 +33,7 @@ pub struct Token {
 pub enum RunId {
     /// A generated schedule: `seed.index.kept.digest`. `kept` is `all`, `none` or indices joined by `-`, where `3_7`
     /// stands for all from 3 to 7. The [numbers](crash_numbers) of added crashes follow `index`, each after a `-`.
+    /// Numbers that were made smaller are a fifth part.
     Drawn {
         /// The seed of the run.
         seed: u64,
@@ -44,6 +45,8 @@ pub enum RunId {
         kept: Option<Vec<usize>>,
         /// Identifies the schedule as it was generated.
         digest: u32,
+        /// The numbers that were made smaller, in that order. A place counts among all entries, kept or not.
+        lowered: Vec<Lowered>,
     },
     /// A schedule that is spelled out step by step: letters, digits and `-` after a `=`.
     Spelled(String),
@@ -96,9 +99,11 @@ impl std::error::Error for TokenError {}
 impl fmt::Display for Token {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{}/{}@", self.exercise, self.check)?;
-        let (seed, index, crashes, kept, digest) = match &self.schedule {
+        let (seed, index, crashes, kept, digest, lowered) = match &self.schedule {
             RunId::Spelled(steps) => return write!(out, "={steps}"),
-            RunId::Drawn { seed, index, crashes, kept, digest } => (seed, index, crashes, kept, digest),
+            RunId::Drawn { seed, index, crashes, kept, digest, lowered } => {
+                (seed, index, crashes, kept, digest, lowered)
+            }
         };
         let kept = match kept.as_deref() {
             None => "all".to_owned(),
@@ -106,7 +111,9 @@ impl fmt::Display for Token {
             Some(kept) => write_places(kept),
         };
         let crashes: String = crash_numbers(crashes).iter().map(|number| format!("-{number}")).collect();
-        write!(out, "{seed}.{index}{crashes}.{kept}.{digest:08x}")
+        write!(out, "{seed}.{index}{crashes}.{kept}.{digest:08x}")?;
+        let mut lowered = lowered.iter().enumerate();
+        lowered.try_for_each(|(nth, number)| write!(out, "{}{number}", if nth == 0 { '.' } else { '-' }))
     }
 }
 
@@ -122,8 +129,8 @@ fn parse(text: &str) -> Option<Token> {
     let Parts { exercise, check, schedule } = grammar::parts(text)?;
     let schedule = match schedule {
         grammar::Schedule::Spelled(steps) => RunId::Spelled(steps.to_owned()),
-        grammar::Schedule::Drawn { seed, index, crashes, kept, digest } => {
-            RunId::Drawn { seed, index, crashes: crashes.into_iter().map(point).collect(), kept, digest }
+        grammar::Schedule::Drawn { seed, index, crashes, kept, digest, lowered } => {
+            RunId::Drawn { seed, index, crashes: crashes.into_iter().map(point).collect(), kept, digest, lowered }
         }
     };
     Some(Token { exercise: exercise.to_owned(), check: check.to_owned(), schedule })
@@ -194,8 +201,18 @@ mod tests {
     fn any_token() -> impl Strategy<Value = Token> {
         let crash = any::<(u8, u32, usize)>().prop_map(|(node, sync, halves)| point(Crash { node, sync, halves }));
         let kept = proptest::option::of(vec(prop_oneof![9 => 0..5_usize, 1 => 0..grammar::MOST_PLACES], 0..20));
-        let drawn = (any::<(u64, u64, u32)>(), vec(crash, 0..3), kept)
-            .prop_map(|((seed, index, digest), crashes, kept)| RunId::Drawn { seed, index, crashes, kept, digest });
+        let lowered = (select(grammar::Quantity::ALL.to_vec()), any::<(usize, u64)>())
+            .prop_map(|(what, (place, to))| Lowered { what, place, to });
+        let drawn = (any::<(u64, u64, u32)>(), vec(crash, 0..3), kept, vec(lowered, 0..3)).prop_map(
+            |((seed, index, digest), crashes, kept, lowered)| RunId::Drawn {
+                seed,
+                index,
+                crashes,
+                kept,
+                digest,
+                lowered,
+            },
+        );
         let spelled = vec(select(vec!["P", "q", "0", "z9", "-"]), 1..9).prop_map(|it| RunId::Spelled(it.concat()));
         prop_oneof![3 => drawn, 1 => spelled].prop_map(|schedule| Token {
             exercise: "raft".to_owned(),
@@ -251,7 +268,7 @@ mod tests {
         let crash = |nth| CrashPoint { node: NodeId::new(nth), sync: 257, whole: nth, tears: nth == 1 };
         let drawn = |kept: Option<Vec<usize>>| {
             let crashes = (0..kept.as_ref().map_or(0, Vec::len)).map(crash).collect();
-            RunId::Drawn { seed: 7, index: 41, crashes, kept, digest: 0xab }
+            RunId::Drawn { seed: 7, index: 41, crashes, kept, digest: 0xab, lowered: Vec::new() }
         };
         let places =
             [None, Some(vec![]), Some(vec![3]), Some(vec![0, 12, 7]), Some(vec![0, 1, 3, 4, 5, 6, 8])].map(drawn);
@@ -281,6 +298,9 @@ mod tests {
             "a/b@1.2.3.zz",
             "/b@1.2.3.00",
             "a/b@1.2.3.00.9",
+            "a/b@1.2.3.00.",
+            "a/b@1.2.3.00.x0_1",
+            "a/b@1.2.3.00.c0_1.c1_1",
             "a/b@=",
             "a/b@=1 2",
         ] {

@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use report::Text;
+use report::token::Lowered;
 use sim::crash_point::CrashPoint;
 use sim::{Choice, EventId, Lane, Trace};
 
@@ -19,7 +20,7 @@ use crate::token;
 pub trait Experiment {
     /// A fault or a step of the workload. Its [`fmt::Display`] is read by learners.
     type Entry: Clone + fmt::Display;
-    /// What is fixed for a schedule and never shrunk: policies, sizes.
+    /// What is fixed for a schedule: policies, sizes.
     type Setup: Clone + fmt::Debug;
 
     /// The schedule with this number.
@@ -37,6 +38,20 @@ pub trait Experiment {
     /// The entry for one more crash in this schedule, if the promise must still hold with it. A schedule is run again
     /// with crashes at the [points](sim::crash_point) that it has passed.
     fn crash(&self, _plan: &Plan<Self::Setup, Self::Entry>, _point: CrashPoint) -> Option<Self::Entry> {
+        None
+    }
+
+    /// The schedule with one number made smaller, if it has that number and the promise must still hold then.
+    fn lowered(
+        &self,
+        _plan: &Plan<Self::Setup, Self::Entry>,
+        _number: Lowered,
+    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+        None
+    }
+
+    /// When an entry begins, in milliseconds, if it says so. A story lists its steps in that order.
+    fn start_ms(&self, _entry: &Self::Entry) -> Option<u64> {
         None
     }
 
@@ -120,6 +135,8 @@ pub struct Breach {
     pub intervals: Option<Box<Intervals>>,
     /// A remark to add to the trace, if no event shows the breach.
     pub remark: Option<Box<Remark>>,
+    /// The promise whose sentence is broken, where a rule tests those of several.
+    pub promise: Option<&'static str>,
 }
 
 /// Whether a promise was kept, and otherwise how it was broken.
@@ -166,6 +183,12 @@ impl Breach {
     /// Says that the breach depends on the item of the contract's fine print that has this title. The report quotes it.
     pub fn by_fine_print(self, title: &str) -> Self {
         Breach { expected: report::fine_print::citing(&self.expected, title), ..self }
+    }
+
+    /// Says that the breach is one of the promise with this name, whichever check has found it. That becomes the title of
+    /// its story, so the sentence has to be false in every run that has this breach. The first name that is given counts.
+    pub fn of_promise(self, name: &'static str) -> Self {
+        Breach { promise: self.promise.or(Some(name)), ..self }
     }
 
     /// A breach that no single event shows.

@@ -27,7 +27,7 @@ pub mod verdict;
 
 pub use summary::{ChapterResult, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
 pub use text::{Span, Style, Text};
-pub use verdict::{CheckResult, CheckStatus, Counterexample};
+pub use verdict::{CheckResult, CheckStatus, Counterexample, Screen};
 
 /// The default seed from which schedules are generated. Everybody is judged with it.
 pub const USUAL_SEED: u64 = 1;

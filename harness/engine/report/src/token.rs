@@ -3,6 +3,8 @@
 //! The command refuses a text before it compiles anything, and the grading program reads what the command lets through.
 //! Both ask here, so they can't disagree.
 
+use std::fmt;
+
 /// The length of the longest token, in bytes. That of a play with all its moves is a few thousand.
 pub const MOST_BYTES: usize = 1 << 20;
 
@@ -24,7 +26,7 @@ pub struct Parts<'a> {
 /// How a token names its schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Schedule<'a> {
-    /// `seed.index.kept.digest`.
+    /// `seed.index.kept.digest`, and `.lowered` if numbers were made smaller.
     Drawn {
         /// The seed of the run.
         seed: u64,
@@ -36,6 +38,8 @@ pub enum Schedule<'a> {
         kept: Option<Vec<usize>>,
         /// Identifies the schedule as it was generated.
         digest: u32,
+        /// The numbers that were made smaller, in that order.
+        lowered: Vec<Lowered>,
     },
     /// Letters, digits and `-` after a `=`.
     Spelled(&'a str),
@@ -52,6 +56,80 @@ pub struct Crash {
     pub halves: usize,
 }
 
+/// A number of a schedule that shrinking has made smaller. In a token it is `c4_10`: a letter, the place, the value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Lowered {
+    /// Which number it is.
+    pub what: Quantity,
+    /// The index of its entry; zero for a number of the whole schedule.
+    pub place: usize,
+    /// The new value.
+    pub to: u64,
+}
+
+/// The kinds of numbers that shrinking makes smaller.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Quantity {
+    /// How often an entry does something.
+    Count,
+    /// How many nodes the whole schedule has.
+    Nodes,
+    /// When an entry begins, in milliseconds.
+    Start,
+    /// How long an entry lasts or delays something, in milliseconds.
+    Length,
+    /// The least id or value in the whole schedule. The others follow it, in their order and without gaps.
+    Values,
+}
+
+impl Quantity {
+    /// All kinds, in the order in which they are tried: values take one run, and counts make each later run cheaper.
+    pub const ALL: [Quantity; 5] =
+        [Quantity::Values, Quantity::Count, Quantity::Nodes, Quantity::Start, Quantity::Length];
+
+    /// Whether each entry has a number of this kind, and not the whole schedule.
+    pub fn is_of_an_entry(self) -> bool {
+        !matches!(self, Quantity::Nodes | Quantity::Values)
+    }
+
+    /// Its letter in a token.
+    pub fn letter(self) -> char {
+        match self {
+            Quantity::Count => 'c',
+            Quantity::Nodes => 'n',
+            Quantity::Start => 't',
+            Quantity::Length => 'd',
+            Quantity::Values => 'v',
+        }
+    }
+
+    /// The kind that has this letter.
+    pub fn of(letter: char) -> Option<Quantity> {
+        Quantity::ALL.into_iter().find(|what| what.letter() == letter)
+    }
+}
+
+impl Lowered {
+    /// Gives a number the new value; `None` unless that is smaller, and at least `least`.
+    pub fn set<N: TryFrom<u64> + PartialOrd>(self, number: &mut N, least: N) -> Option<()> {
+        *number = N::try_from(self.to).ok().filter(|to| least <= *to && to < number)?;
+        Some(())
+    }
+
+    fn read(text: &str) -> Option<Lowered> {
+        let mut letters = text.chars();
+        let what = Quantity::of(letters.next()?)?;
+        let (place, to) = letters.as_str().split_once('_')?;
+        Some(Lowered { what, place: place.parse().ok()?, to: to.parse().ok()? })
+    }
+}
+
+impl fmt::Display for Lowered {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{}{}_{}", self.what.letter(), self.place, self.to)
+    }
+}
+
 /// The parts of a text; `None` if it is not a token.
 pub fn parts(text: &str) -> Option<Parts<'_>> {
     let (name, schedule) = text.split_once('@').filter(|_| text.len() <= MOST_BYTES)?;
@@ -65,7 +143,10 @@ pub fn parts(text: &str) -> Option<Parts<'_>> {
 }
 
 fn drawn(text: &str) -> Option<Schedule<'_>> {
-    let [seed, index, kept, digest] = text.split('.').collect::<Vec<_>>()[..] else { return None };
+    let [seed, index, kept, digest, ref lowered @ ..] = text.splitn(5, '.').collect::<Vec<_>>()[..] else {
+        return None;
+    };
+    let lowered = lowered.iter().flat_map(|all| all.split('-')).map(Lowered::read).collect::<Option<_>>()?;
     let kept = match kept {
         "all" => None,
         "none" => Some(Vec::new()),
@@ -74,7 +155,7 @@ fn drawn(text: &str) -> Option<Schedule<'_>> {
     let digest = u32::from_str_radix(digest, 16).ok()?;
     let numbers: Vec<u64> = index.split('-').map(|number| number.parse().ok()).collect::<Option<_>>()?;
     let (index, added) = numbers.split_first()?;
-    Some(Schedule::Drawn { seed: seed.parse().ok()?, index: *index, crashes: crashes(added)?, kept, digest })
+    Some(Schedule::Drawn { seed: seed.parse().ok()?, index: *index, crashes: crashes(added)?, kept, digest, lowered })
 }
 
 /// The crashes that have these numbers; `None` if there are none such.

@@ -85,6 +85,14 @@ impl CheckResult {
         }
     }
 
+    /// The name of the promise whose sentence is broken. A check may count the runs of other promises, and a rule may test
+    /// several. A panic breaks none in particular, so then it is the name of the check.
+    pub fn promise(&self) -> &str {
+        let named = self.counterexample.as_ref().and_then(|example| example.screen.promise.as_deref());
+        let judged = || Some(crate::token::parts(self.replay.as_deref()?)?.check);
+        named.or_else(judged).filter(|_| self.status == CheckStatus::Violated).unwrap_or(&self.name)
+    }
+
     /// Whether this check earns its points.
     pub fn holds(&self) -> bool {
         self.status == CheckStatus::Holds
@@ -112,4 +120,26 @@ pub struct Counterexample {
     pub intervals: Option<Text>,
     /// Where the lesson explains it: `ch01#flaky_rpc`.
     pub lesson: String,
+    /// What is added if a person is to read the story on a screen. The JSON of `check` and `grade` never has it.
+    #[serde(default, skip_serializing_if = "Screen::is_empty")]
+    pub screen: Screen,
+}
+
+/// The parts of a story that only a screen needs.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Screen {
+    /// The name of the promise whose sentence is broken, if the rule that found it says so.
+    pub promise: Option<String>,
+    /// How many events the run has up to the failure.
+    pub events: u32,
+    /// The diagram in ever fewer lines.
+    pub shorter_diagrams: Vec<Text>,
+    /// What the nodes hold at a deadline that was missed.
+    pub held: Text,
+}
+
+impl Screen {
+    fn is_empty(&self) -> bool {
+        *self == Screen::default()
+    }
 }

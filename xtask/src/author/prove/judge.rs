@@ -7,7 +7,9 @@ use serde::Serialize;
 
 use super::specimen::{Collection, Kind, Mutant, Specimen};
 use super::{Fate, Proven};
+use crate::Context;
 use crate::course::Exercise;
+use crate::show::Measured;
 use crate::supervise::Outcome;
 
 /// The least number of mutants an exercise needs.
@@ -36,6 +38,9 @@ pub struct Caught {
     pub entries: Option<usize>,
     /// What `caught_by` said, its `millis` left out (zero); none if it does not compile.
     pub result: Option<CheckResult>,
+    /// That result as a person reads it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub story: Option<Measured>,
 }
 
 /// Judges an exercise by the fates of its specimens.
@@ -55,6 +60,12 @@ pub fn exercise(collection: &Collection<'_>, fates: &BTreeMap<String, Fate>) -> 
             format!("the story of mutant `{name}` does not end with ◀; its breach needs `at` or `noted`")
         }));
     }
+    problems.extend(
+        collection
+            .mutants()
+            .flat_map(|(it, _)| unknown_titles(collection.exercise, &fates[&it.guest.name]))
+            .collect::<BTreeSet<_>>(),
+    );
     Proven {
         id: collection.exercise.id.clone(),
         checks: collection.exercise.checks.len(),
@@ -63,6 +74,15 @@ pub fn exercise(collection: &Collection<'_>, fates: &BTreeMap<String, Fate>) -> 
         mutants,
         problems,
     }
+}
+
+/// The promises that the stories of a mutant name, and that its exercise does not have.
+fn unknown_titles(exercise: &Exercise, fate: &Fate) -> Vec<String> {
+    let Fate::Graded(outcomes) = fate else { return Vec::new() };
+    let examples = outcomes.iter().flat_map(|(_, outcome)| &outcome.checks).filter_map(|it| it.counterexample.as_ref());
+    let named = examples.filter_map(|example| example.screen.promise.as_ref());
+    let unknown = named.filter(|name| exercise.checks.iter().all(|check| check.name != **name));
+    unknown.map(|name| format!("a breach is said to be `of_promise(\"{name}\")`, which is no check here")).collect()
 }
 
 /// The chapters in which every diagram has to end with the marked event.
@@ -191,6 +211,17 @@ fn caught(exercise: &Exercise, mutant: &Mutant, fate: &Fate) -> Caught {
         entries_before: example.map(|example| example.entries_before),
         entries: example.map(|example| example.schedule.len()),
         result: result.map(|result| CheckResult { millis: 0, ..result.clone() }),
+        story: None,
+    }
+}
+
+/// Adds the story of each mutant. Its result is left as the JSON of `check` has it.
+pub(super) fn measure_stories(context: &Context, proven: &mut Proven) {
+    let plain = context.plain();
+    for Caught { result, story, .. } in &mut proven.mutants {
+        let Some(result) = result.as_mut().filter(|result| !result.holds()) else { continue };
+        *story = Some(Measured::of(&plain, &proven.id, result));
+        result.counterexample.iter_mut().for_each(|example| example.screen = report::Screen::default());
     }
 }
 
@@ -253,5 +284,16 @@ mod tests {
         assert_eq!(median(vec![]), None);
         assert_eq!(median(vec![3, 1]), Some(1));
         assert_eq!(median(vec![5, 1, 3]), Some(3));
+    }
+
+    #[test]
+    fn a_story_may_be_titled_only_by_a_promise_of_its_exercise() {
+        let titled = |name: &str| {
+            let screen = report::Screen { promise: Some(name.to_owned()), ..report::Screen::default() };
+            let mut outcome = outcome(&[("it_ends", CheckStatus::Violated)]);
+            outcome.checks[0].counterexample = Some(report::Counterexample { screen, ..Default::default() });
+            unknown_titles(&crate::course::stage::tests::staged(), &Fate::Graded(vec![(1, outcome)])).len()
+        };
+        assert_eq!(["it_is_sent", "it_is_snet"].map(titled), [0, 1]);
     }
 }

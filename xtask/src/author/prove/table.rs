@@ -4,10 +4,13 @@ use std::fmt::Write as _;
 
 use comfy_table::{Cell, CellAlignment, ContentArrangement, Table, presets};
 
+use super::judge::Caught;
 use super::{Proof, Proven};
 use crate::Context;
+use crate::grade::PIPE_COLUMNS;
+use crate::show::{MOST_LINES, MOST_STEPS, Measured};
 
-/// A table for each exercise, then what is wrong, then one line.
+/// A table for each exercise, then the stories that are too long, then what is wrong, then one line.
 pub fn text(context: &Context, proof: &Proof) -> String {
     let paint = context.paint;
     let mut out = String::new();
@@ -18,6 +21,7 @@ pub fn text(context: &Context, proof: &Proof) -> String {
         }
         out.push('\n');
     }
+    out += &long_stories(context, proof);
     for exercise in &proof.exercises {
         for problem in &exercise.problems {
             let _ = writeln!(out, "{} {problem}", paint.bad(&format!("{}:", exercise.id)));
@@ -27,6 +31,22 @@ pub fn text(context: &Context, proof: &Proof) -> String {
     let mutants: usize = proof.exercises.iter().map(|exercise| exercise.mutants.len()).sum();
     let _ = writeln!(out, "{} exercises, {mutants} mutants, {problems} problems", proof.exercises.len());
     out
+}
+
+/// They are no problems: some bugs take many steps to show.
+fn long_stories(context: &Context, proof: &Proof) -> String {
+    let line = |id: &str, mutant: &Caught| {
+        let excess = mutant.story.as_ref().map(Measured::excess).filter(|excess| !excess.is_empty())?;
+        Some(format!("  {id}: {} ({})\n", mutant.name, excess.join(", ")))
+    };
+    let lines = proof.exercises.iter().flat_map(|it| it.mutants.iter().filter_map(|mutant| line(&it.id, mutant)));
+    let lines: Vec<String> = lines.collect();
+    if lines.is_empty() {
+        return String::new();
+    }
+    let limits = format!("{MOST_STEPS} steps, {MOST_LINES} lines or {PIPE_COLUMNS} columns");
+    let heading = format!("Stories with more than {limits}: {}", lines.len());
+    format!("{}\n{}\n", context.paint.strong(&heading), lines.concat())
 }
 
 fn heading(exercise: &Proven) -> String {

@@ -18,6 +18,8 @@ pub struct StageView<'a> {
     stage: Staged<'a>,
     /// The stages that pass with this check, and did not with the one before it.
     gained: Vec<Staged<'a>>,
+    /// Whether this check is known to be the first that reaches the stage.
+    is_new: bool,
 }
 
 impl<'a> StageView<'a> {
@@ -33,10 +35,10 @@ impl<'a> StageView<'a> {
         let was_open =
             |it: &Staged<'_>| earlier.is_none_or(|earlier| earlier.is_some_and(|open| open.number <= it.number));
         let passed = result.stages.iter().filter(|it| it.passed).filter_map(|it| exercise.stage(&it.name));
-        let gained = passed
+        let gained: Vec<Staged<'a>> = passed
             .filter(|it| it.number < stage.number && (was_open(it) || result.status == ExerciseStatus::Passed))
             .collect();
-        Some(StageView { context, result, stage, gained })
+        Some(StageView { context, result, stage, is_new: standing.is_some() && !gained.is_empty(), gained })
     }
 
     /// The stage at hand.
@@ -71,14 +73,14 @@ impl<'a> StageView<'a> {
             |parts: &[&String]| room.saturating_sub(parts.iter().map(|part| part.lines().count()).sum::<usize>());
         let told = |room: usize| {
             let Some(check) = failure else { return self.missing() };
-            let story = format!("\n{}", story::within(self.context, self.result, check, room.saturating_sub(1)));
+            let story = format!("\n{}", story::within(self.context, &self.result.id, check, room.saturating_sub(1)));
             if story.lines().count() <= room { story } else { self.in_a_sentence(check) }
         };
         // The sentences of a stage that was just reached matter more than its story, and after that less.
         let (whole, beside) = (told(left(&[&out, &promises])), left(&[&out, &sentences, &promises]));
         let parts = if whole.lines().count() <= beside {
             [sentences, promises, whole]
-        } else if self.gained.is_empty() {
+        } else if !self.is_new {
             [String::new(), promises, whole]
         } else {
             [sentences, promises, told(beside)]

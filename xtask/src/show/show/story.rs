@@ -1,29 +1,40 @@
 //! The story of one promise that is not kept.
 
-use std::collections::BTreeMap;
+use std::collections::btree_map::{BTreeMap, Entry};
 use std::fmt::Write as _;
 
 use report::text::sentence;
-use report::{CheckResult, CheckStatus, Counterexample, ExerciseResult, Style, fine_print};
+use report::{CheckResult, Counterexample, ExerciseResult, Span, Style, Text, fine_print};
 
-use super::{check_state, prose, styled, wrapped};
+use super::{PIPE_COLUMNS, check_state, prose, styled, wrapped};
 use crate::contract::Contract;
 use crate::course::Staged;
 use crate::printed::without_ansi;
-use crate::{Context, Paint, playable, target, wrap};
+use crate::{Context, Paint, playable, wrap};
 
 /// How many lines of a learner's prints are shown.
 const PRINTED_LINES: usize = 15;
 
 /// With more entries than this, similar ones are only counted.
 const FEW_ENTRIES: usize = 12;
+const FEW_KINDS: usize = 5;
 
-/// How many lines a brief story has for one value or step, and for all steps.
-const VALUE_LINES: usize = 4;
-const STEP_LINES: usize = 10;
+/// How many lines a story has for one value or step, and for all steps.
+#[derive(Clone, Copy)]
+struct Clip {
+    value_lines: usize,
+    step_lines: usize,
+}
 
-/// The width of a brief story that does not go to a terminal.
-const PIPE_COLUMNS: usize = 80;
+/// A brief story takes the first of these that leaves room for its diagram, or else the last.
+const CLIPS: [Clip; 3] = [
+    Clip { value_lines: 14, step_lines: 18 },
+    Clip { value_lines: 7, step_lines: 12 },
+    Clip { value_lines: 4, step_lines: 9 },
+];
+
+/// How many lines of a diagram matter more than long values.
+const DIAGRAM_LINES: usize = 20;
 
 /// The indentation of a value, beside its label.
 const BELOW: &str = "            ";
@@ -33,45 +44,68 @@ const LEAST_ROWS: usize = 4;
 
 /// What there is to tell about a promise that is not kept.
 pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
-    within(context, exercise, check, usize::MAX)
+    within(context, &exercise.id, check, usize::MAX)
 }
 
 /// The story, in this many lines if it can be: its drawings and prints give way. The replay shows them whole.
-pub(super) fn within(context: &Context, exercise: &ExerciseResult, check: &CheckResult, room: usize) -> String {
+pub(super) fn within(context: &Context, id: &str, check: &CheckResult, room: usize) -> String {
     let paint = context.paint;
     let what = check_state(paint, check);
-    let mut out = format!("{} {}{what}\n", paint.strong(&format!("{}:", exercise.id)), sentence(&check.name));
-    let judged_by = check.replay.as_deref().and_then(target::of_token).and_then(|target| target.split_once('/'));
-    // A panic breaks no promise in particular.
-    let judged_by = judged_by.filter(|_| check.status == CheckStatus::Violated);
-    if let Some((_, promise)) = judged_by.filter(|(_, promise)| *promise != check.name) {
-        let _ = writeln!(out, "  {} {}", paint.dim("the promise:"), sentence(promise));
+    let mut out = format!("{} {}{what}\n", paint.strong(&format!("{id}:")), sentence(check.promise()));
+    if wrap::columns(&without_ansi(out.trim_end())) > paint.columns().unwrap_or(PIPE_COLUMNS) {
+        out = format!("{}\n  {}{what}\n", paint.strong(&format!("{id}:")), sentence(check.promise()));
+    }
+    if check.promise() != check.name {
+        let _ = writeln!(out, "  {} {}", paint.dim("found by the check:"), sentence(&check.name));
     }
     let happened = check.counterexample.as_ref().map_or("", |example| example.happened.as_str());
     let message = Some(check.message.as_str()).filter(|message| *message != happened);
     for paragraph in [happened].into_iter().chain(message).filter(|text| !text.is_empty()) {
         let _ = write!(out, "\n{}", wrapped(paint, paragraph, "  "));
     }
-    let mut drawings = Vec::new();
+    let pointers = pointers(context, id, check);
     if let Some(example) = &check.counterexample {
-        out.push_str(&counterexample(context, exercise, example, room < usize::MAX));
-        let drawn = example.intervals.iter().chain([&example.diagram]).filter(|drawing| !drawing.is_empty());
-        drawings.extend(drawn.map(|drawing| format!("\n{}", paint.text(drawing, "  "))));
+        let drawn = example.intervals.iter().chain([&example.diagram]).map(|it| it.lines.len()).sum::<usize>();
+        let left = room.saturating_sub(out.lines().count() + pointers.lines().count() + drawn.min(DIAGRAM_LINES) + 1);
+        let told = |clip| counterexample(context, id, example, (room < usize::MAX).then_some(clip));
+        let [roomy @ .., least] = CLIPS;
+        out += &roomy.into_iter().map(told).find(|told| told.lines().count() <= left).unwrap_or_else(|| told(least));
     }
-    let pointers = pointers(context, exercise, check);
     let mut room = room.saturating_sub(out.lines().count() + pointers.lines().count());
     let printed = printed(paint, &check.printed, (room / 4).clamp(1, PRINTED_LINES));
     room = room.saturating_sub(printed.lines().count());
-    for drawing in drawings {
-        let drawing = shortened(paint, &drawing, room);
-        // Of two drawings without room, one says so.
-        if out.ends_with(&drawing) {
-            continue;
-        }
-        room = room.saturating_sub(drawing.lines().count());
-        out.push_str(&drawing);
-    }
+    out.extend(check.counterexample.iter().map(|example| drawings(paint, example, room)));
     out + &printed + &pointers
+}
+
+/// The intervals, the diagram and what the nodes hold, in this many lines if they can be.
+fn drawings(paint: Paint, example: &Counterexample, mut room: usize) -> String {
+    let drawn =
+        |drawing: &Text| if drawing.is_empty() { String::new() } else { format!("\n{}", paint.text(drawing, "  ")) };
+    let intervals = example.intervals.as_ref().map(|intervals| shortened(paint, &drawn(intervals), room));
+    let intervals = intervals.unwrap_or_default();
+    room = room.saturating_sub(intervals.lines().count());
+    let held = held(paint, &example.screen.held, (room / 3).max(room.saturating_sub(example.diagram.lines.len() + 1)));
+    room = room.saturating_sub(held.lines().count());
+    let shorter = &example.screen.shorter_diagrams;
+    let diagram = match [&example.diagram].into_iter().chain(shorter).find(|it| it.lines.len() < room) {
+        Some(fitting) => drawn(fitting),
+        None if shorter.is_empty() => shortened(paint, &drawn(&example.diagram), room),
+        None => left_out(paint),
+    };
+    // Of two drawings without room, one says so.
+    if diagram == intervals { diagram + &held } else { intervals + &diagram + &held }
+}
+
+/// What the nodes hold, as far as whole nodes fit into this many lines. The page has them all.
+fn held(paint: Paint, held: &Text, room: usize) -> String {
+    const HEAD: usize = 2;
+    let goes_on = |line: &Vec<Span>| line.first().is_some_and(|span| span.text.starts_with(' '));
+    let fits = |lines: &usize| lines + HEAD <= room && !held.lines.get(*lines).is_some_and(goes_on);
+    let Some(lines) = (1..=held.lines.len()).rfind(fits) else { return String::new() };
+    let which = if lines < held.lines.len() { "some nodes" } else { "the nodes" };
+    let head = paint.dim(&format!("what {which} hold then (the fields that have changed since the first boot)"));
+    format!("\n  {head}\n{}", paint.text(&Text { lines: held.lines[..lines].to_vec() }, "    "))
 }
 
 /// A drawing in this many lines: the blank one above it, its head, and its end, where the breach is.
@@ -83,12 +117,16 @@ fn shortened(paint: Paint, drawing: &str, room: usize) -> String {
     // A diagram may say above its head that it leaves events out. Here one line says that for all.
     let lines: Vec<&str> = drawing.lines().filter(|line| !without_ansi(line).trim_start().starts_with('…')).collect();
     let Some(rows) = room.min(lines.len() + 1).checked_sub(HEAD + 1).filter(|rows| *rows >= LEAST_ROWS) else {
-        return format!("  {}\n", paint.dim("(the replay shows the diagram)"));
+        return left_out(paint);
     };
     let gap = format!("    {}", paint.dim("⋮  the replay shows what comes before"));
     let end = &lines[lines.len() - rows..];
     let first_row = end.iter().position(|line| begins_a_row(line)).unwrap_or(0);
     [&lines[..HEAD], &[gap.as_str()], &end[first_row..]].concat().join("\n") + "\n"
+}
+
+fn left_out(paint: Paint) -> String {
+    format!("  {}\n", paint.dim("(the replay shows the diagram)"))
 }
 
 /// Whether a line of a drawing has a time. The others go on with the words of the line above them, or show a gap.
@@ -97,12 +135,13 @@ fn begins_a_row(line: &str) -> bool {
     line.trim_start().starts_with(|c: char| c.is_ascii_digit())
 }
 
-/// The values and the steps of a story. If it `is_brief`, each has a few lines, also in a pipe.
-fn counterexample(context: &Context, exercise: &ExerciseResult, example: &Counterexample, is_brief: bool) -> String {
+/// The values and the steps of a story. If it is `brief`, each has a few lines.
+fn counterexample(context: &Context, id: &str, example: &Counterexample, brief: Option<Clip>) -> String {
     let (paint, mut out) = (context.paint, String::new());
-    let width = paint.columns().or(is_brief.then_some(PIPE_COLUMNS));
+    let width = paint.columns().or(Some(PIPE_COLUMNS));
+    let Clip { value_lines, step_lines } = brief.unwrap_or(Clip { value_lines: usize::MAX, step_lines: usize::MAX });
     let clip = |text: String, most: usize, indent: &str| match text.lines().count() {
-        lines if is_brief && lines > most => {
+        lines if lines > most => {
             let kept: String = text.lines().take(most - 1).map(|line| format!("{line}\n")).collect();
             format!("{kept}{indent}{}\n", paint.dim("… the replay shows the rest"))
         }
@@ -111,47 +150,53 @@ fn counterexample(context: &Context, exercise: &ExerciseResult, example: &Counte
     if !example.expected.is_empty() || !example.actual.is_empty() {
         out.push('\n');
         for (label, value) in [("expected", &example.expected), ("actual  ", &example.actual)] {
-            out += &clip(labelled(paint, label, value, width), VALUE_LINES, BELOW);
+            out += &clip(labelled(paint, label, value, width), value_lines, BELOW);
         }
     }
-    out.extend(quoted(context, exercise, example));
+    out.extend(quoted(context, id, example));
     let step = |(entry, others): (&str, usize)| {
+        let entry = if others > 0 { format!("{entry}, and {others} more like it") } else { entry.to_owned() };
         let lines =
             entry.lines().map(|line| styled(paint, Style::Fault, &wrap::hanging(line, "    ", "      ", width)));
-        let alike = (others > 0).then(|| format!("      {}\n", paint.dim(&format!("and {others} more like it"))));
-        clip(lines.collect(), VALUE_LINES, "      ") + &alike.unwrap_or_default()
+        clip(lines.collect(), value_lines, "      ")
     };
     if !example.schedule.is_empty() {
-        let steps = kinds(&example.schedule).into_iter().map(step).collect();
-        let _ = write!(out, "\n  {}\n{}", paint.dim("what it takes"), clip(steps, STEP_LINES, "    "));
+        let each = || example.schedule.iter().map(|entry| step((entry, 0))).collect::<String>();
+        let each = (example.schedule.len() <= FEW_ENTRIES).then(each).filter(|all| all.lines().count() <= step_lines);
+        let steps = each.unwrap_or_else(|| kinds(&example.schedule).into_iter().map(step).collect());
+        let _ = write!(out, "\n  {}\n{}", paint.dim("what it takes"), clip(steps, step_lines, "    "));
     }
     out
 }
 
 /// The item of the contract's fine print that the failure depends on, if there is one.
-fn quoted(context: &Context, exercise: &ExerciseResult, example: &Counterexample) -> Option<String> {
+fn quoted(context: &Context, id: &str, example: &Counterexample) -> Option<String> {
     let title = fine_print::cited(&example.expected)?;
-    let contract = Contract::read(&context.root, &context.course.exercise(&exercise.id)?.0.id, &exercise.id);
+    let contract = Contract::read(&context.root, &context.course.exercise(id)?.0.id, id);
     let (number, item) = contract.item(title)?;
     Some(format!("\n{}", prose(context.paint, &format!("**Fine print {number}, {title}.** {}", item.markdown))))
 }
 
-/// All entries, if there are few. Otherwise the first of each group that differs only in numbers, and how many others
-/// the group has.
+/// The first entry of each group, and how many others the group has. The entries of a
+/// group differ only in numbers; if that leaves many groups, they only begin alike.
 fn kinds(schedule: &[String]) -> Vec<(&str, usize)> {
-    let mut kinds: Vec<(&str, usize)> = Vec::new();
-    let mut places: BTreeMap<String, usize> = BTreeMap::new();
-    for entry in schedule {
-        let words: String = entry.chars().filter(|c| !c.is_ascii_digit()).collect();
-        match places.get(&words).filter(|_| schedule.len() > FEW_ENTRIES) {
-            Some(place) => kinds[*place].1 += 1,
-            None => {
-                places.insert(words, kinds.len());
-                kinds.push((entry, 0));
+    let grouped = |compared_words: usize| {
+        let mut kinds: Vec<(&str, usize)> = Vec::new();
+        let mut places: BTreeMap<String, usize> = BTreeMap::new();
+        for entry in schedule {
+            let words = entry.split(' ').take(compared_words).flat_map(str::chars).filter(|c| !c.is_ascii_digit());
+            match places.entry(words.collect()) {
+                Entry::Occupied(place) => kinds[*place.get()].1 += 1,
+                Entry::Vacant(place) => {
+                    place.insert(kinds.len());
+                    kinds.push((entry, 0));
+                }
             }
         }
-    }
-    kinds
+        kinds
+    };
+    let few = [usize::MAX, 8, 6].into_iter().map(grouped).find(|kinds| kinds.len() <= FEW_KINDS);
+    few.unwrap_or_else(|| grouped(4))
 }
 
 /// A value after its label, further lines below each other.
@@ -176,7 +221,7 @@ fn printed(paint: Paint, printed: &str, most: usize) -> String {
     out
 }
 
-fn pointers(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
+fn pointers(context: &Context, id: &str, check: &CheckResult) -> String {
     let paint = context.paint;
     let mut out = String::from("\n");
     if let Some(token) = &check.replay {
@@ -189,18 +234,23 @@ fn pointers(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -
             check.counterexample.as_ref().is_some_and(|example| !example.diagram.to_plain().trim().is_empty());
         if let Some(token) = &check.replay
             && has_run
-            && playable::has_nodes(context, &exercise.id)
+            && playable::has_nodes(context, id)
         {
             let _ = writeln!(out, "  {} cargo xtask play {token}", paint.dim("play:  "));
         }
     }
-    let place = context.course.exercise(&exercise.id).map(|(chapter, known)| {
+    let place = context.course.exercise(id).map(|(chapter, known)| {
         known.stage_of(&check.name).map_or_else(|| format!("{}#{}", chapter.id, known.id), Staged::target)
     });
     if let Some(place) = place {
         let _ = writeln!(out, "  {} cargo xtask lesson {place}", paint.dim("lesson:"));
     }
     out
+}
+
+/// How much there is to understand in a story. One more step weighs as much as twice the events.
+pub(super) fn length(example: &Counterexample) -> u64 {
+    example.schedule.len() as u64 + u64::from(example.screen.events.checked_ilog2().unwrap_or(0))
 }
 
 #[cfg(test)]
@@ -214,5 +264,40 @@ mod tests {
         let drawn = shortened(Paint::plain(), &format!("\n ms  n1\n{rows}"), 8);
         let lines: Vec<&str> = drawn.lines().collect();
         assert_eq!((lines.len(), lines[3], lines[6]), (7, "  7  │  Ask { first: 7,", "     │  second: 8 }"));
+    }
+
+    fn example(heights: &[usize]) -> Counterexample {
+        let mut drawn = heights.iter().map(|height| Text::plain(&format!("of {height}\n").repeat(*height)));
+        let (diagram, held) = (drawn.next().unwrap(), Text::plain("n1: a,\n  b\nn2: c,\n  d"));
+        let screen = report::Screen { shorter_diagrams: drawn.collect(), held, ..report::Screen::default() };
+        Counterexample { diagram, screen, ..Counterexample::default() }
+    }
+
+    #[test]
+    fn the_tallest_diagram_that_fits_is_shown_whole_and_so_is_each_node() {
+        let shown = |room| drawings(Paint::plain(), &example(&[30, 20, 9]), room);
+        for (room, height, has_n2) in [(37, 30, true), (27, 20, true), (26, 9, true), (15, 9, false)] {
+            let shown = shown(room);
+            assert_eq!(shown.matches(&format!("of {height}\n")).count(), height, "{room}: {shown}");
+            assert_eq!((shown.contains("  b\n"), shown.contains("n2: c")), (true, has_n2), "{room}: {shown}");
+            assert!(shown.lines().count() <= room && shown.contains("some nodes") != has_n2, "{room}: {shown}");
+        }
+        assert_eq!(shown(5), left_out(Paint::plain()));
+    }
+
+    #[test]
+    fn many_steps_that_only_begin_alike_are_one_kind() {
+        let ask = |nth: usize| format!("n1 is asked (c{nth}): {}", "read ".repeat(nth));
+        let steps: Vec<String> = ["n1 crashes".to_owned()].into_iter().chain((1..30).map(ask)).collect();
+        assert!(kinds(&steps).len() <= FEW_KINDS && kinds(&steps)[0] == ("n1 crashes", 0));
+    }
+
+    #[test]
+    fn one_more_step_is_worth_it_if_the_run_is_far_shorter() {
+        let story = |steps, events| {
+            let screen = report::Screen { events, ..report::Screen::default() };
+            length(&Counterexample { schedule: vec![String::new(); steps], screen, ..Counterexample::default() })
+        };
+        assert!(story(3, 20) < story(2, 3_000) && story(2, 30) < story(3, 20));
     }
 }

@@ -24,6 +24,7 @@ fn broken() -> ExerciseResult {
         diagram: Text::plain("client ──▶ server"),
         intervals: Some(Text::plain("read → 1 ├──┤")),
         lesson: "ch01#flaky_rpc".to_owned(),
+        ..Counterexample::default()
     });
     ExerciseResult {
         id: "flaky_rpc".to_owned(),
@@ -93,7 +94,7 @@ fn of_many_entries_those_that_differ_in_numbers_are_counted() {
     example.schedule = (1..=20).map(|client| format!("client {client} asks")).collect();
     example.schedule.insert(1, "n1 crashes".to_owned());
     let told = details(&context(), &exercise);
-    let expected = "  what it takes\n    client 1 asks\n      and 19 more like it\n    n1 crashes\n\n";
+    let expected = "  what it takes\n    client 1 asks, and 19 more like it\n    n1 crashes\n\n";
     assert!(told.contains(expected), "{told}");
 }
 
@@ -224,7 +225,7 @@ mod stages {
         );
         let parts = [
             "note: line 3",
-            "the promise: It is sent",
+            "first: It is sent  broken\n  found by the check: It is retried",
             "Fine print 1, Keys. Any length will do.",
             "ms  client",
             "what comes before",

@@ -25,14 +25,17 @@ pub struct Request<'c> {
     pub replay: Option<String>,
     /// Where to keep the stories of failures as pages, if anywhere.
     pub stories: Option<PathBuf>,
-    /// The maximum number of columns of a drawing, if the stories go to a terminal. See [`drawing_width`].
+    /// The maximum number of columns of a drawing, if a person reads the stories. See [`drawing_width`].
     pub width: Option<usize>,
 }
 
-/// How many columns the terminal has for a drawing in a story. `None` if standard output is not a terminal.
-pub fn drawing_width(context: &Context) -> Option<usize> {
+/// The width of what a person reads, if it does not go to a terminal.
+pub const PIPE_COLUMNS: usize = 80;
+
+/// How many columns a drawing has in a story for a person.
+pub fn drawing_width(context: &Context) -> usize {
     const INDENT: usize = 2;
-    context.paint.columns().map(|columns| report::DRAWING_WIDTH.min(columns - INDENT))
+    report::DRAWING_WIDTH.min(context.paint.columns().unwrap_or(PIPE_COLUMNS) - INDENT)
 }
 
 impl<'c> Request<'c> {

@@ -114,6 +114,7 @@ fn broken() -> Graded {
         diagram,
         intervals: Some(Text::plain("client 1  ├── put(1) ──┤")),
         lesson: "ch01#flaky_rpc".to_owned(),
+        ..Counterexample::default()
     };
     let mut rpc = graded("flaky_rpc", [CheckStatus::Holds, CheckStatus::Violated, CheckStatus::Holds]);
     rpc.checks[1] = CheckResult {

@@ -166,6 +166,7 @@ pub fn broken(name: &str) -> CheckResult {
             diagram,
             intervals: None,
             lesson: "ch01#flaky_rpc".to_owned(),
+            ..Counterexample::default()
         }),
         ..CheckResult::new(name, CheckStatus::Violated, "the card was charged twice: 200 cents instead of 100")
     }

@@ -1,0 +1,226 @@
+//! The least schedule that fails: fewer entries, and then smaller numbers.
+//!
+//! A number is lowered only to a round value, so that few runs are needed and a story is easy to read. Which numbers may
+//! change at all is up to the experiment, because right code has to pass the smaller schedule too.
+
+use report::token::{Lowered, Quantity};
+use sim::Choice;
+
+use crate::plan::Plan;
+use crate::shrink::shrink;
+use crate::trial::{Detail, Experiment, Outcome, RunProgress, Trial};
+
+/// The total cost allowed for the runs of one shrinking. It matters when runs are very long, or endless. The reported
+/// schedule may then not be minimal.
+const SHRINKING_COST: u64 = 300_000;
+
+/// What is left for the numbers in any case.
+const NUMBERS_COST: u64 = 100_000;
+
+/// With more entries than this, their numbers are not what makes a story long.
+const FEW_ENTRIES: usize = 24;
+
+type Schedule<X> = Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>;
+
+/// What is left of a generated schedule.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Part {
+    /// The indices of the entries that count.
+    pub kept: Vec<usize>,
+    pub lowered: Vec<Lowered>,
+}
+
+impl Part {
+    pub fn all(entries: usize) -> Self {
+        Part { kept: (0..entries).collect(), lowered: Vec::new() }
+    }
+
+    /// This part of a schedule; `None` if the schedule lacks one of its entries or numbers.
+    pub fn of<X: Experiment>(&self, experiment: &X, whole: &Schedule<X>) -> Option<Schedule<X>> {
+        let entries = self.kept.iter().map(|place| whole.entries.get(*place).cloned()).collect::<Option<_>>()?;
+        let kept = Plan { setup: whole.setup.clone(), entries };
+        self.lowered.iter().try_fold(kept, |plan, number| experiment.lowered(&plan, self.among_the_kept(*number)?))
+    }
+
+    fn among_the_kept(&self, number: Lowered) -> Option<Lowered> {
+        if !number.what.is_of_an_entry() {
+            return Some(number);
+        }
+        Some(Lowered { place: self.kept.iter().position(|place| *place == number.place)?, ..number })
+    }
+
+    /// Some of its entries, by their indices among the kept ones.
+    fn only(&self, some: &[usize]) -> Part {
+        let mut part = Part { kept: some.iter().map(|nth| self.kept[*nth]).collect(), lowered: Vec::new() };
+        part.lowered = self.lowered.iter().copied().filter(|it| part.among_the_kept(*it).is_some()).collect();
+        part
+    }
+
+    fn with(&self, number: Lowered) -> Part {
+        Part { kept: self.kept.clone(), lowered: [&self.lowered[..], &[number]].concat() }
+    }
+}
+
+/// The least part of a schedule that fails in the way of `failed`, the trial of the whole.
+pub(crate) fn least<X: Experiment>(
+    experiment: &X,
+    choice: Choice,
+    whole: &Schedule<X>,
+    failed: &Trial,
+    at: &mut dyn FnMut(RunProgress),
+) -> Part {
+    let (part, events) = (Part::all(whole.entries.len()), events_to_the_breach(failed));
+    let mut search = Search { experiment, choice, whole, outcome: &failed.outcome, at, spent: 0, part, events };
+    search.remove_entries();
+    search.spent = search.spent.min(SHRINKING_COST - NUMBERS_COST);
+    let has_few_entries = search.part.kept.len() <= FEW_ENTRIES;
+    Quantity::ALL
+        .into_iter()
+        .filter(|what| has_few_entries || !what.is_of_an_entry())
+        .for_each(|what| search.lower_each(what));
+    // An entry may have been needed only for the larger numbers.
+    if !search.part.lowered.is_empty() {
+        search.remove_entries();
+    }
+    search.part
+}
+
+struct Search<'a, X: Experiment> {
+    experiment: &'a X,
+    choice: Choice,
+    whole: &'a Schedule<X>,
+    outcome: &'a Outcome,
+    at: &'a mut dyn FnMut(RunProgress),
+    spent: u64,
+    /// The least part that is known to fail, and how many events it has up to the breach.
+    part: Part,
+    events: u32,
+}
+
+impl<X: Experiment> Search<'_, X> {
+    /// How many events a part has up to its breach; `None` unless it fails as the whole does.
+    fn fails(&mut self, part: &Part) -> Option<u32> {
+        if self.spent > SHRINKING_COST {
+            return None;
+        }
+        let trial = self.experiment.run(self.choice, &part.of(self.experiment, self.whole)?, Detail::Verdict);
+        self.spent += trial.cost;
+        (self.at)(RunProgress::Aside);
+        trial.outcome.same_kind(self.outcome).then(|| events_to_the_breach(&trial))
+    }
+
+    fn remove_entries(&mut self) {
+        let before = self.part.clone();
+        let kept = shrink(before.kept.len(), |some| {
+            self.fails(&before.only(some)).inspect(|events| self.events = *events).is_some()
+        });
+        self.part = before.only(&kept);
+    }
+
+    fn lower_each(&mut self, what: Quantity) {
+        let mut places = if what.is_of_an_entry() { self.part.kept.clone() } else { vec![0] };
+        // An entry can move up only after those before it have.
+        places.sort_by_key(|place| self.whole.entries.get(*place).and_then(|entry| self.experiment.start_ms(entry)));
+        places.into_iter().for_each(|place| self.lower(what, place));
+    }
+
+    /// A binary search among the round values that the number can have.
+    fn lower(&mut self, what: Quantity, place: usize) {
+        let before = self.part.clone();
+        let plan = before.of(self.experiment, self.whole).expect("this part has been run");
+        let is_possible = |number: &Lowered| {
+            before.among_the_kept(*number).and_then(|number| self.experiment.lowered(&plan, number)).is_some()
+        };
+        let mut numbers: Vec<Lowered> = round(what).map(|to| Lowered { what, place, to }).filter(is_possible).collect();
+        // Another time is no gain in itself, only a shorter story is.
+        let is_a_time = matches!(what, Quantity::Start | Quantity::Length);
+        let longest = if is_a_time { self.events } else { u32::MAX };
+        while !numbers.is_empty() {
+            let middle = numbers.len() / 2;
+            let part = before.with(numbers[middle]);
+            match self.fails(&part).filter(|events| *events <= longest) {
+                Some(events) => {
+                    if !is_a_time || events < self.events {
+                        (self.part, self.events) = (part, events);
+                    }
+                    numbers.truncate(middle);
+                }
+                None => drop(numbers.drain(..=middle)),
+            }
+        }
+    }
+}
+
+fn events_to_the_breach(trial: &Trial) -> u32 {
+    let Outcome::Broken(breach) = &trial.outcome else { return trial.trace.len() };
+    breach.focus.map_or(trial.trace.len(), |event| event.0)
+}
+
+/// The values that are tried, in ascending order: 1, 2, 3, 5, 10, 20 and so on.
+fn round(what: Quantity) -> impl Iterator<Item = u64> {
+    let (digits, powers): (&[u64], u32) = match what {
+        Quantity::Nodes => (&[1, 2, 3, 4, 5, 6, 7], 1),
+        Quantity::Values => (&[1], 1),
+        Quantity::Count | Quantity::Start | Quantity::Length => (&[1, 2, 3, 5], 7),
+    };
+    (0..powers).flat_map(move |power| digits.iter().map(move |digit| digit * 10_u64.pow(power)))
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::{Lane, Tone, Trace};
+
+    use super::*;
+    use crate::examine::{Finding, Options, examine, replay};
+    use crate::token::{Token, TokenError};
+    use crate::trial::{Breach, Evidence};
+
+    /// Each entry makes some calls. The promise breaks if one makes more than 7.
+    struct Calls;
+
+    impl Experiment for Calls {
+        type Entry = u64;
+        type Setup = ();
+        fn draw(&self, _: Choice, _: u64) -> Plan<(), u64> {
+            Plan { setup: (), entries: vec![0, 599, 4] }
+        }
+        fn run(&self, _: Choice, plan: &Plan<(), u64>, _: Detail) -> Trial {
+            let mut trace = Trace::new(["toy"]);
+            trace.note(0, Lane(0), Tone::Plain, format!("{:?}", plan.entries));
+            let is_broken = plan.entries.iter().any(|calls| *calls > 7);
+            let outcome = if is_broken { Outcome::Broken(Breach::default()) } else { Outcome::Kept };
+            Trial { outcome, evidence: Evidence::default(), trace, cost: 0 }
+        }
+        fn schedules(&self) -> u64 {
+            1
+        }
+        fn needs(&self) -> &[&'static str] {
+            &[]
+        }
+        fn lowered(&self, plan: &Plan<(), u64>, number: Lowered) -> Option<Plan<(), u64>> {
+            let mut plan = plan.clone();
+            number.set(plan.entries.get_mut(number.place).filter(|_| number.what == Quantity::Count)?, 1)?;
+            Some(plan)
+        }
+    }
+
+    fn replayed(token: &str) -> Result<Vec<String>, TokenError> {
+        match replay(&Calls, &token.parse()?, |_| {})? {
+            Finding::Broken(_, failure) => Ok(failure.entries),
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    #[test]
+    fn a_count_becomes_the_least_round_one_that_fails_and_its_token_says_so() {
+        let (Finding::Broken(_, failure), _) = examine(&Calls, "b", Options::default(), |_| {}) else { panic!("kept") };
+        assert_eq!(failure.entries, ["10"]);
+        let token = Token { exercise: "a".into(), check: "b".into(), schedule: failure.schedule }.to_string();
+        assert!(token.starts_with("a/b@1.0.1.") && token.ends_with(".c1_10"), "{token}");
+        assert_eq!(replayed(&token), Ok(vec!["10".to_owned()]));
+        assert_eq!(replayed(&token.replace(".c1_10", "")), Ok(vec!["599".to_owned()]));
+        for foreign in [".c1_600", ".c0_1", ".t1_10"] {
+            assert_eq!(replayed(&token.replace(".c1_10", foreign)), Err(TokenError::OtherVersion), "{foreign}");
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! The numbers of a schedule that shrinking may lower.
+//!
+//! Each change stays within what the schedule was allowed: nothing happens more often, lasts longer or ends later, and
+//! entries keep their order in time. A token names such changes, so what one of them does must stay as it is.
+
+use std::collections::BTreeSet;
+
+use explore::{Lowered, Quantity};
+use sim::{Fault, NodeId, Span, When};
+
+use super::aimed::{Act, Aimed, Who};
+use super::history::{Entry, Schedule, Workload};
+
+/// The schedule with that number made smaller; `None` if it has no such number, or the value is not allowed.
+pub(super) fn lowered<X: Workload>(mut schedule: Schedule<X>, number: Lowered) -> Option<Schedule<X>> {
+    match number.what {
+        Quantity::Count => count::<X>(schedule.entries.get_mut(number.place)?, number)?,
+        Quantity::Nodes => nodes::<X>(&mut schedule, number)?,
+        Quantity::Start => start(&mut schedule.entries, number)?,
+        Quantity::Length => length(schedule.entries.get_mut(number.place)?, number)?,
+        Quantity::Values => values::<X>(&mut schedule.entries, number.to)?,
+    }
+    Some(schedule)
+}
+
+/// When an entry begins. A fault that waits for the nth message or sync does not say.
+pub(super) fn start_ms<A: Clone>(entry: &Entry<A>) -> Option<u64> {
+    match times(&mut entry.clone()) {
+        Times::At(at_ms) => Some(*at_ms),
+        Times::During(span) => Some(span.from_ms),
+        Times::Always => Some(0),
+        Times::Unknown => None,
+    }
+}
+
+/// When an entry takes effect.
+enum Times<'a> {
+    At(&'a mut u64),
+    During(&'a mut Span),
+    Always,
+    Unknown,
+}
+
+fn times<A>(entry: &mut Entry<A>) -> Times<'_> {
+    let fault = match entry {
+        Entry::Ask { at_ms, .. } | Entry::Aimed(Aimed { at_ms, .. }) => return Times::At(at_ms),
+        Entry::Fault(fault) => fault,
+    };
+    match fault {
+        Fault::Crash { when: When::At(at_ms) | When::Halfway(at_ms), .. } | Fault::Jump { at_ms, .. } => {
+            Times::At(at_ms)
+        }
+        Fault::Crash { when: When::Every(_, span), .. }
+        | Fault::Lossy { span, .. }
+        | Fault::Duplicating { span, .. }
+        | Fault::Jittery { span, .. }
+        | Fault::SlowLink { span, .. }
+        | Fault::Partition { span, .. }
+        | Fault::OneWay { span, .. }
+        | Fault::Flapping { span, .. }
+        | Fault::Narrow { span, .. }
+        | Fault::Pause { span, .. }
+        | Fault::Stutter { span, .. }
+        | Fault::SlowNode { span, .. }
+        | Fault::Freeze { span, .. } => Times::During(span),
+        Fault::Offset { .. } | Fault::Drift { .. } => Times::Always,
+        Fault::Lose { .. } | Fault::Duplicate { .. } | Fault::Delay { .. } | Fault::Crash { .. } => Times::Unknown,
+    }
+}
+
+/// The last repetitions are left out, as if each were an entry.
+fn count<X: Workload>(entry: &mut Entry<X::Ask>, number: Lowered) -> Option<()> {
+    let (period_ms, span) = match entry {
+        Entry::Aimed(Aimed { act: Act::Ask { times: times @ 2.., .. }, .. }) if X::FEWER_REPETITIONS => {
+            return number.set(times, 1);
+        }
+        Entry::Ask { ask, .. } | Entry::Aimed(Aimed { act: Act::Ask { ask, .. }, .. }) => {
+            return number.set(X::count(ask)?, 1);
+        }
+        _ if !X::FEWER_REPETITIONS => return None,
+        Entry::Fault(Fault::Crash { when: When::Every(period_ms, span), .. }) => (*period_ms, span),
+        Entry::Fault(Fault::Flapping { period_ms, span, .. }) => (2 * *period_ms, span),
+        Entry::Fault(Fault::Stutter { still_ms, going_ms, span, .. }) => (*still_ms + *going_ms, span),
+        Entry::Aimed(_) | Entry::Fault(_) => return None,
+    };
+    shorten(span, Lowered { to: number.to.checked_mul(period_ms)?, ..number })
+}
+
+fn shorten(span: &mut Span, length_ms: Lowered) -> Option<()> {
+    length_ms.set(&mut span.until_ms.saturating_sub(span.from_ms), 1)?;
+    span.until_ms = span.from_ms + length_ms.to;
+    Some(())
+}
+
+fn length<A>(entry: &mut Entry<A>, number: Lowered) -> Option<()> {
+    match entry {
+        Entry::Aimed(Aimed { act: Act::Lose { for_ms: ms, .. }, .. })
+        | Entry::Fault(
+            Fault::Delay { by_ms: ms, .. }
+            | Fault::Duplicate { after_ms: ms, .. }
+            | Fault::Crash { back_after_ms: Some(ms), .. },
+        ) => number.set(ms, 1),
+        _ => match times(entry) {
+            Times::During(span) => shorten(span, number),
+            _ => None,
+        },
+    }
+}
+
+/// The idle time before an entry shrinks: it moves up, and so does all that happens later.
+fn start<A: Clone>(entries: &mut [Entry<A>], number: Lowered) -> Option<()> {
+    // A wall clock that jumps back sooner could show a time before zero.
+    if entries.iter().any(|entry| matches!(entry, Entry::Fault(Fault::Jump { by_ms: ..0, .. }))) {
+        return None;
+    }
+    let from_ms = start_ms(entries.get(number.place)?)?;
+    let mut instants: Vec<&mut u64> = Vec::new();
+    for entry in entries {
+        match times(entry) {
+            Times::At(at_ms) => instants.push(at_ms),
+            Times::During(Span { from_ms, until_ms }) => instants.extend([from_ms, until_ms]),
+            Times::Always | Times::Unknown => {}
+        }
+    }
+    let before_ms = instants.iter().map(|at_ms| **at_ms).filter(|at_ms| *at_ms < from_ms).max().unwrap_or(0);
+    number.set(&mut { from_ms }, before_ms + 1)?;
+    instants.into_iter().filter(|at_ms| **at_ms >= from_ms).for_each(|at_ms| *at_ms -= from_ms - number.to);
+    Some(())
+}
+
+/// Nodes that no entry names are left out, the last ones first. The others close ranks.
+fn nodes<X: Workload>(schedule: &mut Schedule<X>, number: Lowered) -> Option<()> {
+    let before = schedule.setup.nodes;
+    number.set(&mut schedule.setup.nodes, 1)?;
+    let count = schedule.setup.nodes;
+    let mut named: Vec<&mut NodeId> = schedule.entries.iter_mut().flat_map(named).collect();
+    let mut left: BTreeSet<usize> = named.iter().map(|node| node.index()).collect();
+    if !X::FEWER_NODES.contains(&count) || left.len() > count {
+        return None;
+    }
+    for node in 0..before {
+        if left.len() < count {
+            left.insert(node);
+        }
+    }
+    let links = &mut schedule.setup.longer_us;
+    links.retain(|(from, to, _)| left.contains(&from.index()) && left.contains(&to.index()));
+    named.extend(links.iter_mut().flat_map(|(from, to, _)| [from, to]));
+    named.into_iter().for_each(|node| *node = NodeId::new(left.range(..node.index()).count()));
+    let has_one_side =
+        |entry: &Entry<_>| matches!(entry, Entry::Fault(Fault::Partition { side, .. }) if side.len() == count);
+    (!schedule.entries.iter().any(has_one_side)).then_some(())
+}
+
+fn named<A>(entry: &mut Entry<A>) -> Vec<&mut NodeId> {
+    let fault = match entry {
+        Entry::Ask { node, .. } | Entry::Aimed(Aimed { who: Who::Node(node), .. }) => return vec![node],
+        Entry::Aimed(_) => return Vec::new(),
+        Entry::Fault(fault) => fault,
+    };
+    match fault {
+        Fault::Lossy { .. } | Fault::Duplicating { .. } | Fault::Jittery { .. } => Vec::new(),
+        Fault::Lose { from, to, .. }
+        | Fault::Duplicate { from, to, .. }
+        | Fault::Delay { from, to, .. }
+        | Fault::SlowLink { from, to, .. }
+        | Fault::Flapping { a: from, b: to, .. } => vec![from, to],
+        Fault::Partition { side, .. } => side.iter_mut().collect(),
+        Fault::OneWay { from, to, .. } => from.iter_mut().chain(to).collect(),
+        Fault::Narrow { node, .. }
+        | Fault::Crash { node, .. }
+        | Fault::Pause { node, .. }
+        | Fault::Stutter { node, .. }
+        | Fault::SlowNode { node, .. }
+        | Fault::Offset { node, .. }
+        | Fault::Jump { node, .. }
+        | Fault::Freeze { node, .. }
+        | Fault::Drift { node, .. } => vec![node],
+    }
+}
+
+/// Each value is replaced by its rank, counted from `first`.
+fn values<X: Workload>(entries: &mut [Entry<X::Ask>], first: u64) -> Option<()> {
+    let mut all: Vec<&mut u64> = Vec::new();
+    for entry in entries {
+        if let Entry::Ask { ask, .. } | Entry::Aimed(Aimed { act: Act::Ask { ask, .. }, .. }) = entry {
+            all.extend(X::values(ask));
+        }
+    }
+    let distinct: BTreeSet<u64> = all.iter().map(|value| **value).collect();
+    first.checked_add(distinct.len() as u64).filter(|end| distinct.last().is_some_and(|last| last >= end))?;
+    all.into_iter().for_each(|value| *value = first + distinct.range(..*value).count() as u64);
+    Some(())
+}
+
+#[cfg(test)]
+mod tests;

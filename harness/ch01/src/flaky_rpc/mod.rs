@@ -51,6 +51,9 @@ const LATE: &str = "a_late_reply_breaks_no_earlier_promise";
 const BUDGET: &str = "the_budget_breaks_no_earlier_promise";
 const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
 
+/// A promise that the rule about backoffs may find broken, too.
+const RETRY_AFTER: &str = "retry_after_is_honoured";
+
 /// Every promise of the contract.
 #[rustfmt::skip]
 fn table() -> Vec<Spec<Bank>> {
@@ -135,7 +138,7 @@ fn table() -> Vec<Spec<Bank>> {
             .extreme("any_lengths", 4, |draw, _| outages::any_lengths(draw)).under(EXTREMES)
             .extreme("longest", 1, |draw, _| outages::longest(draw)).under(EXTREMES)
             .extreme("repeated", 1, |draw, _| outages::repeated(draw)).under(EXTREMES),
-        promise("retry_after_is_honoured", comes_back_later, &[RETRIED_LATER]).numbered(60)
+        promise(RETRY_AFTER, comes_back_later, &[RETRIED_LATER]).numbered(60)
             .random("told_to_wait", runs(20), waits::told_to_wait)
             .scripted("told_to_stay_away", runs(1), waits::told_to_stay_away).under(EXTREMES)
             .any_faults(),

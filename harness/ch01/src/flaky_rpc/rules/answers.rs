@@ -74,9 +74,10 @@ pub fn exactly_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
             });
         }
         if let Some(pair) = attempts_of(seen, call).windows(2).find(|pair| pair[0].attempt.key != pair[1].attempt.key) {
-            let what = format!("{} changed its key, so the bank could charge it twice", name(call));
+            let what = format!("{} changed its key after {}", name(call), ending(pair[0]));
             let keys = format!("{:?}, then {:?}", pair[0].attempt.key.0, pair[1].attempt.key.0);
-            let breach = Breach::new(what, "one key for every attempt of a call", keys);
+            let breach =
+                after(pair[0], Breach::new(what, "one key for every attempt, or the bank may charge twice", keys));
             return Err(breach.noted(pair[1].at_ms, lane(call.client), "uses another key".to_owned()));
         }
     }
@@ -174,7 +175,8 @@ pub fn last_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
             CallOutcome::Returned(Err(CallError::Unavailable { .. }))
                 if may_retry_throughout(policy, &retries_ms, ended_ms, call.ended_ms) =>
             {
-                let what = format!("{} reports a used-up budget, but the budget had retries left", name(call));
+                let budget = budget_left(policy, &retries_ms, ended_ms);
+                let what = format!("{} reports a used-up budget, but the budget had a retry: {budget}", name(call));
                 let breach = Breach::new(what, "another retry, or DeadlineExceeded", call.outcome.to_string());
                 return Err(breach.by_fine_print("A stricter budget").at(call.ended));
             }
@@ -199,12 +201,13 @@ pub fn last_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
             counts.count(TOLD);
         }
         if *last != failed {
-            return Err(Breach::new(
+            let source = attempts.iter().rfind(|attempt| attempt.error().is_some());
+            let breach = Breach::new(
                 format!("the error of {} does not say what went wrong last", name(call)),
-                format!("{failed:?}"),
-                format!("{last:?}"),
-            )
-            .at(call.ended));
+                source.map_or("None: no attempt got an error".to_owned(), |it| format!("{failed:?}: {}", ending(it))),
+                attempts.last().map_or(format!("{last:?}"), |it| format!("{last:?}, after {}", ending(it))),
+            );
+            return Err(source.into_iter().fold(breach, |breach, it| after(it, breach)).at(call.ended));
         }
     }
     Ok(())

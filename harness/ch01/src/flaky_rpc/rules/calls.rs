@@ -110,10 +110,12 @@ pub fn deadline_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 CallOutcome::Never => format!("nothing after {took_ms} ms"),
                 _ => format!("a result after {took_ms} ms"),
             };
+            let due_ms = call.began_ms + deadline_ms;
+            let last = attempts_of(seen, call).into_iter().rfind(|attempt| attempt.at_ms <= due_ms);
             let breach = Breach::new(
                 format!("{} was not over at its deadline", name(call)),
-                format!("a result after at most {deadline_ms} ms"),
-                actual,
+                format!("a result after at most {deadline_ms} ms, at {due_ms} ms"),
+                actual + &last.map_or(String::new(), |last| format!("; {}", ending(last))),
             );
             let breach = if took_ms == deadline_ms + GRAIN_MS { breach.by_fine_print("Tolerance") } else { breach };
             return Err(breach.at(call.overdue.unwrap_or(call.ended)));
@@ -156,7 +158,6 @@ pub fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let (ended_ms, wait_ms) = pause_ms(policy, &attempts);
         let patience_ms = policy.deadline_ms.saturating_sub(wait_ms);
         let gave_up = attempts.is_empty() || (took_ms < patience_ms && may_retry(policy, &retries_ms, call.ended_ms));
-        let idle_ms = call.ended_ms.saturating_sub(ended_ms);
         let due_ms = ended_ms.saturating_add(wait_ms);
         let missed =
             due_ms < call.began_ms + policy.deadline_ms && may_retry_throughout(policy, &retries_ms, ended_ms, due_ms);
@@ -164,17 +165,31 @@ pub fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let idled =
             call.ended_ms > due_ms && [due_ms, call.ended_ms].iter().all(|ms| may_retry(policy, &retries_ms, *ms));
         if gave_up || missed || idled {
-            return Err(Breach::new(
-                format!("{} stopped trying after {}", name(call), plural(attempts.len() as u64, "attempt")),
-                format!("attempts until a retry would begin after the deadline of {} ms", policy.deadline_ms),
-                format!("{} after {took_ms} ms; the last attempt ended {idle_ms} ms earlier", call.outcome),
-            )
-            .by_fine_print("Giving up")
-            .at(call.overdue.unwrap_or(call.ended)));
+            let budget = budget_left(policy, &retries_ms, if gave_up { call.ended_ms } else { due_ms });
+            return Err(stopped(policy, call, &attempts, &budget));
         }
         counts.count_many(HELD_BACK, (due_ms < call.began_ms + policy.deadline_ms).into());
     }
     Ok(())
+}
+
+/// The breach of a call that stopped trying, while the budget stood like this.
+fn stopped(policy: &Policy, call: &CallSeen, attempts: &[&AttemptSeen], budget: &str) -> Breach {
+    let happened = format!("{} stopped trying after {}", name(call), plural(attempts.len() as u64, "attempt"));
+    let expected = format!("attempts until its deadline at {} ms", call.began_ms + policy.deadline_ms);
+    let actual = format!("{} at {} ms", call.outcome, call.ended_ms);
+    let breach = match attempts.last() {
+        None => Breach::new(happened, expected, actual),
+        Some(last) => after(
+            last,
+            Breach::new(
+                format!("{happened}, although the budget had a retry: {budget}"),
+                format!("{expected}; the next backoff is at most {} ms", ceiling_ms(policy, attempts.len())),
+                format!("{actual}; {}", ending(last)),
+            ),
+        ),
+    };
+    breach.by_fine_print("Giving up").at(call.overdue.unwrap_or(call.ended))
 }
 
 /// Calls that begin after the outage succeed.
@@ -202,10 +217,10 @@ pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
     count_retries(seen, counts);
     for call in seen.calls.iter().filter(|call| call.outcome != CallOutcome::Never) {
         let attempts = attempts_of(seen, call);
-        let after = attempts.iter().filter(|attempt| attempt.at_ms > call.ended_ms).count();
+        let later = attempts.iter().filter(|attempt| attempt.at_ms > call.ended_ms).count();
         let open =
             attempts.iter().any(|attempt| attempt.ended.as_ref().is_none_or(|(at_ms, _)| *at_ms > call.ended_ms));
-        if after > 0 || open {
+        if later > 0 || open {
             let (at_ms, words) = match attempts.iter().find(|attempt| attempt.at_ms > call.ended_ms) {
                 Some(next) => (next.at_ms, format!("attempt {} has no caller", next.nth)),
                 None => (call.ended_ms, "its attempt is not given up".to_owned()),
@@ -213,7 +228,7 @@ pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
             return Err(Breach::new(
                 format!("{} was over for its caller at {} ms, and its work went on", name(call), call.ended_ms),
                 "nothing is sent or waited for any more",
-                format!("{after} more attempts{}", if open { ", and one still in progress" } else { "" }),
+                format!("{later} more attempts{}", if open { ", and one still in progress" } else { "" }),
             )
             .noted(at_ms, lane(call.client), words)
             .because(call.ended));

@@ -35,6 +35,23 @@ fn name(call: &CallSeen) -> String {
     format!("the call that charges {} cents", call.charge.cents)
 }
 
+/// Keeps the end of an earlier attempt in the story of a breach.
+fn after(attempt: &AttemptSeen, breach: Breach) -> Breach {
+    attempt.event.into_iter().fold(breach, Breach::because)
+}
+
+/// How and when an attempt ended, in words.
+fn ending(attempt: &AttemptSeen) -> String {
+    let nth = attempt.nth;
+    match &attempt.ended {
+        None => format!("attempt {nth} never ended"),
+        Some((at_ms, AttemptEnd::GivenUp)) => format!("attempt {nth} was given up at {at_ms} ms"),
+        Some((at_ms, AttemptEnd::Failed(error))) => format!("attempt {nth} got {error:?} at {at_ms} ms"),
+        Some((at_ms, _)) if attempt.needs_retry() => format!("attempt {nth} got another call's reply at {at_ms} ms"),
+        Some((at_ms, _)) => format!("attempt {nth} got its receipt at {at_ms} ms"),
+    }
+}
+
 /// The lane of a client. Clients are counted from 1, and the bank comes after the last one.
 fn lane(client: u32) -> Lane {
     Lane(u16::try_from(client - 1).expect("a run has few clients"))
@@ -66,6 +83,17 @@ fn may_retry(policy: &Policy, retries_ms: &[u64], at_ms: u64) -> bool {
     let sent_ms = &retries_ms[..retries_ms.partition_point(|sent_ms| *sent_ms <= at_ms)];
     sent_ms.len() < policy.retry_burst as usize
         || sent_ms.last().is_some_and(|last_ms| at_ms - last_ms > longest_rest_ms(policy))
+}
+
+/// Where the budget stood at a time at which a client [`may_retry`].
+fn budget_left(policy: &Policy, retries_ms: &[u64], at_ms: u64) -> String {
+    let Policy { retry_burst, retries_per_s, .. } = *policy;
+    match &retries_ms[..retries_ms.partition_point(|sent_ms| *sent_ms <= at_ms)] {
+        sent_ms @ [.., last_ms] if sent_ms.len() >= retry_burst as usize => {
+            format!("it earns {retries_per_s} a second, and none was sent for {} ms", at_ms - last_ms)
+        }
+        sent_ms => format!("the client had sent {} of a burst of {retry_burst}", sent_ms.len()),
+    }
 }
 
 /// Whether every correct client has a retry left in its budget during the whole of that time.

@@ -1,7 +1,9 @@
 //! Rules about when retries are sent.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
+use super::super::RETRY_AFTER;
 use super::*;
 
 /// How many calls are needed to judge their average wait.
@@ -35,12 +37,16 @@ fn too_early(attempt: &AttemptSeen, next: &AttemptSeen) -> Option<Breach> {
     let (ended_ms, told_ms) = (attempt.ended.as_ref()?.0, attempt.told_ms());
     let earliest_ms = ended_ms.saturating_add(told_ms);
     (told_ms > 0 && next.at_ms < earliest_ms).then(|| {
-        Breach::new(
+        let breach = Breach::new(
             format!("told at {ended_ms} ms to retry after {told_ms} ms; its retry came at {} ms", next.at_ms),
             format!("a wait of `retry_after_ms`, and then the backoff: no attempt before {earliest_ms} ms"),
-            format!("an attempt at {} ms", next.at_ms),
+            format!("attempt {} after a wait of {} ms", next.nth, next.at_ms.saturating_sub(ended_ms)),
+        );
+        after(attempt, breach).of_promise(RETRY_AFTER).noted(
+            next.at_ms,
+            lane(next.client),
+            format!("retries {} ms too early", earliest_ms - next.at_ms),
         )
-        .noted(next.at_ms, lane(next.client), format!("retries {} ms too early", earliest_ms - next.at_ms))
     })
 }
 
@@ -72,12 +78,12 @@ fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
             if wait_ms > longest_ms + GRAIN_MS
                 && may_retry_throughout(policy, &retries_ms, ended_ms, from_ms + longest_ms + GRAIN_MS)
             {
-                return Err(Breach::new(
+                let breach = Breach::new(
                     format!("{} waited {wait_ms} ms before retry {retry}", name(call)),
                     format!("at most min({backoff_cap_ms}, {backoff_base_ms} * 2^{}) = {longest_ms} ms", retry - 1),
-                    format!("{wait_ms} ms"),
-                )
-                .noted(
+                    format!("a retry at {} ms, after {}", pair[1].at_ms, ending(pair[0])),
+                );
+                return Err(after(pair[0], breach).noted(
                     pair[1].at_ms,
                     lane(call.client),
                     format!("retry {retry} comes after a wait of {wait_ms} ms"),
@@ -100,7 +106,8 @@ fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let last_ms = seen.attempts.last().map_or(0, |last| last.at_ms);
     Err(Breach::new("the waits before retries are too short", "a quarter of the longest backoff on average", actual)
         .by_fine_print("Backoffs")
-        .noted(last_ms, Lane::WORLD, "the waits were too short on average".to_owned()))
+        .noted(last_ms, Lane::WORLD, "the waits were too short on average".to_owned())
+        .briefly())
 }
 
 /// Judges the waits of many calls before the same retry: they are random, and long enough on average. A wait is
@@ -124,9 +131,11 @@ fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[Option<u64>]) -> Verdic
     }
     let retried_ms = seen.calls.iter().filter_map(|call| Some(attempts_of(seen, call).get(retry)?.at_ms));
     let what = format!("waits before retry {retry} were {actual}");
-    let expected = format!("random waits, of at least a quarter of {longest_ms} ms on average");
+    let Policy { backoff_base_ms, backoff_cap_ms, .. } = seen.setup.policy;
+    let ceiling = format!("min({backoff_cap_ms}, {backoff_base_ms} * 2^{}) = {longest_ms} ms", retry - 1);
+    let expected = format!("random waits, on average at least a quarter of {ceiling}");
     let breach = Breach::new(what.clone(), expected, format!("{actual}, over {} calls", waits_ms.len()));
-    Err(breach.by_fine_print("Backoffs").noted(retried_ms.max().unwrap_or(0), Lane::WORLD, what))
+    Err(breach.by_fine_print("Backoffs").noted(retried_ms.max().unwrap_or(0), Lane::WORLD, what).briefly())
 }
 
 /// Clients that failed together do not retry together.
@@ -165,19 +174,37 @@ pub fn within_budget(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let earned = u64::from(policy.retries_per_s) * (span_ms + GRAIN_MS) / 1000;
             let allowed = u64::from(policy.retry_burst) + earned;
             if made > allowed {
-                let client =
-                    seen.attempts.iter().rfind(|attempt| attempt.at_ms == *to_ms).map_or(1, |last| last.client);
-                let words = format!("{made} retries since {from_ms} ms, {allowed} allowed");
-                return Err(Breach::new(
-                    format!("{made} retries within {span_ms} ms, from {from_ms} ms on"),
-                    format!("{} at once, and {} more per second", policy.retry_burst, policy.retries_per_s),
-                    format!("{made} retries where {allowed} are allowed; {} in total", retries_ms.len()),
-                )
-                .noted(*to_ms, lane(client), words));
+                return Err(overspent(seen, from..=to, earned));
             }
         }
     }
     Ok(())
+}
+
+/// The breach of a stretch of retries, given by their places in [`retries_ms`], that is longer than the budget allows.
+fn overspent(seen: &Seen, stretch: RangeInclusive<usize>, earned: u64) -> Breach {
+    let Policy { retry_burst, retries_per_s, .. } = seen.setup.policy;
+    let by_call = seen.calls.iter().map(|call| attempts_of(seen, call));
+    let mut pairs: Vec<_> = by_call.flat_map(|all| Vec::from_iter(all.windows(2).map(|it| (it[0], it[1])))).collect();
+    pairs.sort_by_key(|(_, retry)| (retry.at_ms, retry.nth));
+    let pairs = &pairs[stretch];
+    let (made, from_ms, (failed, last)) = (pairs.len(), pairs[0].1.at_ms, pairs[pairs.len() - 1]);
+    // A budget that is asked when an attempt fails, and not when its retry is sent, shows in these times.
+    let failed_ms = || pairs.iter().filter_map(|(failed, _)| Some(failed.ended.as_ref()?.0));
+    let failures = failed_ms().min().zip(failed_ms().max()).map_or(String::new(), |(first_ms, last_ms)| {
+        format!("; the attempts that they repeat had failed from {first_ms} ms to {last_ms} ms")
+    });
+    let allowed = u64::from(retry_burst) + earned;
+    let breach = Breach::new(
+        format!("{made} retries were sent within {} ms, from {from_ms} ms on{failures}", last.at_ms - from_ms),
+        format!(
+            "at most {allowed}: the budget has a burst of {retry_burst} retries, and at {retries_per_s} a second it \
+             earns {earned} more in that time"
+        ),
+        format!("with the budget used up, a retry at {} ms, after {}", last.at_ms, ending(failed)),
+    );
+    let words = format!("{made} retries since {from_ms} ms, {allowed} allowed");
+    after(failed, breach).noted(last.at_ms, lane(last.client), words)
 }
 
 /// A retry comes after the wait that the server asked for, and within its backoff if the budget allows.
@@ -212,7 +239,7 @@ pub fn comes_back_later(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let expected = format!("the next attempt between {earliest_ms} ms and {latest_ms} ms");
             let breach = Breach::new(format!("{happened}; its retry came {when}"), expected, when);
             let breach = breach.by_fine_print(if is_told { "Overloaded" } else { "Backoffs" });
-            return Err(breach.noted(at_ms, lane(call.client), words));
+            return Err(after(attempt, breach).noted(at_ms, lane(call.client), words));
         }
     }
     Ok(())

@@ -11,7 +11,7 @@ use async_trait::async_trait;
 use explore::Plan;
 use harness::stage::{Stage, sleep, sleep_unheard};
 use rand::RngExt;
-use sim::{Choice, Lane, MessageId, Tone};
+use sim::{Choice, EventId, Lane, MessageId, Tone};
 use tokio::sync::oneshot;
 
 use super::super::contract::*;
@@ -101,7 +101,7 @@ impl Server {
 
     /// Carries an attempt over the wire, and carries its answer back.
     async fn carry(self: Arc<Self>, flight: Flight, attempt: Attempt) {
-        let Flight { client, nth, lane, message } = flight;
+        let Flight { client, nth, index, lane, message } = flight;
         let mut latency = self.choice.part("latency", u64::from(client) << 32 | u64::from(nth)).stream("ms");
         let mut one_way = || Duration::from_millis(latency.random_range(LATENCY_MS));
         let (there, back) = (one_way(), one_way());
@@ -115,7 +115,7 @@ impl Server {
         sleep_unheard(there, there + back).await;
         let error = match fate {
             Some(Fate::Unreachable) => {
-                stage.lost(lane, message, "nobody listens");
+                self.show(index, stage.lost(lane, message, "nobody listens"));
                 stage.count(evidence::UNREACHABLE);
                 sleep(back).await;
                 return self.answer(client, nth, Arrived { message: None, result: Err(TransportError::Unreachable) });
@@ -170,6 +170,13 @@ impl Server {
         }
     }
 
+    /// Records the first event that shows how an attempt ends.
+    fn show(&self, index: usize, event: EventId) {
+        if let Some(seen) = self.state().attempts.get_mut(index) {
+            seen.event.get_or_insert(event);
+        }
+    }
+
     fn end(&self, index: usize, end: AttemptEnd) {
         let at_ms = self.stage.now_ms();
         if let Some(seen) = self.state().attempts.get_mut(index) {
@@ -182,6 +189,7 @@ impl Server {
 struct Flight {
     client: u32,
     nth: u32,
+    index: usize,
     lane: Lane,
     message: MessageId,
 }
@@ -206,7 +214,14 @@ impl Link {
         let wire = state.wires.entry(self.client).or_default();
         wire.sent += 1;
         let nth = wire.sent;
-        state.attempts.push(AttemptSeen { client: self.client, nth, attempt: attempt.clone(), at_ms, ended: None });
+        state.attempts.push(AttemptSeen {
+            client: self.client,
+            nth,
+            attempt: attempt.clone(),
+            at_ms,
+            ended: None,
+            event: None,
+        });
         (nth, state.attempts.len() - 1)
     }
 
@@ -226,8 +241,13 @@ impl Transport for Link {
         let (nth, index) = self.record(&attempt);
         let key: String = attempt.key.0.chars().take(8).collect();
         let label = format!("attempt {nth}: {} cents, key {key}", attempt.charge.cents);
-        let flight =
-            Flight { client: self.client, nth, lane: self.lane, message: stage.send(self.lane, bank.lane, label) };
+        let flight = Flight {
+            client: self.client,
+            nth,
+            index,
+            lane: self.lane,
+            message: stage.send(self.lane, bank.lane, label),
+        };
         let (sender, receiver) = oneshot::channel();
         bank.state().wires.entry(self.client).or_default().waiting.insert(nth, sender);
         let mut attended = Attended { link: self, nth, index, over: false };
@@ -242,7 +262,7 @@ impl Transport for Link {
         };
         attended.over = true;
         if let Some(message) = arrived.message {
-            stage.receive(self.lane, message);
+            bank.show(index, stage.receive(self.lane, message));
         }
         match &arrived.result {
             Ok(reply) if reply.answers != asked => stage.count(evidence::STRAY),
@@ -270,7 +290,7 @@ impl Drop for Attended<'_> {
             return;
         }
         let bank = &self.link.bank;
-        bank.stage.note(self.link.lane, Tone::Plain, format!("gives up attempt {}", self.nth));
+        bank.show(self.index, bank.stage.note(self.link.lane, Tone::Plain, format!("gives up attempt {}", self.nth)));
         bank.end(self.index, AttemptEnd::GivenUp);
         bank.state().wires.entry(self.link.client).or_default().waiting.remove(&self.nth);
     }

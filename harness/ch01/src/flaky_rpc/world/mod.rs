@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use explore::Plan;
+use explore::{Lowered, Plan, Quantity};
 use harness::exercise::World;
 use harness::remote_runtime::next_process;
 use harness::stage::{Played, Stage, play, sleep, timeout};
@@ -45,6 +45,24 @@ impl World for Bank {
         let clients = (1..=plan.setup.clients).map(|client| client_name(client, plan.setup.clients));
         let trace = Trace::new(clients.chain(["bank".to_owned()]));
         play(choice, limit_ms(&plan), trace, |stage| script(self.make, choice, plan, stage))
+    }
+
+    fn lowered(&self, plan: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
+        let mut plan = plan.clone();
+        match plan.entries.get_mut(number.place).filter(|_| number.what == Quantity::Count)? {
+            Entry::Calls { count, .. } | Entry::Dropped { count, .. } => number.set(count, 1)?,
+            _ => return None,
+        }
+        Some(plan)
+    }
+
+    fn start_ms(&self, entry: &Entry) -> Option<u64> {
+        match *entry {
+            Entry::Calls { from_ms, .. } | Entry::Dropped { from_ms, .. } | Entry::Outage { from_ms, .. } => {
+                Some(from_ms)
+            }
+            Entry::Fate { .. } | Entry::First { .. } | Entry::Apart => None,
+        }
     }
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {

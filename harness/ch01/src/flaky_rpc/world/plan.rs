@@ -163,6 +163,8 @@ pub struct AttemptSeen {
     pub at_ms: u64,
     /// When and how the attempt ended; `None` while it is in progress.
     pub ended: Option<(u64, AttemptEnd)>,
+    /// The event that shows how the attempt ended.
+    pub event: Option<EventId>,
 }
 
 impl AttemptSeen {

@@ -49,6 +49,10 @@ const BATCHES: &str = "a_batch_breaks_no_earlier_promise";
 const WRITES: &str = "reads_and_writes_work_together";
 const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
 
+// Promises that the rules of others may find broken, too.
+const RETURNS: &str = "a_read_returns_what_the_store_answers";
+const NOT_CACHED: &str = "a_failed_fetch_is_not_cached";
+
 // Names that are too long for their line in the table.
 const GIVES_UP: &str = "a_caller_that_gives_up_takes_nothing_from_the_others";
 const MISSING: &str = "that_a_key_is_missing_is_cached_and_expires";
@@ -102,7 +106,7 @@ fn table() -> Vec<Spec<Callers>> {
             .random("two_fetches", [9], |draw| writing::two_fetches(draw, true)).under(WRITES)
             .scripted("long_wait", [28], writing::long_wait).under(EXTREMES)
             .random("bad_key", 0.., batching::bad_key),
-        promise("a_failed_fetch_is_not_cached", failure_forgotten, &[RECOVERED]).numbered(30)
+        promise(NOT_CACHED, failure_forgotten, &[RECOVERED]).numbered(30)
             .random("recovery", runs(4), caching::recovery)
             .mixed(&[Focus::Hits])
             .outages()
@@ -180,7 +184,7 @@ fn table() -> Vec<Spec<Callers>> {
             .overtaken(true, FAILED_WRITE)
             .random("failed_writes", 0.., writing::failed_writes)
             .extreme("any_lengths", 8, |draw, _| any_lengths(draw)).under(EXTREMES),
-        promise("a_read_returns_what_the_store_answers", every_read_answered, &[ANSWERED])
+        promise(RETURNS, every_read_answered, &[ANSWERED])
             .random("first_reads", runs(6), caching::first_reads),
         gathered(BATCHES, &[BATCHED]),
         gathered(WRITES, &[BATCHED, SERVED]),

@@ -2,6 +2,7 @@
 
 use explore::{Breach, Evidence, Verdict};
 
+use super::super::NOT_CACHED;
 use super::super::world::seen::{After, Answered, CallSeen, GRAIN_MS, ReadOutcome, ReadSeen, Seen, shown};
 
 /// Checks [`own_answers`], and that every read returns.
@@ -39,7 +40,12 @@ pub fn own_answers(seen: &Seen) -> Verdict {
             }
             Err(_) if old || !answers.iter().any(|(_, said)| said == result) => {
                 let expected = "the store's next answer for this key, however long that takes: errors are not cached";
-                return breach("but no such error came for its key while it waited", expected.to_owned());
+                let earlier = seen.answers(read.key).into_iter().rfind(|it| it.0 <= read.began_ms && it.1 == *result);
+                let Some((at_ms, _)) = earlier else {
+                    return breach("but no such error came for its key while it waited", expected.to_owned());
+                };
+                return breach(&format!("an old error that had arrived at {at_ms} ms"), expected.to_owned())
+                    .map_err(|breach| seen.with_answer(read.key, at_ms, breach).of_promise(NOT_CACHED));
             }
             _ => {}
         }
@@ -75,7 +81,7 @@ pub fn no_answer_withheld(seen: &Seen) -> Verdict {
                 format!("{answer} at {at_ms} ms"),
                 read.told(),
             );
-            return Err(breach.at(read.event));
+            return Err(seen.with_answer(read.key, at_ms, breach).at(read.event));
         }
     }
     Ok(())

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use explore::{Breach, Evidence, Verdict};
 use render::explain::plural;
 
+use super::super::RETURNS;
 use super::super::contract::Key;
 use super::super::world::ONE_WAY_MS;
 use super::super::world::seen::{Ask, CallSeen, GRAIN_MS, READER, ReadOutcome, ReadSeen, Seen};
@@ -51,10 +52,16 @@ pub fn share_round_trips(seen: &Seen, counts: &mut Evidence) -> Verdict {
         if asked.len() > max_batch || !(due || asked.iter().any(|key| seen.is_resent(*key, sent_ms))) {
             let size = plural(keys.len() as u64, "key");
             let why = if full { "more than the store accepts" } else { "before its batch was full or its window over" };
+            let oldest_ms = seen.reads.iter().filter(waits).map(|read| read.began_ms).find(|ms| *ms <= sent_ms);
+            let since = oldest_ms.map_or("no read waited for them".to_owned(), |began_ms| {
+                format!("the oldest read that waited began {} ms earlier", sent_ms - began_ms)
+            });
+            let before =
+                last_ms.max(last_small_ms).map_or(String::new(), |ms| format!("; a batch had left at {ms} ms"));
             return Err(Breach::new(
                 format!("the call at {sent_ms} ms asked for {size}, {why}"),
                 format!("one call for each batch: with {max_batch} keys, or {window_ms} ms after its first read"),
-                format!("{size} at {sent_ms} ms"),
+                format!("{size}; {since}{before}"),
             )
             .noted(sent_ms, READER, format!("sends a batch of {size}")));
         }
@@ -93,9 +100,9 @@ pub fn window_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let breach = Breach::new(
                 format!("key {} was read at {} ms and {when}", read.key, read.began_ms),
                 format!("asked for at {} ms at the latest: the window is {window_ms} ms", read.began_ms + window_ms),
-                when,
+                format!("not asked for by then; the read got {}", read.told()),
             );
-            return Err(breach.at(read.event));
+            return Err(breach.noted(due_ms, READER, format!("key {} has not been asked for", read.key)));
         }
     }
     let small = |call: &&_| matches!(call, Ask::Fetch(keys) if keys.len() < seen.policy.max_batch);
@@ -136,7 +143,7 @@ pub fn full_leaves(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 pub fn travel_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    no_answer_withheld(seen)?;
+    no_answer_withheld(seen).map_err(|breach| breach.of_promise(RETURNS))?;
     // A caller that gives up may cancel a call, which is then made again for the other callers.
     let travelled = |call: &&CallSeen| !seen.is_dropped(call);
     let keys: BTreeSet<Key> = seen.reads.iter().map(|read| read.key).collect();
@@ -154,10 +161,12 @@ pub fn travel_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
         if let Some(pair) = travels.windows(2).find(|pair| !may_fetch_again(seen, key, pair[0], pair[1].sent_ms)) {
             let (first_ms, again_ms) = (pair[0].sent_ms, pair[1].sent_ms);
             let began_ms: Vec<u64> = reads.iter().map(|read| read.began_ms).filter(|ms| *ms <= again_ms).collect();
+            let answered = pair[0].answered.as_ref();
+            let answered = answered.map_or("was dropped".to_owned(), |(ms, _)| format!("came back at {ms} ms"));
             return Err(Breach::new(
                 format!("key {key} was fetched at {first_ms} ms and again at {again_ms} ms, for reads that overlap"),
                 "once: a read joins an earlier read that is waiting or in flight, unless a write returned in between",
-                format!("read at {}, asked for at {}", times(&began_ms), times(&[first_ms, again_ms])),
+                format!("read at {}; the first fetch {answered}", times(&began_ms)),
             )
             .noted(again_ms, READER, format!("fetches key {key} once too often")));
         }
@@ -195,10 +204,12 @@ pub fn others_served(seen: &Seen, _: &mut Evidence) -> Verdict {
                 format!("the store's answer by {latest_ms} ms, whatever other callers do"),
                 read.told(),
             );
+            let gone = seen.given_up(0, read.ended_ms).max_by_key(|gone| (gone.key == read.key, gone.ended_ms));
+            let breach = gone.into_iter().fold(breach, |breach, gone| breach.because(gone.event));
             return Err(breach.by_fine_print("Callers that give up").at(read.event));
         }
     }
-    own_answers(seen)
+    own_answers(seen).map_err(|breach| breach.of_promise(RETURNS))
 }
 
 pub fn fails_alone(seen: &Seen, counts: &mut Evidence) -> Verdict {

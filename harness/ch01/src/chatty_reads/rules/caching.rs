@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
 
 use super::super::contract::{Key, Value};
 use super::super::world::seen::{CallSeen, GRAIN_MS, READER, ReadSeen, Seen, shown};
@@ -82,13 +83,14 @@ fn costs_nothing(seen: &Seen, read: &ReadSeen, kept: &Kept) -> Verdict {
         None if !read.at_once() => read.told(),
         None => return Ok(()),
     };
+    let ttl_ms = seen.policy.ttl_ms;
     let breach = Breach::new(
         format!("{} was not served from the cache: {cost}", read.name()),
         format!("{value} at once, and no call: that answer arrived at {at_ms} ms and is valid until {until_ms} ms"),
-        format!("{}; {cost}", read.told()),
+        format!("{}; the answer was {} ms old, and the ttl is {ttl_ms} ms", read.told(), read.began_ms - at_ms),
     );
     let breach = if kept.is_written { breach.by_fine_print("Written values") } else { breach };
-    Err(breach.at(read.event))
+    Err(seen.with_answer(read.key, at_ms, breach).at(read.event))
 }
 
 pub fn served_at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -118,7 +120,9 @@ fn not_too_old(seen: &Seen, read: &ReadSeen) -> Verdict {
         format!("a new answer: an answer is valid for {ttl_ms} ms from its arrival, however often it is read"),
         format!("\"{}\" at {} ms", shown(value), read.ended_ms),
     );
-    Err(breach.at(read.event))
+    let Some(at_ms) = source_ms else { return Err(breach.at(read.event)) };
+    let actual = format!("{}, although it had expired at {} ms", breach.actual, seen.until_ms(at_ms));
+    Err(seen.with_answer(read.key, at_ms, Breach { actual, ..breach }).at(read.event))
 }
 
 /// Whether a read returned a value and began after an older answer had expired.
@@ -299,20 +303,30 @@ pub fn useful_stays(seen: &Seen, counts: &mut Evidence) -> Verdict {
         if let Err(breach) = verdict
             && !contests.iter().any(|(at_ms, rivals)| may_fill(seen, &arrivals, &stays, rivals, *at_ms))
         {
-            return Err(Breach {
-                happened: format!("{} had to ask the store: key {} had been evicted", read.name(), read.key),
-                expected: format!(
-                    "it stays: a cache of {capacity} had room, or kept a key that was read both less often and less \
-                     recently"
-                ),
-                actual: format!(
-                    "{}; the cache never held {capacity} other keys that were read more recently or as often",
-                    read.told()
-                ),
-                ..breach
-            }
-            .by_fine_print("Eviction"));
+            return Err(evicted(seen, &arrivals, read, kept.arrived_ms, breach));
         }
     }
     Ok(())
+}
+
+/// Words the breach of a read whose answer, which arrived at `arrived_ms`, was evicted without a reason.
+fn evicted(seen: &Seen, arrivals: &[(u64, Key)], read: &ReadSeen, arrived_ms: u64, breach: Breach) -> Breach {
+    let (key, capacity, since_ms) = (read.key, seen.policy.capacity, arrived_ms..read.began_ms);
+    let hits = Vec::from_iter(seen.reads.iter().filter(|hit| hit.key == key && since_ms.contains(&hit.began_ms)));
+    let last = hits.last().map_or(String::new(), |hit| format!(", the last at {} ms", hit.began_ms));
+    let others =
+        BTreeSet::from_iter(arrivals.iter().filter(|it| it.1 != key && since_ms.contains(&it.0)).map(|it| it.1));
+    let (reads, others) = (plural(hits.len() as u64, "read"), plural(others.len() as u64, "other key"));
+    let breach = Breach {
+        happened: format!(
+            "{} had to ask the store: its answer from {arrived_ms} ms was still valid, but had been evicted",
+            read.name()
+        ),
+        expected: format!(
+            "it stays: a cache of {capacity} had room, or kept a key that was read both less often and less recently"
+        ),
+        actual: format!("evicted; from {arrived_ms} ms on it had {reads}{last}, and answers for {others} arrived"),
+        ..breach
+    };
+    hits.last().into_iter().fold(breach, |breach, hit| breach.because(hit.event)).by_fine_print("Eviction")
 }

@@ -123,7 +123,7 @@ fn no_older_error(seen: &Seen, write: &WriteSeen, read: &ReadSeen) -> Verdict {
     }
     let happened = format!("{} got an error that did not come from a fetch sent after the write", read.name());
     let expected = format!("a newer answer: the write of {} returned at {} ms", write.shown(), write.ended_ms);
-    Err(Breach::new(happened, expected, read.told()).at(read.event))
+    Err(Breach::new(happened, expected, read.told()).because(write.event).at(read.event))
 }
 
 /// A read that follows a write gets the value at index `applied` in the history of its key, or a newer one.
@@ -143,5 +143,9 @@ fn sees(seen: &Seen, write: &WriteSeen, applied: usize, read: &ReadSeen) -> Verd
         format!("{} or newer; the store held {}", write.shown(), held.join(", then ")),
         format!("{} at {} ms", shown(value), read.ended_ms),
     );
-    Err(breach.at(read.event))
+    let breach = breach.because(write.event).at(read.event);
+    let source = seen.known(read.key).into_iter().rfind(|(at_ms, known)| *at_ms <= read.ended_ms && known == value);
+    let Some((at_ms, _)) = source else { return Err(breach) };
+    let actual = format!("{}; the store's answer for that value arrived at {at_ms} ms", breach.actual);
+    Err(seen.with_answer(read.key, at_ms, Breach { actual, ..breach }))
 }

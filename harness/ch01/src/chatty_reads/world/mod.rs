@@ -14,7 +14,7 @@ use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::time::Duration;
 
-use explore::Plan;
+use explore::{Lowered, Plan, Quantity};
 use harness::exercise::World;
 use harness::stage::{Played, Stage, after_next, play, sleep, timeout};
 use sim::{Choice, Lane, Tone, Trace};
@@ -58,6 +58,28 @@ impl World for Callers {
         let limit_ms = last_ms + 2 * patience_ms(plan) + AFTERMATH_MS + 1_000;
         let trace = Trace::new(["reader", "store"]);
         play(choice, limit_ms, trace, |stage| script(self.make, plan.clone(), stage))
+    }
+
+    fn lowered(&self, plan: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
+        // With a window of weeks or more, fewer reads would leave a batch waiting that is not full.
+        if number.what != Quantity::Count || plan.setup.policy.window_ms > u64::from(u32::MAX) {
+            return None;
+        }
+        let mut plan = plan.clone();
+        match plan.entries.get_mut(number.place)? {
+            Entry::Reads { count, .. } | Entry::Repeat { count, .. } => number.set(count, 1)?,
+            Entry::Writes { count, .. } => number.set(count, 2)?,
+            _ => return None,
+        }
+        Some(plan)
+    }
+
+    fn start_ms(&self, entry: &Entry) -> Option<u64> {
+        match *entry {
+            Entry::Damaged { from_ms, .. } | Entry::Down { from_ms, .. } => Some(from_ms),
+            Entry::Missing { .. } | Entry::Blank { .. } => Some(0),
+            _ => steps(std::slice::from_ref(entry)).first().map(|(at_ms, _)| *at_ms),
+        }
     }
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use explore::Breach;
 use sim::{EventId, Lane};
 
 use super::super::contract::*;
@@ -93,6 +94,8 @@ pub struct CallSeen {
     pub served_ms: Option<u64>,
     /// The answer and when it arrived, if the reader still waited for it. The answer to a put has no keys.
     pub answered: Option<(u64, Result<Answers, StoreError>)>,
+    /// The event at which that answer arrived.
+    pub arrival: Option<EventId>,
 }
 
 /// The store's answer for a key, with the time at which it arrived.
@@ -154,6 +157,14 @@ impl Seen {
         let mut answers: Vec<Answered> = self.fetches(key).filter_map(|call| call.answer(key)).collect();
         answers.sort_by_key(|(at_ms, _)| *at_ms);
         answers
+    }
+
+    /// Keeps the answer about this key that arrived at `at_ms` in the story of a breach.
+    pub fn with_answer(&self, key: Key, at_ms: u64, breach: Breach) -> Breach {
+        let is_about = |call: &&CallSeen| call.fetches(key) || matches!(call.ask, Ask::Put(put, _) if put == key);
+        let call =
+            self.calls.iter().filter(is_about).find(|call| matches!(call.answered, Some((ms, _)) if ms == at_ms));
+        call.and_then(|call| call.arrival).into_iter().fold(breach, Breach::because)
     }
 
     /// Whether some read never returned. For promises about other things, such a play leaves nothing to judge.

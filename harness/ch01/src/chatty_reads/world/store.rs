@@ -118,7 +118,14 @@ impl Remote {
             faults.add(&self.plan.entries, ask.op(), *key, *count);
         }
         let slow_ms = faults.there_ms + faults.back_ms;
-        state.calls.push(CallSeen { ask: ask.clone(), sent_ms, slow_ms, served_ms: None, answered: None });
+        state.calls.push(CallSeen {
+            ask: ask.clone(),
+            sent_ms,
+            slow_ms,
+            served_ms: None,
+            answered: None,
+            arrival: None,
+        });
         (state.calls.len() - 1, faults)
     }
 
@@ -155,7 +162,8 @@ impl Remote {
             self.stage.lost(self.lane, message, "nobody waits for it");
             return;
         }
-        self.stage.receive(self.reader, message);
+        let arrival = self.stage.receive(self.reader, message);
+        self.state().calls[index].arrival = Some(arrival);
         self.stage.count(evidence::ANSWERED);
         self.state().calls[index].answered = Some((self.stage.now_ms(), answer.clone()));
         // The channel was open a moment ago, and no other task has run since.

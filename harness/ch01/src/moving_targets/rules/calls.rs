@@ -122,6 +122,18 @@ fn elsewhere(seen: &Seen, histories: &Histories, failed: &AttemptSeen) -> Option
     }
 }
 
+/// The other instances that were up when an attempt failed, in words.
+fn others(seen: &Seen, histories: &Histories, failed: &AttemptSeen) -> String {
+    let at_ms = failed.ended_ms();
+    let told = |other: InstanceId| match histories.get(&other).map(|history| history.standing(at_ms, at_ms)) {
+        Some(Standing::Ejected) => format!("{other} (ejected)"),
+        _ => other.to_string(),
+    };
+    let up = Vec::from_iter(seen.up(at_ms).into_iter().filter(|other| *other != failed.instance).map(told));
+    let more = if up.len() > 4 { ", …" } else { "" };
+    format!("others that were up: {}{more}", up[..up.len().min(4)].join(", "))
+}
+
 /// A call makes one more attempt only after its first has failed, at another instance, and no third.
 pub fn tried_once_more(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let histories = seen.histories();
@@ -167,11 +179,8 @@ pub fn tried_once_more(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let actual = format!("its attempts: {}", all.join(", "));
             if more.is_empty() {
                 let words = format!("call {} is not retried", call.id);
-                return Err(Breach::new(happened, expected, actual).noted(
-                    call.ended_ms.min(latest_ms),
-                    BALANCER,
-                    words,
-                ));
+                let breach = Breach::new(happened, expected, format!("{actual}; {}", others(seen, &histories, first)));
+                return Err(breach.noted(call.ended_ms.min(latest_ms), BALANCER, words));
             }
             return Err(last.breach(happened, expected, actual));
         }

@@ -34,6 +34,15 @@ fn patience(seen: &Seen, instance: InstanceId, since_ms: u64, due_ms: u64) -> Op
     (up.contains(&instance) && !changes).then_some((last.began_ms, got))
 }
 
+/// What became of the attempts at an instance that had ended by `by_ms`, in words.
+fn record(seen: &Seen, instance: InstanceId, by_ms: u64) -> String {
+    let ends = Vec::from_iter(seen.attempts_at(instance).filter_map(|it| it.ended.as_ref()).filter(|it| it.0 <= by_ms));
+    let failed = ends.iter().filter(|(_, end)| matches!(end, AttemptEnd::Failed(_))).count();
+    let last =
+        ends.iter().max_by_key(|it| it.0).map_or(String::new(), |(ms, end)| format!("; the last: {end} at {ms} ms"));
+    format!("of {} there, {failed} had failed{last}", several(ends.len(), "attempt"))
+}
+
 pub fn ejected(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let why = format!("{} failures in a row", seen.setup.policy.eject_after);
     nothing_while_ejected(seen, false, &why, counts, EJECTED)
@@ -54,11 +63,13 @@ fn nothing_while_ejected(
         let Ejection { instance, began_ms, until_ms, .. } = ejection;
         if let Some(Ended::Broken { attempt }) = ejection.ended {
             let attempt = &seen.attempts[attempt];
-            return Err(attempt.breach(
+            let eject_ms = seen.setup.policy.eject_ms;
+            let breach = attempt.breach(
                 format!("{instance} got call {} at {} ms, though it was ejected", attempt.call, attempt.at_ms),
                 format!("no attempt before {until_ms} ms, after {why} at {began_ms} ms"),
-                format!("an attempt {} ms after that", attempt.at_ms - began_ms),
-            ));
+                format!("{}, {} ms into an ejection of {eject_ms} ms", seen.nth_try(attempt), attempt.at_ms - began_ms),
+            );
+            return Err(seen.with_attempt(instance, began_ms, breach));
         }
         if seen.attempts.iter().any(|attempt| (began_ms + 1..until_ms).contains(&attempt.at_ms)) {
             counts.count(evidence);
@@ -82,9 +93,9 @@ pub fn forgiven(seen: &Seen, counts: &mut Evidence) -> Verdict {
                         "{instance} got no more calls after {at_ms} ms, when it had failed at most {times} in a row"
                     ),
                     format!("calls as before: fewer than {enough} failures in a row eject no instance"),
-                    format!("no attempt there from {at_ms} ms to {to_ms} ms"),
+                    format!("no attempt there by {to_ms} ms; {}", record(seen, instance, at_ms)),
                 );
-                return Err(starved(breach, instance, at_ms, to_ms));
+                return Err(starved(seen.with_attempt(instance, at_ms, breach), instance, at_ms, to_ms));
             }
         }
     }
@@ -133,12 +144,14 @@ pub fn probed(seen: &Seen, counts: &mut Evidence) -> Verdict {
             if !got {
                 let breach = Breach::new(
                     format!(
-                        "{instance} was due for a probe at {probe_due_ms} ms, and got no attempt after {since_ms} ms"
+                        "{instance}, ejected at {} ms for {} ms, was due for a probe at {probe_due_ms} ms, and got no \
+                         attempt after {since_ms} ms",
+                        ejection.began_ms, seen.setup.policy.eject_ms
                     ),
                     format!("an attempt there within the next {PATIENCE_CALLS} calls per instance"),
-                    format!("no attempt there from {since_ms} ms to {to_ms} ms"),
+                    format!("none by {to_ms} ms; {}", record(seen, instance, since_ms)),
                 );
-                return Err(starved(breach, instance, since_ms, to_ms));
+                return Err(starved(seen.with_attempt(instance, since_ms, breach), instance, since_ms, to_ms));
             }
             counts.count(PROBED);
         }

@@ -31,11 +31,12 @@ fn within(shares: &Shares, instance: Option<InstanceId>, bounds: (f64, f64), whe
         if asked && !(bounds.0..=bounds.1).contains(&of_mean) {
             return Err(Breach::new(
                 format!("{which} got {count} attempts, {of_mean:.2} times the mean, {when}"),
-                format!("{} to {} times the mean of {:.0}", bounds.0, bounds.1, shares.mean()),
+                format!("{} to {} times the mean of {:.0} attempts", bounds.0, bounds.1, shares.mean()),
                 shares.told(),
             )
             .by_fine_print("Counting load")
-            .noted(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean")));
+            .noted(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean"))
+            .briefly());
         }
     }
     Ok(())
@@ -79,11 +80,12 @@ pub fn slow(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     format!(
                         "{which} takes {answers_after_ms} ms, the others {usual_ms} ms, and it got {count} attempts"
                     ),
-                    format!("at most {SLOW_AT_MOST} times the mean of {:.0}", shares.mean()),
+                    format!("at most {SLOW_AT_MOST} times the mean of {:.0} attempts", shares.mean()),
                     format!("{of_mean:.2} times the mean; {}", shares.told()),
                 )
                 .by_fine_print("Counting load")
-                .noted(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean")));
+                .noted(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean"))
+                .briefly());
             }
         }
         if shares.mean() > 0.0 {

@@ -36,11 +36,16 @@ fn none_while(seen: &Seen, status: Status, counts: &mut Evidence, evidence: &'st
             }
             if attempt.instance == instance {
                 let news = newest(seen, instance, attempt.at_ms);
-                return Err(attempt.breach(
+                let read = match seen.read(&news, attempt.at_ms) {
+                    Some((read_ms, _)) => format!("had read the news at {read_ms} ms"),
+                    None => format!("had not read the news, which was there from {} ms on", news.readable_ms),
+                };
+                let breach = attempt.breach(
                     format!("call {} was sent to {instance} at {} ms", attempt.call, attempt.at_ms),
                     format!("no attempt from {} ms on: {}", news.settled_ms, told(&news.event)),
-                    format!("an attempt at {} ms; the news could be read at {} ms", attempt.at_ms, news.readable_ms),
-                ));
+                    format!("{}; the balancer {read}", seen.nth_try(attempt)),
+                );
+                return Err(seen.with_news(&news, attempt.at_ms, breach));
             }
             counts.count(evidence);
         }
@@ -125,11 +130,12 @@ pub fn dead(seen: &Seen, counts: &mut Evidence) -> Verdict {
         for attempt in seen.attempts.iter().filter(|attempt| attempt.at_ms >= old.readable_ms && gone(attempt.at_ms)) {
             if attempt.instance == instance && !never_left {
                 let news = newest(seen, instance, attempt.at_ms);
-                return Err(attempt.breach(
+                let breach = attempt.breach(
                     format!("old news at {} ms brought {instance} back: it got call {}", old.readable_ms, attempt.call),
                     format!("no attempt, because {}", told(&news.event)),
                     format!("an attempt at {} ms, after the old news that {}", attempt.at_ms, told(&old.event)),
-                ));
+                );
+                return Err(seen.with_news(old, attempt.at_ms, seen.with_news(&news, attempt.at_ms, breach)));
             }
             counts.count(DEAD);
         }
@@ -153,20 +159,16 @@ pub fn living(seen: &Seen, counts: &mut Evidence) -> Verdict {
             continue;
         }
         if got(old.settled_ms, to_ms) == 0 {
-            return Err(starved(
-                Breach::new(
-                    format!("{instance} got no more calls after old news came at {} ms", old.readable_ms),
-                    format!("its share as before, because {}", told(&news.event)),
-                    format!(
-                        "no attempt from {} ms to {to_ms} ms, after the news that {}",
-                        old.settled_ms,
-                        told(&old.event)
-                    ),
+            let breach = Breach::new(
+                format!("{instance} got no more calls after old news came at {} ms", old.readable_ms),
+                format!("its share as before, because {}", told(&news.event)),
+                format!(
+                    "no attempt from {} ms to {to_ms} ms, after the news that {}",
+                    old.settled_ms,
+                    told(&old.event)
                 ),
-                instance,
-                old.settled_ms,
-                to_ms,
-            ));
+            );
+            return Err(starved(seen.with_news(old, old.settled_ms, breach), instance, old.settled_ms, to_ms));
         }
         counts.count(LIVING);
     }
@@ -249,7 +251,8 @@ pub fn not_hammered(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for (nth, ask) in seen.asks.iter().enumerate() {
         let Some(failed_ms) = ask.failed_ms else { continue };
         let (from_ms, to_ms) = (failed_ms + retry_ms.div_ceil(2), failed_ms + retry_ms);
-        let expected = format!("it is asked again between {from_ms} ms and {to_ms} ms");
+        let expected =
+            format!("it is asked again between {from_ms} ms and {to_ms} ms: `registry_retry_ms` is {retry_ms}");
         let happened = format!("`next_event` returned an error at {failed_ms} ms");
         // A balancer that asks in the same millisecond may have dropped its request just before the error came, if
         // something else happened then.

@@ -179,7 +179,7 @@ impl Site {
     fn asked(&self) -> usize {
         let at_ms = self.stage.now_ms();
         let mut state = self.state();
-        state.asks.push(AskSeen { at_ms, failed_ms: None });
+        state.asks.push(AskSeen { at_ms, failed_ms: None, got: None });
         state.asks.len() - 1
     }
 
@@ -231,7 +231,10 @@ impl Registry for Site {
             match self.poll() {
                 Ok(event) => {
                     let message = self.stage.send(self.registry, self.balancer, told(&event));
-                    self.stage.receive(self.balancer, message);
+                    let arrival = self.stage.receive(self.balancer, message);
+                    if let Some(ask) = self.state().asks.get_mut(ask) {
+                        ask.got = Some((event, self.stage.now_ms(), arrival));
+                    }
                     return Ok(event);
                 }
                 Err(Some(at_ms)) => self.stage.until_ms(at_ms).await,

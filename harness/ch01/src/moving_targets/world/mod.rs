@@ -13,7 +13,7 @@ pub mod seen;
 use std::sync::Arc;
 use std::time::Duration;
 
-use explore::Plan;
+use explore::{Lowered, Plan, Quantity};
 use harness::exercise::World;
 use harness::stage::{Played, Stage, play, timeout};
 use sim::{Choice, Random, Tone, Trace};
@@ -45,6 +45,32 @@ impl World for Fleet {
         let instances = (1..=plan.setup.instances).map(|number| plan.setup.instance(number).to_string());
         let trace = Trace::new(["registry".to_owned(), "balancer".to_owned()].into_iter().chain(instances));
         play(choice, limit_ms(&plan), trace, |stage| script(self.make, choice, plan, stage))
+    }
+
+    fn lowered(&self, plan: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
+        let start_ms = self.start_ms(plan.entries.get(number.place).filter(|_| number.what == Quantity::Count)?)?;
+        // Load is judged by the next calls. If these became fewer, later calls would be judged in their place.
+        let is_later = |(place, entry): (usize, &Entry)| {
+            matches!(*entry, Entry::Calls { from_ms, count, every_ms, .. }
+                if place != number.place && from_ms + count.saturating_sub(1) * every_ms > start_ms)
+        };
+        let (is_last, mut plan) = (!plan.entries.iter().enumerate().any(is_later), plan.clone());
+        match &mut plan.entries[number.place] {
+            Entry::Calls { count, give_up_after_ms, .. } if is_last || give_up_after_ms.is_some() => {
+                number.set(count, 2)?
+            }
+            _ => return None,
+        }
+        Some(plan)
+    }
+
+    fn start_ms(&self, entry: &Entry) -> Option<u64> {
+        match *entry {
+            Entry::Calls { from_ms, .. } | Entry::Fails { from_ms, .. } => Some(from_ms),
+            Entry::Slow { from_ms, .. } | Entry::RegistryDown { from_ms, .. } => Some(from_ms),
+            Entry::News { at_ms, .. } => Some(at_ms),
+            Entry::FailsAttempts { .. } => None,
+        }
     }
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {

@@ -40,6 +40,8 @@ pub struct AskSeen {
     /// When the call returned an error. `None` if it returned news, is still waiting, or was dropped before it could
     /// return the error.
     pub failed_ms: Option<u64>,
+    /// The news that the call returned, with the time and the event of its arrival.
+    pub got: Option<(Event, u64, EventId)>,
 }
 
 /// One piece of news.
@@ -217,6 +219,29 @@ impl Seen {
         self.call(attempt.call).is_some_and(|call| !call.is_dropped_by(at_ms)) && self.fresh_news().any(departs)
     }
 
+    /// When the balancer last read this news, up to `by_ms`, and the event of its arrival.
+    pub fn read(&self, news: &NewsSeen, by_ms: u64) -> Option<(u64, EventId)> {
+        let got = self.asks.iter().filter_map(|ask| ask.got).rfind(|got| got.0 == news.event && got.1 <= by_ms);
+        got.map(|(_, at_ms, arrival)| (at_ms, arrival))
+    }
+
+    /// Keeps the arrival of this news in the story of a breach, if the balancer had read it by `by_ms`.
+    pub fn with_news(&self, news: &NewsSeen, by_ms: u64, breach: Breach) -> Breach {
+        self.read(news, by_ms).into_iter().fold(breach, |breach, (_, arrival)| breach.because(arrival))
+    }
+
+    /// Keeps the last attempt at this instance that had ended by `by_ms` in the story of a breach.
+    pub fn with_attempt(&self, instance: InstanceId, by_ms: u64, breach: Breach) -> Breach {
+        let last = self.attempts_at(instance).filter(|it| it.ended_ms() <= by_ms).max_by_key(|it| it.ended_ms());
+        last.and_then(|last| last.event).into_iter().fold(breach, Breach::because)
+    }
+
+    /// Which attempt of its call this is, in words.
+    pub fn nth_try(&self, attempt: &AttemptSeen) -> &'static str {
+        let is_first = self.attempts_of(attempt.call).first().is_some_and(|first| std::ptr::eq(*first, attempt));
+        if is_first { "a first attempt" } else { "a retry" }
+    }
+
     /// The call with this id.
     pub fn call(&self, id: u64) -> Option<&CallSeen> {
         self.calls.binary_search_by_key(&id, |call| call.id).ok().map(|index| &self.calls[index])
@@ -257,13 +282,16 @@ impl Seen {
             (*instance, self.attempts_at(*instance).filter(theirs).count())
         };
         let last = self.attempts.iter().rfind(|attempt| calls.contains(&attempt.call));
-        Shares { counts: instances.iter().map(count).collect(), until_ms: last.map_or(0, |last| last.at_ms) }
+        let from_ms = self.call(*calls.start()).map_or(0, |first| first.began_ms);
+        Shares { counts: instances.iter().map(count).collect(), from_ms, until_ms: last.map_or(0, |last| last.at_ms) }
     }
 }
 
 /// How many attempts each instance got.
 pub struct Shares {
     counts: Vec<(InstanceId, usize)>,
+    /// When the first of the calls began.
+    from_ms: u64,
     /// When the last of these attempts began.
     pub until_ms: u64,
 }
@@ -283,6 +311,6 @@ impl Shares {
     /// All shares, in words.
     pub fn told(&self) -> String {
         let each: Vec<String> = self.counts.iter().map(|(instance, count)| format!("{instance}: {count}")).collect();
-        format!("attempts: {}", each.join(", "))
+        format!("attempts from {} ms to {} ms: {}", self.from_ms, self.until_ms, each.join(", "))
     }
 }

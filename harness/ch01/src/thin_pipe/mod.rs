@@ -52,6 +52,9 @@ pub fn serve<S: TelemetrySender, R: TelemetryReceiver>() -> Box<dyn Service> {
 const READ: &str = "the_receiver_returns_what_was_sent";
 const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
 
+/// A promise that the rules of others may find broken, too.
+const EXACT: &str = "records_arrive_in_order_exactly_as_sent";
+
 /// Nothing is promised of a stream that its own caller has torn, so such a run is no evidence either.
 macro_rules! unless_torn {
     ($rule:ident) => {
@@ -64,7 +67,7 @@ macro_rules! unless_torn {
 fn table() -> Vec<Spec<Pipe>> {
     let promise = promise::<Pipe>;
     vec![
-        promise("records_arrive_in_order_exactly_as_sent", unless_torn!(exact), &[ALL_SENT]).numbered(44)
+        promise(EXACT, unless_torn!(exact), &[ALL_SENT]).numbered(44)
             .scripted("long_stall", [9, 19], streams::long_stall).under(EXTREMES)
             .random("impatient_caller", [12], streams::impatient).under(EXTREMES)
             .scripted("given_up_often", [22], streams::given_up_often).under(EXTREMES)

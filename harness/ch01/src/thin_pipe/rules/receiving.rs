@@ -15,7 +15,7 @@ pub fn reads_no_further(seen: &Seen, _: &mut Evidence) -> Verdict {
         if ahead > allowed {
             return Err(Breach::new(
                 format!("the receiver had taken {ahead} bytes beyond the frame of the last record it was asked for"),
-                format!("at most {allowed} bytes; the rest waits in the link, and so does the writer"),
+                format!("at most 4 frames, {allowed} bytes; the rest waits in the link, and so does the writer"),
                 format!("{} bytes taken off the link when record {nth} was asked for", got.taken_before),
             )
             .at(got.event));
@@ -54,16 +54,18 @@ pub fn ends_in_an_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
         Some(Ok(None)) | None => true,
     });
     let Some((nth, got)) = wrong else { return Ok(()) };
-    Err(Breach::new(
-        format!("call {nth} of next, on a damaged stream, returned {}", told(got)),
-        "an error, and from then on nothing but errors",
-        calls(seen),
-    )
-    .at(got.event))
+    let happened = format!("call {nth} of next, on a damaged stream, returned {}", told(got));
+    let breach = Breach::new(happened, "an error, and from then on nothing but errors", calls(seen)).at(got.event);
+    Err(match first_error.filter(|first| *first < nth) {
+        Some(first) => Breach { happened: format!("{}, after an error in call {first}", breach.happened), ..breach }
+            .because(seen.got[first].event),
+        None => breach,
+    })
 }
 
 fn little_memory(seen: &Seen) -> Verdict {
-    let allowed = 8 * seen.setup.policy.frame_bytes + (256 << 10);
+    let frame_bytes = seen.setup.policy.frame_bytes;
+    let allowed = 8 * frame_bytes + (256 << 10);
     // The caller keeps the records, so their memory is not the receiver's.
     let kept = received(seen).iter().map(Vec::len).sum::<usize>() + seen.got.len() * CALL_BYTES + WORLD_BYTES;
     // After thousands of calls, `kept` is large enough to hide a lot. So also count the memory that was freed when the
@@ -72,10 +74,16 @@ fn little_memory(seen: &Seen) -> Verdict {
     if held > allowed {
         return Err(Breach::new(
             format!("the receiver held {} KiB of memory", held >> 10),
-            format!("at most {} KiB, whatever arrives", allowed >> 10),
-            format!("{} KiB, with {} bytes on the wire", held >> 10, seen.wire_bytes),
+            format!("at most {} KiB, whatever arrives: 8 frames of {frame_bytes} bytes + 256 KiB", allowed >> 10),
+            format!(
+                "{} KiB, with {} bytes on the wire; {} KiB were still held at the end",
+                held >> 10,
+                seen.wire_bytes,
+                seen.left_bytes >> 10
+            ),
         )
-        .noted(seen.got.last().map_or(0, |last| last.at_ms), RECEIVER, "has held too much memory"));
+        .noted(seen.got.last().map_or(0, |last| last.at_ms), RECEIVER, "has held too much memory")
+        .briefly());
     }
     Ok(())
 }

@@ -1,12 +1,12 @@
 //! Whether the records on the wire, and those that the receiver returned, are the ones that were sent.
 
 use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
 
 use super::super::contract::LENGTH_BYTES;
 use super::super::world::plan::Under;
-use super::super::world::seen::{
-    Got, SENDER, Seen, Sent, WriteSeen, nth_of, outcome, received, taken, told, written_ms,
-};
+use super::super::world::seen::{SENDER, Seen, Sent, WriteSeen, nth_of, outcome, received, taken, told, written_ms};
+use super::super::{EXACT, READ};
 use super::sending::ALL_SENT;
 
 /// Checks that the actual records are exactly the records that were taken.
@@ -15,8 +15,19 @@ fn same(expected: &[Vec<u8>], actual: &[Vec<u8>], whose: &str) -> Verdict {
         return Ok(());
     }
     let nth = expected.iter().zip(actual).take_while(|(expected, actual)| expected == actual).count();
+    let what = match (expected.get(nth), actual.get(nth)) {
+        (_, None) => "is missing".to_owned(),
+        (None, _) => "was never sent".to_owned(),
+        (Some(sent), Some(got)) => match expected.iter().position(|other| other == got) {
+            Some(other) => format!("is not the one that was sent: it has the bytes of record {other}"),
+            None => {
+                let byte = sent.iter().zip(got).take_while(|(sent, got)| sent == got).count();
+                format!("differs from the one that was sent, from byte {byte} on")
+            }
+        },
+    };
     Err(Breach::new(
-        format!("record {nth} {whose} is not the one that was sent"),
+        format!("record {nth} {whose} {what}"),
         format!("{} records; record {nth}: {}", expected.len(), nth_of(expected, nth, "there is none")),
         format!("{} records; record {nth}: {}", actual.len(), nth_of(actual, nth, "there is none")),
     ))
@@ -69,7 +80,12 @@ pub fn all_written(seen: &Seen) -> Verdict {
     same(&sent, &wire, "on the wire").map_err(|breach| {
         let nth = sent.iter().zip(&wire).take_while(|(sent, written)| sent == written).count();
         let byte = seen.wire.records().nth(nth).map_or(usize::MAX, |(frame, _)| frame.to - 1);
-        breach.noted(written_ms(seen, byte), SENDER, format!("record {nth} on the wire is wrong or missing"))
+        let breach = taken(seen).nth(nth).and_then(|(_, sent)| sent.event).into_iter().fold(breach, Breach::because);
+        breach.of_promise(EXACT).noted(
+            written_ms(seen, byte),
+            SENDER,
+            format!("record {nth} on the wire is wrong or missing"),
+        )
     })
 }
 
@@ -78,16 +94,20 @@ pub fn all_returned(seen: &Seen) -> Verdict {
     // The caller may stop before the end of the stream.
     let sent: Vec<Vec<u8>> = taken(seen).take(seen.got.len()).map(|(_, sent)| sent.record.clone()).collect();
     let records = received(seen);
-    same(&sent, &records, "that the receiver returned").map_err(|breach| {
+    same(&sent, &records, "from the receiver").map_err(|breach| {
+        let nth = sent.iter().zip(&records).take_while(|(sent, got)| sent == got).count();
+        let wrong = seen.got.get(nth).or(seen.got.last());
         let ended = seen.got.iter().find(|got| !matches!(got.outcome, Some(Ok(Some(_)))));
         let ended = ended.map_or(String::new(), |got| format!(", and then {}", told(got)));
-        Breach { actual: breach.actual + &ended, focus: seen.got.last().map(|got| got.event), ..breach }
+        Breach { actual: breach.actual + &ended, focus: wrong.map(|got| got.event), ..breach }.of_promise(READ)
     })?;
-    let ends: Vec<&Got> = seen.got.iter().skip(records.len()).collect();
-    if let Some(wrong) = ends.iter().find(|got| got.outcome != Some(Ok(None))) {
-        let actual = ends.iter().map(|got| told(got)).collect::<Vec<_>>().join("; ");
-        return Err(Breach::new("something other than None came after the end frame", "None, every time", actual)
-            .at(wrong.event));
+    if let Some((nth, wrong)) =
+        seen.got.iter().enumerate().skip(records.len()).find(|it| it.1.outcome != Some(Ok(None)))
+    {
+        let happened = format!("call {nth} of next did not return None, although no record was left");
+        let expected =
+            format!("None, every time: the stream is intact, and has {}", plural(records.len() as u64, "record"));
+        return Err(Breach::new(happened, expected, told(wrong)).at(wrong.event).of_promise(READ));
     }
     Ok(())
 }

@@ -3,8 +3,9 @@
 use std::collections::VecDeque;
 
 use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
 
-use super::super::contract::{FrameKind, LENGTH_BYTES, SendError};
+use super::super::contract::{FrameKind, LENGTH_BYTES, Policy, SendError};
 use super::super::world::peer;
 use super::super::world::seen::{Finish, Moment, PATIENCE_MS, SENDER, Seen, Sent, outcome, taken, written_ms};
 
@@ -40,14 +41,20 @@ pub fn near_ideal(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let took_ms = written(seen, last).map_or(PATIENCE_MS, |moment| moment.at_ms);
     if took_ms > allowed_ms {
         let raw_bytes: usize = records.iter().map(Vec::len).sum();
-        let frames = seen.wire.frames.len();
+        let deflated = seen.wire.frames.iter().filter(|frame| frame.kind == FrameKind::Deflated as u8).count();
+        let frames = format!("{} ({deflated} deflated)", plural(seen.wire.frames.len() as u64, "frame"));
+        let idle_ms = seen.writes.iter().filter(|write| write.from < last.to).fold(took_ms, |idle_ms, write| {
+            idle_ms.saturating_sub(write.ended.map_or(took_ms, |ended| ended.at_ms).saturating_sub(write.began_ms))
+        });
+        let Policy { frame_bytes, linger_ms, .. } = seen.setup.policy;
         return Err(Breach::new(
             format!(
-                "{raw_bytes} bytes of records took {took_ms} ms at {} bytes a millisecond",
+                "{raw_bytes} bytes of records took {took_ms} ms at {} bytes a millisecond; in full frames of \
+                 {frame_bytes} bytes they deflate to {ideal_bytes} bytes",
                 seen.setup.bytes_per_ms
             ),
-            format!("at most {allowed_ms} ms; the ideal is {ideal_bytes} bytes on the wire in {ideal_ms} ms"),
-            format!("{took_ms} ms, with {} bytes on the wire in {frames} frames", seen.wire_bytes),
+            format!("at most {allowed_ms} ms: twice the ideal {ideal_ms} ms + {linger_ms} ms of linger + 10 ms"),
+            format!("{} bytes on the wire in {frames}; for {idle_ms} ms no write was in progress", seen.wire_bytes),
         )
         .by_fine_print("The ideal time")
         .noted(written_ms(seen, last.to - 1), SENDER, format!("the records have taken {took_ms} ms")));
@@ -89,10 +96,15 @@ pub fn together(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let allowed = 2 + (t_ms * frame_bytes + 2 * content * linger_ms) / (linger_ms * frame_bytes);
     let frames = seen.wire.frames.len() as u64;
     if frames > allowed {
+        let fullest = seen.wire.frames.iter().map(|frame| (frame.content_bytes, frame.records.len() as u64)).max();
+        let (bytes, records) = fullest.unwrap_or_default();
         return Err(Breach::new(
             format!("{} small records in {t_ms} ms went out in {frames} frames", taken(seen).count()),
-            format!("at most {allowed} frames: 2 + {t_ms} / {linger_ms} + 2 * {content} / {frame_bytes}"),
-            format!("{frames} frames, {} bytes on the wire", seen.wire_bytes),
+            format!(
+                "at most {allowed} frames: 2 + {t_ms} ms / {linger_ms} ms of linger + 2 * {content} bytes / \
+                 {frame_bytes} bytes a frame"
+            ),
+            format!("{frames} frames; the fullest has {} and {} bytes of content", plural(records, "record"), bytes),
         )
         .by_fine_print("Sharing")
         .noted(written_ms(seen, usize::MAX), SENDER, format!("{frames} frames, {allowed} allowed")));
@@ -112,13 +124,17 @@ pub fn not_held_back(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let taken_ms = sent.ended.at_ms;
         let latest_ms = (taken_ms + linger_ms).max(free_ms);
         if began_ms > latest_ms {
-            return Err(Breach::new(
+            let (records, frame_bytes) = (plural(frame.records.len() as u64, "record"), seen.setup.policy.frame_bytes);
+            let content = format!("{records} and {} of {frame_bytes} bytes", frame.content_bytes);
+            let breach = Breach::new(
                 format!("record {nth}, taken at {taken_ms} ms, was held back until {began_ms} ms"),
                 format!(
-                    "its write begins at {latest_ms} ms at the latest: {linger_ms} ms later, or when the writes before it are done"
+                    "a write by {latest_ms} ms: `linger_ms` is {linger_ms}, and the link was free from {free_ms} ms on"
                 ),
-                format!("its write began {} ms after `send` had taken it", began_ms - taken_ms),
-            ).noted(began_ms, SENDER, format!("record {nth} goes out {} ms late", began_ms - latest_ms)));
+                format!("a write {} ms after `send` had taken it, of a frame with {content}", began_ms - taken_ms),
+            );
+            let words = format!("record {nth} goes out {} ms late", began_ms - latest_ms);
+            return Err(sent.event.into_iter().fold(breach, Breach::because).noted(began_ms, SENDER, words));
         }
     }
     Ok(())
@@ -172,10 +188,16 @@ pub fn within_window(seen: &Seen, counts: &mut Evidence) -> Verdict {
             } else {
                 format!("took record {nth}")
             };
+            let is_writing = |frame: &&peer::Frame| {
+                write_of(seen, frame.from).is_some_and(|write| seen.writes[write].began_ms <= sent.ended.at_ms)
+                    && written(seen, frame).is_none_or(|written| written.nth >= sent.ended.nth)
+            };
+            let writing: usize =
+                seen.wire.frames.iter().filter(is_writing).flat_map(|it| &it.records).map(Vec::len).sum();
             let breach = Breach::new(
                 format!("at {} ms the sender {how} and then held {held_bytes} bytes", sent.ended.at_ms),
                 format!("at most {window_bytes} bytes of records: `send` waits until some are on the wire"),
-                format!("{held_bytes} bytes taken and not yet on the wire, not counting their lengths"),
+                format!("{held_bytes} bytes without their lengths, {writing} of them in frames being written"),
             )
             .by_fine_print("Holding");
             return Err(sent.ends(breach));

@@ -20,7 +20,7 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use explore::Plan;
+use explore::{Lowered, Plan, Quantity};
 use harness::exercise::World;
 use harness::remote_runtime::MemoryWatch;
 use harness::stage::{Played, Stage, play, sleep, timeout};
@@ -63,6 +63,31 @@ impl World for Pipe {
     fn play(&self, choice: Choice, plan: &Plan<Setup, Entry>) -> Played<Seen> {
         let plan = plan.clone();
         play(choice, LIMIT_MS, Trace::new(["sender", "receiver"]), |stage| script(self.ends, choice, plan, stage))
+    }
+
+    fn lowered(&self, plan: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
+        // In a shorter stream, damage hits other bytes, and the end may come long after the last record. A right
+        // receiver could then wait for longer than its caller does.
+        let needs_all = |entry: &Entry| match entry {
+            Entry::StaysOpen | Entry::Zeros { .. } => true,
+            Entry::Finish { .. } => plan.setup.under == Under::Both,
+            _ => false,
+        };
+        if number.what != Quantity::Count || plan.entries.iter().any(needs_all) {
+            return None;
+        }
+        let mut plan = plan.clone();
+        let Entry::Records { count, .. } = plan.entries.get_mut(number.place)? else { return None };
+        number.set(count, 1)?;
+        Some(plan)
+    }
+
+    fn start_ms(&self, entry: &Entry) -> Option<u64> {
+        match *entry {
+            Entry::Records { from_ms, .. } | Entry::Stall { from_ms, .. } => Some(from_ms),
+            Entry::Finish { at_ms } | Entry::BreakAt { at_ms } => Some(at_ms),
+            _ => None,
+        }
     }
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {

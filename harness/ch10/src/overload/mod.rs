@@ -52,6 +52,7 @@ fn with(nodes: Nodes<Service>) -> Exercise {
         .with_figure(move || figure::draw(&Clients { nodes }))
 }
 
+const ONE_ANSWER: &str = "every_request_gets_one_true_answer";
 const LIMITS: &str = "every_promise_holds_after_the_worst_trouble";
 
 /// Every promise, with its rule, its evidence, and its scenarios.
@@ -68,7 +69,7 @@ fn table() -> Vec<Spec<Clients<Service>>> {
             .random("naive_gate", when(|index| index % 7 == 4), scenarios::light_with_the_naive_gate)
             .random("light_load", 0.., scenarios::light),
 
-        promise("every_request_gets_one_true_answer", rules::answers, &[SERVED, GIVEN_UP])
+        promise(ONE_ANSWER, rules::answers, &[SERVED, GIVEN_UP])
             .scripted("failed_calls", runs(3), scenarios::failed_calls)
             .numbered(21)
             .random("naive_gate", when(|index| index % 7 == 5), scenarios::trouble_with_the_naive_gate)

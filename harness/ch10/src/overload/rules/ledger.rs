@@ -64,6 +64,11 @@ impl Record {
         self.values.iter().any(|computed| computed.what == value)
     }
 
+    /// The gate's `Start`s.
+    pub fn starts(&self) -> impl Iterator<Item = &At<Message>> {
+        self.decisions.iter().filter(|it| matches!(it.what, Message::Start(_)))
+    }
+
     /// Whether the answer has a true value and came within this time.
     pub fn is_served_within(&self, limit_ms: u64) -> bool {
         let (Some(asked), Some(answer)) = (self.asked, self.answers.first()) else { return false };
@@ -140,6 +145,13 @@ impl<'a> Ledger<'a> {
         let mut lines: Vec<_> = self.records.iter().filter_map(|(job, it)| Some((*job, it.asked?, it))).collect();
         lines.sort_by_key(|(_, asked, _)| (asked.us, asked.event));
         lines
+    }
+
+    /// How many jobs had been started and not finished before this time, in microseconds.
+    pub fn running_at(&self, us: u64) -> u64 {
+        let started = self.records.values().flat_map(Record::starts).filter(|it| it.us < us).count();
+        let finished = self.records.values().flat_map(|record| &record.values).filter(|it| it.us < us).count();
+        started.saturating_sub(finished) as u64
     }
 
     /// How many requests got their value in this span, in time.

@@ -12,6 +12,7 @@ use explore::{Breach, Evidence, Verdict};
 use render::explain::plural;
 use sim::{Lane, Span};
 
+use super::ONE_ANSWER;
 use super::contract::{BACKOFF_MS, DECISION_MS, Job, Message, PATIENCE_MS, PROMPT_MS, Request};
 use super::world::{History, gate, machine};
 use ledger::{At, Line, Record, is_within};
@@ -57,7 +58,12 @@ pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
             let computed = if computed.is_empty() { "no value".to_owned() } else { computed.join(" and ") };
             let happened = format!("{who} {value:?} for {job}, but {computed} was computed for that request");
             let breach = Breach::new(happened, "a value computed for this request", format!("{value:?}"));
-            return Some((us, breach.at(event)));
+            let is_passed_on = record.answers.iter().any(|answer| answer.what == Some(value));
+            let breach = if is_passed_on { breach.of_promise(ONE_ANSWER) } else { breach };
+            let records = ledger.records.values().take_while(|_| ledger.seen.is_told);
+            let values = records.flat_map(|record| &record.values).filter(|it| it.what == value && it.us <= us);
+            let source = values.max_by_key(|it| it.us);
+            return Some((us, source.iter().fold(breach.at(event), |breach, it| breach.because(it.event))));
         }
         match (record.asked, &record.answers[..]) {
             (None, [answer, ..]) => {
@@ -67,7 +73,7 @@ pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
             (_, [first, second, ..]) => {
                 let happened = format!("{job} was answered at {} ms, and again at {} ms", first.ms(), second.ms());
                 let breach = Breach::new(happened, "one answer", format!("{} answers", record.answers.len()));
-                Some((second.us, breach.at(second.event).because(first.event)))
+                Some((second.us, breach.at(second.event).because(first.event).of_promise(ONE_ANSWER)))
             }
             _ => None,
         }
@@ -83,15 +89,20 @@ pub fn true_ledger<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Led
 
 /// Every request has one true answer in time.
 pub fn answers(seen: &History, evidence: &mut Evidence) -> Verdict {
-    for (job, asked, record) in true_ledger(seen, evidence)?.requests() {
+    let ledger = &true_ledger(seen, evidence)?;
+    for (job, asked, record) in ledger.requests() {
         let answer = record.answers.first();
         evidence.count_many(GIVEN_UP, answer.is_some_and(|answer| answer.what.is_none()).into());
         if answer.is_none_or(|answer| !is_within(answer.us.saturating_sub(asked.us), PATIENCE_MS)) {
             let due_ms = asked.ms() + PATIENCE_MS;
+            let is_open = |it: &Record| it.answers.first().is_none_or(|answer| answer.ms() > due_ms);
+            let own = ledger.requests().into_iter().filter(|it| it.0.client == job.client && it.1.ms() <= due_ms);
+            let open = plural(own.filter(|it| is_open(it.2)).count() as u64, "open request");
+            let got = answer.map_or("no answer".to_owned(), |answer| format!("an answer at {} ms", answer.ms()));
             let breach = Breach::new(
                 format!("{job} was made at {} ms, and had no answer by {due_ms} ms", asked.ms()),
                 format!("an answer within {PATIENCE_MS} ms, with a value or without"),
-                answer.map_or("no answer".to_owned(), |answer| format!("an answer at {} ms", answer.ms())),
+                format!("{got}; {}; {} had {open} at {due_ms} ms", calls(record), job.client),
             );
             return Err(shown_at(breach, (job, asked, record)));
         }
@@ -109,17 +120,34 @@ pub fn shown_at(breach: Breach, (job, asked, record): Line<'_>) -> Breach {
     }
 }
 
+/// The calls for a request, in words.
+fn calls(record: &Record) -> String {
+    let Some(last) = record.calls.last() else { return "no call reached the gate".to_owned() };
+    let which = if record.calls.len() > 1 { ", the last" } else { "" };
+    format!("{} reached the gate{which} at {} ms", plural(record.calls.len() as u64, "call"), last.ms())
+}
+
 /// The breach of a request that was not served within this time. `although` says why it should have been.
-fn not_served(line @ (job, asked, record): Line<'_>, limit_ms: u64, although: &str) -> Breach {
+fn not_served(ledger: &Ledger<'_>, line @ (job, asked, record): Line<'_>, limit_ms: u64, although: &str) -> Breach {
     let ms = record.answers.first().map_or(0, |answer| answer.ms().saturating_sub(asked.ms()));
     let fate = match record.answers.first().map(|answer| answer.what) {
         None => "was never answered".to_owned(),
         Some(Some(_)) => format!("got its value after {ms} ms"),
-        Some(None) if record.calls.is_empty() => format!("was given up after {ms} ms, and no call reached the gate"),
         Some(None) => format!("was given up after {ms} ms"),
     };
     let happened = format!("{job} (made at {} ms) {fate}, although {although}", asked.ms());
-    shown_at(Breach::new(happened, format!("a value within {limit_ms} ms"), format!("it {fate}")), line)
+    // What the client did before tells where its budget or its breaker stands.
+    let (skipped, noun) = if record.calls.is_empty() { (0, "call") } else { (1, "retry") };
+    let own = ledger.records.iter().filter(|(other, _)| other.client == job.client);
+    let earlier = Vec::from_iter(own.flat_map(|(_, it)| it.calls.iter().skip(skipped)).filter(|it| it.us < asked.us));
+    let before = match earlier.iter().max_by_key(|it| it.us) {
+        Some(last) => {
+            format!("{}'s last {noun} before it came at {} ms ({} in all)", job.client, last.ms(), earlier.len())
+        }
+        None => format!("no {noun} of {} came before it", job.client),
+    };
+    let breach = Breach::new(happened, format!("a value within {limit_ms} ms"), format!("{}; {before}", calls(record)));
+    shown_at(record.decisions.last().iter().fold(breach, |breach, it| breach.because(it.event)), line)
 }
 
 /// Every request in the judged time is served promptly: from the start of the run, or after recovery.
@@ -130,8 +158,8 @@ pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
     let is_warm = requests.iter().any(|it| (1..=500).contains(&judged.from_ms.saturating_sub(it.1.ms())));
     let mut due = requests.into_iter().filter(|(_, asked, _)| asked.is_in(judged) && (is_warm || judged.from_ms == 0));
     let Some(line) = due.find(|(.., record)| !record.is_served_within(PROMPT_MS)) else { return Ok(()) };
-    let why = if is_warm { "the time for recovery was over" } else { "nothing had failed" };
-    Err(not_served(line, PROMPT_MS, &format!("load was light and {why}")))
+    let why = if is_warm { format!("recovery was due by {} ms", judged.from_ms) } else { "nothing had failed".into() };
+    Err(not_served(ledger, line, PROMPT_MS, &format!("load was light and {why}")))
 }
 
 /// The gate decides about every call in time.
@@ -142,21 +170,30 @@ pub fn quick_decisions(seen: &History, evidence: &mut Evidence) -> Verdict {
     earliest(ledger, |job, record| {
         let next = |call: &At<Request>| record.decisions.iter().map(|it| it.us).filter(|us| *us >= call.us).min();
         let is_running = |call: &At<Request>| {
-            let started = record.decisions.iter().filter(|it| matches!(it.what, Message::Start(_)) && it.us <= call.us);
+            let started = record.starts().filter(|it| it.us <= call.us);
             let finished = record.values.iter().filter(|it| it.us + ledger.latency_us(machine()) < call.us);
             started.count() > finished.count()
         };
         let is_late = |call: &&At<Request>| next(call).is_none_or(|us| !is_within(us - call.us, DECISION_MS));
         let call = record.calls.iter().filter(is_late).find(|call| !is_running(call))?;
         let (at_ms, due_ms) = (call.ms(), call.ms() + DECISION_MS);
+        let got =
+            next(call).map_or("no decision".into(), |us| format!("a decision after {} ms", (us - call.us) / 1_000));
+        let earlier = record.decisions.iter().rfind(|it| it.us < call.us);
+        let before = earlier.map_or(String::new(), |it| format!("; the gate had sent {:?} at {} ms", it.what, it.ms()));
         let breach = Breach::new(
             format!("a call for {job} reached the gate at {at_ms} ms, and was not started or refused by {due_ms} ms"),
             format!("`Start`, `Refused` or `Done` within {DECISION_MS} ms"),
-            next(call).map_or("no decision".to_owned(), |us| format!("a decision after {} ms", (us - call.us) / 1_000)),
+            got + &before,
         );
-        let breach = breach.by_fine_print("Decisions");
+        let breach = earlier.iter().fold(breach.by_fine_print("Decisions"), |breach, it| breach.because(it.event));
         let (due_us, words) = (call.us + DECISION_MS * 1_000, format!("no decision about {job}"));
         Some((call.us, breach.because(call.event).at_the_end(due_us, Lane(gate().index() as u16), words)))
+    })
+    .map_err(|breach| {
+        let due_us = breach.remark.as_ref().map_or(0, |remark| remark.by_us);
+        let jobs = plural(ledger.running_at(due_us), "job");
+        Breach { actual: format!("{}; at {} ms the machine had {jobs}", breach.actual, due_us / 1_000), ..breach }
     })
 }
 
@@ -219,15 +256,17 @@ pub fn retries(seen: &History, evidence: &mut Evidence) -> Verdict {
         let (times_us, instants): (Vec<u64>, Vec<(i64, i64)>) = by_us.into_iter().unzip();
         let Some(period) = overspent(&instants) else { continue };
         let (first_us, last_us) = (times_us[*period.start()], times_us[*period.end()]);
-        let (requests, retries) = instants[period].iter().fold((0, 0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
+        let sum = |some: &[(i64, i64)]| some.iter().fold((0, 0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
+        let (before, (requests, retries)) = (sum(&instants[..*period.start()]), sum(&instants[period]));
+        let (saved, spent) = (plural(before.0 as u64, "request"), plural(before.1 as u64, "time"));
         let most = SPARE_RETRIES + requests / REQUESTS_PER_RETRY;
         let (span, got) = (Span::new(first_us / 1_000, last_us / 1_000), plural(requests as u64, "request"));
         let breach = Breach::new(
             format!("{client} sent {retries} retries {span}, and got {got} in that time"),
-            format!("at most {most} retries: {SPARE_RETRIES}, plus one for every {REQUESTS_PER_RETRY} requests"),
-            format!("{retries} retries"),
+            format!("at most {most} retries: {SPARE_RETRIES}, plus one for every {REQUESTS_PER_RETRY} of the {got}"),
+            format!("{retries} retries; before that time it had got {saved}, and retried {spent}"),
         );
-        return Err(breach.at(events[&last_us]));
+        return Err(breach.at(events[&last_us]).because(events[&first_us]));
     }
     Ok(())
 }
@@ -253,7 +292,7 @@ pub fn hidden_failures(seen: &History, evidence: &mut Evidence) -> Verdict {
                 let failed = if near.is_empty() { "no call" } else { "only one call" };
                 let good = format!("the {GOOD_REQUESTS} requests before it were served");
                 let although = format!("{good}, and the gate failed {failed} of {client} {span}");
-                let breach = not_served(line, PATIENCE_MS, &although).by_fine_print("A single failure");
+                let breach = not_served(ledger, line, PATIENCE_MS, &although).by_fine_print("A single failure");
                 return Err(near.iter().fold(breach, |breach, failure| breach.because(failure.event)));
             }
             evidence.count_many(HIDDEN, record.failures.len() as u64);

@@ -2,10 +2,11 @@
 //! may have removed a stream or a slowdown.
 
 use explore::{Breach, Evidence, Verdict};
+use harness::NodeId;
 use render::explain::plural;
 use sim::Span;
 
-use super::super::contract::{CAPACITY_PER_S, Message, PATIENCE_MS};
+use super::super::contract::CAPACITY_PER_S;
 use super::super::world::{History, Input, client};
 use super::ledger::{At, Ledger, Line};
 use super::{shown_at, true_ledger};
@@ -53,13 +54,16 @@ pub fn goodput(seen: &History, evidence: &mut Evidence) -> Verdict {
         let work = format!("the machine finished {} ({} wasted)", plural(finished.len() as u64, "job"), wasted.len());
         let (asked, count, least) = (made.len(), ledger.served_in(period), capacity * GOODPUT_PERCENT / 100);
         if count < least {
-            let decisions = ledger.records.values().flat_map(|record| &record.decisions);
-            let started = decisions.filter(|it| matches!(it.what, Message::Start(_)) && it.ms() < period.until_ms);
-            let left = started.count() - jobs.iter().filter(|job| job.ms() < period.until_ms).count();
+            let left = ledger.running_at(period.until_ms * 1_000);
+            let waits_ms =
+                made.iter().filter_map(|(_, asked, it)| Some(it.starts().next()?.ms().saturating_sub(asked.ms())));
+            let waited = waits_ms.max().map_or("none of their jobs was started".to_owned(), |ms| {
+                format!("their jobs were started up to {ms} ms after the request")
+            });
             let breach = Breach::new(
                 format!("{period}, {asked} requests were made and {count} served; {work}, and had {left} left to do"),
-                format!("at least {least} served, since the machine could do about {capacity}"),
-                format!("{count} served"),
+                format!("at least {least} served, since the machine could do about {capacity} jobs in {PERIOD_S} s"),
+                format!("{count} served; {waited}"),
             );
             let lost = made.iter().find(|(.., record)| !record.is_served());
             return Err(lost.into_iter().fold(breach, |breach, line| shown_at(breach, *line)));
@@ -67,12 +71,22 @@ pub fn goodput(seen: &History, evidence: &mut Evidence) -> Verdict {
         if let Some(first) = wasted.iter().min_by_key(|job| job.us)
             && 100 * wasted.len() as u64 > WASTE_PERCENT * finished.len() as u64
         {
+            let served = ledger.records.values().filter(|record| record.is_served());
+            let again =
+                served.flat_map(|record| &record.values).filter(|it| wasted.iter().any(|job| job.event == it.event));
             let breach = Breach::new(
                 format!("{period}, {work}; a job is wasted if its value serves no request"),
                 format!("at most {WASTE_PERCENT} % of the jobs are wasted"),
-                format!("{} of {}", wasted.len(), finished.len()),
+                format!(
+                    "{} of {} jobs; {} of them for a request that another job served",
+                    wasted.len(),
+                    finished.len(),
+                    again.count()
+                ),
             );
-            return Err(breach.at(first.event));
+            let record = ledger.records.values().find(|record| record.values.iter().any(|it| it.event == first.event));
+            let starts = record.into_iter().flat_map(|record| record.starts().take(2));
+            return Err(starts.fold(breach.at(first.event), |breach, start| breach.because(start.event)));
         }
     }
     Ok(())
@@ -90,7 +104,12 @@ fn jobs(ledger: &Ledger<'_>) -> Vec<At<bool>> {
 /// Nearly all important requests are served. No schedule has more of them than the contract allows.
 pub fn important_first(seen: &History, evidence: &mut Evidence) -> Verdict {
     for (period, made) in periods(seen, &true_ledger(seen, evidence)?.requests()) {
-        preferred(made, |(_, asked, _)| asked.what.important, evidence, &format!("important requests {period}"))?;
+        let is_own = |(_, asked, _): &Line<'_>| asked.what.important;
+        preferred(made, is_own, evidence, &format!("important requests {period}")).map_err(|breach| {
+            let own = made.iter().filter(|line| is_own(line)).count();
+            let load = format!("{} important and {} ordinary requests a second", per_s(own), per_s(made.len() - own));
+            Breach { actual: format!("{}, under a load of {load}", breach.actual), ..breach }
+        })?;
     }
     Ok(())
 }
@@ -99,15 +118,40 @@ pub fn important_first(seen: &History, evidence: &mut Evidence) -> Verdict {
 pub fn fairness(seen: &History, evidence: &mut Evidence) -> Verdict {
     let clients = seen.run.nodes - 2;
     let share = (CAPACITY_PER_S * PERIOD_S) as usize / clients;
-    for (period, made) in periods(seen, &true_ledger(seen, evidence)?.requests()) {
+    let ledger = &true_ledger(seen, evidence)?;
+    for (period, made) in periods(seen, &ledger.requests()) {
         for client in (0..clients).map(client) {
             let is_own = |(job, ..): &Line<'_>| job.client == client;
             if 4 * made.iter().filter(|line| is_own(line)).count() <= 3 * share {
-                preferred(made, is_own, evidence, &format!("requests of {client} {period} (its share is {share})"))?;
+                preferred(made, is_own, evidence, &format!("requests of {client} {period}")).map_err(|breach| {
+                    let share = format!("{} a second ({CAPACITY_PER_S} ÷ {clients} clients)", per_s(share));
+                    let expected =
+                        format!("{}: {client} asks for at most 3/4 of its share of {share}", breach.expected);
+                    Breach { expected, actual: loads(ledger, period, made, client), ..breach }
+                })?;
             }
         }
     }
     Ok(())
+}
+
+/// The rate of this many requests in a period.
+fn per_s(requests: usize) -> f64 {
+    requests as f64 / PERIOD_S as f64
+}
+
+/// What each client asked for in the period, and what the victim and the busiest client had been served before it.
+fn loads(ledger: &Ledger<'_>, period: Span, made: &[Line<'_>], victim: NodeId) -> String {
+    let asked = |client: &NodeId| made.iter().filter(|(job, ..)| job.client == *client).count();
+    let clients = (0..ledger.seen.run.nodes - 2).map(client);
+    let loads = Vec::from_iter(clients.clone().map(|client| format!("{client} {}", per_s(asked(&client)))));
+    let served = |client: NodeId| {
+        let own = ledger.records.iter().filter(|(job, record)| job.client == client && record.is_served());
+        format!("{client} {}", own.filter(|(_, record)| record.answers[0].ms() < period.from_ms).count())
+    };
+    let busiest = clients.filter(|client| *client != victim).max_by_key(asked);
+    let before = Vec::from_iter([victim].into_iter().chain(busiest).map(served)).join(", ");
+    format!("requests a second: {}\nrequests served before {} ms: {before}", loads.join(", "), period.from_ms)
 }
 
 /// Few of the requests that `is_own` selects are lost. `words` names them.
@@ -123,8 +167,13 @@ fn preferred(made: &[Line<'_>], is_own: impl Fn(&Line<'_>) -> bool, evidence: &m
     let (count, all) = (lost.len(), own.len());
     let breach = Breach::new(
         format!("{count} of the {all} {words} were not served, while {others_served} other requests were"),
-        format!("at most {most} of them without a value after {PATIENCE_MS} ms"),
-        format!("{count} without a value"),
+        format!("at most {most} not served ({LOSS_PERCENT} %)"),
+        format!("{count} not served"),
     );
+    // The choice that went against the first of them: another job was started while it was open.
+    let (_, _, record) = lost[0];
+    let open = record.calls.first().zip(record.answers.first()).map_or(0..0, |(call, answer)| call.us..answer.us);
+    let starts = others.iter().flat_map(|(.., record)| record.starts()).filter(|start| open.contains(&start.us));
+    let breach = starts.min_by_key(|start| start.us).iter().fold(breach, |breach, start| breach.because(start.event));
     Err(shown_at(breach, *lost[0]))
 }

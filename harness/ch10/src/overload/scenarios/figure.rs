@@ -48,7 +48,7 @@ pub fn draw(cluster: &Clients<Service>) -> Result<Chart, String> {
 /// The requests per second that are served with this gate at this load.
 fn goodput(cluster: &Clients<Service>, gate: Part, per_s: u64) -> Result<f64, String> {
     let mut schedule = empty(gate, Part::Rude { retries: 3 }, &[5; CLIENTS]);
-    let stream = Stream { clients: CLIENTS, per_s, at_once: 1, for_ms: MEASURED.until_ms, important: false };
+    let stream = Stream::even(CLIENTS, per_s, MEASURED.until_ms, false);
     schedule.entries.push(Entry::Ask { node: client(0), ask: Ask::Stream(stream), at_ms: 0 });
     schedule.setup.end_ms = MEASURED.until_ms;
     let seen = cluster.play_quietly(Choice::new(1).part("figure", per_s), &schedule).into_seen()?;

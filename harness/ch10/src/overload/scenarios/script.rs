@@ -68,6 +68,7 @@ impl<'a> Script<'a> {
     /// Adds a stream that begins this long after the current phase, at the client with the number `first`.
     fn stream(&mut self, after_ms: u64, first: usize, stream: Stream) {
         let (node, count) = (client(first % self.clients), stream.per_s * stream.for_ms / 1_000);
+        let stream = Stream { id_step: self.schedule.setup.extra.id_step, ..stream };
         let entry = Entry::Ask { node, ask: Ask::Stream(stream), at_ms: self.now_ms + after_ms };
         self.schedule.entries.extend((count > 0).then_some(entry));
         self.requests_left -= count;
@@ -76,7 +77,7 @@ impl<'a> Script<'a> {
     /// A whole phase with one stream to all clients, of ordinary or of important requests.
     pub fn phase(&mut self, per_s: u64, at_once: u64, for_ms: u64) {
         let important = self.random.random();
-        self.stream(0, 0, Stream { clients: self.clients, per_s, at_once, for_ms, important });
+        self.stream(0, 0, Stream { at_once, ..Stream::even(self.clients, per_s, for_ms, important) });
         self.now_ms += for_ms;
     }
 
@@ -97,7 +98,7 @@ impl<'a> Script<'a> {
         let (apart_ms, (first, clients)) = (self.random.pick(&[0, 0, 0, 1, 7, 20]), self.group());
         let chance = self.random.pick(&[0.0, 0.5, 0.8, 1.0]);
         for nth in 0..self.random.pick(&[1, 5, 5, 5, 5]) {
-            let stream = Stream { clients, per_s: 10, at_once: 1, for_ms, important: self.random.random_bool(chance) };
+            let stream = Stream::even(clients, 10, for_ms, self.random.random_bool(chance));
             self.stream(nth as u64 * apart_ms, first + nth % clients, stream);
         }
         self.now_ms += for_ms + 4 * apart_ms;
@@ -117,7 +118,8 @@ impl<'a> Script<'a> {
             let (first, clients) = if streams > 2 { (nth, 1) } else { self.group() };
             let (first, clients) = if self.shape == 4 && nth == 0 { (self.victim, 1) } else { (first, clients) };
             let (per_s, for_ms, important) = (per_s / streams, for_ms - late_ms, self.random.random());
-            self.stream(margin_ms + late_ms, first, Stream { clients, per_s, at_once, for_ms, important });
+            let stream = Stream { at_once, is_trouble: true, ..Stream::even(clients, per_s, for_ms, important) };
+            self.stream(margin_ms + late_ms, first, stream);
         }
         let for_ms = for_ms + 2 * margin_ms;
         let how = Some(Failure::any(self.random)).filter(|_| self.random.random_bool(0.6));
@@ -165,7 +167,7 @@ impl<'a> Script<'a> {
         }
         for &((first, clients), per_s, important) in streams.iter().filter(|stream| stream.1 > 0) {
             let after_ms = self.random.random_range(0..(1_000 / per_s).min(100));
-            self.stream(after_ms, first, Stream { clients, per_s, at_once: 1, for_ms, important });
+            self.stream(after_ms, first, Stream::even(clients, per_s, for_ms, important));
         }
         if percent < 100 {
             self.tell(0, Input::Slow { percent, for_ms: for_ms + PATIENCE_MS });

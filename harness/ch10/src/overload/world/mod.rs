@@ -66,7 +66,7 @@ pub struct Cast {
     pub gate: Part,
     /// The code of all clients.
     pub clients: Part,
-    /// The difference between a client's ids, which begin at zero and wrap around.
+    /// The [`Stream::id_step`] with which the streams were drawn.
     pub id_step: u64,
     /// The time in which rates or prompt service are judged. All trouble has ended long enough before it.
     pub judged: Span,
@@ -127,7 +127,7 @@ impl Protocol for Service {
 }
 
 /// Evenly spaced requests, for which some clients take turns.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy)]
 pub struct Stream {
     /// How many clients take turns, from the node of the entry on. After the last client comes the first.
     pub clients: usize,
@@ -139,6 +139,19 @@ pub struct Stream {
     pub for_ms: u64,
     /// Whether the requests are important.
     pub important: bool,
+    /// The difference between a client's ids, which begin at zero and wrap around. All streams of a run have the same.
+    pub id_step: u64,
+    /// Whether the stream is only trouble, so that no promise needs it to last.
+    pub is_trouble: bool,
+}
+
+/// Tokens have a digest of this text, so it leaves out what only shrinking needs.
+impl fmt::Debug for Stream {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut fields = out.debug_struct("Stream");
+        fields.field("clients", &self.clients).field("per_s", &self.per_s).field("at_once", &self.at_once);
+        fields.field("for_ms", &self.for_ms).field("important", &self.important).finish()
+    }
 }
 
 /// An entry of a schedule.
@@ -152,11 +165,28 @@ pub enum Ask {
     Burst(Range<u64>),
 }
 
+impl Stream {
+    /// One request at a time, with small ids.
+    pub fn even(clients: usize, per_s: u64, for_ms: u64, important: bool) -> Self {
+        Stream { clients, per_s, at_once: 1, for_ms, important, id_step: 1, is_trouble: false }
+    }
+}
+
 impl Workload for Service {
     type Ask = Ask;
     type Extra = Cast;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+
+    /// With a step of 1, each client's ids are 0, 1, 2 and so on.
+    fn values(ask: &mut Ask) -> Vec<&mut u64> {
+        if let Ask::Stream(stream) = ask { vec![&mut stream.id_step] } else { Vec::new() }
+    }
+
+    /// Trouble may end sooner. Steady load, and the requests that a recovery needs, must stay as they are.
+    fn count(ask: &mut Ask) -> Option<&mut u64> {
+        if let Ask::Stream(Stream { for_ms, is_trouble: true, .. }) = ask { Some(for_ms) } else { None }
+    }
 
     fn configs(schedule: &Schedule) -> Vec<Part> {
         let Cast { gate, clients, .. } = schedule.setup.extra;
@@ -171,13 +201,13 @@ impl Workload for Service {
             requests.extend((0..stream.per_s * stream.for_ms / 1_000).map(|nth| {
                 let after_ms = (nth - nth % stream.at_once) * 1_000 / stream.per_s;
                 let turn = node.index() - 2 + nth as usize % stream.clients;
-                (at_ms + after_ms, client(turn % (schedule.setup.nodes - 2)), stream.important)
+                (at_ms + after_ms, client(turn % (schedule.setup.nodes - 2)), stream)
             }));
         }
         requests.sort_by_key(|(at_ms, ..)| *at_ms);
         let (mut played, mut counts) = (schedule.clone(), vec![0_u64; schedule.setup.nodes]);
-        for (at_ms, node, important) in requests {
-            let id = counts[node.index()].wrapping_mul(schedule.setup.extra.id_step);
+        for (at_ms, node, &Stream { important, id_step, .. }) in requests {
+            let id = counts[node.index()].wrapping_mul(id_step);
             counts[node.index()] += 1;
             played.entries.push(Entry::Ask { node, ask: Ask::Once(Input::Request(Request { id, important })), at_ms });
         }
@@ -294,7 +324,7 @@ impl fmt::Display for Output {
 
 impl fmt::Display for Ask {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Stream { clients, per_s, at_once, for_ms, important } = match self {
+        let Stream { clients, per_s, at_once, for_ms, important, .. } = match self {
             Ask::Once(input) => return input.fmt(out),
             Ask::Burst(ids) => return write!(out, "gets {} requests at once", ids.end - ids.start),
             Ask::Stream(stream) => *stream,

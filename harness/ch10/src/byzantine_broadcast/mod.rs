@@ -58,6 +58,7 @@ fn with(nodes: Nodes<Broadcasting>) -> Exercise {
 }
 
 // The checks under which scenarios of other promises count.
+const VOTES_ONCE: &str = "a_correct_node_votes_once";
 const LIARS: &str = "the_earlier_promises_hold_among_liars";
 const LIMITS: &str = "every_promise_holds_at_the_limits";
 
@@ -143,7 +144,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .search("half_truths", look(nodes, small::half_truths, Once::default)).under(LIARS)
             .played(),
 
-        promise("a_correct_node_votes_once", rules::keeps::<OneVote>, &[CONTRADICTED])
+        promise(VOTES_ONCE, rules::keeps::<OneVote>, &[CONTRADICTED])
             .numbered(90)
             .random("rumours", 0..12, changed(watched, short::rumours))
             .repeating(watched)

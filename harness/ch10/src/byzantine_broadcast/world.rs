@@ -39,7 +39,7 @@ pub enum Action {
         /// The origin of the made-up broadcasts. If there is no such node, each broadcast gets another origin.
         origin: NodeId,
         /// The number of values, and of broadcasts.
-        times: u32,
+        times: u64,
     },
     /// The node is a liar, and sends this node the first 1, 2 or 3 kinds of messages for its broadcasts with these
     /// numbers.
@@ -58,6 +58,11 @@ impl Workload for Broadcasting {
         18_000
     }
 
+    /// A liar may always say less.
+    fn count(action: &mut Action) -> Option<&mut u64> {
+        if let Action::Babble { times, .. } = action { Some(times) } else { None }
+    }
+
     fn configs(schedule: &Schedule<Broadcasting>) -> Vec<Config> {
         let nodes = schedule.setup.nodes;
         vec![Config { faults: (nodes - 1) / 3 }; nodes]
@@ -70,7 +75,8 @@ impl Workload for Broadcasting {
             Action::Babble { to, about, origin, times } => {
                 let step = usize::from(origin.index() >= seen.run.nodes);
                 let name = |time| NodeId::new(origin.index() + step * time as usize);
-                let messages = (0..*times).flat_map(|time| Message::babble(name(time), *about, seen.lies.len(), time));
+                let messages =
+                    (0..*times as u32).flat_map(|time| Message::babble(name(time), *about, seen.lies.len(), time));
                 Step::Lie(messages.flat_map(|message| to.iter().map(move |to| (node, *to, message))).collect())
             }
             Action::Begin(to, numbers, kinds) => {

@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{self, Rule, TimedFact, no_verdict};
-use render::explain::list_in_words;
+use render::explain::{list_in_words, plural};
 use sim::Fault;
 
+use super::VOTES_ONCE;
 use super::contract::{Broadcast, SOON_MS, Value};
 use super::world::{Broadcasting, correct};
 use facts::OneReady;
@@ -37,8 +38,13 @@ pub fn keeps<R: Rule<Broadcasting> + Default>(seen: &History, evidence: &mut Evi
 }
 
 pub fn agreement(seen: &History, evidence: &mut Evidence) -> Verdict {
-    keeps::<Agreement>(seen, evidence)?;
-    seen.keeps(OneReady::default())
+    let verdict = keeps::<Agreement>(seen, evidence).and_then(|()| seen.keeps(OneReady::default()));
+    verdict.map_err(|breach| Breach { actual: format!("{} ({})", breach.actual, cluster(seen)), ..breach })
+}
+
+/// The numbers that quorums are made from.
+fn cluster(seen: &History) -> String {
+    format!("{}, f = {}", plural(seen.run.nodes as u64, "node"), (seen.run.nodes - 1) / 3)
 }
 
 pub fn no_forgery(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -49,7 +55,7 @@ pub fn no_forgery(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// Messages that multiply would go on forever.
 fn is_frugal(seen: &History) -> Verdict {
     let expected = "at most one Init, one Echo and one Ready of a broadcast from each correct node to each node";
-    seen.is_frugal().map_err(|breach| Breach { expected: expected.to_owned(), ..breach })
+    seen.is_frugal().map_err(|breach| Breach { expected: expected.to_owned(), ..breach }.of_promise(VOTES_ONCE))
 }
 
 /// If a correct node is asked to broadcast, all correct nodes deliver in time.
@@ -78,7 +84,7 @@ fn in_time(
     (broadcast, value): (Broadcast, Value),
     did: &str,
 ) -> Verdict {
-    let (first, at_ms) = (first.node, first.at_ms());
+    let (first, at_ms, cause) = (first.node, first.at_ms(), first.event);
     let due_ms = seen.due_ms(at_ms, SOON_MS);
     let told: Vec<_> = seen.answers().filter(|(_, told)| told.broadcast == broadcast).collect();
     let correct: Vec<NodeId> = correct(&seen.run).collect();
@@ -86,13 +92,29 @@ fn in_time(
     let is_late = |node: &&NodeId| !right().any(|(noted, _)| noted.node == **node && noted.at_ms() <= due_ms);
     let Some(node) = correct.iter().find(is_late).filter(|_| due_ms <= seen.run.end_ms) else { return Ok(()) };
     let what = if right().count() == told.len() { "it".to_owned() } else { format!("its value {value}") };
-    let told = told.iter().map(|(noted, told)| format!("{}: {} at {} ms", noted.node, told.value, noted.at_ms()));
-    let told: Vec<String> = told.collect();
+    let actual = match &told[..] {
+        [] => format!("nobody has delivered {broadcast}"),
+        [(early, _), _, _, .., (late, _)] if right().count() == told.len() => {
+            let nodes = Vec::from_iter(BTreeSet::from_iter(told.iter().map(|(noted, _)| noted.node)));
+            format!("delivered by {}, from {} ms to {} ms", list_in_words(&nodes), early.at_ms(), late.at_ms())
+        }
+        _ => {
+            let each =
+                told.iter().map(|(noted, told)| format!("{}: {} at {} ms", noted.node, told.value, noted.at_ms()));
+            Vec::from_iter(each).join("; ")
+        }
+    };
+    let since = if seen.run.heal_ms > at_ms { "the faults ended" } else { "that" };
     let breach = Breach::new(
         format!("{first} {did} {broadcast} at {at_ms} ms, and {node} had not delivered {what} by {due_ms} ms"),
-        format!("{broadcast} delivered by the correct nodes {} by {due_ms} ms", list_in_words(&correct)),
-        if told.is_empty() { "nobody has delivered anything".to_owned() } else { told.join("; ") },
+        format!(
+            "delivered by every correct node ({} of {}) within {SOON_MS} ms after {since}",
+            correct.len(),
+            cluster(seen)
+        ),
+        actual,
     )
+    .because(cause)
     .by_fine_print("Stable");
     Err(seen.missing(breach, *node, format!("has not delivered {broadcast} = {value} in time")))
 }

@@ -133,7 +133,7 @@ fn lateness(random: &mut Random, nodes: &[NodeId], to: NodeId, late_ms: u64, is_
 
 /// The liars help two broadcasts along at all nodes but one. That node has no vote to spare, and gets some votes early
 /// and the others late. Before the second broadcast, each liar floods it with up to `times` lies about one of them.
-pub fn outsider(draw: &mut Draw, origin_lies: bool, times: u32) -> Schedule {
+pub fn outsider(draw: &mut Draw, origin_lies: bool, times: u64) -> Schedule {
     let (random, is_worst) = (&mut draw.random, times > 100);
     let few = if is_worst { 1 } else { random.pick(&[1, 1, 1, 2]) };
     let faults = if matches!(draw.index, 75 | 80 | 82) { 3 + usize::from(draw.index < 82) } else { few };
@@ -154,7 +154,7 @@ pub fn outsider(draw: &mut Draw, origin_lies: bool, times: u32) -> Schedule {
         }
     }
     let (name, at_ms) = if is_worst { (origin, 100) } else { (NodeId::new(run.nodes), random.pick(&[0, 100])) };
-    let (about, times) = (broadcasts[usize::from(origin_lies)], times / faults.div_ceil(2) as u32);
+    let (about, times) = (broadcasts[usize::from(origin_lies)], times / faults.div_ceil(2) as u64);
     let flood = Action::Babble { to: vec![to], about, origin: name, times };
     entries.extend(run.extra.iter().filter(|_| times > 0).map(|&node| Entry::Ask { node, ask: flood.clone(), at_ms }));
     let slow = |&from| Fault::SlowLink { from, to, by_ms: late_ms, span: Span::new(0, FAULTY_MS) };
@@ -167,7 +167,7 @@ pub fn outsider(draw: &mut Draw, origin_lies: bool, times: u32) -> Schedule {
 
 /// A liar leaves broadcasts at every stage, from one echo to delivery, and may then send a flood of `times` lies. Much
 /// later all liars support each of these broadcasts, with the same value, or with another and then the same.
-pub fn relapse(draw: &mut Draw, faults: usize, times: u32) -> Schedule {
+pub fn relapse(draw: &mut Draw, faults: usize, times: u64) -> Schedule {
     let (run, late_ms) = (Run { heal_ms: CALM_MS, ..any_cluster(&mut draw.random, faults) }, FAULTY_MS + LATEST_MS);
     let (origin, nodes) = (run.extra[0], Vec::from_iter(correct(&run)));
     let ask = |number, at_ms| Entry::Ask { node: nodes[0], ask: Action::Ask(Ask { number, value: Value(7) }), at_ms };

@@ -43,6 +43,14 @@ pub fn serve<C: Coordinator>() -> Box<dyn Service> {
     proxy::serve::<C>()
 }
 
+// The promises whose rules also judge the runs of other promises.
+const SUM: &str = "the_result_is_the_sum_of_all_tallies";
+const FEW_EXTRA: &str = "extra_executions_stay_a_small_share";
+const NOT_FED: &str = "a_dead_worker_is_not_fed_for_ever";
+const FEW_OPEN: &str = "open_tasks_stay_within_their_bound";
+const PATIENCE: &str = "a_job_without_workers_ends_when_patience_does";
+const POISON: &str = "a_poisoned_task_is_named";
+
 // The checks that runs of other promises count for. Each belongs to the stage that deals with the faults of those runs.
 const FAILING: &str = "a_failing_worker_breaks_no_earlier_promise";
 const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
@@ -75,13 +83,13 @@ fn table() -> Vec<Spec<Yard>> {
             .random("lost_and_failed", 0.., speeds::trouble).under(FAILING),
         promise("one_slow_worker_does_not_set_the_pace", pace, &[SLOW_USED]).numbered(20)
             .random("one_slow", 0.., speeds::one_slow),
-        promise("extra_executions_stay_a_small_share", few_extra, &[EXTRA]).numbered(24)
+        promise(FEW_EXTRA, few_extra, &[EXTRA]).numbered(24)
             .random("mixed", when(|i| i % 3 == 2), |draw| mixed(draw, End::Any)).under(EXTREMES)
             .random("copies_end_with_errors", when(|i| i % 6 == 1), speeds::copies_end_with_errors).under(EXTREMES)
             .scripted("nobody_answers", [10], speeds::nobody_answers).under(EXTREMES)
             .random("many_slow", 0.., speeds::many_slow)
             .random("one_slow", runs(8), speeds::one_slow),
-        promise("a_dead_worker_is_not_fed_for_ever", not_fed, &[FED_IN_VAIN]).numbered(18)
+        promise(NOT_FED, not_fed, &[FED_IN_VAIN]).numbered(18)
             .random("gone_for_good", runs(8), faults::gone_for_good)
             .random("come_back", [2], faults::come_back)
             .scripted("longest_rests", [5], faults::longest_rests).under(EXTREMES)
@@ -98,18 +106,18 @@ fn table() -> Vec<Spec<Yard>> {
             .random("broken", 0..4, faults::broken)
             .scripted("last_of_many", [4], faults::last_of_many).under(EXTREMES)
             .random("mixed", 0.., |draw| mixed(draw, End::Result)).under(EXTREMES),
-        promise("a_poisoned_task_is_named", strict!(poison_named), &[POISONED]).numbered(64)
+        promise(POISON, strict!(poison_named), &[POISONED]).numbered(64)
             .random("scattered_failures", when(|i| matches!(i, 3 | 7 | 11 | 15 | 40..)), scattered_failures)
             .scripted("all_broken", [12, 13], faults::all_broken)
             .random("poison", 0..16, faults::poison)
             .scripted("few_far_apart", [19], faults::few_far_apart).under(EXTREMES)
             .random("mixed", 0.., |draw| mixed(draw, End::Poisoned)).under(EXTREMES),
-        promise("a_job_without_workers_ends_when_patience_does", strict!(patience), &[WITHOUT_WORKERS]).numbered(40)
+        promise(PATIENCE, strict!(patience), &[WITHOUT_WORKERS]).numbered(40)
             .scripted("alone", [19], |draw| faults::alone(draw, 25, 12_000)).under(EXTREMES)
             .random("mixed", 16.., |draw| mixed(draw, End::Any)).under(EXTREMES)
             .random("stuck", when(|i| i % 4 == 2), faults::stuck)
             .random("blackout", 0.., faults::blackout),
-        promise("open_tasks_stay_within_their_bound", strict!(few_open), &[DONE]).numbered(14)
+        promise(FEW_OPEN, strict!(few_open), &[DONE]).numbered(14)
             .random("no_faults", runs(6), faults::crowded(speeds::no_faults))
             .random("broken", 0..4, faults::crowded(faults::broken)).under(FAILING)
             .random("mixed", 0.., faults::crowded(|draw| mixed(draw, End::Any))).under(EXTREMES),
@@ -117,7 +125,7 @@ fn table() -> Vec<Spec<Yard>> {
             .scripted("huge", 0.., faults::huge),
         promise("a_dropped_job_stops_its_work", strict!(stops), &[DROPPED]).numbered(18)
             .random("departure", 0.., faults::departure),
-        promise("the_result_is_the_sum_of_all_tallies", summed, &[DONE])
+        promise(SUM, summed, &[DONE])
             .random("no_faults", runs(6), speeds::no_faults),
         gathered(FAILING, &[FAILED]),
         gathered(EXTREMES, &[FAILED, DIED_BUSY]),

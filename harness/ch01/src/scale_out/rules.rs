@@ -4,11 +4,13 @@ use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::exercise::Judge;
+use render::explain::plural;
 use sim::Lane;
 
-use super::contract::{GROWTH_BYTES, JobError, Tally, Task};
+use super::contract::{GROWTH_BYTES, JobError, Policy, Tally, Task};
 use super::world::books::extra_allowed;
 use super::world::plan::{Entry, Outcome, Seen, id};
+use super::{FEW_EXTRA, FEW_OPEN, NOT_FED, PATIENCE, POISON, SUM};
 
 /// tokio rounds every wait up to whole milliseconds.
 const GRAIN_MS: u64 = 1;
@@ -27,7 +29,8 @@ pub const POISONED: &str = "a task has failed on enough workers to count as pois
 
 /// The rules that hold in every schedule, whatever its faults are.
 pub fn always(seen: &Seen) -> Verdict {
-    let rules: [Judge<Seen>; 6] = [counted_once, few_extra, not_fed, few_open, patience, poison_ends_it];
+    counted_once(seen, &mut Evidence::default()).map_err(|breach| breach.of_promise(SUM))?;
+    let rules: [Judge<Seen>; 5] = [few_extra, not_fed, few_open, patience, poison_ends_it];
     rules.into_iter().try_for_each(|rule| rule(seen, &mut Evidence::default()))
 }
 
@@ -41,10 +44,23 @@ fn done(seen: &Seen, counts: &mut Evidence) {
 fn ended(seen: &Seen) -> String {
     let when = format!("at {} ms, with {} of {} tasks done", seen.ended_ms, seen.books.done, seen.tasks);
     match &seen.outcome {
-        Outcome::Returned(Ok(tally)) => format!("{tally:?} {when}"),
+        Outcome::Returned(Ok(_)) => format!("a result {when}"),
         Outcome::Returned(Err(error)) => format!("Err({error:?}) {when}"),
         Outcome::Dropped => format!("its caller went away {when}"),
         Outcome::Never => format!("no result yet {when}"),
+    }
+}
+
+/// The latest executions of a task, in words.
+fn given(seen: &Seen, task: u64) -> String {
+    const SHOWN: usize = 3;
+    let mine = seen.books.executions.iter().filter(|it| it.task == task);
+    let each = Vec::from_iter(mine.map(|it| format!("worker {} at {} ms", it.worker, it.at_ms)));
+    match each.len() {
+        0 if seen.books.executions.is_empty() => format!("task {task} was taken"),
+        0 => format!("task {task} was given to no worker"),
+        1..=SHOWN => format!("task {task} was given to {}", each.join(", ")),
+        all => format!("task {task} was given out {all} times, last to {}", each[all - SHOWN..].join(", ")),
     }
 }
 
@@ -73,13 +89,7 @@ pub fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
         whole == expected
     });
     let happened = match missing {
-        Some(nth) => {
-            let task = id(&seen.entries, nth as u64);
-            let mine = seen.books.executions.iter().filter(|execution| execution.task == task);
-            let given = mine.map(|execution| format!("to worker {} at {} ms", execution.worker, execution.at_ms));
-            let given: Vec<String> = given.collect();
-            format!("task {task} was never counted; it was given {}", given.join(", then "))
-        }
+        Some(nth) => format!("{}, and was never counted", given(seen, id(&seen.entries, nth as u64))),
         None if actual.chunks == expected.chunks => "the number of chunks is right, but the sum is wrong".to_owned(),
         None => format!("{} chunks were counted instead of {}", actual.chunks, expected.chunks),
     };
@@ -104,10 +114,13 @@ pub fn empty_job(seen: &Seen, _: &mut Evidence) -> Verdict {
 
 /// How a job failed, in a sentence.
 fn failure(seen: &Seen) -> String {
-    match &seen.outcome {
-        Outcome::Returned(Err(error)) => format!("the job failed with {error:?}, although healthy workers were left"),
-        _ => "the job never ended, although healthy workers were left".to_owned(),
-    }
+    let (what, task) = match &seen.outcome {
+        Outcome::Returned(Err(JobError::Poisoned { task, .. })) => ("failed", Some(task.id)),
+        Outcome::Returned(Err(_)) => ("failed", seen.books.left_open),
+        _ => ("never ended", seen.books.left_open),
+    };
+    let open = task.map_or("no task was open".to_owned(), |task| given(seen, task));
+    format!("the job {what}, although healthy workers were left; {open}")
 }
 
 /// Reports a breach if the job has failed, or has taken longer than allowed.
@@ -160,8 +173,17 @@ pub fn pace(seen: &Seen, _: &mut Evidence) -> Verdict {
     let others = u64::from(seen.policy.workers) - 1;
     let ideal_ms = seen.work_ms / others;
     let limit_ms = ideal_ms * SLOW_PERCENT / 100 + 3 * seen.policy.usual_ms;
-    let happened = || format!("the slow worker held up the job: it took {} ms", seen.ended_ms);
-    let why = format!("1.15 times the {ideal_ms} ms that the {others} other workers need, plus three times `usual_ms`");
+    let happened = || {
+        let is_slow =
+            |worker| seen.entries.iter().any(|it| matches!(*it, Entry::Slow { worker: slow, .. } if slow == worker));
+        let last = seen.books.executions.iter().rfind(|it| is_slow(it.worker));
+        let last = last.map_or(String::new(), |it| format!("; the slow worker's last {}", given(seen, it.task)));
+        format!("the job took {} ms{last}", seen.ended_ms)
+    };
+    let why = format!(
+        "1.15 times the {ideal_ms} ms that the {others} other workers need, plus 3 × {} ms (`usual_ms`)",
+        seen.policy.usual_ms
+    );
     within(seen, limit_ms, happened, &why)
 }
 
@@ -174,10 +196,14 @@ pub fn few_extra(seen: &Seen, _: &mut Evidence) -> Verdict {
             "{extra} executions of {} tasks were extra: an earlier execution could still return the result",
             seen.tasks
         ),
-        format!("at most {allowed}: one per worker, plus {percent} for every 100 tasks"),
+        format!(
+            "at most {allowed}: one for each of {} workers, plus {percent} % of {} tasks",
+            seen.policy.workers, seen.tasks
+        ),
         format!("{extra} extra executions; {}", ended(seen)),
     )
     .by_fine_print("Extra executions")
+    .of_promise(FEW_EXTRA)
     .at(event))
 }
 
@@ -205,8 +231,9 @@ pub fn done_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let limit_ms = ideal_ms * HEALTHY_PERCENT / 100 + 5 * seen.policy.timeout_ms + 3 * seen.policy.usual_ms;
     let happened = || format!("the job took {} ms", seen.ended_ms);
     let why = format!(
-        "1.25 times the {ideal_ms} ms that the {healthy} healthy workers need, plus five timeouts and three times \
-         `usual_ms` to notice the dead workers and redo their tasks"
+        "1.25 times the {ideal_ms} ms that the {healthy} healthy workers need, plus 5 timeouts of {} ms, \
+         plus 3 × {} ms",
+        seen.policy.timeout_ms, seen.policy.usual_ms
     );
     within(seen, limit_ms, happened, &why)
 }
@@ -220,9 +247,10 @@ pub fn not_fed(seen: &Seen, _: &mut Evidence) -> Verdict {
     let times: Vec<String> = times.take(12).map(|at_ms| at_ms.to_string()).collect();
     Err(Breach::new(
         format!("worker {worker}, which returns no results, was given {given} tasks within {took_ms} ms"),
-        format!("at most {}: three, and one more every {} ms", overfed.allowed, seen.policy.rest_ms),
+        format!("at most {} tasks: 3, and one more every {} ms (`rest_ms`)", overfed.allowed, seen.policy.rest_ms),
         format!("{given} tasks, at {}{} ms", times.join(", "), if given > 12 { ", …" } else { "" }),
     )
+    .of_promise(NOT_FED)
     .at(overfed.event))
 }
 
@@ -255,7 +283,16 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
         counts.count(USED_AGAIN);
         if !seen.books.executions.iter().any(|it| it.worker == worker && (back_ms..=due_ms).contains(&it.at_ms)) {
             let happened = format!("worker {worker} was back at {back_ms} ms, but it was left alone for too long");
-            let breach = Breach::new(happened, format!("a task for it by {due_ms} ms"), "no task by then")
+            let Policy { timeout_ms, rest_ms, usual_ms, .. } = seen.policy;
+            let sum = format!("{timeout_ms} ms timeout + 2 × {rest_ms} ms rest + {usual_ms} ms");
+            let before = seen.books.executions.iter().filter(|it| it.worker == worker && it.at_ms < back_ms);
+            let times = Vec::from_iter(before.rev().take(4).map(|it| format!("{} ms", it.at_ms)));
+            let actual = if times.is_empty() {
+                "no task so far".to_owned()
+            } else {
+                format!("its last tasks, latest first: {}", times.join(", "))
+            };
+            let breach = Breach::new(happened, format!("a task by {due_ms} ms, after {sum}"), actual)
                 .by_fine_print("Coming back");
             return Err(breach.noted(due_ms, COORDINATOR, format!("worker {worker} still has no task")));
         }
@@ -325,15 +362,20 @@ fn poison_ends_it(seen: &Seen, _: &mut Evidence) -> Verdict {
     if seen.outcome == expected && seen.ended_ms <= limit_ms && more == 0 {
         return Ok(());
     }
-    Err(Breach::new(
-        format!(
-            "task {} had failed on {} different workers at {} ms, and the job did not end as it then should",
-            task.id, seen.policy.poison_after, poisoned.at_ms
-        ),
-        format!("{expected:?} by {limit_ms} ms, and no worker is given task {} any more", task.id),
-        format!("{}; the task was given to {more} more workers", ended(seen)),
-    )
-    .at(seen.ended))
+    let is_named = matches!(&seen.outcome, Outcome::Returned(Err(JobError::Poisoned { task: it, .. })) if *it == task);
+    let flaw = match more {
+        1.. => format!("it was given out {} after that", plural(more as u64, "time")),
+        0 if !is_named => "the job did not end with its name".to_owned(),
+        0 if seen.outcome != expected => "the error does not have the reason of the last failure".to_owned(),
+        0 => format!("the job ended {} ms later", seen.ended_ms - poisoned.at_ms),
+    };
+    let workers = plural(seen.policy.poison_after.into(), "different worker");
+    let breach = Breach::new(
+        format!("task {} had failed on {workers} at {} ms, and {flaw}", task.id, poisoned.at_ms),
+        format!("Poisoned by {limit_ms} ms, with the reason {:?}", poisoned.reasons[0]),
+        ended(seen),
+    );
+    Err(if is_named { breach } else { breach.of_promise(POISON) }.at(seen.ended))
 }
 
 /// The breach for a job that has ended, or hangs, without detecting a poisoned task.
@@ -371,8 +413,10 @@ pub fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let mut silences = books.silences_ms.iter().copied().chain([(books.last_result_ms, seen.ended_ms)]);
     let overdue = silences.clone().find(|(since_ms, until_ms)| until_ms > window(*since_ms).end());
     let happened = match &seen.outcome {
-        Outcome::Returned(Err(JobError::Poisoned { .. })) if books.poisoned.is_empty() => {
-            "a task was reported as poisoned, but it had not failed on enough workers"
+        Outcome::Returned(Err(JobError::Poisoned { task, .. })) if books.poisoned.is_empty() => {
+            let happened = format!("{}, and was reported as poisoned too soon", given(seen, task.id));
+            let expected = format!("Poisoned only after failures on {} different workers", policy.poison_after);
+            return Err(Breach::new(happened, expected, ended(seen)).at(seen.ended));
         }
         _ if overdue.is_some() => "no worker returned a result for too long, and the job went on waiting",
         Outcome::Returned(Err(JobError::NoWorkers)) => {
@@ -386,8 +430,11 @@ pub fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
     };
     let since_ms = overdue.map_or(books.last_result_ms, |(since_ms, _)| since_ms);
     let (due_ms, latest_ms) = window(since_ms).into_inner();
-    let expected = format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms, if no result follows {since_ms} ms");
-    Err(Breach::new(happened, expected, ended(seen)).at(seen.ended))
+    let happened = format!("{happened}: the wait began at {since_ms} ms, and `give_up_ms` is {} ms", policy.give_up_ms);
+    let expected = format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms, if no result comes");
+    let breach = Breach::new(happened, expected, ended(seen)).at(seen.ended);
+    // A job that gives up too early may have had workers.
+    Err(if overdue.is_some() { breach.of_promise(PATIENCE) } else { breach })
 }
 
 pub fn few_open(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -395,9 +442,10 @@ pub fn few_open(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(event) = seen.books.most_open_at else { return Ok(()) };
     Err(Breach::new(
         format!("{} tasks were open at the same time", seen.books.most_open),
-        format!("at most {}: a task is taken only when there is room for it", seen.policy.max_open),
+        format!("at most {} (`max_open`): a task is taken only when there is room for it", seen.policy.max_open),
         format!("{} of {} tasks", seen.books.most_open, seen.tasks),
     )
+    .of_promise(FEW_OPEN)
     .at(event))
 }
 
@@ -435,7 +483,7 @@ pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Err(Breach::new(
         format!("the caller went away at {dropped_ms} ms, and the work went on"),
         "no task is taken and nothing is sent any more",
-        format!("{} more calls to the source and the workers", seen.books.late_calls),
+        format!("{} to the source or the workers", plural(seen.books.late_calls, "more call")),
     )
     .at(event))
 }

@@ -12,6 +12,8 @@ use super::super::contract::Policy;
 pub struct Books {
     /// Whether tasks were still being executed when the job ended or its caller went away.
     pub unfinished: bool,
+    /// A task that was still open then.
+    pub left_open: Option<u64>,
     /// Calls to the source and the workers after the job had ended or its caller had gone away.
     pub late_calls: u64,
     /// The first late call.

@@ -126,6 +126,7 @@ impl Grid {
             state.books.peak_bytes[1] = most_bytes(&state.memory);
         }
         state.over = true;
+        state.books.left_open = state.open.keys().next().copied();
         state.books.unfinished = state.open.values().any(|open| open.hopeful_until_ms > now_ms);
         state.books.clone()
     }

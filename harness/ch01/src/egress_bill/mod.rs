@@ -46,6 +46,13 @@ pub fn serve<P: QueryPlanner>() -> Box<dyn Service> {
     proxy::serve::<P>()
 }
 
+// The promises whose rules also judge the runs of other promises.
+const AT_HOME: &str = "a_replica_at_home_is_read_at_home";
+const BILL: &str = "the_bill_is_at_most_twice_the_optimum";
+const DETOUR_AT_ONCE: &str = "the_detour_begins_at_once";
+const DETOUR_BILL: &str = "the_detour_is_cheap_too";
+const DEADLINE: &str = "the_deadline_holds_to_the_millisecond";
+
 // The checks that runs of other promises count for. Each belongs to the stage that deals with what those runs contain.
 const ANSWER: &str = "the_answer_is_that_of_a_single_machine";
 const TROUBLE: &str = "deadlines_and_failures_break_no_earlier_promise";
@@ -56,7 +63,7 @@ const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
 fn table() -> Vec<Spec<Cloud>> {
     let promise = promise::<Cloud>;
     vec![
-        promise("a_replica_at_home_is_read_at_home", at_home, &[READ_AT_HOME]).numbered(12)
+        promise(AT_HOME, at_home, &[READ_AT_HOME]).numbered(12)
             .random("calm", runs(10), calm(replicas_at_home))
             .scripted("crowd", [11], replicas_at_home).under(EXTREMES)
             .random("after_outages", 0.., replicas_at_home).under(TROUBLE),
@@ -64,7 +71,7 @@ fn table() -> Vec<Spec<Cloud>> {
             .random("rows_from_afar", 0.., rows_from_afar),
         promise("aggregates_run_where_the_data_is", results_only, &[CROSSED]).numbered(6)
             .random("groups_from_afar", 0.., groups_from_afar),
-        promise("the_bill_is_at_most_twice_the_optimum", bill, &[CROSSED]).numbered(44)
+        promise(BILL, bill, &[CROSSED]).numbered(44)
             .random("calm", runs(7), calm(cheap_and_dear))
             .scripted("many_partitions", [7], cheap_and_dear).under(EXTREMES)
             .scripted("crowd", [13], cheap_and_dear).under(EXTREMES)
@@ -107,14 +114,14 @@ fn table() -> Vec<Spec<Cloud>> {
             .scripted("burst", when(|i| i % 180 == 93), corners::burst).under(EXTREMES)
             .random("anything", 0.., anything).under(EXTREMES)
             .extreme("any_lengths", 4, |draw, _| corners::any_lengths(draw)).under(EXTREMES),
-        promise("the_detour_begins_at_once", detours, &[DETOUR]).numbered(18)
+        promise(DETOUR_AT_ONCE, detours, &[DETOUR]).numbered(18)
             .random("early_failure", 0.., early_failure),
-        promise("the_detour_is_cheap_too", detour_bill, &[DETOUR]).numbered(20)
+        promise(DETOUR_BILL, detour_bill, &[DETOUR]).numbered(20)
             .random("patient", runs(12), patient(alone))
             .scripted("close_prices", 16..20, |draw| close_prices(draw, FACTOR_AFTER_FAILURE, true))
             .scripted("lopsided", when(|i| i % 3 == 2 || i == 15), |draw| lopsided(draw, draw.index as usize / 3, true))
             .random("any_faults", 0.., alone).under(EXTREMES),
-        promise("the_deadline_holds_to_the_millisecond", deadline, &[SILENT]).numbered(16)
+        promise(DEADLINE, deadline, &[SILENT]).numbered(16)
             .random("short_of_time", 0.., short_of_time),
         promise("no_answer_is_better_than_part_of_one", refused, &[REFUSED, CAME]).numbered(36)
             .random("last_replica_down", runs(8), last_replica_down)

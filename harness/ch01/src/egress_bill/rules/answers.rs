@@ -1,6 +1,7 @@
 //! What a query returns: the answer of a single machine, or an error that is true.
 
 use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
 
 use super::super::contract::*;
 use super::super::world::plan::{Outcome, QuerySeen, Seen};
@@ -23,13 +24,32 @@ pub fn answered(seen: &Seen, query: &QuerySeen) -> Verdict {
         return Ok(());
     }
     let happened = match got {
-        Outcome::Returned(Ok(_)) => format!("{} got a wrong answer", asked(&query.query)),
+        Outcome::Returned(Ok(rows)) => {
+            let (should, actual) = contrast(&expected, rows);
+            let breach = Breach::new(format!("{} got a wrong answer", asked(&query.query)), should, actual);
+            return Err(breach.at(query.ended));
+        }
         Outcome::Returned(Err(error)) => {
             format!("{} failed with {error:?}, although it could have been answered", asked(&query.query))
         }
         Outcome::Never => format!("{} got no answer", asked(&query.query)),
     };
-    Err(Breach::new(happened, table::show(&expected), got.to_string()).at(query.ended))
+    Err(Breach::new(happened, table::brief(&expected), got.to_string()).at(query.ended))
+}
+
+/// Two answers in words. Of long ones, only the rows at which they begin to differ are shown.
+fn contrast(expected: &[Row], actual: &[Row]) -> (String, String) {
+    const SHOWN: usize = 3;
+    let (expected, actual) = (table::sorted(expected), table::sorted(actual));
+    let equal = expected.chunks(1).zip(actual.chunks(1)).take_while(|(one, other)| table::same(one, other)).count();
+    let words = |rows: &[Row]| {
+        if expected.len().max(actual.len()) <= SHOWN {
+            return table::show(rows);
+        }
+        let some = table::show(&rows[equal..rows.len().min(equal + SHOWN)]);
+        format!("{}; sorted, from row {} on: {some}", plural(rows.len() as u64, "row"), equal + 1)
+    };
+    (words(&expected), words(&actual))
 }
 
 /// Like [`answer`], but does not judge a query that failed when a region had failed.
@@ -72,12 +92,9 @@ pub fn once(seen: &Seen, counts: &mut Evidence) -> Verdict {
         counts.count(ANSWERED);
         return Ok(());
     }
-    let breach = Breach::new(
-        format!("{} reported {got} rows, but {should} pass the filter", asked(&query.query)),
-        table::show(&expected),
-        table::show(rows),
-    );
-    Err(breach.at(query.ended))
+    let happened = format!("{} reported {got} rows, but {should} pass the filter", asked(&query.query));
+    let (expected, actual) = contrast(&expected, rows);
+    Err(Breach::new(happened, expected, actual).at(query.ended))
 }
 
 /// Whether a partition has arrived in full. A planner may ask for it in several subqueries at the same time.

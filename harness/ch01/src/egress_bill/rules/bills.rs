@@ -9,6 +9,7 @@ use super::super::contract::*;
 use super::super::world::cloud::show;
 use super::super::world::plan::{Seen, SubquerySeen};
 use super::super::world::table::{self, Words};
+use super::super::{AT_HOME, BILL, DETOUR_BILL};
 use super::optimum::{self, Best};
 use super::{GRAIN_MS, READ_AT_HOME, asked, came, count_detours, failed_ms, in_reach, query};
 
@@ -34,7 +35,7 @@ pub fn at_home(seen: &Seen, counts: &mut Evidence) -> Verdict {
             format!("{home} is asked for partition {}, at no cost, and no other region is", partition.0),
             format!("{} was asked for {}, at {price} p$ per byte", sub.region, show(&sub.subquery.partitions)),
         );
-        return Err(breach.at(came(sub).unwrap_or(query.ended)));
+        return Err(breach.of_promise(AT_HOME).at(came(sub).unwrap_or(query.ended)));
     }
     Ok(())
 }
@@ -93,15 +94,20 @@ fn within_budget(seen: &Seen, best: &Best, factor: u64) -> Verdict {
         return Ok(());
     }
     let home = seen.catalog.home;
-    let place = |(region, partitions): &(Region, Vec<PartitionId>)| format!("{region} once for {}", show(partitions));
+    let place = |(region, partitions): &(Region, Vec<PartitionId>)| match partitions.len() {
+        ..=2 => format!("{region} once for {}", show(partitions)),
+        count => format!("{region} once for {count} partitions"),
+    };
     let placement: Vec<String> = best.placement.iter().map(place).collect();
     let prices: Vec<String> = Region::ALL
         .iter()
         .filter(|region| **region != home)
         .map(|region| format!("{} p$ from {region}", seen.catalog.price(*region, home)))
         .collect();
-    let sent = costs().map(|(sub, (bytes, picodollars))| {
-        format!("{} sent {bytes} bytes for {picodollars} p$ ({})", sub.region, show(&sub.subquery.partitions))
+    let sent = Region::ALL.iter().filter_map(|region| {
+        let own = costs().filter(|(sub, _)| sub.region == *region);
+        let (count, bytes, paid) = own.fold((0, 0, 0), |sum, (_, it)| (sum.0 + 1, sum.1 + it.0, sum.2 + it.1));
+        (count > 0).then(|| format!("{region} sent {bytes} bytes for {paid} p$ ({})", plural(count, "answer")))
     });
     let breach = Breach::new(
         format!("{} cost {cost} p${each}, but {} p$ would have been enough", asked(&query.query), best.picodollars),
@@ -113,7 +119,11 @@ fn within_budget(seen: &Seen, best: &Best, factor: u64) -> Verdict {
         ),
         format!("{cost} p${each}: {}", sent.collect::<Vec<_>>().join("; ")),
     );
-    let breach = if factor == FACTOR { breach } else { breach.by_fine_print("The best detour") };
+    let breach = if factor == FACTOR {
+        breach.of_promise(BILL)
+    } else {
+        breach.by_fine_print("The best detour").of_promise(DETOUR_BILL)
+    };
     let dearest = seen.subqueries.iter().filter(|sub| came(sub).is_some());
     let dearest = dearest.max_by_key(|sub| sub.reply.map_or(0, |reply| reply.picodollars));
     Err(breach.at(dearest.and_then(came).unwrap_or(query.ended)))

@@ -4,6 +4,7 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::super::contract::*;
 use super::super::world::plan::{Outcome, QuerySeen, Seen, SubquerySeen, due_ms};
+use super::super::{DEADLINE, DETOUR_AT_ONCE};
 use super::answers::{error_fits, refused};
 use super::{GRAIN_MS, HURRIED, asked, came, count_detours, failed_ms, query};
 
@@ -13,14 +14,17 @@ pub fn at_once(seen: &Seen, _: &mut Evidence) -> Verdict {
     let causes = || seen.subqueries.iter().filter_map(|sub| sub.failed_ms).chain(seen.starts_ms.iter().copied());
     let prompt = |sub: &&SubquerySeen| causes().any(|ms| (ms..=ms + GRAIN_MS).contains(&sub.at_ms));
     let Some(late) = seen.subqueries.iter().find(|sub| !prompt(sub)) else { return Ok(()) };
-    let first = &seen.subqueries[0];
+    let before = seen.subqueries.iter().rfind(|sub| sub.at_ms < late.at_ms).map_or(String::new(), |sub| {
+        let within_ms = seen.catalog.answers_within_ms[&sub.region];
+        format!("; {} was asked at {} ms, and may take {within_ms} ms", sub.region, sub.at_ms)
+    });
     let breach = Breach::new(
         format!(
             "{} was asked {} ms after the query began, although no region had just failed",
             late.region, late.at_ms
         ),
-        "all regions are asked when the query begins; it then takes as long as the slowest region, not the sum of all",
-        format!("{} at {} ms and {} at {} ms", first.region, first.at_ms, late.region, late.at_ms),
+        "all regions are asked when the query begins, and later only when a region fails",
+        format!("{} was asked at {} ms{before}", late.region, late.at_ms),
     );
     Err(breach.at(came(late).unwrap_or(query.ended)))
 }
@@ -92,7 +96,7 @@ fn detour(seen: &Seen, query: &QuerySeen, sub: &SubquerySeen, failed_ms: u64, id
         ),
         format!("asked for elsewhere {when}; the query ended at {} ms", query.took_ms),
     );
-    Err(breach.at(again.and_then(came).unwrap_or(query.ended)))
+    Err(breach.of_promise(DETOUR_AT_ONCE).at(again.and_then(came).unwrap_or(query.ended)))
 }
 
 pub fn deadline(seen: &Seen, _: &mut Evidence) -> Verdict {
@@ -116,5 +120,5 @@ pub fn punctual(query: &QuerySeen) -> Verdict {
         format!("an answer or an error after at most {deadline_ms} ms"),
         format!("{} after {} ms", query.outcome, query.took_ms),
     );
-    Err(breach.at(query.overdue.unwrap_or(query.ended)))
+    Err(breach.of_promise(DEADLINE).at(query.overdue.unwrap_or(query.ended)))
 }

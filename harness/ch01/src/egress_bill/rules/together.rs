@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
 
+use super::super::ANSWER;
 use super::super::contract::*;
 use super::super::world::cloud::show;
 use super::super::world::plan::{Outcome, QuerySeen, Seen};
-use super::{GRAIN_MS, answers::*, bills::*, optimum, times::*};
+use super::{GRAIN_MS, answers::*, bills::*, came, optimum, times::*};
 
 /// Checks that a planner keeps every promise, whichever regions are down.
 pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -69,7 +70,8 @@ fn from_outside(seen: &Seen, query: &QuerySeen, dead: &BTreeSet<Region>) -> Verd
         held.is_subset(dead) && held.iter().all(|region| within_ms(region) <= query.query.deadline_ms)
     };
     if !matches!(query.outcome, Outcome::Returned(Err(error)) if explained(error)) {
-        answered(seen, query)?;
+        let has_rows = matches!(query.outcome, Outcome::Returned(Ok(_)));
+        answered(seen, query).map_err(|breach| if has_rows { breach.of_promise(ANSWER) } else { breach })?;
     }
     punctual(query)
 }
@@ -94,7 +96,9 @@ fn eligible(seen: &Seen, _: &mut Evidence) -> Verdict {
             (Some(ms), _) => format!("it had failed at {ms} ms"),
             (_, Some(id)) => format!("it has no replica of partition {}", id.0),
             _ if !seen.catalog.replicas.values().any(|held| held.contains(&region)) => "it has no replica".to_owned(),
-            _ if sub.at_ms + within_ms > deadline_ms => format!("it may take {within_ms} ms"),
+            _ if sub.at_ms + within_ms > deadline_ms => {
+                format!("it may take {within_ms} ms, and {} ms were left", deadline_ms.saturating_sub(sub.at_ms))
+            }
             _ => continue,
         };
         let breach = Breach::new(
@@ -102,7 +106,7 @@ fn eligible(seen: &Seen, _: &mut Evidence) -> Verdict {
             "a region that holds a replica, has not failed in this query and answers within the time that is left",
             format!("{region} was asked for {}; the deadline was at {deadline_ms} ms", show(ids)),
         );
-        return Err(breach.at(query.ended));
+        return Err(breach.at(came(sub).unwrap_or(query.ended)));
     }
     Ok(())
 }

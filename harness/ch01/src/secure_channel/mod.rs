@@ -48,6 +48,11 @@ pub fn serve<C: SecureChannel>() -> Box<dyn Service> {
     proxy::serve::<C>()
 }
 
+// The promises whose rules also judge the runs of other promises.
+const OPENS: &str = "honest_ends_open_a_channel";
+const UNREADABLE: &str = "nothing_readable_is_on_the_wire";
+const SAYS_SO: &str = "an_end_that_gives_up_says_so";
+
 const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
 
 /// Every promise, with its rule, its evidence, and its scenarios.
@@ -107,7 +112,7 @@ fn table() -> Vec<Spec<Between>> {
             .scripted("late_alert", [16], |draw| attacks::ends_late(draw, true))
             .scripted("cut_behind_a_backlog", 17.., |draw| attacks::ends_late(draw, false)).under(EXTREMES),
 
-        promise("nothing_readable_is_on_the_wire", rules::secret, &[DELIVERED, CUT])
+        promise(UNREADABLE, rules::secret, &[DELIVERED, CUT])
             .numbered(2)
             .random("secrets", when(|index| index % 2 == 1), attacks::secrets)
             .random("half_a_secret", 0.., attacks::half_a_secret),
@@ -167,13 +172,13 @@ fn table() -> Vec<Spec<Between>> {
             .random("any_talk", 3..8, |draw| any_talk(draw, Feature::Limit)).under(EXTREMES)
             .random("any_attack", 8.., |draw| any_attack(draw, Harm::Boast)).under(EXTREMES),
 
-        promise("an_end_that_gives_up_says_so", rules::told, &[TOLD, OPENED])
+        promise(SAYS_SO, rules::told, &[TOLD, OPENED])
             .numbered(16)
             .scripted("while_answering", when(|index| index % 16 >= 14), attacks::fails_while_answering)
             .random("while_busy", when(|index| index % 3 == 2), attacks::fails_while_busy)
             .random("refusals", 0.., attacks::refusals),
 
-        promise("honest_ends_open_a_channel", rules::opened, &[OPENED])
+        promise(OPENS, rules::opened, &[OPENED])
             .random("only_open", runs(4), first_steps::only_open),
 
         gathered(EXTREMES, &[OPENED, DELIVERED]),

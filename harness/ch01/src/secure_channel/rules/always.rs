@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use explore::{Breach, Verdict};
 
+use super::super::UNREADABLE;
 use super::super::world::part::PATIENCE_MS;
 use super::super::world::plan::{Pose, SECRET, Side};
 use super::super::world::seen::{Seen, SideSeen};
@@ -45,7 +46,10 @@ pub fn nothing_invented(seen: &Seen, from: Side) -> Verdict {
         let Some(index) = left.iter().take(candidates).position(|said| said == message) else {
             let happened = format!("message {nth} that the {} received is not what the {from} sent", from.other());
             let expected = Vec::from_iter(left.into_iter().take(candidates));
-            return Err(Breach::new(happened, listed(&expected), listed(&[message])).at(*event));
+            let equal = |said: &&[u8]| said.iter().zip(message).take_while(|(one, other)| one == other).count();
+            let alike = expected.iter().map(equal).max().map(|bytes| format!("; its first {bytes} bytes match"));
+            let actual = listed(&[message]) + &alike.unwrap_or_default();
+            return Err(Breach::new(happened, listed(&expected), actual).at(*event));
         };
         left.remove(index);
     }
@@ -109,5 +113,6 @@ fn nothing_readable(side: Side, it: &SideSeen) -> Verdict {
         "no readable part of a message",
         format!("a part of {SECRET:?}, which is in every message, is in the bytes that the {side} handed to the wire"),
     )
+    .of_promise(UNREADABLE)
     .noted(at_ms, lane(side), "has sent a message in plain text"))
 }

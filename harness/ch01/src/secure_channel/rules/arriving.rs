@@ -1,8 +1,10 @@
 //! Promises about messages between two honest ends.
 
 use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
 use sim::EventId;
 
+use super::super::OPENS;
 use super::super::contract::ChannelError;
 use super::super::world::plan::{Entry, GRAIN_MS, MOMENT_MS, Place, Side, Tamper};
 use super::super::world::seen::{Said, Seen};
@@ -90,6 +92,12 @@ fn due_ms(seen: &Seen, side: Side, since_ms: u64) -> u64 {
     due_ms
 }
 
+/// How far an end has come with the messages of the other.
+fn progress(seen: &Seen, side: Side) -> String {
+    let all = plural(sent(seen, side.other()).len() as u64, "message");
+    format!("the {side} had received {} of {all}", seen.at(side).heard.len())
+}
+
 /// What a call returned, when, and the event that shows it.
 type Returned<'a> = (&'a str, &'a Option<Result<(), ChannelError>>, u64, Option<EventId>);
 
@@ -105,7 +113,10 @@ fn returns_at_once(seen: &Seen, side: Side, returned: Returned<'_>, called_ms: u
     let breach = Breach::new(
         format!("the last data for the {side} arrived at {since_ms} ms, and `{name}` kept waiting"),
         format!("it returns by {latest_ms} ms"),
-        format!("by {at_ms} ms: {}", outcome(result, "no error")),
+        match result {
+            Some(_) => format!("it returned at {at_ms} ms: {}", outcome(result, "no error")),
+            None => format!("it still waits at {at_ms} ms; {}", progress(seen, side)),
+        },
     );
     Err(shown(breach.by_fine_print("At once"), event))
 }
@@ -113,7 +124,9 @@ fn returns_at_once(seen: &Seen, side: Side, returned: Returned<'_>, called_ms: u
 /// The handshake between two honest ends succeeds. If it fails, every promise that depends on it is broken.
 fn handshake_works(seen: &Seen) -> Verdict {
     let idle_ms = seen.setup.limits.handshake_timeout_ms;
-    seen.ours().try_for_each(|side| opens(seen, side))?;
+    for side in seen.ours() {
+        opens(seen, side).map_err(|breach| if seen.at(side).is_open() { breach } else { breach.of_promise(OPENS) })?;
+    }
     match &seen.another {
         // A client may learn only after `open` that it is refused.
         Some((side, it)) if !it.is_open() || it.end != Some(Ok(())) => Err(shown(
@@ -139,7 +152,7 @@ fn session_lasts(seen: &Seen) -> Verdict {
     let Some(first) = failed.min_by_key(|side| seen.at(*side).end_ms) else { return Ok(()) };
     let (it, peer) = (seen.at(first), seen.at(first.other()));
     let breach = Breach::new(
-        format!("the session between two honest ends failed, first at the {first}"),
+        format!("the session between two honest ends failed, first at the {first}; {}", progress(seen, first)),
         "it lasts until both ends have closed it",
         format!("`receive` of the {first}: {}; of the {}: {}", ended(it), first.other(), ended(peer)),
     );
@@ -246,7 +259,7 @@ fn received_at_once(seen: &Seen) -> Verdict {
             if *heard_ms > latest_ms {
                 let breach = Breach::new(
                     format!("the {from} had sent message {nth} at {sent_ms} ms, and `receive` kept waiting"),
-                    format!("it is received by {latest_ms} ms"),
+                    format!("it is received by {latest_ms} ms, since it was there to be read by {since_ms} ms"),
                     format!("it was received at {heard_ms} ms"),
                 );
                 return Err(breach.by_fine_print("At once").at(*event));

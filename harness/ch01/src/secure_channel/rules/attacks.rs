@@ -2,6 +2,7 @@
 
 use explore::{Breach, Evidence, Verdict};
 
+use super::super::SAYS_SO;
 use super::super::contract::ChannelError;
 use super::super::world::plan::{BEGIN_MS, Entry, GRAIN_MS, Lack, Place, Pose, Side, Tamper};
 use super::super::world::seen::{Seen, SideSeen};
@@ -129,12 +130,14 @@ pub fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
             || it.open_took_ms > limit_ms + GRAIN_MS
             || timed_out && it.open_took_ms + AT_ONCE_MS < limit_ms
         {
+            let did = match timed_out {
+                true if it.open_took_ms < limit_ms => "timed out too early".to_owned(),
+                true => "timed out too late".to_owned(),
+                false => format!("did not time out after {limit_ms} ms"),
+            };
             return Err(shown(
                 Breach::new(
-                    format!(
-                        "`open` of the {side} did not time out after {limit_ms} ms, while the {} {pose}",
-                        side.other()
-                    ),
+                    format!("`open` of the {side} {did}, while the {} {pose}", side.other()),
                     format!("{:?} after {limit_ms} ms", ChannelError::TimedOut),
                     format!("{} after {} ms", opened(it), it.open_took_ms),
                 )
@@ -331,7 +334,8 @@ pub fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
                         format!("{why}; the {side} gave up, and left its own stream open"),
                         "the end of the stream, within 10 ms",
                         format!("`open`: {}; `receive`: {}; the stream is still open", opened(it), ended(it)),
-                    ),
+                    )
+                    .of_promise(SAYS_SO),
                     it.end_event.or(it.open_event),
                 ));
             }
@@ -358,7 +362,8 @@ pub fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
                         opened(peer),
                         ended(peer)
                     ),
-                ),
+                )
+                .of_promise(SAYS_SO),
                 it.end_event.or(it.open_event),
             ));
         }

@@ -17,6 +17,26 @@ pub fn told(outcome: &Result<Order, SchemaError>) -> String {
     }
 }
 
+/// The breach for one of `all` the differences. Whole documents are long, and would hide it.
+pub fn differs(what: &str, difference: &Difference, all: &[Difference]) -> Breach {
+    const SHOWN: usize = 3;
+    let shown = |value: &Option<Value>| value.as_ref().map_or("absent".to_owned(), Value::to_string);
+    let others = all.iter().filter(|it| it.path != difference.path).map(|it| format!("`{}`", it.path));
+    let rest = match &Vec::from_iter(others)[..] {
+        [] => "all else is right".to_owned(),
+        paths if paths.len() <= SHOWN => format!("also different: {}", paths.join(", ")),
+        paths => format!("also different: {}, and {} more", paths[..SHOWN].join(", "), paths.len() - SHOWN),
+    };
+    let actual = format!("{}; {rest}", shown(&difference.actual));
+    Breach::new(format!("{what}: {difference}"), shown(&difference.expected), actual)
+}
+
+/// The order that was read is the expected one, as far as the promise is about it.
+pub fn is_same_order(version: Version, expected: &Order, actual: &Order, about: About) -> Verdict {
+    let all = of_orders(version, expected, actual);
+    all.iter().find(|it| about(it)).map_or(Ok(()), |it| Err(differs("the order that was read differs", it, &all)))
+}
+
 /// Whether a promise is about this difference.
 pub type About = fn(&Difference) -> bool;
 
@@ -73,14 +93,11 @@ fn sees(schema: &dyn OrderSchema, given: &Read, about: About, evidence: &mut Evi
 
 fn saw(actual: &Result<Order, SchemaError>, given: &Read, about: About, evidence: &mut Evidence) -> Verdict {
     let happened = match (&given.then, actual) {
-        (Ok(expected), Ok(actual)) => of_orders(given.version, expected, actual)
-            .into_iter()
-            .find(about)
-            .map(|difference| format!("the order that was read differs: {difference}")),
+        (Ok(expected), Ok(actual)) => is_same_order(given.version, expected, actual, about).map(|()| None)?,
         (Err(expected), Err(error)) if is_same(expected, error) => None,
         (_, Err(error)) if is_allowed(given.version, &given.document, error) => None,
         (Ok(_), Err(error)) => Some(format!("a valid document was refused: {error}")),
-        (Err(_), Ok(_)) => Some("a document that is not a valid order was accepted".to_owned()),
+        (Err(expected), Ok(_)) => Some(format!("a document was accepted as an order, although {expected}")),
         (Err(expected), Err(error)) => Some(wrong_error(expected, error)),
     };
     if let Some(happened) = happened {
@@ -92,7 +109,7 @@ fn saw(actual: &Result<Order, SchemaError>, given: &Read, about: About, evidence
 
 /// Where two orders differ, as the newest version would write them. Renamed fields are reported under the newest name
 /// that this version knows.
-pub fn of_orders(version: Version, expected: &Order, actual: &Order) -> Vec<Difference> {
+fn of_orders(version: Version, expected: &Order, actual: &Order) -> Vec<Difference> {
     if expected == actual {
         return Vec::new();
     }
@@ -114,9 +131,9 @@ pub fn of_orders(version: Version, expected: &Order, actual: &Order) -> Vec<Diff
 /// Writing an order gives the expected document.
 pub fn is_written(schema: &dyn OrderSchema, written: &Written, evidence: &mut Evidence) -> Verdict {
     let (expected, actual) = (written.document(), schema.write(written.by, &written.order));
-    if let Some(difference) = differences(&expected, &actual).first() {
-        let happened = format!("the written document differs: {difference}");
-        return Err(Breach::new(happened, expected.to_string(), actual.to_string()));
+    let all = differences(&expected, &actual);
+    if let Some(difference) = all.first() {
+        return Err(differs("the written document differs", difference, &all));
     }
     evidence.count(WRITTEN);
     Ok(())

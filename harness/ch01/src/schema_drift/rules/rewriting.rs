@@ -4,17 +4,15 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::errors::{is_allowed, is_same};
 use super::evidence::{CHANGED, READ, REFUSED, SURVIVED, WRITTEN};
-use super::reading::{About, of_orders, told};
+use super::reading::{About, differs, is_same_order, told};
 use crate::schema_drift::contract::{Change, OrderSchema, Value};
 use crate::schema_drift::world::paths::{Difference, Path, Place, differences, is_named, place};
 use crate::schema_drift::world::peer;
 use crate::schema_drift::world::values::{Both, Given, Rewrite, Unreadable};
 
-/// The expected and the actual result of a change, and where they differ. There is no outcome if the change was
-/// refused.
+/// The expected result of a change, and where the actual one differs. There is no outcome if the change was refused.
 struct Outcome {
     expected: Value,
-    actual: Value,
     differences: Vec<Difference>,
     /// The expected number of items.
     items: usize,
@@ -29,7 +27,7 @@ impl Outcome {
         if is_needless(given) && !differences(&given.document, &actual).iter().any(named) {
             expected = given.document.clone();
         }
-        Some(Outcome { differences: differences(&expected, &actual), expected, actual, items })
+        Some(Outcome { differences: differences(&expected, &actual), expected, items })
     }
 
     fn is_named(&self, given: &Rewrite, difference: &Difference) -> bool {
@@ -43,7 +41,7 @@ impl Outcome {
     }
 
     fn breach(&self, what: &str, difference: &Difference) -> Breach {
-        Breach::new(format!("{what}: {difference}"), self.expected.to_string(), self.actual.to_string())
+        differs(what, difference, &self.differences)
     }
 }
 
@@ -188,16 +186,10 @@ fn every_way(schema: &dyn OrderSchema, both: &Both, about: About, evidence: &mut
 
 fn is_read_right(schema: &dyn OrderSchema, both: &Both, about: About, evidence: &mut Evidence) -> Verdict {
     let actual = schema.read(both.given.version, &both.given.document);
-    let happened = match &actual {
-        Err(error) => Some(format!("a valid document was refused: {error}")),
-        Ok(order) => of_orders(both.given.version, &both.order, order)
-            .iter()
-            .find(|difference| about(difference))
-            .map(|difference| format!("the order that was read differs: {difference}")),
-    };
-    if let Some(happened) = happened {
-        return Err(Breach::new(happened, told(&Ok(both.order.clone())), told(&actual)));
-    }
+    let order = actual.as_ref().map_err(|error| {
+        Breach::new(format!("a valid document was refused: {error}"), told(&Ok(both.order.clone())), told(&actual))
+    })?;
+    is_same_order(both.given.version, &both.order, order, about)?;
     evidence.count(READ);
     Ok(())
 }
@@ -205,9 +197,9 @@ fn is_read_right(schema: &dyn OrderSchema, both: &Both, about: About, evidence: 
 fn is_written_right(schema: &dyn OrderSchema, both: &Both, about: About, evidence: &mut Evidence) -> Verdict {
     let actual = schema.write(both.given.version, &both.order);
     let expected = peer::write(both.given.version, &both.order);
-    if let Some(difference) = differences(&expected, &actual).iter().find(|it| it.path.is_whole() || about(it)) {
-        let happened = format!("the written document differs: {difference}");
-        return Err(Breach::new(happened, expected.to_string(), actual.to_string()));
+    let all = differences(&expected, &actual);
+    if let Some(difference) = all.iter().find(|it| it.path.is_whole() || about(it)) {
+        return Err(differs("the written document differs", difference, &all));
     }
     evidence.count(WRITTEN);
     Ok(())

@@ -101,9 +101,14 @@ fn compare(is: Option<&Next>, nth: usize, decoded: &BTreeMap<&[u8], Next>, strea
     if right {
         return Ok(());
     }
+    let why = match (stream.whole.get(nth), stream.error) {
+        (Some((_, end)), _) => format!("; frame {} is complete after {end} bytes", nth + 1),
+        (None, Some((_, due))) => format!("; the error of frame {} is due after {due} bytes", nth + 1),
+        (None, None) => String::new(),
+    };
     Err(Breach::new(
         format!("after {arrived} of the bytes had arrived, {} came out as result number {}", told(is), nth + 1),
-        told(should),
+        told(should) + &why,
         told(is),
     ))
 }

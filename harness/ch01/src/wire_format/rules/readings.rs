@@ -146,7 +146,7 @@ pub fn is_refused(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdic
 }
 
 fn is_refused_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Verdict {
-    let Expected::Fault { any_of, .. } = &input.expected else { unreachable!("these inputs are bad") };
+    let Expected::Fault { any_of, from, .. } = &input.expected else { unreachable!("these inputs are bad") };
     let read = codec.decode(&input.bytes);
     if !read.as_ref().is_err_and(|error| any_of.contains(&error.fault)) {
         let happened = match &read {
@@ -154,7 +154,11 @@ fn is_refused_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Ver
             Err(error) => format!("bad bytes were refused for the wrong reason, {:?}", error.fault),
         };
         let names: Vec<String> = any_of.iter().map(|fault| format!("{fault:?}")).collect();
-        return Err(Breach::new(happened, format!("the error {}", names.join(" or ")), told(&read)));
+        return Err(Breach::new(
+            happened,
+            format!("the error {}, for the field at offset {from}", names.join(" or ")),
+            told(&read),
+        ));
     }
     if reads(codec) {
         evidence.count(REFUSED);

@@ -79,7 +79,9 @@ impl<X: Stamping> Rule<X> for Stamps<X::Stamp> {
         let before = self.traffic.given.len();
         self.traffic.take(node, fact, Moment { at_ms: 0, clock_ms: 0, on_arrival: false, at: EventId(0) });
         if self.traffic.given.len() > before {
-            (self.judge)(&self.traffic, &mut Evidence::default())?;
+            // A search has no ids for events, so the judge can't point at earlier ones.
+            let verdict = (self.judge)(&self.traffic, &mut Evidence::default());
+            verdict.map_err(|breach| Breach { because: Box::default(), ..breach })?;
             self.traffic.judged += 1;
         }
         Ok(())

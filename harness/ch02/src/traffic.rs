@@ -19,7 +19,7 @@ use harness::processes::{Fact, History, Menu, Step, TimedFact, Workload};
 use rand::SeedableRng;
 use rand::seq::SliceRandom;
 use serde::{Deserialize, Serialize};
-use sim::{EventId, Protocol, Random};
+use sim::{EventId, Lane, Protocol, Random};
 
 pub(crate) use mixed::*;
 pub(crate) use schedules::*;
@@ -387,7 +387,7 @@ pub(crate) fn answered<X: Stamping<Input: fmt::Display>, T>(
     question: usize,
     read: impl Fn(&X::Output) -> Option<T>,
 ) -> Result<(T, EventId), Breach> {
-    let TimedFact { node, at_us, fact: Fact::Asked(request), .. } = &seen.facts[question] else {
+    let TimedFact { node, at_us, event, fact: Fact::Asked(request), .. } = &seen.facts[question] else {
         unreachable!("it is a question")
     };
     let later = seen.facts[question + 1..].iter().filter(|noted| noted.node == *node);
@@ -403,6 +403,31 @@ pub(crate) fn answered<X: Stamping<Input: fmt::Display>, T>(
             Err(breach(format!("an answer that came {}.{} ms later", after_us / 1_000, after_us / 100 % 10))
                 .at(late.event))
         }
-        None => Err(seen.missing(breach("none".to_owned()), *node, "has not answered")),
+        None => Err(breach("none".to_owned()).at_the_end(*at_us, lane(*node), "has not answered").because(*event)),
     }
+}
+
+/// The breach of a node whose `answer` differs from the sorted list. `told` puts stamps into words. Of long lists, only
+/// the first stamps that differ are shown.
+pub(crate) fn missorted<S: PartialEq + fmt::Display>(
+    node: NodeId,
+    expected: &[S],
+    answer: &[S],
+    told: fn(&[S]) -> String,
+) -> Breach {
+    let place = answer.iter().zip(expected).take_while(|(one, other)| one == other).count();
+    let at = |all: &[S]| all.get(place).map_or("nothing".to_owned(), |it| format!("the stamp \"{it}\""));
+    let (wrong, right, position) = (at(answer), at(expected), place + 1);
+    let near = |all: &[S]| match all.len() {
+        ..=6 => told(all),
+        count if count == place => format!("only the first {count} stamps"),
+        count => format!("{count} stamps; from position {position}: {}", told(&all[place..count.min(place + 3)])),
+    };
+    let happened = format!("{node} put {wrong} at position {position} of the order, where {right} belongs");
+    Breach::new(happened, near(expected), near(answer))
+}
+
+/// The lane of a node in a diagram.
+pub(crate) fn lane(node: NodeId) -> Lane {
+    Lane(node.index() as u16)
 }

@@ -49,6 +49,13 @@ fn nodes<N: HybridClock>(configs: Vec<Config>) -> Local<Hybrid, N> {
     Local::new(configs, |_| ())
 }
 
+// The promises that rules name, whichever check finds the breach.
+const CAUSES: &str = "a_cause_comes_before_its_effect";
+const ABOUT_RIGHT: &str = "the_time_is_about_right";
+const SMALL_COUNT: &str = "the_count_stays_small";
+const NO_WRAP: &str = "a_full_count_does_not_wrap_round";
+const REFUSED: &str = "the_far_future_is_refused";
+
 /// The last check. It has the runs that mix in the requests or faults of a later stage, and those at the limits.
 const HARD: &str = "every_promise_holds_in_hard_runs";
 
@@ -98,7 +105,7 @@ fn on_a_bad_network(promise: Spec<World>) -> Spec<World> {
 #[rustfmt::skip]
 fn stamps() -> Spec<World> {
     let needs = &[DUPLICATED];
-    with_hard_runs(promise("every_event_gets_its_stamp", rules::every_event_is_stamped, needs), Crashes::Anywhere)
+    with_hard_runs(promise(traffic::STAMPED, rules::every_event_is_stamped, needs), Crashes::Anywhere)
         .random("burst", [3], scenarios::one_burst).under(HARD)
         .scripted("never_idle", [9], |_| scenarios::never_idle())
         .random("random_crashes", when(|index| index % 3 == 2), scenarios::crashes).under(HARD)
@@ -109,7 +116,7 @@ fn stamps() -> Spec<World> {
 #[rustfmt::skip]
 fn causes() -> Spec<World> {
     let needs = &[CAUSE, LOST, OVERTAKEN, DUPLICATED];
-    on_a_bad_network(promise("a_cause_comes_before_its_effect", rules::causes_come_first, needs))
+    on_a_bad_network(promise(CAUSES, rules::causes_come_first, needs))
         .scripted("overtaken_and_lost", runs(1), |_| scenarios::overtaken_and_lost())
         .played()
 }
@@ -134,7 +141,7 @@ fn bad_clocks() -> Spec<World> {
 
 #[rustfmt::skip]
 fn about_right() -> Spec<World> {
-    on_a_bad_network(promise("the_time_is_about_right", rules::is_about_right_and_fits, &[BEHIND, CLOCK]))
+    on_a_bad_network(promise(ABOUT_RIGHT, rules::is_about_right_and_fits, &[BEHIND, CLOCK]))
         .scripted("far_and_back", runs(1), |_| scenarios::far_and_back())
         .played_by(|seen, found| rules::is_about_right(&Traffic::of(seen), found))
         .timed()
@@ -143,7 +150,7 @@ fn about_right() -> Spec<World> {
 #[rustfmt::skip]
 fn small_counts() -> Spec<World> {
     let rule: Rule = |seen, found| rules::count_is_small(&rules::within_limits(seen), found);
-    on_a_bad_network(promise("the_count_stays_small", rule, &[COUNTED]))
+    on_a_bad_network(promise(SMALL_COUNT, rule, &[COUNTED]))
         .scripted("far_and_back", runs(1), |_| scenarios::far_and_back())
         .played_by(|seen, found| rules::count_is_small(&Traffic::of(seen), found))
         .timed()
@@ -152,7 +159,7 @@ fn small_counts() -> Spec<World> {
 /// Each of these runs has hundreds of events, so there are fewer of them.
 #[rustfmt::skip]
 fn full_counts() -> Spec<World> {
-    promise::<World>("a_full_count_does_not_wrap_round", rules::does_not_wrap, &[FULL])
+    promise::<World>(NO_WRAP, rules::does_not_wrap, &[FULL])
         .numbered(18)
         .scripted("longest_burst", [15], at_any_time(scenarios::one_burst)).under(HARD)
         .random("full_receiver_refuses", [11, 14, 17], at_any_time(scenarios::full_receiver)).under(HARD)
@@ -164,7 +171,7 @@ fn full_counts() -> Spec<World> {
 #[rustfmt::skip]
 fn refusals() -> Spec<World> {
     let needs = &[FUTURE, NEAR, BESIDE];
-    with_hard_runs(promise("the_far_future_is_refused", rules::future_is_refused, needs), Crashes::Anywhere)
+    with_hard_runs(promise(REFUSED, rules::future_is_refused, needs), Crashes::Anywhere)
         .scripted("streaks", [10], |_| scenarios::streaks())
         .random("at_the_limit", when(|index| index % 5 == 3), scenarios::at_the_limit)
         .random("side_by_side", when(|index| index % 5 == 4), scenarios::side_by_side)

@@ -8,7 +8,8 @@ use harness::processes;
 
 use super::contract::{Answer, HEADROOM_MS, LAST_MS, Request, Stamp, told};
 use super::world::Hybrid;
-use crate::traffic::{self, Event, all_are_stamped, all_are_stamped_in_time, answered};
+use super::{ABOUT_RIGHT, CAUSES, NO_WRAP, REFUSED, SMALL_COUNT};
+use crate::traffic::{self, Event, STAMPED, all_are_stamped, all_are_stamped_in_time, answered, missorted};
 
 type History = processes::History<Hybrid>;
 type Given = traffic::Given<Stamp>;
@@ -61,7 +62,7 @@ fn grow<'a>(mut links: impl Iterator<Item = (&'a Given, &'a Given)>) -> Verdict 
     let Some((before, after)) = links.find(|(before, after)| after.stamp.key() <= before.stamp.key()) else {
         return Ok(());
     };
-    Err(Breach::new(
+    let breach = Breach::new(
         format!(
             "the {} at {} got {}, and the {} at {}, which came after it, got {}",
             before.event, before.node, before.stamp, after.event, after.node, after.stamp
@@ -69,7 +70,15 @@ fn grow<'a>(mut links: impl Iterator<Item = (&'a Given, &'a Given)>) -> Verdict 
         format!("a stamp greater than {}", before.stamp),
         format!("{}, while the clock of {} showed {} ms", after.stamp, after.node, after.clock_ms),
     )
-    .at(after.at))
+    .at(after.at)
+    .because(before.at);
+    // Within a node, or after a full count, the title of the check says more.
+    Err(if before.node != after.node && before.stamp.count < u8::MAX { breach.of_promise(CAUSES) } else { breach })
+}
+
+/// The breach, shown at a stamp together with the stamps of its direct causes.
+fn at_the_stamp(breach: Breach, caused: &Caused<'_>) -> Breach {
+    caused.causes().fold(breach.at(caused.given.at), |breach, cause| breach.because(cause.at))
 }
 
 /// Each list is sorted by time, and then by count.
@@ -82,8 +91,7 @@ pub fn are_sorted(seen: &History, evidence: &mut Evidence) -> Verdict {
         expected.sort_by_key(Stamp::key);
         evidence.count_many(TIED, expected.windows(2).any(|pair| pair[0].wall_ms == pair[1].wall_ms).into());
         if answer != expected {
-            let happened = format!("{} did not sort {} stamps correctly", asked.node, expected.len());
-            return Err(Breach::new(happened, told(&expected), told(&answer)).at(event));
+            return Err(missorted(asked.node, &expected, &answer, told).at(event));
         }
     }
     Ok(())
@@ -106,7 +114,7 @@ fn ahead<'a>(caused: &Caused<'a>) -> Option<&'a Given> {
 /// earlier clock readings.
 pub fn is_about_right(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     for caused in traffic.caused() {
-        let Given { event, node, stamp, clock_ms, at, .. } = *caused.given;
+        let Given { event, node, stamp, clock_ms, .. } = *caused.given;
         let next_ms = |cause: &Given| cause.stamp.wall_ms.saturating_add((cause.stamp.count == u8::MAX).into());
         let most_ms = ahead(&caused).map_or(clock_ms, next_ms);
         evidence.count_many(BEHIND, (most_ms > clock_ms).into());
@@ -118,7 +126,8 @@ pub fn is_about_right(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
             continue;
         };
         let happened = format!("the {event} at {node} got {stamp}, which is {far}");
-        return Err(Breach::new(happened, expected, format!("{} ms", stamp.wall_ms)).at(at));
+        let actual = format!("{} ms, while the clock of {node} showed {clock_ms} ms", stamp.wall_ms);
+        return Err(at_the_stamp(Breach::new(happened, expected, actual), &caused).of_promise(ABOUT_RIGHT));
     }
     Ok(())
 }
@@ -131,6 +140,7 @@ pub fn is_about_right_and_fits(seen: &History, evidence: &mut Evidence) -> Verdi
     let happened = format!("the {} at {} got {}, which needs more than 48 bits", given.event, given.node, given.stamp);
     Err(Breach::new(happened, format!("at most {LAST_MS} ms"), format!("{} ms", given.stamp.wall_ms))
         .by_fine_print("Restarts")
+        .of_promise(ABOUT_RIGHT)
         .at(given.at))
 }
 
@@ -148,7 +158,7 @@ pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     let relation = traffic.relation();
     let mut jumped_to = BTreeSet::new();
     for (place, caused) in traffic.caused().enumerate() {
-        let Given { event, node, stamp, at, .. } = *caused.given;
+        let Given { event, node, stamp, .. } = *caused.given;
         evidence.count_many(COUNTED, (stamp.count > 0).into());
         jumped_to.extend(may_jump(&caused).then_some(stamp.wall_ms));
         // One more than a count that was small enough is small enough too.
@@ -161,7 +171,9 @@ pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
         let before = (0..place).filter(same).count();
         if usize::from(stamp.count) > before {
             let happened = format!("the {event} at {node} got {stamp}, after {before} events of that millisecond");
-            return Err(Breach::new(happened, format!("a count of at most {before}"), stamp.count.to_string()).at(at));
+            let breach =
+                Breach::new(happened, format!("a count of at most {before}"), format!("a count of {}", stamp.count));
+            return Err(at_the_stamp(breach, &caused).of_promise(SMALL_COUNT));
         }
     }
     Ok(())
@@ -181,7 +193,7 @@ pub fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
 fn carries(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     for caused in traffic.caused().filter(|caused| !may_jump(caused)) {
         let Some(Given { stamp: before, .. }) = ahead(&caused) else { continue };
-        let Given { event, node, stamp, clock_ms, at, .. } = *caused.given;
+        let Given { event, node, stamp, clock_ms, .. } = *caused.given;
         evidence.count_many(FULL, (before.count == u8::MAX).into());
         let next_ms = before.wall_ms.saturating_add(1);
         let expected = match before.count {
@@ -195,7 +207,8 @@ fn carries(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
         };
         let happened = format!("the {event} at {node} got {stamp}, right after {before}");
         let actual = format!("{stamp}, while the clock of {node} showed {clock_ms} ms");
-        return Err(Breach::new(happened, expected, actual).at(at));
+        let breach = at_the_stamp(Breach::new(happened, expected, actual), &caused);
+        return Err(if before.count == u8::MAX { breach.of_promise(NO_WRAP) } else { breach });
     }
     Ok(())
 }
@@ -227,9 +240,11 @@ pub fn believes_rightly(seen: &History, evidence: &mut Evidence) -> Verdict {
                     given.node, sent.stamp
                 ),
                 format!("a refusal: a message may be at most {limit_ms} ms ahead"),
-                format!("{}, for the {}", given.stamp, given.event),
+                format!("the stamp {}, while its clock showed {} ms", given.stamp, given.clock_ms),
             )
-            .at(given.at));
+            .at(given.at)
+            .because(sent.at)
+            .of_promise(REFUSED));
         }
         evidence.count_many(NEAR, (ahead_ms + 30 > limit_ms).into());
     }
@@ -251,9 +266,11 @@ fn refuses_only_the_future(seen: &History, evidence: &mut Evidence) -> Verdict {
                     refused.node, refused.number, sent.stamp
                 ),
                 format!("a stamp for its receipt: a message may be up to {limit_ms} ms ahead"),
-                "a refusal".to_owned(),
+                format!("a refusal, while its clock showed {} ms", refused.clock_ms),
             )
-            .at(refused.at));
+            .at(refused.at)
+            .because(sent.at)
+            .of_promise(STAMPED));
         }
     }
     Ok(())
@@ -276,7 +293,7 @@ fn not_moved_by_refusals(traffic: &Traffic, evidence: &mut Evidence) -> Verdict 
             let same = given.stamp == beside.stamp;
             match (last_refused(given), last_refused(beside)) {
                 (Some(_), None) if same => evidence.count(BESIDE),
-                (Some(refused), None) => return Err(moved(given, beside, refused.number)),
+                (Some(refused), None) => return Err(moved(given, beside, refused.number).because(refused.at)),
                 // The stamps differ for another reason, or neither node shows what they would have been.
                 (None, None) if same => {}
                 _ => break,
@@ -319,7 +336,8 @@ pub fn not_back(seen: &History, evidence: &mut Evidence) -> Verdict {
                 format!("a stamp greater than {}", before.stamp),
                 format!("{}, while its clock showed {} ms", after.stamp, after.clock_ms),
             )
-            .at(after.at));
+            .at(after.at)
+            .because(before.at));
         }
     }
     grow(traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0))

@@ -33,6 +33,10 @@ use world::Lamport;
 
 type World = Clients<Lamport>;
 
+// The promises that rules name, whichever check finds the breach.
+const GOES_ON: &str = "time_goes_on_at_every_node";
+const CAUSES: &str = "a_cause_comes_before_its_effect";
+
 /// The last check. It has the runs that mix in the requests or faults of a later stage, and those at the limits.
 const HARD: &str = "every_promise_holds_in_hard_runs";
 
@@ -63,7 +67,7 @@ fn with(nodes: Nodes<Lamport>) -> Exercise {
 
 #[rustfmt::skip]
 fn stamps(nodes: Nodes<Lamport>) -> Spec<World> {
-    promise::<World>("every_event_gets_its_stamp", rules::every_event_is_stamped, &[DUPLICATED])
+    promise::<World>(traffic::STAMPED, rules::every_event_is_stamped, &[DUPLICATED])
         .scripted("one_clock_ahead", runs(4), scenarios::one_clock_ahead)
         .numbered(30)
         .scripted("never_idle", [10], |_| scenarios::never_idle()).under(HARD)
@@ -87,7 +91,7 @@ fn stamps(nodes: Nodes<Lamport>) -> Spec<World> {
 #[rustfmt::skip]
 fn own_times(nodes: Nodes<Lamport>) -> Spec<World> {
     promise::<World>(
-        "time_goes_on_at_every_node",
+        GOES_ON,
         |seen, found| rules::time_goes_on(&Traffic::of(seen), found),
         &[LOCAL, DELIVERED],
     )
@@ -108,7 +112,7 @@ fn own_times(nodes: Nodes<Lamport>) -> Spec<World> {
 fn causes(nodes: Nodes<Lamport>) -> Spec<World> {
     let needs = &[REMOTE, LOST, OVERTAKEN, DUPLICATED];
     promise::<World>(
-        "a_cause_comes_before_its_effect",
+        CAUSES,
         |seen, found| rules::causes_come_first(&Traffic::of(seen), found),
         needs,
     )

@@ -6,7 +6,8 @@ use sim::{Fault, When};
 
 use super::contract::{Answer, Event, Request, Stamp, told};
 use super::world::Lamport;
-use crate::traffic::{self, Traffic, all_are_stamped, answered, is_held_up_by_a_crash};
+use super::{CAUSES, GOES_ON};
+use crate::traffic::{self, STAMPED, Traffic, all_are_stamped, answered, is_held_up_by_a_crash, lane, missorted};
 
 type History = processes::History<Lamport>;
 type Given = traffic::Given<Stamp>;
@@ -65,6 +66,7 @@ fn no_fault_is_an_excuse(seen: &History) -> Verdict {
         };
         let happened = format!("message {number} from {} {what}", asked.node);
         let breach = Breach::new(happened, expected, format!("a receipt at {} ms", last.at_ms)).at(last.at);
+        let breach = breach.because(asked.event).of_promise(STAMPED);
         return Err(if what == late { breach.by_fine_print("Sending") } else { breach });
     }
     Ok(())
@@ -87,7 +89,10 @@ fn delayed_messages_outlast_restarts(seen: &History) -> Verdict {
             };
             if is_slow && is_due && seen.faults.iter().all(is_harmless) && Traffic::of(seen).stamp_of(event).is_none() {
                 let expected = format!("a stamp from {to}, even if nodes restarted while the message was on its way");
-                return Err(Breach::new(format!("nobody gave a stamp for the {event}"), expected, "none"));
+                let actual = format!("none; {from} was asked at {} ms, and the link adds {by_ms} ms", asked.at_ms());
+                let breach = Breach::new(format!("nobody gave a stamp for the {event}"), expected, actual);
+                let breach = breach.noted(left_ms + by_ms, lane(to), format!("has no stamp for the {event}"));
+                return Err(breach.because(asked.event).of_promise(STAMPED));
             }
         }
     }
@@ -139,6 +144,8 @@ fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
         format!("{}, for the {}", after.stamp.time, after.event),
     )
     .at(after.at)
+    .because(before.at)
+    .of_promise(if before.node == after.node { GOES_ON } else { CAUSES })
 }
 
 /// A crash does not turn time back, and no stamp is missing. In a very long life, that could hide a time that went back.
@@ -178,7 +185,8 @@ fn not_back(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
                 format!("a time greater than {}", before.stamp.time),
                 format!("{}, for the {}", after.stamp.time, after.event),
             )
-            .at(after.at));
+            .at(after.at)
+            .because(before.at));
         }
     }
     Ok(())
@@ -202,13 +210,7 @@ pub fn one_order(seen: &History, evidence: &mut Evidence) -> Verdict {
             evidence.count(TIED);
         }
         if answer != expected {
-            let place = answer.iter().zip(&expected).take_while(|(one, other)| one == other).count();
-            let at = |all: &[Stamp]| all.get(place).map_or("nothing".to_owned(), |it| format!("the stamp \"{it}\""));
-            let (wrong, right) = (at(&answer), at(&expected));
-            let position = place + 1;
-            let happened =
-                format!("{} put {wrong} at position {position} of the order, where {right} belongs", asked.node);
-            let breach = Breach::new(happened, told(&expected), told(&answer)).at(event);
+            let breach = missorted(asked.node, &expected, &answer, told).at(event);
             let is_foreign = stamps.iter().any(|stamp| stamp.node.index() >= seen.run.nodes);
             return Err(if is_foreign { breach.by_fine_print("Lists") } else { breach });
         }

@@ -41,7 +41,7 @@ pub enum Ask {
     /// The client asks to enter again and again.
     Often {
         /// It stops when the node has been asked this many times in the run.
-        times: usize,
+        times: u64,
         /// The time from leaving to the next request, in milliseconds.
         gap_ms: u64,
     },
@@ -89,7 +89,7 @@ struct Client {
     phase: Phase,
     since_ms: u64,
     /// How often the node was asked to enter.
-    asked: usize,
+    asked: u64,
     /// How many entries the run had before the node's latest entry.
     stay: usize,
 }
@@ -119,6 +119,10 @@ impl Workload for Locking {
     type Extra = Times;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+
+    fn count(ask: &mut Ask) -> Option<&mut u64> {
+        if let Ask::Often { times, .. } = ask { Some(times) } else { None }
+    }
 
     fn configs(schedule: &Schedule) -> Vec<()> {
         vec![(); schedule.setup.nodes]

@@ -33,6 +33,11 @@ type World = Clients<Banking>;
 /// The check that has the usual runs with several snapshots, of every promise.
 const SEVERAL: &str = "snapshots_do_not_mix";
 
+// The promises that rules name, whichever check finds the breach.
+const CONSISTENT: &str = "the_cut_is_consistent";
+const BALANCE: &str = "the_balance_is_that_at_the_cut";
+const IN_TRANSIT: &str = "transfers_in_transit_are_exact";
+
 /// The last check. It has the runs at the limits of the contract.
 const HARD: &str = "every_promise_holds_in_hard_runs";
 
@@ -129,18 +134,17 @@ fn once() -> Spec<World> {
 
 fn cuts() -> Spec<World> {
     let needs = &[ALL_RECORD, SENT_AFTER_CUT];
-    let spec = promise::<World>("the_cut_is_consistent", |seen, it| keeps(&[Clause::Consistent], seen, it), needs);
+    let spec = promise::<World>(CONSISTENT, |seen, it| keeps(&[Clause::Consistent], seen, it), needs);
     with_every_shape(spec, 32, PerRun::One).scripted("steady_flow", runs(1), |_| steady_flow(1)).played()
 }
 
 fn balances() -> Spec<World> {
-    let spec = promise::<World>("the_balance_is_that_at_the_cut", |seen, it| keeps(&[Clause::Balance], seen, it), BUSY);
+    let spec = promise::<World>(BALANCE, |seen, it| keeps(&[Clause::Balance], seen, it), BUSY);
     with_every_shape(spec, 32, PerRun::One).scripted("steady_flow", runs(1), |_| steady_flow(1)).played()
 }
 
 fn in_transit() -> Spec<World> {
-    let spec =
-        promise::<World>("transfers_in_transit_are_exact", |seen, it| keeps(&[Clause::InTransit], seen, it), BUSY);
+    let spec = promise::<World>(IN_TRANSIT, |seen, it| keeps(&[Clause::InTransit], seen, it), BUSY);
     with_every_shape(spec, 48, PerRun::One).scripted("steady_flow", runs(1), |_| steady_flow(1)).played()
 }
 

@@ -7,9 +7,12 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, History, TimedFact};
 use render::explain::plural;
-use sim::{Fault, Span};
+use sim::{EventId, Fault, Span};
 
-use super::{Event, Said, Stamping};
+use super::{Event, Said, Stamping, lane};
+
+/// The name of this promise in each exercise.
+pub(crate) const STAMPED: &str = "every_event_gets_its_stamp";
 
 /// How long a message may wait at its sender, in milliseconds.
 const SEND_MS: u64 = 1_000;
@@ -99,7 +102,9 @@ fn is_stamped<X: Stamping>(asked: &TimedFact<X>, event: Event, given: &Answers<'
         [_] => format!("the stamp for the {event} came from the wrong node or too late"),
         _ => format!("the {event} got {} stamps", given.len()),
     };
-    Err(breach(happened, format!("one stamp for it, from {}, at {} ms", asked.node, asked.at_ms()), given))
+    let breach = breach(happened, format!("one stamp for it, from {}, at {} ms", asked.node, asked.at_ms()), given);
+    let breach = breach.because(asked.event);
+    Err(if given.is_empty() { breach.at_the_end(asked.at_us, lane(asked.node), "has given no stamp") } else { breach })
 }
 
 /// The way of one message. The checks can't look into messages, so they don't know exactly when it leaves or arrives.
@@ -107,6 +112,7 @@ struct Trip {
     from: NodeId,
     to: NodeId,
     asked_ms: u64,
+    request: EventId,
     /// When every copy that is not lost has arrived.
     due_ms: u64,
 }
@@ -127,7 +133,13 @@ impl Trip {
         };
         // A duplicate may take twice as long as the original.
         let way_ms = 2 * seen.run.latency_us.1.div_ceil(1_000) + seen.faults.iter().map(delay_ms).sum::<u64>();
-        Trip { from: asked.node, to, asked_ms: asked.at_ms(), due_ms: asked.at_ms() + SEND_MS + way_ms + 1 }
+        Trip {
+            from: asked.node,
+            to,
+            asked_ms: asked.at_ms(),
+            request: asked.event,
+            due_ms: asked.at_ms() + SEND_MS + way_ms + 1,
+        }
     }
 
     /// How often the message can have arrived at a running node.
@@ -180,7 +192,7 @@ impl Trip {
         copies: RangeInclusive<usize>,
         given: &Answers<'_, X>,
     ) -> Verdict {
-        let Trip { from, to, asked_ms, due_ms } = *self;
+        let Trip { from, to, asked_ms, request, due_ms } = *self;
         let (least, most) = (*copies.start(), *copies.end());
         let happened = if given.is_empty() && least > 0 {
             format!("nobody gave a stamp for the {receipt}")
@@ -200,16 +212,26 @@ impl Trip {
         } else {
             return Ok(());
         };
-        Err(breach(happened, format!("one answer from {to} each time the message arrives"), given))
+        let breach =
+            breach(happened, format!("one answer from {to} each time the message arrives"), given).because(request);
+        if !given.is_empty() {
+            return Err(breach);
+        }
+        let actual = format!("none, although {from} was asked at {asked_ms} ms to send it within {SEND_MS} ms");
+        Err(Breach { actual, ..breach }.noted(due_ms, lane(to), format!("has no stamp for the {receipt}")))
     }
 }
 
 /// A breach that lists these answers, and is shown at the last of them.
 fn breach<X: Stamping>(happened: String, expected: impl Into<String>, given: &Answers<'_, X>) -> Breach {
-    let Some((last, _)) = given.last() else { return Breach::new(happened, expected.into(), "none") };
+    let Some((last, _)) = given.last() else {
+        return Breach::new(happened, expected.into(), "none").of_promise(STAMPED);
+    };
     let told = |(noted, stamp): &(&TimedFact<X>, Option<X::Stamp>)| {
         let said = stamp.as_ref().map_or_else(|| "a refusal".to_owned(), ToString::to_string);
         format!("{said} from {} at {} ms", noted.node, noted.at_ms())
     };
-    Breach::new(happened, expected.into(), given.iter().map(told).collect::<Vec<_>>().join("; ")).at(last.event)
+    let breach = Breach::new(happened, expected.into(), given.iter().map(told).collect::<Vec<_>>().join("; "));
+    let breach = if given.len() > 1 { breach.because(given[0].0.event) } else { breach };
+    breach.at(last.event).of_promise(STAMPED)
 }

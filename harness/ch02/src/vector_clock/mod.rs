@@ -55,6 +55,9 @@ fn nodes<N: VectorClock>(configs: Vec<()>) -> Local<Vectors, N> {
     Local::new(configs, |_| ())
 }
 
+// The promises that rules name, whichever check finds the breach.
+const SMALLER: &str = "what_happened_before_is_smaller";
+
 /// The last check. It has the runs that mix in the requests or faults of a later stage, and those at the limits.
 const HARD: &str = "every_promise_holds_in_hard_runs";
 
@@ -76,7 +79,7 @@ fn with(nodes: Nodes<Vectors>) -> Exercise {
 
 #[rustfmt::skip]
 fn stamps(nodes: Nodes<Vectors>) -> Spec<World> {
-    promise::<World>("every_event_gets_its_stamp", |seen, _| traffic::all_are_stamped(seen), &[DUPLICATED])
+    promise::<World>(traffic::STAMPED, |seen, _| traffic::all_are_stamped(seen), &[DUPLICATED])
         .numbered(30)
         .scripted("outlived", [9], |_| scenarios::outlived(4)).under(HARD)
         .scripted("jumping_senders", [10], |_| scenarios::jumping_senders())
@@ -104,7 +107,7 @@ fn stamps(nodes: Nodes<Vectors>) -> Spec<World> {
 fn causes(late: &Search) -> Spec<World> {
     let needs = &[CAUSE, LOST, OVERTAKEN, DUPLICATED];
     let rule: Rule = |seen, found| rules::causes_are_smaller(&Traffic::of(seen), found);
-    let own = promise::<World>("what_happened_before_is_smaller", rule, needs)
+    let own = promise::<World>(SMALLER, rule, needs)
         .numbered(30)
         .scripted("long_conversation", [13], |_| scenarios::ring(2, 200)).under(HARD)
         .scripted("restarting_crowd", [16], scenarios::restarting_crowd).under(HARD)

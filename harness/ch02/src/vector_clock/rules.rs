@@ -1,11 +1,12 @@
 //! What must hold for the history of a run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{self, Fact};
 
+use super::SMALLER;
 use super::contract::{Answer, Event, Order, Request, Vector};
 use super::world::Vectors;
 use crate::traffic::{self, Caused, Traffic, answered};
@@ -39,6 +40,22 @@ fn order(one: &Vector, other: &Vector) -> Order {
     }
 }
 
+/// Puts vectors into words. Of a long one, it keeps the entries that decide how `one` compares with `other`.
+fn by_difference(one: &Vector, other: &Vector) -> impl Fn(&Vector) -> String + use<> {
+    let first = |greater: &Vector, smaller: &Vector| {
+        greater.0.iter().find(|(node, count)| **count > smaller.0.get(node).copied().unwrap_or(0)).map(|it| *it.0)
+    };
+    let nodes: BTreeSet<NodeId> = first(one, other).into_iter().chain(first(other, one)).collect();
+    move |vector| match vector.to_string() {
+        whole if whole.len() <= 50 => whole,
+        _ if nodes.is_empty() => format!("{{{} entries}}", vector.0.len()),
+        _ => {
+            let entry = |node| vector.0.get(node).map_or(format!("no {node}, "), |count| format!("{node}: {count}, "));
+            format!("{{{}…}}", nodes.iter().map(entry).collect::<String>())
+        }
+    }
+}
+
 /// Checks everything that vectors say about causality.
 pub fn causality(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
     causes_are_smaller(traffic, evidence)?;
@@ -61,7 +78,7 @@ pub fn causes_are_smaller(traffic: &Traffic<Vector>, evidence: &mut Evidence) ->
             evidence.count_many(CAUSE, (before.node != after.node).into());
             let order = order(&before.stamp, &after.stamp);
             if order != Order::Before {
-                return Err(breach(before, after, "could have influenced", order, Order::Before));
+                return Err(breach(before, after, "could have influenced", order, Order::Before).of_promise(SMALLER));
             }
         }
     }
@@ -91,6 +108,7 @@ pub fn smaller_are_causes(traffic: &Traffic<Vector>, evidence: &mut Evidence) ->
 }
 
 fn breach(one: &Given, other: &Given, stands: &str, is: Order, should_be: Order) -> Breach {
+    let shown = by_difference(&one.stamp, &other.stamp);
     Breach::new(
         format!(
             "the {} at {} {stands} the {} at {}, and its vector is {} the other's",
@@ -101,9 +119,10 @@ fn breach(one: &Given, other: &Given, stands: &str, is: Order, should_be: Order)
             told(is)
         ),
         format!("the first vector {} the second", told(should_be)),
-        format!("{} is {} {}", one.stamp, told(is), other.stamp),
+        format!("{} is {} {}", shown(&one.stamp), told(is), shown(&other.stamp)),
     )
     .at(other.at)
+    .because(one.at)
 }
 
 /// Checks the names in all vectors of a run. After a crash that hides an event, fewer names are certainly wrong.
@@ -172,7 +191,8 @@ pub fn compares(seen: &History, evidence: &mut Evidence) -> Verdict {
         let expected = order(one, other);
         evidence.count(EACH_ORDER[expected as usize]);
         if answer != expected {
-            let happened = format!("{one} was called {} {other}", told(answer));
+            let shown = by_difference(one, other);
+            let happened = format!("{} was called {} {}", shown(one), told(answer), shown(other));
             return Err(Breach::new(happened, expected.to_string(), answer.to_string()).at(event));
         }
     }
@@ -202,8 +222,9 @@ pub fn merges(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
         evidence.count_many(MERGED, (order(one, other) == Order::Concurrent).into());
         if order(&answer, &expected) != Order::Equal {
-            let happened = format!("{one} and {other} became {answer}");
-            return Err(Breach::new(happened, expected.to_string(), answer.to_string()).at(event));
+            let shown = by_difference(&answer, &expected);
+            let happened = format!("{} and {} became {}", shown(one), shown(other), shown(&answer));
+            return Err(Breach::new(happened, shown(&expected), shown(&answer)).at(event));
         }
     }
     nothing_is_learned(seen)
@@ -254,7 +275,8 @@ fn heard_whole(traffic: &Traffic<Vector>) -> Verdict {
                     after.stamp.to_string(),
                 )
                 .by_fine_print("Interrupted receipts")
-                .at(after.at));
+                .at(after.at)
+                .because(sent.at));
             }
         }
     }
@@ -277,7 +299,8 @@ fn news_to_the_others(traffic: &Traffic<Vector>) -> Verdict {
                     format!("a count for the {} that no earlier vector has for {}", after.event, after.node),
                     after.stamp.to_string(),
                 )
-                .at(after.at));
+                .at(after.at)
+                .because(other.at));
             }
         }
         let is_from_unanswered = matches!(after.event, Event::Received(_)) && sending.is_none();
@@ -295,15 +318,17 @@ fn greater_than_before(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Ve
         evidence.count(AFTER_CRASH);
         let order = order(&before.stamp, &after.stamp);
         if order != Order::Before {
+            let [old, new] = [&before.stamp, &after.stamp].map(by_difference(&before.stamp, &after.stamp));
             return Err(Breach::new(
                 format!(
-                    "{} answered with {} before its crash, and the {} at {}, after the crash, got {}",
-                    before.node, before.stamp, after.event, after.node, after.stamp
+                    "{} answered with {old} before its crash, and the {} at {}, after the crash, got {new}",
+                    before.node, after.event, after.node
                 ),
-                format!("a vector greater than {}", before.stamp),
-                format!("{}: the first is {} the second", after.stamp, told(order)),
+                format!("a vector greater than {old}"),
+                format!("{new}: the first is {} the second", told(order)),
             )
-            .at(after.at));
+            .at(after.at)
+            .because(before.at));
         }
     }
     Ok(())

@@ -68,8 +68,12 @@ impl Rule<Locking> for Exclusion {
                 let (other, since_ms) = (entry.node, entry.at_us / 1_000);
                 let happened =
                     format!("{node} entered at {at_ms} ms, while {other} had been inside since {since_ms} ms");
-                Breach { happened, actual: format!("{other} and {node} are both inside"), ..breach }
-                    .because(entry.event)
+                let asked =
+                    earlier.iter().rfind(|seen| seen.node == node && matches!(seen.fact, Fact::Asked(Request::Enter)));
+                let asked = asked.expect("a node that waits was asked");
+                let actual =
+                    format!("{other} and {node} are both inside; {node} was asked at {} ms", asked.at_us / 1_000);
+                Breach { happened, actual, ..breach }.because(entry.event).because(asked.event)
             }
             _ => Breach { happened: format!("at {at_ms} ms, {}", breach.happened), ..breach },
         }

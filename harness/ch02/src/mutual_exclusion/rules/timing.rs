@@ -62,15 +62,20 @@ pub fn a_free_lock_is_taken(seen: &History) -> Verdict {
         }
         let (names, since_ms, due_ms) = (list_in_words(&waiting), since.at_ms(), due_us / 1_000);
         let next = seen.answers().find(|(noted, answer)| noted.at_us > due_us && **answer == Answer::Entered);
+        let asked = seen
+            .requests()
+            .filter(|(_, it, request)| it.node == waiting[0] && it.event <= began.event && **request == Request::Enter);
+        let asked = asked.last().map_or(since, |(_, asked, _)| asked);
         Err(Breach::new(
             format!("no node was inside from {since_ms} ms to {due_ms} ms, and {names} still {wait}"),
             format!("some node enters within {within_ms} ms{}", once_stable(seen, since.at_us)),
             next.map_or("no node enters any more".to_owned(), |(noted, _)| {
-                format!("{} enters at {}", noted.node, ms_of_us(noted.at_us))
+                format!("{} enters at {} ms", noted.node, ms_of_us(noted.at_us))
             }),
         )
         .at_the_end(due_us, lane(waiting[0]), "still waits, and the lock is free")
-        .because(since.event))
+        .because(since.event)
+        .because(asked.event))
     })
 }
 
@@ -117,8 +122,9 @@ pub fn greetings_arrive(seen: &History) -> Verdict {
                     "{from} was asked at {at_ms} ms to greet {to}, which had not output the greeting by {due_ms} ms"
                 ),
                 format!("greeting {number} within {MESSAGE_MS} ms{}", once_stable(seen, asked.at_us)),
-                arrival
-                    .map_or("it is never output".to_owned(), |at_us| format!("it is output at {}", ms_of_us(*at_us))),
+                arrival.map_or("it is never output".to_owned(), |at_us| {
+                    format!("it is output at {} ms", ms_of_us(*at_us))
+                }),
             )
             .at_the_end(due_us, lane(to), format!("has not output greeting {number}"))
             .because(asked.event));

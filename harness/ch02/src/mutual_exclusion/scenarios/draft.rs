@@ -153,7 +153,7 @@ impl<'a> Draft<'a> {
         self.asked[node.index()] += times;
         let (gap_ms, handover_ms) =
             if self.shape == Shape::Rush { (0, 1) } else { (self.random.pick(&[0, 0, 1, 4, 11]), MESSAGE_MS) };
-        let often = Ask::Often { times: self.asked[node.index()], gap_ms };
+        let often = Ask::Often { times: self.asked[node.index()] as u64, gap_ms };
         let ask = if times == 1 { Ask::Once(Request::Enter) } else { often };
         self.entries.push(Entry::Ask { node, ask, at_ms: self.now_ms });
         let stays_ms: &[u64] = match self.shape {

@@ -12,6 +12,7 @@ use harness::processes::{Fact, Rule, Seen};
 use super::super::contract::{Account, Answer, Report, Request, SnapshotId, Transfer, TransferId};
 use super::super::world::Banking;
 use super::super::world::links::Observed;
+use super::super::{BALANCE, CONSISTENT, IN_TRANSIT};
 
 /// A part of the contract that [`Books`] can check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -81,7 +82,16 @@ impl Books {
 
     /// A breach of this clause, if the clause is checked.
     fn breaks(&self, clause: Clause, happened: String, expected: &str, actual: &str) -> Verdict {
-        if self.clauses.contains(&clause) { Err(Breach::new(happened, expected, actual)) } else { Ok(()) }
+        if !self.clauses.contains(&clause) {
+            return Ok(());
+        }
+        let breach = Breach::new(happened, expected, actual);
+        Err(match clause {
+            Clause::Consistent => breach.of_promise(CONSISTENT),
+            Clause::Balance => breach.of_promise(BALANCE),
+            Clause::InTransit => breach.of_promise(IN_TRANSIT),
+            Clause::Transfers | Clause::Once => breach,
+        })
     }
 
     /// Books an [`Answer::Sent`], or else an [`Answer::Received`].
@@ -131,14 +141,15 @@ impl Books {
             let sender = parts[transfer.from.index()].as_ref();
             if received.is_some() && sender.is_some_and(|sender| !is_before(*sent, sender)) {
                 let from = transfer.from;
-                return Err(Breach::new(
+                return self.breaks(
+                    Clause::Consistent,
                     format!(
                         "in snapshot {snapshot}, {transfer} is received but not sent: {from} sent it after its cut, \
                          and {node} received it before its own"
                     ),
                     "a transfer that is sent after the sender's cut is received after the receiver's cut",
-                    format!("the amount of {} belongs to both {from} and {node}", transfer.amount),
-                ));
+                    &format!("the amount of {} belongs to both {from} and {node}", transfer.amount),
+                );
             }
         }
         Ok(())
@@ -235,14 +246,27 @@ impl Rule<Banking> for Books {
         }
     }
 
-    /// Points at the node's own cut, if a report is wrong.
+    /// Points at the node's own cut. If the breach names a transfer, also at its two ends and at the cuts there.
     fn explain(breach: Breach, seen: &[Seen<'_, Banking>]) -> Breach {
-        let Some(Seen { node, fact: Fact::Told(Observed::Answer(Answer::Reported(report))), .. }) = seen.last() else {
+        let Some((last, earlier)) = seen.split_last() else { return breach };
+        let Fact::Told(Observed::Answer(Answer::Recorded(snapshot) | Answer::Reported(Report { snapshot, .. }))) =
+            last.fact
+        else {
             return breach;
         };
-        let cut = Answer::Recorded(report.snapshot);
-        let is_cut = |fact: &Fact<Banking>| matches!(fact, Fact::Told(Observed::Answer(answer)) if *answer == cut);
-        let found = seen.iter().find(|seen| seen.node == *node && is_cut(seen.fact));
-        found.into_iter().fold(breach, |breach, seen| breach.because(seen.event))
+        let named = earlier.iter().find_map(|seen| match seen.fact {
+            Fact::Asked(Request::Pay(transfer)) if breach.happened.contains(&transfer.to_string()) => Some(transfer),
+            _ => None,
+        });
+        let is_needed = |seen: &&Seen<'_, Banking>| match seen.fact {
+            Fact::Told(Observed::Answer(Answer::Sent(id) | Answer::Received(id))) => {
+                named.is_some_and(|it| it.id == *id)
+            }
+            Fact::Told(Observed::Answer(Answer::Recorded(id))) if id == snapshot => {
+                seen.node == last.node || named.is_some_and(|it| [it.from, it.to].contains(&seen.node))
+            }
+            _ => false,
+        };
+        earlier.iter().filter(is_needed).fold(breach, |breach, seen| breach.because(seen.event))
     }
 }

@@ -92,7 +92,15 @@ pub fn reports_come_in_time(seen: &History, evidence: &mut Evidence) -> Verdict 
             Some(late) => breach(format!("a report at {} ms", late.at_ms())).at(late.event),
             None => {
                 let words = format!("has not reported snapshot {snapshot}");
-                breach("no report".to_owned()).at_the_end(due_ms * 1_000, lane(node), words)
+                let is_cut =
+                    |observed: &Observed| matches!(observed, Observed::Answer(Answer::Recorded(id)) if *id == snapshot);
+                match seen.answers().find(|(noted, observed)| noted.node == node && is_cut(observed)) {
+                    Some((cut, _)) => {
+                        breach(format!("no report, although {node} recorded at {} ms", cut.at_ms())).because(cut.event)
+                    }
+                    None => breach(format!("no report, and {node} never recorded for it")),
+                }
+                .at_the_end(due_ms * 1_000, lane(node), words)
             }
         });
     }

@@ -30,6 +30,11 @@ impl Workload for Banking {
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
 
+    fn values(ask: &mut Request) -> Vec<&mut u64> {
+        let (Request::Pay(Transfer { id, .. }) | Request::Snapshot(id)) = ask;
+        vec![id]
+    }
+
     fn configs(schedule: &Schedule<Banking>) -> Vec<Account> {
         accounts(&schedule.setup)
     }

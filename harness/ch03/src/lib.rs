@@ -21,3 +21,11 @@ harness::chapter! { $crate;
     "total_order": total_order::<Node>;
 }
 // exercises: end
+
+/// The first few items in words, and how many more there are. A story has no room for a long list.
+fn a_few<T: std::fmt::Display>(items: impl IntoIterator<Item = T>) -> String {
+    let mut items = items.into_iter();
+    let mut words: Vec<String> = items.by_ref().take(3).map(|item| item.to_string()).collect();
+    words.extend(Some(items.count()).filter(|more| *more > 0).map(|more| format!("{more} more")));
+    if words.is_empty() { "nobody".to_owned() } else { render::explain::list_in_words(&words) }
+}

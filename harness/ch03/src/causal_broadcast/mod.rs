@@ -53,6 +53,9 @@ fn with(nodes: Nodes<Broadcasting>) -> Exercise {
     Exercise::from_node_table("ch03", "causal_broadcast", nodes, table(nodes), world::playground())
 }
 
+// The promises that rules name, whichever check finds the breach.
+const BUDGET: &str = "packets_stay_within_the_budget";
+
 // The checks under which scenarios of other promises count.
 const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
 const LIMITS: &str = "every_promise_holds_at_the_limits";
@@ -148,7 +151,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             })
             .scripted("left_out", runs(2), scenarios::left_out),
 
-        promise("packets_stay_within_the_budget", rules::within_budget, &[REPAIRED])
+        promise(BUDGET, rules::within_budget, &[REPAIRED])
             .in_turns(34, mostly(&[FAULT_FREE, ALONE], &[LONG_DEBT, BLACKOUT, HALVES]))
             .scripted("unheard", runs(4), scenarios::unheard)
             .random("bad_links", runs(2), scenarios::bad_links),

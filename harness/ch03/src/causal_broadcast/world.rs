@@ -36,6 +36,11 @@ impl Workload for Broadcasting {
     type Extra = u64;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_NODES: &[usize] = &[1, 2, 3, 4, 5, 6, 7];
+
+    fn values(ask: &mut Ask) -> Vec<&mut u64> {
+        if let Ask::Value(value) = ask { vec![value] } else { Vec::new() }
+    }
 
     /// Far beyond the budget, so that a program that is only a little wasteful can keep the other promises.
     fn most_messages(run: &Run<u64>) -> u64 {

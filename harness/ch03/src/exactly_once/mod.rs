@@ -73,6 +73,12 @@ fn with(nodes: Nodes<Bank>) -> Exercise {
     Exercise::from_node_table("ch03", "exactly_once", nodes, table(nodes), world::playground())
 }
 
+// The promises that rules name, whichever check finds the breach.
+const IS_ANSWERED: &str = "every_request_is_answered";
+const OWN_RECEIPT: &str = "a_request_gets_its_own_receipt";
+const ONE_ANSWER: &str = "a_request_is_answered_once";
+const GETS_A_RECEIPT: &str = "a_deposit_gets_a_receipt";
+
 // The checks under which scenarios of other promises count.
 const CLIENTS: &str = "clients_do_not_disturb_each_other";
 const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
@@ -87,7 +93,7 @@ fn table(nodes: Nodes<Bank>) -> Vec<Spec<Clients<Bank>>> {
     let promise = promise::<Clients<Bank>>;
     let allowed = Allowed { until_ms: OUTAGE_MS, ..Allowed::within(BUDGET_MS) };
     vec![
-        promise("every_request_is_answered", in_time::<0>, &[ANSWERED, evidence::LOST])
+        promise(IS_ANSWERED, in_time::<0>, &[ANSWERED, evidence::LOST])
             .random("bad_network_for_a_while", runs(10), scenarios::bad_network)
             .numbered(20)
             .scripted("longest_outage", [0], scenarios::outage)
@@ -119,14 +125,14 @@ fn table(nodes: Nodes<Bank>) -> Vec<Spec<Clients<Bank>>> {
             .random("rounds", 0.., |draw| rounds(draw, MOST_CLIENTS, MayCrash::Nobody)).under(LIMITS)
             .search("two_clients", look(nodes, small::two_clients, Books::about::<LOST>)),
 
-        promise("a_request_gets_its_own_receipt", fits::<RECEIPT>, &[ANSWERED, DUPLICATED])
+        promise(OWN_RECEIPT, fits::<RECEIPT>, &[ANSWERED, DUPLICATED])
             .numbered(10)
             .random("repeats", 0.., scenarios::repeats)
             .search("anything", look(nodes, small::anything, Books::about::<{ RECEIPT | STRAY }>)).under(CRASHES)
             .search("late", look(nodes, small::late, Books::about::<{ RECEIPT | STRAY }>))
             .played_by(fits_in_a_play::<RECEIPT>),
 
-        promise("a_request_is_answered_once", fits::<STRAY>, &[ANSWERED, DUPLICATED])
+        promise(ONE_ANSWER, fits::<STRAY>, &[ANSWERED, DUPLICATED])
             .numbered(10)
             .random("repeats", 0.., scenarios::repeats)
             .played_by(fits_in_a_play::<STRAY>),
@@ -199,7 +205,7 @@ fn table(nodes: Nodes<Bank>) -> Vec<Spec<Clients<Bank>>> {
             .scripted("crowd", [11], |draw| scenarios::crowd(draw, 0)).under(LIMITS)
             .random("bursts", 0.., scenarios::bursts).under(CLIENTS),
 
-        promise("a_deposit_gets_a_receipt", in_time::<ALL>, &[ANSWERED])
+        promise(GETS_A_RECEIPT, in_time::<ALL>, &[ANSWERED])
             .random("one_client", runs(12), scenarios::one_client),
 
         gathered(CRASHES, &[ANSWERED, RESTARTED]),

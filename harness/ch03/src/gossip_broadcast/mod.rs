@@ -51,6 +51,10 @@ fn with(nodes: Nodes<Gossiping>) -> Exercise {
     Exercise::from_node_table("ch03", "gossip_broadcast", nodes, table(nodes), world::playground())
 }
 
+// The promises that rules name, whichever check finds the breach.
+const REACHES_ALL: &str = "every_value_reaches_every_node";
+const ONCE: &str = "a_value_is_delivered_once";
+
 // The checks under which scenarios of other promises count.
 const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
 const LIMITS: &str = "every_promise_holds_at_the_limits";
@@ -65,7 +69,7 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
     let everywhere = |small| look(nodes, small, || Everywhere::within(REPAIR_MS));
     let allowed = Allowed { until_ms: FAULTS_MS, ..Allowed::within(LONGEST_MS) };
     vec![
-        promise("every_value_reaches_every_node", reaches_all, &[REACHED])
+        promise(REACHES_ALL, reaches_all, &[REACHED])
             .scripted("a_few_values", runs(calm::SIZES.len() as u64), calm::a_few_values)
             .numbered(60)
             .scripted("steady_series", when(|index| matches!(index % 64, 52 | 53)), calm::steady).under(LIMITS)
@@ -75,7 +79,7 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
             .random("every_size", 0.., calm::every_size)
             .search("five_nodes", look(nodes, small::calm, || Everywhere::within(Aim::Fast.reach_ms()))),
 
-        promise("a_value_is_delivered_once", once, &[REACHED, DUPLICATED])
+        promise(ONCE, once, &[REACHED, DUPLICATED])
             .scripted("all_twice", runs(2), losses::all_twice)
             .random("late_copies", runs(6), random::late_copies)
             .numbered(8)

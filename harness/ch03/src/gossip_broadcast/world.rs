@@ -39,6 +39,7 @@ impl Workload for Gossiping {
     type Extra = Aim;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_NODES: &[usize] = &[2, 3, 4, 5, 6, 7];
     const DURABLE: &[&str] = &["a_crash_takes_no_value_back"];
 
     fn most_crashes(_: &Run<Aim>, _: NodeId) -> u64 {

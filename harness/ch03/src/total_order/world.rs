@@ -37,6 +37,10 @@ impl Workload for Multicasting {
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
 
+    fn values(ask: &mut Ask) -> Vec<&mut u64> {
+        if let Ask::This(multicast) = ask { vec![&mut multicast.value] } else { Vec::new() }
+    }
+
     fn most_messages(_: &Run) -> u64 {
         MOST_MESSAGES
     }

@@ -32,6 +32,11 @@ use world::{Generating, within_limits};
 
 type World = Clients<Generating>;
 
+// The promises that rules name, whichever check finds the breach.
+const AT_ONCE: &str = "every_request_is_answered_at_once";
+const DISJOINT: &str = "no_two_nodes_hand_out_the_same_id";
+const RISING: &str = "the_ids_of_a_node_go_up";
+
 // The checks that also get the runs of an earlier stage's promise, if those have their kind of stress.
 const BURSTS: &str = "a_burst_breaks_no_promise";
 const CRASHES: &str = "a_crash_breaks_no_promise";
@@ -67,20 +72,20 @@ fn with(nodes: Nodes<Generating>) -> Exercise {
 fn sentences(nodes: Nodes<Generating>) -> [Spec<World>; 3] {
     let promise = promise::<World>;
     [
-        promise("every_request_is_answered_at_once", answered, &[AGAIN])
+        promise(AT_ONCE, answered, &[AGAIN])
             .random("plain", runs(12), |it| mixed(it, some_nodes, scenarios::PLAIN))
             .scripted("small_blocks", runs(SMALL_SIZES), scenarios::small_blocks)
             .numbered(22)
             .random("reasons_to_wait", 0.., |it| mixed(it, some_nodes, scenarios::HARD)).under(CRASHES_AND_CLOCKS)
             .played_by(|seen, found| within_limits(answered(seen, found), seen, found))
             .timed(),
-        promise("no_two_nodes_hand_out_the_same_id", disjoint, &[TWO_NODES])
+        promise(DISJOINT, disjoint, &[TWO_NODES])
             .random("side_by_side", runs(24), |it| mixed(it, many_nodes, scenarios::TOGETHER))
             .numbered(48)
             .random("nodes_drift_apart", 0.., |it| mixed(it, many_nodes, scenarios::APART)).under(CRASHES_AND_CLOCKS)
             .search("five_nodes", look(nodes, small::five_nodes, rules::Disjoint::default)).under(CRASHES)
             .played_by(|seen, found| within_limits(disjoint(seen, found), seen, found)),
-        promise("the_ids_of_a_node_go_up", rising, &[AGAIN])
+        promise(RISING, rising, &[AGAIN])
             .numbered(22)
             .random("plain", 0.., |it| mixed(it, some_nodes, scenarios::PLAIN))
             .played_by(|seen, found| within_limits(rising(seen, found), seen, found)),

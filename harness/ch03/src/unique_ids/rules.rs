@@ -10,6 +10,7 @@ use sim::Lane;
 
 use super::contract::{Generate, Ids, MOST_COUNT, MOST_CRASHES};
 use super::world::Generating;
+use super::{AT_ONCE, DISJOINT, RISING};
 
 pub const AGAIN: &str = "a node hands out ids a second time";
 pub const TWO_NODES: &str = "two nodes hand out ids";
@@ -70,8 +71,8 @@ pub fn rising(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
 
 /// All three promises hold.
 pub fn everything(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
-    rising(seen, evidence)?;
-    seen.keeps(Disjoint::default())?;
+    rising(seen, evidence).map_err(|breach| breach.of_promise(RISING))?;
+    seen.keeps(Disjoint::default()).map_err(|breach| breach.of_promise(DISJOINT))?;
     answered_at_once(seen)
 }
 
@@ -214,6 +215,8 @@ fn unanswered(asked: &TimedFact<Generating>, count: u64) -> Breach {
         "no answer at that instant",
     )
     .at_the_end(asked.at_us, Lane(node.index() as u16), format!("has not answered the request for {ids}"))
+    .because(asked.event)
+    .of_promise(AT_ONCE)
 }
 
 fn wrong_answer(node: NodeId, wanted: Option<u64>, given: u64) -> Breach {

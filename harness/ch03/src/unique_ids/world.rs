@@ -29,6 +29,11 @@ impl Workload for Generating {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_NODES: &[usize] = &[1, 2, 3, 4, 5, 6, 7];
+
+    fn count(ask: &mut Generate) -> Option<&mut u64> {
+        Some(&mut ask.count)
+    }
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         Self::LIMITS.crashes

@@ -10,6 +10,7 @@ use sim::{Fault, Lane, Span};
 
 use super::faults;
 use super::ledger::{Id, Ledger, Meaning};
+use crate::a_few;
 use crate::causal_broadcast::contract::{REPAIR_MS, WAIT_MS, budget};
 use crate::causal_broadcast::world::Broadcasting;
 
@@ -89,8 +90,21 @@ impl<'a> Timeline<'a> {
         let happened = format!("{node} had not delivered {message} by {}, although {although}", time(due_us));
         let late = delivery.map(|late| format!("a delivery at {}", time(late.at_us)));
         let actual = late.unwrap_or_else(|| "no delivery in the whole run".to_owned());
+        let actual = format!("{actual}; {}", self.standing(record, node, due_us));
         let (breach, lane) = (Breach::new(happened, expected, actual), Lane(node.index() as u16));
         Err(breach.at_the_end(due_us, lane, format!("has not delivered {message}")).because(record.asked.event))
+    }
+
+    /// Says which cause of a message the node lacked at this time, or else who had the message.
+    fn standing(&self, record: &MessageRecord, node: NodeId, at_us: u64) -> String {
+        let has =
+            |record: &MessageRecord, node: NodeId| record.delivered[node.index()].is_some_and(|it| it.at_us <= at_us);
+        let latest: Vec<Id> = self.ledger.latest_causes(record.id).collect();
+        let is_cause = |id: Id| latest.iter().any(|last| last.origin == id.origin && id.index <= last.index);
+        match self.records.iter().find(|other| is_cause(other.id) && !has(other, node)) {
+            Some(cause) => format!("{node} also lacked its cause {}", self.ledger.name(cause.id)),
+            None => format!("{} had delivered it in time", a_few(self.seen.nodes().filter(|node| has(record, *node)))),
+        }
     }
 
     /// Every origin delivers its message at the instant of the request, unless it crashes then.
@@ -188,11 +202,14 @@ impl<'a> Timeline<'a> {
             let (at, sent, requests) = (time(sends.at_us), plural(sent, "packet"), plural(requests, "request"));
             let (run, more) = match seconds {
                 0 => ("without faults", String::new()),
-                _ => ("with faults", format!(", and {} for each second begun", budget(nodes, 0, 1))),
+                _ => ("with faults", format!(" + {} × {} begun", budget(nodes, 0, 1), plural(seconds, "second"))),
             };
             let happened = format!("by {at}, {nodes} nodes had sent {sent} for {requests}, in a run {run}");
-            let expected = format!("at most {most} by then: {} for each request{more}", budget(nodes, 1, 0));
-            let breach = Breach::new(happened, expected, sent).by_fine_print("Counting packets");
+            let expected = format!("at most {most} packets: {} × {requests}{more}", budget(nodes, 1, 0));
+            let recent =
+                self.seen.sends.iter().filter(|it| it.at_us <= sends.at_us && sends.at_us - it.at_us < 1_000_000);
+            let actual = format!("{sent}; in the last second: {}", recent.map(|it| it.count).sum::<u64>());
+            let breach = Breach::new(happened, expected, actual).by_fine_print("Counting packets");
             return Err(breach.at_the_end(sends.at_us, Lane(sends.from.index() as u16), "has gone beyond the budget"));
         }
         Ok(())

@@ -2,7 +2,7 @@
 
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::{Fact, Rule};
+use harness::processes::{Fact, Rule, Seen};
 
 use super::ledger::{Id, Ledger, Meaning};
 use crate::causal_broadcast::contract::{Broadcast, Delivered};
@@ -64,6 +64,19 @@ impl Rule<Broadcasting> for Deliveries {
             Meaning::Delivery(id) if self.part != Part::Once => self.causes_first(node, id),
             _ => Ok(()),
         }
+    }
+
+    /// Points at the request for a message that came too early, or at the delivery that was repeated.
+    fn explain(breach: Breach, seen: &[Seen<'_, Broadcasting>]) -> Breach {
+        let mut ledger = Ledger::default();
+        let all: Vec<_> = seen.iter().map(|seen| (seen, ledger.see(seen.node, seen.fact))).collect();
+        let Some(((last, meaning), earlier)) = all.split_last() else { return breach };
+        let found = earlier.iter().rfind(|(seen, before)| match (meaning, before) {
+            (Meaning::Delivery(id), Meaning::Request(asked)) => id == asked,
+            (Meaning::Surplus(told), _) => seen.node == last.node && matches!(seen.fact, Fact::Told(it) if it == told),
+            _ => false,
+        });
+        found.into_iter().fold(breach, |breach, (seen, _)| breach.because(seen.event))
     }
 }
 

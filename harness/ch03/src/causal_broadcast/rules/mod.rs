@@ -12,6 +12,7 @@ mod ledger;
 use explore::{Breach, Evidence, Verdict};
 use harness::{NodeId, processes};
 
+use super::BUDGET;
 use super::world::Broadcasting;
 use deadlines::{MessageRecord, Timeline};
 use deliveries::{Deliveries, Part};
@@ -100,7 +101,7 @@ fn keeps(seen: &History, evidence: &mut Evidence, part: Part) -> Verdict {
 fn whole<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Timeline<'a>, Breach> {
     let timeline = count(seen, evidence);
     if seen.is_frugal().is_err() {
-        timeline.within_budget()?;
+        timeline.within_budget().map_err(|breach| breach.of_promise(BUDGET))?;
     }
     Ok(timeline)
 }

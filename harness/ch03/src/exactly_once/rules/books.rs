@@ -3,17 +3,18 @@
 //! The balances are the evidence. Every deposit adds to an account. A deposit that took effect twice leaves too much
 //! there, and one that was answered but never took effect leaves too little. The checks never look at a message.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::{fmt, iter};
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, History, Rule};
+use harness::processes::{Fact, History, Rule, Seen};
 use harness::{Either, NodeId};
 use render::explain::ordinal;
 
 use super::super::contract::{Account, Answer, Deposit, PATIENCE_MS, Request};
 use super::super::world::{Bank, server};
+use super::super::{IS_ANSWERED, ONE_ANSWER, OWN_RECEIPT};
 
 /// A deposit has taken effect more than once. Each kind of mistake is one bit.
 pub const TWICE: u8 = 1;
@@ -30,6 +31,8 @@ pub const ALL: u8 = SUM | RECEIPT | STRAY;
 
 /// How many requests are open at once in a small cluster.
 pub const WINDOW: usize = 2;
+
+const NO_STRAYS: &str = "one answer to each request, and after a crash no answers to earlier requests";
 
 /// A deposit that a client was asked for.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -99,7 +102,39 @@ impl Rule<Bank> for Books {
             format!("{open} has no answer after {PATIENCE_MS} ms without faults"),
             format!("an answer to every open request within {PATIENCE_MS} ms"),
             "none",
-        ))
+        )
+        .of_promise(IS_ANSWERED))
+    }
+
+    /// Points at the request and the answer of each deposit that the breach names. For an answer that nobody waits for,
+    /// it points at the last use of its tag.
+    fn explain(mut breach: Breach, seen: &[Seen<'_, Bank>]) -> Breach {
+        let words = format!("{} {}", breach.happened, breach.actual);
+        // For each client and tag: the last request or answer, and whether the deposit is open and named.
+        let (mut counts, mut uses) = (BTreeMap::new(), BTreeMap::<_, (&Seen<'_, Bank>, bool)>::new());
+        for (place, one) in seen.iter().enumerate() {
+            match *one.fact {
+                Fact::Asked(Either::Second(Request { tag, deposit })) => {
+                    let name = Name { nth: *counts.entry(one.node).and_modify(|nth| *nth += 1).or_insert(1), tag };
+                    let is_named = words.contains(&Asked { client: one.node, deposit, tag: None, name }.to_string());
+                    uses.insert((one.node, tag), (one, is_named));
+                    breach = if is_named { breach.because(one.event) } else { breach };
+                }
+                Fact::Told(Either::Second(Answer { tag, .. })) => {
+                    let is_stray = place + 1 == seen.len() && breach.expected == NO_STRAYS;
+                    breach = match uses.insert((one.node, tag), (one, false)) {
+                        Some((Seen { fact: Fact::Told(_), event, .. }, _)) if is_stray => {
+                            breach.because(*event).of_promise(ONE_ANSWER)
+                        }
+                        Some((asked, _)) if is_stray => breach.because(asked.event),
+                        Some((_, true)) => breach.because(one.event),
+                        _ => breach,
+                    };
+                }
+                _ => {}
+            }
+        }
+        breach
     }
 }
 
@@ -136,13 +171,12 @@ impl Books {
                 }
                 let happened =
                     format!("{node} gave an answer that nobody waits for: balance {}, tag {tag}", receipt.balance);
-                let expected = "one answer to each request, and after a crash no answers to earlier requests";
-                return Err((STRAY, Breach::new(happened, expected, format!("no request is open under tag {tag}"))));
+                return Err((STRAY, Breach::new(happened, NO_STRAYS, format!("no request is open under tag {tag}"))));
             }
             Fact::Shows(Some(holds)) => {
                 return pages.zip(holds).try_for_each(|(page, holds)| {
                     page.holds = Some(*holds);
-                    page.compare()
+                    page.compare(None)
                 });
             }
             Fact::Crashed if node == server() => pages.for_each(|page| page.holds = None),
@@ -170,21 +204,24 @@ impl Page {
                 .is_none_or(|(left, one)| may_lead(balance, left.saturating_sub(one.deposit.amount), &self.unanswered));
         self.answered.insert(place, (balance, asked));
         // A deposit that was never made can't have its own receipt.
-        self.compare()?;
+        self.compare(Some(&self.answered[place].1))?;
         if fits {
             return Ok(());
         }
-        let near = &self.answered[place.saturating_sub(1)..self.answered.len().min(place + 2)];
-        let told: Vec<String> = near.iter().map(|(left, one)| format!("{one} was told {left}")).collect();
+        let near = [place.checked_sub(1), Some(place + 1)].into_iter().filter_map(|near| self.answered.get(near?));
+        let told: Vec<String> = near.map(|(left, one)| format!("{one} was told {left}")).collect();
+        let actual =
+            if told.is_empty() { format!("{balance}, in the account's first answer") } else { told.join("\n") };
         let happened =
             format!("{} was told the balance {balance}, which it can't have produced", self.answered[place].1);
         let expected =
             "the balance right after the request's own deposit took effect, a different one for each request";
-        Err((RECEIPT, Breach::new(happened, expected, told.join("; "))))
+        Err((RECEIPT, Breach::new(happened, expected, actual).of_promise(OWN_RECEIPT)))
     }
 
-    /// Checks that the account holds every answered deposit, and each unanswered one once or not at all.
-    fn compare(&self) -> Result<(), (u8, Breach)> {
+    /// Checks that the account holds every answered deposit, and each unanswered one once or not at all. Where
+    /// several deposits explain a wrong balance, the breach names the `newest` answered one, or else a recent one.
+    fn compare(&self, newest: Option<&Asked>) -> Result<(), (u8, Breach)> {
         let answered = || self.answered.iter().map(|(_, one)| one);
         let due: u64 = answered().map(|one| one.deposit.amount).sum();
         let Some(holds) = self.holds.filter(|holds| !may_lead(due, *holds, &self.unanswered)) else { return Ok(()) };
@@ -192,9 +229,9 @@ impl Page {
             due.checked_add(one.deposit.amount).is_some_and(|due| may_lead(due, holds, &self.unanswered))
         };
         let is_missing = |one: &&Asked| may_lead(due - one.deposit.amount, holds, &self.unanswered);
-        let (wrong, how) = if let Some(one) = answered().chain(&self.unanswered).find(is_twice) {
+        let (wrong, how) = if let Some(one) = self.unanswered.iter().chain(answered().rev()).find(is_twice) {
             (TWICE, format!("as if {one} had taken effect twice"))
-        } else if let Some(one) = answered().find(is_missing) {
+        } else if let Some(one) = newest.into_iter().chain(answered().rev()).find(is_missing) {
             (LOST, format!("as if {one} had not taken effect, although it was answered"))
         } else {
             (
@@ -202,11 +239,18 @@ impl Page {
                 "and no set of deposits adds up to that, if each is made once".to_owned(),
             )
         };
-        let rest = self.unanswered.iter().map(|one| format!("and perhaps {one}, once"));
-        let expected =
-            iter::once(format!("{due}, the sum of the answered deposits")).chain(rest).collect::<Vec<_>>().join("\n");
+        let rest = match &self.unanswered[..] {
+            [] => String::new(),
+            [one] => format!("\nand perhaps {one}, once"),
+            all => {
+                let sum: u64 = all.iter().map(|one| one.deposit.amount).sum();
+                format!("\nand perhaps some of {} unanswered ones, {sum} in all", all.len())
+            }
+        };
+        let expected = format!("{due}, the sum of the answered deposits{rest}");
+        let actual = format!("{holds}, which is {} {}", holds.abs_diff(due), if holds < due { "less" } else { "more" });
         let happened = format!("{} holds {holds}, {how}", self.account);
-        Err((wrong, Breach::new(happened, expected, holds.to_string())))
+        Err((wrong, Breach::new(happened, expected, actual)))
     }
 }
 
@@ -277,6 +321,20 @@ mod tests {
         assert_eq!(wrong([shows(1), crash(0), shows(0), shows(10), shows(11), told(0, 11)]), None);
         assert_eq!(wrong([crash(1), asked(0, 100), shows(100), told(0, 100), shows(101), shows(111)]), None);
         assert_eq!(wrong([shows(1), crash(0), told(0, 1), shows(1)]), None);
+    }
+
+    #[test]
+    fn a_lost_deposit_is_shown_with_its_own_request_and_answer() {
+        let facts = [asked(0, 1), shows(1), told(0, 1), asked(0, 1), shows(2), told(0, 2), crash(0), shows(1)];
+        let seen = facts.iter().zip(0..).map(|((node, fact), id)| Seen {
+            at_us: 0,
+            node: NodeId::new(*node),
+            event: sim::EventId(id),
+            fact,
+        });
+        let (seen, mut books): (Vec<_>, _) = (seen.collect(), Books::about::<ALL>());
+        let breach = seen.iter().find_map(|seen| books.see(seen.node, seen.fact).err()).expect("a deposit is lost");
+        assert_eq!(*Books::explain(breach, &seen).because, [3, 5].map(sim::EventId));
     }
 
     #[test]

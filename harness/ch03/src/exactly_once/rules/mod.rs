@@ -3,12 +3,14 @@
 pub mod books;
 
 use explore::{Breach, Evidence, Verdict};
-use harness::Either;
 use harness::processes::{self, Fact, Sends, TimedFact, no_verdict};
+use harness::{Either, NodeId};
+use render::explain::plural;
 use sim::{Fault, Lane, When};
 
 use super::contract::{DISK_BYTES, MESSAGES_PER_CLIENT, MESSAGES_PER_REQUEST, PATIENCE_MS, PROMPT_MS, Request};
-use super::world::Bank;
+use super::world::{Bank, server};
+use super::{GETS_A_RECEIPT, IS_ANSWERED};
 use books::{ALL, Books, TWICE, is_too_open};
 
 pub const ANSWERED: &str = "a request is answered";
@@ -74,17 +76,37 @@ pub fn in_time<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdic
         };
         let end = seen.end_of(place, |told| matches!(told, Either::Second(answer) if answer.tag == *tag));
         if end.map_or(seen.run.end_ms, |end| end.at_ms()) > due_ms {
+            let late = end.filter(|end| matches!(end.fact, Fact::Told(_)));
+            let (within_ms, start) = if is_calm { (PROMPT_MS, "") } else { (PATIENCE_MS, " or the last fault") };
             let breach = Breach::new(
                 format!("{node}'s {deposit:?} (asked at {asked_ms} ms) had no answer by {due_ms} ms, and {calm}"),
-                format!("an answer by {due_ms} ms"),
-                end.map_or_else(|| "none".to_owned(), |end| format!("an answer at {} ms", end.at_ms())),
+                format!("an answer within {within_ms} ms of the request{start}"),
+                late.map_or_else(|| no_answer(seen, node, due_ms), |late| format!("an answer at {} ms", late.at_ms())),
             );
+            let breach = [asked].into_iter().chain(late).fold(breach, |breach, noted| breach.because(noted.event));
+            let breach = breach.of_promise(if seen.faults.is_empty() { GETS_A_RECEIPT } else { IS_ANSWERED });
             let breach =
                 if is_calm && !seen.faults.is_empty() { breach.by_fine_print("Without faults") } else { breach };
-            return Err(seen.missing(breach, node, format!("had no answer for {deposit:?} by {due_ms} ms")));
+            let words = format!("had no answer for {deposit:?} by {due_ms} ms");
+            return Err(breach.at_the_end(late.map_or(due_ms * 1_000, |late| late.at_us), lane(node), words));
         }
     }
     Ok(())
+}
+
+/// Says when a client without an answer and the server last sent each other anything, up to the deadline.
+fn no_answer(seen: &History, client: NodeId, due_ms: u64) -> String {
+    let last = |from, to| {
+        let last = seen.sends.iter().rfind(|it| (it.from, it.to) == (from, to) && it.at_us <= due_ms * 1_000);
+        last.map_or(format!("{from} had sent {to} nothing"), |it| {
+            format!("{from} last sent to {to} at {} ms", it.at_us / 1_000)
+        })
+    };
+    format!("none; {}, and {}", last(client, server()), last(server(), client))
+}
+
+fn lane(node: NodeId) -> Lane {
+    Lane(node.index() as u16)
 }
 
 /// When the last message was lost, if the only faults are losses of specific messages.
@@ -109,14 +131,17 @@ pub fn small_disks(seen: &History, counts: &mut Evidence) -> Verdict {
         return if is_too_open(seen) { in_time::<0>(seen, counts) } else { in_time::<ALL>(seen, counts) };
     };
     let answers = seen.answers().filter(|(noted, _)| noted.event <= event).count();
+    let crashes = seen.facts.iter().filter(|noted| noted.event <= event && matches!(noted.fact, Fact::Crashed));
+    let own = crashes.clone().filter(|noted| noted.node == node).count() as u64;
+    let (own, others) = (plural(own, "restart"), crashes.count() as u64 - own);
     let breach = Breach::new(
         format!("after {answers} answers there were {bytes} bytes on the disk of {node}"),
         format!("at most {DISK_BYTES} bytes, however many requests and restarts there were"),
-        format!("{bytes} bytes"),
+        format!("{bytes} bytes, after {own} of {node} and {others} of other nodes"),
     )
     .by_fine_print("Disks");
     let at_us = seen.facts.iter().rfind(|noted| noted.event <= event).map_or(0, |noted| noted.at_us);
-    Err(breach.at_the_end(at_us, Lane(node.index() as u16), format!("has {bytes} bytes on its disk")).briefly())
+    Err(breach.at_the_end(at_us, lane(node), format!("has {bytes} bytes on its disk")).briefly())
 }
 
 /// Whether a fault-free run stays within its budget of messages, and the other promises hold too.
@@ -126,9 +151,17 @@ pub fn few_messages(seen: &History, counts: &mut Evidence) -> Verdict {
     if sent <= most {
         return in_time::<ALL>(seen, counts);
     }
+    let by_server: u64 = seen.sends.iter().filter(|sends| sends.from == server()).map(|sends| sends.count).sum();
+    let mut so_far = 0;
+    let first = seen.sends.iter().find(|sends| {
+        so_far += sends.count;
+        so_far > most
+    });
+    let first = first.expect("more than that were sent");
     Err(Breach::new(
         format!("{sent} messages were sent for {requests} requests, and nothing had failed"),
         format!("at most {MESSAGES_PER_REQUEST} for each request and {MESSAGES_PER_CLIENT} for each client, so {most}"),
-        format!("{sent} messages within {} ms", seen.run.end_ms),
-    ))
+        format!("{} from clients and {by_server} from the server, within {} ms", sent - by_server, seen.run.end_ms),
+    )
+    .at_the_end(first.at_us, lane(first.from), "has sent a message too many"))
 }

@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule, Seen};
-use render::explain::list_in_words;
+use render::explain::plural;
 
+use super::super::ONCE;
 use super::super::contract::{Answer, Request};
 use super::super::world::Gossiping;
+use crate::a_few;
 
 /// Each node delivers a value once between two boots, and answers each read request once.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
@@ -55,7 +57,8 @@ impl Rule<Gossiping> for Once {
                 return broken(
                     &format!("delivered {value} twice between two boots"),
                     "each value once between two boots, however often a node hears of it",
-                );
+                )
+                .map_err(|breach| breach.of_promise(ONCE));
             }
             Answer::Delivered(value) => {
                 self.handed_in.entry(*value).and_modify(|at| *at = at.filter(|at| *at != node));
@@ -91,8 +94,8 @@ impl Rule<Gossiping> for Once {
         let Some(Seen { node, fact: Fact::Told(last), .. }) = seen.last() else { return breach };
         let same =
             seen.iter().filter(|seen| seen.node == *node && matches!(seen.fact, Fact::Told(told) if told == last));
-        let times: Vec<String> = same.map(|seen| format!("{} ms", seen.at_us / 1_000)).collect();
-        Breach { happened: format!("{}, at {}", breach.happened, list_in_words(&times)), ..breach }
+        let times = a_few(same.map(|seen| format!("{} ms", seen.at_us / 1_000)));
+        Breach { happened: format!("{}, at {times}", breach.happened), ..breach }
     }
 }
 
@@ -141,33 +144,30 @@ impl Rule<Gossiping> for Everywhere {
             let missing: Vec<u64> = all.difference(has).copied().collect();
             let Some(first) = missing.first() else { continue };
             let holders = self.has.iter().filter(|(_, has)| has.contains(first)).map(|(node, _)| *node);
-            let holders = match list_in_words(&holders.collect::<Vec<_>>()) {
-                nobody if nobody.is_empty() => "nobody".to_owned(),
-                holders => holders,
-            };
             return Err(Breach::new(
                 format!(
                     "after {} ms with no new value and no fault, {node} still lacked {}",
                     self.within_ms,
-                    list_in_words(&missing)
+                    a_few(&missing)
                 ),
                 "all values at all nodes",
-                format!("{node} has: {}; {first} is at {holders}", Answer::Values(has.clone())),
+                format!("{first} is at {}; {node} has {}", a_few(holders), plural(has.len() as u64, "value")),
             ));
         }
         Ok(())
     }
 
-    /// Adds which node was handed which value.
+    /// Adds which node was handed the first value that is missing.
     fn explain(breach: Breach, seen: &[Seen<'_, Gossiping>]) -> Breach {
-        let handed_in = seen.iter().filter_map(|seen| match seen.fact {
-            Fact::Asked(Request::Broadcast(value)) => {
-                Some(format!("{} was handed {value} at {} ms", seen.node, seen.at_us / 1_000))
+        let handed_in = seen.iter().find_map(|seen| match seen.fact {
+            Fact::Asked(Request::Broadcast(value)) if breach.actual.starts_with(&format!("{value} is at ")) => {
+                Some((seen, value))
             }
             _ => None,
         });
-        let handed_in: Vec<String> = handed_in.collect();
-        Breach { expected: format!("{}: {}", breach.expected, list_in_words(&handed_in)), ..breach }
+        let Some((asked, value)) = handed_in else { return breach };
+        let expected = format!("{}: {} was handed {value} at {} ms", breach.expected, asked.node, asked.at_us / 1_000);
+        Breach { expected, ..breach }.because(asked.event)
     }
 }
 

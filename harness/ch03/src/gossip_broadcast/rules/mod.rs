@@ -5,12 +5,15 @@ pub mod deliveries;
 use std::collections::BTreeMap;
 
 use explore::{Breach, Evidence, Verdict};
-use harness::processes::{self, Fact, TimedFact};
+use harness::NodeId;
+use harness::processes::{self, Fact, Sends, TimedFact};
 use render::explain::plural;
-use sim::{EventId, Fault, When};
+use sim::{EventId, Fault, Lane, When};
 
+use super::REACHES_ALL;
 use super::contract::{Answer, IDLE_MESSAGES, IDLE_MS, REPAIR_MS, Request};
 use super::world::Gossiping;
+use crate::a_few;
 use deliveries::{Everywhere, Once};
 
 pub const REACHED: &str = "a node delivers a value that another node was handed";
@@ -89,14 +92,18 @@ fn settled_ms(seen: &History) -> u64 {
 pub fn repaired(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     seen.is_frugal()?;
+    nothing_is_missing(seen)?;
+    is_safe(seen)
+}
+
+fn nothing_is_missing(seen: &History) -> Verdict {
     // A value that was missing before this time is not a breach.
     if seen.since(settled_ms(seen)).iter().any(|noted| matches!(noted.fact, Fact::Told(Answer::Values(_)))) {
         let mut rule = Everywhere::within(REPAIR_MS);
         rule.orphans.extend(handed_in(seen).filter(|(_, asked, _)| !seen.up[asked.node.index()]).map(|it| it.2));
         seen.settles(rule)?;
     }
-    repaired_in_time(seen)?;
-    is_safe(seen)
+    repaired_in_time(seen)
 }
 
 /// Checks the deadline of each value, also while newer values come. A node must deliver the value by then. If the node
@@ -119,15 +126,19 @@ fn repaired_in_time(seen: &History) -> Verdict {
         }
         let breach = |node, actual: String| {
             let happened = format!("{home} was handed {value} at {at_ms} ms, and {node} lacked it at {due_ms} ms");
-            Breach::new(happened, format!("every node has it {REPAIR_MS} ms after that and the last fault"), actual)
+            let start = if over_ms > at_ms { format!("the faults end, at {over_ms} ms") } else { "that".to_owned() };
+            Breach::new(happened, format!("every node has it {REPAIR_MS} ms after {start}"), actual)
+                .because(asked.event)
         };
         if let Some((read, _)) = reads.iter().find(|(read, has)| read.at_ms() > due_ms && !has.contains(&value)) {
             return Err(breach(read.node, format!("its answer at {} ms left it out", read.at_ms())).at(read.event));
         }
         let mut awake = seen.nodes().filter(|node| seen.up[node.index()] && crashed.get(node) < Some(&place));
         if let Some(node) = awake.find(|node| first.get(&(*node, value)).is_none_or(|first_ms| *first_ms > due_ms)) {
-            let breach = breach(node, format!("{node} had not delivered it"));
-            return Err(seen.missing(breach, node, format!("did not deliver {value} in time")));
+            let others = a_few(seen.nodes().filter(|node| first.get(&(*node, value)).is_some_and(|ms| *ms <= due_ms)));
+            let late = first.get(&(node, value)).map_or("never did".to_owned(), |ms| format!("did at {ms} ms"));
+            let breach = breach(node, format!("{others} had delivered it by then; {node} {late}"));
+            return Err(breach.noted(due_ms.min(seen.run.end_ms), lane(node), format!("has not delivered {value}")));
         }
     }
     Ok(())
@@ -168,11 +179,15 @@ fn delivery_times(seen: &History, within_ms: u64, in_time: &str) -> Result<Vec<(
                     "{} was handed {value} at {at_ms} ms, and {node} had not delivered it by {due_ms} ms",
                     asked.node
                 );
-                Breach::new(happened, format!("{node} delivers it {in_time}"), actual)
+                Breach::new(happened, format!("{node} delivers it {in_time}"), actual).because(asked.event)
             };
             return Err(match delivery {
                 Some(late) => breach(format!("it did at {} ms", late.at_ms())).at(late.event),
-                None => seen.missing(breach("it never did".to_owned()), node, format!("has never delivered {value}")),
+                None => {
+                    let others = a_few(seen.nodes().filter(|node| first.contains_key(&(*node, value))));
+                    let words = format!("has not delivered {value}");
+                    breach(format!("it never did; {others} did")).noted(due_ms.min(seen.run.end_ms), lane(node), words)
+                }
             });
         }
     }
@@ -187,29 +202,46 @@ pub fn falls_silent(seen: &History, evidence: &mut Evidence) -> Verdict {
     let settled_ms = settled_ms(seen);
     let sends = &seen.sends[seen.sends.partition_point(|sends| sends.at_us / 1_000 <= settled_ms)..];
     // The most messages in any interval of that length.
-    let (mut idle, mut within, mut oldest) = (0, 0, 0);
-    for newest in sends {
+    let (mut idle, mut worst, mut within, mut oldest) = (0, &sends[..0], 0, 0);
+    for (place, newest) in sends.iter().enumerate() {
         within += newest.count;
         while sends[oldest].at_us + IDLE_MS * 1_000 <= newest.at_us {
             within -= sends[oldest].count;
             oldest += 1;
         }
-        idle = within.max(idle);
+        if within > idle {
+            (idle, worst) = (within, &sends[oldest..=place]);
+        }
     }
     let up = seen.up.iter().filter(|up| **up).count() as u64;
     if idle <= IDLE_MESSAGES * up {
         // Nodes that are silent because they have given up don't keep this promise.
-        return repaired(seen, &mut Evidence::default());
+        nothing_is_missing(seen).map_err(|breach| breach.of_promise(REACHES_ALL))?;
+        return is_safe(seen);
     }
     let (nodes, messages) = (plural(up, "node"), plural(idle, "message"));
+    let (from_ms, last) = (worst[0].at_us / 1_000, worst[worst.len() - 1]);
     Err(Breach::new(
         format!(
             "{nodes} sent {messages} within {IDLE_MS} ms, though there had been no new value and no fault for \
              {REPAIR_MS} ms before"
         ),
-        format!("at most {}: {IDLE_MESSAGES} for each of them", IDLE_MESSAGES * up),
-        idle.to_string(),
-    ))
+        format!("at most {} messages: {IDLE_MESSAGES} for each node", IDLE_MESSAGES * up),
+        format!("{idle} from {from_ms} ms on; {}", busiest_link(worst)),
+    )
+    .at_the_end(last.at_us, lane(last.from), "still sends"))
+}
+
+/// Says which node sent the most of these messages to which other.
+fn busiest_link(sends: &[Sends]) -> String {
+    let mut links = BTreeMap::new();
+    sends.iter().for_each(|sends| *links.entry((sends.from, sends.to)).or_insert(0) += sends.count);
+    let busiest = links.into_iter().max_by_key(|(_, count)| *count);
+    busiest.map_or(String::new(), |((from, to), count)| format!("the busiest link, {from} to {to}, had {count}"))
+}
+
+fn lane(node: NodeId) -> Lane {
+    Lane(node.index() as u16)
 }
 
 /// Whether the messages per value and the times of the deliveries stay within the bounds of the run's aim.
@@ -226,7 +258,7 @@ pub fn keeps_bounds(seen: &History, evidence: &mut Evidence) -> Verdict {
                 seen.run.end_ms
             ),
             format!("less than {most_messages} messages per value, counting all kinds of messages"),
-            format!("{}.{} for each", sent / values, sent * 10 / values % 10),
+            format!("{}.{} messages per value; {}", sent / values, sent * 10 / values % 10, busiest_link(&seen.sends)),
         )
         .by_fine_print("The measurement"));
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use check::order::{Before, Orders};
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::{Fact, Rule};
+use harness::processes::{Fact, Rule, Seen};
 
 use crate::total_order::contract::{Delivered, names};
 use crate::total_order::world::Multicasting;
@@ -65,7 +65,7 @@ impl Rule<Multicasting> for OneOrder {
         let Fact::Told(told) = fact else { return Ok(()) };
         let Err(cycle) = self.0.deliver(node, *told) else { return Ok(()) };
         let in_words = |Before { node, earlier, later }: &Before<NodeId, Delivered>| {
-            format!("{node} delivered {} before {}", earlier.name(), later.name())
+            delivered_before(*node, earlier) + &later.name()
         };
         let (last, others) = cycle.split_last().expect("a cycle has at least two nodes");
         let ring: Vec<String> = cycle.iter().chain(&cycle[..1]).map(|step| step.earlier.name()).collect();
@@ -75,6 +75,20 @@ impl Rule<Multicasting> for OneOrder {
             format!("a cycle: {}", ring.join(" → ")),
         ))
     }
+
+    /// Points at the earlier delivery of each node in the cycle.
+    fn explain(breach: Breach, seen: &[Seen<'_, Multicasting>]) -> Breach {
+        seen.iter().fold(breach, |breach, seen| match seen.fact {
+            Fact::Told(told) if breach.happened.contains(&delivered_before(seen.node, told)) => {
+                breach.because(seen.event)
+            }
+            _ => breach,
+        })
+    }
+}
+
+fn delivered_before(node: NodeId, earlier: &Delivered) -> String {
+    format!("{node} delivered {} before ", earlier.name())
 }
 
 /// Every addressee delivers every multicast in the end.

@@ -11,6 +11,7 @@ use sim::{Fault, Lane};
 
 use super::contract::{APART_MS, DELIVERY_MS, Delivered, LATE_MS, Multicast, TALK_MS};
 use super::world::Multicasting;
+use crate::a_few;
 use deliveries::{Everywhere, Once, OneOrder, SendersOrder};
 
 pub const COMPLETE: &str = "several senders multicast to several nodes, and everything is delivered";
@@ -92,17 +93,24 @@ fn delivered(seen: &History, why: &str, from_ms: impl Fn(&TimedFact) -> Option<u
             if told.is_some_and(|told| told.at_ms() <= due_ms) {
                 continue;
             }
+            let others =
+                a_few(to.iter().filter(|node| first.contains_key(&(**node, Delivered { sender, value: *value }))));
             let breach = Breach::new(
                 format!(
                     "{sender} was asked to multicast {value} at {asked_ms} ms, and {node} had not delivered it by \
                      {due_ms} ms"
                 ),
                 format!("a delivery within {DELIVERY_MS} ms of {why}"),
-                told.map_or("no delivery".to_owned(), |late| format!("a delivery at {} ms", late.at_ms())),
+                told.map_or(format!("no delivery at {node}; {others} delivered it"), |late| {
+                    format!("a delivery at {} ms", late.at_ms())
+                }),
             );
             return Err(match told {
                 Some(late) => breach.at(late.event),
-                None => seen.missing(breach, *node, format!("has never delivered {value} from {sender}")),
+                None => {
+                    let words = format!("has not delivered {value} from {sender}");
+                    breach.noted(due_ms.min(seen.run.end_ms), Lane(node.index() as u16), words)
+                }
             }
             .because(asked.event));
         }
@@ -156,7 +164,8 @@ pub fn only_participants(seen: &History, evidence: &mut Evidence) -> Verdict {
                 ),
                 format!("no message between them after {until_ms} ms: the multicast allows them {TALK_MS} ms"),
                 format!("a message at {at_ms} ms"),
-            ),
+            )
+            .because(asked.event),
             None => Breach::new(
                 format!(
                     "{from} sent a message to {to} at {at_ms} ms, but no multicast so far had both as participants"

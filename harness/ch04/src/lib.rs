@@ -1,6 +1,9 @@
 //! Chapter 4: failure, membership, leadership. How to tell dead nodes from slow ones, and what to do while that is
 //! impossible.
 
+#[cfg(any(feature = "failure_detector", feature = "swim_membership"))]
+mod traffic;
+
 // exercises: begin (`cargo xtask stubs` writes this list)
 #[cfg(feature = "failure_detector")]
 pub mod failure_detector;

@@ -53,6 +53,19 @@ fn with(nodes: Nodes<Detection>) -> Exercise {
     Exercise::from_node_table("ch04", "failure_detector", nodes, table(), world::playground())
 }
 
+// The promises that rules name, whichever check finds the breach.
+const CRASH_IS_NOTICED: &str = "a_crash_is_noticed_by_all";
+const SLOW_IS_NOT_DEAD: &str = "slow_is_not_dead";
+const STUTTER: &str = "who_stutters_gets_more_time";
+const AFTER_A_PAUSE: &str = "who_goes_on_after_a_pause_is_trusted_again";
+const OWN_PAUSE: &str = "its_own_pause_makes_nobody_suspicious";
+const AFTER_A_CRASH: &str = "who_comes_back_after_a_crash_is_trusted_again";
+const AFTER_A_PARTITION: &str = "who_was_cut_off_is_trusted_again";
+const ALL_IS_KNOWN: &str = "when_all_trouble_is_over_all_is_known";
+const NOT_ITSELF: &str = "nobody_suspects_itself";
+const FEW_MESSAGES: &str = "few_messages_are_enough";
+const PATIENCE: &str = "patience_has_a_limit";
+
 // The checks under which scenarios of other promises count.
 const LARGE: &str = "the_earlier_promises_hold_among_many_nodes";
 const HARD: &str = "every_promise_holds_in_hard_runs";
@@ -71,7 +84,7 @@ fn nth<const N: usize>(indices: [u64; N], count: u64) -> Runs {
 fn table() -> Vec<Spec<Clients<Detection>>> {
     let promise = promise::<Clients<Detection>>;
     vec![
-        promise("a_crash_is_noticed_by_all", every_promise, &[NOTICED])
+        promise(CRASH_IS_NOTICED, every_promise, &[NOTICED])
             .numbered(15)
             .random("one", nth([0], 15), crashes::one)
             .random("two_together", nth([1], 15), crashes::two_together)
@@ -88,7 +101,7 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             .random("after_a_while", runs(3), crashes::after_a_while)
             .random("one_after_another", runs(3), crashes::one_after_another),
 
-        promise("slow_is_not_dead", every_promise, &[DELIVERED, CLOCK])
+        promise(SLOW_IS_NOT_DEAD, every_promise, &[DELIVERED, CLOCK])
             .numbered(5)
             .random("jitter", nth([0], 5), slow::jitter)
             .scripted("quiet_30", nth([1], 5), slow::quiet_30).under(LARGE)
@@ -96,7 +109,7 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             .random("slow_links", nth([3], 5), slow::links)
             .random("quiet_many", nth([4], 5), slow::quiet_many).under(LARGE),
 
-        promise("who_stutters_gets_more_time", every_promise, &[HELD_UP])
+        promise(STUTTER, every_promise, &[HELD_UP])
             .random("one_stutter", runs(2), slow::one_stutter)
             .random("then_crashes", runs(1), |draw| parts::after(draw, &[]))
             .numbered(5)
@@ -106,14 +119,14 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             .random("after_pauses", nth([3], 5), slow::stutter_after_pauses).under(HARD)
             .scripted("for_minutes", nth([4], 5), slow::stutter_for_minutes).under(HARD),
 
-        promise("who_goes_on_after_a_pause_is_trusted_again", every_promise, &[SUSPECTED_IN_PAUSE])
+        promise(AFTER_A_PAUSE, every_promise, &[SUSPECTED_IN_PAUSE])
             .random("one_pause", runs(2), pauses::one)
             .numbered(3)
             .random("long_pauses", nth([0], 3), pauses::long)
             .scripted("often_paused", nth([1], 3), |draw| often_away(draw, &[Pause])).under(HARD)
             .random("among_faults", nth([2], 3), pauses::among_faults).under(HARD),
 
-        promise("its_own_pause_makes_nobody_suspicious", every_promise, &[HELD_UP])
+        promise(OWN_PAUSE, every_promise, &[HELD_UP])
             .random("one_pause", runs(2), pauses::one)
             .numbered(7)
             .random("long_pauses", nth([0], 7), pauses::long)
@@ -124,7 +137,7 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             .random("any_at_boot", nth([5], 7), |draw| pauses::at_boot(draw, VARIOUS))
             .random("after_a_restart", nth([6], 7), pauses::after_a_restart).under(HARD),
 
-        promise("who_comes_back_after_a_crash_is_trusted_again", every_promise, &[RETURNED, RESTARTED])
+        promise(AFTER_A_CRASH, every_promise, &[RETURNED, RESTARTED])
             .random("one_restart", runs(2), restarts::one)
             .numbered(8)
             .random("torn", nth([0, 1], 8), restarts::torn)
@@ -135,7 +148,7 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             .scripted("after_11_minutes", nth([6], 8), restarts::after_11_minutes).under(HARD)
             .scripted("asleep", nth([7], 8), restarts::asleep),
 
-        promise("when_all_trouble_is_over_all_is_known", every_promise, &[SUSPECTED_ALIVE, NOTICED, CUT_OFF])
+        promise(ALL_IS_KNOWN, every_promise, &[SUSPECTED_ALIVE, NOTICED, CUT_OFF])
             .numbered(29)
             .scripted("longest_partition", nth([0], 29), trouble::longest_partition).under(HARD)
             .scripted("watcher_in_a_crash_loop", nth([1], 29), trouble::watcher_in_a_crash_loop).under(HARD)
@@ -168,13 +181,13 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             })
             .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD),
 
-        promise("nobody_suspects_itself", never_itself, &[SUSPECTED_ALIVE])
+        promise(NOT_ITSELF, never_itself, &[SUSPECTED_ALIVE])
             .numbered(3)
             .random("partition", nth([0], 3), pauses::partition)
             .random("barely_running", nth([1, 2], 3), pauses::barely_running)
             .played(),
 
-        promise("few_messages_are_enough", every_promise, &[ALL_NOTICED])
+        promise(FEW_MESSAGES, every_promise, &[ALL_NOTICED])
             .numbered(13)
             .random("one_of_30", nth([0], 13), |draw| crashes::one_of(draw, MANY..=MANY, &[(27_500, 27_500)]))
             .scripted("long_dead", nth([5], 13), |draw| crashes::one_of(draw, FEW..=FEW, &[(117_500, 117_500)]))
@@ -182,11 +195,11 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             .random("one_of_many", nth([12], 13), |draw| crashes::one_of(draw, 14..=MANY - 1, &[(8_000, 8_000)]))
             .random("each_size", 1.., crashes::one_of_each_size),
 
-        promise("who_was_cut_off_is_trusted_again", every_promise, &[SUSPECTED_ALIVE, CUT_OFF])
+        promise(AFTER_A_PARTITION, every_promise, &[SUSPECTED_ALIVE, CUT_OFF])
             .random("one_partition", runs(3), pauses::partition)
             .random("partitions", runs(3), pauses::partitions),
 
-        promise("patience_has_a_limit", every_promise, &[NOTICED])
+        promise(PATIENCE, every_promise, &[NOTICED])
             .random("mistakes_then_a_crash", runs(3), pauses::then_a_crash),
 
         gathered(LARGE, &[NOTICED]),

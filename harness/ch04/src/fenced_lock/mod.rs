@@ -23,6 +23,7 @@ use sim::{Local, Pair, Process};
 
 use rules::evidence::{CRASHED, KEPT, PASSED_ON, REFUSED, RELEASED, TAKEN_OVER, TOO_LATE, WRITTEN};
 use rules::lock::{answered, free_again, handed_over, kept, losses_told, one_holder, tokens_grow, true_answers};
+use rules::lock::{despite_delays, despite_drift, despite_jumps, despite_restarts};
 use rules::played;
 use rules::storage::{fenced, remembered, stays_written};
 use rules::writes::{in_order, only_holders_write, truly_written, written};
@@ -77,6 +78,13 @@ fn with(nodes: Nodes<Locks>) -> Exercise {
     Exercise::from_node_table("ch04", "fenced_lock", nodes, table(), world::playground::playground())
 }
 
+// The promises that rules name, whichever check finds the breach.
+const ONE_HOLDER: &str = "two_clients_never_hold_the_lock_at_once";
+const TOKENS_GROW: &str = "tokens_only_grow";
+const HOLDER_KEEPS: &str = "a_living_holder_keeps_the_lock";
+const LOSS_IS_KNOWN: &str = "clients_know_when_the_lock_is_lost";
+const HOLDER_WRITES: &str = "a_holder_can_write";
+
 // The checks under which scenarios of other promises count.
 const ONE_FENCE: &str = "clients_and_other_writers_meet_the_same_fence";
 const MIXED: &str = "the_earlier_promises_hold_under_any_faults";
@@ -105,7 +113,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
     let comeback = |clocks| move |draw: &mut Draw| mixed::comeback(draw, clocks);
     let last_moment = |restarts| move |draw: &mut Draw| mixed::last_moment(draw, 0, restarts);
     vec![
-        promise("two_clients_never_hold_the_lock_at_once", all![one_holder, tokens_grow, true_answers],
+        promise(ONE_HOLDER, all![one_holder, tokens_grow, true_answers],
             &[PASSED_ON, CUT_OFF, HELD_UP])
             .random("cut_off_for_long", runs(3), plain::cut_off)
             .random("paused_for_long", runs(3), plain::paused)
@@ -121,7 +129,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .played_by(|seen, _| one_holder(seen))
             .timed(),
 
-        promise("a_slow_answer_lengthens_no_lease", all![one_holder], &[TAKEN_OVER])
+        promise("a_slow_answer_lengthens_no_lease", all![despite_delays], &[TAKEN_OVER])
             .numbered(40)
             .random("answers_to_the_dead", when(|index| index % 3 == 2), after_a_delay(leases::answers_to_the_dead))
                 .under(MIXED)
@@ -133,7 +141,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("one_answer", 0.., leases::one_answer_slow)
             .random("slow_then_cut_off", runs(3), plain::slow_then_cut_off),
 
-        promise("a_drifting_clock_lengthens_no_lease", all![one_holder], &[TAKEN_OVER])
+        promise("a_drifting_clock_lengthens_no_lease", all![despite_drift], &[TAKEN_OVER])
             .random("cut_off_for_long", runs(3), plain::drifting)
             .numbered(40)
             .scripted("longest_leases", [3, 11], leases::drifts).under(LIMITS)
@@ -142,13 +150,13 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("anything", 0..32, anything(Clocks::Drifting)).under(MIXED)
             .random("comeback", 32.., comeback(Clocks::Drifting)).under(MIXED),
 
-        promise("a_jumping_clock_lengthens_no_lease", all![one_holder], &[PASSED_ON, CLOCK])
+        promise("a_jumping_clock_lengthens_no_lease", all![despite_jumps], &[PASSED_ON, CLOCK])
             .random("cut_off_for_long", runs(6), plain::jumping)
             .numbered(40)
             .random("anything", 12..32, anything(Clocks::Jumping)).under(MIXED)
             .random("comeback", 0.., comeback(Clocks::Jumping)).under(MIXED),
 
-        promise("a_restart_of_the_service_frees_no_lock", all![one_holder], &[PASSED_ON, CRASHED])
+        promise("a_restart_of_the_service_frees_no_lock", all![despite_restarts], &[PASSED_ON, CRASHED])
             .numbered(40)
             .scripted("longest_leases", [6, 26], restarts::under_the_longest_lease).under(LIMITS)
             .random("last_moment", when(|index| matches!(index, 0 | 4 | 8 | 12..28)), restarts::last_moment)
@@ -156,7 +164,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("anything", 0..32, anything(Clocks::Any))
             .random("comeback", 32.., comeback(Clocks::Any)),
 
-        promise("tokens_only_grow", all![tokens_grow, one_holder], &[PASSED_ON, RESTARTED])
+        promise(TOKENS_GROW, all![tokens_grow, one_holder], &[PASSED_ON, RESTARTED])
             .numbered(40)
             .random("anything", 28..32, anything(Clocks::Any))
             .random("comeback", 32.., comeback(Clocks::Any))
@@ -168,7 +176,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("between_turns", 0.., restarts::between_turns)
             .played(),
 
-        promise("a_living_holder_keeps_the_lock", all![kept, true_answers, one_holder, tokens_grow], &[KEPT])
+        promise(HOLDER_KEEPS, all![kept, true_answers, one_holder, tokens_grow], &[KEPT])
             .random("long_hold", runs(4), plain::long_hold)
             .numbered(40)
             .random("comeback", when(|index| index >= 20 && matches!(index % 20, 0 | 4 | 8 | 12)),
@@ -220,7 +228,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("turns_with_any_lease", when(|index| index % 8 == 7), any_lease(progress::turns)).under(MIXED)
             .random("turns_with_writes", 0.., progress::turns).under(MIXED),
 
-        promise("clients_know_when_the_lock_is_lost",
+        promise(LOSS_IS_KNOWN,
             all![true_answers, losses_told, answered, only_holders_write, one_holder], &[PASSED_ON, HELD_UP])
             .random("cut_off_for_long", runs(3), plain::cut_off)
             .random("paused_for_long", runs(3), plain::paused)
@@ -249,7 +257,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .played_by(|seen, _| played::only_holders_write(seen))
             .timed(),
 
-        promise("a_holder_can_write",
+        promise(HOLDER_WRITES,
             all![truly_written, written, true_answers, stays_written, answered, only_holders_write, in_order, kept],
             &[WRITTEN])
             .random("some_writes", runs(6), plain::some_writes)

@@ -27,6 +27,10 @@ use world::Listing;
 
 type World = Clients<Listing>;
 
+// The promises that rules name, whichever check finds the breach.
+const CRASH_IS_REMOVED: &str = "a_crashed_node_is_removed";
+const FEW_MESSAGES: &str = "few_messages_are_enough";
+
 /// The last check. It has the runs that mix in the requests or faults of a later stage, and those at the limits.
 const HARD: &str = "every_promise_holds_in_hard_runs";
 
@@ -77,7 +81,7 @@ fn joins() -> Spec<World> {
 
 #[rustfmt::skip]
 fn crashes() -> Spec<World> {
-    promise::<World>("a_crashed_node_is_removed", rules::the_absent_are_removed, &[CRASH_NOTICED])
+    promise::<World>(CRASH_IS_REMOVED, rules::the_absent_are_removed, &[CRASH_NOTICED])
         .scripted("one_crash", runs(3), scenarios::one_crash)
         .random("crashes_for_good", runs(8), scenarios::crashes_for_good)
         .numbered(44)
@@ -156,7 +160,7 @@ fn truth() -> Spec<World> {
 
 #[rustfmt::skip]
 fn budget() -> Spec<World> {
-    promise::<World>("few_messages_are_enough", rules::messages_are_few, &[ALL_LISTED, CRASH_NOTICED])
+    promise::<World>(FEW_MESSAGES, rules::messages_are_few, &[ALL_LISTED, CRASH_NOTICED])
         .numbered(18)
         .random("joins", when(|index| index % 6 == 0), scenarios::joins)
         .random("crashes", when(|index| index % 6 == 2), mixed::crashes).under(HARD)

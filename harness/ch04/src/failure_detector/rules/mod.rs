@@ -7,10 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use explore::{Breach, Evidence, Verdict};
 use harness::processes::Sends;
 use render::explain::plural;
-use sim::Fault;
+use sim::{Fault, Lane};
 
 use super::contract::{DETECT_MS, LEARN_MS, MESSAGES_A_WINDOW, SETTLE_MS, SLIP_MS, START_MS, TRUST_MS, WINDOW_MS};
 use super::world::{FEW, MANY};
+use super::{AFTER_A_CRASH, AFTER_A_PARTITION, AFTER_A_PAUSE, ALL_IS_KNOWN, CRASH_IS_NOTICED, FEW_MESSAGES};
+use super::{NOT_ITSELF, OWN_PAUSE, PATIENCE, SLOW_IS_NOT_DEAD, STUTTER};
+use crate::traffic::bursts;
 use watch::{History, Kind, Suspicion, Trouble, Watch};
 
 pub const NOTICED: &str = "a node suspects a node that has crashed";
@@ -25,7 +28,7 @@ pub fn every_promise(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(&watch, evidence);
     not_itself(&watch)?;
     is_not_dead(&watch)?;
-    is_noticed(&watch)?;
+    is_noticed(&watch).map_err(|breach| breach.of_promise(CRASH_IS_NOTICED))?;
     if seen.run.nodes <= FEW {
         for (earlier, episode) in watch.episodes().iter().enumerate() {
             let cite = |breach: Breach| if earlier > 0 { breach.by_fine_print("Earlier faults") } else { breach };
@@ -80,7 +83,8 @@ fn is_not_dead(watch: &Watch<'_>) -> Verdict {
     let (seen, until_ms) = (watch.seen, watch.only_crashes_until_ms(0));
     if let Some(wrong) = watch.during(LEARN_MS..until_ms, |_| seen.run.nodes <= FEW) {
         let expected = format!("nobody suspects anybody from {LEARN_MS} ms on: all are up, however long messages take");
-        return Err(watch.mistake(wrong, LEARN_MS, expected));
+        let breach = watch.mistake(wrong, LEARN_MS, expected);
+        return Err(if is_fast(seen) { breach } else { breach.of_promise(SLOW_IS_NOT_DEAD) });
     }
     let is_fast = is_fast(seen);
     let is_long = |it: &Suspicion<'_>| it.until_ms.min(until_ms) > it.from_ms.max(START_MS) + SLIP_MS;
@@ -90,7 +94,7 @@ fn is_not_dead(watch: &Watch<'_>) -> Verdict {
          {SLIP_MS} ms at a time",
         seen.run.nodes
     );
-    Err(watch.mistake(wrong, START_MS, expected))
+    Err(watch.mistake(wrong, wrong.from_ms.max(START_MS) + SLIP_MS, expected))
 }
 
 /// Checks the time from the last fault of an episode to the next fault.
@@ -108,7 +112,7 @@ fn is_over(watch: &Watch<'_>, episode: &Trouble) -> Verdict {
                     "from {learned_ms} ms on nobody suspects {node}: it is alive, and for {LEARN_MS} ms it has been \
                      pausing for {still_ms} ms at a time"
                 );
-                return Err(watch.mistake(wrong, learned_ms, expected));
+                return Err(watch.mistake(wrong, learned_ms, expected).of_promise(STUTTER));
             }
             (Some(node), Some(from_ms + still_ms))
         }
@@ -116,8 +120,19 @@ fn is_over(watch: &Watch<'_>, episode: &Trouble) -> Verdict {
     };
     let trusted_ms = back_ms + TRUST_MS;
     if let Some(wrong) = watch.during(trusted_ms..next_ms, |it| affected.is_none_or(|node| it.of == node)) {
-        let expected = format!("{} is back at {back_ms} ms, so from {trusted_ms} ms on nobody suspects it", wrong.of);
-        return Err(watch.mistake(wrong, trusted_ms, expected));
+        let expected = format!(
+            "{} is back at {back_ms} ms, so nobody suspects it from {trusted_ms} ms on, {TRUST_MS} ms later",
+            wrong.of
+        );
+        // A pause that follows a restart at once is part of that episode.
+        let has_just_restarted = |node| (0..=100).any(|ms| watch.is_away(node, from_ms.saturating_sub(ms + 1)));
+        let promise = match kind {
+            Kind::Pause(node) if has_just_restarted(node) => AFTER_A_CRASH,
+            Kind::Crash(_) => AFTER_A_CRASH,
+            Kind::Pause(_) | Kind::Stutter(..) => AFTER_A_PAUSE,
+            Kind::Partition | Kind::Storm => AFTER_A_PARTITION,
+        };
+        return Err(watch.mistake(wrong, trusted_ms, expected).of_promise(promise));
     }
     let (Some(node), Some(resumed_ms)) = (affected, resumed_ms) else { return Ok(()) };
     // Further pauses of the same node excuse nothing, however soon they come.
@@ -126,7 +141,7 @@ fn is_over(watch: &Watch<'_>, episode: &Trouble) -> Verdict {
     // A suspicion also counts if the node resumes with it, and the waiting messages end it at once.
     let Some(wrong) = watch.during(resumed_ms - 1..next_ms, |it| it.by == node) else { return Ok(()) };
     let expected = format!("{node} suspects nobody: it was {node} itself that was paused, not {}", wrong.of);
-    Err(watch.mistake(wrong, 0, expected))
+    Err(watch.mistake(wrong, 0, expected).of_promise(OWN_PAUSE))
 }
 
 /// Long enough after a fault, and until the next one, every node that is up suspects exactly the nodes that are down.
@@ -138,17 +153,20 @@ fn is_settled(watch: &Watch<'_>, over_ms: u64) -> Verdict {
     let why = format!("{SETTLE_MS} ms after the last fault");
     if let Some(wrong) = watch.during(from_ms..until_ms, |it| !watch.is_away(it.of, from_ms)) {
         let expected = format!("{} is not down, so nobody suspects it from {from_ms} ms on, {why}", wrong.of);
-        return Err(watch.mistake(wrong, from_ms, expected));
+        return Err(watch.mistake(wrong, from_ms, expected).of_promise(ALL_IS_KNOWN));
     }
     let mut down = watch.absences.iter().filter(|absence| absence.from_ms <= from_ms);
-    down.try_for_each(|dead| watch.is_sure_of(dead, from_ms..until_ms, &why))
+    down.try_for_each(|dead| {
+        let promise = if dead.from_ms == over_ms { PATIENCE } else { ALL_IS_KNOWN };
+        watch.is_sure_of(dead, from_ms..until_ms, &why).map_err(|breach| breach.of_promise(promise))
+    })
 }
 
 fn not_itself(watch: &Watch<'_>) -> Verdict {
     let wrong = watch.suspicions.iter().find(|suspicion| suspicion.by == suspicion.of);
     wrong.map_or(Ok(()), |wrong| {
         let expected = "a node that can suspect is alive, so it is never among its own suspects";
-        Err(watch.mistake(wrong, 0, expected.to_owned()))
+        Err(watch.mistake(wrong, 0, expected.to_owned()).of_promise(NOT_ITSELF))
     })
 }
 
@@ -168,13 +186,14 @@ fn are_few(watch: &Watch<'_>) -> Verdict {
                 format!(
                     "at most {MESSAGES_A_WINDOW} from each node within {WINDOW_MS} ms, however many nodes there are"
                 ),
-                format!("more than that within {} ms", at_ms - from_ms),
+                format!(
+                    "{messages} within {} ms, sent {}",
+                    at_ms - from_ms,
+                    bursts(seen, *node, from_ms * 1_000..=*at_us)
+                ),
             );
-            return Err(seen.missing(
-                breach.by_fine_print("Messages"),
-                *node,
-                format!("had sent too many messages by {at_ms} ms"),
-            ));
+            let breach = breach.by_fine_print("Messages").of_promise(FEW_MESSAGES);
+            return Err(breach.at_the_end(*at_us, Lane(node.index() as u16), "has sent too many messages"));
         }
     }
     Ok(())

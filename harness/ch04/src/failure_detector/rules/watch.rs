@@ -6,11 +6,11 @@ use std::ops::Range;
 use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{self, Fact, TimedFact};
-use render::explain::list_in_words;
-use sim::Fault;
+use sim::{EventId, Fault, Lane};
 
 use super::super::contract::TRUST_MS;
 use super::super::world::{Detection, NEVER};
+use crate::traffic::{around, silence};
 
 pub type History = processes::History<Detection>;
 
@@ -34,6 +34,7 @@ pub struct Absence {
     pub from_ms: u64,
     /// When the node was back. `None` if it never came back.
     pub until_ms: Option<u64>,
+    crashed: EventId,
 }
 
 /// The kinds of faults that the promises tell apart.
@@ -78,7 +79,7 @@ impl<'a> Watch<'a> {
                     suspects.clone()
                 }
                 (Fact::Crashed, None) => {
-                    watch.absences.push(Absence { node: by, from_ms: at_ms, until_ms: None });
+                    watch.absences.push(Absence { node: by, from_ms: at_ms, until_ms: None, crashed: noted.event });
                     Default::default()
                 }
                 _ => continue,
@@ -199,11 +200,13 @@ impl<'a> Watch<'a> {
                     dead.from_ms
                 ),
                 format!("every node that is up suspects {of} from {from_ms} ms on, {why}"),
-                self.describe(by, of),
-            );
-            return Err(match last {
-                Some(late) => breach.at(late.began.event),
-                None => self.seen.missing(breach, by, format!("does not suspect {of}")),
+                self.describe(by, of, from_ms),
+            )
+            .because(dead.crashed);
+            let then = self.during(from_ms..from_ms + 1, |it| (it.by, it.of) == (by, of));
+            return Err(match then.and_then(|it| it.ended) {
+                Some(ended) => breach.at(ended.event),
+                None => breach.noted(from_ms, Lane(by.index() as u16), format!("does not suspect {of}")),
             });
         }
         Ok(())
@@ -212,29 +215,24 @@ impl<'a> Watch<'a> {
     /// The breach for a wrong suspicion, which was not allowed from `due_ms` on.
     pub fn mistake(&self, wrong: &Suspicion<'_>, due_ms: u64, expected: String) -> Breach {
         let Suspicion { by, of, from_ms, until_ms, began, ended } = *wrong;
-        let until = match ended {
-            Some(_) => format!("until {until_ms} ms"),
-            None => format!("and still did when the run ended at {until_ms} ms"),
-        };
-        let happened = format!("{by} suspected {of} from {from_ms} ms on, {until}");
-        let breach = Breach::new(happened, expected, self.describe(by, of));
-        match ended {
-            _ if from_ms >= due_ms => breach.at(began.event),
-            Some(ended) => breach.at(ended.event),
-            None => self.seen.missing(breach, by, format!("still suspects {of}")),
+        let until = if ended.is_some() { format!("{until_ms} ms") } else { "the end".to_owned() };
+        let mut happened = format!("{by} suspected {of} from {from_ms} ms to {until}");
+        if by != of {
+            happened += &format!("; when that began, {}", silence(self.seen, of, by, began.at_us));
         }
+        let breach = Breach::new(happened, expected, self.describe(by, of, from_ms));
+        if from_ms >= due_ms {
+            return breach.at(began.event);
+        }
+        breach.because(began.event).noted(due_ms, Lane(by.index() as u16), format!("still suspects {of}"))
     }
 
-    /// Describes all periods in which one node suspected another.
-    fn describe(&self, by: NodeId, of: NodeId) -> String {
+    /// Describes the periods around this time in which one node suspected another.
+    fn describe(&self, by: NodeId, of: NodeId, at_ms: u64) -> String {
         let times = self.suspicions.iter().filter(|suspicion| (suspicion.by, suspicion.of) == (by, of));
-        let times = times.map(|Suspicion { from_ms, until_ms, ended, .. }| match ended {
-            Some(_) => format!("from {from_ms} ms to {until_ms} ms"),
-            None => format!("from {from_ms} ms to the end"),
-        });
-        match &times.collect::<Vec<_>>()[..] {
+        match &times.map(|it| (it.from_ms, it.ended.map(|_| it.until_ms))).collect::<Vec<_>>()[..] {
             [] => format!("{by} never suspected {of}"),
-            times => format!("{by} suspected {of} {}", list_in_words(times)),
+            times => format!("{by} suspected {of} {}", around(times, at_ms)),
         }
     }
 }

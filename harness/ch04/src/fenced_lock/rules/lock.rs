@@ -1,33 +1,74 @@
 //! What must hold for the lock, and for the answers of its clients.
 
+use std::collections::BTreeSet;
+
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::Fact;
+use harness::processes::{Fact, TimedFact};
+use render::explain::list_in_words;
 use sim::Either::{First, Second};
-use sim::Lane;
+use sim::{Fault, Lane};
 
 use super::super::contract::{Answer, HANDOVER_MS, NOTICE_MS, Request};
 use super::super::world::holders::{
-    Asked, Hold, Period, Phase, ROUNDING_US, awake_us, crashes, held_until_us, holds, late_release_us, open_write,
-    periods, service_was_down, true_us, was_held_up, writes,
+    Asked, Hold, Period, Phase, ROUNDING_US, awake_us, crashes, held_until_us, holds, last_lease, late_release_us,
+    open_write, periods, service_was_down, true_us, was_held_up, writes,
 };
-use super::super::world::nodes::History;
+use super::super::world::nodes::{History, Lease, Locks, service};
+use super::super::{HOLDER_KEEPS, LOSS_IS_KNOWN, ONE_HOLDER, TOKENS_GROW};
 
 /// At no moment do two clients consider themselves the holder.
 pub fn one_holder(seen: &History) -> Verdict {
+    despite(seen, |_| false)
+}
+
+/// One holder, although messages are late.
+pub fn despite_delays(seen: &History) -> Verdict {
+    despite(seen, |fault| matches!(fault, Fault::Delay { .. } | Fault::SlowLink { .. } | Fault::Jittery { .. }))
+}
+
+/// One holder, although clocks drift.
+pub fn despite_drift(seen: &History) -> Verdict {
+    despite(seen, |fault| matches!(fault, Fault::Drift { .. }))
+}
+
+/// One holder, although wall clocks jump.
+pub fn despite_jumps(seen: &History) -> Verdict {
+    despite(seen, |fault| matches!(fault, Fault::Jump { .. }))
+}
+
+/// One holder, although the service restarts.
+pub fn despite_restarts(seen: &History) -> Verdict {
+    despite(seen, |fault| matches!(fault, Fault::Crash { node, .. } if *node == service()))
+}
+
+/// One holder. A promise about a kind of fault is the title only of a run that has such a fault.
+fn despite(seen: &History, is_meant: fn(&Fault) -> bool) -> Verdict {
     let holds = holds(seen);
     for (place, second) in holds.iter().enumerate() {
         let both = |first: &&Hold| first.client != second.client && first.until_us > second.from_us;
         let Some(first) = holds[..place].iter().find(both) else { continue };
-        let left = |hold: &Hold| format!("{} for {} ms more", hold.client, (hold.until_us - second.from_us) / 1_000);
+        let both_ms = (first.until_us.min(second.until_us) - second.from_us) / 1_000;
+        let Lease { lease_ms, drift_ppm, .. } = seen.run.extra;
+        let at_ms = second.from_us / 1_000;
         let breach = Breach::new(
-            format!("{} and {} both consider themselves the holder", first.client, second.client),
-            "at most one holder at any moment, each by its own clock",
-            format!("at {} ms: {}; {}", second.from_us / 1_000, left(first), left(second)),
+            format!("{} and {} both consider themselves the holder at {at_ms} ms", first.client, second.client),
+            format!(
+                "at most one holder, each by its own clock; a lease is {lease_ms} ms, and `drift_ppm` is {drift_ppm}"
+            ),
+            format!("two holders for {both_ms} ms"),
         );
-        return Err(breach.at(second.event));
+        let breach = with_last_lease(breach, seen, first.client, second.from_us).at(second.event);
+        return Err(if seen.faults.iter().any(is_meant) { breach } else { breach.of_promise(ONE_HOLDER) });
     }
     Ok(())
+}
+
+/// Adds when a client last moved the end of its lease, up to this time.
+fn with_last_lease(breach: Breach, seen: &History, client: NodeId, at_us: u64) -> Breach {
+    let Some(set) = last_lease(seen, client, at_us) else { return breach };
+    let actual = format!("{}; {client} last set the end of its lease at {} ms", breach.actual, set.at_ms());
+    Breach { actual, ..breach }.because(set.event)
 }
 
 /// Each acquisition has a greater token than the one before.
@@ -35,13 +76,14 @@ pub fn tokens_grow(seen: &History) -> Verdict {
     let mut before = None;
     for Period { client, phase, began, .. } in periods(seen) {
         let Phase::Holding(token) = phase else { continue };
-        if let Some((greatest, holder)) = before.replace((token, client)).filter(|(greatest, _)| token <= *greatest) {
+        if let Some((greatest, earlier)) = before.replace((token, began)).filter(|(greatest, _)| token <= *greatest) {
+            let holder = earlier.node;
             let breach = Breach::new(
                 format!("{client} has acquired the lock with {token}, after {holder} had it with {greatest}"),
                 format!("a token greater than {}", greatest.0),
                 token.to_string(),
             );
-            return Err(breach.at(began.event));
+            return Err(breach.at(began.event).because(earlier.event).of_promise(TOKENS_GROW));
         }
     }
     Ok(())
@@ -65,8 +107,9 @@ pub fn kept(seen: &History) -> Verdict {
                      connected"
                 ),
                 "a living holder keeps the lock until it releases it",
-                format!("it was the holder for {} ms", lost_ms - since_ms),
+                format!("it held it for {} ms, and a lease is {} ms", lost_ms - since_ms, seen.run.extra.lease_ms),
             );
+            let breach = with_last_lease(breach, seen, client, lost_us).of_promise(HOLDER_KEEPS);
             return Err(breach.by_fine_print("Keeping the lock").at(ended.unwrap_or(began).event));
         }
     }
@@ -76,15 +119,13 @@ pub fn kept(seen: &History) -> Verdict {
 /// A waiting client gets the lock in time, if no other client has it.
 pub fn free_again(seen: &History) -> Verdict {
     let (holds, within_ms) = (holds(seen), 2 * seen.run.extra.lease_ms + 1_000);
-    for Period { client, began, until_us, .. } in periods(seen).filter(|period| period.phase == Phase::Waiting) {
+    for Period { began, until_us, .. } in periods(seen).filter(|period| period.phase == Phase::Waiting) {
         let mut free_us = began.at_us.max(seen.run.heal_ms * 1_000);
         for (next_us, over_us) in holds.iter().map(|hold| (hold.from_us, hold.until_us)).chain([(until_us, until_us)]) {
             // A client may say that it holds the lock for ever.
             let due_us = free_us.saturating_add(within_ms * 1_000);
             if next_us.min(until_us) > due_us {
-                let free_ms = free_us / 1_000;
-                let why = format!("which nobody holds, and nothing has failed since {free_ms} ms");
-                return Err(unserved(client, &why, due_us));
+                return Err(never_free(seen, &holds, began, free_us, due_us));
             }
             free_us = free_us.max(over_us);
         }
@@ -92,50 +133,73 @@ pub fn free_again(seen: &History) -> Verdict {
     Ok(())
 }
 
+/// The breach when a client has asked, and nobody gets the lock from `free_us` to `due_us`.
+fn never_free(seen: &History, holds: &[Hold], asked: &TimedFact<Locks>, free_us: u64, due_us: u64) -> Breach {
+    let last = holds.iter().filter(|hold| hold.until_us <= free_us).max_by_key(|hold| hold.until_us);
+    let free = last.map_or("Nobody has held it yet".to_owned(), |last| {
+        format!("Nobody has held it since {} ms ({} was the last)", last.until_us / 1_000, last.client)
+    });
+    let why = format!("{free}, and nothing has failed since {} ms", seen.run.heal_ms);
+    let sum = format!("{} ms + 2 leases of {} ms + 1000 ms", free_us / 1_000, seen.run.extra.lease_ms);
+    let mut breach = unserved(seen, asked, &why, &sum, due_us);
+    let has_died = |end: &TimedFact<Locks>| matches!(end.fact, Fact::Crashed) && end.at_us <= due_us;
+    let dead = periods(seen).filter(|period| period.phase == Phase::Waiting && period.ended.is_some_and(has_died));
+    let dead = Vec::from_iter(dead.map(|period| period.client).collect::<BTreeSet<_>>());
+    if !dead.is_empty() {
+        breach.actual += &format!("; {} crashed while waiting", list_in_words(&dead));
+    }
+    breach
+}
+
 /// After a release, the lock goes to a waiting client, or to the first client that asks for it then.
 pub fn handed_over(seen: &History) -> Verdict {
-    for Handover { released_us, client, since_us } in handovers(seen, &holds(seen)) {
+    for Handover { released, asked, since_us } in handovers(seen, &holds(seen)) {
         let due_us = since_us + HANDOVER_MS * 1_000;
         let mut next = periods(seen).filter(|period| period.phase != Phase::Waiting && period.began.at_us > since_us);
         if next.next().map_or(seen.run.end_ms * 1_000, |next| next.began.at_us) > due_us {
-            let why = format!("which was released at {} ms", released_us / 1_000);
-            return Err(unserved(client, &why, due_us));
+            let why = format!("{} released it at {} ms", released.node, released.at_ms());
+            let sum = format!("{} ms + {HANDOVER_MS} ms for a handover", since_us / 1_000);
+            return Err(unserved(seen, asked, &why, &sum, due_us).because(released.event).because(asked.event));
         }
     }
     Ok(())
 }
 
 /// A holder has released the lock, and somebody wants it.
-pub struct Handover {
-    released_us: u64,
-    client: NodeId,
+pub struct Handover<'a> {
+    released: &'a TimedFact<Locks>,
+    /// The request of the client that wants the lock.
+    asked: &'a TimedFact<Locks>,
     /// Since when the client has waited for a lock that nobody holds.
     since_us: u64,
 }
 
 /// All releases after which a client wanted the lock: it was already waiting, or asked later.
-pub fn handovers(seen: &History, holds: &[Hold]) -> Vec<Handover> {
+pub fn handovers<'a>(seen: &'a History, holds: &[Hold]) -> Vec<Handover<'a>> {
     let releases = seen.requests().filter(|(_, asked, request)| {
         matches!(request, Second(First(Request::Release)))
             && held_until_us(holds, asked.node, asked.at_us - 1).is_some()
     });
-    let waited_for = releases.filter_map(|(_, asked, _)| {
-        let released_us = asked.at_us;
+    let waited_for = releases.filter_map(|(_, released, _)| {
+        let released_us = released.at_us;
         let waits = |period: &Period<'_>| period.phase == Phase::Waiting && period.until_us > released_us;
-        let Period { client, began, .. } = periods(seen).find(waits)?;
-        Some(Handover { released_us, client, since_us: began.at_us.max(released_us) })
+        let Period { began, .. } = periods(seen).find(waits)?;
+        Some(Handover { released, asked: began, since_us: began.at_us.max(released_us) })
     });
     waited_for.collect()
 }
 
-fn unserved(client: NodeId, why: &str, due_us: u64) -> Breach {
-    let due_ms = due_us / 1_000;
+/// The breach when a request for the lock still waits at `due_us`. `sum` says what that deadline is made of.
+fn unserved(seen: &History, asked: &TimedFact<Locks>, why: &str, sum: &str, due_us: u64) -> Breach {
+    let next = periods(seen).find(|period| period.phase != Phase::Waiting && period.began.at_us > due_us);
     let breach = Breach::new(
-        format!("{client} waits for the lock, {why}"),
-        format!("a waiting client has the lock by {due_ms} ms"),
-        format!("{client} waits at {due_ms} ms"),
+        format!("{} has waited for the lock since {} ms. {why}", asked.node, asked.at_ms()),
+        format!("a waiting client has the lock by {} ms: {sum}", due_us / 1_000),
+        next.map_or(format!("nobody gets it, and the run ends at {} ms", seen.run.end_ms), |next| {
+            format!("{} gets it only at {} ms", next.client, next.began.at_ms())
+        }),
     );
-    overdue(breach, due_us, client, "still waits for the lock")
+    overdue(breach, due_us, asked.node, "still waits for the lock")
 }
 
 /// Ends the story at the deadline. By the end of the run the node may have done what is missing.
@@ -183,7 +247,8 @@ pub fn losses_told(seen: &History) -> Verdict {
     let holds = holds(seen);
     for Period { client, began, until_us, .. } in periods(seen).filter(|period| period.phase != Phase::Waiting) {
         if let Some(over_us) = held_until_us(&holds, client, began.at_us) {
-            told_in_time(seen, client, over_us, until_us, "that it has lost the lock")?;
+            told_in_time(seen, client, over_us, until_us, "that it has lost the lock")
+                .map_err(|breach| with_last_lease(breach, seen, client, over_us).of_promise(LOSS_IS_KNOWN))?;
         }
     }
     Ok(())
@@ -191,9 +256,10 @@ pub fn losses_told(seen: &History) -> Verdict {
 
 /// A client that is no longer the holder has answered each of its writes.
 pub fn answered(seen: &History) -> Verdict {
-    for Asked { client, value, at_us, held_until_us, answered_us, .. } in writes(seen) {
+    for Asked { client, value, at_us, held_until_us, answered_us, event, .. } in writes(seen) {
         let over_us = held_until_us.unwrap_or(at_us);
-        told_in_time(seen, client, over_us, answered_us, &format!("what happened to the write of {value}"))?;
+        told_in_time(seen, client, over_us, answered_us, &format!("what happened to the write of {value}"))
+            .map_err(|breach| breach.because(event))?;
     }
     Ok(())
 }

@@ -15,11 +15,12 @@ pub fn fenced(seen: &History) -> Verdict {
     let mut before: Option<Write> = None;
     // The writes that a crash lost since then. Their tokens may or may not have reached the disk.
     let mut forgotten: Vec<Write> = Vec::new();
-    let from_clients = taken(seen);
+    let (from_clients, mut before_event) = (taken(seen), None);
     for (place, asked, request) in seen.requests() {
         let Second(Second(write)) = *request else { continue };
-        if let Some((_, last)) = from_clients.iter().rfind(|(shown, _)| shown.at_us < asked.at_us) {
+        if let Some((shown, last)) = from_clients.iter().rfind(|(shown, _)| shown.at_us < asked.at_us) {
             before = before.or(Some(Write { holder: last.client, token: last.token, value: last.value }));
+            before_event = before_event.or(Some(shown.event));
         }
         let end = seen.end_of(place, |_| true);
         let (told, is_taken) = match end.map(|end| (&end.fact, end.at_us)) {
@@ -54,10 +55,10 @@ pub fn fenced(seen: &History) -> Verdict {
                 format!("{} within {STORAGE_MS} ms", if is_behind { "refused" } else { "taken" }),
                 told,
             );
-            return Err(breach.at(end.unwrap_or(asked).event));
+            return Err(before_event.into_iter().fold(breach.at(end.unwrap_or(asked).event), Breach::because));
         }
         if is_taken {
-            before = Some(write);
+            (before, before_event) = (Some(write), Some(asked.event));
             forgotten.clear();
         } else if told == "forgotten in a crash" {
             forgotten.push(write);

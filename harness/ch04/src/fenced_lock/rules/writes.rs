@@ -3,6 +3,7 @@
 use explore::{Breach, Verdict};
 use sim::Either::Second;
 
+use super::super::HOLDER_WRITES;
 use super::super::contract::{Answer, WRITE_MS};
 use super::super::world::holders::{Asked, crashes, fault_free_from_ms, taken, writes};
 use super::super::world::nodes::{History, storage};
@@ -16,7 +17,7 @@ pub fn only_holders_write(seen: &History) -> Verdict {
 }
 
 /// The breach when the storage has taken a write that a client was asked for while it was not the holder.
-pub fn too_late(Asked { client, value, .. }: &Asked) -> Breach {
+pub fn too_late(Asked { client, value, event, .. }: &Asked) -> Breach {
     Breach::new(
         format!(
             "{client} was asked to write {value} when it was not the holder by its own clock, and the storage took it"
@@ -24,19 +25,20 @@ pub fn too_late(Asked { client, value, .. }: &Asked) -> Breach {
         "`Failed`, and nothing sent",
         format!("the value of the storage is {value}"),
     )
+    .because(*event)
 }
 
 /// No write is answered as written unless the storage has taken it.
 pub fn truly_written(seen: &History) -> Verdict {
     let taken = taken(seen);
-    for Asked { client, value, at_us, answered_us, answer, .. } in writes(seen) {
+    for Asked { client, value, at_us, answered_us, answer, event, .. } in writes(seen) {
         let is_written = matches!(answer, Some(Answer::Written(_)));
         // A storage that crashes in the handler in which it answers shows the value only after its restart.
         let is_in_time = |shown_us| shown_us <= answered_us || crashes(seen, storage(), at_us..=answered_us);
         if is_written && !taken.iter().any(|(noted, taken)| taken.value == value && is_in_time(noted.at_us)) {
             let happened = format!("{client} answers that {value} is written, and the storage has not taken it");
             let breach = Breach::new(happened, "`Written` when the storage has taken the value", "it has not");
-            return Err(overdue(breach, answered_us, storage(), format!("has not taken {value}")));
+            return Err(overdue(breach.because(event), answered_us, storage(), format!("has not taken {value}")));
         }
     }
     Ok(())
@@ -44,7 +46,7 @@ pub fn truly_written(seen: &History) -> Verdict {
 
 /// A holder's write is written if nothing fails, and a write from before the last fault gets an answer.
 pub fn written(seen: &History) -> Verdict {
-    for Asked { client, value, token, at_us, held_until_us, answered_us, answer } in writes(seen) {
+    for Asked { client, value, token, at_us, held_until_us, answered_us, answer, event } in writes(seen) {
         let (at_ms, answered_ms) = (at_us / 1_000, answered_us / 1_000);
         // A client that has met a fault may give up, but it must say so.
         let is_calm = fault_free_from_ms(seen, at_ms, WRITE_MS) == at_ms;
@@ -59,15 +61,24 @@ pub fn written(seen: &History) -> Verdict {
         let is_held = held_until_us.is_some_and(|until_us| until_us > answered_us.min(due_ms * 1_000));
         if is_held && (answered_ms > due_ms || has_failed) {
             let (expected, not_so) = match is_calm {
-                true => (format!("`Written` by {due_ms} ms, since nothing fails"), "written"),
-                false => (format!("`Written` or `Failed` by {due_ms} ms, long after the last fault"), "answered"),
+                true => (format!("`Written` within {WRITE_MS} ms, by {due_ms} ms, since nothing fails"), "written"),
+                false => (
+                    format!("`Written` or `Failed` by {due_ms} ms, after {} ms without a fault", 2 * WRITE_MS),
+                    "answered",
+                ),
             };
             let happened = format!(
                 "{client}, the holder ({token}), was asked to write {value} at {at_ms} ms, and it was not {not_so}"
             );
             let by_us = if answered_ms > due_ms { due_ms * 1_000 } else { answered_us };
-            let breach = Breach::new(happened, expected, format!("no such answer at {} ms", by_us / 1_000));
-            let breach = if is_calm { breach } else { breach.by_fine_print("Answers to writes") };
+            let shown = taken(seen).into_iter().find(|(noted, write)| write.value == value && noted.at_us <= by_us);
+            let stored = shown
+                .map_or("has not shown the value".to_owned(), |(noted, _)| format!("took it at {} ms", noted.at_ms()));
+            let said = if answered_ms > due_ms { "no answer by" } else { "`Failed` at" };
+            let actual = format!("{said} {} ms; the storage {stored}", by_us / 1_000);
+            let breach = Breach::new(happened, expected, actual).because(event);
+            let breach =
+                if is_calm { breach.of_promise(HOLDER_WRITES) } else { breach.by_fine_print("Answers to writes") };
             return Err(overdue(breach, by_us, client, format!("{value} is not {not_so}, though it holds the lock")));
         }
     }
@@ -83,8 +94,8 @@ pub fn in_order(seen: &History) -> Verdict {
             let is_answered = matches!(newer.answer, Some(Answer::Written(_))) && newer.answered_us <= noted.at_us;
             is_answered || !crashes(seen, storage(), shown.at_us..=noted.at_us)
         });
-        let Some((_, newer)) = newer else { continue };
-        return Err(out_of_order(late, newer).at(noted.event));
+        let Some((shown, newer)) = newer else { continue };
+        return Err(out_of_order(late, newer).at(noted.event).because(shown.event));
     }
     Ok(())
 }
@@ -97,4 +108,5 @@ pub fn out_of_order(late: &Asked, newer: &Asked) -> Breach {
         format!("no more writes from an acquisition before {}", newer.token),
         format!("{write} after {before}"),
     )
+    .because(late.event)
 }

@@ -17,9 +17,17 @@ impl Workload for Locks {
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
     const DURABLE: &[&str] = &[
         "a_restart_of_the_service_frees_no_lock",
-        "tokens_only_grow",
+        super::super::TOKENS_GROW,
         "the_storage_takes_newer_tokens_and_refuses_older_ones",
     ];
+
+    /// Not the tokens of inputs: they are compared with those of clients.
+    fn values(ask: &mut Self::Ask) -> Vec<&mut u64> {
+        match ask {
+            Second(First(Request::Write(value)) | Second(Write { value, .. })) => vec![value],
+            _ => Vec::new(),
+        }
+    }
 
     fn most_crashes(run: &processes::Run<Lease>, node: NodeId) -> u64 {
         match node.index() {

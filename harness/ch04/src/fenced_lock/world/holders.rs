@@ -96,6 +96,19 @@ pub fn held_until_us(holds: &[Hold], client: NodeId, at_us: u64) -> Option<u64> 
     holds.iter().find(is_it).map(|hold| hold.until_us)
 }
 
+/// The last fact up to this time at which a client showed another end of its lease than before.
+pub fn last_lease(seen: &History, client: NodeId, at_us: u64) -> Option<&TimedFact<Locks>> {
+    let own = seen.facts.iter().filter(|noted| noted.node == client && noted.at_us <= at_us);
+    let mut before = None;
+    let changes = own.filter(|noted| match noted.fact {
+        Fact::Shows(View::Client { holds_until_ms: now }) => {
+            std::mem::replace(&mut before, now) != now && now.is_some()
+        }
+        _ => false,
+    });
+    changes.reduce(|_, later| later)
+}
+
 /// How much real time passes while a node's clock advances by `own_ms`.
 pub fn true_us(seen: &History, node: NodeId, own_ms: u64) -> u64 {
     let drift = seen.faults.iter().rev().find_map(|fault| match fault {
@@ -214,6 +227,8 @@ pub struct Asked {
     pub answered_us: u64,
     /// The answer. There is none if the client has crashed.
     pub answer: Option<Answer>,
+    /// The event of the request.
+    pub event: EventId,
 }
 
 /// All writes that clients were asked for.
@@ -235,7 +250,7 @@ pub fn writes(seen: &History) -> Vec<Asked> {
         let handled_us = awake_us(seen, client, at_us) - u64::from(crashes(seen, client, at_us..=at_us));
         let held_until_us = held_until_us(&holds, client, handled_us);
         let answered_us = end.map_or(seen.run.end_ms * 1_000, |end| end.at_us);
-        Some(Asked { client, value, token, at_us, held_until_us, answered_us, answer })
+        Some(Asked { client, value, token, at_us, held_until_us, answered_us, answer, event: noted.event })
     });
     asked.collect()
 }

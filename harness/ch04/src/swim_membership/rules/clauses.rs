@@ -10,7 +10,9 @@ use sim::{Fault, Lane};
 use super::super::contract::*;
 use super::super::scenarios::small::NODES;
 use super::super::world::{BOOTED_MS, FORMED_MS, Listing, NEVER};
+use super::super::{CRASH_IS_REMOVED, FEW_MESSAGES};
 use super::timeline::{Absence, History, OPEN, Timeline};
+use crate::traffic::{bursts, silence};
 
 /// The time before which a rule asks for nothing.
 #[derive(Clone, Copy)]
@@ -75,11 +77,12 @@ fn gap(
         contact(of)
     );
     let although = format!("although both were members, connected by contacts or earlier lists since {from_ms} ms");
-    let breach = |happened| Breach::new(happened, expected, line.told(by, of));
+    let breach = |happened| Breach::new(happened, expected, line.told(by, of, then.map_or(due_ms, |it| it.until_ms)));
     Some(match then.and_then(|listed| Some((listed.until_ms, listed.removed?))) {
         Some((at_ms, event)) => (at_ms, breach(format!("{by} removed {of} at {at_ms} ms, {although}")).at(event)),
         None => {
             let breach = breach(format!("{by} did not list {of} at {due_ms} ms, {although}"));
+            let breach = line.last_removal(by, of, due_ms).into_iter().fold(breach, Breach::because);
             (due_ms, overdue(breach, due_ms, by, format!("does not list {of}")))
         }
     })
@@ -127,12 +130,18 @@ fn ghost(
     let stopped = if absence.is_leave { "was asked to leave" } else { "crashed" };
     let although = format!("although {of} {stopped} at {} ms and had not come back", absence.from_ms);
     let expected = format!("{by} does not list {of} from {due_ms} ms on, {why}");
-    let breach = |happened| Breach::new(happened, expected, line.told(by, of));
+    let breach = |happened| {
+        Breach::new(happened, expected, line.told(by, of, due_ms.max(listed.from_ms))).because(absence.event)
+    };
     Some(if listed.from_ms > due_ms {
         let at_ms = listed.from_ms;
-        (at_ms, breach(format!("{by} added {of} to its list at {at_ms} ms, {although}")).at(listed.added))
+        let breach = breach(format!("{by} added {of} to its list at {at_ms} ms, {although}")).at(listed.added);
+        (at_ms, line.last_removal(by, of, at_ms).into_iter().fold(breach, Breach::because))
     } else {
         let breach = breach(format!("{by} still listed {of} at {due_ms} ms, {although}"));
+        // A node that is listed anew after its crash points to old news, and other promises are about that.
+        let is_never_removed = !absence.is_leave && listed.from_ms <= absence.from_ms;
+        let breach = if is_never_removed { breach.of_promise(CRASH_IS_REMOVED) } else { breach };
         (due_ms, overdue(breach, due_ms, by, format!("still lists {of}")))
     })
 }
@@ -162,12 +171,15 @@ pub fn nobody_is_removed_by_mistake(line: &Timeline<'_>) -> Verdict {
         }
         let truth = last.map_or_else(
             || "had never crashed or left".to_owned(),
-            |last| format!("was down only briefly, last from {} ms to {} ms", last.from_ms, last.until_ms),
+            |last| format!("was down only briefly, last from {} to {} ms", last.from_ms, last.until_ms),
         );
         let breach = Breach::new(
-            format!("{by} removed {of} at {at_ms} ms, although {of} {truth}"),
+            format!(
+                "{by} removed {of} at {at_ms} ms, although {of} {truth}; {}",
+                silence(line.seen, of, by, at_ms * 1_000 + 999)
+            ),
             format!("{of} stays listed: a few lost messages, one bad link or {AWAY_MS} ms of silence remove no member"),
-            line.told(by, of),
+            line.told(by, of, at_ms),
         );
         Some((at_ms, breach.at(event)))
     }))
@@ -184,7 +196,7 @@ pub fn leavers_answer(seen: &History) -> Verdict {
                 format!("`Left` within {FAREWELL_MS} ms, even if no other node answers"),
                 answer.map_or_else(|| "no output".to_owned(), |answer| format!("`Left` at {} ms", answer.at_ms())),
             );
-            return Err(overdue(breach, due_ms, node, "has not left yet".to_owned()));
+            return Err(overdue(breach.because(asked.event), due_ms, node, "has not left yet".to_owned()));
         }
     }
     Ok(())
@@ -273,8 +285,13 @@ pub fn messages_are_few(line: &Timeline<'_>, grace: Grace) -> Verdict {
             let breach = Breach::new(
                 format!("{node} sent {sent} messages from {from_ms} ms to {at_ms} ms, in a run with {nodes} nodes"),
                 format!("at most {MESSAGES_A_WINDOW} messages from each node within {WINDOW_MS} ms, answers included"),
-                format!("{sent} within {} ms", at_ms - from_ms),
-            );
+                format!(
+                    "{sent} messages within {} ms, sent {}",
+                    at_ms - from_ms,
+                    bursts(line.seen, node, from_ms * 1_000..=at_us)
+                ),
+            )
+            .of_promise(FEW_MESSAGES);
             return Err(overdue(breach, at_ms, node, "has sent too many messages".to_owned()));
         }
     }

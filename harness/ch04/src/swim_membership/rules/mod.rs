@@ -5,6 +5,7 @@ mod timeline;
 
 use explore::{Evidence, Verdict};
 
+use super::FEW_MESSAGES;
 use super::contract::{CRASH_MS, JOIN_MS, MOST_NODES, MOST_STOPS, SETTLE_MS};
 use super::world::NEVER;
 pub use clauses::Complete;
@@ -41,7 +42,7 @@ fn timeline<'a>(seen: &'a History, evidence: &mut Evidence) -> Timeline<'a> {
 
 /// The whole run has not taken too many messages.
 fn is_within_limits(seen: &History) -> Verdict {
-    seen.is_frugal().map_err(|breach| breach.by_fine_print("Limits"))
+    seen.is_frugal().map_err(|breach| breach.by_fine_print("Limits").of_promise(FEW_MESSAGES))
 }
 
 /// Judges a run whose members stop no faster than in a steady run. Shrinking can make them stop faster: if a request to

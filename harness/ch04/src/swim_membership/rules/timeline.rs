@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use harness::NodeId;
 use harness::processes::{self, Fact, TimedFact};
-use render::explain::list_in_words;
 use sim::EventId;
 
 use super::super::contract::JOIN_MS;
 use super::super::world::Listing;
+use crate::traffic::around;
 
 /// A recorded run.
 pub type History = processes::History<Listing>;
@@ -44,6 +44,8 @@ pub struct Absence {
     pub until_ms: u64,
     /// Whether the node was asked to leave. Otherwise it crashed.
     pub is_leave: bool,
+    /// The request to leave, or the crash.
+    pub event: EventId,
     /// The members that had been connected to the node for [`JOIN_MS`] when it stopped.
     pub close: Vec<NodeId>,
 }
@@ -92,16 +94,18 @@ impl<'a> Timeline<'a> {
         all.filter(|(by, of)| by != of).map(|(by, of)| (by, of, self.pair(by, of)))
     }
 
-    /// Describes all periods in which one node listed another.
-    pub fn told(&self, by: NodeId, of: NodeId) -> String {
-        let period = |Listed { from_ms, until_ms, .. }: &Listed| match *until_ms {
-            OPEN => format!("from {from_ms} ms to the end"),
-            _ => format!("from {from_ms} ms to {until_ms} ms"),
-        };
+    /// Describes the periods around this time in which one node listed another.
+    pub fn told(&self, by: NodeId, of: NodeId, at_ms: u64) -> String {
+        let period = |listed: &Listed| (listed.from_ms, Some(listed.until_ms).filter(|until_ms| *until_ms != OPEN));
         match &self.pair(by, of).listed.iter().map(period).collect::<Vec<_>>()[..] {
             [] => format!("{by} never listed {of}"),
-            periods => format!("{by} listed {of} {}", list_in_words(periods)),
+            periods => format!("{by} listed {of} {}", around(periods, at_ms)),
         }
+    }
+
+    /// The last event up to this time at which one node removed another.
+    pub fn last_removal(&self, by: NodeId, of: NodeId, at_ms: u64) -> Option<EventId> {
+        self.pair(by, of).listed.iter().rfind(|listed| listed.until_ms <= at_ms)?.removed
     }
 
     fn see(&mut self, noted: &TimedFact<Listing>) {
@@ -112,11 +116,11 @@ impl<'a> Timeline<'a> {
                 self.show(noted, list);
             }
             (Fact::Shows(list), Phase::Member) => self.show(noted, list),
-            (Fact::Asked(_), _) => self.enter(node, Phase::Leaving, at_ms),
-            (Fact::Told(_), Phase::Leaving) => self.enter(node, Phase::Left, at_ms),
+            (Fact::Asked(_), _) => self.enter(noted, Phase::Leaving),
+            (Fact::Told(_), Phase::Leaving) => self.enter(noted, Phase::Left),
             (Fact::Crashed, phase) => {
                 self.crashes_ms.extend((phase != Phase::Left).then_some(at_ms));
-                self.enter(node, Phase::Down, at_ms);
+                self.enter(noted, Phase::Down);
             }
             _ => {}
         }
@@ -132,13 +136,21 @@ impl<'a> Timeline<'a> {
     }
 
     /// Moves a node to a phase in which it is not a member.
-    fn enter(&mut self, node: NodeId, phase: Phase, at_ms: u64) {
+    fn enter(&mut self, noted: &TimedFact<Listing>, phase: Phase) {
+        let (node, at_ms, event) = (noted.node, noted.at_ms(), noted.event);
         if std::mem::replace(&mut self.phases[node.index()], phase) != Phase::Member {
             return;
         }
         let is_old = |(from_ms, until_ms): &(u64, u64)| from_ms + JOIN_MS <= at_ms && *until_ms == OPEN;
         let close = self.seen.nodes().filter(|by| self.pair(*by, node).connected.iter().any(is_old)).collect();
-        self.absences.push(Absence { node, from_ms: at_ms, until_ms: OPEN, is_leave: phase != Phase::Down, close });
+        self.absences.push(Absence {
+            node,
+            from_ms: at_ms,
+            until_ms: OPEN,
+            is_leave: phase != Phase::Down,
+            event,
+            close,
+        });
         for pair in &mut self.pairs[node.index()] {
             pair.knows = false;
             if let Some(last) = pair.listed.last_mut() {

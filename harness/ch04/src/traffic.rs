@@ -1,0 +1,51 @@
+//! Words for the stories of both exercises in which nodes watch each other.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+use harness::NodeId;
+use harness::processes::{History, Workload};
+use render::explain::{list_in_words, plural};
+
+/// For how long one node had sent nothing to another at this time.
+pub fn silence<X: Workload>(seen: &History<X>, from: NodeId, to: NodeId, at_us: u64) -> String {
+    match seen.sends.iter().rfind(|sends| (sends.from, sends.to) == (from, to) && sends.at_us <= at_us) {
+        Some(last) => format!("{from} had last sent to {to} {} ms before", (at_us - last.at_us) / 1_000),
+        None => format!("{from} had sent nothing to {to} yet"),
+    }
+}
+
+/// How the messages that a node sent in a period were spread: "at 14 moments, up to 6 at once".
+pub fn bursts<X: Workload>(seen: &History<X>, node: NodeId, during_us: RangeInclusive<u64>) -> String {
+    let mut moments = BTreeMap::new();
+    for sends in seen.sends.iter().filter(|sends| sends.from == node && during_us.contains(&sends.at_us)) {
+        *moments.entry(sends.at_us).or_insert(0) += sends.count;
+    }
+    let most = moments.values().max().unwrap_or(&0);
+    format!("at {}, up to {most} at once", plural(moments.len() as u64, "moment"))
+}
+
+/// The two periods around a time, and how many others there are. A period without an end lasts to the end of the run.
+pub fn around(periods_ms: &[(u64, Option<u64>)], at_ms: u64) -> String {
+    let begun = periods_ms.partition_point(|(from_ms, _)| *from_ms < at_ms);
+    let first = begun.saturating_sub(1).min(periods_ms.len().saturating_sub(2));
+    let told = periods_ms[first..].iter().take(2).map(|(from_ms, until_ms)| match until_ms {
+        Some(until_ms) => format!("from {from_ms} ms to {until_ms} ms"),
+        None => format!("from {from_ms} ms to the end"),
+    });
+    let others = (periods_ms.len() > 2).then(|| plural(periods_ms.len() as u64 - 2, "other time"));
+    list_in_words(&told.chain(others).collect::<Vec<_>>())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_periods_around_a_time_are_spelled_out() {
+        let periods = [(1, Some(2)), (3, Some(4)), (7, None)];
+        assert_eq!(around(&periods[..1], 9), "from 1 ms to 2 ms");
+        assert_eq!(around(&periods, 0), "from 1 ms to 2 ms, from 3 ms to 4 ms and 1 other time");
+        assert_eq!(around(&periods, 9), "from 3 ms to 4 ms, from 7 ms to the end and 1 other time");
+    }
+}

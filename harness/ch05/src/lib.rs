@@ -1,5 +1,8 @@
 //! Chapter 5: replication and consistency. Several replicas that look like one, and how to know whether they do.
 
+#[cfg(any(feature = "dynamo_quorum", feature = "quorum_register"))]
+mod load;
+
 // exercises: begin (`cargo xtask stubs` writes this list)
 #[cfg(feature = "dynamo_quorum")]
 pub mod dynamo_quorum;

@@ -54,6 +54,10 @@ impl Workload for Storing {
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
 
+    fn values(ask: &mut Ask) -> Vec<&mut u64> {
+        ask.value.iter_mut().collect()
+    }
+
     fn configs(schedule: &Schedule<Storing>) -> Vec<Config> {
         vec![Config { homes: schedule.setup.extra.homes.clone() }; schedule.setup.nodes]
     }

@@ -46,6 +46,9 @@ fn with(ask: Ask) -> Exercise {
     Exercise::new("ch05", "linearizability", table(ask))
 }
 
+/// The promise that a wrong order breaks, whichever check finds it.
+const ORDER_EXPLAINS: &str = "the_order_that_is_shown_explains_the_history";
+
 /// Every promise, with its rule, its evidence and its scenarios.
 ///
 /// The `numbered` scenarios share indices like the arms of a `match`. Tokens contain those, so they never change.
@@ -107,7 +110,7 @@ fn table(ask: Ask) -> Vec<Check> {
             .random("repeated", 295.., scenarios::repeated)
             .check(),
 
-        property("the_order_that_is_shown_explains_the_history", ask, is_proven, &[SHOWN])
+        property(ORDER_EXPLAINS, ask, is_proven, &[SHOWN])
             .numbered(56)
             .scripted("shortest", 0..6, |index| linearizable(index, index as usize / 2))
             .random("any", 6.., |index| linearizable(index, MOST_IF_WIDE))

@@ -5,9 +5,11 @@ use harness::NodeId;
 use harness::processes::linearizable::{Open, take};
 use harness::processes::{self, Fact, Rule, Seen};
 use render::explain::{plural, thousands};
+use sim::Lane;
 
 use super::contract::{Answer, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S, Outcome, PROMPT_MS};
 use super::world::{Registering, budget};
+use crate::load::load;
 
 pub const READ: &str = "a read returns what was written";
 pub const OVERLAPPING: &str = "two requests are in progress at once";
@@ -40,15 +42,15 @@ pub fn answered_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
         if end.is_some_and(|end| end.at_ms() <= due_ms) {
             continue;
         }
-        let actual = end.map_or("no answer".to_owned(), |end| format!("no answer until {} ms", thousands(end.at_ms())));
-        let (asked_ms, from_ms, due_ms) = (thousands(asked.at_ms()), thousands(from_ms), thousands(due_ms));
+        let late = end.map_or("no answer".to_owned(), |end| format!("no answer until {} ms", thousands(end.at_ms())));
+        let [asked_ms, from_ms, by_ms, within_ms] = [asked.at_ms(), from_ms, due_ms, PROMPT_MS].map(thousands);
         let breach = Breach::new(
-            format!("{node} {request} at {asked_ms} ms, and does not answer in time"),
-            format!("an answer by {due_ms} ms: from {from_ms} ms on it can work with a majority"),
-            actual,
+            format!("{node} {request} at {asked_ms} ms, and has not answered by {by_ms} ms"),
+            format!("an answer within {within_ms} ms from {from_ms} ms: from then on it can work with a majority"),
+            format!("{late}; {}", load(seen, place, |request, answer| request.id == answer.id)),
         );
-        let breach = breach.because(asked.event);
-        return Err(if let Some(end) = end { breach.at(end.event) } else { seen.missing(breach, node, "no answer") });
+        let words = format!("no answer to {:?}", request.id);
+        return Err(breach.because(asked.event).noted(due_ms, Lane(node.index() as u16), words));
     }
     Ok(())
 }
@@ -82,15 +84,16 @@ pub fn cheap(seen: &History, evidence: &mut Evidence) -> Verdict {
     let waits = count(seen, evidence);
     let (mut sends, mut sent) = (seen.sends.iter().peekable(), 0);
     (1..=seen.run.end_ms.div_ceil(1_000)).try_for_each(|second| {
-        let until_us = 1_000_000 * second;
+        let (until_us, before) = (1_000_000 * second, sent);
         while let Some(next) = sends.next_if(|sends| sends.at_us < until_us) {
             sent += next.count;
         }
-        fits(seen.run.nodes as u64, &waits, sent, until_us.min(1_000 * seen.run.end_ms))
+        fits(seen.run.nodes as u64, &waits, sent, sent - before, until_us.min(1_000 * seen.run.end_ms))
     })
 }
 
-fn fits(nodes: u64, waits: &[(u64, u64)], sent: u64, until_us: u64) -> Verdict {
+/// Checks the budget up to `until_us`. `lately` of the messages were sent in the last second that had begun by then.
+fn fits(nodes: u64, waits: &[(u64, u64)], sent: u64, lately: u64, until_us: u64) -> Verdict {
     let asked = waits.iter().filter(|(from_us, _)| *from_us < until_us);
     let requests = asked.clone().count() as u64;
     let waited_ms = asked.map(|(from_us, end_us)| end_us.min(&until_us) - from_us).sum::<u64>() / 1_000;
@@ -99,6 +102,8 @@ fn fits(nodes: u64, waits: &[(u64, u64)], sent: u64, until_us: u64) -> Verdict {
     if sent <= most {
         return Ok(());
     }
+    let last_us = until_us.saturating_sub(1) / 1_000_000 * 1_000_000;
+    let open = waits.iter().filter(|(from_us, end_us)| *from_us < until_us && *end_us >= last_us).count() as u64;
     let (sent, requests, most) = (plural(sent, "message"), plural(requests, "request"), plural(most, "message"));
     Err(Breach::new(
         format!(
@@ -107,13 +112,20 @@ fn fits(nodes: u64, waits: &[(u64, u64)], sent: u64, until_us: u64) -> Verdict {
             thousands(waited_ms)
         ),
         format!(
-            "at most {most}: {MESSAGES_PER_REQUEST} × {others} for each request, {MESSAGES_PER_WAITING_S} × {others} \
-             per second for each waiting request, and {MESSAGES_PER_S} × {nodes} × {others} per second in the \
-             background"
+            "at most {most}: {} for each request + {} a second of waiting + {} a second",
+            MESSAGES_PER_REQUEST * others,
+            MESSAGES_PER_WAITING_S * others,
+            MESSAGES_PER_S * nodes * others
         ),
-        sent,
+        format!(
+            "{sent}, {} of them since {} ms, with {} open in that time",
+            thousands(lately),
+            thousands(last_us / 1_000),
+            plural(open, "request")
+        ),
     )
-    .by_fine_print("Messages"))
+    .by_fine_print("Messages")
+    .noted(until_ms, Lane::WORLD, "too many messages"))
 }
 
 /// Every answer belongs to a request to its node, is of that request's kind, and is the first answer to it.

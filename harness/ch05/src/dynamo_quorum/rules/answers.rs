@@ -88,10 +88,8 @@ impl Rule<Storing> for Concurrent {
         let Fact::Told(Answer { outcome: Outcome::Found { values, .. }, .. }) = fact else { return Ok(()) };
         let Some((old, new)) = self.0.keys[&key].replaced(values) else { return Ok(()) };
         Err(Breach::new(
-            format!(
-                "the get {id:?} of key {key} at {node} returned both {old} and {new}, although {new} replaces {old}"
-            ),
-            format!("not {old} beside {new}: the put of {new} came after a get that covered {old}"),
+            format!("the get {id:?} of key {key} at {node} returned {old} beside {new}, which replaces it"),
+            format!("not {old}: the put of {new} came after a get that covered it"),
             listed(values),
         ))
     }

@@ -147,12 +147,13 @@ impl<'a> Ledger<'a> {
             }
             if get.context_bytes > most {
                 let bytes = plural(get.context_bytes as u64, "byte");
+                let puts = self.puts.iter().filter(|put| put.key == get.key && put.asked_us < get.asked_us).count();
                 let breach = Breach::new(
                     format!("{}, with a context of {bytes}", self.words(get)),
                     format!(
                         "at most {most} bytes for a settled get: {CONTEXT_BYTES_PER_NODE} for each of {nodes} nodes"
                     ),
-                    bytes,
+                    format!("{bytes}, after {} of the key", plural(puts as u64, "put")),
                 )
                 .by_fine_print("Settled");
                 return Err(breach.at(get.answered.event));

@@ -9,10 +9,11 @@ use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{self, Fact};
 use render::explain::{plural, thousands};
-use sim::Fault;
+use sim::{Fault, Lane};
 
 use super::contract::{DISK_BYTES, DISK_BYTES_PER_KEY, Operation, Outcome, PROMPT_MS, REPAIR_MS};
 use super::world::Storing;
+use crate::load::load;
 use answers::Concurrent;
 use ledger::Ledger;
 
@@ -108,16 +109,16 @@ pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
             evidence.count_many(AWAY, (answer.is_some() && is_away).into());
             continue;
         }
-        let [asked_ms, from_ms, due_ms] = [asked.at_ms(), from_ms, due_ms].map(thousands);
+        let late = answer.map_or("no answer".to_owned(), |end| format!("an answer at {} ms", thousands(end.at_ms())));
+        let load = load(seen, place, |request, answer| request.id == answer.id);
+        let [asked_ms, from_ms, by_ms] = [asked.at_ms(), from_ms, due_ms].map(thousands);
         let breach = Breach::new(
-            format!("{node} {request} at {asked_ms} ms, and has not answered by {due_ms} ms"),
+            format!("{node} {request} at {asked_ms} ms, and has not answered by {by_ms} ms"),
             format!("an answer within {PROMPT_MS} ms from {from_ms} ms: it can work with {other}"),
-            answer.map_or("no answer".to_owned(), |end| format!("an answer at {} ms", thousands(end.at_ms()))),
+            format!("{late}; {load}"),
         );
-        return Err(match answer {
-            Some(end) => breach.at(end.event).because(asked.event),
-            None => seen.missing(breach, node, format!("no answer to {:?}", request.id)).because(asked.event),
-        });
+        let words = format!("no answer to {:?}", request.id);
+        return Err(breach.because(asked.event).noted(due_ms, Lane(node.index() as u16), words));
     }
     Ok(())
 }
@@ -135,8 +136,11 @@ pub fn handed_over(seen: &History, evidence: &mut Evidence) -> Verdict {
                 "{node} is not a home of any key that was put, but has {bytes} on its disk {ms} ms after the last \
                  fault and the last request"
             ),
-            format!("at most {most} bytes: {DISK_BYTES}, and {DISK_BYTES_PER_KEY} for each key"),
-            &bytes,
+            format!(
+                "at most {most} bytes: {DISK_BYTES} + {DISK_BYTES_PER_KEY} × {}",
+                plural(homes.len() as u64, "key")
+            ),
+            format!("{bytes}, {} of them in the names of values and logs", seen.names[node.index()]),
         )
         .by_fine_print("The disk");
         return Err(seen.missing(breach, node, format!("still has {bytes} on its disk")));

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use explore::{Breach, Evidence};
 use render::explain::{plural, thousands};
 
+use super::ORDER_EXPLAINS;
 use super::contract::{LEAST_STEPS, Operation, Verdict};
 use super::world::history::{Case, History};
 use super::world::{Ask, Question, Said};
@@ -70,7 +71,11 @@ fn out_of_steps(history: &History, taken: u64) -> Breach {
     let (operations, width) = (history.0.len() as u64, history.width());
     Breach::new(
         format!("the checker gave up on {}, {width} of them at once", plural(operations, "operation")),
-        format!("a verdict within {} steps", thousands(most_steps(history))),
+        format!(
+            "a verdict within {} steps: 2 × {operations} × {width} × 2^{width}, but at least {}",
+            thousands(most_steps(history)),
+            thousands(LEAST_STEPS)
+        ),
         format!("none, after {}", plural(taken, "step")),
     )
     .by_fine_print("Steps")
@@ -86,7 +91,8 @@ fn proven(history: &History, said: &Said, evidence: &mut Evidence) -> Result<(),
             format!("the order that was shown does not explain the history: {flaw}"),
             format!("an order such as {}", told(&history.0, &right)),
             told(&history.0, order),
-        ));
+        )
+        .of_promise(ORDER_EXPLAINS));
     }
     paid_for(history, said)?;
     evidence.count(ACCEPTED);
@@ -134,7 +140,11 @@ fn does_not_guess(ask: &Ask, history: &History, right: &Said, few: u64) -> Resul
         },
         _ => return Ok(()),
     };
-    let what = format!("with only {}, the checker returned a wrong verdict", plural(few, "step"));
+    let what = format!(
+        "with a limit of {}, the checker returned a wrong verdict; with enough steps it takes {}",
+        plural(few, "step"),
+        thousands(right.taken)
+    );
     Err(Breach::new(what, "`OutOfSteps`, or the right verdict", guess))
 }
 

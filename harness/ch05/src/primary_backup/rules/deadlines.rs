@@ -1,10 +1,11 @@
 //! The deadlines of a stable view.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use explore::{Breach, Verdict};
 use harness::processes::{Fact, History, TimedFact};
-use render::explain::thousands;
+use render::explain::{plural, thousands};
 use sim::{EventId, Fault, Lane};
 use store::{Request, RequestId};
 
@@ -69,7 +70,7 @@ impl<'a> Deadlines<'a> {
     }
 
     /// Checks that no deadline lies before this time.
-    fn hold_at(&self, now_us: u64) -> Verdict {
+    fn hold_at(&self, seen: &History<Replicating>, now_us: u64) -> Verdict {
         let Some((view, heard_us, heard)) = self.stable else { return Ok(()) };
         let (primary, lane) = (view.primary, Lane(view.primary.index() as u16));
         // The beginning of the first stretch without faults that is long enough.
@@ -82,7 +83,8 @@ impl<'a> Deadlines<'a> {
             let happened =
                 format!("{view} is stable from {since_ms} ms on, and {primary} is not ready {READY_MS} ms later");
             let expected = format!("`ready` returns `Some({})` within {READY_MS} ms", view.number);
-            let breach = Breach::new(happened, expected, "not ready").because(heard);
+            let actual = format!("not ready{}", traffic(seen, view, since_us..=due_us));
+            let breach = Breach::new(happened, expected, actual).because(heard);
             return Err(breach.at_the_end(due_us, lane, "is not ready"));
         }
         let Some((asked, request, since_us)) = self.waiting.first() else { return Ok(()) };
@@ -97,8 +99,20 @@ impl<'a> Deadlines<'a> {
         );
         let expected = format!("an answer within {ANSWER_MS} ms, once the view has been stable for {READY_MS} ms");
         let words = format!("has not answered {:?}", request.id);
-        Err(Breach::new(happened, expected, "no answer in time").because(asked.event).at_the_end(due_us, lane, words))
+        let actual = format!("no answer{}", traffic(seen, view, asked.at_us..=due_us));
+        Err(Breach::new(happened, expected, actual).because(asked.event).at_the_end(due_us, lane, words))
     }
+}
+
+/// What the primary and its backup sent each other in a period, as the end of a sentence. It shows who is silent.
+fn traffic(seen: &History<Replicating>, View { primary, backup, .. }: View, during_us: RangeInclusive<u64>) -> String {
+    let Some(backup) = backup else { return String::new() };
+    let [there, back] = [(primary, backup), (backup, primary)].map(|link| {
+        let sends =
+            seen.sends.iter().filter(|sends| (sends.from, sends.to) == link && during_us.contains(&sends.at_us));
+        plural(sends.map(|sends| sends.count).sum(), "message")
+    });
+    format!("; in that time {primary} sent {there} to {backup}, and {backup} sent {back} to {primary}")
 }
 
 /// Checks that every stable view is ready and answers in time. Returns the view of each answer that had a deadline.
@@ -107,9 +121,9 @@ pub fn in_time(seen: &History<Replicating>) -> Result<Vec<View>, Breach> {
     faults_us.sort_unstable();
     let mut deadlines = Deadlines { faults_us, ..Deadlines::default() };
     for noted in &seen.facts {
-        deadlines.hold_at(noted.at_us)?;
+        deadlines.hold_at(seen, noted.at_us)?;
         deadlines.see(noted);
     }
-    deadlines.hold_at(seen.run.end_ms * 1_000)?;
+    deadlines.hold_at(seen, seen.run.end_ms * 1_000)?;
     Ok(deadlines.met)
 }

@@ -10,6 +10,7 @@ use harness::processes::linearizable::Linearizable;
 use harness::processes::{self, Fact, Rule, Seen};
 use store::{Operation, Request, RequestId};
 
+use super::ANY_HISTORY;
 use super::contract::{Answer, Input, Outcome};
 use super::world::{Replicating, ViewService};
 
@@ -31,7 +32,10 @@ pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// The answers are right, and come in time.
 pub fn serves(seen: &History, evidence: &mut Evidence) -> Verdict {
-    linearizable(seen, evidence)?;
+    count(seen, evidence);
+    seen.keeps(Fitting::default())?;
+    // The promises with this rule are about time, so a wrong answer gets another title.
+    seen.is_linearizable().map_err(|breach| breach.of_promise(ANY_HISTORY))?;
     for view in deadlines::in_time(seen)? {
         evidence.count(if view.backup.is_some() { PAIRED } else { ALONE });
     }

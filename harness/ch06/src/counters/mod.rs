@@ -25,7 +25,7 @@ use crate::joins::DIFFERENT;
 use crate::remote;
 use crate::replicas::Seen;
 use crate::replicas::pairs::{last_changes, old_replies};
-use crate::replicas::promises::{ALONE, AnswersAlone, IDLE, answers_alone, is_answered, judged};
+use crate::replicas::promises::{ALONE, ANSWERS, AnswersAlone, IDLE, answers_alone, is_answered, judged};
 use crate::replicas::schedules::{late_crash, long_partition, slow_trouble};
 use crate::replicas::small::values;
 
@@ -64,7 +64,6 @@ fn with(plays: [Play; 2], nodes: Nodes<Counting>) -> Exercise {
 }
 
 // The checks under which scenarios of other promises count.
-const ANSWERS: &str = "a_node_answers_alone";
 const CRASHES: &str = "a_crash_loses_nothing";
 const LIMITS: &str = "every_promise_holds_at_the_limits";
 
@@ -116,7 +115,7 @@ fn table([growing, both]: [Play; 2], nodes: Nodes<Counting>) -> (Vec<Check>, Vec
             .search("crashes", look(nodes, small::crashes, AnswersAlone::default)).under(CRASHES)
             .played_by(|seen, _| is_answered(seen)),
 
-        promise("a_value_is_possible", is_possible, &[READ, DUPLICATED])
+        promise(rules::POSSIBLE, is_possible, &[READ, DUPLICATED])
             .random("cut_off", runs(3), network::cut_off).under(ANSWERS)
             .numbered(3)
             .random("slow_trouble", [1], |draw| slow_trouble(draw, change))
@@ -124,7 +123,7 @@ fn table([growing, both]: [Play; 2], nodes: Nodes<Counting>) -> (Vec<Check>, Vec
             .search("late", values::<_, Possible>(nodes, small::late))
             .played_by(|seen, _| judged::<_, Possible>(&Seen::of(seen))),
 
-        promise("all_nodes_agree_in_the_end", all_agree, &[AGREED, LOST, DUPLICATED, CUT_OFF])
+        promise(rules::AGREE, all_agree, &[AGREED, LOST, DUPLICATED, CUT_OFF])
             .numbered(27)
             .scripted("overtaken", [4, 8, 9, 10], |draw| network::overtaken(draw, 0, false))
             .random("long_partition", [12], |draw| long_partition(draw, change))

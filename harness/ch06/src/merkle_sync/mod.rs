@@ -66,13 +66,13 @@ fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
     let turn = |place: u64, round: u64| when(move |index| index % round == place);
     let allowed = Allowed { delay_ms: LATE_MS, pause_ms: 0, ..Allowed::within(LONGEST_MS) };
     vec![
-        promise("a_replica_answers_alone", rules::answers_alone, &[ANSWERED])
+        promise(rules::ALONE, rules::answers_alone, &[ANSWERED])
             .random("rewrites", runs(6), of(scenarios::rewrites))
             .numbered(8)
             .random("anything", 0.., of(scenarios::anything)).under(CRASHES)
             .played(),
 
-        promise("a_replica_never_goes_back", rules::sound, &[LEARNT, DUPLICATED])
+        promise(rules::NEVER_BACK, rules::sound, &[LEARNT, DUPLICATED])
             .random("old_messages", runs(16), without_crashes(scenarios::old_messages))
             .numbered(16)
             .random("old_messages_and_crashes", 0.., of(scenarios::old_messages)).under(CRASHES)
@@ -95,7 +95,7 @@ fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
             .extremes(&allowed, Counts::USUAL).under(LIMITS)
             .played_by(rules::safe_after_a_crash),
 
-        promise("all_agree_in_the_end", rules::agree, &[REPAIRED, CUT_OFF])
+        promise(rules::AGREE, rules::agree, &[REPAIRED, CUT_OFF])
             .numbered(194)
             .scripted("recurring_faults", 188.., of(|index, it| scenarios::recurring_faults(index - 188, it)))
                 .under(LIMITS)
@@ -130,7 +130,7 @@ fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
             .scripted("recurring_faults", 12.., of(|index, it| scenarios::idle_after_recurring_faults(index - 12, it)))
                 .under(LIMITS),
 
-        promise("a_read_shows_what_was_written", rules::sound, &[ANSWERED])
+        promise(rules::SHOWS, rules::sound, &[ANSWERED])
             .random("rewrites", runs(9), of(scenarios::rewrites)),
 
         gathered(CRASHES, &[REPAIRED, RESTARTED, LOST]),

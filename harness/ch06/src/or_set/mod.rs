@@ -24,7 +24,7 @@ use sim::Local;
 use crate::joins::DIFFERENT;
 use crate::remote;
 use crate::replicas::pairs::{self, last_changes, old_replies};
-use crate::replicas::promises::{ALONE, AnswersAlone, IDLE, answers_alone, is_answered};
+use crate::replicas::promises::{ALONE, ANSWERS, AnswersAlone, IDLE, answers_alone, is_answered};
 use crate::replicas::schedules::{late_crash, long_partition, one_crash_after_another, slow_trouble};
 use crate::replicas::small::values;
 use crate::replicas::{Ask, WATCH_MS, mixed};
@@ -94,7 +94,7 @@ fn table(play: Play, nodes: Nodes<Listing>) -> (Vec<Check>, Vec<Spec<Clients<Lis
         law("joining_keeps_its_three_laws", laws::joins_and_compares, &[DIFFERENT]),
     ];
     let promises = vec![
-        promise("a_node_answers_alone", answers_alone, &[ALONE])
+        promise(ANSWERS, answers_alone, &[ALONE])
             .random("any_network", runs(3), |draw| mixed::without_crashes(draw, &CHANGES))
             .numbered(3)
             .random("any_faults", 0.., scripted::any_faults).under(CRASH)

@@ -123,6 +123,8 @@ pub struct Change<C, V> {
     pub node: NodeId,
     pub what: C,
     pub at_ms: u64,
+    /// The event of the request.
+    pub at: EventId,
     pub done: bool,
     /// The value that its node had shown last since its latest boot.
     pub saw: Option<Rc<V>>,
@@ -173,7 +175,7 @@ impl<C, V: Clone> Known<C, V> {
             Fact::Asked(request) => {
                 if let (number, Some(what)) = X::wanted(request) {
                     let saw = self.shown.get(&node).cloned();
-                    self.changes.insert(number, Change { node, what, at_ms, done: false, saw });
+                    self.changes.insert(number, Change { node, what, at_ms, at, done: false, saw });
                 }
             }
             Fact::Told(answer) => match X::said(answer) {

@@ -7,9 +7,12 @@ use std::hash::Hash;
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, History, Rule, Sends, TimedFact};
-use sim::Fault;
+use sim::{Fault, Lane};
 
 use super::{AGREED_MS, IDLE_PER_S, Past, Read, Replicated, Seen, WATCH_MS};
+
+/// The promise that a missing or needless answer breaks, whichever check has found it.
+pub const ANSWERS: &str = "a_node_answers_alone";
 
 pub const ALONE: &str = "a node gets a request during a partition";
 pub const IDLE: &str = "all changes are made and there is time to fall silent";
@@ -93,7 +96,9 @@ pub fn is_answered<X: Replicated>(seen: &History<X>) -> Verdict {
                 }) else {
                     let happened =
                         format!("{node} answered `{answer}`, which matches no request that it had just received");
-                    return Err(Breach::new(happened, EXPECTED, answer.to_string()).at(noted.event));
+                    return Err(Breach::new(happened, EXPECTED, answer.to_string())
+                        .at(noted.event)
+                        .of_promise(ANSWERS));
                 };
                 open.remove(index);
             }
@@ -103,7 +108,7 @@ pub fn is_answered<X: Replicated>(seen: &History<X>) -> Verdict {
     }
     let Some((asked, request)) = open.first() else { return Ok(()) };
     let happened = format!("{} was asked `{request}` and gave no answer before its handler ended", asked.node);
-    Err(Breach::new(happened, EXPECTED, "none").at(asked.event))
+    Err(Breach::new(happened, EXPECTED, "none").at(asked.event).of_promise(ANSWERS))
 }
 
 /// The request that each node must answer before it gets another: the request's number, and whether it is a read.
@@ -164,15 +169,18 @@ pub fn falls_silent<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -
         for ((from, to), times_us) in &idle {
             let within =
                 |(index, at_us): (usize, u64)| times_us.partition_point(|it| *it < at_us + seconds * 1_000_000) - index;
-            let messages = times_us.iter().copied().enumerate().map(within).max().unwrap_or(0) as u64;
+            let periods = times_us.iter().copied().enumerate().map(|first| (within(first), first.0));
+            let Some((messages, first)) = periods.rev().max_by_key(|(messages, _)| *messages) else { continue };
             // A node that gossips and replies at exactly the allowed rate is right. But delays vary, so one message of
             // each kind may slip into a period.
-            if messages > most + 2 {
-                return Err(Breach::new(
+            if messages as u64 > most + 2 {
+                let (from_ms, until_ms) = (times_us[first] / 1_000, times_us[first + messages - 1].div_ceil(1_000));
+                let breach = Breach::new(
                     format!("{from} sent {to} {messages} messages in {seconds} s while there was nothing to say"),
                     format!("at most {IDLE_PER_S} a second from each node to each other node, so {most} in all"),
-                    messages.to_string(),
-                ));
+                    format!("{messages} messages from {from_ms} ms to {until_ms} ms"),
+                );
+                return Err(breach.noted(until_ms, Lane(from.index() as u16), format!("has sent {to} too much")));
             }
         }
     }

@@ -71,12 +71,12 @@ impl<C, V: Clone, J> Values<C, V, J> {
         Past { changes: &self.known.changes, faults: None, nodes: 0 }
     }
 
-    fn take<X>(&mut self, at_ms: u64, node: NodeId, fact: &Fact<X>) -> Verdict
+    fn take<X>(&mut self, at_ms: u64, at: EventId, node: NodeId, fact: &Fact<X>) -> Verdict
     where
         X: Replicated<Change = C, Value = V>,
         J: Judged<X>,
     {
-        let read = self.known.take(at_ms, EventId(0), node, fact);
+        let read = self.known.take(at_ms, at, node, fact);
         read.map_or(Ok(()), |read| J::now(&self.past(), &read))
     }
 }
@@ -84,7 +84,7 @@ impl<C, V: Clone, J> Values<C, V, J> {
 impl<X: Replicated, J: Judged<X>> Rule<X> for Values<X::Change, X::Value, J> {
     /// Changes are identified by their order instead of their time.
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
-        self.take(self.known.changes.len() as u64, node, fact)
+        self.take(self.known.changes.len() as u64, EventId(0), node, fact)
     }
 
     fn settled(&self) -> Verdict {
@@ -92,10 +92,10 @@ impl<X: Replicated, J: Judged<X>> Rule<X> for Values<X::Change, X::Value, J> {
         J::in_the_end(&self.past(), &self.known.shown.iter().map(read).collect::<Vec<_>>())
     }
 
-    /// Judges the run again with the real times, for the explanation.
+    /// Judges the run again with the real times and events, for the explanation.
     fn explain(breach: Breach, seen: &[Seen<'_, X>]) -> Breach {
         let mut again = Self::default();
-        let went = seen.iter().try_for_each(|seen| again.take(seen.at_us / 1_000, seen.node, seen.fact));
+        let went = seen.iter().try_for_each(|seen| again.take(seen.at_us / 1_000, seen.event, seen.node, seen.fact));
         match went.and_then(|()| again.settled()) {
             Err(told) => Breach { focus: breach.focus, ..told },
             Ok(()) => breach,

@@ -64,7 +64,7 @@ const LIMITS: &str = "every_promise_holds_at_the_limits";
 fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
     let promise = promise::<Clients<Editing>>;
     vec![
-        promise("an_edit_shows_at_once", keeps::<EDITS>, &[ANSWERED])
+        promise(rules::AT_ONCE, keeps::<EDITS>, &[ANSWERED])
             .random("no_faults", runs(20), |draw| calm::edits(draw, 12))
             .scripted("special_characters", runs(1), calm::special_characters)
             .numbered(24)
@@ -72,7 +72,7 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
             .random("bad_network", 0.., |draw| edits(draw, false)).under(BAD_NETWORK)
             .played(),
 
-        promise("no_character_is_lost_or_comes_back", keeps::<CHARACTERS>, &[MERGED])
+        promise(rules::NONE_LOST, keeps::<CHARACTERS>, &[MERGED])
             .scripted("taking_turns", runs(3), calm::taking_turns)
             .random("no_faults", runs(16), |draw| calm::edits(draw, 25))
             .numbered(16)
@@ -80,7 +80,7 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
             .random("bad_network", 0.., |draw| edits(draw, false)).under(BAD_NETWORK)
             .played(),
 
-        promise("characters_keep_their_order", keeps::<ORDER>, &[MERGED])
+        promise(rules::IN_ORDER, keeps::<ORDER>, &[MERGED])
             .random("no_faults", runs(16), |draw| calm::edits(draw, 30))
             .random("all_at_once", runs(16), calm::all_at_once)
             .scripted("long_words", runs(1), calm::long_words)
@@ -90,7 +90,7 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
             .under(BAD_NETWORK)
             .played(),
 
-        promise("words_are_not_mixed", keeps::<WORDS>, &[MERGED])
+        promise(rules::NOT_MIXED, keeps::<WORDS>, &[MERGED])
             .random("no_faults", runs(12), calm::words)
             .numbered(30)
             .random("most_edits", when(|index| index % 10 == 9), |draw| words(draw, true)).under(LIMITS)
@@ -106,7 +106,7 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
             .search("crashes", look(nodes, small::crashes, small::rule::<ORDER, 2>))
             .played_by(survives_in_play),
 
-        promise("all_texts_grow_together", agrees::<ORDER>, &[MERGED, LOST, CUT_OFF])
+        promise(rules::TOGETHER, agrees::<ORDER>, &[MERGED, LOST, CUT_OFF])
             .scripted("lasting_faults", runs(2), lasting)
             .numbered(156)
             .random("any_faults", when(|index| index % 156 < 72), anything).under(AFTER_CRASHES)

@@ -156,6 +156,7 @@ impl Workload for Editing {
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
     const WEIGHS_MESSAGES: bool = true;
+    const FEWER_NODES: &[usize] = &[2, 3, 4];
 
     fn configs(schedule: &Schedule<Self>) -> Vec<()> {
         vec![(); schedule.setup.nodes]

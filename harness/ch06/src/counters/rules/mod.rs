@@ -5,17 +5,21 @@ pub mod laws;
 use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
-use harness::processes;
-use sim::Fault;
+use harness::processes::{self, Fact};
+use sim::{Fault, Lane};
 
 use super::world::{By, Counting};
-use crate::replicas::promises::{Judged, all_show_the_same, answered_and_judged, falls_silent};
+use crate::replicas::promises::{Judged, all_show_the_same, answered_and_judged, falls_silent, judged};
 use crate::replicas::{self, AGREED_MS, Change};
 
 type History = processes::History<Counting>;
 type Seen<'a> = replicas::Seen<'a, Counting>;
 type Read = replicas::Read<i64>;
 type Past<'a> = replicas::Past<'a, By, i64>;
+
+// The promises that a breach names, whichever check has found it.
+pub const POSSIBLE: &str = "a_value_is_possible";
+pub const AGREE: &str = "all_nodes_agree_in_the_end";
 
 pub const READ: &str = "a value is read while changes are still spreading";
 pub const AGREED: &str = "changes at two nodes are answered as done, and all nodes are read at the end";
@@ -48,6 +52,20 @@ fn listed(changes: &[i64]) -> String {
     if changes.len() > MOST { format!("{first} and {} more", changes.len() - MOST) } else { first }
 }
 
+/// The breach of a value that should have been about `sum`. It says how far off the value is, and points to one of
+/// these changes: the last that is as large as the difference, or else the last of all.
+fn wrong<'a>(
+    (happened, expected): (String, String),
+    read: &Read,
+    sum: i64,
+    changes: impl Iterator<Item = &'a Change<By, i64>>,
+) -> Breach {
+    let (off, side) = (read.value.abs_diff(sum), if read.value < sum { "less" } else { "more" });
+    let breach = Breach::new(happened, expected, format!("{}, which is {off} {side} than {sum}", read.value));
+    let suspect = changes.max_by_key(|change| (change.what.0.unsigned_abs() == off, change.at_ms));
+    suspect.into_iter().fold(breach.at(read.at), |breach, change| breach.because(change.at))
+}
+
 /// A value includes every change that this node has done, and possibly some of the other changes.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Possible;
@@ -65,7 +83,7 @@ impl Judged<Counting> for Possible {
             format!("{own}, the sum of its own changes, plus any of these others, each once: {}", listed(&rest))
         };
         let happened = format!("{} answered {} at {} ms", read.node, read.value, read.at_ms);
-        Err(Breach::new(happened, expected, read.value.to_string()).at(read.at))
+        Err(wrong((happened, expected), read, own, read.done.iter().map(|number| &past.changes[number])))
     }
 }
 
@@ -122,12 +140,15 @@ fn is_exact(past: &Past<'_>, read: &Read) -> Verdict {
         0 => String::new(),
         _ => format!("; it may or may not include the unanswered changes: {}", listed(&open)),
     };
-    Err(Breach::new(
-        format!("{} s after the last fault {} answered {}", AGREED_MS / 1000, read.node, read.value),
-        format!("{done}: the sum of all changes that were answered as done{maybe}"),
-        read.value.to_string(),
-    )
-    .at(read.at))
+    let happened = format!("{} s after the last fault {} answered {}", AGREED_MS / 1000, read.node, read.value);
+    let expected = format!("{done}: the sum of all changes that were answered as done{maybe}");
+    Err(wrong((happened, expected), read, done, past.changes.values()))
+}
+
+/// Judges every value, and names the promise that a wrong one breaks.
+fn is_kept(seen: &Seen<'_>) -> Verdict {
+    let promise = || if judged::<_, Possible>(seen).is_err() { POSSIBLE } else { AGREE };
+    answered_and_judged::<_, Kept>(seen).map_err(|breach| breach.of_promise(promise()))
 }
 
 pub fn all_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -137,7 +158,7 @@ pub fn all_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     if changers.len() > 1 && seen.last_reads.len() == seen.run.run.nodes {
         evidence.count(AGREED);
     }
-    answered_and_judged::<_, Kept>(&seen)?;
+    is_kept(&seen)?;
     keeps_trying(&seen)
 }
 
@@ -162,13 +183,14 @@ fn keeps_trying(seen: &Seen<'_>) -> Verdict {
     let Some([from, to]) = times_ms.windows(2).find(|gap| gap[1] > gap[0] + AGREED_MS + 20) else { return Ok(()) };
     let happened = format!("a partition hid a change of {}, and nothing was sent from {from} to {to} ms", last.node);
     let expected = "a message at least every 2 s: the partition may end at any moment, and 2 s later all must agree";
-    Err(Breach::new(happened, expected, format!("none for {} ms", to - from)).by_fine_print("Keep trying"))
+    let breach = Breach::new(happened, expected, format!("none for {} ms", to - from)).by_fine_print("Keep trying");
+    Err(breach.because(last.at).noted(*to, Lane(last.node.index() as u16), "has been silent for too long"))
 }
 
 /// Idle nodes send little, and keep their value. No other run reads a node long after the last fault.
 pub fn rests(seen: &History, evidence: &mut Evidence) -> Verdict {
     falls_silent(seen, evidence).map_err(|breach| breach.by_fine_print("Counting messages"))?;
-    answered_and_judged::<_, Kept>(&Seen::of(seen))
+    is_kept(&Seen::of(seen))
 }
 
 pub fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -177,5 +199,6 @@ pub fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
     if seen.known.changes.values().any(|change| change.done) && seen.last_reads.len() == seen.run.run.nodes {
         evidence.count(SURVIVED);
     }
-    answered_and_judged::<_, Kept>(&seen)
+    let has_crash = seen.run.facts.iter().any(|noted| matches!(noted.fact, Fact::Crashed));
+    if has_crash { answered_and_judged::<_, Kept>(&seen) } else { is_kept(&seen) }
 }

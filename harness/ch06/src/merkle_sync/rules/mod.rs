@@ -9,12 +9,19 @@ use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{self, Fact, Sends, TimedFact};
 use render::explain::plural;
+use sim::Lane;
 
 use super::contract::{AGREED_MS, Answer, DIFFERENCE_BYTES, HEADER_BYTES, IDLE_BYTES, REPAIR_BYTES, Request, Table};
 use super::world::Syncing;
 use tables::{Answers, Tables, first_lacking, has_all, in_time};
 
 type History = processes::History<Syncing>;
+
+// The promises that a breach names, whichever check has found it.
+pub const ALONE: &str = "a_replica_answers_alone";
+pub const NEVER_BACK: &str = "a_replica_never_goes_back";
+pub const AGREE: &str = "all_agree_in_the_end";
+pub const SHOWS: &str = "a_read_shows_what_was_written";
 
 pub const ANSWERED: &str = "a write is answered";
 pub const LEARNT: &str = "a replica shows an entry that it has learned from another";
@@ -46,12 +53,13 @@ fn backups(seen: &History) -> Arc<Vec<Table>> {
 
 /// Every request is answered once, at the instant at which it is made, unless a crash comes first.
 pub fn answers_alone(seen: &History, evidence: &mut Evidence) -> Verdict {
-    seen.keeps(Answers::default())?;
+    seen.keeps(Answers::default()).map_err(|breach| breach.of_promise(ALONE))?;
     for (place, asked, request) in seen.requests() {
         let end = seen.end_of(place, |answer| answer.number() == request.number());
         if end.is_none_or(|end| end.at_us > asked.at_us) {
             let happened = format!("{} was asked `{request}` and did not answer at once", asked.node);
-            return Err(Breach::new(happened, "one answer to each request, immediately", "none").at(asked.event));
+            let breach = Breach::new(happened, "one answer to each request, immediately", "none");
+            return Err(breach.at(asked.event).of_promise(ALONE));
         }
     }
     evidence.count_many(ANSWERED, seen.answers().any(|(_, answer)| matches!(answer, Answer::Done { .. })).into());
@@ -107,12 +115,13 @@ pub fn agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     count_learnt(seen, &backups, evidence);
     seen.keeps(Tables::of(backups.clone()))?;
     for (noted, table) in tables(seen).filter(|(noted, _)| noted.at_ms() > seen.run.heal_ms + AGREED_MS) {
-        knows_all(seen, &backups, noted, table).map_err(|breach| breach.at(noted.event))?;
+        knows_all(seen, &backups, noted, table).map_err(|breach| breach.at(noted.event).of_promise(AGREE))?;
     }
     let last = last_tables(seen);
     for ((noted, table), (other, theirs)) in last.iter().zip(last.iter().cycle().skip(1)) {
         let source = || format!("was shown by {}, {}", other.node, in_time());
-        has_all(noted.node, table, theirs, source).map_err(|breach| breach.at(noted.event))?;
+        has_all(noted.node, table, theirs, source)
+            .map_err(|breach| breach.because(other.event).at(noted.event).of_promise(AGREE))?;
     }
     count_repair(seen, &backups, evidence);
     Ok(())
@@ -174,7 +183,8 @@ fn differing(backups: &[Table]) -> u64 {
 pub fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
     let (backups, from_ms) = (backups(seen), quiet_ms(seen));
     let mut pairs: BTreeMap<(NodeId, NodeId), (u64, u64)> = BTreeMap::new();
-    for sends in seen.sends.iter().filter(|sends| (from_ms..from_ms + AGREED_MS).contains(&(sends.at_us / 1_000))) {
+    let repair = || seen.sends.iter().filter(|sends| (from_ms..from_ms + AGREED_MS).contains(&(sends.at_us / 1_000)));
+    for sends in repair() {
         let (bytes, count) = pairs.entry((sends.from.min(sends.to), sends.from.max(sends.to))).or_default();
         *bytes += cost(sends);
         *count += sends.count;
@@ -191,12 +201,15 @@ pub fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
         plural(written, "write"),
         backups[0].len(),
     );
-    let expected = format!("at most {most} bytes: {REPAIR_BYTES} + {DIFFERENCE_BYTES} × {}", keys + written);
-    Err(seen.missing(
-        Breach::new(happened, expected, format!("{bytes} bytes")).by_fine_print("Bytes"),
-        one,
-        format!("{bytes} bytes were used"),
-    ))
+    let differences = plural(keys + written, "difference");
+    let expected = format!("at most {most} bytes: {REPAIR_BYTES} + {DIFFERENCE_BYTES} × {differences}");
+    let theirs = repair().filter(|sends| [(one, other), (other, one)].contains(&(sends.from, sends.to)));
+    let largest = theirs.max_by_key(|sends| cost(sends)).expect("these two have sent something");
+    let (peak, at_ms) = (cost(largest), largest.at_us / 1_000);
+    let actual = format!("{bytes} bytes; the most at once were {peak}, from {} at {at_ms} ms", largest.from);
+    let breach = Breach::new(happened, expected, actual).by_fine_print("Bytes");
+    let until_ms = seen.run.end_ms.min(from_ms + AGREED_MS);
+    Err(breach.noted(until_ms, Lane(one.index() as u16), format!("{bytes} bytes were used")))
 }
 
 /// Once the replicas had to agree, no link carries many bytes in any period.
@@ -219,7 +232,11 @@ pub fn say_little(seen: &History, evidence: &mut Evidence) -> Verdict {
             );
             let expected = format!("at most {IDLE_BYTES} bytes in any {} s", AGREED_MS / 1_000);
             let breach = Breach::new(happened, expected, format!("{bytes} bytes")).by_fine_print("Bytes");
-            return Err(seen.missing(breach, from, format!("has sent {to} too much")));
+            return Err(breach.noted(
+                sends.at_us.div_ceil(1_000),
+                Lane(from.index() as u16),
+                format!("has sent {to} too much"),
+            ));
         }
     }
     works(seen, evidence)

@@ -7,6 +7,7 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule};
 
+use super::{NEVER_BACK, SHOWS};
 use crate::merkle_sync::contract::{AGREED_MS, Answer, Entry, Request, Table};
 use crate::merkle_sync::world::Syncing;
 
@@ -61,9 +62,11 @@ impl Tables {
 
     fn may_show(&self, node: NodeId, table: &Table) -> Verdict {
         let backup = &self.backups[node.index()];
-        has_all(node, table, &self.done[node.index()], || "was written there and answered as done".to_owned())?;
+        has_all(node, table, &self.done[node.index()], || "was written there and answered as done".to_owned())
+            .map_err(|breach| breach.of_promise(SHOWS))?;
         if let Some(before) = &self.shown[node.index()] {
-            has_all(node, table, before, || "was in a table that it had shown before".to_owned())?;
+            has_all(node, table, before, || "was in a table that it had shown before".to_owned())
+                .map_err(|breach| breach.of_promise(NEVER_BACK))?;
         }
         if table == backup {
             return Ok(());
@@ -74,7 +77,7 @@ impl Tables {
         };
         let Some((key, entry)) = table.iter().find(|(key, entry)| !is_real(**key, **entry)) else { return Ok(()) };
         let happened = format!("{node} showed {entry} for key {key}, which is in no backup and was never written");
-        Err(Breach::new(happened, "only entries from backups and writes", entry.to_string()))
+        Err(Breach::new(happened, "only entries from backups and writes", entry.to_string()).of_promise(SHOWS))
     }
 }
 

@@ -68,10 +68,12 @@ impl<'a> Shown<'a> {
     fn is_right(&self) -> Verdict {
         for element in elements(self.past).filter(|element| !self.read.value.0.contains(*element)) {
             if let Some(addition) = self.certainty.must_be_there(element) {
-                return Err(self.breach(
-                    element,
-                    format!("{} added it at {} ms, and no removal knew of that", addition.node, addition.at_ms),
-                ));
+                return Err(self
+                    .breach(
+                        element,
+                        format!("{} added it at {} ms, and no removal knew of that", addition.node, addition.at_ms),
+                    )
+                    .because(addition.at));
             }
         }
         self.shows_nobody_else()
@@ -84,10 +86,15 @@ impl<'a> Shown<'a> {
                 return Err(self.breach(element, "nobody has ever added it".to_owned()));
             }
             if let Some(removal) = self.certainty.must_be_gone(element) {
-                return Err(self.breach(
-                    element,
-                    format!("every addition of it was removed, the last by {} at {} ms", removal.node, removal.at_ms),
-                ));
+                return Err(self
+                    .breach(
+                        element,
+                        format!(
+                            "every addition of it was removed, the last by {} at {} ms",
+                            removal.node, removal.at_ms
+                        ),
+                    )
+                    .because(removal.at));
             }
         }
         Ok(())
@@ -195,11 +202,11 @@ pub fn leaves_nothing_behind(seen: &History, evidence: &mut Evidence) -> Verdict
                 ),
                 format!("{bytes} bytes"),
             );
-            return Err(Breach { focus: read.map(|read| read.at), ..breach }.by_fine_print("Bytes"));
+            return Err(seen.run.missing(breach.by_fine_print("Bytes"), node, "its disk holds too much"));
         }
     }
     // The allowed space depends on the set that a node shows, and losing elements is no way to save space.
-    Right::in_the_end(&past, &seen.last_reads)
+    Right::in_the_end(&past, &seen.last_reads).map_err(|breach| breach.of_promise(ledger::AGREE))
 }
 
 /// Idle nodes send little.

@@ -15,6 +15,13 @@ pub use timing::text_at;
 
 type History = processes::History<Editing>;
 
+// The promises that a breach names, whichever check has found it.
+pub const AT_ONCE: &str = "an_edit_shows_at_once";
+pub const NONE_LOST: &str = "no_character_is_lost_or_comes_back";
+pub const IN_ORDER: &str = "characters_keep_their_order";
+pub const NOT_MIXED: &str = "words_are_not_mixed";
+pub const TOGETHER: &str = "all_texts_grow_together";
+
 pub const ANSWERED: &str = "an edit is answered";
 pub const MERGED: &str = "all nodes end with one text that has characters from several of them";
 
@@ -31,14 +38,14 @@ fn count(seen: &History, evidence: &mut Evidence) {
 /// Every request is answered, and every text keeps the rules up to this level.
 pub fn keeps<const LEVEL: u8>(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
-    answers_at_once(seen)?;
+    answers_at_once(seen).map_err(|breach| breach.of_promise(AT_ONCE))?;
     seen.keeps(UpTo::<LEVEL>::among(seen.run.nodes))
 }
 
 /// The texts keep the rules up to this level, and agree in time.
 pub fn agrees<const LEVEL: u8>(seen: &History, evidence: &mut Evidence) -> Verdict {
     keeps::<LEVEL>(seen, evidence)?;
-    grow_together(seen)
+    grow_together(seen).map_err(|breach| breach.of_promise(TOGETHER))
 }
 
 /// Whether a node crashes in the run.

@@ -12,6 +12,7 @@ use harness::processes::{Fact, Rule, Seen};
 
 use super::super::contract::{AGREED_MS, Done, Edit, Request};
 use super::super::world::{Editing, first_difference, quote};
+use super::{AT_ONCE, IN_ORDER, NONE_LOST, NOT_MIXED};
 
 /// The level at which an edit shows at once.
 pub const EDITS: u8 = 0;
@@ -103,7 +104,7 @@ impl Texts {
                         let position = first_difference(&text, &editor.text);
                         let (shown, right) = (quote(&text, position), quote(&editor.text, position));
                         let happened = format!("{node} answered `{edit}`, and then showed {shown} instead of {right}");
-                        return Err(Flaw::Plain(breach(happened, right, shown)));
+                        return Err(Flaw::Plain(Box::new(Breach::new(happened, right, shown).of_promise(AT_ONCE))));
                     }
                 }
             }
@@ -238,7 +239,7 @@ impl Texts {
                     );
                     let expected = format!("{between:?} before {first:?} or after {second:?}");
                     let mixed = Breach::new(happened, expected, shown).by_fine_print("Heard of");
-                    return Err(Flaw::Plain(Box::new(mixed)));
+                    return Err(Flaw::Plain(Box::new(mixed.of_promise(NOT_MIXED))));
                 }
             }
         }
@@ -278,7 +279,11 @@ impl<const LEVEL: u8> UpTo<LEVEL> {
 
 impl<const LEVEL: u8> Rule<Editing> for UpTo<LEVEL> {
     fn see(&mut self, node: NodeId, fact: &Fact<Editing>) -> Verdict {
-        self.0.take(node, fact).map_err(|(Flaw::Plain(it) | Flaw::Showed(it, _) | Flaw::Reversed(it, _))| *it)
+        self.0.take(node, fact).map_err(|flaw| match flaw {
+            Flaw::Plain(breach) => *breach,
+            Flaw::Showed(breach, _) => breach.of_promise(NONE_LOST),
+            Flaw::Reversed(breach, _) => breach.of_promise(IN_ORDER),
+        })
     }
 
     fn settled(&self) -> Verdict {

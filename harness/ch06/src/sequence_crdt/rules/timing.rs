@@ -127,8 +127,12 @@ pub fn costs_little(seen: &History) -> Verdict {
                      and the {agreed_s} s before",
                     plural(requests, "request"),
                 );
-                let expected = format!("at most {most} bytes: {IDLE_BYTES} + {EDIT_BYTES} × {requests}");
-                let breach = Breach::new(happened, expected, format!("{bytes} bytes")).by_fine_print("Bytes");
+                let expected =
+                    format!("at most {most} bytes: {IDLE_BYTES} + {EDIT_BYTES} × {}", plural(requests, "request"));
+                let within = sends[..end].iter().filter(|sends| sends.at_us >= first.at_us);
+                let messages = plural(within.map(|sends| sends.count).sum(), "message");
+                let breach =
+                    Breach::new(happened, expected, format!("{bytes} bytes in {messages}")).by_fine_print("Bytes");
                 let (last_ms, lane) = (sends[end - 1].at_us.div_ceil(1_000), Lane(from.index() as u16));
                 return Err(breach.noted(last_ms, lane, format!("has sent {to} too much")));
             }

@@ -77,7 +77,7 @@ fn table(nodes: Nodes<Agency>) -> Vec<Row> {
         .search("refused", refused.about(part)).under(EVERYTHING)
         .search("in_stock", in_stock.about(part)).under(EVERYTHING);
 
-    let unless_refused = promise("a_trip_is_booked_unless_a_service_refuses", rules::nobody_waits, &[PROMPT])
+    let unless_refused = promise(rules::UNLESS_REFUSED, rules::nobody_waits, &[PROMPT])
         .scripted("one_refusal", runs(1), first_steps::one_refusal)
         .numbered(40)
         .random("last_seat", when(|index| index % 3 == 2), scenarios::last_seat)
@@ -91,26 +91,26 @@ fn table(nodes: Nodes<Agency>) -> Vec<Row> {
         .random("stuck", 0..20, scenarios::stuck).under(ANY_CRASH)
         .random("stuck_again", 20.., scenarios::stuck).under(EVERYTHING);
 
-    let once = promise("a_leg_is_booked_once_and_cancelled_once", rules::once, &[BOOKED, CANCELLED, DUPLICATED])
+    let once = promise(rules::ONCE, rules::once, &[BOOKED, CANCELLED, DUPLICATED])
         .scripted("lost_replies", runs(1), first_steps::lost_replies)
         .scripted("one_refusal", runs(1), first_steps::one_refusal)
         .random("no_crashes", runs(8), without_crashes(scenarios::anything))
         .numbered(90)
         .random("duplicates", when(|index| index % 3 == 1), scenarios::duplicates);
 
-    let order = promise("legs_are_booked_in_order_and_cancelled_in_reverse", rules::order, both_ways)
+    let order = promise(rules::ORDER, rules::order, both_ways)
         .scripted("one_refusal", runs(4), first_steps::one_refusal)
         .random("no_faults", runs(4), scenarios::fault_free)
         .numbered(30);
 
-    let pivot = promise("after_the_pivot_a_trip_only_goes_forward", rules::pivot, both_ways)
+    let pivot = promise(rules::PIVOT, rules::pivot, both_ways)
         .scripted("lost_replies", runs(3), first_steps::lost_replies)
         .scripted("failing_service", runs(3), first_steps::failing_service)
         .scripted("one_refusal", runs(1), first_steps::one_refusal)
         .random("no_crashes", runs(8), without_crashes(scenarios::anything))
         .numbered(50);
 
-    let answers = promise("answers_are_true_and_in_time", rules::answers, both_ways)
+    let answers = promise(rules::ANSWERS, rules::answers, both_ways)
         .scripted("failing_service", runs(3), first_steps::failing_service)
         .scripted("one_refusal", runs(1), first_steps::one_refusal)
         .scripted("slow_turn_back", runs(2), first_steps::slow_turn_back)
@@ -119,7 +119,7 @@ fn table(nodes: Nodes<Agency>) -> Vec<Row> {
         .scripted("slow_links", when(|index| index % 8 == 1), scenarios::slow_links)
         .random("jam", when(|index| index % 8 == 2), scenarios::jam).under(ANY_CRASH);
 
-    let ends = promise("every_trip_ends_with_all_or_nothing", rules::ends, both_ways)
+    let ends = promise(rules::ENDS, rules::ends, both_ways)
         .scripted("lost_request", runs(1), first_steps::lost_request)
         .scripted("lost_replies", runs(3), first_steps::lost_replies)
         .scripted("failing_cancellation", runs(1), first_steps::failing_cancellation)
@@ -127,7 +127,7 @@ fn table(nodes: Nodes<Agency>) -> Vec<Row> {
         .random("no_crashes", runs(20), without_crashes(scenarios::anything))
         .numbered(80);
 
-    let disks = promise("disks_are_small_again", rules::disks, with_restarts)
+    let disks = promise(rules::DISKS, rules::disks, with_restarts)
         .numbered(40)
         .scripted("crash_loop", when(|index| index % 5 == 4), scenarios::crash_loop)
         .random("crowd", 0.., scenarios::crowd);

@@ -82,13 +82,13 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
     let swept = Mix { sweeps: 15, sleeping: (20, 50, 400), ..HEALTHY };
     let any_faults = &[Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode];
     vec![
-        promise("a_transaction_reads_what_was_committed_before", rules::all_of_it, &[READ])
+        promise(rules::READS, rules::all_of_it, &[READ])
             .random("no_lock_is_met", runs(4), turns::no_lock_is_met)
             .numbered(10)
             .scripted("similar_keys", [9], turns::called_alike).under(HARD)
             .random("one_after_another", 0.., |draw| turns::one_after_another(draw, 0..1)).under(DEATHS),
 
-        promise("nobody_is_refused_without_a_reason", rules::not_refused, &[READ])
+        promise(rules::NOT_REFUSED, rules::not_refused, &[READ])
             .random("rivals", runs(4), move |draw| calm(draw, 24, &writers(2)))
             .random("locks_at_once", runs(8), |draw| without_sweeps(turns::all_at_once(draw, 200)))
             .numbered(24)
@@ -99,7 +99,7 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
             .random("all_at_once", 0.., |draw| turns::all_at_once(draw, 300)).under(HARD)
             .played().timed(),
 
-        promise("no_update_is_lost", rules::no_lost_update, &[READ, ABORTED])
+        promise(rules::NO_LOST_UPDATE, rules::no_lost_update, &[READ, ABORTED])
             .random("locks_at_once", runs(8), |draw| without_sweeps(turns::all_at_once(draw, 200)))
             .numbered(36)
             .random("writers_of_one_key", when(|index| index % 6 == 0), move |draw| calm(draw, 24, &writers(1)))
@@ -169,7 +169,7 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
             .scripted("only_aborts", when(|index| index % 3 == 2), |draw| late::for_years(draw, Life::InVain))
             .random("many_transactions", 0.., |draw| late::for_years(draw, Life::Mixed)),
 
-        promise("every_history_is_snapshot_isolated", rules::isolated_and_answered, &[READ, ABORTED, RESTARTED])
+        promise(rules::ISOLATED, rules::isolated_and_answered, &[READ, ABORTED, RESTARTED])
             .numbered(60)
             .random("any_faults", 0.., |draw| trouble(draw, &MORTAL, any_faults))
             .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD)

@@ -24,6 +24,7 @@ use sim::{Local, Pair};
 
 use contract::LAST_HEAL_MS;
 use rules::{ABORTED, AFTER_CRASH, ALL_IN_DOUBT, Books, COMMITTED, MANY, Property, in_play};
+use rules::{ATOMIC, COMMIT, DOUBT_ENDS, ONCE, REFUSAL, TRUTH};
 use scenarios::clean_up::{self, at_a_branch};
 use scenarios::mixed::{anything, calm};
 use scenarios::small::{self, BRANCHES, COORDINATOR};
@@ -75,8 +76,6 @@ fn with(nodes: Nodes<Banking>) -> Exercise {
 }
 
 // The checks under which scenarios of other promises count.
-const COMMIT: &str = "a_transfer_that_nobody_refuses_is_committed";
-const REFUSAL: &str = "one_refusal_aborts_it_everywhere";
 const NETWORK: &str = "a_bad_network_breaks_no_promise";
 const BRANCH_CRASHES: &str = "a_crash_of_a_branch_breaks_no_promise";
 const DECISION: &str = "a_decision_survives_the_crash_of_the_coordinator";
@@ -146,7 +145,7 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .random("down_for_a_minute", when(|index| index % 4 == 0), restarts::long_absences).under(LIMITS)
             .random("coordinator_down", 0.., restarts::long_absences),
 
-        promise("doubt_ends_once_everyone_is_back", rules::termination, &[COMMITTED, RESTARTED])
+        promise(DOUBT_ENDS, rules::termination, &[COMMITTED, RESTARTED])
             .random("restart_in_doubt", runs(6), first_steps::restart_in_doubt)
             .numbered(12)
             .random("any_faults", 0..11, anything).under(LIMITS)
@@ -157,7 +156,7 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .timed(),
 
         // These have no extreme amounts added, so that a commit that is applied twice does not cause an overflow.
-        promise("a_commit_is_applied_exactly_once", rules::safety, &[COMMITTED, DUPLICATED])
+        promise(ONCE, rules::safety, &[COMMITTED, DUPLICATED])
             .random("copies", runs(6), first_steps::copies)
             .numbered(56)
             .random("any_faults", 0..11, anything).under(LIMITS)
@@ -220,7 +219,7 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .search("after_crashes",
                 look(nodes, || small::and_another(small::crashes(COORDINATOR)), all_but_the_first_commit)),
 
-        promise("clients_are_told_the_truth_and_once", rules::everything, &[COMMITTED])
+        promise(TRUTH, rules::everything, &[COMMITTED])
             .numbered(20)
             .scripted("most_lives", [10], restarts::most_lives).under(LIMITS)
             .scripted("busy_life", [11], restarts::busy_life).under(LIMITS)
@@ -229,7 +228,7 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .search("late_or_down", look(nodes, small::late_or_without_coordinator, || Books::new(Property::Truth, 0)))
             .played_by(|seen, counts| in_play(seen, counts, Property::Truth)),
 
-        promise("everywhere_or_nowhere_whatever_fails", rules::everything, &[COMMITTED, RESTARTED])
+        promise(ATOMIC, rules::everything, &[COMMITTED, RESTARTED])
             .numbered(55)
             .random("any_faults", 0..27, anything)
             .random("short_contacts", 27..39, with_extremes(leftovers::short_contacts))

@@ -1,7 +1,7 @@
 //! The parts of the contract that need a clock: what must have happened by which time.
 
 use explore::{Breach, Evidence, Verdict};
-use harness::processes::{self, Fact, Rule, TimedFact};
+use harness::processes::{self, Fact, Rule, Seen, TimedFact};
 use harness::{Either, NodeId};
 use render::explain::{plural, thousands};
 use sim::{Codec, Fault, Lane, Span};
@@ -10,7 +10,9 @@ use super::super::contract::*;
 use super::super::world::calls::{Action, Outage};
 use super::super::world::journal::{LAST_SEAT, SOLD_OUT};
 use super::super::world::{Agency, coordinator};
+use super::causes::{answer, calls, with_causes};
 use super::ledger::{ENDED, Known, Ledger};
+use super::{ANSWERS, DISKS, ENDS, UNLESS_REFUSED};
 
 /// The evidence that [`nobody_waits`] counts.
 pub const PROMPT: &str = "a trip that meets no fault is booked";
@@ -19,6 +21,7 @@ type History = processes::History<Agency>;
 
 /// A trip at the moment of a deadline.
 struct Due<'a> {
+    seen: &'a History,
     /// What has been seen of the agency by then.
     ledger: &'a Ledger,
     /// What has been seen of the trip by then.
@@ -35,8 +38,28 @@ impl Due<'_> {
     fn missed(&self, node: NodeId, happened: String, expected: impl Into<String>) -> Breach {
         let (lane, words) = (Lane(node.index() as u16), format!("time is up for trip {}", self.known.trip.id));
         let breach = self.known.breach(happened, expected).because(self.asked.event);
+        let breach = with_causes(breach, &self.known.trip, &facts_until(self.seen, self.due_ms));
         breach.at_the_end(self.due_ms * 1_000 + 999, lane, words)
     }
+
+    /// The breach of a trip that has ended without its legs, and had no reason to.
+    fn given_up(&self) -> Breach {
+        let (id, facts) = (self.known.trip.id, facts_until(self.seen, self.due_ms));
+        let happened = format!("trip {id} met no fault and no refusal, and did not end as booked");
+        let expected = "every leg booked, and the answer Booked";
+        let Some(told) = answer(id, &facts).filter(|_| self.known.told == Some(Outcome::Cancelled)) else {
+            return self.missed(coordinator(), happened, expected);
+        };
+        let after_ms = (told.at_us - self.asked.at_us) / 1_000;
+        let happened = format!("{happened}: it was answered {after_ms} ms after its request");
+        self.known.breach(happened, expected).because(self.asked.event).at(told.event)
+    }
+}
+
+/// The facts up to the end of this millisecond.
+fn facts_until(seen: &History, until_ms: u64) -> Vec<Seen<'_, Agency>> {
+    let facts = seen.facts.iter().take_while(|noted| noted.at_ms() <= until_ms);
+    facts.map(|noted| Seen { at_us: noted.at_us, node: noted.node, event: noted.event, fact: &noted.fact }).collect()
 }
 
 /// Judges each trip at its deadline, if the run lasts that long. `due_ms` turns the time of a request into a deadline,
@@ -54,7 +77,7 @@ fn at_deadlines(
             ledger.see(noted.node, &noted.fact)?;
         }
         if due_ms < seen.run.end_ms {
-            judge(&Due { ledger: &ledger, known: &ledger.trips[&trip.id], place, asked, due_ms })?;
+            judge(&Due { seen, ledger: &ledger, known: &ledger.trips[&trip.id], place, asked, due_ms })?;
         }
     }
     facts.try_for_each(|noted| ledger.see(noted.node, &noted.fact))?;
@@ -70,14 +93,19 @@ pub fn trips_end(seen: &History) -> Verdict {
         ended.push((id, due.known.counts.clone(), due.due_ms));
         let Some((node, why)) = due.known.unfinished() else { return Ok(()) };
         let since = if due.asked.at_ms() < heal_ms { "the last fault" } else { "its request" };
-        Err(due.missed(node, format!("trip {id} has not ended {end_ms} ms after {since}: {why}"), ENDED))
+        Err(due
+            .missed(node, format!("trip {id} has not ended {end_ms} ms after {since}: {why}"), ENDED)
+            .of_promise(ENDS))
     };
     let ledger = at_deadlines(seen, |asked_ms| asked_ms.max(heal_ms) + END_MS, at_its_end)?;
     let Some((id, _, due_ms)) = ended.iter().find(|(id, counts, _)| ledger.trips[id].counts != *counts) else {
         return Ok(());
     };
     let happened = format!("a leg of trip {id} changed after {} ms, when the trip had to be over", thousands(*due_ms));
-    Err(ledger.trips[id].breach(happened, "nothing is booked or cancelled for a trip after its end"))
+    let breach = ledger.trips[id].breach(happened, "nothing is booked or cancelled for a trip after its end");
+    let in_time = facts_until(seen, *due_ms);
+    let late = calls(*id, &facts_until(seen, u64::MAX)).get(calls(*id, &in_time).len()).map(|(event, _)| *event);
+    Err(Breach { focus: late, ..with_causes(breach, &ledger.trips[id].trip, &in_time) })
 }
 
 /// A client does not wait long for a leg before the pivot.
@@ -87,11 +115,13 @@ pub fn gives_up(seen: &History) -> Verdict {
         let mut missing = due.known.legs(|leg| leg.booked == 0);
         let Some(leg) = missing.find(|leg| leg.index < trip.pivot && due.ledger.is_sure(leg)) else { return Ok(()) };
         let (id, index, answer_ms) = (trip.id, leg.index, thousands(ANSWER_MS));
-        Err(due.missed(
-            coordinator(),
-            format!("trip {id} has no answer {answer_ms} ms after its request, and its leg {index} is not booked"),
-            "the answer Cancelled by then, because that leg comes before the pivot",
-        ))
+        Err(due
+            .missed(
+                coordinator(),
+                format!("trip {id} has no answer {answer_ms} ms after its request, and its leg {index} is not booked"),
+                "the answer Cancelled by then, because that leg comes before the pivot",
+            )
+            .of_promise(ANSWERS))
     };
     at_deadlines(seen, |asked_ms| asked_ms + ANSWER_MS, in_time).map(drop)
 }
@@ -111,8 +141,7 @@ pub fn nobody_waits(seen: &History, counts: &mut Evidence) -> Verdict {
         if due.known.told == Some(Outcome::Booked) && due.known.counts.iter().all(|leg| leg.booked > leg.cancelled) {
             counts.count(PROMPT);
         } else if !due.known.trip.legs.iter().any(|leg| may_be_refused(seen, due, leg)) {
-            let happened = format!("trip {id} met no fault and no refusal, and did not end as booked");
-            return Err(due.missed(coordinator(), happened, "every leg booked, and the answer Booked"));
+            return Err(due.given_up().of_promise(UNLESS_REFUSED));
         }
         Ok(())
     };
@@ -179,12 +208,15 @@ pub fn disks_are_small(seen: &History) -> Verdict {
             let besides = if service.is_some() { " besides one copy of its service" } else { "" };
             let holds = format!("{} and {} bytes{besides}", plural(records as u64, "record"), thousands(bytes as u64));
             let breach = Breach::new(
-                format!("{} ms after the last fault and request, {node}'s disk holds {holds}", thousands(SETTLE_MS)),
+                format!(
+                    "{node}'s disk is not small again {} ms after the last fault and request",
+                    thousands(SETTLE_MS)
+                ),
                 format!("at most {SETTLED_RECORDS} records and {SETTLED_BYTES} bytes{besides}"),
                 holds,
             )
             .by_fine_print("Bytes");
-            return Err(seen.missing(breach, node, "its disk is not small again"));
+            return Err(seen.missing(breach, node, "its disk is not small again").of_promise(DISKS));
         }
     }
     Ok(())

@@ -3,13 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, Rule};
+use harness::processes::{Fact, Rule, Seen};
 use harness::{Either, NodeId};
-use render::explain::thousands;
+use render::explain::{plural, thousands};
 
 use super::super::contract::{Answer, END_MS, Journal, Leg, Outcome, Service, Trip};
 use super::super::world::calls::Action;
 use super::super::world::{Agency, coordinator};
+use super::causes::{trip_of, with_causes};
+use super::{ANSWERS, ENDS, ONCE, ORDER, PIVOT};
 
 /// A part of the contract that needs no clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -80,7 +82,7 @@ impl Known {
     /// A breach about this trip, with all that is known of it.
     pub fn breach(&self, happened: String, expected: impl Into<String>) -> Breach {
         let words = |leg: &Leg| {
-            let pivot = if leg.index == self.trip.pivot { " (the pivot)" } else { "" };
+            let pivot = if leg.index == self.trip.pivot { " (pivot)" } else { "" };
             let state = match self.counts[leg.index] {
                 Counts { booked: 0, cancelled: 0 } => "not booked".to_owned(),
                 Counts { booked: 1, cancelled: 0 } => "booked".to_owned(),
@@ -130,7 +132,14 @@ impl Rule<Agency> for Ledger {
         let mut trips = self.trips.values().filter(|_| self.judges(Property::End));
         let Some((known, (_, why))) = trips.find_map(|known| Some((known, known.unfinished()?))) else { return Ok(()) };
         let (id, end_ms) = (known.trip.id, thousands(END_MS));
-        Err(known.breach(format!("trip {id} has not ended {end_ms} ms after the last fault: {why}"), ENDED))
+        Err(known
+            .breach(format!("trip {id} has not ended {end_ms} ms after the last fault: {why}"), ENDED)
+            .of_promise(ENDS))
+    }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Agency>]) -> Breach {
+        let Some(trip) = trip_of(&breach, seen) else { return breach };
+        with_causes(breach, trip, seen)
     }
 }
 
@@ -158,12 +167,12 @@ impl Ledger {
         let Some(known) = self.trips.get_mut(trip) else {
             let happened = format!("trip {trip} was answered, and no client had asked for it");
             let breach = Breach::new(happened, "answers only to trips that were asked for", format!("{outcome:?}"));
-            return if is_judged { Err(breach) } else { Ok(()) };
+            return if is_judged { Err(breach.of_promise(ANSWERS)) } else { Ok(()) };
         };
         match known.told.replace(*outcome) {
             Some(before) if is_judged && before != *outcome => {
                 let happened = format!("trip {trip} was answered with {before:?}, and then with {outcome:?}");
-                Err(known.breach(happened, "the same answer every time"))
+                Err(known.breach(happened, "the same answer every time").of_promise(ANSWERS))
             }
             _ => self.is_sound(&self.trips[trip]),
         }
@@ -176,7 +185,8 @@ impl Ledger {
         for (action, leg) in &before.0[kept..] {
             if self.judges(Property::Once) {
                 let happened = format!("{guard} had {} {leg}, and its service no longer shows that", action.done());
-                let actual = format!("only the first {kept} of {} calls are still there", before.0.len());
+                let actual =
+                    format!("it shows {kept} of the {} that it had shown", plural(before.0.len() as u64, "call"));
                 let breach = Breach::new(happened, "a service keeps every call that it has shown", actual);
                 return Err(breach.by_fine_print("Shown calls"));
             }
@@ -215,15 +225,16 @@ impl Ledger {
             (Action::Cancel, Counts { booked: 0, .. }) => ", which it had never booked",
             _ => return self.is_sound(known),
         };
-        Err(known.breach(format!("{guard} {done} {leg}{why}"), "at most one booking, then at most one cancellation"))
+        let expected = "at most one booking, then at most one cancellation";
+        Err(known.breach(format!("{guard} {done} {leg}{why}"), expected).of_promise(ONCE))
     }
 
     /// Whether the state of a trip is one that the contract allows.
     fn is_sound(&self, known: &Known) -> Verdict {
         let flaw = |property: &Property| match property {
-            Property::Order => self.disorder(known),
-            Property::Pivot => turning_back(known),
-            Property::Truth => self.untruth(known),
+            Property::Order => self.disorder(known).map(|breach| breach.of_promise(ORDER)),
+            Property::Pivot => turning_back(known).map(|breach| breach.of_promise(PIVOT)),
+            Property::Truth => self.untruth(known).map(|breach| breach.of_promise(ANSWERS)),
             Property::Once | Property::End => None,
         };
         self.properties.iter().find_map(flaw).map_or(Ok(()), Err)

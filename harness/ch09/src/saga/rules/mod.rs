@@ -1,5 +1,7 @@
 //! What must hold in a run: `ledger` has what needs no clock, and `deadlines` what must have happened by which time.
+//! `causes` finds the earlier events that a breach is about.
 
+mod causes;
 mod deadlines;
 mod ledger;
 
@@ -18,6 +20,15 @@ pub use ledger::{ALL, Ledger, Property};
 pub const BOOKED: &str = "a leg is booked";
 pub const CANCELLED: &str = "a leg is cancelled";
 pub const ANSWERED: &str = "a trip is answered";
+
+// The promises that a breach names, whichever check has found it.
+pub const UNLESS_REFUSED: &str = "a_trip_is_booked_unless_a_service_refuses";
+pub const ONCE: &str = "a_leg_is_booked_once_and_cancelled_once";
+pub const ORDER: &str = "legs_are_booked_in_order_and_cancelled_in_reverse";
+pub const PIVOT: &str = "after_the_pivot_a_trip_only_goes_forward";
+pub const ANSWERS: &str = "answers_are_true_and_in_time";
+pub const ENDS: &str = "every_trip_ends_with_all_or_nothing";
+pub const DISKS: &str = "disks_are_small_again";
 
 type History = processes::History<Agency>;
 

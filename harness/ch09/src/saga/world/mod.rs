@@ -96,6 +96,11 @@ impl Workload for Agency {
         }
     }
 
+    fn values(ask: &mut Ask) -> Vec<&mut u64> {
+        let Ask::Trip(Trip { id, legs, .. }) = ask else { return Vec::new() };
+        legs.iter_mut().map(|leg| &mut leg.trip).chain([id]).collect()
+    }
+
     fn role(_: &Schedule<Agency>, node: NodeId) -> &'static str {
         if node == coordinator() { "coord." } else { "" }
     }

@@ -6,8 +6,10 @@ use check::transactions::{Because, Isolation, Kind, Step, Transactions, find};
 use check::{Client, OperationId};
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::{Fact, History, Rule, TimedFact};
+use harness::processes::{Fact, History, Rule, Seen, TimedFact};
 
+use super::causes::{with_changes, with_statuses};
+use super::{ISOLATED, NO_LOST_UPDATE};
 use crate::snapshot_isolation::contract::{PATIENCE_MS, Time};
 use crate::snapshot_isolation::world::clients::{Fate, Odd, Report, Wish};
 use crate::snapshot_isolation::world::{Store, told};
@@ -74,12 +76,18 @@ impl Log {
             format!("{} {}", starts[id.0], steps.join(", "))
         };
         let steps: Vec<String> = anomaly.transactions.iter().map(about).collect();
-        Some(Breach::new(
+        let breach = Breach::new(
             format!("{}: {}", anomaly.kind, anomaly.sentence(|id| starts[id.0].to_string())),
             "a transaction reads the state at its start, and no other transaction has since written the keys that it \
              writes",
             steps.join("; "),
-        ))
+        );
+        Some(match anomaly.kind {
+            Kind::LostUpdate => breach.of_promise(NO_LOST_UPDATE),
+            // The check that finds it says more: a crash, a late copy, or half a transaction.
+            Kind::ReadSkew => breach,
+            _ => breach.of_promise(ISOLATED),
+        })
     }
 }
 
@@ -137,6 +145,14 @@ impl Rule<Store> for Isolated {
             _ => Ok(()),
         }
     }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Store>]) -> Breach {
+        match seen.last().and_then(|noted| told(noted.fact)) {
+            Some(Report::Odd(Odd::Revived, start, ..)) => with_statuses(breach, *start, seen),
+            Some(Report::Odd(_, start, _, key)) => with_changes(breach, (key, *start), seen),
+            _ => breach,
+        }
+    }
 }
 
 /// Judges a whole run at once. A long run is checked step by step only if something is wrong.
@@ -173,11 +189,11 @@ impl Rule<Store> for Answered {
     }
 }
 
-/// When each transaction of a run began, in milliseconds.
-pub fn beginnings(seen: &History<Store>) -> BTreeMap<Time, u64> {
-    let began = |noted: &TimedFact<Store>| match told(&noted.fact) {
-        Some(Report::Began(start, _)) => Some((*start, noted.at_ms())),
+/// The beginning of each transaction of a run.
+pub fn beginnings(seen: &History<Store>) -> BTreeMap<Time, &TimedFact<Store>> {
+    let began = seen.facts.iter().filter_map(|noted| match told(&noted.fact) {
+        Some(Report::Began(start, _)) => Some((*start, noted)),
         _ => None,
-    };
-    seen.facts.iter().filter_map(began).collect()
+    });
+    began.collect()
 }

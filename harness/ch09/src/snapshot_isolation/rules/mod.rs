@@ -1,5 +1,7 @@
 //! What must hold in a run: for all that clients are told (`isolation`), and for each answer of a shard (`model`).
+//! `causes` finds the earlier calls that a breach is about.
 
+mod causes;
 mod isolation;
 mod model;
 
@@ -24,6 +26,12 @@ pub const READ: &str = "a transaction reads what another one has written";
 pub const MET: &str = "a reader meets a lock";
 pub const ABORTED: &str = "a transaction is aborted";
 pub const SWEPT: &str = "data that nobody needs is forgotten";
+
+// The promises that a breach names, whichever check has found it.
+pub const READS: &str = "a_transaction_reads_what_was_committed_before";
+pub const NOT_REFUSED: &str = "nobody_is_refused_without_a_reason";
+pub const NO_LOST_UPDATE: &str = "no_update_is_lost";
+pub const ISOLATED: &str = "every_history_is_snapshot_isolated";
 
 type History = processes::History<Store>;
 
@@ -113,10 +121,10 @@ pub fn isolated_and_answered(seen: &History, evidence: &mut Evidence) -> Verdict
 pub fn nobody_waits_long(seen: &History, evidence: &mut Evidence) -> Verdict {
     judged(seen, evidence, &[], &[Odd::Spared], &[Flaw::Status])?;
     seen.settles(Answered::default())?;
-    let began_ms = beginnings(seen);
+    let began = beginnings(seen);
     for noted in &seen.facts {
         let Some(Report::Committed(start, _) | Report::Aborted(start)) = told(&noted.fact) else { continue };
-        let took_ms = noted.at_ms() - began_ms[start];
+        let took_ms = noted.at_ms() - began[start].at_ms();
         if took_ms > PATIENCE_MS {
             return Err(Breach::new(
                 format!("{start} had to wait for {} ms", thousands(took_ms)),
@@ -124,8 +132,9 @@ pub fn nobody_waits_long(seen: &History, evidence: &mut Evidence) -> Verdict {
                     "no transaction waits longer than {} ms, whichever coordinators have died",
                     thousands(PATIENCE_MS)
                 ),
-                format!("{} ms", thousands(took_ms)),
+                format!("it began at {} ms, and ended at {} ms", began[start].at_ms(), noted.at_ms()),
             )
+            .because(began[start].event)
             .at(noted.event));
         }
     }
@@ -158,8 +167,9 @@ pub fn nothing_old(seen: &History, evidence: &mut Evidence) -> Verdict {
         let strings: usize = own.clone().map(|(key, value)| key.len() + value.len()).sum();
         let keys: usize = own.clone().map(|(key, _)| key.len()).sum();
         let spare = (own.count() + 1) * BYTES_EACH;
-        is_within(shard, bytes, "", (strings, "keys and values"), spare)?;
-        is_within(shard, names, " of names", (keys, "keys"), spare)?;
+        is_within(shard, bytes, "", (strings, "keys and values"), spare)
+            .and_then(|()| is_within(shard, names, " of names", (keys, "keys"), spare))
+            .map_err(|breach| seen.missing(breach, shard, "its disk holds too much"))?;
     }
     Ok(())
 }
@@ -173,7 +183,7 @@ fn is_within(shard: NodeId, bytes: usize, kind: &str, (needed, what): (usize, &s
     let [bytes, needed, most] = [bytes, needed, needed + spare].map(|bytes| thousands(bytes as u64));
     Err(Breach::new(
         format!("{shard} has {bytes} bytes{kind} on its disk, and {needed} bytes of {what}"),
-        format!("at most {most} bytes when everything old is forgotten"),
+        format!("at most {most} bytes when everything old is forgotten: those {needed}, and {spare} to spare"),
         format!("{bytes} bytes"),
     )
     .by_fine_print("The disk"))

@@ -9,8 +9,10 @@ use std::collections::BTreeMap;
 
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::{Fact, Rule};
+use harness::processes::{Fact, Rule, Seen};
 
+use super::causes::{subject, with_changes};
+use super::{NOT_REFUSED, READS};
 use crate::snapshot_isolation::contract::{LOCK_MS, Lock, Status, Time};
 use crate::snapshot_isolation::world::Store;
 use crate::snapshot_isolation::world::messages::{Answer, Call, Request};
@@ -89,12 +91,23 @@ impl Rule<Store> for Shards {
                     && self.flaws.contains(&flaw)
                 {
                     let what = format!("{node} is asked: {request:?}. The answer: {answer:?}");
-                    return Err(Breach::new(what, expected, format!("{answer:?}")));
+                    let promise = match flaw {
+                        Flaw::Refused => Some(NOT_REFUSED),
+                        Flaw::Read if !shard.must_wait(request) => Some(READS),
+                        _ => None,
+                    };
+                    return Err(Breach { promise, ..Breach::new(what, expected, format!("{answer:?}")) });
                 }
             }
             _ => {}
         }
         Ok(())
+    }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Store>]) -> Breach {
+        let [earlier @ .., Seen { fact: Fact::Shows(Some(call)), .. }] = seen else { return breach };
+        let Some(subject) = subject(&call.request) else { return breach };
+        with_changes(breach, subject, earlier)
     }
 }
 
@@ -146,6 +159,12 @@ impl Shard {
         }
         self.take(request, answer);
         wrong
+    }
+
+    /// Whether an earlier transaction has the lock at the key of this request.
+    fn must_wait(&self, request: &Request) -> bool {
+        let is_earlier = |(key, at): (&str, Time)| Some(self.rows.get(key)?.lock.as_ref()?.lock.start < at);
+        subject(request).and_then(is_earlier) == Some(true)
     }
 
     /// This shard's state if it has treated the lock holder, or the transaction of the request, as decided.
@@ -216,8 +235,11 @@ impl Shard {
                     None => row.end(*start).or(later.map(|at| format!(", since there is a version committed at {at}"))),
                 };
                 let flaw = if reason.is_some() { Flaw::Granted } else { Flaw::Refused };
-                let why =
-                    ", since no other transaction has the lock or has written later, and it was not aborted there";
+                let why = if row.has_lock(*start) {
+                    ", since it has that lock already"
+                } else {
+                    ", since no other transaction has the lock or has written later, and it was not aborted there"
+                };
                 (flaw, Answer::Whether(reason.is_none()), reason.unwrap_or_else(|| why.to_owned()))
             }
             Request::Commit(key, start, _) if *start >= self.forgotten => {
@@ -283,5 +305,13 @@ mod tests {
         assert!(may_grant(&mut shard, "y", 1 + LOCK_MS));
         let commit = Request::Commit("x".to_owned(), Time(1), Time(2 + LOCK_MS));
         assert!(shard.hear(&commit, &Answer::Whether(true)).is_some(), "it was aborted at its primary too");
+    }
+
+    #[test]
+    fn a_reader_must_wait_only_for_an_earlier_lock_at_its_key() {
+        let mut shard = Shard::default();
+        assert!(may_grant(&mut shard, "x", 5));
+        let waits = |key: &str, at| shard.must_wait(&Request::Read(key.to_owned(), Time(at)));
+        assert_eq!([waits("x", 6), waits("x", 4), waits("y", 6)], [true, false, false]);
     }
 }

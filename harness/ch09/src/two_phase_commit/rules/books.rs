@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, History, Rule};
+use harness::processes::{Fact, History, Rule, Seen};
 use harness::{Either, NodeId};
 use render::explain::{list_in_words, plural, thousands};
 
+use super::{ATOMIC, COMMIT, DOUBT_ENDS, ONCE, REFUSAL, TRUTH};
 use crate::two_phase_commit::contract::{Answer, Outcome, Posting, SETTLE_MS, Transfer};
 use crate::two_phase_commit::world::{Banking, BranchView, coordinator};
 
@@ -126,6 +127,19 @@ impl Rule<Banking> for Books {
             _ => (self.from..self.transfers.len()).try_for_each(|place| self.is_sound(place)),
         }
     }
+
+    /// If a balance has just changed, adds the change of it before that one.
+    fn explain(breach: Breach, seen: &[Seen<'_, Banking>]) -> Breach {
+        let Some(Seen { node, fact: Fact::Shows(Some(_)), .. }) = seen.last() else { return breach };
+        let (mut before, mut changes) = (&BranchView::default(), Vec::new());
+        for noted in seen.iter().filter(|noted| noted.node == *node) {
+            let Fact::Shows(Some(view)) = noted.fact else { continue };
+            changes.push((noted.event, changed_accounts(std::mem::replace(&mut before, view), view)));
+        }
+        let Some((_, last)) = changes.pop() else { return breach };
+        let earlier = changes.iter().rfind(|(_, accounts)| accounts.iter().any(|account| last.contains(account)));
+        earlier.into_iter().fold(breach, |breach, (event, _)| breach.because(*event))
+    }
 }
 
 impl Books {
@@ -152,7 +166,8 @@ impl Books {
             format!("client {} got an answer about its transfer {reference}, which {why}", client + 1),
             "one answer to each transfer, and after a crash no answer to transfers from before it",
             format!("`{outcome}`"),
-        ))
+        )
+        .of_promise(TRUTH))
     }
 
     /// Whether a branch has applied nothing twice, and still has what it had.
@@ -171,7 +186,7 @@ impl Books {
                 *sums.entry(posting.account).or_default() += i128::from(times) * i128::from(posting.cents);
                 if !(0..=1).contains(&times) {
                     let happened = format!("was applied {times} times at {branch}");
-                    return Err(self.breach(place, &happened, "applied at most once at each branch"));
+                    return Err(self.breach(place, &happened, "applied at most once at each branch").of_promise(ONCE));
                 }
                 if times < before && now.in_doubt == 0 {
                     let happened = format!("had been applied at {branch}, and then was undone");
@@ -197,9 +212,15 @@ impl Books {
         let mut unanswered: BTreeMap<_, Vec<(usize, i64)>> = BTreeMap::new();
         for (place, Known { transfer, told, .. }) in self.transfers.iter().enumerate() {
             match (transfer.postings.iter().any(Posting::is_refused), *told == Some(Outcome::Committed)) {
-                (true, true) => return Err(self.breach(place, "was committed with a frozen account", "aborted")),
+                (true, true) => {
+                    return Err(self
+                        .breach(place, "was committed with a frozen account", "aborted")
+                        .of_promise(REFUSAL));
+                }
                 (false, false) if place >= self.from => {
-                    return Err(self.breach(place, "was not committed, although nothing went wrong", "committed"));
+                    return Err(self
+                        .breach(place, "was not committed, although nothing went wrong", "committed")
+                        .of_promise(COMMIT));
                 }
                 (false, is_sure) if *told != Some(Outcome::Aborted) => {
                     for &Posting { branch, account, cents } in &transfer.postings {
@@ -239,11 +260,9 @@ impl Books {
                     let happened = format!(
                         "got no answer; of such transfers on its accounts, {other} applied {there} and {branch} {times}"
                     );
-                    return Err(self.breach(
-                        place,
-                        &happened,
-                        "each applied at all of its branches or at none of them",
-                    ));
+                    return Err(self
+                        .breach(place, &happened, "each applied at all of its branches or at none of them")
+                        .of_promise(ATOMIC));
                 }
             }
         }
@@ -297,7 +316,13 @@ impl Books {
             ),
             _ => return Ok(()),
         };
-        Err(self.breach(place, &happened, expected))
+        let promise = match self.property {
+            Property::Atomicity => Some(ATOMIC),
+            Property::Truth => Some(TRUTH),
+            Property::Unanimity if is_refused => Some(REFUSAL),
+            _ => None,
+        };
+        Err(Breach { promise, ..self.breach(place, &happened, expected) })
     }
 
     fn nobody_in_doubt(&self) -> Verdict {
@@ -307,18 +332,28 @@ impl Books {
             format!("no branch is in doubt {} ms after the last fault and the last answer", thousands(SETTLE_MS)),
             format!("{branch} is in doubt about {}", plural(view.in_doubt as u64, "transfer")),
         )
-        .by_fine_print("Settled"))
+        .by_fine_print("Settled")
+        .of_promise(DOUBT_ENDS))
     }
 
     /// A breach about one transfer, with all that is known of it.
     fn breach(&self, place: usize, happened: &str, expected: &str) -> Breach {
         let Known { transfer: Transfer { client, reference, postings }, told, cut_off, .. } = &self.transfers[place];
-        let parts = postings.iter().map(|Posting { branch, account, cents }| {
+        // Of many branches, one stands for all that are in the same state.
+        let mut states = BTreeSet::new();
+        let state = |posting: &Posting| self.views.get(&posting.branch).map(|it| (it.times(posting), it.in_doubt > 0));
+        let shown = postings.iter().filter(|posting| states.insert(state(posting)) || postings.len() <= 2);
+        let parts = shown.map(|Posting { branch, account, cents }| {
             let view = self.views.get(branch).cloned().unwrap_or_default();
             let (holds, doubt) =
                 (view.balances.get(account).unwrap_or(&0), if view.in_doubt > 0 { " (in doubt)" } else { "" });
             format!("{branch} should add {cents:+} and holds {holds}{doubt}")
         });
+        let parts: Vec<String> = parts.collect();
+        let more = match postings.len() - parts.len() {
+            0 => String::new(),
+            others => format!(", and {others} more"),
+        };
         let told = match told {
             Some(outcome) => format!("the client was told: {outcome}"),
             None if *cut_off => "the coordinator crashed before it answered".to_owned(),
@@ -327,7 +362,7 @@ impl Books {
         Breach::new(
             format!("transfer {reference} of client {} (account {}) {happened}", client + 1, postings[0].account),
             expected,
-            format!("{}; {told}", parts.collect::<Vec<_>>().join(", ")),
+            format!("{}{more}; {told}", parts.join(", ")),
         )
     }
 }

@@ -8,7 +8,7 @@ use explore::{Breach, Evidence, Verdict};
 use harness::processes::{self, Fact, TimedFact, no_verdict};
 use harness::{Either, NodeId};
 use render::explain::{plural, thousands};
-use sim::Fault;
+use sim::{Fault, Lane};
 
 use super::contract::{ANSWER_MS, Answer, Outcome, Posting, Transfer};
 use super::contract::{SETTLE_MS, SETTLED_BYTES, SETTLED_BYTES_AN_ACCOUNT, SETTLED_RECORDS};
@@ -22,6 +22,14 @@ pub const ABORTED: &str = "a transfer is aborted";
 pub const ALL_IN_DOUBT: &str = "all branches of a transfer are in doubt while the coordinator is down";
 pub const AFTER_CRASH: &str = "a transfer is committed after a crash";
 pub const MANY: &str = "fifty transfers are answered in one run";
+
+// The promises that a breach names, whichever check has found it.
+pub const COMMIT: &str = "a_transfer_that_nobody_refuses_is_committed";
+pub const REFUSAL: &str = "one_refusal_aborts_it_everywhere";
+pub const DOUBT_ENDS: &str = "doubt_ends_once_everyone_is_back";
+pub const ONCE: &str = "a_commit_is_applied_exactly_once";
+pub const TRUTH: &str = "clients_are_told_the_truth_and_once";
+pub const ATOMIC: &str = "everywhere_or_nowhere_whatever_fails";
 
 /// On a network without faults, messages in flight arrive within this time, in milliseconds.
 const UNDER_WAY_MS: u64 = 50;
@@ -89,8 +97,9 @@ fn commits_between_faults(seen: &History) -> Verdict {
                 "transfer {reference} of client {} was aborted, although nothing went wrong meanwhile",
                 client + 1
             );
-            let breach = Breach::new(happened, "committed, because no branch may refuse it", "aborted");
-            return Err(breach.by_fine_print("Needless aborts").at(end.event));
+            let actual = format!("aborted, {} ms after its request", end.at_ms() - asked.at_ms());
+            let breach = Breach::new(happened, "committed, because no branch may refuse it", actual).of_promise(COMMIT);
+            return Err(breach.by_fine_print("Needless aborts").because(asked.event).at(end.event));
         }
     }
     Ok(())
@@ -145,11 +154,14 @@ fn in_time(seen: &History) -> Verdict {
         let Either::First(transfer @ Transfer { client, reference, .. }) = request else { continue };
         let end = end_of(seen, place, transfer).map(|end| end.at_ms() - asked.at_ms());
         if end.is_none_or(|after_ms| after_ms > ANSWER_MS) {
-            return Err(Breach::new(
+            let to_the_end_ms = seen.run.end_ms.saturating_sub(asked.at_ms());
+            let breach = Breach::new(
                 format!("transfer {reference} of client {} was not answered in time", client + 1),
                 format!("an answer within {} ms, since the coordinator was up all the time", thousands(ANSWER_MS)),
-                end.map_or_else(|| "none".to_owned(), |after_ms| format!("after {after_ms} ms")),
-            ));
+                format!("none in the {} ms after its request", thousands(end.unwrap_or(to_the_end_ms))),
+            );
+            let (due_ms, lane) = (asked.at_ms() + ANSWER_MS, Lane(asked.node.index() as u16));
+            return Err(breach.because(asked.event).noted(due_ms.min(seen.run.end_ms), lane, "time is up"));
         }
     }
     Ok(())
@@ -165,7 +177,7 @@ fn view_at(seen: &History, branch: NodeId, at_ms: u64) -> Option<&BranchView> {
 /// is in flight. So no node that is up knows an outcome.
 fn nobody_guesses(seen: &History, counts: &mut Evidence) -> Verdict {
     let crash = seen.facts.iter().find(|noted| noted.node == coordinator() && matches!(noted.fact, Fact::Crashed));
-    let Some(crash_ms) = crash.map(TimedFact::at_ms) else { return Ok(()) };
+    let Some((crash_ms, crash)) = crash.map(|crash| (crash.at_ms(), crash.event)) else { return Ok(()) };
     let open = seen.requests().count().max(1);
     let is_in_doubt = |branch, at_ms| view_at(seen, branch, at_ms).is_some_and(|view| view.in_doubt >= open);
     let all_in_doubt = |at_ms: &u64| seen.nodes().skip(1).all(|branch| is_in_doubt(branch, *at_ms));
@@ -183,6 +195,7 @@ fn nobody_guesses(seen: &History, counts: &mut Evidence) -> Verdict {
         "it stays in doubt until it hears from a node that knows the outcome, and no node that is up knows it",
         format!("a doubt ended at {at_ms} ms; the coordinator had been down since {since_ms} ms"),
     )
+    .because(crash)
     .at(guess.event))
 }
 
@@ -212,12 +225,14 @@ pub fn logs_are_cut(seen: &History, counts: &mut Evidence) -> Verdict {
         let most_bytes = SETTLED_BYTES + SETTLED_BYTES_AN_ACCOUNT * accounts;
         if *records > SETTLED_RECORDS || *bytes > most_bytes {
             let settle_ms = thousands(SETTLE_MS);
-            return Err(Breach::new(
+            let each = format!("{SETTLED_BYTES_AN_ACCOUNT} × {}", plural(accounts as u64, "account"));
+            let breach = Breach::new(
                 format!("{node}'s disk is not small again {settle_ms} ms after the last of {answers} answers"),
-                format!("at most {SETTLED_RECORDS} records and {most_bytes} bytes on it once everything is settled"),
+                format!("at most {SETTLED_RECORDS} records and {most_bytes} bytes ({SETTLED_BYTES} + {each})"),
                 format!("{} and {} bytes", plural(*records as u64, "record"), thousands(*bytes as u64)),
             )
-            .by_fine_print("Small disks"));
+            .by_fine_print("Small disks");
+            return Err(seen.missing(breach, node, "its disk is not small again"));
         }
     }
     everything(seen, counts)

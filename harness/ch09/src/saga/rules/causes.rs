@@ -1,0 +1,51 @@
+//! The earlier events that a breach is about: the answer to its trip, and a call for one of its legs.
+
+use std::collections::BTreeMap;
+
+use explore::Breach;
+use harness::Either;
+use harness::processes::{Fact, Seen};
+use sim::EventId;
+
+use super::super::contract::{Leg, Service, Trip};
+use super::super::world::Agency;
+use super::{ANSWERS, ONCE, PIVOT};
+
+/// The calls for the legs of a trip, each with the event that showed it first.
+pub fn calls(trip: u64, seen: &[Seen<'_, Agency>]) -> Vec<(EventId, Leg)> {
+    let (mut shown, mut calls) = (BTreeMap::new(), Vec::new());
+    for noted in seen {
+        let Fact::Shows(Some(Service(journal))) = noted.fact else { continue };
+        let new = journal.0.iter().skip(shown.insert(noted.node, journal.0.len()).unwrap_or(0));
+        calls.extend(new.filter(|(_, leg)| leg.trip == trip).map(|(_, leg)| (noted.event, *leg)));
+    }
+    calls
+}
+
+/// The first answer to a trip.
+pub fn answer<'a>(trip: u64, seen: &'a [Seen<'a, Agency>]) -> Option<&'a Seen<'a, Agency>> {
+    seen.iter().find(|noted| matches!(noted.fact, Fact::Told(Either::First(answer)) if answer.trip == trip))
+}
+
+/// Adds the trip's answer, and the call that the breach contradicts or else the trip's last progress.
+pub fn with_causes(breach: Breach, trip: &Trip, seen: &[Seen<'_, Agency>]) -> Breach {
+    let (calls, now) = (calls(trip.id, seen), seen.last().map(|noted| noted.event));
+    let first_of = |index: usize| calls.iter().find(|(_, leg)| leg.index == index);
+    let call = match breach.promise {
+        Some(ONCE) => calls.last().and_then(|(_, leg)| first_of(leg.index)),
+        Some(PIVOT | ANSWERS) => first_of(trip.pivot),
+        _ => None,
+    };
+    let call = call.or_else(|| calls.iter().rfind(|(event, _)| Some(*event) != now)).map(|(event, _)| *event);
+    call.into_iter().chain(answer(trip.id, seen).map(|noted| noted.event)).fold(breach, Breach::because)
+}
+
+/// The trip that a breach speaks of. A rule's state has no room for it, so it is read from the words.
+pub fn trip_of<'a>(breach: &Breach, seen: &[Seen<'a, Agency>]) -> Option<&'a Trip> {
+    let (_, rest) = breach.happened.split_once("trip ")?;
+    let id: u64 = rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()?;
+    seen.iter().find_map(|noted| match noted.fact {
+        Fact::Asked(Either::First(trip)) if trip.id == id => Some(trip),
+        _ => None,
+    })
+}

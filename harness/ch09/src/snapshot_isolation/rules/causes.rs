@@ -1,0 +1,51 @@
+//! The earlier calls that a breach is about. A search sees no calls, and gets none.
+
+use explore::Breach;
+use harness::processes::{Fact, Seen};
+use sim::EventId;
+
+use crate::snapshot_isolation::contract::{Lock, Status, Time};
+use crate::snapshot_isolation::world::Store;
+use crate::snapshot_isolation::world::messages::{Answer, Call, Request};
+
+fn calls<'a>(seen: &'a [Seen<'a, Store>]) -> impl DoubleEndedIterator<Item = (EventId, &'a Call)> {
+    seen.iter()
+        .filter_map(|noted| if let Fact::Shows(Some(call)) = noted.fact { Some((noted.event, call)) } else { None })
+}
+
+/// The key and the transaction of a request.
+pub fn subject(request: &Request) -> Option<(&str, Time)> {
+    match request {
+        Request::Read(key, start)
+        | Request::Lock(key, _, Lock { start, .. })
+        | Request::Commit(key, start, _)
+        | Request::Status(key, start, _)
+        | Request::Abort(key, start) => Some((key, *start)),
+        Request::Forget(_) => None,
+    }
+}
+
+/// Adds the last calls that may have changed this key: one for this transaction, and one for another or to forget.
+pub fn with_changes(breach: Breach, (key, start): (&str, Time), seen: &[Seen<'_, Store>]) -> Breach {
+    let changes = |call: &Call| {
+        matches!(call.answer, Answer::Whether(true) | Answer::Done | Answer::Status(Status::Aborted))
+            && subject(&call.request).is_none_or(|(other, _)| other == key)
+    };
+    let is_own = |call: &Call| subject(&call.request) == Some((key, start));
+    let last = |own: bool| calls(seen).rfind(|(_, call)| changes(call) && is_own(call) == own);
+    [true, false].into_iter().filter_map(last).fold(breach, |breach, (event, _)| breach.because(event))
+}
+
+/// Says which two statuses a transaction was given, and adds the calls that gave them.
+pub fn with_statuses(breach: Breach, start: Time, seen: &[Seen<'_, Store>]) -> Breach {
+    let statuses = calls(seen).filter_map(|(event, call)| match (&call.request, &call.answer) {
+        (Request::Status(_, of, _), Answer::Status(status)) if *of == start => Some((event, *status)),
+        (Request::Commit(_, of, at), Answer::Whether(true)) if *of == start => Some((event, Status::Committed(*at))),
+        _ => None,
+    });
+    let mut statuses = statuses.skip_while(|(_, status)| *status == Status::Alive);
+    let Some((decided, first)) = statuses.next() else { return breach };
+    let Some((changed, later)) = statuses.find(|(_, status)| *status != first) else { return breach };
+    let actual = format!("first {:?}, and later {:?}", Answer::Status(first), Answer::Status(later));
+    Breach { actual, ..breach }.because(decided).because(changed)
+}

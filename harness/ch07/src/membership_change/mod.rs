@@ -25,6 +25,7 @@ use sim::Local;
 use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, RECOVERED, SECOND_LEADER, SUCCEEDED};
 use crate::raft::judges::{another_leads, elected_and_stays, recovers};
 use crate::raft::laws::{Law, only};
+use crate::raft::names;
 use rules::{ADDED, CHANGED, Named, OneByOne, REMOVED};
 use scenarios::small::{self, All, Searches, all};
 use scenarios::{busy_changes, calm, coming, crashes, everybody_asked, going, late_faults, lonely_changes};
@@ -64,6 +65,14 @@ type World = Clients<Changing>;
 const NEWCOMER: &str = "a_newcomer_becomes_a_member";
 const HARD_RUNS: &str = "the_earlier_promises_hold_in_hard_runs";
 
+// The promises that a rule may name as the title of its story.
+const APPLIES: &str = "a_command_is_applied_by_every_member";
+const NAMED: &str = "the_log_says_who_the_members_are";
+const IN_TIME: &str = "a_change_holds_in_time";
+const VOTES: &str = "a_leader_has_the_votes_of_a_majority_of_the_members";
+const MAJORITY: &str = "nothing_is_applied_before_a_majority_of_the_members_holds_it";
+const MEMORY: &str = "a_crash_changes_neither_log_nor_members";
+
 /// The evidence that the members changed while nodes were apart.
 const APART: &[&str] = &[CHANGED, APPLIED, CUT_OFF];
 const APART_UNDER_TWO_LEADERS: &[&str] = &[CHANGED, APPLIED, CUT_OFF, SECOND_LEADER];
@@ -85,17 +94,17 @@ fn table(searches: &Searches) -> Vec<Spec<World>> {
 #[rustfmt::skip]
 fn fixed_members(_: &Searches) -> Vec<Spec<World>> {
     vec![
-        promise::<World>("a_leader_is_elected_and_stays", elected_and_stays, &[ELECTED])
+        promise::<World>(names::STAYS, elected_and_stays, &[ELECTED])
             .numbered(8)
             .scripted("long_calm", [2], scenarios::long_calm).under(HARD_RUNS)
             .random("no_faults", 0..4, calm)
             .random("minority_down", 4.., calm),
-        promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
+        promise::<World>(names::NEW_LEADER, another_leads, &[SUCCEEDED])
             .numbered(8)
             .random("only_strangers_left", when(|index| index % 4 == 3), coming::only_strangers_left).under(HARD_RUNS)
             .random("long_outage", [4, 5], lost_leaders).under(HARD_RUNS)
             .random("leader_lost", 0.., lost_leaders),
-        promise::<World>("a_command_is_applied_by_every_member", rules::serves, &[APPLIED, ASKED_FOLLOWER])
+        promise::<World>(APPLIES, rules::serves, &[APPLIED, ASKED_FOLLOWER])
             .numbered(8)
             .random("everybody_asked", when(|index| index % 4 == 2), |draw| everybody_asked(skip_first(draw)))
             .random("few_commands", 0.., |draw| nearly_calm(skip_first(draw))),
@@ -105,7 +114,7 @@ fn fixed_members(_: &Searches) -> Vec<Spec<World>> {
 #[rustfmt::skip]
 fn changes(Searches { leaves, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
-        promise::<World>("the_log_says_who_the_members_are", rules::named, APART)
+        promise::<World>(NAMED, rules::named, APART)
             .numbered(11)
             .scripted("settled_long_ago", [9], scenarios::settled_long_ago).under(HARD_RUNS)
             .scripted("slow_change", [10], late_faults)
@@ -121,7 +130,7 @@ fn changes(Searches { leaves, .. }: &Searches) -> Vec<Spec<World>> {
             .random("lonely_changes", 0.., lonely_changes)
             .search("removal", leaves.about(small::changes::<3>))
             .played_by(|seen, _| seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra))),
-        promise::<World>("a_change_holds_in_time", rules::changes_in_time, &[ADDED, REMOVED])
+        promise::<World>(IN_TIME, rules::changes_in_time, &[ADDED, REMOVED])
             .numbered(15)
             .random("addition_under_load", [0], coming::addition_under_load).under(NEWCOMER)
             .scripted("removal_under_load", [6], going::removal_under_load)
@@ -143,7 +152,7 @@ fn changes(Searches { leaves, .. }: &Searches) -> Vec<Spec<World>> {
 fn agreement(Searches { leaves, comes }: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>(
-            "a_leader_has_the_votes_of_a_majority_of_the_members",
+            VOTES,
             laws!(OneVote, Votes, OneLeader),
             APART_UNDER_TWO_LEADERS,
         )
@@ -154,7 +163,7 @@ fn agreement(Searches { leaves, comes }: &Searches) -> Vec<Spec<World>> {
         .search("removal", leaves.about(all!(Votes, OneLeader)))
         .played_by(only!(OneVote, Votes, OneLeader)),
         promise::<World>(
-            "nothing_is_applied_before_a_majority_of_the_members_holds_it",
+            MAJORITY,
             laws!(Majority, Committed),
             &[CHANGED, APPLIED],
         )
@@ -168,7 +177,7 @@ fn agreement(Searches { leaves, comes }: &Searches) -> Vec<Spec<World>> {
         .random("lonely_changes", 0.., lonely_changes)
         .search("removal", leaves.about(all!(Majority, Committed)))
         .played_by(only!(Majority, Committed)),
-        promise::<World>("a_crash_changes_neither_log_nor_members", rules::named, &[CHANGED, LOG_BACK])
+        promise::<World>(MEMORY, rules::named, &[CHANGED, LOG_BACK])
             .numbered(9)
             .scripted("slow_change", [8], late_faults)
             .random("crashes", 0.., crashes)
@@ -187,7 +196,7 @@ fn agreement(Searches { leaves, comes }: &Searches) -> Vec<Spec<World>> {
         .random("all_crash", 0.., scenarios::crashes_of_all)
         .search("addition", comes.about(all!(Memory, Votes, OneLeader, Complete, Majority, OneCommand))),
         promise::<World>(
-            "an_index_has_one_command",
+            names::ONE_COMMAND,
             laws!(Complete, Kept, Matching, OneCommand, Order),
             APART_UNDER_TWO_LEADERS,
         )
@@ -220,7 +229,7 @@ fn comings_and_goings(_: &Searches) -> Vec<Spec<World>> {
             .scripted("takes_turns", [4], going::takes_turns)
             .random("back_at_once", 5.., going::back_at_once),
         promise::<World>(
-            "commands_are_applied_again_after_the_last_fault",
+            names::RECOVERS,
             |seen, counts| recovers(seen, counts, &[]),
             &[RECOVERED, RESTARTED, SECOND_LEADER],
         )

@@ -62,6 +62,13 @@ const DUELS: &str = "rivals_come_to_an_end";
 const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
 const LIMITS: &str = "every_promise_holds_at_the_limits";
 
+// With `AGREEMENT`, the promises that a rule may name as the title of its story.
+const VALIDITY: &str = "only_a_proposed_value_is_decided";
+const MINORITY: &str = "a_minority_decides_nothing";
+const SINGLE: &str = "a_single_request_is_answered";
+const ANSWERED: &str = "a_request_is_answered_once_messages_get_through";
+const MAJORITY: &str = "a_majority_is_enough";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
 ///
 /// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
@@ -134,14 +141,14 @@ fn table(nodes: Nodes<Deciding>) -> Vec<Spec<Clients<Deciding>>> {
             .search("adversary_of_three", adversary(|| small::contested(3, About::Anything, 20_000), OF_THREE))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Anything, 8_000), OF_FIVE)),
 
-        promise("a_minority_decides_nothing", safe, &[CUT_OFF, DECIDED])
+        promise(MINORITY, safe, &[CUT_OFF, DECIDED])
             .scripted("no_faults", runs(1), alone::quiet)
             .scripted("cut_off", runs(5), alone::in_a_minority)
             .numbered(20)
             .scripted("most_requests", [18], outages::besieged_minority).under(LIMITS)
             .random("any_faults", 0.., |draw| anything(draw, true)).under(LIMITS),
 
-        promise("only_a_proposed_value_is_decided", safe, &[DECIDED])
+        promise(VALIDITY, safe, &[DECIDED])
             .scripted("no_faults", runs(3), alone::quiet)
             .random("proposer_cut_off", runs(6), alone::cut_short)
             .numbered(20)
@@ -152,7 +159,7 @@ fn table(nodes: Nodes<Deciding>) -> Vec<Spec<Clients<Deciding>>> {
             .random("asked_together", 0.., |draw| rivals::together(draw, MISHAPS)).under(CRASHES)
             .played_by(|seen, _| seen.keeps(Validity::default())),
 
-        promise("a_request_is_answered_once_messages_get_through", answered, &[ANSWERED_LATE, LOST, CUT_OFF])
+        promise(ANSWERED, answered, &[ANSWERED_LATE, LOST, CUT_OFF])
             .random("asked_during_and_after_faults", runs(8), outages::passing_faults)
             .numbered(40)
             .scripted("impatient_client", [4], |draw| outages::impatience(draw, 0))
@@ -172,7 +179,7 @@ fn table(nodes: Nodes<Deciding>) -> Vec<Spec<Clients<Deciding>>> {
             .random("any_faults", 0.., |draw| anything(draw, false)).under(LIMITS)
             .extremes(&Allowed::within(LONGEST_RUN_MS), Counts::USUAL).under(LIMITS),
 
-        promise("a_majority_is_enough", answered, &[DECIDED, CRASHED])
+        promise(MAJORITY, answered, &[DECIDED, CRASHED])
             .random("minority_dies", runs(12), outages::minority_dies)
             .numbered(55)
             .random("turns", 0..8, |draw| crashes::ballots(draw, 0)).under(CRASHES)
@@ -211,7 +218,7 @@ fn table(nodes: Nodes<Deciding>) -> Vec<Spec<Clients<Deciding>>> {
             .random("any_faults", 0.., |draw| anything(draw, draw.index % 4 == 1)).under(LIMITS)
             .search("three_nodes", look(nodes, small::calm, || Everybody::of((0..3).map(NodeId::new)))),
 
-        promise("a_single_request_is_answered", answered, &[DECIDED])
+        promise(SINGLE, answered, &[DECIDED])
             .random("no_faults", runs(9), alone::quiet),
 
         gathered(CRASHES, &[DECIDED, RESTARTED]),

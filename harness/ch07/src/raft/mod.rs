@@ -2,6 +2,7 @@
 //!
 //! - [`contract`]: what you implement ([`Raft`]), the times you are given ([`Config`]), entries and answers.
 //! - This file: the table of promises, each with its rule, its evidence and its runs.
+//! - `names`: the promises that rules refer to.
 //! - `rules`: what must hold; `scenarios`: the runs; `world`: what is seen of a node, and what clients ask for.
 //!
 //! Exercises that build on Raft use these modules for their own [nodes](workload::Elected).
@@ -11,6 +12,7 @@
 //! votes, terms and logs.
 
 pub mod contract;
+pub(crate) mod names;
 mod rules;
 mod scenarios;
 pub(crate) mod world;
@@ -118,7 +120,7 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .scripted("slow_stray_logs", 4.., slow_strays).under(WITH_COMMANDS)
     };
     vec![
-        promise::<World>("a_leader_is_elected_and_stays", leads_and_stays, &[ELECTED])
+        promise::<World>(names::STAYS, leads_and_stays, &[ELECTED])
             .numbered(12)
             .random("no_faults", 0..4, calm)
             .scripted("minority_down", [4], calm)
@@ -126,15 +128,15 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("minority_down_on_any_network", [5], |draw| anywhere(draw, calm))
             .random("minority_restarts", 6..10, |draw| anywhere(draw, calm)).under(WITH_RESTARTS)
             .random("wrong_clocks", 10.., |draw| anywhere(draw, calm)),
-        voting("a_leader_has_the_votes_of_a_majority", laws!(Votes))
+        voting(names::VOTES, laws!(Votes))
             .search("late_votes", votes.about(among!(5: Votes)))
             .search("directed", plots.keep(&[Law::Votes])).under(WITH_RESTARTS)
             .played_by(only!(Votes)),
-        voting("a_term_has_one_leader", laws!(OneLeader, OneVote))
+        voting(names::ONE_LEADER, laws!(OneLeader, OneVote))
             .search("late_votes", votes.about(among!(5: OneVote, OneLeader)))
             .search("directed", plots.keep(&[Law::OneLeader, Law::OneVote])).under(WITH_RESTARTS)
             .played_by(only!(OneLeader, OneVote)),
-        promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
+        promise::<World>(names::NEW_LEADER, another_leads, &[SUCCEEDED])
             .random("lost_elections", runs(1), early::lost_elections)
             .numbered(10)
             .random("short_outage", 0..2, lost_leaders)
@@ -143,7 +145,7 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("asked_meanwhile", [2], lost_leaders).under(WITH_COMMANDS)
             .random("asked_on_any_network", [6], |draw| anywhere(draw, lost_leaders)).under(WITH_COMMANDS)
             .random("long_outage", 4.., lost_leaders).under(AT_THE_LIMITS),
-        promise::<World>("an_old_leader_steps_down", steps_down, &[DEPOSED])
+        promise::<World>(names::STEPS_DOWN, steps_down, &[DEPOSED])
             .numbered(6)
             .random("leader_returns", 0..2, returning_leaders)
             .random("leader_returns_on_any_network", 2.., |draw| anywhere(draw, returning_leaders)),
@@ -153,7 +155,7 @@ fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
 #[rustfmt::skip]
 fn commands(_: &Searches) -> Vec<Spec<World>> {
     vec![
-        promise::<World>("a_command_is_applied_by_every_node", keeps_up, &[ELECTED, APPLIED])
+        promise::<World>(names::APPLIES, keeps_up, &[ELECTED, APPLIED])
             .scripted("slow_start", runs(1), early::slow_start)
             .numbered(12)
             .random("few_commands", 2..6, nearly_calm)
@@ -163,7 +165,7 @@ fn commands(_: &Searches) -> Vec<Spec<World>> {
             .scripted("dense_load", [11], |draw| mixed::steady_load(draw, 300, 1)).under(AT_THE_LIMITS)
             .scripted("long_reign", [6], mixed::long_reign).under(AT_THE_LIMITS)
             .random("few_commands_on_any_network", 10.., |draw| anywhere(draw, nearly_calm)),
-        promise::<World>("only_the_leader_takes_commands", takes_or_names_the_leader, &[ASKED_FOLLOWER])
+        promise::<World>(names::ONLY_THE_LEADER, takes_or_names_the_leader, &[ASKED_FOLLOWER])
             .random("split_vote", runs(4), early::split_vote)
             .numbered(8)
             .scripted("everybody_asked", [0], everybody_asked)
@@ -178,21 +180,21 @@ fn commands(_: &Searches) -> Vec<Spec<World>> {
 #[rustfmt::skip]
 fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
-        promise::<World>("commands_are_applied_in_order_and_once", laws!(Order), STRAYED)
+        promise::<World>(names::ORDER, laws!(Order), STRAYED)
             .numbered(5)
             .random("stray_logs", 0..4, strays)
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Order)))
             .search("directed", plots.keep(&[Law::Order])).under(WITH_RESTARTS)
             .played_by(only!(Order)),
-        promise::<World>("logs_that_agree_in_an_entry_agree_before_it", laws!(Matching), STRAYED)
+        promise::<World>(names::MATCHING, laws!(Matching), STRAYED)
             .numbered(5)
             .random("stray_logs", 0..4, strays)
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Matching)))
             .search("directed", plots.keep(&[Law::Matching])).under(WITH_RESTARTS)
             .played_by(only!(Matching)),
-        promise::<World>("nothing_is_applied_before_a_majority_holds_it", laws!(Majority), STRAYED)
+        promise::<World>(names::MAJORITY, laws!(Majority), STRAYED)
             .numbered(6)
             .random("stray_logs", [0, 2, 4], second_reigns)
             .random("second_reign", [1, 3], second_reigns).under(WITH_RESTARTS)
@@ -200,7 +202,7 @@ fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .search("partitions", logs.about(among!(3: Majority)))
             .search("directed", plots.keep(&[Law::Majority])).under(WITH_RESTARTS)
             .played_by(only!(Majority)),
-        promise::<World>("an_index_has_one_command", laws!(OneCommand), STRAYED)
+        promise::<World>(names::ONE_COMMAND, laws!(OneCommand), STRAYED)
             .numbered(7)
             .random("stray_logs", 0..6, strays)
             .scripted("slow_stray_logs", 6.., slow_strays)
@@ -214,7 +216,7 @@ fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
 fn disks(Searches { crashes: small, plots, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
         promise::<World>(
-            "a_crash_changes_neither_term_nor_vote_nor_log",
+            names::MEMORY,
             laws!(Memory),
             &[VOTER_BACK, LOG_BACK, SECOND_LEADER],
         )
@@ -258,7 +260,7 @@ fn disks(Searches { crashes: small, plots, .. }: &Searches) -> Vec<Spec<World>> 
 #[rustfmt::skip]
 fn successions(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
-        promise::<World>("an_entry_of_an_old_term_is_not_committed_by_counting", laws!(Committed), &[PARTED])
+        promise::<World>(names::COMMITTED, laws!(Committed), &[PARTED])
             .random("leader_wins_again", runs(4), early::leader_wins_again)
             .numbered(9)
             .random("stray_logs", 0..2, old_entries)
@@ -267,14 +269,14 @@ fn successions(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
             .search("partitions", logs.about(among!(3: Committed)))
             .search("directed", plots.keep(&[Law::Committed])).under(WITH_RESTARTS)
             .played_by(only!(Committed)),
-        promise::<World>("a_leader_holds_everything_that_was_applied", laws!(Complete), STRAYED)
+        promise::<World>(names::COMPLETE, laws!(Complete), STRAYED)
             .numbered(5)
             .random("stray_logs", 0..4, strays)
             .scripted("slow_stray_logs", 4.., slow_strays)
             .search("partitions", logs.about(among!(3: Complete)))
             .search("directed", plots.keep(&[Law::Complete])).under(WITH_RESTARTS)
             .played_by(only!(Complete)),
-        promise::<World>("what_comes_late_takes_nothing_back", laws!(Kept), STRAYED)
+        promise::<World>(names::KEPT, laws!(Kept), STRAYED)
             .numbered(9)
             .random("stray_logs", [0, 2, 4, 6], second_reigns)
             .random("second_reign", [1, 3, 5, 7], second_reigns).under(WITH_RESTARTS)
@@ -310,21 +312,17 @@ fn recovery(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
             0..,
             mixed::narrow_succession,
         ),
-        promise::<World>(
-            "commands_are_applied_again_after_the_last_fault",
-            soundly!(recovers, &[]),
-            &[RECOVERED, RESTARTED, SECOND_LEADER],
-        )
-        .numbered(21)
-        .random("stray_logs", [0], anything)
-        .random("second_reign", [1], anything)
-        .scripted("uneven_logs", [2, 3], mixed::uneven_logs)
-        .scripted("alone_for_a_minute", [4], anything)
-        .random("turmoil", 5..15, mixed::turmoil)
-        .scripted("stranded_leader", [15, 16], mixed::stranded)
-        .random("long_repair", 17.., mixed::long_repair)
-        .search("directed", plots.go_on())
-        .extremes(&any_faults(), Counts { bad_network: 0, ..Counts::USUAL })
-        .extremes(&small_runs(), Counts { bad_network: 60, ..Counts::NONE }),
+        promise::<World>(names::RECOVERS, soundly!(recovers, &[]), &[RECOVERED, RESTARTED, SECOND_LEADER])
+            .numbered(21)
+            .random("stray_logs", [0], anything)
+            .random("second_reign", [1], anything)
+            .scripted("uneven_logs", [2, 3], mixed::uneven_logs)
+            .scripted("alone_for_a_minute", [4], anything)
+            .random("turmoil", 5..15, mixed::turmoil)
+            .scripted("stranded_leader", [15, 16], mixed::stranded)
+            .random("long_repair", 17.., mixed::long_repair)
+            .search("directed", plots.go_on())
+            .extremes(&any_faults(), Counts { bad_network: 0, ..Counts::USUAL })
+            .extremes(&small_runs(), Counts { bad_network: 60, ..Counts::NONE }),
     ]
 }

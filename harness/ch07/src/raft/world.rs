@@ -11,6 +11,8 @@ use sim::{Protocol, Tone};
 use super::contract::{
     Command, Config, Entry, Index, MESSAGES_PER_S, MOST_CRASHES, MOST_MESSAGES, Output, Raft, Role, SHORT_RUN_MS, Term,
 };
+use super::laws::Law;
+use super::names;
 use super::voters::Voters;
 
 /// Nodes that keep a log as Raft does, and the parts of them that the rules are about. This covers [`raft`](super) and
@@ -18,6 +20,12 @@ use super::voters::Voters;
 pub trait Elected: Workload {
     /// The word for a node that keeps the log.
     const KEEPER: &str = "node";
+
+    /// The promise that a command is applied in time.
+    const APPLIES: &str = names::APPLIES;
+
+    /// The promise whose sentence a node breaks if it breaks this law between these two views, if there is one.
+    fn promise(law: Law, before: &View, now: &View) -> Option<&'static str>;
 
     /// The breach of the limit on messages, as this exercise tells it.
     fn too_many_messages(breach: Breach) -> Breach {
@@ -98,13 +106,15 @@ impl View {
     /// The notes that a diagram shows when a node changes to this view.
     pub fn news(&self, before: Option<&View>) -> Vec<(Tone, String)> {
         let View { role, term, .. } = self;
+        let voted = before.filter(|before| before.term == *term && before.vote != self.vote).and_then(|it| it.vote);
+        let taken_back = voted.map(|whom| (Tone::Bad, format!("drops its vote for {whom} in term {term}")));
         let led = before.filter(|before| before.role == Role::Leader);
         if led.is_some_and(|before| self.leads_in(before.term)) {
-            return Vec::new();
+            return Vec::from_iter(taken_back);
         }
         let lost = led.map(|_| (Tone::Plain, format!("steps down, {role} in term {term}")));
         let won = (*role == Role::Leader).then(|| (Tone::Good, format!("leads in term {term}")));
-        lost.into_iter().chain(won).collect()
+        lost.into_iter().chain(won).chain(taken_back).collect()
     }
 }
 
@@ -159,6 +169,26 @@ impl Log {
     pub fn holds(&self, index: Index, entry: Entry) -> bool {
         index <= self.cut.0 || self.entry(index) == Some(entry)
     }
+
+    /// The log in a few words: all of a short one, or else its length and its end.
+    pub fn in_short(&self) -> String {
+        match (self.cut.0, self.entries.last()) {
+            (0, Some(last)) if self.last() > 2 => {
+                format!("{} entries to {}", self.last(), self.told(self.last(), last))
+            }
+            (cut @ 1.., Some(last)) => format!("snapshot to {cut}, log to {}/{}", self.last(), last.term),
+            (cut @ 1.., None) => format!("snapshot to {cut}/{}", self.cut.1),
+            (0, _) => format!("log {self}"),
+        }
+    }
+
+    /// An entry of this log, or the configuration that it stands for.
+    fn told(&self, index: Index, entry: &Entry) -> String {
+        match self.voters.iter().find(|(at, _)| *at == index) {
+            Some((_, voters)) => format!("{voters}/{}", entry.term),
+            None => entry.to_string(),
+        }
+    }
 }
 
 /// Shows the end of the log.
@@ -172,13 +202,7 @@ impl fmt::Display for Log {
         if skipped > 0 {
             write!(out, "({skipped} more) ")?;
         }
-        let told = |(place, entry): (usize, &Entry)| {
-            let index = self.cut.0 + place as Index + 1;
-            match self.voters.iter().find(|(at, _)| *at == index) {
-                Some((_, voters)) => format!("{voters}/{}", entry.term),
-                None => entry.to_string(),
-            }
-        };
+        let told = |(place, entry)| self.told(self.cut.0 + place as Index + 1, entry);
         let entries: Vec<String> = self.entries.iter().enumerate().skip(skipped).map(told).collect();
         write!(out, "[{}]", entries.join(" "))
     }
@@ -208,6 +232,21 @@ impl Protocol for Consensus {
 }
 
 impl Elected for Consensus {
+    fn promise(law: Law, _: &View, _: &View) -> Option<&'static str> {
+        Some(match law {
+            Law::Memory => names::MEMORY,
+            Law::OneVote | Law::OneLeader => names::ONE_LEADER,
+            Law::Votes => names::VOTES,
+            Law::Complete => names::COMPLETE,
+            Law::Kept => names::KEPT,
+            Law::Matching | Law::Whole => names::MATCHING,
+            Law::Order => names::ORDER,
+            Law::Majority => names::MAJORITY,
+            Law::Committed => names::COMMITTED,
+            Law::OneCommand => names::ONE_COMMAND,
+        })
+    }
+
     fn too_many_messages(breach: Breach) -> Breach {
         breach.by_fine_print("The number of messages")
     }

@@ -29,6 +29,7 @@ use sim::Local;
 use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER};
 use crate::raft::judges::{SUCCEEDED, another_leads, elected_and_stays};
 use crate::raft::laws::{Law, only};
+use crate::raft::names;
 use rules::{All, CONFIRMED, CUT, InOrder, SENT_STATE};
 use scenarios::small::{self, Searches, all};
 use scenarios::{anything, calm, crashes, crashes_of_all, everybody_asked, lost_leaders, nearly_calm, old_entries};
@@ -69,6 +70,12 @@ type World = Clients<OnTop>;
 const WITH_SNAPSHOTS: &str = "the_earlier_promises_hold_with_snapshots";
 const LONG_RUNS: &str = "the_earlier_promises_hold_in_long_runs";
 
+// The promises that a rule may name as the title of its story.
+const IN_ORDER: &str = "the_service_is_told_each_entry_once_and_in_order";
+const TRUTH: &str = "the_service_is_told_the_truth";
+const MEMORY: &str = "a_crash_changes_neither_state_nor_log";
+const MATCHING: &str = "logs_are_compared_beyond_what_was_cut";
+
 /// A rule that checks only the given laws.
 macro_rules! laws {
     ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
@@ -88,27 +95,27 @@ fn table(searches: &Searches) -> Vec<Spec<World>> {
 #[rustfmt::skip]
 fn service(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
-        promise::<World>("a_leader_is_elected_and_stays", elected_and_stays, &[ELECTED])
+        promise::<World>(names::STAYS, elected_and_stays, &[ELECTED])
             .random("no_snapshots", runs(4), |draw| uncut(draw, calm, &[0, 5, 6, 11]))
             .numbered(12)
             .scripted("long_calm", [2], calm).under(LONG_RUNS)
             .random("no_faults", 0..4, calm).under(WITH_SNAPSHOTS)
             .random("minority_down", 4..10, calm).under(WITH_SNAPSHOTS)
             .random("wrong_clocks", 10.., calm).under(WITH_SNAPSHOTS),
-        promise::<World>("a_new_leader_follows_a_lost_one", another_leads, &[SUCCEEDED])
+        promise::<World>(names::NEW_LEADER, another_leads, &[SUCCEEDED])
             .random("no_snapshots", runs(4), |draw| uncut(draw, lost_leaders, &[0, 1, 2, 3]))
             .random("troublemaker_and_no_snapshots", runs(4), |draw| uncut(draw, troublemaker, &[0, 1, 2, 3]))
             .numbered(14)
             .random("long_outage", [4, 5, 8, 9], lost_leaders).under(LONG_RUNS)
             .random("leader_lost", 0..10, lost_leaders).under(WITH_SNAPSHOTS)
             .random("troublemaker", 10.., troublemaker).under(WITH_SNAPSHOTS),
-        promise::<World>("a_command_is_applied_by_every_node", rules::applied_soon, &[APPLIED])
+        promise::<World>(names::APPLIES, rules::applied_soon, &[APPLIED])
             .random("no_snapshots", runs(3), |draw| uncut(draw, nearly_calm, &[1, 2, 3]))
             .scripted("slow_start", runs(1), scenarios::slow_start)
             .numbered(8)
             .scripted("hundreds_of_commands", [0], nearly_calm).under(LONG_RUNS)
             .random("few_commands", 1.., nearly_calm).under(WITH_SNAPSHOTS),
-        promise::<World>("the_service_is_told_each_entry_once_and_in_order", rules::in_order, &[APPLIED, RESTARTED])
+        promise::<World>(IN_ORDER, rules::in_order, &[APPLIED, RESTARTED])
             .random("no_snapshots", runs(3), |draw| uncut(draw, crashes, &[0, 2, 3]))
             .random("overtaken_and_no_snapshots", runs(1), |draw| uncut(draw, transfers::overtaken, &[1]))
             .numbered(14)
@@ -116,7 +123,7 @@ fn service(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
             .random("overtaken", 0.., transfers::overtaken).under(WITH_SNAPSHOTS)
             .search("partitions", logs.about(small::in_order)).under(WITH_SNAPSHOTS)
             .played_by(|seen, _| seen.keeps(InOrder::of(seen.run.nodes))),
-        promise::<World>("the_service_is_told_the_truth", rules::truthful, &[ASKED_FOLLOWER])
+        promise::<World>(TRUTH, rules::truthful, &[ASKED_FOLLOWER])
             .random("no_snapshots", runs(4), |draw| uncut(draw, everybody_asked, &[0, 3, 4, 5]))
             .scripted("deposed_leader", runs(2), scenarios::deposed_leader)
             .scripted("slow_start", runs(1), scenarios::slow_start)
@@ -160,7 +167,7 @@ fn disk(Searches { crashes: any_crash, .. }: &Searches) -> Vec<Spec<World>> {
             .random("crashes_in_a_transfer", [0], disks::half_lives)
             .random("long_life", [1], disks::long_life)
             .scripted("many_elections", 2.., disks::many_elections),
-        promise::<World>("a_crash_changes_neither_state_nor_log", laws!(Memory), &[CUT, LOG_BACK])
+        promise::<World>(MEMORY, laws!(Memory), &[CUT, LOG_BACK])
             .numbered(11)
             .random("crashes", cycle(11, 0..5), crashes)
             .random("follower_restarts", cycle(11, 5..10), disks::mended_disks)
@@ -184,7 +191,7 @@ fn disk(Searches { crashes: any_crash, .. }: &Searches) -> Vec<Spec<World>> {
 #[rustfmt::skip]
 fn boundary(Searches { logs, late, .. }: &Searches) -> Vec<Spec<World>> {
     vec![
-        promise::<World>("logs_are_compared_beyond_what_was_cut", laws!(Matching), &[CUT, PARTED])
+        promise::<World>(MATCHING, laws!(Matching), &[CUT, PARTED])
             .numbered(12)
             .random("stray_logs", cycle(5, 0..1), strays)
             .random("stray_tails", cycle(5, 1..2), tails::stray_tails)
@@ -203,7 +210,7 @@ fn boundary(Searches { logs, late, .. }: &Searches) -> Vec<Spec<World>> {
             .random("late_snapshots", 0.., transfers::late_states)
             .search("late_messages", late.about(all!(Kept)))
             .played_by(only!(Kept)),
-        promise::<World>("an_index_has_one_command", rules::is_sound, &[CUT, PARTED])
+        promise::<World>(names::ONE_COMMAND, rules::is_sound, &[CUT, PARTED])
             .numbered(42)
             .random("kept_tails", 40.., tails::kept_tails)
             .random("short_reigns", 20.., scenarios::short_reigns)
@@ -231,7 +238,7 @@ fn transfer(_: &Searches) -> Vec<Spec<World>> {
             .scripted("nobody_behind", [4], transfers::nobody_behind)
             .random("narrow_links", 0.., transfers::narrow_links),
         promise::<World>(
-            "commands_are_applied_again_after_the_last_fault",
+            names::RECOVERS,
             rules::recovers_soundly,
             &[RECOVERED, RESTARTED, SECOND_LEADER],
         )

@@ -4,6 +4,7 @@ use explore::{Breach, Verdict};
 use harness::processes::{Fact, Rule};
 use sim::NodeId;
 
+use super::super::NAMED;
 use super::super::contract::Request;
 use super::super::world::Changing;
 use crate::raft::laws::Laws;
@@ -32,7 +33,8 @@ impl Rule<Changing> for Named {
             format!("{node} says that the members are {}, but its log says {named}", view.members),
             format!("{named}: {whose}"),
             format!("{}; the log {log}", view.members),
-        ))
+        )
+        .of_promise(NAMED))
     }
 }
 

@@ -6,18 +6,20 @@ mod configurations;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History, Rule, Run, TimedFact};
-use sim::{Fault, Lane, NodeId, Span};
+use sim::{Fault, NodeId, Span};
 
 pub use self::configurations::{Named, OneByOne};
 use super::contract::{CHANGE_MS, GO_MS, Request, SILENT_MS};
 use super::world::Changing;
+use super::{APPLIES, IN_TIME};
 use crate::raft::Role;
 use crate::raft::contract::APPLY_MS;
 use crate::raft::judges::{
     another_leads, applied_in_time, elected_and_stays, keeps, stays, steps_down, takes_or_names_the_leader,
 };
 use crate::raft::laws::{Law, Laws};
-use crate::raft::reigns::{Answer, Reign, answers, applied, highest, last_trouble_ms, reigns, standing};
+use crate::raft::reigns::{Answer, Reign, answers, applied, highest, last_trouble_ms, reigns};
+use crate::raft::reigns::{lane, standing, standing_at};
 use crate::raft::schedules::ELECTION_MS;
 use crate::raft::voters::Voters;
 use crate::raft::workload::{commands, keepers, leader};
@@ -162,16 +164,17 @@ fn holds_in_time(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
             (_, Some((node, command))) => format!("{node} has not applied {command}, which was applied before"),
             (None, None) => continue,
         };
-        // The diagram ends at the last activity among the nodes: that is where the cause of the delay shows.
-        let last = seen.facts[..facts].iter().rfind(|noted| !matches!(noted.fact, Fact::Asked(_)));
+        let late = lags.copied().or(lacks.map(|(node, _)| node)).or(leader).unwrap_or(first.node);
         let breach = Breach::new(
             format!("{}, which led, was asked to {request} at {at_ms} ms, and at {by_ms} ms {happened}", first.node),
             format!(
-                "by then the change holds at all members, and they have applied what was applied before {at_ms} ms"
+                "within {} ms all members have the change, and have applied what was applied before",
+                by_ms - at_ms
             ),
-            standing(seen),
+            standing_at(seen, by_ms),
         );
-        return Err(Breach { focus: last.map(|noted| noted.event), ..breach.by_fine_print("In time") });
+        let breach = breach.by_fine_print("In time").noted(by_ms, lane(late), "the change is overdue");
+        return Err(breach.because(first.event).of_promise(IN_TIME));
     }
     Ok(())
 }
@@ -251,9 +254,9 @@ fn gives_up_in_time(seen: &History<Changing>) -> Verdict {
                     "it steps down within {GO_MS} ms of the last answer: the others may have a new leader, and may \
                      have removed it"
                 ),
-                standing(seen),
+                standing_at(seen, by_ms),
             );
-            return Err(breach.noted(by_ms, Lane(node.index() as u16), "still leads"));
+            return Err(breach.noted(by_ms, lane(*node), "still leads"));
         }
     }
     Ok(())
@@ -274,9 +277,8 @@ fn loses_nothing(seen: &History<Changing>) -> Verdict {
             "every member applies it, whichever nodes are added or removed",
             standing(seen),
         );
-        // Point at the node's last change: by then it had all that it ever got.
-        let last = seen.facts.iter().rfind(|noted| noted.node == *lacks && matches!(noted.fact, Fact::Shows(_)));
-        return Err(Breach { focus: last.map(|noted| noted.event), ..breach });
+        let breach = seen.missing(breach, *lacks, format!("has not applied {command}"));
+        return Err(breach.because(asked.event).of_promise(APPLIES));
     }
     Ok(())
 }
@@ -307,7 +309,6 @@ fn added_in_vain(seen: &History<Changing>) -> Option<(&TimedFact<Changing>, Node
 fn waits_for_nobody(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
     keeps(seen, evidence, &[])?;
     let Some((added, new)) = added_in_vain(seen) else { return Ok(()) };
-    let focus = Some(added.event);
     if leader(seen, seen.facts.len()).is_none() {
         let breach = Breach::new(
             format!(
@@ -321,9 +322,9 @@ fn waits_for_nobody(seen: &History<Changing>, evidence: &mut Evidence) -> Verdic
             ),
             standing(seen),
         );
-        return Err(Breach { focus, ..breach });
+        return Err(breach.at(added.event));
     }
-    applied_soon(seen, evidence).map_err(|breach| Breach { focus, ..breach })
+    applied_soon(seen, evidence).map_err(|breach| breach.because(added.event))
 }
 
 /// A node that is being added delays no command, and does not cost the cluster its leader.
@@ -340,7 +341,7 @@ pub fn held_up_by_nobody(seen: &History<Changing>, evidence: &mut Evidence) -> V
     if !seen.faults.iter().any(|fault| matches!(fault, Fault::Narrow { .. })) {
         elected_and_stays(seen, evidence)?;
     }
-    applied_soon(seen, evidence).map_err(|breach| Breach { focus: change, ..breach })
+    applied_soon(seen, evidence).map_err(|breach| change.into_iter().fold(breach, Breach::because))
 }
 
 /// Members keep their leader when a node comes back that was removed meanwhile.

@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
 use super::contract::{Config, Content, Members, MembershipChange, Request};
+use crate::raft::laws::Law;
+use crate::raft::names;
 use crate::raft::voters::Voters;
 use crate::raft::workload::{CONFIG, Elected, Log, View as Raft, leader, most_messages, next, recovered_ms};
 use crate::raft::{Command, Entry, Index, Output};
@@ -77,6 +79,17 @@ sim::codec!(Config, Request, View);
 
 impl Elected for Changing {
     const KEEPER: &str = "member";
+    const APPLIES: &str = super::APPLIES;
+
+    fn promise(law: Law, before: &Raft, now: &Raft) -> Option<&'static str> {
+        match law {
+            Law::Memory if before.log != now.log => Some(super::MEMORY),
+            Law::Votes => Some(super::VOTES),
+            Law::Majority => Some(super::MAJORITY),
+            Law::OneCommand => Some(names::ONE_COMMAND),
+            _ => None,
+        }
+    }
 
     fn command(asked: &Request) -> Option<Command> {
         if let Request::Command(command) = asked { Some(*command) } else { None }

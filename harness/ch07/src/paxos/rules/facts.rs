@@ -8,6 +8,7 @@ use harness::processes::{Fact, Rule, Seen};
 
 use super::super::contract::{DECISION_MS, Decided, Propose, Value};
 use super::super::world::Deciding;
+use super::super::{AGREEMENT, VALIDITY};
 
 /// All decisions are the same.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
@@ -24,7 +25,8 @@ impl Rule<Deciding> for Agreement {
                 format!("{node} decided {value} although {first} had been decided"),
                 "one decision for all nodes, forever",
                 format!("{first}, and then {value}"),
-            )),
+            )
+            .of_promise(AGREEMENT)),
         }
     }
 
@@ -36,7 +38,7 @@ impl Rule<Deciding> for Agreement {
         });
         let told: Vec<String> = told.collect();
         let [first, .., last] = &told[..] else { return breach };
-        Breach { happened: format!("{first}, and {last}"), actual: told.join("; "), ..breach }
+        Breach { happened: format!("{first}, and {last}"), ..breach }
     }
 }
 
@@ -57,7 +59,8 @@ impl Rule<Deciding> for Validity {
                     format!("{node} decided {value}, which nobody had been asked to propose"),
                     format!("a decision for a value that some node had been asked for: {values}"),
                     value.to_string(),
-                ));
+                )
+                .of_promise(VALIDITY));
             }
             _ => {}
         }

@@ -10,6 +10,7 @@ use sim::{Fault, Span};
 
 use super::contract::{DECISION_MS, Decided, Propose};
 use super::world::Deciding;
+use super::{ANSWERED, MAJORITY, MINORITY, SINGLE};
 
 pub use facts::{Agreement, Everybody, Validity};
 
@@ -59,7 +60,8 @@ fn majority_needed(seen: &History) -> Verdict {
                 format!("no decision before {} ms without {} of the {nodes} nodes", span.until_ms, nodes / 2 + 1),
                 format!("{value} at {at_ms} ms, with {} of {nodes}", half.len()),
             )
-            .at(noted.event));
+            .at(noted.event)
+            .of_promise(MINORITY));
         }
     }
     Ok(())
@@ -79,15 +81,25 @@ pub fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
                     asked.at_ms()
                 ),
                 format!("a decision within {DECISION_MS} ms of the request, or of {stable_ms} ms (stable since then)"),
-                format!("no decision from it; {}", decisions(seen)),
+                format!("{}; {}", decisions(seen, due_ms), traffic(seen, node, due_ms)),
             );
             let words = format!("still no answer to the request for {value}");
-            return Err(breach.noted(due_ms.min(seen.run.end_ms), sim::Lane(node.index() as u16), words));
+            let breach = breach.noted(due_ms.min(seen.run.end_ms), sim::Lane(node.index() as u16), words);
+            return Err(breach.because(asked.event).of_promise(unanswered(seen)));
         }
         let late = asked.at_ms() < seen.run.heal_ms && end.is_some_and(|end| end.at_ms() >= seen.run.heal_ms);
         evidence.count_many(ANSWERED_LATE, late.into());
     }
     never_silent(seen)
+}
+
+/// The promise that a missing answer breaks in this run.
+fn unanswered(seen: &History) -> &'static str {
+    match seen.up.contains(&false) {
+        true => MAJORITY,
+        false if seen.faults.is_empty() && seen.requests().count() == 1 => SINGLE,
+        false => ANSWERED,
+    }
 }
 
 /// When the last stable period began. If partitions are the only faults, it began after the last message sent in them.
@@ -113,8 +125,9 @@ fn never_silent(seen: &History) -> Verdict {
                     format!("no node sent anything from {from_ms} to {until_ms} ms, with {node} asked for {value}"),
                     format!("a decision or a retry within {DECISION_MS} ms, because the network may work again"),
                     format!("neither for {} ms", until_ms - from_ms),
-                );
-                return Err(breach.at(asked.event).by_fine_print("Silence"));
+                )
+                .noted(from_ms + DECISION_MS, sim::Lane(node.index() as u16), "has not tried again");
+                return Err(breach.because(asked.event).by_fine_print("Silence").of_promise(ANSWERED));
             }
             from_ms = from_ms.max(until_ms);
         }
@@ -138,14 +151,30 @@ pub fn learnt(seen: &History, evidence: &mut Evidence) -> Verdict {
     let breach = Breach::new(
         format!("{node} had output no decision by {due_ms} ms, although {} was asked at {asked_ms} ms", asked.node),
         format!("every node that is up outputs the decision within {DECISION_MS} ms of a request after the last fault"),
-        decisions(seen),
+        format!("{}; {}", decisions(seen, due_ms), traffic(seen, node, due_ms)),
     );
-    Err(seen.missing(breach, node, "has output no decision in time"))
+    Err(seen.missing(breach, node, "has output no decision in time").because(asked.event))
 }
 
-/// All decisions, in order.
-fn decisions(seen: &History) -> String {
-    let told = seen.answers().map(|(noted, Decided(value))| format!("{}: {value} at {} ms", noted.node, noted.at_ms()));
-    let told: Vec<String> = told.collect();
-    if told.is_empty() { "no decision at all".to_owned() } else { told.join("; ") }
+/// Which nodes had decided by that time.
+fn decisions(seen: &History, by_ms: u64) -> String {
+    let told = || seen.answers().map(|(noted, _)| noted).take_while(|noted| noted.at_ms() <= by_ms);
+    let Some(first) = told().next() else { return "nobody has decided".to_owned() };
+    let nodes: Vec<NodeId> = seen.nodes().filter(|node| told().any(|noted| noted.node == *node)).collect();
+    format!("{} decided, first at {} ms", list_in_words(&nodes), first.at_ms())
+}
+
+/// Tells whether a node gave up or was ignored: when it last sent something, and which nodes that are up sent it
+/// nothing in the time for a decision.
+fn traffic(seen: &History, node: NodeId, due_ms: u64) -> String {
+    let sends = || seen.sends.iter().map(|sent| (sent, sent.at_us / 1_000)).filter(|(_, at_ms)| *at_ms <= due_ms);
+    let last = sends().rfind(|(sent, _)| sent.from == node);
+    let own = last.map_or("has sent nothing".to_owned(), |(_, at_ms)| format!("last sent at {at_ms} ms"));
+    let from_ms = due_ms - DECISION_MS;
+    let spoke = |other| sends().any(|(sent, at_ms)| (sent.from, sent.to) == (other, node) && at_ms >= from_ms);
+    let silent: Vec<NodeId> = seen.nodes().filter(|it| *it != node && seen.up[it.index()] && !spoke(*it)).collect();
+    if silent.is_empty() {
+        return format!("{node} {own}");
+    }
+    format!("{node} {own}; {} sent it nothing from {from_ms} ms on", list_in_words(&silent))
 }

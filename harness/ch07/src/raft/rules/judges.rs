@@ -4,11 +4,13 @@ use std::collections::BTreeSet;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History, TimedFact};
-use sim::{Fault, NodeId, Span};
+use sim::{Fault, Lane, NodeId, Span};
 
 use super::laws::{Law, Laws};
-use super::reigns::{Answer, Change, Reign, answers, applied, changes, highest, last_trouble_ms, reigns, standing};
+use super::reigns::{Answer, Change, Reign, answers, applied, changes, highest, last_trouble_ms, reigns};
+use super::reigns::{lane, standing, standing_at};
 use crate::raft::contract::{Command, ELECTION_MS, MEND_MS, Role, SETTLED_MS, STABLE_MS, STEP_DOWN_MS};
+use crate::raft::names;
 use crate::raft::world::{Elected, Log, commands, keepers, leader, recovered_ms, recoveries};
 
 pub const ELECTED: &str = "a leader is elected";
@@ -70,16 +72,16 @@ pub fn applied_in_time<X: Elected>(seen: &History<X>, evidence: &mut Evidence, f
         let Some(late) = applied.iter().find(|(_, when_ms)| when_ms.is_none_or(|when_ms| when_ms > by_ms)) else {
             continue;
         };
-        let told = |(node, when_ms): &(_, Option<u64>)| match when_ms {
-            Some(when_ms) => format!("{node} applied it at {when_ms} ms"),
-            None => format!("{node} never applied it"),
-        };
-        let all: Vec<String> = applied.iter().map(told).collect();
-        return Err(Breach::new(
-            format!("{node}, which leads, appended {command} at {at_ms} ms, and {}", told(late)),
-            format!("every {} applies it by {by_ms} ms", X::KEEPER),
-            format!("{}; {}", all.join(", "), standing(seen)),
-        ));
+        let (late, when_ms) = *late;
+        let when = when_ms.map_or("never applied it".to_owned(), |when_ms| format!("applied it only at {when_ms} ms"));
+        let in_time = applied.iter().filter(|(_, when_ms)| when_ms.is_some_and(|when_ms| when_ms <= by_ms)).count();
+        let breach = Breach::new(
+            format!("{node}, which leads, appended {command} at {at_ms} ms, and {late} {when}"),
+            format!("every {} applies it within {bound_ms} ms, by {by_ms} ms", X::KEEPER),
+            format!("{in_time} of {} did; {}", applied.len(), standing_at(seen, by_ms)),
+        );
+        let breach = breach.noted(by_ms, lane(late), format!("has not applied {command}"));
+        return Err(breach.because(asked.event).of_promise(X::APPLIES));
     }
     Ok(())
 }
@@ -102,12 +104,15 @@ pub fn recovers<X: Elected>(seen: &History<X>, evidence: &mut Evidence, laws: &'
     };
     let breach = Breach::new(
         format!("all faults were over at {heal_ms} ms, and {when}"),
-        format!("every {} has applied a new command by {by_ms} ms", X::KEEPER),
-        standing(seen),
-    );
-    Err(match recoveries(seen).into_iter().find(|(_, at_ms)| at_ms.is_none()) {
-        Some((node, _)) => seen.missing(breach, node, "has applied nothing new"),
-        None => Breach { focus: highest(&reigns).map(|reign| reign.event), ..breach },
+        format!("every {} applies a new command within {ELECTION_MS} ms, by {by_ms} ms", X::KEEPER),
+        standing_at(seen, recovered_ms.map_or(seen.run.end_ms, |_| by_ms)),
+    )
+    .of_promise(names::RECOVERS);
+    let last = recoveries(seen).into_iter().rev().max_by_key(|(_, at_ms)| at_ms.unwrap_or(u64::MAX));
+    Err(match last {
+        Some((node, None)) => seen.missing(breach, node, "has applied nothing new"),
+        Some((node, Some(_))) => breach.noted(by_ms, lane(node), "has applied nothing new"),
+        None => breach,
     })
 }
 
@@ -149,9 +154,10 @@ pub fn another_leads<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> 
             elected_ms.map_or("nobody was elected".to_owned(), |at_ms| format!("a leader was elected at {at_ms} ms"));
         let breach = Breach::new(
             format!("{node}, which led in term {}, was lost at {lost_ms} ms, and {when}", reign.term),
-            format!("another leader by {by_ms} ms: a majority is up and can communicate"),
+            format!("another leader by {by_ms} ms: a majority can communicate for {ELECTION_MS} ms before that"),
             standing(seen),
-        );
+        )
+        .of_promise(names::NEW_LEADER);
         // If the election was only late, no leader is missing at the end.
         return Err(match elected {
             Some(next) => breach.at(next.event),
@@ -165,7 +171,7 @@ pub fn another_leads<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> 
             "a leader that stays",
             standing(seen),
         );
-        return Err(no_leader(seen, breach));
+        return Err(no_leader(seen, breach).of_promise(names::STAYS));
     }
     Ok(())
 }
@@ -193,10 +199,11 @@ pub fn elected_and_stays<X: Elected>(seen: &History<X>, evidence: &mut Evidence)
         let breach = Breach::new(
             format!("a majority is up, messages arrive, and {ELECTION_MS} ms after the start nobody leads"),
             format!("a leader by {ELECTION_MS} ms"),
-            standing(seen),
+            standing_at(seen, ELECTION_MS),
         );
-        let last = changes(seen).into_iter().rfind(Change::is_new_term);
-        return Err(Breach { focus: last.map(|last| last.noted.event), ..breach });
+        return Err(breach
+            .noted(ELECTION_MS.min(seen.run.end_ms), Lane::WORLD, "nobody leads")
+            .of_promise(names::STAYS));
     };
     stays(seen, first, 0)
 }
@@ -232,18 +239,29 @@ pub fn stays<X: Elected>(seen: &History<X>, first: &Reign, from_ms: u64) -> Verd
                 first.from_ms
             ),
             format!("no new term from {since_ms} ms on"),
-            format!("{} elections in {} ms", reigns.len(), seen.run.end_ms),
+            last_word(seen, &reigns, noted, now.role),
         )
         .at(noted.event));
     }
-    if highest(&reigns).is_some_and(|last| last.until_ms.is_some()) {
-        return Err(Breach::new(
-            "the last leader stepped down, although nothing failed after its election",
-            "a leader that stays",
-            standing(seen),
-        ));
-    }
-    Ok(())
+    let Some(&Reign { node, term, until_ms: Some(until_ms), .. }) = highest(&reigns) else { return Ok(()) };
+    let breach = Breach::new(
+        format!("{node} stepped down at {until_ms} ms, although nothing failed after its election in term {term}"),
+        "a leader that stays",
+        standing(seen),
+    );
+    let end = seen.since(until_ms).iter().take_while(|noted| noted.at_ms() == until_ms).filter(|it| it.node == node);
+    Err(Breach { focus: end.last().map(|noted| noted.event), ..breach })
+}
+
+/// Says in which role a node entered a new term, and for how long the last leader had sent it nothing.
+fn last_word<X: Elected>(seen: &History<X>, reigns: &[Reign], entered: &TimedFact<X>, role: Role) -> String {
+    let (node, at_us) = (entered.node, entered.at_us);
+    let last = highest(reigns.iter().filter(|reign| reign.event < entered.event));
+    let Some(Reign { node: leader, term, .. }) = last else { return format!("{node} is a {role}") };
+    let sent = seen.sends.iter().rfind(|sent| (sent.from, sent.to) == (*leader, node) && sent.at_us < at_us);
+    let when =
+        sent.map_or_else(String::new, |it| format!(", and last sent to it {} ms before", (at_us - it.at_us) / 1_000));
+    format!("{node} is a {role}; {leader} was the leader of term {term}{when}")
 }
 
 pub fn steps_down<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
@@ -274,9 +292,10 @@ pub fn steps_down<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Ver
                     span.until_ms, reign.term
                 ),
                 format!("it steps down by {by_ms} ms: a message of a later term ends every role of an earlier term"),
-                standing(seen),
+                standing_at(seen, by_ms),
             )
-            .at(later.event));
+            .noted(by_ms, lane(node), "still leads")
+            .because(later.event));
         }
     }
     Ok(())
@@ -310,10 +329,12 @@ pub fn takes_or_names_the_leader<X: Elected>(seen: &History<X>, evidence: &mut E
                 Some(leader) => format!("{leader} led"),
                 None => "nobody led".to_owned(),
             };
+            let view = seen.view(node, place).map(X::raft);
+            let role = view.map_or_else(String::new, |view| format!(", from a {} in term {}", view.role, view.term));
             return Err(Breach::new(
                 format!("{node} was asked for {command} at {at_ms} ms, when {who}, and the result was {told}"),
                 expected,
-                told,
+                told + &role,
             )
             .at(asked.event));
         }
@@ -411,7 +432,7 @@ pub fn mended<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Verdict
             missed.len()
         ),
         format!("all of them by {by_ms} ms; {hint}"),
-        standing(seen),
+        standing_at(seen, by_ms),
     );
-    Err(if is_stuck { seen.missing(breach, *node, "still lacks commands") } else { breach })
+    Err(breach.noted(by_ms, lane(*node), "still lacks commands"))
 }

@@ -136,6 +136,19 @@ impl Step<'_> {
         self.view.role == Role::Leader && !(led && self.before.view.term == self.view.term)
     }
 
+    /// The breach of a law, under the promise that it breaks. A log that comes back damaged is a matter of the disk,
+    /// whichever law notices it.
+    fn titled<X: Elected>(&self, law: Law, mut breach: Breach) -> Breach {
+        let Known { view: before, crashed, unsure, .. } = self.before;
+        let is_damaged =
+            *crashed && before.log != self.view.log && matches!(law, Law::Kept | Law::Matching | Law::Whole);
+        if is_damaged && *unsure {
+            breach.happened.insert_str(0, "after a crash inside a handler, ");
+        }
+        let promise = X::promise(if is_damaged { Law::Memory } else { law }, before, self.view);
+        promise.into_iter().fold(breach, Breach::of_promise)
+    }
+
     /// The entry whose command was applied at `index`. It may already be in a snapshot, where only the last entry's
     /// term is known.
     fn applied(&self, index: Index, command: Command) -> Option<Entry> {
@@ -176,7 +189,7 @@ impl<X: Elected> Rule<X> for Laws {
                 let applied = known.told.last().map_or(known.applied, |(index, _)| *index);
                 let now = Known { view: view.clone(), voters, crashed: false, unsure, applied, told: Vec::new() };
                 let before = std::mem::replace(known, Rc::new(now));
-                self.step(&Step { node, before: &before, view, voters })?;
+                self.step::<X>(&Step { node, before: &before, view, voters })?;
             }
         }
         Ok(())
@@ -199,9 +212,9 @@ impl Laws {
         }
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Verdict {
+    fn step<X: Elected>(&mut self, step: &Step<'_>) -> Verdict {
         self.before_judging(step);
-        self.judged.iter().try_for_each(|law| self.judge(*law, step))?;
+        self.judged.iter().try_for_each(|law| self.judge(*law, step).map_err(|it| step.titled::<X>(*law, it)))?;
         self.after_judging(step);
         Ok(())
     }
@@ -437,8 +450,7 @@ impl Laws {
                     "{node} has a snapshot whose last entry is of term {}, followed by {first}, which is older",
                     log.cut.1
                 ),
-                "terms never go down in a log: a snapshot has the term of its last entry, and conflicting entries are \
-                 removed",
+                "terms never go down in a log: a snapshot has its last entry's term, and conflicting entries go",
                 format!("the log {log}"),
             ));
         }
@@ -506,17 +518,17 @@ impl Laws {
             Law::Majority if !voters.have_majority(&holders) => Err(Breach::new(
                 format!("{node} applied {entry} at index {index}, which no majority holds"),
                 format!("{enough} hold it, or an entry after it, safe on their disks"),
-                format!("it is held by {held_by}"),
+                format!("it is held by {held_by}; {node} is a {} in term {}", step.view.role, step.view.term),
             )),
             Law::Committed if voters.have_majority(&holders) => Err(Breach::new(
                 format!("{node} applied {entry} at index {index}, and it could still be lost"),
                 format!(
-                    "{enough} held it in its own term, {}, or hold a later entry in that entry's term: the others may \
-                     still elect a leader that has a different entry there",
+                    "{enough} held it while in its term, {}, or held a later entry while in that entry's term",
                     entry.term
                 ),
                 format!(
-                    "held by {held_by}, but not by a majority while in the term of that entry, or of a later entry"
+                    "{held_by} hold it, but no majority in that way; {node} is a {} in term {}",
+                    step.view.role, step.view.term
                 ),
             )),
             _ => Ok(()),

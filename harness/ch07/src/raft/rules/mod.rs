@@ -11,12 +11,13 @@ pub(crate) mod voters;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History};
-use sim::Fault;
+use sim::{Fault, Lane};
 
 use self::judges::{applied_in_time, elected_and_stays, mended, refusals_stand, steps_down, takes_or_names_the_leader};
 use self::laws::{Law, Laws};
-use self::reigns::{Answer, Reign, answers, reigns, standing};
+use self::reigns::{Answer, Reign, answers, reigns, standing_at};
 use super::contract::{APPLY_MS, ELECTION_MS, MEND_MS, NARROW_APPLY_MS};
+use super::names;
 use super::schedules::NARROW_FROM_MS;
 use super::world::{Consensus, commands};
 
@@ -42,9 +43,10 @@ pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
             _ => "answered more than once",
         };
         let asked_for = format!("{node} was asked for {command} at {at_ms} ms, and {happened}");
-        return Err(Breach::new(asked_for, "a leader appends it, any other node refuses it", happened).at(asked.event));
+        let breach = Breach::new(asked_for, "a leader appends it, any other node refuses it", standing_at(seen, at_ms));
+        return Err(breach.at(asked.event).of_promise(names::ONLY_THE_LEADER));
     }
-    refusals_stand(seen, evidence)
+    refusals_stand(seen, evidence).map_err(|it| it.of_promise(names::ONLY_THE_LEADER))
 }
 
 /// The breach, with this item of the fine print unless it already cites one.
@@ -54,7 +56,8 @@ fn cite(breach: Breach, title: &str) -> Breach {
 
 /// See [`judges::stays`].
 fn stays(seen: &History<Consensus>, first: &Reign, from_ms: u64) -> Verdict {
-    judges::stays(seen, first, from_ms).map_err(|breach| breach.by_fine_print("A leader that stays"))
+    judges::stays(seen, first, from_ms)
+        .map_err(|breach| breach.by_fine_print("A leader that stays").of_promise(names::STAYS))
 }
 
 /// A leader is elected in time, and stays.
@@ -85,7 +88,7 @@ pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
         && !reigns.iter().any(|reign| reign.node == first && reign.from_ms > span.from_ms && !reign.is_stale(&reigns))
     {
         mended(seen, evidence)?;
-        steps_down(seen, evidence)?;
+        steps_down(seen, evidence).map_err(|it| it.of_promise(names::STEPS_DOWN))?;
     }
     let last_ms = losses.iter().map(|(_, span)| span.from_ms).max().unwrap_or(0);
     let back_ms = losses.iter().map(|(_, span)| span.until_ms).filter(|at_ms| *at_ms < end_ms).max().unwrap_or(0);
@@ -95,11 +98,12 @@ pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let by_ms = calm_ms + ELECTION_MS;
     if by_ms <= end_ms && !reigns.iter().any(|it| it.from_ms <= by_ms && it.until_ms.is_none_or(|ms| ms > calm_ms)) {
         let happened = format!("a majority could communicate from {calm_ms} ms on, and nobody led in time");
-        return Err(Breach::new(happened, format!("a leader by {by_ms} ms"), standing(seen)));
+        let breach = Breach::new(happened, format!("a leader by {by_ms} ms"), standing_at(seen, by_ms));
+        return Err(breach.noted(by_ms, Lane::WORLD, "nobody leads").of_promise(names::STAYS));
     }
     applied_in_time(seen, evidence, last_ms.max(back_ms) + MEND_MS, APPLY_MS)?;
     if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. })) {
-        takes_or_names_the_leader(seen, evidence)?;
+        takes_or_names_the_leader(seen, evidence).map_err(|it| it.of_promise(names::ONLY_THE_LEADER))?;
     }
     if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. } | Fault::Partition { .. })) {
         // A leader may step down until it has a majority again. So if there was none, only the last return is judged.

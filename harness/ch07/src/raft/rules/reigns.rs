@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use harness::NodeId;
 use harness::processes::{Fact, History, TimedFact};
-use sim::EventId;
+use sim::{EventId, Lane};
 
 use crate::raft::contract::{Command, Role, Term};
 use crate::raft::world::{Elected, Log, View, keepers};
@@ -153,16 +153,31 @@ pub fn applied<X: Elected>(seen: &History<X>) -> BTreeMap<(NodeId, Command), u64
     applied
 }
 
+/// The lane of a node in a diagram.
+pub fn lane(node: NodeId) -> Lane {
+    Lane(node.index() as u16)
+}
+
 /// Describes the state of each node at the end.
 pub fn standing<X: Elected>(seen: &History<X>) -> String {
-    let keepers = keepers(seen, seen.facts.len());
-    let node = |node| {
-        let who = if keepers.contains(&node) { node.to_string() } else { format!("{node} (not a {})", X::KEEPER) };
-        match seen.view(node, seen.facts.len()).map(X::raft) {
-            Some(View { role, term, log, .. }) => format!("{who}: {role} in term {term}, log {log}"),
-            None => format!("{who} is down"),
+    standing_at(seen, seen.run.end_ms)
+}
+
+/// Describes the state of each node at that time. Nodes in the same state share their words.
+pub fn standing_at<X: Elected>(seen: &History<X>, at_ms: u64) -> String {
+    let facts = seen.facts.partition_point(|noted| noted.at_ms() <= at_ms);
+    let keepers = keepers(seen, facts);
+    let mut groups: Vec<(String, String)> = Vec::new();
+    for node in seen.nodes() {
+        let outside = if keepers.contains(&node) { String::new() } else { format!(" (not a {})", X::KEEPER) };
+        let state = match seen.view(node, facts).map(X::raft) {
+            Some(View { role, term, log, .. }) => format!("{outside}: {role} in term {term}, {}", log.in_short()),
+            None => format!("{outside}: down"),
+        };
+        match groups.iter_mut().find(|(_, same)| *same == state) {
+            Some((nodes, _)) => *nodes = format!("{nodes}, {node}"),
+            None => groups.push((node.to_string(), state)),
         }
-    };
-    let nodes: Vec<String> = seen.nodes().map(node).collect();
-    format!("at {} ms {}", seen.run.end_ms, nodes.join("; "))
+    }
+    groups.into_iter().map(|(nodes, state)| nodes + &state).collect::<Vec<_>>().join("; ")
 }

@@ -12,7 +12,7 @@ use super::super::world::OnTop;
 use crate::raft::Role;
 use crate::raft::judges::keeps;
 use crate::raft::laws::Law;
-use crate::raft::reigns::{Reign, reigns, standing};
+use crate::raft::reigns::{Reign, reigns};
 
 pub const CONFIRMED: &str = "a leader is confirmed";
 
@@ -55,28 +55,30 @@ fn loyal(seen: &History<OnTop>) -> Verdict {
         let (ballot, confirmed_ms) = ((view.raft.term, view.raft.vote), view.standing.confirmed_ms);
         let last_index = view.raft.log.last();
         let (last, confirmed, length, since) =
-            known[node.index()].get_or_insert((ballot, None, last_index, (told_ms, "booted")));
+            known[node.index()].get_or_insert((ballot, None, last_index, (told_ms, "booted", noted.event)));
         let is_new = mem::replace(last, ballot) != ballot;
         if let Some(whom) = ballot.1.filter(|_| is_new && told_ms + 2 < since.0 + LEASE_MS) {
-            let (whom, (since_ms, why)) = (if whom == node { "itself".to_owned() } else { whom.to_string() }, *since);
+            let (whom, (since_ms, why, cause)) =
+                (if whom == node { "itself".to_owned() } else { whom.to_string() }, *since);
             return Err(Breach::new(
                 format!(
                     "{node} {why} at {since_ms} ms, and gave its vote of term {} to {whom} at {told_ms} ms",
                     ballot.0
                 ),
-                format!("no vote for anybody before {} ms", since_ms + LEASE_MS),
-                standing(seen),
+                format!("no vote for anybody for {LEASE_MS} ms, until {} ms", since_ms + LEASE_MS),
+                format!("a vote after {} ms", told_ms.saturating_sub(since_ms)),
             )
             .by_fine_print("Waiting to vote")
-            .at(noted.event));
+            .at(noted.event)
+            .because(cause));
         }
         let has_grown = mem::replace(length, last_index) < last_index;
         // This value means nothing at a node that does not lead.
         if view.raft.role == Role::Leader && mem::replace(confirmed, confirmed_ms) != confirmed_ms {
             let at_ms = view.age_ms.map(|age_ms| told_ms.saturating_add_signed(-age_ms));
-            *since = at_ms.map_or(*since, |at_ms| (at_ms, "was last confirmed as the leader"));
+            *since = at_ms.map_or(*since, |at_ms| (at_ms, "was last confirmed as the leader", noted.event));
         } else if view.raft.role == Role::Follower && has_grown && noted.on_arrival {
-            *since = (told_ms, "was sent what it lacked by a leader");
+            *since = (told_ms, "was sent what it lacked by a leader", noted.event);
         }
     }
     Ok(())
@@ -101,7 +103,7 @@ fn confirmed(seen: &History<OnTop>, evidence: &mut Evidence, is_calm: bool) -> V
                     "{node} leads a majority that is up, and at {told_ms} ms it had last been confirmed at {fresh_ms} ms"
                 ),
                 format!("a `confirmed_ms` that is never older than {FRESH_MS} ms"),
-                standing(seen),
+                format!("no newer one for {} ms", told_ms - fresh_ms),
             )
             .at(noted.event));
         }
@@ -117,16 +119,18 @@ fn confirmed(seen: &History<OnTop>, evidence: &mut Evidence, is_calm: bool) -> V
             return Err(Breach::new(claim, expected, format!("it was {told_ms} ms")).at(noted.event));
         }
         let is_early = |other: &&Reign| other.term > term && other.node != node && other.from_ms + 2 < until_ms;
-        if let Some(Reign { node: other, from_ms, event, .. }) = reigns.iter().find(is_early) {
+        if let Some(Reign { node: other, term: later, from_ms, event, .. }) = reigns.iter().find(is_early) {
             return Err(Breach::new(
                 format!("{claim}, and {other} was elected at {from_ms} ms"),
                 format!(
                     "no other leader in a later term before {until_ms} ms: a node that has heard from a leader does \
                      not vote for {LEASE_MS} ms"
                 ),
-                standing(seen),
+                format!("{node} said so at {told_ms} ms, in term {term}; {other} leads in term {later}"),
             )
-            .at(*event));
+            // The claim may come before or after the election.
+            .at(noted.event.max(*event))
+            .because(noted.event.min(*event)));
         }
     }
     Ok(())

@@ -16,7 +16,7 @@ use super::world::{OnTop, Output};
 use crate::raft::contract::{APPLY_MS, MEND_MS, NARROW_APPLY_MS};
 use crate::raft::judges::{applied_in_time, keeps, mended, recovers, takes_or_names_the_leader};
 use crate::raft::laws::Law;
-use crate::raft::reigns::{Change, changes, highest, reigns, standing};
+use crate::raft::reigns::{Change, changes, highest, lane, reigns, standing, standing_at};
 
 pub const CUT: &str = "a node compacts its log";
 pub const SENT_STATE: &str = "a node restores a snapshot that it was sent";
@@ -93,12 +93,14 @@ pub fn is_cut(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
         Some((node, (_, bytes))) if *bytes > MOST_BYTES => Err(Breach::new(
             format!("the disk of {node} had {bytes} bytes in the end"),
             format!(
-                "at most {MOST_BYTES}: one snapshot of {} bytes, and the entries after it",
+                "at most {MOST_BYTES} bytes: one snapshot of {} bytes, and the entries after it",
                 seen.run.extra.size_bytes
             ),
             standing(seen),
         )
-        .by_fine_print("The size of a disk")),
+        .by_fine_print("The size of a disk")
+        .noted(seen.run.end_ms, lane(node), format!("has {bytes} bytes on its disk"))
+        .briefly()),
         _ => Ok(()),
     }
 }
@@ -123,7 +125,7 @@ fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                 noted.at_ms()
             ),
             "no node starts an election: there is a leader, and every node hears from it in time",
-            standing(seen),
+            standing_at(seen, noted.at_ms()),
         )
         .by_fine_print("Narrow links")
         .at(noted.event));
@@ -138,9 +140,10 @@ fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                     "{node} came back at {back_ms} ms, and at {by_ms} ms its service was told of the log up to index {has}"
                 ),
                 format!("at least what others were told of at {known_ms} ms, which is up to index {wanted}"),
-                standing(seen),
+                standing_at(seen, by_ms),
             )
-            .by_fine_print("Narrow links"));
+            .by_fine_print("Narrow links")
+            .noted(by_ms, lane(node), "is still behind"));
         }
     }
     Ok(())

@@ -9,6 +9,7 @@ use shared_log::Index;
 use sim::NodeId;
 
 use super::super::world::{OnTop, Output, View};
+use super::super::{IN_ORDER, TRUTH};
 use crate::raft::laws::{Law, Laws};
 use crate::raft::reigns::standing;
 use crate::raft::workload::View as Raft;
@@ -51,7 +52,8 @@ impl Rule<OnTop> for InOrder {
             format!("the service at {node} was told of index {index}, and was {problem}"),
             format!("after index {last}: the entry of index {}, or a snapshot that goes further", *last + 1),
             format!("index {index} after index {last}"),
-        ))
+        )
+        .of_promise(IN_ORDER))
     }
 }
 
@@ -141,7 +143,7 @@ impl Rule<OnTop> for True {
                 known.since = (*role == Role::Leader).then(|| known.since.unwrap_or_else(begins));
                 let proposed = mem::take(&mut known.proposed);
                 if let Some((happened, expected, actual)) = self.judge(node, &proposed, view) {
-                    return Err(Breach::new(happened, expected, actual));
+                    return Err(Breach::new(happened, expected, actual).of_promise(TRUTH));
                 }
             }
             _ => {}
@@ -175,7 +177,8 @@ impl All {
                      entry"
                 ),
                 format!("`committed: {told}`; its log is {}", view.raft.log),
-            )),
+            )
+            .of_promise(TRUTH)),
             _ => Ok(()),
         }
     }
@@ -200,16 +203,17 @@ pub fn is_true(seen: &History<OnTop>) -> Verdict {
     for (noted, output) in seen.answers() {
         match output {
             Output::NotLeader(command, _) => {
-                refused.insert(*command, noted.node);
+                refused.insert(*command, (noted.node, noted.event));
             }
             Output::Entry(index, Some(command)) => {
-                let Some(node) = refused.get(command) else { continue };
+                let Some((node, refusal)) = refused.get(command) else { continue };
                 return Err(Breach::new(
                     format!("{node} did not lead when it was asked for {command}, which is at index {index} now"),
                     format!("{command} in no log: the client has gone elsewhere"),
                     standing(seen),
                 )
-                .at(noted.event));
+                .at(noted.event)
+                .because(*refusal));
             }
             _ => {}
         }

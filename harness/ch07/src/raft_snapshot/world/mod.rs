@@ -15,6 +15,8 @@ use shared_log::{Config, Context, Group, Index, Node, Replica, Standing};
 use sim::{Protocol, Tone};
 
 use super::contract::{Bytes, RaftSnapshot};
+use crate::raft::laws::Law;
+use crate::raft::names;
 use crate::raft::workload::{Elected, Log, Next, View as Raft, leader, next, recovered_ms};
 use crate::raft::{Command, Entry};
 
@@ -194,6 +196,15 @@ impl Protocol for OnTop {
 sim::codec!(Output, View);
 
 impl Elected for OnTop {
+    fn promise(law: Law, before: &Raft, now: &Raft) -> Option<&'static str> {
+        match law {
+            Law::Memory if before.log != now.log => Some(super::MEMORY),
+            Law::Matching if now.log.cut.0 > 0 => Some(super::MATCHING),
+            Law::OneCommand => Some(names::ONE_COMMAND),
+            _ => None,
+        }
+    }
+
     fn command(asked: &Command) -> Option<Command> {
         Some(*asked)
     }

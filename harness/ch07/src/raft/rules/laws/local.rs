@@ -21,8 +21,11 @@ pub(super) fn keeps_its_ballot(Step { node, before, view, .. }: &Step<'_>) -> Ve
     let (first, then) = (told(old.vote), told(view.vote));
     Err(Breach::new(
         format!("{node} had voted for {first} in term {}, and {when} its vote is {then}", view.term),
-        format!("the vote for {first} stands as long as term {} lasts, crash or no crash", view.term),
-        format!("{first} first, then {then}"),
+        format!(
+            "the vote for {first} stands as long as term {} lasts: a second vote could elect a second leader",
+            view.term
+        ),
+        format!("as a {} its vote was {first}; as a {} it is {then}", old.role, view.role),
     ))
 }
 
@@ -36,8 +39,12 @@ pub(super) fn keeps_its_log(Step { node, before: Known { view: old, unsure, .. }
     } else {
         "lost a part of its log"
     };
+    // Only the end of a long log is shown.
+    let differs = |index: &Index| old.log.entry(*index) != view.log.entry(*index);
+    let first = (old.log.cut.0 + 1..=old.log.last() + 1).find(differs);
+    let from = first.map_or_else(String::new, |index| format!("; the first difference is at index {index}"));
     Err(Breach::new(
-        format!("{node} crashed between two handlers and {what}"),
+        format!("{node} crashed between two handlers and {what}{from}"),
         format!("the log {}", old.log),
         format!("the log {}", view.log),
     ))

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, History, Rule, Step, Tally, TimedFact, Workload};
-use render::explain::thousands;
+use harness::processes::{Fact, History, Rule, Seen, Step, Tally, TimedFact, Workload};
+use render::explain::{plural, thousands};
 
 use crate::RequestId;
 
@@ -213,5 +213,22 @@ impl<W: Patient<Input: fmt::Display>> Rule<W> for Answered {
             format!("an answer within {} ms of the last fault", thousands(W::PATIENCE_MS)),
             "no answer",
         ))
+    }
+
+    /// Says how often the client has tried, and whether it met silence or redirects.
+    fn explain(breach: Breach, seen: &[Seen<'_, W>]) -> Breach {
+        let mut rule = Answered::default();
+        seen.iter().for_each(|seen| drop(rule.see(seen.node, seen.fact)));
+        let Some(id) = rule.open.keys().next().copied() else { return breach };
+        let asks = seen.iter().filter(|seen| matches!(seen.fact, Fact::Asked(input) if W::id(input) == Some(id)));
+        let first = asks.clone().next().expect("an open request was made");
+        let redirects = seen.iter().filter(|seen| matches!(seen.fact, Fact::Told(output) if W::reply(output).0 == id));
+        let actual = format!(
+            "{} since {} ms got {}, and no result",
+            plural(asks.count() as u64, "attempt"),
+            thousands(first.at_us / 1_000),
+            plural(redirects.count() as u64, "redirect")
+        );
+        Breach { actual, ..breach }.because(first.event)
     }
 }

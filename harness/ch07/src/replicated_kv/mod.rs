@@ -72,6 +72,10 @@ const LATE_COPIES: &str = "the_earlier_promises_hold_with_late_copies";
 const ANY_FAULTS: &str = "every_history_is_linearizable";
 const REAL_LOG: &str = "it_works_on_a_real_log";
 
+// Besides `ANY_FAULTS`, the promises that a breach may name, whichever check has found it.
+const ALIKE: &str = "all_replicas_are_alike";
+const ANSWERED: &str = "everybody_is_answered_after_the_last_fault";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
 ///
 /// A scenario with the faults of a later stage counts `under` a check of that stage.
@@ -93,7 +97,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .random("late_copies", when(is_even), scenarios::early).under(LATE_COPIES)
             .random("real_log", 0.., |draw| trouble(draw, Real, &[Partition, OneWay, Loss])).under(REAL_LOG),
 
-        promise("all_replicas_are_alike", alike, &[READ])
+        promise(ALIKE, alike, &[READ])
             .numbered(16)
             .random("crashes_and_clocks", 0.., |draw| trouble(draw, Played, &[Clock, Crash, Delay, Drift]))
             .search("crashes", look(nodes, small::crashes, Alike::default))
@@ -157,7 +161,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .random("long_life", when(|index| index % 5 == 0), |draw| long_life(draw, 100))
             .random("many_writes", 0.., many_writes),
 
-        promise("everybody_is_answered_after_the_last_fault", answered, &[READ, NEW_LEADER])
+        promise(ANSWERED, answered, &[READ, NEW_LEADER])
             .numbered(30)
             .random("lost_leaders", when(is_even), |draw| lost_leaders(draw, Played, 60))
             .random("faults", 0.., |draw| trouble(draw, Played, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))

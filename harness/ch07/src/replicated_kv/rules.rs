@@ -6,14 +6,16 @@ use check::objects::{Map, MapInput, MapOutput};
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::linearizable::Served;
-use harness::processes::{self, Fact, Rule};
+use harness::processes::{self, Fact, Rule, Seen};
 use render::explain::{plural, thousands};
 use shared_log::Index;
+use sim::Lane;
 use store::patient::Answered;
-use store::{Operation, Request, RequestId};
+use store::{Operation, Request, RequestId, Short};
 
 use super::contract::{Answer, BYTES_EACH, MOST_ENTRIES, Outcome, READ_MS, SPARE_ENTRIES, WRITE_MS};
 use super::world::{KEYS, Serving, View};
+use super::{ALIKE, ANSWERED, ANY_FAULTS};
 
 pub const READ: &str = "a read returns what was written";
 pub const REPEATED: &str = "a client retries a request that has no answer";
@@ -48,14 +50,14 @@ pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// The replicas are alike, and look like one store.
 pub fn restored(seen: &History, evidence: &mut Evidence) -> Verdict {
-    alike(seen, evidence)?;
-    seen.is_linearizable()
+    alike(seen, evidence).map_err(|breach| breach.of_promise(ALIKE))?;
+    seen.is_linearizable().map_err(|breach| breach.of_promise(ANY_FAULTS))
 }
 
 /// The replicas look like one store, and every client is answered.
 pub fn whole(seen: &History, evidence: &mut Evidence) -> Verdict {
-    answered(seen, evidence)?;
-    seen.is_linearizable()
+    answered(seen, evidence).map_err(|breach| breach.of_promise(ANSWERED))?;
+    seen.is_linearizable().map_err(|breach| breach.of_promise(ANY_FAULTS))
 }
 
 /// Every client has its answer in the end.
@@ -103,11 +105,13 @@ pub fn says_so(seen: &History, evidence: &mut Evidence) -> Verdict {
         if leads == refuses {
             let (node, told) = (asked.node, told.map_or("says nothing".to_owned(), ToString::to_string));
             let (does, expected) = if leads {
-                ("leads", "an answer when it can be given: clients have nobody else to ask")
+                ("leads", "an answer when it can be given: clients have nobody else to ask".to_owned())
             } else {
-                ("does not lead", "`NotLeader` in the same handler, with the leader that this replica's standing names")
+                let leader = leader.map_or("None".to_owned(), |leader| format!("Some({leader})"));
+                ("does not lead", format!("`NotLeader({leader})` in the same handler: the leader by its standing"))
             };
-            return Err(Breach::new(format!("{node} {does}, {request}, and {told}"), expected, told).at(asked.event));
+            let breach = Breach::new(format!("{node} {does}, {request}, and {told}"), expected, told);
+            return Err(breach.at(end.unwrap_or(asked).event));
         }
     }
     Ok(())
@@ -138,7 +142,10 @@ pub fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
         if took_ms.is_none_or(|took_ms| took_ms > most_ms) {
             let took = took_ms.map_or("it never answered".to_owned(), |took_ms| format!("it took {took_ms} ms"));
             let happened = format!("{} leads, {request}, and {took}", asked.node);
-            return Err(Breach::new(happened, format!("an answer within {most_ms} ms"), took).at(asked.event));
+            let expected = format!("an answer within {most_ms} ms of the request at {} ms", thousands(asked.at_ms()));
+            let (lane, words) = (Lane(asked.node.index() as u16), format!("has not answered {:?}", request.id));
+            let due_us = asked.at_us + most_ms * 1_000;
+            return Err(Breach::new(happened, expected, took).at_the_end(due_us, lane, words).because(asked.event));
         }
     }
     Ok(())
@@ -161,7 +168,8 @@ pub fn frugal(seen: &History, evidence: &mut Evidence) -> Verdict {
     }
     let (writes, reads) = (plural(writes, "write"), plural(reads, "read"));
     let happened = format!("{entries} proposed entries are in the log after {writes} and {reads}");
-    let breach = Breach::new(happened, format!("at most {most}: reads need none"), format!("{entries} entries"));
+    let expected = format!("at most {most} entries: one for each write, none for a read, and {SPARE_ENTRIES} spare");
+    let breach = Breach::new(happened, expected, format!("{entries} entries"));
     Err(breach.by_fine_print("Counting entries").at(event))
 }
 
@@ -196,14 +204,17 @@ impl Rule<Serving> for Alike {
             return Ok(());
         }
         let which = strings.iter().zip(known.iter()).position(|(a, b)| a != b).expect("they differ");
-        let key = KEYS[which];
+        let (key, own, theirs) = (KEYS[which], &strings[which], &known[which]);
+        let pieces = own.split_inclusive(' ').zip(theirs.split_inclusive(' '));
+        let same: usize = pieces.take_while(|(a, b)| a == b).map(|(piece, _)| piece.len()).sum();
+        let [own, theirs] = [own, theirs].map(|string| match string[same..].split_inclusive(' ').next() {
+            Some(piece) => format!("\"{}\"", Short(piece)),
+            None => "nothing".to_owned(),
+        });
         Err(Breach::new(
-            format!(
-                "after entry {applied} {node} has \"{}\" under {key}, and {other} had \"{}\"",
-                strings[which], known[which]
-            ),
+            format!("after entry {applied} {node} has another string under {key} than {other} had"),
             "the same strings at all replicas that have applied the same entries, before and after crashes",
-            format!("\"{}\"", strings[which]),
+            format!("after {} in common, {node} has {own}, and {other} had {theirs}", plural(same as u64, "byte")),
         ))
     }
 }
@@ -227,6 +238,18 @@ impl Rule<Serving> for Once {
         }
         Ok(())
     }
+
+    /// Shows the first and the last attempt to write the value that is there too often.
+    fn explain(breach: Breach, seen: &[Seen<'_, Serving>]) -> Breach {
+        let mut attempts = seen.iter().filter(|seen| match seen.fact {
+            Fact::Asked(Request {
+                operation: Operation::Put { value, .. } | Operation::Append { value, .. }, ..
+            }) => breach.happened.contains(&format!("\"{value}\"")),
+            _ => false,
+        });
+        let ends = [attempts.next(), attempts.next_back()];
+        ends.into_iter().flatten().fold(breach, |breach, attempt| breach.because(attempt.event))
+    }
 }
 
 impl Once {
@@ -238,11 +261,9 @@ impl Once {
             if times > asked {
                 let (times, asked) = (plural(times as u64, "time"), plural(asked as u64, "request"));
                 return Err(Breach::new(
-                    format!(
-                        "{node} holds \"{string}\" under {key}: \"{piece}\" is there {times}, after {asked} to write it"
-                    ),
+                    format!("{node} holds \"{piece}\" {times} under {key}, after {asked} to write it"),
                     "each request takes effect once, however often it is retried",
-                    format!("\"{string}\""),
+                    format!("\"{}\"", Short(string)),
                 ));
             }
         }
@@ -263,7 +284,7 @@ pub struct Kept {
 
 impl Rule<Serving> for Kept {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
-        let View { strings, handed, kept: (kept, bytes), .. } = match fact {
+        let View { strings, handed, kept: (kept, bytes), leads_since, .. } = match fact {
             Fact::Asked(Request { id, operation }) => {
                 self.clients.insert(id.client);
                 if !matches!(operation, Operation::Get { .. }) {
@@ -277,10 +298,11 @@ impl Rule<Serving> for Kept {
         self.strings = self.strings.max(strings.iter().map(String::len).sum());
         let behind = handed - kept.min(handed);
         if behind > MOST_ENTRIES {
+            let does = if leads_since.is_some() { "leads" } else { "does not lead" };
             return Err(Breach::new(
                 format!("{node} was handed entry {handed}, and the last snapshot that it has kept is at index {kept}"),
                 format!("at most {MOST_ENTRIES} entries after the last snapshot, so that older entries can be dropped"),
-                format!("{behind} entries"),
+                format!("{behind} entries, at a replica that {does}"),
             ));
         }
         let names: usize = self.keys.iter().map(String::len).sum();
@@ -288,10 +310,11 @@ impl Rule<Serving> for Kept {
         if self.seen.insert(node, *kept) != Some(*kept) && *bytes > most {
             let (keys, clients) = (plural(self.keys.len() as u64, "key"), plural(self.clients.len() as u64, "client"));
             return Err(Breach::new(
-                format!("the snapshot that {node} has kept at {kept} has {} bytes", thousands(*bytes as u64)),
+                format!("the snapshot that {node} has kept at index {kept} has {} bytes", thousands(*bytes as u64)),
                 format!(
-                    "at most {most}: keys and strings, plus {BYTES_EACH} for each of {keys} and {clients}, plus \
-                     {BYTES_EACH} more"
+                    "at most {} bytes: {} of keys and strings + {BYTES_EACH} × ({keys} + {clients} + 1)",
+                    thousands(most as u64),
+                    thousands((self.strings + names) as u64)
                 ),
                 format!("{} bytes", thousands(*bytes as u64)),
             )

@@ -131,10 +131,10 @@ pub enum Wish {
     Ask(Request),
     /// A client makes a series of similar requests with consecutive numbers, each after the answer to the previous one.
     /// The second field is their total number. Appended values are numbered, too.
-    Series(Request, u32),
+    Series(Request, u64),
     /// A client writes an empty string under several keys, one after another. The fields are the id of its first
     /// request and the number of keys.
-    Tour(RequestId, u32),
+    Tour(RequestId, u64),
     /// A copy of an old request arrives, which has been in flight all the time.
     Late(Request),
     /// From the start, the replica may be handed entries this many milliseconds after it learns that they are
@@ -167,13 +167,13 @@ impl fmt::Display for Wish {
 /// A client makes `times` requests, each after the answer to the previous one.
 fn one_after_another(
     RequestId { client, number }: RequestId,
-    times: u32,
+    times: u64,
     operation: impl Fn(u32) -> Operation,
     first: NodeId,
     history: &History<Serving>,
 ) -> Step<Serving> {
     let next = patient::answered(client, history).map_or(number, |id| number.max(id.number + 1));
-    if next >= number + times {
+    if u64::from(next - number) >= times {
         return Step::Skip;
     }
     let request = Request { id: RequestId { client, number: next }, operation: operation(next - number) };
@@ -201,6 +201,13 @@ impl Workload for Serving {
             }
         }
         configs
+    }
+
+    fn count(wish: &mut Wish) -> Option<&mut u64> {
+        match wish {
+            Wish::Series(_, times) | Wish::Tour(_, times) => Some(times),
+            Wish::Ask(_) | Wish::Late(_) | Wish::Lag(_) => None,
+        }
     }
 
     fn step(wish: &Wish, first: NodeId, history: &History<Serving>) -> Step<Serving> {

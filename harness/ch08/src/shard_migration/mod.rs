@@ -58,6 +58,10 @@ const NETWORK: &str = "the_earlier_promises_hold_on_any_network";
 const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
 const LIMITS: &str = "every_promise_holds_at_the_limits";
 
+// The promises that a breach may name, whichever check has found it.
+const STAYS: &str = "what_stays_is_not_disturbed";
+const RECOVERS: &str = "all_comes_right_after_the_last_fault";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
 ///
 /// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
@@ -128,7 +132,7 @@ fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
             .random("any_faults", 0.., |draw| trouble(draw, &Kind::ANY))
             .played(),
 
-        promise("what_stays_is_not_disturbed", rules::undisturbed, &[READ, MOVED])
+        promise(STAYS, rules::undisturbed, &[READ, MOVED])
             .random("slow_moves", runs(4), |draw| calm::moving(draw, Pace::Slow))
             .numbered(12)
             .scripted("one_group_hears_late", when(|index| index % 8 > 5), calm::half_known)
@@ -152,7 +156,7 @@ fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
             .scripted("many_moves", [2], calm::restless)
             .random("much_data", 0.., faults::heavy),
 
-        promise("all_comes_right_after_the_last_fault", rules::recovers, &[READ, MOVED])
+        promise(RECOVERS, rules::recovers, &[READ, MOVED])
             .random("lost_messages", runs(10), |draw| trouble(draw, &[Loss, OneWay, Partition])).under(NETWORK)
             .numbered(30)
             .scripted("down_for_30_s", [9], faults::long_gone).under(LIMITS)

@@ -34,7 +34,7 @@ impl View {
     }
 
     /// All shards whose bit is set, in words.
-    fn named(self) -> String {
+    pub fn named(self) -> String {
         let shards: Vec<u8> = Shard::all().filter(|shard| self.serves(*shard)).map(|shard| shard.0).collect();
         format!("{} {}", if shards.len() == 1 { "shard" } else { "shards" }, list_in_words(&shards))
     }
@@ -171,6 +171,10 @@ impl Workload for Moving {
 
     fn configs(schedule: &Schedule<Moving>) -> Vec<()> {
         vec![(); schedule.setup.nodes]
+    }
+
+    fn count(wish: &mut Wish) -> Option<&mut u64> {
+        if let Wish::Exchange(times) = wish { Some(times) } else { None }
     }
 
     fn played(schedule: &Schedule<Moving>) -> Cow<'_, Schedule<Moving>> {

@@ -6,12 +6,13 @@ use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::Fact;
 use render::explain::{plural, thousands};
+use sim::Lane;
 use store::{Operation, Shard, shard_of};
 
 use super::groups::Groups;
 use super::{Finished, History, count};
 use crate::shard_migration::contract::{Answer, Input, MESSAGES_EACH, Outcome, SPARE_BYTES, TURN_MS};
-use crate::shard_migration::world::KEYS;
+use crate::shard_migration::world::{KEYS, View};
 
 /// Groups send no more messages than the moves need.
 pub fn few_messages(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -40,14 +41,16 @@ pub fn few_messages(seen: &History, evidence: &mut Evidence) -> Verdict {
     if sent <= most {
         return Ok(());
     }
-    let (moves, sent) = (plural(moves, "time"), plural(sent, "message"));
-    let happened = format!("groups have sent each other {sent}, and a shard has moved {moves}");
-    let expected = format!(
-        "at most {most}: {MESSAGES_EACH} for each move, and {MESSAGES_EACH} for each {TURN_MS} ms in which only one \
-         of the two groups knows of the move"
-    );
-    let latest = seen.facts.last().expect("somebody was asked").event;
-    Err(Breach::new(happened, expected, sent).by_fine_print("Messages").at(latest))
+    let (times, moves) = (plural(moves, "time"), plural(moves, "move"));
+    let happened = format!("groups have sent each other {}, and a shard has moved {times}", plural(sent, "message"));
+    let turns = plural(turns, "period");
+    let expected = format!("at most {most} = {MESSAGES_EACH} × ({moves} + {turns} of {TURN_MS} ms with late news)");
+    let mut links = BTreeMap::new();
+    seen.sends.iter().for_each(|sends| *links.entry((sends.from, sends.to)).or_insert(0) += sends.count);
+    let links = Vec::from_iter(links.iter().map(|((from, to), count)| format!("{count} from {from} to {to}")));
+    let last = seen.sends.last().expect("messages were sent");
+    let breach = Breach::new(happened, expected, links.join(", ")).by_fine_print("Messages");
+    Err(breach.at_the_end(last.at_us, Lane(last.from.index() as u16), "has sent the last of them"))
 }
 
 /// In the end a disk holds the shards of its group, and hardly more.
@@ -75,20 +78,32 @@ pub fn nothing_left(seen: &History, evidence: &mut Evidence) -> Verdict {
         done.see(&noted.fact);
     }
     let Some(last) = groups.news.last().filter(|_| strings.len() == KEYS.len()) else { return Ok(()) };
-    for (node, (_, bytes)) in seen.nodes().zip(&seen.disks) {
+    for (node, (records, bytes)) in seen.nodes().zip(&seen.disks) {
         let own = strings.iter().filter(|(key, _)| last.owner(shard_of(key)) == node);
         let own: usize = own.map(|(key, length)| key.len() + length).sum();
         if *bytes > own + SPARE_BYTES {
             let (bytes, own) = (thousands(*bytes as u64), thousands(own as u64));
-            return Err(Breach::new(
+            let records = plural(*records as u64, "log record");
+            let breach = Breach::new(
                 format!(
                     "{node} has {bytes} bytes on its disk, and its own shards have {own} bytes of keys and strings"
                 ),
                 format!("at most {} bytes more than that once the store has recovered", thousands(SPARE_BYTES as u64)),
-                format!("{bytes} bytes"),
-            )
-            .by_fine_print("The disk"));
+                format!("{bytes} bytes, with {records}; it has given away {}", given_away(seen, node)),
+            );
+            return Err(seen.missing(breach.by_fine_print("The disk"), node, format!("has {bytes} bytes")).briefly());
         }
     }
     Ok(())
+}
+
+/// The shards that a group has served, and does not serve in the end, in words.
+fn given_away(seen: &History, node: NodeId) -> String {
+    let (mut ever, mut last) = (0, 0);
+    for noted in seen.facts.iter().filter(|noted| noted.node == node) {
+        if let Fact::Shows(View(shards)) = noted.fact {
+            (ever, last) = (ever | shards, shards);
+        }
+    }
+    if ever == last { "no shard for good".to_owned() } else { View(ever & !last).named() }
 }

@@ -6,7 +6,7 @@ use check::objects::{Map, MapInput, MapOutput};
 use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::linearizable::Served;
-use harness::processes::{Fact, Rule, TimedFact};
+use harness::processes::{Fact, Rule, Seen, TimedFact};
 use render::explain::thousands;
 use store::patient::Answered;
 use store::{Assignment, Operation, Request, RequestId, SHARDS, Shard, shard_of};
@@ -205,5 +205,11 @@ impl Rule<Moving> for Recovered {
             ));
         }
         Rule::<Moving>::settled(&self.answered)
+    }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Moving>]) -> Breach {
+        let mut groups = Groups::default();
+        seen.iter().for_each(|seen| groups.see(seen.node, seen.fact));
+        if Shard::all().any(|shard| groups.idle(shard).is_some()) { breach } else { Answered::explain(breach, seen) }
     }
 }

@@ -8,12 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{self, Fact, TimedFact};
-use render::explain::list_in_words;
+use render::explain::{list_in_words, thousands};
 use sim::Lane;
 use store::{RequestId, Shard, shard_of};
 
 use super::contract::{ANSWER_MS, Answer, Input, MOVE_MS, Outcome};
 use super::world::Moving;
+use super::{RECOVERS, STAYS};
 use groups::Groups;
 
 pub use costs::{few_messages, nothing_left};
@@ -45,7 +46,7 @@ pub fn nothing_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// Nothing is lost, and a shard that should stay never leaves, not even for a while.
 pub fn unchanged(seen: &History, evidence: &mut Evidence) -> Verdict {
     nothing_lost(seen, evidence)?;
-    stays(seen)
+    stays(seen).map_err(|breach| breach.of_promise(STAYS))
 }
 
 pub fn recovers(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -53,20 +54,41 @@ pub fn recovers(seen: &History, evidence: &mut Evidence) -> Verdict {
     in_the_end(seen)
 }
 
-/// Checks the final state. If no group serves a shard, the story shows the last time that a group did.
+/// Checks the final state.
 fn in_the_end(seen: &History) -> Verdict {
     seen.settles(Recovered::default()).map_err(|breach| {
         let mut groups = Groups::default();
         seen.facts.iter().for_each(|noted| groups.take(noted));
-        let Some(lost) = Shard::all().find(|shard| groups.idle(*shard).is_some()) else { return breach };
-        let served = |node, place| seen.view(node, place).is_some_and(|view| view.serves(lost));
-        let stops = |place: &usize| {
-            let noted = &seen.facts[*place];
-            matches!(noted.fact, Fact::Shows(_)) && served(noted.node, *place) && !served(noted.node, place + 1)
-        };
-        let last = (0..seen.facts.len()).rev().find(stops);
-        last.map_or(breach.clone(), |place| breach.because(seen.facts[place].event))
+        match Shard::all().find_map(|shard| Some((shard, groups.idle(shard)?))) {
+            Some((shard, owner)) => {
+                seen.missing(with_last_server(breach, shard, &seen.facts), owner, format!("does not serve {shard}"))
+            }
+            None if seen.faults.is_empty() => breach,
+            None => breach.of_promise(RECOVERS),
+        }
     })
+}
+
+/// Says which group serves a shard after these facts. If none does, says and shows when the last one stopped.
+fn with_last_server(breach: Breach, shard: Shard, facts: &[TimedFact<Moving>]) -> Breach {
+    let (mut servers, mut stop) = (BTreeSet::new(), None);
+    for noted in facts {
+        match &noted.fact {
+            Fact::Shows(view) if view.serves(shard) => drop(servers.insert(noted.node)),
+            Fact::Shows(_) | Fact::Crashed if servers.remove(&noted.node) => stop = Some(noted),
+            _ => {}
+        }
+    }
+    match (servers.first(), stop) {
+        (Some(server), _) => Breach { actual: format!("{server} serves it"), ..breach },
+        (None, None) => Breach { actual: "no group has ever served it".to_owned(), ..breach },
+        (None, Some(stop)) => {
+            let did = if matches!(stop.fact, Fact::Crashed) { "crashed" } else { "stopped" };
+            let actual =
+                format!("no group has served it since {} ms, when {} {did}", thousands(stop.at_ms()), stop.node);
+            Breach { actual, ..breach }.because(stop.event)
+        }
+    }
 }
 
 fn count(seen: &History, evidence: &mut Evidence) {
@@ -228,7 +250,12 @@ pub fn undisturbed(seen: &History, evidence: &mut Evidence) -> Verdict {
             format!("{node} serves {shard}, which is not assigned to another group. It {request}, and {told}");
         let expected =
             format!("an answer within {ANSWER_MS} ms, whatever else moves and whichever other groups are down");
-        return Err(Breach::new(happened, expected, told).at(end.unwrap_or(asked).event));
+        let breach = Breach::new(happened, expected, told).because(asked.event);
+        let (due_us, lane) = (asked.at_us + ANSWER_MS * 1_000, Lane(node.index() as u16));
+        return Err(match end {
+            Some(end) => breach.at(end.event),
+            None => breach.at_the_end(due_us, lane, format!("has not answered {:?}", request.id)),
+        });
     }
     Ok(())
 }
@@ -260,13 +287,12 @@ pub fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
                     "{owner} owns {shard} by assignment {latest}, but does not serve it {MOVE_MS} ms after all groups \
                      on its path ({way}) were up and knew that"
                 );
-                let expected = format!("{MOVE_MS} ms are enough, whichever other groups are down");
-                let lane = Lane(owner.index() as u16);
-                return Err(Breach::new(happened, expected, "not served").by_fine_print("The path").at_the_end(
-                    due_us,
-                    lane,
-                    format!("does not serve {shard}"),
-                ));
+                let since = thousands(wait.1 / 1_000);
+                let expected = format!("{MOVE_MS} ms from {since} ms on are enough, whichever other groups are down");
+                let breach = Breach::new(happened, expected, "not served").by_fine_print("The path");
+                let by_then = &seen.facts[..seen.facts.partition_point(|noted| noted.at_us <= due_us)];
+                let (lane, words) = (Lane(owner.index() as u16), format!("does not serve {shard}"));
+                return Err(with_last_server(breach, shard, by_then).at_the_end(due_us, lane, words));
             }
         }
         noted.into_iter().for_each(|noted| groups.take(noted));

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use explore::{Breach, Evidence, Verdict};
+use render::explain::plural;
 
 use super::evidence::{ELSEWHERE, FULL};
 use crate::consistent_hashing::contract::{Member, bound};
@@ -35,6 +36,13 @@ impl<'a> Round<'a> {
 
     fn most(&self, member: Member) -> usize {
         bound(self.chosen.len(), self.load.fleet.weight(member), self.load.fleet.total_weight(), self.slack)
+    }
+
+    /// The numbers that the bound of a member is made from.
+    fn reckoning(&self, member: Member) -> String {
+        let (keys, fleet) = (plural(self.chosen.len() as u64, "key"), &self.load.fleet);
+        let (weight, total) = (fleet.weight(member), fleet.total_weight());
+        format!("{keys} × weight {weight} / total weight {total}, plus {} % of slack, rounded up", self.slack)
     }
 
     fn has(&self, member: Member) -> usize {
@@ -169,10 +177,15 @@ pub fn is_kept(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
 fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
     let (keys, members) = (round.chosen.len(), round.assigned.len());
     if members != keys {
+        let (keys, members) = (plural(keys as u64, "key"), plural(members as u64, "member"));
         return Err(Breach::new(
-            format!("{}{keys} keys were assigned to {members} members", round.context),
+            format!("{}`assign` returned {members} for {keys}", round.context),
             "one member for each key",
-            format!("{members} members for {keys} keys"),
+            format!(
+                "{members}, at a total weight of {} and {} % of slack",
+                round.load.fleet.total_weight(),
+                round.slack
+            ),
         ));
     }
     for (member, keys) in &round.loads {
@@ -184,7 +197,7 @@ fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
             let all = round.loads.iter().map(|(member, keys)| format!("{member} {keys} of {}", round.most(*member)));
             return Err(Breach::new(
                 format!("{}{member} was assigned {keys} keys, {} more than it may have", round.context, keys - most),
-                format!("at most {most}: its fair share of {members} keys plus {} %, rounded up", round.slack),
+                format!("at most {most}: {}", round.reckoning(*member)),
                 format!("assigned and allowed: {}", all.collect::<Vec<_>>().join(", ")),
             ));
         }
@@ -210,11 +223,11 @@ fn least_once(round: &Round, lists: &[Vec<Member>], counts: &mut Evidence) -> Ve
             let (keys, most) = (round.has(*other), round.most(*other));
             if keys < most {
                 let key = round.load.keys.label(*nth);
-                let (all, slack, context) = (round.chosen.len(), round.slack, &round.context);
+                let context = &round.context;
                 return Err(Breach::new(
                     format!("{context}{key} was assigned to {member}, although {other} comes before it and has room"),
                     format!("{key} on {other}: its list is {}, and only full members are skipped", told(list)),
-                    format!("{other} has {keys} of {all} keys and may have {most}, with {slack} % of slack"),
+                    format!("{other} has {keys} and may have {most}: {}", round.reckoning(*other)),
                 ));
             }
         }

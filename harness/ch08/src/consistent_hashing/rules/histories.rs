@@ -225,10 +225,7 @@ fn compare(answer: &Answer, expected: &[Vec<Member>], steps: &[Step], fleet: &Fl
     let (key, late) = (keys.label(chosen[nth]), in_words(&before, late));
     Err(Breach::new(
         format!("{key} is on {old} after step {done}, and on {new} in a new instance with the same fleet"),
-        "the same members and weights give the same answer, whatever happened or was asked before",
-        format!(
-            "two answers when asked {asked} in {fleet}. The latest steps were: {late}. The new instance got \
-             only this fleet's joins and questions, in the opposite order"
-        ),
+        "the same answer from the same fleet, whatever came before and in whichever order it joined or was asked",
+        format!("two answers when asked {asked} in {fleet}, after: {late}"),
     ))
 }

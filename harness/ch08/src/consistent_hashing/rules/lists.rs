@@ -41,15 +41,22 @@ pub(super) fn check_replicas(places: &[Member], fleet: &Fleet, key: &str, count:
     let replicas = plural(count as u64, "replica");
     let returned = match places.len() {
         0 => "no member".to_owned(),
-        fewer if fewer < wanted => format!("only {}: {}", plural(fewer as u64, "member"), told(places)),
-        more if more > wanted => format!("{more} members: {}", told(places)),
-        _ if places.iter().all(|member| different.contains(member)) => format!("a member twice: {}", told(places)),
-        _ => format!("a member that is not in the fleet: {}", told(places)),
+        fewer if fewer < wanted => format!("only {}", plural(fewer as u64, "member")),
+        more if more > wanted => format!("{more} members"),
+        _ if places.iter().all(|member| different.contains(member)) => "a member twice".to_owned(),
+        _ => "a member that is not in the fleet".to_owned(),
+    };
+    // Nobody finds by eye who is missing in a long list.
+    let missing = Vec::from_iter(fleet.members().filter(|member| !different.contains(member)));
+    let actual = if (1..places.len()).contains(&missing.len()) && places.len() > 8 {
+        format!("a list without {}", told(&missing))
+    } else {
+        told(places)
     };
     Err(Breach::new(
         format!("asked for {replicas} of {key}, your code returned {returned}"),
         format!("{} of the fleet", plural(wanted as u64, "different member")),
-        told(places),
+        actual,
     ))
 }
 

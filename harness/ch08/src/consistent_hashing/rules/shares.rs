@@ -1,5 +1,6 @@
 //! Every member owns about its fair share of the keys.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use explore::{Breach, Evidence, Verdict};
@@ -16,6 +17,9 @@ const SUSPICIOUS_PERCENT: u64 = 16;
 
 /// With enough points, a single member is rarely this far from its fair share.
 const FAR_OFF_PERCENT: u64 = 30;
+
+/// How many members' shares a breach lists.
+const SHOWN: usize = 4;
 
 /// Every member owns about its fair share. If the loads of a fleet are far from even, they may be within the limits
 /// only by luck. Then the same fleet is judged under other names too.
@@ -59,10 +63,18 @@ fn load_errors(make: &Make, load: &Load, context: &str, counts: &mut Evidence) -
         let (least, most) = (fair * LEAST_PERCENT / 100, (fair * MOST_PERCENT).div_ceil(100));
         if !(least..=most).contains(&owns) {
             let share = |member| format!("{member} {} of {}", thousands(owned(member)), thousands(due(member)));
+            // Of a large fleet, the members that are furthest off say the most.
+            let mut members = Vec::from_iter(load.fleet.members());
+            members.sort_by_key(|member| Reverse(owned(*member).abs_diff(due(*member))));
+            let shown = Vec::from_iter(members.iter().copied().take(SHOWN).map(share)).join(", ");
+            let more = if members.len() > SHOWN { ", …" } else { "" };
+            let (weight, total) = (load.fleet.weight(member), load.fleet.total_weight());
             return Err(Breach::new(
                 format!("{context}{member} owns {} keys, {} % of its fair share", thousands(owns), owns * 100 / fair),
-                format!("between {least} and {most} keys, since its fair share is {}", thousands(fair)),
-                format!("owned and fair share: {}", load.fleet.members().map(share).collect::<Vec<_>>().join(", ")),
+                format!(
+                    "{least} to {most} keys: a fair share is {keys} × weight {weight} / total weight {total} = {fair}"
+                ),
+                format!("owned and fair share, furthest off first: {shown}{more}"),
             ));
         }
         errors.push(owns.abs_diff(fair) * 100 / fair);

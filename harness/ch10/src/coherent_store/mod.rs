@@ -77,6 +77,13 @@ const FAULTS: &str = "transactions_stay_whole_through_faults";
 const MOVES: &str = "the_earlier_promises_hold_while_shards_move";
 const HARD: &str = "every_promise_holds_in_hard_runs";
 
+// The promises that a breach may name, whichever check has found it.
+const READS: &str = "a_transaction_reads_what_was_appended";
+const ONCE: &str = "a_transaction_takes_effect_once";
+const NOBODY_WAITS: &str = "nobody_waits_for_ever";
+const PLACED: &str = "shards_are_where_they_belong";
+const ANSWERED: &str = "everybody_is_answered_after_the_last_fault";
+
 /// Every promise, with its rule, its evidence, and its scenarios and searches.
 ///
 /// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
@@ -85,7 +92,7 @@ const HARD: &str = "every_promise_holds_in_hard_runs";
 fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     let promise = promise::<Clients<Serving>>;
     vec![
-        promise("a_transaction_reads_what_was_appended", rules::whole, &[READ])
+        promise(READS, rules::whole, &[READ])
             .random("each_request_once", runs(4), |draw| without_copies(run(draw, true, &NARROW, 0, &[])))
             .numbered(4)
             .random("copies_of_requests", 0.., |draw| run(draw, true, &NARROW, 0, &[])).under(ONE_MACHINE),
@@ -96,7 +103,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .random("late_entries", when(|index| index % 3 == 2), |draw| leaders::late_entries(draw, &CROWDED))
             .random("any_faults", 0.., |draw| run(draw, true, &NARROW, 0, &Kind::ANY)),
 
-        promise("a_transaction_takes_effect_once", rules::once, &[READ, REPEATED])
+        promise(ONCE, rules::once, &[READ, REPEATED])
             .numbered(11)
             .scripted("most_clients", when(|index| index % 4 == 3), |draw| for_years(draw, 97, 2, 3, 0)).under(HARD)
             .random("clients_go_on", when(|index| index % 4 == 2), |draw| links::going_on(draw, &unreplicated(4)))
@@ -128,7 +135,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .search("two_writers", look(nodes, small::two_writers, Serializable::default)).under(HARD)
             .played_by(|seen, _| rules::serializable(seen)),
 
-        promise("nobody_waits_for_ever", rules::soon, &[READ])
+        promise(NOBODY_WAITS, rules::soon, &[READ])
             .random("crossing_circles", runs(4), crowds::crossing_circles)
             .numbered(6)
             .random("circles", [0], crowds::calm_circles)
@@ -145,7 +152,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .search("second_shard_moves", look(nodes, small::second_shard_moves, Whole::default)).under(HARD)
             .search("first_shard_moves", look(nodes, small::first_shard_moves, Whole::default)).under(HARD),
 
-        promise("shards_are_where_they_belong", rules::placed, &[MOVED])
+        promise(PLACED, rules::placed, &[MOVED])
             .numbered(26)
             .scripted("unheard_news", when(|index| index % 20 == 16), |draw| to_the_end(moves::unheard_news(draw)))
             .random("back_again", when(|index| index % 5 < 2), |draw| to_the_end(moves::back_again(draw)))
@@ -183,7 +190,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             })
             .played_by(|seen, _| rules::same_states(seen)),
 
-        promise("everybody_is_answered_after_the_last_fault", rules::whole, &[READ, REPEATED])
+        promise(ANSWERED, rules::whole, &[READ, REPEATED])
             .numbered(12)
             .scripted("leader_without_its_log", when(|index| index % 12 == 1), |draw| leaders::unheard(draw, 1, 0))
             .random("clients_go_on", when(|index| matches!(index % 12, 3 | 7)), |draw| {

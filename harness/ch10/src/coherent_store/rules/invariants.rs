@@ -6,11 +6,12 @@ use check::transactions::{Kind, Step, Transactions, find};
 use check::{Client, OperationId};
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::{Fact, History, Rule};
-use render::explain::thousands;
+use harness::processes::{Fact, History, Rule, Seen};
+use render::explain::{plural, thousands};
 use shared_log::Index;
 use store::{RequestId, Shard, shard_of};
 
+use crate::coherent_store::ONCE;
 use crate::coherent_store::contract::{Answer, Group, MOST_ENTRIES, Operation, Outcome, Request, SPARE_BYTES, Task};
 use crate::coherent_store::world::{KEYS, Serving, View};
 
@@ -101,11 +102,12 @@ impl Log {
         } else {
             anomaly.kind.to_string()
         };
-        Some(Breach::new(
-            doubled.unwrap_or_else(|| format!("{kind}: {}", anomaly.sentence(name))),
-            "all transactions one after another, each as a whole, between its first request and its first answer",
-            steps.join("; "),
-        ))
+        let expected =
+            "all transactions one after another, each as a whole, between its first request and its first answer";
+        Some(match doubled {
+            Some(happened) => Breach::new(happened, expected, steps.join("; ")).of_promise(ONCE),
+            None => Breach::new(format!("{kind}: {}", anomaly.sentence(name)), expected, steps.join("; ")),
+        })
     }
 }
 
@@ -114,6 +116,26 @@ fn twice(list: &[u32]) -> Option<u32> {
     let mut sorted = list.to_vec();
     sorted.sort_unstable();
     sorted.windows(2).find(|pair| pair[0] == pair[1]).map(|pair| pair[0])
+}
+
+/// If a number was appended twice, says which request that was, and shows its first and its last attempt.
+fn with_its_attempts(breach: Breach, seen: &[Seen<'_, Serving>]) -> Breach {
+    let doubled = |seen: &Seen<'_, Serving>| match seen.fact {
+        Fact::Shows(View { lists, .. }) | Fact::Told(Answer { outcome: Outcome::Done(lists), .. }) => {
+            lists.iter().find_map(|list| twice(list))
+        }
+        _ => None,
+    };
+    let Some(doubled) = seen.last().and_then(doubled).filter(|_| breach.promise == Some(ONCE)) else { return breach };
+    let appends = |operation: &Operation| matches!(operation, Operation::Append { number, .. } if *number == doubled);
+    let attempts = Vec::from_iter(seen.iter().filter_map(|seen| match seen.fact {
+        Fact::Asked(Request { id, task: Task::Run(operations) }) if operations.iter().any(appends) => Some((id, seen)),
+        _ => None,
+    }));
+    let (Some((id, first)), Some((_, last))) = (attempts.first(), attempts.last()) else { return breach };
+    let (times, at_ms) = (plural(attempts.len() as u64, "time"), thousands(last.at_us / 1_000));
+    let actual = format!("only {id:?} appends {doubled}; it was sent {times}, last to {} at {at_ms} ms", last.node);
+    Breach { actual, ..breach }.because(first.event).because(last.event)
 }
 
 /// The store looks like one machine: strict serializability.
@@ -135,6 +157,10 @@ impl Rule<Serving> for Serializable {
             Fact::Told(Answer { outcome: Outcome::Done(_), .. }) => self.log.flaw().map_or(Ok(()), Err),
             _ => Ok(()),
         }
+    }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Serving>]) -> Breach {
+        with_its_attempts(breach, seen)
     }
 }
 
@@ -168,16 +194,21 @@ impl Rule<Serving> for Once {
                 for (list, key) in lists.iter().zip(KEYS) {
                     if let Some(number) = twice(list) {
                         return Err(Breach::new(
-                            format!("{node} holds {list:?} under {key}: {number} is there twice"),
+                            format!("{node} holds {number} twice under {key}, in a list of {} numbers", list.len()),
                             "each transaction takes effect once, however often it is asked for",
                             format!("{list:?}"),
-                        ));
+                        )
+                        .of_promise(ONCE));
                     }
                 }
             }
             _ => {}
         }
         Ok(())
+    }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Serving>]) -> Breach {
+        with_its_attempts(breach, seen)
     }
 }
 
@@ -189,6 +220,10 @@ impl Rule<Serving> for Whole {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         self.0.see(node, fact)?;
         self.1.see(node, fact)
+    }
+
+    fn explain(breach: Breach, seen: &[Seen<'_, Serving>]) -> Breach {
+        with_its_attempts(breach, seen)
     }
 }
 
@@ -246,20 +281,23 @@ impl Rule<Serving> for Alike {
         let (other, known, served) = self.known.entry(place).or_insert_with(|| (node, lists.clone(), *serves));
         if lists != known {
             let which = lists.iter().zip(known.iter()).position(|(a, b)| a != b).expect("they differ");
+            let (own, theirs) = (&lists[which], &known[which]);
+            let same = own.iter().zip(theirs).take_while(|(a, b)| a == b).count();
+            let [own, theirs] = [own, theirs].map(|list| list.get(same).map_or("nothing".to_owned(), u32::to_string));
             return Err(Breach::new(
-                format!(
-                    "after entry {handed} {node} has {:?} under {}, and {other} had {:?}",
-                    lists[which], KEYS[which], known[which]
-                ),
+                format!("after entry {handed} {node} has another list under {} than {other} had", KEYS[which]),
                 "the same lists at all replicas of a group that have applied the same entries, even across restarts",
-                format!("{:?}", lists[which]),
+                format!(
+                    "after {} in common, {node} has {own}, and {other} had {theirs}",
+                    plural(same as u64, "number")
+                ),
             ));
         }
         let Some(shard) = serves.iter().zip(served.iter()).position(|(a, b)| a != b) else { return Ok(()) };
         Err(Breach::new(
             format!("after entry {handed} {node} and {other} do not agree on whether their group serves shard {shard}"),
             "the same shards at all replicas of a group that have applied the same entries, even across restarts",
-            format!("{} and {}", serves[shard], served[shard]),
+            format!("`serves` is {} at {node}, and was {} at {other}", serves[shard], served[shard]),
         ))
     }
 }
@@ -361,9 +399,9 @@ impl Rule<Serving> for Kept {
         let most = weight(lists) + memory + SPARE_BYTES;
         if *bytes > most {
             return Err(Breach::new(
-                format!("the state that {node} has kept at {kept} has {} bytes", thousands(*bytes as u64)),
+                format!("the state that {node} has kept at index {kept} has {} bytes", thousands(*bytes as u64)),
                 format!(
-                    "at most {}: {} for lists, {} for the last answers and what is in progress, and {}",
+                    "at most {} bytes: {} for lists, {} for last answers and what is in progress, {} spare",
                     thousands(most as u64),
                     thousands(weight(lists) as u64),
                     thousands(memory as u64),

@@ -1,22 +1,24 @@
 //! What must hold in a run, judged from what was seen.
 
 mod invariants;
+mod stuck;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use explore::{Breach, Evidence, Verdict};
-use harness::processes::{self, Fact, TimedFact};
-use render::explain::{plural, thousands};
-use sim::EventId;
-use store::patient::Answered;
+use harness::processes::{self, Fact, TimedFact, Workload};
+use render::explain::{list_in_words, plural, thousands};
+use sim::Lane;
 use store::{RequestId, Shard, shard_of};
 
+use super::READS;
 use super::contract::{
     Answer, Assignment, CLIENT_MESSAGES, CROWD_MS, Group, MOVED_MS, ONE_GROUP_MS, Operation, Outcome, Request,
     SEVERAL_GROUPS_MS, SPARE_MESSAGES, Task,
 };
 use super::world::{KEYS, Serving};
 use invariants::{Alike, Exclusive, Kept};
+use stuck::{answered, unserved};
 
 pub use invariants::{Once, Serializable, Whole, serializable};
 
@@ -58,7 +60,8 @@ fn within_budget(seen: &History, evidence: &mut Evidence) -> Verdict {
     let told = |breach: Breach| Breach {
         happened: format!("{} have been sent within {} ms", breach.actual, thousands(seen.run.end_ms)),
         expected: format!(
-            "at most {CLIENT_MESSAGES} for each of {}, and in each second {CLIENT_MESSAGES} for each of {} and {} more",
+            "at most {}: {CLIENT_MESSAGES} × {}, and each second {CLIENT_MESSAGES} × {} + {}",
+            thousands(Serving::most_messages(&seen.run)),
             plural(requests, "request"),
             plural(clients, "client"),
             thousands(SPARE_MESSAGES)
@@ -74,9 +77,15 @@ pub fn one_machine(seen: &History, evidence: &mut Evidence) -> Verdict {
     serializable(seen)
 }
 
+/// [`serializable`], as a part of a promise that is about something else.
+fn reads_are_right(seen: &History) -> Verdict {
+    serializable(seen).map_err(|breach| breach.of_promise(READS))
+}
+
 /// The store looks like one machine, and every client is answered.
 pub fn whole(seen: &History, evidence: &mut Evidence) -> Verdict {
-    one_machine(seen, evidence)?;
+    within_budget(seen, evidence)?;
+    reads_are_right(seen)?;
     answered(seen)
 }
 
@@ -96,8 +105,8 @@ pub fn taken_along(seen: &History, evidence: &mut Evidence) -> Verdict {
 pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
     within_budget(seen, evidence)?;
     seen.keeps(Kept::default())?;
-    serializable(seen)?;
-    seen.settles(Answered::default())
+    reads_are_right(seen)?;
+    answered(seen)
 }
 
 /// Replicas that have applied the same entries hold the same, in a run within the budget of messages.
@@ -109,27 +118,6 @@ pub fn alike(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// Replicas that have applied the same entries hold the same.
 pub fn same_states(seen: &History) -> Verdict {
     seen.keeps(Alike { replicas: seen.run.extra.replicas, known: BTreeMap::new() })
-}
-
-fn answered(seen: &History) -> Verdict {
-    seen.settles(Answered::default()).map_err(|breach| match last_step(seen) {
-        Some(event) => breach.because(event),
-        None => breach,
-    })
-}
-
-/// The last event in which a log made progress. If a client waits, this shows where it is stuck.
-fn last_step(seen: &History) -> Option<EventId> {
-    let mut applied = BTreeMap::new();
-    let mut last = None;
-    for noted in &seen.facts {
-        let Fact::Shows(view) = &noted.fact else { continue };
-        let most = applied.entry(noted.node.index() / seen.run.extra.replicas).or_insert(0);
-        if view.handed > *most {
-            (*most, last) = (view.handed, Some(noted.event));
-        }
-    }
-    last
 }
 
 /// A transaction, from its first request to its first answer.
@@ -208,9 +196,18 @@ fn in_time(lives: &BTreeMap<RequestId, Life<'_>>, most_ms: impl Fn(&RequestId, &
                 format!("it took {} ms", thousands(end_ms - began_ms))
             });
             let happened = format!("the store {request}, in a fault-free run, and {took}");
-            return Err(
-                Breach::new(happened, format!("an answer within {} ms", thousands(most_ms)), took).at(life.asked.event)
-            );
+            let rivals = lives.iter().filter(|(other, theirs)| *other != id && life.meets(theirs));
+            let rivals: Vec<String> = rivals.map(|(other, _)| format!("{other:?}")).collect();
+            let actual = match rivals.len() {
+                0 => took,
+                1..=4 => format!("{took}; it shares keys with {}", list_in_words(&rivals)),
+                many => format!("{took}; it shares keys with {many} transactions"),
+            };
+            let expected =
+                format!("an answer within {} ms of the request at {} ms", thousands(most_ms), thousands(began_ms));
+            let (lane, words) = (Lane(life.asked.node.index() as u16), format!("{id:?} has no answer"));
+            let breach = Breach::new(happened, expected, actual);
+            return Err(breach.noted(began_ms + most_ms, lane, words).because(life.asked.event));
         }
     }
     Ok(())
@@ -245,13 +242,14 @@ fn silent(seen: &History) -> Verdict {
             && sends.from.index().max(sends.to.index()) < servers
             && group(sends.from) != group(sends.to)
     };
-    // Takes the last such message, because a story shows how a run ends.
+    // Takes the last such message, so that the story shows what repeats.
     let Some(sends) = seen.sends.iter().rfind(strays) else { return Ok(()) };
     let (from, to) = (Group(group(sends.from) as u8), Group(group(sends.to) as u8));
     let since = match from_ms {
         0 => "no transaction has keys of both groups".to_owned(),
         _ => format!("no client has asked for anything for {} ms", thousands(MOVED_MS)),
     };
+    let count = seen.sends.iter().filter(strays).map(|sends| sends.count).sum();
     Err(Breach::new(
         format!(
             "{} of {from} sends {} of {to} a message at {} ms, and {since}",
@@ -260,15 +258,17 @@ fn silent(seen: &History) -> Verdict {
             thousands(sends.at_us / 1_000)
         ),
         "no messages between groups that have nothing to do together",
-        "a message",
-    ))
+        format!("{} between groups from {} ms on", plural(count, "message"), thousands(from_ms)),
+    )
+    .at_the_end(sends.at_us, Lane(sends.from.index() as u16), format!("has sent {to} a message")))
 }
 
 /// A transaction without conflicts is answered soon, and sooner still if its keys are in one group. With conflicts, no
 /// transaction waits forever. There is no time limit for a transaction on a shard that moves, or for those that wait
 /// for it.
 pub fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
-    one_machine(seen, evidence)?;
+    within_budget(seen, evidence)?;
+    reads_are_right(seen)?;
     let (mut lives, assignments) = (lives(seen), assignments(seen));
     let moves = |operation: &Operation| is_wide(std::slice::from_ref(operation), &assignments);
     let patient = entangled(&lives, |operations| operations.iter().any(moves));
@@ -297,7 +297,8 @@ pub fn exclusive(seen: &History) -> Verdict {
 /// In the end each shard is served by its owner, and no other group serves it or holds its lists. Two groups never
 /// serve it at once.
 pub fn placed(seen: &History, evidence: &mut Evidence) -> Verdict {
-    one_machine(seen, evidence)?;
+    within_budget(seen, evidence)?;
+    reads_are_right(seen)?;
     exclusive(seen)?;
     let last = assignments(seen).pop_last().expect("there is a first one");
     for node in seen.nodes().take(seen.run.extra.servers()) {
@@ -314,6 +315,10 @@ pub fn placed(seen: &History, evidence: &mut Evidence) -> Verdict {
                     expected,
                     format!("{node} {does} it"),
                 );
+                let breach = match unserved(seen, shard).filter(|_| !serves) {
+                    Some((actual, stop)) => Breach { actual, ..breach }.because(stop.event),
+                    None => breach,
+                };
                 return Err(seen.missing(breach, node, format!("{does} {shard}")));
             }
         }

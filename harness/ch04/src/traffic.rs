@@ -1,7 +1,6 @@
 //! Words for the stories of both exercises in which nodes watch each other.
 
 use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
 
 use harness::NodeId;
 use harness::processes::{History, Workload};
@@ -15,12 +14,10 @@ pub fn silence<X: Workload>(seen: &History<X>, from: NodeId, to: NodeId, at_us: 
     }
 }
 
-/// How the messages that a node sent in a period were spread: "at 14 moments, up to 6 at once".
-pub fn bursts<X: Workload>(seen: &History<X>, node: NodeId, during_us: RangeInclusive<u64>) -> String {
+/// How messages that were sent at these times were spread: "at 14 moments, up to 6 at once".
+pub fn bursts(sent_at: impl Iterator<Item = u64>) -> String {
     let mut moments = BTreeMap::new();
-    for sends in seen.sends.iter().filter(|sends| sends.from == node && during_us.contains(&sends.at_us)) {
-        *moments.entry(sends.at_us).or_insert(0) += sends.count;
-    }
+    sent_at.for_each(|at| *moments.entry(at).or_insert(0) += 1);
     let most = moments.values().max().unwrap_or(&0);
     format!("at {}, up to {most} at once", plural(moments.len() as u64, "moment"))
 }

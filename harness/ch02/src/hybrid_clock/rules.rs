@@ -218,7 +218,8 @@ pub fn future_is_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
     believes_rightly(seen, evidence)?;
     let traffic = within_limits(seen);
     not_moved_by_refusals(&traffic, evidence)?;
-    all_are_stamped(seen)?;
+    // Here the answer that is missing may be a refusal.
+    all_are_stamped(seen).map_err(|breach| Breach { promise: None, ..breach })?;
     if traffic.refused.is_empty() {
         return Ok(());
     }

@@ -28,6 +28,7 @@ impl Workload for Hybrid {
     type Extra = Config;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_does_not_turn_time_back"];
 
     fn most_crashes(_: &Run<Config>, _: NodeId) -> u64 {

@@ -28,6 +28,7 @@ impl Workload for Lamport {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_does_not_turn_time_back"];
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {

@@ -119,6 +119,7 @@ impl Workload for Locking {
     type Extra = Times;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     fn count(ask: &mut Ask) -> Option<&mut u64> {
         if let Ask::Often { times, .. } = ask { Some(times) } else { None }

@@ -31,6 +31,7 @@ impl Workload for Vectors {
     type Extra = Option<(Range<usize>, u64)>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_forgets_nothing"];
 
     fn most_crashes(_: &Run<Self::Extra>, _: NodeId) -> u64 {

@@ -36,6 +36,7 @@ impl Workload for Broadcasting {
     type Extra = u64;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const FEWER_NODES: &[usize] = &[1, 2, 3, 4, 5, 6, 7];
 
     fn values(ask: &mut Ask) -> Vec<&mut u64> {

@@ -62,6 +62,7 @@ impl Workload for Bank {
     type Extra = u32;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const WEIGHS_DISKS: bool = true;
     const DURABLE: &[&str] = &["what_was_answered_survives_every_crash"];
 

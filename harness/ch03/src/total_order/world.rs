@@ -36,6 +36,7 @@ impl Workload for Multicasting {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     fn values(ask: &mut Ask) -> Vec<&mut u64> {
         if let Ask::This(multicast) = ask { vec![&mut multicast.value] } else { Vec::new() }

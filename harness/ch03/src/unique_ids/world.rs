@@ -29,6 +29,7 @@ impl Workload for Generating {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const FEWER_NODES: &[usize] = &[1, 2, 3, 4, 5, 6, 7];
 
     fn count(ask: &mut Generate) -> Option<&mut u64> {

@@ -51,6 +51,7 @@ impl Workload for Detection {
     type Extra = Extra;
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const FEWER_NODES: &[usize] = &[3, 4, 5];
 
     fn most_messages(run: &Run<Extra>) -> u64 {

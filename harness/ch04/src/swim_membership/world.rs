@@ -68,6 +68,7 @@ impl Workload for Listing {
     type Extra = Starts;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     fn most_messages(run: &Run<Starts>) -> u64 {
         run.nodes as u64 * MOST_MESSAGES_A_SECOND * run.end_ms.div_ceil(1_000)

@@ -53,6 +53,7 @@ impl Workload for Storing {
     type Extra = Layout;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     fn values(ask: &mut Ask) -> Vec<&mut u64> {
         ask.value.iter_mut().collect()

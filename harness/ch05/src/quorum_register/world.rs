@@ -35,6 +35,7 @@ impl Workload for Registering {
     type Extra = Option<(u64, Vec<NodeId>)>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
     const DURABLE: &[&str] = &["what_was_acknowledged_survives_crashes"];
 

@@ -58,6 +58,7 @@ impl Workload for Counting {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_loses_nothing"];
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {

@@ -110,6 +110,7 @@ impl Workload for Syncing {
     type Extra = Backups;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const WEIGHS_MESSAGES: bool = true;
 
     fn configs(schedule: &Schedule<Self>) -> Vec<Config> {

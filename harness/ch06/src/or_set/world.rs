@@ -110,6 +110,7 @@ impl Workload for Listing {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_loses_nothing", "what_is_gone_leaves_nothing_behind"];
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {

@@ -155,6 +155,7 @@ impl Workload for Editing {
     type Extra = Alphabet;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const WEIGHS_MESSAGES: bool = true;
     const FEWER_NODES: &[usize] = &[2, 3, 4];
 

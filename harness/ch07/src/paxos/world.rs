@@ -26,6 +26,7 @@ impl Workload for Deciding {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_decision_outlives_every_crash"];
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {

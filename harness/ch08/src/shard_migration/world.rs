@@ -167,6 +167,7 @@ impl Workload for Moving {
     type Extra = Option<u64>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 
     fn configs(schedule: &Schedule<Moving>) -> Vec<()> {

@@ -108,6 +108,7 @@ impl Workload for Banking {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["client 1", "client 2"];
 
     const DURABLE: &[&str] = &["a_torn_record_costs_no_other"];

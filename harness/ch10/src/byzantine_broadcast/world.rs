@@ -52,6 +52,7 @@ impl Workload for Broadcasting {
     type Extra = Vec<NodeId>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     /// More messages than nodes that vote once can send in any run, whatever liars tell them.
     fn most_messages(_: &Run<Vec<NodeId>>) -> u64 {

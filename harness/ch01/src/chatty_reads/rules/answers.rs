@@ -41,7 +41,8 @@ pub fn own_answers(seen: &Seen) -> Verdict {
             Err(_) if old || !answers.iter().any(|(_, said)| said == result) => {
                 let expected = "the store's next answer for this key, however long that takes: errors are not cached";
                 let earlier = seen.answers(read.key).into_iter().rfind(|it| it.0 <= read.began_ms && it.1 == *result);
-                let Some((at_ms, _)) = earlier else {
+                // An error that comes after a wait may be the reader's own.
+                let Some((at_ms, _)) = earlier.filter(|_| read.ended_ms <= read.began_ms + 1) else {
                     return breach("but no such error came for its key while it waited", expected.to_owned());
                 };
                 return breach(&format!("an old error that had arrived at {at_ms} ms"), expected.to_owned())

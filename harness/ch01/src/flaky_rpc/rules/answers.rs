@@ -74,7 +74,7 @@ pub fn exactly_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
             });
         }
         if let Some(pair) = attempts_of(seen, call).windows(2).find(|pair| pair[0].attempt.key != pair[1].attempt.key) {
-            let what = format!("{} changed its key after {}", name(call), ending(pair[0]));
+            let what = format!("{} changed its key; {}", name(call), ending(pair[0]));
             let keys = format!("{:?}, then {:?}", pair[0].attempt.key.0, pair[1].attempt.key.0);
             let breach =
                 after(pair[0], Breach::new(what, "one key for every attempt, or the bank may charge twice", keys));
@@ -205,7 +205,7 @@ pub fn last_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let breach = Breach::new(
                 format!("the error of {} does not say what went wrong last", name(call)),
                 source.map_or("None: no attempt got an error".to_owned(), |it| format!("{failed:?}: {}", ending(it))),
-                attempts.last().map_or(format!("{last:?}"), |it| format!("{last:?}, after {}", ending(it))),
+                attempts.last().map_or(format!("{last:?}"), |it| format!("{last:?}; {}", ending(it))),
             );
             return Err(source.into_iter().fold(breach, |breach, it| after(it, breach)).at(call.ended));
         }

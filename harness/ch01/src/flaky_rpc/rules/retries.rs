@@ -81,7 +81,7 @@ fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 let breach = Breach::new(
                     format!("{} waited {wait_ms} ms before retry {retry}", name(call)),
                     format!("at most min({backoff_cap_ms}, {backoff_base_ms} * 2^{}) = {longest_ms} ms", retry - 1),
-                    format!("a retry at {} ms, after {}", pair[1].at_ms, ending(pair[0])),
+                    format!("a retry at {} ms; {}", pair[1].at_ms, ending(pair[0])),
                 );
                 return Err(after(pair[0], breach).noted(
                     pair[1].at_ms,
@@ -190,9 +190,10 @@ fn overspent(seen: &Seen, stretch: RangeInclusive<usize>, earned: u64) -> Breach
     let pairs = &pairs[stretch];
     let (made, from_ms, (failed, last)) = (pairs.len(), pairs[0].1.at_ms, pairs[pairs.len() - 1]);
     // A budget that is asked when an attempt fails, and not when its retry is sent, shows in these times.
-    let failed_ms = || pairs.iter().filter_map(|(failed, _)| Some(failed.ended.as_ref()?.0));
+    let failed_ms =
+        || pairs.iter().filter_map(|(failed, retry)| Some(failed.ended.as_ref()?.0).filter(|ms| *ms <= retry.at_ms));
     let failures = failed_ms().min().zip(failed_ms().max()).map_or(String::new(), |(first_ms, last_ms)| {
-        format!("; the attempts that they repeat had failed from {first_ms} ms to {last_ms} ms")
+        format!("; the attempts that they repeat had ended from {first_ms} ms to {last_ms} ms")
     });
     let allowed = u64::from(retry_burst) + earned;
     let breach = Breach::new(
@@ -201,7 +202,7 @@ fn overspent(seen: &Seen, stretch: RangeInclusive<usize>, earned: u64) -> Breach
             "at most {allowed}: the budget has a burst of {retry_burst} retries, and at {retries_per_s} a second it \
              earns {earned} more in that time"
         ),
-        format!("with the budget used up, a retry at {} ms, after {}", last.at_ms, ending(failed)),
+        format!("with the budget used up, a retry at {} ms; {}", last.at_ms, ending(failed)),
     );
     let words = format!("{made} retries since {from_ms} ms, {allowed} allowed");
     after(failed, breach).noted(last.at_ms, lane(last.client), words)

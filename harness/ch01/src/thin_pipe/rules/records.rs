@@ -104,6 +104,11 @@ pub fn all_returned(seen: &Seen) -> Verdict {
     if let Some((nth, wrong)) =
         seen.got.iter().enumerate().skip(records.len()).find(|it| it.1.outcome != Some(Ok(None)))
     {
+        let mut early = seen.got.iter().enumerate().take(records.len());
+        if let Some((nth, got)) = early.find(|it| !matches!(it.1.outcome, Some(Ok(Some(_))))) {
+            let happened = format!("call {nth} of next returned no record, although one was left");
+            return Err(Breach::new(happened, format!("record {nth}"), told(got)).at(got.event).of_promise(READ));
+        }
         let happened = format!("call {nth} of next did not return None, although no record was left");
         let expected =
             format!("None, every time: the stream is intact, and has {}", plural(records.len() as u64, "record"));

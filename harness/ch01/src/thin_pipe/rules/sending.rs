@@ -129,7 +129,7 @@ pub fn not_held_back(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let breach = Breach::new(
                 format!("record {nth}, taken at {taken_ms} ms, was held back until {began_ms} ms"),
                 format!(
-                    "a write by {latest_ms} ms: `linger_ms` is {linger_ms}, and the link was free from {free_ms} ms on"
+                    "a write by {latest_ms} ms: {linger_ms} ms (`linger_ms`) later, or when the write before it has returned"
                 ),
                 format!("a write {} ms after `send` had taken it, of a frame with {content}", began_ms - taken_ms),
             );

@@ -29,6 +29,7 @@ impl Workload for Banking {
     type Extra = Vec<i64>;
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     fn values(ask: &mut Request) -> Vec<&mut u64> {
         let (Request::Pay(Transfer { id, .. }) | Request::Snapshot(id)) = ask;

@@ -191,7 +191,7 @@ impl<'a> Timeline<'a> {
     /// At no moment have the nodes sent more packets than the budget allows.
     pub fn within_budget(&self) -> Verdict {
         let (nodes, has_faults, mut sent) = (self.seen.run.nodes, self.last_fault_us.is_some(), 0);
-        for sends in &self.seen.sends {
+        for (place, sends) in self.seen.sends.iter().enumerate() {
             sent += sends.count;
             let requests = self.records.partition_point(|record| record.asked.at_us <= sends.at_us) as u64;
             let seconds = if has_faults { sends.at_us / 1_000_000 + 1 } else { 0 };
@@ -206,8 +206,7 @@ impl<'a> Timeline<'a> {
             };
             let happened = format!("by {at}, {nodes} nodes had sent {sent} for {requests}, in a run {run}");
             let expected = format!("at most {most} packets: {} × {requests}{more}", budget(nodes, 1, 0));
-            let recent =
-                self.seen.sends.iter().filter(|it| it.at_us <= sends.at_us && sends.at_us - it.at_us < 1_000_000);
+            let recent = self.seen.sends[..=place].iter().filter(|it| sends.at_us - it.at_us < 1_000_000);
             let actual = format!("{sent}; in the last second: {}", recent.map(|it| it.count).sum::<u64>());
             let breach = Breach::new(happened, expected, actual).by_fine_print("Counting packets");
             return Err(breach.at_the_end(sends.at_us, Lane(sends.from.index() as u16), "has gone beyond the budget"));

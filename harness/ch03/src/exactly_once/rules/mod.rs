@@ -159,7 +159,10 @@ pub fn few_messages(seen: &History, counts: &mut Evidence) -> Verdict {
     });
     let first = first.expect("more than that were sent");
     Err(Breach::new(
-        format!("{sent} messages were sent for {requests} requests, and nothing had failed"),
+        format!(
+            "{sent} messages were sent for {}, and nothing had failed",
+            render::explain::plural(requests, "request")
+        ),
         format!("at most {MESSAGES_PER_REQUEST} for each request and {MESSAGES_PER_CLIENT} for each client, so {most}"),
         format!("{} from clients and {by_server} from the server, within {} ms", sent - by_server, seen.run.end_ms),
     )

@@ -180,17 +180,15 @@ fn are_few(watch: &Watch<'_>) -> Verdict {
         let sent = sent.entry((from_ms, *node)).or_insert(0);
         *sent += count;
         if *sent > MESSAGES_A_WINDOW {
+            let its = seen.sends.iter().filter(|it| it.from == *node && it.at_us >= from_ms * 1_000);
+            let counted = its.flat_map(|it| std::iter::repeat_n(it.at_us, it.count as usize)).take(*sent as usize);
             let (messages, nodes) = (plural(*sent, "message"), seen.run.nodes);
             let breach = Breach::new(
                 format!("{node} sent {messages} between {from_ms} ms and {at_ms} ms, in a cluster of {nodes} nodes"),
                 format!(
                     "at most {MESSAGES_A_WINDOW} from each node within {WINDOW_MS} ms, however many nodes there are"
                 ),
-                format!(
-                    "{messages} within {} ms, sent {}",
-                    at_ms - from_ms,
-                    bursts(seen, *node, from_ms * 1_000..=*at_us)
-                ),
+                format!("{messages} within {} ms, sent {}", at_ms - from_ms, bursts(counted)),
             );
             let breach = breach.by_fine_print("Messages").of_promise(FEW_MESSAGES);
             return Err(breach.at_the_end(*at_us, Lane(node.index() as u16), "has sent too many messages"));

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, TimedFact};
-use render::explain::list_in_words;
+use render::explain::{list_in_words, ms_of_us};
 use sim::Either::{First, Second};
 use sim::{Fault, Lane};
 
@@ -48,7 +48,7 @@ fn despite(seen: &History, is_meant: fn(&Fault) -> bool) -> Verdict {
     for (place, second) in holds.iter().enumerate() {
         let both = |first: &&Hold| first.client != second.client && first.until_us > second.from_us;
         let Some(first) = holds[..place].iter().find(both) else { continue };
-        let both_ms = (first.until_us.min(second.until_us) - second.from_us) / 1_000;
+        let both_ms = ms_of_us(first.until_us.min(second.until_us).saturating_sub(second.from_us));
         let Lease { lease_ms, drift_ppm, .. } = seen.run.extra;
         let at_ms = second.from_us / 1_000;
         let breach = Breach::new(

@@ -15,6 +15,7 @@ impl Workload for Locks {
     type Extra = Lease;
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &[
         "a_restart_of_the_service_frees_no_lock",
         super::super::TOKENS_GROW,

@@ -285,11 +285,7 @@ pub fn messages_are_few(line: &Timeline<'_>, grace: Grace) -> Verdict {
             let breach = Breach::new(
                 format!("{node} sent {sent} messages from {from_ms} ms to {at_ms} ms, in a run with {nodes} nodes"),
                 format!("at most {MESSAGES_A_WINDOW} messages from each node within {WINDOW_MS} ms, answers included"),
-                format!(
-                    "{sent} messages within {} ms, sent {}",
-                    at_ms - from_ms,
-                    bursts(line.seen, node, from_ms * 1_000..=at_us)
-                ),
+                format!("{sent} messages within {} ms, sent {}", at_ms - from_ms, bursts(window.iter().copied())),
             )
             .of_promise(FEW_MESSAGES);
             return Err(overdue(breach, at_ms, node, "has sent too many messages".to_owned()));

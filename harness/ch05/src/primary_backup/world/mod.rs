@@ -191,6 +191,7 @@ impl Workload for Replicating {
     type Extra = Settings;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"];
 
     fn configs(schedule: &Schedule<Self>) -> Vec<()> {

@@ -176,5 +176,5 @@ fn traffic(seen: &History, node: NodeId, due_ms: u64) -> String {
     if silent.is_empty() {
         return format!("{node} {own}");
     }
-    format!("{node} {own}; {} sent it nothing from {from_ms} ms on", list_in_words(&silent))
+    format!("{node} {own}; {} sent it nothing from {from_ms} to {due_ms} ms", list_in_words(&silent))
 }

@@ -89,7 +89,7 @@ pub fn nothing_left(seen: &History, evidence: &mut Evidence) -> Verdict {
                     "{node} has {bytes} bytes on its disk, and its own shards have {own} bytes of keys and strings"
                 ),
                 format!("at most {} bytes more than that once the store has recovered", thousands(SPARE_BYTES as u64)),
-                format!("{bytes} bytes, with {records}; it has given away {}", given_away(seen, node)),
+                format!("{bytes} bytes, with {records}; it has stopped serving {}", no_longer_served(seen, node)),
             );
             return Err(seen.missing(breach.by_fine_print("The disk"), node, format!("has {bytes} bytes")).briefly());
         }
@@ -98,7 +98,7 @@ pub fn nothing_left(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// The shards that a group has served, and does not serve in the end, in words.
-fn given_away(seen: &History, node: NodeId) -> String {
+fn no_longer_served(seen: &History, node: NodeId) -> String {
     let (mut ever, mut last) = (0, 0);
     for noted in seen.facts.iter().filter(|noted| noted.node == node) {
         if let Fact::Shows(View(shards)) = noted.fact {

@@ -47,7 +47,9 @@ impl Due<'_> {
         let (id, facts) = (self.known.trip.id, facts_until(self.seen, self.due_ms));
         let happened = format!("trip {id} met no fault and no refusal, and did not end as booked");
         let expected = "every leg booked, and the answer Booked";
-        let Some(told) = answer(id, &facts).filter(|_| self.known.told == Some(Outcome::Cancelled)) else {
+        let Some(told) = answer(id, &facts)
+            .filter(|told| told.at_us >= self.asked.at_us && self.known.told == Some(Outcome::Cancelled))
+        else {
             return self.missed(coordinator(), happened, expected);
         };
         let after_ms = (told.at_us - self.asked.at_us) / 1_000;

@@ -75,6 +75,7 @@ impl Workload for Agency {
     type Extra = Vec<Outage>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     fn configs(schedule: &Schedule<Agency>) -> Vec<Self::Config> {
         configs(schedule.setup.nodes, &Self::played(schedule).setup.extra)

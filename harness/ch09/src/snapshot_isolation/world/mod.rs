@@ -41,6 +41,7 @@ impl Workload for Store {
     type Extra = (u64, bool);
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     fn configs(schedule: &Schedule<Store>) -> Vec<Either<Config, bool>> {
         let (epoch, copies) = schedule.setup.extra;

@@ -118,7 +118,7 @@ impl<'a> Script<'a> {
             let (first, clients) = if streams > 2 { (nth, 1) } else { self.group() };
             let (first, clients) = if self.shape == 4 && nth == 0 { (self.victim, 1) } else { (first, clients) };
             let (per_s, for_ms, important) = (per_s / streams, for_ms - late_ms, self.random.random());
-            let stream = Stream { at_once, is_trouble: true, ..Stream::even(clients, per_s, for_ms, important) };
+            let stream = Stream { at_once, ..Stream::even(clients, per_s, for_ms, important) };
             self.stream(margin_ms + late_ms, first, stream);
         }
         let for_ms = for_ms + 2 * margin_ms;

@@ -141,8 +141,6 @@ pub struct Stream {
     pub important: bool,
     /// The difference between a client's ids, which begin at zero and wrap around. All streams of a run have the same.
     pub id_step: u64,
-    /// Whether the stream is only trouble, so that no promise needs it to last.
-    pub is_trouble: bool,
 }
 
 /// Tokens have a digest of this text, so it leaves out what only shrinking needs.
@@ -168,7 +166,7 @@ pub enum Ask {
 impl Stream {
     /// One request at a time, with small ids.
     pub fn even(clients: usize, per_s: u64, for_ms: u64, important: bool) -> Self {
-        Stream { clients, per_s, at_once: 1, for_ms, important, id_step: 1, is_trouble: false }
+        Stream { clients, per_s, at_once: 1, for_ms, important, id_step: 1 }
     }
 }
 
@@ -177,15 +175,11 @@ impl Workload for Service {
     type Extra = Cast;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const FEWER_REPETITIONS: bool = true;
 
     /// With a step of 1, each client's ids are 0, 1, 2 and so on.
     fn values(ask: &mut Ask) -> Vec<&mut u64> {
         if let Ask::Stream(stream) = ask { vec![&mut stream.id_step] } else { Vec::new() }
-    }
-
-    /// Trouble may end sooner. Steady load, and the requests that a recovery needs, must stay as they are.
-    fn count(ask: &mut Ask) -> Option<&mut u64> {
-        if let Ask::Stream(Stream { for_ms, is_trouble: true, .. }) = ask { Some(for_ms) } else { None }
     }
 
     fn configs(schedule: &Schedule) -> Vec<Part> {

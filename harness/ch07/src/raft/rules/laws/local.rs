@@ -41,7 +41,7 @@ pub(super) fn keeps_its_log(Step { node, before: Known { view: old, unsure, .. }
     };
     // Only the end of a long log is shown.
     let differs = |index: &Index| old.log.entry(*index) != view.log.entry(*index);
-    let first = (old.log.cut.0 + 1..=old.log.last() + 1).find(differs);
+    let first = (old.log.cut.0 + 1..=old.log.last() + 1).find(differs).filter(|_| old.log.cut == view.log.cut);
     let from = first.map_or_else(String::new, |index| format!("; the first difference is at index {index}"));
     Err(Breach::new(
         format!("{node} crashed between two handlers and {what}{from}"),

@@ -111,6 +111,10 @@ pub struct Exercise {
     /// Whether its specimens run so much longer than they compile that `prove` gains by optimising them.
     #[serde(default)]
     pub heavy: bool,
+    /// Whether a check of this exercise alone gains by optimising the learner's code. That also lets a recursion go deeper
+    /// than in the jail, so it is only for exercises in which nobody needs one.
+    #[serde(default)]
+    pub optimised: bool,
     /// The exercise's promises, in the order in which they are shown.
     #[serde(default)]
     pub checks: Vec<Check>,

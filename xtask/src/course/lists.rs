@@ -214,6 +214,7 @@ mod tests {
             on_logs: None,
             grade_s: None,
             heavy: false,
+            optimised: false,
             checks: Vec::new(),
         };
         let chapter =

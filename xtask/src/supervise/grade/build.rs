@@ -78,10 +78,13 @@ fn package_of(
     // The grading code stays the same when an exercise that does not compile is left out. Otherwise it would be
     // recompiled, which takes half a minute.
     let worlds = features(&units, &format!("{}/", chapter.id));
+    let gains = |unit: &Unit| chapter.exercises.iter().any(|it| it.id == unit.name && it.optimised);
+    let optimised = compile::for_packages(units.iter().all(gains).then_some(package), &["opt-level=1"]);
     compile::settle(&context.root, units, |units| {
         let features = format!("{worlds},{}", features(units, ""));
         let args = ["test", "--no-run", "-p", package, "--test", "grade", "--no-default-features", "--features"];
-        let args: Vec<String> = args.into_iter().map(str::to_owned).chain([features]).collect();
+        let args: Vec<String> =
+            args.into_iter().map(str::to_owned).chain([features]).chain(optimised.clone()).collect();
         compile::cargo(context, meter, "grade", &args, &[(fresh::TEXT_ENV, text.clone())])
     })
 }

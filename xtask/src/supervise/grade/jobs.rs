@@ -10,19 +10,26 @@ use crate::course::Budget;
 use crate::meter::Meter;
 use crate::supervise::{self, Job, Outcome};
 
-/// Divides the checks of an exercise between two processes, so that even one exercise uses two cores. The division is
-/// the same on every machine, because it decides which checks are still run when many hang. In a deep run, each check
-/// has a process of its own, and all cores are used.
+/// The most processes of one exercise, unless the run is deep.
+const SHARES: usize = 3;
+
+/// Divides the checks of an exercise among processes, so that even one exercise uses two cores. The last of many checks
+/// has the longest runs, so it begins at once, in a process of its own. The division is the same on every machine, because
+/// it decides which checks are still run when many hang. In a deep run, each check has a process, and all cores are used.
 pub(super) fn shares(job: Option<Job>, deep: bool) -> Vec<Job> {
     let Some(job) = job else { return Vec::new() };
-    let count = if deep { job.checks.len() } else { job.checks.len().min(2) };
-    let budget = Budget { exercise_ms: job.budget.exercise_ms / count.clamp(1, 2) as u64, ..job.budget };
+    let checks = job.checks.len();
+    let share_of = |place: usize| match place {
+        _ if deep => place,
+        _ if place + 1 == checks && checks > 2 * SHARES => SHARES - 1,
+        _ => half_of(place),
+    };
+    let budget = Budget { exercise_ms: job.budget.exercise_ms / checks.clamp(1, 2) as u64, ..job.budget };
     let share = |share: usize| {
-        let mine =
-            job.checks.iter().enumerate().filter(|(place, _)| if deep { *place } else { half_of(*place) } == share);
+        let mine = job.checks.iter().enumerate().filter(|(place, _)| share_of(*place) == share);
         Job { checks: mine.map(|(_, check)| check.clone()).collect(), budget, ..job.clone() }
     };
-    (0..count).map(share).collect()
+    (0..checks).map(share).take_while(|share| !share.checks.is_empty()).collect()
 }
 
 /// The first check is often the longest and the next ones are shorter, so the process with the first gets one fewer of
@@ -56,7 +63,8 @@ pub(super) fn run_each<T: Sync>(
     jobs: &[T],
     run: impl Fn(&T) -> Option<Outcome> + Sync,
 ) -> Result<Vec<Option<Outcome>>, Failure> {
-    let outcomes = parallel(cores(), jobs, run);
+    // The shares of one exercise are of unequal length, so the system spreads them better than we could.
+    let outcomes = parallel(if jobs.len() <= SHARES && cores() > 1 { SHARES } else { cores() }, jobs, run);
     match outcomes.iter().flatten().find_map(|outcome| outcome.misbuilt.as_deref()) {
         Some(why) => Err(misbuilt(why)),
         None => Ok(outcomes),
@@ -110,5 +118,24 @@ mod tests {
             *item * 2
         };
         assert_eq!(parallel(3, &items, work), (0..50).map(|item| item * 2).collect::<Vec<_>>());
+    }
+
+    #[test]
+    fn the_last_of_many_checks_has_a_process_of_its_own_and_no_check_is_lost() {
+        let divided = |checks: usize, deep| {
+            let job = Job {
+                program: "grade".into(),
+                exercise: "toy".to_owned(),
+                checks: (0..checks).map(|place| place.to_string()).collect(),
+                unlisted: false,
+                options: Vec::new(),
+                budget: Budget { schedule_ms: 1, exercise_ms: 1, memory_mib: 1, output_kib: 1, grade_s: 1 },
+                time: None,
+                apart: false,
+            };
+            shares(Some(job), deep).iter().map(|share| share.checks.concat()).collect::<Vec<_>>().join(" ")
+        };
+        assert_eq!([1, 2, 5, 8].map(|checks| divided(checks, false)), ["0", "0 1", "034 12", "034 1256 7"]);
+        assert_eq!(divided(3, true), "0 1 2");
     }
 }

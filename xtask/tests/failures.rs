@@ -19,8 +19,8 @@ fn context() -> Context {
 }
 
 /// A folder shaped like `exercises/`, with the first mutant of every exercise; and these mutants with their exercises.
-fn folder(context: &Context) -> (PathBuf, Vec<(String, Mutant)>) {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("first_mutants");
+fn folder(context: &Context, name: &str) -> (PathBuf, Vec<(String, Mutant)>) {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let mut mutants = Vec::new();
     for chapter in &context.course.chapters {
         let src = folder.join(&chapter.dir).join("src");
@@ -44,7 +44,7 @@ fn the_first_mutant_of_every_exercise_fails_in_words_that_were_agreed_upon() {
     let context = context();
     // Another `cargo test` may run at the same time.
     let _alone = Lock::take(&Path::new(env!("CARGO_TARGET_TMPDIR")).join("first_mutants.lock"), || {});
-    let (folder, mutants) = folder(&context);
+    let (folder, mutants) = folder(&context, "first_mutants");
     let output = Command::new(env!("CARGO_BIN_EXE_xtask"))
         .args(["check", "--json", "--root"])
         .arg(&folder)
@@ -64,6 +64,34 @@ fn the_first_mutant_of_every_exercise_fails_in_words_that_were_agreed_upon() {
     let readme = fs::read_to_string(context.root.join("README.md")).expect("there is a README");
     let (shown, _) = story.split_once("  lesson:").expect("a story names its lesson");
     assert!(readme.contains(shown), "the failure in the README should be:\n{story}");
+}
+
+/// The bugs of the model-written programs in `hard_stories` show long after their causes, or not as an event at all.
+#[test]
+fn a_cause_that_lies_far_back_is_shown_on_one_screen() {
+    const PROGRAMS: [&str; 7] =
+        ["coherent_store", "fenced_lock", "flaky_rpc", "overload", "paxos", "raft", "raft_snapshot"];
+    let context = context();
+    let _alone = Lock::take(&Path::new(env!("CARGO_TARGET_TMPDIR")).join("hard_stories.lock"), || {});
+    // With all exercises, the chapters are those that the other test compiles.
+    let (folder, mutants) = folder(&context, "hard_stories");
+    for id in PROGRAMS {
+        let (chapter, _) = context.course.exercise(id).expect("there is such an exercise");
+        let program = context.root.join(format!("xtask/tests/hard_stories/{id}.rs"));
+        fs::copy(program, folder.join(&chapter.dir).join(format!("src/{id}.rs"))).expect("it is there");
+    }
+    let target =
+        |(id, _): &(String, Mutant)| if PROGRAMS.contains(&id.as_str()) { id.clone() } else { format!("{id}/1") };
+    let mut check = Command::new(env!("CARGO_BIN_EXE_xtask"));
+    let said = check.args(["check", "--root"]).arg(&folder).args(mutants.iter().map(target)).output();
+    let said = String::from_utf8(said.expect("xtask starts").stdout).expect("a story is text");
+    for id in PROGRAMS {
+        let from = said.find(&format!("{id}: stage ")).unwrap_or_else(|| panic!("{id} fails a stage:\n{said}"));
+        let story = &said[from..from + said[from..].find("  lesson: ").expect("a story names its lesson")];
+        let is_narrow = |line: &str| line.chars().count() <= 80 || line.contains(" cargo xtask ");
+        assert!(story.lines().count() < show::MOST_LINES && story.lines().all(is_narrow), "{story}");
+        insta::assert_snapshot!(format!("hard_{id}"), story);
+    }
 }
 
 #[test]

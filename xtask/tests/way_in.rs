@@ -67,3 +67,25 @@ fn the_lessons_show_the_failure_that_follows_the_first_stage() {
     let file = "lessons/src/ch01/warm_up_failure.txt";
     assert!(read(&context.root.join(file)) == story, "{file} should be:\n{story}");
 }
+
+/// An exercise that differs from its stub counts as begun, and leads a newcomer past the warm-up. An author may have
+/// work in `exercises/`, so this looks at the last commit.
+#[test]
+fn a_fresh_clone_has_only_stubs() {
+    let context = context();
+    let committed = |path: &Path| {
+        let name = format!("HEAD:./{}", checkout::relative(&context.root, path));
+        let shown = Command::new("git").args(["show", &name]).current_dir(&context.root).output().ok()?;
+        shown.status.success().then(|| String::from_utf8_lossy(&shown.stdout).into_owned())
+    };
+    for chapter in &context.course.chapters {
+        for exercise in &chapter.exercises {
+            let file = context.root.join("exercises").join(&chapter.dir).join(format!("src/{}.rs", exercise.id));
+            let stub = stubs::path(&context.root, &chapter.id, &exercise.id);
+            // Without a commit of both there is no clone to speak of.
+            if let Some((text, stub)) = committed(&file).zip(committed(&stub)) {
+                assert!(stubs::same_text(&stub, &text), "{} is not its stub: run `cargo xtask stubs`", file.display());
+            }
+        }
+    }
+}

@@ -163,6 +163,8 @@ pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
 
 #[cfg(test)]
 pub(crate) mod tests {
+    use std::sync::atomic::{AtomicU32, Ordering};
+
     use super::*;
 
     /// A folder of its own for a test, removed at the end.
@@ -170,7 +172,10 @@ pub(crate) mod tests {
 
     impl Scratch {
         pub(crate) fn new(name: &str) -> Self {
-            let path = std::env::temp_dir().join(format!("faultlines-{}-{name}", std::process::id()));
+            // Tests run at the same time, and a helper of several tests gives each the same name.
+            static NEXT: AtomicU32 = AtomicU32::new(0);
+            let number = NEXT.fetch_add(1, Ordering::Relaxed);
+            let path = std::env::temp_dir().join(format!("faultlines-{}-{number}-{name}", std::process::id()));
             let _ = fs::remove_dir_all(&path);
             fs::create_dir_all(&path).expect("the temporary folder can be written");
             Scratch(path)

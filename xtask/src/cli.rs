@@ -51,7 +51,7 @@ pub enum Command {
     Update(UpdateArgs),
     /// Instructors: make the copy that students get, without solutions
     Handout(HandoutArgs),
-    /// Instructors: grade a class; `cargo xtask grade --help` shows how
+    /// Instructors: grade a class; `grade --help` shows how
     #[command(disable_help_flag = true)]
     Grade(PassedOn),
     /// Authors: begin a new exercise as a copy of one that is proven

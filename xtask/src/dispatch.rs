@@ -3,10 +3,8 @@
 use std::env;
 use std::process::{self, ExitCode};
 
-use clap::Parser;
-
 use crate::cli::{Cli, Command};
-use crate::{Context, Exit, Failure, checkout, handout, update};
+use crate::{Context, Exit, Failure, checkout, handout, invocation, update};
 use crate::{
     check, ci, fresh, handover, hint, interrupt, lesson, list, new, prove, real, replay, reset, solution, stubs, watch,
 };
@@ -14,7 +12,7 @@ use crate::{
 /// The whole of `cargo xtask`.
 pub fn main() -> ExitCode {
     interrupt::install();
-    run(Cli::parse()).unwrap_or_else(|failure| {
+    run(invocation::parse()).unwrap_or_else(|failure| {
         eprintln!("{failure}");
         Exit::BadQuestion.into()
     })

@@ -17,6 +17,10 @@ macro_rules! println {
     () => { print!("\n") };
     ($($text:tt)*) => { print!("{}\n", format_args!($($text)*)) };
 }
+// Standard error names the command as it was typed, too.
+macro_rules! eprintln {
+    ($($text:tt)*) => { std::eprintln!("{}", $crate::invocation::as_typed(&format!($($text)*))) };
+}
 
 // Files, processes and the terminal. Nothing here knows of a course.
 mod system {
@@ -24,6 +28,7 @@ mod system {
     pub mod files;
     pub mod git;
     pub mod interrupt;
+    pub mod invocation;
     pub mod lock;
     pub mod meter;
     pub mod pager;

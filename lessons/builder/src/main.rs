@@ -10,7 +10,7 @@ use book::{Problem, build, check, nodes, serve};
 use clap::Parser;
 use xtask::meter::Meter;
 use xtask::prepare::Preparer;
-use xtask::{Context, Exit, Failure, interrupt};
+use xtask::{Context, Exit, Failure, interrupt, invocation};
 
 /// Read the lessons in a browser, with your progress
 #[derive(Parser)]
@@ -28,7 +28,7 @@ struct Arguments {
 
 fn main() -> ExitCode {
     interrupt::install();
-    let exit = run(&Arguments::parse()).unwrap_or_else(|failure| {
+    let exit = run(&invocation::parse()).unwrap_or_else(|failure| {
         eprintln!("{failure}");
         Exit::BadQuestion
     });

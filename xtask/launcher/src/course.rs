@@ -41,7 +41,9 @@ pub fn hand_over(root: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     }
     let program = executable(&String::from_utf8_lossy(&built.stdout))
         .ok_or("cargo did not say where it has put the course's command.\n\nUse `cargo xtask` instead.")?;
-    become_it(Command::new(&program).args(args)).map_err(|error| format!("{program} can't be started: {error}."))
+    // With this name, the course's messages say `faultlines check` and not `cargo xtask check`.
+    become_it(Command::new(&program).args(args).env("FAULTLINES_COMMAND", "faultlines"))
+        .map_err(|error| format!("{program} can't be started: {error}."))
 }
 
 /// The last program that cargo's JSON messages name. A configuration may have chosen any folder for it.

@@ -123,18 +123,20 @@ pub fn run(context: &Context, args: &ProveArgs) -> Result<Exit, Failure> {
     if args.kills {
         let kills = kills::find(context, &exercises, Effort::of(args), &meter)?;
         meter.clear();
-        let json = || serde_json::to_string(&kills).expect("it has only string keys") + "\n";
-        stdout::print(&if args.json { json() } else { kills.text(context) });
+        if args.json {
+            stdout::print_json(&kills)
+        } else {
+            stdout::print(&kills.text(context))
+        }
         return Ok(Exit::Ok);
     }
     let proof = prove(context, &exercises, Effort::of(args), &meter)?;
     meter.clear();
-    let text = if args.json {
-        serde_json::to_string(&proof).expect("a proof has only string keys") + "\n"
+    if args.json {
+        stdout::print_json(&proof)
     } else {
-        table::text(context, &proof)
-    };
-    stdout::print(&text);
+        stdout::print(&table::text(context, &proof))
+    }
     Ok(Exit::passed(proof.exercises.iter().all(|exercise| exercise.problems.is_empty())))
 }
 

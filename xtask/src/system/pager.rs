@@ -5,12 +5,14 @@ use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
 use std::process::{Command, Stdio};
 
+use crate::{invocation, stdout};
+
 /// Shows a text: through the reader's pager on a terminal, as it is otherwise.
 pub fn show(text: &str) {
-    let paged = io::stdout().is_terminal() && !crate::paint::is_dumb() && page_through(text).is_ok();
+    let paged =
+        io::stdout().is_terminal() && !crate::paint::is_dumb() && page_through(&invocation::as_typed(text)).is_ok();
     if !paged {
-        // The reader may close the pipe early (`| head`); that is not an error.
-        let _ = io::stdout().write_all(text.as_bytes());
+        stdout::print(text);
     }
 }
 

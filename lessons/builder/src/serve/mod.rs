@@ -95,11 +95,8 @@ async fn file(State(book): Shared, uri: Uri) -> Response {
 fn with_standing(book: &Book, path: &str, page: &str) -> String {
     let (above, below) = Standing::now(&book.context).round(path);
     let own = r#"<link rel="stylesheet" href="/served.css"><script defer src="/served.js"></script></head>"#;
-    page.replacen("</head>", own, 1).replacen("</main>", &(below.into_string() + "</main>"), 1).replacen(
-        "<main>",
-        &format!("<main>{}", above.into_string()),
-        1,
-    )
+    let page = page.replacen("</head>", own, 1).replacen("</main>", &(below.into_string() + "</main>"), 1);
+    xtask::invocation::as_typed(&page.replacen("<main>", &format!("<main>{}", above.into_string()), 1)).into_owned()
 }
 
 async fn story(State(book): Shared, Path((exercise, file)): Path<(String, String)>) -> Response {

@@ -22,6 +22,8 @@ impl Program {
     pub fn built(path: &Path, folder: &Path, args: &[&str]) -> Program {
         let mut command = Command::new(path);
         command.args(args).current_dir(folder).env("CARGO_MANIFEST_DIR", folder);
+        // The tests expect the same texts after `faultlines test`.
+        command.env_remove(crate::invocation::VARIABLE);
         Program { name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(), command }
     }
 }

@@ -58,7 +58,8 @@ struct Row {
 
 /// The rows of a line. A command or a path stays one line, because the learner will copy it.
 fn rows(line: &str, width: usize) -> Vec<Row> {
-    let is_copied = line.contains("cargo xtask ") || line.contains(".faultlines");
+    let is_copied = crate::invocation::as_typed(line).contains(&format!("{} ", crate::invocation::name()))
+        || line.contains(".faultlines");
     let pieces = break_up(line, width, !is_copied).into_iter().enumerate();
     pieces.map(|(nth, text)| Row { text, continues: is_copied && nth > 0 }).collect()
 }

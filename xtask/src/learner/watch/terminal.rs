@@ -54,6 +54,7 @@ impl Borrowed {
     ///
     /// When the terminal is gone.
     pub fn show(&self, page: &str, columns: usize) -> io::Result<()> {
+        let page = crate::invocation::as_typed(page);
         let mut out = stdout().lock();
         queue!(out, cursor::MoveTo(0, 0))?;
         // Line by line instead of all at once: a page that is drawn again does not flicker.

@@ -51,6 +51,7 @@ impl Page {
 /// Renders Markdown as mdBook understands it, for lines of `width` columns. A link as doc comments write it is shown
 /// as its text.
 pub fn render(markdown: &str, width: usize) -> Page {
+    let markdown = &*crate::invocation::as_typed(markdown);
     let options = Options::ENABLE_TABLES
         | Options::ENABLE_FOOTNOTES
         | Options::ENABLE_STRIKETHROUGH

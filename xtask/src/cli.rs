@@ -23,7 +23,7 @@ pub struct Cli {
 /// What to do.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Grade your work: everything, a chapter, an exercise, or one stage or promise of it
+    /// Grade your work: everything, a chapter, an exercise, its stages up to one, or one promise
     Check(CheckArgs),
     /// Grade an exercise again on every save
     Watch(WatchArgs),

@@ -17,6 +17,10 @@ use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::files;
 use crate::lock::Lock;
 
+mod score;
+
+pub use score::Score;
+
 /// The schema name in the file.
 pub const SCHEMA: &str = "faultlines/progress/v1";
 
@@ -198,16 +202,6 @@ impl Progress {
         }
     }
 
-    /// Chapters that [passed](Chapter::passes) their last check.
-    pub fn chapters_passed(&self, course: &Course) -> usize {
-        course.chapters.iter().filter(|chapter| self.chapter_passed(chapter)).count()
-    }
-
-    /// Whether a chapter [passed](Chapter::passes) its last check.
-    pub fn chapter_passed(&self, chapter: &Chapter) -> bool {
-        chapter.passes(|exercise| self.passed(exercise))
-    }
-
     /// The current exercise: the first of the course that has not passed. Those that go further come last. A warm-up
     /// is only for somebody who has begun nothing else.
     pub fn at_hand<'a>(&self, course: &'a Course) -> Option<(&'a Chapter, &'a Exercise)> {
@@ -253,6 +247,8 @@ pub struct Standing {
     pub earlier: Progress,
     /// After it.
     pub now: Progress,
+    /// The score after it.
+    pub score: Score,
 }
 
 /// Records the results of a run. Also returns a message for the learner, if there is one.
@@ -262,7 +258,8 @@ pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary)
         earlier = progress.clone();
         progress.take(course, before, &sources, summary, files::now_s());
     });
-    (Standing { earlier, now }, notes)
+    let score = Score::of(course, &now, &sources);
+    (Standing { earlier, now, score }, notes)
 }
 
 /// Loads, changes and saves the progress under a lock. Returns the progress, and a message for the learner, if there is
@@ -284,6 +281,11 @@ impl Sources {
     pub fn now(root: &Path, course: &Course) -> Self {
         let all = course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |e| (chapter, e)));
         Sources(all.map(|(chapter, e)| (e.id.clone(), fingerprint(&source_folder(root, chapter), &e.id))).collect())
+    }
+
+    /// The [`fingerprint`] of an exercise's source.
+    pub fn get(&self, exercise: &str) -> Option<&str> {
+        self.0.get(exercise).map(String::as_str)
     }
 }
 

@@ -63,7 +63,8 @@ impl Selection<'_> {
 enum Meaning<'t> {
     Chapter(&'t str),
     Exercise(&'t str),
-    Stage(&'t str, usize),
+    /// The stages up to this one, as `up_to` of an assignment: a stage builds on those before it.
+    UpToStage(&'t str, usize),
     Check(&'t str, &'t str),
 }
 
@@ -72,8 +73,8 @@ impl Meaning<'_> {
         match self {
             Meaning::Chapter(id) => id == chapter,
             Meaning::Exercise(id) => id == exercise.id,
-            Meaning::Stage(id, number) => {
-                id == exercise.id && exercise.stage_of(check).is_some_and(|it| it.number == number)
+            Meaning::UpToStage(id, number) => {
+                id == exercise.id && exercise.stage_of(check).is_some_and(|it| it.number <= number)
             }
             Meaning::Check(id, name) => id == exercise.id && name == check,
         }
@@ -121,7 +122,7 @@ fn resolve<'t>(course: &Course, target: &'t str) -> Result<Meaning<'t>, Failure>
             return Ok(Meaning::Check(id, check));
         }
         if let Some(stage) = exercise.stage(check) {
-            return Ok(Meaning::Stage(id, stage.number));
+            return Ok(Meaning::UpToStage(id, stage.number));
         }
         let known = exercise.checks.iter().map(|known| format!("{id}/{}", known.name));
         let what = if exercise.stages.is_empty() { "makes no promise" } else { "has no stage and no promise" };

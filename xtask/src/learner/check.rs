@@ -1,11 +1,12 @@
 //! `cargo xtask check`.
 
 use report::{ChapterResult, ExerciseStatus, Summary};
+use serde::Serialize;
 
 use crate::cli::CheckArgs;
 use crate::grade::{self, Request, Work};
 use crate::meter::Meter;
-use crate::progress::{self, Sources};
+use crate::progress::{self, Score, Sources};
 use crate::source::Source;
 use crate::target::{self, Selection};
 use crate::{Context, Exit, Failure, own_log, show, stdout, stories};
@@ -14,6 +15,16 @@ mod paths;
 
 #[doc(hidden)]
 pub use crate::stdout::print;
+
+/// What `--json` prints.
+#[derive(Serialize)]
+struct Json<'a> {
+    #[serde(flatten)]
+    summary: &'a Summary,
+    /// Only the learner's own work has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    score: Option<&'a Score>,
+}
 
 /// Grades what was asked for and shows it.
 pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
@@ -42,8 +53,11 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
         notes.iter().for_each(|note| meter.note(note));
         standing
     });
-    let text = if args.json { json(&summary) } else { show::summary(context, &request, &summary, standing.as_ref()) };
-    stdout::print(&text);
+    if args.json {
+        stdout::print_json(&Json { summary: &summary, score: standing.as_ref().map(|standing| &standing.score) });
+    } else {
+        stdout::print(&show::summary(context, &request, &summary, standing.as_ref()));
+    }
     Ok(Exit::passed(all_pass(context, &targets, &summary)))
 }
 
@@ -69,10 +83,4 @@ fn all_pass(context: &Context, targets: &[String], summary: &Summary) -> bool {
     };
     let passed = summary.exercises().filter(|it| counts(&it.id)).all(|it| it.status == ExerciseStatus::Passed);
     asked && passed && summary.exercises().next().is_some()
-}
-
-fn json(summary: &Summary) -> String {
-    let mut text = serde_json::to_string(summary).expect("a summary has only string keys");
-    text.push('\n');
-    text
 }

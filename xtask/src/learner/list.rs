@@ -10,7 +10,7 @@ use report::{CheckStatus, ExerciseStatus};
 
 use crate::cli::ListArgs;
 use crate::course::{Chapter, Course, Exercise, Staged};
-use crate::progress::{self, Progress, fingerprint, source_folder};
+use crate::progress::{self, Progress, Score, Sources, fingerprint, source_folder};
 use crate::{Context, Exit, Failure};
 use crate::{files, stub, unwritten};
 
@@ -83,8 +83,9 @@ pub fn all(context: &Context, progress: &Progress) -> String {
 }
 
 fn page(context: &Context, progress: &Progress, only: Option<State>) -> String {
-    let rows = rows(&context.root, &context.course, progress, only, files::now_s());
-    let bar = progress::bar(progress.chapters_passed(&context.course), context.course.chapters.len());
+    let score = Score::of(&context.course, progress, &Sources::now(&context.root, &context.course));
+    let rows = rows(&context.root, &context.course, progress, &score, only);
+    let bar = progress::bar(score.chapters_passed, context.course.chapters.len());
     match only {
         Some(state) if rows.is_empty() => format!("Nothing is {}.\n\n{bar}\n", spoken(state)),
         _ => format!(
@@ -112,7 +113,8 @@ enum Look {
     State(State),
 }
 
-fn rows(root: &Path, course: &Course, progress: &Progress, only: Option<State>, now_s: u64) -> Vec<Row> {
+fn rows(root: &Path, course: &Course, progress: &Progress, score: &Score, only: Option<State>) -> Vec<Row> {
+    let now_s = files::now_s();
     let (mut rows, at_hand) = (Vec::new(), progress.at_hand(course).map(|(_, exercise)| &exercise.id));
     for chapter in &course.chapters {
         let of_chapter: Vec<Row> = chapter
@@ -131,20 +133,20 @@ fn rows(root: &Path, course: &Course, progress: &Progress, only: Option<State>, 
             .collect();
         let unwritten = chapter.exercises.is_empty();
         if only.is_none() || !of_chapter.is_empty() || (unwritten && only == Some(State::NotWritten)) {
-            rows.push(heading(chapter, progress));
+            rows.push(heading(chapter, score));
         }
         rows.extend(of_chapter);
     }
     rows
 }
 
-fn heading(chapter: &Chapter, progress: &Progress) -> Row {
+fn heading(chapter: &Chapter, score: &Score) -> Row {
     let (passed, total) =
-        (chapter.exercises.iter().filter(|e| progress.passed(&e.id)).count(), chapter.exercises.len());
+        (chapter.exercises.iter().filter(|e| score.exercise_passes(&e.id)).count(), chapter.exercises.len());
     let (state, look) = match (passed, total) {
         (_, 0) => (spoken(State::NotWritten), Look::State(State::NotWritten)),
         _ if passed == total => ("passed".to_owned(), Look::Heading),
-        _ if progress.chapter_passed(chapter) => (format!("passed, {passed} of {total}"), Look::Heading),
+        _ if score.chapter_passes(chapter) => (format!("passed, {passed} of {total}"), Look::Heading),
         _ => (format!("{passed} of {total} passed"), Look::Heading),
     };
     let (points, checked) = (String::new(), String::new());
@@ -263,13 +265,14 @@ mod tests {
 
     use super::*;
     use crate::files::tests::Scratch;
+    use crate::progress::record;
     use crate::progress::tests::{BOTH, course, staged_course, stopped_at_the_second_stage, summary};
-    use crate::progress::{Sources, record};
 
     fn listed(scratch: &Scratch, state: Option<&str>) -> String {
         let (progress, _) = Progress::load(&scratch.0);
         let only = state.map(|name| State::parse(name).unwrap());
-        let rows = rows(&scratch.0, &course(), &progress, only, files::now_s());
+        let score = Score::of(&course(), &progress, &Sources::now(&scratch.0, &course()));
+        let rows = rows(&scratch.0, &course(), &progress, &score, only);
         if rows.is_empty() { String::new() } else { table(&rows, false, 80) }
     }
 
@@ -285,7 +288,11 @@ mod tests {
     #[test]
     fn an_exercise_that_one_is_at_shows_its_stages() {
         let progress = stopped_at_the_second_stage(Progress::default());
-        let listed = table(&rows(&Scratch::new("list-stages").0, &staged_course(), &progress, None, 1), false, 120);
+        let listed = table(
+            &rows(&Scratch::new("list-stages").0, &staged_course(), &progress, &Score::default(), None),
+            false,
+            120,
+        );
         let lines: Vec<String> =
             listed.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
         assert!(lines[2].starts_with("first First stage 2 of 3 2/7"), "{listed}");

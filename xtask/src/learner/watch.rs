@@ -20,7 +20,7 @@ use crate::course::{Chapter, Exercise};
 use crate::grade::{self, Request};
 use crate::meter::Meter;
 use crate::prepare::Preparer;
-use crate::progress::{self, Progress, Sources};
+use crate::progress::{self, Progress, Score, Sources};
 use crate::show::{StageView, Standing};
 use crate::source::Source;
 use crate::{Context, Exit, Failure, handout, hint, interrupt, list, lookup, reset, show, solution, stories, target};
@@ -75,9 +75,11 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         }
         let _ = keys.send(Message::TerminalGone);
     });
+    let sources = Sources::now(&context.root, &context.course);
     let mut watch = Watch {
         context: Arc::new(context.clone()),
         model,
+        chapters_passed: Score::of(&context.course, &progress, &sources).chapters_passed,
         progress,
         terminal: borrowed,
         sender,
@@ -86,7 +88,7 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         has_solutions: handout::need_solutions(&context.root).is_ok(),
         started: Instant::now(),
         scope: Scope::One,
-        sources: Sources::default(),
+        sources,
         ended: None,
         result: Shown::default(),
         known: String::new(),
@@ -136,6 +138,8 @@ struct Watch {
     context: Arc<Context>,
     model: Model,
     progress: Progress,
+    /// The score as of the last result, so that it does not dip while a save is checked.
+    chapters_passed: usize,
     terminal: terminal::Borrowed,
     sender: Sender<Message>,
     saves: Saves,
@@ -253,8 +257,8 @@ impl Watch {
         match self.ended.take() {
             Some(Ok(summary)) => {
                 let earlier = self.progress.clone();
-                self.record(&summary);
-                self.result = self.shown(&summary, &Standing { earlier, now: self.progress.clone() }, &took);
+                let standing = Standing { earlier, ..self.record(&summary) };
+                self.result = self.shown(&summary, &standing, &took);
             }
             Some(Err(failure)) => {
                 let status = self.context.paint.bad("The check could not be run.");
@@ -275,10 +279,12 @@ impl Watch {
         self.notes.extend(summary.exercises().map(|one| paint.good(&format!("✓ {} passes. Well done!", one.id))));
     }
 
-    fn record(&mut self, summary: &Summary) {
+    fn record(&mut self, summary: &Summary) -> Standing {
         let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, summary);
-        self.progress = standing.now;
+        self.progress = standing.now.clone();
+        self.chapters_passed = standing.score.chapters_passed;
         self.warn(notes);
+        standing
     }
 
     fn warn(&mut self, notes: impl IntoIterator<Item = String>) {
@@ -365,7 +371,7 @@ impl Watch {
             exercise: &exercise.id,
             title: &exercise.title,
             file: &relative(&self.context.root, &folder.join(format!("{}.rs", exercise.id))),
-            bar: &progress::bar(self.progress.chapters_passed(course), course.chapters.len()),
+            bar: &progress::bar(self.chapters_passed, course.chapters.len()),
             status: &status,
             body: &body,
             keys: self.keys(),

@@ -41,7 +41,7 @@ pub fn summary(context: &Context, request: &Request<'_>, summary: &Summary, stan
         StageView::of(context, exercise, standing).filter(|_| request.stops && is_of_stages(request, exercise))
     };
     let is_alone = summary.exercises().count() == 1;
-    let foot = format!("{}{}\n", next::lines(context, request, summary, focus, standing), score(summary));
+    let foot = next::lines(context, request, summary, focus, standing) + &score(context, summary, standing);
     let mut out = match standing {
         _ if is_alone && focus.and_then(view).is_some() => String::new(),
         Some(_) if request.stops && !request.selection.explicit => others(context, summary, focus),
@@ -109,9 +109,15 @@ fn others(context: &Context, summary: &Summary, told: Option<&ExerciseResult>) -
     if lines.is_empty() { lines } else { lines + "\n" }
 }
 
-/// `3 of 10 chapters passed`.
-pub fn score(summary: &Summary) -> String {
-    format!("{} of {} chapters passed", summary.chapters_passed, summary.chapters_total)
+/// The last line, `3 of 10 chapters passed`, after what it leaves out. Only the learner's own work has stored results:
+/// for any other code, it counts the chapters of this run.
+fn score(context: &Context, summary: &Summary, standing: Option<&Standing>) -> String {
+    let passed = standing.map_or(summary.chapters_passed, |standing| standing.score.chapters_passed);
+    let changed = standing.map(|standing| standing.score.changed.join(", ")).filter(|ids| !ids.is_empty());
+    let left_out = changed.map(|ids| {
+        wrapped(context.paint, &format!("edited since the last check, and not counted until the next: {ids}"), "")
+    });
+    format!("{}{passed} of {} chapters passed\n", left_out.unwrap_or_default(), summary.chapters_total)
 }
 
 fn chapter_lines(context: &Context, chapter: &ChapterResult) -> String {

@@ -35,6 +35,26 @@ fn what_passes_has_exit_status_zero() {
 }
 
 #[test]
+fn the_last_line_is_the_score_of_the_whole_course_whatever_was_named() {
+    let checkout = Checkout::fresh();
+    let file = |id: &str| format!("ch02-time-and-clocks/src/{id}.rs");
+    for id in ["lamport_clock", "vector_clock", "hybrid_clock"] {
+        checkout.write(&format!("exercises/{}", file(id)), checkout.read(&format!("solutions/{}", file(id))));
+    }
+    let check = |args: &[&str], status| checkout.run(&[&["check"], args].concat()).exits(status).stdout;
+    assert_eq!(last_line(&check(&["lamport_clock", "vector_clock"], 0)), "0 of 10 chapters passed");
+    assert_eq!(last_line(&check(&["hybrid_clock"], 0)), "1 of 10 chapters passed");
+    assert_eq!(last_line(&check(&["raft"], 1)), "1 of 10 chapters passed");
+    let json = crate::recorded::parse(&check(&["raft", "--json"], 1));
+    assert_eq!([&json["chapters_passed"], &json["score"]["chapters_passed"]], [0, 1]);
+
+    checkout.comment(&format!("exercises/{}", file("vector_clock")));
+    let said = check(&["raft"], 1);
+    assert!(said.ends_with("until the next: vector_clock\n0 of 10 chapters passed\n"), "{said}");
+    assert!(checkout.run(&["list"]).stdout.ends_with("0 of 10 chapters\n"));
+}
+
+#[test]
 fn a_chapter_that_is_not_written_can_not_pass() {
     let checkout = Checkout::fresh();
     let course = checkout.read("course.toml");

@@ -41,6 +41,15 @@ fn each_right_step_is_paid_and_leads_to_the_next() {
 }
 
 #[test]
+fn a_stage_is_checked_with_those_before_it_as_an_assignment_grades_it() {
+    let checkout = Checkout::with(include_str!("steps/deadline-without-backoff.txt"));
+    let summary = checkout.run(&["check", "flaky_rpc/5", "--json"]).exits(1).json();
+    let stages = &summary.chapters[0].exercises[0].stages;
+    assert_eq!(stages.iter().map(|stage| stage.passed).collect::<Vec<_>>(), [true, true, true, false, false]);
+    assert!(checkout.run(&["check", "flaky_rpc/5"]).exits(1).stdout.contains("stage 4 of 6"));
+}
+
+#[test]
 fn json_and_all_judge_every_stage() {
     let checkout = Checkout::with(include_str!("steps/deadline-without-backoff.txt"));
     let result = checkout.grade();

@@ -10,7 +10,7 @@ use report::text::sentence;
 use report::{CheckStatus, ExerciseStatus};
 use xtask::course::{Chapter, Check, Exercise, Staged};
 use xtask::lesson::stages::points;
-use xtask::progress::{Entry, Progress, Verdict, fingerprint, source_folder};
+use xtask::progress::{Entry, Progress, Score, Sources, Verdict, fingerprint, source_folder};
 use xtask::source::Source;
 use xtask::{Context, checkout, contract, files, lesson, play, stories, stubs};
 
@@ -18,6 +18,7 @@ use xtask::{Context, checkout, contract, files, lesson, play, stories, stubs};
 pub(super) struct Standing<'c> {
     context: &'c Context,
     progress: Progress,
+    score: Score,
     /// Why the progress file could not be used, if so.
     note: Option<String>,
 }
@@ -49,7 +50,8 @@ fn mark_of_promise(verdict: Option<&Verdict>) -> Mark {
 impl<'c> Standing<'c> {
     pub(super) fn now(context: &'c Context) -> Self {
         let (progress, note) = Progress::load(&context.root);
-        Standing { context, progress, note }
+        let score = Score::of(&context.course, &progress, &Sources::now(&context.root, &context.course));
+        Standing { context, progress, score, note }
     }
 
     /// The markup above the text of the page at `path`, and the markup below it.
@@ -70,7 +72,7 @@ impl<'c> Standing<'c> {
             nav.standing aria-label="Your progress" {
                 ol.chapters {
                     @for (number, chapter) in (1..).zip(&course.chapters) {
-                        @let passed = self.progress.chapter_passed(chapter);
+                        @let passed = self.score.chapter_passes(chapter);
                         @let told = format!("Chapter {number}, {}: {}", chapter.title, if passed { "passed" } else { "not passed yet" });
                         li {
                             a.kept[passed] href=(address(chapter, None)) title=(told) aria-label=(told) aria-current=[is_here(chapter).then_some("true")] {
@@ -81,7 +83,7 @@ impl<'c> Standing<'c> {
                 }
                 p {
                     span { (self.place(here, exercise)) }
-                    span { (self.progress.chapters_passed(course)) " of " (course.chapters.len()) " chapters passed" }
+                    span { (self.score.chapters_passed) " of " (course.chapters.len()) " chapters passed" }
                 }
                 @if let Some(chapter) = here { (self.exercises(chapter, exercise)) }
                 @if let Some((chapter, exercise)) = here.zip(exercise) {

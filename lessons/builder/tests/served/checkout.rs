@@ -149,6 +149,11 @@ impl Checkout {
         assert_eq!(notes, Vec::<String>::new());
     }
 
+    /// What a check of `ring` would store as its source.
+    pub fn source_of_ring(&self) -> String {
+        progress::fingerprint(&self.0.path().join("exercises/one/src"), "ring")
+    }
+
     /// The command, to which the file `cargo` of this checkout is cargo.
     pub fn command(&self) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_book"));

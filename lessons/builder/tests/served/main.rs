@@ -66,6 +66,8 @@ fn progress_from_before_promises_were_kept_is_shown_and_damaged_progress_stops_n
     let old = format!(r#"{{"schema":"faultlines/progress/v1","exercises":{{"ring":{{"last":{last},"hints":0}}}}}}"#);
     checkout.write(".faultlines/progress.json", &old);
     let book = checkout.serve();
+    book.get("/ch01/ring.html").says("0 of 2 chapters passed").says("ring: passed, changed since");
+    checkout.write(".faultlines/progress.json", &old.replace("\"ab\"", &format!("{:?}", checkout.source_of_ring())));
     book.get("/ch01/ring.html").says("1 of 2 chapters passed").says("1 of 1 points").says("the next one will");
     checkout.write(".faultlines/progress.json", "{");
     book.get("/ch01/ring.html").says("is damaged").says("0 of 2 chapters passed");

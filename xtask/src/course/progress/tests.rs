@@ -165,6 +165,15 @@ fn of_many_who_write_at_once_nobody_is_forgotten() {
     assert!((0..8).all(|number| progress.entry(&format!("e{number}")).hints == 1), "{progress:?}");
 }
 
+/// What [`Sources::default`] is recorded as.
+pub(crate) fn empty_sources() -> Sources {
+    Sources(["first", "second"].map(|id| (id.to_owned(), String::new())).into())
+}
+
+fn chapters_passed(course: &Course, progress: &Progress) -> usize {
+    Score::of(course, progress, &empty_sources()).chapters_passed
+}
+
 #[test]
 fn the_exercise_at_hand_is_the_first_that_has_not_passed() {
     let (course, mut progress) = (course(), Progress::default());
@@ -172,7 +181,7 @@ fn the_exercise_at_hand_is_the_first_that_has_not_passed() {
     assert_eq!(at_hand(&progress).as_deref(), Some("first"));
     progress.take(&course, &Sources::default(), &Sources::default(), &summary("first", &BOTH), 7);
     assert_eq!(at_hand(&progress).as_deref(), Some("second"));
-    assert_eq!(progress.chapters_passed(&course), 0);
+    assert_eq!(chapters_passed(&course, &progress), 0);
     progress.take(
         &course,
         &Sources::default(),
@@ -181,7 +190,7 @@ fn the_exercise_at_hand_is_the_first_that_has_not_passed() {
         7,
     );
     assert_eq!(at_hand(&progress), None);
-    assert_eq!(progress.chapters_passed(&course), 1, "a chapter without exercises can't pass");
+    assert_eq!(chapters_passed(&course, &progress), 1, "a chapter without exercises can't pass");
 }
 
 #[test]
@@ -192,7 +201,7 @@ fn a_chapter_passes_without_what_goes_further_and_that_comes_last() {
     assert_eq!(at_hand(&progress).as_deref(), Some("second"));
     let sources = Sources::default();
     progress.take(&course, &sources, &sources, &summary("second", &[("r", CheckStatus::Holds)]), 7);
-    assert_eq!(progress.chapters_passed(&course), 1);
+    assert_eq!(chapters_passed(&course, &progress), 1);
     assert_eq!(at_hand(&progress).as_deref(), Some("first"));
 }
 

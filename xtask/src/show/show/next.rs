@@ -65,7 +65,7 @@ pub(super) fn lines(
 /// `ch01: 1 of 3 required exercises passed; to do: chatty_reads, moving_targets`.
 fn how_far(context: &Context, chapter: &Chapter, standing: &Standing) -> String {
     let required: Vec<&str> = chapter.exercises.iter().filter(|it| !it.further).map(|it| it.id.as_str()).collect();
-    let open: Vec<&str> = required.iter().copied().filter(|id| !standing.now.passed(id)).collect();
+    let open: Vec<&str> = required.iter().copied().filter(|id| !standing.score.exercise_passes(id)).collect();
     let (passed, all) = (required.len() - open.len(), required.len());
     let line = format!("{}: {passed} of {all} required exercise{} passed", chapter.id, if all == 1 { "" } else { "s" });
     let to_do = format!("{line}; to do: {}", open.join(", "));

@@ -155,8 +155,8 @@ fn a_todo_needs_no_story() {
 mod stages {
     use super::*;
     use crate::files::tests::Scratch;
-    use crate::progress::Sources;
-    use crate::progress::tests::{staged_course, stopped_at_the_second_stage};
+    use crate::progress::tests::{empty_sources, staged_course, stopped_at_the_second_stage};
+    use crate::progress::{Score, Sources};
     use crate::source::Source;
     use crate::supervise::Outcome;
     use crate::target;
@@ -187,7 +187,8 @@ mod stages {
         let (source, seed, replay, stories, width) = (Source::Exercises, None, None, None, None);
         let request =
             Request { selection, source, deep: false, stops: true, seed, own_log: false, replay, stories, width };
-        super::summary(&context, &request, &summary, Some(&Standing { earlier, now }))
+        let score = Score::of(&context.course, &now, &empty_sources());
+        super::summary(&context, &request, &summary, Some(&Standing { earlier, now, score }))
     }
 
     #[track_caller]
@@ -247,9 +248,13 @@ mod stages {
     #[test]
     fn a_stage_that_is_named_and_passes_leads_to_the_next() {
         let text = printed("first/again", &[], stopped_at_the_second_stage(Progress::default()), &[]);
-        has_in_order(
-            &text,
-            &["✓ Stage 2 passes: Ask again (3 points).", "Stage 3 asks:", "Stop.", "lesson first/stop"],
-        );
+        has_in_order(&text, &["✓ Stages 1 and 2 pass (4 points).", "Stage 3 asks:", "Stop.", "lesson first/stop"]);
+    }
+
+    #[test]
+    fn a_stage_that_is_named_does_not_hide_an_earlier_one_that_fails() {
+        let text = printed("first/2", &["it_is_sent"], Progress::default(), &[]);
+        has_in_order(&text, &["first: stage 1 of 3", "✗ It is sent"]);
+        assert!(!text.contains("Stage 3"), "{text}");
     }
 }

@@ -35,6 +35,10 @@ fn course(here: &Path) -> Result<Vec<u8>, String> {
     if env::var_os("PROFILE").is_none_or(|profile| profile != "release") {
         return Ok(Vec::new());
     }
-    gather::tops(root).for_each(|top| println!("cargo::rerun-if-changed={}", root.join(top).display()));
+    // The log of HEAD grows with each commit.
+    let commits = Some(".git/logs/HEAD").filter(|log| root.join(log).exists());
+    for path in gather::tops(root).chain(commits) {
+        println!("cargo::rerun-if-changed={}", root.join(path).display());
+    }
     gather::pack(root)
 }

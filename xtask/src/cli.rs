@@ -7,6 +7,8 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 
+use crate::web_address::WebAddress;
+
 /// A course in distributed systems that grades itself.
 #[derive(Debug, Parser)]
 #[command(
@@ -249,6 +251,12 @@ pub struct UpdateArgs {
     /// An archive or a folder with the new version, or a branch, tag or commit; what `git pull` would take if left out
     #[arg(value_name = "ARCHIVE|GIT-REF")]
     pub from: Option<PathBuf>,
+    /// Take the version although it is older than yours
+    #[arg(long)]
+    pub downgrade: bool,
+    /// Take the launcher's version where nothing says whether it is newer than yours
+    #[arg(long, hide = true)]
+    pub same_version: bool,
 }
 
 /// `handout`.
@@ -257,6 +265,9 @@ pub struct HandoutArgs {
     /// A new or empty folder, or an earlier handout, which is replaced
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
+    /// The address at which students find the copy; `repository` of course.toml if left out
+    #[arg(long, value_name = "URL")]
+    pub repository: Option<WebAddress>,
 }
 
 /// `new`.

@@ -36,6 +36,7 @@ mod system {
     pub mod printed;
     pub mod settings;
     pub mod stdout;
+    pub mod web_address;
     pub mod wrap;
 }
 pub use system::*;
@@ -50,10 +51,12 @@ mod course_folder {
     pub mod crates;
     pub mod kept_plays;
     pub mod library;
+    pub mod lineage;
     pub mod lists;
     pub mod lookup;
     pub mod playable;
     pub mod progress;
+    pub mod repository;
     pub mod scan;
     pub mod source;
     pub mod stories;

@@ -28,6 +28,10 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
             book.config.build.build_dir = folder;
         }
         book.config.set("output.html.redirect", old_addresses(&book.book, &book.source_dir()))?;
+        if let Some(address) = xtask::repository::address(&check::beside(root)) {
+            book.config.set("output.html.git-repository-url", address.to_string())?;
+            book.config.set("output.html.git-repository-icon", "fab-git-alt")?;
+        }
         prepare(&mut book.book, &check::beside(root));
         book.build()
     });
@@ -147,6 +151,24 @@ mod tests {
     fn a_folder_without_a_book_is_a_problem() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         assert!(!build(folder.path(), None).is_empty());
+    }
+
+    #[test]
+    fn pages_link_to_the_repository_if_the_course_has_one() {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let write = |path: &str, text: &str| std::fs::write(folder.path().join(path), text).expect("a file");
+        std::fs::create_dir_all(folder.path().join("lessons/src")).expect("a folder");
+        write("lessons/book.toml", "[book]\ntitle = \"T\"\n");
+        write("lessons/src/SUMMARY.md", "- [A](a.md)\n");
+        write("lessons/src/a.md", "# A\n");
+        let page = || {
+            assert_eq!(build(&folder.path().join("lessons"), None), []);
+            std::fs::read_to_string(folder.path().join("lessons/book/a.html")).expect("it was built")
+        };
+        assert!(!page().contains("Git repository"));
+        write("course.toml", "repository = 'git@example.org:class/course.git'\n");
+        // The page of a puzzle finds the link by this title.
+        assert!(page().contains(r#"<a href="https://example.org/class/course" title="Git repository""#));
     }
 
     #[test]

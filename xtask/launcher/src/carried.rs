@@ -4,6 +4,8 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
 
+use crate::listing;
+
 /// Empty in a debug build in the repository: see `build.rs`.
 static PACK: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/course.pack"));
 
@@ -15,14 +17,29 @@ pub struct File<'a> {
     pub is_program: bool,
 }
 
-/// All files of the course, sorted by path.
-pub fn course() -> Result<Vec<File<'static>>, String> {
+/// The course in this program.
+pub struct Course {
+    /// Sorted by path.
+    pub files: Vec<File<'static>>,
+    /// The id of the commit that it was made from, and then those of the earlier ones. Empty if they are not known.
+    pub commits: Vec<&'static str>,
+}
+
+/// Unpacks the course.
+pub fn course() -> Result<Course, String> {
     if PACK.is_empty() {
         return Err("This `faultlines` is a debug build, which has no course in it.\n\n\
                     Install it without `--debug`, or build it with `--release`."
             .to_owned());
     }
-    unpack(PACK).ok_or_else(|| "The course in this `faultlines` is damaged.\n\nInstall it again.".to_owned())
+    let split = |files: Vec<File<'static>>| {
+        let mut files = files.into_iter();
+        let commits = str::from_utf8(files.next()?.bytes).ok()?.lines().collect();
+        Some(Course { files: files.collect(), commits })
+    };
+    unpack(PACK)
+        .and_then(split)
+        .ok_or_else(|| "The course in this `faultlines` is damaged.\n\nInstall it again.".to_owned())
 }
 
 fn unpack(mut pack: &[u8]) -> Option<Vec<File<'_>>> {
@@ -38,8 +55,24 @@ fn unpack(mut pack: &[u8]) -> Option<Vec<File<'_>>> {
     Some(files)
 }
 
+impl Course {
+    /// Whether it is an instructor's copy for students, which brings its own listing.
+    pub fn is_handout(&self) -> bool {
+        self.files.iter().any(|file| file.path == listing::OF_A_HANDOUT)
+    }
+
+    /// Writes the course with its listing into a folder.
+    pub fn write(&self, folder: &Path) -> Result<(), String> {
+        if !self.is_handout() {
+            let listing = listing::of(self);
+            write(&[File { path: listing::PATH, bytes: listing.as_bytes(), is_program: false }], folder)?;
+        }
+        write(&self.files, folder)
+    }
+}
+
 /// Writes the files into a folder, and replaces none. `course.toml` is last, so half a course is not taken for one.
-pub fn write(files: &[File<'_>], folder: &Path) -> Result<(), String> {
+fn write(files: &[File<'_>], folder: &Path) -> Result<(), String> {
     let (last, first): (Vec<_>, Vec<_>) = files.iter().partition(|file| file.path == "course.toml");
     first.into_iter().chain(last).try_for_each(|file| {
         let path = folder.join(file.path);

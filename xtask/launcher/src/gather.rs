@@ -1,13 +1,15 @@
-//! Packs a checkout of the course into one file, without git. The build script and the example `package` do that.
+//! Packs a checkout of the course into one file. The build script and the example `package` do that.
 //!
 //! A pack is one file after the other, sorted by path: a line `MODE SIZE PATH`, and then that many bytes. `MODE` is `x`
 //! for a program and `-` for any other file. One file, because cargo leaves out of a package every folder that has a
-//! `Cargo.toml`.
+//! `Cargo.toml`. The first file is not one of the course, and has an empty path: it lists the commit that was packed
+//! and then those before it, a line each. It is empty if git does not know them.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::io;
 use std::path::Path;
+use std::process::{Command, Stdio};
 
 /// The name of the pack, in a package and in the build folder.
 pub const PACK: &str = "course.pack";
@@ -61,7 +63,8 @@ pub fn pack(root: &Path) -> Result<Vec<u8>, String> {
     // Each path in the pack, and the file that it is read from.
     let mut sources: BTreeMap<String, &String> = found.iter().map(|path| (path.clone(), path)).collect();
     sources.extend(found.iter().filter_map(|stub| Some((exercise_of(stub, &found)?, stub))));
-    let mut pack = Vec::new();
+    let history = history(root);
+    let mut pack = format!("- {} \n{history}", history.len()).into_bytes();
     for (path, source) in sources {
         let source = root.join(source);
         let (mode, bytes) = (if is_program(&source) { 'x' } else { '-' }, read(&source)?);
@@ -69,6 +72,15 @@ pub fn pack(root: &Path) -> Result<Vec<u8>, String> {
         pack.extend(bytes);
     }
     Ok(pack)
+}
+
+/// The ids of the last commit and of all before it.
+fn history(root: &Path) -> String {
+    let mut git = Command::new("git");
+    // A repository further up is somebody else's.
+    git.arg("--git-dir").arg(root.join(".git")).args(["rev-list", "--topo-order", "HEAD", "--"]);
+    let output = git.stdin(Stdio::null()).output().ok().filter(|output| output.status.success());
+    output.and_then(|output| String::from_utf8(output.stdout).ok()).unwrap_or_default()
 }
 
 /// The bytes of a file.

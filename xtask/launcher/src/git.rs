@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// The message of the first commit. Every launcher knows a course from `init` by it, so it must not change.
+/// The message of the first commit. The launcher of 0.3.0 knows a course from `init` by it, so it must not change.
 pub const FIRST_COMMIT: &str = "Begin the course with faultlines init";
 
 /// Who makes the first commit where git does not know the learner. It is not written to any configuration.
@@ -41,11 +41,15 @@ pub fn begin(root: &Path, tops: &[&str]) -> Result<Author, String> {
     Ok(author)
 }
 
-/// Whether the history in `root` begins with `init`, and no other history of the course was merged into it.
-pub fn begins_with_init(root: &Path) -> bool {
-    let subjects = run(git(root).args(["rev-list", "--max-parents=0", "--format=%s", "HEAD"])).unwrap_or_default();
-    // Each first commit has a line with its id, and one with its subject.
-    matches!(subjects.lines().collect::<Vec<_>>()[..], [_, subject] if subject.contains(FIRST_COMMIT))
+/// Whether the history in `root` has the first commit of `init`. Others may have been merged into it.
+pub fn has_init(root: &Path) -> bool {
+    let subjects = run(git(root).args(["log", "--max-parents=0", "--format=%s", "HEAD", "--"]));
+    subjects.is_ok_and(|subjects| subjects.contains(FIRST_COMMIT))
+}
+
+/// Whether the branch in `root` follows one of a remote.
+pub fn has_upstream(root: &Path) -> bool {
+    run(git(root).args(["rev-parse", "--verify", "--quiet", "@{upstream}"])).is_ok()
 }
 
 fn git(root: &Path) -> Command {

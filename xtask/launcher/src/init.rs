@@ -1,31 +1,32 @@
 //! `faultlines init`: a course of the learner's own.
 
 use std::fs;
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind};
 use std::path::{self, Path};
 
-use crate::carried::{self, File};
 use crate::git::{self, Author};
-use crate::{course, listing};
+use crate::{carried, course, listing};
 
 const NO_NAME: &str = "Git does not know your name yet. Tell it before you commit your work:\n  \
                        git config --global user.name \"Your Name\"\n  \
                        git config --global user.email you@example.org\n\n";
 
+/// What git and the file managers of macOS, Windows and KDE put into a folder that looks empty.
+const IN_AN_EMPTY_FOLDER: [&str; 6] = [".git", ".DS_Store", ".localized", "Thumbs.db", "desktop.ini", ".directory"];
+
+/// How many of the files that are in the way are named.
+const MAX_NAMES: usize = 5;
+
 /// Makes the course in `folder`. Returns the message for the learner.
 pub fn run(folder: &Path) -> Result<String, String> {
     refuse_if_taken(folder)?;
-    let mut files = carried::course()?;
-    let mut tops: Vec<&str> = files.iter().filter_map(|file| file.path.split('/').next()).collect();
+    let course = carried::course()?;
+    let mut tops: Vec<&str> = course.files.iter().filter_map(|file| file.path.split('/').next()).collect();
     tops.dedup();
-    let listing = listing::of(&files);
-    let mut add_listing = String::new();
-    if !tops.contains(&listing::OF_A_HANDOUT) {
-        files.push(File { path: listing::PATH, bytes: listing.as_bytes(), is_program: false });
-        tops.push(listing::PATH);
-        add_listing = format!("git add --force {}\n  ", listing::PATH);
-    }
-    carried::write(&files, folder).map_err(|reason| {
+    // Git ignores their folder, but a clone of the course needs them too.
+    let own_files: &[&str] = if course.is_handout() { &[listing::MARKER] } else { &[listing::MARKER, listing::PATH] };
+    tops.extend(own_files);
+    listing::mark(folder).and_then(|()| course.write(folder)).map_err(|reason| {
         format!(
             "{reason}\n\nIs there room on the disk, and may you write there?\n\
              Remove what was written to {}, and try again.",
@@ -38,20 +39,30 @@ pub fn run(folder: &Path) -> Result<String, String> {
         Err(reason) => format!(
             "It has no first commit: {reason}\n\
              The course works without one. When git works, run this in the course:\n  \
-             git init\n  git add .\n  {add_listing}git commit -m \"{}\"\n\n",
+             git init\n  git add .\n  git add --force {}\n  git commit -m \"{}\"\n\n",
+            own_files.join(" "),
             git::FIRST_COMMIT
         ),
     };
-    let (name, word) = (folder.display(), typed(folder));
-    Ok(format!("Your course is in {name}\n\n{about_git}Next:\n  cd {word}\n  faultlines check\n"))
+    let (name, go_there) = match folder == Path::new(".") {
+        true => ("this folder.".to_owned(), String::new()),
+        false => (folder.display().to_string(), format!("  cd {}\n", typed(folder))),
+    };
+    Ok(format!("Your course is in {name}\n\n{about_git}Next:\n{go_there}  faultlines check\n"))
 }
 
 fn refuse_if_taken(folder: &Path) -> Result<(), String> {
     let refused = |why: String, how: &str| Err(format!("No course was made: {} {why}.\n\n{how}", folder.display()));
     let another = "Name a new folder, or an empty one: `faultlines init my-course`.";
-    match fs::read_dir(folder).map(|mut entries| entries.next().is_none()) {
-        Ok(true) => {}
-        Ok(false) => return refused("is not empty".to_owned(), another),
+    match in_the_way(folder) {
+        Ok(names) if names.is_empty() => {}
+        Ok(names) => {
+            let more = if names.len() > MAX_NAMES { " and more" } else { "" };
+            let why = format!("is not empty: it has {}{more}", names[..names.len().min(MAX_NAMES)].join(", "));
+            let in_a_clone = "To have the course in this repository, move those files elsewhere and run the command again.\n\
+                              Afterwards, bring back those that you want to keep.";
+            return refused(why, if folder.join(".git").exists() { in_a_clone } else { another });
+        }
         Err(error) if error.kind() == ErrorKind::NotFound => {}
         Err(_) if folder.is_file() => return refused("is a file".to_owned(), another),
         Err(error) => return refused(format!("can't be used: {error}"), another),
@@ -63,6 +74,15 @@ fn refuse_if_taken(folder: &Path) -> Result<(), String> {
         Some(root) => refused(format!("is inside the course in {}", root.display()), "Name a folder outside of it."),
         None => Ok(()),
     }
+}
+
+/// The names in a folder that are somebody's files, sorted.
+fn in_the_way(folder: &Path) -> io::Result<Vec<String>> {
+    let names = fs::read_dir(folder)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
+    let mut names = names.collect::<io::Result<Vec<String>>>()?;
+    names.retain(|name| !IN_AN_EMPTY_FOLDER.contains(&name.as_str()));
+    names.sort();
+    Ok(names)
 }
 
 /// `folder` as one word of a command.

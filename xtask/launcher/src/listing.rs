@@ -1,10 +1,11 @@
 //! What a new course remembers of its version, so that `update` can tell later what the learner has changed.
 //!
-//! The format is that of `Listing` in `xtask/src/course/version.rs`. It is released, so it does not change.
+//! The format is that of `Listing` in `xtask/src/course/version.rs`. It is released, so fields are only added.
 
-use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
 
-use crate::carried::File;
+use crate::carried::Course;
 
 /// Where `update` looks for it. Git ignores the folder, but tracks this file: a clone of the course needs it too.
 pub const PATH: &str = ".faultlines/version.json";
@@ -12,21 +13,35 @@ pub const PATH: &str = ".faultlines/version.json";
 /// The listing that a handout brings, in the place of the other. It also marks a course as a handout.
 pub const OF_A_HANDOUT: &str = "handout.json";
 
-/// Whether two listings have the same files. The course indents otherwise, but it too gives each file a line.
-pub fn are_same(listings: [&str; 2]) -> bool {
-    let [one, other] = listings.map(|listing| {
-        let lines = listing.lines().map(|line| line.trim().trim_end_matches(','));
-        lines.take_while(|line| *line != "}").collect::<BTreeSet<_>>()
-    });
-    one == other
+/// Marks a course that gets its versions from a launcher, whatever becomes of its git history.
+pub const MARKER: &str = ".faultlines/from-launcher";
+
+/// How many digits of a commit's id name a version, as in `xtask/src/course/lineage.rs`.
+const ID_DIGITS: usize = 12;
+
+/// Marks the course in `root` as one from a launcher.
+pub fn mark(root: &Path) -> Result<(), String> {
+    let path = root.join(MARKER);
+    let text = "`faultlines update` takes new versions of this course from the launcher.\n";
+    let written = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(&path, text));
+    written.map_err(|error| format!("{} can't be written: {error}.", path.display()))
 }
 
-/// The listing of these files, as JSON.
-pub fn of(files: &[File<'_>]) -> String {
-    let fingerprints = files.iter().map(|file| (file.path, fingerprint(file.bytes)));
-    let shared = files.iter().filter(|file| is_shared(file.path));
+/// The listing of a course, as JSON.
+pub fn of(course: &Course) -> String {
+    let fingerprints = course.files.iter().map(|file| (file.path, fingerprint(file.bytes)));
+    let shared = course.files.iter().filter(|file| is_shared(file.path));
     let texts = shared.map(|file| (file.path, String::from_utf8_lossy(file.bytes).replace("\r\n", "\n")));
-    format!("{{\n\"files\": {},\n\"texts\": {}\n}}\n", object(fingerprints), object(texts))
+    format!("{{\n\"files\": {},\n\"texts\": {}{}\n}}\n", object(fingerprints), object(texts), lineage(&course.commits))
+}
+
+/// The field that says which version the course is, and which came before it.
+fn lineage(commits: &[&str]) -> String {
+    let ids: Vec<String> = commits.iter().map(|id| string(id.get(..ID_DIGITS).unwrap_or(id))).collect();
+    let field = |(id, earlier): (&String, &[String])| {
+        format!(",\n\"lineage\": {{\"id\": {id}, \"earlier\": [{}]}}", earlier.join(", "))
+    };
+    ids.split_first().map(field).unwrap_or_default()
 }
 
 /// Whether both the learner and the course have reasons to change a file. An update merges those.

@@ -39,7 +39,8 @@ Commands to begin with:
   help    Inside a course: all its commands
 
 Options:
-  --same-version  After `update`: take this program's course, although yours has the same version number
+  --downgrade     After `update`: take this program's course, although yours is newer
+  --same-version  After `update`: take it where nothing says which of the two is newer
   -h, --help      Print this text
   -V, --version   Print the version
 ";
@@ -69,9 +70,10 @@ fn run(mut args: Vec<OsString>) -> Result<ExitCode, String> {
         }
         ref command => {
             let root = course::here()?;
-            if let ["update"] | ["update", update::SAME_VERSION] = command {
-                args.truncate(1);
-                args.extend(update::offer(&root, command.contains(&update::SAME_VERSION))?.map(OsString::from));
+            if let ["update", flags @ ..] = command
+                && flags.iter().all(|flag| update::FLAGS.contains(flag))
+            {
+                args = update::arguments(&root, flags)?;
             }
             return course::hand_over(&root, &args);
         }

@@ -1,82 +1,71 @@
 //! `faultlines update` without a name: the new version is the course in this program.
 //!
-//! The course's own `update` does the work, and keeps the learner's. This only gives it a folder to read.
+//! The course's own `update` does the work: it keeps the learner's files, and refuses a version that is older. This
+//! only gives it a folder to read.
 
-use std::cmp::Ordering;
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::{fs, process};
 
-use crate::carried::{self, File};
-use crate::{VERSION, git, listing};
+use crate::carried::{self, Course};
+use crate::{git, listing};
 
-/// The learner's word that this program has the newer course, where the version numbers don't tell.
-pub const SAME_VERSION: &str = "--same-version";
+/// The flags of `update`. With anything else after it, the learner names another source.
+pub const FLAGS: [&str; 2] = ["--downgrade", "--same-version"];
+
+/// The first version whose `update` has the [`FLAGS`]. The courses before it are older than this program's.
+const FIRST_WITH_FLAGS: [u64; 3] = [0, 4, 0];
 
 /// What an update of the course needs while it runs.
 const WORK: &str = ".faultlines/update";
 
-/// The folder with the new version for the course in `root`; `None` if the course has its version from elsewhere.
-/// `is_vouched` means [`SAME_VERSION`].
-pub fn offer(root: &Path, is_vouched: bool) -> Result<Option<PathBuf>, String> {
-    let is_handout = root.join(listing::OF_A_HANDOUT).exists();
-    let is_ours = if root.join(".git").exists() { git::begins_with_init(root) } else { !is_handout };
-    if is_vouched && !is_ours {
-        return Err(format!(
-            "Nothing was changed: this course does not get its versions from `faultlines`.\n\n\
-             Run the update without {SAME_VERSION}."
-        ));
-    }
+/// The arguments for the `update` of the course in `root`, given the learner's flags.
+pub fn arguments(root: &Path, flags: &[&str]) -> Result<Vec<OsString>, String> {
     // An interrupted update knows where its version came from.
-    if !is_ours || (!is_vouched && root.join(WORK).join("unfinished.json").exists()) {
-        return Ok(None);
-    }
-    let files = carried::course()?;
-    refuse_another_kind(is_handout, &files)
-        .and_then(|()| refuse_to_go_back(root, &files, is_vouched))
-        .map_err(|reason| format!("Nothing was changed: {reason}"))?;
-    lay_out(root, &files).map(Some)
+    let is_interrupted = flags.is_empty() && root.join(WORK).join("unfinished.json").exists();
+    let folder = if is_interrupted || !is_from_a_launcher(root) { None } else { Some(offer(root)?) };
+    let manifest = fs::read_to_string(root.join("Cargo.toml")).unwrap_or_default();
+    let has_flags = version_in(&manifest).is_none_or(|version| numbers(version)[..] >= FIRST_WITH_FLAGS[..]);
+    let flags = flags.iter().filter(|_| has_flags).map(OsString::from);
+    Ok([OsString::from("update")].into_iter().chain(folder.map(OsString::from)).chain(flags).collect())
 }
 
-fn refuse_another_kind(is_handout: bool, files: &[File<'_>]) -> Result<(), String> {
+/// Whether the course gets its versions from a launcher, and not from the branch that it follows.
+fn is_from_a_launcher(root: &Path) -> bool {
+    let has = |path: &str| root.join(path).exists();
+    // Without a listing, the git history is that of the course itself.
+    let is_listed = has(listing::PATH) || has(listing::OF_A_HANDOUT);
+    // The launcher of 0.3.0 left no marker.
+    !has(".git") || (is_listed && (has(listing::MARKER) || git::has_init(root) || !git::has_upstream(root)))
+}
+
+/// A folder with the course of this program.
+fn offer(root: &Path) -> Result<PathBuf, String> {
+    let course = carried::course()?;
+    refuse_another_kind(root.join(listing::OF_A_HANDOUT).exists(), &course)?;
+    if git::has_init(root) {
+        listing::mark(root)?;
+    }
+    lay_out(root, &course)
+}
+
+fn refuse_another_kind(is_handout: bool, course: &Course) -> Result<(), String> {
     let (whole, handout) = ("the whole course", "the handout of a class");
-    let (yours, ours) = match (is_handout, files.iter().any(|file| file.path == listing::OF_A_HANDOUT)) {
+    let (yours, ours) = match (is_handout, course.is_handout()) {
         (true, false) => (handout, whole),
         (false, true) => (whole, handout),
         _ => return Ok(()),
     };
     Err(format!(
-        "you have {yours}, and this `faultlines` has {ours}.\n\n\
-         To update, install `faultlines` from where you got your course. docs/install.md says how.\n\
+        "Nothing was changed: you have {yours}, and this `faultlines` has {ours}.\n\n\
+         To update, name the new version: `faultlines update ../course.tar.gz`, or a git branch.\n\
+         Or install `faultlines` from where you got your course. docs/install.md says how.\n\
          To have both, run `faultlines init` with a new folder."
     ))
 }
 
-/// Only the version number says which course is newer. Many have the same number: the handouts of a term, for example.
-fn refuse_to_go_back(root: &Path, files: &[File<'_>], is_vouched: bool) -> Result<(), String> {
-    let read = |path: &str| fs::read_to_string(root.join(path)).unwrap_or_default();
-    let has_these_files = || match files.iter().find(|file| file.path == listing::OF_A_HANDOUT) {
-        Some(file) => listing::are_same([&read(file.path), &String::from_utf8_lossy(file.bytes)]),
-        None => listing::are_same([&read(listing::PATH), &listing::of(files)]),
-    };
-    let manifest = read("Cargo.toml");
-    let version = version_in(&manifest).unwrap_or(VERSION);
-    match numbers(version).cmp(&numbers(VERSION)) {
-        Ordering::Greater => Err(format!(
-            "your course has version {version}, and this `faultlines` has the older {VERSION}.\n\n\
-             Install a newer `faultlines` first. docs/install.md says how."
-        )),
-        Ordering::Equal if !is_vouched && !has_these_files() => Err(format!(
-            "the course in this `faultlines` may be older than yours.\n\
-             Both have version {VERSION}, but their files differ.\n\n\
-             If you have just installed the newest `faultlines`, run:\n  faultlines update {SAME_VERSION}\n\
-             If not, install it first. docs/install.md says how."
-        )),
-        Ordering::Equal | Ordering::Less => Ok(()),
-    }
-}
-
-/// Writes the files into a folder inside the course, and returns that folder.
-fn lay_out(root: &Path, files: &[File<'_>]) -> Result<PathBuf, String> {
+/// Writes the course into a folder inside `root`, and returns that folder.
+fn lay_out(root: &Path, course: &Course) -> Result<PathBuf, String> {
     let name = format!("launcher-{}", process::id());
     // An update removes this folder when it is finished, and not before: one that was interrupted reads it again.
     let work = root.join(WORK);
@@ -88,7 +77,7 @@ fn lay_out(root: &Path, files: &[File<'_>]) -> Result<PathBuf, String> {
     };
     // In a container, an earlier run may have had the same process id.
     let _ = [&draft, &whole].map(fs::remove_dir_all);
-    carried::write(files, &draft).and_then(moved).map_err(|reason| {
+    course.write(&draft).and_then(moved).map_err(|reason| {
         let _ = fs::remove_dir_all(&draft);
         format!("{reason}\n\nNothing was changed. Is there room on the disk, and may you write there?")
     })?;

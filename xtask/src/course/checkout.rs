@@ -72,7 +72,12 @@ fn typed_in(here: &Path, path: &Path) -> String {
     let up = |(steps, above): (usize, &Path)| {
         Some(std::iter::repeat_n(Path::new(".."), steps).collect::<PathBuf>().join(path.strip_prefix(above).ok()?))
     };
-    let word = here.ancestors().enumerate().find_map(up).unwrap_or_else(|| path.to_owned()).display().to_string();
+    quoted(&here.ancestors().enumerate().find_map(up).unwrap_or_else(|| path.to_owned()))
+}
+
+/// `path` as one word of a command.
+pub fn quoted(path: &Path) -> String {
+    let word = path.display().to_string();
     if word.contains(' ') { format!("\"{word}\"") } else { word }
 }
 

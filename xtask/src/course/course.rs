@@ -14,6 +14,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use crate::settings;
+use crate::web_address::WebAddress;
 
 pub mod required;
 pub(crate) mod stage;
@@ -29,6 +30,9 @@ pub(crate) const LIMIT: Limit = Limit { what: "a TOML file of the course", size_
 pub struct Course {
     /// The course's name.
     pub title: String,
+    /// Where the course is published. Without it, a git remote is taken.
+    #[serde(default)]
+    pub repository: Option<WebAddress>,
     /// See [`Budget`].
     pub budget: Budget,
     /// The chapters, in the order in which they are taught.

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::checkout::relative;
 use crate::git::Git;
+use crate::lineage::{Lineage, VersionId};
 use crate::{files, progress};
 
 /// A file of the course.
@@ -203,6 +204,9 @@ pub struct Listing {
     pub files: BTreeMap<String, String>,
     /// The whole text of the files that both the learner and the course have reasons to change, so that they can be merged.
     pub texts: BTreeMap<String, String>,
+    /// Which version it is. Versions before 0.4.0 don't say. It comes last, because their launchers read only up to here.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lineage: Option<Lineage>,
 }
 
 /// A listing names every file of the course, and takes well under a megabyte.
@@ -215,14 +219,25 @@ impl Listing {
         Listing {
             files: version.iter().map(|(path, file)| (path.clone(), file.fingerprint())).collect(),
             texts: shared.map(|(path, file)| (path.clone(), file.text())).collect(),
+            lineage: None,
         }
     }
 
     /// The listing in that file, if there is one that can be read.
     pub fn load(path: &Path) -> Option<Listing> {
-        let mut listing: Listing = serde_json::from_str(&intake::read(path, LISTING).ok()?).ok()?;
+        Listing::parse(&intake::read(path, LISTING).ok()?)
+    }
+
+    /// The listing in that text, if it is one.
+    pub fn parse(text: &str) -> Option<Listing> {
+        let mut listing: Listing = serde_json::from_str(text).ok()?;
         listing.files.retain(|path, _| !is_foreign(path));
         Some(listing)
+    }
+
+    /// Its lineage. If it has none, the files identify the version.
+    pub fn lineage_or_fingerprint(&self) -> Lineage {
+        self.lineage.clone().unwrap_or_else(|| Lineage::new(VersionId::new(&self.to_file().fingerprint())))
     }
 
     /// The listing as a file.

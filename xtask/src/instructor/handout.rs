@@ -11,8 +11,10 @@ use std::path::Path;
 use crate::cli::HandoutArgs;
 use crate::course::{SYLLABUSES, required};
 use crate::git::Git;
+use crate::lineage::Lineage;
 use crate::version::{self, File, Listing, Version};
-use crate::{Exit, Failure, stub};
+use crate::web_address::WebAddress;
+use crate::{Exit, Failure, repository, stub};
 
 /// The [`Listing`] of a handout, at its top. It also marks a copy as a handout.
 pub const LISTING: &str = "handout.json";
@@ -83,20 +85,23 @@ pub fn need_solutions(root: &Path) -> Result<(), Failure> {
 /// If git can't say what was committed, the choice of what is [`required`] is not committed, an answer or a hidden seed
 /// would be given away, or the folder is in use or can't be written.
 pub fn run(root: &Path, args: &HandoutArgs) -> Result<Exit, Failure> {
-    print!("{}", make(root, &args.folder)?);
+    print!("{}", make(root, &args.folder, args.repository.as_ref())?);
     Ok(Exit::Ok)
 }
 
 /// Writes the copy. Returns the message for the instructor.
-pub(crate) fn make(root: &Path, folder: &Path) -> Result<String, Failure> {
+pub(crate) fn make(root: &Path, folder: &Path, address: Option<&WebAddress>) -> Result<String, Failure> {
     let git = Git::repository(root).ok_or_else(|| "this folder is not a git repository".to_owned());
-    let course = git.and_then(|git| version::of_commit(git, "HEAD")).map_err(|reason| {
+    let mut course = git.and_then(|git| version::of_commit(git, "HEAD")).map_err(|reason| {
         Failure::new(format!(
             "The course can't be copied: {reason}.\n\nA handout is made from the last commit. If the course came as an \
              archive, run\n`git init`, `git add .` and `git commit` in it first."
         ))
     })?;
-    let copy = cut(&course);
+    if let Some(address) = address {
+        repository::set(&mut course, address);
+    }
+    let mut copy = cut(&course);
     choice_is_committed(root, &copy)?;
     has_no_hidden_seeds(&copy)?;
     if let Some((path, source)) = leaks(&course, &copy, COPIED_LINES).first_key_value() {
@@ -105,6 +110,7 @@ pub(crate) fn make(root: &Path, folder: &Path) -> Result<String, Failure> {
              Students would get them. Take them out of that file, commit, and run this again."
         )));
     }
+    let goes_back = add_lineage(root, folder, &mut copy);
     clear(folder)?;
     // The listing is written first, so that a second run knows the files of an interrupted one.
     for (path, file) in copy.get_key_value(LISTING).into_iter().chain(&copy) {
@@ -116,6 +122,13 @@ pub(crate) fn make(root: &Path, folder: &Path) -> Result<String, Failure> {
         format!("{} is the course for students: {count} exercises as stubs, no solutions.\n", folder.display());
     if copy.contains_key(required::FILE) {
         told += &format!("Its chapters pass with the exercises that you chose in {}.\n", required::FILE);
+    }
+    if let Some(url) = repository::setting(folder) {
+        told += &format!("Its messages and its site name {url} as its repository.\n");
+    }
+    if goes_back {
+        told += "\nIt is older than the handout that it replaces, so `update` refuses it for students who have that one.\n\
+                 To take a change back, use `git revert`, and make the handout from that commit.\n";
     }
     let unknown = course.keys().filter(|path| !copy.contains_key(*path) && !is_for_authors(path));
     let unknown: BTreeSet<&str> = unknown.map(|path| shortened(path)).collect();
@@ -129,6 +142,21 @@ pub(crate) fn make(root: &Path, folder: &Path) -> Result<String, Failure> {
     Ok(told
         + "\nPublish it as an archive, or as a repository of its own. Do not publish it as a\n\
                branch or fork of this one: the git history has the solutions.\n")
+}
+
+/// Records in the listing of `copy` that it is the last commit of `root`, and follows the handout in `folder`: that one
+/// is not in the history if its commit was amended or rebased. Returns whether it is older than that handout instead.
+fn add_lineage(root: &Path, folder: &Path, copy: &mut Version) -> bool {
+    let Some(mut lineage) = Lineage::of_commit(Git::at(root), "HEAD") else { return false };
+    let replaced = Listing::load(&folder.join(LISTING)).map(|listing| listing.lineage_or_fingerprint());
+    let goes_back = replaced.as_ref().is_some_and(|replaced| replaced.follows(&lineage));
+    if let Some(replaced) = replaced.filter(|_| !goes_back) {
+        lineage.replace(&replaced);
+    }
+    copy.remove(LISTING);
+    let listing = Listing { lineage: Some(lineage), ..Listing::of(copy) };
+    copy.insert(LISTING.to_owned(), listing.to_file());
+    goes_back
 }
 
 /// The instructor's `grade` goes by the choice on the disk, and the students' `check` by the one in the handout.

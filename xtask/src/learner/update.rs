@@ -1,8 +1,9 @@
 //! `update`: a new version of the course, keeping the learner's work.
 //!
-//! [`origin`] fetches the version, [`plan`] decides what becomes of each file, and this module carries it out. Three rules make it safe
-//! to stop at any moment: a file is kept before it is replaced; exercises are renewed before the stubs by which they are known to be
-//! untouched; and the listing of the version is written last. So a second run finds what is left to do.
+//! [`origin`] fetches the version, [`guard`] refuses one that is older, [`plan`] decides what becomes of each file, and
+//! this module carries it out. Three rules make it safe to stop at any moment: a file is kept before it is replaced;
+//! exercises are renewed before the stubs by which they are known to be untouched; and the listing of the version is
+//! written last. So a second run finds what is left to do.
 
 use std::collections::BTreeMap;
 use std::env;
@@ -15,14 +16,16 @@ use serde::{Deserialize, Serialize};
 use crate::checkout::relative;
 use crate::cli::UpdateArgs;
 use crate::course::required;
+use crate::lineage::{Identity, Lineage, Number, Order};
 use crate::lock::Lock;
 use crate::version::{self, File, Listing, Version};
-use crate::{Exit, Failure, files, handout, interrupt};
+use crate::{Exit, Failure, files, handout, interrupt, repository};
 
+mod guard;
 mod origin;
 mod plan;
 
-use origin::Origin;
+use origin::{Origin, Source};
 use plan::{Plan, Step};
 
 /// What an update needs while it runs. It is there until the update is finished.
@@ -30,6 +33,12 @@ const WORK: &str = ".faultlines/update";
 
 /// The listing of the version that the last update brought, where neither a handout's nor git says it.
 const LISTING: &str = ".faultlines/version.json";
+
+/// It has the version number.
+const MANIFEST: &str = "Cargo.toml";
+
+/// See [`Unfinished`].
+const UNFINISHED: &str = ".faultlines/update/unfinished.json";
 
 /// What a second run has to know of one that was stopped.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -40,16 +49,28 @@ struct Unfinished {
     version: String,
     /// See [`Plan::notes`]. They can't be made again once the old contracts are gone.
     notes: BTreeMap<String, String>,
+    /// Whether the version is older than the one that it replaces.
+    #[serde(default)]
+    goes_back: bool,
 }
 
 /// The `update` command. It does not read `course.toml`, which may be half way between two versions.
 ///
 /// # Errors
-/// If the new version can't be fetched, or a write fails. Nothing is lost then, and the command can be run again.
+/// If git has conflicts, the new version can't be fetched or is older, or a write fails.
+/// Nothing is lost then, and the command can be run again.
 pub fn run(root: &Path, args: &UpdateArgs) -> Result<Exit, Failure> {
     let _alone = Lock::take(&root.join(".faultlines/update.lock"), || eprintln!("Waiting for another update."));
-    let Some(update) = Update::prepare(root, args.from.as_deref())? else {
-        println!("You have this version of the course already.");
+    let prepared = Update::prepare(root, args);
+    if !matches!(prepared, Ok(Some(_))) && !root.join(UNFINISHED).exists() {
+        // A launcher may have written its course there.
+        let _ = fs::remove_dir_all(root.join(WORK));
+    }
+    let Some(update) = prepared? else {
+        println!("You have this version of the course already, or a later one.");
+        if args.from.is_some() {
+            println!("To go back to an earlier one, add --downgrade.");
+        }
         return Ok(Exit::Ok);
     };
     if !update.plan.steps.is_empty()
@@ -76,6 +97,8 @@ struct Update<'a> {
     root: &'a Path,
     origin: Origin,
     new: Version,
+    /// The listing of the new version, and its path.
+    listing: (&'static str, File),
     /// Whether the new version is taken as it came, so that git may call it merged.
     is_whole: bool,
     /// The folder for everything that is replaced, relative to the root.
@@ -85,42 +108,64 @@ struct Update<'a> {
 }
 
 impl<'a> Update<'a> {
-    /// Plans an update; `None` if the version is a commit that the learner already has.
-    fn prepare(root: &'a Path, from: Option<&Path>) -> Result<Option<Self>, Failure> {
-        let stopped = fs::read(root.join(WORK).join("unfinished.json")).ok();
+    /// Plans an update; `None` if the learner has the version, or a later one, and nothing is left to do.
+    fn prepare(root: &'a Path, args: &UpdateArgs) -> Result<Option<Self>, Failure> {
+        guard::no_conflicts(root)?;
+        let stopped = fs::read(root.join(UNFINISHED)).ok();
         let stopped: Option<Unfinished> = stopped.and_then(|bytes| serde_json::from_slice(&bytes).ok());
-        let origin = Origin::find(root, from.or(stopped.as_ref().and_then(|stopped| stopped.from.as_deref())))?;
-        if stopped.is_none() && origin.is_merged(root) {
+        let from = args.from.as_deref().or(stopped.as_ref().and_then(|stopped| stopped.from.as_deref()));
+        let origin = Origin::find(root, from)?;
+        let Source { files: mut new, lineage } = origin.read(root)?;
+        let is_handout = new.contains_key(handout::LISTING);
+        let is_whole = fit(root, &mut new);
+        let listing = Listing::of(&new);
+        let version = listing.to_file().fingerprint();
+        let mut lineage = lineage.unwrap_or_else(|| listing.lineage_or_fingerprint());
+        let theirs = identity(new.get(MANIFEST).map(File::text), Some(lineage.clone()));
+        let mine = identity(fs::read_to_string(root.join(MANIFEST)).ok(), origin::lineage_in(root));
+        let order = theirs.compared_to(&mine);
+        if stopped.is_none() && order != Order::Newer && !args.downgrade && origin.is_merged(root) {
             return Ok(None);
         }
-        let mut new = origin.read(root)?;
-        let is_whole = fit(root, &mut new);
-        let version = Listing::of(&new).to_file().fingerprint();
-        let listed = [handout::LISTING, LISTING].iter().find_map(|path| Listing::load(&root.join(path)));
+
+        let resumed = stopped.as_ref().filter(|stopped| stopped.version == version);
+        let goes_back = resumed.map_or(order == Order::Older, |stopped| stopped.goes_back);
         // After half an update to yet another version, no listing says what is on the disk.
-        let is_mixed = stopped.as_ref().is_some_and(|stopped| stopped.version != version);
-        let old = listed.or_else(|| origin.common_version(root)).filter(|_| !is_mixed);
+        let is_mixed = stopped.is_some() && resumed.is_none();
+        // Measured from an earlier commit, all that the course has changed since would look like the learner's work.
+        let common = || origin.common_version(root).filter(|_| !goes_back);
+        let old = origin::listing_in(root).or_else(common).filter(|_| !is_mixed);
         let kept = unused_folder(root);
         let mut plan = plan::plan(root, old.as_ref(), &new, &kept)?;
+        match resumed {
+            None if !plan.steps.is_empty() => guard::goes_forward(&origin, &theirs, &mine, args)?,
+            None if goes_back && !args.downgrade => return Ok(None),
+            _ => {}
+        }
         plan.notes.extend(stopped.unwrap_or_default().notes);
-        let unfinished = Unfinished { from: Some(origin.again()), version, notes: plan.notes.clone() };
-        Ok(Some(Update { root, origin, new, is_whole, kept, plan, unfinished }))
+
+        if let Some(mine) = mine.lineage.filter(|_| !goes_back) {
+            lineage.replace(&mine);
+        }
+        let listing = listing_of(&new, is_handout, lineage);
+        let unfinished = Unfinished { from: Some(origin.again()), version, notes: plan.notes.clone(), goes_back };
+        Ok(Some(Update { root, origin, new, listing, is_whole, kept, plan, unfinished }))
     }
 
     /// Carries out the update. Returns the message for the learner.
     fn carry_out(&self) -> Result<String, Failure> {
         self.take_steps(self.plan.steps.len())?;
-        let (path, listing) = match self.new.get(handout::LISTING) {
-            Some(listing) => (handout::LISTING, listing.clone()),
-            None => (LISTING, Listing::of(&self.new).to_file()),
-        };
+        let (path, listing) = &self.listing;
         listing.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
-        let merged = self.origin.merge(self.root, &self.new, self.is_whole);
+        let merged = match self.origin {
+            Origin::Commit(_) if self.unfinished.goes_back => Err("git can't merge an older version.".to_owned()),
+            _ => self.origin.merge(self.root, &self.new, self.is_whole),
+        };
         if merged == Ok(true) {
             // Git knows the version now, and still does after a `git pull`.
             let _ = fs::remove_file(self.root.join(LISTING));
         }
-        fs::remove_file(self.root.join(WORK).join("unfinished.json")).map_err(|error| stopped(WORK, &error))?;
+        fs::remove_file(self.root.join(UNFINISHED)).map_err(|error| stopped(WORK, &error))?;
         // Windows can't remove a program that runs.
         let _ = fs::remove_dir_all(self.root.join(WORK));
         let mut told = self.plan.told(&self.kept);
@@ -138,7 +183,7 @@ impl<'a> Update<'a> {
             file.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
         }
         let unfinished = serde_json::to_vec(&self.unfinished).map_err(io::Error::other);
-        let written = unfinished.and_then(|json| File::new(json).write(&self.root.join(WORK).join("unfinished.json")));
+        let written = unfinished.and_then(|json| File::new(json).write(&self.root.join(UNFINISHED)));
         written.map_err(|error| stopped(WORK, &error))?;
         for Step { path, file } in &self.plan.steps[..count] {
             let done = self.keep(path).and_then(|()| match file {
@@ -169,9 +214,12 @@ impl<'a> Update<'a> {
 fn fit(root: &Path, new: &mut Version) -> bool {
     let is_handout = |version: &Version| version.contains_key(handout::LISTING);
     if root.join(handout::LISTING).exists() && !is_handout(new) {
-        // The course itself knows nothing of an instructor's choice. Only another handout takes it back.
+        // The course itself knows nothing of an instructor's choices. Only another handout takes them back.
         if let Ok(choice) = fs::read(root.join(required::FILE)) {
             new.entry(required::FILE.to_owned()).or_insert(File::new(choice));
+        }
+        if let Some(address) = repository::setting(root) {
+            repository::set(new, &address);
         }
         *new = handout::cut(new);
         return false;
@@ -180,6 +228,20 @@ fn fit(root: &Path, new: &mut Version) -> bool {
         new.retain(|path, _| !path.starts_with("solutions/"));
     }
     version::put_stubs(new)
+}
+
+fn identity(manifest: Option<String>, lineage: Option<Lineage>) -> Identity {
+    Identity { number: manifest.and_then(|text| Number::in_manifest(&text)), lineage }
+}
+
+/// The listing to write for a version, and its path. That of an instructor's handout stays as it came: git tracks it.
+fn listing_of(new: &Version, came_as_handout: bool, lineage: Lineage) -> (&'static str, File) {
+    let with_lineage = |listing| Listing { lineage: Some(lineage), ..listing }.to_file();
+    match new.get(handout::LISTING) {
+        Some(file) if came_as_handout => (handout::LISTING, file.clone()),
+        Some(file) => (handout::LISTING, with_lineage(Listing::parse(&file.text()).expect("`cut` has written it"))),
+        None => (LISTING, with_lineage(Listing::of(new))),
+    }
 }
 
 fn unused_folder(root: &Path) -> String {

@@ -29,7 +29,9 @@ fn from_git_init_makes_the_whole_course_with_stubs_and_a_first_commit() {
     assert!(course().contains_key(&WARM_UP.replace("exercises", "solutions")));
     assert_eq!(desk.git("mine", "log --format=%an"), "Faultlines\n");
     assert_eq!(desk.git("mine", "status --porcelain --ignored"), "");
-    assert!(Listing::load(&desk.path(LISTING)) == Some(Listing::of(&course())), "`update` reads another listing");
+    let listing = Listing::load(&desk.path(LISTING)).unwrap();
+    assert!(listing.lineage.is_some(), "it does not say which version it is");
+    assert!(Listing { lineage: None, ..listing } == Listing::of(&course()), "`update` reads another listing");
 }
 
 #[test]
@@ -40,6 +42,36 @@ fn an_empty_folder_will_do_and_the_first_commit_is_the_learners_if_git_knows_the
     let told = exits(0, &mut desk.faultlines("my course", "init ."));
     assert!(!told.contains("your name"), "{told}");
     assert_eq!(desk.git("my course", "log --format=%an"), "Bea\n");
+}
+
+#[test]
+fn an_empty_clone_will_do_and_one_with_files_names_them() {
+    let desk = Desk::new("clone");
+    desk.git("", "init --quiet --bare given.git");
+    desk.git("", "clone --quiet given.git mine");
+    desk.write("mine/.DS_Store", "");
+    desk.write("mine/README.md", "by the host");
+    let told = exits(2, &mut desk.faultlines("mine", "init ."));
+    assert!(told.contains("is not empty: it has README.md.") && told.contains("move those files"), "{told}");
+    fs::remove_file(desk.path("mine/README.md")).unwrap();
+    assert!(exits(0, &mut desk.faultlines("mine", "init .")).ends_with("Next:\n  faultlines check\n"));
+    desk.git("mine", "push --quiet origin HEAD");
+    assert!(desk.git("given.git", "ls-tree --name-only HEAD").contains("course.toml"));
+}
+
+#[test]
+fn who_types_faultlines_is_told_faultlines() {
+    let desk = Desk::new("typed");
+    exits(0, &mut desk.faultlines("", "init mine"));
+    for (line, status) in
+        [("lesson warm_up/1", 0), ("lesson introduction", 0), ("solution raft", 1), ("hint zebra", 2), ("help", 0)]
+    {
+        let told = exits(status, &mut update::with_xtask(&desk, desk.faultlines("mine", line)));
+        let words = told.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(words.contains("faultlines ") && !words.contains("cargo xtask"), "{line}: {told}");
+    }
+    let told = exits(0, desk.command(env!("CARGO_BIN_EXE_xtask"), "mine").args(["lesson", "warm_up/1"]));
+    assert!(told.contains("cargo xtask check"), "{told}");
 }
 
 #[test]

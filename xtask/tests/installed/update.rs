@@ -66,16 +66,71 @@ fn update_does_not_go_back_unasked() {
     desk.remove("mine/docs/week5.md");
     exits(0, &mut update(&desk, ""));
 
+    for rest in ["", "--same-version"] {
+        let told = exits(2, &mut update(&desk, rest));
+        assert!(told.contains("is older than yours") && told.contains("faultlines update --downgrade"), "{told}");
+    }
+    desk.assert_holds("mine", &later);
+    assert!(!desk.path("mine/.faultlines/update").exists());
+    exits(0, &mut update(&desk, "--downgrade"));
+    desk.assert_holds("mine", &course());
+}
+
+/// Makes `mine` a course from another launcher, with one more file. Nothing says which of the two came first.
+fn from_another_launcher(desk: &Desk, number: &str) {
+    exits(0, &mut desk.faultlines("", "init mine"));
+    let manifest = course()["Cargo.toml"].text().replacen(env!("CARGO_PKG_VERSION"), number, 1);
+    let other = [("Cargo.toml".to_owned(), File::new(manifest)), ("docs/other.md".to_owned(), File::new("other"))];
+    desk.lay("mine", &other.clone().into());
+    Listing::of(&course().into_iter().chain(other).collect()).to_file().write(&desk.path(LISTING)).unwrap();
+}
+
+#[test]
+fn where_no_history_tells_the_order_the_number_does_and_else_the_learner() {
+    let desk = Desk::new("higher");
+    from_another_launcher(&desk, "99.0.0");
+    for rest in ["", "--same-version"] {
+        assert!(exits(2, &mut update(&desk, rest)).contains("yours has 99.0.0"));
+    }
+    desk.remove("mine");
+    from_another_launcher(&desk, env!("CARGO_PKG_VERSION"));
     let told = exits(2, &mut update(&desk, ""));
     assert!(told.contains("may be older than yours") && told.contains("update --same-version"), "{told}");
-    desk.assert_holds("mine", &later);
     exits(0, &mut update(&desk, "--same-version"));
     desk.assert_holds("mine", &course());
+}
 
-    desk.write("mine/Cargo.toml", "[workspace.package]\nversion = \"99.0.0\"\n");
-    for rest in ["", "--same-version"] {
-        assert!(exits(2, &mut update(&desk, rest)).contains("your course has version 99.0.0"));
+#[test]
+fn the_launchers_course_is_taken_whatever_has_become_of_the_git_history() {
+    let hosted = ["remote add origin ../hosted", "fetch --quiet origin", "branch --set-upstream-to=origin/hosted"];
+    let merged = [&hosted[..], &["merge --quiet --no-edit --allow-unrelated-histories origin/hosted"]].concat();
+    let begun_anew = [&["init", "add README.md", "commit --quiet --message=anew"], &hosted[..]].concat();
+    for (removed, lines) in [(".faultlines/from-launcher", merged), (".git", Vec::new()), (".git", begun_anew)] {
+        let desk = Desk::new("history");
+        from_another_launcher(&desk, "0.1.9");
+        desk.write("hosted/LICENSE", "mine");
+        desk.commit_all("hosted");
+        desk.git("hosted", "branch hosted");
+        exits(0, desk.command("rm", "mine").args(["-r", removed]));
+        lines.iter().for_each(|line| drop(desk.git("mine", line)));
+        exits(0, &mut update(&desk, ""));
+        assert!(!desk.path("mine/docs/other.md").exists(), "without {removed}, after {lines:?}");
     }
+}
+
+#[test]
+fn a_launcher_from_a_later_commit_is_newer_without_a_flag() {
+    let desk = Desk::new("later");
+    desk.repository();
+    let from = ["--offline", "--path", "repository/xtask/launcher"];
+    let first = desk.install(&from, &desk.path("first"));
+    desk.write("repository/docs/week2.md", "later");
+    desk.commit_all("repository");
+    let second = desk.install(&from, &desk.path("second"));
+    exits(0, desk.command(&first, "").args(["init", "mine"]));
+    exits(0, with_xtask(&desk, desk.command(second, "mine")).arg("update"));
+    assert!(exits(2, with_xtask(&desk, desk.command(first, "mine")).arg("update")).contains("is older than yours"));
+    assert_eq!(desk.read("mine/docs/week2.md"), "later");
 }
 
 #[test]
@@ -90,6 +145,7 @@ fn after_an_update_from_a_branch_git_alone_knows_the_version() {
     exits(0, &mut update(&desk, "FETCH_HEAD"));
     assert_eq!(desk.git("mine", "status --porcelain"), "");
     assert!(!desk.path(LISTING).exists());
-    assert!(exits(2, &mut update(&desk, "")).contains("tracks no git branch"));
-    assert!(exits(2, &mut update(&desk, "--same-version")).contains("does not get its versions from `faultlines`"));
+    for rest in ["", "--same-version"] {
+        assert!(exits(2, &mut update(&desk, rest)).contains("tracks no git branch"));
+    }
 }

@@ -50,13 +50,13 @@ fn small(name: &str) -> Scratch {
 }
 
 fn hand_out(scratch: &Scratch) -> Result<String, String> {
-    make(&scratch.0.join("course"), &scratch.0.join("copy")).map_err(|failure| failure.to_string())
+    make(&scratch.0.join("course"), &scratch.0.join("copy"), None).map_err(|failure| failure.to_string())
 }
 
 #[test]
 fn the_handout_of_this_course_is_a_workspace_that_matches_its_lock_file() {
     let scratch = Scratch::new("handout-workspace");
-    let told = make(checkout(), &scratch.0).unwrap();
+    let told = make(checkout(), &scratch.0, None).unwrap();
     assert!(!told.contains("left out"), "say whether students get it, in GIVEN or FOR_AUTHORS: {told}");
     assert!(!scratch.0.join(".git").exists());
     // Asked for a program that isn't there, cargo reads every manifest and the lock file before it says so.
@@ -103,7 +103,7 @@ fn the_handout_of_this_course_has_no_text_of_a_solution() {
 #[test]
 fn no_guide_in_the_handout_links_to_a_file_that_is_left_out() {
     let scratch = Scratch::new("handout-links");
-    make(checkout(), &scratch.0).unwrap();
+    make(checkout(), &scratch.0, None).unwrap();
     let mut links = 0;
     for (page, file) in read(&scratch.0) {
         // The book checks the links of the lessons.
@@ -186,7 +186,7 @@ fn a_folder_that_is_in_use_and_a_course_without_git_are_refused() {
     let scratch = small("handout-refused");
     scratch.write("copy/thesis.tex", "mine");
     assert!(hand_out(&scratch).unwrap_err().contains("thesis.tex"));
-    let told = make(&scratch.0.join("copy"), &scratch.0.join("other")).unwrap_err().to_string();
+    let told = make(&scratch.0.join("copy"), &scratch.0.join("other"), None).unwrap_err().to_string();
     assert!(told.contains("`git init`"), "{told}");
 }
 

@@ -5,46 +5,71 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::{LISTING, WORK};
-use crate::Failure;
 use crate::git::Git;
+use crate::lineage::Lineage;
 use crate::version::{self, Listing, Version};
+use crate::{Failure, handout, repository};
 
 const UPSTREAM: &str = "@{upstream}";
 
-const HOW: &str = "Name the new version of the course:\n  \
-                   cargo xtask update ../course.tar.gz   an archive, or the folder it unpacks to\n  \
-                   cargo xtask update upstream/main      a branch, tag or commit of git\n\n\
-                   In a course from `faultlines init`, install the new `faultlines` and run `faultlines update`.";
+/// Where a copy may have its listing. The first one counts.
+const LISTINGS: [&str; 2] = [handout::LISTING, LISTING];
+
+/// How to name a new version.
+fn how(root: &Path) -> String {
+    let remote = repository::setting(root);
+    let remote = remote.map(|url| {
+        format!("To follow its repository:\n  git remote add course {url}\n  cargo xtask update course/main\n\n")
+    });
+    format!(
+        "Name the new version of the course:\n  \
+         cargo xtask update ../course.tar.gz   an archive, or the folder it unpacks to\n  \
+         cargo xtask update upstream/main      a branch, tag or commit of git\n\n{}\
+         In a course from `faultlines init`, install the new `faultlines` and run `faultlines update`.",
+        remote.unwrap_or_default()
+    )
+}
 
 /// Where a new version is.
 pub(super) enum Origin {
     /// An archive or a folder, by its absolute path.
     Path(PathBuf),
+    /// The course that a launcher carries, in the folder into which it has written it.
+    Launcher(PathBuf),
     /// A commit of the learner's repository, by its id.
     Commit(String),
+}
+
+/// A version as it came.
+pub(super) struct Source {
+    pub files: Version,
+    pub lineage: Option<Lineage>,
 }
 
 impl Origin {
     /// What the command line means; without a name, the branch that `git pull` would take.
     pub(super) fn find(root: &Path, from: Option<&Path>) -> Result<Origin, Failure> {
         if let Some(path) = from.filter(|path| path.exists()).and_then(|path| std::path::absolute(path).ok()) {
-            return Ok(Origin::Path(path));
+            let inside = path.canonicalize().ok().zip(root.join(WORK).canonicalize().ok());
+            let is_offered = inside.is_some_and(|(path, work)| path.starts_with(work));
+            return Ok(if is_offered { Origin::Launcher(path) } else { Origin::Path(path) });
         }
         let name = from.map_or(UPSTREAM.into(), Path::to_string_lossy);
         let commit = match Git::repository(root) {
-            Some(git) => fetch(git, &name)?,
+            Some(git) => fetch(git, &name).map_err(|reason| Failure::new(format!("{reason}\n\n{}", how(root))))?,
             None => None,
         };
-        commit.map(Origin::Commit).ok_or_else(|| match from {
-            Some(_) => Failure::new(format!("`{name}` is not a file or folder, and git does not know it.\n\n{HOW}")),
-            None => Failure::new(format!("This copy tracks no git branch, so there is nothing to fetch.\n\n{HOW}")),
-        })
+        let why = match from {
+            Some(_) => format!("`{name}` is not a file or folder, and git does not know it."),
+            None => "This copy tracks no git branch, so there is nothing to fetch.".to_owned(),
+        };
+        commit.map(Origin::Commit).ok_or_else(|| Failure::new(format!("{why}\n\n{}", how(root))))
     }
 
     /// The name that finds it again, from any folder.
     pub(super) fn again(&self) -> PathBuf {
         match self {
-            Origin::Path(path) => path.clone(),
+            Origin::Path(path) | Origin::Launcher(path) => path.clone(),
             Origin::Commit(id) => id.into(),
         }
     }
@@ -54,17 +79,23 @@ impl Origin {
         matches!(self, Origin::Commit(id) if Git::at(root).is_ancestor(id, "HEAD"))
     }
 
-    /// The files of the version.
-    pub(super) fn read(&self, root: &Path) -> Result<Version, Failure> {
+    /// The files of the version, and its lineage if it has one.
+    pub(super) fn read(&self, root: &Path) -> Result<Source, Failure> {
         let read = match self {
-            Origin::Commit(id) => version::of_commit(Git::at(root), id),
+            Origin::Commit(id) => course_at(Git::at(root), id),
+            Origin::Launcher(folder) => course_in(folder),
             Origin::Path(folder) if folder.is_dir() => course_in(folder),
             Origin::Path(archive) => unpacked(archive, &root.join(WORK).join("unpacked")),
         };
-        let is_course = |new: &Version| new.contains_key("course.toml") && !version::exercises(new).is_empty();
+        let is_course =
+            |new: &Source| new.files.contains_key("course.toml") && !version::exercises(&new.files).is_empty();
         let read = read.and_then(|new| is_course(&new).then_some(new).ok_or_else(|| NO_COURSE.to_owned()));
         read.map_err(|reason| {
-            Failure::new(format!("{} can't be used: {reason}\nNothing was changed.\n\n{HOW}", self.again().display()))
+            Failure::new(format!(
+                "{} can't be used: {reason}\nNothing was changed.\n\n{}",
+                self.again().display(),
+                how(root)
+            ))
         })
     }
 
@@ -88,9 +119,6 @@ impl Origin {
         if !is_whole {
             return Err("that commit has solved exercises or solutions, which were not taken.".to_owned());
         }
-        if git.commit("MERGE_HEAD").is_some() {
-            return Err("git is in the middle of a merge.".to_owned());
-        }
         let head = git.commit("HEAD").ok_or("your repository has no commit yet.")?;
         if git.is_ancestor(id, &head) {
             return Ok(true);
@@ -106,8 +134,8 @@ impl Origin {
 const NO_COURSE: &str = "there is no course in it.";
 
 /// The commit of that name, after asking the remote that may have it.
-fn fetch(git: Git<'_>, name: &str) -> Result<Option<String>, Failure> {
-    let remotes = git.text(&["remote"]).map_err(|reason| Failure::new(format!("{reason}\n\n{HOW}")))?;
+fn fetch(git: Git<'_>, name: &str) -> Result<Option<String>, String> {
+    let remotes = git.text(&["remote"])?;
     let remote = remotes.lines().find(|remote| name.strip_prefix(remote).is_some_and(|rest| rest.starts_with('/')));
     let known = git.commit(name);
     let fetched = match (remote, &known) {
@@ -143,17 +171,37 @@ fn merge_commit(root: &Path, [head, id]: [&str; 2], new: &Version) -> Result<Str
 }
 
 /// The course in a folder, or in the one folder in it that has a course, as archives often have.
-fn course_in(folder: &Path) -> Result<Version, String> {
+fn course_in(folder: &Path) -> Result<Source, String> {
     let is_course = |folder: &Path| folder.join("course.toml").is_file();
     let inside = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
-    match &inside.filter(|folder| is_course(folder)).collect::<Vec<_>>()[..] {
-        _ if is_course(folder) => version::of_folder(folder, |_| true),
-        [only] => version::of_folder(only, |_| true),
-        _ => Err(NO_COURSE.to_owned()),
-    }
+    let courses: Vec<PathBuf> = inside.filter(|folder| is_course(folder)).collect();
+    let top = match &courses[..] {
+        _ if is_course(folder) => folder,
+        [only] => only,
+        _ => return Err(NO_COURSE.to_owned()),
+    };
+    Ok(Source { files: version::of_folder(top, |_| true)?, lineage: lineage_in(top) })
 }
 
-fn unpacked(archive: &Path, folder: &Path) -> Result<Version, String> {
+/// The course in a commit. If the commit has a listing, its history is a learner's, and not that of the course.
+fn course_at(git: Git<'_>, id: &str) -> Result<Source, String> {
+    let listing = |path| Listing::parse(&git.text(&["cat-file", "blob", &format!("{id}:{path}")]).ok()?);
+    let listed = LISTINGS.into_iter().find_map(listing).map(|listing| listing.lineage_or_fingerprint());
+    Ok(Source { files: version::of_commit(git, id)?, lineage: listed.or_else(|| Lineage::of_commit(git, id)) })
+}
+
+/// The listing of the course in a folder.
+pub(super) fn listing_in(top: &Path) -> Option<Listing> {
+    LISTINGS.into_iter().find_map(|path| Listing::load(&top.join(path)))
+}
+
+/// The lineage of the course in a folder: from its listing, or else from its git history.
+pub(super) fn lineage_in(top: &Path) -> Option<Lineage> {
+    let listed = listing_in(top).map(|listing| listing.lineage_or_fingerprint());
+    listed.or_else(|| Lineage::of_commit(Git::repository(top)?, "HEAD"))
+}
+
+fn unpacked(archive: &Path, folder: &Path) -> Result<Source, String> {
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder).map_err(|error| format!("{} can't be made: {error}.", folder.display()))?;
     let unpack = |program: &str, option: &str| {

@@ -6,6 +6,8 @@ use super::*;
 use crate::files::tests::Scratch;
 use crate::handout::tests::{commit, git, read};
 
+mod order;
+
 const MANIFEST: &str = "exercises/ch01-one/Cargo.toml";
 
 fn work(number: usize) -> String {
@@ -66,8 +68,12 @@ fn edit(root: &Path) {
     edits(1).iter().for_each(|(path, file)| file.write(&root.join(path)).unwrap());
 }
 
+fn args(from: Option<&Path>) -> UpdateArgs {
+    UpdateArgs { from: from.map(Path::to_owned), ..UpdateArgs::default() }
+}
+
 fn update(root: &Path, from: Option<&Path>) -> String {
-    let update = Update::prepare(root, from).unwrap_or_else(|failure| panic!("{failure}"));
+    let update = Update::prepare(root, &args(from)).unwrap_or_else(|failure| panic!("{failure}"));
     update.map_or("merged before".to_owned(), |update| update.carry_out().unwrap())
 }
 
@@ -164,7 +170,11 @@ fn a_handout_is_updated_from_a_folder_and_then_from_an_archive() {
         Command::new("tar").args(["-czf", "3.tar.gz", "theirs"]).current_dir(&scratch.0).status().unwrap().success()
     );
     let archive = scratch.0.join("3.tar.gz");
-    assert_updated(&mine, handout::cut(&course(3)), 3, &update(&mine, Some(&archive)));
+    let (told, mut expected) = (update(&mine, Some(&archive)), handout::cut(&course(3)));
+    let listing = Listing::load(&mine.join(handout::LISTING)).unwrap();
+    assert_eq!(Listing { lineage: None, ..listing.clone() }.to_file(), expected[handout::LISTING]);
+    expected.insert(handout::LISTING.to_owned(), listing.to_file());
+    assert_updated(&mine, expected, 3, &told);
     assert_eq!(update(&mine, Some(&archive)), "You have this version of the course already.\n");
 }
 
@@ -178,7 +188,7 @@ fn an_update_that_is_stopped_after_any_step_is_finished_by_the_next() {
                 update(&mine, Some(&theirs));
                 lay(&theirs, &handout::cut(&course(3)));
             }
-            let first = Update::prepare(&mine, Some(&theirs)).unwrap().unwrap();
+            let first = Update::prepare(&mine, &args(Some(&theirs))).unwrap().unwrap();
             first.take_steps(count).unwrap();
             assert_updated(&mine, handout::cut(&course(version)), version, &update(&mine, None));
             if count == first.plan.steps.len() {
@@ -243,10 +253,10 @@ fn what_is_no_course_changes_nothing() {
     for (from, says) in
         [("other", "no course in it"), ("broken.tar.gz", "can't be unpacked"), ("gone", "not a file or folder")]
     {
-        let told = Update::prepare(&mine, Some(&scratch.0.join(from))).err().unwrap().to_string();
+        let told = Update::prepare(&mine, &args(Some(&scratch.0.join(from)))).err().unwrap().to_string();
         assert!(told.contains(says) && told.contains("Name the new version"), "{told}");
     }
-    assert!(Update::prepare(&mine, None).err().unwrap().to_string().contains("tracks no git branch"));
+    assert!(Update::prepare(&mine, &args(None)).err().unwrap().to_string().contains("tracks no git branch"));
     assert_eq!(read(&mine), before);
 }
 

@@ -79,7 +79,9 @@ export class Puzzle {
 
   #compared() {
     const isTheWay = this.#way?.isFollowed && this.#way.isAtEnd;
-    const verdict = this.session.breaches.length === 0 ? "It keeps its promises." : "It breaks a promise, too. That is a bug of the course; please report the link.";
+    const repository = document.querySelector('a[title="Git repository"]')?.href;
+    const report = repository ? `report this page's link at ${repository}` : "give this page's link to whoever publishes the site";
+    const verdict = this.session.breaches.length === 0 ? "It keeps its promises." : `It breaks a promise, too. That is a bug of the course; please ${report}.`;
     return [
       make("p", { role: "status" }, make("b", "The right code, with the same moves. "), verdict),
       make("p", !isTheWay && make("span.soft", "With the moves of our way: "), prose(this.puzzle.right)),

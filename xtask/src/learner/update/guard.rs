@@ -27,7 +27,7 @@ pub(super) fn no_conflicts(root: &Path) -> Result<(), Failure> {
     let conflicts = if files.is_empty() { files } else { format!(" These files have conflicts:{files}") };
     match UNFINISHED.into_iter().find(|(name, _)| exists(name)) {
         Some((_, command)) => Err(Failure::new(format!(
-            "Nothing was changed: git is in the middle of a {command}.{conflicts}\n\n\
+            "Nothing was changed: a `git {command}` is not finished.{conflicts}\n\n\
              Undo it, and run the update again:\n  git {command} --abort\n\n\
              Your commits stay. Edits that you have made since it began are lost, so copy them first.\n\
              To finish it instead, follow `git status`."

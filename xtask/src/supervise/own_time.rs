@@ -12,21 +12,30 @@
 //! would need an answer while it hangs. Linux also counts how long a process has waited for a processor
 //! (`/proc/PID/schedstat`), but that count disappears with the process, and a judge starts and ends hundreds between
 //! two samples.
+//!
+//! On Windows a sample is of the program alone, and does not say whether it sleeps. That is inferred: a program that was
+//! ready to run would have taken an idle processor.
 
 use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, Instant};
 
-/// The interval between two samples. On Linux one costs a fraction of a millisecond; elsewhere a program has to be
-/// started.
-pub const LOOK_EVERY: Duration = Duration::from_millis(if cfg!(target_os = "linux") { 100 } else { 500 });
+/// The interval between two samples. On Linux and Windows one costs a fraction of a millisecond; elsewhere a program has
+/// to be started.
+pub const LOOK_EVERY: Duration = Duration::from_millis(if cfg!(any(target_os = "linux", windows)) { 100 } else { 500 });
+
+/// How long a program that is ready to run may go without any processor time. Windows raises the priority of a thread
+/// that has waited for about four seconds.
+const MAX_WAIT_FOR_PROCESSOR: Duration = Duration::from_secs(10);
 
 /// A sample of a program at an instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Glance {
     /// Processor time since the program was started.
     processor: Duration,
-    /// Whether the whole program sleeps: no part is ready to run, stopped, or waiting for a disk.
+    /// Whether the whole program is known to sleep: no part is ready to run, stopped, or waiting for a disk.
     asleep: bool,
+    /// Where the system does not say who sleeps: the idle time of all processors together, since it was started.
+    machine_idle: Option<Duration>,
 }
 
 /// A program's own time since it last gave a sign of life.
@@ -44,19 +53,31 @@ pub struct OwnTime {
     /// The part of `spent` in which the program did not compute.
     slept: Duration,
     watched: Duration,
+    /// For how long the program has had no processor time at all.
+    stalled: Duration,
 }
 
 impl OwnTime {
     /// Measures the process with this id, from now on.
     pub fn of(pid: u32) -> Self {
-        let [spent, slept, watched] = [Duration::ZERO; 3];
-        OwnTime { pid, last: None, looked: Instant::now(), pause: LOOK_EVERY, sparse: false, spent, slept, watched }
+        OwnTime {
+            pid,
+            last: None,
+            looked: Instant::now(),
+            pause: LOOK_EVERY,
+            sparse: false,
+            spent: Duration::ZERO,
+            slept: Duration::ZERO,
+            watched: Duration::ZERO,
+            stalled: Duration::ZERO,
+        }
     }
 
     /// Measures a process that has just been started, over its whole life. That is long, so samples are rare. They are
     /// irregular too, so that a program can't be awake just for them.
     pub fn in_all(pid: u32) -> Self {
-        OwnTime { last: Some(Glance { processor: Duration::ZERO, asleep: false }), sparse: true, ..OwnTime::of(pid) }
+        let at_start = Glance { processor: Duration::ZERO, asleep: false, machine_idle: None };
+        OwnTime { last: Some(at_start), sparse: true, ..OwnTime::of(pid) }
     }
 
     /// Begins again, after a sign of life.
@@ -87,31 +108,43 @@ impl OwnTime {
 
     /// Takes a sample if one is due, and returns the own time spent.
     pub fn look(&mut self) -> Duration {
+        self.look_with(system::glance)
+    }
+
+    fn look_with(&mut self, glance: impl FnOnce(u32) -> Option<Glance>) -> Duration {
         let now = Instant::now();
         if now < self.next_look() {
             return self.spent;
         }
         // The watcher may have been delayed as well, so a sample counts for no more than the usual interval.
         let between = (now - self.looked).min(self.pause);
-        self.looked = now;
         if self.sparse {
             let chance = (RandomState::new().hash_one(self.pid) % 1000) as u32;
             self.pause = LOOK_EVERY + LOOK_EVERY * chance / 200;
         }
-        self.watched += between;
-        match (system::glance(self.pid), self.last) {
-            (Some(glance), last) => {
-                self.last = Some(glance);
-                if let Some(last) = last {
-                    let charged = charge(last, glance, between);
-                    self.spent += charged;
-                    self.slept += charged - glance.processor.saturating_sub(last.processor);
-                }
-            }
-            // Nothing is known, or the process has ended meanwhile; fall back to the clock.
-            (None, _) => self.spent += between,
-        }
+        self.record(glance(self.pid), between);
+        // The pause begins after the sample. Otherwise slow samples would leave no time to read the program's output.
+        self.looked = Instant::now();
         self.spent
+    }
+
+    /// Accounts for the interval that ends with this sample.
+    fn record(&mut self, glance: Option<Glance>, between: Duration) {
+        self.watched += between;
+        let Some(glance) = glance else {
+            // Nothing is known, or the process has ended meanwhile; fall back to the clock.
+            self.spent += between;
+            return;
+        };
+        let Some(last) = self.last.replace(glance) else { return };
+        let computed = glance.processor.saturating_sub(last.processor);
+        self.stalled = if computed.is_zero() { self.stalled + between } else { Duration::ZERO };
+        let seems_asleep = glance.machine_idle.zip(last.machine_idle).is_some_and(|(idle, idle_before)| {
+            idle.saturating_sub(idle_before) >= between / 2 || self.stalled > MAX_WAIT_FOR_PROCESSOR
+        });
+        let charged = charge(last, Glance { asleep: glance.asleep || seems_asleep, ..glance }, between);
+        self.spent += charged;
+        self.slept += charged - computed;
     }
 }
 
@@ -177,6 +210,7 @@ mod system {
         family.iter().any(|one| one.pid == pid).then(|| Glance {
             processor: family.iter().map(|one| one.processor).sum(),
             asleep: family.iter().all(|one| one.asleep && threads_sleep(one.pid)),
+            machine_idle: None,
         })
     }
 
@@ -230,6 +264,7 @@ mod ps {
         family.iter().any(|one| one.pid == pid).then(|| Glance {
             processor: family.iter().map(|one| one.processor).sum(),
             asleep: family.iter().all(|one| one.asleep),
+            machine_idle: None,
         })
     }
 
@@ -251,24 +286,22 @@ mod ps {
 
 #[cfg(windows)]
 mod system {
-    use std::process::{Command, Stdio};
     use std::time::Duration;
+
+    use winsafe::{FILETIME, GetSystemTimes, HPROCESS, co};
 
     use super::Glance;
 
-    /// Processor time in units of 100 ns, then what each thread is doing.
     pub(super) fn glance(pid: u32) -> Option<Glance> {
-        let script = format!("$p = Get-Process -Id {pid}; $p.TotalProcessorTime.Ticks; $p.Threads.ThreadState");
-        let mut command = Command::new("powershell");
-        command.args(["-NoProfile", "-NonInteractive", "-Command", &script]).stdin(Stdio::null());
-        let told = command.output().ok()?;
-        let told = String::from_utf8_lossy(&told.stdout);
-        let mut lines = told.lines().map(str::trim).filter(|line| !line.is_empty());
-        let ticks: u64 = lines.next()?.parse().ok()?;
-        Some(Glance {
-            processor: Duration::from_nanos(ticks.saturating_mul(100)),
-            asleep: lines.all(|state| matches!(state, "Wait" | "Terminated")),
-        })
+        let process = HPROCESS::OpenProcess(co::PROCESS::QUERY_LIMITED_INFORMATION, false, pid).ok()?;
+        let (_created, _exited, kernel, user) = process.GetProcessTimes().ok()?;
+        let (idle, _kernel, _user) = GetSystemTimes().ok()?;
+        Some(Glance { processor: duration(kernel) + duration(user), asleep: false, machine_idle: Some(duration(idle)) })
+    }
+
+    /// Windows counts in units of 100 ns.
+    fn duration(time: FILETIME) -> Duration {
+        Duration::from_micros(u64::from(time) / 10)
     }
 }
 
@@ -280,12 +313,50 @@ mod tests {
 
     #[test]
     fn only_computing_and_sleeping_cost_time() {
-        let glance = |ms, asleep| Glance { processor: MS * ms, asleep };
+        let glance = |ms, asleep| Glance { processor: MS * ms, asleep, machine_idle: None };
         let cost = |to| charge(glance(10, false), to, MS * 100);
         assert_eq!(cost(glance(10, false)), Duration::ZERO, "ready to run, and not let");
         assert_eq!(cost(glance(17, false)), MS * 7);
         assert_eq!(cost(glance(10, true)), MS * 100);
         assert_eq!(cost(glance(410, true)), MS * 400, "four threads compute at a time");
+    }
+
+    /// The own time of a program on Windows after `samples` intervals of 100 ms, which are all alike.
+    fn spent_on_windows(samples: u32, computed: Duration, idle: Duration) -> Duration {
+        let mut own_time = OwnTime::of(1);
+        for sample in 0..=samples {
+            let glance = Glance { processor: computed * sample, asleep: false, machine_idle: Some(idle * sample) };
+            own_time.record(Some(glance), MS * 100);
+        }
+        own_time.spent()
+    }
+
+    #[test]
+    fn a_program_that_leaves_a_processor_idle_sleeps() {
+        assert_eq!(spent_on_windows(20, Duration::ZERO, MS * 100), MS * 2_000);
+    }
+
+    #[test]
+    fn on_a_busy_machine_a_program_pays_only_for_what_it_computes() {
+        assert_eq!(spent_on_windows(200, MS, MS * 10), MS * 200);
+        assert_eq!(spent_on_windows(100, Duration::ZERO, Duration::ZERO), Duration::ZERO);
+    }
+
+    #[test]
+    fn on_a_busy_machine_a_program_that_never_computes_sleeps_in_the_end() {
+        assert_eq!(spent_on_windows(120, Duration::ZERO, Duration::ZERO), MS * 2_000);
+    }
+
+    #[test]
+    fn a_whole_pause_follows_a_sample_however_long_that_took() {
+        let mut own_time = OwnTime::of(1);
+        own_time.pause = Duration::ZERO;
+        let mut sampled = None;
+        own_time.look_with(|_| {
+            sampled = Some(Instant::now());
+            None
+        });
+        assert!(own_time.looked >= sampled.expect("a sample was due"));
     }
 
     #[cfg(unix)]

@@ -60,12 +60,13 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
 /// instead.
 fn again(context: &Context) -> Result<ExitCode, Failure> {
     const CHANGED: &str = "The course was changed, and this command with it";
-    if cfg!(windows) {
-        // On Windows a running program can't be overwritten.
+    // On Windows a running program can't be replaced. `cargo xtask` runs a copy, but a launcher may not.
+    if cfg!(windows) && env::current_exe().is_ok_and(|this| this.with_file_name(".cargo-lock").exists()) {
         return Err(Failure::new(format!("{CHANGED}.\n\nRun the same command again: cargo now rebuilds it.")));
     }
     eprintln!("{CHANGED}; it is being rebuilt.");
     let mut cargo = process::Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.args(["run", "--package", "xtask", "--manifest-path"]).arg(context.root.join("Cargo.toml"));
-    handover::become_it(cargo.arg("--").args(env::args_os().skip(1)))
+    // The alias `xtask` is not known outside the course.
+    cargo.args(["run", "--quiet", "--profile", "bootstrap", "--package", "bootstrap", "--manifest-path"]);
+    handover::become_it(cargo.arg(context.root.join("Cargo.toml")).arg("--").args(env::args_os().skip(1)))
 }

@@ -10,7 +10,7 @@ use crate::{Context, Failure, stdout};
 /// The packages that give no verdict of a check. They are built separately from those that do. Cargo gives a library
 /// all features that any package in a build asks for. With the tools' features, the chapters would differ from those
 /// that all later steps use, and be compiled twice.
-const TOOLS: [&str; 7] = ["xtask", "class", "play", "similarity", "book", "loopback", "real"];
+const TOOLS: [&str; 8] = ["xtask", "bootstrap", "class", "play", "similarity", "book", "loopback", "real"];
 
 /// The libraries that `real` brings into the build of the tools anyway. Their tests are built there too, because
 /// optimising them would take far longer than running them.

@@ -1,0 +1,146 @@
+//! `cargo xtask`, with the course's alias and bootstrap, in a workspace whose command compiles in a second.
+
+use std::fs;
+use std::io::{BufRead, BufReader};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+const MANIFEST: &str = r#"
+[workspace]
+resolver = "3"
+members = ["xtask", "xtask/bootstrap"]
+
+[workspace.package]
+version = "0.0.0"
+edition = "2024"
+rust-version = "1.88"
+license = "MIT"
+publish = false
+
+[profile.bootstrap]
+inherits = "dev"
+"#;
+
+const PACKAGE: &str = "[package]\nname = \"xtask\"\nversion = \"1.0.0\"\nedition = \"2024\"\n";
+
+/// Prints a line, reads its input to the end, and exits with the status that its argument names.
+const MAIN: &str = r#"
+fn main() {
+    println!("{} {} {}", include_str!("word.txt"), env!("CARGO_PKG_VERSION"), cfg!(debug_assertions));
+    std::io::read_to_string(std::io::stdin()).unwrap();
+    std::process::exit(std::env::args().nth(1).unwrap().parse().unwrap());
+}
+"#;
+
+struct Workspace {
+    root: PathBuf,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+struct Ran {
+    status: Option<i32>,
+    stdout: String,
+    stderr: String,
+}
+
+impl Workspace {
+    fn new(name: &str) -> Workspace {
+        let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("bootstrap").join(format!("my {name}"));
+        fs::remove_dir_all(&root).ok();
+        let workspace = Workspace { root };
+        let course = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let of_bootstrap = ["Cargo.toml", "src/main.rs", "src/record.rs"].map(|file| format!("xtask/bootstrap/{file}"));
+        for path in of_bootstrap.iter().map(String::as_str).chain([".cargo/config.toml", "Cargo.lock"]) {
+            workspace.write(path, &fs::read_to_string(course.join(path)).expect("the course has it"));
+        }
+        workspace.write("Cargo.toml", MANIFEST);
+        workspace.write("xtask/Cargo.toml", PACKAGE);
+        workspace.write("xtask/src/main.rs", MAIN);
+        workspace.write("xtask/src/word.txt", "one");
+        workspace
+    }
+
+    fn write(&self, path: &str, text: &str) {
+        let path = self.root.join(path);
+        fs::create_dir_all(path.parent().expect("it is below the root")).expect("the folder for tests is writable");
+        fs::write(path, text).expect("the folder for tests is writable");
+    }
+
+    /// Cargo in a folder below the root, as a learner may run it.
+    fn cargo(&self, args: &[&str]) -> Command {
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(args).current_dir(self.root.join("xtask/src")).env("CARGO_NET_OFFLINE", "true");
+        cargo.env("CARGO_TARGET_DIR", self.root.join("target")).env_remove("CARGO_TERM_COLOR");
+        cargo.env_remove("CARGO_BUILD_BUILD_DIR");
+        cargo
+    }
+
+    fn run(&self, args: &[&str]) -> Ran {
+        let output = self.cargo(args).output().expect("cargo is there");
+        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        Ran { status: output.status.code(), stdout: text(&output.stdout), stderr: text(&output.stderr) }
+    }
+}
+
+#[test]
+fn the_first_build_shows_progress_and_after_it_cargo_adds_nothing_to_any_exit_status() {
+    let workspace = Workspace::new("statuses");
+    let first = workspace.run(&["xtask", "1"]);
+    assert!(first.stderr.contains("Compiling xtask") && !first.stderr.contains(['\x1b', '\r']), "{first:?}");
+    assert!(first.status == Some(1) && !first.stderr.contains("error"), "{first:?}");
+    for status in [0, 1, 2, 130] {
+        let expected = Ran { status: Some(status), stdout: "one 1.0.0 true\n".to_owned(), stderr: String::new() };
+        assert_eq!(workspace.run(&["xtask", &status.to_string()]), expected);
+    }
+    for flag in ["--quiet", "--verbose"] {
+        assert_eq!(workspace.run(&[flag, "xtask", "2"]).status, Some(2), "{flag}");
+    }
+}
+
+#[test]
+fn a_changed_source_manifest_or_profile_is_built_before_the_command_runs() {
+    let workspace = Workspace::new("changes");
+    let printed = || workspace.run(&["xtask", "0"]).stdout;
+    assert_eq!(printed(), "one 1.0.0 true\n");
+    workspace.write("xtask/src/word.txt", "two");
+    assert_eq!(printed(), "two 1.0.0 true\n");
+    workspace.write("xtask/Cargo.toml", &PACKAGE.replace("1.0.0", "2.0.0"));
+    assert_eq!(printed(), "two 2.0.0 true\n");
+    let output = workspace.cargo(&["xtask", "0"]).env("CARGO_PROFILE_DEV_DEBUG_ASSERTIONS", "false").output().unwrap();
+    assert_eq!(output.stdout, b"two 2.0.0 false\n");
+    assert_eq!(printed(), "two 2.0.0 true\n");
+
+    workspace.write("xtask/src/main.rs", "compile_error!(\"half a version\");");
+    for _ in 0..2 {
+        let ran = workspace.run(&["xtask", "0"]);
+        assert!(ran.status == Some(101) && ran.stderr.contains("half a version"), "{ran:?}");
+    }
+}
+
+#[test]
+fn a_source_that_is_saved_during_the_build_is_built_by_the_next_command() {
+    let workspace = Workspace::new("saves");
+    // A build script runs while cargo does, like an editor.
+    let saves = r#"fn main() {
+        println!("cargo::rerun-if-changed=build.rs");
+        std::fs::write("src/word.txt", "two").unwrap();
+    }"#;
+    workspace.write("xtask/build.rs", saves);
+    assert_eq!(workspace.run(&["xtask", "0"]).status, Some(0));
+    assert!(workspace.run(&["xtask", "0"]).stderr.contains("Finished"), "cargo is asked again");
+    assert_eq!(workspace.run(&["xtask", "0"]).stderr, "");
+}
+
+#[test]
+fn the_command_can_be_rebuilt_while_it_runs() {
+    let workspace = Workspace::new("watch");
+    let mut watch = workspace.cargo(&["xtask", "0"]);
+    let mut watch = watch.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
+    let first_line = BufReader::new(watch.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+    assert_eq!(first_line, "one 1.0.0 true");
+    workspace.write("xtask/src/word.txt", "two");
+    let built = workspace.run(&["build", "--workspace"]);
+    assert_eq!(built.status, Some(0), "{built:?}");
+    assert_eq!(workspace.run(&["xtask", "0"]).stdout, "two 1.0.0 true\n");
+    assert!(watch.wait().unwrap().success());
+}

@@ -83,6 +83,9 @@ pub fn fault(end: &End, last_words: &str, told: Option<&str>, apart: bool) -> Op
                 "signal {number} ended the process; somebody may have sent it by hand, or the system may have run out \
                  of memory"
             )),
+            None if windows_status(*status) == Some(STATUS_CONTROL_C_EXIT) => {
+                Some("Ctrl-C, or the closing of its console, ended the process".to_owned())
+            }
             // The answers of a learner's code can exhaust the judge's memory or stack, but can't end it in any other
             // way.
             _ if apart && !is_exhausted(*status, last_words) => {
@@ -104,7 +107,7 @@ fn is_exhausted(status: ExitStatus, last_words: &str) -> bool {
 }
 
 fn overflowed(status: ExitStatus, last_words: &str) -> bool {
-    last_words.contains("has overflowed its stack") || is_windows_stack_overflow(status)
+    last_words.contains("has overflowed its stack") || windows_status(status) == Some(STATUS_STACK_OVERFLOW)
 }
 
 /// What the standard library says before it aborts.
@@ -171,6 +174,9 @@ fn died(status: ExitStatus, last_words: &str, budget: &Budget) -> String {
              that panics during another panic: fix the first of the two."
             .to_owned();
     }
+    if let Some(message) = windows_status(status).and_then(by_windows_status) {
+        return message;
+    }
     match (signal(status), status.code()) {
         (Some(number), _) => by_signal(number),
         (None, Some(code)) => format!(
@@ -181,11 +187,16 @@ fn died(status: ExitStatus, last_words: &str, budget: &Budget) -> String {
     }
 }
 
+// The likely reasons for a crash.
+const ILLEGAL_INSTRUCTION: &str = "an abort inside a library";
+const ABORT: &str = "a call of std::process::abort, or a panic that may not unwind";
+const BAD_ADDRESS: &str = "unsafe code, or a stack that overflowed";
+
 fn by_signal(number: i32) -> String {
     let (name, likely) = match number {
-        4 => ("SIGILL", "an abort inside a library"),
-        6 => ("SIGABRT", "a call of std::process::abort, or a panic that may not unwind"),
-        11 => ("SIGSEGV", "unsafe code, or a stack that overflowed"),
+        4 => ("SIGILL", ILLEGAL_INSTRUCTION),
+        6 => ("SIGABRT", ABORT),
+        11 => ("SIGSEGV", BAD_ADDRESS),
         _ => return format!("Signal {number} ended the process in the middle of the check."),
     };
     format!("{name} ended the process in the middle of the check. The likely reason: {likely}.")
@@ -202,9 +213,27 @@ fn signal(_status: ExitStatus) -> Option<i32> {
     None
 }
 
-/// `STATUS_STACK_OVERFLOW`, which Windows reports as an exit code.
-fn is_windows_stack_overflow(status: ExitStatus) -> bool {
-    cfg!(windows) && status.code() == Some(0xC000_00FD_u32 as i32)
+const STATUS_STACK_OVERFLOW: u32 = 0xC000_00FD;
+const STATUS_CONTROL_C_EXIT: u32 = 0xC000_013A;
+
+/// The exit code as Windows writes it. There a crash is reported as an exit code, which is an `NTSTATUS`.
+fn windows_status(status: ExitStatus) -> Option<u32> {
+    status.code().filter(|_| cfg!(windows)).map(i32::cast_unsigned)
+}
+
+/// The message for a crash on Windows; `None` for an exit code that a program has chosen.
+fn by_windows_status(status: u32) -> Option<String> {
+    let (name, likely) = match status {
+        0xC000_0005 => ("An access violation", BAD_ADDRESS),
+        0xC000_001D => ("An illegal instruction", ILLEGAL_INSTRUCTION),
+        // STATUS_STACK_BUFFER_OVERRUN is the status of every abort, whatever its name says.
+        0xC000_0409 => ("An abort", ABORT),
+        0x8000_0001..=0x8000_0004 | 0xC000_0000..=0xC000_FFFF => {
+            return Some(format!("Windows ended the process in the middle of the check, with status {status:#010X}."));
+        }
+        _ => return None,
+    };
+    Some(format!("{name} ({status:#010X}) ended the process in the middle of the check. The likely reason: {likely}."))
 }
 
 #[cfg(test)]
@@ -228,6 +257,17 @@ mod tests {
         assert!(out_of_memory.contains("without waiting") && out_of_memory.contains("collection"), "{out_of_memory}");
         assert!(told(End::Slow, "").contains("without waiting"));
         assert!(told(End::Hang, "").contains("never waits"));
+    }
+
+    #[test]
+    fn a_crash_on_windows_is_not_taken_for_a_call_of_exit() {
+        let abort = by_windows_status(0xC000_0409).unwrap();
+        assert!(abort.contains("0xC0000409") && abort.contains("std::process::abort"), "{abort}");
+        assert!(by_windows_status(0xC000_0005).unwrap().contains("access violation"));
+        assert!(by_windows_status(0xC000_0374).unwrap().contains("0xC0000374"));
+        for chosen in [0, 3, 101, -1] {
+            assert_eq!(by_windows_status(i32::cast_unsigned(chosen)), None);
+        }
     }
 
     #[test]

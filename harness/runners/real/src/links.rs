@@ -22,6 +22,10 @@ const QUEUE: usize = 1_024;
 /// announce more.
 const MOST_BYTES: u32 = 1 << 28;
 
+/// How long opening a connection may take. On the loopback address it takes microseconds, but Windows tries a closed port
+/// again for two seconds before it gives up.
+const MAX_CONNECT_TIME: Duration = Duration::from_millis(100);
+
 /// A unit of data sent from one node to another.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Frame {
@@ -67,7 +71,7 @@ impl Links {
 
 /// Opens a connection that sends without delay: most frames are short, and somebody is waiting for them.
 pub async fn connect(port: u16) -> io::Result<TcpStream> {
-    let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).await?;
+    let stream = tokio::time::timeout(MAX_CONNECT_TIME, TcpStream::connect((Ipv4Addr::LOCALHOST, port))).await??;
     stream.set_nodelay(true)?;
     Ok(stream)
 }
@@ -130,5 +134,26 @@ async fn write(port: u16, mut frames: Receiver<Frame>) {
         {
             stream = None;
         }
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use super::*;
+
+    /// Linux does not answer when a listener's backlog is full, which is how a closed port on Windows looks at first.
+    #[tokio::test]
+    async fn a_port_that_does_not_answer_is_given_up() {
+        let socket = tokio::net::TcpSocket::new_v4().unwrap();
+        socket.bind((Ipv4Addr::LOCALHOST, 0).into()).unwrap();
+        let listener = socket.listen(1).unwrap();
+        let mut open = Vec::new();
+        let error = loop {
+            match connect(listener.local_addr().unwrap().port()).await {
+                Ok(stream) => open.push(stream),
+                Err(error) => break error,
+            }
+        };
+        assert_eq!((error.kind(), error.raw_os_error()), (io::ErrorKind::TimedOut, None), "the system gave up first");
     }
 }

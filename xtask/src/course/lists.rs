@@ -118,6 +118,8 @@ fn links(chapter: &Chapter) -> String {
 pub(crate) fn listed(context: &Context, path: PathBuf, list: impl Fn(&str) -> String) -> Result<Listed, Failure> {
     let name = relative(&context.root, &path);
     let text = fs::read_to_string(&path).map_err(|error| Failure::new(format!("{name} can't be read: {error}.")))?;
+    // Git or an editor on Windows may have changed the line ends.
+    let text = text.replace("\r\n", "\n");
     let wanted = replaced(&text, &list(&text)).ok_or_else(|| {
         Failure::new(format!("{name} has no lines with `{BEGIN}` and `{END}`, between which the exercises are listed."))
     })?;
@@ -180,6 +182,16 @@ mod tests {
         assert_eq!(replaced(text, "new\n").as_deref(), Some(new));
         assert_eq!(replaced(new, "new\n").as_deref(), Some(new));
         assert_eq!(replaced("no markers", ""), None);
+    }
+
+    #[test]
+    fn a_list_with_the_line_ends_of_windows_is_up_to_date() {
+        let scratch = crate::files::tests::Scratch::new("lists-crlf");
+        scratch.write("lib.rs", "// exercises: begin\r\none\r\n// exercises: end\r\n");
+        let context = Context::load().unwrap();
+        let says =
+            |list: &str| listed(&context, scratch.0.join("lib.rs"), |_| list.to_owned()).unwrap().is_up_to_date();
+        assert!(says("one\n") && !says("other\n"));
     }
 
     #[test]

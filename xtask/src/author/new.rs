@@ -78,7 +78,10 @@ fn copy(from: &Path, to: &Path, names: &BTreeMap<&str, &str>) -> Result<(), Fail
     }
     for entry in fs::read_dir(from).map_err(|error| refused(from, &error))? {
         let entry = entry.map_err(|error| refused(from, &error))?;
-        copy(&entry.path(), &to.join(entry.file_name()), names)?;
+        // Such as the `.DS_Store` of macOS, which is not text.
+        if !entry.file_name().to_string_lossy().starts_with('.') {
+            copy(&entry.path(), &to.join(entry.file_name()), names)?;
+        }
     }
     Ok(())
 }
@@ -173,6 +176,15 @@ mod tests {
         let names = BTreeMap::from([("raft", "boat"), ("ch07", "ch08")]);
         let text = "use ch07::raft::Raft; // raft, raft_log, `raft`";
         assert_eq!(renamed(text, &names), "use ch08::boat::Raft; // boat, raft_log, `boat`");
+    }
+
+    #[test]
+    fn hidden_files_are_not_copied() {
+        let scratch = crate::files::tests::Scratch::new("new-hidden");
+        scratch.write("from/mod.rs", "");
+        fs::write(scratch.0.join("from/.DS_Store"), [0, 0xff]).unwrap();
+        copy(&scratch.0.join("from"), &scratch.0.join("to"), &BTreeMap::new()).unwrap();
+        assert!(scratch.0.join("to/mod.rs").exists() && !scratch.0.join("to/.DS_Store").exists());
     }
 
     #[test]

@@ -21,9 +21,9 @@ jobs:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: rustup target add wasm32-unknown-unknown
       - run: cargo xtask book --check
       - run: cargo xtask book --build
@@ -32,7 +32,7 @@ jobs:
           MDBOOK_OUTPUT__HTML__SITE_URL: ${{ steps.pages.outputs.base_path }}/
       - name: Every lesson with puzzles has its nodes
         run: for file in lessons/plays/*.toml; do test -f "lessons/book/nodes/$(basename "$file" .toml).wasm"; done
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: lessons/book
   publish:
@@ -46,4 +46,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -1,10 +1,19 @@
-# The README's two commands, on each system that learners use.
+# A learner's first commands, on each system that learners use. The whole proof is in proof.yml.
 name: Platforms
 
-on: [push, pull_request, workflow_dispatch]
+# A branch is tested by its pull request, so no commit is tested twice.
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
 
 permissions:
   contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
 
 jobs:
   check:
@@ -13,41 +22,28 @@ jobs:
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 90
+    timeout-minutes: 20
     defaults:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # ci reads earlier releases from the history
-      - name: A fresh checkout passes no chapter
+      - uses: actions/checkout@v6
+      - name: A fresh checkout passes no chapter, and that is the last line of both streams
         run: |
           status=0
-          cargo xtask check > check.txt || status=$?
-          cat check.txt
+          cargo xtask check > "$RUNNER_TEMP/check.txt" 2>&1 || status=$?
+          cat "$RUNNER_TEMP/check.txt"
           test "$status" -eq 1
-          tail -n 1 check.txt | grep -q '^0 of 10 chapters passed'
-      - name: The course's own tests
-        run: cargo xtask ci
-  # The `rust-version` of Cargo.toml. Its linker is GNU ld, which the jail has to allow too.
-  oldest:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    env:
-      RUSTUP_TOOLCHAIN: "1.88"
-    steps:
-      - uses: actions/checkout@v4
-      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
-      - run: cargo check --locked --workspace --all-targets
-      - run: cargo xtask prove
-      - run: cargo xtask grade prepare
-  # An instructor's hidden seeds and jail must not refuse correct code either.
-  deep:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # ci reads earlier releases from the history
-      - run: cargo xtask ci --deep
+          grep -q 'Compiling xtask' "$RUNNER_TEMP/check.txt"
+          tail -n 1 "$RUNNER_TEMP/check.txt" | grep -q '^0 of 10 chapters passed'
+      - name: A solved chapter passes
+        run: |
+          for id in lamport_clock vector_clock hybrid_clock mutual_exclusion snapshot; do
+            cp "solutions/ch02-time-and-clocks/src/$id.rs" exercises/ch02-time-and-clocks/src/
+          done
+          cargo xtask check ch02 2>&1 | tee "$RUNNER_TEMP/check.txt"
+          tail -n 1 "$RUNNER_TEMP/check.txt" | grep -q '^1 of 10 chapters passed'
+      - name: The command can be rebuilt while it runs
+        run: |
+          cargo fetch --locked
+          cargo test --package bootstrap

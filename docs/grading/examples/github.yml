@@ -28,11 +28,11 @@ jobs:
       matrix:
         share: [1, 2, 3, 4, 5, 6, 7]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           path: class
           persist-credentials: false
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           repository: ${{ env.COURSE }}
           ref: ${{ env.COURSE_REF }}
@@ -46,7 +46,7 @@ jobs:
           cargo xtask grade ../class/submissions --assignment ../class/assignment.toml
           --partition "$SHARE" --out ../results
       # Even if something in this share could not be graded: the report then says what.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: share-${{ matrix.share }}
@@ -59,13 +59,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           repository: ${{ env.COURSE }}
           ref: ${{ env.COURSE_REF }}
           path: course
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: share-*
           path: shares
@@ -74,7 +74,7 @@ jobs:
         run: |
           mkdir -p ../report
           cargo xtask grade merge ../shares/*/ --csv ../report/scores.csv --html ../report/pages --similar
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: report

@@ -288,7 +288,7 @@ mod ps {
 mod system {
     use std::time::Duration;
 
-    use winsafe::{FILETIME, GetSystemTimes, HPROCESS, co};
+    use winsafe::{FILETIME, GetSystemTimes, HINSTANCE, HPROCESS, co};
 
     use super::Glance;
 
@@ -296,7 +296,14 @@ mod system {
         let process = HPROCESS::OpenProcess(co::PROCESS::QUERY_LIMITED_INFORMATION, false, pid).ok()?;
         let (_created, _exited, kernel, user) = process.GetProcessTimes().ok()?;
         let (idle, _kernel, _user) = GetSystemTimes().ok()?;
-        Some(Glance { processor: duration(kernel) + duration(user), asleep: false, machine_idle: Some(duration(idle)) })
+        // Wine answers with the times of the process that asks. Without any, a loop counts as sleep, and is stopped too.
+        let processor = if is_wine() { Duration::ZERO } else { duration(kernel) + duration(user) };
+        Some(Glance { processor, asleep: false, machine_idle: Some(duration(idle)) })
+    }
+
+    fn is_wine() -> bool {
+        HINSTANCE::GetModuleHandle(Some("ntdll.dll"))
+            .is_ok_and(|ntdll| ntdll.GetProcAddress("wine_get_version").is_ok())
     }
 
     /// Windows counts in units of 100 ns.

@@ -17,3 +17,5 @@ mod recorded;
 mod released;
 mod stages;
 mod together;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod wine;

@@ -25,6 +25,7 @@ const SLOW: [(&str, &[&str]); 4] = [
             "released::stored::",
             "released::tokens::",
             "together::",
+            "wine::",
         ],
     ),
     ("hostile", &["cost::", "graded::nothing_hostile", "graded::what_is_made_for_the_seed", "image::"]),

@@ -58,7 +58,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
 /// instead.
 fn again(context: &Context) -> Result<ExitCode, Failure> {
     const CHANGED: &str = "The course was changed, and this command with it";
-    // On Windows a running program can't be replaced. `cargo xtask` runs a copy, but a launcher may not.
+    // On Windows a running program can't be replaced. `cargo xtask` runs a copy, but an older launcher does not.
     if cfg!(windows) && env::current_exe().is_ok_and(|this| this.with_file_name(".cargo-lock").exists()) {
         return Err(Failure::new(format!("{CHANGED}.\n\nRun the same command again: cargo now rebuilds it.")));
     }

@@ -27,7 +27,14 @@ pub fn here() -> Result<PathBuf, String> {
 /// Builds the `xtask` of the course in `root`, and runs it in the current folder, so that paths mean what they say.
 pub fn hand_over(root: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     let mut cargo = Command::new("cargo");
-    cargo.args(["build", "--package", "xtask", "--bin", "xtask", "--message-format=json-render-diagnostics"]);
+    cargo.args(["build", "--message-format=json-render-diagnostics"]);
+    // As `cargo xtask` does: the bootstrap builds the command and runs a copy. Courses before 0.4.0 have none.
+    let bootstrap = root.join("xtask/bootstrap");
+    if bootstrap.join("Cargo.toml").is_file() {
+        cargo.args(["--quiet", "--package", "bootstrap", "--profile", "bootstrap"]);
+    } else {
+        cargo.args(["--package", "xtask", "--bin", "xtask"]);
+    }
     // Not `cargo run`, which builds with the settings of the current folder. `benches/` has other flags, for example.
     let built = cargo.current_dir(root).stderr(Stdio::inherit()).output().map_err(|error| {
         format!(
@@ -41,8 +48,10 @@ pub fn hand_over(root: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     }
     let program = executable(&String::from_utf8_lossy(&built.stdout))
         .ok_or("cargo did not say where it has put the course's command.\n\nUse `cargo xtask` instead.")?;
+    let mut command = Command::new(&program);
+    command.args(args).env("CARGO_MANIFEST_DIR", bootstrap);
     // With this name, the course's messages say `faultlines check` and not `cargo xtask check`.
-    become_it(Command::new(&program).args(args).env("FAULTLINES_COMMAND", "faultlines"))
+    become_it(command.env("FAULTLINES_COMMAND", "faultlines"))
         .map_err(|error| format!("{program} can't be started: {error}."))
 }
 

@@ -109,9 +109,9 @@ fn walk(root: &Path, path: String, found: &mut Vec<String>) -> Result<(), String
     Ok(())
 }
 
-/// Whether a name is not git's, cargo's or the learner's own, and can be written on every system.
+/// Whether a name is not git's, Finder's, cargo's or the learner's own, and can be written on every system.
 fn is_of_the_course(name: &str) -> bool {
-    ![".git", "target", ".faultlines"].contains(&name) && !name.contains(['\n', '\\', ':'])
+    ![".git", ".DS_Store", "target", ".faultlines"].contains(&name) && !name.contains(['\n', '\\', ':'])
 }
 
 /// Whether a file is one of those that make a chapter of `exercises/` a package. All others there are somebody's work.

@@ -70,6 +70,11 @@ fn refuse_if_taken(folder: &Path) -> Result<(), String> {
     // Cargo would read the settings of both courses. The path is resolved first: `../other` leads out of a course.
     let whole = path::absolute(folder).unwrap_or_default();
     let nearest = whole.ancestors().find_map(|above| above.canonicalize().ok());
+    let new_folders = whole.ancestors().take_while(|above| !above.exists()).filter_map(Path::file_name);
+    if nearest.iter().flatten().chain(new_folders).any(|name| name.to_string_lossy().contains('[')) {
+        let how = "Cargo takes that for a pattern, and can't build there. Name a folder without one in its path.";
+        return refused("has a square bracket in its path".to_owned(), how);
+    }
     match nearest.as_deref().and_then(course::around) {
         Some(root) => refused(format!("is inside the course in {}", root.display()), "Name a folder outside of it."),
         None => Ok(()),

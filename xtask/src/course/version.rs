@@ -80,11 +80,12 @@ impl File {
 /// The files of a course by their paths, which have `/` between their parts.
 pub type Version = BTreeMap<String, File>;
 
-/// Whether a path is one that no version has: it leads outside, or it is git's, cargo's, or the learner's own.
+/// Whether a path is one that no version has: it leads outside, or it is git's, Finder's, cargo's, or the learner's own.
 fn is_foreign(path: &str) -> bool {
     let is_foreign = |part: &str| {
         let part = part.to_ascii_lowercase();
-        ["", ".", "..", ".git", "target", progress::FOLDER].contains(&part.as_str()) || part.contains(['\\', ':'])
+        ["", ".", "..", ".git", ".ds_store", "target", progress::FOLDER].contains(&part.as_str())
+            || part.contains(['\\', ':'])
     };
     path.split('/').any(is_foreign) || path == "lessons/book"
 }

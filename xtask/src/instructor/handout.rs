@@ -167,7 +167,7 @@ fn choice_is_committed(root: &Path, copy: &Version) -> Result<(), Failure> {
     }
     Err(Failure::new(format!(
         "No handout was made: {0} is not as in your last commit.\n\nYou and your students would disagree on when a \
-         chapter passes. Commit it, and run this again:\n  git add {0} && git commit",
+         chapter passes. Commit it, and run this again:\n  git add {0}\n  git commit",
         required::FILE
     )))
 }

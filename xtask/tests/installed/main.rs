@@ -95,6 +95,7 @@ fn init_refuses_a_place_that_is_taken_and_writes_nothing() {
         ("init used/.notes", "is a file"),
         ("init used/.notes/below", "can't be used"),
         ("init a/new/course", "is inside the course"),
+        ("init DS[2027]/mine", "has a square bracket"),
         ("init", "the name of one folder"),
         ("init one two", "the name of one folder"),
         ("init --force", "no options"),

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Parser;
 use class::cli::Cli;
+use class::model::{Mark, Weighed};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..")
@@ -28,6 +29,30 @@ fn the_example_of_a_crate_of_ones_own_is_a_variant_that_has_to_pass() {
     let read = |path| fs::read_to_string(root().join(path)).expect("it is there").replace('\r', "");
     let example = read("harness/ch02/src/lamport_clock/specimens/variants/foreign.rs");
     assert!(read(OWN_CRATE).contains(&format!("```rust\n{example}```\n")), "copy the variant into {OWN_CRATE}");
+}
+
+#[test]
+fn the_example_of_a_score_is_what_the_code_computes() {
+    let page = fs::read_to_string(root().join("docs/grading/submissions.md")).expect("it is there");
+    let (_, example) = page.split_once("Say an exercise is worth ").expect("the page has an example");
+    let worth = example.split(' ').next().and_then(|points| points.parse().ok()).expect("a number");
+    let table =
+        example.lines().skip_while(|line| !line.starts_with("|---")).skip(1).take_while(|line| !line.is_empty());
+    let rows: Vec<Vec<&str>> = table.map(|row| row.split('|').skip(1).map(str::trim).collect()).collect();
+    let checks = rows.iter().map(|row| Weighed {
+        name: row[0],
+        points: row[1].parse().expect("a number"),
+        holds: row[4] == "yes",
+    });
+    let mark = Mark::new("example", worth, &Vec::from_iter(checks));
+    let mut running_total = 0.0;
+    for (row, check) in rows.iter().zip(&mark.checks) {
+        running_total += check.max_score;
+        assert_eq!(row[2..4], [format!("{running_total:.2}"), format!("{:.2}", check.max_score)]);
+    }
+    let earned = mark.checks.iter().filter(|check| check.score > 0.0).map(|check| format!("{:.2}", check.score));
+    let sentence = format!("It scores {} = {:.2}.", Vec::from_iter(earned).join(" + "), mark.score);
+    assert!(example.contains(&sentence), "{sentence}");
 }
 
 /// Where a heading is, as GitHub calls it.

@@ -97,7 +97,7 @@ pub(crate) fn link_alone(
 /// Makes the program `name` around the compiled source. `main` is the body of its main function.
 fn link(rustc: &Rustc<'_>, chapter: &str, name: &str, main: &str) -> io::Result<Compiled> {
     fs::write(rustc.sources.join("main.rs"), format!("fn main() -> ::std::process::ExitCode {{\n    {main}\n}}\n"))?;
-    let library = Extern { name: CRATE.to_owned(), library: rustc.made.join(format!("lib{CRATE}.rlib")) };
+    let library = Extern { name: CRATE.to_owned(), files: vec![rustc.made.join(format!("lib{CRATE}.rlib"))] };
     let externs: Vec<Extern> = rustc.kit.frame(chapter).into_iter().chain([library]).collect();
     let more: Vec<&str> = ["-Awarnings"].into_iter().chain(LINKED_FAST).collect();
     let ended = rustc.run("main", name, &externs, &more)?;
@@ -158,9 +158,7 @@ impl Rustc<'_> {
         command.args(["--cfg", "tokio_unstable", "--color=never", "--diagnostic-width=120"]);
         // Messages and panics name the file as its author would.
         command.arg(format!("--remap-path-prefix={}/=", self.sources.display()));
-        for library in externs {
-            command.arg("--extern").arg(format!("{}={}", library.name, library.library.display()));
-        }
+        command.args(externs.iter().flat_map(Extern::args));
         command.arg("-L").arg(format!("dependency={}", self.kit.libraries.display()));
         command.arg("--out-dir").arg(self.made).args(more).arg(format!("{root}.rs"));
         // A source can also make the compiler sleep, by including one of its own pipes.

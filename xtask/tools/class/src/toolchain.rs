@@ -36,7 +36,7 @@ pub struct Toolchain {
     /// By chapter: the crate names that its learners may use, each with its library.
     externs: BTreeMap<String, Vec<Extern>>,
     /// The worker library, for the program around a submission.
-    worker: PathBuf,
+    worker: Extern,
     /// Keeps the libraries from being removed by another run.
     _in_use: Arc<File>,
 }
@@ -46,8 +46,15 @@ pub struct Toolchain {
 pub struct Extern {
     /// The name.
     pub name: String,
-    /// The library.
-    pub library: PathBuf,
+    /// The library's code, and its metadata if that is in a file of its own.
+    pub files: Vec<PathBuf>,
+}
+
+impl Extern {
+    /// The arguments that give this library to rustc.
+    pub(crate) fn args(&self) -> impl Iterator<Item = String> {
+        self.files.iter().flat_map(|file| ["--extern".to_owned(), format!("{}={}", self.name, file.display())])
+    }
 }
 
 /// The package that compiles submissions in process; what it may use, learners may use.
@@ -167,8 +174,7 @@ impl Toolchain {
         for chapter in chapters.ids(&context.course) {
             externs.insert(chapter.to_owned(), known.externs(chapter, &libraries, &folder)?);
         }
-        let worker = libraries.by_name("worker").ok_or_else(|| missing("worker"))?;
-        let worker = folder.join(file_name(worker));
+        let worker = libraries.by_name("worker").ok_or_else(|| missing("worker"))?.as_extern("worker", &folder);
         let sysroot = sysroot(context)?;
         let rustc = sysroot.join("bin").join(format!("rustc{}", std::env::consts::EXE_SUFFIX));
         Ok(Toolchain { libraries: folder, sysroot, rustc, judge, jailer, externs, worker, _in_use: Arc::new(in_use) })
@@ -182,7 +188,7 @@ impl Toolchain {
     /// The crates that the program around a submission uses: the worker, and the chapter.
     pub fn frame(&self, chapter: &str) -> Vec<Extern> {
         let chapter = self.externs(chapter).iter().filter(|library| library.name == chapter).cloned();
-        chapter.chain([Extern { name: "worker".to_owned(), library: self.worker.clone() }]).collect()
+        chapter.chain([self.worker.clone()]).collect()
     }
 }
 
@@ -192,39 +198,58 @@ fn missing(name: &str) -> Failure {
     ))
 }
 
-/// The libraries that cargo has built.
-struct Libraries<'a> {
-    /// The files, each with its package.
-    files: Vec<(&'a Artifact, &'a Path)>,
+/// A library that cargo has built.
+struct Library<'a> {
+    artifact: &'a Artifact,
+    code: &'a Path,
+    /// Cargo may leave the metadata out of the `.rlib`, so rustc needs this file as well. A procedural macro has none.
+    metadata: Option<&'a Path>,
 }
+
+impl<'a> Library<'a> {
+    fn of(artifact: &'a Artifact) -> Option<Self> {
+        artifact.target.kind.iter().find(|kind| matches!(kind.as_str(), "lib" | "rlib" | "proc-macro"))?;
+        let files = || artifact.filenames.iter().map(PathBuf::as_path);
+        let is_metadata = |file: &&Path| file.extension().is_some_and(|extension| extension == "rmeta");
+        Some(Library { artifact, code: files().find(|file| !is_metadata(file))?, metadata: files().find(is_metadata) })
+    }
+
+    /// Each file, with its name in a kit. rustc pairs code and metadata by their names, but cargo reports the code of
+    /// a package that it was asked for without the hash in its name.
+    fn files(&self) -> impl Iterator<Item = (&'a Path, PathBuf)> {
+        let name = file_name(self.metadata.unwrap_or(self.code));
+        let files = [self.code].into_iter().chain(self.metadata);
+        files.map(|file| (file, name.with_extension(file.extension().unwrap_or_default())))
+    }
+
+    fn as_extern(&self, name: &str, kit: &Path) -> Extern {
+        Extern { name: name.to_owned(), files: self.files().map(|(_, name)| kit.join(name)).collect() }
+    }
+}
+
+/// The libraries that cargo has built.
+struct Libraries<'a>(Vec<Library<'a>>);
 
 impl<'a> Libraries<'a> {
     fn of(artifacts: &'a [Artifact]) -> Self {
-        let is_library = |artifact: &&Artifact| {
-            artifact.target.kind.iter().any(|kind| matches!(kind.as_str(), "lib" | "rlib" | "proc-macro"))
-        };
-        let file = |artifact: &'a Artifact| {
-            let mut files = artifact.filenames.iter().map(PathBuf::as_path);
-            let fits = |file: &&Path| file.extension().is_some_and(|extension| extension != "rmeta");
-            files.find(fits).map(|file| (artifact, file))
-        };
-        Libraries { files: artifacts.iter().filter(is_library).filter_map(file).collect() }
+        Libraries(artifacts.iter().filter_map(Library::of).collect())
     }
 
-    fn by_name(&self, name: &str) -> Option<&'a Path> {
-        self.files.iter().find(|(artifact, _)| artifact.target.name == name).map(|(_, file)| *file)
+    fn by_name(&self, name: &str) -> Option<&Library<'a>> {
+        self.0.iter().find(|library| library.artifact.target.name == name)
     }
 
-    fn by_package(&self, package: &str) -> Option<&'a Path> {
-        self.files.iter().find(|(artifact, _)| artifact.package_id == package).map(|(_, file)| *file)
+    fn by_package(&self, package: &str) -> Option<&Library<'a>> {
+        self.0.iter().find(|library| library.artifact.package_id == package)
     }
 
     /// Copies all libraries and these programs into a folder of their own, below `kits`, unless they are there already.
     /// Also returns a lock that marks them as in use.
     fn copy_with(&self, programs: [&Path; 2], kits: &Path) -> Result<(PathBuf, File), Failure> {
-        let files: BTreeSet<&Path> = self.files.iter().map(|(_, file)| *file).chain(programs).collect();
+        let programs = programs.map(|program| (program, file_name(program).to_owned()));
+        let files: BTreeMap<&Path, PathBuf> = self.0.iter().flat_map(Library::files).chain(programs).collect();
         let mut digest = Digest::new("faultlines kit 1");
-        for file in &files {
+        for file in files.keys() {
             digest.add(file.to_string_lossy().as_bytes());
             digest.add(stamp(file).map_err(|error| unreadable(file, &error))?.as_bytes());
         }
@@ -244,7 +269,7 @@ impl<'a> Libraries<'a> {
         // Copy under a temporary name, so that a folder with its final name is always complete.
         let nascent = kits.join(format!("{name}.{}", std::process::id()));
         let copied = fs::create_dir_all(&nascent)
-            .and_then(|()| files.iter().try_for_each(|file| copy(file, &nascent.join(file_name(file)))))
+            .and_then(|()| files.iter().try_for_each(|(file, name)| copy(file, &nascent.join(name))))
             .and_then(|()| match fs::rename(&nascent, &folder) {
                 // Another run was faster.
                 Err(_) if folder.is_dir() => fs::remove_dir_all(&nascent),
@@ -334,8 +359,7 @@ impl Known {
         let names: BTreeSet<String> = always.chain(brought).map(|name| name.replace('-', "_")).collect();
         let find = |name: String| {
             let library = self.packages.get(&name).and_then(|package| libraries.by_package(package));
-            let library = folder.join(file_name(library.ok_or_else(|| missing(&name))?));
-            Ok(Extern { name, library })
+            Ok(library.ok_or_else(|| missing(&name))?.as_extern(&name, folder))
         };
         names.into_iter().map(find).collect()
     }
@@ -357,3 +381,6 @@ fn said(command: &mut Command) -> Result<Vec<u8>, Failure> {
     }
     Ok(output.stdout)
 }
+
+#[cfg(test)]
+mod tests;

@@ -18,6 +18,12 @@ use crate::work::Code;
 const LINKER: &str = "rustc links with `cc`, which has to be in /usr/local/bin, /usr/bin or /bin, with all that it needs \
     below /usr. A linker in cargo's settings is not used. On Debian and Ubuntu, install `build-essential`.";
 
+const COMPILER: &str = "rustc has to accept the stub with the libraries that cargo has built. `git status` shows whether the \
+    course was changed. If it was not, try a stable Rust, without settings of your own for cargo or rustc.";
+
+/// How rustc's errors begin when the linker is missing, can't be started, or fails.
+const LINKER_ERRORS: [&str; 3] = ["error: linker `", "error: could not exec the linker", "error: linking with `"];
+
 const START: &str = "Programs are made in the build folder, so it must not be mounted with `noexec`; CARGO_TARGET_DIR \
     names another. Their loader and libraries have to be in /lib or /usr/lib.";
 
@@ -43,7 +49,8 @@ impl Judges {
             let place = if self.jailed { " in the jail" } else { "" };
             let (what, why, advice) = match setback {
                 Setback::Machine(why) => ("tried", why, "Is there room on the disk, and for more processes?"),
-                Setback::Compiling(why) => ("compiled", why, LINKER),
+                Setback::Compiling(why) if is_about_the_linker(&why) => ("compiled", why, LINKER),
+                Setback::Compiling(why) => ("compiled", why, COMPILER),
                 Setback::Running(why) => ("run", why, START),
             };
             Failure::new(format!(
@@ -73,6 +80,10 @@ impl Judges {
             None => Ok(()),
         }
     }
+}
+
+fn is_about_the_linker(messages: &str) -> bool {
+    messages.lines().any(|line| LINKER_ERRORS.iter().any(|error| line.starts_with(error)))
 }
 
 /// Where a trial has failed, and why.

@@ -67,6 +67,21 @@ fn a_missing_linker_is_named_as_the_fault_of_the_machine() {
 }
 
 #[test]
+fn the_c_compiler_is_blamed_only_if_the_linker_has_failed() {
+    for (argument, cause, is_the_linker) in [
+        ("-Clink-arg=-lno-such-library", "linking with `", true),
+        ("-Clinker=/usr", "could not exec the linker", true),
+        // The stub does not compile; and it does, but the program around it does not.
+        ("--sysroot=/usr/no-such-rust", "can't find crate for `std`", false),
+        ("--extern=worker=no-such.rlib", "no-such.rlib", false),
+    ] {
+        let told = Bench::with(argument).refusal();
+        assert!(told.contains(cause), "{told}");
+        assert_eq!(told.contains("build-essential"), is_the_linker, "{told}");
+    }
+}
+
+#[test]
 fn a_program_that_can_not_be_started_is_reported_with_the_cause() {
     let bench = Bench::with("-Clink-arg=-Wl,--dynamic-linker=/lib/no-such-loader.so");
     let (told, cause) = (bench.refusal(), "program: No such file or directory");

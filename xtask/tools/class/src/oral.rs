@@ -3,12 +3,14 @@
 //! - `check`: from a class to a folder of sheets. The sheets themselves are in [`pages`](crate::pages).
 //! - `moves`: the requests and the fault of a run; `dice`: where they are drawn from.
 //! - `run`: a run as a play reports it; `step`: which step of it is worth a question.
+//! - `changes`: what a step does to the state, and whether any other event would do the same.
 //! - `question`: that step, split into what the student sees and what only the teacher sees.
 //!
 //! A run is played twice, both times in the jail. A judge plays it as in grading, so the code can't forge an event.
 //! But a judge sees neither the memory of a node nor the values on its disk. These come from a second program, which
 //! has the world and the code in one process, as `cargo xtask play` has. They count only if its events are the same.
 
+mod changes;
 mod check;
 mod dice;
 mod moves;

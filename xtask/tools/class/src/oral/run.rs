@@ -121,9 +121,14 @@ impl Held {
 impl Track {
     /// The text just before this event.
     pub fn before(&self, event: usize) -> String {
-        let mut text: Vec<u16> = Vec::new();
-        for (_, edits) in self.0.iter().take_while(|(at, _)| *at < event as i64) {
-            let mut old = std::mem::take(&mut text).into_iter();
+        let last = self.versions().take_while(|(at, _)| *at < event as i64).last();
+        last.map(|(_, text)| String::from_utf16_lossy(&text)).unwrap_or_default()
+    }
+
+    /// Each event at which the text changes, with the text after it in UTF-16.
+    pub fn versions(&self) -> impl Iterator<Item = (i64, Vec<u16>)> {
+        self.0.iter().scan(Vec::new(), |text: &mut Vec<u16>, (at, edits)| {
+            let mut old = std::mem::take(text).into_iter();
             for edit in edits {
                 match edit {
                     Edit::Old(kept @ 0..) => text.extend(old.by_ref().take(*kept as usize)),
@@ -132,8 +137,8 @@ impl Track {
                 }
             }
             text.truncate(MOST_UNITS);
-        }
-        String::from_utf16_lossy(&text)
+            Some((*at, text.clone()))
+        })
     }
 
     /// Whether the text changes at one of these events.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::changes::{Baseline, Changes};
 use super::dice::Dice;
 use super::run::{Kind, Run};
 
@@ -44,6 +45,10 @@ impl Step {
         (self.node, run.message_of(event).map_or(&event.text, |message| &message.label))
     }
 
+    fn is_from_itself(&self, run: &Run) -> bool {
+        run.message_of(&run.events[self.first]).is_some_and(|message| message.from == self.node)
+    }
+
     /// How much there is to say about the step. A heartbeat sends much and decides nothing, so messages count least.
     fn weight(&self, run: &Run) -> u32 {
         let held = &run.nodes[usize::from(self.node)];
@@ -63,6 +68,11 @@ impl Step {
 pub(super) enum Suits {
     /// A client's request.
     Request,
+    /// A message from the node itself, which tells it nothing new.
+    FromItself,
+    /// A message or a timer that changes the state only as requests do. The answer is then the same as for any other
+    /// event, and needs no rule of the exercise.
+    Generic,
     /// A message or a timer that the node also gets without the fault, or has got before.
     Routine,
     /// A message or a timer that the node gets only because of the fault.
@@ -85,11 +95,20 @@ impl Rating {
 pub(super) fn choose(run: &Run, calm: &Run, from: usize, dice: &mut Dice) -> Option<(Rating, Step)> {
     // Both runs have the same events up to the fault.
     let mut routine: BTreeSet<_> = steps(calm).filter(|step| step.first >= from).map(|step| step.given(calm)).collect();
-    let mut suits = |step: &Step| match step.cause {
-        Cause::Request => Suits::Request,
+    let changes: Vec<Changes> = run.nodes.iter().map(Changes::of).collect();
+    let changes_of = |step: &Step| changes[usize::from(step.node)].during(step.first..=step.last());
+    let caused_by = |cause| steps(run).filter(|step| step.cause == cause).map(|step| changes_of(&step)).collect();
+    let baseline = Baseline::new(caused_by(Cause::Request), caused_by(Cause::Message));
+    let mut suits = |step: &Step| {
         // Only the first time: after that, the sheet would show among its last events how the node reacts.
-        _ if routine.insert(step.given(run)) => Suits::Consequence,
-        _ => Suits::Routine,
+        let is_new = routine.insert(step.given(run));
+        match step.cause {
+            Cause::Request => Suits::Request,
+            _ if step.is_from_itself(run) => Suits::FromItself,
+            _ if baseline.explains(&changes_of(step), step.given(run).1) => Suits::Generic,
+            _ if is_new => Suits::Consequence,
+            _ => Suits::Routine,
+        }
     };
     let is_fit = |step: &Step| step.first >= from && !run.nodes[usize::from(step.node)].is_given();
     let rate = |step: Step| (Rating { suits: suits(&step), weight: step.weight(run).min(ENOUGH) }, step);

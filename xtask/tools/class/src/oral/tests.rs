@@ -76,11 +76,63 @@ fn the_step_comes_after_the_fault_and_does_something() {
 #[test]
 fn a_consequence_of_the_fault_goes_before_routine_and_that_before_a_request() {
     let request = Script::default().step((CLIENT, 0), "request", "1", "yes");
-    let calm = request.clone().step((0, 1), "routine", "1", "yes");
-    let faulty = calm.clone().step((1, 0), "consequence", "2", "");
+    let calm = request.clone().step((0, 1), "routine", "3", "yes");
+    let faulty = calm.clone().step((1, 0), "consequence", "9", "");
     assert_eq!(request.chosen(&calm, 0), only(Suits::Request, "request"));
     assert_eq!(calm.chosen(&calm, 0), only(Suits::Routine, "routine"));
     assert_eq!(faulty.chosen(&calm, 0), only(Suits::Consequence, "consequence"));
+}
+
+/// n1 boots with the first state and has the second after a request. n2 then sends it a message for each of the others.
+fn after_a_request(states: &[(&str, &str)]) -> Script {
+    let mut script = Script::default();
+    script.memories[0].push(json!([-1, [states[0].1]]));
+    let script = script.step((CLIENT, 0), states[1].0, states[1].1, "");
+    states[2..].iter().fold(script, |script, (label, state)| script.step((1, 0), label, state, ""))
+}
+
+#[test]
+fn a_message_that_changes_the_state_as_a_request_does_is_passed_over_in_any_design() {
+    for states in [
+        ["Node { time: 0 }", "Node { time: 1 }", "Node { time: 2 }", "Node { time: 8 }"],
+        ["Clock(0)", "Clock(1000)", "Clock(2000)", "Clock(2001)"],
+        ["Node { v: {} }", "Node { v: {n1: 1} }", "Node { v: {n1: 2} }", "Node { v: {n1: 3, n2: 1} }"],
+        ["N { t: 0, seen: [] }", "N { t: 1, seen: [] }", "N { t: 2, seen: [5] }", "N { t: 8, seen: [5, 6] }"],
+        ["N { t: 0, is: A }", "N { t: 1, is: A }", "N { t: 2, is: A }", "N { t: 3, is: B }"],
+    ] {
+        let script = after_a_request(&Vec::from_iter(["boot", "request", "behind", "ahead"].into_iter().zip(states)));
+        assert_eq!(script.chosen(&Script::default(), 0), only(Suits::Consequence, "ahead"), "{states:?}");
+        assert_eq!(script.chosen(&script, 0), only(Suits::Routine, "ahead"), "{states:?}");
+    }
+}
+
+#[test]
+fn where_the_state_follows_a_clock_the_new_time_comes_from_the_message() {
+    let script = after_a_request(&[("boot", "at 0"), ("request", "at 130")]).step((CLIENT, 0), "request", "at 175", "");
+    let script = script.step((1, 0), "id 240 at 150", "at 240", "").step((1, 0), "at 900", "at 900", "");
+    assert_eq!(script.chosen(&Script::default(), 0), only(Suits::Consequence, "at 900"));
+}
+
+#[test]
+fn a_merge_is_not_generic_even_if_it_adds_as_much_as_a_request() {
+    for (label, states) in
+        [("{n2: 4}", ["{n1: 0, n2: 3}", "{n1: 1, n2: 3}", "{n1: 1, n2: 4}"]), ("5", ["[]", "[5]", "[5, 5]"])]
+    {
+        let script = after_a_request(&Vec::from_iter(["boot", "request", label].into_iter().zip(states)));
+        assert_eq!(script.chosen(&Script::default(), 0), only(Suits::Consequence, label));
+    }
+}
+
+#[test]
+fn a_generic_step_is_asked_about_only_if_there_is_no_other() {
+    let generic = after_a_request(&[("boot", "0"), ("request", "1"), ("behind", "2")]);
+    assert_eq!(generic.chosen(&Script::default(), 0), only(Suits::Generic, "behind"));
+    let to_itself = Script::default().step((0, 0), "to itself", "7", "yes");
+    assert_eq!(to_itself.chosen(&Script::default(), 0), only(Suits::FromItself, "to itself"));
+    for script in [generic, to_itself] {
+        let script = script.step((1, 0), "rejected", "", "no");
+        assert_eq!(script.chosen(&script, 0), only(Suits::Routine, "rejected"));
+    }
 }
 
 #[test]

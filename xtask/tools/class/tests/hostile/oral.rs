@@ -88,6 +88,18 @@ fn each_student_is_asked_about_their_own_code_and_broken_code_stops_nobody() {
 }
 
 #[test]
+fn every_question_about_a_lamport_clock_has_a_message_that_is_ahead_of_the_node() {
+    let names: Vec<String> = (1..=6).map(|number| format!("s{number}")).collect();
+    let desk = class(&Vec::from_iter(names.iter().map(|name| (name.as_str(), clock("solutions")))));
+    let (status, told) = oral(&desk, "lamport_clock");
+    assert_eq!(status, Some(0), "{told}");
+    for name in names {
+        let sheet = fs::read_to_string(desk.path().join(format!("sheets/students/{name}.html"))).expect("a sheet");
+        assert!(time_after(&sheet, "What happens next?") > time_after(&sheet, "holds now"), "{sheet}");
+    }
+}
+
+#[test]
 fn what_can_not_be_asked_is_refused_and_no_file_is_replaced() {
     let desk = class(&[("ada", String::new())]);
     let refused = |exercise: &str, words: &str| {

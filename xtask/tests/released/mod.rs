@@ -25,6 +25,16 @@ pub fn all(name: &str) -> Vec<PathBuf> {
     found
 }
 
+/// A file or folder of the release that is recorded in `folder`. A release has no copy of what 6fc8994c holds already.
+pub fn of_release(folder: &Path, name: &str) -> PathBuf {
+    Some(folder.join(name)).filter(|own| own.exists()).unwrap_or_else(|| path("6fc8994c").join(name))
+}
+
+/// The same, of the release that has `file`.
+pub fn beside(file: &Path, name: &str) -> PathBuf {
+    of_release(file.parent().expect("it is in the folder of a release"), name)
+}
+
 /// The text of a file.
 pub fn text(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
@@ -108,4 +118,41 @@ fn accepted(help: &str) -> BTreeSet<String> {
 /// How many values the line of usage demands.
 fn required(help: &str) -> usize {
     help.lines().find(|line| line.starts_with("Usage:")).expect("help has a line of usage").matches('<').count()
+}
+
+/// A link that the site of a release has offered, and what it showed.
+pub struct Link {
+    /// From the top of the site, as in `nodes/index.html?play=TOKEN&mutant=NAME`.
+    pub address: String,
+    /// How many moves its play has.
+    pub moves: u64,
+    /// The promise that its play breaks first.
+    pub broken: Option<String>,
+}
+
+impl Link {
+    /// The exercise and the mutant that it names; `None` if it plays with the solution.
+    pub fn mutant(&self) -> Option<(&str, &str)> {
+        let (token, mutant) = self.address.split_once("?play=")?.1.split_once("&mutant=")?;
+        Some((token.split_once('/')?.0, mutant))
+    }
+}
+
+/// The links of all releases.
+pub fn links() -> Vec<Link> {
+    let link = |line: &str| {
+        let words: Vec<&str> = line.split(' ').collect();
+        let [address, moves, ref broken @ ..] = words[..] else { panic!("too short: {line}") };
+        let moves = moves.parse().expect("it is a number");
+        Link { address: address.to_owned(), moves, broken: broken.first().map(ToString::to_string) }
+    };
+    all("links.txt").iter().map(|file| text(file)).collect::<String>().lines().map(link).collect()
+}
+
+/// The exercise and the name of each puzzle that a recorded `storage.json` has as solved.
+pub fn solved_puzzles(storage: &Value) -> Vec<(&str, &str)> {
+    let keys = storage.as_object().expect("a storage has keys and values").keys();
+    let solved: Vec<_> = keys.filter_map(|key| key.strip_prefix("faultlines solved ")?.split_once('/')).collect();
+    assert!(!solved.is_empty(), "no solved puzzle is recorded");
+    solved
 }

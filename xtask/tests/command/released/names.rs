@@ -1,9 +1,10 @@
-//! What scripts and assignments name: exercises, checks, points, commands, flags, exit statuses and fields.
+//! What scripts and assignments name: exercises, stages, checks, points, commands, flags, exit statuses and fields.
 
 use std::collections::BTreeSet;
 use std::fs;
 
 use report::Summary;
+use serde_json::Value;
 use xtask::Course;
 
 use crate::checkout::{Checkout, original};
@@ -33,6 +34,24 @@ fn exercises_keep_their_places_checks_and_points_and_none_becomes_required() {
 }
 
 #[test]
+fn stages_keep_their_names_and_numbers_and_no_check_moves_to_an_earlier_one() {
+    let course = Course::without_choice(original()).expect("our own course is well-formed");
+    for file in recorded::all("stages.txt") {
+        for line in recorded::text(&file).lines() {
+            let words: Vec<&str> = line.split(' ').collect();
+            let [id, number, name, ref checks @ ..] = words[..] else { panic!("too short: {line}") };
+            let (_, exercise) = course.exercise(id).unwrap_or_else(|| panic!("the exercise `{id}` is gone"));
+            let stage = exercise.stage(name).unwrap_or_else(|| panic!("the stage `{id}/{name}` is gone"));
+            assert_eq!(stage.number.to_string(), number, "the number of `{id}/{name}`");
+            for check in checks {
+                let today = exercise.stage_of(check).unwrap_or_else(|| panic!("`{id}/{check}` has no stage"));
+                assert!(today.number >= stage.number, "`up_to = {}` asks for more: `{id}/{check}`", today.number);
+            }
+        }
+    }
+}
+
+#[test]
 fn commands_keep_their_flags() {
     recorded::assert_flags_stay("xtask", env!("CARGO_BIN_EXE_xtask"));
 }
@@ -56,13 +75,23 @@ fn the_last_line_of_a_check_counts_ten_chapters() {
 }
 
 #[test]
-fn the_json_of_check_keeps_its_fields() {
+fn the_json_of_check_keeps_its_fields_and_the_verdicts_of_its_stages() {
+    let checkout = Checkout::fresh();
+    checkout.hand_in(&recorded::path("6fc8994c/wrong/lamport_clock.forgetful.rs"));
+    let today = recorded::parse(&checkout.run(&["check", "lamport_clock", "--json"]).exits(1).stdout);
     for file in recorded::all("check.json") {
-        let checkout = Checkout::fresh();
-        checkout.hand_in(&file.with_file_name("wrong/lamport_clock.forgetful.rs"));
-        let ran = checkout.run(&["check", "lamport_clock", "--json"]).exits(1);
-        recorded::assert_fields_stay(&recorded::json(&file), &recorded::parse(&ran.stdout));
+        let released = recorded::json(&file);
+        recorded::assert_fields_stay(&released, &today);
+        assert!(stages(&today).starts_with(&stages(&released)), "{}: {:?}", file.display(), stages(&today));
     }
+}
+
+/// The name of each stage in the JSON of `check`, and whether it passed.
+fn stages(summary: &Value) -> Vec<[&Value; 2]> {
+    let chapters = summary["chapters"].as_array().expect("a list").iter();
+    let exercises = chapters.flat_map(|chapter| chapter["exercises"].as_array().expect("a list"));
+    let stages = exercises.filter_map(|exercise| exercise["stages"].as_array()).flatten();
+    stages.map(|stage| [&stage["name"], &stage["passed"]]).collect()
 }
 
 #[test]

@@ -32,8 +32,28 @@ fn progress_is_shown_and_loses_nothing_when_it_is_written_again() {
         checkout.run(&["hint", "flaky_rpc"]).exits(0);
         let mut expected = recorded::json(&file);
         expected["exercises"]["flaky_rpc"]["hints"] = 2.into();
+        // Its one hint was for the stage at hand.
+        if let Some(stages) = expected["exercises"]["flaky_rpc"].get_mut("stage_hints").and_then(Value::as_object_mut) {
+            stages.values_mut().for_each(|shown| *shown = 2.into());
+        }
         let written = checkout.read(PROGRESS);
         assert!(includes(&recorded::parse(&written), &expected), "{} became {written}", file.display());
+    }
+}
+
+#[test]
+fn progress_knows_the_stage_at_hand_and_the_hints_that_each_stage_has_shown() {
+    let file = recorded::path("4fc2b0c8/progress.json");
+    let checkout = Checkout::with_work(&file.with_file_name("work"));
+    recorded::copy(&file, &checkout.root.join(PROGRESS));
+    for (target, stage, hint) in [
+        ("flaky_rpc", "stage 3 of", "hint 2 of"),
+        ("flaky_rpc/1", "stage 1 of", "hint 1 of"),
+        ("lamport_clock/crash", "stage 4 of", "hint 2 of"),
+    ] {
+        let said = checkout.run(&["hint", target]).exits(0).stdout;
+        let heading = said.lines().next().unwrap_or_default();
+        assert!(heading.contains(stage) && heading.contains(hint), "{target}: {said}");
     }
 }
 
@@ -43,7 +63,7 @@ fn kept_plays_with_and_without_a_generated_start_are_played_by_check() {
     for folder in recorded::all("plays") {
         let checkout = Checkout::fresh();
         // It panics at a time at which only these plays ask it.
-        checkout.hand_in(&folder.with_file_name("wrong/lamport_clock.unlucky.rs"));
+        checkout.hand_in(&recorded::beside(&folder, "wrong/lamport_clock.unlucky.rs"));
         checkout.run(&check).exits(0);
         for file in fs::read_dir(folder).expect("it is recorded").flatten() {
             recorded::copy(&file.path(), &checkout.root.join(PLAYS));

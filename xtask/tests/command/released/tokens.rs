@@ -55,6 +55,11 @@ fn numbers(story: &str) -> String {
     story.split(|letter: char| !letter.is_ascii_digit()).filter(|it| !it.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
+/// The parts of a drawn token, except the fourth. The digest of a token that is printed today may be another one.
+fn without_digest(token: &str) -> Vec<&str> {
+    token.split('.').enumerate().filter(|(place, _)| *place != 3).map(|(_, part)| part).collect()
+}
+
 #[test]
 fn a_token_of_each_form_shows_its_run() {
     let checkout = Checkout::fresh();
@@ -63,7 +68,7 @@ fn a_token_of_each_form_shows_its_run() {
         let tokens: Tokens = toml::from_str(&recorded::text(&file)).expect("it is well-formed");
         for Replay { form, program, token, events: released, numbers: values } in tokens.replay {
             assert!(!released.is_empty() || !values.is_empty(), "{form}: nothing is recorded");
-            checkout.hand_in(&file.with_file_name(program));
+            checkout.hand_in(&recorded::beside(&file, &program));
             fs::remove_dir_all(&stories).ok();
             let said = checkout.run(&["replay", &token]).exits(1).stdout;
             let (check, _) = token.split_once('@').expect("it is a token");
@@ -73,9 +78,9 @@ fn a_token_of_each_form_shows_its_run() {
             // A whole check finds most of these failures too.
             assert!(!said.contains(WHOLE_CHECK), "{form}: {token}\n{said}");
             checkout.run(&["replay", &token, "--solutions"]).exits(0);
-            // The digest of a token that is printed today may be another one.
-            if let Some((schedule, _digest)) = token.rsplit_once('.') {
-                assert!(said.contains(&format!("replay {schedule}.")), "{form}: {token}\n{said}");
+            if !token.contains("@=") {
+                let mut printed = said.split("replay ").skip(1).filter_map(|rest| rest.split_whitespace().next());
+                assert!(printed.any(|it| without_digest(it) == without_digest(&token)), "{form}: {token}\n{said}");
             }
         }
     }

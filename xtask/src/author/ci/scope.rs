@@ -21,6 +21,7 @@ const SLOW: [(&str, &[&str]); 4] = [
             "plain_cargo::",
             "prove::",
             "released::history::",
+            "released::launcher::",
             "released::names::the_json_of_prove",
             "released::stored::",
             "released::tokens::",
@@ -28,7 +29,7 @@ const SLOW: [(&str, &[&str]); 4] = [
         ],
     ),
     ("hostile", &["cost::", "graded::nothing_hostile", "graded::what_is_made_for_the_seed", "image::"]),
-    ("site", &["pages::", "puzzles::", "tokens::"]),
+    ("site", &["pages::", "puzzles::", "released::", "tokens::"]),
     ("syllabuses", &["graded::"]),
 ];
 
@@ -41,8 +42,8 @@ const OF_SLOW_TESTS: [&str; 5] = [
     "xtask/tools/class/tests/hostile",
 ];
 
-/// Files in these folders that list every exercise. Only quick tests read them.
-const LISTS: [&str; 2] = ["exercises.txt", "pages.txt"];
+/// Files in these folders that list every exercise. Quick tests hold the names in them.
+const LISTS: [&str; 5] = ["exercises.txt", "links.txt", "pages.txt", "stages.txt", "storage.json"];
 
 /// What a run does, besides building the tests.
 #[derive(Clone, Debug, PartialEq, Eq)]

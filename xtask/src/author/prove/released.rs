@@ -15,7 +15,7 @@ use crate::version::{self, Version};
 use crate::{Context, Failure};
 
 /// The released commits whose code and programs are tested.
-pub const COMMITS: [&str; 1] = ["6fc8994ca752f32547a2cab258f1fb562f0f5e24"];
+pub const COMMITS: [&str; 2] = ["6fc8994ca752f32547a2cab258f1fb562f0f5e24", "4fc2b0c855f7bd83ce76a7d54f39ece8b65b8d2b"];
 
 /// What a release is called: the beginning of its commit's id.
 pub fn name(commit: &str) -> &str {

@@ -24,10 +24,10 @@ const WORK: [(&str, &str); 4] = [
 ];
 
 /// A clone of a released commit, with its command.
-struct Release {
-    name: &'static str,
-    root: PathBuf,
-    program: PathBuf,
+pub(super) struct Release {
+    pub name: &'static str,
+    pub root: PathBuf,
+    pub program: PathBuf,
 }
 
 /// The released commits that git has here.
@@ -62,20 +62,25 @@ impl Release {
     }
 
     fn recording(&self, name: &str) -> PathBuf {
-        recorded::path(self.name).join(name)
+        recorded::of_release(&recorded::path(self.name), name)
+    }
+
+    /// Puts the [`WORK`] into a learner's course.
+    pub fn do_work(&self, learner: &Path) {
+        WORK.iter().for_each(|(path, name)| recorded::copy(&self.recording(name), &learner.join(path)));
     }
 
     /// A handout in which a learner has done the [`WORK`].
     fn learner(&self) -> PathBuf {
-        let folder = temporary("learner");
+        let folder = temporary(&format!("{}-learner", self.name));
         fs::remove_dir_all(&folder).ok();
         succeed(&self.program, &self.root, &["handout", &folder.to_string_lossy()]);
-        WORK.iter().for_each(|(path, name)| recorded::copy(&self.recording(name), &folder.join(path)));
+        self.do_work(&folder);
         folder
     }
 
     /// Fails unless the learner has their work, and apart from that the files of `new`.
-    fn assert_updated(&self, learner: &Path, new: &Version) {
+    pub fn assert_updated(&self, learner: &Path, new: &Version) {
         for (path, name) in WORK {
             assert_eq!(recorded::text(&learner.join(path)), recorded::text(&self.recording(name)), "{path}");
         }
@@ -83,7 +88,7 @@ impl Release {
         let paths = new.keys().chain(there.keys()).filter(|path| WORK.iter().all(|(work, _)| work != path));
         let differs = |path: &&String| !new.get(*path).zip(there.get(*path)).is_some_and(|(new, there)| new.is(there));
         let differing: Vec<_> = paths.filter(|path| *path != handout::LISTING).filter(differs).collect();
-        assert!(differing.is_empty(), "these are not as in today's handout: {differing:?}");
+        assert!(differing.is_empty(), "these are not as in today's course: {differing:?}");
     }
 }
 
@@ -92,13 +97,13 @@ fn succeed(program: &Path, folder: &Path, args: &[&str]) {
     Ran::from(Command::new(program).args(args).current_dir(folder).output().expect("the program is there")).exits(0);
 }
 
-fn read(folder: &Path) -> Version {
+pub(super) fn read(folder: &Path) -> Version {
     version::of_folder(folder, |_| true).expect("our own folder")
 }
 
 /// Today's course. However little has changed since a release, an update has to remove a file, to renew an untouched
 /// exercise, to leave an edited one alone, and to bring an instructor's choice of what is required.
-fn next_version() -> Checkout {
+pub(super) fn next_version() -> Checkout {
     let checkout = Checkout::fresh();
     fs::remove_file(checkout.root.join("CONTRIBUTING.md")).expect("the copy is ours");
     let choice = checkout.root.join(xtask::course::required::FILE);
@@ -109,20 +114,29 @@ fn next_version() -> Checkout {
     checkout
 }
 
+/// The tests take all releases through one copy of today's course, so that it is compiled once.
+pub(super) fn releases(checkout: &Checkout) -> Vec<Release> {
+    commits().map(|commit| Release::build(commit, checkout)).collect()
+}
+
 #[test]
 fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work() {
-    for commit in commits() {
-        let checkout = next_version();
-        let release = Release::build(commit, &checkout);
+    let checkout = next_version();
+    let new = handout::cut(&read(&checkout.root));
+    let update = ["update", &checkout.root.to_string_lossy()];
+    let mut learners = Vec::new();
+    for release in releases(&checkout) {
         let learner = release.learner();
-        let (update, new) = (["update", &checkout.root.to_string_lossy()], handout::cut(&read(&checkout.root)));
         succeed(&release.program, &learner, &update);
-        // The release cuts the course by its own list of what students get, which has no dev container.
+        // The release cuts the course by its own list of what students get, which has nothing that was added later.
         let mut known = new.clone();
-        known.retain(|path, _| !path.starts_with(".devcontainer/"));
+        known.retain(|path, _| path.split('/').next().is_some_and(|top| release.root.join(top).exists()));
         release.assert_updated(&learner, &known);
         succeed(Path::new(env!("CARGO_BIN_EXE_xtask")), &learner, &update);
         release.assert_updated(&learner, &new);
+        learners.push(learner);
+    }
+    for learner in learners {
         // In the place of the checkout, the harness is compiled already.
         mirror(&learner, &checkout.root);
         let mut check = checkout.program(env!("CARGO"), &["xtask", "check", "lamport_clock", "--json"]);
@@ -133,10 +147,10 @@ fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work()
 
 #[test]
 fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
-    for commit in commits() {
-        let checkout = next_version();
-        let release = Release::build(commit, &checkout);
-        let (new, folder) = (handout::cut(&read(&checkout.root)), temporary("handout"));
+    let checkout = next_version();
+    let new = handout::cut(&read(&checkout.root));
+    let folder = temporary("handout");
+    for release in releases(&checkout) {
         fs::remove_dir_all(&folder).ok();
         new.iter().for_each(|(path, file)| file.write(&folder.join(path)).expect("the folder for tests is writable"));
         for program in [&release.program, Path::new(env!("CARGO_BIN_EXE_xtask"))] {
@@ -151,26 +165,28 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
 
 #[test]
 fn exercises_that_a_release_has_made_pass_on_todays_harness() {
-    let made = [
-        ("own_async", "flaky_rpc", "ch01"),
-        ("own_nodes", "paxos", "ch07"),
-        ("own_laws", "consistent_hashing", "ch08"),
-    ];
-    for commit in commits() {
-        let checkout = Checkout::fresh();
-        let release = Release::build(commit, &checkout);
+    let kinds = [("async", "flaky_rpc", "ch01"), ("nodes", "paxos", "ch07"), ("laws", "consistent_hashing", "ch08")];
+    let checkout = Checkout::fresh();
+    let mut made = Vec::new();
+    for release in releases(&checkout) {
         let before = read(&release.root);
-        for (id, like, chapter) in made {
-            succeed(&release.program, &release.root, &["new", id, "--chapter", chapter, "--like", like]);
+        for (kind, like, chapter) in kinds {
+            let id = format!("{kind}_of_{}", release.name);
+            succeed(&release.program, &release.root, &["new", &id, "--chapter", chapter, "--like", like]);
             let entry = format!("{{ id = \"{like}\"");
             let course = checkout.read("course.toml").replacen(&entry, &format!("{{ id = \"{id}\" }}, {entry}"), 1);
             checkout.write("course.toml", course);
+            made.push(id);
         }
         // An instructor's merge brings the new files and their entries. `stubs` writes all other lists.
         for (path, file) in read(&release.root).iter().filter(|(path, _)| !before.contains_key(*path)) {
             file.write(&checkout.root.join(path)).expect("the copy is writable");
         }
+    }
+    // Without the history nothing is made, and `check` would grade the whole course.
+    if !made.is_empty() {
         checkout.run(&["stubs"]).exits(0);
-        checkout.run(&[&["check", "--solutions"][..], &made.map(|(id, ..)| id)].concat()).exits(0);
+        let ids = made.iter().map(String::as_str);
+        checkout.run(&["check", "--solutions"].into_iter().chain(ids).collect::<Vec<_>>()).exits(0);
     }
 }

@@ -1,6 +1,8 @@
 //! What was released goes on working. `xtask/tests/released/README.md` says what is recorded, and how.
 
 mod history;
+#[cfg(unix)]
+mod launcher;
 mod names;
 mod stored;
 mod tokens;

@@ -2,6 +2,8 @@
 
 use std::process::Command;
 
+use xtask::tours::Tours;
+
 use crate::checkout::{Checkout, Served};
 use crate::recorded;
 
@@ -11,12 +13,40 @@ fn book_keeps_its_flags() {
 }
 
 #[test]
-fn every_released_page_is_served() {
+fn every_released_page_is_served_with_its_anchors() {
     let book = Served::start(Command::new(env!("CARGO_BIN_EXE_book")));
     for file in recorded::all("pages.txt") {
-        for page in recorded::text(&file).lines().chain(["/"]) {
-            assert_eq!(book.get(page).0, 200, "{page}");
+        for line in recorded::text(&file).lines().chain(["/"]) {
+            let mut words = line.split(" #");
+            let page = words.next().expect("a line begins with its page");
+            let response = book.get(page);
+            assert_eq!(response.0, 200, "{page}");
+            for anchor in words {
+                assert!(response.1.contains(&format!(" id=\"{anchor}\"")), "{page}#{anchor} is gone");
+            }
         }
+    }
+}
+
+fn tours(id: &str) -> Tours {
+    let root = xtask::checkout::root().expect("tests run in a checkout");
+    Tours::load(&root, id).expect("our own tours are well-formed")
+}
+
+#[test]
+fn puzzles_keep_the_names_by_which_a_browser_knows_them_as_solved() {
+    for file in recorded::all("storage.json") {
+        for (id, name) in recorded::solved_puzzles(&recorded::json(&file)) {
+            assert!(tours(id).puzzles.iter().any(|puzzle| puzzle.name == name), "the puzzle `{id}/{name}` is gone");
+        }
+    }
+}
+
+#[test]
+fn the_site_keeps_every_mutant_that_a_released_link_names() {
+    for link in recorded::links() {
+        let Some((id, mutant)) = link.mutant() else { continue };
+        assert!(tours(id).mutants().contains(mutant), "no tour of `{id}` has `{mutant}`, which {} needs", link.address);
     }
 }
 

@@ -7,5 +7,8 @@
 mod driver;
 mod pages;
 mod puzzles;
+#[path = "../../../../xtask/tests/released/mod.rs"]
+mod recorded;
+mod released;
 mod site;
 mod tokens;

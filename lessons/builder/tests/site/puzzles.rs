@@ -38,6 +38,26 @@ fn buttons(act: &Act) -> Vec<String> {
     }
 }
 
+fn click_through(browser: &Browser, steps: &[Step]) {
+    for Step { at_us, moves, .. } in steps {
+        go_to(browser, *at_us);
+        moves.iter().flat_map(buttons).for_each(|name| press_button(browser, &name));
+    }
+}
+
+#[test]
+fn a_copy_that_is_held_back_can_be_released_after_the_original_has_arrived() {
+    let Some((site, browser)) = Site::visited() else { return };
+    for (id, name) in [("exactly_once", "forgotten_and_new_again"), ("mutual_exclusion", "an_old_permission")] {
+        let puzzles = &site.lessons.iter().find(|lesson| lesson.id == id).unwrap().tours.puzzles;
+        browser.open(&site.address(&format!("nodes/index.html?exercise={id}")));
+        browser.sees("#guide", "Break this promise");
+        press_button(&browser, &format!("puzzle-{name}"));
+        click_through(&browser, &puzzles.iter().find(|puzzle| puzzle.name == name).unwrap().steps);
+        browser.sees("#guide", "Solved.");
+    }
+}
+
 #[test]
 fn the_first_puzzle_of_every_lesson_is_solved_by_clicks_and_the_right_code_survives_them() {
     let Some((site, browser)) = Site::visited() else { return };
@@ -46,10 +66,7 @@ fn the_first_puzzle_of_every_lesson_is_solved_by_clicks_and_the_right_code_survi
     for (id, puzzle) in firsts {
         browser.open(&site.address(&format!("nodes/index.html?exercise={id}")));
         browser.sees("#guide", "Break this promise");
-        for Step { at_us, moves, .. } in &puzzle.steps {
-            go_to(&browser, *at_us);
-            moves.iter().flat_map(buttons).for_each(|name| press_button(&browser, &name));
-        }
+        click_through(&browser, &puzzle.steps);
         browser.sees("#guide", "Solved.");
         browser.sees("#breach", &report::text::sentence(&puzzle.breaks));
         press_button(&browser, "compare");

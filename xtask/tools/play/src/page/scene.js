@@ -24,7 +24,9 @@ export function sceneOf({ run, answer, event }) {
       run,
       event,
       nodes: nodes.map((node, lane) => ({ ...node, lane, id: `n${lane + 1}`, ...answer.nodes[lane], talk: talk[lane] })),
-      messages: messages.filter((message) => isBetweenNodes(run, message)).map((message) => withMoves(message, answer, event)),
+      messages: [...messages, ...heldCopies(run, messages, answer, event)]
+        .filter((message) => isBetweenNodes(run, message))
+        .map((message) => withMoves(message, answer, event)),
       isCut: (from, to) => cuts.some((link) => link[0] === from && link[1] === to),
       isAnyCut: cuts.length > 0,
       step: run.events.slice(Math.max(first, 0), event + 1),
@@ -60,6 +62,14 @@ function talkOf(run, until) {
     }
   }
   return talk;
+}
+
+// For a run, a message that has arrived is not in flight. But a copy of it may still be held back.
+function heldCopies(run, inFlight, answer, event) {
+  if (!answer.moves.some(({ move }) => move.act === "hold")) return [];
+  const listed = new Set(inFlight.map(({ id }) => id));
+  const isMissing = (message) => message.sent <= event && !listed.has(message.id) && withMoves(message, answer, event).isHeld;
+  return run.messages.filter(isMissing).map((message) => ({ ...message, due_us: null, lost_us: null }));
 }
 
 // Adds `isHeld`, and `stopped_us`: when a move stops it on its way, even if that is later.

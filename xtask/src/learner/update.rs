@@ -147,7 +147,9 @@ impl<'a> Update<'a> {
         if let Some(mine) = mine.lineage.filter(|_| !goes_back) {
             lineage.replace(&mine);
         }
-        let listing = listing_of(&new, is_handout, lineage);
+        // A learner's own commit also has their notes and edits. Only its listing says which files are the course's.
+        let tracked = origin.tracked_listing(root).filter(|_| !new.contains_key(handout::LISTING));
+        let listing = tracked.map_or_else(|| listing_of(&new, is_handout, lineage), |file| (LISTING, file));
         let unfinished = Unfinished { from: Some(origin.again()), version, notes: plan.notes.clone(), goes_back };
         Ok(Some(Update { root, origin, new, listing, is_whole, kept, plan, unfinished }))
     }
@@ -161,7 +163,7 @@ impl<'a> Update<'a> {
             Origin::Commit(_) if self.unfinished.goes_back => Err("git can't merge an older version.".to_owned()),
             _ => self.origin.merge(self.root, &self.new, self.is_whole),
         };
-        if merged == Ok(true) {
+        if merged == Ok(true) && self.origin.tracked_listing(self.root).is_none() {
             // Git knows the version now, and still does after a `git pull`.
             let _ = fs::remove_file(self.root.join(LISTING));
         }

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use super::{LISTING, WORK};
 use crate::git::Git;
 use crate::lineage::Lineage;
-use crate::version::{self, Listing, Version};
+use crate::version::{self, File, Listing, Version};
 use crate::{Failure, handout, repository};
 
 const UPSTREAM: &str = "@{upstream}";
@@ -108,6 +108,12 @@ impl Origin {
         version::of_commit(git, &common).ok().as_ref().map(Listing::of)
     }
 
+    /// The listing in the commit, if that is one of a learner's own course from `faultlines init`.
+    pub(super) fn tracked_listing(&self, root: &Path) -> Option<File> {
+        let Origin::Commit(id) = self else { return None };
+        file_at(Git::at(root), id, LISTING)
+    }
+
     /// Tells git that the commit is merged, as `git pull` would: `git status` then shows only the learner's own work.
     /// Touches no file. Returns whether there was a commit to merge.
     ///
@@ -158,14 +164,15 @@ fn merge_commit(root: &Path, [head, id]: [&str; 2], new: &Version) -> Result<Str
     git.text(&["read-tree", head])?;
     let different = git.text(&["diff", "--name-only", "--no-renames", "-z", head, id])?;
     let is_taken = |path: &&str| match (fs::read(root.join(path)), new.get(*path)) {
-        (Ok(bytes), Some(file)) => version::File::new(bytes).is(file) || version::is_of_a_package(path),
+        (Ok(bytes), Some(file)) => File::new(bytes).is(file) || version::is_of_a_package(path),
         (Err(_), None) => true,
         _ => false,
     };
     let taken: String = different.split('\0').filter(is_taken).flat_map(|path| [path, "\0"]).collect();
     git.bytes(&["update-index", "--add", "--remove", "--replace", "-z", "--stdin"], taken.as_bytes())?;
-    // A course from `faultlines init` tracks its listing. With this merge, git knows the version instead.
-    git.text(&["update-index", "--force-remove", "--", LISTING])?;
+    // A course from `faultlines init` tracks its listing. If the course's own history is merged, git knows the version instead.
+    let action = if file_at(git, id, LISTING).is_some() { "--add" } else { "--force-remove" };
+    git.text(&["update-index", action, "--", LISTING])?;
     let tree = git.text(&["write-tree"])?;
     git.text(&["commit-tree", "-p", head, "-p", id, "-m", "Update the course", &tree])
 }
@@ -185,9 +192,13 @@ fn course_in(folder: &Path) -> Result<Source, String> {
 
 /// The course in a commit. If the commit has a listing, its history is a learner's, and not that of the course.
 fn course_at(git: Git<'_>, id: &str) -> Result<Source, String> {
-    let listing = |path| Listing::parse(&git.text(&["cat-file", "blob", &format!("{id}:{path}")]).ok()?);
+    let listing = |path| Listing::parse(&file_at(git, id, path)?.text());
     let listed = LISTINGS.into_iter().find_map(listing).map(|listing| listing.lineage_or_fingerprint());
     Ok(Source { files: version::of_commit(git, id)?, lineage: listed.or_else(|| Lineage::of_commit(git, id)) })
+}
+
+fn file_at(git: Git<'_>, id: &str, path: &str) -> Option<File> {
+    git.bytes(&["cat-file", "blob", &format!("{id}:{path}")], &[]).ok().map(File::new)
 }
 
 /// The listing of the course in a folder.

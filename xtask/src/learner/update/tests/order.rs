@@ -143,3 +143,27 @@ fn the_address_of_a_handout_outlasts_an_update_from_the_whole_course() {
     assert_eq!(lesson(&mine), "lesson 2\n");
     assert!(refusal(&mine, None).contains("git remote add course https://example.org/class\n"));
 }
+
+#[test]
+fn an_update_from_the_learners_own_repository_keeps_the_listing_of_the_course() {
+    for has_own_commit in [false, true] {
+        let scratch = Scratch::new("order-own-listing");
+        let [own, mine] = ["own", "mine"].map(|name| scratch.0.join(name));
+        lay(&own, &course(1));
+        commit(&own);
+        Listing::of(&course(1)).to_file().write(&own.join(LISTING)).unwrap();
+        git(&own, &format!("add --force {LISTING}"));
+        commit(&own);
+        git(&scratch.0, "-c core.autocrlf=false clone --quiet own mine");
+        if has_own_commit {
+            edit(&mine);
+            commit(&mine);
+        }
+        File::new("from another computer").write(&own.join("notes.md")).unwrap();
+        commit(&own);
+        update(&mine, None);
+        assert_eq!(Listing::load(&mine.join(LISTING)), Some(Listing::of(&course(1))));
+        assert_eq!(git(&mine, "status --porcelain"), "");
+        assert_eq!(git(&mine, "ls-files notes.md .faultlines"), format!("{LISTING}\nnotes.md"));
+    }
+}

@@ -158,7 +158,10 @@ impl<'a> Update<'a> {
     fn carry_out(&self) -> Result<String, Failure> {
         self.take_steps(self.plan.steps.len())?;
         let (path, listing) = &self.listing;
-        listing.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
+        // A launcher lays out the same listing differently, and git would show a change.
+        if Listing::load(&self.root.join(path)).is_none_or(|there| Some(there) != Listing::parse(&listing.text())) {
+            listing.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
+        }
         let merged = match self.origin {
             Origin::Commit(_) if self.unfinished.goes_back => Err("git can't merge an older version.".to_owned()),
             _ => self.origin.merge(self.root, &self.new, self.is_whole),

@@ -57,6 +57,8 @@ fn update_brings_the_launchers_course_and_keeps_the_work_also_in_a_clone() {
 fn update_does_not_go_back_unasked() {
     let desk = Desk::new("back");
     exits(0, &mut desk.faultlines("", "init mine"));
+    assert!(exits(0, &mut update(&desk, "")).contains("this version of the course already"));
+    assert_eq!(desk.git("mine", "status --porcelain"), "");
     let mut later = course();
     later.insert("docs/week5.md".to_owned(), File::new("later"));
     desk.lay("week5", &later);

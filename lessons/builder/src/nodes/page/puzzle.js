@@ -79,8 +79,9 @@ export class Puzzle {
 
   #compared() {
     const isTheWay = this.#way?.isFollowed && this.#way.isAtEnd;
-    const repository = document.querySelector('a[title="Git repository"]')?.href;
-    const report = repository ? `report this page's link at ${repository}` : "give this page's link to whoever publishes the site";
+    // The link is on the page of the lesson, around this frame.
+    const repository = window.frameElement?.ownerDocument.querySelector('a[title="Git repository"]')?.href;
+    const report = repository ? `report the link to this play at ${repository}` : "give the link to this play to whoever publishes the site";
     const verdict = this.session.breaches.length === 0 ? "It keeps its promises." : `It breaks a promise, too. That is a bug of the course; please ${report}.`;
     return [
       make("p", { role: "status" }, make("b", "The right code, with the same moves. "), verdict),

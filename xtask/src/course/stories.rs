@@ -39,9 +39,20 @@ pub fn remove_old(folder: &Path, summary: &Summary) {
             for ending in ENDINGS {
                 let _ = fs::remove_file(folder.join(&exercise.id).join(format!("{}.{ending}", check.name)));
             }
+            remove_drafts(&folder.join(&exercise.id), &check.name);
         }
         // Only if nothing is left in it.
         let _ = fs::remove_dir(folder.join(&exercise.id));
+    }
+}
+
+/// A grading program that is ended after an earlier stage has failed may be writing `.CHECK.ENDING.PID.new`.
+fn remove_drafts(folder: &Path, check: &str) {
+    let prefix = format!(".{check}.");
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        if entry.file_name().to_str().is_some_and(|name| name.starts_with(&prefix) && name.ends_with(".new")) {
+            let _ = fs::remove_file(entry.path());
+        }
     }
 }
 
@@ -97,5 +108,13 @@ mod tests {
         let passes = ["broken", "not_asked_for"].map(|name| CheckResult { name: name.into(), ..mended.clone() });
         remove_old(&scratch.0, &summary(passes.to_vec()));
         assert!(!scratch.0.join("first").exists(), "an empty folder goes as well");
+    }
+
+    #[test]
+    fn a_file_that_was_half_written_goes_with_its_story() {
+        let scratch = Scratch::new("stories-draft");
+        scratch.write("first/.p.html.4711.new", "half");
+        remove_old(&scratch.0, &summary(vec![CheckResult::new("p", CheckStatus::Holds, "")]));
+        assert!(!scratch.0.join("first").exists());
     }
 }

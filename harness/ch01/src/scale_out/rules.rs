@@ -242,7 +242,8 @@ pub fn not_fed(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some(overfed) = seen.books.overfed else { return Ok(()) };
     let (worker, given, took_ms) = (overfed.worker, overfed.given, overfed.to_ms - overfed.from_ms);
     let window = overfed.from_ms..=overfed.to_ms;
-    let mine = seen.books.executions.iter().filter(|execution| execution.worker == worker && execution.in_vain);
+    let mine = seen.books.executions.iter().filter(|execution| execution.worker == worker);
+    let mine = mine.filter(|execution| execution.outage_ms.is_some());
     let times = mine.map(|execution| execution.at_ms).filter(|at_ms| window.contains(at_ms));
     let times: Vec<String> = times.take(12).map(|at_ms| at_ms.to_string()).collect();
     Err(Breach::new(

@@ -94,8 +94,8 @@ pub struct Execution {
     pub worker: u32,
     pub task: u64,
     pub at_ms: u64,
-    /// The worker was dead or broken.
-    pub in_vain: bool,
+    /// When the worker's outage began, if the task was given during one and in vain.
+    pub outage_ms: Option<u64>,
 }
 
 /// A result that arrived when the task already had a result.
@@ -137,9 +137,10 @@ const IN_VAIN_AT_ONCE: u64 = 3;
 /// The worst interval, ending at the latest execution, in which a dead or broken worker was given more tasks than
 /// allowed. Earlier outages of the worker do not count.
 pub fn overfed(executions: &[Execution], worker: u32, policy: &Policy) -> Option<Overfed> {
-    let mine = executions.iter().rev().filter(|it| it.worker == worker).take_while(|it| it.in_vain);
-    let to_ms = mine.clone().next()?.at_ms;
-    let windows = mine.zip(1..).map(|(execution, given)| {
+    let mine = executions.iter().rev().filter(|it| it.worker == worker);
+    let latest = mine.clone().next()?;
+    let (to_ms, outage_ms) = (latest.at_ms, latest.outage_ms?);
+    let windows = mine.take_while(|it| it.outage_ms == Some(outage_ms)).zip(1..).map(|(execution, given)| {
         let allowed = IN_VAIN_AT_ONCE + (to_ms - execution.at_ms) / policy.rest_ms;
         Overfed { worker, given, allowed, from_ms: execution.at_ms, to_ms, event: EventId(0) }
     });
@@ -152,7 +153,7 @@ mod tests {
     use crate::scale_out::scenarios::policy;
 
     fn in_vain(times_ms: &[u64]) -> Vec<Execution> {
-        times_ms.iter().map(|at_ms| Execution { worker: 1, task: 0, at_ms: *at_ms, in_vain: true }).collect()
+        times_ms.iter().map(|at_ms| Execution { worker: 1, task: 0, at_ms: *at_ms, outage_ms: Some(0) }).collect()
     }
 
     #[test]
@@ -172,7 +173,7 @@ mod tests {
     fn tasks_of_other_workers_and_tasks_that_are_not_in_vain_do_not_count() {
         let mut executions = in_vain(&[0, 1, 2, 3, 4]);
         executions[0].worker = 0;
-        executions[1].in_vain = false;
+        executions[1].outage_ms = None;
         assert!(overfed(&executions, 1, &policy(2)).is_none());
     }
 

@@ -202,6 +202,13 @@ impl Grid {
         })
     }
 
+    /// When the outage began that the worker is in at this time.
+    fn outage_began_ms(&self, worker: u32, now_ms: u64) -> Option<u64> {
+        self.plan.entries.iter().filter_map(Entry::outage).find_map(|(whose, at_ms, back_ms)| {
+            (whose == worker && (at_ms..back_ms.unwrap_or(u64::MAX)).contains(&now_ms)).then_some(at_ms)
+        })
+    }
+
     fn times(&self, worker: u32) -> u64 {
         let slow = self.plan.entries.iter().find_map(|entry| match *entry {
             Entry::Slow { worker: whose, times } if whose == worker => Some(times),
@@ -302,7 +309,9 @@ impl Grid {
         ];
         happened.into_iter().filter(|(happened, _)| *happened).for_each(|(_, what)| self.stage.count(what));
         if self.plan.setup.detail != Detail::Numbers {
-            state.books.executions.push(Execution { worker, task, at_ms: now_ms, in_vain: course.in_vain });
+            // The contract counts a task when it is given. One that an outage meets on its way was given before it.
+            let outage_ms = self.outage_began_ms(worker, now_ms).filter(|_| course.in_vain);
+            state.books.executions.push(Execution { worker, task, at_ms: now_ms, outage_ms });
         }
         self.watch_bounds(&mut state.books, worker, task, kind.extra, course.in_vain);
         (course, message)

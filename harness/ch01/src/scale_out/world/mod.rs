@@ -9,6 +9,8 @@ pub mod books;
 mod grid;
 pub mod plan;
 pub mod proxy;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 use std::time::Duration;

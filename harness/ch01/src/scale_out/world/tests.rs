@@ -1,0 +1,58 @@
+//! Which tasks count towards an outage of a worker, at the edges of that outage.
+
+use std::sync::Arc;
+
+use harness::stage::play;
+use sim::{Choice, Trace};
+
+use super::super::contract::{Cluster, Task, WorkerId};
+use super::super::scenarios::{Schedule, policy};
+use super::grid::Grid;
+use super::plan::{Detail, Entry, Setup};
+
+/// The only worker is given a task at each of these times. Returns how many it was given, if they are too many.
+fn too_many(outages: &[Entry], times_ms: &[u64]) -> Option<u64> {
+    let entries = [Entry::Job { tasks: 1, workers: 1 }].iter().chain(outages).cloned().collect();
+    let plan = Schedule { setup: Setup { policy: policy(1), detail: Detail::Executions }, entries };
+    let choice = Choice::new(1);
+    let played = play(choice, 10_000, Trace::new(["coordinator".to_owned()]), |stage| async move {
+        let grid = Arc::new(Grid::new(stage.clone(), plan, choice));
+        for &at_ms in times_ms {
+            stage.until_ms(at_ms).await;
+            let grid = grid.clone();
+            tokio::spawn(async move { grid.execute(WorkerId(0), Task { id: 0 }).await });
+        }
+        stage.until_ms(5_000).await;
+        grid.books().overfed.map(|overfed| overfed.given)
+    });
+    *played.seen().expect("it comes to its end")
+}
+
+/// An outage of each kind: the worker is broken, or dead.
+fn outages(at_ms: u64, back_ms: u64) -> [Entry; 2] {
+    let (worker, back_ms) = (0, Some(back_ms));
+    [Entry::Broken { worker, at_ms, back_ms, stutters: false }, Entry::Dies { worker, at_ms, back_ms, silent: false }]
+}
+
+#[test]
+fn a_task_that_is_on_its_way_when_an_outage_begins_does_not_count() {
+    for outage in outages(122, 422) {
+        assert_eq!(too_many(&[outage], &[121, 239, 243, 365]), None);
+    }
+}
+
+#[test]
+fn a_task_that_is_given_in_the_first_millisecond_of_an_outage_counts() {
+    for outage in outages(122, 422) {
+        assert_eq!(too_many(&[outage], &[122, 239, 243, 365]), Some(4));
+    }
+}
+
+#[test]
+fn each_outage_has_its_own_count_even_if_no_task_is_given_between_them() {
+    for (first, second) in outages(100, 400).into_iter().zip(outages(401, 700)) {
+        let both = [first, second];
+        assert_eq!(too_many(&both, &[110, 120, 130, 410, 420, 430]), None);
+        assert_eq!(too_many(&both, &[110, 120, 130, 410, 420, 430, 440]), Some(4));
+    }
+}

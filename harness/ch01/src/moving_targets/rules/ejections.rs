@@ -185,7 +185,7 @@ impl Tracker {
     /// The instance is up again. A balancer may forget its failures and its ejection, or keep them.
     fn up_again(&mut self, at_ms: u64, settled_ms: u64) {
         self.leave_open(at_ms);
-        self.back_ms = settled_ms;
+        self.back_ms = settled_ms + 1;
     }
 
     /// These attempts end. `none_free` says whether it is possible that no instance may get calls.

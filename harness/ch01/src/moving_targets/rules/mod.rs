@@ -7,6 +7,8 @@ mod ejections;
 pub mod health;
 pub mod load;
 pub mod news;
+#[cfg(test)]
+mod tests;
 
 use explore::Evidence;
 

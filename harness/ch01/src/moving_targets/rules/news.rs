@@ -42,7 +42,7 @@ fn none_while(seen: &Seen, status: Status, counts: &mut Evidence, evidence: &'st
                 };
                 let breach = attempt.breach(
                     format!("call {} was sent to {instance} at {} ms", attempt.call, attempt.at_ms),
-                    format!("no attempt from {} ms on: {}", news.settled_ms, told(&news.event)),
+                    format!("no attempt from {} ms on: {}", news.settled_ms + 1, told(&news.event)),
                     format!("{}; the balancer {read}", seen.nth_try(attempt)),
                 );
                 return Err(seen.with_news(&news, attempt.at_ms, breach));
@@ -198,8 +198,10 @@ pub fn followed_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for news in seen.news.iter().filter(|news| news.readable_ms >= back_ms) {
         let instance = news.event.instance;
         let Some(to_ms) = seen.after_calls(news.settled_ms, PATIENCE_CALLS * seen.instances().len()) else { continue };
-        let got = seen.attempts_at(instance).find(|attempt| (news.settled_ms..to_ms).contains(&attempt.at_ms));
         let wanted = news.event.status == Status::Up;
+        // An attempt in the last millisecond that the news has may come before it or after it.
+        let from_ms = news.settled_ms + u64::from(!wanted);
+        let got = seen.attempts_at(instance).find(|attempt| (from_ms..to_ms).contains(&attempt.at_ms));
         if wanted == got.is_some() {
             if wanted {
                 counts.count(BACK);
@@ -210,8 +212,7 @@ pub fn followed_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
             "the registry was back at {back_ms} ms, and the news that {} had no effect by {to_ms} ms",
             told(&news.event)
         );
-        let expected =
-            format!("{instance} gets {} from {} ms on", if wanted { "calls" } else { "no calls" }, news.settled_ms);
+        let expected = format!("{instance} gets {} from {from_ms} ms on", if wanted { "calls" } else { "no calls" });
         return Err(match got {
             Some(attempt) => attempt.breach(happened, expected, format!("an attempt at {} ms", attempt.at_ms)),
             None => starved(Breach::new(happened, expected, "no attempt there"), instance, news.settled_ms, to_ms),

@@ -50,7 +50,7 @@ pub struct NewsSeen {
     pub event: Event,
     /// From when the news could be read.
     pub readable_ms: u64,
-    /// From when the news must have taken effect.
+    /// The last millisecond in which the news may take effect. An attempt in that millisecond may still come before it.
     pub settled_ms: u64,
 }
 
@@ -183,10 +183,20 @@ impl Seen {
     /// What a balancer knows about an instance at that time. `None` while the newest news may or may not have taken
     /// effect.
     pub fn status(&self, instance: InstanceId, at_ms: u64) -> Option<Status> {
+        self.newest_status(instance, at_ms, |news| news.settled_ms < at_ms)
+    }
+
+    /// The status in the newest news that could be read by that time, if that news has taken effect.
+    fn newest_status(
+        &self,
+        instance: InstanceId,
+        at_ms: u64,
+        has_effect: impl Fn(&NewsSeen) -> bool,
+    ) -> Option<Status> {
         let about = || self.news.iter().filter(|news| news.event.instance == instance);
         let newest = about().filter(|news| news.readable_ms <= at_ms).max_by_key(|news| news.event.version)?;
         // The same news may have come twice.
-        let settled = about().any(|news| news.event.version == newest.event.version && news.settled_ms <= at_ms);
+        let settled = about().any(|news| news.event.version == newest.event.version && has_effect(news));
         settled.then_some(newest.event.status)
     }
 
@@ -255,9 +265,10 @@ impl Seen {
         all
     }
 
-    /// The instances that a balancer knows to be up at that time.
+    /// The instances that a balancer knows to be up at the end of that millisecond.
     pub fn up(&self, at_ms: u64) -> Vec<InstanceId> {
-        self.instances().into_iter().filter(|instance| self.status(*instance, at_ms) == Some(Status::Up)).collect()
+        let status = |instance| self.newest_status(instance, at_ms, |news| news.settled_ms <= at_ms);
+        self.instances().into_iter().filter(|instance| status(*instance) == Some(Status::Up)).collect()
     }
 
     /// The attempts of a call, in order.

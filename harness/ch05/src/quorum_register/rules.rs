@@ -3,7 +3,7 @@
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::linearizable::{Open, take};
-use harness::processes::{self, Fact, Rule, Seen};
+use harness::processes::{self, Fact, Rule, Seen, Sends};
 use render::explain::{plural, thousands};
 use sim::Lane;
 
@@ -61,12 +61,13 @@ pub fn one_answer_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
     answered_in_time(seen, evidence)
 }
 
-/// Counts evidence. Returns from when to when each request was in progress, in microseconds.
+/// Counts evidence. Returns from when to when each request was in progress, in microseconds. One that is open at the
+/// end of the run waits on for ever.
 fn count(seen: &History, evidence: &mut Evidence) -> Vec<(u64, u64)> {
     let (mut waits, mut busy_us) = (Vec::new(), 0);
     for (place, asked, request) in seen.requests() {
         let end = seen.end_of(place, |answer| answer.id == request.id);
-        let end_us = end.map_or(seen.run.end_ms * 1_000, |end| end.at_us);
+        let end_us = end.map_or(u64::MAX, |end| end.at_us);
         if let Some(Fact::Told(Answer { outcome, .. })) = end.map(|end| &end.fact) {
             evidence.count_many(READ, matches!(outcome, Outcome::Value(Some(_))).into());
             evidence.count_many(WAITED, (end_us - asked.at_us > LONG_US).into());
@@ -81,14 +82,20 @@ fn count(seen: &History, evidence: &mut Evidence) -> Vec<(u64, u64)> {
 /// All messages together fit the budget, from the beginning to the end of any second. So a quiet time can't pay for
 /// earlier messages.
 pub fn cheap(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let waits = count(seen, evidence);
-    let (mut sends, mut sent) = (seen.sends.iter().peekable(), 0);
-    (1..=seen.run.end_ms.div_ceil(1_000)).try_for_each(|second| {
+    each_second_fits(seen.run.nodes as u64, &count(seen, evidence), &seen.sends, seen.run.end_ms)
+}
+
+/// Checks the budget at the end of each second that has begun by `end_ms`. The last second has its whole budget, too:
+/// nodes may spend it at any time in that second, and can't know when the run ends.
+fn each_second_fits(nodes: u64, waits: &[(u64, u64)], sends: &[Sends], end_ms: u64) -> Verdict {
+    let (mut sends, mut sent) = (sends.iter().peekable(), 0);
+    (1..=end_ms.div_ceil(1_000)).try_for_each(|second| {
         let (until_us, before) = (1_000_000 * second, sent);
         while let Some(next) = sends.next_if(|sends| sends.at_us < until_us) {
             sent += next.count;
         }
-        fits(seen.run.nodes as u64, &waits, sent, sent - before, until_us.min(1_000 * seen.run.end_ms))
+        fits(nodes, waits, sent, sent - before, until_us)
+            .map_err(|breach| breach.noted(end_ms.min(1_000 * second), Lane::WORLD, "too many messages"))
     })
 }
 
@@ -124,8 +131,7 @@ fn fits(nodes: u64, waits: &[(u64, u64)], sent: u64, lately: u64, until_us: u64)
             plural(open, "request")
         ),
     )
-    .by_fine_print("Messages")
-    .noted(until_ms, Lane::WORLD, "too many messages"))
+    .by_fine_print("Messages"))
 }
 
 /// Every answer belongs to a request to its node, is of that request's kind, and is the first answer to it.
@@ -184,5 +190,32 @@ impl Rule<Registering> for Answered {
             format!("an answer within {ms} ms after a majority becomes available"),
             "no answer",
         ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Three nodes send this many messages at the beginning of each second, in a run that ends early in its third.
+    fn is_cheap(waits: &[(u64, u64)], counts: [u64; 3]) -> bool {
+        let (from, to) = (NodeId::new(0), NodeId::new(1));
+        let sends =
+            (0..).zip(counts).map(|(second, count)| Sends { at_us: 1_000_000 * second, from, to, count, bytes: 0 });
+        each_second_fits(3, waits, &Vec::from_iter(sends), 2_100).is_ok()
+    }
+
+    #[test]
+    fn the_second_in_which_a_run_ends_has_its_whole_budget() {
+        let each = 3 * 2 * MESSAGES_PER_S;
+        assert!(is_cheap(&[], [each, each, each]));
+        assert!(!is_cheap(&[], [each, each, each + 1]));
+    }
+
+    #[test]
+    fn a_request_that_is_open_at_the_end_pays_for_the_whole_second() {
+        let most = 3 * 3 * 2 * MESSAGES_PER_S + 2 * (MESSAGES_PER_REQUEST + MESSAGES_PER_WAITING_S);
+        assert!(is_cheap(&[(2_000_000, u64::MAX)], [0, 0, most]));
+        assert!(!is_cheap(&[(2_000_000, u64::MAX)], [0, 0, most + 1]));
     }
 }

@@ -226,6 +226,17 @@ pub fn alone(seen: &History, evidence: &mut Evidence) -> Verdict {
     silent(seen)
 }
 
+/// From when on no client asks or waits, in milliseconds. A client waits until the first `Done` for its request.
+fn clients_rest_ms(facts: &[TimedFact<Serving>]) -> u64 {
+    let mut done = BTreeSet::new();
+    let is_busy = |noted: &&TimedFact<Serving>| match &noted.fact {
+        Fact::Asked(_) => true,
+        Fact::Told(Answer { id, outcome: Outcome::Done(_) }) => done.insert(*id),
+        _ => false,
+    };
+    facts.iter().filter(is_busy).map(|noted| noted.at_us.div_ceil(1_000)).max().unwrap_or(0)
+}
+
 /// Groups that have nothing to do together send each other nothing, or soon stop.
 fn silent(seen: &History) -> Verdict {
     let assignments = assignments(seen);
@@ -233,8 +244,8 @@ fn silent(seen: &History) -> Verdict {
         Task::Assign(_) => true,
         Task::Run(operations) => is_wide(operations, &assignments),
     };
-    let last = seen.requests().last().filter(|_| seen.requests().any(|(_, _, request)| is_shared(request)));
-    let from_ms = last.map_or(0, |(_, asked, _)| seen.due_ms(asked.at_ms(), MOVED_MS));
+    let has_shared = seen.requests().any(|(_, _, request)| is_shared(request));
+    let from_ms = if has_shared { seen.due_ms(clients_rest_ms(&seen.facts), MOVED_MS) } else { 0 };
     let group = |node: harness::NodeId| node.index() / seen.run.extra.replicas;
     let servers = seen.run.extra.servers();
     let strays = |sends: &&processes::Sends| {
@@ -247,7 +258,7 @@ fn silent(seen: &History) -> Verdict {
     let (from, to) = (Group(group(sends.from) as u8), Group(group(sends.to) as u8));
     let since = match from_ms {
         0 => "no transaction has keys of both groups".to_owned(),
-        _ => format!("no client has asked for anything for {} ms", thousands(MOVED_MS)),
+        _ => format!("no client has asked or waited for {} ms", thousands(MOVED_MS)),
     };
     let count = seen.sends.iter().filter(strays).map(|sends| sends.count).sum();
     Err(Breach::new(
@@ -336,4 +347,29 @@ pub fn placed(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     silent(seen)
+}
+
+#[cfg(test)]
+mod tests {
+    use harness::NodeId;
+    use harness::processes::Run;
+    use sim::EventId;
+
+    use super::super::world::Layout;
+    use super::*;
+
+    #[test]
+    fn a_client_waits_until_the_first_answer_to_its_request() {
+        let (id, node) = (RequestId { client: 1, number: 1 }, NodeId::new(0));
+        let at = |at_us, fact| TimedFact { at_us, clock_ms: 0, on_arrival: false, node, event: EventId(0), fact };
+        let done = || Fact::Told(Answer { id, outcome: Outcome::Done(Vec::new()) });
+        let asked = Fact::Asked(Request { id, task: Task::Run(Vec::new()) });
+        assert_eq!(clients_rest_ms(&[at(100_000, asked), at(179_500, done()), at(900_000, done())]), 180);
+    }
+
+    #[test]
+    fn the_second_in_which_a_run_ends_has_all_its_messages() {
+        let most = |end_ms| Serving::most_messages(&Run::with(8, 0, end_ms, Layout::new(2, 3)));
+        assert_eq!([1_999, 2_000, 2_999].map(most), [2, 3, 3].map(|seconds| seconds * SPARE_MESSAGES));
+    }
 }

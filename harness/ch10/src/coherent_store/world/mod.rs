@@ -217,9 +217,10 @@ impl Workload for Serving {
         "c97", "c98", "c99", "c100",
     ];
 
+    /// Each second that has begun counts in full: nodes may spend its messages at any time in it.
     fn most_messages(run: &Run<Layout>) -> u64 {
         let (requests, clients) = run.extra.asked;
-        CLIENT_MESSAGES * requests + (CLIENT_MESSAGES * clients + SPARE_MESSAGES) * run.end_ms / 1_000
+        CLIENT_MESSAGES * requests + (CLIENT_MESSAGES * clients + SPARE_MESSAGES) * (run.end_ms / 1_000 + 1)
     }
 
     fn configs(schedule: &Schedule<Serving>) -> Vec<Config<Cluster>> {

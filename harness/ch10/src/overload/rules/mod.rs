@@ -4,6 +4,8 @@
 
 mod ledger;
 pub mod rates;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -14,7 +16,7 @@ use sim::{Lane, Span};
 
 use super::ONE_ANSWER;
 use super::contract::{BACKOFF_MS, DECISION_MS, Job, Message, PATIENCE_MS, PROMPT_MS, Request};
-use super::world::{History, gate, machine};
+use super::world::{History, Part, gate, machine};
 use ledger::{At, Line, Record, is_within};
 
 pub use ledger::Ledger;
@@ -45,11 +47,17 @@ fn earliest(ledger: &Ledger<'_>, flaw: impl Fn(Job, &Record) -> Option<(u64, Bre
     flaws.min_by_key(|(at_us, _)| *at_us).map_or(Ok(()), |(_, breach)| Err(breach))
 }
 
-/// No request has two answers, and no answer and no `Done` has a wrong value. This needs no exact times.
+/// No request has two answers, and no answer has a wrong value. Nor has a `Done` for one of the course's clients. This
+/// needs no exact times.
 pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
+    let has_own_clients = ledger.seen.run.extra.clients == Part::Client;
     earliest(ledger, |job, record| {
+        let is_passed_on = |value| record.answers.iter().any(|answer| answer.what == Some(value));
         let sent = record.decisions.iter().filter_map(|it| match it.what {
-            Message::Done(_, value) => Some(("the gate sent", value, it.us, it.event)),
+            // What the learner's halves tell each other is up to them, unless it reaches the application.
+            Message::Done(_, value) if !has_own_clients || is_passed_on(value) => {
+                Some(("the gate sent", value, it.us, it.event))
+            }
             _ => None,
         });
         let got = record.answers.iter().filter_map(|it| Some(("the application got", it.what?, it.us, it.event)));
@@ -58,8 +66,7 @@ pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
             let computed = if computed.is_empty() { "no value".to_owned() } else { computed.join(" and ") };
             let happened = format!("{who} {value:?} for {job}, but {computed} was computed for that request");
             let breach = Breach::new(happened, "a value computed for this request", format!("{value:?}"));
-            let is_passed_on = record.answers.iter().any(|answer| answer.what == Some(value));
-            let breach = if is_passed_on { breach.of_promise(ONE_ANSWER) } else { breach };
+            let breach = if is_passed_on(value) { breach.of_promise(ONE_ANSWER) } else { breach };
             let records = ledger.records.values().take_while(|_| ledger.seen.is_told);
             let values = records.flat_map(|record| &record.values).filter(|it| it.what == value && it.us <= us);
             let source = values.max_by_key(|it| it.us);
@@ -299,21 +306,4 @@ pub fn hidden_failures(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ten_requests_pay_for_one_retry_beyond_the_first_ten() {
-        assert_eq!(overspent(&[(0, 10), (10, 1)]), None);
-        assert_eq!(overspent(&[(0, 10), (9, 1)]), Some(0..=1));
-    }
-
-    #[test]
-    fn requests_pay_for_retries_of_their_instant_and_for_no_later_period() {
-        assert_eq!(overspent(&[(10, 11)]), None);
-        assert_eq!(overspent(&[(500, 0), (0, 11)]), Some(1..=1));
-    }
 }

@@ -1,0 +1,122 @@
+//! Tests of the budget of retries, and of whose values must be true.
+
+use std::convert::Infallible;
+
+use harness::exercise::World;
+use harness::processes::{Clients, Entry};
+use harness::{Context, NodeId, Process};
+use sim::Choice;
+
+use super::super::contract::{Answer, Client, Config, Gate, Value};
+use super::super::nodes;
+use super::super::world::{Ask, Input, Service, client, empty};
+use super::*;
+
+#[test]
+fn ten_requests_pay_for_one_retry_beyond_the_first_ten() {
+    assert_eq!(overspent(&[(0, 10), (10, 1)]), None);
+    assert_eq!(overspent(&[(0, 10), (9, 1)]), Some(0..=1));
+}
+
+#[test]
+fn requests_pay_for_retries_of_their_instant_and_for_no_later_period() {
+    assert_eq!(overspent(&[(10, 11)]), None);
+    assert_eq!(overspent(&[(500, 0), (0, 11)]), Some(1..=1));
+}
+
+/// The value with which [`Acknowledging`] says that a call has arrived.
+const ARRIVED: Value = Value(0);
+
+/// A gate that passes everything on, and acknowledges each call with a `Done` that has no true value.
+#[derive(Clone, Debug, Hash)]
+struct Acknowledging;
+
+impl Process for Acknowledging {
+    type Message = Message;
+    type Timer = ();
+    type Config = Config;
+    type Input = Infallible;
+    type Output = Infallible;
+
+    fn boot(_: &mut Context<'_, Self>) -> Self {
+        Acknowledging
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        match message {
+            Message::Call(Request { id, .. }) => {
+                context.send(from, Message::Done(id, ARRIVED));
+                context.send(machine(), Message::Start(Job { client: from, id }));
+            }
+            Message::Finished(job, value) => context.send(job.client, Message::Done(job.id, value)),
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+
+    fn on_input(&mut self, never: Infallible, _: &mut Context<'_, Self>) {
+        match never {}
+    }
+}
+
+impl Gate for Acknowledging {}
+
+/// A client that answers with the value of each `Done`. If it `UNDERSTANDS`, it leaves out [`ARRIVED`].
+#[derive(Clone, Debug, Hash)]
+struct Caller<const UNDERSTANDS: bool>;
+
+impl<const UNDERSTANDS: bool> Process for Caller<UNDERSTANDS> {
+    type Message = Message;
+    type Timer = ();
+    type Config = Config;
+    type Input = Request;
+    type Output = Answer;
+
+    fn boot(_: &mut Context<'_, Self>) -> Self {
+        Caller
+    }
+
+    fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        match message {
+            Message::Done(_, ARRIVED) if UNDERSTANDS => {}
+            Message::Done(id, value) => context.output(Answer { id, value: Some(value) }),
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+
+    fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
+        context.send(gate(), Message::Call(request));
+    }
+}
+
+impl<const UNDERSTANDS: bool> Client for Caller<UNDERSTANDS> {}
+
+/// What is wrong with the values of one request that goes through [`Acknowledging`], with `C` as the learner's client.
+fn flaw<C: Client>(clients: Part) -> Option<String> {
+    let mut schedule = empty(Part::Gate, clients, &[5]);
+    let ask = Ask::Once(Input::Request(Request { id: 1, important: false }));
+    schedule.entries.push(Entry::Ask { node: client(0), ask, at_ms: 0 });
+    schedule.setup.end_ms = PATIENCE_MS;
+    let world = Clients::<Service> { nodes: |configs| Box::new(nodes::<Acknowledging, C>(configs)) };
+    let played = world.play(Choice::new(1), &schedule);
+    true_answers(&Ledger::of(played.seen().expect("it comes to its end"))).err().map(|breach| breach.happened)
+}
+
+#[test]
+fn a_gate_may_send_its_own_client_any_value_that_is_not_passed_on() {
+    assert_eq!(flaw::<Caller<true>>(Part::Client), None);
+}
+
+#[test]
+fn a_false_value_that_reaches_the_application_is_traced_to_the_gate() {
+    assert!(flaw::<Caller<false>>(Part::Client).is_some_and(|flaw| flaw.starts_with("the gate sent value 0")));
+}
+
+#[test]
+fn a_client_of_the_course_gets_only_true_values() {
+    let flaw = flaw::<Caller<true>>(Part::Rude { retries: 0 });
+    assert!(flaw.is_some_and(|flaw| flaw.starts_with("the gate sent value 0")));
+}

@@ -13,6 +13,10 @@ use crate::programs::{Programs, Turn};
 use crate::source::{Source, Unit};
 use crate::{Context, Failure, advice, fresh};
 
+/// The profile of an exercise that is `optimised`. At level 1 rustc reuses unoptimised copies of generic functions, and with
+/// more codegen units it can't inline those of a collection. With fewer, an edit takes a second longer to compile.
+const OPTIMISED: [&str; 2] = ["opt-level=2", "codegen-units=4"];
+
 /// Compiles what can be read: one package per chapter, or all of a folder as the guests of one program.
 pub(super) fn compile(
     context: &Context,
@@ -79,7 +83,7 @@ fn package_of(
     // recompiled, which takes half a minute.
     let worlds = features(&units, &format!("{}/", chapter.id));
     let gains = |unit: &Unit| chapter.exercises.iter().any(|it| it.id == unit.name && it.optimised);
-    let optimised = compile::for_packages(units.iter().all(gains).then_some(package), &["opt-level=1"]);
+    let optimised = compile::for_packages(units.iter().all(gains).then_some(package), &OPTIMISED);
     compile::settle(&context.root, units, |units| {
         let features = format!("{worlds},{}", features(units, ""));
         let args = ["test", "--no-run", "-p", package, "--test", "grade", "--no-default-features", "--features"];

@@ -133,6 +133,9 @@ pub struct WatchArgs {
     /// The exercise to begin with; the first one that does not pass if left out
     #[arg(value_name = "EXERCISE")]
     pub exercise: Option<String>,
+    /// Do not look for rarer bugs in the background once the exercise passes
+    #[arg(long)]
+    pub no_deep: bool,
 }
 
 /// `list`.

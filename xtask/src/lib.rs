@@ -34,6 +34,7 @@ mod system {
     pub mod pager;
     pub mod paint;
     pub mod printed;
+    pub mod priority;
     pub mod settings;
     pub mod stdout;
     pub mod web_address;

@@ -1,20 +1,22 @@
 //! `watch` as a learner meets it: the built binary on a terminal, a pseudo one.
 //!
 //! The course here is a small one without a Cargo.toml, so that no run takes long: its cargo fails at once, which is also
-//! one of the things that `watch` has to live with.
+//! one of the things that `watch` has to live with. Only for a source that asks for it, cargo names a grading program.
 #![cfg(unix)]
 
 use std::fs::{self, File};
 use std::io::{Read, Write};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus};
 use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Pid, Signal, getpriority_process, kill_process, test_kill_process};
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use rustix::termios::{LocalModes, Winsize, tcgetattr, tcsetwinsize};
+use xtask::lock::Lock;
 
 /// Nothing here takes a second; a machine under load may.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -22,6 +24,29 @@ const PATIENCE: Duration = Duration::from_secs(30);
 const COURSE: &str = include_str!("small_course.toml");
 
 const STUB: &str = "fn f() {\n    todo!()\n}\n";
+
+/// Stands in for cargo.
+const CARGO: &str = r#"echo "$@" >> asked-of-cargo
+grep -q passes exercises/ch01-one/src/first.rs || exit 1
+echo '{"reason":"compiler-artifact","package_id":"p","target":{"name":"grade"},"filenames":[],"executable":"grade"}'
+"#;
+
+/// A grading program in which every usual check holds. What a deep check does is in the source of `first`. It does not
+/// end with its standard input, so only a kill ends it.
+const GRADER: &str = r#"#!/bin/sh
+frame() { printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" "$1"; }
+check=$4 status=holds
+frame "{\"started\":{\"exercise\":\"$2\",\"check\":\"$check\"}}"
+case "$* $(cat exercises/ch01-one/src/$2.rs)" in
+    *--deep*rare*) status=violated ;;
+    *--deep*endless*)
+        echo $$ > deep-process
+        for _ in $(seq 1200); do frame '{"progress":{"schedules":77,"situations":0}}'; sleep 0.05; done ;;
+esac
+told='"schedules":5,"millis":0,"message":"a write is lost","replay":"first/it_works@1.9"'
+frame "{\"finished\":{\"name\":\"$check\",\"status\":\"$status\",$told}}"
+frame '"done"'
+"#;
 
 /// `watch` on a terminal, in a checkout of its own.
 struct Session {
@@ -41,7 +66,7 @@ impl Session {
         Session::of(name, &["watch"], "// mine\n")
     }
 
-    /// The command, with `text` in every exercise. Its cargo is a script that notes its arguments and fails.
+    /// The command, with `text` in every exercise. Its cargo is a script that notes its arguments.
     fn of(name: &str, args: &[&str], text: &str) -> Self {
         let root = std::env::temp_dir().join(format!("faultlines-watch-{}-{name}", std::process::id()));
         let put = |path: &str, text: &str| {
@@ -56,13 +81,16 @@ impl Session {
         }
         put("lessons/src/ch01.md", "# One\n");
         // Read by `sh`, which stands in for cargo and for the pager: a new executable may be busy while other tests fork.
-        put("test", "echo \"$@\" >> asked-of-cargo; exit 1");
+        put("test", CARGO);
+        // The command runs a copy of it.
+        put("grade", GRADER);
+        fs::set_permissions(root.join("grade"), fs::Permissions::from_mode(0o755)).expect("the file is ours");
         put("pager", "cat; for i in $(seq 300); do [ -s asked-of-cargo ] && break; sleep 0.1; done");
         let (screen, terminal) = pseudo_terminal();
         let side = || terminal.try_clone().expect("a file can be cloned");
         let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
         command.args(args).current_dir(&root).env("TERM", "xterm").env_remove("NO_COLOR");
-        command.env("CARGO", "sh").env("PAGER", "sh pager");
+        command.env("CARGO", "sh").env("PAGER", "sh pager").env("CARGO_TARGET_DIR", root.join("target"));
         let child = command.stdin(side()).stdout(side()).stderr(side()).spawn().expect("the binary was built");
         let (sender, chunks) = channel();
         let mut reader = screen.try_clone().expect("a file can be cloned");
@@ -95,14 +123,28 @@ impl Session {
     /// Waits until cargo has been asked for something, and returns its arguments.
     #[track_caller]
     fn asks_cargo(&self) -> String {
+        self.line_in("asked-of-cargo")
+    }
+
+    /// Waits until a script has written a line to this file, and returns the file's text.
+    #[track_caller]
+    fn line_in(&self, file: &str) -> String {
         let until = Instant::now() + PATIENCE;
         while Instant::now() < until {
-            match fs::read_to_string(self.root.join("asked-of-cargo")) {
-                Ok(asked) if asked.ends_with('\n') => return asked,
+            match fs::read_to_string(self.root.join(file)) {
+                Ok(text) if text.ends_with('\n') => return text,
                 _ => thread::sleep(Duration::from_millis(20)),
             }
         }
-        panic!("cargo was not started");
+        panic!("nothing was written to {file}");
+    }
+
+    /// Waits until a deep check says how far it has got, and returns its process.
+    #[track_caller]
+    fn goes_deep(&mut self) -> Pid {
+        self.drawn.clear();
+        self.sees("Looking for rarer bugs: check 1 of 1, 77 schedules");
+        Pid::from_raw(self.line_in("deep-process").trim().parse().expect("it is a number")).expect("it is a process")
     }
 
     fn press(&mut self, key: char) {
@@ -132,6 +174,15 @@ impl Drop for Session {
         let _ = self.child.kill();
         let _ = self.child.wait();
         let _ = fs::remove_dir_all(&self.root);
+    }
+}
+
+#[track_caller]
+fn wait_for_the_end_of(process: Pid) {
+    let until = Instant::now() + PATIENCE;
+    while test_kill_process(process).is_ok() {
+        assert!(Instant::now() < until, "the deep check goes on");
+        thread::sleep(Duration::from_millis(5));
     }
 }
 
@@ -253,4 +304,80 @@ fn a_lesson_compiles_its_first_open_exercise_while_the_pager_is_open() {
     session.sees("One");
     assert!(session.asks_cargo().contains("--features ch01/first,first "));
     assert!(session.ends().success());
+}
+
+#[test]
+fn a_bug_that_only_a_deep_check_finds_is_shown_and_costs_no_points() {
+    let mut session = Session::of("rare", &["watch", "first"], "// passes, with a rare bug\n");
+    for text in
+        ["a deep check found a bug", "Your points stay", "hidden seed", "a write is lost", "replay first/it_works@1.9"]
+    {
+        session.sees(text);
+    }
+    session.press('q');
+    assert!(session.ends().success());
+    let (progress, _) = xtask::progress::Progress::load(&session.root);
+    let entry = progress.entry("first");
+    assert!(progress.passed("first") && entry.last.is_some_and(|last| last.points.earned == 3));
+    assert_eq!(entry.promises["it_works"].status, report::CheckStatus::Holds);
+}
+
+#[test]
+fn a_deep_check_that_finds_nothing_says_so_and_is_not_repeated_for_the_same_code() {
+    let mut session = Session::of("nothing", &["watch", "first"], "// passes\n");
+    session.sees("found no bug in 5 schedules");
+    session.press('c');
+    session.sees("checking");
+    session.sees("found no bug in 5 schedules");
+    assert!(!session.drawn.contains("Looking for"), "{}", session.drawn);
+}
+
+#[test]
+fn a_deep_check_has_low_priority_and_does_not_outlive_the_command() {
+    let mut session = Session::of("deep-quit", &["watch", "first"], "// passes, endless\n");
+    let process = session.goes_deep();
+    assert_eq!(getpriority_process(Some(process)), Ok(19));
+    session.press('q');
+    assert!(session.ends().success());
+    assert!(test_kill_process(process).is_err());
+    assert_eq!(fs::read_dir(session.root.join("target/faultlines/runs")).expect("a program was kept").count(), 0);
+}
+
+#[test]
+fn a_save_ends_the_deep_check() {
+    let mut session = Session::of("deep-save", &["watch", "first"], "// passes, endless\n");
+    let process = session.goes_deep();
+    fs::write(session.file(), "// passes, with a rare bug\n").expect("the folder can be written");
+    wait_for_the_end_of(process);
+    session.sees("a deep check found a bug");
+}
+
+#[test]
+fn going_on_to_the_next_exercise_ends_the_deep_check() {
+    let mut session = Session::of("deep-next", &["watch", "first"], "// passes, endless\n");
+    let process = session.goes_deep();
+    fs::write(session.root.join("test"), "exit 1").expect("the folder can be written");
+    session.press('n');
+    session.sees("could not be run");
+    wait_for_the_end_of(process);
+}
+
+#[test]
+fn a_deep_check_pauses_while_another_command_compiles() {
+    let mut session = Session::of("deep-yields", &["watch", "first"], "// passes, endless\n");
+    let process = session.goes_deep();
+    let turn = Lock::take(&session.root.join("target/faultlines/compiling.lock"), || {});
+    wait_for_the_end_of(process);
+    session.sees("paused while another command compiles");
+    fs::remove_file(session.root.join("deep-process")).expect("it was written");
+    drop(turn);
+    assert_ne!(session.goes_deep(), process);
+}
+
+#[test]
+fn the_deep_check_can_be_switched_off() {
+    let mut session = Session::of("no-deep", &["watch", "first", "--no-deep"], "// passes, with a rare bug\n");
+    // Its progress would stand above this, from the first time that the pass is drawn.
+    session.sees("next exercise");
+    assert!(!session.drawn.contains("Looking for"), "{}", session.drawn);
 }

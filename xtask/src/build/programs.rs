@@ -24,7 +24,16 @@ impl Turn {
     /// Waits for the turn, and says so.
     pub fn take(context: &Context, meter: &Meter) -> Turn {
         let busy = || meter.stage("waiting for another `cargo xtask` that is compiling");
-        Turn { _lock: Lock::take(&context.scratch().join("compiling.lock"), busy) }
+        Turn { _lock: Lock::take(&Turn::path(context), busy) }
+    }
+
+    /// Whether a command is compiling in this checkout.
+    pub fn is_taken(context: &Context) -> bool {
+        Lock::is_held(&Turn::path(context))
+    }
+
+    fn path(context: &Context) -> PathBuf {
+        context.scratch().join("compiling.lock")
     }
 }
 

@@ -27,9 +27,12 @@ pub fn folder(context: &Context, source: &Source, asked: Option<&Path>) -> Optio
 
 /// Makes the paths of pages relative to the checkout.
 pub fn name_pages(context: &Context, summary: &mut Summary) {
-    for check in checks(summary) {
-        check.page = check.page.as_ref().map(|page| checkout::relative(&context.root, Path::new(page)));
-    }
+    checks(summary).for_each(|check| name_page(context, check));
+}
+
+/// Makes the path of one page relative to the checkout.
+pub fn name_page(context: &Context, check: &mut report::CheckResult) {
+    check.page = check.page.as_ref().map(|page| checkout::relative(&context.root, Path::new(page)));
 }
 
 /// Removes the stories of failures that this run did not find again.

@@ -4,7 +4,8 @@
 //! that only sends; one loop takes the messages in order, looks at the files before each, asks [`model`] what to do, and does it.
 //!
 //! - [`model`]: what happens next, without any terminal; [`screen`]: the page as text.
-//! - [`saves`]: files that change; [`terminal`]: the terminal, and restoring it.
+//! - [`saves`]: files that change; [`terminal`]: the terminal, and restoring it; `keys`: what the last line offers.
+//! - `background`: the deep check after a pass. It decides nothing, so the model does not know of it.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use report::{ExerciseResult, ExerciseStatus, Summary};
 use crate::checkout::relative;
 use crate::cli::WatchArgs;
 use crate::course::{Chapter, Exercise};
+use crate::grade::deep::DeepCheck;
 use crate::grade::{self, Request};
 use crate::meter::Meter;
 use crate::prepare::Preparer;
@@ -25,10 +27,13 @@ use crate::show::{StageView, Standing};
 use crate::source::Source;
 use crate::{Context, Exit, Failure, handout, hint, interrupt, list, lookup, reset, show, solution, stories, target};
 
+use background::{Background, News};
 use model::{Action, Event, Model, Scope, Scroll, View};
 use saves::Saves;
 use screen::{Screen, Size};
 
+mod background;
+mod keys;
 pub mod model;
 pub mod saves;
 pub mod screen;
@@ -40,10 +45,13 @@ const SECOND_MS: u64 = 1000;
 /// The lines that a stage has on a page of 50, beside the head, the next step and the keys.
 const STAGE_LINES: usize = show::MOST_LINES - 10;
 
+/// The result of a run, and its program if that has passed.
+type Graded = Result<(Summary, Option<DeepCheck>), Failure>;
+
 enum Message {
     Event(Event),
     /// A run ended; or panicked, which is a bug of ours.
-    Ended(thread::Result<Result<Summary, Failure>>),
+    Ended(thread::Result<Box<Graded>>),
     /// Nobody can press a key any more.
     TerminalGone,
 }
@@ -85,6 +93,8 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         sender,
         saves: saves(context),
         preparer: Preparer::default(),
+        background: Background::default(),
+        goes_deep: !args.no_deep,
         has_solutions: handout::need_solutions(&context.root).is_ok(),
         started: Instant::now(),
         scope: Scope::One,
@@ -98,6 +108,7 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         window: 1,
     };
     let last = watch.until_quit(&messages);
+    watch.background.stop();
     interrupt::end_children();
     drop(watch);
     last.map(|()| Exit::Ok)
@@ -144,6 +155,9 @@ struct Watch {
     sender: Sender<Message>,
     saves: Saves,
     preparer: Preparer,
+    background: Background,
+    /// Whether a pass is followed by a deep check.
+    goes_deep: bool,
     /// False in a handout.
     has_solutions: bool,
     /// When the current run, or the last one, began.
@@ -152,7 +166,7 @@ struct Watch {
     /// The sources that the run uses.
     sources: Sources,
     /// The result of the run, until the model says whether it counts.
-    ended: Option<Result<Summary, Failure>>,
+    ended: Option<Graded>,
     result: Shown,
     /// What the text that is being checked says for sure.
     known: String,
@@ -176,16 +190,17 @@ impl Watch {
             // First, so that a run which has just ended is not taken for one on the new text.
             let saved = self.saves.look(self.model.place(), now_ms());
             if !saved.is_empty() {
+                self.background.stop();
                 self.started = Instant::now();
                 let actions = self.model.handle(Event::Saved(saved), now_ms());
                 self.act(actions)?;
             }
+            self.follow_background(now_ms())?;
             let event = match message {
                 Ok(Message::Event(event)) => event,
                 Ok(Message::Ended(Ok(ended))) => {
-                    let event = Event::Finished(ended.as_ref().ok().map(passes));
-                    self.ended = Some(ended);
-                    event
+                    let ended = self.ended.insert(*ended);
+                    Event::Finished(ended.as_ref().ok().map(|(summary, _)| passes(summary)))
                 }
                 Ok(Message::Ended(Err(panic))) => resume_unwind(panic),
                 Ok(Message::TerminalGone) | Err(RecvTimeoutError::Disconnected) => return Ok(()),
@@ -224,7 +239,19 @@ impl Watch {
         Ok(false)
     }
 
+    fn follow_background(&mut self, now_ms: u64) -> Result<(), Failure> {
+        let news = self.background.poll(now_ms);
+        if news.is_none() || !matches!(self.model.view(), View::Result | View::Hint) {
+            return Ok(());
+        }
+        if news == Some(News::Bug) {
+            self.scroll = 0;
+        }
+        self.draw()
+    }
+
     fn start(&mut self, scope: Scope) {
+        self.background.stop();
         interrupt::let_graders_start();
         self.started = Instant::now();
         self.scope = scope;
@@ -237,10 +264,11 @@ impl Watch {
         self.known = known.iter().flatten().map(|note| show::note(context.paint, note)).collect();
         thread::spawn(move || {
             let ended = catch_unwind(AssertUnwindSafe(|| {
-                grade::grade(&context, &request(&context, &targets)?, &Meter::silent())
+                let request = request(&context, &targets)?;
+                grade::Work::read(&context, &request).grade_and_keep(&context, &Meter::silent())
             }));
             // Nobody listens any more when the learner has left.
-            let _ = sender.send(Message::Ended(ended));
+            let _ = sender.send(Message::Ended(ended.map(Box::new)));
         });
     }
 
@@ -255,10 +283,15 @@ impl Watch {
     fn accept(&mut self) {
         let took = format!("{:.1} s", self.started.elapsed().as_secs_f64());
         match self.ended.take() {
-            Some(Ok(summary)) => {
+            Some(Ok((summary, deep))) => {
                 let earlier = self.progress.clone();
                 let standing = Standing { earlier, ..self.record(&summary) };
                 self.result = self.shown(&summary, &standing, &took);
+                if let Some(deep) = deep.filter(|_| self.goes_deep && self.scope == Scope::One) {
+                    let id = self.model.exercise();
+                    let source = self.sources.get(id).unwrap_or_default();
+                    self.background.start(&self.context, (id.to_owned(), source.to_owned()), deep);
+                }
             }
             Some(Err(failure)) => {
                 let status = self.context.paint.bad("The check could not be run.");
@@ -273,7 +306,7 @@ impl Watch {
     }
 
     fn pass(&mut self) {
-        let Some(Ok(summary)) = self.ended.take() else { return };
+        let Some(Ok((summary, _))) = self.ended.take() else { return };
         self.record(&summary);
         let paint = self.context.paint;
         self.notes.extend(summary.exercises().map(|one| paint.good(&format!("✓ {} passes. Well done!", one.id))));
@@ -374,7 +407,7 @@ impl Watch {
             bar: &progress::bar(self.chapters_passed, course.chapters.len()),
             status: &status,
             body: &body,
-            keys: self.keys(),
+            keys: keys::offered(self.model.view(), self.model.passes(), self.has_solutions),
         };
         let page = screen.draw(self.context.paint, size, self.scroll);
         (self.scroll, self.window) = (page.scroll, page.window);
@@ -385,9 +418,9 @@ impl Watch {
     fn content(&self) -> (String, String) {
         let paint = self.context.paint;
         let (_, exercise) = self.pair();
-        let (mut status, result) = match self.model.running() {
-            Some(scope) => (self.waiting(scope), self.known.as_str()),
-            None => (self.result.status.clone(), self.result.body.as_str()),
+        let Shown { mut status, body: result } = match self.model.running() {
+            Some(scope) => Shown { status: self.waiting(scope), body: self.known.clone() },
+            None => self.background.beside(&self.context, &exercise.id, &self.result),
         };
         let notes = self.said();
         let body = match self.model.view() {
@@ -418,36 +451,6 @@ impl Watch {
         let long = if seconds >= 5 { "  the first time, what the course depends on is compiled too" } else { "" };
         let elapsed = if seconds >= 1 { format!(" {seconds} s") } else { String::new() };
         self.context.paint.dim(&format!("{what}…{elapsed}{long}"))
-    }
-
-    fn keys(&self) -> &'static [(char, &'static str)] {
-        match (self.model.view(), self.model.passes()) {
-            (View::Question, _) => &[('y', "yes, put the stub back"), ('n', "no")],
-            (View::List, _) => &[('l', "back"), ('n', "next"), ('a', "run all"), ('q', "quit")],
-            (View::Solution, _) => &[('s', "back"), ('n', "next"), ('q', "quit")],
-            (_, true) if !self.has_solutions => {
-                &[('n', "next"), ('c', "check"), ('l', "list"), ('a', "run all"), ('r', "reset"), ('q', "quit")]
-            }
-            (_, true) => &[
-                ('n', "next"),
-                ('s', "solution"),
-                ('c', "check"),
-                ('l', "list"),
-                ('a', "run all"),
-                ('r', "reset"),
-                ('h', "hint"),
-                ('q', "quit"),
-            ],
-            (_, false) => &[
-                ('n', "next"),
-                ('h', "hint"),
-                ('c', "check"),
-                ('l', "list"),
-                ('a', "run all"),
-                ('r', "reset"),
-                ('q', "quit"),
-            ],
-        }
     }
 }
 

@@ -4,6 +4,7 @@
 //! A learner who names an exercise without stages also gets a sentence about each other broken promise.
 //!
 //! - `stage`: the stage at hand; `story`: one broken promise; `size`: whether it fits a screen; `next`: the way on.
+//! - [`deep`]: the deep check after a pass.
 
 use std::fmt::Write as _;
 
@@ -16,6 +17,7 @@ pub use crate::progress::Standing;
 use crate::typeset::render;
 use crate::{Context, Paint, unwritten, wrap};
 
+pub mod deep;
 mod next;
 mod size;
 mod stage;

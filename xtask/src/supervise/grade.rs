@@ -3,10 +3,12 @@
 //!
 //! Each exercise is graded in a process of its own, as many at a time as the machine has cores. Results are put in the
 //! order of `course.toml` afterwards, so nothing in the summary depends on which process finished first.
+//!
+//! After a pass, [`deep`] can go on with the same program.
 
 use std::path::PathBuf;
 
-use report::Summary;
+use report::{ExerciseStatus, Summary};
 
 use crate::meter::Meter;
 use crate::programs::Programs;
@@ -14,6 +16,7 @@ use crate::source::Source;
 use crate::{Context, Failure, scan, stories, target};
 
 mod build;
+pub mod deep;
 mod jobs;
 mod read;
 mod request;
@@ -22,6 +25,7 @@ mod run;
 mod stop;
 
 pub(crate) use build::WARNINGS;
+use deep::DeepCheck;
 pub use jobs::{cores, misbuilt, parallel, run_all};
 use read::{Chapters, Entry};
 pub use request::{PIPE_COLUMNS, Request, drawing_width};
@@ -63,6 +67,14 @@ impl<'c> Work<'c> {
     /// # Errors
     /// If the course itself does not compile.
     pub fn grade(self, context: &Context, meter: &Meter) -> Result<Summary, Failure> {
+        self.grade_and_keep(context, meter).map(|(summary, _)| summary)
+    }
+
+    /// As [`Work::grade`]. If one exercise was asked for and passes, its program is kept for a deep check.
+    ///
+    /// # Errors
+    /// If the course itself does not compile.
+    pub fn grade_and_keep(self, context: &Context, meter: &Meter) -> Result<(Summary, Option<DeepCheck>), Failure> {
         let Work { request, mut chapters } = self;
         let programs = Programs::new(context);
         build::compile(context, request, &mut chapters, &programs, meter)?;
@@ -75,7 +87,12 @@ impl<'c> Work<'c> {
         if let Some(folder) = request.stories.as_ref().filter(|_| request.replay.is_none()) {
             stories::remove_old(folder, &summary);
         }
-        Ok(summary)
+        let passes = summary.exercises().all(|exercise| exercise.status == ExerciseStatus::Passed);
+        let job = match entries[..] {
+            [only] if passes => run::job(context, request, only),
+            _ => None,
+        };
+        Ok((summary, job.map(|job| DeepCheck::new(job, programs))))
     }
 }
 

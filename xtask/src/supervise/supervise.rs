@@ -20,6 +20,7 @@ use report::{CheckResult, CheckStatus};
 
 use crate::cause::{self, End};
 use crate::course::Budget;
+use crate::priority::Priority;
 
 mod process;
 
@@ -93,6 +94,11 @@ pub trait Waiter {
     fn most_sleep(&self) -> Option<Duration> {
         None
     }
+
+    /// The priority of the job's processes.
+    fn priority(&self) -> Priority {
+        Priority::Normal
+    }
 }
 
 /// Wants every verdict.
@@ -109,7 +115,7 @@ pub fn run(job: &Job, tell: &dyn Fn(&str, u64, u64)) -> Outcome {
 pub fn run_for(waiter: &dyn Waiter, job: &Job, tell: &dyn Fn(&str, u64, u64)) -> Outcome {
     let mut state = State::new(job, waiter);
     while let Some(left) = state.left() {
-        match Run::start(job, &left, state.outcome.time_left, waiter.most_sleep()) {
+        match Run::start(job, &left, state.outcome.time_left, waiter) {
             Ok(mut run) => {
                 let end = run.watch(&mut state, tell);
                 state.outcome.time_left = run.time_left();

@@ -34,6 +34,11 @@ impl Lock {
         FileExt::try_lock(&file).ok()?;
         Some(Lock { _file: Some(file) })
     }
+
+    /// Whether somebody holds the lock. Where there are no locks, nobody does.
+    pub fn is_held(path: &Path) -> bool {
+        open(path).is_ok_and(|file| matches!(FileExt::try_lock_shared(&file), Err(TryLockError::WouldBlock)))
+    }
 }
 
 fn open(path: &Path) -> io::Result<File> {

@@ -2,7 +2,7 @@
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use super::{StageView, Standing, wrapped};
+use super::{StageView, Standing, deep, wrapped};
 use crate::course::{Chapter, Exercise, Staged};
 use crate::grade::Request;
 use crate::source::Source;
@@ -59,7 +59,19 @@ pub(super) fn lines(
     };
     let chapter = focus.and_then(|it| context.course.exercise(&it.id)).or(at_hand).map(|(chapter, _)| chapter);
     let chapter = if let [only] = &summary.chapters[..] { context.course.chapter(&only.id) } else { chapter };
-    format!("{step}\n{}", chapter.map(|chapter| how_far(context, chapter, standing)).unwrap_or_default())
+    let how_far = chapter.map(|chapter| how_far(context, chapter, standing)).unwrap_or_default();
+    format!("{}{step}\n{how_far}", look_deeper(request, summary, standing))
+}
+
+/// Names the deep check of the last exercise that passes for the first time; or of the last one, if all pass.
+fn look_deeper(request: &Request<'_>, summary: &Summary, standing: &Standing) -> String {
+    let passes = |result: &ExerciseResult| result.status == ExerciseStatus::Passed;
+    let wanted = request.selection.chapters.iter().flat_map(|part| &part.exercises);
+    let passed = wanted.zip(summary.exercises()).filter(|(wanted, result)| wanted.is_whole() && passes(result));
+    let ids: Vec<&str> = passed.map(|(_, result)| result.id.as_str()).collect();
+    let new = ids.iter().rfind(|id| !standing.earlier.passed(id));
+    let id = new.or(ids.last().filter(|_| summary.exercises().all(passes)));
+    id.filter(|_| !request.deep).map(|id| deep::suggestion(id) + "\n").unwrap_or_default()
 }
 
 /// `ch01: 1 of 3 required exercises passed; to do: chatty_reads, moving_targets`.

@@ -246,6 +246,15 @@ mod stages {
     }
 
     #[test]
+    fn only_a_pass_of_the_whole_exercise_names_the_deep_check() {
+        let line = "\nlook for rarer bugs: cargo xtask check first --deep\n";
+        has_in_order(&printed("first", &[], Progress::default(), &["a note"]), &[line, "\n0 of 2 chapters passed\n"]);
+        for (target, failed) in [("first/1", &[][..]), ("first", &["it_is_sent", "it_is_retried", "it_ends"])] {
+            assert!(!printed(target, failed, Progress::default(), &[]).contains("--deep"), "{target}");
+        }
+    }
+
+    #[test]
     fn a_stage_that_is_named_and_passes_leads_to_the_next() {
         let text = printed("first/again", &[], stopped_at_the_second_stage(Progress::default()), &[]);
         has_in_order(&text, &["✓ Stages 1 and 2 pass (4 points).", "Stage 3 asks:", "Stop.", "lesson first/stop"]);

@@ -30,7 +30,7 @@ pub(super) fn run(
     Ok(entries.iter().zip(&shares).zip(&stops).map(whole).collect())
 }
 
-fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -> Option<Job> {
+pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -> Option<Job> {
     // Kept plays are the learner's own tests: our solutions are not judged by them.
     let is_own = request.source != Source::Solutions && request.replay.is_none();
     let kept =

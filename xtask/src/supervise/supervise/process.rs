@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use report::frame::{Decoder, Frame, Line, NONCE_ENV};
 
-use super::{HANGS_OF_A_SLOW_RUN, Job, State};
+use super::{HANGS_OF_A_SLOW_RUN, Job, State, Waiter};
 use crate::cause::{self, End};
 use crate::interrupt::Guarded;
 use crate::own_time::{LOOK_EVERY, OwnTime};
@@ -77,12 +77,7 @@ pub(super) struct Run {
 }
 
 impl Run {
-    pub(super) fn start(
-        job: &Job,
-        left: &[String],
-        time: Option<Duration>,
-        most_sleep: Option<Duration>,
-    ) -> io::Result<Run> {
+    pub(super) fn start(job: &Job, left: &[String], time: Option<Duration>, waiter: &dyn Waiter) -> io::Result<Run> {
         let nonce = nonce();
         let (reader, writer) = io::pipe()?;
         let mut command = Command::new(&job.program);
@@ -95,7 +90,9 @@ impl Run {
         // How deep a learner's own thread may recurse, and what an error costs, are the same for everybody.
         command.env_remove("RUST_MIN_STACK").env_remove("RUST_LIB_BACKTRACE");
         command.stdin(Stdio::piped()).stdout(writer.try_clone()?).stderr(writer);
+        waiter.priority().before_start(&mut command);
         let child = Guarded::spawn_grader(&mut command)?;
+        waiter.priority().after_start(child.id());
         // Its copies of the pipe's writing end would keep the pipe open forever.
         drop(command);
         let (sender, chunks) = sync_channel(16);
@@ -112,7 +109,7 @@ impl Run {
         let own_time = OwnTime::of(child.id());
         Ok(Run {
             in_all: time.map(|time| (OwnTime::in_all(child.id()), time)),
-            sleep: most_sleep.map(|most| (OwnTime::of(child.id()), most)),
+            sleep: waiter.most_sleep().map(|most| (OwnTime::of(child.id()), most)),
             _stdin: child.stdin(),
             child,
             chunks,

@@ -1,0 +1,74 @@
+//! What a learner is told about the deep check of an exercise that passes.
+
+use super::{note, story, wrapped};
+use crate::grade::deep::{Bug, Coverage, MAX_MINUTES};
+use crate::{Context, Paint};
+
+fn command(id: &str) -> String {
+    format!("cargo xtask check {id} --deep")
+}
+
+/// The line with which `check` names the command.
+pub(super) fn suggestion(id: &str) -> String {
+    format!("look for rarer bugs: {}\n", command(id))
+}
+
+/// While it runs in the background.
+pub fn progress(paint: Paint, coverage: Coverage) -> String {
+    let Coverage { begun, checks, schedules, is_paused, .. } = coverage;
+    let state = match schedules {
+        _ if is_paused => "paused while another command compiles".to_owned(),
+        0 if begun <= 1 => "starting".to_owned(),
+        _ => format!("check {begun} of {checks}, {schedules} schedules"),
+    };
+    let bound = format!("You need not wait. It ends when you save or go on, or after {MAX_MINUTES} minutes.");
+    format!("Looking for rarer bugs: {state}…\n{}\n", paint.dim(&bound))
+}
+
+/// After it has found nothing.
+pub fn nothing_found(paint: Paint, id: &str, coverage: Coverage) -> String {
+    let Coverage { finished, checks, schedules, .. } = coverage;
+    let found = format!("A deep check found no bug in {schedules} schedules.");
+    if finished == checks {
+        return format!("{found}\n");
+    }
+    let rest = paint.dim("Without a time limit:");
+    format!("{found} It finished {finished} of {checks} checks.\n{rest} {}\n", command(id))
+}
+
+/// After the machine has prevented it.
+pub fn fault(paint: Paint, why: &str) -> String {
+    wrapped(paint, &format!("The deep check has stopped, and your code is not the cause: {why}."), "")
+}
+
+/// The status line of `watch` after it has found a bug.
+pub fn bug_status(paint: Paint, id: &str) -> String {
+    paint.bad(&format!("✗ {id} passes the usual checks, but a deep check found a bug."))
+}
+
+/// What a bug means for the learner, and its story, in this many lines if it can be.
+pub fn bug(context: &Context, id: &str, bug: &Bug, room: usize) -> String {
+    const MEANING: &str = "Your points stay. But an instructor may grade with a hidden seed, which draws other schedules \
+                           and may find this bug too.";
+    const NEXT: &str = "\nnext: fix it and save, and the deep check looks again; or press n to go on\n";
+    let paint = context.paint;
+    let notes: String = bug.notes.iter().map(|text| note(paint, text) + "\n").collect();
+    let head = format!("{}\n{notes}", wrapped(paint, MEANING, ""));
+    let room = room.saturating_sub(head.lines().count() + NEXT.lines().count());
+    head + &story::within(context, id, &bug.check, room) + NEXT
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_deep_check_that_was_cut_short_says_so_and_names_the_whole_one() {
+        let told = |finished| {
+            let coverage = Coverage { begun: 3, finished, checks: 3, schedules: 70, is_paused: false };
+            nothing_found(Paint::plain(), "raft", coverage)
+        };
+        assert_eq!(told(3), "A deep check found no bug in 70 schedules.\n");
+        assert!(told(2).contains("2 of 3 checks") && told(2).ends_with("cargo xtask check raft --deep\n"));
+    }
+}

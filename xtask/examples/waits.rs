@@ -1,22 +1,35 @@
 //! How long a learner waits, beside rustlings on the same machine: `cargo run -p xtask --example waits`.
 //!
 //! It clones the last commit into a temporary folder, and downloads all crates before any clock starts. All times are
-//! wall-clock times of whole commands, so nothing else should run meanwhile.
+//! wall-clock times, so nothing else should run meanwhile.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::Instant;
-use std::{env, fs};
+use std::time::{Duration, Instant};
+use std::{env, fs, thread};
 
 use clap::{Parser, ValueEnum};
 use xtask::course::{Chapter, Exercise};
 use xtask::prove::specimen;
 use xtask::{Course, checkout};
 
+use terminal::Terminal;
+
+#[path = "waits/terminal.rs"]
+mod terminal;
+
 const RUSTLINGS: &str = "rustlings@6.5.0";
 
 /// How many saves of right code give one median.
 const SAVES: usize = 3;
+
+/// The same in `watch`, where the times are shorter and vary more.
+const WATCHED_SAVES: usize = 5;
+
+/// The time from a verdict to the next save. Rustlings ignores a save while it is still busy with the last one.
+const PAUSE: Duration = Duration::from_millis(500);
+
+const HELLO: &str = "fn main() { println!(\"Hello\"); }";
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Part {
@@ -24,6 +37,8 @@ enum Part {
     First,
     /// From a save to its verdict, with right code and with some mutants.
     Saves,
+    /// From a save of right code to its verdict in `watch`.
+    Watch,
     /// The first `check --solutions`, and the second.
     Solutions,
 }
@@ -72,6 +87,36 @@ fn save(file: &Path, code: &str, nth: usize) {
     fs::write(file, format!("{code}\n#[allow(dead_code)]\nconst SAVE: usize = {nth};\n")).expect("the folder is ours");
 }
 
+/// A command that checks a file on every save.
+struct Watcher<'a> {
+    command: Command,
+    file: &'a Path,
+    /// What it draws when a check begins.
+    begins: &'a str,
+    /// What it draws when the code passes.
+    passes: &'a str,
+}
+
+impl Watcher<'_> {
+    /// The median of the seconds from a save of this code to its verdict on the screen.
+    fn save_s(self, code: &str) -> f64 {
+        save(self.file, code, 0);
+        let mut terminal = Terminal::start(self.command);
+        terminal.wait_for(self.passes);
+        thread::sleep(PAUSE);
+        let timed = |nth| {
+            let began = Instant::now();
+            save(self.file, code, nth);
+            terminal.wait_for(self.begins);
+            terminal.wait_for(self.passes);
+            let seconds = began.elapsed().as_secs_f64();
+            thread::sleep(PAUSE);
+            seconds
+        };
+        median((1..=WATCHED_SAVES).map(timed).collect())
+    }
+}
+
 struct Rustlings {
     folder: PathBuf,
     program: String,
@@ -91,8 +136,21 @@ impl Rustlings {
 
     /// The seconds from a save of right code to its verdict.
     fn save_s(&self, nth: usize) -> f64 {
-        save(&self.folder.join("exercises/00_intro/intro2.rs"), "fn main() { println!(\"Hello\"); }", nth);
+        save(&self.file(), HELLO, nth);
         seconds(&self.folder, &[&self.program, "run", "intro2"], 0)
+    }
+
+    /// The same in its watch mode.
+    fn watch_s(&self) -> f64 {
+        // It opens on the exercise that this file names, and `run` has moved on.
+        let state = "DON'T EDIT THIS FILE!\n\nintro2\n\n";
+        fs::write(self.folder.join(".rustlings-state.txt"), state).expect("the folder is ours");
+        let (command, file) = (command(&self.folder, &[&self.program]), &self.file());
+        Watcher { command, file, begins: "Checking the exercise", passes: "Exercise done" }.save_s(HELLO)
+    }
+
+    fn file(&self) -> PathBuf {
+        self.folder.join("exercises/00_intro/intro2.rs")
     }
 }
 
@@ -165,6 +223,40 @@ impl Checkout {
         );
         (ratio, failing)
     }
+
+    /// The time of right code in `watch`, as a multiple of that in rustlings' watch mode.
+    fn watch(&self, (chapter, exercise): (&Chapter, &Exercise), rustlings: &Rustlings) -> f64 {
+        let command = command(&self.root, &["cargo", "xtask", "watch", &exercise.id]);
+        let file = &self.file("exercises", chapter, exercise);
+        let watcher = Watcher { command, file, begins: "checking", passes: " passes: " };
+        let ours_s = watcher.save_s(&self.solution(chapter, exercise));
+        let watch_s = rustlings.watch_s();
+        let run_s = median((1..=SAVES).map(|nth| rustlings.save_s(nth)).collect());
+        let (ratio, to_run) = (ours_s / watch_s, ours_s / run_s);
+        println!(
+            "{:20} {ours_s:5.2} s in watch, {ratio:4.1} × {watch_s:.2} s of rustlings' watch, {to_run:4.1} × {run_s:.2} s of its run",
+            exercise.id
+        );
+        ratio
+    }
+}
+
+type Exercises<'c> = [(&'c Chapter, &'c Exercise)];
+
+fn time_saves(clone: &Checkout, exercises: &Exercises<'_>, mutants: usize, rustlings: &Rustlings) {
+    let (right, failing): (Vec<f64>, Vec<Vec<f64>>) =
+        exercises.iter().map(|it| clone.saves(*it, mutants, rustlings)).unzip();
+    let failing = failing.concat();
+    let slow = failing.iter().filter(|it| **it > 2.0).count();
+    let worst = failing.iter().copied().fold(0.0, f64::max);
+    println!("right code, median: {:.1} × rustlings", median(right));
+    println!("{} mutants: {slow} take more than twice as long as right code, the slowest {worst:.1} ×", failing.len());
+}
+
+fn time_watch(clone: &Checkout, exercises: &Exercises<'_>, rustlings: &Rustlings) {
+    let ratios: Vec<f64> = exercises.iter().map(|it| clone.watch(*it, rustlings)).collect();
+    let worst = ratios.iter().copied().fold(0.0, f64::max);
+    println!("watch, median: {:.1} × rustlings' watch, the slowest {worst:.1} ×", median(ratios));
 }
 
 fn main() {
@@ -173,24 +265,18 @@ fn main() {
     let source = options.of.clone().unwrap_or_else(|| checkout::root().expect("it runs in a checkout"));
     let work = env::temp_dir().join(format!("faultlines-waits-{}", std::process::id()));
     fs::create_dir_all(&work).expect("the temporary folder can be written");
-    if wants(Part::First) || wants(Part::Saves) {
+    if wants(Part::First) || wants(Part::Saves) || wants(Part::Watch) {
         let (rustlings, clone) = (Rustlings::install(&work), Checkout::of(&source, &work, "course"));
         clone.first(&rustlings);
         let all =
             clone.course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |it| (chapter, it)));
         let is_wanted = |(_, it): &(_, &Exercise)| options.exercises.is_empty() || options.exercises.contains(&it.id);
-        let timed =
-            all.filter(|_| wants(Part::Saves)).filter(is_wanted).map(|it| clone.saves(it, options.mutants, &rustlings));
-        let (right, failing): (Vec<f64>, Vec<Vec<f64>>) = timed.unzip();
-        let failing = failing.concat();
-        if !right.is_empty() {
-            let (slow, worst) =
-                (failing.iter().filter(|it| **it > 2.0).count(), failing.iter().copied().fold(0.0, f64::max));
-            println!("right code, median: {:.1} × rustlings", median(right));
-            println!(
-                "{} mutants: {slow} take more than twice as long as right code, the slowest {worst:.1} ×",
-                failing.len()
-            );
+        let exercises: Vec<_> = all.filter(is_wanted).collect();
+        if wants(Part::Saves) && !exercises.is_empty() {
+            time_saves(&clone, &exercises, options.mutants, &rustlings);
+        }
+        if wants(Part::Watch) && !exercises.is_empty() {
+            time_watch(&clone, &exercises, &rustlings);
         }
     }
     if wants(Part::Solutions) {

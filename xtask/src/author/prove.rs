@@ -25,8 +25,10 @@ use crate::{Context, Exit, Failure};
 
 pub mod judge;
 mod kills;
+mod luck;
 mod reach;
 pub mod released;
+mod single;
 pub mod specimen;
 mod stages;
 mod table;
@@ -120,24 +122,30 @@ pub fn run(context: &Context, args: &ProveArgs) -> Result<Exit, Failure> {
     let context = if args.json { &plain } else { context };
     let exercises = wanted(context, &args.exercises)?;
     let meter = Meter::new();
-    if args.kills {
-        let kills = kills::find(context, &exercises, Effort::of(args), &meter)?;
-        meter.clear();
-        if args.json {
-            stdout::print_json(&kills)
-        } else {
-            stdout::print(&kills.text(context))
-        }
-        return Ok(Exit::Ok);
-    }
-    let proof = prove(context, &exercises, Effort::of(args), &meter)?;
-    meter.clear();
-    if args.json {
-        stdout::print_json(&proof)
+    let effort = Effort::of(args);
+    let seed = args.seed.unwrap_or(1);
+    let passed = if let Some(name) = &args.specimen {
+        single::run(context, &exercises, effort, (name, seed), &meter)?
+    } else if args.kills {
+        let kills = kills::find(context, &exercises, effort, &meter)?;
+        print(args, &meter, &kills, || kills.text(context));
+        true
+    } else if args.luck {
+        let luck = luck::measure(context, &exercises, effort, seed, &meter)?;
+        print(args, &meter, &luck, || luck.text(context));
+        luck.is_tolerable()
     } else {
-        stdout::print(&table::text(context, &proof))
-    }
-    Ok(Exit::passed(proof.exercises.iter().all(|exercise| exercise.problems.is_empty())))
+        let proof = prove(context, &exercises, effort, &meter)?;
+        print(args, &meter, &proof, || table::text(context, &proof));
+        proof.exercises.iter().all(|exercise| exercise.problems.is_empty())
+    };
+    Ok(Exit::passed(passed))
+}
+
+/// Prints a result as JSON or as text.
+fn print(args: &ProveArgs, meter: &Meter, result: &impl Serialize, text: impl FnOnce() -> String) {
+    meter.clear();
+    if args.json { stdout::print_json(result) } else { stdout::print(&text()) }
 }
 
 /// The exercises of these names; all if there are none.
@@ -164,12 +172,7 @@ pub fn prove(
 ) -> Result<Proof, Failure> {
     // Generated specimens are the same files every time.
     let turn = Turn::take(context, meter);
-    let collections: Vec<Collection<'_>> = exercises
-        .iter()
-        .map(|(chapter, exercise)| specimen::collect(context, chapter, exercise))
-        .collect::<Result<_, _>>()?;
-    // They stay outside the collections: they don't count among the variants that an exercise needs.
-    let released = if effort.released { released::collect(context, &collections, meter)? } else { Vec::new() };
+    let (collections, released) = collected(context, exercises, effort, meter)?;
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).chain(&released).collect();
     let (settled, _kept) = compiled(context, turn, &specimens, effort, meter)?;
     let fates = fates_in(context, &settled, &specimens, effort, meter)?;
@@ -185,6 +188,20 @@ pub fn prove(
         Ok(proven)
     };
     Ok(Proof { schema: SCHEMA, exercises: collections.iter().map(judged).collect::<Result<_, Failure>>()? })
+}
+
+/// The specimens of each exercise, and those of earlier releases if they are wanted. The latter stay outside the
+/// collections: they don't count among the variants that an exercise needs.
+fn collected<'c>(
+    context: &'c Context,
+    exercises: &[(&'c Chapter, &'c Exercise)],
+    effort: Effort,
+    meter: &Meter,
+) -> Result<(Vec<Collection<'c>>, Vec<Specimen>), Failure> {
+    let collections = exercises.iter().map(|(chapter, exercise)| specimen::collect(context, chapter, exercise));
+    let collections: Vec<Collection<'_>> = collections.collect::<Result<_, _>>()?;
+    let released = if effort.released { released::collect(context, &collections, meter)? } else { Vec::new() };
+    Ok((collections, released))
 }
 
 /// The environment in which the package `guest` consists of all specimens, so that clippy can read them.
@@ -249,6 +266,14 @@ fn compiled(
         apart.extend(refused);
     };
     Ok((settled, programs))
+}
+
+/// The program, for a command that has no use for it unless every specimen compiles.
+fn program_of_all(settled: &Settled) -> Result<&std::path::Path, Failure> {
+    if let Some((name, messages)) = settled.refused.first_key_value() {
+        return Err(Failure::new(format!("{name} does not compile:\n\n{messages}")));
+    }
+    settled.program.as_deref().ok_or_else(|| Failure::new("There are no specimens. `cargo xtask prove` says why."))
 }
 
 /// Compiles all specimens into one program and runs each of them, by name.

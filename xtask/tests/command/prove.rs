@@ -24,6 +24,22 @@ fn prove_says_whether_the_change_of_a_survivor_ever_runs() {
 }
 
 #[test]
+fn luck_names_a_mutant_that_passes_and_the_command_that_repeats_it() {
+    let (checkout, list) = (Checkout::fresh(), "harness/ch01/src/warm_up/specimens/mutants.toml");
+    let harmless = "[[mutant]]\nname = 'harmless'\nbug = ''\ncaught_by = 'no_wait_lasts_forever'\n";
+    checkout.write(list, format!("{}\n{harmless}", checkout.read(list)));
+    let folder = list.trim_end_matches(".toml");
+    std::fs::create_dir_all(checkout.root.join(folder)).expect("the copy is ours");
+    let solution = checkout.read("solutions/ch01-what-is-a-distributed-system/src/warm_up.rs");
+    checkout.write(&format!("{folder}/harmless.rs"), solution);
+    let said = checkout.run(&["prove", "--luck", "warm_up", "--seed", "7"]).exits(1).stdout;
+    assert!(said.contains("\n0 of ") && said.contains("mutants pass every check with some seed (5 of "), "{said}");
+    let repeat = said.lines().find_map(|line| line.strip_prefix("  cargo xtask ")).expect("there is a command");
+    assert!(repeat.contains("--specimen mutant_harmless"), "{said}");
+    checkout.run(&Vec::from_iter(repeat.split(' '))).exits(0);
+}
+
+#[test]
 fn a_new_exercise_is_listed_everywhere_and_has_the_stages_of_its_original() {
     let checkout = Checkout::fresh();
     let ran = checkout.run(&["new", "my_idea", "--chapter", "ch05", "--like", "unique_ids"]);

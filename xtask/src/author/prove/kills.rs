@@ -10,7 +10,7 @@ use report::probe::Probe;
 use serde::Serialize;
 
 use super::specimen::{self, Kind, Specimen};
-use super::{Effort, compiled, job};
+use super::{Effort, compiled, job, program_of_all};
 use crate::course::{Chapter, Exercise};
 use crate::meter::Meter;
 use crate::programs::Turn;
@@ -61,10 +61,7 @@ pub fn find(
         let collection = specimen::collect(context, chapter, exercise)?;
         let (settled, _kept) =
             compiled(context, turn, &collection.specimens.iter().collect::<Vec<_>>(), effort, meter)?;
-        if let Some((name, messages)) = settled.refused.first_key_value() {
-            return Err(Failure::new(format!("{name} does not compile:\n\n{messages}")));
-        }
-        let program = settled.program.as_deref().expect("the specimens compile");
+        let program = program_of_all(&settled)?;
         let specimens: Vec<&Specimen> =
             collection.specimens.iter().filter(|it| !matches!(it.kind, Kind::Stub | Kind::Null)).collect();
         let job = |specimen: &&Specimen| {

@@ -156,6 +156,11 @@ impl Specimen {
             && self.guest.exercise == other.guest.exercise
     }
 
+    /// The specimen's name within its exercise, such as `solution` or `mutant_no_timeout`.
+    pub fn name(&self) -> &str {
+        self.guest.name.strip_prefix(&format!("{}__", self.guest.exercise)).unwrap_or(&self.guest.name)
+    }
+
     /// The specimen's name in messages.
     pub fn title(&self) -> String {
         match &self.kind {

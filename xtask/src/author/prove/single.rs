@@ -1,0 +1,55 @@
+//! One specimen with one seed, to repeat a verdict: `cargo xtask prove ID --specimen NAME --seed N`.
+
+use std::fmt::Write as _;
+
+use report::CheckResult;
+
+use super::specimen::Specimen;
+use super::{Effort, collected, compiled, job, program_of_all};
+use crate::course::{Chapter, Exercise};
+use crate::meter::Meter;
+use crate::programs::Turn;
+use crate::show::Measured;
+use crate::{Context, Failure, checkout, grade, stdout};
+
+/// Runs all checks on the specimen `name`, and prints their verdicts and stories. Returns whether all hold.
+///
+/// # Errors
+/// If these are several exercises, if there is no such specimen, or if it does not compile.
+pub fn run(
+    context: &Context,
+    exercises: &[(&Chapter, &Exercise)],
+    effort: Effort,
+    (name, seed): (&str, u64),
+    meter: &Meter,
+) -> Result<bool, Failure> {
+    let [(_, exercise)] = exercises else {
+        return Err(Failure::new("A specimen belongs to one exercise. Name only that one."));
+    };
+    let turn = Turn::take(context, meter);
+    let (collections, released) = collected(context, exercises, effort, meter)?;
+    let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).chain(&released).collect();
+    let Some(specimen) = specimens.iter().copied().find(|it| it.name() == name) else {
+        let names: Vec<&str> = specimens.iter().map(|it| it.name()).collect();
+        return Err(Failure::new(format!(
+            "`{}` has no specimen `{name}`. It has:\n\n{}",
+            exercise.id,
+            names.join("\n")
+        )));
+    };
+    let (settled, _kept) = compiled(context, turn, &[specimen], effort, meter)?;
+    let mut job = job(context, specimen, true, &[], program_of_all(&settled)?, seed);
+    job.options.retain(|option| option != "--drawn");
+    let outcomes = grade::run_all(&[Some(job)], meter)?;
+    meter.clear();
+    let checks: Vec<CheckResult> = outcomes.into_iter().flatten().flat_map(|outcome| outcome.checks).collect();
+    let mut out = format!("{}, with seed {seed}\n\n", checkout::relative(&context.root, &specimen.guest.file));
+    for check in &checks {
+        let _ = writeln!(out, "{:<16}{}", check.status.as_str(), check.name);
+    }
+    for check in checks.iter().filter(|check| !check.holds()) {
+        let _ = write!(out, "\n{}", Measured::of(&context.plain(), &exercise.id, check).text);
+    }
+    stdout::print(&out);
+    Ok(checks.iter().all(CheckResult::holds))
+}

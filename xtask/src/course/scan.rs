@@ -307,6 +307,19 @@ pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
     tokens
 }
 
+/// The tokens and the literals of a source, without comments and white space.
+pub(crate) fn code(source: &str) -> Vec<&str> {
+    let (mut pieces, mut rest) = (Vec::new(), source.trim_start());
+    while !rest.is_empty() {
+        let (piece, after) = rest.split_at(skipped(rest).unwrap_or_else(|| token_length(rest)));
+        if !piece.starts_with("//") && !piece.starts_with("/*") {
+            pieces.push(piece);
+        }
+        rest = after.trim_start();
+    }
+    pieces
+}
+
 fn token_length(rest: &str) -> usize {
     if rest.starts_with("::") {
         return 2;
@@ -515,5 +528,10 @@ mod tests {
         ] {
             notes(source);
         }
+    }
+
+    #[test]
+    fn code_has_its_literals_and_no_comments() {
+        assert_eq!(code(" /// Why.\nf(\"a  // b\", /* c */ ' ')\n"), ["f", "(", "\"a  // b\"", ",", "' '", ")"]);
     }
 }

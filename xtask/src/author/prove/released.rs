@@ -1,8 +1,8 @@
 //! The correct code of earlier releases, read from git: `prove --released`.
 //!
 //! A contract never asks for more than it did, so this code has to pass today's checks. Without it, a check could be
-//! tightened and the solution mended in one commit, and no test would notice. A text that is one of today's correct
-//! specimens runs anyway, so only the others are added.
+//! tightened and the solution mended in one commit, and no test would notice. A program that differs from one of today's
+//! correct specimens only in comments and indentation runs anyway, so only the others are added.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -12,7 +12,7 @@ use crate::git::Git;
 use crate::guest::{self, Guest};
 use crate::meter::Meter;
 use crate::version::{self, Version};
-use crate::{Context, Failure};
+use crate::{Context, Failure, scan};
 
 /// The released commits whose code and programs are tested.
 pub const COMMITS: [&str; 2] = ["6fc8994ca752f32547a2cab258f1fb562f0f5e24", "4fc2b0c855f7bd83ce76a7d54f39ece8b65b8d2b"];
@@ -67,7 +67,7 @@ pub(super) fn collect(
     Ok(found)
 }
 
-/// The name and text of each correct program that a release has for an exercise, unless its text is `known`.
+/// The name and text of each correct program that a release has for an exercise, unless its code is `known`.
 fn missing(files: &Version, id: &str, known: &BTreeSet<String>) -> Result<Vec<(String, String)>, String> {
     let Some(places) = version::exercises(files).remove(id) else { return Ok(Vec::new()) };
     let read = |path: &str| files.get(path).map(version::File::text).ok_or_else(|| format!("it has no {path}"));
@@ -80,7 +80,8 @@ fn missing(files: &Version, id: &str, known: &BTreeSet<String>) -> Result<Vec<(S
             programs.push((name.to_owned(), text));
         }
     }
-    programs.retain(|(_, text)| !known.contains(text));
+    let known: Vec<Vec<&str>> = known.iter().map(|text| scan::code(text)).collect();
+    programs.retain(|(_, text)| !known.contains(&scan::code(text)));
     Ok(programs)
 }
 
@@ -108,6 +109,7 @@ mod tests {
         assert_eq!(missing_beside("first", &["a + 1", "a + 9", "b + 1"]), [""; 0]);
         assert_eq!(missing_beside("first", &["a + 1", "a + 9"]), ["whole: b + 1"]);
         assert_eq!(missing_beside("first", &["c + 1", "c + 9", "b + 1"]), ["solution: a + 1", "slow: a + 9"]);
+        assert_eq!(missing_beside("first", &["// One more.\na + 1", "a + 9", "b\n    + 1 /* too */"]), [""; 0]);
         assert_eq!(missing_beside("newer", &[]), [""; 0]);
     }
 

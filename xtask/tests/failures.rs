@@ -72,18 +72,17 @@ fn a_cause_that_lies_far_back_is_shown_on_one_screen() {
     const PROGRAMS: [&str; 7] =
         ["coherent_store", "fenced_lock", "flaky_rpc", "overload", "paxos", "raft", "raft_snapshot"];
     let context = context();
-    let _alone = Lock::take(&Path::new(env!("CARGO_TARGET_TMPDIR")).join("hard_stories.lock"), || {});
-    // With all exercises, the chapters are those that the other test compiles.
-    let (folder, mutants) = folder(&context, "hard_stories");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("hard_stories");
+    let _alone = Lock::take(&folder.with_extension("lock"), || {});
     for id in PROGRAMS {
         let (chapter, _) = context.course.exercise(id).expect("there is such an exercise");
+        let src = folder.join(&chapter.dir).join("src");
+        fs::create_dir_all(&src).expect("the target folder is writable");
         let program = context.root.join(format!("xtask/tests/hard_stories/{id}.rs"));
-        fs::copy(program, folder.join(&chapter.dir).join(format!("src/{id}.rs"))).expect("it is there");
+        fs::copy(program, src.join(format!("{id}.rs"))).expect("it is there");
     }
-    let target =
-        |(id, _): &(String, Mutant)| if PROGRAMS.contains(&id.as_str()) { id.clone() } else { format!("{id}/1") };
     let mut check = Command::new(env!("CARGO_BIN_EXE_xtask"));
-    let said = check.args(["check", "--root"]).arg(&folder).args(mutants.iter().map(target)).output();
+    let said = check.args(["check", "--root"]).arg(&folder).args(PROGRAMS).output();
     let said = String::from_utf8(said.expect("xtask starts").stdout).expect("a story is text");
     for id in PROGRAMS {
         let from = said.find(&format!("{id}: stage ")).unwrap_or_else(|| panic!("{id} fails a stage:\n{said}"));

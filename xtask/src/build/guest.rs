@@ -19,6 +19,10 @@ use crate::{Context, Failure, fresh};
 /// The environment variable that names the list.
 const LIST_ENV: &str = "FAULTLINES_GUESTS";
 
+/// If this variable is set, guests get all worlds of their chapters. `test` and `ci` set it, because they have built every
+/// chapter whole, and would otherwise optimise each selection of its worlds once more.
+pub const WHOLE_CHAPTERS_ENV: &str = "FAULTLINES_WHOLE_CHAPTERS";
+
 /// A file that implements an exercise.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Guest {
@@ -111,6 +115,9 @@ fn build_program(
         let logs = invited.iter().filter(|guest| guest.log.is_some()).flat_map(|_| world("ch07", "raft_snapshot"));
         let worlds = invited.iter().flat_map(|guest| world(&guest.chapter, &guest.exercise));
         let mut worlds: BTreeSet<String> = worlds.chain(logs).collect();
+        if program == Program::Grader && std::env::var_os(WHOLE_CHAPTERS_ENV).is_some() {
+            worlds.extend(neighbours(&context.course.chapters, &worlds));
+        }
         worlds.extend(whole(&context.course.chapters, &worlds));
         worlds.extend((program == Program::Cluster).then(|| "real".to_owned()));
         let name = if program == Program::Cluster { "cluster" } else { "guest" };
@@ -139,6 +146,12 @@ fn invite(list: &Path, guests: &[&Guest], program: Program) -> Result<Invitation
     let logs = guests.iter().filter_map(|guest| guest.log.as_ref()).map(|log| log.file.clone());
     let files = guests.iter().flat_map(|guest| [guest.file.clone(), guest.file.with_extension("")]).chain(logs);
     Ok([(LIST_ENV, list.into()), (fresh::TEXT_ENV, fresh::text(files, &lines).into())])
+}
+
+/// All worlds of the chapters that are wanted.
+fn neighbours(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<String> {
+    let wanted = chapters.iter().filter(|chapter| worlds.contains(&chapter.id));
+    wanted.flat_map(|chapter| chapter.exercises.iter().map(move |it| format!("{}/{}", chapter.id, it.id))).collect()
 }
 
 /// The features of chapters whose worlds are all wanted: other commands have compiled them under that name.
@@ -197,6 +210,15 @@ pub fn own_log(context: &Context, source: &Source, exercise: &str) -> Option<Own
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn with_its_neighbours_a_world_makes_its_own_chapter_whole_and_no_other() {
+        let chapters = Context::load().unwrap().course.chapters;
+        let mut worlds = BTreeSet::from(["ch07", "ch07/raft"].map(String::from));
+        assert_eq!(whole(&chapters, &worlds), [""; 0]);
+        worlds.extend(neighbours(&chapters, &worlds));
+        assert_eq!(whole(&chapters, &worlds), ["ch07/default"]);
+    }
 
     #[test]
     fn a_guest_shares_its_crate_only_with_guests_that_are_compiled_alike() {

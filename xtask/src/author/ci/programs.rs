@@ -24,6 +24,7 @@ impl Program {
         command.args(args).current_dir(folder).env("CARGO_MANIFEST_DIR", folder);
         // The tests expect the same texts after `faultlines test`.
         command.env_remove(crate::invocation::VARIABLE);
+        command.env(crate::guest::WHOLE_CHAPTERS_ENV, "1");
         Program { name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(), command }
     }
 }

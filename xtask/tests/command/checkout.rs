@@ -82,9 +82,11 @@ impl Checkout {
         self.write("Cargo.toml", format!("{before}\nversion = \"1{after}"));
     }
 
-    /// The tests compile the harness again and again, and run few of its checks. Only the simulator is worth optimising.
+    /// The tests compile the harness again and again, and run few of its checks. Only the simulator and the
+    /// search are worth optimising. Crates from elsewhere keep their level, because they are shared with the original.
     fn optimise_little(&self) {
         let manifest = self.read("Cargo.toml").replace("opt-level = 2", "opt-level = 0");
+        let manifest = manifest.replace("opt-level = \"s\"", "opt-level = 0");
         self.write("Cargo.toml", manifest.replace("sim = { opt-level = 0", "sim = { opt-level = 2"));
     }
 
@@ -125,6 +127,8 @@ impl Checkout {
         for name in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"] {
             command.env_remove(name);
         }
+        // The copy has no chapter compiled yet.
+        command.env_remove(xtask::guest::WHOLE_CHAPTERS_ENV);
         command
     }
 

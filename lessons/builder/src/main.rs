@@ -6,6 +6,7 @@
 use std::path::Path;
 use std::process::ExitCode;
 
+use book::nodes::Optimised;
 use book::{Problem, build, check, nodes, serve};
 use clap::Parser;
 use xtask::meter::Meter;
@@ -21,6 +22,9 @@ struct Arguments {
     /// Serve nothing; write the book to lessons/book, as a static site with nodes that run in its pages
     #[arg(long, conflicts_with_all = ["port", "no_open", "check"])]
     build: bool,
+    /// Authors: with --build, compile sooner; the nodes are too large and slow to be published
+    #[arg(long, requires = "build")]
+    quick: bool,
     /// Authors: serve nothing; fail if the lessons have a broken reference
     #[arg(long, conflicts_with_all = ["port", "no_open"])]
     check: bool,
@@ -39,7 +43,8 @@ fn run(arguments: &Arguments) -> Result<Exit, Failure> {
     let context = Context::load()?.plain();
     let lessons = context.root.join("lessons");
     if arguments.build {
-        return Ok(build_site(&context, &lessons));
+        let optimised = if arguments.quick { Optimised::Engine } else { Optimised::All };
+        return Ok(build_site(&context, &lessons, optimised));
     }
     let folder = tempfile::tempdir().map_err(|error| {
         Failure::new(format!("There is no temporary folder to build the book in: {error}.\n\nIs the disk full?"))
@@ -64,7 +69,7 @@ fn run(arguments: &Arguments) -> Result<Exit, Failure> {
 }
 
 /// Writes the book with its nodes, or says why it has none.
-fn build_site(context: &Context, lessons: &Path) -> Exit {
+fn build_site(context: &Context, lessons: &Path, optimised: Optimised) -> Exit {
     let site = lessons.join("book");
     build_and_tell(lessons, &site);
     let index = site.join("index.html");
@@ -73,7 +78,7 @@ fn build_site(context: &Context, lessons: &Path) -> Exit {
     }
     let nodes = match nodes::missing(context) {
         Some(missing) => Err(Failure::new(missing)),
-        None => nodes::compile_into(context, &site, &Meter::new()),
+        None => nodes::compile_into(context, &site, optimised, &Meter::new()),
     };
     match nodes {
         Ok(()) => eprintln!("The nodes run when a web server has the folder: `cargo xtask book`, or any other."),

@@ -18,6 +18,8 @@ use xtask::{Context, Failure, files};
 
 pub mod modules;
 
+pub use modules::Optimised;
+
 /// The folder in the built book.
 pub const FOLDER: &str = "nodes";
 
@@ -80,9 +82,9 @@ pub fn missing(context: &Context) -> Option<String> {
 ///
 /// # Errors
 /// If some lesson has not got its nodes. The others may have theirs.
-pub fn compile_into(context: &Context, book: &Path, meter: &Meter) -> Result<(), Failure> {
+pub fn compile_into(context: &Context, book: &Path, optimised: Optimised, meter: &Meter) -> Result<(), Failure> {
     let lessons = lessons(context)?;
-    let errors = modules::build(context, &lessons, meter)?;
+    let errors = modules::build(context, &lessons, optimised, meter)?;
     add(book, &lessons, |lesson| modules::built(context, lesson))?;
     let Some(errors) = errors else { return Ok(()) };
     let lacking = lessons.iter().filter(|it| modules::built(context, it).is_none()).map(|it| it.id.as_str());

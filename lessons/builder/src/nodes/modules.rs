@@ -24,6 +24,25 @@ pub const RUSTC_ENV: &str = "FAULTLINES_WASM_RUSTC";
 /// An overflow panics, as in a check. Link-time optimisation would take longer than all the rest.
 const PROFILE: &str = "[profile.release]\nopt-level = \"s\"\noverflow-checks = true\ncodegen-units = 1\nstrip = true\n";
 
+/// Which code of the modules is optimised.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Optimised {
+    /// All of it, as a published site needs.
+    All,
+    /// Only what the modules share. The chapters and solutions compile several times as fast, and are larger and slower.
+    Engine,
+}
+
+impl Optimised {
+    /// Cargo's arguments. The engine is the same either way, so it is compiled once.
+    fn args(self, lessons: &[Lesson]) -> Vec<String> {
+        let packages: BTreeSet<&str> =
+            lessons.iter().map(|lesson| lesson.chapter.as_str()).chain(["modules"]).collect();
+        let left_out = packages.into_iter().filter(|_| self == Optimised::Engine);
+        left_out.map(|package| format!("--config=profile.release.package.{package}.opt-level=0")).collect()
+    }
+}
+
 fn other_rustc() -> Option<OsString> {
     env::var_os(RUSTC_ENV).filter(|path| !path.is_empty())
 }
@@ -85,7 +104,12 @@ fn without_paths(context: &Context) -> String {
 ///
 /// # Errors
 /// If a solution or a mutant is missing, or a write fails.
-pub(super) fn build(context: &Context, lessons: &[Lesson], meter: &Meter) -> Result<Option<String>, Failure> {
+pub(super) fn build(
+    context: &Context,
+    lessons: &[Lesson],
+    optimised: Optimised,
+    meter: &Meter,
+) -> Result<Option<String>, Failure> {
     let write = |path: &Path, text: &str| {
         files::write_if_changed(path, text).map_err(|error| files::cannot_write(path, &error))
     };
@@ -103,6 +127,7 @@ pub(super) fn build(context: &Context, lessons: &[Lesson], meter: &Meter) -> Res
     args.push(format!("--manifest-path={}", manifest_path.display()));
     args.push(format!("--target-dir={}", package.join("target").display()));
     args.push(without_paths(context));
+    args.extend(optimised.args(lessons));
     let output = compile::cargo(context, meter, "", &args, other_rustc().map(|path| ("RUSTC", path)).as_slice())?;
     meter.clear();
     Ok((!output.success).then(|| output.story()))

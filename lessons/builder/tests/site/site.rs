@@ -15,6 +15,9 @@ use crate::driver::Browser;
 /// The site is not at the root of its server, as on GitHub Pages.
 const FOLDER: &str = "/some/folder/";
 
+/// Set to `optimised`, the site is built as it is published. Otherwise it is built with `--quick`.
+const WHICH: &str = "FAULTLINES_SITE";
+
 pub struct Site {
     pub context: Context,
     pub folder: PathBuf,
@@ -33,7 +36,9 @@ impl Site {
             return None;
         }
         Some(SITE.get_or_init(|| {
-            let output = Command::new(env!("CARGO_BIN_EXE_book")).arg("--build").output().expect("it starts");
+            let quick = (!std::env::var(WHICH).is_ok_and(|which| which == "optimised")).then_some("--quick");
+            let output =
+                Command::new(env!("CARGO_BIN_EXE_book")).arg("--build").args(quick).output().expect("it starts");
             let told = String::from_utf8_lossy(&output.stderr);
             assert!(output.status.success() && told.contains("The nodes run when"), "{told}");
             let (folder, lessons) = (context.root.join("lessons/book"), nodes::lessons(&context).unwrap());

@@ -1,13 +1,14 @@
 //! Checks that code gets the same verdict in a jail as in the checker's own process.
 //!
 //! ```text
-//! cargo run -p class --example prove -- [--mutants N] [--deep] [--json] [--allow-unsandboxed] [EXERCISE…]
+//! cargo run -p class --example prove -- [--mutants N] [--deep] [--beside-syllabuses] [--json] [--allow-unsandboxed] [EXERCISE…]
 //! ```
 //!
 //! Grades a [`Sample`] of the specimens of `cargo xtask prove` as if they had been handed in, with N mutants (default: one)
 //! of each exercise. It lists the specimens that did not get the expected result. `--deep` grades all correct code in full,
 //! and shows how close the slowest comes to its exercise's `grade_s`. `--json` prints the proof for all specimens, to be
-//! compared with that of `cargo xtask prove --seeds 1 --json`.
+//! compared with that of `cargo xtask prove --seeds 1 --json`. `--beside-syllabuses` leaves out the solutions that the
+//! tests of the syllabuses grade.
 
 use std::process::ExitCode;
 
@@ -30,13 +31,14 @@ fn main() -> ExitCode {
 }
 
 fn run() -> Result<bool, Failure> {
-    let mut sample = Sample { mutants: 1, deep: false };
+    let mut sample = Sample { mutants: 1, ..Sample::default() };
     let (mut json, mut jailed, mut ids) = (false, true, Vec::new());
     let mut args = std::env::args().skip(1);
     while let Some(arg) = args.next() {
         match arg.as_str() {
             "--json" => json = true,
             "--deep" => sample.deep = true,
+            "--beside-syllabuses" => sample.beside_syllabuses = true,
             "--allow-unsandboxed" => jailed = false,
             "--mutants" => {
                 let number = args.next().and_then(|number| number.parse().ok());

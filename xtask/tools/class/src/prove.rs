@@ -5,9 +5,11 @@
 //! been handed in, and judged by the same expectations.
 
 use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
 use std::time::Duration;
 
-use xtask::course::{Chapter, Exercise};
+use xtask::course::{Chapter, Exercise, SYLLABUSES};
 use xtask::meter::Meter;
 use xtask::prove::specimen::{self, Collection, Kind, Specimen};
 use xtask::prove::{Fate, Proof, SCHEMA, judge};
@@ -15,6 +17,7 @@ use xtask::supervise::Outcome;
 use xtask::target::Wanted;
 use xtask::{Context, Failure, grade};
 
+use crate::assignment::Assignment;
 use crate::grader::{Allowance, Judges};
 use crate::work::Code;
 
@@ -41,7 +44,7 @@ pub struct Timed {
 }
 
 /// Which specimens of an exercise are graded besides its solution.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub struct Sample {
     /// How many mutants, besides those that are marked `jailed`.
     pub mutants: usize,
@@ -49,6 +52,9 @@ pub struct Sample {
     /// Other code gets the same calls everywhere. So without this its variants are left out, and a solution that needs
     /// more than the usual time gets every third check.
     pub deep: bool,
+    /// Whether the solutions that a syllabus sets as a whole are left out. The tests of the syllabuses grade them in the
+    /// jail, with all checks.
+    pub beside_syllabuses: bool,
 }
 
 /// A specimen of a sample may run this many times as long as a submission, so that an author sees how much too slow it is.
@@ -68,6 +74,9 @@ pub fn sample(
 ) -> Result<Proven, Failure> {
     let mut collections = collect(context, exercises)?;
     collections.iter_mut().for_each(|collection| keep(collection, sample));
+    if sample.beside_syllabuses {
+        leave_to_syllabuses(context, &mut collections)?;
+    }
     let (fates, times) = fates(bench, &collections, OVERTIME, meter)?;
     Ok(judged(&collections, &fates, &times, |exercise| bench.budget(exercise)))
 }
@@ -133,7 +142,7 @@ fn collect<'c>(
 
 /// Keeps only the solution and the sample. The mutants are evenly spaced in their file, which goes from promise to
 /// promise. The first is always kept: it is the classic bug, while the last ones often need very long runs.
-fn keep(collection: &mut Collection<'_>, Sample { mutants, deep }: Sample) {
+fn keep(collection: &mut Collection<'_>, Sample { mutants, deep, .. }: Sample) {
     let count = collection.mutants().count();
     let mut number = 0;
     let gets_all = |specimen: &Specimen| deep || specimen.text().is_ok_and(|text| text.contains("async fn"));
@@ -152,6 +161,19 @@ fn keep(collection: &mut Collection<'_>, Sample { mutants, deep }: Sample) {
         }
         Kind::Stub | Kind::Null | Kind::Stage(_) => false,
     });
+}
+
+/// Removes the solution of each exercise that an assignment of a syllabus sets as a whole.
+fn leave_to_syllabuses(context: &Context, collections: &mut [Collection<'_>]) -> Result<(), Failure> {
+    let inside = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    for week in inside(context.root.join(SYLLABUSES)).flat_map(inside).filter(|it| !it.ends_with("required.toml")) {
+        let sets = Assignment::load(&week, &context.course)?.exercises;
+        let is_whole = |id: &str| sets.iter().any(|set| set.id == id && set.up_to.is_none());
+        for collection in collections.iter_mut().filter(|it| is_whole(&it.exercise.id)) {
+            collection.specimens.retain(|specimen| specimen.kind != Kind::Solution);
+        }
+    }
+    Ok(())
 }
 
 type ByName<T> = BTreeMap<String, T>;
@@ -212,7 +234,7 @@ mod tests {
         };
         let all = count(&collection.specimens);
         let jailed = collection.specimens.iter().filter_map(Specimen::mutant).filter(|it| it.jailed).count();
-        keep(&mut collection, Sample { mutants: 1, deep });
+        keep(&mut collection, Sample { mutants: 1, deep, ..Sample::default() });
         assert_eq!(collection.mutants().count(), 1 + jailed);
         [all, count(&collection.specimens)]
     }
@@ -228,10 +250,21 @@ mod tests {
     }
 
     #[test]
+    fn only_a_solution_that_a_syllabus_grades_is_left_to_it() {
+        let context = Context::load().unwrap();
+        let exercises = ["lamport_clock", "unique_ids"].map(|id| context.course.exercise(id).unwrap());
+        let before = collect(&context, &exercises).unwrap();
+        let mut after = before.clone();
+        leave_to_syllabuses(&context, &mut after).unwrap();
+        assert_eq!(before[0].specimens[0].kind, Kind::Solution);
+        assert_eq!((&after[0].specimens[..], &after[1].specimens), (&before[0].specimens[1..], &before[1].specimens));
+    }
+
+    #[test]
     fn a_specimen_that_needs_overtime_is_a_problem() {
         let context = Context::load().unwrap();
         let mut collections = collect(&context, &[context.course.exercise("lamport_clock").unwrap()]).unwrap();
-        keep(&mut collections[0], Sample { mutants: 0, deep: false });
+        keep(&mut collections[0], Sample::default());
         let name = &collections[0].specimens[0].guest.name;
         let fates = [(name.clone(), Fate::Graded(vec![(1, Outcome::default())]))].into();
         let is_too_slow = |seconds| {

@@ -306,6 +306,9 @@ pub struct ProveArgs {
     /// Make many more random moves against correct code, to check that `play` never blames it
     #[arg(long)]
     pub deep: bool,
+    /// Only one mutant in eight has to show that it passes the stages before that of its check
+    #[arg(long, conflicts_with_all = ["deep", "kills", "seeded"])]
+    pub quick: bool,
     /// The solutions and variants of earlier releases must pass too; they are read from git
     #[arg(long)]
     pub released: bool,

@@ -4,7 +4,8 @@
 //! the first step that fails, because what comes after would only repeat it at greater length.
 //!
 //! Every test and every specimen runs once: `ci --rest` is exactly what `test` leaves out. `--deep` repeats the
-//! specimens: with other seeds, and in the jail. It also grades all hostile submissions instead of a sample.
+//! specimens: with other seeds, and in the jail. It also replaces two samples with the whole: of the hostile submissions,
+//! and of the mutants that run against earlier stages. And it tests the site with optimised nodes.
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
@@ -29,6 +30,9 @@ use scope::{Exercises, Scope};
 
 /// The seed with which `test` checks the solutions. `prove` has the usual one.
 const OTHER_SEED: u64 = 4;
+
+/// The environment in which the slow tests do all that they can.
+const DEEP_TESTS: [(&str, &str); 2] = [("FAULTLINES_HOSTILE", "all"), ("FAULTLINES_SITE", "optimised")];
 
 /// How long cargo may take to exit once its output is closed.
 const LEAVE: Duration = Duration::from_secs(60);
@@ -173,7 +177,7 @@ fn programs(context: &Context, built: &[Artifact], scope: &Scope) -> Result<Vec<
     let proven = scope.proven.as_arguments();
     // Where there is a jail, check that jailed code gets the same verdicts.
     if let Some(exercises) = proven.as_ref().filter(|_| cfg!(target_os = "linux")) {
-        let args: Vec<&str> = scope.deep.then_some("--deep").into_iter().chain(exercises.iter().copied()).collect();
+        let args = [scope.options_of_the_jail(), exercises].concat();
         programs.push(Program::built(program(built, "prove")?, &context.root, &args));
     }
     if scope.quick_tests && context.root.join("lessons/builder/Cargo.toml").exists() {
@@ -187,7 +191,7 @@ fn programs(context: &Context, built: &[Artifact], scope: &Scope) -> Result<Vec<
     }
     // It keeps all cores busy, so none is idle while the last tests wait for each other.
     if let Some(exercises) = proven {
-        let args = [&["prove", "--released", "--seeds", if scope.deep { "3" } else { "1" }], &exercises[..]].concat();
+        let args = [&["prove", "--released"], scope.options_of_prove(), &exercises].concat();
         let prove = Program::built(program(built, "xtask")?, &context.root, &args);
         programs.push(Program { name: format!("cargo xtask {}", args.join(" ")), ..prove });
     }
@@ -203,7 +207,7 @@ fn tests(built: &[Artifact], scope: &Scope) -> Vec<Program> {
     let test = |made: &Artifact| {
         let args = scope.filters(&made.target.name)?;
         let mut program = Program::built(made.executable.as_deref()?, made.manifest_path.parent()?, &args);
-        program.command.envs(scope.deep.then_some(("FAULTLINES_HOSTILE", "all")));
+        program.command.envs(DEEP_TESTS.into_iter().filter(|_| scope.deep));
         Some(program)
     };
     tests.into_iter().filter_map(test).collect()

@@ -40,6 +40,21 @@ use specimen::{Collection, Kind, Specimen};
 /// The schema name in the JSON.
 pub const SCHEMA: &str = "faultlines/prove/v1";
 
+/// With `--quick`, one in this many mutants runs against the earlier stages. A check that holds takes far longer than
+/// one that fails, because it plays all its schedules.
+const QUICK_ONE_IN: u64 = 8;
+
+/// The checks that a specimen runs against. Correct code always gets all, unless it is the specimen of a stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Extent {
+    /// All that its exercise has.
+    All,
+    /// For a mutant, the check that it names and the stages before that. For the specimen of a stage, those up to it.
+    WithEarlierStages,
+    /// The same, but a mutant gets only the check that it names.
+    Least,
+}
+
 /// How much is asked of the specimens.
 #[derive(Clone, Copy, Debug)]
 pub struct Effort {
@@ -48,6 +63,8 @@ pub struct Effort {
     /// One in this many mutants runs against all checks of its exercise, whose stories have to be true, too. The same
     /// share runs with each seed after the first.
     pub one_in: u64,
+    /// One in this many mutants also runs against the stages before that of its check.
+    pub earlier_stages_one_in: u64,
     /// How many plays of random moves are made against correct code with nodes, with each seed.
     pub plays: u64,
     /// Whether the correct nodes of a heavy exercise are optimised, unlike a learner's.
@@ -64,9 +81,20 @@ impl Effort {
         Effort {
             seeds: args.seeds,
             one_in,
+            earlier_stages_one_in: if args.quick { QUICK_ONE_IN } else { 1 },
             plays: if args.deep { 200 } else { plays },
             optimises_nodes: args.exercises.is_empty(),
             released: args.released,
+        }
+    }
+
+    fn extent(self, specimen: &Specimen, seed: u64) -> Extent {
+        match specimen.mutant() {
+            _ if seed != 1 => Extent::Least,
+            Some(_) if specimen.lot() % self.one_in == 0 => Extent::All,
+            Some(_) if specimen.lot() % self.earlier_stages_one_in == 0 => Extent::WithEarlierStages,
+            Some(_) => Extent::Least,
+            None => Extent::All,
         }
     }
 
@@ -227,13 +255,15 @@ fn reached(
         let turn = Turn::take(context, meter);
         let probes = reach::probes(context, mutant, &collection.specimens)?;
         let specimens: Vec<&Specimen> = probes.iter().map(|probe| &probe.specimen).collect();
-        let fates = fates(
-            context,
-            turn,
-            &specimens,
-            Effort { seeds: 1, one_in: u64::MAX, plays: 0, optimises_nodes: false, released: false },
-            meter,
-        )?;
+        let effort = Effort {
+            seeds: 1,
+            one_in: u64::MAX,
+            earlier_stages_one_in: u64::MAX,
+            plays: 0,
+            optimises_nodes: false,
+            released: false,
+        };
+        let fates = fates(context, turn, &specimens, effort, meter)?;
         findings.extend(reach::finding(&probes, &fates).map(|found| format!("{}: that check {found}", mutant.title())));
     }
     Ok(findings)
@@ -306,8 +336,7 @@ fn fates_in(
             let program = settled.program.as_deref().expect("there is a program as long as something compiles");
             let witnesses = compiled.iter().filter(|other| other.testifies_against(specimen));
             let witnesses: Vec<&str> = witnesses.map(|other| other.guest.name.as_str()).collect();
-            let is_put_to_all = *seed == 1 && (specimen.mutant().is_none() || specimen.lot() % effort.one_in == 0);
-            let job = job(context, specimen, is_put_to_all, &witnesses, program, *seed);
+            let job = job(context, specimen, effort.extent(specimen, *seed), &witnesses, program, *seed);
             Some(with_plays(context, specimen, effort.plays, job))
         };
         grade::run_all(&turns.iter().map(job).collect::<Vec<_>>(), meter)
@@ -337,21 +366,20 @@ fn fates_in(
     Ok(fates)
 }
 
-/// The job for a specimen. Unless it is put to all checks, a mutant runs against the check that has to catch it, and
-/// with the usual seed against the stages before that. The specimen of a stage runs up to that stage.
+/// The job for a specimen.
 fn job(
     context: &Context,
     specimen: &Specimen,
-    is_put_to_all: bool,
+    extent: Extent,
     witnesses: &[&str],
     program: &std::path::Path,
     seed: u64,
 ) -> Job {
     let (_, exercise) = context.course.exercise(&specimen.guest.exercise).expect("a specimen has its exercise");
     let only: Option<Vec<String>> = match &specimen.kind {
-        _ if is_put_to_all => None,
+        _ if extent == Extent::All => None,
         Kind::Mutant(mutant) => {
-            let before = stages::before(exercise, mutant).into_iter().filter(|_| seed == 1);
+            let before = stages::before(exercise, mutant).into_iter().filter(|_| extent == Extent::WithEarlierStages);
             Some(before.chain([mutant.caught_by.as_str()]).map(str::to_owned).collect())
         }
         Kind::Stage(name) => exercise.stage(name).map(|it| it.checks_up_to().map(|check| check.name.clone()).collect()),
@@ -392,4 +420,34 @@ fn with_plays(context: &Context, specimen: &Specimen, plays: u64, mut job: Job) 
     job.checks.push(check.to_owned());
     job.options.extend(options);
     job
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// How many of the mutants of `raft` beyond its first stage run against its first check.
+    fn share_with_earlier_stages(args: &ProveArgs) -> f64 {
+        let context = Context::load().unwrap();
+        let (chapter, exercise) = context.course.exercise("raft").unwrap();
+        let mutants = specimen::mutants(&specimen::folder(&context.root, &chapter.id, "raft")).unwrap();
+        let has_them = |mutant: specimen::Mutant| {
+            let first = (*stages::before(exercise, &mutant).first()?).to_owned();
+            let guest = Guest { name: mutant.name.clone(), exercise: exercise.id.clone(), ..Guest::default() };
+            let (named, checks) = (mutant.caught_by.clone(), exercise.checks.iter().map(|it| it.name.clone()));
+            let specimen = Specimen { kind: Kind::Mutant(Box::new(mutant)), guest, checks: checks.collect() };
+            let job = job(&context, &specimen, Effort::of(args).extent(&specimen, 1), &[], "".as_ref(), 1);
+            assert!(job.checks.contains(&named));
+            Some(job.checks.contains(&first))
+        };
+        let found: Vec<bool> = mutants.into_iter().filter_map(has_them).collect();
+        found.iter().filter(|has| **has).count() as f64 / found.len() as f64
+    }
+
+    #[test]
+    fn every_mutant_runs_against_the_earlier_stages_unless_the_proof_is_quick() {
+        assert_eq!(share_with_earlier_stages(&ProveArgs::default()), 1.0);
+        let share = share_with_earlier_stages(&ProveArgs { quick: true, ..ProveArgs::default() });
+        assert!(0.0 < share && share < 0.5, "{share}");
+    }
 }

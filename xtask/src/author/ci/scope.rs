@@ -10,11 +10,12 @@ use crate::{Context, Course, Failure};
 
 /// The tests that take minutes, because they compile the course or grade many submissions: each test program with
 /// parts of their names. All other tests are quick.
-const SLOW: [(&str, &[&str]); 4] = [
+const SLOW: [(&str, &[&str]); 5] = [
     (
         "command",
         &[
             "built::",
+            "cli::what_stands_on_a_log",
             "ctrl_c::",
             "hostile::",
             "nodes::",
@@ -30,14 +31,16 @@ const SLOW: [(&str, &[&str]); 4] = [
         ],
     ),
     ("hostile", &["cost::", "graded::nothing_hostile", "graded::what_is_made_for_the_seed", "image::"]),
+    ("installed", &["a_package_makes", "the_package_of_a_handout", "update::"]),
     ("site", &["pages::", "puzzles::", "released::", "tokens::"]),
     ("syllabuses", &["graded::"]),
 ];
 
 /// The folders of the slow tests and of their inputs.
-const OF_SLOW_TESTS: [&str; 5] = [
+const OF_SLOW_TESTS: [&str; 6] = [
     "lessons/builder/tests/site",
     "xtask/tests/command",
+    "xtask/tests/installed",
     "xtask/tests/released",
     "xtask/tools/class/specimens",
     "xtask/tools/class/tests/hostile",
@@ -86,6 +89,24 @@ impl Scope {
 
     pub fn of_ci(args: &CiArgs) -> Scope {
         Scope { quick_tests: !args.rest, slow_tests: true, lints: true, proven: Exercises::All, deep: args.deep }
+    }
+
+    /// The options of `cargo xtask prove`. An exercise that is named has changed, so all its mutants get the earlier stages.
+    pub fn options_of_prove(&self) -> &'static [&'static str] {
+        match self.proven {
+            _ if self.deep => &["--seeds", "3"],
+            Exercises::All => &["--seeds", "1", "--quick"],
+            Exercises::These(_) | Exercises::None => &["--seeds", "1"],
+        }
+    }
+
+    /// The options of the proof in the jail. The slow tests grade the solutions of the syllabuses there, with all checks.
+    pub fn options_of_the_jail(&self) -> &'static [&'static str] {
+        match (self.deep, self.slow_tests) {
+            (true, _) => &["--deep"],
+            (false, true) => &["--beside-syllabuses"],
+            (false, false) => &[],
+        }
     }
 
     /// The arguments with which this test program runs its tests in the scope; `None` if it has none.
@@ -182,6 +203,16 @@ mod tests {
             assert_eq!(rest.filters(program).unwrap(), slow);
             assert_eq!(Scope::of_ci(&CiArgs::default()).filters(program), Some(Vec::new()));
         }
+    }
+
+    #[test]
+    fn what_a_run_leaves_to_others_is_not_left_out_of_a_deep_one_or_a_narrow_one() {
+        let options = |scope: &Scope| [scope.options_of_prove(), scope.options_of_the_jail()].concat().join(" ");
+        let usual = Scope::of_ci(&CiArgs::default());
+        assert_eq!(options(&usual), "--seeds 1 --quick --beside-syllabuses");
+        assert_eq!(options(&Scope { deep: true, ..usual.clone() }), "--seeds 3 --deep");
+        let proven = Exercises::These(["raft".to_owned()].into());
+        assert_eq!(options(&Scope { proven, slow_tests: false, ..usual }), "--seeds 1");
     }
 
     #[test]

@@ -10,7 +10,7 @@ use report::probe::Probe;
 use serde::Serialize;
 
 use super::specimen::{self, Kind, Specimen};
-use super::{Effort, compiled, job, program_of_all};
+use super::{Effort, Extent, compiled, job, program_of_all};
 use crate::course::{Chapter, Exercise};
 use crate::meter::Meter;
 use crate::programs::Turn;
@@ -65,7 +65,7 @@ pub fn find(
         let specimens: Vec<&Specimen> =
             collection.specimens.iter().filter(|it| !matches!(it.kind, Kind::Stub | Kind::Null)).collect();
         let job = |specimen: &&Specimen| {
-            let mut job = job(context, specimen, false, &[], program, 1);
+            let mut job = job(context, specimen, Extent::Least, &[], program, 1);
             job.options.push("--probe".to_owned());
             job.checks = specimen.mutant().map_or(job.checks, |mutant| vec![mutant.caught_by.clone()]);
             Some(job)

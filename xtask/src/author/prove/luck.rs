@@ -10,7 +10,7 @@ use report::{CheckResult, CheckStatus};
 use serde::Serialize;
 
 use super::specimen::{Kind, Specimen};
-use super::{Effort, collected, compiled, job, program_of_all};
+use super::{Effort, Extent, collected, compiled, job, program_of_all};
 use crate::course::{Chapter, Exercise};
 use crate::meter::Meter;
 use crate::programs::Turn;
@@ -88,9 +88,9 @@ pub fn measure(
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).chain(&released).collect();
     let (settled, _kept) = compiled(context, turn, &specimens, effort, meter)?;
     let program = program_of_all(&settled)?;
-    let run = |title: &str, trials: &[Trial<'_>], is_put_to_all: bool| {
+    let run = |title: &str, trials: &[Trial<'_>], extent: Extent| {
         meter.stage(&format!("{} runs of {title}", trials.len()));
-        let jobs: Vec<_> = trials.iter().map(|it| Some(job_of(context, *it, is_put_to_all, program))).collect();
+        let jobs: Vec<_> = trials.iter().map(|it| Some(job_of(context, *it, extent, program))).collect();
         let outcomes = grade::run_all(&jobs, meter)?.into_iter().flatten();
         Ok::<Vec<_>, Failure>(outcomes.map(|outcome| outcome.checks).collect())
     };
@@ -100,13 +100,13 @@ pub fn measure(
     let correct: Vec<&Specimen> = specimens.iter().copied().filter(is_correct).collect();
     let mutants = sample(&specimens, seed, MAX_MUTANTS);
     let mut trials = trials_of(&correct, &seeds);
-    let mut results = run("correct code", &trials, true)?;
+    let mut results = run("correct code", &trials, Extent::All)?;
 
     let of_mutants = trials_of(&mutants, &seeds[..SEEDS_FOR_A_MUTANT]);
-    let named = run("mutants against the check that they name", &of_mutants, false)?;
+    let named = run("mutants against the check that they name", &of_mutants, Extent::Least)?;
     let missed = of_mutants.into_iter().zip(named).filter(|(_, checks)| checks.iter().all(CheckResult::holds));
     let missed: Vec<Trial<'_>> = missed.map(|(trial, _)| trial).collect();
-    results.extend(run("mutants against all checks", &missed, true)?);
+    results.extend(run("mutants against all checks", &missed, Extent::All)?);
     trials.extend(missed);
 
     let (correct_programs, mutants) = (correct.len(), mutants.len());
@@ -116,8 +116,8 @@ pub fn measure(
 }
 
 /// The job for a trial: all checks, or the one that a mutant names.
-fn job_of(context: &Context, (specimen, seed): Trial<'_>, is_put_to_all: bool, program: &Path) -> Job {
-    Job { unlisted: false, ..job(context, specimen, is_put_to_all, &[], program, seed) }
+fn job_of(context: &Context, (specimen, seed): Trial<'_>, extent: Extent, program: &Path) -> Job {
+    Job { unlisted: false, ..job(context, specimen, extent, &[], program, seed) }
 }
 
 fn trials_of<'s>(specimens: &[&'s Specimen], seeds: &[u64]) -> Vec<Trial<'s>> {

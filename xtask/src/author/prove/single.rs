@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use report::CheckResult;
 
 use super::specimen::Specimen;
-use super::{Effort, collected, compiled, job, program_of_all};
+use super::{Effort, Extent, collected, compiled, job, program_of_all};
 use crate::course::{Chapter, Exercise};
 use crate::meter::Meter;
 use crate::programs::Turn;
@@ -38,7 +38,7 @@ pub fn run(
         )));
     };
     let (settled, _kept) = compiled(context, turn, &[specimen], effort, meter)?;
-    let mut job = job(context, specimen, true, &[], program_of_all(&settled)?, seed);
+    let mut job = job(context, specimen, Extent::All, &[], program_of_all(&settled)?, seed);
     job.options.retain(|option| option != "--drawn");
     let outcomes = grade::run_all(&[Some(job)], meter)?;
     meter.clear();

@@ -91,8 +91,8 @@ impl Effort {
     fn extent(self, specimen: &Specimen, seed: u64) -> Extent {
         match specimen.mutant() {
             _ if seed != 1 => Extent::Least,
-            Some(_) if specimen.lot() % self.one_in == 0 => Extent::All,
-            Some(_) if specimen.lot() % self.earlier_stages_one_in == 0 => Extent::WithEarlierStages,
+            Some(_) if specimen.lot().is_multiple_of(self.one_in) => Extent::All,
+            Some(_) if specimen.lot().is_multiple_of(self.earlier_stages_one_in) => Extent::WithEarlierStages,
             Some(_) => Extent::Least,
             None => Extent::All,
         }

@@ -15,6 +15,9 @@ use crate::checkout::{Ran, original, temporary};
 const TARGET: &str = "x86_64-pc-windows-gnu";
 const C_COMPILER: &str = "x86_64-w64-mingw32-gcc";
 
+/// Optimising these packages takes longer than all checks that run on the machine.
+const UNOPTIMISED: [&str; 7] = ["tokio", "proptest", "check", "explore", "render", "harness", "ch02"];
+
 /// The machine. Its processes end with this value.
 pub struct Machine {
     /// The learner's folder. It is outside the checkout, because a course can't be made inside another.
@@ -39,6 +42,8 @@ impl Machine {
         for folder in [&machine.home.join("streams"), &machine.kept.join("tools"), &machine.kept.join("prefix")] {
             fs::create_dir_all(folder).expect("the folders for tests are writable");
         }
+        let settings: String = UNOPTIMISED.map(|name| format!("profile.dev.package.{name}.opt-level = 0\n")).concat();
+        xtask::files::write_text(&machine.home.join(".cargo/config.toml"), &settings).expect("the home is ours");
         // Otherwise the server and Wine's services start again for every command, and hold its pipes.
         for (program, args) in [("wineserver", &["--persistent=600"][..]), ("wine", &["cmd", "/c", "exit"])] {
             let mut command = machine.command(program);

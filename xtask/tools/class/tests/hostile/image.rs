@@ -1,6 +1,7 @@
 //! An autograder as Gradescope builds and runs it: the real scripts and the real cargo, which has downloaded nothing yet.
 //!
-//! Only `apt-get` and the download of rustup have stand-ins. The course is the one that was last committed.
+//! Only `apt-get` and the download of rustup have stand-ins. The course is the one that was last committed, and
+//! less of it is optimised.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
@@ -19,6 +20,9 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
 /// What rustup's script does, with the Rust that runs this test.
 const RUSTUP: &str = r#"mkdir -p "$CARGO_HOME/bin" && ln -s "$RUST/bin/cargo" "$RUST/bin/rustc" "$CARGO_HOME/bin""#;
 
+/// Optimising these packages takes longer than grading one solution without it.
+const UNOPTIMISED: [&str; 7] = ["tokio", "proptest", "check", "explore", "render", "harness", "ch02"];
+
 /// The files of a container.
 struct Image {
     folder: TempDir,
@@ -33,6 +37,8 @@ impl Image {
             let path = image.write(&format!("bin/{program}"), &format!("#!/bin/sh\n{does}\n"));
             fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("it is ours");
         }
+        let settings = UNOPTIMISED.map(|name| format!("profile.dev.package.{name}.opt-level = 0\n"));
+        image.write(".cargo/config.toml", &settings.concat());
         image
     }
 
